@@ -40,7 +40,7 @@ func loggedPair(t *testing.T, isOn bool, level slog.Level) (url string, first, s
 			c.Log, c.AccessLog = slog.New(slog.NewTextHandler(l, &slog.HandlerOptions{Level: level})), isOn
 		}
 	}
-	return "http://" + start(t, elsewhere(owner(t, into(second)).peer), into(first)).public, first, second
+	return "http://" + start(t, ownedBy(startOwner(t, into(second)).peer), into(first)).public, first, second
 }
 
 const loggedSend = "request_id=r1 method=POST route=/send cliente=51 status="
@@ -48,39 +48,39 @@ const loggedSend = "request_id=r1 method=POST route=/send cliente=51 status="
 func TestAccessLogHasTheRequestAtEachNodeAndNoPersonalData(t *testing.T) {
 	t.Parallel()
 	url, first, second := loggedPair(t, true, slog.LevelInfo)
-	ask(t, "POST", url+"/send?token=secret", body, cliente, "X-Request-Id: r1", "Idempotency-Key: mine")
+	fetch(t, "POST", url+"/send?token=secret", body, cliente, "X-Request-Id: r1", "Idempotency-Key: mine")
 	first.expect(t, loggedSend+"200 duration_ms source=caller")
 	second.expect(t, loggedSend+"200 duration_ms source=node")
-	ask(t, "GET", url+"/contacts/5491100000002", "", "X-Request-Id: r2")
+	fetch(t, "GET", url+"/contacts/5491100000002", "", "X-Request-Id: r2")
 	first.expect(t, "request_id=r2 method=GET route=/contacts/{number} cliente=0 status=400 duration_ms source=caller")
-	ask(t, "PUT", url+"/nothing/5491100000002", "", "X-Request-Id: r3")
+	fetch(t, "PUT", url+"/nothing/5491100000002", "", "X-Request-Id: r3")
 	first.expect(t, `request_id=r3 method=PUT route="" cliente=0 status=404 duration_ms source=caller`)
 }
 
 func TestSendsAreLoggedWithoutTheAccessLog(t *testing.T) {
 	t.Parallel()
 	url, first, second := loggedPair(t, false, slog.LevelInfo)
-	ask(t, "GET", url+"/nothing", "")
-	ask(t, "POST", url+"/send", body, cliente)
-	ask(t, "POST", url+"/send", `{}`, cliente, "X-Request-Id: r1")
+	fetch(t, "GET", url+"/nothing", "")
+	fetch(t, "POST", url+"/send", body, cliente)
+	fetch(t, "POST", url+"/send", `{}`, cliente, "X-Request-Id: r1")
 	first.expect(t, loggedSend+"400 duration_ms source=caller")
 	second.expect(t, loggedSend+"400 duration_ms source=node")
 
 	url, first, _ = loggedPair(t, false, slog.LevelDebug)
-	ask(t, "POST", url+"/send", body, cliente, "X-Request-Id: r1")
+	fetch(t, "POST", url+"/send", body, cliente, "X-Request-Id: r1")
 	first.expect(t, loggedSend+"200 duration_ms source=caller")
 }
 
-// Who is refused, and who orders, leaves one line: the key's name, the route, the request.
-func TestFaultC12TheLogSaysWho(t *testing.T) {
+// A rejected request and an operator command each log one line, with the key's name, the route and the request ID.
+func TestRejectionsAndCommandsAreLoggedWithTheKeyName(t *testing.T) {
 	t.Parallel()
 	set, all, some := withKeys(t)
 	var log syncbuffer.Buffer
-	r := start(t, newWorld(), func(c *Config) { c.Keys, c.Log = set, slog.New(slog.NewTextHandler(&log, nil)) })
+	r := start(t, newFixture(), func(c *Config) { c.Keys, c.Log = set, slog.New(slog.NewTextHandler(&log, nil)) })
 	for i, row := range []struct {
 		at, method, path, body, key string
 		code                        int
-		want                        []string // in its line
+		want                        []string // substrings of the log line
 	}{
 		{r.public, "GET", "/status", "", "", 401, []string{"level=WARN", "missing API key", "key=none", "path=/status", "method=GET",
 			"from=127.0.0.1:"}},
@@ -101,22 +101,22 @@ func TestFaultC12TheLogSaysWho(t *testing.T) {
 		if row.key != "" {
 			headers = append(headers, "X-API-Key: "+row.key)
 		}
-		got := ask(t, row.method, "http://"+row.at+row.path, row.body, headers...)
+		got := fetch(t, row.method, "http://"+row.at+row.path, row.body, headers...)
 		if got.code != row.code || got.header.Get("X-Request-Id") != id {
 			t.Errorf("%s %s: %d, %v", row.method, row.path, got.code, got.header)
 		}
-		var its []string
+		var lines []string
 		for line := range strings.Lines(log.String()) {
 			if strings.Contains(line, "request_id="+id) {
-				its = append(its, line)
+				lines = append(lines, line)
 			}
 		}
-		if len(its) != 1 {
-			t.Fatalf("%s %s: %d lines\n%s", row.method, row.path, len(its), log.String())
+		if len(lines) != 1 {
+			t.Fatalf("%s %s: got %d log lines, want 1\n%s", row.method, row.path, len(lines), log.String())
 		}
 		for _, want := range row.want {
-			if !strings.Contains(its[0], want) {
-				t.Errorf("%s %s: no %s in %s", row.method, row.path, want, its[0])
+			if !strings.Contains(lines[0], want) {
+				t.Errorf("%s %s: %s is missing from %s", row.method, row.path, want, lines[0])
 			}
 		}
 	}

@@ -44,11 +44,11 @@ func (f *fakeEvents) People(_ context.Context, _ ownership.Cliente, phones, lids
 	return list, nil
 }
 
-// Any node lists chats and their messages, in pages, to whoever may read of the account.
+// Any node lists chats and their messages, in pages, for keys that can read the account.
 func TestChats(t *testing.T) {
 	t.Parallel()
-	w := newWorld()
-	set, all, some := withKeys(t) // some is for cliente 52
+	w := newFixture()
+	set, all, some := withKeys(t) // some is for account 52
 	r := start(t, w, func(c *Config) {
 		c.Keys = set
 		c.Chat = func(text string) ([]string, error) {
@@ -60,7 +60,7 @@ func TestChats(t *testing.T) {
 	})
 	get := func(path string, code int, want string) string {
 		t.Helper()
-		got := ask(t, "GET", "http://"+r.public+path, "", cliente, "X-API-Key: "+all)
+		got := fetch(t, "GET", "http://"+r.public+path, "", cliente, "X-API-Key: "+all)
 		if got.code != code || !strings.Contains(got.body, want) {
 			t.Errorf("%s: %d %s, want %d %s", path, got.code, got.body, code, want)
 		}
@@ -76,13 +76,14 @@ func TestChats(t *testing.T) {
 		_, rest, _ := strings.Cut(body, `"next_cursor":"`)
 		return strings.TrimSuffix(rest, `"}`)
 	}
-	const noted = `,"from_me":false,"edited":null,"revoked":null,"reactions":[],"ack":null,"ack_name":null}`
+	const annotations = `,"from_me":false,"edited":null,"revoked":null,"reactions":[],"ack":null,"ack_name":null}`
 	first := get("/chats?limit=1", 200, `{"chats":[{"chat":"111@s.whatsapp.net","phone":"111","lid":null,"name":null,"is_group":false,`+
-		`"last_message":{"id":"M3","chat":"111@s.whatsapp.net","phone":"111"`+noted+`,"unread":2}],"next_cursor":"`)
+		`"last_message":{"id":"M3","chat":"111@s.whatsapp.net","phone":"111"`+annotations+`,"unread":2}],"next_cursor":"`)
 	get("/chats?limit=1&cursor="+next(first), 200, `"M2"`)
-	first = get("/chats/+111/messages?limit=1", 200, `{"messages":[{"id":"M3","chat":"111@s.whatsapp.net","phone":"111"`+noted+`],"next_cursor":"`)
+	first = get("/chats/+111/messages?limit=1", 200,
+		`{"messages":[{"id":"M3","chat":"111@s.whatsapp.net","phone":"111"`+annotations+`],"next_cursor":"`)
 	get("/chats/111/messages?cursor="+next(first), 200, `{"messages":[{"id":"M1",`)
-	w.books.set = map[ownership.Cliente]account.Settings{51: {MarkRead: true}}
+	w.fakeStore.settings = map[ownership.Cliente]account.Settings{51: {MarkRead: true}}
 	get("/chats", 200, `"unread":0`)
 
 	get("/chats?limit=0", 400, "limit must be 1 to 500")
@@ -92,7 +93,7 @@ func TestChats(t *testing.T) {
 	get("/chats/Ana/messages", 400, "INVALID_RECIPIENT")
 	get("/chats?of=111", 400, "want limit, cursor")
 	for _, path := range []string{"/chats", "/chats/111/messages"} {
-		if got := ask(t, "GET", "http://"+r.public+path, "", cliente, "X-API-Key: "+some); got.code != 403 {
+		if got := fetch(t, "GET", "http://"+r.public+path, "", cliente, "X-API-Key: "+some); got.code != 403 {
 			t.Errorf("%s with the key of another account: %d %s", path, got.code, got.body)
 		}
 	}

@@ -25,19 +25,19 @@ func (f *fakeEvents) Message(_ context.Context, _ ownership.Cliente, id, _ strin
 	return e, false, nil
 }
 
-// Requests of the Cloud API's shape come with a version or without, with a slash at the end, with the key in a header or in the query, and
-// what nobody knows of them changes nothing. All their errors look like Meta's.
+// Cloud API requests may omit the version, end in a slash, pass the key in a header or the query, and contain unknown
+// fields. All errors have Meta's format.
 func TestCloudRequests(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
-	made := make(map[string]string)
+	apiKeys := make(map[string]string)
 	for name, g := range map[string]keys.Grant{
 		"all": {All: true, Scopes: keys.Every}, "other": {Clientes: []ownership.Cliente{52}, Scopes: keys.Every},
 		"reads": {All: true, Scopes: keys.Read},
 	} {
 		g.Name = name
 		var err error
-		if made[name], err = keys.MakeFor(file, g); err != nil {
+		if apiKeys[name], err = keys.MakeFor(file, g); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -45,8 +45,8 @@ func TestCloudRequests(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := newWorld()
-	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
+	w := newFixture()
+	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	s := newFakeSession(account.Snapshot{State: account.Ready})
 	w.session = s
 	w.known = false
@@ -83,29 +83,29 @@ func TestCloudRequests(t *testing.T) {
 	} {
 		method, path, _ := strings.Cut(row.request, " ")
 		headers := []string{"X-Request-Id: r1"}
-		key := made[row.key]
+		key := apiKeys[row.key]
 		if !strings.Contains(path, "access_token") && key != "" {
 			headers = append(headers, "Authorization: Bearer "+key)
 		}
 		if key == "" {
-			key = made["all"]
+			key = apiKeys["all"]
 		}
-		got := ask(t, method, "http://"+r.public+strings.ReplaceAll(path, "KEY", key), row.body, headers...)
+		got := fetch(t, method, "http://"+r.public+strings.ReplaceAll(path, "KEY", key), row.body, headers...)
 		if got.code != row.code || !strings.Contains(got.body, row.want) || method == "HEAD" && got.body != "" {
 			t.Errorf("%s of %s: %d %s, want %d %s", row.request, row.key, got.code, got.body, row.code, row.want)
 		}
-		isMetas := strings.HasPrefix(got.body, `{"error":{"message":"(#`) && strings.Contains(got.body, `"fbtrace_id":"r1"`)
-		if got.code >= 400 && got.code != 404 && !isMetas {
+		isMetaError := strings.HasPrefix(got.body, `{"error":{"message":"(#`) && strings.Contains(got.body, `"fbtrace_id":"r1"`)
+		if got.code >= 400 && got.code != 404 && !isMetaError {
 			t.Errorf("%s: %s", row.request, got.body)
 		}
 	}
-	got := ask(t, "POST", "http://"+r.public+"/v22.0/51/media", "a file", "Expect: 100-continue")
+	got := fetch(t, "POST", "http://"+r.public+"/v22.0/51/media", "a file", "Expect: 100-continue")
 	if got.code != 401 || !strings.Contains(got.body, `"code":190`) {
-		t.Errorf("a caller that asks before it sends: %d %s", got.code, got.body)
+		t.Errorf("request with Expect: got %d %s, want 401", got.code, got.body)
 	}
-	sorted := func(list []string) []string { return slices.Sorted(slices.Values(list)) } // each has a connection of its own
-	testwait.Eventually(t, "word that both callers have their answers", func() bool { return slices.Equal(sorted(s.keys()), sorted(s.tolds())) })
-	if sent := s.messages(); len(sent) != 2 || sent[0].Text != "hola" || sent[0].Patience != 20e9 || w.asked != 0 {
-		t.Errorf("sent %+v; %d sessions were begun", sent, w.asked)
+	sorted := func(list []string) []string { return slices.Sorted(slices.Values(list)) } // separate connections report in any order
+	testwait.Eventually(t, "the reports of both responses", func() bool { return slices.Equal(sorted(s.keys()), sorted(s.reportedKeys())) })
+	if sent := s.messages(); len(sent) != 2 || sent[0].Text != "hola" || sent[0].Patience != 20e9 || w.sessionCalls != 0 {
+		t.Errorf("sent %+v and started %d sessions", sent, w.sessionCalls)
 	}
 }

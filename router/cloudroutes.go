@@ -9,7 +9,8 @@ import (
 	"session-manager/router/keys"
 )
 
-// cloudActions returns what callers may ask for in the shape of Meta's Cloud API, a row each. Paths have no version here.
+// cloudActions returns the route table for requests in the format of Meta's Cloud API. The paths omit the version
+// prefix.
 func (r *Router) cloudActions() []call.Action {
 	d := cloud.New(cloud.Config{
 		Find: func(route string) *call.Action { return r.table.Route(route) }, Serve: r.serve, Known: r.exists, Chat: r.cfg.Chat,
@@ -36,7 +37,7 @@ func (r *Router) cloudActions() []call.Action {
 	}
 }
 
-// exists reports whether there is an account. One that has an owner does.
+// exists reports whether an account exists. It doesn't query the store for an account that has an owner.
 func (r *Router) exists(ctx context.Context, c ownership.Cliente) (bool, error) {
 	if r.isOwned(c) {
 		return true, nil

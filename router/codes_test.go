@@ -14,9 +14,9 @@ import (
 
 var update = flag.Bool("update", false, "write the error codes and events into README.md and openapi.yaml")
 
-// TestCodesAreDocumented: the manual and the OpenAPI document list all error codes. `go test ./router -run Documented -update` writes them.
+// The README and the OpenAPI document list all error codes. `go test ./router -run Documented -update` writes them.
 func TestCodesAreDocumented(t *testing.T) {
-	var answers, others, list strings.Builder
+	var responses, others, list strings.Builder
 	for _, c := range codes.All {
 		if c.Status == 0 {
 			fmt.Fprintf(&others, "| `%s` | %s |\n", c.Name, c.Means)
@@ -26,19 +26,19 @@ func TestCodesAreDocumented(t *testing.T) {
 		if c.Retryable() {
 			repeat = "yes"
 		}
-		fmt.Fprintf(&answers, "| %d | `%s` | %s | %s |\n", c.Status, c.Name, repeat, c.Means)
+		fmt.Fprintf(&responses, "| %d | `%s` | %s | %s |\n", c.Status, c.Name, repeat, c.Means)
 		fmt.Fprintf(&list, "            - `%s` (%d): %s\n", c.Name, c.Status, c.Means)
 	}
-	manual := "| status | `code` | `retryable` | |\n|---|---|---|---|\n" + answers.String() +
+	manual := "| status | `code` | `retryable` | |\n|---|---|---|---|\n" + responses.String() +
 		"\nThe event `session.status` and `last_error` of an account also have these, which are no answers:\n\n| `code` | |\n|---|---|\n" +
 		others.String()
-	between(t, "README.md", "<!-- codes, written by TestCodesAreDocumented -->\n", "<!-- end of codes -->\n", manual)
-	between(t, "openapi.yaml", "            For programs. A code never changes; new ones are added.\n", "        message: {type: string",
+	checkSection(t, "README.md", "<!-- codes, written by TestCodesAreDocumented -->\n", "<!-- end of codes -->\n", manual)
+	checkSection(t, "openapi.yaml", "            For programs. A code never changes; new ones are added.\n", "        message: {type: string",
 		list.String())
 }
 
-// between compares what stands between two lines of a file, or replaces it.
-func between(t *testing.T, path, begin, end, want string) {
+// checkSection compares the text between two lines of a file with want. With -update, it replaces the text.
+func checkSection(t *testing.T, path, begin, end, want string) {
 	t.Helper()
 	b, err := os.ReadFile(path)
 	if err != nil {
@@ -61,8 +61,7 @@ func between(t *testing.T, path, begin, end, want string) {
 	}
 }
 
-// TestCodesStandInOnePlace: no error code is a literal anywhere but in package codes.
-func TestCodesStandInOnePlace(t *testing.T) {
+func TestErrorCodeLiteralsAppearOnlyInPackageCodes(t *testing.T) {
 	t.Parallel()
 	for _, folder := range []string{"../router", "../node", "../cmd/session-manager"} {
 		err := filepath.WalkDir(folder, func(path string, f fs.DirEntry, err error) error {

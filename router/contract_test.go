@@ -27,16 +27,16 @@ const cliente = "X-Cliente-Id: 51"
 //go:embed testdata/contract.txt
 var contract string
 
-// example is one request of the contract, and its answer.
+// example is a request of the contract, with its response.
 type example struct {
 	name, session      string
 	method, path, body string
 	headers            []string
 	code               int
-	answer             string
+	want               string
 }
 
-// examples reads the contract.
+// examples parses the contract.
 func examples(t *testing.T) (list []example) {
 	t.Helper()
 	for _, text := range strings.Split(contract, "\n# ")[1:] {
@@ -52,20 +52,20 @@ func examples(t *testing.T) (list []example) {
 		if len(parts) == 3 {
 			e.body = strings.ReplaceAll(parts[1], `\xff`, "\xff")
 		}
-		code, answer, _ := strings.Cut(parts[len(parts)-1], " ")
+		code, resp, _ := strings.Cut(parts[len(parts)-1], " ")
 		var err error
 		if e.code, err = strconv.Atoi(code); err != nil {
 			t.Fatalf("%s: %v", e.name, err)
 		}
-		e.answer = answer
+		e.want = resp
 		list = append(list, e)
 	}
 	return list
 }
 
-// set puts the world in the situation of an example: "READY", "ERROR, last error X: why", "READY, sends fail: why",
-// "ERROR, pairing fails: why", or "unknown" for a cliente that never existed. A QR expires soon.
-func (w *world) set(situation string, soon time.Time) {
+// set puts the fixture in an example's situation: "READY", "ERROR, last error X: why", "READY, sends fail: why",
+// "ERROR, pairing fails: why", or "unknown" for an account that never existed. A QR code expires at soon.
+func (w *fixture) set(situation string, soon time.Time) {
 	at := time.Date(2026, 1, 4, 12, 34, 56, 0, time.UTC)
 	state, more, _ := strings.Cut(situation, ", ")
 	now := account.Snapshot{State: account.State(state)}
@@ -81,16 +81,16 @@ func (w *world) set(situation string, soon time.Time) {
 	what, why, _ := strings.Cut(more, ": ")
 	switch what {
 	case "last error X":
-		s.now.LastError = account.ErrorInfo{Code: "X", Message: why}
+		s.snapshot.LastError = account.ErrorInfo{Code: "X", Message: why}
 	case "sends fail":
 		s.sendErr = errorOf(why)
 	case "pairing fails":
-		s.renew = errorOf(why)
+		s.renewErr = errorOf(why)
 	}
-	w.session, w.at[51] = s, account.OwnerLocation{Owner: "n1", Mine: true}
+	w.session, w.locations[51] = s, account.OwnerLocation{Owner: "n1", Mine: true}
 }
 
-// errorOf is the error that says so.
+// errorOf returns the known error with this text, or a new one.
 func errorOf(text string) error {
 	for _, err := range []error{account.ErrInvalidRecipient, account.ErrReachedNobody, account.ErrKeyReused, account.ErrStoreUnavailable,
 		account.ErrAlreadyPaired, ownership.ErrUnknownOutcome} {
@@ -101,7 +101,7 @@ func errorOf(text string) error {
 	return errors.New(text)
 }
 
-// Every example of the contract, as whole bodies.
+// Every example of the contract gets exactly its documented body.
 func TestContract(t *testing.T) {
 	t.Parallel()
 	expires := regexp.MustCompile(`"expires_in":[12][0-9]`)
@@ -109,9 +109,9 @@ func TestContract(t *testing.T) {
 		t.Run(e.name, func(t *testing.T) {
 			t.Parallel()
 			soon := time.Now().Add(31 * time.Second)
-			w := newWorld()
+			w := newFixture()
 			w.set(e.session, soon)
-			got := ask(t, e.method, "http://"+start(t, w, nil).public+e.path, e.body, e.headers...)
+			got := fetch(t, e.method, "http://"+start(t, w, nil).public+e.path, e.body, e.headers...)
 			if got.code != e.code {
 				t.Errorf("code %d, want %d", got.code, e.code)
 			}
@@ -119,12 +119,12 @@ func TestContract(t *testing.T) {
 			if at := strings.Index(body, "data:image/png;base64,"); at >= 0 {
 				url := body[at : at+strings.Index(body[at:], `"`)]
 				if scanned := scan(t, url); scanned != "code" {
-					t.Errorf("the picture says %q", scanned)
+					t.Errorf("the QR code contains %q", scanned)
 				}
 				body = strings.Replace(body, url, "QR", 1)
 			}
 			body = expires.ReplaceAllString(body, `"expires_in":30`) // some seconds may have passed
-			if want := strings.ReplaceAll(e.answer, "SOON", soon.UTC().Format(time.RFC3339)); body != want {
+			if want := strings.ReplaceAll(e.want, "SOON", soon.UTC().Format(time.RFC3339)); body != want {
 				t.Errorf("body\n%s\nwant\n%s", body, want)
 			}
 			if kind := got.header.Get("Content-Type"); !strings.HasPrefix(kind, "application/json") {
@@ -137,7 +137,7 @@ func TestContract(t *testing.T) {
 	}
 }
 
-func TestFaultA11Refusals(t *testing.T) {
+func TestWhatsAppRejectionsMapToErrorCodes(t *testing.T) {
 	t.Parallel()
 	until := time.Now().Add(time.Hour)
 	for _, row := range []struct {
@@ -156,7 +156,7 @@ func TestFaultA11Refusals(t *testing.T) {
 		{"rate", &account.Refusal{Code: 429}, 429, "60",
 			`"code":"WHATSAPP_RATE_LIMITED","message":"WhatsApp limits the rate of this account (429) - send more ` +
 				`slowly","whatsapp_code":429}`},
-		{"calm down", &account.Refusal{Code: 420}, 429, "60",
+		{"rate, code 420", &account.Refusal{Code: 420}, 429, "60",
 			`"code":"WHATSAPP_RATE_LIMITED","message":"WhatsApp limits the rate of this account (420) - send more ` +
 				`slowly","whatsapp_code":420}`},
 		{"another code", &account.Refusal{Code: 479}, 422, "",
@@ -164,20 +164,20 @@ func TestFaultA11Refusals(t *testing.T) {
 		{"unknown number", account.ErrNotOnWhatsApp, 404, "",
 			`"code":"NOT_ON_WHATSAPP","message":"This number is not on WhatsApp - check its country and area code"}`},
 		{"unknown group", account.ErrGroupUnknown, 404, "", `"code":"GROUP_UNKNOWN","message":"WhatsApp knows no such group"}`},
-		{"group of others", account.ErrNotInGroup, 403, "", `"code":"RECIPIENT_REFUSED","message":"This account is not in the group"}`},
-		{"no answer to a query", account.ErrNoAnswer, 503, "1",
+		{"not in the group", account.ErrNotInGroup, 403, "", `"code":"RECIPIENT_REFUSED","message":"This account is not in the group"}`},
+		{"no response to a query", account.ErrNoAnswer, 503, "1",
 			`"code":"WHATSAPP_UNAVAILABLE","message":"WhatsApp did not answer, message not sent - retry"}`},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			s := newFakeSession(account.Snapshot{State: account.Ready})
 			s.sendErr = fmt.Errorf("wrapped: %w", row.err)
-			w := newWorld()
+			w := newFixture()
 			w.session = s
-			w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
+			w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 			r := start(t, w, nil)
-			got := ask(t, "POST", "http://"+r.public+"/send", `{"to":"5491100000002","message":"hola"}`, cliente)
-			if want := `{"error":true,` + row.want; got.code != row.code || got.said() != want {
-				t.Errorf("%d %s\nwant %d %s", got.code, got.body, row.code, want)
+			got := fetch(t, "POST", "http://"+r.public+"/send", `{"to":"5491100000002","message":"hola"}`, cliente)
+			if want := `{"error":true,` + row.want; got.code != row.code || got.errorBody() != want {
+				t.Errorf("got %d %s\nwant %d %s", got.code, got.body, row.code, want)
 			}
 			if retry := got.header.Get("Retry-After"); (retry == "") != (row.retry == "") || len(retry) != len(row.retry) {
 				t.Errorf("Retry-After %q, want about %q", retry, row.retry)
@@ -186,7 +186,7 @@ func TestFaultA11Refusals(t *testing.T) {
 	}
 }
 
-// scan reads a QR as a camera would: from the picture.
+// scan decodes the QR code in a data URL.
 func scan(t *testing.T, url string) string {
 	t.Helper()
 	png, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(url, "data:image/png;base64,"))
@@ -208,31 +208,31 @@ func scan(t *testing.T, url string) string {
 	return result.GetText()
 }
 
-func TestNotReady(t *testing.T) {
+func TestReadyzReportsTheReason(t *testing.T) {
 	t.Parallel()
-	w := newWorld()
+	w := newFixture()
 	w.ready = errors.New("no lease: etcd http://10.0.0.9:2379: connection refused")
-	got := ask(t, "GET", "http://"+start(t, w, nil).public+"/readyz", "")
-	if want := `{"error":true,"code":"NOT_READY","message":"no lease: etcd … connection refused"}`; got.code != 503 || got.said() != want {
-		t.Errorf("%d %s", got.code, got.body)
+	got := fetch(t, "GET", "http://"+start(t, w, nil).public+"/readyz", "")
+	if want := `{"error":true,"code":"NOT_READY","message":"no lease: etcd … connection refused"}`; got.code != 503 ||
+		got.errorBody() != want {
+		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
 }
 
-// A send for a session that comes back waits for it.
 func TestSendWaitsForReady(t *testing.T) {
 	t.Parallel()
 	s := newFakeSession(account.Snapshot{State: account.Reconnecting})
-	w := newWorld()
+	w := newFixture()
 	w.session = s
-	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
+	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, nil)
-	done := askAsync(t, "POST", "http://"+r.public+"/send", body, cliente)
+	done := fetchAsync(t, "POST", "http://"+r.public+"/send", body, cliente)
 	testwait.Eventually(t, "the send to reach the session", func() bool { return s.woken.Load() > 0 })
-	s.to(account.Snapshot{State: account.Ready})
+	s.setSnapshot(account.Snapshot{State: account.Ready})
 	if got := <-done; got.code != 200 {
-		t.Errorf("%d %s", got.code, got.body)
+		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
 	if m := s.messages(); len(m) != 1 || m[0].Key == "" {
-		t.Errorf("%+v: want one message, with a key of the router's", m)
+		t.Errorf("got %+v, want one message with a generated key", m)
 	}
 }

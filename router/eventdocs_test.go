@@ -26,6 +26,6 @@ func TestEventsAreDocumented(t *testing.T) {
 			cloud += fmt.Sprintf("| `%s` | %s | %s |\n", e.Name, e.CloudForm, yesNo[e.Wildcard&account.CloudWebhooks != 0])
 		}
 	}
-	between(t, "README.md", "<!-- events, written by TestEventsAreDocumented -->\n", "<!-- end of events -->\n", events)
-	between(t, "README.md", "<!-- cloud events, written by TestEventsAreDocumented -->\n", "<!-- end of cloud events -->\n", cloud)
+	checkSection(t, "README.md", "<!-- events, written by TestEventsAreDocumented -->\n", "<!-- end of events -->\n", events)
+	checkSection(t, "README.md", "<!-- cloud events, written by TestEventsAreDocumented -->\n", "<!-- end of cloud events -->\n", cloud)
 }

@@ -29,7 +29,7 @@ import (
 
 func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m,
-		// fasthttp's clock and cleaners sleep for seconds before they notice that their work is over.
+		// fasthttp's clock and cleanup goroutines sleep for seconds before they notice a shutdown.
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"),
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*HostClient).connsCleaner"),
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*Client).mCleaner"),
@@ -37,35 +37,35 @@ func TestMain(m *testing.M) {
 		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*workerPool).Start.func2"))
 }
 
-// fakeSession is a session in whatever state a test puts it.
+// fakeSession is a session whose state the test controls.
 type fakeSession struct {
-	mu       sync.Mutex // guards what follows
-	now      account.Snapshot
-	changed  chan struct{}
-	sendErr  error
-	sent     []account.Message
-	onSend   func() // before the answer
-	onDelete func()
-	reupload func(*account.Reupload) error
-	uploaded string // content
-	renew    error
-	restart  error // of all orders
-	contacts []account.Contact
-	orders   []string // as they came
-	linked   bool     // WhatsApp does not confirm a logout
-	replayed bool     // messages were sent before
-	told     []string // keys
-	woken    atomic.Int32
+	mu         sync.Mutex // guards the fields below
+	snapshot   account.Snapshot
+	changed    chan struct{}
+	sendErr    error
+	sent       []account.Message
+	onSend     func() // called before a send returns
+	onDelete   func()
+	reupload   func(*account.Reupload) error
+	uploaded   string // content of the last upload
+	renewErr   error
+	commandErr error // returned by all recorded commands
+	contacts   []account.Contact
+	commands   []string // in the order received
+	linked     bool     // WhatsApp doesn't confirm a logout
+	replayed   bool     // report every send as a replay
+	delivered  []string // keys whose response was reported as delivered
+	woken      atomic.Int32
 }
 
 func newFakeSession(s account.Snapshot) *fakeSession {
-	return &fakeSession{now: s, changed: make(chan struct{})}
+	return &fakeSession{snapshot: s, changed: make(chan struct{})}
 }
 
 func (s *fakeSession) Snapshot() account.Snapshot {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.now
+	return s.snapshot
 }
 
 func (s *fakeSession) Changed() <-chan struct{} {
@@ -74,10 +74,10 @@ func (s *fakeSession) Changed() <-chan struct{} {
 	return s.changed
 }
 
-func (s *fakeSession) to(now account.Snapshot) {
+func (s *fakeSession) setSnapshot(now account.Snapshot) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.now = now
+	s.snapshot = now
 	close(s.changed)
 	s.changed = make(chan struct{})
 }
@@ -98,15 +98,15 @@ func (s *fakeSession) Do(_ context.Context, command account.Command) error {
 		c.Found = slices.ContainsFunc(s.messages(), func(m account.Message) bool { return m.Key == c.Key })
 		return nil
 	case *account.RenewQR:
-		return s.renew
+		return s.renewErr
 	case *account.Restart:
-		return s.order("restart")
+		return s.record("restart")
 	case *account.Start:
-		return s.order("start")
+		return s.record("start")
 	case *account.Halt:
-		return s.order("halt")
+		return s.record("halt")
 	case *account.ReadSettings:
-		return s.order("heed")
+		return s.record("heed")
 	case *account.Reupload:
 		return s.reupload(c)
 	case *account.Upload:
@@ -119,20 +119,20 @@ func (s *fakeSession) Do(_ context.Context, command account.Command) error {
 		if c.Confirmed = true; s.onDelete != nil {
 			s.onDelete()
 		}
-		return s.order("delete")
+		return s.record("delete")
 	case *account.Logout:
 		c.Confirmed = !s.linked
-		return s.order("logout")
+		return s.record("logout")
 	case *account.PairByCode:
 		c.Pairing = account.Pairing{Method: account.ByPhoneCode, Code: "ABCD-EFGH"}
-		return s.order("pair " + c.Phone)
+		return s.record("pair " + c.Phone)
 	case *account.Check:
 		c.Contacts = s.contacts
-		return s.order("check " + strings.Join(c.Numbers, ",") + " " + c.Country)
+		return s.record("check " + strings.Join(c.Numbers, ",") + " " + c.Country)
 	case *account.AnswerPasskey:
-		return s.order("passkey")
+		return s.record("passkey")
 	case *account.ConfirmPasskey:
-		return s.order("confirm")
+		return s.record("confirm")
 	}
 	return fmt.Errorf("no command %T", command)
 }
@@ -140,18 +140,18 @@ func (s *fakeSession) Do(_ context.Context, command account.Command) error {
 func (s *fakeSession) Answered(key string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.told = append(s.told, key)
+	s.delivered = append(s.delivered, key)
 }
 
 func (s *fakeSession) Wake()                   { s.woken.Add(1) }
 func (s *fakeSession) Written(context.Context) {}
 
-// order notes what was ordered.
-func (s *fakeSession) order(what string) error {
+// record records a command and returns commandErr.
+func (s *fakeSession) record(what string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.orders = append(s.orders, what)
-	return s.restart
+	s.commands = append(s.commands, what)
+	return s.commandErr
 }
 
 func (s *fakeSession) messages() []account.Message {
@@ -160,104 +160,105 @@ func (s *fakeSession) messages() []account.Message {
 	return append([]account.Message(nil), s.sent...)
 }
 
-// world is what a router asks of the rest of its node.
-type world struct {
-	mu       sync.Mutex // guards what follows
-	at       map[ownership.Cliente]account.OwnerLocation
-	changed  chan struct{}
-	session  account.Session
-	localErr error
-	ready    error
-	away     error  // why WhatsApp is out of reach
-	note     string // what this node cannot do for now
-	known    bool
-	vain     error
-	asked    int // calls of Session
-	orders   []string
-	orderErr error
-	events   *fakeEvents
-	books
-	shelf
+// fixture fakes everything that a router needs from the rest of its node.
+type fixture struct {
+	mu           sync.Mutex // guards the fields below
+	locations    map[ownership.Cliente]account.OwnerLocation
+	changed      chan struct{}
+	session      account.Session
+	localErr     error
+	ready        error
+	whatsAppErr  error  // why WhatsApp is unreachable
+	note         string // a temporary limitation of this node
+	known        bool
+	failFastErr  error
+	sessionCalls int // calls of Session
+	placements   []string
+	placementErr error
+	events       *fakeEvents
+	fakeStore
+	fakeWebhooks
 }
 
-func newWorld() *world {
-	return &world{at: make(map[ownership.Cliente]account.OwnerLocation), changed: make(chan struct{}), known: true, events: &fakeEvents{}}
+func newFixture() *fixture {
+	return &fixture{locations: make(map[ownership.Cliente]account.OwnerLocation), changed: make(chan struct{}), known: true,
+		events: &fakeEvents{}}
 }
 
-func (w *world) Locate(c ownership.Cliente) account.OwnerLocation {
+func (w *fixture) Locate(c ownership.Cliente) account.OwnerLocation {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.at[c]
+	return w.locations[c]
 }
 
-func (w *world) Changed() <-chan struct{} {
+func (w *fixture) Changed() <-chan struct{} {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.changed
 }
 
-func (w *world) InVain() error {
+func (w *fixture) InVain() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.vain
+	return w.failFastErr
 }
 
-func (w *world) move(c ownership.Cliente, at account.OwnerLocation) {
+func (w *fixture) move(c ownership.Cliente, at account.OwnerLocation) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.at[c] = at
+	w.locations[c] = at
 	close(w.changed)
 	w.changed = make(chan struct{})
 }
 
-// Running has what is Mine at once.
-func (w *world) Running(c ownership.Cliente) (account.Session, ownership.Token, bool) {
+// Running returns the session of any account whose location is Mine.
+func (w *fixture) Running(c ownership.Cliente) (account.Session, ownership.Token, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !w.at[c].Mine || w.session == nil || w.localErr != nil {
+	if !w.locations[c].Mine || w.session == nil || w.localErr != nil {
 		return nil, ownership.Token{}, false
 	}
 	return w.session, ownership.Token{Generation: 1, Revision: 7}, true
 }
 
-func (w *world) Session(context.Context, ownership.Cliente) (account.Session, ownership.Token, error) {
+func (w *fixture) Session(context.Context, ownership.Cliente) (account.Session, ownership.Token, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.asked++
+	w.sessionCalls++
 	return w.session, ownership.Token{Generation: 1, Revision: 7}, w.localErr
 }
 
-func (w *world) SetTarget(_ context.Context, c ownership.Cliente, node string) error {
-	return w.order(fmt.Sprintf("%s to %q", c, node), node)
+func (w *fixture) SetTarget(_ context.Context, c ownership.Cliente, node string) error {
+	return w.recordPlacement(fmt.Sprintf("%s to %q", c, node), node)
 }
 
-func (w *world) SetDrain(_ context.Context, node string, drain bool) error {
-	return w.order(fmt.Sprintf("drain %s: %v", node, drain), node)
+func (w *fixture) SetDrain(_ context.Context, node string, drain bool) error {
+	return w.recordPlacement(fmt.Sprintf("drain %s: %v", node, drain), node)
 }
 
-func (w *world) order(order, node string) error {
+func (w *fixture) recordPlacement(order, node string) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if node == "nowhere" {
 		return fmt.Errorf("%w: %q", admin.ErrUnknownNode, node)
 	}
-	if w.orderErr == nil {
-		w.orders = append(w.orders, order)
+	if w.placementErr == nil {
+		w.placements = append(w.placements, order)
 	}
-	return w.orderErr
+	return w.placementErr
 }
 
-func (w *world) Note() string                                           { return w.note }
-func (w *world) Reachable() error                                       { return w.away }
-func (w *world) Ready() error                                           { return w.ready }
-func (w *world) Cluster() any                                           { return map[string]string{"nodes": "some"} }
-func (w *world) Owner(c ownership.Cliente) any                          { return map[string]any{"cliente_id": c} }
-func (w *world) Known(context.Context, ownership.Cliente) (bool, error) { return w.known, nil }
+func (w *fixture) Note() string                                           { return w.note }
+func (w *fixture) Reachable() error                                       { return w.whatsAppErr }
+func (w *fixture) Ready() error                                           { return w.ready }
+func (w *fixture) Cluster() any                                           { return map[string]string{"nodes": "some"} }
+func (w *fixture) Owner(c ownership.Cliente) any                          { return map[string]any{"cliente_id": c} }
+func (w *fixture) Known(context.Context, ownership.Cliente) (bool, error) { return w.known, nil }
 
-// running is a router with its ports open.
-type running struct {
+// testNode is a router that is serving its ports.
+type testNode struct {
 	*Router
-	world                 *world
+	fixture               *fixture
 	public, trusted, peer string // addresses
 }
 
@@ -276,10 +277,10 @@ func reservedAddress(t testing.TB) string {
 }
 
 // newRouter returns a router that doesn't listen yet. The short default limits are raised, so that a slow machine doesn't hit them.
-func newRouter(t testing.TB, w *world, change func(*Config)) *Router {
+func newRouter(t testing.TB, w *fixture, change func(*Config)) *Router {
 	t.Helper()
-	cfg := Config{Node: "n1", Version: "test", Operator: w, Orders: w, Webhooks: w.desk, Sessions: func() api.Sessions { return w },
-		Stores: func() Stores { return Stores{&w.books, &w.books, &w.books, &w.books, &w.books} },
+	cfg := Config{Node: "n1", Version: "test", Operator: w, Orders: w, Webhooks: w.webhooks, Sessions: func() api.Sessions { return w },
+		Stores: func() Stores { return Stores{&w.fakeStore, &w.fakeStore, &w.fakeStore, &w.fakeStore, &w.fakeStore} },
 		Events: func() Events { return w.events }, MaxReconnections: 3, Log: slog.New(slog.DiscardHandler), Registry: prometheus.NewRegistry()}
 	cfg.Limits = Limits{Look: testwait.Timeout / 3, Read: testwait.Timeout}
 	if change != nil {
@@ -293,16 +294,16 @@ func newRouter(t testing.TB, w *world, change func(*Config)) *Router {
 	return r
 }
 
-func start(t testing.TB, w *world, change func(*Config)) *running {
+func start(t testing.TB, w *fixture, change func(*Config)) *testNode {
 	t.Helper()
 	return startSecure(t, w, change, nil)
 }
 
-// startSecure is start with a listener of the peer port that adds TLS; nil: plain.
-func startSecure(t testing.TB, w *world, change func(*Config), secure func(net.Listener) net.Listener) *running {
+// startSecure is like start, but wraps the peer port's listener with secure unless that is nil.
+func startSecure(t testing.TB, w *fixture, change func(*Config), secure func(net.Listener) net.Listener) *testNode {
 	t.Helper()
 	r := newRouter(t, w, change)
-	run := &running{Router: r, world: w}
+	run := &testNode{Router: r, fixture: w}
 	var serving sync.WaitGroup
 	var listeners []net.Listener
 	for address, serve := range map[*string]func(net.Listener) error{&run.public: r.Serve, &run.trusted: r.ServeTrusted,
@@ -315,7 +316,7 @@ func startSecure(t testing.TB, w *world, change func(*Config), secure func(net.L
 		if secure != nil && address == &run.peer {
 			l = secure(l)
 		}
-		if address != &run.peer { // as at a node, connections wait for the rest of a refused request
+		if address != &run.peer { // as on a real node, connections drain the rest of a rejected request
 			l = listener.Bound(l, "public", listener.Bounds{Most: 10000}, listener.NewMetrics(prometheus.NewRegistry()), r.log)
 		}
 		listeners = append(listeners, l)
@@ -331,7 +332,7 @@ func startSecure(t testing.TB, w *world, change func(*Config), secure func(net.L
 		if err := r.Shutdown(ctx); err != nil {
 			t.Error(err)
 		}
-		for _, l := range listeners { // a Serve that comes after its Shutdown would serve on
+		for _, l := range listeners { // a Serve call that starts after Shutdown would never return
 			_ = l.Close()
 		}
 		serving.Wait()
@@ -339,20 +340,20 @@ func startSecure(t testing.TB, w *world, change func(*Config), secure func(net.L
 	return run
 }
 
-// answer is a response, read.
-type answer struct {
+// response is an HTTP response whose body has been read.
+type response struct {
 	code   int
 	header http.Header
 	body   string
 }
 
-// said is what a refusal's body says, without what each one has.
-func (a answer) said() string {
+// errorBody returns the body without the fields that every error has.
+func (a response) errorBody() string {
 	return regexp.MustCompile(`,"retryable":(true|false),"request_id":"[^"]+"`).ReplaceAllString(a.body, "")
 }
 
-// ask makes a request with headers given as "Name: value".
-func ask(t *testing.T, method, url, body string, headers ...string) answer {
+// fetch makes a request, with headers given as "Name: value".
+func fetch(t *testing.T, method, url, body string, headers ...string) response {
 	t.Helper()
 	request, err := http.NewRequest(method, url, strings.NewReader(body))
 	if err != nil {
@@ -363,24 +364,24 @@ func ask(t *testing.T, method, url, body string, headers ...string) answer {
 		request.Header.Add(name, value)
 	}
 	transport := &http.Transport{DisableKeepAlives: true}
-	response, err := (&http.Client{Transport: transport, Timeout: testwait.Timeout}).Do(request)
+	resp, err := (&http.Client{Transport: transport, Timeout: testwait.Timeout}).Do(request)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer response.Body.Close()
-	text, err := io.ReadAll(response.Body)
+	defer resp.Body.Close()
+	text, err := io.ReadAll(resp.Body)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return answer{response.StatusCode, response.Header, string(text)}
+	return response{resp.StatusCode, resp.Header, string(text)}
 }
 
-// askAsync makes a request in the background. The channel receives the response, or is closed if the request fails.
-func askAsync(t *testing.T, method, url, body string, headers ...string) <-chan answer {
-	done := make(chan answer, 1)
+// fetchAsync makes a request in the background. The channel receives the response, or is closed if the request fails.
+func fetchAsync(t *testing.T, method, url, body string, headers ...string) <-chan response {
+	done := make(chan response, 1)
 	go func() {
 		defer close(done)
-		done <- ask(t, method, url, body, headers...)
+		done <- fetch(t, method, url, body, headers...)
 	}()
 	return done
 }

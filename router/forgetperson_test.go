@@ -9,21 +9,22 @@ import (
 	"session-manager/node/ownership"
 )
 
-// A person is forgotten also where the account isn't connected. The answer says whether all is deleted, and the audit who has ordered it.
+// A person's data can be deleted while the account is offline. The status shows whether the deletion is complete, and
+// the request is audited.
 func TestForgetPerson(t *testing.T) {
 	t.Parallel()
-	w := newWorld()
+	w := newFixture()
 	var outcome error
 	w.move(51, account.OwnerLocation{Mine: true})
-	w.session = &commanded{newFakeSession(account.Snapshot{State: account.Reconnecting}), func(c account.Command) error {
+	w.session = &funcSession{newFakeSession(account.Snapshot{State: account.Reconnecting}), func(c account.Command) error {
 		if forget, ok := c.(*account.ForgetPerson); !ok || forget.Who != "+54 9 11 5555 0001" {
 			return fmt.Errorf("%T %+v", c, c)
 		}
 		return outcome
 	}}
 	r := start(t, w, nil)
-	forget := func() answer {
-		return ask(t, "DELETE", "http://"+r.public+"/contacts/%2B54%209%2011%205555%200001/data", "", "X-Cliente-Id: 51")
+	forget := func() response {
+		return fetch(t, "DELETE", "http://"+r.public+"/contacts/%2B54%209%2011%205555%200001/data", "", "X-Cliente-Id: 51")
 	}
 	for _, c := range []struct {
 		err  error
@@ -42,10 +43,10 @@ func TestForgetPerson(t *testing.T) {
 	}
 	w.known = false
 	if got := forget(); got.code != 404 {
-		t.Errorf("of an account that there is not: %d %s", got.code, got.body)
+		t.Errorf("unknown account: got %d %s, want 404", got.code, got.body)
 	}
 	r.admin.Wait()
-	if len(w.books.acts) != 2 || w.books.acts[0].Method != "DELETE" {
-		t.Errorf("the audit has %+v", w.books.acts)
+	if len(w.fakeStore.audit) != 2 || w.fakeStore.audit[0].Method != "DELETE" {
+		t.Errorf("got the audit entries %+v", w.fakeStore.audit)
 	}
 }

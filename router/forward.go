@@ -13,50 +13,52 @@ import (
 	"session-manager/router/peer"
 )
 
-// Both ends of a hop: forward is at the node that the caller asked, serveNode at the owner's. How the call gets there is package peer's.
+// This file has both ends of a forwarded request: forward runs on the node that received it, and serveNode on the
+// owner. Package peer is the transport.
 
-// forward has another node answer a call. Its answer counts unless it says that nothing was started.
+// forward sends a request to another node. Its response is final unless it reports that nothing was started.
 func (r *Router) forward(q *call.Call, address string) (a call.Answer, result outcome) {
 	q.PassScope()
 	var err error
 	switch {
 	case q.Action.Is&call.Long != 0:
-		a, err = r.follow(q, address)
+		a, err = r.forwardStream(q, address)
 	case q.File != nil:
-		a, err = r.passFile(q, address)
+		a, err = r.forwardFile(q, address)
 	default:
-		a, err = r.toNodes.Ask(address, q)
+		a, err = r.peerClient.Ask(address, q)
 	}
 	switch {
 	case err != nil:
-		return call.NotStarted(fmt.Sprintf("node at %s: %v", address, err)), r.ended(address, err)
+		return call.NotStarted(fmt.Sprintf("node at %s: %v", address, err)), r.classify(address, err)
 	case a.Status == codes.NotOwner.Status, a.NotStarted != "":
 		return call.NotStarted("node at " + address + ": it does not own the cliente, or not yet"), notStarted
-	case a.Owner != "": // it is an owner's, whatever it says
+	case a.Owner != "": // a response from an owner is final, whatever its status
 		if a.Report != "" {
 			a.Report = address
 		}
-		return a, answered
+		return a, responded
 	case a.Status == http.StatusForbidden:
-		r.news.Log(r.log, slog.LevelError, "another node refuses this one: do all nodes have the same cluster secret?",
+		r.logLimit.Log(r.log, slog.LevelError, "peer rejected this node; check that all nodes have the same cluster secret",
 			fmt.Errorf("node at %s", address))
 		return call.NotStarted("node at " + address + ": it refuses this node"), notStarted
 	case a.Status == http.StatusNotFound:
-		return r.giveUp(q, false, "the node that has it runs a release that does not know this route: upgrade all nodes"), answered
+		return r.giveUp(q, false, "the node that has it runs a release that does not know this route: upgrade all nodes"), responded
 	}
-	return a, answered
+	return a, responded
 }
 
-// ended returns the outcome of an attempt that ended with err, and logs what an operator has to repair.
-func (r *Router) ended(address string, err error) outcome {
+// classify returns the outcome of an attempt that failed with err, and logs errors that an operator must fix.
+func (r *Router) classify(address string, err error) outcome {
 	switch {
 	case errors.Is(err, peer.ErrInsecure):
-		r.news.Log(r.log, slog.LevelError, "no TLS with another node: do all nodes have it, and certificates of one authority?", err,
+		r.logLimit.Log(r.log, slog.LevelError,
+			"TLS handshake with peer failed; check that all nodes use TLS with certificates from the same authority", err,
 			"peer", address)
 	case errors.Is(err, peer.ErrRefused), errors.Is(err, peer.ErrStranger):
-		r.metrics.strangers.Inc()
-		r.news.Log(r.log, slog.LevelError, "another node does not take this one for a node of its cluster, or is none itself: "+
-			"have all nodes the same cluster secret?", err, "peer", address)
+		r.metrics.peerAuthFailures.Inc()
+		r.logLimit.Log(r.log, slog.LevelError, "authentication with peer failed; "+
+			"check that all nodes have the same cluster secret", err, "peer", address)
 	}
 	switch {
 	case errors.Is(err, peer.ErrUnsent):
@@ -67,32 +69,33 @@ func (r *Router) ended(address string, err error) outcome {
 	return broken
 }
 
-// Forsake ends the connections to a node that is gone. Requests that wait for it count as lost
-// with their connection: what may be tried again goes to whoever owns the cliente now. So does what was reported to the node
-// last, since it may not have written that down.
+// Disconnect closes the connections to a node that has left. Requests in flight fail as if the connection was lost, and
+// are retried at the new owner if that is safe. Recent reports to the node also go to the new owner, because the node
+// may not have stored them.
 func (r *Router) Forsake(address string) {
-	r.toNodes.Forsake(address)
-	r.passReports(r.reports.forget(address)...)
+	r.peerClient.Forsake(address)
+	r.relayReports(r.reports.forget(address)...)
 }
 
-// serveNode answers another node's call if this node owns the cliente, or is to: here or not at all.
+// serveNode serves a forwarded request if this node owns the account or should acquire it. It never forwards the
+// request again.
 func (r *Router) serveNode(q *call.Call) (a call.Answer) {
-	begun := time.Now()
+	started := time.Now()
 	defer func() {
 		if p := recover(); p != nil {
-			a = r.panicked(q, p)
+			a = r.onPanic(q, p)
 		}
-		took := time.Since(begun)
-		r.metrics.count(r.metrics.nodes[q.Action], a.Status, took)
-		r.accessLog.Record(q, accesslog.Node, nil, a.Status, took)
+		elapsed := time.Since(started)
+		r.metrics.observe(r.metrics.nodes[q.Action], a.Status, elapsed)
+		r.accessLog.Record(q, accesslog.Node, nil, a.Status, elapsed)
 	}()
-	tally := r.inFlight.Begin(q.Cliente)
-	if tally == nil {
+	counter := r.inFlight.Begin(q.Cliente)
+	if counter == nil {
 		return q.Refuse(codes.SessionBusy)
 	}
-	defer tally.End()
+	defer counter.End()
 	if s, epoch, ok := r.directory().Running(q.Cliente); ok {
-		if a = r.answer(r.life, q, s, epoch); a.NotStarted == "" {
+		if a = r.run(r.ctx, q, s, epoch); a.NotStarted == "" {
 			return a
 		}
 	}
@@ -102,7 +105,7 @@ func (r *Router) serveNode(q *call.Call) (a call.Answer) {
 		a.Owner = at.Owner
 		return a
 	}
-	if a = r.start(q); a.NotStarted != "" {
+	if a = r.startAndRun(q); a.NotStarted != "" {
 		why := a.NotStarted
 		a = r.giveUp(q, false, why)
 		a.NotStarted = why

@@ -12,24 +12,26 @@ import (
 	"session-manager/router/call"
 )
 
-// A forwarded stream has the type text/event-stream whatever the owner says. A browser would not reconnect otherwise.
-func TestTypeOfAPassedStream(t *testing.T) {
+// A forwarded stream has the type text/event-stream regardless of the owner's header. A browser wouldn't reconnect
+// otherwise.
+func TestForwardedStreamHasTheEventStreamType(t *testing.T) {
 	t.Parallel()
 	address, _ := stub(t, func(c net.Conn) {
 		_, _ = io.WriteString(c, "HTTP/1.1 200 OK\r\nX-Session-Owner: n2\r\nContent-Type: text/plain; charset=utf-8\r\nContent-Length: 0\r\n\r\n")
 	})
-	one := start(t, elsewhere(address), nil)
-	if got := ask(t, "GET", "http://"+one.public+"/events", "", cliente); got.code != 200 || got.header.Get("Content-Type") != eventStream {
-		t.Errorf("%d %v", got.code, got.header)
+	first := start(t, ownedBy(address), nil)
+	if got := fetch(t, "GET", "http://"+first.public+"/events", "", cliente); got.code != 200 ||
+		got.header.Get("Content-Type") != eventStream {
+		t.Errorf("unexpected response: %d %v", got.code, got.header)
 	}
 }
 
-// A path that names the account has no arguments for its owner, so that the call goes by the stream.
-func TestCallsThatNameTheirAccountInThePath(t *testing.T) {
+// An account in the path doesn't become an argument, so the request can be forwarded as a frame.
+func TestAccountInThePathIsNotAnArgument(t *testing.T) {
 	t.Parallel()
-	one := owner(t, nil)
+	first := startOwner(t, nil)
 	for path, want := range map[string]string{"/api/session-manager/sessions/sender_51": "sender_51", "/api/whatsapp/51/status": "51"} {
-		a, part := one.table.Find([]byte("GET"), []byte(path))
+		a, part := first.table.Find([]byte("GET"), []byte(path))
 		q := &call.Call{Action: a, Cliente: 51}
 		if q.Part(part); len(q.Args) != 0 || !strings.Contains(q.Request(time.Second).URL.Path, want) {
 			t.Errorf("%s: %v, %s", path, q.Args, q.Request(time.Second).URL)
@@ -38,16 +40,16 @@ func TestCallsThatNameTheirAccountInThePath(t *testing.T) {
 }
 
 // A read returns by its deadline even if the session has just started and won't be READY for seconds.
-func TestReadsOfASessionThatBegins(t *testing.T) {
+func TestReadOfAStartingSessionMeetsItsDeadline(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		const limit = 50 * time.Millisecond
-		w := newWorld()
+		w := newFixture()
 		w.session = newFakeSession(account.Snapshot{State: account.Reconnecting, Since: time.Now()})
-		w.at[51] = account.OwnerLocation{PlacementMine: true} // the request starts the session
+		w.locations[51] = account.OwnerLocation{PlacementMine: true} // the request starts the session
 		r := newRouter(t, w, func(c *Config) { c.Limits.Look = limit })
 		defer func() { _ = r.Shutdown(t.Context()) }()
 		status, started := r.table.Route("GET /status"), time.Now()
-		got := r.serve(&call.Call{Action: status, Cliente: 51, Deadline: started.Add(r.cfg.Limits.of(status))})
+		got := r.serve(&call.Call{Action: status, Cliente: 51, Deadline: started.Add(r.cfg.Limits.timeout(status))})
 		if elapsed := time.Since(started); got.Status != 200 || elapsed > limit {
 			t.Errorf("got %d %s after %v, want 200 within %v", got.Status, got.Body, elapsed, limit)
 		}

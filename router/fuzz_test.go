@@ -13,33 +13,33 @@ import (
 	"session-manager/node/ownership"
 )
 
-// asked has the sessions of all clientes, and books whose are asked for.
-type asked struct {
-	*world
+// recordingDirectory has a session for every account, and records which ones are requested.
+type recordingDirectory struct {
+	*fixture
 	list []ownership.Cliente
 }
 
-func (a *asked) Locate(ownership.Cliente) account.OwnerLocation {
+func (a *recordingDirectory) Locate(ownership.Cliente) account.OwnerLocation {
 	return account.OwnerLocation{Owner: "n1", Mine: true}
 }
 
-func (a *asked) Running(c ownership.Cliente) (account.Session, ownership.Token, bool) {
+func (a *recordingDirectory) Running(c ownership.Cliente) (account.Session, ownership.Token, bool) {
 	a.list = append(a.list, c)
 	return a.session, ownership.Token{}, true
 }
 
-func (a *asked) Session(_ context.Context, c ownership.Cliente) (account.Session, ownership.Token, error) {
+func (a *recordingDirectory) Session(_ context.Context, c ownership.Cliente) (account.Session, ownership.Token, error) {
 	a.list = append(a.list, c)
 	return a.session, ownership.Token{}, nil
 }
 
-// once is a connection over which some bytes come, and which keeps the answer.
-type once struct {
-	repeated
-	answer bytes.Buffer
+// singleConn is an in-memory connection that delivers its input once and records the response.
+type singleConn struct {
+	replayConn
+	written bytes.Buffer
 }
 
-func (c *once) Read(b []byte) (int, error) {
+func (c *singleConn) Read(b []byte) (int, error) {
 	if len(c.request) == 0 {
 		return 0, io.EOF
 	}
@@ -48,10 +48,9 @@ func (c *once) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-func (c *once) Write(b []byte) (int, error) { return c.answer.Write(b) }
+func (c *singleConn) Write(b []byte) (int, error) { return c.written.Write(b) }
 
-// Whatever a caller writes, its key opens the sessions that it is for and no others, and nothing panics. `go test` runs
-// the seeds.
+// No request reaches an account that its key doesn't allow, and none causes a panic. `go test` runs the seeds.
 func FuzzRequest(f *testing.F) {
 	for _, seed := range []struct{ line, headers string }{
 		{"GET /status HTTP/1.1", "X-Cliente-Id: 52"},
@@ -69,28 +68,28 @@ func FuzzRequest(f *testing.F) {
 		f.Add(seed.line, seed.headers)
 	}
 	set, _, key := withKeys(f)
-	w := &asked{world: newWorld()}
+	w := &recordingDirectory{fixture: newFixture()}
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	r := start(f, w.world, func(c *Config) { c.Keys = set })
+	r := start(f, w.fixture, func(c *Config) { c.Keys = set })
 	r.Open(w)
 	f.Fuzz(func(t *testing.T, line, headers string) {
 		w.list = nil
-		c := &once{}
+		c := &singleConn{}
 		c.request = []byte(line + "\r\nHost: x\r\nX-API-Key: " + key + "\r\n" + headers + "\r\n\r\n")
-		_ = r.Router.edge.ServeConn(c) // its error says how the connection ended
+		_ = r.Router.edge.ServeConn(c) // the error only describes how the connection ended
 		for _, c := range w.list {
 			if c != 52 {
 				t.Errorf("%q %q reaches %s", line, headers, c)
 			}
 		}
-		if c.answer.Len() == 0 {
+		if c.written.Len() == 0 {
 			return
 		}
-		answer, err := http.ReadResponse(bufio.NewReader(&c.answer), nil)
+		resp, err := http.ReadResponse(bufio.NewReader(&c.written), nil)
 		if err != nil {
-			t.Fatalf("%q %q is answered by no HTTP: %v", line, headers, err)
+			t.Fatalf("%q %q: invalid HTTP response: %v", line, headers, err)
 		}
-		if answer.StatusCode == http.StatusInternalServerError && !strings.HasPrefix(line, "POST") {
+		if resp.StatusCode == http.StatusInternalServerError && !strings.HasPrefix(line, "POST") {
 			t.Errorf("%q %q panics", line, headers)
 		}
 	})

@@ -10,11 +10,11 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Bodies of requests about groups that say too little, too much or nonsense are refused, and the refusal names the field.
-func TestWrongChangesOfGroups(t *testing.T) {
+// A group request with a missing, unknown or invalid field is rejected, and the error names the field.
+func TestInvalidGroupRequestsNameTheField(t *testing.T) {
 	t.Parallel()
-	nodes := owned(t, func(command account.Command) error {
-		t.Errorf("carried out: %+v", command)
+	nodes := startPair(t, func(command account.Command) error {
+		t.Errorf("unexpected command %+v", command)
 		return nil
 	})
 	long := func(n int) string { return strings.Repeat("ñ", n) }
@@ -37,18 +37,18 @@ func TestWrongChangesOfGroups(t *testing.T) {
 		{"POST", "/groups/join", `{"code":"https://example.com/x"}`, "code"},
 		{"POST", "/groups/join", `[]`, "Body"},
 	} {
-		got := ask(t, c.method, "http://"+nodes[0].public+c.path, c.body, cliente)
+		got := fetch(t, c.method, "http://"+nodes[0].public+c.path, c.body, cliente)
 		if got.code != 400 || !strings.Contains(got.body, "INVALID_REQUEST") || !strings.Contains(got.body, c.names) {
-			t.Errorf("%s %s %.80s: %d %s, want a word about %s", c.method, c.path, c.body, got.code, got.body, c.names)
+			t.Errorf("%s %s %.80s: got %d %s, want 400 that mentions %s", c.method, c.path, c.body, got.code, got.body, c.names)
 		}
 	}
 }
 
-// The answer to a change says what became of each person, whichever node was asked.
-func TestWhatBecameOfPeople(t *testing.T) {
+// The response has a result for each person, through any node.
+func TestCreateGroupReportsEachMember(t *testing.T) {
 	t.Parallel()
 	at := time.Date(2026, 12, 1, 10, 0, 0, 0, time.UTC)
-	nodes := owned(t, func(command account.Command) error {
+	nodes := startPair(t, func(command account.Command) error {
 		c := command.(*account.CreateGroup)
 		if c.Key != "k" || *c.Subject != "Orders" || fmt.Sprint(c.People) != "[5492 93@lid]" || !c.Invite || c.BodyHash == [32]byte{} {
 			t.Errorf("%+v", c)
@@ -63,34 +63,33 @@ func TestWhatBecameOfPeople(t *testing.T) {
 		`{"phone":null,"lid":"93@lid","ok":false,"code":403,"reason":"PRIVACY",` +
 		`"invite":{"message_id":"3EB0","expires_at":"2026-12-01T10:00:00.000Z"}}]}`
 	for _, node := range nodes {
-		got := ask(t, "POST", "http://"+node.public+"/groups", `{"subject":"Orders","participants":[5492,"93@lid"],"invite":true}`, cliente,
+		got := fetch(t, "POST", "http://"+node.public+"/groups", `{"subject":"Orders","participants":[5492,"93@lid"],"invite":true}`, cliente,
 			"Idempotency-Key: k")
 		if got.code != 201 || !strings.HasSuffix(got.body, want) || got.header.Get("Idempotent-Replayed") != "true" {
-			t.Errorf("%d %s", got.code, got.body)
+			t.Errorf("unexpected response: %d %s", got.code, got.body)
 		}
 	}
 }
 
-// An answer says if it is that of an earlier request under the same key.
-func TestARepeatedChangeOfMembersSaysSo(t *testing.T) {
+func TestReplayedMemberChangeIsMarked(t *testing.T) {
 	t.Parallel()
-	for _, node := range owned(t, func(command account.Command) error {
+	for _, node := range startPair(t, func(command account.Command) error {
 		command.(*account.ChangeMembers).Replayed = true
 		return nil
 	}) {
-		got := ask(t, "POST", "http://"+node.public+"/groups/12@g.us/participants", `{"action":"add","participants":["5492"]}`, cliente,
+		got := fetch(t, "POST", "http://"+node.public+"/groups/12@g.us/participants", `{"action":"add","participants":["5492"]}`, cliente,
 			"Idempotency-Key: k")
 		if got.code != 200 || got.header.Get("Idempotent-Replayed") != "true" {
-			t.Errorf("%d %s %v", got.code, got.body, got.header)
+			t.Errorf("unexpected response: %d %s %v", got.code, got.body, got.header)
 		}
 	}
 }
 
-// A refusal says which fields were changed before, how long WhatsApp wants to be left alone, and whether anything may have been done.
-func TestRefusedChangesOfGroups(t *testing.T) {
+// An error shows which fields were already changed, WhatsApp's backoff, and whether the outcome is unknown.
+func TestFailedGroupChangeListsAppliedFields(t *testing.T) {
 	t.Parallel()
 	var why error
-	nodes := owned(t, func(command account.Command) error {
+	nodes := startPair(t, func(command account.Command) error {
 		command.(*account.ChangeGroup).Applied = []string{"subject", "announce"}
 		return why
 	})
@@ -108,7 +107,7 @@ func TestRefusedChangesOfGroups(t *testing.T) {
 	} {
 		why = c.err
 		for _, node := range nodes {
-			got := ask(t, "PATCH", "http://"+node.public+"/groups/12@g.us", `{"subject":"x","announce":true,"locked":true}`, cliente)
+			got := fetch(t, "PATCH", "http://"+node.public+"/groups/12@g.us", `{"subject":"x","announce":true,"locked":true}`, cliente)
 			if got.code != c.status || !strings.Contains(got.body, c.code) || !strings.HasSuffix(got.body, `,"applied":["subject","announce"]}`) ||
 				got.header.Get("Retry-After") != c.retryAfter {
 				t.Errorf("%v: %d %s, Retry-After %s", c.err, got.code, got.body, got.header.Get("Retry-After"))

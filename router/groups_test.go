@@ -12,37 +12,37 @@ import (
 	"session-manager/node/account"
 )
 
-// commanded is a session that a test answers for.
-type commanded struct {
+// funcSession is a session whose commands the test handles.
+type funcSession struct {
 	*fakeSession
 	do func(account.Command) error
 }
 
-func (c *commanded) Do(_ context.Context, command account.Command) error { return c.do(command) }
+func (c *funcSession) Do(_ context.Context, command account.Command) error { return c.do(command) }
 
-// owned starts a node that owns an account, and another one, which callers may ask, too.
-func owned(t *testing.T, do func(account.Command) error) []*running {
-	owning, asking := newWorld(), newWorld()
-	owning.session = &commanded{newFakeSession(account.Snapshot{State: account.Ready}), do}
-	owner := start(t, owning, nil)
-	owning.move(51, account.OwnerLocation{Owner: "n1", Mine: true})
-	other := start(t, asking, func(c *Config) { c.Node = "n2" })
-	asking.move(51, account.OwnerLocation{Owner: "n1", Address: owner.peer})
-	return []*running{owner, other}
+// startPair starts a node that owns account 51 and handles its commands with do, and a node that forwards to it.
+func startPair(t *testing.T, do func(account.Command) error) []*testNode {
+	ownerFixture, otherFixture := newFixture(), newFixture()
+	ownerFixture.session = &funcSession{newFakeSession(account.Snapshot{State: account.Ready}), do}
+	owner := start(t, ownerFixture, nil)
+	ownerFixture.move(51, account.OwnerLocation{Owner: "n1", Mine: true})
+	other := start(t, otherFixture, func(c *Config) { c.Node = "n2" })
+	otherFixture.move(51, account.OwnerLocation{Owner: "n1", Address: owner.peer})
+	return []*testNode{owner, other}
 }
 
-// Any node lists groups, and hands on all that the caller has asked for.
-func TestGroups(t *testing.T) {
+// Any node lists groups, and forwards all query parameters.
+func TestListGroups(t *testing.T) {
 	t.Parallel()
 	ana := account.Someone{Phone: "5492", LID: "92@lid"}
 	at := time.Date(2026, 12, 1, 10, 0, 0, 0, time.UTC)
-	nodes := owned(t, func(command account.Command) error {
+	nodes := startPair(t, func(command account.Command) error {
 		c := command.(*account.ListGroups)
 		if got := fmt.Sprint(c.After, c.Limit, c.WithMembers, c.Refresh); got == "12-3@g.us7 false true" {
 			c.Groups = []account.Group{{ID: "13@g.us"}}
 			return nil
 		} else if got != "50 true false" {
-			t.Errorf("asked for %s", got)
+			t.Errorf("got the parameters %s", got)
 		}
 		c.Next, c.Complete, c.AsOf = "12-3@g.us", true, at
 		c.Groups = []account.Group{{ID: "12-3@g.us", Subject: "Orders", Owner: ana, Role: account.IsAdmin, Size: 2, Locked: true, CreatedAt: at,
@@ -56,16 +56,16 @@ func TestGroups(t *testing.T) {
 		`{"phone":null,"lid":"93@lid","jid":"93@lid","role":"member"}]}],` +
 		`"next_cursor":"12-3","complete":true,"as_of":"2026-12-01T10:00:00.000Z"}`
 	for _, node := range nodes {
-		if got := ask(t, "GET", "http://"+node.public+"/groups", "", cliente); got.code != 200 || got.body != first {
-			t.Errorf("%d %s", got.code, got.body)
+		if got := fetch(t, "GET", "http://"+node.public+"/groups", "", cliente); got.code != 200 || got.body != first {
+			t.Errorf("unexpected response: %d %s", got.code, got.body)
 		}
-		got := ask(t, "GET", "http://"+node.public+"/groups?limit=7&cursor=12-3&exclude=participants&refresh=true", "", cliente)
+		got := fetch(t, "GET", "http://"+node.public+"/groups?limit=7&cursor=12-3&exclude=participants&refresh=true", "", cliente)
 		if got.code != 200 || !strings.Contains(got.body, `"id":"13@g.us"`) || strings.Contains(got.body, `participants`) ||
 			!strings.Contains(got.body, `"next_cursor":null`) {
-			t.Errorf("%d %s", got.code, got.body)
+			t.Errorf("unexpected response: %d %s", got.code, got.body)
 		}
 		for _, wrong := range []string{"limit=0", "limit=501", "limit=x", "cursor=x", "cursor=1@g.us", "exclude=members", "refresh=1", "page=2"} {
-			got := ask(t, "GET", "http://"+node.public+"/groups?"+wrong, "", cliente)
+			got := fetch(t, "GET", "http://"+node.public+"/groups?"+wrong, "", cliente)
 			if got.code != 400 || !strings.Contains(got.body, "INVALID_REQUEST") {
 				t.Errorf("%s: %d %s", wrong, got.code, got.body)
 			}
@@ -73,15 +73,15 @@ func TestGroups(t *testing.T) {
 	}
 }
 
-// An owner can answer other nodes about any group, and a page with too many long descriptions ends early.
-func TestLongAnswersAboutGroups(t *testing.T) {
+// The largest group fits in a response between nodes, and a page with many long descriptions ends early.
+func TestLargeGroupResponses(t *testing.T) {
 	t.Parallel()
 	long := account.Group{ID: "12@g.us", Members: make([]account.Member, 20_000)}
 	for i := range long.Members {
 		who := account.Someone{Phone: fmt.Sprint(549110000000000 + i), LID: fmt.Sprint(100000000000000+i, "@lid")}
 		long.Members[i] = account.Member{Someone: who, Role: account.IsMember}
 	}
-	nodes := owned(t, func(command account.Command) error {
+	nodes := startPair(t, func(command account.Command) error {
 		switch c := command.(type) {
 		case *account.ReadGroup:
 			c.Group = long
@@ -93,7 +93,7 @@ func TestLongAnswersAboutGroups(t *testing.T) {
 		return nil
 	})
 	for _, node := range nodes {
-		got := ask(t, "GET", "http://"+node.public+"/groups/12@g.us", "", cliente)
+		got := fetch(t, "GET", "http://"+node.public+"/groups/12@g.us", "", cliente)
 		if got.code != 200 || strings.Count(got.body, `"role":"member"`) != len(long.Members) {
 			t.Errorf("%d, %d bytes", got.code, len(got.body))
 		}
@@ -101,7 +101,7 @@ func TestLongAnswersAboutGroups(t *testing.T) {
 			Groups []struct{ ID string }
 			Next   string `json:"next_cursor"`
 		}
-		got = ask(t, "GET", "http://"+node.public+"/groups?limit=500", "", cliente)
+		got = fetch(t, "GET", "http://"+node.public+"/groups?limit=500", "", cliente)
 		if err := json.Unmarshal([]byte(got.body), &page); err != nil || len(got.body) > 1<<20+1000 || len(page.Groups) < 50 ||
 			page.Groups[len(page.Groups)-1].ID != page.Next+"@g.us" {
 			t.Errorf("%d, %d bytes, %d groups, next %s, %v", got.code, len(got.body), len(page.Groups), page.Next, err)
@@ -109,18 +109,18 @@ func TestLongAnswersAboutGroups(t *testing.T) {
 	}
 }
 
-// A link to a group may be pasted whole, in the forms in which apps share it.
-func TestALinkToAGroupMayBePastedWhole(t *testing.T) {
+// An invite link is accepted in all the forms in which apps share it.
+func TestInviteLinkForms(t *testing.T) {
 	t.Parallel()
 	var code string
-	nodes := owned(t, func(command account.Command) error {
+	nodes := startPair(t, func(command account.Command) error {
 		c := command.(*account.PreviewGroup)
 		code, c.Group = c.Code, account.Group{ID: "12@g.us"}
 		return nil
 	})
-	preview := func(node *running, link string) answer {
+	preview := func(node *testNode, link string) response {
 		code = ""
-		return ask(t, "GET", "http://"+node.public+"/groups/invite/"+url.PathEscape(link), "", cliente)
+		return fetch(t, "GET", "http://"+node.public+"/groups/invite/"+url.PathEscape(link), "", cliente)
 	}
 	for _, node := range nodes {
 		for _, link := range []string{"AbCdEfGhIjKlMnOpQrStUv", "https://chat.whatsapp.com/AbCdEfGhIjKlMnOpQrStUv",
@@ -138,11 +138,11 @@ func TestALinkToAGroupMayBePastedWhole(t *testing.T) {
 	}
 }
 
-// One group, its link and who waits before it are read by its JID.
-func TestOneGroup(t *testing.T) {
+// A group, its invite link and its join requests are read by the group's JID.
+func TestReadGroup(t *testing.T) {
 	t.Parallel()
-	var refuse error
-	nodes := owned(t, func(command account.Command) error {
+	var failure error
+	nodes := startPair(t, func(command account.Command) error {
 		switch c := command.(type) {
 		case *account.ReadGroup:
 			c.Group = account.Group{ID: c.ID, Members: []account.Member{}}
@@ -151,7 +151,7 @@ func TestOneGroup(t *testing.T) {
 		case *account.ListRequests:
 			c.Requests = []account.JoinRequest{{Someone: account.Someone{LID: "93@lid"}}}
 		}
-		return refuse
+		return failure
 	})
 	for path, want := range map[string]string{
 		"":          `"id":"12@g.us"`,
@@ -159,27 +159,27 @@ func TestOneGroup(t *testing.T) {
 		"/requests": `{"requests":[{"phone":null,"lid":"93@lid","jid":"93@lid","requested_at":null}]}`,
 	} {
 		for _, node := range nodes {
-			got := ask(t, "GET", "http://"+node.public+"/groups/12@g.us"+path, "", cliente)
+			got := fetch(t, "GET", "http://"+node.public+"/groups/12@g.us"+path, "", cliente)
 			if got.code != 200 || !strings.Contains(got.body, want) {
 				t.Errorf("%s: %d %s", path, got.code, got.body)
 			}
 		}
 		for _, c := range []struct {
-			err        error
-			code       int
-			says, wait string
+			err            error
+			code           int
+			wantText, wait string
 		}{
 			{&account.Refusal{Code: 429, Backoff: 41500 * time.Millisecond}, 429, `"WHATSAPP_RATE_LIMITED"`, "42"},
 			{account.ErrNotAdmin, 403, `"NOT_ADMIN"`, ""}, {account.ErrGroupUnknown, 404, `"GROUP_UNKNOWN"`, ""},
 			{account.ErrNotInGroup, 403, "not in the group", ""}, {account.ErrInviteRevoked, 410, `"INVITE_REVOKED"`, ""},
 			{account.ErrInvalidRecipient, 400, `"INVALID_RECIPIENT"`, ""}, {account.ErrNoAnswer, 503, `"WHATSAPP_UNAVAILABLE"`, "1"},
 		} {
-			refuse = c.err
-			got := ask(t, "GET", "http://"+nodes[0].public+"/groups/12@g.us"+path, "", cliente)
-			if got.code != c.code || !strings.Contains(got.body, c.says) || got.header.Get("Retry-After") != c.wait {
+			failure = c.err
+			got := fetch(t, "GET", "http://"+nodes[0].public+"/groups/12@g.us"+path, "", cliente)
+			if got.code != c.code || !strings.Contains(got.body, c.wantText) || got.header.Get("Retry-After") != c.wait {
 				t.Errorf("%s, %v: %d %s %v", path, c.err, got.code, got.body, got.header)
 			}
 		}
-		refuse = nil
+		failure = nil
 	}
 }

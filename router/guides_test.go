@@ -8,13 +8,12 @@ import (
 	"testing"
 )
 
-// TestGuidesNameRoutesThatAreThere looks at the last column of the tables in deploy/moving-in, which have our routes beside those of other
-// gateways.
-func TestGuidesNameRoutesThatAreThere(t *testing.T) {
+// The tables in deploy/moving-in map other gateways' routes to ours, which are in the last column.
+func TestMigrationGuidesNameExistingRoutes(t *testing.T) {
 	t.Parallel()
 	parameter := regexp.MustCompile(`\{\w+(\.\.\.)?\}`)
 	served := make(map[string]bool)
-	for _, a := range start(t, newWorld(), nil).actions() {
+	for _, a := range start(t, newFixture(), nil).actions() {
 		method, path, _ := strings.Cut(parameter.ReplaceAllString(a.Route, "*"), " ")
 		served[path], served[method+" "+path] = true, true
 	}

@@ -125,12 +125,12 @@ func TestRequestHashesNeverChange(t *testing.T) {
 		want[name] = hash
 	}
 	session := newFakeSession(account.Snapshot{State: account.Ready})
-	node := owner(t, nil)
-	node.world.session = session
+	node := startOwner(t, nil)
+	node.fixture.session = session
 	for _, request := range pinnedRequests() {
 		method, path, _ := strings.Cut(request.route, " ")
 		before := len(session.messages())
-		a := ask(t, method, "http://"+node.public+path, request.body, cliente, "Content-Type: "+request.contentType,
+		a := fetch(t, method, "http://"+node.public+path, request.body, cliente, "Content-Type: "+request.contentType,
 			"Idempotency-Key: "+request.name)
 		sent := session.messages()[before:]
 		if len(sent) != 1 {

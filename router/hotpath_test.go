@@ -18,37 +18,37 @@ import (
 	"session-manager/node/ownership"
 )
 
-// What the request path costs. Callers and peers of these tests speak HTTP as bytes, and
-// allocate nothing, so that what is counted is the router's own.
+// These tests measure the cost of the request path. Their clients and peers use raw bytes and don't allocate, so only
+// the router's allocations are counted.
 
-// wire is a caller's connection that stands.
-type wire struct {
+// rawClient is a keep-alive connection that doesn't allocate.
+type rawClient struct {
 	net.Conn
 	buffer [4096]byte
 }
 
-func dialWire(tb testing.TB, address string) *wire {
+func dialRaw(tb testing.TB, address string) *rawClient {
 	tb.Helper()
 	c, err := net.Dial("tcp", address)
 	if err != nil {
 		tb.Fatal(err)
 	}
 	tb.Cleanup(func() { _ = c.Close() })
-	return &wire{Conn: c}
+	return &rawClient{Conn: c}
 }
 
-// ask makes a request and returns the answer, which is gone at the next one.
-func (w *wire) ask(request []byte) ([]byte, error) {
+// roundTrip sends a request and returns the response, which is valid until the next call.
+func (w *rawClient) roundTrip(request []byte) ([]byte, error) {
 	if _, err := w.Write(request); err != nil {
 		return nil, err
 	}
-	return w.answer()
+	return w.readMessage()
 }
 
 var lengthHeader = []byte("Content-Length: ")
 
-// answer reads one message of at most the buffer's size.
-func (w *wire) answer() ([]byte, error) {
+// readMessage reads one HTTP message, which must fit in the buffer.
+func (w *rawClient) readMessage() ([]byte, error) {
 	for have := 0; have < len(w.buffer); {
 		n, err := w.Read(w.buffer[have:])
 		if err != nil {
@@ -62,7 +62,7 @@ func (w *wire) answer() ([]byte, error) {
 	return nil, io.ErrShortBuffer
 }
 
-// messageEnd is how long the message is, whose head begins b; 0: not known yet.
+// messageEnd returns the length of the HTTP message that starts in b, or 0 if its header is incomplete.
 func messageEnd(b []byte) int {
 	head := bytes.Index(b, []byte("\r\n\r\n"))
 	if head < 0 {
@@ -80,12 +80,12 @@ func messageEnd(b []byte) int {
 	return head + 4 + length
 }
 
-// statusAnswer is as an owner gives it.
-const statusAnswer = `{"cliente_id":51,"connected":true,"state":"READY","status":"READY","reconnection_attempts":0,` +
+// statusBody is an owner's response to GET /status.
+const statusBody = `{"cliente_id":51,"connected":true,"state":"READY","status":"READY","reconnection_attempts":0,` +
 	`"max_reconnection_attempts":3,"can_send_messages":true,"needs_qr":false,"is_recoverable":false,` +
 	`"recommended_action":"Session operational - can send messages","qr_code_base64":null}`
 
-// constantPeer gives every request the same answer on a stream.
+// constantPeer starts a peer that sends the same response to every frame.
 func constantPeer(tb testing.TB) (address string) {
 	tb.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -101,7 +101,7 @@ func constantPeer(tb testing.TB) (address string) {
 			}
 			go func() {
 				defer c.Close()
-				if request, err := (&wire{Conn: c}).answer(); err == nil && bytes.HasPrefix(request, []byte("GET /calls ")) {
+				if request, err := (&rawClient{Conn: c}).readMessage(); err == nil && bytes.HasPrefix(request, []byte("GET /calls ")) {
 					constantStream(c)
 				}
 			}()
@@ -110,29 +110,29 @@ func constantPeer(tb testing.TB) (address string) {
 	return l.Addr().String()
 }
 
-// constantStream answers frames, which package peer describes.
+// constantStream responds to frames, in the format of package peer.
 func constantStream(c net.Conn) {
 	if _, err := c.Write([]byte("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")); err != nil {
 		return
 	}
-	answer := append(make([]byte, 8), 0, 200, 3)
+	resp := append(make([]byte, 8), 0, 200, 3)
 	for _, h := range [][2]string{{"Content-Type", "application/json; charset=utf-8"}, {"X-Session-Owner", "n2"}, {"X-Session-Epoch", "1.7"}} {
-		answer = append(append(answer, byte(len(h[0]))), h[0]...)
-		answer = append(append(answer, 0, byte(len(h[1]))), h[1]...)
+		resp = append(append(resp, byte(len(h[0]))), h[0]...)
+		resp = append(append(resp, 0, byte(len(h[1]))), h[1]...)
 	}
-	answer = append(answer, statusAnswer...)
-	binary.BigEndian.PutUint32(answer, uint32(len(answer)-8))
+	resp = append(resp, statusBody...)
+	binary.BigEndian.PutUint32(resp, uint32(len(resp)-8))
 	in, out := bufio.NewReader(c), bufio.NewWriter(c)
 	for {
 		head, err := in.Peek(8)
 		if err != nil {
 			return
 		}
-		copy(answer[4:], head[4:])
+		copy(resp[4:], head[4:])
 		if _, err := in.Discard(8 + int(binary.BigEndian.Uint32(head))); err != nil {
 			return
 		}
-		_, _ = out.Write(answer) // where it fails, so does Flush
+		_, _ = out.Write(resp) // an error also fails Flush
 		if in.Buffered() > 0 {
 			continue
 		}
@@ -142,7 +142,7 @@ func constantStream(c net.Conn) {
 	}
 }
 
-// hotRequests are what is asked for most, as a caller behind a load balancer sends it.
+// hotRequests are the most frequent requests, as they arrive through a load balancer.
 var hotRequests = map[string][]byte{
 	"status": []byte("GET /status HTTP/1.1\r\nHost: 127.0.0.1:3001\r\nUser-Agent: hub/1.0\r\nAccept: */*\r\nX-Cliente-Id: " +
 		"51\r\nX-Forwarded-For: 10.0.0.1\r\n\r\n"),
@@ -151,22 +151,22 @@ var hotRequests = map[string][]byte{
 		strconv.Itoa(len(body)) + "\r\nIdempotency-Key: order-7\r\nX-Cliente-Id: 51\r\nX-Forwarded-For: 10.0.0.1\r\n\r\n" + body),
 }
 
-// forwarding is a router that forwards what is asked of it.
-func forwarding(tb testing.TB) *running {
+// startForwarder starts a router that forwards account 51 to a constantPeer.
+func startForwarder(tb testing.TB) *testNode {
 	address := constantPeer(tb)
-	r := start(tb, elsewhere(address), nil)
-	if _, err := dialWire(tb, r.public).ask(hotRequests["status"]); err != nil {
+	r := start(tb, ownedBy(address), nil)
+	if _, err := dialRaw(tb, r.public).roundTrip(hotRequests["status"]); err != nil {
 		tb.Fatal(err)
 	}
-	testwait.Eventually(tb, "a stream stands", func() bool { return r.toNodes.Streams(address) })
+	testwait.Eventually(tb, "a stream to the peer", func() bool { return r.peerClient.Streams(address) })
 	return r
 }
 
-// owning is a router that serves it.
-func owning(tb testing.TB) *running {
-	w := newWorld()
+// startLocal starts a router that serves account 51 itself.
+func startLocal(tb testing.TB) *testNode {
+	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true, Epoch: ownership.Token{Generation: 1, Revision: 7}, Placement: "n1",
+	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true, Epoch: ownership.Token{Generation: 1, Revision: 7}, Placement: "n1",
 		PlacementMine: true}
 	return start(tb, w, nil)
 }
@@ -196,15 +196,15 @@ func TestMemoryUseWithoutRaceDetector(t *testing.T) {
 	}
 }
 
-// A forwarded request costs its node few allocations: the collector's work is what makes p99.
+// Allocations cause garbage collection, which dominates the p99 latency.
 func TestForwardingAllocatesLittle(t *testing.T) {
 	skipUnderRace(t)
-	r := forwarding(t)
+	r := startForwarder(t)
 	for name, request := range hotRequests {
-		w := dialWire(t, r.public)
+		w := dialRaw(t, r.public)
 		n := testing.AllocsPerRun(2000, func() {
-			if answer, err := w.ask(request); err != nil || !bytes.HasSuffix(answer, []byte(statusAnswer)) {
-				t.Fatal(err, string(answer))
+			if resp, err := w.roundTrip(request); err != nil || !bytes.HasSuffix(resp, []byte(statusBody)) {
+				t.Fatal(err, string(resp))
 			}
 		})
 		if n > 5 {
@@ -215,32 +215,32 @@ func TestForwardingAllocatesLittle(t *testing.T) {
 
 func BenchmarkForward(b *testing.B) {
 	for _, name := range []string{"status", "send"} {
-		b.Run(name, func(b *testing.B) { benchmarkHot(b, forwarding(b), hotRequests[name]) })
+		b.Run(name, func(b *testing.B) { benchmarkHot(b, startForwarder(b), hotRequests[name]) })
 	}
 }
 
-func BenchmarkStatus(b *testing.B) { benchmarkHot(b, owning(b), hotRequests["status"]) }
+func BenchmarkStatus(b *testing.B) { benchmarkHot(b, startLocal(b), hotRequests["status"]) }
 
-// A text in the shape of the Cloud API costs little more than one by the product's own.
+// BenchmarkText compares sending a text in the native format and in the Cloud API's.
 func BenchmarkText(b *testing.B) {
 	cloud := `{"messaging_product":"whatsapp","recipient_type":"individual","to":"5491100000001","type":"text",` +
 		`"text":{"preview_url":false,"body":"hola"}}`
 	for path, body := range map[string]string{"/send": `{"to":"5491100000001","message":"hola"}`, "/v22.0/51/messages": cloud} {
 		b.Run(path, func(b *testing.B) {
-			benchmarkHot(b, owning(b), fmt.Appendf(nil, "POST %s HTTP/1.1\r\nHost: 127.0.0.1:3001\r\nX-Cliente-Id: 51\r\n"+
+			benchmarkHot(b, startLocal(b), fmt.Appendf(nil, "POST %s HTTP/1.1\r\nHost: 127.0.0.1:3001\r\nX-Cliente-Id: 51\r\n"+
 				"Content-Length: %d\r\n\r\n%s", path, len(body), body))
 		})
 	}
 }
 
-// benchmarkHot has several callers at once: a stream is the cheaper the more there are.
-func benchmarkHot(b *testing.B, r *running, request []byte) {
+// benchmarkHot uses many concurrent clients, because a peer stream gets cheaper per request as their number grows.
+func benchmarkHot(b *testing.B, r *testNode, request []byte) {
 	b.ReportAllocs()
 	b.SetParallelism(16)
 	b.RunParallel(func(pb *testing.PB) {
-		w := dialWire(b, r.public)
+		w := dialRaw(b, r.public)
 		for pb.Next() {
-			if _, err := w.ask(request); err != nil {
+			if _, err := w.roundTrip(request); err != nil {
 				b.Error(err)
 				return
 			}
@@ -248,12 +248,12 @@ func benchmarkHot(b *testing.B, r *running, request []byte) {
 	})
 }
 
-// BenchmarkAnswer is what an owner's answer costs without the kernel: its instructions can be counted.
-func BenchmarkAnswer(b *testing.B) {
-	r := owning(b)
+// BenchmarkServeInMemory measures an owner's response without system calls, so that its instructions can be counted.
+func BenchmarkServeInMemory(b *testing.B) {
+	r := startLocal(b)
 	b.ReportAllocs()
 	b.ResetTimer()
-	if err := r.Router.edge.ServeConn(&repeated{request: hotRequests["status"], left: b.N}); err != nil {
+	if err := r.Router.edge.ServeConn(&replayConn{request: hotRequests["status"], left: b.N}); err != nil {
 		b.Fatal(err)
 	}
 }

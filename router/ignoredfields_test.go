@@ -17,9 +17,9 @@ const (
 // sendingNodes returns the URLs of an owner and of a node that forwards to it, and the owner's session.
 func sendingNodes(t *testing.T) ([]string, *fakeSession) {
 	session := newFakeSession(account.Snapshot{State: account.Ready})
-	local := owner(t, nil)
-	local.world.session = session
-	return []string{"http://" + local.public, "http://" + start(t, elsewhere(local.peer), nil).public}, session
+	local := startOwner(t, nil)
+	local.fixture.session = session
+	return []string{"http://" + local.public, "http://" + start(t, ownedBy(local.peer), nil).public}, session
 }
 
 func sendBody(fields string) string { return `{"to":"5491100000002",` + fields + `}` }
@@ -50,13 +50,13 @@ func TestDroppedPartsAreRejectedExceptInRetries(t *testing.T) {
 		for j, node := range nodes {
 			key, before := fmt.Sprintf("Idempotency-Key: %d-%d", i, j), len(session.messages())
 			for _, header := range []string{key, "X-Without: key"} {
-				a := ask(t, "POST", node+row.path, sendBody(row.fields), cliente, header)
+				a := fetch(t, "POST", node+row.path, sendBody(row.fields), cliente, header)
 				if a.code != 400 || !strings.Contains(a.body, row.want) || len(session.messages()) > before {
 					t.Fatalf("%s at node %d: %d %s", row.fields, j, a.code, a.body)
 				}
 			}
-			ask(t, "POST", node+row.path, sendBody(row.sentAs), cliente, key)
-			a := ask(t, "POST", node+row.path, sendBody(row.fields), cliente, key)
+			fetch(t, "POST", node+row.path, sendBody(row.sentAs), cliente, key)
+			a := fetch(t, "POST", node+row.path, sendBody(row.fields), cliente, key)
 			if sent := session.messages()[before:]; a.code != 200 || len(sent) != 2 || sent[0].BodyHash != sent[1].BodyHash {
 				t.Errorf("the retry of %s at node %d: %d %s", row.fields, j, a.code, a.body)
 			}
@@ -69,9 +69,9 @@ func TestCaptionsThatPhonesDoNotShowAreRejected(t *testing.T) {
 	nodes, session := sendingNodes(t)
 	for _, kind := range []string{"audio", "voice", "sticker"} {
 		upload, multipart := form([]byte("sound"), "to=5491100000002", "type="+kind, "caption=listen")
-		for _, a := range []answer{
-			ask(t, "POST", nodes[0]+nativeSend, sendBody(`"type":"`+kind+`","file":{"url":`+someURL+`},"caption":"listen"`), cliente),
-			ask(t, "POST", nodes[1]+nativeSend, upload, cliente, multipart),
+		for _, a := range []response{
+			fetch(t, "POST", nodes[0]+nativeSend, sendBody(`"type":"`+kind+`","file":{"url":`+someURL+`},"caption":"listen"`), cliente),
+			fetch(t, "POST", nodes[1]+nativeSend, upload, cliente, multipart),
 		} {
 			if a.code != 400 || !strings.Contains(a.body, "no caption on type "+kind) || len(session.messages()) > 0 {
 				t.Errorf("%s: %d %s", kind, a.code, a.body)
@@ -112,17 +112,17 @@ func TestIgnoredFieldsAreNamed(t *testing.T) {
 			`"action":{"buttons":[{"type":"reply","reply":{"id":"b","title":"c","icon":"d"}}]}}`, "interactive.action.buttons.reply.icon"},
 	} {
 		for i, node := range nodes {
-			a := ask(t, "POST", node+row.path, sendBody(row.fields), cliente)
+			a := fetch(t, "POST", node+row.path, sendBody(row.fields), cliente)
 			if got := a.header.Get("X-Ignored-Fields"); a.code != 200 || got != row.want {
 				t.Errorf("%.200s at node %d: %d %s, ignored %q, want %q", row.fields, i, a.code, a.body, got, row.want)
 			}
 		}
 	}
-	if a := ask(t, "POST", nodes[0]+"/v22.0/51", `{"pin":"123456"}`); a.header.Get("X-Ignored-Fields") != "pin" {
+	if a := fetch(t, "POST", nodes[0]+"/v22.0/51", `{"pin":"123456"}`); a.header.Get("X-Ignored-Fields") != "pin" {
 		t.Errorf("a setting that does not exist here: %d %v", a.code, a.header)
 	}
 	upload, multipart := form([]byte("picture"), "to=5491100000002", "type=image", "filename=b.png")
-	if a := ask(t, "POST", nodes[1]+nativeSend, upload, cliente, multipart); a.header.Get("X-Ignored-Fields") != "filename" {
+	if a := fetch(t, "POST", nodes[1]+nativeSend, upload, cliente, multipart); a.header.Get("X-Ignored-Fields") != "filename" {
 		t.Errorf("a forwarded form: %d %v", a.code, a.header)
 	}
 }
@@ -130,10 +130,10 @@ func TestIgnoredFieldsAreNamed(t *testing.T) {
 func TestPagesCanReadIgnoredFields(t *testing.T) {
 	t.Parallel()
 	const page = "https://hub.example"
-	node := owner(t, func(c *Config) { c.Origins.Pages = []string{page} })
-	a := ask(t, "POST", "http://"+node.public+nativeSend, sendBody(`"message":"a","tag":1`), cliente, "Origin: "+page)
+	node := startOwner(t, func(c *Config) { c.Origins.Pages = []string{page} })
+	a := fetch(t, "POST", "http://"+node.public+nativeSend, sendBody(`"message":"a","tag":1`), cliente, "Origin: "+page)
 	if a.header.Get("X-Ignored-Fields") != "tag" || !strings.Contains(a.header.Get("Access-Control-Expose-Headers"), "X-Ignored-Fields") {
-		t.Errorf("%d %v", a.code, a.header)
+		t.Errorf("unexpected response: %d %v", a.code, a.header)
 	}
 }
 
@@ -144,10 +144,10 @@ func TestMisplacedFilesAreExplained(t *testing.T) {
 	misnamed, misnamedHeader := form([]byte("report"), "to=5491100000002", "type=document", "document="+strings.Repeat("x", 600<<10))
 	dataURL := sendBody(`"type":"image","file":{"url":"data:image/png;base64,AAAA"}`)
 	for _, node := range nodes {
-		for want, a := range map[string]answer{
-			"file needs the type":           ask(t, "POST", node+nativeSend, untyped, cliente, untypedHeader),
-			`part \"document\" is too long`: ask(t, "POST", node+nativeSend, misnamed, cliente, misnamedHeader),
-			"belongs in data":               ask(t, "POST", node+nativeSend, dataURL, cliente),
+		for want, a := range map[string]response{
+			"file needs the type":           fetch(t, "POST", node+nativeSend, untyped, cliente, untypedHeader),
+			`part \"document\" is too long`: fetch(t, "POST", node+nativeSend, misnamed, cliente, misnamedHeader),
+			"belongs in data":               fetch(t, "POST", node+nativeSend, dataURL, cliente),
 		} {
 			if a.code != 400 || !strings.Contains(a.body, want) {
 				t.Errorf("got %d %s, want %s", a.code, a.body, want)

@@ -9,7 +9,7 @@ import (
 	"session-manager/router/keys"
 )
 
-// A key learns what it allows, and how to call the routes that it is for. One for metrics alone reads those and nothing else.
+// A key can read its own grants and the OpenAPI document, unless its only scope is metrics.
 func TestKeyShowsWhatItAllows(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
@@ -19,10 +19,10 @@ func TestKeyShowsWhatItAllows(t *testing.T) {
 		`{"name":"ops","clientes":"*","scopes":"read,operator","expires_at":null}`: {Name: "ops", All: true, Scopes: keys.Read | keys.Operator},
 		"": {Name: "prometheus", All: true, Scopes: keys.Metrics},
 	}
-	made := make(map[string]string)
+	apiKeys := make(map[string]string)
 	for want, g := range grants {
 		var err error
-		if made[want], err = keys.MakeFor(file, g); err != nil {
+		if apiKeys[want], err = keys.MakeFor(file, g); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -30,32 +30,32 @@ func TestKeyShowsWhatItAllows(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := start(t, newWorld(), func(c *Config) { c.Keys = set })
-	for want, key := range made {
+	r := start(t, newFixture(), func(c *Config) { c.Keys = set })
+	for want, key := range apiKeys {
 		status := 200
 		if want == "" {
 			status = 403
 		}
-		if got := ask(t, "GET", "http://"+r.public+"/key", "", "X-API-Key: "+key); got.code != status || !strings.Contains(got.body, want) {
-			t.Errorf("%d %s, want %d %s", got.code, got.body, status, want)
+		if got := fetch(t, "GET", "http://"+r.public+"/key", "", "X-API-Key: "+key); got.code != status || !strings.Contains(got.body, want) {
+			t.Errorf("got %d %s, want %d %s", got.code, got.body, status, want)
 		}
-		if got := ask(t, "GET", "http://"+r.public+"/openapi.yaml", "", "X-API-Key: "+key); got.code != status {
+		if got := fetch(t, "GET", "http://"+r.public+"/openapi.yaml", "", "X-API-Key: "+key); got.code != status {
 			t.Errorf("/openapi.yaml for %s: %d, want %d", want, got.code, status)
 		}
 	}
 	for path, want := range map[string]int{"/key": 401, "/openapi.yaml": 401, "/docs": 200, "/docs/docs.js": 200, "/docs/nothing.js": 404,
 		"/console/dom.js": 200, "/console/page.js": 404} {
-		if got := ask(t, "GET", "http://"+r.public+path, ""); got.code != want {
+		if got := fetch(t, "GET", "http://"+r.public+path, ""); got.code != want {
 			t.Errorf("%s without a key: %d, want %d", path, got.code, want)
 		}
 	}
 }
 
-// A port without keys allows everything, and the page has to know.
-func TestKeyWithoutKeys(t *testing.T) {
+// The console needs to know that a port without keys allows everything.
+func TestKeyRouteOnAPortWithoutKeys(t *testing.T) {
 	t.Parallel()
 	const want = `{"name":null,"clientes":"*","scopes":"read,send,control,webhooks,operator,metrics","expires_at":null}`
-	if got := ask(t, "GET", "http://"+start(t, newWorld(), nil).public+"/key", ""); got.code != 200 || got.body != want {
-		t.Errorf("%d %s", got.code, got.body)
+	if got := fetch(t, "GET", "http://"+start(t, newFixture(), nil).public+"/key", ""); got.code != 200 || got.body != want {
+		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
 }

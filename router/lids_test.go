@@ -11,10 +11,10 @@ import (
 	"session-manager/node/ownership"
 )
 
-// pairs are what cliente 51 knows in tests of routes.
+// pairs are the LIDs and phone numbers that account 51 knows.
 var pairs = []account.Someone{{LID: "1001@lid", Phone: "5491155550001"}, {LID: "1002@lid", Phone: "5491155550002"}}
 
-func (*books) Pair(_ context.Context, c ownership.Cliente, names []string) (p account.Someone, ok bool, err error) {
+func (*fakeStore) Pair(_ context.Context, c ownership.Cliente, names []string) (p account.Someone, ok bool, err error) {
 	i := slices.IndexFunc(pairs, func(p account.Someone) bool {
 		return c == 51 && (slices.Contains(names, p.LID) || slices.Contains(names, p.Phone+"@s.whatsapp.net"))
 	})
@@ -24,7 +24,7 @@ func (*books) Pair(_ context.Context, c ownership.Cliente, names []string) (p ac
 	return pairs[i], true, nil
 }
 
-func (*books) Pairs(_ context.Context, _ ownership.Cliente, from string, limit int) ([]account.Someone, string, error) {
+func (*fakeStore) Pairs(_ context.Context, _ ownership.Cliente, from string, limit int) ([]account.Someone, string, error) {
 	after, _ := strconv.Atoi(strings.TrimPrefix(from, "l"))
 	if after+limit < len(pairs) {
 		return pairs[after : after+limit], "l" + strconv.Itoa(after+limit), nil
@@ -32,12 +32,12 @@ func (*books) Pairs(_ context.Context, _ ownership.Cliente, from string, limit i
 	return pairs[after:], "", nil
 }
 
-// Any node answers which number belongs to a LID, as far as the account knows, and null where it doesn't.
+// Any node maps between LIDs and phone numbers, and returns null for those that the account doesn't know.
 func TestLIDs(t *testing.T) {
 	t.Parallel()
-	w := newWorld()
+	w := newFixture()
 	r := start(t, w, func(c *Config) {
-		c.Chat = func(text string) ([]string, error) { // as package session does
+		c.Chat = func(text string) ([]string, error) { // mimics package session
 			names := map[string][]string{
 				"1001@lid": {"1001@lid"}, "1001@LID": {"1001@lid"}, "5491155550001@c.us": {"5491155550001@s.whatsapp.net"},
 				"+54 9 11 5555 0002": {"5491155550002@s.whatsapp.net"},
@@ -56,7 +56,7 @@ func TestLIDs(t *testing.T) {
 	}{
 		{"/lids/1001", "51", 200, `{"lid":"1001@lid","phone":"5491155550001"}`},
 		{"/lids/1001@lid", "51", 200, `{"lid":"1001@lid","phone":"5491155550001"}`},
-		{"/lids/1001@LID", "51", 200, `{"lid":"1001@lid","phone":"5491155550001"}`}, // as other routes take it
+		{"/lids/1001@LID", "51", 200, `{"lid":"1001@lid","phone":"5491155550001"}`}, // case-insensitive, as on other routes
 		{"/lids/1001", "52", 200, `{"lid":"1001@lid","phone":null}`},
 		{"/lids/abc", "51", 400, "INVALID_RECIPIENT"},
 		{"/lids/5491155550001@c.us", "51", 400, "INVALID_RECIPIENT"},
@@ -70,13 +70,13 @@ func TestLIDs(t *testing.T) {
 		{"/lids?cursor=x", "51", 400, "INVALID_REQUEST"},
 		{"/lids?limit=0", "51", 400, "INVALID_REQUEST"},
 	} {
-		got := ask(t, "GET", "http://"+r.public+c.path, "", "X-Cliente-Id: "+c.cliente)
+		got := fetch(t, "GET", "http://"+r.public+c.path, "", "X-Cliente-Id: "+c.cliente)
 		if got.code != c.code || !strings.Contains(got.body, c.want) {
 			t.Errorf("%s of %s: %d %s", c.path, c.cliente, got.code, got.body)
 		}
 	}
 	w.known = false
-	if got := ask(t, "GET", "http://"+r.public+"/lids", "", "X-Cliente-Id: 51"); got.code != 404 {
-		t.Errorf("of an account that there is not: %d %s", got.code, got.body)
+	if got := fetch(t, "GET", "http://"+r.public+"/lids", "", "X-Cliente-Id: 51"); got.code != 404 {
+		t.Errorf("unknown account: got %d %s, want 404", got.code, got.body)
 	}
 }

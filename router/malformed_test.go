@@ -11,12 +11,11 @@ import (
 	"session-manager/node/lib/testwait"
 )
 
-// Malformed, oversized and slow HTTP gets a clear 4xx in JSON.
-func TestHostileHTTP(t *testing.T) {
+func TestMalformedOversizedAndSlowRequestsGetJSONErrors(t *testing.T) {
 	t.Parallel()
-	w := newWorld()
+	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
+	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, func(c *Config) { c.Limits.Read, c.Limits.Body = 4*time.Second, 4096 })
 	head := "POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\n"
 	for name, row := range map[string]struct{ request, want string }{
@@ -46,39 +45,38 @@ func TestHostileHTTP(t *testing.T) {
 			go func() { _, _ = io.WriteString(conn, row.request) }()
 			buf := make([]byte, 4096)
 			n, err := conn.Read(buf)
-			answer := string(buf[:n])
-			if !strings.HasPrefix(answer, "HTTP/1.1 "+row.want) {
-				t.Fatalf("%q (%v), want %s", answer, err, row.want)
+			resp := string(buf[:n])
+			if !strings.HasPrefix(resp, "HTTP/1.1 "+row.want) {
+				t.Fatalf("got %q (%v), want %s", resp, err, row.want)
 			}
-			if !strings.Contains(answer, "application/json") {
-				t.Errorf("not JSON: %q", answer)
+			if !strings.Contains(resp, "application/json") {
+				t.Errorf("not JSON: %q", resp)
 			}
 		})
 	}
 	t.Cleanup(func() { // runs after the subtests and before the shutdown
-		if got := ask(t, "GET", "http://"+r.public+"/status", "", cliente); got.code != 200 {
+		if got := fetch(t, "GET", "http://"+r.public+"/status", "", cliente); got.code != 200 {
 			t.Errorf("valid request after the invalid ones: got %d, want 200", got.code)
 		}
 	})
 }
 
-// A panic in a session's code is one 500.
-func TestPanicIsOneAnswer(t *testing.T) {
+func TestPanicFailsOnlyItsRequest(t *testing.T) {
 	t.Parallel()
-	w := newWorld() // its session is nil
-	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
+	w := newFixture() // its session is nil
+	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, nil)
-	got := ask(t, "GET", "http://"+r.public+"/status", "", cliente)
-	if want := `{"error":true,"code":"INTERNAL_ERROR","message":"Internal error"}`; got.code != 500 || got.said() != want {
-		t.Errorf("%d %s", got.code, got.body)
+	got := fetch(t, "GET", "http://"+r.public+"/status", "", cliente)
+	if want := `{"error":true,"code":"INTERNAL_ERROR","message":"Internal error"}`; got.code != 500 || got.errorBody() != want {
+		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	} else if got.header.Get("X-Request-Id") == "" {
-		t.Errorf("no name: %v", got.header)
+		t.Errorf("no request ID in %v", got.header)
 	}
 	if got := raw(t, r.public, "HEAD /status HTTP/1.1\r\nHost: x\r\n"+cliente); !strings.HasPrefix(got, "HTTP/1.1 500") ||
 		!strings.Contains(got, "Connection: close") {
 		t.Errorf("HEAD: %q", got)
 	}
-	if got := ask(t, "GET", "http://"+r.public+"/livez", ""); got.code != 200 {
-		t.Errorf("the process: %d", got.code)
+	if got := fetch(t, "GET", "http://"+r.public+"/livez", ""); got.code != 200 {
+		t.Errorf("/livez after the panic: got %d, want 200", got.code)
 	}
 }

@@ -13,11 +13,11 @@ import (
 	"session-manager/node/ownership"
 )
 
-// fakeFiles are files of ten digits, under IDs that say what becomes of them.
+// fakeFiles serves files of ten digits. The message ID selects an error.
 type fakeFiles struct {
-	mu       sync.Mutex // guards what follows
-	mimetype string
-	back     bool // the phone has uploaded the file that was gone
+	mu         sync.Mutex // guards the fields below
+	mimetype   string
+	reuploaded bool // the phone has uploaded the missing file again
 }
 
 func (f *fakeFiles) File(_ context.Context, _ ownership.Cliente, of account.FileOf) (*account.Received, error) {
@@ -28,7 +28,7 @@ func (f *fakeFiles) File(_ context.Context, _ ownership.Cliente, of account.File
 		return nil, account.ErrNoFile
 	case of.MessageID == "FULL":
 		return nil, account.ErrMediaBusy
-	case of.MessageID == "GONE" && !f.back:
+	case of.MessageID == "GONE" && !f.reuploaded:
 		return nil, &account.GoneError{Ask: account.Reupload{MessageID: of.MessageID, Path: "/v/1"}}
 	}
 	return &account.Received{ReaderAt: strings.NewReader("0123456789"), Size: 10, SHA256: "ab", Mimetype: f.mimetype,
@@ -63,10 +63,9 @@ func (f *fakeFiles) serve(c *Config) {
 	}
 }
 
-// The file of a message is answered whole or in part.
-func TestMediaOfAMessage(t *testing.T) {
+func TestMediaIsServedWholeOrByRange(t *testing.T) {
 	t.Parallel()
-	r := start(t, newWorld(), (&fakeFiles{mimetype: "text/html"}).serve)
+	r := start(t, newFixture(), (&fakeFiles{mimetype: "text/html"}).serve)
 	for _, row := range []struct {
 		method, path, header string
 		code                 int
@@ -84,23 +83,25 @@ func TestMediaOfAMessage(t *testing.T) {
 		{"GET", "A/media?thumbnail=1", "X: y", 200, "small", "5"},
 		{"GET", "A/media?thumbnail=yes", "X: y", 400, "INVALID_REQUEST", ""},
 		{"GET", "A/media?chat=5491100000002", "X: y", 200, "0123456789", "10"},
-		{"GET", "A/media?chat=5491100000009", "X: y", 200, "0123456789", "10"}, // by its other national form
+		{"GET", "A/media?chat=5491100000009", "X: y", 200, "0123456789", "10"}, // found by its other national form
 		{"GET", "A/media?chat=x", "X: y", 400, "INVALID_RECIPIENT", ""},
 		{"GET", "FULL/media", "X: y", 503, "MEDIA_BUSY", ""},
 		{"GET", "NONE/media", "X: y", 404, "MEDIA_UNKNOWN", ""},
 	} {
-		got := ask(t, row.method, "http://"+r.public+"/messages/"+row.path, "", append(strings.Split(row.header, "\n"), cliente)...)
-		if got.code != row.code || !strings.Contains(got.body, row.body) || len(row.length) > 0 && got.header.Get("Content-Length") != row.length {
+		got := fetch(t, row.method, "http://"+r.public+"/messages/"+row.path, "", append(strings.Split(row.header, "\n"), cliente)...)
+		if got.code != row.code || !strings.Contains(got.body, row.body) || len(row.length) > 0 &&
+			got.header.Get("Content-Length") != row.length {
 			t.Errorf("%s %s, %s: %d %q %v", row.method, row.path, row.header, got.code, got.body, got.header)
 		}
 	}
-	if got := ask(t, "GET", "http://"+r.public+"/messages/A/media", "", cliente, "Range: bytes=2-4"); got.header.Get("Content-Range") != "bytes 2-4/10" {
+	if got := fetch(t, "GET", "http://"+r.public+"/messages/A/media", "", cliente,
+		"Range: bytes=2-4"); got.header.Get("Content-Range") != "bytes 2-4/10" {
 		t.Errorf("%v", got.header)
 	}
 }
 
-// Browsers show only what can't do anything in them, whatever a stranger says of his file.
-func TestStrangersFilesInBrowsers(t *testing.T) {
+// Browsers display only safe types inline, whatever type the sender declares.
+func TestOnlySafeMediaIsInline(t *testing.T) {
 	t.Parallel()
 	for mimetype, want := range map[string][2]string{
 		"image/jpeg":              {"image/jpeg", "inline"},
@@ -112,9 +113,9 @@ func TestStrangersFilesInBrowsers(t *testing.T) {
 		"image/jpeg, text/html":   {"application/octet-stream", "attachment"},
 		"IMAGE/SVG+XML; x=\"\r\"": {"application/octet-stream", "attachment"},
 	} {
-		r := start(t, newWorld(), (&fakeFiles{mimetype: mimetype}).serve)
+		r := start(t, newFixture(), (&fakeFiles{mimetype: mimetype}).serve)
 		for query, use := range map[string]string{"": want[1], "?download=1": "attachment"} {
-			got := ask(t, "GET", "http://"+r.public+"/messages/A/media"+query, "", cliente).header
+			got := fetch(t, "GET", "http://"+r.public+"/messages/A/media"+query, "", cliente).header
 			disposition := got.Get("Content-Disposition")
 			if got.Get("Content-Type") != want[0] || got.Get("X-Content-Type-Options") != "nosniff" || got.Get("X") != "" ||
 				disposition != use && !strings.HasPrefix(disposition, use+";") {
@@ -124,8 +125,9 @@ func TestStrangersFilesInBrowsers(t *testing.T) {
 	}
 }
 
-// WhatsApp has deleted a file: the account's owner has the phone upload it, and the node that was asked fetches it again.
-func TestFileComesFromThePhone(t *testing.T) {
+// If WhatsApp has deleted a file, the owner asks the phone to upload it, and the node that received the request
+// downloads it again.
+func TestDeletedMediaIsReuploadedByThePhone(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		now  account.Snapshot
@@ -133,44 +135,44 @@ func TestFileComesFromThePhone(t *testing.T) {
 		code int
 		body string
 	}{
-		"the phone has it":     {account.Snapshot{State: account.Ready}, nil, 200, "0123456789"},
-		"it has not":           {account.Snapshot{State: account.Ready}, account.ErrFileGone, 410, "MEDIA_GONE"},
-		"it is away":           {account.Snapshot{State: account.Ready}, account.ErrPhoneAway, 503, "PHONE_AWAY"},
-		"the account is away":  {account.Snapshot{State: account.Error, Phone: "+549"}, nil, 503, "PHONE_AWAY"},
-		"no phone is linked":   {account.Snapshot{State: account.QRRequired}, nil, 410, "MEDIA_GONE"},
-		"the store is no help": {account.Snapshot{State: account.Ready}, account.ErrStoreUnavailable, 503, "PHONE_AWAY"},
+		"the phone has it":          {account.Snapshot{State: account.Ready}, nil, 200, "0123456789"},
+		"the phone doesn't have it": {account.Snapshot{State: account.Ready}, account.ErrFileGone, 410, "MEDIA_GONE"},
+		"the phone is offline":      {account.Snapshot{State: account.Ready}, account.ErrPhoneAway, 503, "PHONE_AWAY"},
+		"the account is offline":    {account.Snapshot{State: account.Error, Phone: "+549"}, nil, 503, "PHONE_AWAY"},
+		"no phone is linked":        {account.Snapshot{State: account.QRRequired}, nil, 410, "MEDIA_GONE"},
+		"the store is unavailable":  {account.Snapshot{State: account.Ready}, account.ErrStoreUnavailable, 503, "PHONE_AWAY"},
 	} {
 		files := &fakeFiles{mimetype: "image/jpeg"}
-		two := owner(t, nil)
+		second := startOwner(t, nil)
 		s := newFakeSession(c.now)
 		s.reupload = func(r *account.Reupload) error {
 			files.mu.Lock()
 			defer files.mu.Unlock()
-			if files.back = c.err == nil; r.Path != "/v/1" || r.MessageID != "GONE" {
+			if files.reuploaded = c.err == nil; r.Path != "/v/1" || r.MessageID != "GONE" {
 				t.Errorf("%+v", r)
 			}
 			return c.err
 		}
-		two.world.session = s
-		one := start(t, elsewhere(two.peer), files.serve)
-		if got := ask(t, "GET", "http://"+one.public+"/messages/GONE/media", "", cliente); got.code != c.code ||
+		second.fixture.session = s
+		first := start(t, ownedBy(second.peer), files.serve)
+		if got := fetch(t, "GET", "http://"+first.public+"/messages/GONE/media", "", cliente); got.code != c.code ||
 			!strings.Contains(got.body, c.body) {
 			t.Errorf("%s: %d %s", name, got.code, got.body)
 		}
 	}
 }
 
-// An owner of the release before doesn't know how to ask the phone.
-func TestFileOfAnOlderOwner(t *testing.T) {
+// An owner that runs an older release can't ask the phone to upload a file.
+func TestReuploadAtAnOlderOwner(t *testing.T) {
 	t.Parallel()
 	address, _ := stub(t, func(c net.Conn) { _, _ = c.Write([]byte("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n")) })
-	r := start(t, elsewhere(address), func(c *Config) {
+	r := start(t, ownedBy(address), func(c *Config) {
 		(&fakeFiles{}).serve(c)
 		c.Limits.Answer = 3 * time.Second
 	})
-	if got := ask(t, "GET", "http://"+r.public+"/messages/GONE/media", "", cliente); got.code != 503 ||
+	if got := fetch(t, "GET", "http://"+r.public+"/messages/GONE/media", "", cliente); got.code != 503 ||
 		!strings.Contains(got.body, "PHONE_AWAY") {
-		t.Errorf("%d %s", got.code, got.body)
+		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
 }
 
@@ -189,13 +191,13 @@ func (f filesOfOneSender) File(ctx context.Context, c ownership.Cliente, of acco
 
 func TestMediaIsFoundByEitherFormOfItsSender(t *testing.T) {
 	t.Parallel()
-	r := start(t, newWorld(), func(c *Config) {
+	r := start(t, newFixture(), func(c *Config) {
 		files := filesOfOneSender{new(fakeFiles), "541100000002@s.whatsapp.net"}
 		files.serve(c)
 		c.Files, c.Person = files, func(text string) (string, error) { return text + "@s.whatsapp.net", nil }
 	})
 	for sender, want := range map[string]int{"541100000002": 200, "5491100000002": 200, "5491100000003": 404} {
-		if got := ask(t, "GET", "http://"+r.public+"/messages/A/media?sender="+sender, "", cliente); got.code != want {
+		if got := fetch(t, "GET", "http://"+r.public+"/messages/A/media?sender="+sender, "", cliente); got.code != want {
 			t.Errorf("%s: %d %s", sender, got.code, got.body)
 		}
 	}

@@ -15,11 +15,11 @@ import (
 	"session-manager/router/call"
 )
 
-// The account's owner uploads a file that came to another node, and answers with its media ID.
+// The owner uploads a file that any node received, and returns its media ID.
 func TestUploadAtTheOwner(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
-	for name, r := range map[string]*running{"at the owner": two, "at another node": start(t, elsewhere(two.peer), nil)} {
+	second := startOwner(t, nil)
+	for name, r := range map[string]*testNode{"at the owner": second, "at another node": start(t, ownedBy(second.peer), nil)} {
 		a := r.media.Upload(&call.Call{
 			Cliente: 51, Deadline: time.Now().Add(testwait.Timeout), Action: r.table.Route("POST /send"), Body: []byte("said"),
 			File: &account.File{Content: strings.NewReader(name), Size: int64(len(name)), SHA256: sha256.Sum256([]byte(name))},
@@ -29,42 +29,43 @@ func TestUploadAtTheOwner(t *testing.T) {
 			t.Fatalf("%s: %d %s, %v", name, a.Status, a.Body, err)
 		}
 		if id, ok := cloudapi.ParseMediaID(got.ID); !ok || !id.IsUpload || id.Cliente != 51 {
-			t.Errorf("%s: %q is no media ID of an upload", name, got.ID)
+			t.Errorf("%s: %q is not the media ID of an upload", name, got.ID)
 		}
-		s := two.world.session.(*fakeSession)
+		s := second.fixture.session.(*fakeSession)
 		s.mu.Lock()
 		if s.uploaded != name {
-			t.Errorf("%s: %q is uploaded", name, s.uploaded)
+			t.Errorf("%s: uploaded %q", name, s.uploaded)
 		}
 		s.mu.Unlock()
 	}
 }
 
-// Any node describes, reads and deletes a file by its media ID. It asks the phone for a received one alone.
+// Any node describes, reads and deletes a file by its media ID. Only a received file is requested from the phone.
 func TestFilesByMediaID(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
-	asked := 0
-	two.world.session.(*fakeSession).reupload = func(*account.Reupload) error { asked++; return account.ErrFileGone }
-	r := start(t, elsewhere(two.peer), (&fakeFiles{mimetype: "image/png"}).serve)
+	second := startOwner(t, nil)
+	reuploads := 0
+	second.fixture.session.(*fakeSession).reupload = func(*account.Reupload) error { reuploads++; return account.ErrFileGone }
+	r := start(t, ownedBy(second.peer), (&fakeFiles{mimetype: "image/png"}).serve)
 	q := &call.Call{Cliente: 51, Deadline: time.Now().Add(testwait.Timeout), Action: r.table.Route("GET /messages/{id}/media")}
 	for _, c := range []struct {
-		number        int64
-		isUpload      bool
-		status, asked int
+		number            int64
+		isUpload          bool
+		status, reuploads int
 	}{{1, false, 200, 0}, {1, true, 200, 0}, {2, true, 404, 0}, {3, true, 410, 0}, {3, false, 410, 1}} {
 		id := cloudapi.MediaID{Cliente: 51, IsUpload: c.isUpload, Number: c.number}
-		asked = 0
-		if a := r.media.ReadMedia(context.Background(), q, id); a.Status != c.status || (a.File != nil) != (c.status == 200) || asked != c.asked {
-			t.Errorf("%s: %d, and the phone was asked %d times", id, a.Status, asked)
+		reuploads = 0
+		if a := r.media.ReadMedia(context.Background(), q, id); a.Status != c.status || (a.File != nil) != (c.status == 200) ||
+			reuploads != c.reuploads {
+			t.Errorf("%s: %d, and the phone was asked %d times", id, a.Status, reuploads)
 		}
-		f, refused := r.media.DescribeMedia(context.Background(), q, id)
-		if c.status == 200 && (refused.Status != 0 || f.Mimetype != "image/png" || f.Size != 10) ||
-			c.status != 200 && refused.Status != c.status {
-			t.Errorf("%s: %+v, %d", id, f, refused.Status)
+		f, rejected := r.media.DescribeMedia(context.Background(), q, id)
+		if c.status == 200 && (rejected.Status != 0 || f.Mimetype != "image/png" || f.Size != 10) ||
+			c.status != 200 && rejected.Status != c.status {
+			t.Errorf("%s: %+v, %d", id, f, rejected.Status)
 		}
 		if a := r.media.DropMedia(context.Background(), q, id); a.Status != c.status && !(a.Status == 204 && c.status == 200) {
-			t.Errorf("%s: %d when it is deleted", id, a.Status)
+			t.Errorf("%s: deletion returned %d", id, a.Status)
 		}
 	}
 }

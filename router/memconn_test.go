@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// repeated is a caller's connection in memory, over which one request comes again and again.
-type repeated struct {
-	net.Conn // nil: nobody asks for more
+// replayConn is an in-memory connection that delivers the same request repeatedly.
+type replayConn struct {
+	net.Conn // nil; the other methods are never called
 	request  []byte
-	left     int // requests
+	left     int // remaining requests
 }
 
-func (c *repeated) Read(b []byte) (int, error) {
+func (c *replayConn) Read(b []byte) (int, error) {
 	if c.left == 0 {
 		return 0, io.EOF
 	}
@@ -21,10 +21,10 @@ func (c *repeated) Read(b []byte) (int, error) {
 	return copy(b, c.request), nil
 }
 
-func (c *repeated) Write(b []byte) (int, error)      { return len(b), nil }
-func (c *repeated) Close() error                     { return nil }
-func (c *repeated) SetReadDeadline(time.Time) error  { return nil }
-func (c *repeated) SetWriteDeadline(time.Time) error { return nil }
-func (c *repeated) SetDeadline(time.Time) error      { return nil }
-func (c *repeated) RemoteAddr() net.Addr             { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
-func (c *repeated) LocalAddr() net.Addr              { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 2} }
+func (c *replayConn) Write(b []byte) (int, error)      { return len(b), nil }
+func (c *replayConn) Close() error                     { return nil }
+func (c *replayConn) SetReadDeadline(time.Time) error  { return nil }
+func (c *replayConn) SetWriteDeadline(time.Time) error { return nil }
+func (c *replayConn) SetDeadline(time.Time) error      { return nil }
+func (c *replayConn) RemoteAddr() net.Addr             { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1} }
+func (c *replayConn) LocalAddr() net.Addr              { return &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 2} }

@@ -10,11 +10,11 @@ import (
 	"session-manager/router/api"
 )
 
-// Changes of messages reach the session from any node, with what the path and the query say.
-func TestChangesOfMessages(t *testing.T) {
+// Reactions, edits and deletions reach the session through any node, with their path and query parameters.
+func TestMessageChangesReachTheSession(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
-	one := start(t, elsewhere(two.peer), nil)
+	second := startOwner(t, nil)
+	first := start(t, ownedBy(second.peer), nil)
 	for _, row := range []struct {
 		method, path, body string
 		want               account.Change
@@ -29,9 +29,9 @@ func TestChangesOfMessages(t *testing.T) {
 		{"DELETE", "/messages/3EB0?chat=5491100000002&sender=5491100000003", "",
 			account.Change{Kind: account.Revoke, Of: account.Reference{ID: "3EB0", Sender: "5491100000003"}}, ""},
 	} {
-		for _, at := range []string{two.public, one.public} {
-			got := ask(t, row.method, "http://"+at+row.path, row.body, cliente, "Idempotency-Key: k")
-			sent := two.world.session.(*fakeSession).messages()
+		for _, at := range []string{second.public, first.public} {
+			got := fetch(t, row.method, "http://"+at+row.path, row.body, cliente, "Idempotency-Key: k")
+			sent := second.fixture.session.(*fakeSession).messages()
 			if got.code != http.StatusOK || !strings.HasPrefix(got.body, `{"ok":true,"message_id":"3EB0ID","timestamp":"`) {
 				t.Fatalf("%s %s: %d %s", row.method, row.path, got.code, got.body)
 			}
@@ -42,10 +42,10 @@ func TestChangesOfMessages(t *testing.T) {
 	}
 }
 
-// A request that would do nothing, or something else than meant, is refused by what is missing.
-func TestWrongChangesOfMessages(t *testing.T) {
+// A request that would have no effect, or an unintended one, is rejected with an explanation.
+func TestInvalidMessageChangesAreRejected(t *testing.T) {
 	t.Parallel()
-	r, long := owner(t, nil), strings.Repeat("a", api.MaxText+1)
+	r, long := startOwner(t, nil), strings.Repeat("a", api.MaxText+1)
 	for request, want := range map[string]string{
 		`POST /messages/3EB0/reaction {"chat":"5491100000002"}`:                `emoji is missing`,
 		`POST /messages/3EB0/reaction {"emoji":"👍"}`:                           `chat is missing`,
@@ -60,11 +60,12 @@ func TestWrongChangesOfMessages(t *testing.T) {
 		`POST /send {"to":"5491100000002","message":"a","type":"template"}`:    `NOT_DELIVERED_BY_WHATSAPP`,
 	} {
 		part := strings.SplitN(request, " ", 3)
-		if got := ask(t, part[0], "http://"+r.public+part[1], part[2], cliente); got.code != http.StatusBadRequest || !strings.Contains(got.body, want) {
+		if got := fetch(t, part[0], "http://"+r.public+part[1], part[2], cliente); got.code != http.StatusBadRequest ||
+			!strings.Contains(got.body, want) {
 			t.Errorf("%s: %d %s", request, got.code, got.body)
 		}
 	}
-	if sent := r.world.session.(*fakeSession).messages(); len(sent) != 0 {
+	if sent := r.fixture.session.(*fakeSession).messages(); len(sent) != 0 {
 		t.Errorf("sent %+v", sent)
 	}
 }
@@ -72,11 +73,11 @@ func TestWrongChangesOfMessages(t *testing.T) {
 // lastSent makes a request that must succeed, and returns the message that reached the session.
 func lastSent(t *testing.T, method, path, body string) account.Message {
 	t.Helper()
-	r := owner(t, nil)
-	if got := ask(t, method, "http://"+r.public+path, body, cliente); got.code != http.StatusOK {
+	r := startOwner(t, nil)
+	if got := fetch(t, method, "http://"+r.public+path, body, cliente); got.code != http.StatusOK {
 		t.Fatalf("%s: %d %s", body, got.code, got.body)
 	}
-	sent := r.world.session.(*fakeSession).messages()
+	sent := r.fixture.session.(*fakeSession).messages()
 	return sent[len(sent)-1]
 }
 

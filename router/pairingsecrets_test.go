@@ -10,7 +10,8 @@ import (
 	"session-manager/router/keys"
 )
 
-// A webhook gets QR codes only by a key that may read them at GET /qr, also if it has had them before: whoever changes its URL gets them.
+// Subscribing a webhook to QR codes needs the scope of GET /qr. So does changing such a webhook, because a new URL
+// would receive the codes.
 func TestQRCodesForWebhooksNeedRead(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
@@ -26,12 +27,12 @@ func TestQRCodesForWebhooksNeedRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := newWorld()
+	w := newFixture()
 	w.all = []account.Webhook{{ID: "wh_1", Cliente: 51, Events: []string{"session.qr"}}, {ID: "wh_2", Cliente: 51, Events: []string{"*"}}}
 	r := start(t, w, func(c *Config) { c.Keys = set })
 	for _, row := range []struct {
 		method, path, body string
-		refused            bool
+		rejected           bool
 	}{
 		{"POST", "/webhooks", `{"url":"https://hub.example","events":["message","session.qr"]}`, true},
 		{"PATCH", "/webhooks/wh_1", `{"url":"https://hub.example"}`, true},
@@ -39,17 +40,17 @@ func TestQRCodesForWebhooksNeedRead(t *testing.T) {
 		{"PATCH", "/webhooks/wh_2", `{"events":["session.qr"]}`, true},
 		{"POST", "/webhooks", `{"url":"https://hub.example"}`, false},
 	} {
-		got := ask(t, row.method, "http://"+r.public+row.path, row.body, cliente, "X-API-Key: "+hooks)
-		if (got.code == 403) != row.refused || row.refused && !strings.Contains(got.body, "lacks the scope read, for session.qr") {
+		got := fetch(t, row.method, "http://"+r.public+row.path, row.body, cliente, "X-API-Key: "+hooks)
+		if (got.code == 403) != row.rejected || row.rejected && !strings.Contains(got.body, "lacks the scope read, for session.qr") {
 			t.Errorf("%s %s %s: %d %s", row.method, row.path, row.body, got.code, got.body)
 		}
-		if got := ask(t, row.method, "http://"+r.public+row.path, row.body, cliente, "X-API-Key: "+reads); got.code/100 != 2 {
+		if got := fetch(t, row.method, "http://"+r.public+row.path, row.body, cliente, "X-API-Key: "+reads); got.code/100 != 2 {
 			t.Errorf("with read: %s %s %s: %d %s", row.method, row.path, row.body, got.code, got.body)
 		}
 	}
 }
 
-// What GET /passkey shows to keys with the scope control alone, others do not see as an event either.
+// Passkey events need the scope control, like GET /passkey.
 func TestPairingSecretsNeedControl(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
@@ -61,13 +62,13 @@ func TestPairingSecretsNeedControl(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w := newWorld()
+	w := newFixture()
 	r := start(t, w, func(c *Config) { c.Keys = set })
 	for _, row := range [][3]string{
 		{"GET", "/events?types=message,session.passkey", ""}, {"GET", "/passkey", ""},
 		{"POST", "/webhooks", `{"url":"https://example.com","events":["session.passkey"]}`},
 	} {
-		got := ask(t, row[0], "http://"+r.public+row[1], row[2], cliente, "X-API-Key: "+few)
+		got := fetch(t, row[0], "http://"+r.public+row[1], row[2], cliente, "X-API-Key: "+few)
 		if got.code != 403 || !strings.Contains(got.body, "lacks the scope control") {
 			t.Errorf("%v: %d %s", row, got.code, got.body)
 		}
@@ -81,7 +82,7 @@ func TestPairingSecretsNeedControl(t *testing.T) {
 			q.Args = append(q.Args, call.Arg{Name: "types", Value: value})
 		}
 		if !withoutSecrets(q, typesOf(q)) {
-			t.Errorf("%q is refused", query)
+			t.Errorf("%q was rejected", query)
 		}
 		if types := typesOf(q); types.Has(account.EventPasskey) || !types.Has(want) || types.Has(account.EventPresence) {
 			t.Errorf("%q becomes %v", query, types)

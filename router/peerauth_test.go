@@ -17,23 +17,24 @@ import (
 	"session-manager/router/peer"
 )
 
-// proving is the proof of a node that knows the secret which the letter stands for, and those others.
-func proving(node, secret string, others ...peer.Other) *peer.Proof {
+// peerAuth returns the authenticator of a node that knows the given other nodes. Its secret is the one-letter string
+// secret, repeated.
+func peerAuth(node, secret string, others ...peer.Other) *peer.Proof {
 	p := &peer.Proof{Node: node}
 	p.Use(peer.Secrets{Keys: [][]byte{bytes.Repeat([]byte(secret), peer.SecretSize)}})
 	p.Know(func() []peer.Other { return others })
 	return p
 }
 
-// A stranger at the address of a forged record hears nothing of a request, neither a text nor a token.
-func TestFaultC5CalleeIsAuthenticatedFirst(t *testing.T) {
+// If a node's record points to a server that can't authenticate, that server receives no part of the request.
+func TestPeerIsAuthenticatedBeforeTheRequestIsSent(t *testing.T) {
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	heard := make(chan []byte, 1)
+	received := make(chan []byte, 1)
 	go func() {
 		c, err := l.Accept()
 		if err != nil {
@@ -45,94 +46,97 @@ func TestFaultC5CalleeIsAuthenticatedFirst(t *testing.T) {
 		n, _ := c.Read(first)
 		_, _ = io.WriteString(c, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}")
 		rest, _ := io.ReadAll(bufio.NewReader(c))
-		heard <- append(first[:n], rest...)
+		received <- append(first[:n], rest...)
 	}()
-	r := start(t, elsewhere(l.Addr().String()), func(c *Config) {
-		c.Peers = proving("n1", "s", peer.Other{Name: "n2", Address: l.Addr().String()})
+	r := start(t, ownedBy(l.Addr().String()), func(c *Config) {
+		c.Peers = peerAuth("n1", "s", peer.Other{Name: "n2", Address: l.Addr().String()})
 		c.Limits.Answer = 3 * time.Second
 	})
-	if got := ask(t, "POST", "http://"+r.public+"/send", body, cliente, "Content-Type: application/json"); got.code != 503 {
-		t.Errorf("%d %s", got.code, got.body)
+	if got := fetch(t, "POST", "http://"+r.public+"/send", body, cliente, "Content-Type: application/json"); got.code != 503 {
+		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
 	var text string
 	select {
-	case said := <-heard:
-		text = string(said)
+	case data := <-received:
+		text = string(data)
 	case <-time.After(testwait.Timeout):
-		t.Fatal("nobody has called")
+		t.Fatal("the router never connected")
 	}
 	if strings.Contains(text, "hola") || strings.Contains(text, "POST") {
-		t.Errorf("the stranger heard %q", text)
+		t.Errorf("the unauthenticated server received %q", text)
 	}
 }
 
-// A node that stands still while it is introduced to is no stranger: nothing was sent, and nobody is told to look at secrets.
-func TestFaultC6ANodeThatStandsStill(t *testing.T) {
+// A node that hangs during the handshake isn't an authentication failure. Nothing was sent, and the log doesn't blame
+// the secret.
+func TestHungHandshakeIsNotAnAuthFailure(t *testing.T) {
 	t.Parallel()
-	address, _ := stub(t, silence)
+	address, _ := stub(t, neverRespond)
 	var log syncbuffer.Buffer
-	r := start(t, elsewhere(address), func(c *Config) {
-		c.Peers, c.Log = proving("n1", "s", peer.Other{Name: "n2", Address: address}), slog.New(slog.NewTextHandler(&log, nil))
+	r := start(t, ownedBy(address), func(c *Config) {
+		c.Peers, c.Log = peerAuth("n1", "s", peer.Other{Name: "n2", Address: address}), slog.New(slog.NewTextHandler(&log, nil))
 		c.Limits.Answer = 200 * time.Millisecond
 	})
-	if got := ask(t, "POST", "http://"+r.public+"/send", body, cliente); got.code != 503 {
-		t.Errorf("%d %s", got.code, got.body)
+	if got := fetch(t, "POST", "http://"+r.public+"/send", body, cliente); got.code != 503 {
+		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
 	if text := log.String(); strings.Contains(text, "secret") {
 		t.Error(text)
 	}
 }
 
-// By TLS too, streams included; and with TLS the secret is still asked for.
-func TestFaultC6WithTLS(t *testing.T) {
+// The cluster secret is required over TLS too, including for streams.
+func TestPeerAuthOverTLS(t *testing.T) {
 	t.Parallel()
 	a := ca.New(t)
-	own := newWorld()
+	own := newFixture()
 	own.session = newFakeSession(account.Snapshot{State: account.Ready})
-	own.at[51] = account.OwnerLocation{Owner: "n2", Mine: true}
-	two := startSecure(t, own, func(c *Config) { c.Node = "n2"; c.Peers = proving("n2", "s") }, byTLS(sideOf(t, a, a).server))
-	w := elsewhere(two.peer)
-	to := peer.Other{Name: "n2", Address: two.peer}
-	friend := start(t, w, func(c *Config) { c.PeerTLS = sideOf(t, a, a).client; c.Peers = proving("n1", "s", to) })
-	if got := ask(t, "GET", "http://"+friend.public+"/status", "", cliente); got.code != 200 {
-		t.Errorf("%d %s", got.code, got.body)
+	own.locations[51] = account.OwnerLocation{Owner: "n2", Mine: true}
+	second := startSecure(t, own, func(c *Config) { c.Node = "n2"; c.Peers = peerAuth("n2", "s") }, withTLS(newTLS(t, a, a).server))
+	w := ownedBy(second.peer)
+	to := peer.Other{Name: "n2", Address: second.peer}
+	member := start(t, w, func(c *Config) { c.PeerTLS = newTLS(t, a, a).client; c.Peers = peerAuth("n1", "s", to) })
+	if got := fetch(t, "GET", "http://"+member.public+"/status", "", cliente); got.code != 200 {
+		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
-	testwait.Eventually(t, "a stream", func() bool { return friend.toNodes.Streams(two.peer) })
-	stranger := start(t, w, func(c *Config) {
-		c.PeerTLS = sideOf(t, a, a).client
-		c.Peers = proving("n1", "x", to)
+	testwait.Eventually(t, "a stream to the owner", func() bool { return member.peerClient.Streams(second.peer) })
+	outsider := start(t, w, func(c *Config) {
+		c.PeerTLS = newTLS(t, a, a).client
+		c.Peers = peerAuth("n1", "x", to)
 		c.Limits.Answer = 200 * time.Millisecond
 	})
-	if got := ask(t, "GET", "http://"+stranger.public+"/status", "", cliente); got.code != 503 {
-		t.Errorf("another secret: %d %s", got.code, got.body)
+	if got := fetch(t, "GET", "http://"+outsider.public+"/status", "", cliente); got.code != 503 {
+		t.Errorf("wrong secret: got %d %s, want 503", got.code, got.body)
 	}
 }
 
-func TestPeersProveThemselves(t *testing.T) {
+func TestPeersMustKnowTheClusterSecret(t *testing.T) {
 	t.Parallel()
 	var log syncbuffer.Buffer
-	two := owner(t, func(c *Config) { c.Peers, c.Log = proving(c.Node, "s"), slog.New(slog.NewTextHandler(&log, nil)) })
-	friend := start(t, elsewhere(two.peer), func(c *Config) {
-		c.Peers = proving(c.Node, "s",
-			peer.Other{Name: "n2", Address: two.peer})
+	second := startOwner(t, func(c *Config) { c.Peers, c.Log = peerAuth(c.Node, "s"), slog.New(slog.NewTextHandler(&log, nil)) })
+	member := start(t, ownedBy(second.peer), func(c *Config) {
+		c.Peers = peerAuth(c.Node, "s",
+			peer.Other{Name: "n2", Address: second.peer})
 	})
-	if got := ask(t, "GET", "http://"+friend.public+"/status", "", cliente); got.code != 200 {
-		t.Errorf("a node with the secret: %d %s", got.code, got.body)
+	if got := fetch(t, "GET", "http://"+member.public+"/status", "", cliente); got.code != 200 {
+		t.Errorf("right secret: got %d %s, want 200", got.code, got.body)
 	}
-	stranger := start(t, elsewhere(two.peer), func(c *Config) {
-		c.Peers = proving(c.Node, "x", peer.Other{Name: "n2", Address: two.peer})
+	outsider := start(t, ownedBy(second.peer), func(c *Config) {
+		c.Peers = peerAuth(c.Node, "x", peer.Other{Name: "n2", Address: second.peer})
 		c.Limits.Answer = 200 * time.Millisecond
 	})
-	if got := ask(t, "GET", "http://"+stranger.public+"/status", "", cliente); got.code != 503 {
-		t.Errorf("a node with another secret: %d %s", got.code, got.body)
+	if got := fetch(t, "GET", "http://"+outsider.public+"/status", "", cliente); got.code != 503 {
+		t.Errorf("wrong secret: got %d %s, want 503", got.code, got.body)
 	}
-	// The side that was asked says so, too: in the end, as the stranger gives up before it on a slow machine.
-	testwait.Eventually(t, "the refusal is counted and logged", func() bool {
-		_ = ask(t, "GET", "http://"+stranger.public+"/status", "", cliente)
-		metrics := ask(t, "GET", "http://"+two.public+"/metrics", "").body
-		return !strings.Contains(metrics, "session_manager_peers_refused_total 0") && strings.Count(log.String(), "the peer port refuses") == 1
+	// The receiving node records the failure too. Repeat the request, because on a slow machine the client may give up
+	// first.
+	testwait.Eventually(t, "the rejection to be counted and logged", func() bool {
+		_ = fetch(t, "GET", "http://"+outsider.public+"/status", "", cliente)
+		metrics := fetch(t, "GET", "http://"+second.public+"/metrics", "").body
+		return !strings.Contains(metrics, "session_manager_peers_refused_total 0") && strings.Count(log.String(),
+			"rejected an unauthenticated connection") == 1
 	})
-	if got := ask(t, "GET", "http://"+two.peer+"/status", "", cliente); got.code != 403 {
-		t.Errorf("a stranger at the peer port: %d %s", got.code, got.body)
+	if got := fetch(t, "GET", "http://"+second.peer+"/status", "", cliente); got.code != 403 {
+		t.Errorf("unauthenticated request to the peer port: got %d %s, want 403", got.code, got.body)
 	}
 }

@@ -17,11 +17,12 @@ import (
 	"session-manager/router/peer"
 )
 
-// side is what one node shows and checks, made anew with every call.
-type side struct{ server, client *tls.Config }
+// tlsConfigs are the TLS configurations of one node.
+type tlsConfigs struct{ server, client *tls.Config }
 
-// sideOf is a node with a certificate of one authority that believes in another.
-func sideOf(t *testing.T, issuer, believed *ca.Authority) side {
+// newTLS returns the configurations of a node that has a new certificate from issuer, and accepts certificates from
+// trusted.
+func newTLS(t *testing.T, issuer, trusted *ca.Authority) tlsConfigs {
 	t.Helper()
 	dir := t.TempDir()
 	cert, key := filepath.Join(dir, "cert"), filepath.Join(dir, "key")
@@ -32,11 +33,11 @@ func sideOf(t *testing.T, issuer, believed *ca.Authority) side {
 	}
 	check := func(usage x509.ExtKeyUsage) func(tls.ConnectionState) error {
 		return func(s tls.ConnectionState) error {
-			_, err := s.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: believed.Pool(), KeyUsages: []x509.ExtKeyUsage{usage}})
+			_, err := s.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: trusted.Pool(), KeyUsages: []x509.ExtKeyUsage{usage}})
 			return err
 		}
 	}
-	return side{
+	return tlsConfigs{
 		server: &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{pair}, ClientAuth: tls.RequireAnyClientCert,
 			VerifyConnection: check(x509.ExtKeyUsageClientAuth)},
 		client: &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{pair}, InsecureSkipVerify: true,
@@ -44,19 +45,20 @@ func sideOf(t *testing.T, issuer, believed *ca.Authority) side {
 	}
 }
 
-// secureOwner is a router that owns cliente 51, with TLS on its peer port.
-func secureOwner(t *testing.T, s side, p *peer.Proof) *running {
-	w := newWorld()
+// startTLSOwner starts a router that owns account 51, with TLS on its peer port.
+func startTLSOwner(t *testing.T, s tlsConfigs, p *peer.Proof) *testNode {
+	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = account.OwnerLocation{Owner: "n2", Mine: true}
-	return startSecure(t, w, func(c *Config) { c.Node, c.Incarnation, c.Peers = "n2", "i2", p }, byTLS(s.server))
+	w.locations[51] = account.OwnerLocation{Owner: "n2", Mine: true}
+	return startSecure(t, w, func(c *Config) { c.Node, c.Incarnation, c.Peers = "n2", "i2", p }, withTLS(s.server))
 }
 
-func byTLS(c *tls.Config) func(net.Listener) net.Listener {
+func withTLS(c *tls.Config) func(net.Listener) net.Listener {
 	return func(l net.Listener) net.Listener { return tls.NewListener(l, c) }
 }
 
-// timeFor returns the time limit of a request. One that can't succeed is retried until then, so its limit is short.
+// timeFor returns the timeout for a request that should get this status. A failing request is retried until then, so
+// its timeout is short.
 func timeFor(code int) time.Duration {
 	if code == 200 {
 		return 20 * time.Second
@@ -64,64 +66,65 @@ func timeFor(code int) time.Duration {
 	return 5 * time.Second
 }
 
-// While TLS is turned on between nodes, a port serves nodes with it and without, and no other authority's.
+// While TLS is being rolled out, the peer port accepts nodes with and without it, but not certificates of another
+// authority.
 func TestForwardWhileTLSIsTurnedOn(t *testing.T) {
 	t.Parallel()
 	a, b := ca.New(t), ca.New(t)
-	w := newWorld()
+	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = account.OwnerLocation{Owner: "n2", Mine: true}
-	two := startSecure(t, w, func(c *Config) { c.Node, c.Incarnation, c.Peers = "n2", "i2", proving("n2", "s") },
-		func(l net.Listener) net.Listener { return certificate.Optional(l, sideOf(t, a, a).server) })
+	w.locations[51] = account.OwnerLocation{Owner: "n2", Mine: true}
+	second := startSecure(t, w, func(c *Config) { c.Node, c.Incarnation, c.Peers = "n2", "i2", peerAuth("n2", "s") },
+		func(l net.Listener) net.Listener { return certificate.Optional(l, newTLS(t, a, a).server) })
 	for name, row := range map[string]struct {
 		client *tls.Config
 		code   int
-	}{"plain": {nil, 200}, "TLS": {sideOf(t, a, a).client, 200}, "TLS of another authority": {sideOf(t, b, b).client, 503}} {
+	}{"plain": {nil, 200}, "TLS": {newTLS(t, a, a).client, 200}, "TLS of another authority": {newTLS(t, b, b).client, 503}} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			one := start(t, elsewhere(two.peer), func(c *Config) {
-				c.PeerTLS, c.Peers = row.client, proving("n1", "s", peer.Other{Name: "n2", Address: two.peer})
+			first := start(t, ownedBy(second.peer), func(c *Config) {
+				c.PeerTLS, c.Peers = row.client, peerAuth("n1", "s", peer.Other{Name: "n2", Address: second.peer})
 				c.Limits.Answer = timeFor(row.code)
 			})
-			if got := ask(t, "POST", "http://"+one.public+"/send", body, cliente); got.code != row.code {
-				t.Errorf("%d %s; want %d", got.code, got.body, row.code)
+			if got := fetch(t, "POST", "http://"+first.public+"/send", body, cliente); got.code != row.code {
+				t.Errorf("got %d %s; want %d", got.code, got.body, row.code)
 			}
 		})
 	}
 }
 
-func TestForwardByTLS(t *testing.T) {
+func TestForwardOverTLS(t *testing.T) {
 	t.Parallel()
 	a, b := ca.New(t), ca.New(t)
-	two, plain := secureOwner(t, sideOf(t, a, a), nil), owner(t, nil)
+	second, plain := startTLSOwner(t, newTLS(t, a, a), nil), startOwner(t, nil)
 	t.Cleanup(func() {
-		if sent := len(two.world.session.(*fakeSession).messages()); sent != 1 {
-			t.Errorf("%d messages were sent, want that of the one who may", sent)
+		if sent := len(second.fixture.session.(*fakeSession).messages()); sent != 1 {
+			t.Errorf("%d messages were sent, want only that of the trusted client", sent)
 		}
 	})
 	for name, row := range map[string]struct {
 		to     string
-		client *tls.Config // nil: plain
+		client *tls.Config // nil disables TLS
 		code   int
-		lost   bool // or it looks as if bytes of the request had been read: 504
+		lost   bool // 504 is also valid, because the request may appear to have been read
 	}{
-		"both of one authority":                   {two.peer, sideOf(t, a, a).client, 200, false},
-		"the client's of another":                 {two.peer, sideOf(t, b, a).client, 503, true},
-		"the client believes in another":          {two.peer, sideOf(t, a, b).client, 503, false},
-		"the client has none":                     {two.peer, &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS13}, 503, true},
-		"a plain client":                          {two.peer, nil, 503, true},
-		"a plain port":                            {plain.peer, sideOf(t, a, a).client, 503, false},
-		"nobody there":                            {reservedAddress(t), sideOf(t, a, a).client, 503, false},
-		"a port that accepts and says not a word": {mute(t), sideOf(t, a, a).client, 503, false},
+		"same authority": {second.peer, newTLS(t, a, a).client, 200, false},
+		"client certificate of another authority": {second.peer, newTLS(t, b, a).client, 503, true},
+		"client trusts another authority":         {second.peer, newTLS(t, a, b).client, 503, false},
+		"no client certificate":                   {second.peer, &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS13}, 503, true},
+		"a plain client":                          {second.peer, nil, 503, true},
+		"a plain port":                            {plain.peer, newTLS(t, a, a).client, 503, false},
+		"connection refused":                      {reservedAddress(t), newTLS(t, a, a).client, 503, false},
+		"server never responds":                   {silentAddress(t), newTLS(t, a, a).client, 503, false},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel() // those that are refused wait for what may come
-			one := start(t, elsewhere(row.to), func(c *Config) { c.PeerTLS, c.Limits.Answer = row.client, timeFor(row.code) })
-			got := ask(t, "POST", "http://"+one.public+"/send", body, cliente)
+			t.Parallel() // rejected requests are retried until their timeout
+			first := start(t, ownedBy(row.to), func(c *Config) { c.PeerTLS, c.Limits.Answer = row.client, timeFor(row.code) })
+			got := fetch(t, "POST", "http://"+first.public+"/send", body, cliente)
 			if got.code != row.code && !(row.lost && got.code == 504) {
-				t.Errorf("%d %s; want %d", got.code, got.body, row.code)
+				t.Errorf("got %d %s; want %d", got.code, got.body, row.code)
 			}
-			// 503 is a promise that nothing was done; and whoever reads it learns what is wrong.
+			// 503 promises that nothing was done, and its body gives the reason.
 			if got.code == 503 && !strings.Contains(got.body, "OWNER_UNAVAILABLE") {
 				t.Errorf("%s", got.body)
 			}
@@ -129,25 +132,25 @@ func TestForwardByTLS(t *testing.T) {
 	}
 }
 
-// mute is a port that accepts connections and does nothing with them.
-func mute(t *testing.T) string {
+// silentAddress returns the address of a server that accepts connections and never responds.
+func silentAddress(t *testing.T) string {
 	t.Helper()
-	address, _ := stub(t, silence)
+	address, _ := stub(t, neverRespond)
 	return address
 }
 
-// A keep-alive connection lasts by TLS too, and ends with the router.
-func TestKeepAliveByTLS(t *testing.T) {
+// A liveness connection over TLS stays open until the router closes it.
+func TestLivenessConnectionOverTLS(t *testing.T) {
 	t.Parallel()
 	a := ca.New(t)
-	two := secureOwner(t, sideOf(t, a, a), proving("n2", "s"))
+	second := startTLSOwner(t, newTLS(t, a, a), peerAuth("n2", "s"))
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	watcher := peer.Watcher{Proof: proving("n1", "s"), TLS: sideOf(t, a, a).client}
-	if _, err := watcher.Open(ctx, peer.Other{Name: "n2", Address: two.peer}, "another process"); err == nil {
-		t.Error("another process is taken for the one that was meant")
+	watcher := peer.Watcher{Proof: peerAuth("n1", "s"), TLS: newTLS(t, a, a).client}
+	if _, err := watcher.Open(ctx, peer.Other{Name: "n2", Address: second.peer}, "another process"); err == nil {
+		t.Error("opened a connection to the wrong incarnation")
 	}
-	conn, err := watcher.Open(ctx, peer.Other{Name: "n2", Address: two.peer}, "i2")
+	conn, err := watcher.Open(ctx, peer.Other{Name: "n2", Address: second.peer}, "i2")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -156,16 +159,16 @@ func TestKeepAliveByTLS(t *testing.T) {
 	go func() { _, err := conn.Read(make([]byte, 1)); ended <- err }()
 	select {
 	case err := <-ended:
-		t.Fatalf("it does not last: %v", err)
+		t.Fatalf("the connection ended early: %v", err)
 	case <-time.After(50 * time.Millisecond):
 	}
-	two.fromNodes.Close()
+	second.peerServer.Close()
 	select {
 	case err := <-ended:
 		if err == nil {
-			t.Error("a byte came")
+			t.Error("read a byte, want an error")
 		}
 	case <-time.After(testwait.Timeout):
-		t.Error("it outlived its router")
+		t.Error("the connection is still open after the router closed")
 	}
 }

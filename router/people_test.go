@@ -19,7 +19,7 @@ var people = []account.KnownContact{
 	{Someone: account.Someone{LID: "9@lid"}, PushName: "Анна"},
 }
 
-func (b *books) Contacts(
+func (b *fakeStore) Contacts(
 	_ context.Context, _ ownership.Cliente, after string, limit int, want func(*account.KnownContact) bool,
 ) (list []account.KnownContact, next string, err error) {
 	for _, p := range people {
@@ -34,14 +34,14 @@ func (b *books) Contacts(
 	return list, "", nil
 }
 
-// Any node lists whom an account knows, in pages, and finds them by parts of names and numbers as people type them.
+// Any node lists an account's contacts in pages, and searches them by partial names and numbers.
 func TestKnownContacts(t *testing.T) {
 	t.Parallel()
-	w := newWorld()
+	w := newFixture()
 	r := start(t, w, nil)
 	get := func(query string, code int, want string) string {
 		t.Helper()
-		got := ask(t, "GET", "http://"+r.public+"/contacts"+query, "", cliente)
+		got := fetch(t, "GET", "http://"+r.public+"/contacts"+query, "", cliente)
 		if got.code != code || !strings.Contains(got.body, want) {
 			t.Errorf("%s: %d %s, want %d %s", query, got.code, got.body, code, want)
 		}
@@ -68,7 +68,7 @@ func TestKnownContacts(t *testing.T) {
 	get("", 404, "SESSION_NOT_FOUND")
 }
 
-// peopleSession answers commands about people, or fails.
+// peopleSession handles commands about people, or fails with err.
 type peopleSession struct {
 	*fakeSession
 	err error
@@ -80,37 +80,37 @@ func (s *peopleSession) Do(_ context.Context, command account.Command) error {
 	switch c := command.(type) {
 	case *account.ReadPicture:
 		c.Picture = account.PictureLink{URL: "https://pps.whatsapp.net/1", ID: "7", Expires: at}
-		return s.note(fmt.Sprint("picture ", c.Of, " ", c.Full))
+		return s.handle(fmt.Sprint("picture ", c.Of, " ", c.Full))
 	case *account.SetPicture:
 		c.PictureID = "8"
 		if c.File == nil {
-			return s.note("remove " + c.ID)
+			return s.handle("remove " + c.ID)
 		}
-		return s.note(fmt.Sprint("set ", c.ID, " ", c.File.URL, c.File.Size))
+		return s.handle(fmt.Sprint("set ", c.ID, " ", c.File.URL, c.File.Size))
 	case *account.ReadAbout:
 		c.Text, c.Since = "hola", at
-		return s.note("about " + c.Of)
+		return s.handle("about " + c.Of)
 	case *account.Block:
-		return s.note(fmt.Sprint("block ", c.Who, " ", !c.End))
+		return s.handle(fmt.Sprint("block ", c.Who, " ", !c.End))
 	case *account.ListBlocked:
 		c.People = []account.Someone{ana, {LID: "2@lid"}}
-		return s.note("blocked")
+		return s.handle("blocked")
 	}
 	return fmt.Errorf("no command %T", command)
 }
 
-func (s *peopleSession) note(order string) error {
+func (s *peopleSession) handle(command string) error {
 	if s.err != nil {
 		return s.err
 	}
-	return s.order(order)
+	return s.record(command)
 }
 
-// What callers ask about people reaches the account's owner, and each failure says what to do next.
-func TestPeople(t *testing.T) {
+// Requests about people reach the owner, and each error maps to its own code.
+func TestPictureAboutAndBlockRoutes(t *testing.T) {
 	t.Parallel()
 	s := &peopleSession{fakeSession: newFakeSession(account.Snapshot{State: account.Ready})}
-	w := newWorld()
+	w := newFixture()
 	w.session = s
 	r := start(t, w, nil)
 	w.move(51, account.OwnerLocation{Owner: "n1", Mine: true})
@@ -119,7 +119,7 @@ func TestPeople(t *testing.T) {
 	for _, c := range []struct {
 		method, path, body string
 		code               int
-		says, order        string
+		wantText, command  string
 	}{
 		{"GET", "/contacts/+54%209/picture", "", 200, link, "picture +54 9 false"},
 		{"GET", "/contacts/549/picture?size=full", "", 200, link, "picture 549 true"},
@@ -138,17 +138,17 @@ func TestPeople(t *testing.T) {
 		{"GET", "/blocklist", "", 200, `{"contacts":[{"phone":"5491100000001","lid":"1@lid","jid":"5491100000001@s.whatsapp.net"},` +
 			`{"phone":null,"lid":"2@lid","jid":"2@lid"}]}`, "blocked"},
 	} {
-		s.forget()
-		got := ask(t, c.method, "http://"+r.public+c.path, c.body, cliente)
-		if got.code != c.code || !strings.Contains(got.body, c.says) || s.ordered() != c.order {
-			t.Errorf("%s %s %s: %d %s, asked for %q", c.method, c.path, c.body, got.code, got.body, s.ordered())
+		s.resetCommands()
+		got := fetch(t, c.method, "http://"+r.public+c.path, c.body, cliente)
+		if got.code != c.code || !strings.Contains(got.body, c.wantText) || s.commandLog() != c.command {
+			t.Errorf("%s %s %s: got %d %s with the commands %q", c.method, c.path, c.body, got.code, got.body, s.commandLog())
 		}
 	}
-	s.forget()
+	s.resetCommands()
 	const form = "--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.png\"\r\n\r\nhola\r\n--b--\r\n"
-	got := ask(t, "PUT", "http://"+r.public+group, form, cliente, "Content-Type: multipart/form-data; boundary=b")
-	if got.code != 200 || s.ordered() != "set 120363000000000001@g.us 4" {
-		t.Errorf("a form: %d %s, asked for %q", got.code, got.body, s.ordered())
+	got := fetch(t, "PUT", "http://"+r.public+group, form, cliente, "Content-Type: multipart/form-data; boundary=b")
+	if got.code != 200 || s.commandLog() != "set 120363000000000001@g.us 4" {
+		t.Errorf("multipart form: got %d %s with the commands %q", got.code, got.body, s.commandLog())
 	}
 	for err, want := range map[error]string{
 		account.ErrNoPicture: "404 PICTURE_NONE", account.ErrPictureHidden: "403 PICTURE_HIDDEN", account.ErrNoAnswer: "503 WHATSAPP_UNAVAILABLE",
@@ -156,7 +156,7 @@ func TestPeople(t *testing.T) {
 		&account.Refusal{Code: 429, Backoff: 42 * time.Second}: "429 WHATSAPP_RATE_LIMITED", account.ErrFileUnsupported: "415 MEDIA_UNSUPPORTED",
 	} {
 		s.err = err
-		got := ask(t, "PUT", "http://"+r.public+"/contacts/549/block", "", cliente)
+		got := fetch(t, "PUT", "http://"+r.public+"/contacts/549/block", "", cliente)
 		code, name, _ := strings.Cut(want, " ")
 		if fmt.Sprint(got.code) != code || !strings.Contains(got.body, `"`+name+`"`) || strings.Contains(got.body, "Idempotency-Key") {
 			t.Errorf("%v: %d %s, want %s", err, got.code, got.body, want)

@@ -6,15 +6,15 @@ import (
 	"testing"
 )
 
-func TestOrders(t *testing.T) {
+func TestTargetAndDrainRoutes(t *testing.T) {
 	t.Parallel()
-	w := newWorld()
+	w := newFixture()
 	r := start(t, w, nil)
 	for _, c := range []struct {
 		method, path, body string
 		code               int
-		answer             string
-		order              string // that is taken; "": none
+		wantBody           string
+		change             string // the change that is recorded; empty for none
 	}{
 		{"PUT", "/owners/51/target", `{"node":"n2"}`, 200, `{"ok":true}`, `51 to "n2"`},
 		{"DELETE", "/owners/51/target", ``, 200, `{"ok":true}`, `51 to ""`},
@@ -30,25 +30,25 @@ func TestOrders(t *testing.T) {
 		{"PUT", "/owners/x/target", `{"node":"n2"}`, 400,
 			`{"error":true,"code":"INVALID_CLIENT_ID","message":"clienteId debe ser un número positivo"}`, ""},
 		{"POST", "/owners/51/target", `{"node":"n2"}`, 405, `{"error":true,"code":"METHOD_NOT_ALLOWED","message":"This route takes DELETE, PUT"}`,
-			""}, // what a page in a browser could send
+			""}, // a browser page could send a POST
 		{"PUT", "/owners/51", ``, 405, `{"error":true,"code":"METHOD_NOT_ALLOWED","message":"This route takes GET"}`, ""},
 	} {
-		w.orders = nil
-		got := ask(t, c.method, "http://"+r.public+c.path, c.body)
-		if got.code != c.code || got.said() != c.answer {
-			t.Errorf("%s %s %s: %d %s, want %d %s", c.method, c.path, c.body, got.code, got.body, c.code, c.answer)
+		w.placements = nil
+		got := fetch(t, c.method, "http://"+r.public+c.path, c.body)
+		if got.code != c.code || got.errorBody() != c.wantBody {
+			t.Errorf("%s %s %s: %d %s, want %d %s", c.method, c.path, c.body, got.code, got.body, c.code, c.wantBody)
 		}
-		if want := []string{c.order}; c.order != "" && !slices.Equal(w.orders, want) || c.order == "" && w.orders != nil {
-			t.Errorf("%s %s %s: orders %q, want %q", c.method, c.path, c.body, w.orders, c.order)
+		if want := []string{c.change}; c.change != "" && !slices.Equal(w.placements, want) || c.change == "" && w.placements != nil {
+			t.Errorf("%s %s %s: got the changes %q, want %q", c.method, c.path, c.body, w.placements, c.change)
 		}
 	}
-	w.orderErr = errors.New("no leader")
-	got := ask(t, "PUT", "http://"+r.public+"/drains/n2", "")
+	w.placementErr = errors.New("no leader")
+	got := fetch(t, "PUT", "http://"+r.public+"/drains/n2", "")
 	if want := `{"error":true,"code":"ORDER_NOT_TAKEN","message":"etcd did not take the order: no leader"}`; got.code != 503 ||
-		got.said() != want {
-		t.Errorf("%d %s, want 503 %s", got.code, got.body, want)
+		got.errorBody() != want {
+		t.Errorf("got %d %s, want 503 %s", got.code, got.body, want)
 	}
-	if got := ask(t, "PUT", "http://"+r.peer+"/drains/n2", ""); got.code != 404 {
-		t.Errorf("the peer port answers %d", got.code)
+	if got := fetch(t, "PUT", "http://"+r.peer+"/drains/n2", ""); got.code != 404 {
+		t.Errorf("peer port: got %d, want 404", got.code)
 	}
 }

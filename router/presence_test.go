@@ -8,10 +8,10 @@ import (
 	"session-manager/node/account"
 )
 
-// What an account shows of itself, and whom it follows, is stored by any node, and applied by the owner. It is bounded.
+// Any node stores an account's own presence and its presence subscriptions, up to a limit.
 func TestPresenceIsStored(t *testing.T) {
 	t.Parallel()
-	w := newWorld()
+	w := newFixture()
 	r := start(t, w, func(c *Config) {
 		c.Person = func(text string) (string, error) {
 			if strings.HasSuffix(text, "@g.us") {
@@ -22,9 +22,9 @@ func TestPresenceIsStored(t *testing.T) {
 	})
 	check := func(method, path, body string, code int, want account.Settings) {
 		t.Helper()
-		a := ask(t, method, "http://"+r.public+path, body, cliente)
-		if a.code != code || w.books.set[51] != want {
-			t.Errorf("%s %s %s: %d %s, stored %+v", method, path, body, a.code, a.body, w.books.set[51])
+		a := fetch(t, method, "http://"+r.public+path, body, cliente)
+		if a.code != code || w.fakeStore.settings[51] != want {
+			t.Errorf("%s %s %s: %d %s, stored %+v", method, path, body, a.code, a.body, w.fakeStore.settings[51])
 		}
 	}
 	check("POST", "/presence", `{"state":"away"}`, 400, account.Settings{})
@@ -43,6 +43,6 @@ func TestPresenceIsStored(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	w.books.set[51] = many
+	w.fakeStore.settings[51] = many
 	check("PUT", "/chats/5491100000001/presence", "", 400, many)
 }

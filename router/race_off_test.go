@@ -2,5 +2,5 @@
 
 package router
 
-// raceEnabled: the race detector allocates, and forgets what is pooled.
+// raceEnabled reports whether the race detector is on. It allocates, and makes sync.Pool drop items.
 const raceEnabled = false

@@ -8,70 +8,77 @@ import (
 	"session-manager/router/call"
 )
 
-// A send without a key may be repeated until its caller has the answer: until then, the same body is the same message. Only the node
-// that the caller asked sees the answer arrive, so it reports that to the owner, or to the next one. If a report is lost, the same body
-// counts as the same message for some more minutes. That happens if the owner's process ends within 10 ms of the report, and was
-// the node that the caller asked, or is back under its name before its lease has ended.
+// A send without an idempotency key may be retried until its caller has received the response. Until then, the same
+// body counts as the same message. Only the node that received the request sees the response delivered, so it reports
+// that to the owner, or to the next owner.
+//
+// If a report is lost, the same body counts as the same message for a few more minutes. That happens if the owner's
+// process exits within 10 ms of the report, and it either received the request itself or restarts under the same name
+// before its lease expires.
 
-// written reports to the owner that the caller has the answer, without waiting.
-func (r *Router) written(q *call.Call, to, epoch string) {
+// sendReport reports to the owner that the caller has received the response. It doesn't block.
+func (r *Router) sendReport(q *call.Call, to, epoch string) {
 	if to == call.Here {
-		r.reported(q.Cliente, q.Key)
+		r.onReport(q.Cliente, q.Key)
 		return
 	}
 	sent := report{cliente: q.Cliente, key: q.Key, epoch: epoch, since: time.Now()}
 	r.reports.remember(to, sent)
-	r.toNodes.Report(to, sent.cliente, sent.key)
+	r.peerClient.Report(to, sent.cliente, sent.key)
 }
 
-// reported passes a report to the session, or to the next owner if the session has moved.
-func (r *Router) reported(c ownership.Cliente, key string) {
+// onReport passes a report to the session, or to the next owner if the session has moved.
+func (r *Router) onReport(c ownership.Cliente, key string) {
 	if s, _, ok := r.directory().Running(c); ok {
 		s.Answered(key)
 		return
 	}
-	r.passReports(report{cliente: c, key: key, since: time.Now()})
+	r.relayReports(report{cliente: c, key: key, since: time.Now()})
 }
 
-// report says that the caller of a send has its answer, which a session under epoch gave; "" if that is not known.
+// report records that the caller of a send received its response. The epoch is that of the session that responded, or
+// "" if unknown.
 type report struct {
 	cliente    ownership.Cliente
 	key, epoch string
 	since      time.Time
 }
 
-// reports holds reports that an owner may not have received or stored, for the next owner.
+// reports holds the reports that an owner may not have received or stored, so that they can be relayed to the next
+// owner. There are two cases:
 //
-//	sent to another node, whose process ends within writeTime -> waits for the next owner -> passed on
-//	received for a session that has moved                     -> waits for the next owner -> passed on
+//   - A report was sent to another node, whose process exited within storeDelay.
+//   - A report was received for a session that has moved.
 //
-// A node passes a report on once, so that two nodes which take each other for the owner don't do so forever.
+// A node relays each report only once. Otherwise, two nodes that each consider the other the owner would relay it
+// forever.
 type reports struct {
-	mu      sync.Mutex          // guards what follows
-	sent    map[string][]report // lately, by the address of the node
-	waiting []report
-	passed  map[string]time.Time // when, by key
-	passing bool                 // a goroutine runs pass
-	closed  bool
-	work    sync.WaitGroup
+	mu       sync.Mutex          // guards the fields below
+	sent     map[string][]report // recent reports, by node address
+	waiting  []report
+	relayed  map[string]time.Time // when each key was queued for relaying
+	relaying bool                 // a goroutine is running relayLoop
+	closed   bool
+	work     sync.WaitGroup
 }
 
 const (
-	// writeTime is how long an owner may take to store a report: usually 10 ms, more if the store is slow.
-	writeTime = 2 * time.Second
-	// passTime is how long a report waits for the next owner. A failover takes 8 s.
-	passTime = 30 * time.Second
-	// passPause is the time between two looks for the next owner if the directory doesn't change.
-	passPause = 100 * time.Millisecond
-	// passShare bounds the looks while the directory changes all the time, as in a takeover, which needs the processor itself: the pause
-	// is so many times as long as a look at all reports took.
-	passShare = 4
-	// maxReports may wait for their next owners.
+	// storeDelay is how long an owner may take to store a report. It usually takes 10 ms, but longer if the store is
+	// slow.
+	storeDelay = 2 * time.Second
+	// relayTimeout is how long a report waits for the next owner. A failover takes 8 s.
+	relayTimeout = 30 * time.Second
+	// relayInterval is the time between checks for the next owner while the directory doesn't change.
+	relayInterval = 100 * time.Millisecond
+	// relayPauseFactor limits CPU use while the directory changes constantly, as it does during a takeover. After
+	// checking all reports, relayLoop pauses for this multiple of the time that the check took.
+	relayPauseFactor = 4
+	// maxReports is the maximum number of reports that wait for an owner.
 	maxReports = 10_000
 )
 
-// remember keeps a report to a node for writeTime.
-func (r *reports) remember(address string, one report) {
+// remember keeps a report that was sent to a node for storeDelay.
+func (r *reports) remember(address string, rep report) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.sent == nil {
@@ -79,13 +86,13 @@ func (r *reports) remember(address string, one report) {
 	}
 	list := r.sent[address]
 	old := 0
-	for old < len(list) && one.since.Sub(list[old].since) > writeTime {
+	for old < len(list) && rep.since.Sub(list[old].since) > storeDelay {
 		old++
 	}
-	r.sent[address] = append(list[old:], one)
+	r.sent[address] = append(list[old:], rep)
 }
 
-// forget returns the latest reports to a node, which is gone.
+// forget removes and returns the recent reports to a node that has left.
 func (r *reports) forget(address string) []report {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -94,55 +101,55 @@ func (r *reports) forget(address string) []report {
 	return list
 }
 
-// await adds reports that wait for the next owner. If it returns true, the caller has to start pass.
-func (r *reports) await(list []report) (start bool) {
+// enqueue adds reports to those that wait for the next owner. If it returns true, the caller must start relayLoop.
+func (r *reports) enqueue(list []report) (start bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, one := range list {
-		if _, again := r.passed[one.key]; again || r.closed || len(r.waiting) >= maxReports {
+	for _, rep := range list {
+		if _, again := r.relayed[rep.key]; again || r.closed || len(r.waiting) >= maxReports {
 			continue
 		}
-		if r.passed == nil {
-			r.passed = make(map[string]time.Time)
+		if r.relayed == nil {
+			r.relayed = make(map[string]time.Time)
 		}
-		r.passed[one.key] = time.Now()
-		r.waiting = append(r.waiting, one)
+		r.relayed[rep.key] = time.Now()
+		r.waiting = append(r.waiting, rep)
 	}
-	if r.passing || len(r.waiting) == 0 {
+	if r.relaying || len(r.waiting) == 0 {
 		return false
 	}
-	r.passing = true
+	r.relaying = true
 	r.work.Add(1)
 	return true
 }
 
-// take returns the reports that wait. If there are none, pass is to end.
+// take removes and returns the waiting reports. If it returns nil, relayLoop must exit.
 func (r *reports) take() []report {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	list := r.waiting
 	r.waiting = nil
-	for key, at := range r.passed {
-		if time.Since(at) > passTime {
-			delete(r.passed, key)
+	for key, at := range r.relayed {
+		if time.Since(at) > relayTimeout {
+			delete(r.relayed, key)
 		}
 	}
 	if len(list) == 0 || r.closed {
-		r.passing = false
+		r.relaying = false
 		r.work.Done()
 		return nil
 	}
 	return list
 }
 
-// putBack returns reports that still wait.
+// putBack requeues reports that couldn't be delivered yet.
 func (r *reports) putBack(list []report) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.waiting = append(r.waiting, list...)
 }
 
-// close ends pass, and returns when it has ended.
+// close stops relayLoop and waits for it.
 func (r *reports) close() {
 	r.mu.Lock()
 	r.closed = true
@@ -150,53 +157,54 @@ func (r *reports) close() {
 	r.work.Wait()
 }
 
-// passReports passes reports on to the next owners of their clientes.
-func (r *Router) passReports(list ...report) {
-	if r.reports.await(list) {
-		go r.pass() // ends when nothing waits, or with reports.close
+// relayReports relays reports to the next owners of their accounts.
+func (r *Router) relayReports(list ...report) {
+	if r.reports.enqueue(list) {
+		go r.relayLoop() // exits when no report is waiting, or on reports.close
 	}
 }
 
-func (r *Router) pass() {
+func (r *Router) relayLoop() {
 	for {
 		changed := r.directory().Changed()
 		list := r.reports.take()
 		if list == nil {
 			return
 		}
-		begun := time.Now()
-		var left []report
-		for _, one := range list {
-			if !r.deliver(one) && time.Since(one.since) < passTime {
-				left = append(left, one)
+		started := time.Now()
+		var pending []report
+		for _, rep := range list {
+			if !r.deliver(rep) && time.Since(rep.since) < relayTimeout {
+				pending = append(pending, rep)
 			}
 		}
-		looked := time.Since(begun)
-		r.reports.putBack(left)
-		if len(left) == 0 {
+		elapsed := time.Since(started)
+		r.reports.putBack(pending)
+		if len(pending) == 0 {
 			continue
 		}
-		timer := time.NewTimer(passPause)
+		timer := time.NewTimer(relayInterval)
 		select {
 		case <-changed:
-			time.Sleep(min(passShare*looked, passPause))
+			time.Sleep(min(relayPauseFactor*elapsed, relayInterval))
 		case <-timer.C:
-		case <-r.life.Done():
+		case <-r.ctx.Done():
 		}
 		timer.Stop()
 	}
 }
 
-// deliver passes a report to the session that follows the one that gave the answer. It returns false if there is none yet.
-func (r *Router) deliver(one report) bool {
-	if s, _, ok := r.directory().Running(one.cliente); ok {
-		s.Answered(one.key)
+// deliver passes a report to the successor of the session that responded. It returns false if there is no successor
+// yet.
+func (r *Router) deliver(rep report) bool {
+	if s, _, ok := r.directory().Running(rep.cliente); ok {
+		s.Answered(rep.key)
 		return true
 	}
-	at := r.directory().Locate(one.cliente)
-	if at.Mine || at.Owner == "" || at.Epoch.String() == one.epoch {
+	at := r.directory().Locate(rep.cliente)
+	if at.Mine || at.Owner == "" || at.Epoch.String() == rep.epoch {
 		return false
 	}
-	r.toNodes.Report(at.Address, one.cliente, one.key)
+	r.peerClient.Report(at.Address, rep.cliente, rep.key)
 	return true
 }

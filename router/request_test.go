@@ -11,88 +11,88 @@ import (
 
 func TestRequestIDs(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
-	one := start(t, elsewhere(two.peer), nil)
+	second := startOwner(t, nil)
+	first := start(t, ownedBy(second.peer), nil)
 	long := strings.Repeat("x", 128)
-	for _, node := range []*running{one, two} {
-		made := map[string]bool{}
+	for _, node := range []*testNode{first, second} {
+		generated := map[string]bool{}
 		for _, row := range []struct{ sent, want string }{{"abc-1", "abc-1"}, {long, long}, {long + "x", ""}, {"two words", ""}, {"ñ", ""},
 			{"", ""}, {"", ""}} {
 			headers := []string{cliente}
 			if row.sent != "" {
 				headers = append(headers, "X-Request-Id"+": "+row.sent)
 			}
-			got := ask(t, "GET", "http://"+node.public+"/status", "", headers...)
+			got := fetch(t, "GET", "http://"+node.public+"/status", "", headers...)
 			id := got.header.Get("X-Request-Id")
-			if got.code != 200 || row.want != "" && id != row.want || row.want == "" && (id == "" || id == row.sent || made[id]) {
-				t.Errorf("sent %q: %d, answered %q", row.sent, got.code, id)
+			if got.code != 200 || row.want != "" && id != row.want || row.want == "" && (id == "" || id == row.sent || generated[id]) {
+				t.Errorf("sent the ID %q: got %d with the ID %q", row.sent, got.code, id)
 			}
-			made[id] = row.want == ""
+			generated[id] = row.want == ""
 		}
-		if got := ask(t, "GET", "http://"+node.public+"/nothing", ""); got.code != 404 || got.header.Get("X-Request-Id") == "" {
-			t.Errorf("a refusal: %d, %v", got.code, got.header)
+		if got := fetch(t, "GET", "http://"+node.public+"/nothing", ""); got.code != 404 || got.header.Get("X-Request-Id") == "" {
+			t.Errorf("unknown route: got %d with the headers %v", got.code, got.header)
 		}
 	}
 }
 
-// An owner is told how much of a request's time is left, by HTTP and by streams, and no caller waits for longer.
-func TestFaultA9OwnerIsToldWhatIsLeft(t *testing.T) {
+// The owner learns how much time a request has left, and responds within it.
+func TestDeadlineIsForwardedToTheOwner(t *testing.T) {
 	t.Parallel()
-	two := owner(t, func(c *Config) { c.Limits.Answer, c.Limits.ReadyWait = never, never })
-	session := two.world.session.(*fakeSession)
-	one := start(t, elsewhere(two.peer), func(c *Config) { c.Limits.Answer, c.Limits.Reserve = 20*time.Second, 18*time.Second })
-	session.to(account.Snapshot{State: account.Reconnecting})
-	for n := range 3 { // by HTTP, then by the stream
-		begun := time.Now()
-		got := ask(t, "POST", "http://"+one.public+"/send", body, cliente)
+	second := startOwner(t, func(c *Config) { c.Limits.Answer, c.Limits.ReadyWait = never, never })
+	session := second.fixture.session.(*fakeSession)
+	first := start(t, ownedBy(second.peer), func(c *Config) { c.Limits.Answer, c.Limits.Reserve = 20*time.Second, 18*time.Second })
+	session.setSnapshot(account.Snapshot{State: account.Reconnecting})
+	for n := range 3 { // the first request also opens the stream
+		started := time.Now()
+		got := fetch(t, "POST", "http://"+first.public+"/send", body, cliente)
 		// If the owner waited for its own limit, the response would be 504.
 		if got.code != 409 || !strings.Contains(got.body, "RECONNECTING") {
-			t.Errorf("%d: %d %s after %v", n, got.code, got.body, time.Since(begun))
+			t.Errorf("%d: %d %s after %v", n, got.code, got.body, time.Since(started))
 		}
 	}
-	if !one.toNodes.Streams(two.peer) {
+	if !first.peerClient.Streams(second.peer) {
 		t.Error("no stream was opened")
 	}
 }
 
-// TestUnknownParameters: a parameter that a route doesn't take is refused by a list of those that it does. Routes of the first release
-// go on to ignore it.
+// An unknown query parameter is rejected with a list of the valid ones. Routes of the first release still ignore it.
 func TestUnknownParameters(t *testing.T) {
 	t.Parallel()
-	w := newWorld()
+	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
+	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, nil)
 	for path, want := range map[string]string{
 		"/events?cliente_id=51": "There is no parameter cliente_id: want types", "/sessions?status=ERROR": "want limit, cursor, state, owner",
 		"/webhooks?page=2": "want limit, cursor", "/session?x=1": "this route takes none", "/status?x=1": "", "/health?x=1": "",
 	} {
-		got := ask(t, "GET", "http://"+r.public+path, "", cliente)
+		got := fetch(t, "GET", "http://"+r.public+path, "", cliente)
 		if want == "" && got.code != 200 || want != "" && (got.code != 400 || !strings.Contains(got.body, want)) {
 			t.Errorf("%s: %d %s", path, got.code, got.body)
 		}
 	}
 }
 
-// TestReplayedAnswers: an answer that was given before, under the same key, says so, by any way.
-func TestReplayedAnswers(t *testing.T) {
+// A replayed response is marked as such, through any node.
+func TestReplayedResponsesAreMarked(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
-	two.world.session.(*fakeSession).replayed = true
-	one := start(t, elsewhere(two.peer), nil)
-	for _, at := range []string{two.public, one.public} {
-		if got := ask(t, "POST", "http://"+at+"/send", body, cliente, "Idempotency-Key: k"); got.header.Get("Idempotent-Replayed") != "true" {
-			t.Errorf("%d %v", got.code, got.header)
+	second := startOwner(t, nil)
+	second.fixture.session.(*fakeSession).replayed = true
+	first := start(t, ownedBy(second.peer), nil)
+	for _, at := range []string{second.public, first.public} {
+		if got := fetch(t, "POST", "http://"+at+"/send", body, cliente, "Idempotency-Key: k"); got.header.Get("Idempotent-Replayed") != "true" {
+			t.Errorf("unexpected response: %d %v", got.code, got.header)
 		}
 	}
 }
 
-// What people and programs write is taken for what they mean.
-func TestFaultD2Habits(t *testing.T) {
+// Harmless variations are accepted, such as a trailing slash, a byte order mark or a repeated header. Ambiguous ones
+// are rejected.
+func TestCommonRequestVariations(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
-	r := start(t, elsewhere(two.peer), nil)
-	for _, at := range []string{two.public, two.trusted, r.public} {
+	second := startOwner(t, nil)
+	r := start(t, ownedBy(second.peer), nil)
+	for _, at := range []string{second.public, second.trusted, r.public} {
 		for _, row := range []struct {
 			method, path, body string
 			headers            []string
@@ -118,7 +118,7 @@ func TestFaultD2Habits(t *testing.T) {
 			{"POST", "/send", body, []string{cliente, "Idempotency-Key: a", "Idempotency-Key: b"}, 400},
 			{"GET", "/status", "", []string{cliente, "X-API-Key: a", "X-API-Key: b"}, 400},
 		} {
-			got := ask(t, row.method, "http://"+at+row.path, row.body, row.headers...)
+			got := fetch(t, row.method, "http://"+at+row.path, row.body, row.headers...)
 			if got.code != row.code {
 				t.Errorf("%s %s %q: %d %s, want %d", row.method, row.path, row.headers, got.code, got.body, row.code)
 			}

@@ -37,15 +37,15 @@ func TestKeyIsCheckedAgainAfterTheBody(t *testing.T) {
 	defer stop()
 	session := newFakeSession(account.Snapshot{State: account.Ready})
 	withKeys := func(c *Config) { c.Keys, c.Limits.Read = set, time.Minute }
-	local := owner(t, withKeys)
-	local.world.session = session
-	forwarding := start(t, elsewhere(local.peer), withKeys)
+	local := startOwner(t, withKeys)
+	local.fixture.session = session
+	forwarding := start(t, ownedBy(local.peer), withKeys)
 	background.Go(func() { set.Follow(ctx, time.Millisecond, slog.New(slog.DiscardHandler)) })
 
 	upload, multipart := form([]byte("%PDF-1.4"), "to=5491100000002", "type=document")
 	const plain = "Content-Type: application/json"
 	for i, row := range []struct {
-		node                *running
+		node                *testNode
 		route, header, body string
 		status              int // 401 if the key is revoked, 403 if it loses the scope
 	}{
@@ -61,7 +61,7 @@ func TestKeyIsCheckedAgainAfterTheBody(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		testwait.Eventually(t, "the key is known", func() bool { return set.Check([]byte(key)) != nil })
+		testwait.Eventually(t, "the key to be loaded", func() bool { return set.Check([]byte(key)) != nil })
 		conn, server := net.Pipe()
 		defer conn.Close()
 		background.Go(func() { _ = row.node.edge.ServeConn(server) })
@@ -77,7 +77,7 @@ func TestKeyIsCheckedAgainAfterTheBody(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		testwait.Eventually(t, "the change is known", func() bool { g := set.Check([]byte(key)); return g == nil || !g.May(keys.Send) })
+		testwait.Eventually(t, "the change to be loaded", func() bool { g := set.Check([]byte(key)); return g == nil || !g.May(keys.Send) })
 		_, _ = io.WriteString(conn, row.body[last:])
 		response, err := http.ReadResponse(bufio.NewReader(conn), nil)
 		if err != nil {

@@ -14,74 +14,76 @@ import (
 	"session-manager/router/peer"
 )
 
-// Directory knows where clientes are, and gives out the sessions of this node.
+// Directory locates accounts and provides this node's sessions.
 type Directory interface {
 	Locate(c ownership.Cliente) account.OwnerLocation
-	// Changed returns a channel that is closed at the next change. Take it before Locate.
+	// Changed returns a channel that is closed at the next change. Call it before Locate, so that no change is missed.
 	Changed() <-chan struct{}
-	// InVain returns why waiting for an owner is useless, or nil.
+	// FailFast returns an error if waiting for an owner can't help, or nil.
 	InVain() error
-	// Running returns the cliente's session if it runs here, which is to own the cliente.
+	// Running returns the account's session if it runs on this node, which implies that this node owns the account.
 	Running(c ownership.Cliente) (s account.Session, epoch ownership.Token, ok bool)
-	// Session returns the cliente's session here, and starts it where this node may own it. It waits as
-	// long as ctx lets it. Any error means that nothing was done for the request.
+	// Session returns the account's session on this node, and starts it if this node may own the account. It waits
+	// until ctx is done at most. An error means that the request had no effect.
 	Session(ctx context.Context, c ownership.Cliente) (s account.Session, epoch ownership.Token, err error)
 }
 
-// outcome is how one attempt at a request ended. What follows from it:
+// outcome is the result of one attempt at a request. It determines whether the request is retried:
 //
-//	attempt                                          | tried again?
-//	-------------------------------------------------|----------------------------------------
-//	answered                                         | no, this is the answer
-//	not started: no connection, or the node says so  | yes, any request, after a new look-up
-//	broken: connection lost after bytes were written | yes: a send has a key, and all else may be done twice, but for what is call.Once
-//	timed out                                        | never: 504 for a send, outcome unknown; 503 for all else
+//	outcome    | meaning                                  | retried?
+//	-----------|------------------------------------------|----------------------------------------------------------
+//	responded  | the response is final                    | no
+//	notStarted | no connection, or the node did nothing   | yes, after locating the account again
+//	broken     | connection lost after bytes were written | yes, unless it has call.NoRetry
+//	timedOut   | no response before the deadline          | no: 504 if it may have changed something, otherwise 503
 //
-// Every POST /send has a key, under which it is one message however often it is tried: ask mints one where the caller sent none.
+// Retrying a broken attempt is safe because a send has an idempotency key, and other requests can be repeated. If the caller
+// sent no key, route generates one.
 type outcome uint8
 
 const (
-	answered outcome = iota
+	responded outcome = iota
 	notStarted
 	broken
 	timedOut
-	outcomes
+	numOutcomes
 )
 
-// pauses between attempts where nothing in the directory changes.
+// Bounds of the backoff between attempts. A change in the directory ends a pause early.
 const (
 	firstPause = 10 * time.Millisecond
 	maxPause   = 500 * time.Millisecond
 )
 
-// ask gets a call to the account's owner, wherever that is and moves to, and returns the answer.
-func (r *Router) ask(q *call.Call) call.Answer {
-	is := q.Action.Is
-	if is&call.Keyed != 0 && q.Key == "" {
+// route gets a request to the account's owner, following the account if it moves, and returns the response.
+func (r *Router) route(q *call.Call) call.Answer {
+	flags := q.Action.Is
+	if flags&call.Keyed != 0 && q.Key == "" {
 		q.Key = autokey.NewKey()
 	}
-	if a := r.atOnce(q); a.NotStarted == "" { // nearly always, at the owner
+	if a := r.tryLocal(q); a.NotStarted == "" { // the usual case on the owner
 		return a
 	}
-	begun := time.Now()
-	// No attempt begins that could not end in time: one that is cut off has an unknown outcome.
-	last := q.Deadline.Add(-min(r.cfg.Limits.Reserve+peer.DialTimeout, q.Deadline.Sub(begun)/4))
+	started := time.Now()
+	// Don't start an attempt that can't finish in time, because an interrupted attempt has an unknown outcome.
+	lastAttempt := q.Deadline.Add(-min(r.cfg.Limits.Reserve+peer.DialTimeout, q.Deadline.Sub(started)/4))
 	pause := firstPause
-	waits, broke := false, false
+	waiting, broke := false, false
 	defer func() {
-		if waits {
+		if waiting {
 			r.waiting.GiveBack(q.KeyName(), 1)
 		}
 	}()
 	for {
 		at := r.directory().Locate(q.Cliente)
 		a, result := r.attempt(q, at)
-		// An attempt at a message that broke may have been carried out. That holds whatever a later one says, unless it was.
-		lost := broke && is&call.Keyed != 0
+		// A send whose connection broke may have run. Its outcome stays unknown unless a later attempt gives a definite
+		// result.
+		lost := broke && flags&call.Keyed != 0
 		switch result {
-		case answered:
+		case responded:
 			switch {
-			case broke && is&call.Deletes != 0 && a.Status == http.StatusNotFound: // the attempt before has deleted it
+			case broke && flags&call.Deletes != 0 && a.Status == http.StatusNotFound: // the earlier attempt deleted it
 				return call.NoContent
 			case lost && (a.Status == http.StatusServiceUnavailable || a.Status == http.StatusTooManyRequests ||
 				a.Status == http.StatusFailedDependency):
@@ -90,55 +92,56 @@ func (r *Router) ask(q *call.Call) call.Answer {
 			return a
 		case timedOut:
 			switch {
-			case is&call.Order != 0:
+			case flags&call.Order != 0:
 				return q.Refuse(codes.OutcomeUnknown, "The session's owner did not answer in time - repeat the order")
-			case is&(call.Keyed|call.Once) != 0:
+			case flags&(call.Keyed|call.Once) != 0:
 				return q.Refuse(codes.OutcomeUnknown, "The session's owner did not answer in time - outcome unknown")
 			}
 			return r.giveUp(q, false, "the session's owner did not answer in time")
 		case broken:
-			if is&call.Once != 0 {
+			if flags&call.Once != 0 {
 				return q.Refuse(codes.OutcomeUnknown, "The connection to the session's owner broke - outcome unknown")
 			}
-			broke, lost = true, is&call.Keyed != 0
+			broke, lost = true, flags&call.Keyed != 0
 		}
-		// Not at once: an attempt may be what shows that the session is elsewhere, or will be in a moment.
-		if err := r.inVain(at); err != nil && !lost && time.Since(begun) >= maxPause {
+		// Don't fail fast immediately: an attempt may reveal that the session has moved or is about to.
+		if err := r.failFast(at); err != nil && !lost && time.Since(started) >= maxPause {
 			return r.giveUp(q, false, err.Error())
 		}
-		if !waits {
-			if waits = r.waiting.Take(q.KeyName(), 1, r.cfg.Limits.Waiting, r.cfg.Limits.Waiting/4); !waits {
+		if !waiting {
+			if waiting = r.waiting.Take(q.KeyName(), 1, r.cfg.Limits.Waiting, r.cfg.Limits.Waiting/4); !waiting {
 				return r.giveUp(q, lost, "too many requests wait for their owners")
 			}
 		}
-		if r.pause(q.Cliente, at, min(pause, time.Until(last))) {
+		if r.pause(q.Cliente, at, min(pause, time.Until(lastAttempt))) {
 			pause = min(2*pause, maxPause)
 		}
-		if r.life.Err() != nil || !time.Now().Before(last) {
+		if r.ctx.Err() != nil || !time.Now().Before(lastAttempt) {
 			return r.giveUp(q, lost, a.NotStarted)
 		}
 	}
 }
 
-// atOnce answers a call if the account's session runs at this node.
-func (r *Router) atOnce(q *call.Call) call.Answer {
+// tryLocal serves a request if the account's session runs on this node.
+func (r *Router) tryLocal(q *call.Call) call.Answer {
 	s, epoch, ok := r.directory().Running(q.Cliente)
 	if !ok {
 		return call.NotStarted(notHere)
 	}
-	a := r.answer(r.life, q, s, epoch)
+	a := r.run(r.ctx, q, s, epoch)
 	if a.NotStarted == "" {
-		r.metrics.attempts[here][answered].Inc()
+		r.metrics.attempts[here][responded].Inc()
 	}
 	return a
 }
 
 const notHere = "no session of the cliente runs here"
 
-// pause waits for d, or until the directory changes from what it said of the cliente. It returns whether d is over.
-func (r *Router) pause(c ownership.Cliente, said account.OwnerLocation, d time.Duration) bool {
+// pause waits for d, or until the directory changes, and reports whether all of d has passed. It returns immediately if
+// the account's location already differs from seen.
+func (r *Router) pause(c ownership.Cliente, seen account.OwnerLocation, d time.Duration) bool {
 	changed := r.directory().Changed()
-	if r.directory().Locate(c) != said { // during the attempt
+	if r.directory().Locate(c) != seen { // changed during the attempt
 		return false
 	}
 	timer := time.NewTimer(d)
@@ -147,17 +150,17 @@ func (r *Router) pause(c ownership.Cliente, said account.OwnerLocation, d time.D
 	case <-timer.C:
 		return true
 	case <-changed:
-	case <-r.life.Done():
+	case <-r.ctx.Done():
 	}
 	return false
 }
 
-// attempt tries once, where the directory says. Unless it was answered, NotStarted says what went wrong.
+// attempt makes one attempt at the given location. Unless the outcome is responded, NotStarted holds the reason.
 func (r *Router) attempt(q *call.Call, at account.OwnerLocation) (a call.Answer, result outcome) {
 	w := nowhere
 	switch {
 	case at.Mine, at.Owner == "" && at.PlacementMine:
-		if w, a = here, r.start(q); a.NotStarted != "" {
+		if w, a = here, r.startAndRun(q); a.NotStarted != "" {
 			result = notStarted
 		}
 	case at.Owner != "":
@@ -173,11 +176,11 @@ func (r *Router) attempt(q *call.Call, at account.OwnerLocation) (a call.Answer,
 	return a, result
 }
 
-// start answers with this node's own session, which it starts where need be.
-func (r *Router) start(q *call.Call) call.Answer {
-	ctx, end := context.WithDeadline(r.life, q.Deadline)
-	defer end()
-	if q.Action.Is&call.Known != 0 { // another attempt may have deleted it meanwhile
+// startAndRun serves a request on this node, and starts the session if necessary.
+func (r *Router) startAndRun(q *call.Call) call.Answer {
+	ctx, cancel := context.WithDeadline(r.ctx, q.Deadline)
+	defer cancel()
+	if q.Action.Is&call.Known != 0 { // another attempt may have deleted the account
 		known, err := r.cfg.Operator.Known(ctx, q.Cliente)
 		if err != nil {
 			return call.NotStarted(err.Error())
@@ -190,54 +193,56 @@ func (r *Router) start(q *call.Call) call.Answer {
 	}
 	s, epoch, err := r.directory().Session(ctx, q.Cliente)
 	if err != nil {
-		if h, ok := errors.AsType[*account.UnavailableError](err); ok { // it lasts however long the caller waits
+		if h, ok := errors.AsType[*account.UnavailableError](err); ok { // waiting won't help
 			return q.RefuseFor(h.RetryAfter, h.Code)
 		}
 		return call.NotStarted(err.Error())
 	}
-	return r.answer(ctx, q, s, epoch)
+	return r.run(ctx, q, s, epoch)
 }
 
-// answer answers with a session that runs here.
-func (r *Router) answer(ctx context.Context, q *call.Call, s account.Session, epoch ownership.Token) call.Answer {
-	is := q.Action.Is
-	if is&call.Brief == 0 {
-		var end context.CancelFunc
-		ctx, end = context.WithDeadline(ctx, q.Deadline)
-		defer end()
+// run serves a request with a session that runs on this node.
+func (r *Router) run(ctx context.Context, q *call.Call, s account.Session, epoch ownership.Token) call.Answer {
+	flags := q.Action.Is
+	if flags&call.Brief == 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithDeadline(ctx, q.Deadline)
+		defer cancel()
 	}
-	// Stops, logouts and deletions wake no session: it would be paired anew. An errand has to make way for them.
-	if is&call.Known == 0 || s.Snapshot().Ending {
+	// Stop, logout and delete don't wake a session, since that would start a new pairing. But a delivery-only session
+	// must be woken, so that it makes way for them.
+	if flags&call.Known == 0 || s.Snapshot().Ending {
 		s.Wake()
 	}
 	q.Epoch = epoch
 	a := q.Action.Owner(ctx, q, s)
-	if is&call.Deletes != 0 && a.Status == http.StatusNoContent {
-		r.awaitGone(ctx, q.Cliente, epoch)
+	if flags&call.Deletes != 0 && a.Status == http.StatusNoContent {
+		r.waitReleased(ctx, q.Cliente, epoch)
 	}
 	a.Owner, a.Epoch = r.cfg.Node, epoch.String()
 	return a
 }
 
-// goneWait is how long the answer to a deletion waits for what is stored to be deleted. It goes on without a caller.
-const goneWait = 10 * time.Second
+// releaseWait is how long the response to a deletion waits for the stored data to be deleted. The deletion continues
+// after that.
+const releaseWait = 10 * time.Second
 
-// awaitGone waits until this node has given up a cliente that it owned in an epoch, for goneWait at most. What its caller sets for it
-// then is there to stay.
-func (r *Router) awaitGone(life context.Context, c ownership.Cliente, epoch ownership.Token) {
-	life, cancel := context.WithTimeout(life, goneWait)
+// waitReleased waits up to releaseWait until this node has released an account that it owned in epoch. Settings that
+// the caller stores after that are not deleted.
+func (r *Router) waitReleased(ctx context.Context, c ownership.Cliente, epoch ownership.Token) {
+	ctx, cancel := context.WithTimeout(ctx, releaseWait)
 	defer cancel()
 	for {
 		changed := r.directory().Changed()
 		if !r.directory().Locate(c).Mine {
 			return
 		}
-		if _, now, runs := r.directory().Running(c); runs && now != epoch { // somebody has asked for it, and so begun it anew
+		if _, now, runs := r.directory().Running(c); runs && now != epoch { // another request has created the account again
 			return
 		}
 		select {
 		case <-changed:
-		case <-life.Done():
+		case <-ctx.Done():
 			return
 		}
 	}

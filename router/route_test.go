@@ -14,18 +14,18 @@ import (
 	"session-manager/node/lib/testwait"
 )
 
-// elsewhere is a world whose cliente 51 is at another node's peer address.
-func elsewhere(address string) *world {
-	w := newWorld()
-	w.at[51] = account.OwnerLocation{Owner: "n2", Address: address, Placement: "n2", PlacementAddress: address}
+// ownedBy returns a fixture in which the node at the peer address owns account 51.
+func ownedBy(address string) *fixture {
+	w := newFixture()
+	w.locations[51] = account.OwnerLocation{Owner: "n2", Address: address, Placement: "n2", PlacementAddress: address}
 	return w
 }
 
-// owner is a router that owns cliente 51.
-func owner(t *testing.T, change func(*Config)) *running {
-	w := newWorld()
+// startOwner starts node n2, which owns account 51.
+func startOwner(t *testing.T, change func(*Config)) *testNode {
+	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = account.OwnerLocation{Owner: "n2", Mine: true}
+	w.locations[51] = account.OwnerLocation{Owner: "n2", Mine: true}
 	return start(t, w, func(c *Config) {
 		c.Node = "n2"
 		if change != nil {
@@ -38,59 +38,60 @@ const body = `{"to":"5491100000002","message":"hola"}`
 
 func TestForwardToTheOwner(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
-	one := start(t, elsewhere(two.peer), nil)
-	got := ask(t, "POST", "http://"+one.public+"/send", body, cliente, "Idempotency-Key: mine", "X-Session-Owner: forged")
+	second := startOwner(t, nil)
+	first := start(t, ownedBy(second.peer), nil)
+	got := fetch(t, "POST", "http://"+first.public+"/send", body, cliente, "Idempotency-Key: mine", "X-Session-Owner: forged")
 	if got.code != 200 || got.body != `{"ok":true,"message_id":"3EB0ID"}` {
-		t.Errorf("%d %s", got.code, got.body)
+		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
 	if got.header.Get("X-Session-Owner") != "n2" || got.header.Get("X-Session-Epoch") != "1.7" {
 		t.Errorf("headers %v", got.header)
 	}
-	if m := two.world.session.(*fakeSession).messages(); len(m) != 1 || m[0].Key != "mine" || m[0].Text != "hola" {
+	if m := second.fixture.session.(*fakeSession).messages(); len(m) != 1 || m[0].Key != "mine" || m[0].Text != "hola" {
 		t.Errorf("%+v", m)
 	}
 }
 
-// What WhatsApp refuses is an answer, by whichever way it comes, and not another node's refusal of this one.
-func TestFaultA11RefusalsComeThroughAnyNode(t *testing.T) {
+// A 403 from WhatsApp is a final response. It must not be mistaken for the peer rejecting this node.
+func TestWhatsAppRejectionsAreNotRetried(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
-	session := two.world.session.(*fakeSession)
-	one := start(t, elsewhere(two.peer), nil)
+	second := startOwner(t, nil)
+	session := second.fixture.session.(*fakeSession)
+	first := start(t, ownedBy(second.peer), nil)
 	codes := map[error]int{account.ErrNotInGroup: 403, &account.Refusal{Code: 463}: 403, &account.Refusal{Code: 429}: 429,
 		&account.Refusal{Code: 479}: 422, account.ErrNotOnWhatsApp: 404}
-	for _, way := range []string{"at first", "again"} {
+	for _, round := range []string{"first", "again"} {
 		for err, code := range codes {
 			session.mu.Lock()
 			session.sendErr, session.sent = err, nil
 			session.mu.Unlock()
-			got := ask(t, "POST", "http://"+one.public+"/send", body, cliente)
+			got := fetch(t, "POST", "http://"+first.public+"/send", body, cliente)
 			if got.code != code || len(session.messages()) != 1 {
-				t.Errorf("%s: %v: %d %s, tried %d times", way, err, got.code, got.body, len(session.messages()))
+				t.Errorf("%s: %v: %d %s, tried %d times", round, err, got.code, got.body, len(session.messages()))
 			}
 		}
-		testwait.Eventually(t, "a stream", func() bool { return one.toNodes.Streams(two.peer) })
+		testwait.Eventually(t, "a stream to the owner", func() bool { return first.peerClient.Streams(second.peer) })
 	}
 }
 
-func TestNotTheOwnerDoesNothing(t *testing.T) {
+func TestNonOwnerRejectsForwardedRequests(t *testing.T) {
 	t.Parallel()
-	w := newWorld()
+	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = account.OwnerLocation{Owner: "n3", Address: reservedAddress(t)}
-	two := start(t, w, nil)
-	got := ask(t, "POST", "http://"+two.peer+"/send", body, cliente)
+	w.locations[51] = account.OwnerLocation{Owner: "n3", Address: reservedAddress(t)}
+	second := start(t, w, nil)
+	got := fetch(t, "POST", "http://"+second.peer+"/send", body, cliente)
 	if got.code != 421 || got.header.Get("X-Session-Owner") != "n3" {
 		t.Errorf("%d %s, owner %q", got.code, got.body, got.header.Get("X-Session-Owner"))
 	}
-	if w.asked != 0 {
-		t.Error("a session was asked for")
+	if w.sessionCalls != 0 {
+		t.Error("a session was requested")
 	}
 }
 
-// stub is a peer that treats its n-th connection as told, the last instruction for ever. Each carries one call, whose frame has come.
-func stub(t *testing.T, treat ...func(net.Conn)) (address string, count *atomic.Int64) {
+// stub starts a peer that reads one request frame per connection and then calls the handler for that connection. The
+// last handler serves all remaining connections.
+func stub(t *testing.T, handlers ...func(net.Conn)) (address string, count *atomic.Int64) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -108,45 +109,45 @@ func stub(t *testing.T, treat ...func(net.Conn)) (address string, count *atomic.
 			go func() {
 				defer c.Close()
 				first := make([]byte, 4096)
-				if _, err := c.Read(first); err == nil && first[0] == 'G' { // not an introduction
+				if _, err := c.Read(first); err == nil && first[0] == 'G' { // a stream upgrade, not a handshake
 					_, _ = io.WriteString(c, "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
 					_, _ = c.Read(make([]byte, 4096))
 				}
-				treat[min(n, len(treat))-1](c)
+				handlers[min(n, len(handlers))-1](c)
 			}()
 		}
 	}()
 	return l.Addr().String(), count
 }
 
-// respond answers the first call of a stream with a status and headers, as HTTP has them.
+// respond returns a stub handler that responds with the given HTTP status line and headers.
 func respond(text string) func(net.Conn) {
-	return func(c net.Conn) { _, _ = c.Write(answerFrame(1, text)) }
+	return func(c net.Conn) { _, _ = c.Write(responseFrame(1, text)) }
 }
 
-// answerFrame returns the frame that answers the call with that number.
-func answerFrame(number uint32, text string) []byte {
+// responseFrame returns the response frame for the request with that number.
+func responseFrame(number uint32, text string) []byte {
 	status, headers, _ := strings.Cut(text, "\r\n")
 	code, err := strconv.Atoi(status[:3])
 	if err != nil {
 		panic(err)
 	}
-	answer := append(binary.BigEndian.AppendUint32(make([]byte, 4), number), byte(code>>8), byte(code), 0)
+	frame := append(binary.BigEndian.AppendUint32(make([]byte, 4), number), byte(code>>8), byte(code), 0)
 	for line := range strings.SplitSeq(headers, "\r\n") {
 		if name, value, ok := strings.Cut(line, ": "); ok {
-			answer[10]++
-			answer = append(append(answer, byte(len(name))), name...)
-			answer = append(append(answer, 0, byte(len(value))), value...)
+			frame[10]++
+			frame = append(append(frame, byte(len(name))), name...)
+			frame = append(append(frame, 0, byte(len(value))), value...)
 		}
 	}
-	answer = append(answer, "{}"...)
-	binary.BigEndian.PutUint32(answer, uint32(len(answer)-8))
-	return answer
+	frame = append(frame, "{}"...)
+	binary.BigEndian.PutUint32(frame, uint32(len(frame)-8))
+	return frame
 }
 
 func hangUp(net.Conn) {}
 
-func silence(c net.Conn) {
+func neverRespond(c net.Conn) {
 	buf := make([]byte, 1)
 	for {
 		if _, err := c.Read(buf); err != nil {
@@ -155,49 +156,51 @@ func silence(c net.Conn) {
 	}
 }
 
-// The retry table, row by row.
+// The rows follow the retry table in route.go.
 func TestRetryTable(t *testing.T) {
 	t.Parallel()
 	for _, row := range []struct {
-		name    string
-		treat   []func(net.Conn)
-		method  string
-		path    string
-		code    int
-		tries   int64 // at least
-		exactly bool
+		name     string
+		handlers []func(net.Conn)
+		method   string
+		path     string
+		code     int
+		tries    int64 // minimum, unless exactly is set
+		exactly  bool
 	}{
-		{name: "421 then served", treat: []func(net.Conn){respond("421 Misdirected"), respond("200 OK")}, path: "/status", code: 200, tries: 2},
-		{name: "421 then served, POST", treat: []func(net.Conn){respond("421 Misdirected"), respond("200 OK")}, method: "POST", path: "/send",
-			code: 200, tries: 2},
-		{name: "503 not started", treat: []func(net.Conn){respond("503 Busy\r\nX-Session-Not-Started: 1"), respond("200 OK")}, method: "POST",
-			path: "/send", code: 200, tries: 2},
-		{name: "503 of the contract", treat: []func(net.Conn){respond("503 Busy")}, method: "POST", path: "/send", code: 503, tries: 1,
-			exactly: true},
-		{name: "lost after bytes, GET", treat: []func(net.Conn){hangUp, respond("200 OK")}, path: "/status", code: 200, tries: 2},
-		{name: "lost after bytes, POST with a key", treat: []func(net.Conn){hangUp, respond("200 OK")}, method: "POST", path: "/send", code: 200,
+		{name: "421 then served", handlers: []func(net.Conn){respond("421 Misdirected"), respond("200 OK")}, path: "/status", code: 200,
 			tries: 2},
-		{name: "lost after bytes, then too early", treat: []func(net.Conn){hangUp, respond("429 Too Many Requests")}, method: "POST",
+		{name: "421 then served, POST", handlers: []func(net.Conn){respond("421 Misdirected"), respond("200 OK")}, method: "POST", path: "/send",
+			code: 200, tries: 2},
+		{name: "503 not started", handlers: []func(net.Conn){respond("503 Busy\r\nX-Session-Not-Started: 1"), respond("200 OK")}, method: "POST",
+			path: "/send", code: 200, tries: 2},
+		{name: "503 of the contract", handlers: []func(net.Conn){respond("503 Busy")}, method: "POST", path: "/send", code: 503, tries: 1,
+			exactly: true},
+		{name: "lost after bytes, GET", handlers: []func(net.Conn){hangUp, respond("200 OK")}, path: "/status", code: 200, tries: 2},
+		{name: "lost after bytes, POST with a key", handlers: []func(net.Conn){hangUp, respond("200 OK")}, method: "POST", path: "/send",
+			code:  200,
+			tries: 2},
+		{name: "lost after bytes, then 429", handlers: []func(net.Conn){hangUp, respond("429 Too Many Requests")}, method: "POST",
 			path: "/send", code: 504, tries: 2},
-		{name: "lost after bytes, a pairing's step", treat: []func(net.Conn){hangUp}, method: "POST", path: "/passkey/confirm", code: 504,
+		{name: "lost after bytes, passkey step", handlers: []func(net.Conn){hangUp}, method: "POST", path: "/passkey/confirm", code: 504,
 			tries: 1, exactly: true},
-		{name: "always 421", treat: []func(net.Conn){respond("421 Misdirected")}, path: "/status", code: 503, tries: 2},
+		{name: "always 421", handlers: []func(net.Conn){respond("421 Misdirected")}, path: "/status", code: 503, tries: 2},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			t.Parallel()
-			address, count := stub(t, row.treat...)
-			r := start(t, elsewhere(address), func(c *Config) {
+			address, count := stub(t, row.handlers...)
+			r := start(t, ownedBy(address), func(c *Config) {
 				if c.Limits.Answer = 20 * time.Second; row.code == 503 && !row.exactly {
-					c.Limits.Answer = 3 * time.Second // it is tried until the end
+					c.Limits.Answer = 3 * time.Second // it is retried until the deadline
 				}
 			})
 			method, text := row.method, body
 			if method == "" {
 				method, text = "GET", ""
 			}
-			got := ask(t, method, "http://"+r.public+row.path, text, cliente)
+			got := fetch(t, method, "http://"+r.public+row.path, text, cliente)
 			if got.code != row.code {
-				t.Errorf("%d %s, want %d", got.code, got.body, row.code)
+				t.Errorf("got %d %s, want %d", got.code, got.body, row.code)
 			}
 			if n := count.Load(); n < row.tries || row.exactly && n != row.tries {
 				t.Errorf("%d tries, want %d", n, row.tries)
@@ -206,15 +209,15 @@ func TestRetryTable(t *testing.T) {
 	}
 }
 
-func TestTimeoutIsNeverTriedAgain(t *testing.T) {
+func TestTimedOutSendIsNotRetried(t *testing.T) {
 	t.Parallel()
-	address, count := stub(t, silence)
-	r := start(t, elsewhere(address), func(c *Config) { c.Limits.Answer = 3 * time.Second })
-	got := ask(t, "POST", "http://"+r.public+"/send", body, cliente)
+	address, count := stub(t, neverRespond)
+	r := start(t, ownedBy(address), func(c *Config) { c.Limits.Answer = 3 * time.Second })
+	got := fetch(t, "POST", "http://"+r.public+"/send", body, cliente)
 	if got.code != 504 || !strings.Contains(got.body, "OUTCOME_UNKNOWN") {
-		t.Errorf("%d %s", got.code, got.body)
+		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
 	if count.Load() != 1 {
-		t.Errorf("%d tries", count.Load())
+		t.Errorf("%d attempts, want 1", count.Load())
 	}
 }

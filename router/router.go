@@ -1,13 +1,16 @@
-// Package router gets any caller's request, at any node, to the owner of the account.
+// Package router accepts API requests on any node and gets each one to the node that owns its account.
 //
-//	HTTP ─► edge: who calls, for which account ─► routes.go: what it is ─► route.go: mine? answer it (package api)
-//	                                                                             theirs? forward.go, once, to the owner
-//	                                                                             nobody's? placement's node tries
+// A request takes this path:
 //
-// Requests and answers are values (package call). Package api serves tenants' routes, package admin those of operators, and
-// package peer carries calls between nodes.
+//  1. Package edge authenticates the caller, and finds the account and the route. routes.go assembles the route table.
+//  2. route.go locates the account's owner through the Directory, which follows etcd.
+//  3. If this node is the owner, a handler in package api serves the request. Otherwise, forward.go sends it to the owner or,
+//     if there is none, to the node that should acquire the account. A forwarded request is never forwarded again.
 //
-// Routes follow ownership, which Directory knows from etcd's watch. What may be tried again is one table, in route.go.
+// Package call defines requests and responses as plain values. Package api serves the routes for tenants, package admin serves
+// those for operators, and package peer is the transport between nodes.
+//
+// Start with route.go. Its table defines which requests are retried.
 package router
 
 import (
@@ -44,40 +47,41 @@ import (
 	"session-manager/router/peer"
 )
 
-// Config is what a Router is made of.
+// Config configures a Router.
 type Config struct {
 	Node        string
 	Version     string
-	Incarnation string // of this process
+	Incarnation string // identifies this process
 	Operator    Operator
 	Orders      admin.Orders
-	Sessions    func() api.Sessions                       // nil: this node is starting; so are the next ones
-	Stores      func() Stores                             // the zero value
-	Webhooks    func() (admin.Webhooks, admin.Deliveries) // nil, nil
-	Peers       *peer.Proof                               // authenticates nodes to one another; nil: any peer is believed
-	PeerTLS     *tls.Config                               // of connections to other nodes; nil: plain
+	Sessions    func() api.Sessions                       // returns nil while this node is starting
+	Stores      func() Stores                             // returns the zero value while this node is starting
+	Webhooks    func() (admin.Webhooks, admin.Deliveries) // returns nil, nil while this node is starting
+	Peers       *peer.Proof                               // authenticates nodes to each other; nil trusts any peer
+	PeerTLS     *tls.Config                               // for connections to other nodes; nil disables TLS
 	Origins     Origins
-	Gate        netguard.Gate // where a tenant's proxies may be
-	Keys        *keys.File    // API keys of the public port; nil: none are asked for
-	Events      func() Events // nil
-	Spool       *spool.Spool  // for files that callers send; nil: one in the system's directory
-	Files       media.Files   // of messages
+	Gate        netguard.Gate // restricts the addresses of tenants' proxies
+	Keys        *keys.File    // API keys for the public port; nil disables authentication
+	Events      func() Events // returns nil while this node is starting
+	Spool       *spool.Spool  // holds uploaded files; nil uses the system's temporary directory
+	Files       media.Files   // provides the files of messages
 	Limits      Limits
-	PublicURL   string // at which callers reach this product; "": by the name that each one calls
-	// DefaultCliente is meant by callers' requests without X-Cliente-Id; 0: those are refused.
+	PublicURL   string // the base URL for callers; if empty, it is derived from each request
+	// DefaultCliente is the account for requests without X-Cliente-Id. If it is 0, they are rejected.
 	DefaultCliente ownership.Cliente
-	// MaxReconnections is what callers are told as max_reconnection_attempts.
+	// MaxReconnections is the value of max_reconnection_attempts in responses.
 	MaxReconnections int
-	// Person returns the JID of a person whom a path names by a number or a JID, or account.ErrInvalidRecipient.
+	// Person converts a phone number or JID from a path to a person's JID, or returns account.ErrInvalidRecipient.
 	Person func(text string) (jid string, err error)
-	// Chat returns the JIDs that a path may mean by a number or a JID, likely ones first, or account.ErrInvalidRecipient.
+	// Chat returns the JIDs that a phone number or JID from a path may refer to, most likely first, or
+	// account.ErrInvalidRecipient.
 	Chat      func(text string) (jids []string, err error)
 	Log       *slog.Logger
 	AccessLog bool                 // log every request
-	Registry  *prometheus.Registry // gets the router's metrics, and is what /metrics shows
+	Registry  *prometheus.Registry // receives the router's metrics, and is served at /metrics
 }
 
-// Operator knows this node, its cluster, and which accounts exist.
+// Operator provides information about this node, its cluster and the accounts that exist.
 type Operator interface {
 	admin.Operator
 	// Known reports whether the account has ever existed.
@@ -95,111 +99,113 @@ type Stores struct {
 
 // Router serves the public, the trusted and the peer port.
 type Router struct {
-	cfg       Config
-	opened    atomic.Pointer[Directory] // see Open
-	log       *slog.Logger
-	accessLog *accesslog.Log
-	news      lograte.Lines // of what each request would say again
-	edge      *edge.Server
-	api       *api.Handler
-	media     *media.Handler
-	admin     *admin.Desk
-	table     *call.Table
-	cloud     *call.Table // of the Cloud API's shape
-	metrics   *metrics
-	bodies    quota.Shares // bytes of bodies
-	operators quota.Shares // requests of the operator's routes
-	tenants   quota.Shares // requests of tenants that cost as much
-	waiting   quota.Shares // requests that wait for an owner
-	inFlight  *quota.InFlight
-	toNodes   *peer.Client
-	fromNodes *peer.Server
-	reports   reports
+	cfg        Config
+	dir        atomic.Pointer[Directory] // see Open
+	log        *slog.Logger
+	accessLog  *accesslog.Log
+	logLimit   lograte.Lines // limits log lines that every request would repeat
+	edge       *edge.Server
+	api        *api.Handler
+	media      *media.Handler
+	admin      *admin.Desk
+	table      *call.Table
+	cloud      *call.Table // the Cloud API's routes
+	metrics    *metrics
+	bodies     quota.Shares // bytes of bodies in flight
+	operators  quota.Shares // requests to operator routes in flight
+	tenants    quota.Shares // equally expensive tenant requests in flight
+	waiting    quota.Shares // requests that wait for an owner
+	inFlight   *quota.InFlight
+	peerClient *peer.Client
+	peerServer *peer.Server
+	reports    reports
 
-	streamed  *sse.Metrics
-	receivers *sse.Receivers
-	streaming context.Context // ends when streams do
-	endStream context.CancelFunc
-	passing   atomic.Int64 // streams to other nodes
-	following atomic.Int64 // streams from other nodes
+	streamMetrics *sse.Metrics
+	receivers     *sse.Receivers
+	streamCtx     context.Context // canceled to end all event streams
+	cancelStreams context.CancelFunc
+	streamsOut    atomic.Int64 // event streams served to other nodes
+	streamsIn     atomic.Int64 // event streams received from other nodes
 
-	life context.Context // ends at Shutdown's deadline: requests still under way give up
-	end  context.CancelFunc
-	once sync.Once
+	ctx          context.Context // canceled at Shutdown's deadline, which aborts requests in flight
+	cancel       context.CancelFunc
+	shutdownOnce sync.Once
 }
 
 //go:embed openapi.yaml
 var openAPI []byte
 
-// New makes a router. Serve, ServeTrusted and ServePeer open its ports; Open tells it where clientes are.
+// New returns a Router. Call Serve, ServeTrusted and ServePeer to serve its ports, and Open once accounts can be
+// located.
 func New(cfg Config) (*Router, error) {
 	if cfg.Operator == nil || cfg.Orders == nil || cfg.Webhooks == nil || cfg.Sessions == nil || cfg.Stores == nil ||
 		cfg.Events == nil || cfg.Registry == nil {
-		return nil, errors.New("router: a part is missing")
+		return nil, errors.New("router: incomplete Config")
 	}
-	l := cfg.Limits.complete()
+	l := cfg.Limits.withDefaults()
 	if cfg.Limits = l; cfg.Spool == nil {
 		cfg.Spool = spool.New("", 20*l.Largest)
 	}
 	r := &Router{cfg: cfg, log: cfg.Log, accessLog: accesslog.New(cfg.Log, cfg.AccessLog), inFlight: quota.NewInFlight(l.InFlight)}
-	r.close()
-	r.life, r.end = context.WithCancel(context.Background())
-	r.streaming, r.endStream = context.WithCancel(context.Background())
+	r.setStarting()
+	r.ctx, r.cancel = context.WithCancel(context.Background())
+	r.streamCtx, r.cancelStreams = context.WithCancel(context.Background())
 	r.metrics = newMetrics(cfg.Registry, &r.waiting)
 	r.receivers = sse.NewReceivers(func(p any) {
 		r.metrics.panics.Inc()
-		r.log.Error("panic in a stream of events", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
+		r.log.Error("panic in an event stream", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 	})
-	r.streamed = sse.NewMetrics(cfg.Registry, r.receivers.Len)
+	r.streamMetrics = sse.NewMetrics(cfg.Registry, r.receivers.Len)
 	r.newHandlers()
-	actions, shaped := r.actions(), r.cloudActions()
-	r.table, r.cloud = call.NewTable(actions), call.NewTable(shaped)
-	r.metrics.know(actions)
-	r.metrics.know(shaped)
-	r.toNodes = peer.NewClient(peer.ClientConfig{
-		Proof: cfg.Peers, TLS: cfg.PeerTLS, Connections: l.Peer, Head: l.Header, Body: max(l.Body, mostAnswer), Reserve: l.Reserve, Log: cfg.Log,
+	actions, cloudActions := r.actions(), r.cloudActions()
+	r.table, r.cloud = call.NewTable(actions), call.NewTable(cloudActions)
+	r.metrics.addActions(actions)
+	r.metrics.addActions(cloudActions)
+	r.peerClient = peer.NewClient(peer.ClientConfig{
+		Proof: cfg.Peers, TLS: cfg.PeerTLS, Connections: l.Peer, Head: l.Header, Body: max(l.Body, maxPeerResponse), Reserve: l.Reserve,
+		Log: cfg.Log,
 	})
-	r.fromNodes = peer.NewServer(peer.ServerConfig{
-		Proof: cfg.Peers, Incarnation: cfg.Incarnation, Actions: r.table, Serve: r.serveNode, Reported: r.reported,
-		Exchange: http.HandlerFunc(r.serveExchange), Refused: r.metrics.strangers.Inc, Read: l.Read, Idle: l.Idle, Head: l.Header,
+	r.peerServer = peer.NewServer(peer.ServerConfig{
+		Proof: cfg.Peers, Incarnation: cfg.Incarnation, Actions: r.table, Serve: r.serveNode, Reported: r.onReport,
+		Exchange: http.HandlerFunc(r.serveExchange), Refused: r.metrics.peerAuthFailures.Inc, Read: l.Read, Idle: l.Idle, Head: l.Header,
 	})
-	r.edge = edge.New(r.life, edge.Config{
-		Actions: r.table, Cloud: r.cloud, Serve: r.serve, Limit: l.of, Written: r.written, Audit: r.admin.Enter,
-		Observe: r.metrics.served, Panicked: r.panicked, Keys: cfg.Keys, DefaultCliente: cfg.DefaultCliente, Origins: cfg.Origins,
-		Site: cfg.PublicURL, RequestIDs: cfg.Incarnation[max(0, len(cfg.Incarnation)-10):] + "-", // a ULID ends in 10 random characters, or more
-		Read: l.Read, Idle: l.Idle, Header: l.Header, Body: l.Body, BodyBytes: l.Bodies, Few: l.Operator, StreamsOfKey: r.mostPassed(),
+	r.edge = edge.New(r.ctx, edge.Config{
+		Actions: r.table, Cloud: r.cloud, Serve: r.serve, Limit: l.timeout, Written: r.sendReport, Audit: r.admin.Enter,
+		Observe: r.metrics.served, Panicked: r.onPanic, Keys: cfg.Keys, DefaultCliente: cfg.DefaultCliente, Origins: cfg.Origins,
+		Site: cfg.PublicURL, RequestIDs: cfg.Incarnation[max(0, len(cfg.Incarnation)-10):] + "-", // the end of a ULID is random
+		Read: l.Read, Idle: l.Idle, Header: l.Header, Body: l.Body, BodyBytes: l.Bodies, Few: l.Operator, StreamsOfKey: r.maxPeerStreams(),
 		Bodies: &r.bodies, Operators: &r.operators, Tenants: &r.tenants, InFlight: r.inFlight, Rates: quota.NewRates(l.Rate),
 		Largest: l.Largest, Spool: cfg.Spool, FileTime: l.File, Receivers: r.receivers, Log: cfg.Log, AccessLog: r.accessLog,
 	})
 	return r, nil
 }
 
-// Serve serves callers until Shutdown; then it returns nil.
+// Serve serves the public port. It returns nil after Shutdown.
 func (r *Router) Serve(l net.Listener) error { return r.edge.Serve(l) }
 
-// ServeTrusted serves callers who need no key until Shutdown; then it returns nil.
+// ServeTrusted serves the trusted port, which requires no API key. It returns nil after Shutdown.
 func (r *Router) ServeTrusted(l net.Listener) error { return r.edge.ServeTrusted(l) }
 
-// ServePeer serves other nodes until Shutdown; then it returns nil.
+// ServePeer serves the peer port, for other nodes. It returns nil after Shutdown.
 func (r *Router) ServePeer(l net.Listener) error {
 	if r.cfg.Peers != nil {
-		l = peer.Listen(l, r.cfg.Peers, r.strange)
+		l = peer.Listen(l, r.cfg.Peers, r.onPeerAuthFailure)
 	}
-	if err := r.fromNodes.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+	if err := r.peerServer.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 		return err
 	}
 	return nil
 }
 
-// strange counts and logs a caller at the peer port that is no node of this cluster, or knows another secret.
-func (r *Router) strange(why error) {
-	r.metrics.strangers.Inc()
-	r.news.Log(r.log, slog.LevelWarn, "the peer port refuses who does not prove to be a node of this cluster: "+
-		"have all nodes the same cluster secret?", nil, "why", why.Error())
+// onPeerAuthFailure counts and logs a failed handshake on the peer port.
+func (r *Router) onPeerAuthFailure(why error) {
+	r.metrics.peerAuthFailures.Inc()
+	r.logLimit.Log(r.log, slog.LevelWarn, "rejected an unauthenticated connection to the peer port; "+
+		"check that all nodes have the same cluster secret", nil, "why", why.Error())
 }
 
-// panicked logs a panic, which stays within its request, and returns the answer.
-func (r *Router) panicked(q *call.Call, p any) call.Answer {
+// onPanic logs a panic that was recovered in a request, and returns the error response.
+func (r *Router) onPanic(q *call.Call, p any) call.Answer {
 	r.metrics.panics.Inc()
 	route := ""
 	if q.Action != nil {
@@ -210,18 +216,18 @@ func (r *Router) panicked(q *call.Call, p any) call.Answer {
 	return q.Refuse(codes.InternalError)
 }
 
-// serve answers a caller's request that its key allows.
+// serve serves an authorized request from a caller.
 func (r *Router) serve(q *call.Call) call.Answer {
 	if q.Action.Any == nil {
-		return r.ask(q)
+		return r.route(q)
 	}
-	ctx, cancel := context.WithDeadline(r.life, q.Deadline)
+	ctx, cancel := context.WithDeadline(r.ctx, q.Deadline)
 	defer cancel()
 	return q.Action.Any(ctx, q)
 }
 
-// showMetrics answers GET /metrics.
-func (r *Router) showMetrics(_ context.Context, q *call.Call) call.Answer {
+// serveMetrics serves GET /metrics.
+func (r *Router) serveMetrics(_ context.Context, q *call.Call) call.Answer {
 	families, err := r.cfg.Registry.Gather()
 	var page bytes.Buffer
 	for _, f := range families {
@@ -235,26 +241,26 @@ func (r *Router) showMetrics(_ context.Context, q *call.Call) call.Answer {
 	return call.Answer{Status: http.StatusOK, Type: string(expfmt.NewFormat(expfmt.TypeTextPlain)), Body: page.Bytes()}
 }
 
-// Leave makes every answer to a caller close its connection, so that the next request comes by a
-// new one, which a load balancer opens elsewhere.
+// DisableKeepAlive closes each caller's connection after the next response, so that a load balancer sends further
+// requests to another node.
 func (r *Router) Leave() { r.edge.Leave() }
 
-// Shutdown closes the callers' ports, lets their requests end, then the peer port: other nodes'
-// requests are served to the last. Requests that are not done when ctx ends are given up.
+// Shutdown closes the public and trusted ports and waits for their requests. It closes the peer port last, so that
+// other nodes are served as long as possible. Requests that are still in flight when ctx is done are aborted.
 func (r *Router) Shutdown(ctx context.Context) error {
 	var err error
-	r.once.Do(func() {
-		stop := context.AfterFunc(ctx, r.end)
+	r.shutdownOnce.Do(func() {
+		stop := context.AfterFunc(ctx, r.cancel)
 		defer stop()
-		r.endStream()
-		r.receivers.Close() // they come back, and get to another node
-		err = errors.Join(r.edge.Shutdown(ctx), r.fromNodes.Shutdown(ctx))
+		r.cancelStreams()
+		r.receivers.Close() // clients reconnect to another node
+		err = errors.Join(r.edge.Shutdown(ctx), r.peerServer.Shutdown(ctx))
 		r.reports.close()
-		r.toNodes.Close()
-		err = errors.Join(err, r.fromNodes.Drain(ctx))
+		r.peerClient.Close()
+		err = errors.Join(err, r.peerServer.Drain(ctx))
 		r.admin.Wait()
-		r.end()
-		r.fromNodes.Close()
+		r.cancel()
+		r.peerServer.Close()
 	})
 	return err
 }

@@ -20,7 +20,7 @@ func (r *Router) actions() []call.Action {
 	return slices.Concat(r.api.Routes(), groups.Routes(r.api), r.media.Routes(), r.admin.Routes(), []call.Action{
 		{Name: "events", Route: "GET /events", Scope: keys.Read, Account: call.ByHeaderOrAll, Number: 9,
 			Is: call.Slow | call.Long, Query: "types", Owner: r.openStream, Any: r.events},
-		{Name: "operator", Route: "GET /metrics", Scope: keys.Metrics, Account: call.NoAccount, Is: call.Contract, Any: r.showMetrics},
+		{Name: "operator", Route: "GET /metrics", Scope: keys.Metrics, Account: call.NoAccount, Is: call.Contract, Any: r.serveMetrics},
 	})
 }
 
@@ -30,7 +30,7 @@ func (r *Router) newHandlers() {
 	r.api = &api.Handler{
 		Node: cfg.Node, MaxReconnections: cfg.MaxReconnections, ReadyWait: l.ReadyWait, QRWait: l.QRWait, StoreTimeout: l.Look,
 		Gate: cfg.Gate, Log: cfg.Log, Sessions: cfg.Sessions, Sends: r.sends, ChatLog: r.chats,
-		Known: cfg.Operator.Known, IsOwned: r.isOwned, Person: cfg.Person, Chat: cfg.Chat, Ask: r.ask,
+		Known: cfg.Operator.Known, IsOwned: r.isOwned, Person: cfg.Person, Chat: cfg.Chat, Ask: r.route,
 		Numbered: func(n uint8) *call.Action { return r.table.Numbered(n) },
 		Stores: func() api.Stores {
 			s := cfg.Stores()

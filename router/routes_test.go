@@ -30,7 +30,7 @@ func TestOpenAPIHasAllRoutes(t *testing.T) {
 			}
 		}
 	}
-	r := start(t, newWorld(), nil)
+	r := start(t, newFixture(), nil)
 	for _, a := range slices.Concat(r.actions(), r.cloudActions()) {
 		route := parameter.ReplaceAllString(a.Route, "*")
 		if route != "" && !documented[route] {
@@ -43,44 +43,44 @@ func TestOpenAPIHasAllRoutes(t *testing.T) {
 	}
 }
 
-// A path that is a route of its own is no group and no number, whatever the method.
-func TestWrongMethodOfAPathThatAWildcardFits(t *testing.T) {
+// A fixed path never matches a wildcard route, regardless of the method.
+func TestFixedPathsDoNotMatchWildcards(t *testing.T) {
 	t.Parallel()
-	r := start(t, newWorld(), nil)
+	r := start(t, newFixture(), nil)
 	for _, route := range []string{"GET /groups/join", "PATCH /groups/join", "GET /contacts/check"} {
 		method, path, _ := strings.Cut(route, " ")
-		got := ask(t, method, "http://"+r.public+path, "", cliente)
+		got := fetch(t, method, "http://"+r.public+path, "", cliente)
 		if got.code != 405 || got.header.Get("Allow") != "POST" {
 			t.Errorf("%s: %d %s, Allow %s", route, got.code, got.body, got.header.Get("Allow"))
 		}
 	}
 }
 
-// An empty X-Cliente-Id is a mistake, and stands neither for all clientes nor for the default one.
-func TestEmptyCliente(t *testing.T) {
+// An empty X-Cliente-Id is an error. It means neither all accounts nor the default one.
+func TestEmptyAccountHeaderIsRejected(t *testing.T) {
 	t.Parallel()
-	r := start(t, newWorld(), func(c *Config) { c.DefaultCliente = 51 })
+	r := start(t, newFixture(), func(c *Config) { c.DefaultCliente = 51 })
 	for _, path := range []string{"/status", "/webhooks", "/events", "/session"} {
-		for range 2 { // fasthttp uses the memory of a request again
-			if got := ask(t, "GET", "http://"+r.public+path, "", "X-Cliente-Id: "); got.code != 400 {
+		for range 2 { // fasthttp reuses request buffers
+			if got := fetch(t, "GET", "http://"+r.public+path, "", "X-Cliente-Id: "); got.code != 400 {
 				t.Errorf("%s: %d %s", path, got.code, got.body)
 			}
-			ask(t, "GET", "http://"+r.public+"/health", "", cliente)
+			fetch(t, "GET", "http://"+r.public+"/health", "", cliente)
 		}
 	}
 }
 
-// If the answer to a change is lost between nodes, nobody knows whether it was made: that is 504, and not 503.
-func TestChangesOfGroupsAndPeopleMayHaveBeenMade(t *testing.T) {
+// If the response to a change is lost between nodes, the outcome is unknown, so the status must be 504 instead of 503.
+func TestLostGroupAndContactChangesHaveAnUnknownOutcome(t *testing.T) {
 	t.Parallel()
-	r := start(t, newWorld(), nil)
+	r := start(t, newFixture(), nil)
 	resources := regexp.MustCompile(` /(groups|contacts|lids|blocklist|calls)`)
 	for _, a := range r.actions() {
 		if !resources.MatchString(a.Route) || a.Route == "POST /contacts/check" { // a check changes nothing
 			continue
 		}
 		if changes := !strings.HasPrefix(a.Route, "GET "); changes != (a.Is&call.Keyed != 0) {
-			t.Errorf("%s: its lost answer is taken for the wrong thing", a.Route)
+			t.Errorf("%s: the Idempotent flag must be set exactly on routes that change something", a.Route)
 		}
 	}
 }

@@ -13,11 +13,11 @@ import (
 	"session-manager/router/keys"
 )
 
-// Each route needs one scope, and a key with all others is refused by its name.
+// Each route needs one scope. A key with all other scopes is rejected, and the error names the missing one.
 func TestScopesOfRoutes(t *testing.T) {
 	t.Parallel()
-	w := newWorld()
-	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
+	w := newFixture()
+	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	file := filepath.Join(t.TempDir(), "keys")
 	lacks, has := make(map[keys.Scopes]string), make(map[keys.Scopes]string)
@@ -42,11 +42,11 @@ func TestScopesOfRoutes(t *testing.T) {
 		"GET /webhooks": keys.Webhooks, "GET /chats": keys.Read,
 	} {
 		method, path, _ := strings.Cut(route, " ")
-		got := ask(t, method, "http://"+r.public+path, body, cliente, "X-API-Key: "+lacks[scope])
+		got := fetch(t, method, "http://"+r.public+path, body, cliente, "X-API-Key: "+lacks[scope])
 		if got.code != 403 || !strings.Contains(got.body, "lacks the scope "+scope.String()) {
 			t.Errorf("%s without %s: %d %s", route, scope, got.code, got.body)
 		}
-		if got := ask(t, method, "http://"+r.public+path, body, cliente, "X-API-Key: "+has[scope]); got.code == 403 {
+		if got := fetch(t, method, "http://"+r.public+path, body, cliente, "X-API-Key: "+has[scope]); got.code == 403 {
 			t.Errorf("%s with %s: %d %s", route, scope, got.code, got.body)
 		}
 	}
@@ -57,15 +57,15 @@ func TestScopesOfRoutes(t *testing.T) {
 	}
 }
 
-// A key with the scope metrics alone, as Prometheus has it, reads /metrics and nothing else that asks for a key. Operators' keys read it
-// without that scope, and others do not.
+// A key with only the scope metrics, as Prometheus uses, can read /metrics and no other protected route. Operator keys
+// don't need that scope.
 func TestMetricsHaveAScope(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
-	made := make(map[keys.Scopes]string)
+	apiKeys := make(map[keys.Scopes]string)
 	for _, s := range []keys.Scopes{keys.Metrics, keys.Operator, keys.Every} {
 		var err error
-		if made[s], err = keys.MakeFor(file, keys.Grant{Name: "has-" + s.String()[:4], All: true, Scopes: s}); err != nil {
+		if apiKeys[s], err = keys.MakeFor(file, keys.Grant{Name: "has-" + s.String()[:4], All: true, Scopes: s}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -77,14 +77,14 @@ func TestMetricsHaveAScope(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := start(t, newWorld(), func(c *Config) { c.Keys = set })
+	r := start(t, newFixture(), func(c *Config) { c.Keys = set })
 	for s, want := range map[keys.Scopes]int{keys.Metrics: 200, keys.Operator: 200, keys.Every: 403} {
-		if got := ask(t, "GET", "http://"+r.public+"/metrics", "", "Authorization: Bearer "+made[s]); got.code != want {
+		if got := fetch(t, "GET", "http://"+r.public+"/metrics", "", "Authorization: Bearer "+apiKeys[s]); got.code != want {
 			t.Errorf("/metrics with %s: %d %s, want %d", s, got.code, got.body, want)
 		}
 	}
-	if got := ask(t, "GET", "http://"+r.public+"/metrics", "", "X-API-Key: "+some); got.code != 200 {
-		t.Errorf("/metrics with read,metrics for one cliente: %d %s", got.code, got.body)
+	if got := fetch(t, "GET", "http://"+r.public+"/metrics", "", "X-API-Key: "+some); got.code != 200 {
+		t.Errorf("/metrics with read,metrics for one account: %d %s", got.code, got.body)
 	}
 	value := regexp.MustCompile(`{\w+}`)
 	for _, a := range r.actions() {
@@ -93,13 +93,13 @@ func TestMetricsHaveAScope(t *testing.T) {
 		}
 		method, path, _ := strings.Cut(a.Route, " ")
 		path = strings.Replace(value.ReplaceAllString(path, "51"), "/sessions/51", "/sessions/sender_51", 1)
-		if got := ask(t, method, "http://"+r.public+path, "", cliente, "X-API-Key: "+made[keys.Metrics]); got.code != 403 {
+		if got := fetch(t, method, "http://"+r.public+path, "", cliente, "X-API-Key: "+apiKeys[keys.Metrics]); got.code != 403 {
 			t.Errorf("%s with the scope metrics: %d %s", a.Route, got.code, got.body)
 		}
 	}
 }
 
-// The description of the API knows every scope that a new key may have.
+// The OpenAPI document allows every scope for a new key.
 func TestScopesAreDescribed(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("openapi.yaml")

@@ -16,14 +16,14 @@ import (
 	"session-manager/router/keys"
 )
 
-// List has clientes 51, 52 and 55.
-func (w *world) List(
+// List returns accounts 51, 52 and 55.
+func (w *fixture) List(
 	_ context.Context, after ownership.Cliente, limit int, want func(*api.Account) bool,
 ) (found []api.Account, next ownership.Cliente, err error) {
 	for _, a := range []api.Account{
 		{Cliente: 51, Snapshot: account.Snapshot{State: account.Ready, Phone: "+549"}, Owner: "n1", Epoch: "1.7"},
 		{Cliente: 52, Snapshot: account.Snapshot{State: account.NotInitialized, Stopped: true}},
-		{Cliente: 55, Snapshot: account.Snapshot{State: account.QRRequired, QR: "code", Fetches: 1}}, // maybe a typing error
+		{Cliente: 55, Snapshot: account.Snapshot{State: account.QRRequired, QR: "code", Fetches: 1}}, // tentative
 	} {
 		if a.Cliente <= after || !want(&a) {
 			continue
@@ -36,8 +36,8 @@ func (w *world) List(
 	return found, 0, nil
 }
 
-// Get knows what List has.
-func (w *world) Get(ctx context.Context, c ownership.Cliente) (api.Account, account.Queues, bool, error) {
+// Get returns one of the accounts of List.
+func (w *fixture) Get(ctx context.Context, c ownership.Cliente) (api.Account, account.Queues, bool, error) {
 	found, _, err := w.List(ctx, 0, 9, func(a *api.Account) bool { return a.Cliente == c })
 	if err != nil || len(found) == 0 {
 		return api.Account{}, account.Queues{}, false, err
@@ -45,7 +45,7 @@ func (w *world) Get(ctx context.Context, c ownership.Cliente) (api.Account, acco
 	return found[0], account.Queues{Events: 3, DeadLetters: 1}, true, nil
 }
 
-// Any node lists all accounts, in pages, to a key of all clientes.
+// Any node lists all accounts in pages, for a key that covers all accounts.
 func TestSessionsAreListed(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
@@ -55,7 +55,7 @@ func TestSessionsAreListed(t *testing.T) {
 	if err := errors.Join(oneErr, allErr, err); err != nil {
 		t.Fatal(err)
 	}
-	r := start(t, newWorld(), func(c *Config) { c.Keys = set })
+	r := start(t, newFixture(), func(c *Config) { c.Keys = set })
 	url := "http://" + r.public + "/sessions"
 	for _, row := range []struct {
 		query, key string
@@ -71,7 +71,7 @@ func TestSessionsAreListed(t *testing.T) {
 		{"?limit=501", allKey, 400, []string{"INVALID_REQUEST"}},
 		{"", oneKey, 403, []string{"FORBIDDEN"}},
 	} {
-		got := ask(t, "GET", url+row.query, "", "X-API-Key: "+row.key)
+		got := fetch(t, "GET", url+row.query, "", "X-API-Key: "+row.key)
 		for _, text := range row.has {
 			if got.code != row.code || !strings.Contains(got.body, text) {
 				t.Errorf("%s: %d %s, want %d and %s", row.query, got.code, got.body, row.code, text)
@@ -80,33 +80,32 @@ func TestSessionsAreListed(t *testing.T) {
 	}
 }
 
-// One account is shown with what of it waits. Asking for one that there is not begins nothing.
+// GET /session shows an account with its queues. It doesn't start a session for an unknown account.
 func TestSessionIsShown(t *testing.T) {
 	t.Parallel()
-	w := newWorld()
+	w := newFixture()
 	r := start(t, w, nil)
-	got := ask(t, "GET", "http://"+r.public+"/session", "", cliente)
+	got := fetch(t, "GET", "http://"+r.public+"/session", "", cliente)
 	if got.code != 200 || !strings.Contains(got.body, `"queue":{"events":3,"sends":0},"webhooks":{"disabled":0,"dead":1}`) {
-		t.Errorf("%d %s", got.code, got.body)
+		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
-	if got := ask(t, "GET", "http://"+r.public+"/session", "", "X-Cliente-Id: 53"); got.code != 404 || w.asked != 0 {
-		t.Errorf("one that there is not: %d %s, sessions asked for %d times", got.code, got.body, w.asked)
+	if got := fetch(t, "GET", "http://"+r.public+"/session", "", "X-Cliente-Id: 53"); got.code != 404 || w.sessionCalls != 0 {
+		t.Errorf("unknown account: got %d %s and %d session starts, want 404 and 0", got.code, got.body, w.sessionCalls)
 	}
 }
 
-// Orders get to the owner from any node.
-func TestOrdersOfAccounts(t *testing.T) {
+func TestSessionCommandsReachTheOwner(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
+	second := startOwner(t, nil)
 	s := newFakeSession(account.Snapshot{State: account.Ready, Phone: "+549"})
-	at := two.world.Locate(51)
-	s.onDelete = func() { two.world.move(51, account.OwnerLocation{}) } // it gives the cliente up
-	two.world.session = s
-	one := start(t, elsewhere(two.peer), nil)
+	at := second.fixture.Locate(51)
+	s.onDelete = func() { second.fixture.move(51, account.OwnerLocation{}) } // the node releases the account
+	second.fixture.session = s
+	first := start(t, ownedBy(second.peer), nil)
 	for _, row := range []struct {
-		method, path, order string
-		code                int
-		has                 string
+		method, path, command string
+		code                  int
+		has                   string
 	}{
 		{"POST", "/session/start", "start", 200, `"state":"READY"`},
 		{"POST", "/session/stop", "halt", 200, `"state":"READY"`},
@@ -114,71 +113,73 @@ func TestOrdersOfAccounts(t *testing.T) {
 		{"POST", "/disconnect", "halt", 200, `{"success":true,"state":"READY","alreadyConnected":true}`},
 		{"DELETE", "/session", "delete", 204, ""},
 	} {
-		got := ask(t, row.method, "http://"+one.public+row.path, "", cliente)
-		if got.code != row.code || !strings.Contains(got.body, row.has) || s.orders[len(s.orders)-1] != row.order {
-			t.Errorf("%s %s: %d %s, ordered %v", row.method, row.path, got.code, got.body, s.orders)
+		got := fetch(t, row.method, "http://"+first.public+row.path, "", cliente)
+		if got.code != row.code || !strings.Contains(got.body, row.has) || s.commands[len(s.commands)-1] != row.command {
+			t.Errorf("%s %s: got %d %s with the commands %v", row.method, row.path, got.code, got.body, s.commands)
 		}
 	}
-	two.world.move(51, at)
+	second.fixture.move(51, at)
 	s.linked = true
-	if got := ask(t, "POST", "http://"+one.public+"/session/logout", "", cliente); got.code != 502 ||
+	if got := fetch(t, "POST", "http://"+first.public+"/session/logout", "", cliente); got.code != 502 ||
 		!strings.Contains(got.body, "LOGOUT_NOT_CONFIRMED") {
 		t.Errorf("not confirmed: %d %s", got.code, got.body)
 	}
-	two.world.known, two.world.session = false, nil // it was deleted a moment ago, and the other node does not know yet
+	second.fixture.known, second.fixture.session = false, nil // the other node hasn't seen the deletion yet
 	for _, row := range [][2]string{{"POST", "/session/stop"}, {"DELETE", "/session"}} {
-		if got := ask(t, row[0], "http://"+one.public+row[1], "", cliente); got.code != 404 || !strings.Contains(got.body, "SESSION_NOT_FOUND") {
-			t.Errorf("%v of a cliente that is gone: %d %s", row, got.code, got.body)
+		if got := fetch(t, row[0], "http://"+first.public+row[1], "", cliente); got.code != 404 ||
+			!strings.Contains(got.body, "SESSION_NOT_FOUND") {
+			t.Errorf("%v for a deleted account: got %d %s, want 404", row, got.code, got.body)
 		}
 	}
-	one.world.known = false
-	one.world.move(51, account.OwnerLocation{})
+	first.fixture.known = false
+	first.fixture.move(51, account.OwnerLocation{})
 	for _, row := range [][2]string{{"POST", "/session/stop"}, {"POST", "/session/logout"}, {"DELETE", "/session"}} {
-		if got := ask(t, row[0], "http://"+one.public+row[1], "", cliente); got.code != 404 || !strings.Contains(got.body, "SESSION_NOT_FOUND") {
-			t.Errorf("%v of a cliente that there is not: %d %s", row, got.code, got.body)
+		if got := fetch(t, row[0], "http://"+first.public+row[1], "", cliente); got.code != 404 ||
+			!strings.Contains(got.body, "SESSION_NOT_FOUND") {
+			t.Errorf("%v for an unknown account: got %d %s, want 404", row, got.code, got.body)
 		}
 	}
-	if got := ask(t, "POST", "http://"+one.public+"/disconnect", "", cliente); got.code != 200 || !strings.Contains(got.body, `"success":true`) {
-		t.Errorf("the hub's: %d %s", got.code, got.body)
+	if got := fetch(t, "POST", "http://"+first.public+"/disconnect", "", cliente); got.code != 200 ||
+		!strings.Contains(got.body, `"success":true`) {
+		t.Errorf("/disconnect for an unknown account: got %d %s, want 200", got.code, got.body)
 	}
 }
 
-// The newest hub starts a session by /connect, also one that it has stopped by /disconnect.
-func TestConnectStartsWhatIsStopped(t *testing.T) {
+// The latest hub starts a session with /connect, even one that it stopped with /disconnect.
+func TestConnectStartsAStoppedSession(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
+	second := startOwner(t, nil)
 	s := newFakeSession(account.Snapshot{State: account.NotInitialized, Stopped: true, Phone: "+549"})
-	two.world.session = s
-	got := ask(t, "POST", "http://"+two.public+"/connect", "", cliente)
-	if got.code != 200 || !strings.Contains(got.body, `{"success":true`) || !slices.Equal(s.orders, []string{"start"}) {
-		t.Errorf("%d %s, ordered %v", got.code, got.body, s.orders)
+	second.fixture.session = s
+	got := fetch(t, "POST", "http://"+second.public+"/connect", "", cliente)
+	if got.code != 200 || !strings.Contains(got.body, `{"success":true`) || !slices.Equal(s.commands, []string{"start"}) {
+		t.Errorf("got %d %s with the commands %v", got.code, got.body, s.commands)
 	}
-	testwait.Eventually(t, "the audit has it", func() bool {
-		acts, _ := two.world.books.Acts(t.Context(), "", 9)
+	testwait.Eventually(t, "the audit entry", func() bool {
+		acts, _ := second.fixture.fakeStore.Acts(t.Context(), "", 9)
 		return len(acts) == 1 && acts[0].Path == "/connect" && acts[0].Cliente == 51
 	})
 }
 
-// Who logs an account out does not ask for it: it would be paired anew.
-func TestOrdersThatEndDoNotWake(t *testing.T) {
+// Waking a logged-out session would start a new pairing.
+func TestStopAndLogoutDoNotWakeTheSession(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
+	second := startOwner(t, nil)
 	s := newFakeSession(account.Snapshot{State: account.DisconnectedLogout})
-	two.world.session = s
+	second.fixture.session = s
 	for path, woken := range map[string]int32{"/session/stop": 0, "/session/logout": 0, "/session/start": 1} {
 		before := s.woken.Load()
-		ask(t, "POST", "http://"+two.public+path, "", cliente)
+		fetch(t, "POST", "http://"+second.public+path, "", cliente)
 		if got := s.woken.Load() - before; got != woken {
-			t.Errorf("%s wakes it %d times", path, got)
+			t.Errorf("%s woke the session %d times", path, got)
 		}
 	}
 }
 
-// A stopped account says so to who sends.
-func TestStoppedAccount(t *testing.T) {
+func TestResponsesForAStoppedAccount(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
-	two.world.session = newFakeSession(account.Snapshot{State: account.NotInitialized, Stopped: true, Phone: "+549"})
+	second := startOwner(t, nil)
+	second.fixture.session = newFakeSession(account.Snapshot{State: account.NotInitialized, Stopped: true, Phone: "+549"})
 	for _, row := range []struct {
 		method, path, body string
 		code               int
@@ -188,25 +189,26 @@ func TestStoppedAccount(t *testing.T) {
 		{"GET", "/status", "", 200, `"state":"NOT_INITIALIZED"`},
 		{"GET", "/api/session-manager/sessions/sender_51", "", 200, `"status":"disconnected"`},
 	} {
-		if got := ask(t, row.method, "http://"+two.public+row.path, row.body, cliente); got.code != row.code ||
+		if got := fetch(t, row.method, "http://"+second.public+row.path, row.body, cliente); got.code != row.code ||
 			!strings.Contains(got.body, row.has) {
 			t.Errorf("%s %s: %d %s", row.method, row.path, got.code, got.body)
 		}
 	}
 }
 
-// The answer of a stop says how long the account may be away. That of /disconnect, which old callers read, stays as it is.
-func TestAStopSaysWhenTheDeviceIsUnlinked(t *testing.T) {
+// The response to a stop shows how long the account can stay offline. The response to /disconnect, which old clients
+// read, doesn't.
+func TestStopShowsWhenTheDeviceWillBeUnlinked(t *testing.T) {
 	t.Parallel()
-	r := owner(t, nil)
-	r.world.session = newFakeSession(account.Snapshot{State: account.NotInitialized, Stopped: true, Phone: "+5491100000001",
+	r := startOwner(t, nil)
+	r.fixture.session = newFakeSession(account.Snapshot{State: account.NotInitialized, Stopped: true, Phone: "+5491100000001",
 		OfflineSince: time.Date(2026, 11, 29, 1, 2, 3, 4e6, time.UTC)})
 	const want = `"desired":"stopped","offline_since":"2026-11-29T01:02:03.004Z","linked_until":"2026-12-29T01:02:03.004Z"}`
-	if got := ask(t, "POST", "http://"+r.public+"/session/stop", "", cliente); got.code != 200 || !strings.HasSuffix(got.body, want) {
-		t.Errorf("%d %s", got.code, got.body)
+	if got := fetch(t, "POST", "http://"+r.public+"/session/stop", "", cliente); got.code != 200 || !strings.HasSuffix(got.body, want) {
+		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
 	const old = `{"success":true,"state":"NOT_INITIALIZED","alreadyConnected":false}`
-	if got := ask(t, "POST", "http://"+r.public+"/disconnect", "", cliente); got.code != 200 || got.body != old {
-		t.Errorf("%d %s", got.code, got.body)
+	if got := fetch(t, "POST", "http://"+r.public+"/disconnect", "", cliente); got.code != 200 || got.body != old {
+		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
 }

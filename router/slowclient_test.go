@@ -14,17 +14,17 @@ import (
 	"session-manager/node/account"
 )
 
-// Whoever sends a request byte by byte, or does not read answers, loses the connection in time, at each port: with a key
-// or without, and whether or not nodes introduce themselves.
-func TestSlowCallersLoseTheirConnections(t *testing.T) {
+// Every port disconnects a client that sends its request byte by byte or doesn't read its responses, with or without
+// authentication.
+func TestSlowClientsAreDisconnected(t *testing.T) {
 	t.Parallel()
 	const read = 300 * time.Millisecond
-	w := newWorld()
+	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	w.at[51] = account.OwnerLocation{Owner: "n1", Mine: true}
+	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	quick := func(c *Config) { c.Limits.Read, c.Limits.Idle = read, 2*read }
 	open := start(t, w, quick)
-	closed, _ := locked(t, quick)
+	closed, _ := startWithAuth(t, quick)
 	post := "POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\n"
 	// The subtests only wait, a chunked upload for a fixed 30 s. They all start together instead of queueing for -parallel.
 	var subtests sync.WaitGroup
@@ -39,12 +39,12 @@ func TestSlowCallersLoseTheirConnections(t *testing.T) {
 			unread = "GET /health HTTP/1.1\r\nHost: x\r\n\r\n"
 		}
 		for name, row := range map[string]struct{ at, slowly string }{
-			"silence":         {"", ""},
-			"a head":          {"", post + "X-Slow: " + strings.Repeat("a", 1000)},
-			"a body":          {post + "Content-Length: 1000\r\n\r\n", strings.Repeat(" ", 1000)},
-			"chunks":          {post + "Transfer-Encoding: chunked\r\n\r\n", strings.Repeat("1\r\n \r\n", 200)},
-			"an introduction": {"", "\x00SMP\x01\x0f\xff" + strings.Repeat(" ", 1000)},
-			"unread answers":  {strings.Repeat(unread, 100_000), strings.Repeat(" ", 2000)},
+			"silence":          {"", ""},
+			"a head":           {"", post + "X-Slow: " + strings.Repeat("a", 1000)},
+			"a body":           {post + "Content-Length: 1000\r\n\r\n", strings.Repeat(" ", 1000)},
+			"chunks":           {post + "Transfer-Encoding: chunked\r\n\r\n", strings.Repeat("1\r\n \r\n", 200)},
+			"handshake":        {"", "\x00SMP\x01\x0f\xff" + strings.Repeat(" ", 1000)},
+			"unread responses": {strings.Repeat(unread, 100_000), strings.Repeat(" ", 2000)},
 		} {
 			test := func(t *testing.T) {
 				conn, err := net.Dial("tcp", address)
@@ -52,20 +52,20 @@ func TestSlowCallersLoseTheirConnections(t *testing.T) {
 					t.Fatal(err)
 				}
 				defer conn.Close()
-				begun := time.Now()
-				_ = conn.SetDeadline(begun.Add(2 * time.Minute)) // unread answers are many
+				started := time.Now()
+				_ = conn.SetDeadline(started.Add(2 * time.Minute)) // filling the buffers with responses takes a while
 				_, err = io.WriteString(conn, row.at)
 				for i := 0; i < len(row.slowly) && err == nil; i++ {
 					time.Sleep(10 * time.Millisecond)
 					_, err = io.WriteString(conn, row.slowly[i:i+1])
 				}
-				stands := err == nil
-				if name != "unread answers" {
+				isOpen := err == nil
+				if name != "unread responses" {
 					_, err = io.Copy(io.Discard, conn)
-					stands = errors.Is(err, os.ErrDeadlineExceeded)
+					isOpen = errors.Is(err, os.ErrDeadlineExceeded)
 				}
-				if stands || errors.Is(err, os.ErrDeadlineExceeded) {
-					t.Errorf("the connection stands after %v", time.Since(begun))
+				if isOpen || errors.Is(err, os.ErrDeadlineExceeded) {
+					t.Errorf("the connection is still open after %v", time.Since(started))
 				}
 			}
 			subtests.Go(func() { t.Run(port+", "+name, test) })

@@ -11,31 +11,31 @@ import (
 	"session-manager/router/call"
 )
 
-// A request that no node can serve now waits: while this node is starting, or while its cliente has no owner. If waiting is useless, it
-// is refused at once, with the reason.
+// A request that no node can serve yet waits, either because this node is starting or because its account has no owner.
+// If waiting can't help, the request is rejected immediately with the reason.
 
-// Open gives the router its directory. Until then the node is starting, and requests at its ports wait.
+// Open sets the router's directory. Until then, the node is starting and requests wait.
 func (r *Router) Open(d Directory) {
-	before := *r.opened.Swap(&d)
+	before := *r.dir.Swap(&d)
 	if s, ok := before.(*starting); ok {
 		close(s.opened)
 	}
 }
 
-func (r *Router) directory() Directory { return *r.opened.Load() }
+func (r *Router) directory() Directory { return *r.dir.Load() }
 
-// starting is the directory of a node that does not know yet where clientes are.
+// starting is the Directory of a node that can't locate accounts yet.
 type starting struct {
-	ready  func() error // why the node does not serve yet
-	begun  time.Time
-	limit  time.Duration // after which requests are refused with the reason
-	opened chan struct{}
+	ready   func() error // returns why the node isn't serving yet
+	started time.Time
+	limit   time.Duration // time after which requests fail fast
+	opened  chan struct{}
 }
 
-// close installs the directory of a starting node.
-func (r *Router) close() {
-	var d Directory = &starting{ready: r.cfg.Operator.Ready, begun: time.Now(), limit: r.cfg.Limits.Start, opened: make(chan struct{})}
-	r.opened.Store(&d)
+// setStarting installs the directory of a starting node.
+func (r *Router) setStarting() {
+	var d Directory = &starting{ready: r.cfg.Operator.Ready, started: time.Now(), limit: r.cfg.Limits.Start, opened: make(chan struct{})}
+	r.dir.Store(&d)
 }
 
 func (*starting) Locate(ownership.Cliente) account.OwnerLocation { return account.OwnerLocation{} }
@@ -43,7 +43,7 @@ func (*starting) Locate(ownership.Cliente) account.OwnerLocation { return accoun
 func (s *starting) Changed() <-chan struct{} { return s.opened }
 
 func (s *starting) InVain() error {
-	if time.Since(s.begun) < s.limit {
+	if time.Since(s.started) < s.limit {
 		return nil
 	}
 	return s.ready()
@@ -59,15 +59,16 @@ func (*starting) Session(context.Context, ownership.Cliente) (account.Session, o
 	return nil, ownership.Token{}, errStarting
 }
 
-// inVain returns why another attempt is useless, or nil.
-func (r *Router) inVain(at account.OwnerLocation) error {
+// failFast returns an error if another attempt can't help, or nil.
+func (r *Router) failFast(at account.OwnerLocation) error {
 	if err := r.directory().InVain(); err != nil || at.Owner == "" || at.Mine {
 		return err
 	}
-	return r.toNodes.Unreachable(at.Address, r.cfg.Limits.Unreachable)
+	return r.peerClient.Unreachable(at.Address, r.cfg.Limits.Unreachable)
 }
 
-// giveUp answers when no owner could be found. lost: an attempt may have been carried out, else repeating is safe.
+// giveUp returns the response for a request that reached no owner. If lost is true, an attempt may have run. Otherwise
+// a retry is safe.
 func (r *Router) giveUp(q *call.Call, lost bool, reason string) call.Answer {
 	if lost {
 		return q.Refuse(codes.OutcomeUnknown, "The session's owner was lost - outcome unknown: "+reason)

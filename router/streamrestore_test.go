@@ -7,14 +7,14 @@ import (
 	"session-manager/node/ownership"
 )
 
-// After an old copy of the store was put back, its log gives numbers out again. A receiver that comes back with one of the lost events
-// would miss those that have their numbers now, and gets 410. One whose event is still there goes on.
-func TestStreamAfterAnOldCopy(t *testing.T) {
+// After the store is restored from a backup, its log reuses sequence numbers. A client that resumes from a lost event
+// would miss the new events with those numbers, so it gets 410. A client whose last event still exists can resume.
+func TestEventStreamAfterRestoringABackup(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
-	log := two.world.events
+	second := startOwner(t, nil)
+	log := second.fixture.events
 	feed, hold := log.own(t)
-	l := listen(t, two.public, cliente)
+	l := listen(t, second.public, cliente)
 	var ids []string
 	for _, text := range []string{"kept", "lost", "lost too"} {
 		log.put(feed, text)
@@ -24,18 +24,18 @@ func TestStreamAfterAnOldCopy(t *testing.T) {
 	hold.End(ownership.ErrReleased)
 	log.rows, log.epoch = log.rows[:1], "2.3"
 	feed, _ = log.own(t)
-	one := start(t, elsewhere(two.peer), nil)
+	first := start(t, ownedBy(second.peer), nil)
 	for _, n := range []int{0, 5} { // new events
 		for range n {
 			log.put(feed, "new")
 		}
-		for _, at := range []string{two.public, one.public} {
+		for _, at := range []string{second.public, first.public} {
 			for _, id := range ids[1:] {
-				if got := ask(t, "GET", "http://"+at+"/events", "", cliente, "Last-Event-ID: "+id); got.code != 410 {
+				if got := fetch(t, "GET", "http://"+at+"/events", "", cliente, "Last-Event-ID: "+id); got.code != 410 {
 					t.Errorf("%s, after %d new events: %d %s", id, n, got.code, got.body)
 				}
 			}
 		}
 	}
-	listen(t, one.public, cliente, "Last-Event-ID: "+ids[0]).wants("new")
+	listen(t, first.public, cliente, "Last-Event-ID: "+ids[0]).expect("new")
 }

@@ -24,32 +24,32 @@ import (
 	"session-manager/router/peer"
 )
 
-// GET /events is a stream of events. One of a cliente comes from its owner, by route.go as any other request:
+// GET /events returns a stream of events. A request for one account's events is routed to the owner like any other. The owner
+// calls openStream, and other nodes call forwardStream. Both return a Response.Stream, which package edge attaches to the
+// caller's connection.
 //
-//	caller ──► any node ── attempt ──► here: openStream ──► Answer.Stream ──► the caller's connection (package edge)
-//	                               └─► there: follow    ──┘
-//
-// Until there is a stream, nothing was answered, and the next owner may be asked.
+// Nothing is written to the caller until the stream is open, so the request can be retried at the next owner.
 
-// Events are what happened to clientes.
+// Events provides the event logs of all accounts.
 type Events interface {
 	sse.Log
 	api.Sends
 	chats.Log
 	cloud.Log
-	// Feed returns the live end of a cliente's log if this node owns the cliente.
+	// Feed returns an account's live events if this node owns the account.
 	Feed(c ownership.Cliente) (feed *events.Feed, ok bool)
-	// Expired returns the highest number that the log of a cliente has had and has no more; 0: it has everything.
+	// Expired returns the highest sequence number that was pruned from an account's log, or 0 if none was.
 	Expired(ctx context.Context, c ownership.Cliente) (int64, error)
-	// Kept returns since when the log of all clientes is whole, and the present time: all further events are stored later.
+	// Kept returns the time since which the logs of all accounts are complete, and the current time. All future events
+	// are stored after now.
 	Kept(ctx context.Context) (since, now time.Time, err error)
 }
 
 const (
-	// takeOver is how long it may take from an owner's answer until the caller's connection is taken over.
-	takeOver = 5 * time.Second
-	// passedOn is how many bytes of another node's stream are passed on at once. Each stream keeps that many.
-	passedOn = 2 << 10
+	// handoffTimeout limits the time from an owner's response until the stream is attached to the caller's connection.
+	handoffTimeout = 5 * time.Second
+	// relayBufferSize is the size of the buffer that each stream from another node keeps.
+	relayBufferSize = 2 << 10
 )
 
 // sends returns nil while this node is starting.
@@ -78,7 +78,7 @@ func typesOf(q *call.Call) sse.Types {
 	return sse.ParseTypes(strings.Join(names, ","))
 }
 
-// events answers GET /events with those of one cliente, which its owner has, or of all of them.
+// events serves GET /events: the events of one account from its owner, or those of all accounts from the store.
 func (r *Router) events(ctx context.Context, q *call.Call) call.Answer {
 	types := typesOf(q)
 	if name := account.UnknownEvent(types); name != "" {
@@ -90,11 +90,11 @@ func (r *Router) events(ctx context.Context, q *call.Call) call.Answer {
 	if q.Cliente == 0 {
 		return r.allEvents(ctx, q)
 	}
-	return r.ask(q)
+	return r.route(q)
 }
 
-// withoutSecrets asks for less in the name of a caller who may not pair accounts: not for what GET /passkey would not show him. It
-// returns false where he asks for just that.
+// withoutSecrets removes passkey events from the request of a caller who may not pair accounts, as GET /passkey would
+// reject that caller. It returns false if the request names them explicitly.
 func withoutSecrets(q *call.Call, types sse.Types) bool {
 	if slices.Contains(types, account.EventPasskey) {
 		return false
@@ -107,7 +107,7 @@ func withoutSecrets(q *call.Call, types sse.Types) bool {
 	return true
 }
 
-// allEvents answers with what follows the last event that a receiver has, in the logs of all clientes, from the store.
+// allEvents streams the events of all accounts from the store, starting after the client's last event.
 func (r *Router) allEvents(ctx context.Context, q *call.Call) call.Answer {
 	log := r.cfg.Events()
 	if log == nil {
@@ -124,18 +124,18 @@ func (r *Router) allEvents(ctx context.Context, q *call.Call) call.Answer {
 		if latest, err = sse.ParseCursor(id); err != nil {
 			return q.Refuse(codes.InvalidRequest, "Last-Event-ID is "+err.Error())
 		}
-		if latest.Before(since) || latest.Add(-sse.Overlap).After(now) { // events stored before a time to come would be skipped
+		if latest.Before(since) || latest.Add(-sse.Overlap).After(now) { // a cursor in the future would skip events
 			return q.Refuse(codes.EventsExpired)
 		}
 	}
-	return streamOf(r.streamed.Tail(log, latest, id != "", typesOf(q)))
+	return streamOf(r.streamMetrics.Tail(log, latest, id != "", typesOf(q)))
 }
 
 func streamOf(source sse.Source) call.Answer {
 	return call.Answer{Status: http.StatusOK, Type: eventStream, Stream: call.Stream(source)}
 }
 
-// openStream answers with what follows the last event that a receiver has, in the log of a cliente that this node owns.
+// openStream streams the events of an account that this node owns, starting after the client's last event.
 func (r *Router) openStream(ctx context.Context, q *call.Call, _ account.Session) call.Answer {
 	log := r.cfg.Events()
 	if log == nil {
@@ -159,43 +159,43 @@ func (r *Router) openStream(ctx context.Context, q *call.Call, _ account.Session
 		if err != nil {
 			return call.NotStarted(err.Error())
 		}
-		isSame, err := feed.Continues(ctx, after, epoch)
+		continues, err := feed.Continues(ctx, after, epoch)
 		if err != nil {
 			return call.NotStarted(err.Error())
 		}
-		if after < expired || !isSame {
+		if after < expired || !continues {
 			return q.Refuse(codes.EventsExpired)
 		}
 	}
-	return streamOf(r.streamed.Follow(feed, after, typesOf(q)))
+	return streamOf(r.streamMetrics.Follow(feed, after, typesOf(q)))
 }
 
-const eventStream = "text/event-stream" // a media type
+const eventStream = "text/event-stream"
 
-// mostPassed returns how many streams may come from other nodes at a time, and how many may go to them. Each takes a connection, and
-// all else that nodes ask one another needs some too.
-func (r *Router) mostPassed() int64 { return max(int64(r.cfg.Limits.Peer)*3/4, 1) }
+// maxPeerStreams returns the limit on concurrent event streams from other nodes, and on those to other nodes. Each
+// takes a connection, and some connections must remain for other requests.
+func (r *Router) maxPeerStreams() int64 { return max(int64(r.cfg.Limits.Peer)*3/4, 1) }
 
-const crowded = "Too many streams of events between nodes - retry, or ask the owner's node"
+const tooManyStreams = "Too many streams of events between nodes - retry, or ask the owner's node"
 
-// follow asks a node for a stream.
-func (r *Router) follow(q *call.Call, address string) (a call.Answer, err error) {
+// forwardStream requests an event stream from another node.
+func (r *Router) forwardStream(q *call.Call, address string) (a call.Answer, err error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	end := sync.OnceFunc(func() {
 		cancel()
-		r.following.Add(-1)
+		r.streamsIn.Add(-1)
 	})
-	if r.following.Add(1) > r.mostPassed() {
+	if r.streamsIn.Add(1) > r.maxPeerStreams() {
 		end()
-		a = q.Refuse(codes.ServerBusy, crowded)
+		a = q.Refuse(codes.ServerBusy, tooManyStreams)
 		a.Owner = r.cfg.Node
 		return a, nil
 	}
-	late := time.AfterFunc(time.Until(q.Deadline), end)
-	answer, err := r.toNodes.Follow(address, q.Request(time.Until(q.Deadline)-r.cfg.Limits.Reserve).WithContext(ctx))
-	if !late.Stop() && !errors.Is(err, peer.ErrUnsent) {
+	timer := time.AfterFunc(time.Until(q.Deadline), end)
+	resp, err := r.peerClient.Follow(address, q.Request(time.Until(q.Deadline)-r.cfg.Limits.Reserve).WithContext(ctx))
+	if !timer.Stop() && !errors.Is(err, peer.ErrUnsent) {
 		if err == nil {
-			_ = answer.Body.Close()
+			_ = resp.Body.Close()
 		}
 		err = peer.ErrOverdue
 	}
@@ -206,19 +206,20 @@ func (r *Router) follow(q *call.Call, address string) (a call.Answer, err error)
 		}
 		return a, err
 	}
-	if a = call.FromResponse(answer); a.Status != http.StatusOK {
+	if a = call.FromResponse(resp); a.Status != http.StatusOK {
 		defer end()
-		defer answer.Body.Close()
-		a.Body, err = io.ReadAll(io.LimitReader(answer.Body, int64(r.cfg.Limits.Header)))
+		defer resp.Body.Close()
+		a.Body, err = io.ReadAll(io.LimitReader(resp.Body, int64(r.cfg.Limits.Header)))
 		return a, err
 	}
-	a.Type, a.Stream = eventStream, passOn(answer.Body, end)
+	a.Type, a.Stream = eventStream, relayStream(resp.Body, end)
 	return a, nil
 }
 
-// passOn returns what another node streams. If nobody reads it soon, since the caller has left, it is ended.
-func passOn(from io.ReadCloser, end context.CancelFunc) call.Stream {
-	abandoned := time.AfterFunc(takeOver, func() {
+// relayStream returns a Stream that copies another node's stream. If it isn't started within handoffTimeout, because
+// the caller has disconnected, the source is closed.
+func relayStream(from io.ReadCloser, end context.CancelFunc) call.Stream {
+	abandoned := time.AfterFunc(handoffTimeout, func() {
 		end()
 		_ = from.Close()
 	})
@@ -229,7 +230,7 @@ func passOn(from io.ReadCloser, end context.CancelFunc) call.Stream {
 		defer end()
 		defer from.Close()
 		defer context.AfterFunc(ctx, end)()
-		b := make([]byte, passedOn)
+		b := make([]byte, relayBufferSize)
 		for {
 			n, err := from.Read(b)
 			if n > 0 {
@@ -238,41 +239,42 @@ func passOn(from io.ReadCloser, end context.CancelFunc) call.Stream {
 				}
 			}
 			if err != nil {
-				return nil // the receiver comes back
+				return nil // the client will reconnect
 			}
 		}
 	}
 }
 
-// serveExchange serves what other nodes ask for by HTTP: streams of clientes of this node, and what a frame is too small for.
+// serveExchange serves the requests that other nodes send over HTTP: event streams, and requests that are too large for
+// a frame.
 func (r *Router) serveExchange(w http.ResponseWriter, request *http.Request) {
-	attached, limit := call.IsAttached(request), r.cfg.Limits.of
+	attached, limit := call.IsAttached(request), r.cfg.Limits.timeout
 	if attached {
 		limit = func(*call.Action) time.Duration { return r.cfg.Limits.File }
 	}
 	q, ok := r.table.FromRequest(request, limit)
 	if probe, _ := r.table.Find([]byte(request.Method), []byte(request.URL.Path)); !ok && probe != nil && probe.Scope == 0 {
-		a := r.serve(&call.Call{Action: probe, Deadline: time.Now().Add(r.cfg.Limits.of(probe))})
-		_ = a.WriteTo(w) // where it fails, the other side has left
+		a := r.serve(&call.Call{Action: probe, Deadline: time.Now().Add(r.cfg.Limits.timeout(probe))})
+		_ = a.WriteTo(w) // fails only if the peer has disconnected
 		return
 	}
 	if !ok {
 		http.NotFound(w, request)
 		return
 	}
-	isLong := q.Action.Is&call.Long != 0
-	if isLong {
-		r.passing.Add(1)
-		defer r.passing.Add(-1)
+	isStream := q.Action.Is&call.Long != 0
+	if isStream {
+		r.streamsOut.Add(1)
+		defer r.streamsOut.Add(-1)
 	}
 	var a call.Answer
-	done, refused := r.receive(w, request, q, attached)
+	done, rejected := r.readForwarded(w, request, q, attached)
 	defer done()
 	switch {
-	case refused != nil:
-		a = *refused
-	case isLong && r.passing.Load() > r.mostPassed():
-		a = q.Refuse(codes.ServerBusy, crowded)
+	case rejected != nil:
+		a = *rejected
+	case isStream && r.streamsOut.Load() > r.maxPeerStreams():
+		a = q.Refuse(codes.ServerBusy, tooManyStreams)
 		a.Owner = r.cfg.Node
 	default:
 		a = r.serveNode(q)
@@ -282,18 +284,18 @@ func (r *Router) serveExchange(w http.ResponseWriter, request *http.Request) {
 	}
 	ctx, end := context.WithCancel(request.Context())
 	defer end()
-	defer context.AfterFunc(r.streaming, end)()
-	_ = a.Stream(ctx, flushed{w, http.NewResponseController(w)}) // its error is that of the connection
+	defer context.AfterFunc(r.streamCtx, end)()
+	_ = a.Stream(ctx, flushWriter{w, http.NewResponseController(w)}) // fails only if the connection does
 }
 
-// flushed sends at once what is written.
-type flushed struct {
+// flushWriter flushes after every write.
+type flushWriter struct {
 	http.ResponseWriter
 	control *http.ResponseController
 }
 
-// Write writes b.
-func (f flushed) Write(b []byte) (int, error) {
+// Write writes b and flushes it.
+func (f flushWriter) Write(b []byte) (int, error) {
 	n, err := f.ResponseWriter.Write(b)
 	if err == nil {
 		err = f.control.Flush()

@@ -22,18 +22,18 @@ import (
 	"session-manager/router/keys"
 )
 
-// fakeEvents is the log of cliente 51, and of no other.
+// fakeEvents is the event log of account 51.
 type fakeEvents struct {
 	feeds events.Feeds
 
-	mu      sync.Mutex // guards what follows
+	mu      sync.Mutex // guards the fields below
 	rows    []account.Event
 	expired int64
-	epoch   string // of the events to come; "": 1.7
+	epoch   string // for new events; "1.7" if empty
 	sent    map[string]account.Ack
 }
 
-// own has this node own cliente 51 until the hold ends.
+// own makes this node the owner of account 51 until the hold ends.
 func (f *fakeEvents) own(t *testing.T) (*events.Feed, *ownership.Hold) {
 	t.Helper()
 	lease := ownership.NewLease(1, time.Now(), time.Hour, time.Second)
@@ -46,7 +46,7 @@ func (f *fakeEvents) own(t *testing.T) (*events.Feed, *ownership.Hold) {
 	return feed, hold
 }
 
-// put stores an event, and tells the feed of it, if there is one.
+// put stores an event, and publishes it to feed unless that is nil.
 func (f *fakeEvents) put(feed *events.Feed, text string) {
 	f.mu.Lock()
 	e := account.Event{ID: "evt_" + text, Sequence: int64(len(f.rows)) + 1, Name: "message", Payload: []byte(`{"text":"` + text + `"}`),
@@ -92,12 +92,12 @@ func (f *fakeEvents) Sent(_ context.Context, _ ownership.Cliente, id string) (ac
 	return ack, time.Unix(1, 0), ok, nil
 }
 
-// openStream is an open stream.
+// openStream is the client's end of an event stream.
 type openStream struct {
-	t      *testing.T
-	answer *http.Response
-	in     *bufio.Reader
-	close  context.CancelFunc
+	t     *testing.T
+	resp  *http.Response
+	in    *bufio.Reader
+	close context.CancelFunc
 }
 
 // listen opens a stream, with headers given as "Name: value".
@@ -113,21 +113,21 @@ func listen(t *testing.T, address string, headers ...string) *openStream {
 		request.Header.Add(name, value)
 	}
 	transport := &http.Transport{DisableKeepAlives: true}
-	answer, err := transport.RoundTrip(request)
+	resp, err := transport.RoundTrip(request)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
 		cancel()
-		_ = answer.Body.Close()
+		_ = resp.Body.Close()
 	})
-	if answer.StatusCode != 200 || answer.Header.Get("Content-Type") != "text/event-stream" || answer.Header.Get("X-Request-Id") == "" {
-		text, _ := io.ReadAll(answer.Body)
-		t.Fatalf("%d %v %s", answer.StatusCode, answer.Header, text)
+	if resp.StatusCode != 200 || resp.Header.Get("Content-Type") != "text/event-stream" || resp.Header.Get("X-Request-Id") == "" {
+		text, _ := io.ReadAll(resp.Body)
+		t.Fatalf("%d %v %s", resp.StatusCode, resp.Header, text)
 	}
-	l := &openStream{t, answer, bufio.NewReader(answer.Body), cancel}
+	l := &openStream{t, resp, bufio.NewReader(resp.Body), cancel}
 	if got := l.next(); !strings.HasPrefix(got, "retry: ") {
-		t.Errorf("it begins with %q", got)
+		t.Errorf("the stream starts with %q, want a retry field", got)
 	}
 	return l
 }
@@ -151,104 +151,104 @@ func (l *openStream) next() string {
 	}
 }
 
-func (l *openStream) wants(texts ...string) {
+func (l *openStream) expect(texts ...string) {
 	l.t.Helper()
 	for _, text := range texts {
 		if got := l.next(); !strings.Contains(got, `"text":"`+text+`"`) {
-			l.t.Errorf("%q, want %s", got, text)
+			l.t.Errorf("got %q, want %s", got, text)
 		}
 	}
 }
 
-// A stream comes from the owner, through any node. Who comes back with the last id misses nothing, also at the next owner.
-func TestStreamOfEvents(t *testing.T) {
+// Any node serves the owner's stream. A client that reconnects with its last ID misses nothing, even at a new owner.
+func TestEventStreamResumesAtTheNextOwner(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
-	feed, hold := two.world.events.own(t)
-	two.world.events.put(feed, "before")
-	one := start(t, elsewhere(two.peer), nil)
-	for name, at := range map[string]string{"at the owner": two.public, "at another node": one.public} {
+	second := startOwner(t, nil)
+	feed, hold := second.fixture.events.own(t)
+	second.fixture.events.put(feed, "before")
+	first := start(t, ownedBy(second.peer), nil)
+	for name, at := range map[string]string{"at the owner": second.public, "at another node": first.public} {
 		t.Run(name, func(t *testing.T) {
 			l := listen(t, at, cliente)
-			if l.answer.Header.Get("X-Session-Owner") != "n2" || l.answer.ContentLength != -1 {
-				t.Errorf("%v", l.answer.Header)
+			if l.resp.Header.Get("X-Session-Owner") != "n2" || l.resp.ContentLength != -1 {
+				t.Errorf("%v", l.resp.Header)
 			}
-			two.world.events.put(feed, "hola")
-			l.wants("hola")
-			listen(t, at, cliente, "Last-Event-ID: 0").wants("before", "hola")
+			second.fixture.events.put(feed, "hola")
+			l.expect("hola")
+			listen(t, at, cliente, "Last-Event-ID: 0").expect("before", "hola")
 			l.close()
 		})
 	}
-	l := listen(t, one.public, cliente)
+	l := listen(t, first.public, cliente)
 	hold.End(ownership.ErrHandedOver)
 	if got := l.next(); got != "" {
-		t.Errorf("after the cliente has moved: %q", got)
+		t.Errorf("got %q after the account moved, want the end of the stream", got)
 	}
-	two.world.events.put(nil, "meanwhile")
-	three := owner(t, func(c *Config) { c.Node = "n3" })
-	three.world.events = two.world.events
-	three.world.events.own(t)
-	one.world.move(51, account.OwnerLocation{Owner: "n3", Address: three.peer})
-	listen(t, one.public, cliente, "Last-Event-ID: 3").wants("meanwhile")
+	second.fixture.events.put(nil, "meanwhile")
+	third := startOwner(t, func(c *Config) { c.Node = "n3" })
+	third.fixture.events = second.fixture.events
+	third.fixture.events.own(t)
+	first.fixture.move(51, account.OwnerLocation{Owner: "n3", Address: third.peer})
+	listen(t, first.public, cliente, "Last-Event-ID: 3").expect("meanwhile")
 }
 
-// What a stream cannot begin with is told by the owner, through any node.
-func TestStreamIsRefused(t *testing.T) {
+// The owner's rejection of a stream reaches the client through any node.
+func TestEventStreamRejectsBadRequests(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
-	feed, _ := two.world.events.own(t)
+	second := startOwner(t, nil)
+	feed, _ := second.fixture.events.own(t)
 	for range 3 {
-		two.world.events.put(feed, "x")
+		second.fixture.events.put(feed, "x")
 	}
-	two.world.events.expired = 2
-	one := start(t, elsewhere(two.peer), nil)
-	for _, at := range []string{two.public, one.public} {
+	second.fixture.events.expired = 2
+	first := start(t, ownedBy(second.peer), nil)
+	for _, at := range []string{second.public, first.public} {
 		for id, want := range map[string]string{"1": "410 EVENTS_EXPIRED", "4": "410 EVENTS_EXPIRED", "x": "400 INVALID_REQUEST"} {
-			got := ask(t, "GET", "http://"+at+"/events", "", cliente, "Last-Event-ID: "+id)
+			got := fetch(t, "GET", "http://"+at+"/events", "", cliente, "Last-Event-ID: "+id)
 			status, code, _ := strings.Cut(want, " ")
 			if got.code != map[string]int{"410": 410, "400": 400}[status] || !strings.Contains(got.body, code) {
 				t.Errorf("%s: %d %s", id, got.code, got.body)
 			}
 		}
-		listen(t, at, cliente, "Last-Event-ID: 2").wants("x")
+		listen(t, at, cliente, "Last-Event-ID: 2").expect("x")
 	}
-	if got := ask(t, "HEAD", "http://"+two.public+"/events", "", cliente); got.code != 200 || got.body != "" {
+	if got := fetch(t, "HEAD", "http://"+second.public+"/events", "", cliente); got.code != 200 || got.body != "" {
 		t.Errorf("HEAD: %d %q", got.code, got.body)
 	}
-	if got := ask(t, "POST", "http://"+two.public+"/events", "", cliente); got.code != 405 || got.header.Get("Allow") != "GET" {
+	if got := fetch(t, "POST", "http://"+second.public+"/events", "", cliente); got.code != 405 || got.header.Get("Allow") != "GET" {
 		t.Errorf("POST: %d %q", got.code, got.body)
 	}
 }
 
-// Streams leave some of the connections between nodes to all else, at either end.
-func TestStreamsBetweenNodesAreBounded(t *testing.T) {
+// Event streams can't use all connections between two nodes. Both ends enforce that.
+func TestEventStreamsBetweenNodesAreLimited(t *testing.T) {
 	t.Parallel()
 	few := func(c *Config) { c.Limits.Peer = 4 }
 	for _, row := range []struct{ owner, other func(*Config) }{{few, nil}, {nil, few}} {
-		two := owner(t, row.owner)
-		two.world.events.own(t)
-		one := start(t, elsewhere(two.peer), row.other)
+		second := startOwner(t, row.owner)
+		second.fixture.events.own(t)
+		first := start(t, ownedBy(second.peer), row.other)
 		var last *openStream
 		for range 3 {
-			last = listen(t, one.public, cliente)
+			last = listen(t, first.public, cliente)
 		}
-		if got := ask(t, "GET", "http://"+one.public+"/events", "", cliente); got.code != 503 || !strings.Contains(got.body, "SERVER_BUSY") {
-			t.Errorf("%d %s", got.code, got.body)
+		if got := fetch(t, "GET", "http://"+first.public+"/events", "", cliente); got.code != 503 || !strings.Contains(got.body, "SERVER_BUSY") {
+			t.Errorf("unexpected response: %d %s", got.code, got.body)
 		}
 		last.close()
-		testwait.Eventually(t, "one has ended", func() bool { return one.following.Load() == 2 && two.passing.Load() == 2 })
-		listen(t, one.public, cliente)
+		testwait.Eventually(t, "one stream to end", func() bool { return first.streamsIn.Load() == 2 && second.streamsOut.Load() == 2 })
+		listen(t, first.public, cliente)
 	}
 }
 
-// A node that ends, ends its streams at once, those that it passes on too.
+// Shutdown ends a node's streams, including those that it forwards.
 func TestShutdownEndsStreams(t *testing.T) {
 	t.Parallel()
-	two := owner(t, nil)
-	two.world.events.own(t)
-	one := start(t, elsewhere(two.peer), nil)
-	for _, ends := range []*running{one, two} {
-		here, through := listen(t, two.public, cliente), listen(t, one.public, cliente)
+	second := startOwner(t, nil)
+	second.fixture.events.own(t)
+	first := start(t, ownedBy(second.peer), nil)
+	for _, ends := range []*testNode{first, second} {
+		here, through := listen(t, second.public, cliente), listen(t, first.public, cliente)
 		ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 		if err := ends.Shutdown(ctx); err != nil {
 			t.Error(err)
@@ -258,20 +258,20 @@ func TestShutdownEndsStreams(t *testing.T) {
 			t.Errorf("%q", got)
 		}
 		here.close()
-		if ends == one {
-			one = start(t, elsewhere(two.peer), nil)
+		if ends == first {
+			first = start(t, ownedBy(second.peer), nil)
 		}
 	}
 }
 
-// A revoked key ends its streams, and no other's. A key of some clientes hears of them alone.
-func TestKeysOfStreams(t *testing.T) {
+// Revoking a key ends only that key's streams. A key for some accounts can stream only those.
+func TestRevokingAKeyEndsItsStreams(t *testing.T) {
 	t.Parallel()
 	set, all, some := withKeys(t)
-	two := owner(t, func(c *Config) { c.Keys = set })
-	feed, _ := two.world.events.own(t)
+	second := startOwner(t, func(c *Config) { c.Keys = set })
+	feed, _ := second.fixture.events.own(t)
 	for _, headers := range [][]string{{"X-API-Key: " + some, cliente}, {"X-API-Key: " + some}} {
-		if got := ask(t, "GET", "http://"+two.public+"/events", "", headers...); got.code != 403 {
+		if got := fetch(t, "GET", "http://"+second.public+"/events", "", headers...); got.code != 403 {
 			t.Errorf("%v: %d %s", headers, got.code, got.body)
 		}
 	}
@@ -281,74 +281,74 @@ func TestKeysOfStreams(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	var follow sync.WaitGroup
-	follow.Go(func() { set.Follow(ctx, time.Millisecond, two.log) })
+	follow.Go(func() { set.Follow(ctx, time.Millisecond, second.log) })
 	defer follow.Wait()
 	defer cancel()
-	stays := listen(t, two.public, cliente, "X-API-Key: "+all)
-	testwait.Eventually(t, "the new key is known", func() bool { return set.Check([]byte(other)) != nil })
-	ends, endsToo := listen(t, two.public, cliente, "X-API-Key: "+other), listen(t, two.public, "X-API-Key: "+other)
+	stays := listen(t, second.public, cliente, "X-API-Key: "+all)
+	testwait.Eventually(t, "the new key to be loaded", func() bool { return set.Check([]byte(other)) != nil })
+	ends, endsToo := listen(t, second.public, cliente, "X-API-Key: "+other), listen(t, second.public, "X-API-Key: "+other)
 	if err := keys.Revoke(set.Path(), "screen"); err != nil {
 		t.Fatal(err)
 	}
 	if a, b := ends.next(), endsToo.next(); a != "" || b != "" {
 		t.Errorf("%q, %q", a, b)
 	}
-	two.world.events.put(feed, "hola")
-	stays.wants("hola")
+	second.fixture.events.put(feed, "hola")
+	stays.expect("hola")
 }
 
-// A key of all clientes hears of all of them, at any node.
-func TestStreamOfAllClientes(t *testing.T) {
+// Any node streams the events of all accounts.
+func TestEventStreamOfAllAccounts(t *testing.T) {
 	t.Parallel()
-	one := start(t, newWorld(), nil)
-	l := listen(t, one.public)
-	one.world.events.put(nil, "hola")
+	first := start(t, newFixture(), nil)
+	l := listen(t, first.public)
+	first.fixture.events.put(nil, "hola")
 	got := l.next()
 	if !strings.Contains(got, "hola") {
 		t.Errorf("%q", got)
 	}
 	id, _, _ := strings.Cut(strings.TrimPrefix(got, "id: "), "\n")
 	l.close()
-	one.world.events.put(nil, "meanwhile")
-	listen(t, one.public, "Last-Event-ID: "+id).wants("hola", "meanwhile") // the first is within the overlap
+	first.fixture.events.put(nil, "meanwhile")
+	listen(t, first.public, "Last-Event-ID: "+id).expect("hola", "meanwhile") // the first event is within the overlap
 	for id, want := range map[string]int{"1042": 400, sse.Cursor(time.Now().Add(-2 * time.Hour)): 410,
 		sse.Cursor(time.Now().Add(time.Hour)): 410} {
-		if got := ask(t, "GET", "http://"+one.public+"/events", "", "Last-Event-ID: "+id); got.code != want {
+		if got := fetch(t, "GET", "http://"+first.public+"/events", "", "Last-Event-ID: "+id); got.code != want {
 			t.Errorf("%s: %d %s", id, got.code, got.body)
 		}
 	}
 }
 
-func TestSent(t *testing.T) {
+func TestDeliveryStateOfASend(t *testing.T) {
 	t.Parallel()
-	one := start(t, newWorld(), nil)
-	one.world.events.sent = map[string]account.Ack{"A": account.AckPending, "B": account.AckError, "C": account.AckPlayed}
+	first := start(t, newFixture(), nil)
+	first.fixture.events.sent = map[string]account.Ack{"A": account.AckPending, "B": account.AckError, "C": account.AckPlayed}
 	for id, want := range map[string]string{
 		"A": `{"message_id":"A","state":"pending","at":"1970-01-01T00:00:01.000Z"}`,
 		"B": `{"message_id":"B","state":"failed","at":"1970-01-01T00:00:01.000Z"}`,
 		"C": `{"message_id":"C","state":"played","at":"1970-01-01T00:00:01.000Z"}`,
 		"D": `{"message_id":"D","state":"unknown","at":null}`,
 	} {
-		if got := ask(t, "GET", "http://"+one.public+"/sends/"+id, "", cliente); got.code != 200 || got.body != want {
-			t.Errorf("%d %s, want %s", got.code, got.body, want)
+		if got := fetch(t, "GET", "http://"+first.public+"/sends/"+id, "", cliente); got.code != 200 || got.body != want {
+			t.Errorf("got %d %s, want %s", got.code, got.body, want)
 		}
 	}
-	if got := ask(t, "GET", "http://"+one.public+"/sends/A", ""); got.code != 400 {
-		t.Errorf("without a cliente: %d", got.code)
+	if got := fetch(t, "GET", "http://"+first.public+"/sends/A", ""); got.code != 400 {
+		t.Errorf("without an account: got %d, want 400", got.code)
 	}
 }
 
-// A stream with nothing to say costs its node hardly more than a connection that is kept for the next request.
+// An idle stream uses little more memory than a keep-alive connection.
 func TestIdleStreamsAreCheap(t *testing.T) {
 	skipUnderRace(t)
-	const many = 500
-	two := owner(t, nil)
-	two.world.events.own(t)
-	space := make([]byte, 4096)
+	const count = 500
+	second := startOwner(t, nil)
+	second.fixture.events.own(t)
+	buf := make([]byte, 4096)
 	each := func(request, end string) float64 {
 		before := inUse()
-		for range many {
-			conn, err := net.Dial("tcp", two.public)
+		for range count {
+			conn, err := net.Dial("tcp", second.public)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -356,21 +356,21 @@ func TestIdleStreamsAreCheap(t *testing.T) {
 			if _, err := io.WriteString(conn, request); err != nil {
 				t.Fatal(err)
 			}
-			for n := 0; !strings.HasSuffix(string(space[:n]), end); {
-				more, err := conn.Read(space[n:])
+			for n := 0; !strings.HasSuffix(string(buf[:n]), end); {
+				more, err := conn.Read(buf[n:])
 				if err != nil {
-					t.Fatalf("%q, %v", space[:n], err)
+					t.Fatalf("%q, %v", buf[:n], err)
 				}
 				n += more
 			}
 		}
-		return float64(inUse()-before) / many
+		return float64(inUse()-before) / count
 	}
-	kept := each(string(hotRequests["status"]), statusAnswer)
+	keepAlive := each(string(hotRequests["status"]), statusBody)
 	stream := each("GET /events HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\n\r\n", "id: 0-1.7\n\n")
-	t.Logf("a stream takes %.0f bytes, a kept connection %.0f", stream, kept)
-	if stream > 1.3*kept {
-		t.Errorf("a stream takes %.0f bytes, a kept connection %.0f", stream, kept)
+	t.Logf("a stream takes %.0f bytes, a keep-alive connection %.0f", stream, keepAlive)
+	if stream > 1.3*keepAlive {
+		t.Errorf("a stream takes %.0f bytes, a keep-alive connection %.0f", stream, keepAlive)
 	}
 }
 

@@ -15,17 +15,19 @@ import (
 	"session-manager/router/admin"
 )
 
-// shelf is the webhooks of a world, in memory.
-type shelf struct {
-	mu   sync.Mutex // guards what follows
+// fakeWebhooks keeps a fixture's webhooks in memory.
+type fakeWebhooks struct {
+	mu   sync.Mutex // guards the fields below
 	all  []account.Webhook
 	from account.From
 	err  error
 }
 
-func (w *world) desk() (admin.Webhooks, admin.Deliveries) { return &w.shelf, &w.shelf }
+func (w *fixture) webhooks() (admin.Webhooks, admin.Deliveries) {
+	return &w.fakeWebhooks, &w.fakeWebhooks
+}
 
-func (s *shelf) List(_ context.Context, c ownership.Cliente) (own []account.Webhook, err error) {
+func (s *fakeWebhooks) List(_ context.Context, c ownership.Cliente) (own []account.Webhook, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, w := range s.all {
@@ -36,11 +38,11 @@ func (s *shelf) List(_ context.Context, c ownership.Cliente) (own []account.Webh
 	return own, s.err
 }
 
-func (s *shelf) Get(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
+func (s *fakeWebhooks) Get(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
 	return s.Change(ctx, c, id, func(*account.Webhook) {})
 }
 
-func (s *shelf) Create(_ context.Context, w account.Webhook, from account.From) (account.Webhook, error) {
+func (s *fakeWebhooks) Create(_ context.Context, w account.Webhook, from account.From) (account.Webhook, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if strings.Contains(w.URL, "127.0.0.1") {
@@ -51,7 +53,7 @@ func (s *shelf) Create(_ context.Context, w account.Webhook, from account.From) 
 	return w, s.err
 }
 
-func (s *shelf) Change(_ context.Context, c ownership.Cliente, id string, change func(*account.Webhook)) (account.Webhook, error) {
+func (s *fakeWebhooks) Change(_ context.Context, c ownership.Cliente, id string, change func(*account.Webhook)) (account.Webhook, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for i := range s.all {
@@ -63,37 +65,36 @@ func (s *shelf) Change(_ context.Context, c ownership.Cliente, id string, change
 	return account.Webhook{}, account.ErrNoWebhook
 }
 
-func (s *shelf) Delete(ctx context.Context, c ownership.Cliente, id string) error {
+func (s *fakeWebhooks) Delete(ctx context.Context, c ownership.Cliente, id string) error {
 	_, err := s.Change(ctx, c, id, func(w *account.Webhook) { w.ID = "" })
 	return err
 }
 
-func (s *shelf) Rotate(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
+func (s *fakeWebhooks) Rotate(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
 	return s.Change(ctx, c, id, func(w *account.Webhook) { w.Secret = "whsec_y" })
 }
 
-func (s *shelf) Test(ctx context.Context, c ownership.Cliente, id, _ string) (int, string, error) {
+func (s *fakeWebhooks) Test(ctx context.Context, c ownership.Cliente, id, _ string) (int, string, error) {
 	_, err := s.Get(ctx, c, id)
 	return 500, "it answered 500", err
 }
 
-func (s *shelf) Redrive(ctx context.Context, c ownership.Cliente, id string) (int, error) {
+func (s *fakeWebhooks) Redrive(ctx context.Context, c ownership.Cliente, id string) (int, error) {
 	_, err := s.Get(ctx, c, id)
 	return 3, err
 }
 
-func (s *shelf) DeadLetters(ctx context.Context, c ownership.Cliente, id string, before int64, _ int) ([]account.DeadLetter, error) {
+func (s *fakeWebhooks) DeadLetters(ctx context.Context, c ownership.Cliente, id string, before int64, _ int) ([]account.DeadLetter, error) {
 	_, err := s.Get(ctx, c, id)
 	letter := account.DeadLetter{Number: before + 7, Cliente: 51, Sequence: 9, EventID: "evt_9", Tries: 5, Reason: "no", At: time.UnixMilli(0)}
 	return []account.DeadLetter{letter}, err
 }
 
-// The life of a webhook, as a caller sees it.
-func TestWebhooks(t *testing.T) {
+func TestWebhookLifecycle(t *testing.T) {
 	t.Parallel()
-	w := newWorld()
+	w := newFixture()
 	base := "http://" + start(t, w, nil).public + "/webhooks"
-	made := `"url":"https://hub.example/","events":["message"],"headers":{},"metadata":{},"ignore":["@g.us"],"signature":"standard",` +
+	config := `"url":"https://hub.example/","events":["message"],"headers":{},"metadata":{},"ignore":["@g.us"],"signature":"standard",` +
 		`"format":"event","media":"link","timeout_seconds":0,`
 	rest := `"reason":null,"created_at":"2026-01-04T12:34:56.000Z","failing_since":null,"last_answer":null,"waiting":0,"dead":0`
 	for _, step := range []struct {
@@ -102,49 +103,49 @@ func TestWebhooks(t *testing.T) {
 		want                     string
 	}{
 		{"make", "POST", "", `{"url":"https://hub.example/","events":["message"],"ignore":["@g.us"]}`, 201,
-			`{"id":"wh_1","cliente_id":51,` + made + `"enabled":true,"paused":false,` + rest + `,"secret":"whsec_x"}`},
+			`{"id":"wh_1","cliente_id":51,` + config + `"enabled":true,"paused":false,` + rest + `,"secret":"whsec_x"}`},
 		{"the secret is shown once", "GET", "/wh_1", "", 200,
-			`{"id":"wh_1","cliente_id":51,` + made + `"enabled":true,"paused":false,` + rest + `}`},
+			`{"id":"wh_1","cliente_id":51,` + config + `"enabled":true,"paused":false,` + rest + `}`},
 		{"list", "GET", "", "", 200,
-			`{"webhooks":[{"id":"wh_1","cliente_id":51,` + made + `"enabled":true,"paused":false,` + rest + `}],"next_cursor":null}`},
-		{"pause", "POST", "/wh_1/pause", "", 200, `{"id":"wh_1","cliente_id":51,` + made + `"enabled":true,"paused":true,` + rest + `}`},
-		{"enabling goes on", "PATCH", "/wh_1", `{"enabled":true}`, 200,
-			`{"id":"wh_1","cliente_id":51,` + made + `"enabled":true,"paused":false,` + rest + `}`},
-		{"rotate", "POST", "/wh_1/rotate-secret", "", 200, `{"id":"wh_1","cliente_id":51,` + made + `"enabled":true,"paused":false,` + rest +
+			`{"webhooks":[{"id":"wh_1","cliente_id":51,` + config + `"enabled":true,"paused":false,` + rest + `}],"next_cursor":null}`},
+		{"pause", "POST", "/wh_1/pause", "", 200, `{"id":"wh_1","cliente_id":51,` + config + `"enabled":true,"paused":true,` + rest + `}`},
+		{"enabling also resumes", "PATCH", "/wh_1", `{"enabled":true}`, 200,
+			`{"id":"wh_1","cliente_id":51,` + config + `"enabled":true,"paused":false,` + rest + `}`},
+		{"rotate", "POST", "/wh_1/rotate-secret", "", 200, `{"id":"wh_1","cliente_id":51,` + config + `"enabled":true,"paused":false,` + rest +
 			`,"secret":"whsec_y","former_secret_ends":"0001-01-01T00:00:00.000Z"}`},
 		{"redrive", "POST", "/wh_1/redrive", "", 200, `{"redriven":3}`},
 		{"deliveries", "GET", "/wh_1/deliveries?state=dead&limit=1&cursor=5", "", 200, `{"deliveries":[{"event_id":"evt_9","cliente_id":51,` +
 			`"sequence":9,"state":"dead","tries":5,"status":null,"reason":"no","at":"1970-01-01T00:00:00.000Z"}],"next_cursor":"12"}`},
 		{"delete", "DELETE", "/wh_1", "", 204, ""},
 	} {
-		if got := ask(t, step.method, base+step.path, step.body, cliente); got.code != step.code || got.body != step.want {
+		if got := fetch(t, step.method, base+step.path, step.body, cliente); got.code != step.code || got.body != step.want {
 			t.Errorf("%s: %d %s\nwant %d %s", step.what, got.code, got.body, step.code, step.want)
 		}
 	}
 }
 
-// A webhook shows that it fails, and its own timeout.
-func TestWebhookThatFails(t *testing.T) {
+// A webhook shows its delivery failures and its timeout.
+func TestFailingWebhookShowsItsState(t *testing.T) {
 	t.Parallel()
-	w := newWorld()
+	w := newFixture()
 	w.all = []account.Webhook{{ID: "wh_1", Cliente: 51, FailingSince: time.UnixMilli(1767530096000), LastAnswer: "it answered 404", Waiting: 7,
 		Dead: 2}}
 	base := "http://" + start(t, w, nil).public + "/webhooks"
 	want := `"failing_since":"2026-01-04T12:34:56.000Z","last_answer":"it answered 404","waiting":7,"dead":2}`
 	for _, path := range []string{"", "/wh_1"} {
-		if got := ask(t, "GET", base+path, "", cliente); got.code != 200 || !strings.Contains(got.body, want) {
-			t.Errorf("%d %s", got.code, got.body)
+		if got := fetch(t, "GET", base+path, "", cliente); got.code != 200 || !strings.Contains(got.body, want) {
+			t.Errorf("unexpected response: %d %s", got.code, got.body)
 		}
 	}
-	if got := ask(t, "PATCH", base+"/wh_1", `{"timeout_seconds":20}`, cliente); !strings.Contains(got.body, `"timeout_seconds":20`) {
-		t.Errorf("%d %s", got.code, got.body)
+	if got := fetch(t, "PATCH", base+"/wh_1", `{"timeout_seconds":20}`, cliente); !strings.Contains(got.body, `"timeout_seconds":20`) {
+		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
 }
 
-// Each refusal has a code for programs and a message that says what to do.
-func TestWebhookRefusals(t *testing.T) {
+// Each error has a code and a message.
+func TestWebhookErrors(t *testing.T) {
 	t.Parallel()
-	w := newWorld()
+	w := newFixture()
 	w.all = []account.Webhook{{ID: "wh_1", Cliente: 51}, {ID: "wh_2"}}
 	base := "http://" + start(t, w, nil).public + "/webhooks"
 	for _, row := range []struct {
@@ -152,19 +153,19 @@ func TestWebhookRefusals(t *testing.T) {
 		code                             int
 		want                             string
 	}{
-		{"another cliente's", "GET", "/wh_1", "", "X-Cliente-Id: 52", 404, "WEBHOOK_NOT_FOUND"},
-		{"one for all, with a header", "DELETE", "/wh_2", "", cliente, 404, "WEBHOOK_NOT_FOUND"},
-		{"no cliente", "GET", "", "", "X-Cliente-Id: x", 400, "INVALID_HEADER"},
+		{"webhook of another account", "GET", "/wh_1", "", "X-Cliente-Id: 52", 404, "WEBHOOK_NOT_FOUND"},
+		{"webhook for all accounts, with a header", "DELETE", "/wh_2", "", cliente, 404, "WEBHOOK_NOT_FOUND"},
+		{"invalid account", "GET", "", "", "X-Cliente-Id: x", 400, "INVALID_HEADER"},
 		{"private", "POST", "", `{"url":"http://127.0.0.1/"}`, cliente, 400, "INVALID_WEBHOOK"},
 		{"a misspelt field", "POST", "", `{"url":"https://x/","event":["*"]}`, cliente, 400, "INVALID_REQUEST"},
 		{"no JSON", "POST", "", `{`, cliente, 400, "INVALID_REQUEST"},
-		{"from nowhere", "POST", "", `{"url":"https://x/","from":"yesterday"}`, cliente, 400, "INVALID_WEBHOOK"},
-		{"another cliente in the body", "POST", "", `{"url":"https://x/","cliente_id":52}`, cliente, 400, "INVALID_REQUEST"},
+		{"invalid from", "POST", "", `{"url":"https://x/","from":"yesterday"}`, cliente, 400, "INVALID_WEBHOOK"},
+		{"another account in the body", "POST", "", `{"url":"https://x/","cliente_id":52}`, cliente, 400, "INVALID_REQUEST"},
 		{"another state", "GET", "/wh_1/deliveries?state=sent", "", cliente, 400, "INVALID_WEBHOOK"},
 		{"no such route", "POST", "/wh_1/explode", "", cliente, 404, "NOT_FOUND"},
 		{"no such method", "PUT", "", "", cliente, 405, "METHOD_NOT_ALLOWED"},
 	} {
-		got := ask(t, row.method, base+row.path, row.body, row.header, "X-Request-Id: r7")
+		got := fetch(t, row.method, base+row.path, row.body, row.header, "X-Request-Id: r7")
 		var body struct {
 			Error, Retryable bool
 			Code, Message    string
@@ -179,18 +180,18 @@ func TestWebhookRefusals(t *testing.T) {
 		}
 	}
 	w.err = errors.New("secret detail")
-	got := ask(t, "GET", base+"/wh_1", "", cliente)
+	got := fetch(t, "GET", base+"/wh_1", "", cliente)
 	isRetryable := got.header.Get("Retry-After") != "" && strings.Contains(got.body, `"retryable":true`)
 	if got.code != 503 || !isRetryable || strings.Contains(got.body, "detail") {
-		t.Errorf("the store is away: %d %s", got.code, got.body)
+		t.Errorf("store unavailable: got %d %s, want a retryable 503 without details", got.code, got.body)
 	}
 }
 
-// A key for some clientes makes webhooks for those alone.
-func TestWhoMayHaveWebhooks(t *testing.T) {
+// A key for some accounts can access only their webhooks.
+func TestWebhookAccessByKey(t *testing.T) {
 	t.Parallel()
-	set, all, some := withKeys(t) // some: 52
-	r := start(t, newWorld(), func(c *Config) { c.Keys = set })
+	set, all, some := withKeys(t) // some is for account 52
+	r := start(t, newFixture(), func(c *Config) { c.Keys = set })
 	for _, row := range []struct {
 		key, header string
 		code        int
@@ -198,25 +199,26 @@ func TestWhoMayHaveWebhooks(t *testing.T) {
 		{all, "X-Cliente-Id: 51", 200}, {all, "X-Other: 1", 200}, {some, "X-Cliente-Id: 52", 200},
 		{some, "X-Cliente-Id: 51", 403}, {some, "X-Other: 1", 403}, {"none", "X-Cliente-Id: 52", 401},
 	} {
-		if got := ask(t, "GET", "http://"+r.public+"/webhooks", "", "X-API-Key: "+row.key, row.header); got.code != row.code {
+		if got := fetch(t, "GET", "http://"+r.public+"/webhooks", "", "X-API-Key: "+row.key, row.header); got.code != row.code {
 			t.Errorf("%s, %s: %d, want %d", row.key, row.header, got.code, row.code)
 		}
 	}
 }
 
-func TestPatchOfAWebhook(t *testing.T) {
+func TestPatchWebhook(t *testing.T) {
 	t.Parallel()
 	const gone = "its endpoint answered 410"
 	for name, c := range map[string]struct{ reason, body, want string }{
-		"a new URL enables it after a 410":    {gone, `{"url":"https://new.example/"}`, `"enabled":true,"paused":false,"reason":null`},
-		"the same URL doesn't":                {gone, `{"url":"https://old.example/"}`, `"enabled":false,"paused":false,"reason":"its`},
-		"an explicit enabled wins":            {gone, `{"url":"https://new.example/","enabled":false}`, `"enabled":false`},
-		"one that a caller disabled stays so": {"", `{"url":"https://new.example/"}`, `"enabled":false`},
-		"options are shown":                   {"", `{"max_attempts":4,"user_id_in_from":true}`, `"max_attempts":4,"user_id_in_from":true`},
+		"a new URL enables it after a 410":           {gone, `{"url":"https://new.example/"}`, `"enabled":true,"paused":false,"reason":null`},
+		"the same URL doesn't":                       {gone, `{"url":"https://old.example/"}`, `"enabled":false,"paused":false,"reason":"its`},
+		"an explicit enabled wins":                   {gone, `{"url":"https://new.example/","enabled":false}`, `"enabled":false`},
+		"a manually disabled webhook stays disabled": {"", `{"url":"https://new.example/"}`, `"enabled":false`},
+		"options are shown": {"", `{"max_attempts":4,"user_id_in_from":true}`,
+			`"max_attempts":4,"user_id_in_from":true`},
 	} {
-		w := newWorld()
+		w := newFixture()
 		w.all = []account.Webhook{{ID: "wh_1", Cliente: 51, URL: "https://old.example/", Reason: c.reason}}
-		if got := ask(t, "PATCH", "http://"+start(t, w, nil).public+"/webhooks/wh_1", c.body, cliente); !strings.Contains(got.body, c.want) {
+		if got := fetch(t, "PATCH", "http://"+start(t, w, nil).public+"/webhooks/wh_1", c.body, cliente); !strings.Contains(got.body, c.want) {
 			t.Errorf("%s: %d %s", name, got.code, got.body)
 		}
 	}

@@ -16,7 +16,7 @@ func TestWireNumbersNeverChange(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSpace(string(golden)), "\n")
-	table := start(t, newWorld(), nil).table
+	table := start(t, newFixture(), nil).table
 	for n := range 256 {
 		a := table.Numbered(uint8(n))
 		got := fmt.Sprint(n, " retired")

@@ -3,7 +3,7 @@ package account
 // UserAgent identifies the product in HTTP requests to servers other than WhatsApp's. Some hosts block Go's default.
 const UserAgent = "session-manager"
 
-// FetchError says why a file could not be downloaded from a caller's URL. It matches ErrFetchFailed.
+// FetchError explains why a file could not be downloaded from a caller's URL. It matches ErrFetchFailed.
 type FetchError struct {
 	Reason    string // without the URL, which may contain a secret
 	Permanent bool   // repeating the request won't help

@@ -8,7 +8,8 @@ import (
 
 func TestSettingsAreChecked(t *testing.T) {
 	for _, good := range []Settings{
-		{}, {Proxy: "socks5://10.0.0.1:1080"}, {Proxy: "socks5h://h:1"}, {Proxy: "socks5://u:p@ss@h:1"}, {Proxy: "http://u:p%40ss@proxy.example:3128/"}, {DeviceName: strings.Repeat("ñ", 50)},
+		{}, {Proxy: "socks5://10.0.0.1:1080"}, {Proxy: "socks5h://h:1"}, {Proxy: "socks5://u:p@ss@h:1"},
+		{Proxy: "http://u:p%40ss@proxy.example:3128/"}, {DeviceName: strings.Repeat("ñ", 50)},
 		{SendPace: 3_600_000},
 		{History: HistoryNone},
 	} {
