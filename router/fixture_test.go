@@ -236,14 +236,14 @@ func (w *fixture) SetDrain(_ context.Context, node string, drain bool) error {
 	return w.recordPlacement(fmt.Sprintf("drain %s: %v", node, drain), node)
 }
 
-func (w *fixture) recordPlacement(order, node string) error {
+func (w *fixture) recordPlacement(change, node string) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if node == "nowhere" {
 		return fmt.Errorf("%w: %q", admin.ErrUnknownNode, node)
 	}
 	if w.placementErr == nil {
-		w.placements = append(w.placements, order)
+		w.placements = append(w.placements, change)
 	}
 	return w.placementErr
 }
