@@ -32,8 +32,8 @@ func TestFirstCluster(t *testing.T) {
 	}
 	// Retry until the nodes have reconnected to the new primary.
 	const send = `
-until curl -sf -m 30 --cacert ~/cluster/site_cert -H "X-API-Key: $SESSION_MANAGER_API_KEY" -H 'X-Cliente-Id: 51' -H 'Idempotency-Key: again' \
-	https://node2/send -d '{"to":"5491100000001","message":"otra vez"}'; do sleep 1; done
+until curl -sf -m 30 --cacert ~/cluster/site_cert -H "X-API-Key: $SESSION_MANAGER_API_KEY" -H 'X-Cliente-Id: 51' \
+	-H 'Idempotency-Key: again' https://node2/send -d '{"to":"5491100000001","message":"otra vez"}'; do sleep 1; done
 `
 	page := strings.Join(shellBlocks(before), "\n") + "\npower off 10.0.0.1\n" + failover[0] + send +
 		"\npower on 10.0.0.1\n" + failover[1] +
