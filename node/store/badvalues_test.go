@@ -73,6 +73,7 @@ func TestHostileValuesAreNotAnOutage(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := openStore(t, url, "n1")
+		s.Devices.LoanTimeout = time.Millisecond // GetSession starts a loan that the next call would wait out
 		a, device, hold := pairedAccount(t, s, 5, 10, "5491100000001")
 		ctx := a.Guard.OnFailure(testContext(t), func(err error) { t.Errorf("the store was reported as unavailable: %v", err) })
 		for kind, text := range hostileTexts() {

@@ -80,8 +80,8 @@ var otherMethods = map[string][]string{
 	"Restrictions": {"ChatLimits"},
 	"Container":    {"Device", "Last", "LastStatus", "Unproven", "SharedUntil", "Leave", "EvictPerson", "Inbox", "History"},
 
-	// Tell, Finish, Told and Receipt write in the background: see the test above. Append, AppendOnce, Insert and Reserve are
-	// steps of the listed writes. Restore and Listen may move the outbox, in a fenced transaction.
+	// Snapshots, updates of sends and receipts are written in the background: see the test above. Append, AppendOnce, Insert and
+	// Reserve are steps of the listed writes. Restore and Listen may move the outbox, in a fenced transaction.
 	"Reporter": {"Tell", "Written"},
 	"Sends":    {"Finish", "Told", "Reserve", "Open", "Restore"},
 	"Log":      {"Receipt", "Append", "AppendOnce", "Insert", "Restore", "Listen", "Events", "Announce"},

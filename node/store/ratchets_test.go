@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	devicestore "session-manager/node/store/device"
 	"session-manager/node/store/internal/signalrecord"
 )
@@ -67,6 +68,7 @@ func TestRetriesAndSendsUseDistinctKeys(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
+		s.Devices.LoanTimeout = testwait.Timeout // no loan may expire, even on a slow machine
 		one, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		_, other, _ := pairedAccount(t, s, 6, 11, "5491100000002")
 		a, b := &signalPeer{device, t, protocol.NewSignalAddress("two", 0)}, &signalPeer{other, t, protocol.NewSignalAddress("one", 0)}

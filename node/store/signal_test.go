@@ -185,6 +185,7 @@ func TestDecryptionIsStoredAtomically(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s := openStore(t, url, "n1")
+		s.Devices.LoanTimeout = time.Millisecond // GetSession starts a loan that the next call would wait out
 		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		ctx, errBadMAC := testContext(t), errors.New("bad mac")
 		decrypt := func(n byte, outcome error) error {
