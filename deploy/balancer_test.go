@@ -61,7 +61,7 @@ func startBalancer(t *testing.T, program string, nodes ...*fakeNode) string {
 		}
 	}
 	dir := t.TempDir()
-	port, err := ports.Keep("127.0.0.1") // reserved, but the balancer can still bind it
+	port, err := ports.Reserve("127.0.0.1") // reserved, but the balancer can still bind it
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -59,7 +59,7 @@ func TestUnitReadsItsSecrets(t *testing.T) {
 	spec := process.Spec{Name: "unit", Path: command[0], Args: command[1:], Dir: "/", Log: filepath.Join(t.TempDir(), "log"),
 		Ready: func(_ context.Context, out string) (bool, error) { _, ok := process.ReadyLine(out); return ok, nil }}
 	if os.Geteuid() == 0 {
-		spec.Account = &syscall.Credential{Uid: serviceUser, Gid: serviceUser}
+		spec.Credential = &syscall.Credential{Uid: serviceUser, Gid: serviceUser}
 		for _, tree := range []string{credentials, state} {
 			must(t, exec.Command("chown", "-R", "61184:61184", tree).Run())
 		}

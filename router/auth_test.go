@@ -17,9 +17,9 @@ import (
 func withKeys(t testing.TB) (set *keys.File, all, some string) {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "keys")
-	all, err := keys.Make(file, "hub", true, nil)
+	all, err := keys.Create(file, "hub", true, nil)
 	if err == nil {
-		some, err = keys.Make(file, "front", false, []ownership.Cliente{52})
+		some, err = keys.Create(file, "front", false, []ownership.Cliente{52})
 	}
 	if err == nil {
 		set, err = keys.Open(file)

@@ -20,7 +20,7 @@ import (
 func startWithAuth(t *testing.T, change func(*Config)) (r *testNode, key string) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "keys")
-	key, err := keys.Make(path, "hub", false, []ownership.Cliente{51})
+	key, err := keys.Create(path, "hub", false, []ownership.Cliente{51})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +72,7 @@ func TestDeclaredBodyLengthAllocatesNothing(t *testing.T) {
 		count = 200
 		limit = count * 64 << 10 // both ends are in this process, with about 48 KB of buffers per connection
 	)
-	r, key := startWithAuth(t, func(c *Config) { c.Limits.Read = never })
+	r, key := startWithAuth(t, func(c *Config) { c.Limits.ReadTimeout = never })
 	length := "Content-Length: 1048576\r\n\r\n{"
 	post := "POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\n"
 	for _, row := range []struct{ name, address, text, want string }{
@@ -119,7 +119,7 @@ func TestDeclaredBodyLengthAllocatesNothing(t *testing.T) {
 // succeed.
 func TestBodiesInFlightAreLimited(t *testing.T) {
 	t.Parallel()
-	r, _ := startWithAuth(t, func(c *Config) { c.Limits.Bodies, c.Limits.Body, c.Limits.Read = 1<<20, 1<<20, never })
+	r, _ := startWithAuth(t, func(c *Config) { c.Limits.BodyMemory, c.Limits.MaxBody, c.Limits.ReadTimeout = 1<<20, 1<<20, never })
 	head := "POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\nContent-Length: 200000\r\n\r\n"
 	conns := dialAndWrite(t, r.trusted, head+strings.Repeat(" ", 150000), 10)
 	testwait.Eventually(t, "the limit to be reached", func() bool { return r.bodies.Load() > 1<<20-128<<10 })

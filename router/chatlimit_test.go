@@ -11,9 +11,9 @@ import (
 func TestLimitOnNewChatsIsTemporaryInBothFormats(t *testing.T) {
 	t.Parallel()
 	until := time.Now().Add(time.Hour).UTC()
-	for _, code := range []int{account.RefusedReachout, account.RefusedQuota} {
+	for _, code := range []int{account.RejectedReachout, account.RejectedQuota} {
 		s := newFakeSession(account.Snapshot{State: account.Ready})
-		s.sendErr = &account.Refusal{Code: code, Until: until}
+		s.sendErr = &account.RejectedError{Code: code, Until: until}
 		w := newFixture()
 		w.session = s
 		w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}

@@ -11,17 +11,17 @@ import (
 	"session-manager/node/ownership"
 )
 
-func (f *fakeEvents) Numbers(context.Context, ownership.Cliente) (first, last int64, err error) {
+func (f *fakeEvents) SequenceRange(context.Context, ownership.Cliente) (first, last int64, err error) {
 	return min(1, int64(len(f.rows))), int64(len(f.rows)), nil
 }
 
-func (f *fakeEvents) Back(_ context.Context, _ ownership.Cliente, first, before int64, _ []string) ([]account.Event, int64, error) {
+func (f *fakeEvents) ScanBackward(_ context.Context, _ ownership.Cliente, first, before int64, _ []string) ([]account.Event, int64, error) {
 	list := slices.Clone(f.rows[first-1 : before-1])
 	slices.Reverse(list)
 	return list, first, nil
 }
 
-func (f *fakeEvents) Pick(_ context.Context, _ ownership.Cliente, sequences []int64) (list []account.Event, err error) {
+func (f *fakeEvents) EventsAt(_ context.Context, _ ownership.Cliente, sequences []int64) (list []account.Event, err error) {
 	for _, n := range slices.Backward(sequences) {
 		if n >= 1 && n <= int64(len(f.rows)) {
 			list = append(list, f.rows[n-1])

@@ -32,12 +32,12 @@ func TestCloudRequests(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "keys")
 	apiKeys := make(map[string]string)
 	for name, g := range map[string]keys.Grant{
-		"all": {All: true, Scopes: keys.Every}, "other": {Clientes: []ownership.Cliente{52}, Scopes: keys.Every},
+		"all": {All: true, Scopes: keys.TenantScopes}, "other": {Clientes: []ownership.Cliente{52}, Scopes: keys.TenantScopes},
 		"reads": {All: true, Scopes: keys.Read},
 	} {
 		g.Name = name
 		var err error
-		if apiKeys[name], err = keys.MakeFor(file, g); err != nil {
+		if apiKeys[name], err = keys.CreateWith(file, g); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -105,7 +105,7 @@ func TestCloudRequests(t *testing.T) {
 	}
 	sorted := func(list []string) []string { return slices.Sorted(slices.Values(list)) } // separate connections report in any order
 	testwait.Eventually(t, "the reports of both responses", func() bool { return slices.Equal(sorted(s.keys()), sorted(s.reportedKeys())) })
-	if sent := s.messages(); len(sent) != 2 || sent[0].Text != "hola" || sent[0].Patience != 20e9 || w.sessionCalls != 0 {
+	if sent := s.messages(); len(sent) != 2 || sent[0].Text != "hola" || sent[0].MaxPaceWait != 20e9 || w.sessionCalls != 0 {
 		t.Errorf("sent %+v and started %d sessions", sent, w.sessionCalls)
 	}
 }

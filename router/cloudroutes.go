@@ -13,27 +13,27 @@ import (
 // prefix.
 func (r *Router) cloudActions() []call.Action {
 	d := cloud.New(cloud.Config{
-		Find: func(route string) *call.Action { return r.table.Route(route) }, Serve: r.serve, Known: r.exists, Chat: r.cfg.Chat,
-		Log: r.cloudLog, Webhooks: r.admin, Files: r.media, FileTime: r.cfg.Limits.File,
+		Find: func(route string) *call.Action { return r.table.Route(route) }, Serve: r.serve, Exists: r.exists, Chat: r.cfg.Chat,
+		Log: r.cloudLog, Webhooks: r.admin, Files: r.media, FileTimeout: r.cfg.Limits.FileTimeout,
 	})
-	row := func(name, route string, scope keys.Scopes, is call.Traits, serve func(context.Context, *call.Call) call.Answer) call.Action {
-		return call.Action{Name: name, Route: route, Scope: scope, Account: call.ByCloudID, Is: is | call.Cloud, Any: serve}
+	row := func(name, route string, scope keys.Scopes, is call.Flags, serve func(context.Context, *call.Request) call.Response) call.Action {
+		return call.Action{Name: name, Route: route, Scope: scope, Account: call.ByCloudID, Flags: is | call.Cloud, Local: serve}
 	}
-	const changes = call.Body | call.Slow | call.Audited | call.Signs
+	const changes = call.HasBody | call.Slow | call.Audited | call.NeedsAppSecret
 	return []call.Action{
-		{Name: "cloud", Route: "GET /debug_token", Scope: keys.Read, Account: call.NoAccount, Is: call.Cloud | call.AnyKey | call.Signs,
-			Query: "input_token", Any: d.Token},
-		row("cloud-message", "POST /{id}/messages", keys.Send, call.Body|call.Slow, d.Of((*cloud.Desk).Messages)),
-		row("cloud", "GET /{id}/phone_numbers", keys.Read, 0, d.Of((*cloud.Desk).Numbers)),
-		row("cloud", "GET /{id}/message_templates", keys.Read, 0, d.Of((*cloud.Desk).Templates)),
-		row("cloud", "GET /{id}/subscribed_apps", keys.Read, 0, d.Of((*cloud.Desk).Apps)),
-		row("cloud-webhook", "POST /{id}/subscribed_apps", keys.Webhooks, changes, d.Of((*cloud.Desk).Subscribe)),
-		row("cloud-webhook", "DELETE /{id}/subscribed_apps", keys.Webhooks, call.Audited, d.Of((*cloud.Desk).Unsubscribe)),
-		row("cloud-webhook", "POST /{id}", keys.Webhooks, changes, d.Of((*cloud.Desk).SetUp)),
-		row("cloud-file", "POST /{id}/media", keys.Send, call.Body|call.Slow|call.Attached, d.Of((*cloud.Desk).Upload)),
+		{Name: "cloud", Route: "GET /debug_token", Scope: keys.Read, Account: call.NoAccount, Flags: call.Cloud | call.AnyKey | call.NeedsAppSecret,
+			Query: "input_token", Local: d.Token},
+		row("cloud-message", "POST /{id}/messages", keys.Send, call.HasBody|call.Slow, d.ForAccount((*cloud.Handler).Messages)),
+		row("cloud", "GET /{id}/phone_numbers", keys.Read, 0, d.ForAccount((*cloud.Handler).Numbers)),
+		row("cloud", "GET /{id}/message_templates", keys.Read, 0, d.ForAccount((*cloud.Handler).Templates)),
+		row("cloud", "GET /{id}/subscribed_apps", keys.Read, 0, d.ForAccount((*cloud.Handler).Apps)),
+		row("cloud-webhook", "POST /{id}/subscribed_apps", keys.Webhooks, changes, d.ForAccount((*cloud.Handler).Subscribe)),
+		row("cloud-webhook", "DELETE /{id}/subscribed_apps", keys.Webhooks, call.Audited, d.ForAccount((*cloud.Handler).Unsubscribe)),
+		row("cloud-webhook", "POST /{id}", keys.Webhooks, changes, d.ForAccount((*cloud.Handler).SetUp)),
+		row("cloud-file", "POST /{id}/media", keys.Send, call.HasBody|call.Slow|call.AcceptsFile, d.ForAccount((*cloud.Handler).Upload)),
 		row("cloud-file", "GET /{id}/content", keys.Read, call.Slow, d.Content),
 		row("cloud-file", "DELETE /{id}", keys.Send, call.Slow, d.Delete),
-		row("cloud", "GET /{id}", keys.Read, call.Slow|call.Links, d.Get),
+		row("cloud", "GET /{id}", keys.Read, call.Slow|call.NeedsBaseURL, d.Get),
 	}
 }
 

@@ -87,10 +87,10 @@ func TestContactLookupErrors(t *testing.T) {
 		wantText string
 		wait     string
 	}{
-		{&account.ThrottledError{Left: 6500 * time.Millisecond}, 429, "WHATSAPP_RATE_LIMITED", "7"},
-		{&account.SpentError{Left: time.Hour}, 429, `"RATE_LIMITED"`, "3600"},
+		{&account.ThrottledError{Remaining: 6500 * time.Millisecond}, 429, "WHATSAPP_RATE_LIMITED", "7"},
+		{&account.DailyLimitError{Remaining: time.Hour}, 429, `"RATE_LIMITED"`, "3600"},
 		{account.ErrInvalidCountry, 400, "INVALID_REQUEST", ""},
-		{account.ErrNoAnswer, 503, "WHATSAPP_UNAVAILABLE", "1"},
+		{account.ErrNoResponse, 503, "WHATSAPP_UNAVAILABLE", "1"},
 	} {
 		s.mu.Lock()
 		s.commandErr = c.err
@@ -107,7 +107,7 @@ func TestContactLookupErrors(t *testing.T) {
 func TestSendWhileLookupsAreThrottled(t *testing.T) {
 	t.Parallel()
 	s := newFakeSession(account.Snapshot{State: account.Ready})
-	s.sendErr = &account.ThrottledError{Left: 42 * time.Second}
+	s.sendErr = &account.ThrottledError{Remaining: 42 * time.Second}
 	w := newFixture()
 	w.session = s
 	r := start(t, w, nil)

@@ -19,7 +19,9 @@ func TestErrorResponsesHideTheDeployment(t *testing.T) {
 	w.locations[51] = account.OwnerLocation{Placement: "n1", PlacementMine: true}
 	down := reservedAddress(t)
 	w.locations[52] = account.OwnerLocation{Owner: "n2", Address: down}
-	r := start(t, w, func(c *Config) { c.Limits.Look, c.Limits.Answer = 300*time.Millisecond, 300*time.Millisecond })
+	r := start(t, w, func(c *Config) {
+		c.Limits.RequestTimeout, c.Limits.SendTimeout = 300*time.Millisecond, 300*time.Millisecond
+	})
 	for _, at := range []string{r.public, r.trusted, r.peer} {
 		for _, request := range [][3]string{{"GET", "/readyz", ""}, {"GET", "/health", ""}, {"GET", "/status", "51"}, {"POST", "/send", "51"},
 			{"GET", "/status", "52"},

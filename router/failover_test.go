@@ -33,7 +33,7 @@ func TestRequestsFollowAMove(t *testing.T) {
 
 func TestRequestWithoutAnOwnerTimesOut(t *testing.T) {
 	t.Parallel()
-	r := start(t, newFixture(), func(c *Config) { c.Limits.Answer = 200 * time.Millisecond })
+	r := start(t, newFixture(), func(c *Config) { c.Limits.SendTimeout = 200 * time.Millisecond })
 	got := fetch(t, "GET", "http://"+r.public+"/status", "", cliente)
 	if got.code != 503 || got.header.Get("Retry-After") == "" ||
 		!strings.HasPrefix(got.body, `{"error":true,"code":"OWNER_UNAVAILABLE","message":"`) {
@@ -58,7 +58,7 @@ func TestRequestsFailFastIfWaitingCannotHelp(t *testing.T) {
 		w := newFixture()
 		w.locations[51] = c.at
 		w.failFastErr = errors.New("no lease: etcd is away")
-		r := start(t, w, func(c *Config) { c.Limits.Answer, c.Limits.Look = never, never })
+		r := start(t, w, func(c *Config) { c.Limits.SendTimeout, c.Limits.RequestTimeout = never, never })
 		path, text := "/status", ""
 		if c.method == "POST" {
 			path, text = "/send", body
@@ -74,7 +74,7 @@ func TestRequestsFailFastIfWaitingCannotHelp(t *testing.T) {
 func TestLostSendHasAnUnknownOutcome(t *testing.T) {
 	t.Parallel()
 	address, _ := stub(t, hangUp, respond("421 Misdirected"))
-	r := start(t, ownedBy(address), func(c *Config) { c.Limits.Answer = 3 * time.Second }) // it is retried until the deadline
+	r := start(t, ownedBy(address), func(c *Config) { c.Limits.SendTimeout = 3 * time.Second }) // it is retried until the deadline
 	if got := fetch(t, "POST", "http://"+r.public+"/send", body, cliente); got.code != 504 || got.header.Get("Retry-After") != "" {
 		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
@@ -82,7 +82,7 @@ func TestLostSendHasAnUnknownOutcome(t *testing.T) {
 
 func TestWaitingRequestsAreLimited(t *testing.T) {
 	t.Parallel()
-	r := start(t, newFixture(), func(c *Config) { c.Limits.Answer, c.Limits.Look, c.Limits.Waiting = never, never, 1 })
+	r := start(t, newFixture(), func(c *Config) { c.Limits.SendTimeout, c.Limits.RequestTimeout, c.Limits.MaxWaiting = never, never, 1 })
 	first := fetchAsync(t, "GET", "http://"+r.public+"/status", "", cliente)
 	testwait.Eventually(t, "the first request to wait", func() bool { return r.waiting.Load() > 0 })
 	if got := fetch(t, "GET", "http://"+r.public+"/status", "", cliente); got.code != 503 || len(first) > 0 {
@@ -124,7 +124,7 @@ func TestLeavingClosesCallersConnections(t *testing.T) {
 	defer client.CloseIdleConnections()
 	for _, leaves := range []bool{false, true} {
 		if leaves {
-			r.Leave()
+			r.DisableKeepAlive()
 		}
 		for address, closes := range map[string]bool{r.public: leaves, r.peer: false} {
 			response, err := client.Get("http://" + address + "/livez")
@@ -167,7 +167,7 @@ func TestRequestIsRetriedAfterDisconnect(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.move(51, account.OwnerLocation{Owner: "n1", Address: successor.peer})
-	r.Forsake(silent.Addr().String())
+	r.Disconnect(silent.Addr().String())
 	select {
 	case got := <-done:
 		if got.code != 200 {

@@ -105,7 +105,7 @@ func (s *fakeSession) Do(_ context.Context, command account.Command) error {
 		return s.record("start")
 	case *account.Halt:
 		return s.record("halt")
-	case *account.ReadSettings:
+	case *account.ReloadSettings:
 		return s.record("heed")
 	case *account.Reupload:
 		return s.reupload(c)
@@ -126,10 +126,10 @@ func (s *fakeSession) Do(_ context.Context, command account.Command) error {
 	case *account.PairByCode:
 		c.Pairing = account.Pairing{Method: account.ByPhoneCode, Code: "ABCD-EFGH"}
 		return s.record("pair " + c.Phone)
-	case *account.Check:
+	case *account.CheckNumbers:
 		c.Contacts = s.contacts
 		return s.record("check " + strings.Join(c.Numbers, ",") + " " + c.Country)
-	case *account.AnswerPasskey:
+	case *account.SubmitPasskey:
 		return s.record("passkey")
 	case *account.ConfirmPasskey:
 		return s.record("confirm")
@@ -137,14 +137,14 @@ func (s *fakeSession) Do(_ context.Context, command account.Command) error {
 	return fmt.Errorf("no command %T", command)
 }
 
-func (s *fakeSession) Answered(key string) {
+func (s *fakeSession) ResponseDelivered(key string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.delivered = append(s.delivered, key)
 }
 
-func (s *fakeSession) Wake()                   { s.woken.Add(1) }
-func (s *fakeSession) Written(context.Context) {}
+func (s *fakeSession) Wake()                     { s.woken.Add(1) }
+func (s *fakeSession) WaitSaved(context.Context) {}
 
 // record records a command and returns commandErr.
 func (s *fakeSession) record(what string) error {
@@ -197,7 +197,7 @@ func (w *fixture) Changed() <-chan struct{} {
 	return w.changed
 }
 
-func (w *fixture) InVain() error {
+func (w *fixture) FailFast() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.failFastErr
@@ -268,7 +268,7 @@ const never = time.Hour
 // reservedAddress returns an address that no other test or process uses. It refuses connections unless the test listens on it.
 func reservedAddress(t testing.TB) string {
 	t.Helper()
-	port, err := ports.Keep(ports.Loopback)
+	port, err := ports.Reserve(ports.Loopback)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -279,10 +279,10 @@ func reservedAddress(t testing.TB) string {
 // newRouter returns a router that doesn't listen yet. The short default limits are raised, so that a slow machine doesn't hit them.
 func newRouter(t testing.TB, w *fixture, change func(*Config)) *Router {
 	t.Helper()
-	cfg := Config{Node: "n1", Version: "test", Operator: w, Orders: w, Webhooks: w.webhooks, Sessions: func() api.Sessions { return w },
+	cfg := Config{Node: "n1", Version: "test", Operator: w, Placement: w, Webhooks: w.webhooks, Sessions: func() api.Sessions { return w },
 		Stores: func() Stores { return Stores{&w.fakeStore, &w.fakeStore, &w.fakeStore, &w.fakeStore, &w.fakeStore} },
 		Events: func() Events { return w.events }, MaxReconnections: 3, Log: slog.New(slog.DiscardHandler), Registry: prometheus.NewRegistry()}
-	cfg.Limits = Limits{Look: testwait.Timeout / 3, Read: testwait.Timeout}
+	cfg.Limits = Limits{RequestTimeout: testwait.Timeout / 3, ReadTimeout: testwait.Timeout}
 	if change != nil {
 		change(&cfg)
 	}
@@ -317,7 +317,7 @@ func startSecure(t testing.TB, w *fixture, change func(*Config), secure func(net
 			l = secure(l)
 		}
 		if address != &run.peer { // as on a real node, connections drain the rest of a rejected request
-			l = listener.Bound(l, "public", listener.Bounds{Most: 10000}, listener.NewMetrics(prometheus.NewRegistry()), r.log)
+			l = listener.New(l, "public", listener.Limits{Max: 10000}, listener.NewMetrics(prometheus.NewRegistry()), r.log)
 		}
 		listeners = append(listeners, l)
 		serving.Go(func() {

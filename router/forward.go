@@ -17,16 +17,16 @@ import (
 // owner. Package peer is the transport.
 
 // forward sends a request to another node. Its response is final unless it reports that nothing was started.
-func (r *Router) forward(q *call.Call, address string) (a call.Answer, result outcome) {
-	q.PassScope()
+func (r *Router) forward(q *call.Request, address string) (a call.Response, result outcome) {
+	q.ForwardScope()
 	var err error
 	switch {
-	case q.Action.Is&call.Long != 0:
+	case q.Action.Flags&call.Streaming != 0:
 		a, err = r.forwardStream(q, address)
 	case q.File != nil:
 		a, err = r.forwardFile(q, address)
 	default:
-		a, err = r.peerClient.Ask(address, q)
+		a, err = r.peerClient.Do(address, q)
 	}
 	switch {
 	case err != nil:
@@ -55,7 +55,7 @@ func (r *Router) classify(address string, err error) outcome {
 		r.logLimit.Log(r.log, slog.LevelError,
 			"TLS handshake with peer failed; check that all nodes use TLS with certificates from the same authority", err,
 			"peer", address)
-	case errors.Is(err, peer.ErrRefused), errors.Is(err, peer.ErrStranger):
+	case errors.Is(err, peer.ErrRejected), errors.Is(err, peer.ErrPeerAuth):
 		r.metrics.peerAuthFailures.Inc()
 		r.logLimit.Log(r.log, slog.LevelError, "authentication with peer failed; "+
 			"check that all nodes have the same cluster secret", err, "peer", address)
@@ -72,14 +72,14 @@ func (r *Router) classify(address string, err error) outcome {
 // Disconnect closes the connections to a node that has left. Requests in flight fail as if the connection was lost, and
 // are retried at the new owner if that is safe. Recent reports to the node also go to the new owner, because the node
 // may not have stored them.
-func (r *Router) Forsake(address string) {
-	r.peerClient.Forsake(address)
+func (r *Router) Disconnect(address string) {
+	r.peerClient.Disconnect(address)
 	r.relayReports(r.reports.forget(address)...)
 }
 
 // serveNode serves a forwarded request if this node owns the account or should acquire it. It never forwards the
 // request again.
-func (r *Router) serveNode(q *call.Call) (a call.Answer) {
+func (r *Router) serveNode(q *call.Request) (a call.Response) {
 	started := time.Now()
 	defer func() {
 		if p := recover(); p != nil {
@@ -91,7 +91,7 @@ func (r *Router) serveNode(q *call.Call) (a call.Answer) {
 	}()
 	counter := r.inFlight.Begin(q.Cliente)
 	if counter == nil {
-		return q.Refuse(codes.SessionBusy)
+		return q.Reject(codes.SessionBusy)
 	}
 	defer counter.End()
 	if s, epoch, ok := r.directory().Running(q.Cliente); ok {
@@ -101,7 +101,7 @@ func (r *Router) serveNode(q *call.Call) (a call.Answer) {
 	}
 	at := r.directory().Locate(q.Cliente)
 	if !at.Mine && (at.Owner != "" || !at.PlacementMine) {
-		a = q.Refuse(codes.NotOwner)
+		a = q.Reject(codes.NotOwner)
 		a.Owner = at.Owner
 		return a
 	}

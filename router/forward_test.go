@@ -32,9 +32,9 @@ func TestAccountInThePathIsNotAnArgument(t *testing.T) {
 	first := startOwner(t, nil)
 	for path, want := range map[string]string{"/api/session-manager/sessions/sender_51": "sender_51", "/api/whatsapp/51/status": "51"} {
 		a, part := first.table.Find([]byte("GET"), []byte(path))
-		q := &call.Call{Action: a, Cliente: 51}
-		if q.Part(part); len(q.Args) != 0 || !strings.Contains(q.Request(time.Second).URL.Path, want) {
-			t.Errorf("%s: %v, %s", path, q.Args, q.Request(time.Second).URL)
+		q := &call.Request{Action: a, Cliente: 51}
+		if q.AddPathArg(part); len(q.Args) != 0 || !strings.Contains(q.HTTPRequest(time.Second).URL.Path, want) {
+			t.Errorf("%s: %v, %s", path, q.Args, q.HTTPRequest(time.Second).URL)
 		}
 	}
 }
@@ -46,10 +46,10 @@ func TestReadOfAStartingSessionMeetsItsDeadline(t *testing.T) {
 		w := newFixture()
 		w.session = newFakeSession(account.Snapshot{State: account.Reconnecting, Since: time.Now()})
 		w.locations[51] = account.OwnerLocation{PlacementMine: true} // the request starts the session
-		r := newRouter(t, w, func(c *Config) { c.Limits.Look = limit })
+		r := newRouter(t, w, func(c *Config) { c.Limits.RequestTimeout = limit })
 		defer func() { _ = r.Shutdown(t.Context()) }()
 		status, started := r.table.Route("GET /status"), time.Now()
-		got := r.serve(&call.Call{Action: status, Cliente: 51, Deadline: started.Add(r.cfg.Limits.timeout(status))})
+		got := r.serve(&call.Request{Action: status, Cliente: 51, Deadline: started.Add(r.cfg.Limits.timeout(status))})
 		if elapsed := time.Since(started); got.Status != 200 || elapsed > limit {
 			t.Errorf("got %d %s after %v, want 200 within %v", got.Status, got.Body, elapsed, limit)
 		}

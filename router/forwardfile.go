@@ -17,39 +17,39 @@ import (
 // response, so that it can retry at the next owner.
 
 // forwardFile forwards a request with a file to another node.
-func (r *Router) forwardFile(q *call.Call, address string) (a call.Answer, err error) {
+func (r *Router) forwardFile(q *call.Request, address string) (a call.Response, err error) {
 	ctx, cancel := context.WithDeadline(r.ctx, q.Deadline)
 	defer cancel()
-	request := q.Request(time.Until(q.Deadline) - r.cfg.Limits.Reserve).WithContext(ctx)
+	request := q.HTTPRequest(time.Until(q.Deadline) - r.cfg.Limits.Reserve).WithContext(ctx)
 	if err := q.Attach(request); err != nil {
 		return a, err
 	}
 	resp, err := r.peerClient.Exchange(address, request)
 	if errors.Is(err, peer.ErrUnsupported) {
-		return call.Answer{Status: http.StatusNotFound}, nil
+		return call.Response{Status: http.StatusNotFound}, nil
 	}
 	if err != nil {
 		return a, err
 	}
 	defer resp.Body.Close()
 	a = call.FromResponse(resp)
-	a.Body, err = io.ReadAll(io.LimitReader(resp.Body, int64(r.cfg.Limits.Body)))
+	a.Body, err = io.ReadAll(io.LimitReader(resp.Body, int64(r.cfg.Limits.MaxBody)))
 	return a, err
 }
 
 // readForwarded reads the body of a forwarded request into q. If a file is attached, it stays open until done is
 // called.
-func (r *Router) readForwarded(w http.ResponseWriter, request *http.Request, q *call.Call, attached bool) (done func(),
-	rejected *call.Answer) {
+func (r *Router) readForwarded(w http.ResponseWriter, request *http.Request, q *call.Request, attached bool) (done func(),
+	rejected *call.Response) {
 	done = func() {}
-	reject := func(code *codes.Code, why string) (func(), *call.Answer) {
-		a := q.Refuse(code)
+	reject := func(code *codes.Code, why string) (func(), *call.Response) {
+		a := q.Reject(code)
 		a.Owner, a.NotStarted = r.cfg.Node, why
 		return done, &a
 	}
 	if !attached {
 		var err error
-		if q.Body, err = io.ReadAll(http.MaxBytesReader(w, request.Body, int64(r.cfg.Limits.Body))); err != nil {
+		if q.Body, err = io.ReadAll(http.MaxBytesReader(w, request.Body, int64(r.cfg.Limits.MaxBody))); err != nil {
 			return reject(codes.BodyTooLarge, "")
 		}
 		return done, nil
@@ -60,7 +60,7 @@ func (r *Router) readForwarded(w http.ResponseWriter, request *http.Request, q *
 	f, err := r.cfg.Spool.Open(q.Cliente.String())
 	if err == nil {
 		done = func() { _ = f.Close() }
-		err = q.ReadAttached(request.Body, r.cfg.Limits.Body, f)
+		err = q.ReadAttached(request.Body, r.cfg.Limits.MaxBody, f)
 	}
 	switch {
 	case errors.Is(err, spool.ErrFull):

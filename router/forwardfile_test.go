@@ -111,8 +111,8 @@ func TestLargeFilesReachTheOwner(t *testing.T) {
 	if a.code != 200 || session.messages()[4].BodyHash == messages[0].BodyHash {
 		t.Errorf("another file counts as the same request: %d %s", a.code, a.body)
 	}
-	if left, _ := os.ReadDir(dir); len(left) > 0 || disk.Taken() > 0 {
-		t.Errorf("the spool still has %v and %d reserved bytes", left, disk.Taken())
+	if left, _ := os.ReadDir(dir); len(left) > 0 || disk.Reserved() > 0 {
+		t.Errorf("the spool still has %v and %d reserved bytes", left, disk.Reserved())
 	}
 }
 
@@ -160,12 +160,12 @@ func TestRejectedFilesReleaseTheirSpace(t *testing.T) {
 			second := startOwner(t, func(cfg *Config) { cfg.Spool = spools[1] })
 			second.fixture.session = newFileSession()
 			w := ownedBy(second.peer)
-			first := start(t, w, func(cfg *Config) { cfg.Spool, cfg.Limits.Largest = spools[0], c.largest })
+			first := start(t, w, func(cfg *Config) { cfg.Spool, cfg.Limits.MaxFile = spools[0], c.largest })
 			a := fetch(t, http.MethodPost, "http://"+first.public+"/send", c.body, cliente, c.header)
 			if status, code, _ := strings.Cut(c.want, " "); strconv.Itoa(a.code) != status || !strings.Contains(a.body, code) {
 				t.Errorf("got %d %s, want %s", a.code, a.body, c.want)
 			}
-			testwait.Eventually(t, "the spool space to be released", func() bool { return spools[0].Taken()+spools[1].Taken() == 0 })
+			testwait.Eventually(t, "the spool space to be released", func() bool { return spools[0].Reserved()+spools[1].Reserved() == 0 })
 		})
 	}
 }
@@ -226,7 +226,7 @@ func TestAbortedUploadReleasesItsSpace(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	testwait.Eventually(t, "the upload to start", func() bool { return disk.Taken() > 0 })
+	testwait.Eventually(t, "the upload to start", func() bool { return disk.Reserved() > 0 })
 	_ = conn.Close()
-	testwait.Eventually(t, "the spool space to be released", func() bool { return disk.Taken() == 0 })
+	testwait.Eventually(t, "the spool space to be released", func() bool { return disk.Reserved() == 0 })
 }

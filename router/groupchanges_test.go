@@ -54,8 +54,8 @@ func TestCreateGroupReportsEachMember(t *testing.T) {
 			t.Errorf("%+v", c)
 		}
 		c.Group, c.Replayed = account.Group{ID: "12@g.us"}, true
-		c.Results = []account.MemberResult{{Someone: account.Someone{Phone: "5492", LID: "92@lid"}},
-			{Someone: account.Someone{LID: "93@lid"}, Code: 403, Reason: "PRIVACY",
+		c.Results = []account.MemberResult{{PersonID: account.PersonID{Phone: "5492", LID: "92@lid"}},
+			{PersonID: account.PersonID{LID: "93@lid"}, Code: 403, Reason: "PRIVACY",
 				Invite: &account.Invite{Code: "secret", MessageID: "3EB0", Expires: at}}}
 		return nil
 	})
@@ -101,8 +101,8 @@ func TestFailedGroupChangeListsAppliedFields(t *testing.T) {
 	}{
 		{account.ErrNotAdmin, 403, `"NOT_ADMIN","message":"Only admins of the group may do this - have one make this account an admin"`, ""},
 		{account.ErrGroupChanged, 409, "GROUP_CHANGED", ""},
-		{&account.Refusal{Code: 429, Backoff: 7 * time.Minute}, 429, "WHATSAPP_RATE_LIMITED", "420"},
-		{&account.Refusal{Code: 423, What: "change"}, 422, "SEND_REFUSED", ""},
+		{&account.RejectedError{Code: 429, Backoff: 7 * time.Minute}, 429, "WHATSAPP_RATE_LIMITED", "420"},
+		{&account.RejectedError{Code: 423, What: "change"}, 422, "SEND_REFUSED", ""},
 		{ownership.ErrUnknownOutcome, 504, "OUTCOME_UNKNOWN", ""},
 	} {
 		why = c.err

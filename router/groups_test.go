@@ -34,7 +34,7 @@ func startPair(t *testing.T, do func(account.Command) error) []*testNode {
 // Any node lists groups, and forwards all query parameters.
 func TestListGroups(t *testing.T) {
 	t.Parallel()
-	ana := account.Someone{Phone: "5492", LID: "92@lid"}
+	ana := account.PersonID{Phone: "5492", LID: "92@lid"}
 	at := time.Date(2026, 12, 1, 10, 0, 0, 0, time.UTC)
 	nodes := startPair(t, func(command account.Command) error {
 		c := command.(*account.ListGroups)
@@ -45,8 +45,8 @@ func TestListGroups(t *testing.T) {
 			t.Errorf("got the parameters %s", got)
 		}
 		c.Next, c.Complete, c.AsOf = "12-3@g.us", true, at
-		c.Groups = []account.Group{{ID: "12-3@g.us", Subject: "Orders", Owner: ana, Role: account.IsAdmin, Size: 2, Locked: true, CreatedAt: at,
-			Members: []account.Member{{Someone: ana, Role: account.IsCreator}, {Someone: account.Someone{LID: "93@lid"}, Role: account.IsMember}}}}
+		c.Groups = []account.Group{{ID: "12-3@g.us", Subject: "Orders", Owner: ana, Role: account.RoleAdmin, Size: 2, Locked: true, CreatedAt: at,
+			Members: []account.Member{{PersonID: ana, Role: account.RoleCreator}, {PersonID: account.PersonID{LID: "93@lid"}, Role: account.RoleMember}}}}
 		return nil
 	})
 	const first = `{"groups":[{"id":"12-3@g.us","subject":"Orders","description":null,` +
@@ -78,8 +78,8 @@ func TestLargeGroupResponses(t *testing.T) {
 	t.Parallel()
 	long := account.Group{ID: "12@g.us", Members: make([]account.Member, 20_000)}
 	for i := range long.Members {
-		who := account.Someone{Phone: fmt.Sprint(549110000000000 + i), LID: fmt.Sprint(100000000000000+i, "@lid")}
-		long.Members[i] = account.Member{Someone: who, Role: account.IsMember}
+		who := account.PersonID{Phone: fmt.Sprint(549110000000000 + i), LID: fmt.Sprint(100000000000000+i, "@lid")}
+		long.Members[i] = account.Member{PersonID: who, Role: account.RoleMember}
 	}
 	nodes := startPair(t, func(command account.Command) error {
 		switch c := command.(type) {
@@ -149,7 +149,7 @@ func TestReadGroup(t *testing.T) {
 		case *account.ReadLink:
 			c.Code = "CODE-" + c.ID
 		case *account.ListRequests:
-			c.Requests = []account.JoinRequest{{Someone: account.Someone{LID: "93@lid"}}}
+			c.Requests = []account.JoinRequest{{PersonID: account.PersonID{LID: "93@lid"}}}
 		}
 		return failure
 	})
@@ -169,10 +169,10 @@ func TestReadGroup(t *testing.T) {
 			code           int
 			wantText, wait string
 		}{
-			{&account.Refusal{Code: 429, Backoff: 41500 * time.Millisecond}, 429, `"WHATSAPP_RATE_LIMITED"`, "42"},
+			{&account.RejectedError{Code: 429, Backoff: 41500 * time.Millisecond}, 429, `"WHATSAPP_RATE_LIMITED"`, "42"},
 			{account.ErrNotAdmin, 403, `"NOT_ADMIN"`, ""}, {account.ErrGroupUnknown, 404, `"GROUP_UNKNOWN"`, ""},
 			{account.ErrNotInGroup, 403, "not in the group", ""}, {account.ErrInviteRevoked, 410, `"INVITE_REVOKED"`, ""},
-			{account.ErrInvalidRecipient, 400, `"INVALID_RECIPIENT"`, ""}, {account.ErrNoAnswer, 503, `"WHATSAPP_UNAVAILABLE"`, "1"},
+			{account.ErrInvalidRecipient, 400, `"INVALID_RECIPIENT"`, ""}, {account.ErrNoResponse, 503, `"WHATSAPP_UNAVAILABLE"`, "1"},
 		} {
 			failure = c.err
 			got := fetch(t, "GET", "http://"+nodes[0].public+"/groups/12@g.us"+path, "", cliente)

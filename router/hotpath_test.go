@@ -158,7 +158,7 @@ func startForwarder(tb testing.TB) *testNode {
 	if _, err := dialRaw(tb, r.public).roundTrip(hotRequests["status"]); err != nil {
 		tb.Fatal(err)
 	}
-	testwait.Eventually(tb, "a stream to the peer", func() bool { return r.peerClient.Streams(address) })
+	testwait.Eventually(tb, "a stream to the peer", func() bool { return r.peerClient.HasStream(address) })
 	return r
 }
 

@@ -16,7 +16,7 @@ func TestEveryRouteExplainsInvalidJSON(t *testing.T) {
 	wildcard := regexp.MustCompile(`{\w+}`)
 	const want = `Body is not valid JSON at line 3, column 1, near field \"name\": trailing comma before }`
 	for _, action := range slices.Concat(node.actions(), node.cloudActions()) {
-		if action.Is&call.Body == 0 || action.Route == "POST /passkey/confirm" { // that route does not use its body
+		if action.Flags&call.HasBody == 0 || action.Route == "POST /passkey/confirm" { // that route does not use its body
 			continue
 		}
 		body := "{\n\"name\":\"a\",\n}"

@@ -21,7 +21,7 @@ func TestEarlyResponsesOnAnIdleConnection(t *testing.T) {
 	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
-	r := start(t, w, func(c *Config) { c.Limits.Read, c.Limits.Idle = read, time.Minute })
+	r := start(t, w, func(c *Config) { c.Limits.ReadTimeout, c.Limits.IdleTimeout = read, time.Minute })
 	for name, row := range map[string]struct{ request, want string }{
 		"Expect": {"POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n",
 			"HTTP/1.1 100"},

@@ -22,7 +22,7 @@ func TestKeyShowsWhatItAllows(t *testing.T) {
 	apiKeys := make(map[string]string)
 	for want, g := range grants {
 		var err error
-		if apiKeys[want], err = keys.MakeFor(file, g); err != nil {
+		if apiKeys[want], err = keys.CreateWith(file, g); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -22,7 +22,7 @@ import (
 type fakeStore struct {
 	mu       sync.Mutex // guards the fields below
 	keys     []account.Key
-	audit    []account.Act
+	audit    []account.AuditEntry
 	change   int64
 	used     []string
 	settings map[ownership.Cliente]account.Settings
@@ -62,13 +62,13 @@ func (b *fakeStore) Keys(context.Context) ([]account.Key, error) {
 	return slices.Clone(b.keys), nil
 }
 
-func (b *fakeStore) KeysMark(context.Context) ([2]int64, error) {
+func (b *fakeStore) KeysVersion(context.Context) ([2]int64, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return [2]int64{b.change}, nil
 }
 
-func (b *fakeStore) KeysUsed(_ context.Context, names []string, _ time.Time) error {
+func (b *fakeStore) MarkKeysUsed(_ context.Context, names []string, _ time.Time) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.used = append(b.used, names...)
@@ -95,7 +95,7 @@ func (b *fakeStore) DeleteKey(_ context.Context, name string) (bool, error) {
 	return len(b.keys) < before, nil
 }
 
-func (b *fakeStore) PutAct(_ context.Context, act account.Act) error {
+func (b *fakeStore) PutAuditEntry(_ context.Context, act account.AuditEntry) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	act.ID = act.RequestID
@@ -103,10 +103,10 @@ func (b *fakeStore) PutAct(_ context.Context, act account.Act) error {
 	return nil
 }
 
-func (b *fakeStore) Acts(_ context.Context, before string, limit int) ([]account.Act, error) {
+func (b *fakeStore) AuditEntries(_ context.Context, before string, limit int) ([]account.AuditEntry, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	var latest []account.Act
+	var latest []account.AuditEntry
 	for i := len(b.audit) - 1; i >= 0 && len(latest) < limit; i-- {
 		if act := b.audit[i]; before == "" || fmt.Sprintf("%09d", i) < before {
 			act.ID = fmt.Sprintf("%09d", i)
@@ -120,7 +120,7 @@ func (b *fakeStore) Acts(_ context.Context, before string, limit int) ([]account
 func TestKeysApplyToAllNodes(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
-	operator, err := keys.Make(file, "operator", true, nil)
+	operator, err := keys.Create(file, "operator", true, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -179,7 +179,7 @@ func TestKeysApplyToAllNodes(t *testing.T) {
 func TestUnknownKeyIsRetryableUntilKeysAreLoaded(t *testing.T) {
 	t.Parallel()
 	set, all, _ := withKeys(t)
-	set.Await()
+	set.ExpectShared()
 	w := newFixture()
 	r := start(t, w, func(c *Config) { c.Keys = set })
 	code := func(key string) int {
@@ -227,13 +227,13 @@ func TestAuditLogOfOneAccount(t *testing.T) {
 	t.Parallel()
 	w := newFixture()
 	for n := range 1000 {
-		w.fakeStore.audit = append(w.fakeStore.audit, account.Act{Cliente: int64(n%100) + 1, Path: "/session/stop"})
+		w.fakeStore.audit = append(w.fakeStore.audit, account.AuditEntry{Cliente: int64(n%100) + 1, Path: "/session/stop"})
 	}
 	r := start(t, w, nil)
 	cursor, seen := "", 0
 	for pages := 1; ; pages++ {
 		var page struct {
-			Acts []account.Act
+			Acts []account.AuditEntry
 			Next *string `json:"next_cursor"`
 		}
 		got := fetch(t, "GET", "http://"+r.public+"/audit?limit=4&cursor="+cursor, "", cliente)

@@ -12,10 +12,10 @@ import (
 )
 
 // pairs are the LIDs and phone numbers that account 51 knows.
-var pairs = []account.Someone{{LID: "1001@lid", Phone: "5491155550001"}, {LID: "1002@lid", Phone: "5491155550002"}}
+var pairs = []account.PersonID{{LID: "1001@lid", Phone: "5491155550001"}, {LID: "1002@lid", Phone: "5491155550002"}}
 
-func (*fakeStore) Pair(_ context.Context, c ownership.Cliente, names []string) (p account.Someone, ok bool, err error) {
-	i := slices.IndexFunc(pairs, func(p account.Someone) bool {
+func (*fakeStore) Pair(_ context.Context, c ownership.Cliente, names []string) (p account.PersonID, ok bool, err error) {
+	i := slices.IndexFunc(pairs, func(p account.PersonID) bool {
 		return c == 51 && (slices.Contains(names, p.LID) || slices.Contains(names, p.Phone+"@s.whatsapp.net"))
 	})
 	if i < 0 {
@@ -24,7 +24,7 @@ func (*fakeStore) Pair(_ context.Context, c ownership.Cliente, names []string) (
 	return pairs[i], true, nil
 }
 
-func (*fakeStore) Pairs(_ context.Context, _ ownership.Cliente, from string, limit int) ([]account.Someone, string, error) {
+func (*fakeStore) Pairs(_ context.Context, _ ownership.Cliente, from string, limit int) ([]account.PersonID, string, error) {
 	after, _ := strconv.Atoi(strings.TrimPrefix(from, "l"))
 	if after+limit < len(pairs) {
 		return pairs[after : after+limit], "l" + strconv.Itoa(after+limit), nil

@@ -16,7 +16,7 @@ func TestMalformedOversizedAndSlowRequestsGetJSONErrors(t *testing.T) {
 	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
-	r := start(t, w, func(c *Config) { c.Limits.Read, c.Limits.Body = 4*time.Second, 4096 })
+	r := start(t, w, func(c *Config) { c.Limits.ReadTimeout, c.Limits.MaxBody = 4*time.Second, 4096 })
 	head := "POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\n"
 	for name, row := range map[string]struct{ request, want string }{
 		"garbage":               {"\x16\x03\x01\x02\x00\x01\r\n\r\n", "400"},

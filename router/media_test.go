@@ -20,7 +20,7 @@ type fakeFiles struct {
 	reuploaded bool // the phone has uploaded the missing file again
 }
 
-func (f *fakeFiles) File(_ context.Context, _ ownership.Cliente, of account.FileOf) (*account.Received, error) {
+func (f *fakeFiles) File(_ context.Context, _ ownership.Cliente, of account.FileRef) (*account.ReceivedFile, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	switch {
@@ -29,21 +29,21 @@ func (f *fakeFiles) File(_ context.Context, _ ownership.Cliente, of account.File
 	case of.MessageID == "FULL":
 		return nil, account.ErrMediaBusy
 	case of.MessageID == "GONE" && !f.reuploaded:
-		return nil, &account.GoneError{Ask: account.Reupload{MessageID: of.MessageID, Path: "/v/1"}}
+		return nil, &account.GoneError{Command: account.Reupload{MessageID: of.MessageID, Path: "/v/1"}}
 	}
-	return &account.Received{ReaderAt: strings.NewReader("0123456789"), Size: 10, SHA256: "ab", Mimetype: f.mimetype,
+	return &account.ReceivedFile{ReaderAt: strings.NewReader("0123456789"), Size: 10, SHA256: "ab", Mimetype: f.mimetype,
 		Filename: "a\r\n\"b.html"}, nil
 }
 
-func (f *fakeFiles) Thumbnail(context.Context, ownership.Cliente, account.FileOf) (*account.Received, error) {
-	return &account.Received{ReaderAt: strings.NewReader("small"), Size: 5, SHA256: "cd", Mimetype: "image/jpeg"}, nil
+func (f *fakeFiles) Thumbnail(context.Context, ownership.Cliente, account.FileRef) (*account.ReceivedFile, error) {
+	return &account.ReceivedFile{ReaderAt: strings.NewReader("small"), Size: 5, SHA256: "cd", Mimetype: "image/jpeg"}, nil
 }
 
-func (f *fakeFiles) FileOf(_ context.Context, id cloudapi.MediaID) (account.FileOf, error) {
-	return account.FileOf{MessageID: map[int64]string{1: "A", 2: "NONE", 3: "GONE"}[id.Number]}, nil
+func (f *fakeFiles) FileOf(_ context.Context, id cloudapi.MediaID) (account.FileRef, error) {
+	return account.FileRef{MessageID: map[int64]string{1: "A", 2: "NONE", 3: "GONE"}[id.Number]}, nil
 }
 
-func (f *fakeFiles) Describe(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error) {
+func (f *fakeFiles) Describe(ctx context.Context, c ownership.Cliente, of account.FileRef) (*account.ReceivedFile, error) {
 	return f.File(ctx, c, of)
 }
 
@@ -168,7 +168,7 @@ func TestReuploadAtAnOlderOwner(t *testing.T) {
 	address, _ := stub(t, func(c net.Conn) { _, _ = c.Write([]byte("HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n")) })
 	r := start(t, ownedBy(address), func(c *Config) {
 		(&fakeFiles{}).serve(c)
-		c.Limits.Answer = 3 * time.Second
+		c.Limits.SendTimeout = 3 * time.Second
 	})
 	if got := fetch(t, "GET", "http://"+r.public+"/messages/GONE/media", "", cliente); got.code != 503 ||
 		!strings.Contains(got.body, "PHONE_AWAY") {
@@ -182,7 +182,7 @@ type filesOfOneSender struct {
 	sender string
 }
 
-func (f filesOfOneSender) File(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error) {
+func (f filesOfOneSender) File(ctx context.Context, c ownership.Cliente, of account.FileRef) (*account.ReceivedFile, error) {
 	if of.Sender != f.sender {
 		return nil, account.ErrNoFile
 	}

@@ -20,7 +20,7 @@ func TestUploadAtTheOwner(t *testing.T) {
 	t.Parallel()
 	second := startOwner(t, nil)
 	for name, r := range map[string]*testNode{"at the owner": second, "at another node": start(t, ownedBy(second.peer), nil)} {
-		a := r.media.Upload(&call.Call{
+		a := r.media.Upload(&call.Request{
 			Cliente: 51, Deadline: time.Now().Add(testwait.Timeout), Action: r.table.Route("POST /send"), Body: []byte("said"),
 			File: &account.File{Content: strings.NewReader(name), Size: int64(len(name)), SHA256: sha256.Sum256([]byte(name))},
 		})
@@ -47,7 +47,7 @@ func TestFilesByMediaID(t *testing.T) {
 	reuploads := 0
 	second.fixture.session.(*fakeSession).reupload = func(*account.Reupload) error { reuploads++; return account.ErrFileGone }
 	r := start(t, ownedBy(second.peer), (&fakeFiles{mimetype: "image/png"}).serve)
-	q := &call.Call{Cliente: 51, Deadline: time.Now().Add(testwait.Timeout), Action: r.table.Route("GET /messages/{id}/media")}
+	q := &call.Request{Cliente: 51, Deadline: time.Now().Add(testwait.Timeout), Action: r.table.Route("GET /messages/{id}/media")}
 	for _, c := range []struct {
 		number            int64
 		isUpload          bool

@@ -14,7 +14,7 @@ import (
 // An account at its limit of requests in flight is rejected on every route and port. Other accounts are unaffected.
 func TestBusyAccountDoesNotBlockOthers(t *testing.T) {
 	t.Parallel()
-	second := startOwner(t, func(c *Config) { c.Limits.InFlight = 4 })
+	second := startOwner(t, func(c *Config) { c.Limits.MaxInFlight = 4 })
 	release := blockSends(t, second)
 	second.fixture.move(52, account.OwnerLocation{Owner: "n2", Mine: true})
 	r := startStreaming(t, second, nil)
@@ -54,7 +54,7 @@ func TestWaitingRequestsAreLimitedPerKey(t *testing.T) {
 	set, all, some := withKeys(t)
 	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	r := start(t, w, func(c *Config) { c.Keys, c.Limits.Waiting, c.Limits.Look = set, 4, never }) // each key's share is one request
+	r := start(t, w, func(c *Config) { c.Keys, c.Limits.MaxWaiting, c.Limits.RequestTimeout = set, 4, never }) // each key's share is one request
 	status := func(key string) response {
 		return fetch(t, "GET", "http://"+r.public+"/status", "", "X-Cliente-Id: 52", "X-API-Key: "+key)
 	}
@@ -78,14 +78,14 @@ func TestWaitingRequestsAreLimitedPerKey(t *testing.T) {
 
 func TestOperatorRoutesHaveTheirOwnLimit(t *testing.T) {
 	t.Parallel()
-	r := start(t, newFixture(), func(c *Config) { c.Limits.Operator = 1 })
+	r := start(t, newFixture(), func(c *Config) { c.Limits.MaxOperator = 1 })
 	r.operators.Take("", 1, 1, 1)
 	for _, request := range [][2]string{{"GET", "/cluster"}, {"GET", "/metrics"}, {"GET", "/owners/51"}, {"PUT", "/drains/n1"}} {
 		if got := fetch(t, request[0], "http://"+r.public+request[1], ""); got.code != 503 || got.header.Get("Retry-After") == "" {
 			t.Errorf("%v: %d %s", request, got.code, got.body)
 		}
 	}
-	r.operators.GiveBack("", 1)
+	r.operators.Release("", 1)
 	if got := fetch(t, "GET", "http://"+r.public+"/cluster", ""); got.code != 200 {
 		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
@@ -95,7 +95,7 @@ func TestOperatorRoutesHaveTheirOwnLimit(t *testing.T) {
 func TestTenantCannotExhaustOperatorRoutes(t *testing.T) {
 	t.Parallel()
 	set, all, some := withKeys(t)
-	r := start(t, newFixture(), func(c *Config) { c.Keys, c.Limits.Operator = set, 8 })
+	r := start(t, newFixture(), func(c *Config) { c.Keys, c.Limits.MaxOperator = set, 8 })
 	for r.tenants.Take("front", 1, 8, 2) { // use up the key's share
 	}
 	for _, row := range []struct {
@@ -112,7 +112,7 @@ func TestTenantCannotExhaustOperatorRoutes(t *testing.T) {
 func TestReadsTimeOutWith503(t *testing.T) {
 	t.Parallel()
 	limits := func(c *Config) {
-		c.Limits.Look, c.Limits.Answer = 100*time.Millisecond, never
+		c.Limits.RequestTimeout, c.Limits.SendTimeout = 100*time.Millisecond, never
 	}
 	silent, _ := stub(t, neverRespond)
 	w := newFixture()

@@ -15,11 +15,11 @@ import (
 func TestQRCodesForWebhooksNeedRead(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
-	hooks, err := keys.MakeFor(file, keys.Grant{Name: "hooks", All: true, Scopes: keys.Webhooks})
+	hooks, err := keys.CreateWith(file, keys.Grant{Name: "hooks", All: true, Scopes: keys.Webhooks})
 	if err != nil {
 		t.Fatal(err)
 	}
-	reads, err := keys.MakeFor(file, keys.Grant{Name: "reads", All: true, Scopes: keys.Webhooks | keys.Read})
+	reads, err := keys.CreateWith(file, keys.Grant{Name: "reads", All: true, Scopes: keys.Webhooks | keys.Read})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,7 +54,7 @@ func TestQRCodesForWebhooksNeedRead(t *testing.T) {
 func TestPairingSecretsNeedControl(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
-	few, err := keys.MakeFor(file, keys.Grant{Name: "few", All: true, Scopes: keys.Read | keys.Webhooks})
+	few, err := keys.CreateWith(file, keys.Grant{Name: "few", All: true, Scopes: keys.Read | keys.Webhooks})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,7 +76,7 @@ func TestPairingSecretsNeedControl(t *testing.T) {
 	for query, want := range map[string]string{
 		"": "message", "types=*": "session.qr", "types=message&types=*": "session.qr", "types=message": "message",
 	} {
-		q := new(call.Call)
+		q := new(call.Request)
 		for _, parameter := range strings.Split(query, "&") {
 			_, value, _ := strings.Cut(parameter, "=")
 			q.Args = append(q.Args, call.Arg{Name: "types", Value: value})

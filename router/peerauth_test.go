@@ -19,10 +19,10 @@ import (
 
 // peerAuth returns the authenticator of a node that knows the given other nodes. Its secret is the one-letter string
 // secret, repeated.
-func peerAuth(node, secret string, others ...peer.Other) *peer.Proof {
-	p := &peer.Proof{Node: node}
-	p.Use(peer.Secrets{Keys: [][]byte{bytes.Repeat([]byte(secret), peer.SecretSize)}})
-	p.Know(func() []peer.Other { return others })
+func peerAuth(node, secret string, others ...peer.Node) *peer.Authenticator {
+	p := &peer.Authenticator{Node: node}
+	p.SetSecrets(peer.Secrets{Keys: [][]byte{bytes.Repeat([]byte(secret), peer.SecretSize)}})
+	p.SetNodes(func() []peer.Node { return others })
 	return p
 }
 
@@ -49,8 +49,8 @@ func TestPeerIsAuthenticatedBeforeTheRequestIsSent(t *testing.T) {
 		received <- append(first[:n], rest...)
 	}()
 	r := start(t, ownedBy(l.Addr().String()), func(c *Config) {
-		c.Peers = peerAuth("n1", "s", peer.Other{Name: "n2", Address: l.Addr().String()})
-		c.Limits.Answer = 3 * time.Second
+		c.Peers = peerAuth("n1", "s", peer.Node{Name: "n2", Address: l.Addr().String()})
+		c.Limits.SendTimeout = 3 * time.Second
 	})
 	if got := fetch(t, "POST", "http://"+r.public+"/send", body, cliente, "Content-Type: application/json"); got.code != 503 {
 		t.Errorf("unexpected response: %d %s", got.code, got.body)
@@ -74,8 +74,8 @@ func TestHungHandshakeIsNotAnAuthFailure(t *testing.T) {
 	address, _ := stub(t, neverRespond)
 	var log syncbuffer.Buffer
 	r := start(t, ownedBy(address), func(c *Config) {
-		c.Peers, c.Log = peerAuth("n1", "s", peer.Other{Name: "n2", Address: address}), slog.New(slog.NewTextHandler(&log, nil))
-		c.Limits.Answer = 200 * time.Millisecond
+		c.Peers, c.Log = peerAuth("n1", "s", peer.Node{Name: "n2", Address: address}), slog.New(slog.NewTextHandler(&log, nil))
+		c.Limits.SendTimeout = 200 * time.Millisecond
 	})
 	if got := fetch(t, "POST", "http://"+r.public+"/send", body, cliente); got.code != 503 {
 		t.Errorf("unexpected response: %d %s", got.code, got.body)
@@ -94,16 +94,16 @@ func TestPeerAuthOverTLS(t *testing.T) {
 	own.locations[51] = account.OwnerLocation{Owner: "n2", Mine: true}
 	second := startSecure(t, own, func(c *Config) { c.Node = "n2"; c.Peers = peerAuth("n2", "s") }, withTLS(newTLS(t, a, a).server))
 	w := ownedBy(second.peer)
-	to := peer.Other{Name: "n2", Address: second.peer}
+	to := peer.Node{Name: "n2", Address: second.peer}
 	member := start(t, w, func(c *Config) { c.PeerTLS = newTLS(t, a, a).client; c.Peers = peerAuth("n1", "s", to) })
 	if got := fetch(t, "GET", "http://"+member.public+"/status", "", cliente); got.code != 200 {
 		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
-	testwait.Eventually(t, "a stream to the owner", func() bool { return member.peerClient.Streams(second.peer) })
+	testwait.Eventually(t, "a stream to the owner", func() bool { return member.peerClient.HasStream(second.peer) })
 	outsider := start(t, w, func(c *Config) {
 		c.PeerTLS = newTLS(t, a, a).client
 		c.Peers = peerAuth("n1", "x", to)
-		c.Limits.Answer = 200 * time.Millisecond
+		c.Limits.SendTimeout = 200 * time.Millisecond
 	})
 	if got := fetch(t, "GET", "http://"+outsider.public+"/status", "", cliente); got.code != 503 {
 		t.Errorf("wrong secret: got %d %s, want 503", got.code, got.body)
@@ -116,14 +116,14 @@ func TestPeersMustKnowTheClusterSecret(t *testing.T) {
 	second := startOwner(t, func(c *Config) { c.Peers, c.Log = peerAuth(c.Node, "s"), slog.New(slog.NewTextHandler(&log, nil)) })
 	member := start(t, ownedBy(second.peer), func(c *Config) {
 		c.Peers = peerAuth(c.Node, "s",
-			peer.Other{Name: "n2", Address: second.peer})
+			peer.Node{Name: "n2", Address: second.peer})
 	})
 	if got := fetch(t, "GET", "http://"+member.public+"/status", "", cliente); got.code != 200 {
 		t.Errorf("right secret: got %d %s, want 200", got.code, got.body)
 	}
 	outsider := start(t, ownedBy(second.peer), func(c *Config) {
-		c.Peers = peerAuth(c.Node, "x", peer.Other{Name: "n2", Address: second.peer})
-		c.Limits.Answer = 200 * time.Millisecond
+		c.Peers = peerAuth(c.Node, "x", peer.Node{Name: "n2", Address: second.peer})
+		c.Limits.SendTimeout = 200 * time.Millisecond
 	})
 	if got := fetch(t, "GET", "http://"+outsider.public+"/status", "", cliente); got.code != 503 {
 		t.Errorf("wrong secret: got %d %s, want 503", got.code, got.body)

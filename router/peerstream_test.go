@@ -22,7 +22,7 @@ func startStreaming(t *testing.T, to *testNode, change func(*Config)) *testNode 
 	if got := fetch(t, "GET", "http://"+r.public+"/status", "", cliente); got.code != 200 {
 		t.Fatalf("unexpected response: %d %s", got.code, got.body)
 	}
-	testwait.Eventually(t, "a stream to the owner", func() bool { return r.peerClient.Streams(to.peer) })
+	testwait.Eventually(t, "a stream to the owner", func() bool { return r.peerClient.HasStream(to.peer) })
 	return r
 }
 
@@ -128,7 +128,7 @@ func TestStreamRequestIsRetriedAfterDisconnect(t *testing.T) {
 	done := fetchAsync(t, "POST", "http://"+r.public+"/send", body, cliente)
 	testwait.Eventually(t, "the send to reach the owner", func() bool { return len(two.fixture.session.(*fakeSession).messages()) == 1 })
 	r.fixture.move(51, account.OwnerLocation{Owner: "n3", Address: third.peer})
-	r.Forsake(two.peer)
+	r.Disconnect(two.peer)
 	if got := <-done; got.code != 200 || got.header.Get("X-Session-Owner") != "n3" {
 		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
@@ -136,7 +136,7 @@ func TestStreamRequestIsRetriedAfterDisconnect(t *testing.T) {
 	if len(second) != 1 || first[0].Key == "" || first[0].Key != second[0].Key {
 		t.Errorf("%+v, then %+v", first, second)
 	}
-	testwait.Eventually(t, "the stream to close", func() bool { return !r.peerClient.Streams(two.peer) })
+	testwait.Eventually(t, "the stream to close", func() bool { return !r.peerClient.HasStream(two.peer) })
 }
 
 // A send that times out gets 504 and isn't retried. Its late response isn't delivered to another caller.
@@ -144,7 +144,7 @@ func TestStreamTimesOut(t *testing.T) {
 	t.Parallel()
 	second := startOwner(t, nil)
 	release := blockSends(t, second)
-	r := startStreaming(t, second, func(c *Config) { c.Limits.Answer = 3 * time.Second })
+	r := startStreaming(t, second, func(c *Config) { c.Limits.SendTimeout = 3 * time.Second })
 	if got := fetch(t, "POST", "http://"+r.public+"/send", body, cliente); got.code != 504 || !strings.Contains(got.body, "OUTCOME_UNKNOWN") {
 		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
@@ -167,8 +167,8 @@ func TestPanicDoesNotCloseTheStream(t *testing.T) {
 	if got := fetch(t, "POST", "http://"+r.public+"/send", body, cliente); got.code != 500 {
 		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
-	if got := fetch(t, "GET", "http://"+r.public+"/status", "", cliente); got.code != 200 || !r.peerClient.Streams(second.peer) {
-		t.Errorf("%d %s, and the stream: %v", got.code, got.body, r.peerClient.Streams(second.peer))
+	if got := fetch(t, "GET", "http://"+r.public+"/status", "", cliente); got.code != 200 || !r.peerClient.HasStream(second.peer) {
+		t.Errorf("%d %s, and the stream: %v", got.code, got.body, r.peerClient.HasStream(second.peer))
 	}
 }
 
@@ -195,7 +195,7 @@ func TestShutdownFinishesStreamRequests(t *testing.T) {
 	if err := <-ended; err != nil {
 		t.Error(err)
 	}
-	testwait.Eventually(t, "the stream to close", func() bool { return !r.peerClient.Streams(second.peer) })
+	testwait.Eventually(t, "the stream to close", func() bool { return !r.peerClient.HasStream(second.peer) })
 }
 
 func TestShutdownAbortsRequestsAtItsDeadline(t *testing.T) {
@@ -212,7 +212,7 @@ func TestShutdownAbortsRequestsAtItsDeadline(t *testing.T) {
 	}
 	third := startOwner(t, func(c *Config) { c.Node = "n3" })
 	r.fixture.move(51, account.OwnerLocation{Owner: "n3", Address: third.peer})
-	r.Forsake(second.peer)
+	r.Disconnect(second.peer)
 	if got := <-done; got.code != 200 || got.header.Get("X-Session-Owner") != "n3" {
 		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}

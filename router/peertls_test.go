@@ -46,7 +46,7 @@ func newTLS(t *testing.T, issuer, trusted *ca.Authority) tlsConfigs {
 }
 
 // startTLSOwner starts a router that owns account 51, with TLS on its peer port.
-func startTLSOwner(t *testing.T, s tlsConfigs, p *peer.Proof) *testNode {
+func startTLSOwner(t *testing.T, s tlsConfigs, p *peer.Authenticator) *testNode {
 	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	w.locations[51] = account.OwnerLocation{Owner: "n2", Mine: true}
@@ -83,8 +83,8 @@ func TestForwardWhileTLSIsTurnedOn(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			first := start(t, ownedBy(second.peer), func(c *Config) {
-				c.PeerTLS, c.Peers = row.client, peerAuth("n1", "s", peer.Other{Name: "n2", Address: second.peer})
-				c.Limits.Answer = timeFor(row.code)
+				c.PeerTLS, c.Peers = row.client, peerAuth("n1", "s", peer.Node{Name: "n2", Address: second.peer})
+				c.Limits.SendTimeout = timeFor(row.code)
 			})
 			if got := fetch(t, "POST", "http://"+first.public+"/send", body, cliente); got.code != row.code {
 				t.Errorf("got %d %s; want %d", got.code, got.body, row.code)
@@ -119,7 +119,7 @@ func TestForwardOverTLS(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel() // rejected requests are retried until their timeout
-			first := start(t, ownedBy(row.to), func(c *Config) { c.PeerTLS, c.Limits.Answer = row.client, timeFor(row.code) })
+			first := start(t, ownedBy(row.to), func(c *Config) { c.PeerTLS, c.Limits.SendTimeout = row.client, timeFor(row.code) })
 			got := fetch(t, "POST", "http://"+first.public+"/send", body, cliente)
 			if got.code != row.code && !(row.lost && got.code == 504) {
 				t.Errorf("got %d %s; want %d", got.code, got.body, row.code)
@@ -146,11 +146,11 @@ func TestLivenessConnectionOverTLS(t *testing.T) {
 	second := startTLSOwner(t, newTLS(t, a, a), peerAuth("n2", "s"))
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	watcher := peer.Watcher{Proof: peerAuth("n1", "s"), TLS: newTLS(t, a, a).client}
-	if _, err := watcher.Open(ctx, peer.Other{Name: "n2", Address: second.peer}, "another process"); err == nil {
+	watcher := peer.Watcher{Auth: peerAuth("n1", "s"), TLS: newTLS(t, a, a).client}
+	if _, err := watcher.Open(ctx, peer.Node{Name: "n2", Address: second.peer}, "another process"); err == nil {
 		t.Error("opened a connection to the wrong incarnation")
 	}
-	conn, err := watcher.Open(ctx, peer.Other{Name: "n2", Address: second.peer}, "i2")
+	conn, err := watcher.Open(ctx, peer.Node{Name: "n2", Address: second.peer}, "i2")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,9 +14,9 @@ import (
 
 // people are the contacts of every account.
 var people = []account.KnownContact{
-	{Someone: account.Someone{Phone: "5491100000001", LID: "1@lid"}, Name: "José Núñez", PushName: "Pepe"},
-	{Someone: account.Someone{Phone: "5511900000002"}, BusinessName: "ÓPTICA SUR"},
-	{Someone: account.Someone{LID: "9@lid"}, PushName: "Анна"},
+	{PersonID: account.PersonID{Phone: "5491100000001", LID: "1@lid"}, Name: "José Núñez", PushName: "Pepe"},
+	{PersonID: account.PersonID{Phone: "5511900000002"}, BusinessName: "ÓPTICA SUR"},
+	{PersonID: account.PersonID{LID: "9@lid"}, PushName: "Анна"},
 }
 
 func (b *fakeStore) Contacts(
@@ -76,7 +76,7 @@ type peopleSession struct {
 
 func (s *peopleSession) Do(_ context.Context, command account.Command) error {
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
-	ana := account.Someone{Phone: "5491100000001", LID: "1@lid"}
+	ana := account.PersonID{Phone: "5491100000001", LID: "1@lid"}
 	switch c := command.(type) {
 	case *account.ReadPicture:
 		c.Picture = account.PictureLink{URL: "https://pps.whatsapp.net/1", ID: "7", Expires: at}
@@ -91,9 +91,9 @@ func (s *peopleSession) Do(_ context.Context, command account.Command) error {
 		c.Text, c.Since = "hola", at
 		return s.handle("about " + c.Of)
 	case *account.Block:
-		return s.handle(fmt.Sprint("block ", c.Who, " ", !c.End))
+		return s.handle(fmt.Sprint("block ", c.Who, " ", !c.Unblock))
 	case *account.ListBlocked:
-		c.People = []account.Someone{ana, {LID: "2@lid"}}
+		c.People = []account.PersonID{ana, {LID: "2@lid"}}
 		return s.handle("blocked")
 	}
 	return fmt.Errorf("no command %T", command)
@@ -151,9 +151,9 @@ func TestPictureAboutAndBlockRoutes(t *testing.T) {
 		t.Errorf("multipart form: got %d %s with the commands %q", got.code, got.body, s.commandLog())
 	}
 	for err, want := range map[error]string{
-		account.ErrNoPicture: "404 PICTURE_NONE", account.ErrPictureHidden: "403 PICTURE_HIDDEN", account.ErrNoAnswer: "503 WHATSAPP_UNAVAILABLE",
+		account.ErrNoPicture: "404 PICTURE_NONE", account.ErrPictureHidden: "403 PICTURE_HIDDEN", account.ErrNoResponse: "503 WHATSAPP_UNAVAILABLE",
 		account.ErrNotOnWhatsApp: "404 NOT_ON_WHATSAPP", ownership.ErrUnknownOutcome: "504 OUTCOME_UNKNOWN",
-		&account.Refusal{Code: 429, Backoff: 42 * time.Second}: "429 WHATSAPP_RATE_LIMITED", account.ErrFileUnsupported: "415 MEDIA_UNSUPPORTED",
+		&account.RejectedError{Code: 429, Backoff: 42 * time.Second}: "429 WHATSAPP_RATE_LIMITED", account.ErrFileUnsupported: "415 MEDIA_UNSUPPORTED",
 	} {
 		s.err = err
 		got := fetch(t, "PUT", "http://"+r.public+"/contacts/549/block", "", cliente)

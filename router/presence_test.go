@@ -38,7 +38,7 @@ func TestPresenceIsStored(t *testing.T) {
 	check("POST", "/presence", `{"state":"offline"}`, 204, account.Settings{Watched: beto})
 
 	var many account.Settings
-	for i := range account.MostWatched {
+	for i := range account.MaxWatched {
 		if err := many.Watch(fmt.Sprint(i, "@lid"), true); err != nil {
 			t.Fatal(err)
 		}

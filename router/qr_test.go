@@ -115,7 +115,7 @@ func TestQRCodeAtAnOlderOwner(t *testing.T) {
 		_, _ = io.WriteString(w, `{"qr":"data:image/png;base64,"}`)
 	}))
 	defer old.Close()
-	r := start(t, ownedBy(old.Listener.Addr().String()), func(c *Config) { c.Limits.Look = 2 * time.Second })
+	r := start(t, ownedBy(old.Listener.Addr().String()), func(c *Config) { c.Limits.RequestTimeout = 2 * time.Second })
 	for _, format := range []string{"png", "raw"} {
 		got := fetch(t, "GET", "http://"+r.public+"/qr?format="+format, "", cliente)
 		if got.code != 503 || got.header.Get("Retry-After") == "" || !strings.Contains(got.body, "OWNER_UNAVAILABLE") {

@@ -28,7 +28,7 @@ func TestReceivedFilesNeedTheScopeRead(t *testing.T) {
 	apiKeys := make(map[keys.Scopes]string)
 	for name, scopes := range map[string]keys.Scopes{"sender": keys.Send, "reader": keys.Send | keys.Read} {
 		var err error
-		if apiKeys[scopes], err = keys.MakeFor(path, keys.Grant{Name: name, All: true, Scopes: scopes}); err != nil {
+		if apiKeys[scopes], err = keys.CreateWith(path, keys.Grant{Name: name, All: true, Scopes: scopes}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -17,7 +17,7 @@ import (
 // before its lease expires.
 
 // sendReport reports to the owner that the caller has received the response. It doesn't block.
-func (r *Router) sendReport(q *call.Call, to, epoch string) {
+func (r *Router) sendReport(q *call.Request, to, epoch string) {
 	if to == call.Here {
 		r.onReport(q.Cliente, q.Key)
 		return
@@ -30,7 +30,7 @@ func (r *Router) sendReport(q *call.Call, to, epoch string) {
 // onReport passes a report to the session, or to the next owner if the session has moved.
 func (r *Router) onReport(c ownership.Cliente, key string) {
 	if s, _, ok := r.directory().Running(c); ok {
-		s.Answered(key)
+		s.ResponseDelivered(key)
 		return
 	}
 	r.relayReports(report{cliente: c, key: key, since: time.Now()})
@@ -198,7 +198,7 @@ func (r *Router) relayLoop() {
 // yet.
 func (r *Router) deliver(rep report) bool {
 	if s, _, ok := r.directory().Running(rep.cliente); ok {
-		s.Answered(rep.key)
+		s.ResponseDelivered(rep.key)
 		return true
 	}
 	at := r.directory().Locate(rep.cliente)

@@ -48,7 +48,7 @@ func TestTheOwnerGetsReports(t *testing.T) {
 	for i, base := range []string{owner.public, first.public, first.public,
 		first.public} { // the last request uses an open stream
 		if i == 3 {
-			testwait.Eventually(t, "a stream to the owner", func() bool { return first.peerClient.Streams(owner.peer) })
+			testwait.Eventually(t, "a stream to the owner", func() bool { return first.peerClient.HasStream(owner.peer) })
 		}
 		a := fetch(t, http.MethodPost, "http://"+base+"/send", keylessBody, "X-Cliente-Id: 51")
 		if a.code != 200 || a.header.Get("X-Session-Tell") != "" {
@@ -203,7 +203,7 @@ func TestReportsFollowTheAccount(t *testing.T) {
 			if a := fetch(t, http.MethodGet, "http://"+first.public+"/status", "", cliente); a.code != 200 {
 				t.Fatalf("%+v", a)
 			}
-			testwait.Eventually(t, "a stream to the owner", func() bool { return first.peerClient.Streams(second.peer) })
+			testwait.Eventually(t, "a stream to the owner", func() bool { return first.peerClient.HasStream(second.peer) })
 		}
 		responded.onSend = func() { second.fixture.move(51, account.OwnerLocation{}) } // briefly without an owner
 		if a := fetch(t, http.MethodPost, "http://"+first.public+"/send", keylessBody, cliente); a.code != 200 {
@@ -228,7 +228,7 @@ func TestLatestReportsReachTheNextOwner(t *testing.T) {
 		t.Fatalf("%+v", a)
 	}
 	testwait.Eventually(t, "the owner to get the report", func() bool { return len(responded.reportedKeys()) == 1 })
-	first.Forsake(second.peer) // the directory still lists it briefly
+	first.Disconnect(second.peer) // the directory still lists it briefly
 	third.fixture.move(51, account.OwnerLocation{Owner: "n3", Mine: true})
 	first.fixture.move(51, account.OwnerLocation{Owner: "n3", Address: third.peer, Epoch: ownership.Token{Generation: 1, Revision: 8}})
 	testwait.Eventually(t, "the next owner to get the report", func() bool { return len(next.reportedKeys()) == 1 })

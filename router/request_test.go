@@ -38,9 +38,9 @@ func TestRequestIDs(t *testing.T) {
 // The owner learns how much time a request has left, and responds within it.
 func TestDeadlineIsForwardedToTheOwner(t *testing.T) {
 	t.Parallel()
-	second := startOwner(t, func(c *Config) { c.Limits.Answer, c.Limits.ReadyWait = never, never })
+	second := startOwner(t, func(c *Config) { c.Limits.SendTimeout, c.Limits.ReadyWait = never, never })
 	session := second.fixture.session.(*fakeSession)
-	first := start(t, ownedBy(second.peer), func(c *Config) { c.Limits.Answer, c.Limits.Reserve = 20*time.Second, 18*time.Second })
+	first := start(t, ownedBy(second.peer), func(c *Config) { c.Limits.SendTimeout, c.Limits.Reserve = 20*time.Second, 18*time.Second })
 	session.setSnapshot(account.Snapshot{State: account.Reconnecting})
 	for n := range 3 { // the first request also opens the stream
 		started := time.Now()
@@ -50,7 +50,7 @@ func TestDeadlineIsForwardedToTheOwner(t *testing.T) {
 			t.Errorf("%d: %d %s after %v", n, got.code, got.body, time.Since(started))
 		}
 	}
-	if !first.peerClient.Streams(second.peer) {
+	if !first.peerClient.HasStream(second.peer) {
 		t.Error("no stream was opened")
 	}
 }

@@ -64,7 +64,7 @@ func TestWaitingRequestContinuesAtTheNextOwner(t *testing.T) {
 	leaving := newFakeSession(account.Snapshot{State: account.Initializing, Pending: true, Since: time.Now()})
 	w.session = leaving
 	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
-	first := start(t, w, func(c *Config) { c.Limits.Answer, c.Limits.ReadyWait = never, never })
+	first := start(t, w, func(c *Config) { c.Limits.SendTimeout, c.Limits.ReadyWait = never, never })
 	for _, c := range []struct{ method, path, body, want string }{
 		{"GET", "/status", "", `"state":"READY"`}, {"POST", "/send", body, `"message_id"`},
 	} {

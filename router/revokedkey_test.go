@@ -24,7 +24,7 @@ import (
 func TestKeyIsCheckedAgainAfterTheBody(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "keys")
-	if _, err := keys.Make(path, "other", true, nil); err != nil {
+	if _, err := keys.Create(path, "other", true, nil); err != nil {
 		t.Fatal(err)
 	}
 	set, err := keys.Open(path)
@@ -36,11 +36,11 @@ func TestKeyIsCheckedAgainAfterTheBody(t *testing.T) {
 	defer background.Wait()
 	defer stop()
 	session := newFakeSession(account.Snapshot{State: account.Ready})
-	withKeys := func(c *Config) { c.Keys, c.Limits.Read = set, time.Minute }
+	withKeys := func(c *Config) { c.Keys, c.Limits.ReadTimeout = set, time.Minute }
 	local := startOwner(t, withKeys)
 	local.fixture.session = session
 	forwarding := start(t, ownedBy(local.peer), withKeys)
-	background.Go(func() { set.Follow(ctx, time.Millisecond, slog.New(slog.DiscardHandler)) })
+	background.Go(func() { set.Watch(ctx, time.Millisecond, slog.New(slog.DiscardHandler)) })
 
 	upload, multipart := form([]byte("%PDF-1.4"), "to=5491100000002", "type=document")
 	const plain = "Content-Type: application/json"
@@ -57,7 +57,7 @@ func TestKeyIsCheckedAgainAfterTheBody(t *testing.T) {
 		{forwarding, "POST /send", multipart, upload, 401},
 	} {
 		name := fmt.Sprint("shop", i)
-		key, err := keys.MakeFor(path, keys.Grant{Name: name, All: true, Scopes: keys.Send})
+		key, err := keys.CreateWith(path, keys.Grant{Name: name, All: true, Scopes: keys.Send})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -77,7 +77,7 @@ func TestKeyIsCheckedAgainAfterTheBody(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		testwait.Eventually(t, "the change to be loaded", func() bool { g := set.Check([]byte(key)); return g == nil || !g.May(keys.Send) })
+		testwait.Eventually(t, "the change to be loaded", func() bool { g := set.Check([]byte(key)); return g == nil || !g.HasScope(keys.Send) })
 		_, _ = io.WriteString(conn, row.body[last:])
 		response, err := http.ReadResponse(bufio.NewReader(conn), nil)
 		if err != nil {

@@ -20,7 +20,7 @@ type Directory interface {
 	// Changed returns a channel that is closed at the next change. Call it before Locate, so that no change is missed.
 	Changed() <-chan struct{}
 	// FailFast returns an error if waiting for an owner can't help, or nil.
-	InVain() error
+	FailFast() error
 	// Running returns the account's session if it runs on this node, which implies that this node owns the account.
 	Running(c ownership.Cliente) (s account.Session, epoch ownership.Token, ok bool)
 	// Session returns the account's session on this node, and starts it if this node may own the account. It waits
@@ -56,9 +56,9 @@ const (
 )
 
 // route gets a request to the account's owner, following the account if it moves, and returns the response.
-func (r *Router) route(q *call.Call) call.Answer {
-	flags := q.Action.Is
-	if flags&call.Keyed != 0 && q.Key == "" {
+func (r *Router) route(q *call.Request) call.Response {
+	flags := q.Action.Flags
+	if flags&call.Idempotent != 0 && q.Key == "" {
 		q.Key = autokey.NewKey()
 	}
 	if a := r.tryLocal(q); a.NotStarted == "" { // the usual case on the owner
@@ -71,7 +71,7 @@ func (r *Router) route(q *call.Call) call.Answer {
 	waiting, broke := false, false
 	defer func() {
 		if waiting {
-			r.waiting.GiveBack(q.KeyName(), 1)
+			r.waiting.Release(q.KeyName(), 1)
 		}
 	}()
 	for {
@@ -79,7 +79,7 @@ func (r *Router) route(q *call.Call) call.Answer {
 		a, result := r.attempt(q, at)
 		// A send whose connection broke may have run. Its outcome stays unknown unless a later attempt gives a definite
 		// result.
-		lost := broke && flags&call.Keyed != 0
+		lost := broke && flags&call.Idempotent != 0
 		switch result {
 		case responded:
 			switch {
@@ -92,24 +92,24 @@ func (r *Router) route(q *call.Call) call.Answer {
 			return a
 		case timedOut:
 			switch {
-			case flags&call.Order != 0:
-				return q.Refuse(codes.OutcomeUnknown, "The session's owner did not answer in time - repeat the order")
-			case flags&(call.Keyed|call.Once) != 0:
-				return q.Refuse(codes.OutcomeUnknown, "The session's owner did not answer in time - outcome unknown")
+			case flags&call.Command != 0:
+				return q.Reject(codes.OutcomeUnknown, "The session's owner did not answer in time - repeat the order")
+			case flags&(call.Idempotent|call.NoRetry) != 0:
+				return q.Reject(codes.OutcomeUnknown, "The session's owner did not answer in time - outcome unknown")
 			}
 			return r.giveUp(q, false, "the session's owner did not answer in time")
 		case broken:
-			if flags&call.Once != 0 {
-				return q.Refuse(codes.OutcomeUnknown, "The connection to the session's owner broke - outcome unknown")
+			if flags&call.NoRetry != 0 {
+				return q.Reject(codes.OutcomeUnknown, "The connection to the session's owner broke - outcome unknown")
 			}
-			broke, lost = true, flags&call.Keyed != 0
+			broke, lost = true, flags&call.Idempotent != 0
 		}
 		// Don't fail fast immediately: an attempt may reveal that the session has moved or is about to.
 		if err := r.failFast(at); err != nil && !lost && time.Since(started) >= maxPause {
 			return r.giveUp(q, false, err.Error())
 		}
 		if !waiting {
-			if waiting = r.waiting.Take(q.KeyName(), 1, r.cfg.Limits.Waiting, r.cfg.Limits.Waiting/4); !waiting {
+			if waiting = r.waiting.Take(q.KeyName(), 1, r.cfg.Limits.MaxWaiting, r.cfg.Limits.MaxWaiting/4); !waiting {
 				return r.giveUp(q, lost, "too many requests wait for their owners")
 			}
 		}
@@ -123,7 +123,7 @@ func (r *Router) route(q *call.Call) call.Answer {
 }
 
 // tryLocal serves a request if the account's session runs on this node.
-func (r *Router) tryLocal(q *call.Call) call.Answer {
+func (r *Router) tryLocal(q *call.Request) call.Response {
 	s, epoch, ok := r.directory().Running(q.Cliente)
 	if !ok {
 		return call.NotStarted(notHere)
@@ -156,7 +156,7 @@ func (r *Router) pause(c ownership.Cliente, seen account.OwnerLocation, d time.D
 }
 
 // attempt makes one attempt at the given location. Unless the outcome is responded, NotStarted holds the reason.
-func (r *Router) attempt(q *call.Call, at account.OwnerLocation) (a call.Answer, result outcome) {
+func (r *Router) attempt(q *call.Request, at account.OwnerLocation) (a call.Response, result outcome) {
 	w := nowhere
 	switch {
 	case at.Mine, at.Owner == "" && at.PlacementMine:
@@ -177,16 +177,16 @@ func (r *Router) attempt(q *call.Call, at account.OwnerLocation) (a call.Answer,
 }
 
 // startAndRun serves a request on this node, and starts the session if necessary.
-func (r *Router) startAndRun(q *call.Call) call.Answer {
+func (r *Router) startAndRun(q *call.Request) call.Response {
 	ctx, cancel := context.WithDeadline(r.ctx, q.Deadline)
 	defer cancel()
-	if q.Action.Is&call.Known != 0 { // another attempt may have deleted the account
+	if q.Action.Flags&call.MustExist != 0 { // another attempt may have deleted the account
 		known, err := r.cfg.Operator.Known(ctx, q.Cliente)
 		if err != nil {
 			return call.NotStarted(err.Error())
 		}
 		if !known {
-			a := q.Refuse(codes.SessionNotFound)
+			a := q.Reject(codes.SessionNotFound)
 			a.Owner, a.Epoch = r.cfg.Node, ownership.Token{}.String()
 			return a
 		}
@@ -194,7 +194,7 @@ func (r *Router) startAndRun(q *call.Call) call.Answer {
 	s, epoch, err := r.directory().Session(ctx, q.Cliente)
 	if err != nil {
 		if h, ok := errors.AsType[*account.UnavailableError](err); ok { // waiting won't help
-			return q.RefuseFor(h.RetryAfter, h.Code)
+			return q.RejectFor(h.RetryAfter, h.Code)
 		}
 		return call.NotStarted(err.Error())
 	}
@@ -202,16 +202,16 @@ func (r *Router) startAndRun(q *call.Call) call.Answer {
 }
 
 // run serves a request with a session that runs on this node.
-func (r *Router) run(ctx context.Context, q *call.Call, s account.Session, epoch ownership.Token) call.Answer {
-	flags := q.Action.Is
-	if flags&call.Brief == 0 {
+func (r *Router) run(ctx context.Context, q *call.Request, s account.Session, epoch ownership.Token) call.Response {
+	flags := q.Action.Flags
+	if flags&call.Quick == 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithDeadline(ctx, q.Deadline)
 		defer cancel()
 	}
 	// Stop, logout and delete don't wake a session, since that would start a new pairing. But a delivery-only session
 	// must be woken, so that it makes way for them.
-	if flags&call.Known == 0 || s.Snapshot().Ending {
+	if flags&call.MustExist == 0 || s.Snapshot().Ending {
 		s.Wake()
 	}
 	q.Epoch = epoch

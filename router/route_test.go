@@ -58,8 +58,8 @@ func TestWhatsAppRejectionsAreNotRetried(t *testing.T) {
 	second := startOwner(t, nil)
 	session := second.fixture.session.(*fakeSession)
 	first := start(t, ownedBy(second.peer), nil)
-	codes := map[error]int{account.ErrNotInGroup: 403, &account.Refusal{Code: 463}: 403, &account.Refusal{Code: 429}: 429,
-		&account.Refusal{Code: 479}: 422, account.ErrNotOnWhatsApp: 404}
+	codes := map[error]int{account.ErrNotInGroup: 403, &account.RejectedError{Code: 463}: 403, &account.RejectedError{Code: 429}: 429,
+		&account.RejectedError{Code: 479}: 422, account.ErrNotOnWhatsApp: 404}
 	for _, round := range []string{"first", "again"} {
 		for err, code := range codes {
 			session.mu.Lock()
@@ -70,7 +70,7 @@ func TestWhatsAppRejectionsAreNotRetried(t *testing.T) {
 				t.Errorf("%s: %v: %d %s, tried %d times", round, err, got.code, got.body, len(session.messages()))
 			}
 		}
-		testwait.Eventually(t, "a stream to the owner", func() bool { return first.peerClient.Streams(second.peer) })
+		testwait.Eventually(t, "a stream to the owner", func() bool { return first.peerClient.HasStream(second.peer) })
 	}
 }
 
@@ -190,8 +190,8 @@ func TestRetryTable(t *testing.T) {
 			t.Parallel()
 			address, count := stub(t, row.handlers...)
 			r := start(t, ownedBy(address), func(c *Config) {
-				if c.Limits.Answer = 20 * time.Second; row.code == 503 && !row.exactly {
-					c.Limits.Answer = 3 * time.Second // it is retried until the deadline
+				if c.Limits.SendTimeout = 20 * time.Second; row.code == 503 && !row.exactly {
+					c.Limits.SendTimeout = 3 * time.Second // it is retried until the deadline
 				}
 			})
 			method, text := row.method, body
@@ -212,7 +212,7 @@ func TestRetryTable(t *testing.T) {
 func TestTimedOutSendIsNotRetried(t *testing.T) {
 	t.Parallel()
 	address, count := stub(t, neverRespond)
-	r := start(t, ownedBy(address), func(c *Config) { c.Limits.Answer = 3 * time.Second })
+	r := start(t, ownedBy(address), func(c *Config) { c.Limits.SendTimeout = 3 * time.Second })
 	got := fetch(t, "POST", "http://"+r.public+"/send", body, cliente)
 	if got.code != 504 || !strings.Contains(got.body, "OUTCOME_UNKNOWN") {
 		t.Errorf("unexpected response: %d %s", got.code, got.body)

@@ -53,18 +53,18 @@ type Config struct {
 	Version     string
 	Incarnation string // identifies this process
 	Operator    Operator
-	Orders      admin.Orders
+	Placement   admin.Placement
 	Sessions    func() api.Sessions                       // returns nil while this node is starting
 	Stores      func() Stores                             // returns the zero value while this node is starting
 	Webhooks    func() (admin.Webhooks, admin.Deliveries) // returns nil, nil while this node is starting
-	Peers       *peer.Proof                               // authenticates nodes to each other; nil trusts any peer
+	Peers       *peer.Authenticator                       // authenticates nodes to each other; nil trusts any peer
 	PeerTLS     *tls.Config                               // for connections to other nodes; nil disables TLS
 	Origins     Origins
-	Gate        netguard.Gate // restricts the addresses of tenants' proxies
-	Keys        *keys.File    // API keys for the public port; nil disables authentication
-	Events      func() Events // returns nil while this node is starting
-	Spool       *spool.Spool  // holds uploaded files; nil uses the system's temporary directory
-	Files       media.Files   // provides the files of messages
+	Guard       netguard.Guard // restricts the addresses of tenants' proxies
+	Keys        *keys.File     // API keys for the public port; nil disables authentication
+	Events      func() Events  // returns nil while this node is starting
+	Spool       *spool.Spool   // holds uploaded files; nil uses the system's temporary directory
+	Files       media.Files    // provides the files of messages
 	Limits      Limits
 	PublicURL   string // the base URL for callers; if empty, it is derived from each request
 	// DefaultCliente is the account for requests without X-Cliente-Id. If it is 0, they are rejected.
@@ -103,11 +103,11 @@ type Router struct {
 	dir        atomic.Pointer[Directory] // see Open
 	log        *slog.Logger
 	accessLog  *accesslog.Log
-	logLimit   lograte.Lines // limits log lines that every request would repeat
+	logLimit   lograte.Limiter // limits log lines that every request would repeat
 	edge       *edge.Server
 	api        *api.Handler
 	media      *media.Handler
-	admin      *admin.Desk
+	admin      *admin.Handler
 	table      *call.Table
 	cloud      *call.Table // the Cloud API's routes
 	metrics    *metrics
@@ -138,15 +138,15 @@ var openAPI []byte
 // New returns a Router. Call Serve, ServeTrusted and ServePeer to serve its ports, and Open once accounts can be
 // located.
 func New(cfg Config) (*Router, error) {
-	if cfg.Operator == nil || cfg.Orders == nil || cfg.Webhooks == nil || cfg.Sessions == nil || cfg.Stores == nil ||
+	if cfg.Operator == nil || cfg.Placement == nil || cfg.Webhooks == nil || cfg.Sessions == nil || cfg.Stores == nil ||
 		cfg.Events == nil || cfg.Registry == nil {
 		return nil, errors.New("router: incomplete Config")
 	}
 	l := cfg.Limits.withDefaults()
 	if cfg.Limits = l; cfg.Spool == nil {
-		cfg.Spool = spool.New("", 20*l.Largest)
+		cfg.Spool = spool.New("", 20*l.MaxFile)
 	}
-	r := &Router{cfg: cfg, log: cfg.Log, accessLog: accesslog.New(cfg.Log, cfg.AccessLog), inFlight: quota.NewInFlight(l.InFlight)}
+	r := &Router{cfg: cfg, log: cfg.Log, accessLog: accesslog.New(cfg.Log, cfg.AccessLog), inFlight: quota.NewInFlight(l.MaxInFlight)}
 	r.setStarting()
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	r.streamCtx, r.cancelStreams = context.WithCancel(context.Background())
@@ -162,20 +162,20 @@ func New(cfg Config) (*Router, error) {
 	r.metrics.addActions(actions)
 	r.metrics.addActions(cloudActions)
 	r.peerClient = peer.NewClient(peer.ClientConfig{
-		Proof: cfg.Peers, TLS: cfg.PeerTLS, Connections: l.Peer, Head: l.Header, Body: max(l.Body, maxPeerResponse), Reserve: l.Reserve,
+		Auth: cfg.Peers, TLS: cfg.PeerTLS, MaxConns: l.MaxPeerConns, MaxHeader: l.MaxHeader, MaxBody: max(l.MaxBody, maxPeerResponse), Reserve: l.Reserve,
 		Log: cfg.Log,
 	})
 	r.peerServer = peer.NewServer(peer.ServerConfig{
-		Proof: cfg.Peers, Incarnation: cfg.Incarnation, Actions: r.table, Serve: r.serveNode, Reported: r.onReport,
-		Exchange: http.HandlerFunc(r.serveExchange), Refused: r.metrics.peerAuthFailures.Inc, Read: l.Read, Idle: l.Idle, Head: l.Header,
+		Auth: cfg.Peers, Incarnation: cfg.Incarnation, Actions: r.table, Serve: r.serveNode, OnReport: r.onReport,
+		Exchange: http.HandlerFunc(r.serveExchange), OnRejected: r.metrics.peerAuthFailures.Inc, ReadTimeout: l.ReadTimeout, IdleTimeout: l.IdleTimeout, MaxHeader: l.MaxHeader,
 	})
 	r.edge = edge.New(r.ctx, edge.Config{
-		Actions: r.table, Cloud: r.cloud, Serve: r.serve, Limit: l.timeout, Written: r.sendReport, Audit: r.admin.Enter,
-		Observe: r.metrics.served, Panicked: r.onPanic, Keys: cfg.Keys, DefaultCliente: cfg.DefaultCliente, Origins: cfg.Origins,
-		Site: cfg.PublicURL, RequestIDs: cfg.Incarnation[max(0, len(cfg.Incarnation)-10):] + "-", // the end of a ULID is random
-		Read: l.Read, Idle: l.Idle, Header: l.Header, Body: l.Body, BodyBytes: l.Bodies, Few: l.Operator, StreamsOfKey: r.maxPeerStreams(),
+		Actions: r.table, Cloud: r.cloud, Serve: r.serve, Timeout: l.timeout, OnDelivered: r.sendReport, Audit: r.admin.RecordAudit,
+		Observe: r.metrics.served, OnPanic: r.onPanic, Keys: cfg.Keys, DefaultCliente: cfg.DefaultCliente, Origins: cfg.Origins,
+		BaseURL: cfg.PublicURL, RequestIDPrefix: cfg.Incarnation[max(0, len(cfg.Incarnation)-10):] + "-", // the end of a ULID is random
+		ReadTimeout: l.ReadTimeout, IdleTimeout: l.IdleTimeout, MaxHeader: l.MaxHeader, MaxBody: l.MaxBody, BodyMemory: l.BodyMemory, MaxExpensive: l.MaxOperator, MaxStreams: r.maxPeerStreams(),
 		Bodies: &r.bodies, Operators: &r.operators, Tenants: &r.tenants, InFlight: r.inFlight, Rates: quota.NewRates(l.Rate),
-		Largest: l.Largest, Spool: cfg.Spool, FileTime: l.File, Receivers: r.receivers, Log: cfg.Log, AccessLog: r.accessLog,
+		MaxFile: l.MaxFile, Spool: cfg.Spool, FileTimeout: l.FileTimeout, Receivers: r.receivers, Log: cfg.Log, AccessLog: r.accessLog,
 	})
 	return r, nil
 }
@@ -205,7 +205,7 @@ func (r *Router) onPeerAuthFailure(why error) {
 }
 
 // onPanic logs a panic that was recovered in a request, and returns the error response.
-func (r *Router) onPanic(q *call.Call, p any) call.Answer {
+func (r *Router) onPanic(q *call.Request, p any) call.Response {
 	r.metrics.panics.Inc()
 	route := ""
 	if q.Action != nil {
@@ -213,21 +213,21 @@ func (r *Router) onPanic(q *call.Call, p any) call.Answer {
 	}
 	r.log.Error("panic while serving a request", "panic", fmt.Sprint(p), "route", route, "request_id", q.RequestID,
 		"stack", string(debug.Stack()))
-	return q.Refuse(codes.InternalError)
+	return q.Reject(codes.InternalError)
 }
 
 // serve serves an authorized request from a caller.
-func (r *Router) serve(q *call.Call) call.Answer {
-	if q.Action.Any == nil {
+func (r *Router) serve(q *call.Request) call.Response {
+	if q.Action.Local == nil {
 		return r.route(q)
 	}
 	ctx, cancel := context.WithDeadline(r.ctx, q.Deadline)
 	defer cancel()
-	return q.Action.Any(ctx, q)
+	return q.Action.Local(ctx, q)
 }
 
 // serveMetrics serves GET /metrics.
-func (r *Router) serveMetrics(_ context.Context, q *call.Call) call.Answer {
+func (r *Router) serveMetrics(_ context.Context, q *call.Request) call.Response {
 	families, err := r.cfg.Registry.Gather()
 	var page bytes.Buffer
 	for _, f := range families {
@@ -236,14 +236,14 @@ func (r *Router) serveMetrics(_ context.Context, q *call.Call) call.Answer {
 		}
 	}
 	if err != nil {
-		return q.Refuse(codes.InternalError, err.Error())
+		return q.Reject(codes.InternalError, err.Error())
 	}
-	return call.Answer{Status: http.StatusOK, Type: string(expfmt.NewFormat(expfmt.TypeTextPlain)), Body: page.Bytes()}
+	return call.Response{Status: http.StatusOK, Type: string(expfmt.NewFormat(expfmt.TypeTextPlain)), Body: page.Bytes()}
 }
 
 // DisableKeepAlive closes each caller's connection after the next response, so that a load balancer sends further
 // requests to another node.
-func (r *Router) Leave() { r.edge.Leave() }
+func (r *Router) DisableKeepAlive() { r.edge.DisableKeepAlive() }
 
 // Shutdown closes the public and trusted ports and waits for their requests. It closes the peer port last, so that
 // other nodes are served as long as possible. Requests that are still in flight when ctx is done are aborted.

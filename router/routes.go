@@ -19,8 +19,8 @@ import (
 func (r *Router) actions() []call.Action {
 	return slices.Concat(r.api.Routes(), groups.Routes(r.api), r.media.Routes(), r.admin.Routes(), []call.Action{
 		{Name: "events", Route: "GET /events", Scope: keys.Read, Account: call.ByHeaderOrAll, Number: 9,
-			Is: call.Slow | call.Long, Query: "types", Owner: r.openStream, Any: r.events},
-		{Name: "operator", Route: "GET /metrics", Scope: keys.Metrics, Account: call.NoAccount, Is: call.Contract, Any: r.serveMetrics},
+			Flags: call.Slow | call.Streaming, Query: "types", Owner: r.openStream, Local: r.events},
+		{Name: "operator", Route: "GET /metrics", Scope: keys.Metrics, Account: call.NoAccount, Flags: call.Contract, Local: r.serveMetrics},
 	})
 }
 
@@ -28,10 +28,10 @@ func (r *Router) actions() []call.Action {
 func (r *Router) newHandlers() {
 	cfg, l := &r.cfg, &r.cfg.Limits
 	r.api = &api.Handler{
-		Node: cfg.Node, MaxReconnections: cfg.MaxReconnections, ReadyWait: l.ReadyWait, QRWait: l.QRWait, StoreTimeout: l.Look,
-		Gate: cfg.Gate, Log: cfg.Log, Sessions: cfg.Sessions, Sends: r.sends, ChatLog: r.chats,
-		Known: cfg.Operator.Known, IsOwned: r.isOwned, Person: cfg.Person, Chat: cfg.Chat, Ask: r.route,
-		Numbered: func(n uint8) *call.Action { return r.table.Numbered(n) },
+		Node: cfg.Node, MaxReconnections: cfg.MaxReconnections, ReadyWait: l.ReadyWait, QRWait: l.QRWait, StoreTimeout: l.RequestTimeout,
+		Gate: cfg.Guard, Log: cfg.Log, Sessions: cfg.Sessions, Sends: r.sends, ChatLog: r.chats,
+		Exists: cfg.Operator.Known, IsOwned: r.isOwned, Person: cfg.Person, Chat: cfg.Chat, Forward: r.route,
+		ActionByNumber: func(n uint8) *call.Action { return r.table.ByNumber(n) },
 		Stores: func() api.Stores {
 			s := cfg.Stores()
 			return api.Stores{Settings: s.Settings, Contacts: s.Contacts, LIDs: s.LIDs}
@@ -39,8 +39,8 @@ func (r *Router) newHandlers() {
 	}
 	r.media = media.New(r.api, cfg.Files)
 	r.admin = admin.New(admin.Config{
-		Node: cfg.Node, Version: cfg.Version, OpenAPI: openAPI, Operator: cfg.Operator, Orders: cfg.Orders, Webhooks: cfg.Webhooks,
-		Keys: cfg.Keys, Phone: r.phone, Entries: int(l.Operator), Look: l.Look, Log: cfg.Log,
+		Node: cfg.Node, Version: cfg.Version, OpenAPI: openAPI, Operator: cfg.Operator, Placement: cfg.Placement, Webhooks: cfg.Webhooks,
+		Keys: cfg.Keys, Phone: r.phone, MaxAuditWrites: int(l.MaxOperator), StoreTimeout: l.RequestTimeout, Log: cfg.Log,
 		Stores: func() admin.Stores {
 			s := cfg.Stores()
 			return admin.Stores{Keys: s.Keys, Audit: s.Audit}

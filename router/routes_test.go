@@ -79,7 +79,7 @@ func TestLostGroupAndContactChangesHaveAnUnknownOutcome(t *testing.T) {
 		if !resources.MatchString(a.Route) || a.Route == "POST /contacts/check" { // a check changes nothing
 			continue
 		}
-		if changes := !strings.HasPrefix(a.Route, "GET "); changes != (a.Is&call.Keyed != 0) {
+		if changes := !strings.HasPrefix(a.Route, "GET "); changes != (a.Flags&call.Idempotent != 0) {
 			t.Errorf("%s: the Idempotent flag must be set exactly on routes that change something", a.Route)
 		}
 	}

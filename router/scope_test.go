@@ -23,10 +23,10 @@ func TestScopesOfRoutes(t *testing.T) {
 	lacks, has := make(map[keys.Scopes]string), make(map[keys.Scopes]string)
 	for _, s := range []keys.Scopes{keys.Read, keys.Send, keys.Control, keys.Webhooks} {
 		var err error
-		if has[s], err = keys.MakeFor(file, keys.Grant{Name: "has-" + s.String(), All: true, Scopes: s}); err != nil {
+		if has[s], err = keys.CreateWith(file, keys.Grant{Name: "has-" + s.String(), All: true, Scopes: s}); err != nil {
 			t.Fatal(err)
 		}
-		if lacks[s], err = keys.MakeFor(file, keys.Grant{Name: "lacks-" + s.String(), All: true, Scopes: keys.Every &^ s}); err != nil {
+		if lacks[s], err = keys.CreateWith(file, keys.Grant{Name: "lacks-" + s.String(), All: true, Scopes: keys.TenantScopes &^ s}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -63,13 +63,13 @@ func TestMetricsHaveAScope(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
 	apiKeys := make(map[keys.Scopes]string)
-	for _, s := range []keys.Scopes{keys.Metrics, keys.Operator, keys.Every} {
+	for _, s := range []keys.Scopes{keys.Metrics, keys.Operator, keys.TenantScopes} {
 		var err error
-		if apiKeys[s], err = keys.MakeFor(file, keys.Grant{Name: "has-" + s.String()[:4], All: true, Scopes: s}); err != nil {
+		if apiKeys[s], err = keys.CreateWith(file, keys.Grant{Name: "has-" + s.String()[:4], All: true, Scopes: s}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	some, err := keys.MakeFor(file, keys.Grant{Name: "some", Clientes: []ownership.Cliente{51}, Scopes: keys.Read | keys.Metrics})
+	some, err := keys.CreateWith(file, keys.Grant{Name: "some", Clientes: []ownership.Cliente{51}, Scopes: keys.Read | keys.Metrics})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,7 +78,7 @@ func TestMetricsHaveAScope(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := start(t, newFixture(), func(c *Config) { c.Keys = set })
-	for s, want := range map[keys.Scopes]int{keys.Metrics: 200, keys.Operator: 200, keys.Every: 403} {
+	for s, want := range map[keys.Scopes]int{keys.Metrics: 200, keys.Operator: 200, keys.TenantScopes: 403} {
 		if got := fetch(t, "GET", "http://"+r.public+"/metrics", "", "Authorization: Bearer "+apiKeys[s]); got.code != want {
 			t.Errorf("/metrics with %s: %d %s, want %d", s, got.code, got.body, want)
 		}
@@ -108,7 +108,7 @@ func TestScopesAreDescribed(t *testing.T) {
 	}
 	_, newKey, _ := strings.Cut(string(text), "\n    newKey:\n")
 	pattern := regexp.MustCompile(`(?m)^        scopes: .* pattern: "(.*)"}$`).FindStringSubmatch(newKey)
-	if all := (keys.Every | keys.Operator | keys.Metrics).String(); pattern == nil || !regexp.MustCompile(pattern[1]).MatchString(all) {
+	if all := (keys.TenantScopes | keys.Operator | keys.Metrics).String(); pattern == nil || !regexp.MustCompile(pattern[1]).MatchString(all) {
 		t.Errorf("%s is not in %q", all, pattern)
 	}
 }

@@ -49,8 +49,8 @@ func (w *fixture) Get(ctx context.Context, c ownership.Cliente) (api.Account, ac
 func TestSessionsAreListed(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
-	oneKey, oneErr := keys.MakeFor(file, keys.Grant{Name: "one", Clientes: []ownership.Cliente{51}, Scopes: keys.Every})
-	allKey, allErr := keys.MakeFor(file, keys.Grant{Name: "all", All: true, Scopes: keys.Read})
+	oneKey, oneErr := keys.CreateWith(file, keys.Grant{Name: "one", Clientes: []ownership.Cliente{51}, Scopes: keys.TenantScopes})
+	allKey, allErr := keys.CreateWith(file, keys.Grant{Name: "all", All: true, Scopes: keys.Read})
 	set, err := keys.Open(file)
 	if err := errors.Join(oneErr, allErr, err); err != nil {
 		t.Fatal(err)
@@ -156,7 +156,7 @@ func TestConnectStartsAStoppedSession(t *testing.T) {
 		t.Errorf("got %d %s with the commands %v", got.code, got.body, s.commands)
 	}
 	testwait.Eventually(t, "the audit entry", func() bool {
-		acts, _ := second.fixture.fakeStore.Acts(t.Context(), "", 9)
+		acts, _ := second.fixture.fakeStore.AuditEntries(t.Context(), "", 9)
 		return len(acts) == 1 && acts[0].Path == "/connect" && acts[0].Cliente == 51
 	})
 }

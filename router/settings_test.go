@@ -18,11 +18,11 @@ import (
 func TestTenantProxiesMustBePublic(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
-	operator, err := keys.Make(file, "operator", true, nil)
+	operator, err := keys.Create(file, "operator", true, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	key, err := keys.Make(file, "shop", false, []ownership.Cliente{51})
+	key, err := keys.Create(file, "shop", false, []ownership.Cliente{51})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +32,7 @@ func TestTenantProxiesMustBePublic(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := start(t, w, func(c *Config) { c.Keys, c.Gate = checked, netguard.New(false) })
+	r := start(t, w, func(c *Config) { c.Keys, c.Guard = checked, netguard.New(false) })
 	for _, row := range []struct {
 		key, body string
 		code      int
@@ -73,7 +73,7 @@ func TestSettingsStoredButNotApplied(t *testing.T) {
 		t.Errorf("%d %s, stored: %+v", a.code, a.body, w.fakeStore.settings[51])
 	}
 	r.admin.Wait()
-	if acts, err := w.fakeStore.Acts(t.Context(), "", 10); err != nil || len(acts) != 1 || acts[0].Status != 504 || acts[0].Cliente != 51 {
+	if acts, err := w.fakeStore.AuditEntries(t.Context(), "", 10); err != nil || len(acts) != 1 || acts[0].Status != 504 || acts[0].Cliente != 51 {
 		t.Errorf("got the audit entries %+v, %v", acts, err)
 	}
 }

@@ -22,7 +22,7 @@ func TestSlowClientsAreDisconnected(t *testing.T) {
 	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
-	quick := func(c *Config) { c.Limits.Read, c.Limits.Idle = read, 2*read }
+	quick := func(c *Config) { c.Limits.ReadTimeout, c.Limits.IdleTimeout = read, 2*read }
 	open := start(t, w, quick)
 	closed, _ := startWithAuth(t, quick)
 	post := "POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\n"

@@ -34,7 +34,7 @@ type starting struct {
 
 // setStarting installs the directory of a starting node.
 func (r *Router) setStarting() {
-	var d Directory = &starting{ready: r.cfg.Operator.Ready, started: time.Now(), limit: r.cfg.Limits.Start, opened: make(chan struct{})}
+	var d Directory = &starting{ready: r.cfg.Operator.Ready, started: time.Now(), limit: r.cfg.Limits.StartWait, opened: make(chan struct{})}
 	r.dir.Store(&d)
 }
 
@@ -42,7 +42,7 @@ func (*starting) Locate(ownership.Cliente) account.OwnerLocation { return accoun
 
 func (s *starting) Changed() <-chan struct{} { return s.opened }
 
-func (s *starting) InVain() error {
+func (s *starting) FailFast() error {
 	if time.Since(s.started) < s.limit {
 		return nil
 	}
@@ -61,7 +61,7 @@ func (*starting) Session(context.Context, ownership.Cliente) (account.Session, o
 
 // failFast returns an error if another attempt can't help, or nil.
 func (r *Router) failFast(at account.OwnerLocation) error {
-	if err := r.directory().InVain(); err != nil || at.Owner == "" || at.Mine {
+	if err := r.directory().FailFast(); err != nil || at.Owner == "" || at.Mine {
 		return err
 	}
 	return r.peerClient.Unreachable(at.Address, r.cfg.Limits.Unreachable)
@@ -69,9 +69,9 @@ func (r *Router) failFast(at account.OwnerLocation) error {
 
 // giveUp returns the response for a request that reached no owner. If lost is true, an attempt may have run. Otherwise
 // a retry is safe.
-func (r *Router) giveUp(q *call.Call, lost bool, reason string) call.Answer {
+func (r *Router) giveUp(q *call.Request, lost bool, reason string) call.Response {
 	if lost {
-		return q.Refuse(codes.OutcomeUnknown, "The session's owner was lost - outcome unknown: "+reason)
+		return q.Reject(codes.OutcomeUnknown, "The session's owner was lost - outcome unknown: "+reason)
 	}
-	return q.Refuse(codes.OwnerUnavailable, "No owner for this session yet: "+reason)
+	return q.Reject(codes.OwnerUnavailable, "No owner for this session yet: "+reason)
 }

@@ -68,7 +68,7 @@ func (r *Router) chats() chats.Log {
 	return nil
 }
 
-func typesOf(q *call.Call) sse.Types {
+func typesOf(q *call.Request) sse.Types {
 	var names []string
 	for _, a := range q.Args {
 		if a.Name == "types" {
@@ -79,13 +79,13 @@ func typesOf(q *call.Call) sse.Types {
 }
 
 // events serves GET /events: the events of one account from its owner, or those of all accounts from the store.
-func (r *Router) events(ctx context.Context, q *call.Call) call.Answer {
+func (r *Router) events(ctx context.Context, q *call.Request) call.Response {
 	types := typesOf(q)
 	if name := account.UnknownEvent(types); name != "" {
-		return q.Refuse(codes.InvalidRequest, fmt.Sprintf(`types: there is no %q, only "*", %s`, name, strings.Join(account.EventNames, ", ")))
+		return q.Reject(codes.InvalidRequest, fmt.Sprintf(`types: there is no %q, only "*", %s`, name, strings.Join(account.EventNames, ", ")))
 	}
-	if !q.May(keys.Control) && !withoutSecrets(q, types) {
-		return q.RefuseScope(keys.Control, "API key lacks the scope control, for "+account.EventPasskey)
+	if !q.HasScope(keys.Control) && !withoutSecrets(q, types) {
+		return q.RejectScope(keys.Control, "API key lacks the scope control, for "+account.EventPasskey)
 	}
 	if q.Cliente == 0 {
 		return r.allEvents(ctx, q)
@@ -95,7 +95,7 @@ func (r *Router) events(ctx context.Context, q *call.Call) call.Answer {
 
 // withoutSecrets removes passkey events from the request of a caller who may not pair accounts, as GET /passkey would
 // reject that caller. It returns false if the request names them explicitly.
-func withoutSecrets(q *call.Call, types sse.Types) bool {
+func withoutSecrets(q *call.Request, types sse.Types) bool {
 	if slices.Contains(types, account.EventPasskey) {
 		return false
 	}
@@ -108,35 +108,35 @@ func withoutSecrets(q *call.Call, types sse.Types) bool {
 }
 
 // allEvents streams the events of all accounts from the store, starting after the client's last event.
-func (r *Router) allEvents(ctx context.Context, q *call.Call) call.Answer {
+func (r *Router) allEvents(ctx context.Context, q *call.Request) call.Response {
 	log := r.cfg.Events()
 	if log == nil {
-		return q.Refuse(codes.NotReady)
+		return q.Reject(codes.NotReady)
 	}
-	ctx, cancel := context.WithTimeout(ctx, r.cfg.Limits.Look)
+	ctx, cancel := context.WithTimeout(ctx, r.cfg.Limits.RequestTimeout)
 	defer cancel()
 	since, now, err := log.Kept(ctx)
 	if err != nil {
-		return q.Refuse(codes.StoreUnavailable)
+		return q.Reject(codes.StoreUnavailable)
 	}
 	id, latest := q.Arg(call.LastEvent), now
 	if id != "" {
 		if latest, err = sse.ParseCursor(id); err != nil {
-			return q.Refuse(codes.InvalidRequest, "Last-Event-ID is "+err.Error())
+			return q.Reject(codes.InvalidRequest, "Last-Event-ID is "+err.Error())
 		}
 		if latest.Before(since) || latest.Add(-sse.Overlap).After(now) { // a cursor in the future would skip events
-			return q.Refuse(codes.EventsExpired)
+			return q.Reject(codes.EventsExpired)
 		}
 	}
 	return streamOf(r.streamMetrics.Tail(log, latest, id != "", typesOf(q)))
 }
 
-func streamOf(source sse.Source) call.Answer {
-	return call.Answer{Status: http.StatusOK, Type: eventStream, Stream: call.Stream(source)}
+func streamOf(source sse.Source) call.Response {
+	return call.Response{Status: http.StatusOK, Type: eventStream, Stream: call.Stream(source)}
 }
 
 // openStream streams the events of an account that this node owns, starting after the client's last event.
-func (r *Router) openStream(ctx context.Context, q *call.Call, _ account.Session) call.Answer {
+func (r *Router) openStream(ctx context.Context, q *call.Request, _ account.Session) call.Response {
 	log := r.cfg.Events()
 	if log == nil {
 		return call.NotStarted(errStarting.Error())
@@ -153,7 +153,7 @@ func (r *Router) openStream(ctx context.Context, q *call.Call, _ account.Session
 	if id := q.Arg(call.LastEvent); id != "" {
 		var epoch ownership.Token
 		if after, epoch, err = sse.ParseID(id); err != nil || after < 0 {
-			return q.Refuse(codes.InvalidRequest, "Last-Event-ID is no id of a stream of this cliente")
+			return q.Reject(codes.InvalidRequest, "Last-Event-ID is no id of a stream of this cliente")
 		}
 		expired, err := log.Expired(ctx, q.Cliente)
 		if err != nil {
@@ -164,7 +164,7 @@ func (r *Router) openStream(ctx context.Context, q *call.Call, _ account.Session
 			return call.NotStarted(err.Error())
 		}
 		if after < expired || !continues {
-			return q.Refuse(codes.EventsExpired)
+			return q.Reject(codes.EventsExpired)
 		}
 	}
 	return streamOf(r.streamMetrics.Follow(feed, after, typesOf(q)))
@@ -174,12 +174,12 @@ const eventStream = "text/event-stream"
 
 // maxPeerStreams returns the limit on concurrent event streams from other nodes, and on those to other nodes. Each
 // takes a connection, and some connections must remain for other requests.
-func (r *Router) maxPeerStreams() int64 { return max(int64(r.cfg.Limits.Peer)*3/4, 1) }
+func (r *Router) maxPeerStreams() int64 { return max(int64(r.cfg.Limits.MaxPeerConns)*3/4, 1) }
 
 const tooManyStreams = "Too many streams of events between nodes - retry, or ask the owner's node"
 
 // forwardStream requests an event stream from another node.
-func (r *Router) forwardStream(q *call.Call, address string) (a call.Answer, err error) {
+func (r *Router) forwardStream(q *call.Request, address string) (a call.Response, err error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	end := sync.OnceFunc(func() {
 		cancel()
@@ -187,12 +187,12 @@ func (r *Router) forwardStream(q *call.Call, address string) (a call.Answer, err
 	})
 	if r.streamsIn.Add(1) > r.maxPeerStreams() {
 		end()
-		a = q.Refuse(codes.ServerBusy, tooManyStreams)
+		a = q.Reject(codes.ServerBusy, tooManyStreams)
 		a.Owner = r.cfg.Node
 		return a, nil
 	}
 	timer := time.AfterFunc(time.Until(q.Deadline), end)
-	resp, err := r.peerClient.Follow(address, q.Request(time.Until(q.Deadline)-r.cfg.Limits.Reserve).WithContext(ctx))
+	resp, err := r.peerClient.Follow(address, q.HTTPRequest(time.Until(q.Deadline)-r.cfg.Limits.Reserve).WithContext(ctx))
 	if !timer.Stop() && !errors.Is(err, peer.ErrUnsent) {
 		if err == nil {
 			_ = resp.Body.Close()
@@ -202,14 +202,14 @@ func (r *Router) forwardStream(q *call.Call, address string) (a call.Answer, err
 	if err != nil {
 		end()
 		if errors.Is(err, peer.ErrUnsupported) {
-			return call.Answer{Status: http.StatusNotFound}, nil
+			return call.Response{Status: http.StatusNotFound}, nil
 		}
 		return a, err
 	}
 	if a = call.FromResponse(resp); a.Status != http.StatusOK {
 		defer end()
 		defer resp.Body.Close()
-		a.Body, err = io.ReadAll(io.LimitReader(resp.Body, int64(r.cfg.Limits.Header)))
+		a.Body, err = io.ReadAll(io.LimitReader(resp.Body, int64(r.cfg.Limits.MaxHeader)))
 		return a, err
 	}
 	a.Type, a.Stream = eventStream, relayStream(resp.Body, end)
@@ -250,11 +250,11 @@ func relayStream(from io.ReadCloser, end context.CancelFunc) call.Stream {
 func (r *Router) serveExchange(w http.ResponseWriter, request *http.Request) {
 	attached, limit := call.IsAttached(request), r.cfg.Limits.timeout
 	if attached {
-		limit = func(*call.Action) time.Duration { return r.cfg.Limits.File }
+		limit = func(*call.Action) time.Duration { return r.cfg.Limits.FileTimeout }
 	}
 	q, ok := r.table.FromRequest(request, limit)
 	if probe, _ := r.table.Find([]byte(request.Method), []byte(request.URL.Path)); !ok && probe != nil && probe.Scope == 0 {
-		a := r.serve(&call.Call{Action: probe, Deadline: time.Now().Add(r.cfg.Limits.timeout(probe))})
+		a := r.serve(&call.Request{Action: probe, Deadline: time.Now().Add(r.cfg.Limits.timeout(probe))})
 		_ = a.WriteTo(w) // fails only if the peer has disconnected
 		return
 	}
@@ -262,19 +262,19 @@ func (r *Router) serveExchange(w http.ResponseWriter, request *http.Request) {
 		http.NotFound(w, request)
 		return
 	}
-	isStream := q.Action.Is&call.Long != 0
+	isStream := q.Action.Flags&call.Streaming != 0
 	if isStream {
 		r.streamsOut.Add(1)
 		defer r.streamsOut.Add(-1)
 	}
-	var a call.Answer
+	var a call.Response
 	done, rejected := r.readForwarded(w, request, q, attached)
 	defer done()
 	switch {
 	case rejected != nil:
 		a = *rejected
 	case isStream && r.streamsOut.Load() > r.maxPeerStreams():
-		a = q.Refuse(codes.ServerBusy, tooManyStreams)
+		a = q.Reject(codes.ServerBusy, tooManyStreams)
 		a.Owner = r.cfg.Node
 	default:
 		a = r.serveNode(q)

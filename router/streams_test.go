@@ -64,12 +64,12 @@ func (f *fakeEvents) Events(_ context.Context, after int64, limit int) ([]accoun
 	return slices.Clone(f.rows[after:min(int(after)+limit, len(f.rows))]), nil
 }
 
-func (f *fakeEvents) Tail(_ context.Context, after account.Position, _ int) (list []account.Placed, err error) {
+func (f *fakeEvents) Tail(_ context.Context, after account.Position, _ int) (list []account.PositionedEvent, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, e := range f.rows {
 		if e.StoredAt.After(after.Time) {
-			list = append(list, account.Placed{Position: account.Position{Time: e.StoredAt, Cliente: 51, Sequence: e.Sequence}, Event: e})
+			list = append(list, account.PositionedEvent{Position: account.Position{Time: e.StoredAt, Cliente: 51, Sequence: e.Sequence}, Event: e})
 		}
 	}
 	return list, nil
@@ -87,7 +87,7 @@ func (f *fakeEvents) Kept(context.Context) (since, latest time.Time, err error) 
 	return time.Now().Add(-time.Hour), time.Now(), nil
 }
 
-func (f *fakeEvents) Sent(_ context.Context, _ ownership.Cliente, id string) (account.Ack, time.Time, bool, error) {
+func (f *fakeEvents) DeliveryState(_ context.Context, _ ownership.Cliente, id string) (account.Ack, time.Time, bool, error) {
 	ack, ok := f.sent[id]
 	return ack, time.Unix(1, 0), ok, nil
 }
@@ -223,7 +223,7 @@ func TestEventStreamRejectsBadRequests(t *testing.T) {
 // Event streams can't use all connections between two nodes. Both ends enforce that.
 func TestEventStreamsBetweenNodesAreLimited(t *testing.T) {
 	t.Parallel()
-	few := func(c *Config) { c.Limits.Peer = 4 }
+	few := func(c *Config) { c.Limits.MaxPeerConns = 4 }
 	for _, row := range []struct{ owner, other func(*Config) }{{few, nil}, {nil, few}} {
 		second := startOwner(t, row.owner)
 		second.fixture.events.own(t)
@@ -275,13 +275,13 @@ func TestRevokingAKeyEndsItsStreams(t *testing.T) {
 			t.Errorf("%v: %d %s", headers, got.code, got.body)
 		}
 	}
-	other, err := keys.MakeFor(set.Path(), keys.Grant{Name: "screen", All: true, Scopes: keys.Read})
+	other, err := keys.CreateWith(set.Path(), keys.Grant{Name: "screen", All: true, Scopes: keys.Read})
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	var follow sync.WaitGroup
-	follow.Go(func() { set.Follow(ctx, time.Millisecond, second.log) })
+	follow.Go(func() { set.Watch(ctx, time.Millisecond, second.log) })
 	defer follow.Wait()
 	defer cancel()
 	stays := listen(t, second.public, cliente, "X-API-Key: "+all)

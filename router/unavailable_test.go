@@ -16,14 +16,14 @@ import (
 func TestRequestsFailFastIfTheNodeDoesNotStart(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		why := errors.New("etcd is out of reach")
-		r := &Router{cfg: Config{Operator: &fixture{ready: why}, Limits: Limits{Start: time.Second}}}
+		r := &Router{cfg: Config{Operator: &fixture{ready: why}, Limits: Limits{StartWait: time.Second}}}
 		r.setStarting()
 		d := r.directory()
-		if err := d.InVain(); err != nil {
+		if err := d.FailFast(); err != nil {
 			t.Errorf("right after startup: got %v, want nil", err)
 		}
 		time.Sleep(time.Second)
-		if err := d.InVain(); !errors.Is(err, why) {
+		if err := d.FailFast(); !errors.Is(err, why) {
 			t.Errorf("got %v", err)
 		}
 		changed := d.Changed()
@@ -78,7 +78,7 @@ func TestUnavailableErrorIsReturnedImmediately(t *testing.T) {
 func TestRequestsFailFastIfTheOwnerIsUnreachable(t *testing.T) {
 	t.Parallel()
 	r := start(t, ownedBy(reservedAddress(t)), func(c *Config) {
-		c.Limits.Unreachable, c.Limits.Answer, c.Limits.Look = time.Second, never, never
+		c.Limits.Unreachable, c.Limits.SendTimeout, c.Limits.RequestTimeout = time.Second, never, never
 	})
 	for _, call := range []struct{ method, path, body string }{{"GET", "/status", ""}, {"POST", "/send", body}, {"GET", "/qr-code", ""}} {
 		got := fetch(t, call.method, "http://"+r.public+call.path, call.body, cliente)

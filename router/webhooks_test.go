@@ -19,7 +19,7 @@ import (
 type fakeWebhooks struct {
 	mu   sync.Mutex // guards the fields below
 	all  []account.Webhook
-	from account.From
+	from account.StartPoint
 	err  error
 }
 
@@ -42,7 +42,7 @@ func (s *fakeWebhooks) Get(ctx context.Context, c ownership.Cliente, id string) 
 	return s.Change(ctx, c, id, func(*account.Webhook) {})
 }
 
-func (s *fakeWebhooks) Create(_ context.Context, w account.Webhook, from account.From) (account.Webhook, error) {
+func (s *fakeWebhooks) Create(_ context.Context, w account.Webhook, from account.StartPoint) (account.Webhook, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if strings.Contains(w.URL, "127.0.0.1") {
@@ -128,7 +128,7 @@ func TestWebhookLifecycle(t *testing.T) {
 func TestFailingWebhookShowsItsState(t *testing.T) {
 	t.Parallel()
 	w := newFixture()
-	w.all = []account.Webhook{{ID: "wh_1", Cliente: 51, FailingSince: time.UnixMilli(1767530096000), LastAnswer: "it answered 404", Waiting: 7,
+	w.all = []account.Webhook{{ID: "wh_1", Cliente: 51, FailingSince: time.UnixMilli(1767530096000), LastError: "it answered 404", Waiting: 7,
 		Dead: 2}}
 	base := "http://" + start(t, w, nil).public + "/webhooks"
 	want := `"failing_since":"2026-01-04T12:34:56.000Z","last_answer":"it answered 404","waiting":7,"dead":2}`

@@ -18,7 +18,7 @@ func TestWireNumbersNeverChange(t *testing.T) {
 	lines := strings.Split(strings.TrimSpace(string(golden)), "\n")
 	table := start(t, newFixture(), nil).table
 	for n := range 256 {
-		a := table.Numbered(uint8(n))
+		a := table.ByNumber(uint8(n))
 		got := fmt.Sprint(n, " retired")
 		if a != nil {
 			got = strings.TrimSpace(fmt.Sprintf("%d %s %s", n, a.Name, a.Route))

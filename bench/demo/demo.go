@@ -141,7 +141,7 @@ func (d *demo) runStep(ctx context.Context, s step) error {
 // keepRunning prints the cluster's addresses and waits for Ctrl-C.
 func (d *demo) keepRunning(ctx context.Context) {
 	d.report.line("\nup until Ctrl-C:")
-	d.cluster.Show(d.o.Out)
+	d.cluster.PrintAddresses(d.o.Out)
 	a := d.exampleAccount()
 	d.report.line("    try:  curl -H 'X-Cliente-Id: %s' %s/status\n", a.cliente, d.runningURL())
 	<-ctx.Done()

@@ -109,7 +109,7 @@ func (d *demo) waitFailover(ctx context.Context, f *figures, survivors *cluster.
 	for i, a := range owned {
 		wg.Go(func() {
 			var s cluster.Status
-			s, errs[i] = survivors.WaitBack(ctx, a.cliente, dead)
+			s, errs[i] = survivors.WaitFailover(ctx, a.cliente, dead)
 			took[i], owners[i] = time.Since(killed), s.Owner
 		})
 	}

@@ -39,7 +39,7 @@ func (d *demo) start(ctx context.Context, f *figures) error {
 	if d.webhook, err = receiver.Start(0); err != nil {
 		return err
 	}
-	if _, err = c.Client().Deliver(ctx, 0, cluster.Webhook{Events: []string{"message"}}, d.webhook); err != nil {
+	if _, err = c.Client().AddReceiver(ctx, 0, cluster.Webhook{Events: []string{"message"}}, d.webhook); err != nil {
 		return err
 	}
 	_, err = c.Emulator.AddPhone(ctx, friend, "Ana")

@@ -21,7 +21,7 @@ func (d *demo) sendSpreadsheet(ctx context.Context, f *figures) error {
 		return err
 	}
 	request := upload.Request{Cliente: d.exampleAccount().cliente, Key: "spreadsheet", Body: body}
-	id, err := upload.NewCaller(0).Send(ctx, request, d.runningURL())
+	id, err := upload.NewClient(0).Send(ctx, request, d.runningURL())
 	if err != nil {
 		return err
 	}

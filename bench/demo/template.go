@@ -21,7 +21,7 @@ const (
 // receiveTemplate has a phone send a business template with a PDF. It checks the text that the webhook gets, and downloads the file.
 func (d *demo) receiveTemplate(ctx context.Context, f *figures) error {
 	a := d.exampleAccount()
-	id, err := d.cluster.Emulator.Write(ctx, friend, phone.Writing{
+	id, err := d.cluster.Emulator.Write(ctx, friend, phone.SendRequest{
 		To: a.number, Raw: []byte(billTemplate),
 		Files: map[string]phone.Attachment{"bill": {Data: []byte(billPDF), Mimetype: "application/pdf", Filename: "bill.pdf"}},
 	})

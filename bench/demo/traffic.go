@@ -104,7 +104,7 @@ func (d *demo) waitWebhook(ctx context.Context, message string) (time.Time, erro
 
 // checkReferee checks the referee's counts, the phone and the webhook for violations during the whole run.
 func (d *demo) checkReferee(ctx context.Context, f *figures) error {
-	stats, err := d.cluster.Clean(ctx)
+	stats, err := d.cluster.CheckReferee(ctx)
 	if err != nil {
 		return err
 	}
@@ -123,7 +123,7 @@ func (d *demo) checkReferee(ctx context.Context, f *figures) error {
 	}
 	f.add("the phone shows %s, none twice", count(len(onPhone.Copies), "message"))
 	found := d.webhook.Findings()
-	if wrong := slices.Concat(found.Forged, found.Disordered, found.Doubled); len(wrong) > 0 {
+	if wrong := slices.Concat(found.Forged, found.OutOfOrder, found.Duplicated); len(wrong) > 0 {
 		return fmt.Errorf("the webhook was called with a bad signature, out of order, or twice for one message: %s", strings.Join(wrong, "; "))
 	}
 	f.add("the webhook has %s, signed and in order; repeated under their IDs, and dropped: %d",

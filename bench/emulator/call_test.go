@@ -22,7 +22,7 @@ func TestCallsAreRejectedAndEnded(t *testing.T) {
 	ctl := control.Dial("http://" + e.Addr())
 	defer ctl.Close()
 	c, other := pair(t, e, ana), pair(t, e, ana)
-	placed, err := ctl.Call(t.Context(), beto, phone.Calling{To: ana, Video: true})
+	placed, err := ctl.Call(t.Context(), beto, phone.CallRequest{To: ana, Video: true})
 	if err != nil || placed.State != "ringing" {
 		t.Fatal(placed, err)
 	}
@@ -41,7 +41,7 @@ func TestCallsAreRejectedAndEnded(t *testing.T) {
 	if err != nil || len(calls) != 1 || calls[0].State != "rejected" || calls[0].By != c.Store.ID.String() {
 		t.Fatalf("%+v %v", calls, err)
 	}
-	if _, err := ctl.HangUp(t.Context(), beto, phone.Calling{ID: placed.ID}); !errors.Is(err, server.ErrConflict) {
+	if _, err := ctl.HangUp(t.Context(), beto, phone.CallRequest{ID: placed.ID}); !errors.Is(err, server.ErrConflict) {
 		t.Fatal(err)
 	}
 
@@ -50,10 +50,10 @@ func TestCallsAreRejectedAndEnded(t *testing.T) {
 	c.disconnect()
 	testwait.Eventually(t, "the device to disconnect", func() bool { return !e.Devices()[0].Connected })
 	c.clearEvents()
-	if placed, err = ctl.Call(t.Context(), beto, phone.Calling{To: ana}); err != nil {
+	if placed, err = ctl.Call(t.Context(), beto, phone.CallRequest{To: ana}); err != nil {
 		t.Fatal(err)
 	}
-	if placed, err = ctl.HangUp(t.Context(), beto, phone.Calling{ID: placed.ID, Reason: "timeout"}); err != nil || placed.State != "ended" {
+	if placed, err = ctl.HangUp(t.Context(), beto, phone.CallRequest{ID: placed.ID, Reason: "timeout"}); err != nil || placed.State != "ended" {
 		t.Fatal(placed, err)
 	}
 	c.connect()
@@ -72,7 +72,7 @@ func TestWebCallerIgnoresRejection(t *testing.T) {
 	c := pair(t, e, ana)
 	ring := func(seconds int) string {
 		t.Helper()
-		placed, err := e.Call(beto, phone.Calling{To: ana, Web: true, Seconds: seconds})
+		placed, err := e.Call(beto, phone.CallRequest{To: ana, Web: true, Seconds: seconds})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -89,7 +89,7 @@ func TestWebCallerIgnoresRejection(t *testing.T) {
 	testwait.Eventually(t, "the rejection to arrive", func() bool {
 		return slices.ContainsFunc(e.Events(0), func(e referee.Event) bool { return e.Kind == referee.KindCall && e.Detail == "reject" })
 	})
-	if call, err := e.PickUp(ana, phone.Calling{ID: accepted}); err != nil || call.State != "accepted" {
+	if call, err := e.PickUp(ana, phone.CallRequest{ID: accepted}); err != nil || call.State != "accepted" {
 		t.Fatal(call, err)
 	}
 	await(c, func(e *events.CallTerminate) bool { return e.CallID == accepted && e.Reason == "accepted_elsewhere" })
@@ -107,7 +107,7 @@ func TestGroupCallSendsOfferNotice(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	placed, err := e.Call(beto, phone.Calling{To: group, Video: true})
+	placed, err := e.Call(beto, phone.CallRequest{To: group, Video: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -115,7 +115,7 @@ func TestGroupCallSendsOfferNotice(t *testing.T) {
 	if notice.GroupJID.String() != group || notice.Media != "video" || notice.CallCreator != lidJID(beto) {
 		t.Errorf("%+v", notice)
 	}
-	if _, err := e.HangUp(beto, phone.Calling{ID: placed.ID}); err != nil {
+	if _, err := e.HangUp(beto, phone.CallRequest{ID: placed.ID}); err != nil {
 		t.Fatal(err)
 	}
 	await(c, func(e *events.CallTerminate) bool { return e.CallID == placed.ID && e.GroupJID.String() == group })

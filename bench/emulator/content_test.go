@@ -100,13 +100,13 @@ func TestSingleMemberGroup(t *testing.T) {
 		t.Fatal(err)
 	}
 	g, _ := types.ParseJID(name)
-	if _, err := e.Write(ana, phone.Writing{To: name, Text: "nadie"}); !errors.Is(err, server.ErrConflict) {
+	if _, err := e.Write(ana, phone.SendRequest{To: name, Text: "nadie"}); !errors.Is(err, server.ErrConflict) {
 		t.Fatal(err)
 	}
 	c := pair(t, e, ana)
 	id := sendMessage(t, c, g, textMessage("para mí"))
 	awaitSentCopy(t, e, ana, id, func(m phone.SentCopy) bool { return m.To == name && m.Text == "para mí" })
-	if id, err = e.Write(ana, phone.Writing{To: name, Text: "del teléfono"}); err != nil {
+	if id, err = e.Write(ana, phone.SendRequest{To: name, Text: "del teléfono"}); err != nil {
 		t.Fatal(err)
 	}
 	if m := awaitID(c, id); !m.Info.IsFromMe || m.Message.GetConversation() != "del teléfono" {

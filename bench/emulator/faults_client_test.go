@@ -119,7 +119,7 @@ func TestStreamErrorFaultAtLogin(t *testing.T) {
 	x := reopened(t, e, c)
 	x.connect()
 	await[*events.Connected](x, nil)
-	if s := e.Stats(); s.Overlaps+s.Conflicts != 0 || s.MostLogins10s < 2 {
+	if s := e.Stats(); s.Overlaps+s.Conflicts != 0 || s.MaxLogins10s < 2 {
 		t.Fatalf("%+v", s)
 	}
 }

@@ -40,7 +40,7 @@ func groupNodes(names ...string) (nodes []node) {
 // and whatsmeow treats them as empty.
 func TestGroupListsAreTruncated(t *testing.T) {
 	t.Parallel()
-	e := start(t, Options{Groups: server.GroupLists{Members: 5}})
+	e := start(t, Options{Groups: server.GroupListLimits{MaxMembers: 5}})
 	addPhones(t, e, ana, beto, caro)
 	c := pair(t, e, ana)
 	var groups []string

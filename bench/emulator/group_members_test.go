@@ -58,8 +58,8 @@ func TestAddingMembersReportsErrorPerPerson(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro, dora)
 	a := pair(t, e, ana)
-	for number, policy := range map[string]server.GroupRefusal{beto: {Code: 403}, caro: {Code: 408}, dora: {LeftOut: true}} {
-		if err := e.RefuseGroups(number, policy); err != nil {
+	for number, policy := range map[string]server.GroupAddPolicy{beto: {Code: 403}, caro: {Code: 408}, dora: {LeftOut: true}} {
+		if err := e.SetGroupAddPolicy(number, policy); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -101,7 +101,7 @@ func TestGroupInvitation(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto, caro)
 	a, c := pair(t, e, ana), pair(t, e, caro)
-	if err := e.RefuseGroups(beto, server.GroupRefusal{Code: 403}); err != nil {
+	if err := e.SetGroupAddPolicy(beto, server.GroupAddPolicy{Code: 403}); err != nil {
 		t.Fatal(err)
 	}
 	created, err := a.CreateGroup(t.Context(), whatsmeow.ReqCreateGroup{Name: "con invitación", Participants: []types.JID{userJID(beto)}})

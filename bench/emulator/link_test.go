@@ -20,8 +20,8 @@ import (
 )
 
 // linkRequest returns the request to link a device.
-func linkRequest(d *store.Device, number string, oneTime []*keys.PreKey) server.Linking {
-	l := server.Linking{
+func linkRequest(d *store.Device, number string, oneTime []*keys.PreKey) server.LinkRequest {
+	l := server.LinkRequest{
 		Number: number, Name: "linked", Registration: d.RegistrationID, Noise: d.NoiseKey.Pub[:], Identity: d.IdentityKey.Pub[:],
 		SignedKey: d.SignedPreKey.Pub[:], Signature: d.SignedPreKey.Signature[:],
 	}
@@ -32,7 +32,7 @@ func linkRequest(d *store.Device, number string, oneTime []*keys.PreKey) server.
 }
 
 // storeLink saves what pairing would have stored in the device.
-func storeLink(t *testing.T, d *store.Device, linked server.Linked) {
+func storeLink(t *testing.T, d *store.Device, linked server.LinkResult) {
 	t.Helper()
 	identity := &waAdv.ADVSignedDeviceIdentity{}
 	jid, err1 := types.ParseJID(linked.Device)
@@ -55,7 +55,7 @@ func TestDeviceLinkedWithoutPairingSendsAndReceives(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, friend)
 	device := openStore(t, "").NewDevice()
-	linked, err := e.Link([]server.Linking{linkRequest(device, number, nil)})
+	linked, err := e.Link([]server.LinkRequest{linkRequest(device, number, nil)})
 	if err != nil || len(linked) != 1 || linked[0].Device != number+":1@s.whatsapp.net" {
 		t.Fatal(linked, err)
 	}
@@ -89,11 +89,11 @@ func TestLinkThroughControlAPI(t *testing.T) {
 	other := linkRequest(container.NewDevice(), "5491100000001", nil)
 	bad := linkRequest(container.NewDevice(), "5491100000002", nil)
 	bad.Signature = make([]byte, 64)
-	linked, err := ctl.Link(t.Context(), []server.Linking{good, other})
+	linked, err := ctl.Link(t.Context(), []server.LinkRequest{good, other})
 	if err != nil || len(linked) != 2 || linked[1].Device != "5491100000001:2@s.whatsapp.net" || len(linked[1].Identity) == 0 {
 		t.Errorf("%+v, %v", linked, err)
 	}
-	if _, err := ctl.Link(t.Context(), []server.Linking{bad}); !errors.Is(err, server.ErrBadInput) {
+	if _, err := ctl.Link(t.Context(), []server.LinkRequest{bad}); !errors.Is(err, server.ErrBadInput) {
 		t.Errorf("invalid signature: got %v, want ErrBadInput", err)
 	}
 	if devices := e.Devices(); len(devices) != 2 {

@@ -26,7 +26,7 @@ func TestLinkedDevicesReceivePhonesMessages(t *testing.T) {
 	g, _ := types.ParseJID(group)
 	c := pair(t, e, ana)
 	for to, chat := range map[string]types.JID{beto: lidJID(beto), group: g, ana: lidJID(ana)} {
-		id, err := e.Write(ana, phone.Writing{To: to, Text: "del teléfono"})
+		id, err := e.Write(ana, phone.SendRequest{To: to, Text: "del teléfono"})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -60,17 +60,17 @@ func TestLinkedDevicesDecryptPhonesChanges(t *testing.T) {
 		}
 		return id
 	}
-	own := must(e.Write(ana, phone.Writing{To: beto, Text: "hola"}))
+	own := must(e.Write(ana, phone.SendRequest{To: beto, Text: "hola"}))
 	awaitID(c, own)
-	edit := awaitID(c, must(e.Edit(ana, phone.Writing{ID: own, Text: "chau", Encrypted: true})))
+	edit := awaitID(c, must(e.Edit(ana, phone.SendRequest{ID: own, Text: "chau", Encrypted: true})))
 	plain, err := c.DecryptSecretEncryptedMessage(t.Context(), edit)
 	if err != nil || plain.GetProtocolMessage().GetEditedMessage().GetConversation() != "chau" {
 		t.Fatal(plain, err)
 	}
 	options := []string{"sí", "no"}
-	poll := must(e.Write(beto, phone.Writing{To: ana, Type: "poll", Poll: &phone.Poll{Name: "¿vamos?", Options: options, Selectable: 1}}))
+	poll := must(e.Write(beto, phone.SendRequest{To: ana, Type: "poll", Poll: &phone.Poll{Name: "¿vamos?", Options: options, Selectable: 1}}))
 	awaitID(c, poll)
-	vote, err := c.DecryptPollVote(t.Context(), awaitID(c, must(e.Vote(ana, phone.Writing{ID: poll, Options: options[:1]}))))
+	vote, err := c.DecryptPollVote(t.Context(), awaitID(c, must(e.Vote(ana, phone.SendRequest{ID: poll, Options: options[:1]}))))
 	if err != nil || !reflect.DeepEqual(vote.GetSelectedOptions(), whatsmeow.HashPollOptions(options[:1])) {
 		t.Fatal(vote, err)
 	}
@@ -103,18 +103,18 @@ func TestMissedEventsArriveInOrder(t *testing.T) {
 		return id
 	}
 	for range 3 {
-		first := expect(e.Write(beto, phone.Writing{To: ana, Text: "uno"}))
-		expect(e.React(beto, phone.Writing{ID: first, Emoji: "👍"}))
-		expect(read, e.Read(beto, phone.Reading{IDs: []string{read}}))
-		expect(e.Write(ana, phone.Writing{To: beto, Text: "del teléfono"}))
+		first := expect(e.Write(beto, phone.SendRequest{To: ana, Text: "uno"}))
+		expect(e.React(beto, phone.SendRequest{ID: first, Emoji: "👍"}))
+		expect(read, e.Read(beto, phone.ReadRequest{IDs: []string{read}}))
+		expect(e.Write(ana, phone.SendRequest{To: beto, Text: "del teléfono"}))
 		subject := "asunto " + first
 		_, err = e.ChangeGroup(group, server.GroupChange{Subject: &subject})
 		expect(subject, err)
-		expect(e.Write(beto, phone.Writing{To: group, Text: "a todos"}))
-		call, err := e.Call(beto, phone.Calling{To: ana})
+		expect(e.Write(beto, phone.SendRequest{To: group, Text: "a todos"}))
+		call, err := e.Call(beto, phone.CallRequest{To: ana})
 		expect(call.ID, err)
-		expect(e.Edit(beto, phone.Writing{ID: first, Text: "dos", Encrypted: true}))
-		expect(e.Revoke(beto, phone.Writing{ID: first}))
+		expect(e.Edit(beto, phone.SendRequest{ID: first, Text: "dos", Encrypted: true}))
+		expect(e.Revoke(beto, phone.SendRequest{ID: first}))
 	}
 	c.connect()
 	awaitID(c, want[len(want)-1])

@@ -24,7 +24,7 @@ func TestPhonesSendEachMediaType(t *testing.T) {
 		"image": thumbnail(t), "video": random(5 << 20), "gif": random(10), "video_note": random(10), "audio": random(10),
 		"voice": voiceNote(), "document": random(10), "sticker": sticker(512, 9_000),
 	} {
-		w := phone.Writing{To: ana, Type: kind, File: &phone.Attachment{Data: data}}
+		w := phone.SendRequest{To: ana, Type: kind, File: &phone.Attachment{Data: data}}
 		if kind == "document" {
 			w.Caption, w.File.Filename = "mirá", "a.pdf"
 		}
@@ -54,7 +54,7 @@ func TestPhonesSendEachMediaType(t *testing.T) {
 			t.Errorf("%s: %+v, %+v", kind, m, m.File)
 		}
 	}
-	_, err := ctl.Write(t.Context(), beto, phone.Writing{To: ana, Type: "image"})
+	_, err := ctl.Write(t.Context(), beto, phone.SendRequest{To: ana, Type: "image"})
 	if err == nil || !strings.Contains(err.Error(), "file is missing") {
 		t.Error(err)
 	}
@@ -66,7 +66,7 @@ func TestPhonesSendMisleadingFileMetadata(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
-	id, err := e.Write(beto, phone.Writing{To: ana, Type: "document", File: &phone.Attachment{
+	id, err := e.Write(beto, phone.SendRequest{To: ana, Type: "document", File: &phone.Attachment{
 		Data: []byte("hola"), Filename: "../x\"\r\nSet-Cookie: a=b", Mimetype: "text/html", URL: "https://127.0.0.1:1/x", Size: 1 << 40,
 	}})
 	if err != nil {
@@ -88,7 +88,7 @@ func TestPhonesSendAlbums(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
-	id, err := e.Write(beto, phone.Writing{To: ana, Type: "album", Items: []phone.Writing{
+	id, err := e.Write(beto, phone.SendRequest{To: ana, Type: "album", Items: []phone.SendRequest{
 		{Type: "image", File: &phone.Attachment{Data: thumbnail(t)}, Caption: "uno"}, {Type: "video", File: &phone.Attachment{Data: random(9)}},
 	}})
 	if err != nil {
@@ -107,7 +107,7 @@ func TestPhonesSendAlbums(t *testing.T) {
 			t.Errorf("%+v, %+v", m, m.File)
 		}
 	}
-	if _, err := e.Write(beto, phone.Writing{To: ana, Type: "album", Items: []phone.Writing{{Type: "text", Text: "x"}}}); err == nil {
+	if _, err := e.Write(beto, phone.SendRequest{To: ana, Type: "album", Items: []phone.SendRequest{{Type: "text", Text: "x"}}}); err == nil {
 		t.Error("an album of texts was accepted")
 	}
 }
@@ -123,7 +123,7 @@ func TestViewOnceStaysOnPhones(t *testing.T) {
 	}
 	c := pair(t, e, ana)
 	for _, to := range []string{ana, group} {
-		id, err := e.Write(beto, phone.Writing{To: to, Type: "image", ViewOnce: true, File: &phone.Attachment{Data: thumbnail(t)}})
+		id, err := e.Write(beto, phone.SendRequest{To: to, Type: "image", ViewOnce: true, File: &phone.Attachment{Data: thumbnail(t)}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -134,7 +134,7 @@ func TestViewOnceStaysOnPhones(t *testing.T) {
 		if m := awaitInbox(t, e, ana, id, nil); !m.ViewOnce || m.File == nil || m.File.Problem != "" {
 			t.Errorf("%+v, %+v", m, m.File)
 		}
-		if _, err := e.Write(beto, phone.Writing{To: to, Text: "y después"}); err != nil {
+		if _, err := e.Write(beto, phone.SendRequest{To: to, Text: "y después"}); err != nil {
 			t.Fatal(err)
 		}
 		await(c, func(m *events.Message) bool { return m.Message.GetConversation() == "y después" })

@@ -90,7 +90,7 @@ func TestPolls(t *testing.T) {
 	for chat, to := range map[string]types.JID{ana: lidJID(beto), group: g} {
 		for _, selectable := range []int{1, 2} {
 			question := phone.Poll{Name: "¿vamos?", Options: options, Selectable: selectable}
-			id, err := e.Write(beto, phone.Writing{To: chat, Type: "poll", Poll: &question})
+			id, err := e.Write(beto, phone.SendRequest{To: chat, Type: "poll", Poll: &question})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -107,7 +107,7 @@ func TestPolls(t *testing.T) {
 		}
 		id := sendMessage(t, c, to, c.BuildPollCreation("¿y vos?", options, 1))
 		awaitInbox(t, e, beto, id, nil)
-		voted, err := e.Vote(beto, phone.Writing{ID: id, Options: options[1:2]})
+		voted, err := e.Vote(beto, phone.SendRequest{ID: id, Options: options[1:2]})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -119,7 +119,7 @@ func TestPolls(t *testing.T) {
 		awaitSentCopy(t, e, ana, id, func(m phone.SentCopy) bool {
 			return m.Poll != nil && reflect.DeepEqual(m.Poll.Votes, []phone.Vote{{From: beto, Options: options[1:2]}})
 		})
-		if _, err := e.Vote(beto, phone.Writing{ID: id, Options: []string{"otra"}}); err == nil {
+		if _, err := e.Vote(beto, phone.SendRequest{ID: id, Options: []string{"otra"}}); err == nil {
 			t.Fatal("a vote for an unknown option was accepted")
 		}
 	}
@@ -136,7 +136,7 @@ func TestPhonesSendEncryptedEdits(t *testing.T) {
 		t.Fatal(err)
 	}
 	awaitID(c, id)
-	edit, err := e.Edit(beto, phone.Writing{ID: id, Text: "chau", Encrypted: true})
+	edit, err := e.Edit(beto, phone.SendRequest{ID: id, Text: "chau", Encrypted: true})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -41,22 +41,22 @@ func TestPhonesReactEditAndRevoke(t *testing.T) {
 		return id
 	}
 	for _, chat := range []string{ana, group} {
-		own := must(e.Write(beto, phone.Writing{To: chat, Text: "hola", ID: "CHOSEN-" + chat[:5]}))
+		own := must(e.Write(beto, phone.SendRequest{To: chat, Text: "hola", ID: "CHOSEN-" + chat[:5]}))
 		if m := awaitID(c, own); m.Message.GetConversation() != "hola" || m.Info.IsGroup != (chat == group) {
 			t.Fatalf("%+v", m.Info)
 		}
-		edit := awaitID(c, must(e.Edit(beto, phone.Writing{ID: own, Text: "chau"})))
+		edit := awaitID(c, must(e.Edit(beto, phone.SendRequest{ID: own, Text: "chau"})))
 		changed := edit.Message.GetProtocolMessage()
 		if !edit.IsEdit || edit.Info.Edit != types.EditAttributeMessageEdit || changed.GetKey().GetID() != own ||
 			changed.GetEditedMessage().GetConversation() != "chau" {
 			t.Fatalf("%+v", edit)
 		}
-		revoked := awaitID(c, must(e.Revoke(beto, phone.Writing{ID: own}))).Message.GetProtocolMessage()
+		revoked := awaitID(c, must(e.Revoke(beto, phone.SendRequest{ID: own}))).Message.GetProtocolMessage()
 		if revoked.GetType() != waE2E.ProtocolMessage_REVOKE || revoked.GetKey().GetID() != own || !revoked.GetKey().GetFromMe() {
 			t.Fatalf("%+v", revoked)
 		}
 		for _, emoji := range []string{"👍", ""} {
-			reaction := awaitID(c, must(e.React(beto, phone.Writing{ID: own, Emoji: emoji}))).Message.GetReactionMessage()
+			reaction := awaitID(c, must(e.React(beto, phone.SendRequest{ID: own, Emoji: emoji}))).Message.GetReactionMessage()
 			if reaction == nil || reaction.GetText() != emoji || reaction.GetKey().GetID() != own {
 				t.Fatalf("%+v", reaction)
 			}
@@ -69,7 +69,7 @@ func TestPhonesReactEditAndRevoke(t *testing.T) {
 		t.Fatal(err)
 	}
 	inboxOf(t, e, beto, 1)
-	reaction := awaitID(c, must(e.React(beto, phone.Writing{ID: sent.ID, Emoji: "❤"}))).Message.GetReactionMessage()
+	reaction := awaitID(c, must(e.React(beto, phone.SendRequest{ID: sent.ID, Emoji: "❤"}))).Message.GetReactionMessage()
 	if key := reaction.GetKey(); key.GetFromMe() {
 		t.Fatalf("%+v", key)
 	}
@@ -78,19 +78,19 @@ func TestPhonesReactEditAndRevoke(t *testing.T) {
 		t.Fatal(err)
 	}
 	inboxOf(t, e, beto, 2)
-	key := awaitID(c, must(e.React(beto, phone.Writing{ID: sent.ID, Emoji: "❤"}))).Message.GetReactionMessage().GetKey()
+	key := awaitID(c, must(e.React(beto, phone.SendRequest{ID: sent.ID, Emoji: "❤"}))).Message.GetReactionMessage().GetKey()
 	if key.GetFromMe() || key.GetParticipant() != server.LIDOf(ana)+"@lid" || key.GetRemoteJID() != group {
 		t.Fatalf("%+v", key)
 	}
 	// Only an admin can revoke another member's message.
-	if deleted := awaitID(c, must(e.Revoke(beto, phone.Writing{ID: sent.ID}))); deleted.Info.Edit != types.EditAttributeAdminRevoke {
+	if deleted := awaitID(c, must(e.Revoke(beto, phone.SendRequest{ID: sent.ID}))); deleted.Info.Edit != types.EditAttributeAdminRevoke {
 		t.Fatalf("%+v", deleted.Info)
 	}
 	for name, err := range map[string]error{
-		"edit by a non-author":         errOnly(e.Edit(beto, phone.Writing{ID: sent.ID, Text: "x"})),
-		"revocation by a non-admin":    errOnly(e.Revoke(caro, phone.Writing{ID: sent.ID})),
-		"revocation in a direct chat":  errOnly(e.Revoke(caro, phone.Writing{ID: sent.ID, To: ana})),
-		"edit with an explicit sender": errOnly(e.Edit(caro, phone.Writing{ID: sent.ID, To: group, Sender: ana, Text: "x"})),
+		"edit by a non-author":         errOnly(e.Edit(beto, phone.SendRequest{ID: sent.ID, Text: "x"})),
+		"revocation by a non-admin":    errOnly(e.Revoke(caro, phone.SendRequest{ID: sent.ID})),
+		"revocation in a direct chat":  errOnly(e.Revoke(caro, phone.SendRequest{ID: sent.ID, To: ana})),
+		"edit with an explicit sender": errOnly(e.Edit(caro, phone.SendRequest{ID: sent.ID, To: group, Sender: ana, Text: "x"})),
 	} {
 		if !errors.Is(err, server.ErrConflict) {
 			t.Errorf("%s: %v", name, err)
@@ -110,7 +110,7 @@ func TestTwoPhonesCanUseSameMessageID(t *testing.T) {
 	addPhones(t, e, ana, beto, caro)
 	c := pair(t, e, ana)
 	for _, number := range []string{beto, caro} {
-		if id, err := e.Write(number, phone.Writing{To: ana, Text: "de " + number, ID: "SAME"}); id != "SAME" || err != nil {
+		if id, err := e.Write(number, phone.SendRequest{To: ana, Text: "de " + number, ID: "SAME"}); id != "SAME" || err != nil {
 			t.Fatal(id, err)
 		}
 	}

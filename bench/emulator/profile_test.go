@@ -87,10 +87,10 @@ func TestProfileVisibility(t *testing.T) {
 	if _, err := c.GetProfilePictureInfo(short, numberJID(beto), nil); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("query without a token: got %v, want no response", err)
 	}
-	if _, err := e.Write(beto, phone.Writing{To: ana, Text: "hola"}); err != nil { // gives ana a token
+	if _, err := e.Write(beto, phone.SendRequest{To: ana, Text: "hola"}); err != nil { // gives ana a token
 		t.Fatal(err)
 	}
-	for _, contact := range e.Acquaintances(numberJID(ana)) { // as a history sync would
+	for _, contact := range e.Contacts(numberJID(ana)) { // as a history sync would
 		token := store.PrivacyToken{User: contact.LID, Token: contact.Token, Timestamp: contact.TokenAt}
 		if err := c.Store.PrivacyTokens.PutPrivacyTokens(t.Context(), token); err != nil {
 			t.Fatal(err)
@@ -165,7 +165,7 @@ func TestBlocklist(t *testing.T) {
 	})
 	write := func(text string) {
 		t.Helper()
-		if _, err := e.Write(beto, phone.Writing{To: ana, Text: text}); err != nil {
+		if _, err := e.Write(beto, phone.SendRequest{To: ana, Text: text}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -187,14 +187,14 @@ func TestAddressBookSyncsToDevices(t *testing.T) {
 	t.Parallel()
 	e := startFull(t, Options{})
 	addPhones(t, e, ana, beto, caro)
-	save := func(contacts ...phone.Saved) {
+	save := func(contacts ...phone.AddressBookEntry) {
 		t.Helper()
 		if err := e.SaveContacts(ana, contacts); err != nil {
 			t.Fatal(err)
 		}
 	}
-	save(phone.Saved{Number: beto, Name: "Beto Paz"}, phone.Saved{Number: caro, Name: "Caro"})
-	save(phone.Saved{Number: caro})
+	save(phone.AddressBookEntry{Number: beto, Name: "Beto Paz"}, phone.AddressBookEntry{Number: caro, Name: "Caro"})
+	save(phone.AddressBookEntry{Number: caro})
 	c := pair(t, e, ana)
 	name := func(number string) string {
 		t.Helper()
@@ -206,10 +206,10 @@ func TestAddressBookSyncsToDevices(t *testing.T) {
 	}
 	testwait.Eventually(t, "the address book", func() bool { return name(beto) == "Beto Paz" })
 	testwait.Eventually(t, "the initial sync to complete", func() bool { return !e.Devices()[0].Fresh })
-	save(phone.Saved{Number: beto, Name: "Beto"}, phone.Saved{Number: caro, Name: "Carolina"})
+	save(phone.AddressBookEntry{Number: beto, Name: "Beto"}, phone.AddressBookEntry{Number: caro, Name: "Carolina"})
 	testwait.Eventually(t, "the changes", func() bool { return name(beto) == "Beto" && name(caro) == "Carolina" })
-	save(phone.Saved{Number: caro})
-	save(phone.Saved{Number: beto, Name: "Alberto"}) // a client that missed a patch would reject this one
+	save(phone.AddressBookEntry{Number: caro})
+	save(phone.AddressBookEntry{Number: beto, Name: "Alberto"}) // a client that missed a patch would reject this one
 	testwait.Eventually(t, "the change after a deletion", func() bool { return name(beto) == "Alberto" })
 	if s := e.Stats(); s.Unknown != 0 {
 		t.Errorf("stats: %+v", s)

@@ -136,5 +136,5 @@ func TestMaxLoginsWithinTenSeconds(t *testing.T) {
 	c := pair(t, e, ana)
 	c.Disconnect()
 	reopened(t, e, c).connect()
-	testwait.Eventually(t, "two logins", func() bool { return e.Stats().MostLogins10s == 2 })
+	testwait.Eventually(t, "two logins", func() bool { return e.Stats().MaxLogins10s == 2 })
 }

@@ -58,7 +58,7 @@ func newRawClient(t *testing.T, e *Emulator, number string) *rawClient {
 	t.Helper()
 	d := signal.New(types.EmptyJID)
 	one, _ := d.PreKeys.GenOnePreKey(t.Context())
-	linked, err := e.Link([]server.Linking{linkRequest(d.Device, number, []*keys.PreKey{one})})
+	linked, err := e.Link([]server.LinkRequest{linkRequest(d.Device, number, []*keys.PreKey{one})})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ func TestPhonesSendAnyMessageGivenAsJSON(t *testing.T) {
 	c := pair(t, e, ana)
 	ctl := control.Dial("http://" + e.Addr())
 	defer ctl.Close()
-	write := func(w phone.Writing) string {
+	write := func(w phone.SendRequest) string {
 		t.Helper()
 		w.To = ana
 		id, err := ctl.Write(t.Context(), beto, w)
@@ -29,7 +29,7 @@ func TestPhonesSendAnyMessageGivenAsJSON(t *testing.T) {
 	}
 
 	pdf := random(1000)
-	template := write(phone.Writing{
+	template := write(phone.SendRequest{
 		Raw:   []byte(`{"templateMessage":{"hydratedTemplate":{"hydratedContentText":"Your bill","documentMessage":{"directPath":"bill"}}}}`),
 		Files: map[string]phone.Attachment{"bill": {Data: pdf, Mimetype: "application/pdf", Filename: "bill.pdf"}},
 	})
@@ -39,18 +39,18 @@ func TestPhonesSendAnyMessageGivenAsJSON(t *testing.T) {
 	}
 	checkDownload(t, c, got.GetDocumentMessage(), pdf)
 
-	newer := awaitID(c, write(phone.Writing{Raw: []byte(`{"ephemeralMessage":{"message":{}}}`), UnknownField: 9999}))
+	newer := awaitID(c, write(phone.SendRequest{Raw: []byte(`{"ephemeralMessage":{"message":{}}}`), UnknownField: 9999}))
 	if number, _, _ := protowire.ConsumeField(newer.Message.ProtoReflect().GetUnknown()); number != 9999 || !newer.IsEphemeral {
 		t.Errorf("the unknown field has the number %d in %v", number, newer.RawMessage)
 	}
 
-	encrypted := awaitID(c, write(phone.Writing{Encrypted: true,
+	encrypted := awaitID(c, write(phone.SendRequest{Encrypted: true,
 		Raw: []byte(`{"commentMessage":{"message":{"conversation":"Paid"},"targetMessageKey":{"fromMe":true,"ID":"` + template + `"}}}`)}))
 	if comment, err := c.DecryptComment(t.Context(), encrypted); err != nil || comment.GetConversation() != "Paid" {
 		t.Errorf("the comment is %v: %v", comment, err)
 	}
 
-	for name, w := range map[string]phone.Writing{
+	for name, w := range map[string]phone.SendRequest{
 		"a misspelled field":  {Raw: []byte(`{"conversatoin":"a"}`)},
 		"an unused file":      {Raw: []byte(`{"conversation":"a"}`), Files: map[string]phone.Attachment{"a": {}}},
 		"a known field":       {UnknownField: 1},

@@ -34,7 +34,7 @@ func TestReceiptsReachTheSendersDevices(t *testing.T) {
 	text := sendMessage(t, sender, to, textMessage("hola"))
 	voice := sendMessage(t, sender, to, &waE2E.Message{AudioMessage: &waE2E.AudioMessage{PTT: proto.Bool(true)}})
 	awaitInbox(t, e, beto, voice, nil)
-	if err := e.Read(beto, phone.Reading{IDs: []string{text, voice}}); err != nil {
+	if err := e.Read(beto, phone.ReadRequest{IDs: []string{text, voice}}); err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []*client{sender, other} {
@@ -48,9 +48,9 @@ func TestReceiptsReachTheSendersDevices(t *testing.T) {
 		}
 	}
 	for want, err := range map[error]error{
-		server.ErrNotFound: e.Read(beto, phone.Reading{IDs: []string{"UNKNOWN"}}),
-		server.ErrConflict: e.Read(ana, phone.Reading{IDs: []string{text}}),
-		server.ErrBadInput: e.Read(beto, phone.Reading{IDs: []string{text}, Type: "eaten"}),
+		server.ErrNotFound: e.Read(beto, phone.ReadRequest{IDs: []string{"UNKNOWN"}}),
+		server.ErrConflict: e.Read(ana, phone.ReadRequest{IDs: []string{text}}),
+		server.ErrBadInput: e.Read(beto, phone.ReadRequest{IDs: []string{text}, Type: "eaten"}),
 	} {
 		if !errors.Is(err, want) {
 			t.Errorf("%v, want %v", err, want)
@@ -75,7 +75,7 @@ func TestPhonesReadReceiptsReachLinkedDevices(t *testing.T) {
 			t.Fatal(err)
 		}
 		awaitID(c, id)
-		if err := e.Read(ana, phone.Reading{IDs: []string{id}}); err != nil {
+		if err := e.Read(ana, phone.ReadRequest{IDs: []string{id}}); err != nil {
 			t.Fatal(err)
 		}
 		read := awaitReceipt(c, ana, types.ReceiptTypeRead, id)
@@ -126,7 +126,7 @@ func TestOfflineGroupReceiptsAreMerged(t *testing.T) {
 	testwait.Eventually(t, "the device to disconnect", func() bool { return !e.Devices()[0].Connected })
 	c.clearEvents()
 	for _, number := range []string{beto, caro} {
-		if err := e.Read(number, phone.Reading{IDs: []string{id}}); err != nil {
+		if err := e.Read(number, phone.ReadRequest{IDs: []string{id}}); err != nil {
 			t.Fatal(err)
 		}
 	}

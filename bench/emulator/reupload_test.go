@@ -30,7 +30,7 @@ func TestPhonesReuploadFiles(t *testing.T) {
 	c := pair(t, e, ana)
 	plain := random(100_000)
 	for _, to := range []string{ana, group} {
-		id, err := ctl.Write(t.Context(), beto, phone.Writing{To: to, Type: "video", File: &phone.Attachment{Data: plain}})
+		id, err := ctl.Write(t.Context(), beto, phone.SendRequest{To: to, Type: "video", File: &phone.Attachment{Data: plain}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -82,38 +82,38 @@ func TestReuploadFailures(t *testing.T) {
 	ctl := control.Dial("http://" + e.Addr())
 	defer ctl.Close()
 	c := pair(t, e, ana)
-	id, err := e.Write(beto, phone.Writing{To: ana, Type: "document", File: &phone.Attachment{Data: random(10), Filename: "a"}})
+	id, err := e.Write(beto, phone.SendRequest{To: ana, Type: "document", File: &phone.Attachment{Data: random(10), Filename: "a"}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	got := await(c, func(m *events.Message) bool { return m.Info.ID == id })
 	awaitInbox(t, e, ana, id, func(m phone.Message) bool { return m.File != nil })
 	key := got.Message.GetDocumentMessage().GetMediaKey()
-	setPolicy := func(r phone.Reuploads) {
+	setPolicy := func(r phone.ReuploadPolicy) {
 		t.Helper()
-		if err := ctl.SetReuploads(t.Context(), ana, r); err != nil {
+		if err := ctl.SetReuploadPolicy(t.Context(), ana, r); err != nil {
 			t.Fatal(err)
 		}
 	}
-	setPolicy(phone.Reuploads{Code: 2})
+	setPolicy(phone.ReuploadPolicy{Code: 2})
 	if _, err := requestReupload(t, c, &got.Info, key); !errors.Is(err, whatsmeow.ErrMediaNotAvailableOnPhone) {
 		t.Errorf("code 2: %v", err)
 	}
-	setPolicy(phone.Reuploads{Code: 3})
+	setPolicy(phone.ReuploadPolicy{Code: 3})
 	if _, err := requestReupload(t, c, &got.Info, key); !errors.Is(err, whatsmeow.ErrUnknownMediaRetryError) {
 		t.Errorf("code 3: %v", err)
 	}
-	setPolicy(phone.Reuploads{ErrorWithPath: true})
+	setPolicy(phone.ReuploadPolicy{ErrorWithPath: true})
 	if resp, err := requestReupload(t, c, &got.Info, key); err != nil || resp.GetResult() != waMmsRetry.MediaRetryNotification_GENERAL_ERROR ||
 		resp.GetDirectPath() == "" {
 		t.Errorf("an error with a path: %v, %v", resp, err)
 	}
-	setPolicy(phone.Reuploads{})
+	setPolicy(phone.ReuploadPolicy{})
 	if _, err := requestReupload(t, c, &got.Info, random(32)); !errors.Is(err, whatsmeow.ErrUnknownMediaRetryError) {
 		t.Errorf("with another file's key: %v", err)
 	}
 
-	setPolicy(phone.Reuploads{Available: proto.Bool(false)})
+	setPolicy(phone.ReuploadPolicy{Available: proto.Bool(false)})
 	c.clearEvents()
 	if err := c.SendMediaRetryReceipt(t.Context(), &got.Info, key); err != nil {
 		t.Fatal(err)
@@ -128,6 +128,6 @@ func TestReuploadFailures(t *testing.T) {
 	if early {
 		t.Error("an unavailable phone responded")
 	}
-	setPolicy(phone.Reuploads{Available: proto.Bool(true)})
+	setPolicy(phone.ReuploadPolicy{Available: proto.Bool(true)})
 	await[*events.MediaRetry](c, nil)
 }

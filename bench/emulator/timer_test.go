@@ -21,7 +21,7 @@ func TestDirectChatTimer(t *testing.T) {
 	ctl := control.Dial("http://" + e.Addr())
 	defer ctl.Close()
 	c := pair(t, e, ana)
-	if err := ctl.SetTimer(t.Context(), beto, phone.Timing{To: ana, Seconds: 86_400}); err != nil {
+	if err := ctl.SetTimer(t.Context(), beto, phone.TimerRequest{To: ana, Seconds: 86_400}); err != nil {
 		t.Fatal(err)
 	}
 	set := await(c, func(m *events.Message) bool {
@@ -30,7 +30,7 @@ func TestDirectChatTimer(t *testing.T) {
 	if got := set.Message.GetProtocolMessage(); got.GetEphemeralExpiration() != 86_400 || got.GetEphemeralSettingTimestamp() == 0 {
 		t.Errorf("the setting is %v", got)
 	}
-	if _, err := ctl.Write(t.Context(), beto, phone.Writing{To: ana, Text: "hola"}); err != nil {
+	if _, err := ctl.Write(t.Context(), beto, phone.SendRequest{To: ana, Text: "hola"}); err != nil {
 		t.Fatal(err)
 	}
 	text := await(c, func(m *events.Message) bool { return m.Message.GetExtendedTextMessage() != nil })

@@ -95,7 +95,7 @@ func TestPhonesReportMessageProblems(t *testing.T) {
 	sendMessage(t, c, to, c.BuildEdit(to, id, textMessage("tres")))
 	awaitInbox(t, e, beto, id, func(m phone.Message) bool { return m.Text == "dos" && strings.Contains(m.Problem, "15m") })
 
-	if err := e.SetTimer(beto, phone.Timing{To: ana, Seconds: 86_400}); err != nil {
+	if err := e.SetTimer(beto, phone.TimerRequest{To: ana, Seconds: 86_400}); err != nil {
 		t.Fatal(err)
 	}
 	if got := awaitInbox(t, e, beto, sendMessage(t, c, to, textMessage("hola")), nil); !strings.Contains(got.Problem, "without expiration") {

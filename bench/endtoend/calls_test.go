@@ -31,7 +31,7 @@ func TestRejectedCallerGetsOneReplyAcrossFailover(t *testing.T) {
 	c := f.accounts[0]
 	ring := func() string {
 		t.Helper()
-		call, err := f.Emulator.Call(waitCtx(t), f.ana, phone.Calling{To: cluster.NumberOf(c)})
+		call, err := f.Emulator.Call(waitCtx(t), f.ana, phone.CallRequest{To: cluster.NumberOf(c)})
 		f.must(err)
 		return call.ID
 	}

@@ -20,7 +20,7 @@ func TestSurvivorStaysWithinOpenFileLimit(t *testing.T) {
 		if !strings.HasPrefix(name, "node") {
 			return cluster.Place{}, nil
 		}
-		return cluster.Files(100), nil
+		return cluster.WithFileLimit(100), nil
 	}})
 	dead, alive := f.Nodes()[0], f.Nodes()[1]
 	owned, lost := f.ownedBy(alive), f.ownedBy(dead)

@@ -20,7 +20,7 @@ func TestChatsAreReadFromEvents(t *testing.T) {
 			own, lid := cluster.NumberOf(c), server.LIDOf(f.ana)+"@lid"
 			group, err := f.Emulator.AddGroup(ctx, "friends", []string{f.ana, own})
 			f.must(err)
-			_, err = f.Emulator.Write(ctx, f.ana, phone.Writing{To: group, Text: "to all"})
+			_, err = f.Emulator.Write(ctx, f.ana, phone.SendRequest{To: group, Text: "to all"})
 			f.must(err)
 			first := f.sendInbound(c, "hola")
 			f.sendInbound(c, "¿hay alguien?")
@@ -30,8 +30,8 @@ func TestChatsAreReadFromEvents(t *testing.T) {
 				`"unread":1}],"next_cursor":null}`)
 
 			sent := f.send(f.Client(), c, "yes")
-			f.must(f.Emulator.Read(ctx, f.ana, phone.Reading{IDs: []string{sent.MessageID}}))
-			_, err = f.Emulator.Edit(ctx, f.ana, phone.Writing{To: own, ID: first, Text: "buenas"})
+			f.must(f.Emulator.Read(ctx, f.ana, phone.ReadRequest{IDs: []string{sent.MessageID}}))
+			_, err = f.Emulator.Edit(ctx, f.ana, phone.SendRequest{To: own, ID: first, Text: "buenas"})
 			f.must(err)
 			f.waitBody(c, "/chats", `"unread":0},{`)
 			for _, chat := range []string{"+" + f.ana, f.ana + "@c.us", lid} {

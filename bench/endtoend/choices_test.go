@@ -34,7 +34,7 @@ func TestChoicesSurviveFailover(t *testing.T) {
 	killed.Kill()
 	f.waitFailover(f.accounts, killed)
 
-	wantChoice := func(reply phone.Writing, option string) {
+	wantChoice := func(reply phone.SendRequest, option string) {
 		t.Helper()
 		reply.To = cluster.NumberOf(c)
 		id, err := f.Emulator.Write(waitCtx(t), f.ana, reply)
@@ -45,12 +45,12 @@ func TestChoicesSurviveFailover(t *testing.T) {
 			t.Errorf("reply %+v: got choice %v, want %q of message %s", reply, choice, option, sent.ID)
 		}
 	}
-	wantChoice(phone.Writing{Text: "2"}, "b")
-	wantChoice(phone.Writing{Text: "3"}, "")
+	wantChoice(phone.SendRequest{Text: "2"}, "b")
+	wantChoice(phone.SendRequest{Text: "3"}, "")
 	f.mustDo(node, "POST", "/send", c, object{"to": f.ana, "message": "¿Cuántos?"}, http.StatusOK, nil)
-	wantChoice(phone.Writing{Text: "2"}, "")
-	wantChoice(phone.Writing{Text: " HOY ", ReplyTo: &phone.ReplyTo{ID: sent.ID}}, "a")
-	f.must(f.Emulator.Read(waitCtx(t), f.ana, phone.Reading{IDs: []string{sent.ID}}))
+	wantChoice(phone.SendRequest{Text: "2"}, "")
+	wantChoice(phone.SendRequest{Text: " HOY ", ReplyTo: &phone.ReplyTo{ID: sent.ID}}, "a")
+	f.must(f.Emulator.Read(waitCtx(t), f.ana, phone.ReadRequest{IDs: []string{sent.ID}}))
 	f.waitEvent(c, func(e *envelope) bool {
 		return e.Event == "message.ack" && e.Payload["id"] == sent.ID && e.Payload["ack_name"] == "READ" &&
 			e.Payload["callback_data"] == "order-7"
@@ -62,7 +62,7 @@ func TestSendFileByMediaID(t *testing.T) {
 	t.Parallel()
 	f := joinShared(t, cluster.Postgres, 1)
 	c := f.accounts[0]
-	_, err := f.Emulator.Write(waitCtx(t), f.ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
+	_, err := f.Emulator.Write(waitCtx(t), f.ana, phone.SendRequest{To: cluster.NumberOf(c), Type: "document",
 		File: &phone.Attachment{Data: []byte("%PDF-1.4 hola"), Filename: "x.pdf"}})
 	f.must(err)
 	incoming := f.waitEvent(c, func(e *envelope) bool { return e.Event == "message" && e.Payload["media"] != nil })

@@ -89,7 +89,7 @@ func TestCloudAPIFiles(t *testing.T) {
 	f.mustDo(node, "POST", "/N/messages", c, object{"to": f.ana, "type": "document", "document": object{"id": uploaded.ID}},
 		http.StatusBadRequest, nil)
 
-	id, err := f.Emulator.Write(waitCtx(t), f.ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
+	id, err := f.Emulator.Write(waitCtx(t), f.ana, phone.SendRequest{To: cluster.NumberOf(c), Type: "document",
 		File: &phone.Attachment{Data: content, Filename: "c.pdf", Mimetype: "application/pdf"}})
 	f.must(err)
 	incoming := f.waitEvent(c, func(e *envelope) bool { return fmt.Sprint(e.Payload["id"]) == id })

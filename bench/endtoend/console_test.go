@@ -85,7 +85,7 @@ func TestConsoleShowsMessages(t *testing.T) {
 		return sent.Value
 	}
 	id := send(reply)
-	f.must(f.Emulator.Read(waitCtx(t), f.ana, phone.Reading{IDs: []string{id}, Type: "read"}))
+	f.must(f.Emulator.Read(waitCtx(t), f.ana, phone.ReadRequest{IDs: []string{id}, Type: "read"}))
 	b.waitText("feed", "Read")
 	f.sendInbound(c, thanks)
 	b.waitText("feed", thanks)
@@ -133,7 +133,7 @@ func TestConsoleAsksForAKey(t *testing.T) {
 	const c = ownership.Cliente(51)
 	_, err := cluster.Pair(waitCtx(t), ops, f.Emulator, c, cluster.NumberOf(c))
 	f.must(err)
-	tenant, err := ops.MakeKey(waitCtx(t), "shop", c.String(), "read")
+	tenant, err := ops.CreateKey(waitCtx(t), "shop", c.String(), "read")
 	f.must(err)
 	b := f.browse(f.Nodes()[0], "/")
 	signIn := func(key string) {

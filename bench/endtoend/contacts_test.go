@@ -29,9 +29,9 @@ func TestContactsAndPictures(t *testing.T) {
 					`,"push_name":"Ana","business_name":null}],"next_cursor":null}`
 			}
 			f.waitBody(c, "/contacts", contact("null"))
-			f.must(f.Emulator.SaveContacts(ctx, own, phone.Saved{Number: f.ana, Name: "Ana María Paz"}))
+			f.must(f.Emulator.SaveContacts(ctx, own, phone.AddressBookEntry{Number: f.ana, Name: "Ana María Paz"}))
 			f.waitBody(c, "/contacts?q=maria", contact(`"Ana María Paz"`))
-			f.must(f.Emulator.SaveContacts(ctx, own, phone.Saved{Number: f.ana}))
+			f.must(f.Emulator.SaveContacts(ctx, own, phone.AddressBookEntry{Number: f.ana}))
 			f.waitBody(c, "/contacts?q=ana", contact("null"))
 
 			picture := sampleJPEG(t)

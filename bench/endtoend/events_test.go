@@ -189,7 +189,7 @@ func TestEveryNodeReportsDeliveryStatus(t *testing.T) {
 		waitState(n, sent.MessageID, "delivered")
 		waitState(n, "3EB0", "unknown")
 	}
-	f.must(f.Emulator.Read(waitCtx(t), f.ana, phone.Reading{IDs: []string{sent.MessageID}}))
+	f.must(f.Emulator.Read(waitCtx(t), f.ana, phone.ReadRequest{IDs: []string{sent.MessageID}}))
 	for _, n := range f.Nodes() {
 		waitState(n, sent.MessageID, "read")
 	}

@@ -43,7 +43,7 @@ func TestEveryEventTypeIsDelivered(t *testing.T) {
 	anaLID, evaLID := server.LIDOf(f.ana)+"@lid", server.LIDOf(eva)+"@lid"
 	chat, group := f.ana+"@s.whatsapp.net", ""
 	now := func() string { return fmt.Sprint(time.Now().Unix()) }
-	write := func(send func(context.Context, string, phone.Writing) (string, error), content phone.Writing) func() error {
+	write := func(send func(context.Context, string, phone.SendRequest) (string, error), content phone.SendRequest) func() error {
 		return func() error { content.To = own; _, err := send(ctx, f.ana, content); return err }
 	}
 	change := func(c server.GroupChange) func() error {
@@ -74,17 +74,17 @@ func TestEveryEventTypeIsDelivered(t *testing.T) {
 		{"message", map[string]string{"id": "TEXT01", "chat": chat, "from": chat, "phone": f.ana, "lid": anaLID, "name": "Ana",
 			"is_group": "false",
 			"type":     "text", "text": "hola", "caption": "<nil>", "reply_to": "<nil>", "mentions": "[]", "media": "<nil>", "offline": "false"},
-			write(e.Write, phone.Writing{ID: "TEXT01", Text: "hola"})},
+			write(e.Write, phone.SendRequest{ID: "TEXT01", Text: "hola"})},
 		{"message.reaction", map[string]string{"phone": f.ana, "emoji": "👍", "refers_to": about},
-			write(e.React, phone.Writing{ID: "TEXT01", Emoji: "👍"})},
-		{"message.edited", map[string]string{"text": "adiós", "refers_to": about}, write(e.Edit, phone.Writing{ID: "TEXT01", Text: "adiós"})},
+			write(e.React, phone.SendRequest{ID: "TEXT01", Emoji: "👍"})},
+		{"message.edited", map[string]string{"text": "adiós", "refers_to": about}, write(e.Edit, phone.SendRequest{ID: "TEXT01", Text: "adiós"})},
 		{"message.edited", map[string]string{"text": "sealed", "refers_to": about},
-			write(e.Edit, phone.Writing{ID: "TEXT01", Text: "sealed", Encrypted: true})},
-		{"message.revoked", map[string]string{"phone": f.ana, "refers_to": about}, write(e.Revoke, phone.Writing{ID: "TEXT01"})},
+			write(e.Edit, phone.SendRequest{ID: "TEXT01", Text: "sealed", Encrypted: true})},
+		{"message.revoked", map[string]string{"phone": f.ana, "refers_to": about}, write(e.Revoke, phone.SendRequest{ID: "TEXT01"})},
 		{"message", map[string]string{"type": "poll", "poll": "map[name:? options:[a b] selectable:1]"},
-			write(e.Write, phone.Writing{ID: "POLL01", Type: "poll", Poll: &phone.Poll{Name: "?", Options: []string{"a", "b"}, Selectable: 1}})},
+			write(e.Write, phone.SendRequest{ID: "POLL01", Type: "poll", Poll: &phone.Poll{Name: "?", Options: []string{"a", "b"}, Selectable: 1}})},
 		{"poll.vote", map[string]string{"votes": "[ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb]"}, // SHA-256 of "a"
-			write(e.Vote, phone.Writing{ID: "POLL01", Options: []string{"a"}})},
+			write(e.Vote, phone.SendRequest{ID: "POLL01", Options: []string{"a"}})},
 		{"message.undecryptable", map[string]string{"id": "NOISE1", "phone": f.ana, "lid": anaLID, "text": "<nil>"}, func() error {
 			return f.sendStanza(ctx, c, "message", map[string]any{"from": "jid:" + anaLID, "id": "NOISE1", "type": "text", "t": now()},
 				`[{"tag":"enc","attrs":{"v":"2","type":"msg"},"content":"this was never encrypted by anybody"}]`)
@@ -95,14 +95,14 @@ func TestEveryEventTypeIsDelivered(t *testing.T) {
 			func() error { sent = f.send(f.Client(), c, "by a caller"); return nil }},
 		{"message.ack", map[string]string{"chat": chat, "phone": f.ana, "lid": anaLID, "ack": "2", "ack_name": "DEVICE"}, nil},
 		{"message.ack", map[string]string{"ack": "3", "ack_name": "READ"},
-			func() error { return e.Read(ctx, f.ana, phone.Reading{IDs: []string{sent.MessageID}}) }},
+			func() error { return e.Read(ctx, f.ana, phone.ReadRequest{IDs: []string{sent.MessageID}}) }},
 		{"call.received", map[string]string{"chat": chat, "phone": f.ana, "lid": anaLID, "video": "true", "offline": "false"},
-			func() error { _, err := e.Call(ctx, f.ana, phone.Calling{To: own, Video: true}); return err }},
+			func() error { _, err := e.Call(ctx, f.ana, phone.CallRequest{To: own, Video: true}); return err }},
 		{"call.ended", map[string]string{"chat": chat, "phone": f.ana, "lid": anaLID, "video": "true", "missed": "true", "reason": "missed"},
 			func() error {
 				calls, err := e.Calls(ctx, f.ana)
 				if err == nil {
-					_, err = e.HangUp(ctx, f.ana, phone.Calling{ID: calls[0].ID})
+					_, err = e.HangUp(ctx, f.ana, phone.CallRequest{ID: calls[0].ID})
 				}
 				return err
 			}},

@@ -93,7 +93,7 @@ func (f *fixture) waitFailover(accounts []ownership.Cliente, former *cluster.Nod
 	var g errgroup.Group
 	for _, c := range accounts {
 		g.Go(func() error {
-			_, err := client.WaitBack(ctx, c, former.Name())
+			_, err := client.WaitFailover(ctx, c, former.Name())
 			return err
 		})
 	}
@@ -150,7 +150,7 @@ func (f *fixture) waitAcked(c ownership.Cliente, id string) {
 // recipients, and exactly the number of overlapping sockets that the test has forced.
 func (f *fixture) wantNoViolations(overlaps int64) {
 	f.t.Helper()
-	stats, err := f.Clean(waitCtx(f.t))
+	stats, err := f.CheckReferee(waitCtx(f.t))
 	if stats.Overlaps == overlaps && stats.RatchetForks == 0 && stats.Undecryptable == 0 && stats.Empty == 0 {
 		f.t.Logf("referee: %d logins, %d messages, %d resent with the same ID, %d gaps, %d overlaps",
 			stats.Logins, stats.Messages, stats.Duplicates, stats.RatchetGaps, stats.Overlaps)

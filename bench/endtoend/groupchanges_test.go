@@ -20,7 +20,7 @@ func TestGroupCommands(t *testing.T) {
 	n := f.nonOwner(c)
 	ctx := testCtx(t)
 	eva, leo := f.addPhone("Eva"), f.addPhone("Leo")
-	f.must(f.Emulator.RefuseGroups(ctx, eva, server.GroupRefusal{Code: 403}))
+	f.must(f.Emulator.SetGroupAddPolicy(ctx, eva, server.GroupAddPolicy{Code: 403}))
 	type results []struct {
 		Phone, Reason string
 		OK            bool

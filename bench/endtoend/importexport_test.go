@@ -98,7 +98,7 @@ func TestImportExportRoundTrip(t *testing.T) {
 			})
 			c.chat("here", here)
 
-			f.must(f.Client().Order(waitCtx(t), "POST", "/session/stop", ownership.Cliente(51)))
+			f.must(f.Client().Command(waitCtx(t), "POST", "/session/stop", ownership.Cliente(51)))
 			c.write("on the way back")
 			testwait.Eventually(t, "the export to succeed", func() bool {
 				out, err := exec.CommandContext(waitCtx(t), filepath.Join(built.Dir(t), "session-manager"),
@@ -148,7 +148,7 @@ func TestAccountStopsWhenKeptSourceConnects(t *testing.T) {
 		return err == nil && s.State == "NOT_INITIALIZED"
 	})
 	g.stop(51)
-	f.must(f.Client().Order(waitCtx(t), "POST", "/session/start", 51))
+	f.must(f.Client().Command(waitCtx(t), "POST", "/session/start", 51))
 	_, err = f.Client().WaitReady(waitCtx(t), 51)
 	f.must(err)
 	f.send(f.Client(), 51, "back again")

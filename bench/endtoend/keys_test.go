@@ -30,7 +30,7 @@ func TestKeyIsRevokedEverywhere(t *testing.T) {
 				defer e.Resume()
 			}
 		}
-		key, err := ops.MakeKey(waitCtx(t), "shop", "51", "read")
+		key, err := ops.CreateKey(waitCtx(t), "shop", "51", "read")
 		f.must(err)
 		var streams sync.WaitGroup
 		var ended [3]time.Time
@@ -41,7 +41,7 @@ func TestKeyIsRevokedEverywhere(t *testing.T) {
 			if _, err := tenant.Status(waitCtx(t), 52); !hasStatus(err, http.StatusForbidden) {
 				t.Errorf("%s, another account: got %v, want 403", n.Name(), err)
 			}
-			if err := tenant.Order(waitCtx(t), "POST", "/session/stop", cliente); !hasStatus(err, http.StatusForbidden) {
+			if err := tenant.Command(waitCtx(t), "POST", "/session/stop", cliente); !hasStatus(err, http.StatusForbidden) {
 				t.Errorf("%s, a command: got %v, want 403", n.Name(), err)
 			}
 			request, err := http.NewRequestWithContext(waitCtx(t), "GET", n.URL()+"/events", nil)
@@ -57,7 +57,7 @@ func TestKeyIsRevokedEverywhere(t *testing.T) {
 			})
 		}
 		start := time.Now()
-		f.must(ops.Order(waitCtx(t), "DELETE", "/keys/shop", 0))
+		f.must(ops.Command(waitCtx(t), "DELETE", "/keys/shop", 0))
 		for _, n := range f.Nodes() {
 			tenant := n.Client()
 			tenant.APIKey = key
@@ -78,6 +78,6 @@ func TestKeyIsRevokedEverywhere(t *testing.T) {
 }
 
 func hasStatus(err error, status int) bool {
-	apiErr, ok := err.(*cluster.Refusal)
+	apiErr, ok := err.(*cluster.APIError)
 	return ok && apiErr.Status == status
 }

@@ -9,7 +9,7 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-var built = testbin.Programs{Further: []string{baseline.Program}, Cleanup: closeClusters}
+var built = testbin.Programs{Extra: []string{baseline.Program}, Cleanup: closeClusters}
 
 func TestMain(m *testing.M) {
 	// whatsmeow ends this goroutine only after a minute.

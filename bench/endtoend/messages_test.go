@@ -46,14 +46,14 @@ func TestSendEveryMessageType(t *testing.T) {
 				})
 			poll := send("POST", "/send", object{"to": f.ana, "type": "poll", "poll": object{"name": "When?", "options": []string{"now", "later"}}})
 			f.waitInbox(poll, func(m *phone.Message) bool { return m.Poll != nil })
-			_, err := f.Emulator.Vote(waitCtx(t), f.ana, phone.Writing{To: cluster.NumberOf(c), ID: poll, Options: []string{"now"}})
+			_, err := f.Emulator.Vote(waitCtx(t), f.ana, phone.SendRequest{To: cluster.NumberOf(c), ID: poll, Options: []string{"now"}})
 			f.must(err)
 			f.waitEvent(c, func(e *envelope) bool {
 				votes, _ := e.Payload["votes"].([]any)
 				return e.Event == "poll.vote" && len(votes) == 1
 			})
 
-			incoming, err := f.Emulator.Write(waitCtx(t), f.ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
+			incoming, err := f.Emulator.Write(waitCtx(t), f.ana, phone.SendRequest{To: cluster.NumberOf(c), Type: "document",
 				File: &phone.Attachment{Data: []byte("%PDF-1.4 adiós"), Filename: "../x.pdf"}})
 			f.must(err)
 			f.waitAcked(c, incoming)

@@ -79,7 +79,7 @@ func TestNodeReplacesSingleProcessBehindNGINX(t *testing.T) {
 	dir := t.TempDir()
 	var addrs [2]string
 	for i := range addrs {
-		port, err := ports.Keep(ports.Loopback)
+		port, err := ports.Reserve(ports.Loopback)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -184,7 +184,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 // requestMessageRoutes requests the routes that refer to an existing message, contact or call.
 func (f *fixture) requestMessageRoutes(n *cluster.Node, c ownership.Cliente) {
 	f.t.Helper()
-	received, err := f.Emulator.Write(waitCtx(f.t), f.ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
+	received, err := f.Emulator.Write(waitCtx(f.t), f.ana, phone.SendRequest{To: cluster.NumberOf(c), Type: "document",
 		File: &phone.Attachment{Data: []byte(samplePDF), Filename: "x.pdf"}})
 	f.must(err)
 	f.waitAcked(c, received)
@@ -198,7 +198,7 @@ func (f *fixture) requestMessageRoutes(n *cluster.Node, c ownership.Cliente) {
 	f.mustDo(n, "GET", "/lids", c, nil, 200, nil)
 	f.mustDo(n, "GET", "/lids/"+server.LIDOf(f.ana), c, nil, 200, nil)
 
-	call, err := f.Emulator.Call(waitCtx(f.t), f.ana, phone.Calling{To: cluster.NumberOf(c)})
+	call, err := f.Emulator.Call(waitCtx(f.t), f.ana, phone.CallRequest{To: cluster.NumberOf(c)})
 	f.must(err)
 	f.waitCallEvents(c, 1)
 	f.mustDo(n, "POST", "/calls/"+call.ID+"/reject", c, nil, 204, nil)

@@ -30,7 +30,7 @@ func TestReceivedFiles(t *testing.T) {
 	}))
 	t.Cleanup(senderServer.Close)
 	content := bytes.Repeat([]byte("0123456789abcdef"), 5<<16) // 5 MiB, above the limit for other responses from WhatsApp
-	id, err := f.Emulator.Write(waitCtx(t), f.ana, phone.Writing{To: cluster.NumberOf(c), Type: "document", File: &phone.Attachment{
+	id, err := f.Emulator.Write(waitCtx(t), f.ana, phone.SendRequest{To: cluster.NumberOf(c), Type: "document", File: &phone.Attachment{
 		Data: content, URL: senderServer.URL + "/file", Filename: "../../x\"\r\nSet-Cookie: a=b", Mimetype: "text/html", Size: 3,
 	}})
 	f.must(err)
@@ -99,19 +99,19 @@ func TestReceivedFiles(t *testing.T) {
 	}
 	dropMedia()
 	number := cluster.NumberOf(c)
-	f.must(f.Emulator.SetReuploads(waitCtx(t), number, phone.Reuploads{Available: proto.Bool(false)}))
+	f.must(f.Emulator.SetReuploadPolicy(waitCtx(t), number, phone.ReuploadPolicy{Available: proto.Bool(false)}))
 	var wg sync.WaitGroup
 	for i := range 10 {
 		wg.Go(func() { get(f.Nodes()[i%2], http.StatusOK) })
 	}
 	testwait.Eventually(t, "the reupload request", func() bool { return reuploadRequests() > 0 })
-	f.must(f.Emulator.SetReuploads(waitCtx(t), number, phone.Reuploads{}))
+	f.must(f.Emulator.SetReuploadPolicy(waitCtx(t), number, phone.ReuploadPolicy{}))
 	wg.Wait()
 	if n := reuploadRequests(); n != 1 {
 		t.Errorf("ten concurrent downloads caused %d reupload requests, want 1", n)
 	}
 
-	f.must(f.Client().Order(waitCtx(t), "POST", "/session/logout", c))
+	f.must(f.Client().Command(waitCtx(t), "POST", "/session/logout", c))
 	for _, n := range f.Nodes() {
 		get(n, http.StatusOK)
 	}

@@ -28,7 +28,7 @@ func TestRevokingHealthyNodesLeaseCausesNoOverlap(t *testing.T) {
 		if !ok {
 			t.Fatalf("round %d: %s is not a member", round, victim.Name())
 		}
-		f.must(client.Accuse(ctx, m, "a test"))
+		f.must(client.RevokePeerLease(ctx, m, "a test"))
 		start := time.Now()
 		f.must(testkit.Await(ctx, "a new lease for "+victim.Name(), func(ctx context.Context) (bool, string, error) {
 			now, ok, err := client.Member(ctx, victim.Name())

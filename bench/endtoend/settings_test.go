@@ -46,7 +46,7 @@ func TestEachAccountHasItsProxy(t *testing.T) {
 	other := f.accounts[0]
 	const c = ownership.Cliente(81)
 	n := f.Nodes()[0]
-	port, err := ports.Keep(ports.Loopback) // reserves the port while the proxy is down
+	port, err := ports.Reserve(ports.Loopback) // reserves the port while the proxy is down
 	f.must(err)
 	t.Cleanup(port.Close)
 	first, second := startProxy(t, ""), startProxy(t, port.Address())
@@ -112,11 +112,11 @@ func TestOwnerAppliesSettings(t *testing.T) {
 	f.patchSettings(n, c, settings{"reject_calls": true, "mark_read": true, "send_pace_ms": longPace.Milliseconds()})
 	f.patchSettings(n, waiter, settings{"reject_calls": true, "send_pace_ms": shortPace.Milliseconds()})
 
-	call, err := f.Emulator.Call(waitCtx(t), f.ana, phone.Calling{To: cluster.NumberOf(c)})
+	call, err := f.Emulator.Call(waitCtx(t), f.ana, phone.CallRequest{To: cluster.NumberOf(c)})
 	f.must(err)
-	waiterCall, err := f.Emulator.Call(waitCtx(t), f.ana, phone.Calling{To: cluster.NumberOf(waiter)})
+	waiterCall, err := f.Emulator.Call(waitCtx(t), f.ana, phone.CallRequest{To: cluster.NumberOf(waiter)})
 	f.must(err)
-	ignored, err := f.Emulator.Call(waitCtx(t), f.ana, phone.Calling{To: cluster.NumberOf(other)})
+	ignored, err := f.Emulator.Call(waitCtx(t), f.ana, phone.CallRequest{To: cluster.NumberOf(other)})
 	f.must(err)
 	testwait.Eventually(t, "the calls to be rejected", func() bool {
 		calls, err := f.Emulator.Calls(waitCtx(t), f.ana)

@@ -28,7 +28,7 @@ func TestStoreOutageLosesNoMessage(t *testing.T) {
 	}
 	for _, c := range f.accounts {
 		_, err := f.Client().Send(waitCtx(t), c, f.message(c, "during"))
-		var apiErr *cluster.Refusal
+		var apiErr *cluster.APIError
 		if !errors.As(err, &apiErr) || apiErr.Status != http.StatusServiceUnavailable {
 			t.Errorf("send while the store is down: got %v, want 503", err)
 		}

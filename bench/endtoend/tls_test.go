@@ -126,7 +126,7 @@ func TestNodeWithMismatchedPeerTLSGetsNoAccounts(t *testing.T) {
 	cert, key := filepath.Join(t.TempDir(), "cert"), filepath.Join(t.TempDir(), "key")
 	a.Issue(cert, key, time.Hour)
 	files := []string{"--peer-tls-cert-file", cert, "--peer-tls-key-file", key, "--peer-tls-ca-file", a.File}
-	odd.Add(files...)
+	odd.SetExtraArgs(files...)
 	if err := odd.Start(withTimeout(t, time.Second)); err == nil {
 		t.Fatal("the node reported that it is ready")
 	}
@@ -154,7 +154,7 @@ func TestNodeWithMismatchedPeerTLSGetsNoAccounts(t *testing.T) {
 	}
 	_, err := odd.Terminate(waitCtx(t))
 	f.must(err)
-	odd.Add(append(files, "--peer-tls", "accept")...)
+	odd.SetExtraArgs(append(files, "--peer-tls", "accept")...)
 	f.must(odd.Start(waitCtx(t)))
 	f.send(odd.Client(), f.accounts[0], "by a node that fits")
 	f.wantNoViolations(0)

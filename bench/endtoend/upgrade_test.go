@@ -112,7 +112,7 @@ func upgradeUnderLoad(t *testing.T, previous, current string) {
 			if _, err := n.Terminate(ctx); err != nil {
 				t.Fatal(err)
 			}
-			n.Use(program)
+			n.SetProgram(program)
 			f.must(n.Start(ctx))
 			for _, cliente := range f.accounts {
 				_, err := f.Client().WaitReady(ctx, cliente)
@@ -153,7 +153,7 @@ func runInSequence(t *testing.T, store string, programs ...string) {
 			if _, err := n.Terminate(ctx); err != nil {
 				t.Fatal(err)
 			}
-			n.Use(program)
+			n.SetProgram(program)
 			f.must(n.Start(ctx))
 			_, err := f.Client().WaitReady(ctx, cliente)
 			f.must(err)

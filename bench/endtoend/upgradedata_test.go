@@ -21,7 +21,7 @@ import (
 func upgradeWithStoredData(t *testing.T, store, previous, current string) {
 	f := startClusterWith(t, 1, cluster.Options{Nodes: 1, Embedded: true, Store: store, NodeArgs: []string{cluster.FilesPrivate}}, previous)
 	c, node := f.accounts[0], f.Nodes()[0]
-	received, err := f.Emulator.Write(waitCtx(t), f.ana, phone.Writing{To: cluster.NumberOf(c), Type: "document",
+	received, err := f.Emulator.Write(waitCtx(t), f.ana, phone.SendRequest{To: cluster.NumberOf(c), Type: "document",
 		File: &phone.Attachment{Data: []byte(samplePDF), Filename: "x.pdf"}})
 	f.must(err)
 	f.waitAcked(c, received)
@@ -31,7 +31,7 @@ func upgradeWithStoredData(t *testing.T, store, previous, current string) {
 		if round > 0 {
 			_, err := node.Terminate(waitCtx(t))
 			f.must(err)
-			node.Use(program)
+			node.SetProgram(program)
 			f.must(node.Start(waitCtx(t)))
 			_, err = f.Client().WaitReady(waitCtx(t), c)
 			f.must(err)
@@ -47,7 +47,7 @@ func upgradeWithStoredData(t *testing.T, store, previous, current string) {
 		if got := f.mustDo(node, "GET", "/messages/"+received+"/media", c, nil, http.StatusOK, nil); got != samplePDF {
 			t.Errorf("round %d: got the received file %q, want %q", round, got, samplePDF)
 		}
-		vote, err := f.Emulator.Vote(waitCtx(t), f.ana, phone.Writing{To: cluster.NumberOf(c), ID: ids["poll"], Options: []string{"a"}})
+		vote, err := f.Emulator.Vote(waitCtx(t), f.ana, phone.SendRequest{To: cluster.NumberOf(c), ID: ids["poll"], Options: []string{"a"}})
 		f.must(err)
 		f.waitEvent(c, func(e *envelope) bool { return e.Event == "poll.vote" && e.Payload["id"] == vote })
 	}
@@ -91,7 +91,7 @@ func (f *fixture) keyedRequests(received string) []keyedRequest {
 
 	// Eva's privacy settings don't let anyone add her to a group, so she gets an invitation message.
 	eva := f.addPhone("Eva")
-	f.must(f.Emulator.RefuseGroups(waitCtx(f.t), eva, server.GroupRefusal{Code: 403}))
+	f.must(f.Emulator.SetGroupAddPolicy(waitCtx(f.t), eva, server.GroupAddPolicy{Code: 403}))
 	group, err := f.Client().CreateGroup(waitCtx(f.t), c, "Order 1", "first-group", f.ana)
 	f.must(err)
 

@@ -25,7 +25,7 @@ func (f *fixture) withWebhook() *webhookFixture {
 	r, err := receiver.Start(1)
 	f.must(err)
 	f.t.Cleanup(r.Close)
-	_, err = f.Client().Deliver(waitCtx(f.t), 0, cluster.Webhook{Events: []string{"message"}}, r)
+	_, err = f.Client().AddReceiver(waitCtx(f.t), 0, cluster.Webhook{Events: []string{"message"}}, r)
 	f.must(err)
 	return &webhookFixture{f, r, make(map[ownership.Cliente][]string)}
 }
@@ -60,7 +60,7 @@ func (h *webhookFixture) waitDelivered() {
 			h.t.Errorf("account %s: got %v, want %v", c, ids, want)
 		}
 	}
-	if findings := h.Findings(); len(findings.Forged)+len(findings.Disordered)+len(findings.Doubled) > 0 {
+	if findings := h.Findings(); len(findings.Forged)+len(findings.OutOfOrder)+len(findings.Duplicated) > 0 {
 		h.t.Errorf("invalid deliveries: %+v", findings)
 	}
 }

@@ -148,7 +148,7 @@ func TestRejectingEndpoints(t *testing.T) {
 
 // A node that reaches neither etcd nor the store loses its accounts.
 func TestCutFromEtcdAndStore(t *testing.T) {
-	if harness.Inside() {
+	if harness.InNamespace() {
 		r := runSlow(t, "cut-etcd-store", harness.Options{Clientes: 9, Rate: 30, For: 10 * time.Second})
 		if n := r.figure(t, "its clientes"); n < 3 || r.figure(t, "of these logged in elsewhere") != n {
 			t.Errorf("the node was not cut off: %s", r)
@@ -168,7 +168,7 @@ func runInNamespace(t *testing.T, timeout time.Duration) {
 		}
 	}
 	built.Dir(t)
-	code, err := harness.Again(t.Context(), "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout="+timeout.String())
+	code, err := harness.Reexec(t.Context(), "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout="+timeout.String())
 	if code != 0 || err != nil {
 		t.Errorf("exit code %d, %v", code, err)
 	}
@@ -176,7 +176,7 @@ func runInNamespace(t *testing.T, timeout time.Duration) {
 
 // If a single node can't reach the store or WhatsApp, the others take all its accounts. If no node can, nothing moves.
 func TestCutOffNodesLoseTheirAccounts(t *testing.T) {
-	if !harness.Inside() {
+	if !harness.InNamespace() {
 		runInNamespace(t, 15*time.Minute)
 		return
 	}

@@ -18,7 +18,7 @@ import (
 
 // ErrFailed is returned when an invariant was violated or a scenario could not be completed. The report has the
 // details.
-var ErrBroken = errors.New("an invariant was violated or a scenario could not be completed")
+var ErrFailed = errors.New("an invariant was violated or a scenario could not be completed")
 
 // Names returns the sorted names of all scenarios.
 func Names() []string { return harness.SortedKeys(scenarios) }
@@ -38,7 +38,7 @@ func Run(ctx context.Context, o harness.Options) error {
 			return fmt.Errorf("scenario %q: want %s or all", name, strings.Join(Names(), ", "))
 		}
 	}
-	if harness.Inside() {
+	if harness.InNamespace() {
 		if err := harness.PrepareNamespace(ctx); err != nil {
 			return err
 		}
@@ -54,8 +54,8 @@ func Run(ctx context.Context, o harness.Options) error {
 			return err
 		}
 	}
-	if slices.ContainsFunc(results, (*harness.Result).Broken) {
-		return ErrBroken
+	if slices.ContainsFunc(results, (*harness.Result).Failed) {
+		return ErrFailed
 	}
 	return nil
 }
@@ -96,7 +96,7 @@ func Measure(ctx context.Context, name string, o harness.Options) *harness.Resul
 	if o.Dir != "" {
 		o.Dir = filepath.Join(o.Dir, name) // nodes reject an etcd that belongs to another scenario's store
 	}
-	r := &harness.Result{Scenario: name, Begun: time.Now()}
+	r := &harness.Result{Scenario: name, Started: time.Now()}
 	err := func() error {
 		var args []string
 		if s.NodeArgs != nil {
@@ -115,7 +115,7 @@ func Measure(ctx context.Context, name string, o harness.Options) *harness.Resul
 	if err != nil {
 		r.Err = err.Error()
 	}
-	r.Took = time.Since(r.Begun).Seconds()
+	r.Took = time.Since(r.Started).Seconds()
 	return r
 }
 

@@ -45,9 +45,9 @@ func Run(ctx context.Context, o Options) (*report.Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &report.Report{Begun: time.Now(), Quick: o.Quick, Seed: o.Seed, Machine: thisMachine(), Versions: o.Versions}
+	r := &report.Report{Started: time.Now(), Quick: o.Quick, Seed: o.Seed, Machine: thisMachine(), Versions: o.Versions}
 	if r.Seed == 0 {
-		r.Seed = uint64(r.Begun.UnixNano())
+		r.Seed = uint64(r.Started.UnixNano())
 	}
 	rounds := o.Rounds
 	if rounds == 0 {
@@ -62,7 +62,7 @@ func Run(ctx context.Context, o Options) (*report.Report, error) {
 		start := time.Now()
 		err := runScenario(ctx, s, Env{BinDir: bin, Quick: o.Quick, Rounds: rounds, Seed: r.Seed, Former: o.Former, Log: o.Log,
 			Step: o.Progress.Step}, into, filepath.Join(logs, s.Name()))
-		into.Took, r.Took = time.Since(start).Seconds(), time.Since(r.Begun).Seconds()
+		into.Took, r.Took = time.Since(start).Seconds(), time.Since(r.Started).Seconds()
 		if err != nil {
 			into.Err, failed = err.Error(), fmt.Errorf("%w: the logs are in %s", ErrIncomplete, logs)
 		}

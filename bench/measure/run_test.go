@@ -97,7 +97,7 @@ func TestRun(t *testing.T) {
 func TestCanceledRunKeepsItsResults(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	o := options(t, io.Discard, fake{"one", func(ctx context.Context, _ Env, into *report.Scenario) error {
-		into.Tell("speed", "x", 2)
+		into.Record("speed", "x", 2)
 		cancel()
 		return ctx.Err()
 	}}, fake{"two", func(context.Context, Env, *report.Scenario) error {

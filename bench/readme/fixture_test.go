@@ -70,7 +70,7 @@ func newFixture(t *testing.T) *fixture {
 
 	var free []string
 	for range 2 {
-		port, err := ports.Keep(ports.Loopback)
+		port, err := ports.Reserve(ports.Loopback)
 		f.must(err)
 		t.Cleanup(port.Close)
 		free = append(free, fmt.Sprint(port.Number()))

@@ -6,6 +6,6 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-var built = testbin.Programs{Further: []string{"bench"}}
+var built = testbin.Programs{Extra: []string{"bench"}}
 
 func TestMain(m *testing.M) { built.Main(m) }

@@ -19,16 +19,16 @@ const (
 
 // Condition reports whether the awaited state is reached. If it isn't, seen describes the current state. An error ends
 // the wait, unless it is the timeout of this one poll: on a busy machine, the next poll may be faster.
-type Look func(ctx context.Context) (done bool, seen string, err error)
+type Condition func(ctx context.Context) (done bool, seen string, err error)
 
 // Await polls condition every 25 ms until it is done or fails. If ctx is done first, the error includes what and the
 // last state seen.
-func Await(ctx context.Context, what string, condition Look) error {
+func Await(ctx context.Context, what string, condition Condition) error {
 	return AwaitEvery(ctx, pollInterval, what, condition)
 }
 
 // AwaitEvery is like Await, with the given interval between polls.
-func AwaitEvery(ctx context.Context, interval time.Duration, what string, condition Look) error {
+func AwaitEvery(ctx context.Context, interval time.Duration, what string, condition Condition) error {
 	last := "nothing"
 	for {
 		pollCtx, cancel := context.WithTimeout(ctx, pollTimeout)

@@ -47,9 +47,9 @@ func (c *clusterCommand) Run(ctx context.Context, log *slog.Logger) error {
 		}
 	}
 	fmt.Println("up until Ctrl-C, then gone with all that is stored:")
-	running.Show(os.Stdout)
+	running.PrintAddresses(os.Stdout)
 	c.printExamples(os.Stdout, running.Nodes()[0].URL(), running.EmulatorURL())
-	running.Tell(ctx, os.Stdout)
+	running.ReportExits(ctx, os.Stdout)
 	return running.Close()
 }
 

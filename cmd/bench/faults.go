@@ -52,8 +52,8 @@ func (c *faultsCommand) Run(ctx context.Context) error {
 		Seed: c.Seed,
 		Many: c.Many, Size: c.Size, Form: upload.Form(c.Form), Every: c.Every, Runs: c.Runs, Busy: c.Busy,
 	}
-	if faults.NeedsNamespaces(o) && !harness.Inside() {
-		code, err := harness.Again(ctx, os.Args[1:]...)
+	if faults.NeedsNamespaces(o) && !harness.InNamespace() {
+		code, err := harness.Reexec(ctx, os.Args[1:]...)
 		if err == nil && code != 0 {
 			err = fmt.Errorf("run in a network namespace: exit code %d", code)
 		}

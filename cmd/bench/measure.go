@@ -107,7 +107,7 @@ func (c *renderCommand) Run() error {
 				return err
 			}
 		}
-		if err := r.Beside(others...); err != nil {
+		if err := r.AddRuns(others...); err != nil {
 			return err
 		}
 	}

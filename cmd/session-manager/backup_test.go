@@ -32,7 +32,7 @@ func TestBackupAndRestore(t *testing.T) {
 	used := openStore(t, data)
 	expect(2, "no node has ever used", "backup", file, "--data", data)
 	expect(2, "do that first", "accept-backup", "--yes", "--data", data)
-	if err := used.Identity.PutBirth(t.Context(), ownership.Identity{UUID: "u", Generation: 1}); err != nil {
+	if err := used.Identity.PutIdentity(t.Context(), ownership.Identity{UUID: "u", Generation: 1}); err != nil {
 		t.Fatal(err)
 	}
 	expect(0, "is a backup", "backup", file, "--data", data)
@@ -51,7 +51,7 @@ func TestBackupAndRestore(t *testing.T) {
 	}
 	st := openStore(t, restored)
 	for _, want := range []ownership.Backup{ownership.BackupMade, ownership.BackupAccepted} {
-		if b, err := st.Identity.Birth(t.Context()); err != nil || b.Copy.Backup != want {
+		if b, err := st.Identity.ReadIdentity(t.Context()); err != nil || b.Copy.Backup != want {
 			t.Errorf("got %+v, %v; want backup state %s", b, err, want)
 		}
 		expect(2, "--yes", "accept-backup", "--data", restored)

@@ -16,7 +16,7 @@ type crashWatcherCmd struct {
 // Run reads the watcher's configuration from standard input.
 func (c *crashWatcherCmd) Run(s streams) error {
 	log := (&serveCmd{LogFormat: c.LogFormat}).logger(s.err)
-	if err := crash.Wait(os.Stdin, app.OpenCourt, log); err != nil {
+	if err := crash.RunWatcher(os.Stdin, app.OpenQuarantineStore, log); err != nil {
 		log.Error("handling the crash report failed", "err", err)
 	}
 	return nil

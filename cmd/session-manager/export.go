@@ -41,7 +41,7 @@ func (c *exportCmd) Run(ctx context.Context, s streams) error {
 	defer to.Close()
 	e := &importexport.Export{Destination: to, Store: st.Exporter, Place: displayName, Run: random.String(16)}
 	return moveEach(ctx, s, clientes, func(cliente ownership.Cliente) error {
-		m, err := e.Carry(ctx, cliente)
+		m, err := e.Execute(ctx, cliente)
 		if err != nil {
 			return err
 		}

@@ -89,7 +89,7 @@ func startNodeProcess(t *testing.T, args ...string) (*os.Process, app.Addresses)
 // freeAddress reserves an unused loopback address for the test.
 func freeAddress(t *testing.T) string {
 	t.Helper()
-	port, err := ports.Keep("127.0.0.1")
+	port, err := ports.Reserve("127.0.0.1")
 	if err != nil {
 		t.Fatal(err)
 	}

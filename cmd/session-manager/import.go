@@ -84,7 +84,7 @@ func (c *importCmd) importOne(
 			a.JID, m.cliente, a.Account.Rows, from)
 		return err
 	}
-	if err := i.Carry(ctx, a); err != nil {
+	if err := i.Execute(ctx, a); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(s.out, "%s is cliente %s now. The nodes start it within seconds\n", a.JID, m.cliente)

@@ -55,7 +55,7 @@ func createGatewayDB(t *testing.T, numbers ...string) string {
 // initStore creates a store in data as a node's first start would.
 func initStore(t *testing.T, data string) {
 	t.Helper()
-	if err := openStore(t, data).Identity.PutBirth(t.Context(), ownership.Identity{UUID: "u", Generation: 1}); err != nil {
+	if err := openStore(t, data).Identity.PutIdentity(t.Context(), ownership.Identity{UUID: "u", Generation: 1}); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -149,7 +149,7 @@ func TestImportCreatesTheStoreOfANewInstallation(t *testing.T) {
 	if code != 0 || !strings.Contains(text, "is cliente 51 now") || !strings.Contains(text, "no node has used this store yet") {
 		t.Errorf("exit code %d, %s", code, text)
 	}
-	if known, err := openStore(t, data).Accounts.Known(t.Context(), 51); !known {
+	if known, err := openStore(t, data).Accounts.Exists(t.Context(), 51); !known {
 		t.Errorf("the new store lacks the account: %v", err)
 	}
 }

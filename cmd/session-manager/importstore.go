@@ -29,7 +29,7 @@ func (c *importCmd) openTarget(ctx context.Context, note func(string)) (st *stor
 		_ = st.Close()
 		_ = os.RemoveAll(temporary)
 	}
-	bootstrap, err := st.Identity.Birth(ctx)
+	bootstrap, err := st.Identity.ReadIdentity(ctx)
 	if err != nil {
 		closeStore()
 		return nil, nil, err

@@ -44,7 +44,7 @@ func (c *keysCmd) Run(ctx *kong.Context, s streams) error {
 		if err != nil {
 			return usageError{err}
 		}
-		key, err := keys.MakeFor(c.Make.File, grant)
+		key, err := keys.CreateWith(c.Make.File, grant)
 		if err != nil {
 			return err
 		}
@@ -70,7 +70,7 @@ func (c *keysCmd) Run(ctx *kong.Context, s streams) error {
 	table := tabwriter.NewWriter(s.out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "NAME\tCLIENTES\tSCOPES")
 	for _, g := range set {
-		fmt.Fprintf(table, "%s\t%s\t%s\n", g.Name, g.For(), g.Scopes)
+		fmt.Fprintf(table, "%s\t%s\t%s\n", g.Name, g.FormatClientes(), g.Scopes)
 	}
 	return table.Flush()
 }

@@ -34,7 +34,7 @@ type mediaFlags struct {
 const maxWhatsAppFileSize = 2000 << 20
 
 func (f *mediaFlags) options(allowPrivate bool) app.Media {
-	return app.Media{Dir: f.Dir, Largest: int64(f.Max), Space: int64(f.Space), Cache: int64(f.Cache), AllowPrivate: allowPrivate}
+	return app.Media{Dir: f.Dir, MaxSize: int64(f.Max), Space: int64(f.Space), Cache: int64(f.Cache), AllowPrivate: allowPrivate}
 }
 
 func (f *mediaFlags) check(*app.Options) error {

@@ -32,7 +32,7 @@ func TestSIGHUPReloadsClusterSecret(t *testing.T) {
 	var secondRemoved atomic.Bool
 	addrs := startNodeWith(t, func(o *app.Options) {
 		o.Etcd.Endpoints = []string{etcd}
-		o.Hangup = hangup
+		o.Reload = hangup
 		o.ReadSecrets = func() ([][]byte, error) {
 			c := serveCmd{ClusterSecretFile: secret, ClusterSecretAlso: second}
 			if secondRemoved.Load() {

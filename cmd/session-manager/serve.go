@@ -106,7 +106,7 @@ func (c *serveCmd) Run(ctx context.Context, s streams, unknown unknownVariables)
 	o.Log, o.Collectors = out.log, append(o.Collectors, out.metric())
 	o.Ready = func(a app.Addresses) { fmt.Fprintln(out.out, a) }
 	o.Listening = func() { notifySystemd(ctx, o.Log) }
-	o.Hangup = reloadSignals(ctx)
+	o.Reload = reloadSignals(ctx)
 	if c.ClusterSecretFile != "" {
 		o.ReadSecrets = c.readClusterSecrets
 	}
@@ -118,7 +118,7 @@ func (c *serveCmd) Run(ctx context.Context, s streams, unknown unknownVariables)
 		go releaseIdleMemory(ctx)
 	}
 	if self, err := os.Executable(); err == nil { // without a watcher, the next start handles the crash report
-		o.Judge = []string{self, "judge", "--log-format", c.LogFormat}
+		o.CrashWatcher = []string{self, "judge", "--log-format", c.LogFormat}
 	}
 	return runNode(ctx, o)
 }
@@ -295,8 +295,8 @@ func (c *serveCmd) checkLimits(*app.Options) error {
 		return fmt.Errorf("--idle-timeout: %v is less than 1s", c.IdleTimeout)
 	case !(c.RateLimit >= 0): // also true for NaN
 		return fmt.Errorf("--rate-limit: %v is not 0 or more", c.RateLimit)
-	case c.SendPace < 0 || c.SendPace > account.MostPace:
-		return fmt.Errorf("--send-pace: %v is not from 0s to %v", c.SendPace, account.MostPace)
+	case c.SendPace < 0 || c.SendPace > account.MaxSendPace:
+		return fmt.Errorf("--send-pace: %v is not from 0s to %v", c.SendPace, account.MaxSendPace)
 	}
 	return nil
 }

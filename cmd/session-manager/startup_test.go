@@ -66,7 +66,7 @@ func TestStartupWaitsForBusyResources(t *testing.T) {
 			flag, release := occupy(t, name)
 			defer release()
 			o := parseOptions(t, nodeArgs(t, flag...)...)
-			o.Patience = time.Nanosecond
+			o.StartupTimeout = time.Nanosecond
 			ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 			defer cancel()
 			var errOut bytes.Buffer

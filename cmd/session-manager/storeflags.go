@@ -54,7 +54,7 @@ func (f *storeFlags) openInitialized(ctx context.Context) (*store.Store, error) 
 	if err != nil {
 		return nil, err
 	}
-	bootstrap, err := st.Identity.Birth(ctx)
+	bootstrap, err := st.Identity.ReadIdentity(ctx)
 	if err == nil && bootstrap.Identity.UUID == "" {
 		err = usageError{errors.New("no node has ever used this store. Give the nodes' --store, or their --data; " +
 			"where a backup is to be restored, do that first")}

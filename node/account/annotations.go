@@ -7,13 +7,13 @@ import (
 )
 
 // Annotations are data that a caller attaches to a message in the event log. Recipients don't see them.
-type Remarks struct {
+type Annotations struct {
 	CallbackData string   `json:"callback_data,omitempty"` // included in each event about the message's delivery state
 	Choices      *Choices `json:"choices,omitempty"`       // the options that the message's text offers
 }
 
 // IsEmpty reports whether no annotation is set.
-func (r *Remarks) IsEmpty() bool { return r.CallbackData == "" && r.Choices == nil }
+func (r *Annotations) IsEmpty() bool { return r.CallbackData == "" && r.Choices == nil }
 
 // checkDigits is the length of the checksum that ends the ID of an annotated message.
 const checkDigits = 4

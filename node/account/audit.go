@@ -3,7 +3,7 @@ package account
 import "time"
 
 // AuditEntry records a request that changed something, and who made it.
-type Act struct {
+type AuditEntry struct {
 	ID        string    `json:"id"`
 	At        time.Time `json:"at"`
 	Key       string    `json:"key"` // the API key's name; empty if no key was required

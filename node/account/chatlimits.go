@@ -26,6 +26,6 @@ func (l ChatLimits) End(now time.Time) (end time.Time) {
 
 // Codes with which WhatsApp rejects a message that would start a chat.
 const (
-	RefusedReachout = 463 // a limit applies, or the recipient accepts no messages from strangers
-	RefusedQuota    = 475 // the quota is used up
+	RejectedReachout = 463 // a limit applies, or the recipient accepts no messages from strangers
+	RejectedQuota    = 475 // the quota is used up
 )

@@ -34,7 +34,7 @@ type (
 	// CheckNumbers looks up phone numbers and sets Contacts to the results, in the same order. Country applies to
 	// numbers without a country code, and is two capital letters or empty. It fails with ErrInvalidCountry, a
 	// *ThrottledError, a *DailyLimitError or an error of SendMessage.
-	Check struct {
+	CheckNumbers struct {
 		Numbers  []string
 		Country  string
 		Contacts []Contact
@@ -48,7 +48,7 @@ type (
 		Pairing Pairing
 	}
 	// SubmitPasskey sends WhatsApp the user's passkey signature, a WebAuthn PublicKeyCredential in JSON.
-	AnswerPasskey struct{ Credential []byte }
+	SubmitPasskey struct{ Credential []byte }
 	// ConfirmPasskey confirms that the phone shows the same pairing code.
 	ConfirmPasskey struct{}
 	// Restart restarts the session immediately.
@@ -63,7 +63,7 @@ type (
 	// Delete logs the account out and schedules the deletion of all its stored data.
 	Delete struct{ Confirmed bool }
 	// ReloadSettings makes the session read its settings from the store again.
-	ReadSettings struct{}
+	ReloadSettings struct{}
 	// Reupload asks the account's phone to upload a file that WhatsApp's media hosts no longer have at Path. It fails
 	// with ErrPhoneAway, ErrNoFile, or ErrFileGone if the phone doesn't have the file either.
 	Reupload struct {

@@ -102,7 +102,7 @@ type Typing string
 
 // The values of Typing.
 const (
-	IsTyping    Typing = "typing"
-	IsRecording Typing = "recording"
-	HasPaused   Typing = "paused"
+	TypingText      Typing = "typing"
+	TypingRecording Typing = "recording"
+	TypingPaused    Typing = "paused"
 )

@@ -11,7 +11,7 @@ const (
 )
 
 // Record is an account's stored state, which any node can read without owning the account.
-type Entry struct {
+type Record struct {
 	Cliente     int64
 	Phone       string // "+549..."; empty if the account isn't paired
 	Desired     Desired

@@ -42,7 +42,7 @@ var (
 	// ErrInvalidCountry means that the default country is not a valid country code.
 	ErrInvalidCountry = errors.New("default_country is no country: want its two letters, such as AR")
 	// ErrNoRecipientDevice means that the message couldn't be encrypted for any of the recipient's devices.
-	ErrReachedNobody = errors.New("message reached no device of the recipient")
+	ErrNoRecipientDevice = errors.New("message reached no device of the recipient")
 	// ErrNotOnWhatsApp means that the number has no WhatsApp account.
 	ErrNotOnWhatsApp = errors.New("number is not on WhatsApp")
 	// ErrLIDUnknown means that no WhatsApp account has this LID.
@@ -66,7 +66,7 @@ var (
 	// ErrNoCall means that no call with this ID is ringing.
 	ErrNoCall = errors.New("no such call rings")
 	// ErrNoResponse means that WhatsApp didn't respond to a query that the message depends on.
-	ErrNoAnswer = errors.New("WhatsApp did not answer a question that the message depends on")
+	ErrNoResponse = errors.New("WhatsApp did not answer a question that the message depends on")
 	// ErrKeyReused means that the idempotency key was already used with a different body.
 	ErrKeyReused = errors.New("idempotency key was used for another message")
 	// ErrBusy means that the account's send queue is full.
@@ -89,9 +89,9 @@ var (
 	// ErrInvalidPasskey means that a passkey response is malformed, or that WhatsApp rejected it.
 	ErrInvalidPasskey = errors.New("not an answer to WhatsApp's request for a passkey")
 	// ErrNoPasskeyPending means that WhatsApp isn't waiting for this passkey step.
-	ErrNoPasskeyAsked = errors.New("WhatsApp does not wait for a passkey, or for its confirmation")
+	ErrNoPasskeyPending = errors.New("WhatsApp does not wait for a passkey, or for its confirmation")
 	// ErrPasskeyPending means that pairing has reached a passkey step, so a new code would be useless.
-	ErrPasskeyAsked = errors.New("WhatsApp waits for a passkey, or for its confirmation")
+	ErrPasskeyPending = errors.New("WhatsApp waits for a passkey, or for its confirmation")
 	// ErrPairingInterrupted means that pairing must start over.
 	ErrPairingInterrupted = errors.New("the pairing was interrupted")
 )
@@ -105,7 +105,7 @@ var (
 	// ErrStoreUnavailable, because code handles both alike and only the message differs.
 	ErrStoreFailed error = storeFailed{}
 	// ErrValueRejected means that the database rejected a value. Nothing was written.
-	ErrValueRefused = errors.New("credential store refuses a value")
+	ErrValueRejected = errors.New("credential store refuses a value")
 	// ErrCorrupt means that the account's stored credentials cannot be read.
 	ErrCorrupt = errors.New("stored credentials are corrupt")
 )
@@ -117,14 +117,14 @@ func (storeFailed) Is(target error) bool { return target == ErrStoreUnavailable 
 
 // RejectedError is an error code that WhatsApp's server returned for a message, or for a query that the message depends
 // on. The message was not delivered.
-type Refusal struct {
+type RejectedError struct {
 	Code    int
 	Until   time.Time     // the end of the account's lock that explains the code; zero if none is known
 	Backoff time.Duration // how long WhatsApp will reject the same query; 0 if unspecified
 	What    string        // what was rejected; empty for a message
 }
 
-func (r *Refusal) Error() string {
+func (r *RejectedError) Error() string {
 	if r.Until.IsZero() {
 		return fmt.Sprintf("WhatsApp refused the %s with code %d", cmp.Or(r.What, "message"), r.Code)
 	}
@@ -132,24 +132,24 @@ func (r *Refusal) Error() string {
 }
 
 // PacedError means that a message was not sent because the account's send pace doesn't allow it yet.
-type PacedError struct{ Left time.Duration }
+type PacedError struct{ Remaining time.Duration }
 
 func (e *PacedError) Error() string {
-	return fmt.Sprintf("this account sends its next message in %v at the earliest", e.Left.Round(time.Millisecond))
+	return fmt.Sprintf("this account sends its next message in %v at the earliest", e.Remaining.Round(time.Millisecond))
 }
 
 // ThrottledError means that WhatsApp is throttling the account's number lookups. Nothing was sent.
-type ThrottledError struct{ Left time.Duration }
+type ThrottledError struct{ Remaining time.Duration }
 
 func (e *ThrottledError) Error() string {
-	return fmt.Sprintf("WhatsApp looks up no numbers for this account for %v", e.Left.Round(time.Second))
+	return fmt.Sprintf("WhatsApp looks up no numbers for this account for %v", e.Remaining.Round(time.Second))
 }
 
 // DailyLimitError means that the account has reached its daily limit of checked numbers.
-type SpentError struct{ Left time.Duration }
+type DailyLimitError struct{ Remaining time.Duration }
 
-func (e *SpentError) Error() string {
-	return fmt.Sprintf("this account has checked as many numbers as is safe in a day: no more for %v", e.Left.Round(time.Second))
+func (e *DailyLimitError) Error() string {
+	return fmt.Sprintf("this account has checked as many numbers as is safe in a day: no more for %v", e.Remaining.Round(time.Second))
 }
 
 // RestrictedError means that an account has no device, and must not be paired because it is restricted.
@@ -170,12 +170,12 @@ func (*StoppedError) Error() string { return "the account was stopped by an orde
 
 // QuarantinedError means that an account must stay offline for a while, because data that WhatsApp sent to it crashed a
 // node and would do so again.
-type RestError struct {
-	Left  time.Duration // time until the quarantine ends
-	Cause string        // description of the crash
+type QuarantinedError struct {
+	Remaining time.Duration // time until the quarantine ends
+	Cause     string        // description of the crash
 }
 
-func (e *RestError) Error() string {
+func (e *QuarantinedError) Error() string {
 	return fmt.Sprintf("what WhatsApp sent to this account crashed a node (%s): it is left alone for %v, POST /session/restart tries at once",
-		e.Cause, e.Left.Round(time.Second))
+		e.Cause, e.Remaining.Round(time.Second))
 }

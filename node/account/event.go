@@ -16,7 +16,7 @@ type Event struct {
 }
 
 // IsTransient reports whether the event is broadcast without being stored.
-func (e *Event) Passes() bool { return e.Sequence == 0 }
+func (e *Event) IsTransient() bool { return e.Sequence == 0 }
 
 // Ack is the delivery state of a message that the account sent.
 type Ack int8

@@ -10,7 +10,7 @@ const (
 	EventReaction         = "message.reaction"
 	EventEdited           = "message.edited"
 	EventRevoked          = "message.revoked"
-	Undecryptable         = "message.undecryptable"
+	EventUndecryptable    = "message.undecryptable"
 	EventVote             = "poll.vote"
 	EventStatus           = "session.status"
 	EventQR               = "session.qr"
@@ -80,7 +80,7 @@ var EventTypes = []EventType{
 		Name: EventRevoked, Wildcard: Streams | Webhooks | CloudWebhooks,
 		Description: "A message was deleted for everyone", CloudForm: "`messages` of the type `revoke`",
 	},
-	{Name: Undecryptable, Wildcard: Streams | Webhooks, Description: "A message can't be decrypted yet. Its sender is asked to resend it"},
+	{Name: EventUndecryptable, Wildcard: Streams | Webhooks, Description: "A message can't be decrypted yet. Its sender is asked to resend it"},
 	{Name: EventVote, Wildcard: Streams | Webhooks, Description: "Someone voted in a poll"},
 	{Name: EventStatus, Wildcard: Streams | Webhooks, Description: "The account has been offline for over 10 s, needs attention, or is back"},
 	{Name: EventQR, Transient: true, Wildcard: Streams, Description: "A new QR code is ready to be scanned"},

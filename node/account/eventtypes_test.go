@@ -68,8 +68,8 @@ func TestWildcardIncludesTheUsualEvents(t *testing.T) {
 	} {
 		got := [3]bool{
 			InStreamWildcard(c.name),
-			(&Webhook{Format: FormatEvent, Events: []string{"*"}}).Names(c.name),
-			(&Webhook{Format: FormatCloud, Events: []string{"*"}}).Names(c.name),
+			(&Webhook{Format: FormatEvent, Events: []string{"*"}}).Subscribes(c.name),
+			(&Webhook{Format: FormatCloud, Events: []string{"*"}}).Subscribes(c.name),
 		}
 		if want := [3]bool{c.stream, c.webhook, c.cloud}; got != want {
 			t.Errorf("%s in a stream, a webhook and a Cloud API webhook: got %v, want %v", c.name, got, want)

@@ -7,8 +7,8 @@ type Group struct {
 	ID           string // JID
 	Subject      string
 	Description  string
-	Owner        Someone // the group's creator
-	Role         Role    // the account's role; empty if it isn't a member
+	Owner        PersonID // the group's creator
+	Role         Role     // the account's role; empty if it isn't a member
 	Size         int
 	Announce     bool // only admins can write
 	Locked       bool // only admins can change the group
@@ -22,7 +22,7 @@ type Group struct {
 }
 
 // PersonID identifies a person by phone number and LID. Either is empty if the account doesn't know it.
-type Someone struct {
+type PersonID struct {
 	Phone string // digits
 	LID   string // a JID
 }
@@ -32,20 +32,20 @@ type Role string
 
 // The roles. The creator is an admin who can't be removed.
 const (
-	IsMember  Role = "member"
-	IsAdmin   Role = "admin"
-	IsCreator Role = "superadmin"
+	RoleMember  Role = "member"
+	RoleAdmin   Role = "admin"
+	RoleCreator Role = "superadmin"
 )
 
 // Member is a member of a group.
 type Member struct {
-	Someone
+	PersonID
 	Role Role
 }
 
 // MemberResult is the outcome of a membership change for one person.
 type MemberResult struct {
-	Someone
+	PersonID
 	Code   int    // WhatsApp's error code; 0 on success, or if WhatsApp's response omitted the person
 	Reason string // empty on success
 	Invite *Invite
@@ -173,6 +173,6 @@ type (
 
 // JoinRequest is a request to join a group that awaits an admin's approval.
 type JoinRequest struct {
-	Someone
+	PersonID
 	At time.Time
 }

@@ -5,7 +5,7 @@ import "time"
 // WhatsApp unlinks a device after these times, and the account must then be paired again.
 const (
 	// MaxDeviceOffline is how long a linked device may stay offline.
-	IdleLimit = 30 * 24 * time.Hour
+	MaxDeviceOffline = 30 * 24 * time.Hour
 	// MaxPhoneOffline is how long the account's phone may stay offline. Linked devices can't see whether it is online.
-	PhoneLimit = 14 * 24 * time.Hour
+	MaxPhoneOffline = 14 * 24 * time.Hour
 )

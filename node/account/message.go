@@ -15,22 +15,22 @@ type Message struct {
 
 	Invitation *Invitation `json:"Invitation,omitempty"` // omitted if nil, so that hashes stored without this field still match
 
-	ReplyTo  *Reference     `json:"ReplyTo"`
-	Mentions []string       `json:"Mentions"` // phone numbers, JIDs or MentionAll
-	Expires  *time.Duration `json:"Expires"`  // lifetime of a disappearing message; nil uses the chat's timer
-	Typing   time.Duration  `json:"Typing"`   // how long to show the typing indicator before sending
-	Named    bool           `json:"Named"`    // set the chat's addresses in Sent
-	Remarks
+	ReplyTo     *Reference     `json:"ReplyTo"`
+	Mentions    []string       `json:"Mentions"` // phone numbers, JIDs or MentionAll
+	Expires     *time.Duration `json:"Expires"`  // lifetime of a disappearing message; nil uses the chat's timer
+	Typing      time.Duration  `json:"Typing"`   // how long to show the typing indicator before sending
+	IncludeChat bool           `json:"Named"`    // set the chat's addresses in Sent
+	Annotations
 
-	Key      string        `json:"Key"`      // idempotency key
-	BodyHash [32]byte      `json:"BodyHash"` // hash of the fields above Key; a key is valid for only one body
-	Patience time.Duration `json:"Patience"` // how long the message may wait for the account's send pace
+	Key         string        `json:"Key"`      // idempotency key
+	BodyHash    [32]byte      `json:"BodyHash"` // hash of the fields above Key; a key is valid for only one body
+	MaxPaceWait time.Duration `json:"Patience"` // how long the message may wait for the account's send pace
 }
 
 // IsPlain reports whether the message has only a text and no options.
 func (m *Message) IsPlain() bool {
 	return m.File == nil && m.Location == nil && m.Contacts == nil && m.Poll == nil && m.Change == nil && m.Invitation == nil &&
-		m.ReplyTo == nil && m.Mentions == nil && m.Expires == nil && m.Typing == 0 && m.Remarks.IsEmpty()
+		m.ReplyTo == nil && m.Mentions == nil && m.Expires == nil && m.Typing == 0 && m.Annotations.IsEmpty()
 }
 
 // Invitation invites the recipient to a group to which they can't be added.
@@ -56,17 +56,17 @@ type Send struct {
 	Key       string
 	MessageID string // WhatsApp's message ID
 	BodyHash  [32]byte
-	Done      bool      // WhatsApp has acknowledged the message
+	Acked     bool      // WhatsApp has acknowledged the message
 	Timestamp time.Time // time of the acknowledgement; zero until Acked
-	Begun     time.Time // when the record was stored; set only in the list of unconfirmed sends
+	StartedAt time.Time // when the record was stored; set only in the list of unconfirmed sends
 	// Event is the JSON payload of the event that is stored with the send. It is empty if there is no event, and in
 	// records that were read from the store.
 	Event     string
 	EventName string
 	// Annotations are also part of the event. Chat holds the chat's primary address and an optional second one. Both
 	// fields are set only when Event is.
-	Remarks Remarks
-	Chat    [2]string
+	Annotations Annotations
+	Chat        [2]string
 }
 
 // Incoming is an event that WhatsApp delivered, such as a message or a change to one.

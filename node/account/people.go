@@ -15,11 +15,11 @@ type (
 	}
 	// Block blocks or unblocks a person's messages and calls.
 	Block struct {
-		Who string
-		End bool
+		Who     string
+		Unblock bool
 	}
 	// ListBlocked reads the account's blocklist.
-	ListBlocked struct{ People []Someone }
+	ListBlocked struct{ People []PersonID }
 	// ForgetPerson deletes the data that is stored about a person: messages, files, names and webhook deliveries.
 	ForgetPerson struct{ Who string }
 	// RejectCall rejects a ringing call. It can fail with ErrNoCall.
@@ -28,7 +28,7 @@ type (
 
 // KnownContact is a person whom an account knows. Unknown names are empty.
 type KnownContact struct {
-	Someone
+	PersonID
 	Name         string // in the account's address book
 	PushName     string // the person's own profile name
 	BusinessName string // verified by WhatsApp

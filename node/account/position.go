@@ -11,7 +11,7 @@ type Position struct {
 }
 
 // PositionedEvent is an event of any account, with its position.
-type Placed struct {
+type PositionedEvent struct {
 	Position
 	Event
 }

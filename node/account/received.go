@@ -17,7 +17,7 @@ type FileRecord struct {
 }
 
 // FileRef identifies the file of a message.
-type FileOf struct {
+type FileRef struct {
 	MessageID string
 	Sender    string // JID; if empty, the account itself, or else the first sender of a message with this ID
 	Chat      string // JID; empty matches any chat
@@ -25,18 +25,18 @@ type FileOf struct {
 }
 
 // ReceivedFile is the open file of a message. The caller must close it.
-type Received struct {
+type ReceivedFile struct {
 	io.ReaderAt
 	Release  func() error // called by Close; optional
 	Size     int64        // bytes
 	SHA256   string       // hexadecimal
 	Mimetype string       // as declared by the sender
 	Filename string       // as declared by the sender; may be empty
-	Shown    bool         // browsers may display the file instead of downloading it
+	Inline   bool         // browsers may display the file instead of downloading it
 }
 
 // Close releases the file.
-func (r *Received) Close() error {
+func (r *ReceivedFile) Close() error {
 	if r.Release == nil {
 		return nil
 	}
@@ -45,7 +45,7 @@ func (r *Received) Close() error {
 
 // GoneError means that WhatsApp's media hosts no longer have a file, but that the account's phone may upload it again
 // in response to Command. It matches ErrFileGone.
-type GoneError struct{ Ask Reupload }
+type GoneError struct{ Command Reupload }
 
 func (*GoneError) Error() string { return ErrFileGone.Error() }
 

@@ -20,7 +20,7 @@ var sensitive = regexp.MustCompile(strings.Join([]string{
 }, "|"))
 
 // Sanitize removes details of the deployment from an error message, so that it can be shown to callers.
-func Discreet(text string) string {
+func Sanitize(text string) string {
 	if !strings.ContainsAny(text, `:=/".`) {
 		return text
 	}

@@ -27,7 +27,7 @@ func TestSanitizeKeepsTheCauseAndHidesTheDeployment(t *testing.T) {
 			"yet": "node at …: it does not own the cliente, or not yet",
 		"open /var/lib/sm/store.db: disk full": "open …: disk full",
 	} {
-		got := Discreet(text)
+		got := Sanitize(text)
 		if !strings.Contains(got, want) {
 			t.Errorf("Sanitize(%q) = %q, want it to contain %q", text, got, want)
 		}
@@ -44,7 +44,7 @@ func TestSanitizeKeepsTheCauseAndHidesTheDeployment(t *testing.T) {
 			"this session yet: no owner in time",
 		"CODE: what went wrong at 2026-11-29T03:20:52Z",
 	} {
-		if got := Discreet(text); got != text {
+		if got := Sanitize(text); got != text {
 			t.Errorf("Sanitize(%q) = %q, want no change", text, got)
 		}
 	}

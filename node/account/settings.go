@@ -32,7 +32,7 @@ type Settings struct {
 }
 
 // MaxWatched is the maximum number of presence subscriptions per account.
-const MostWatched = 500
+const MaxWatched = 500
 
 // Watch adds or removes a subscription to a person's presence. It fails with ErrInvalidSetting if MaxWatched would be
 // exceeded.
@@ -44,8 +44,8 @@ func (s *Settings) Watch(jid string, follow bool) error {
 		return nil
 	case !follow:
 		people = slices.Delete(people, at, at+1)
-	case len(people) >= MostWatched:
-		return fmt.Errorf("%w: an account follows the presence of %d people at most", ErrInvalidSetting, MostWatched)
+	case len(people) >= MaxWatched:
+		return fmt.Errorf("%w: an account follows the presence of %d people at most", ErrInvalidSetting, MaxWatched)
 	default:
 		people = append(people, jid)
 	}
@@ -68,7 +68,7 @@ const (
 	// maxRejectText is the maximum length of RejectCallsText, in characters.
 	maxRejectText = 4096
 	// MaxSendPace is the largest send pace that can be set.
-	MostPace = time.Hour
+	MaxSendPace = time.Hour
 )
 
 // Check validates the settings. Its error wraps ErrInvalidSetting and describes the problem.
@@ -87,8 +87,8 @@ func (s *Settings) Check() error {
 	if utf8.RuneCountInString(s.RejectCallsText) > maxRejectText {
 		return fmt.Errorf("%w: reject_calls_text has %d characters at most", ErrInvalidSetting, maxRejectText)
 	}
-	if s.SendPace < 0 || s.SendPace > int(MostPace.Milliseconds()) {
-		return fmt.Errorf("%w: send_pace_ms is from 0 to %d", ErrInvalidSetting, MostPace.Milliseconds())
+	if s.SendPace < 0 || s.SendPace > int(MaxSendPace.Milliseconds()) {
+		return fmt.Errorf("%w: send_pace_ms is from 0 to %d", ErrInvalidSetting, MaxSendPace.Milliseconds())
 	}
 	switch s.History {
 	case "", HistoryNone, HistoryRecent:
@@ -117,7 +117,7 @@ func ParseProxy(text string) (*url.URL, error) {
 }
 
 // RedactProxy returns a proxy URL with its password masked.
-func ShownProxy(proxy string) string {
+func RedactProxy(proxy string) string {
 	u, err := url.Parse(proxy)
 	if err != nil {
 		return ""

@@ -29,7 +29,7 @@ func TestSettingsAreChecked(t *testing.T) {
 	if _, err := ParseProxy("http://u:s3cret/@h:1"); err == nil || !strings.Contains(err.Error(), "%2F for /") {
 		t.Errorf("unescaped password: got %v, want a hint about escaping", err)
 	}
-	if got := ShownProxy("socks5://u:s3cret@h:1"); strings.Contains(got, "s3cret") || !strings.Contains(got, "u:") {
+	if got := RedactProxy("socks5://u:s3cret@h:1"); strings.Contains(got, "s3cret") || !strings.Contains(got, "u:") {
 		t.Errorf("got %s, want the user without the password", got)
 	}
 }

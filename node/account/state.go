@@ -35,7 +35,7 @@ func (s State) IsKnown() bool {
 }
 
 // IsTransitional reports whether a session soon leaves the state without intervention.
-func (s State) Passing() bool {
+func (s State) IsTransitional() bool {
 	return s == Initializing || s == Reconnecting || s == DisconnectedRecoverable
 }
 
@@ -83,18 +83,18 @@ func (s *Snapshot) LastOnline() time.Time {
 }
 
 // ConfirmingFetches is the number of QR code fetches after which a new account is no longer considered a typo.
-const FewFetches = 2
+const ConfirmingFetches = 2
 
 // IsTentative reports whether the account may have been created by mistake: a request named its ID, but its QR code
 // wasn't fetched repeatedly.
-func (s *Snapshot) IsGuess() bool {
+func (s *Snapshot) IsTentative() bool {
 	unpaired := s.State == Initializing || s.State == QRRequired || s.State == NotInitialized && s.LastError.Code == CodeInterrupted
-	return unpaired && s.Phone == "" && !s.Stopped && s.Fetches < FewFetches && s.Unlinked.Code == "" && s.Pairing.Method == ""
+	return unpaired && s.Phone == "" && !s.Stopped && s.Fetches < ConfirmingFetches && s.Unlinked.Code == "" && s.Pairing.Method == ""
 }
 
 // Problem returns the last error or, if there is none and the session isn't ready, the reason why the account was
 // unlinked.
-func (s *Snapshot) Trouble() ErrorInfo {
+func (s *Snapshot) Problem() ErrorInfo {
 	if s.LastError.Code == "" && s.State != Ready {
 		return s.Unlinked
 	}
@@ -165,8 +165,8 @@ type Session interface {
 	// Do runs a command.
 	Do(ctx context.Context, c Command) error
 	// WaitSaved waits until the current snapshot is stored, so that any node can read it, or until ctx is done.
-	Written(ctx context.Context)
+	WaitSaved(ctx context.Context)
 	// ResponseDelivered reports that the caller received the response to a send. The key is one that the router
 	// generated because the caller sent none.
-	Answered(key string)
+	ResponseDelivered(key string)
 }

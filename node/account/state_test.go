@@ -7,7 +7,7 @@ func TestTransitionalStates(t *testing.T) {
 		NotInitialized: false, Initializing: true, Reconnecting: true, Ready: false, QRRequired: false, AuthFailure: false,
 		DisconnectedRecoverable: true, DisconnectedLogout: false, DisconnectedBanned: false, Error: false,
 	} {
-		if state.Passing() != want {
+		if state.IsTransitional() != want {
 			t.Errorf("%s: IsTransitional() = %v, want the opposite", state, !want)
 		}
 	}

@@ -10,7 +10,7 @@ const (
 )
 
 // Subscribes reports whether the webhook subscribes to events with that name.
-func (w *Webhook) Names(name string) bool {
+func (w *Webhook) Subscribes(name string) bool {
 	if slices.Contains(w.Events, name) {
 		return true
 	}
@@ -26,8 +26,8 @@ func (w *Webhook) Reads(name string) bool {
 	switch {
 	case w.Format == FormatHub && !slices.Contains(hubEvents, name):
 		return false
-	case w.Format == FormatCloud && IsFirstAck(name) && w.Names(EventAck):
+	case w.Format == FormatCloud && IsFirstAck(name) && w.Subscribes(EventAck):
 		return true // the event of a sent message doubles as its first ack
 	}
-	return w.Names(name)
+	return w.Subscribes(name)
 }

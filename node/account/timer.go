@@ -3,7 +3,7 @@ package account
 import "time"
 
 // ChatTimer is a chat's disappearing-messages timer.
-type Timer struct {
+type ChatTimer struct {
 	Seconds uint32    // 0 if messages don't disappear
 	SetAt   time.Time // zero if the chat's timer is unknown
 }

@@ -24,13 +24,13 @@ type Webhook struct {
 	VerifyToken string `json:"verify_token,omitempty"`
 	// PreviousSecret is the secret before the last rotation. Requests are also signed with it until
 	// PreviousSecretExpires.
-	Former     string    `json:"former"`
-	FormerEnds time.Time `json:"former_ends"`
-	Enabled    bool      `json:"enabled"`
-	Paused     bool      `json:"paused"` // events are queued instead of delivered
-	Reason     string    `json:"reason"` // why the webhook was disabled automatically
-	CreatedAt  time.Time `json:"created_at"`
-	RedrivenAt time.Time `json:"redriven_at"` // when a redrive of its dead letters was last requested
+	PreviousSecret        string    `json:"former"`
+	PreviousSecretExpires time.Time `json:"former_ends"`
+	Enabled               bool      `json:"enabled"`
+	Paused                bool      `json:"paused"` // events are queued instead of delivered
+	Reason                string    `json:"reason"` // why the webhook was disabled automatically
+	CreatedAt             time.Time `json:"created_at"`
+	RedrivenAt            time.Time `json:"redriven_at"` // when a redrive of its dead letters was last requested
 	// Timeout is the request timeout in seconds. Zero selects the node's limit.
 	Timeout int `json:"timeout,omitempty"`
 
@@ -38,13 +38,13 @@ type Webhook struct {
 	MaxAttempts  int       `json:"-"` // limit of failed attempts per event; 0 selects the default
 	UserIDInFrom bool      `json:"-"` // in FormatCloud, the user ID replaces a hidden phone number
 	FailingSince time.Time `json:"-"` // zero if the endpoint accepted the last event
-	LastAnswer   string    `json:"-"` // why delivery is failing
+	LastError    string    `json:"-"` // why delivery is failing
 	Waiting      int       `json:"-"` // undelivered events; an estimate above 10,000
 	Dead         int       `json:"-"` // dead letters, capped at 10,000
 }
 
 // StartPoint selects the first event that a new webhook receives. The zero value selects the events after its creation.
-type From struct {
+type StartPoint struct {
 	Sequence int64     // start at the event with this number; if 0, Time applies
 	Time     time.Time // start with events that happened at or after this time
 }

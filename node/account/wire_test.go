@@ -38,7 +38,7 @@ func TestJSONEncodingsAreStable(t *testing.T) {
 		"snapshot":       &Snapshot{},          // stored
 		"settings":       &Settings{},          // stored
 		"webhook":        &Webhook{},           // stored
-		"audit-entry":    &Act{},               // stored
+		"audit-entry":    &AuditEntry{},        // stored
 		"process":        &ownership.Process{}, // sent to the crash watcher
 	} {
 		check(name+"/zero", value)

@@ -23,12 +23,12 @@ type event struct {
 	Group   bool   `json:"is_group"`
 	History bool   `json:"history"`
 	content
-	RefersTo *reference  `json:"refers_to"`
-	Emoji    *string     `json:"emoji"`
-	Ack      account.Ack `json:"ack"`
-	Refusal  int         `json:"whatsapp_code"`
-	Until    string      `json:"until"` // the end of the limit on new chats that caused the rejection
-	Data     string      `json:"callback_data"`
+	RefersTo   *reference  `json:"refers_to"`
+	Emoji      *string     `json:"emoji"`
+	Ack        account.Ack `json:"ack"`
+	RejectCode int         `json:"whatsapp_code"`
+	Until      string      `json:"until"` // the end of the limit on new chats that caused the rejection
+	Data       string      `json:"callback_data"`
 
 	userIDInFrom bool // the webhook wants the user ID wherever a phone number is hidden
 }
@@ -111,11 +111,11 @@ func Wants(w *account.Webhook, stored *account.Event) bool {
 	}
 	switch e.roleOf(stored.Name) {
 	case incoming:
-		return w.Names(stored.Name)
+		return w.Subscribes(stored.Name)
 	case echo:
-		return w.Names(account.EventSent) && w.Names(stored.Name)
+		return w.Subscribes(account.EventSent) && w.Subscribes(stored.Name)
 	case statusUpdate:
-		return w.Names(account.EventAck)
+		return w.Subscribes(account.EventAck)
 	}
 	return false
 }

@@ -157,7 +157,7 @@ func (c *content) body(id string) body {
 // isText reports whether the format represents the message as text. Meta delivers a question about a product that way,
 // without its picture.
 func (c *content) isText() bool {
-	return payload.StandsAsText(c.Type) && (c.Text != nil || c.Type == "product" || c.Media == nil && c.Caption == "")
+	return payload.HasTextFallback(c.Type) && (c.Text != nil || c.Type == "product" || c.Media == nil && c.Caption == "")
 }
 
 // hexToBase64 converts a file's hash to the encoding of Meta's webhooks. Events and Meta's media route use hexadecimal.

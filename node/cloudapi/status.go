@@ -48,7 +48,7 @@ func (e *event) status(stored *account.Event) status {
 		s.Status = statuses[e.Ack]
 	}
 	if s.Status == "failed" {
-		s.Errors = rejectionErrors(e.Refusal, e.Until)
+		s.Errors = rejectionErrors(e.RejectCode, e.Until)
 	}
 	return s
 }
@@ -63,9 +63,9 @@ func rejectionErrors(code int, until string) []apiError {
 	switch code {
 	case 0:
 		return newErrors(131026, "Message undeliverable", "The message reached no device")
-	case account.RefusedReachout: // no limit is known, so the recipient must be blocking unknown senders
+	case account.RejectedReachout: // no limit is known, so the recipient must be blocking unknown senders
 		return newErrors(131026, "Message undeliverable", details)
-	case account.RefusedQuota:
+	case account.RejectedQuota:
 		return newErrors(131048, "Spam rate limit hit", details)
 	case http.StatusTooManyRequests, 420:
 		return newErrors(130429, "Rate limit hit", details)

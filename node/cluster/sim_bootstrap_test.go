@@ -27,12 +27,12 @@ func (simClient) StoreCounter(context.Context) (int64, error) { return 0, nil }
 
 func (simClient) PutStoreCounter(context.Context, int64, int64) error { return nil }
 
-func (d simDB) Birth(ctx context.Context) (birth fence.Birth, err error) {
+func (d simDB) ReadIdentity(ctx context.Context) (birth fence.IdentityRecord, err error) {
 	return birth, d.call(ctx, "Birth", func() error { birth = d.birth; return nil })
 }
 
-// PutBirth writes a fixed UUID, because a random one would make runs differ.
-func (d simDB) PutBirth(ctx context.Context, id ownership.Identity) error {
+// PutIdentity writes a fixed UUID, because a random one would make runs differ.
+func (d simDB) PutIdentity(ctx context.Context, id ownership.Identity) error {
 	return d.call(ctx, "PutBirth", func() error {
 		if d.birth.Identity == (ownership.Identity{}) {
 			d.birth.Identity = ownership.Identity{UUID: "u", Generation: id.Generation}
@@ -41,17 +41,17 @@ func (d simDB) PutBirth(ctx context.Context, id ownership.Identity) error {
 	})
 }
 
-func (d simDB) MarkBorn(ctx context.Context) error {
-	return d.call(ctx, "MarkBorn", func() error { d.birth.Born = true; return nil })
+func (d simDB) MarkBootstrapped(ctx context.Context) error {
+	return d.call(ctx, "MarkBorn", func() error { d.birth.Bootstrapped = true; return nil })
 }
 
-func (d simDB) SawRevision(ctx context.Context, revision int64) error {
+func (d simDB) RecordRevision(ctx context.Context, revision int64) error {
 	return d.call(ctx, "SawRevision", func() error { d.birth.Revision = max(d.birth.Revision, revision); return nil })
 }
 
 // PutLineage does nothing, because the simulated database never fails over.
 func (d simDB) PutLineage(context.Context, ownership.Lineage) error { return nil }
 
-func (simDB) Count(context.Context) (int64, error) { return 0, nil }
+func (simDB) AdvanceCounter(context.Context) (int64, error) { return 0, nil }
 
 func (simDB) BindBackup(context.Context, int64, int64) error { return nil }

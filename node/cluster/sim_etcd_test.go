@@ -34,10 +34,10 @@ type simAuthority interface {
 	PutMember(ctx context.Context, m etcd.Member) error
 	Member(ctx context.Context, name string) (etcd.Member, bool, error)
 	CreateOwner(ctx context.Context, id ownership.Cliente, lease int64, p ownership.Process) (revision int64, err error)
-	Standing(ctx context.Context, id ownership.Cliente, lease int64) (revision int64, mine bool, err error)
+	OwnerRevision(ctx context.Context, id ownership.Cliente, lease int64) (revision int64, mine bool, err error)
 	DeleteOwner(ctx context.Context, id ownership.Cliente, revision int64) error
-	Accuse(ctx context.Context, m etcd.Member, by string) error
-	Accused(ctx context.Context, incarnation string) (bool, error)
+	RevokePeerLease(ctx context.Context, m etcd.Member, by string) error
+	WasRevoked(ctx context.Context, incarnation string) (bool, error)
 
 	all() (map[ownership.Cliente]etcd.Owner, map[string]etcd.Member)
 	expire(now time.Time) // ends the leases that are due
@@ -52,7 +52,7 @@ const simTTL = 5 * time.Second
 func (e *simEtcd) publish() {
 	if _, revision, err := e.simAuthority.Cluster(context.Background()); err == nil && revision != e.seen {
 		e.seen = revision
-		e.changed.Raise()
+		e.changed.Broadcast()
 	}
 }
 
@@ -89,7 +89,7 @@ func (e *simEtcd) revokePeer(name string) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if m, ok, err := e.Member(context.Background(), name); err == nil && ok && !e.down {
-		_ = e.Accuse(context.Background(), m, "somebody")
+		_ = e.RevokePeerLease(context.Background(), m, "somebody")
 		e.publish()
 	}
 }
@@ -158,9 +158,9 @@ func (c simClient) CreateOwner(ctx context.Context, id ownership.Cliente, lease 
 	return revision, unknown(err)
 }
 
-func (c simClient) Standing(ctx context.Context, id ownership.Cliente, lease int64) (revision int64, mine bool, err error) {
+func (c simClient) OwnerRevision(ctx context.Context, id ownership.Cliente, lease int64) (revision int64, mine bool, err error) {
 	err = c.call(ctx, c.n, "Standing"+id.String(), func() (err error) {
-		revision, mine, err = c.simAuthority.Standing(ctx, id, lease)
+		revision, mine, err = c.simAuthority.OwnerRevision(ctx, id, lease)
 		return err
 	})
 	return revision, mine, err
@@ -170,8 +170,8 @@ func (c simClient) DeleteOwner(ctx context.Context, id ownership.Cliente, revisi
 	return unknown(c.call(ctx, c.n, "DeleteOwner"+id.String(), func() error { return c.simAuthority.DeleteOwner(ctx, id, revision) }))
 }
 
-func (c simClient) Accused(ctx context.Context, incarnation string) (revoked bool, err error) {
-	err = c.call(ctx, c.n, "Accused", func() (err error) { revoked, err = c.simAuthority.Accused(ctx, incarnation); return err })
+func (c simClient) WasRevoked(ctx context.Context, incarnation string) (revoked bool, err error) {
+	err = c.call(ctx, c.n, "Accused", func() (err error) { revoked, err = c.simAuthority.WasRevoked(ctx, incarnation); return err })
 	return revoked, err
 }
 
@@ -236,7 +236,7 @@ func (v *simView) update(ctx context.Context, owners map[ownership.Cliente]etcd.
 	}
 	v.owners, v.members, v.confirmed = owners, members, time.Now()
 	v.mu.Unlock()
-	v.changed.Raise()
+	v.changed.Broadcast()
 	time.Sleep(time.Microsecond) // lets the ring change first, because it decides which node takes a released account
 	for _, e := range events {
 		select {

@@ -129,7 +129,7 @@ func (k *simKeys) CreateOwner(_ context.Context, id ownership.Cliente, lease int
 	return k.revision, nil
 }
 
-func (k *simKeys) Standing(_ context.Context, id ownership.Cliente, lease int64) (int64, bool, error) {
+func (k *simKeys) OwnerRevision(_ context.Context, id ownership.Cliente, lease int64) (int64, bool, error) {
 	o, ok := k.owners[id]
 	return o.Revision, ok && o.Lease == lease, nil
 }
@@ -142,12 +142,12 @@ func (k *simKeys) DeleteOwner(_ context.Context, id ownership.Cliente, revision 
 	return nil
 }
 
-func (k *simKeys) Accuse(_ context.Context, m etcd.Member, _ string) error {
+func (k *simKeys) RevokePeerLease(_ context.Context, m etcd.Member, _ string) error {
 	k.revoked[m.Incarnation] = true
 	k.end(m.Lease)
 	return nil
 }
 
-func (k *simKeys) Accused(_ context.Context, incarnation string) (bool, error) {
+func (k *simKeys) WasRevoked(_ context.Context, incarnation string) (bool, error) {
 	return k.revoked[incarnation], nil
 }

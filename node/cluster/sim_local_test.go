@@ -31,7 +31,7 @@ func (l *simLocal) open() {
 	if l.authority, err = local.Open(context.Background(), local.Config{Dir: l.dir, Log: log}); err != nil {
 		panic(err)
 	}
-	if l.Client, err = etcd.Open(etcd.Config{Lone: l.authority, Timing: ownership.DefaultTiming(), Log: log}); err != nil {
+	if l.Client, err = etcd.Open(etcd.Config{Local: l.authority, Timing: ownership.DefaultTiming(), Log: log}); err != nil {
 		panic(err)
 	}
 }

@@ -93,7 +93,7 @@ func (n *simNode) recordExit(incarnation string) {
 	n.mu.Lock()
 	n.ended[incarnation] = true
 	n.mu.Unlock()
-	n.ends.Raise()
+	n.ends.Broadcast()
 }
 
 // simGossip is ideal gossip: every change is visible immediately.
@@ -139,20 +139,20 @@ func (n *simNode) boot(incarnation int) {
 		defer n.mu.Unlock()
 		return n.ended[incarnation] && incarnation != n.process.Incarnation
 	}
-	wasRevoked := client.Accused
+	wasRevoked := client.WasRevoked
 	if n.sim.mutant == "revocations ignored" {
 		wasRevoked = func(context.Context, string) (bool, error) { return false, nil }
 	}
 	n.keeper = claims.New(ctx, claims.Config{
 		Timing: timing, Process: n.process, Authority: client,
-		Fences: takeover.HoldBack{Fences: db, Accused: wasRevoked, Ends: n, Past: n.Ended, Process: n.process, Timing: timing},
-		Start:  n.Start, Unasked: 300 * time.Millisecond,
+		Fences: takeover.Delay{Fences: db, WasRevoked: wasRevoked, Ends: n, PastIncarnations: n.Ended, Process: n.process, Timing: timing},
+		Start:  n.Start, UnpairedIdle: 300 * time.Millisecond,
 		Random:  func(c ownership.Cliente) uint64 { return uint64(n.sim.chance.of(1<<62, n.name, c.String())) },
 		Changed: changed, Registry: prometheus.NewRegistry(), Log: log,
 	})
-	beatOf := func(loop string) tick.Beat { // aligned as in production, but never simultaneous; see jitter
+	beatOf := func(loop string) tick.Schedule { // aligned as in production, but never simultaneous; see jitter
 		if n.sim.scripted {
-			return tick.Beat{} // transcripts show the waits in full
+			return tick.Schedule{} // transcripts show the waits in full
 		}
 		b := tick.Second()
 		b.Phase = time.Duration(1 + n.sim.chance.of(1_000_000, n.name, "beat", loop))
@@ -167,7 +167,7 @@ func (n *simNode) boot(incarnation int) {
 	})
 	membership := simGossip{n, make(chan struct{})}
 	place := placement.New(placement.Config{
-		Gossip: membership, Records: view, Orders: view, Changed: changed, Forsake: func(string) {},
+		Gossip: membership, Records: view, Targets: view, Changed: changed, Disconnect: func(string) {},
 	})
 	g := &takeover.Grace{Node: n.name, Timing: timing, Gossip: membership, Records: view, Ends: n, Store: db, Log: log}
 	rebalancer := &reconcile.Rebalancer{
@@ -177,7 +177,7 @@ func (n *simNode) boot(incarnation int) {
 	reconciler := &reconcile.Reconciler{
 		Timing: timing, Node: n.name, Keeper: n.keeper, Placement: place, Records: view, Events: view.events, Store: db,
 		Grace: g, Ends: n, Changed: changed, Synced: view.Synced,
-		Doubt: n.leaser.Doubt, Recheck: n.leaser.Recheck, Publish: n.leaser.Publish, Log: log,
+		VerifyLease: n.leaser.VerifyLease, Recheck: n.leaser.Recheck, Publish: n.leaser.Publish, Log: log,
 		Beat: beatOf("reconciler"), Metrics: reconcile.NewMetrics(prometheus.NewRegistry()),
 	}
 	done, k, l := n.done, n.keeper, n.leaser
@@ -186,8 +186,8 @@ func (n *simNode) boot(incarnation int) {
 		var loops sync.WaitGroup
 		for i, loop := range []func(context.Context){
 			func(ctx context.Context) { view.follow(ctx, n) }, place.Run, n.keeper.Run, n.leaser.Run, reconciler.Run, rebalancer.Run,
-			func(ctx context.Context) { runChecks(ctx, db.write, l.TriedStore) },
-			func(ctx context.Context) { runChecks(ctx, n.checkWhatsApp, l.TriedWhatsApp) },
+			func(ctx context.Context) { runChecks(ctx, db.write, l.RecordStoreCheck) },
+			func(ctx context.Context) { runChecks(ctx, n.checkWhatsApp, l.RecordWhatsAppCheck) },
 		} {
 			loops.Go(func() {
 				time.Sleep(time.Duration(1 + n.sim.chance.of(1_000_000, n.name, "loop", strconv.Itoa(i)))) // never simultaneous; see jitter

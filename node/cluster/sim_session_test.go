@@ -69,7 +69,7 @@ func (s *simSession) Snapshot() account.Snapshot { return account.Snapshot{State
 func (s *simSession) Wake()                      {}
 func (s *simSession) Unpaired() bool             { return false }
 func (s *simSession) Halted() bool               { return false }
-func (s *simSession) HasOwnWay() bool            { return false }
+func (s *simSession) HasOwnProxy() bool          { return false }
 func (s *simSession) Linking() bool              { return false }
 func (s *simSession) Paired() bool               { return s.hold.Cliente() != simUnpaired }
 func (s *simSession) Stop(cause error)           { s.stop(cause) }

@@ -18,7 +18,7 @@ type simStore struct {
 	inFlight sync.WaitGroup // delayed requests
 
 	mu         sync.Mutex // guards the fields below
-	birth      fence.Birth
+	birth      fence.IdentityRecord
 	fences     map[ownership.Cliente]*simFence
 	latest     map[ownership.Cliente]ownership.Token // highest token that each fence has ever had
 	stale      []string                              // raises to a token below latest
@@ -168,7 +168,7 @@ func (d simDB) Swap(ctx context.Context, c ownership.Cliente, old, t ownership.T
 	})
 }
 
-func (d simDB) Stopped(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
+func (d simDB) MarkStopped(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
 	return d.call(ctx, "Stopped"+c.String(), func() error {
 		if f := d.fences[c]; f.stopped.Less(t) {
 			f.stopped = t
@@ -179,11 +179,11 @@ func (d simDB) Stopped(ctx context.Context, c ownership.Cliente, t ownership.Tok
 
 // Erase behaves like DeleteUnpaired.
 func (d simDB) Erase(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
-	return d.Forsake(ctx, c, t)
+	return d.DeleteUnpaired(ctx, c, t)
 }
 
 // DeleteUnpaired has no rows to delete. Only a mutant deletes the fence.
-func (d simDB) Forsake(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
+func (d simDB) DeleteUnpaired(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
 	return d.call(ctx, "Forsake"+c.String(), func() error {
 		if f := d.fences[c]; f.Token == t && d.n.sim.mutant == "fence deleted with the rows" {
 			d.fences[c] = &simFence{settled: true}
@@ -221,7 +221,7 @@ func (d simDB) Poll(ctx context.Context) (fence.PollResult, error) {
 	return st, nil
 }
 
-func (d simDB) EndNote(ctx context.Context) error {
+func (d simDB) EndHeartbeat(ctx context.Context) error {
 	return d.call(ctx, "EndNote", func() error {
 		if heartbeat := d.heartbeats[d.n.process.Incarnation]; heartbeat != nil {
 			heartbeat.at = time.Time{}
@@ -230,11 +230,11 @@ func (d simDB) EndNote(ctx context.Context) error {
 	})
 }
 
-func (d simDB) AllStopped(ctx context.Context, t ownership.Token) error {
+func (d simDB) MarkAllStopped(ctx context.Context, t ownership.Token) error {
 	return d.call(ctx, "AllStopped", func() error { d.heartbeats[d.n.process.Incarnation] = &simHeartbeat{stopped: t}; return nil })
 }
 
-func (d simDB) Riders(ctx context.Context, fresh time.Duration) (map[string]bool, error) {
+func (d simDB) RunningOnHeartbeats(ctx context.Context, fresh time.Duration) (map[string]bool, error) {
 	running := make(map[string]bool)
 	return running, d.call(ctx, "Riders", func() error {
 		for incarnation, n := range d.heartbeats {
@@ -244,7 +244,7 @@ func (d simDB) Riders(ctx context.Context, fresh time.Duration) (map[string]bool
 	})
 }
 
-func (d simDB) Wanted(ctx context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error) {
+func (d simDB) NeedingOwner(ctx context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error) {
 	all := len(of) == 0
 	for c := range simAccounts {
 		if all {

@@ -26,7 +26,7 @@ func NewEnvelope(c ownership.Cliente, e *account.Event, metadata map[string]stri
 		ID: e.ID, Event: e.Name, Timestamp: e.At.UTC().Format("2006-01-02T15:04:05.000Z07:00"), Cliente: c,
 		Node: e.Node, Epoch: e.Epoch, Metadata: metadata, Payload: e.Payload,
 	}
-	if !e.Passes() {
+	if !e.IsTransient() {
 		v.Sequence = &e.Sequence
 	}
 	if metadata == nil {

@@ -78,7 +78,7 @@ func (f *Feed) Hold() *ownership.Hold { return f.hold }
 func (f *Feed) Publish(e account.Event) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if !e.Passes() {
+	if !e.IsTransient() {
 		f.setLast(e.Sequence)
 	}
 	for r := range f.readers {

@@ -30,7 +30,7 @@ type Reader struct {
 // enqueue queues an event. The caller must hold feed.mu.
 func (r *Reader) enqueue(e account.Event) {
 	switch {
-	case e.Passes():
+	case e.IsTransient():
 		if len(r.transient) == maxTransient {
 			r.transient = append(r.transient[:0], r.transient[1:]...)
 		}

@@ -35,7 +35,7 @@ type Export struct {
 // Execute exports an account. If the process dies, the account can't be started here, and repeating the command
 // finishes the job. The destination commits all rows atomically, so whether it has the account determines what is left
 // to do.
-func (e *Export) Carry(ctx context.Context, c ownership.Cliente) (Move, error) {
+func (e *Export) Execute(ctx context.Context, c ownership.Cliente) (Move, error) {
 	m, stage, err := e.Store.FindExport(ctx, Move{Cliente: c, Place: e.Place, Run: e.Run})
 	if err != nil {
 		return m, err
@@ -50,7 +50,7 @@ func (e *Export) Carry(ctx context.Context, c ownership.Cliente) (Move, error) {
 	case exists && stage == Exporting:
 		return m, e.end(ctx, m)
 	case exists:
-		return m, Refuse("%s has an account %s already, maybe an old copy: delete it there first", e.Place, m.JID)
+		return m, Rejectf("%s has an account %s already, maybe an old copy: delete it there first", e.Place, m.JID)
 	}
 	if err := e.Store.BeginExport(ctx, m); err != nil {
 		return m, err

@@ -51,7 +51,7 @@ func (d crashingExportStore) UndoExport(ctx context.Context, m importexport.Move
 func runExport(t *testing.T, s *store.Store, g *gateway, l *crashPoint) error {
 	t.Helper()
 	e := &importexport.Export{Destination: crashingDestination{g, l}, Store: crashingExportStore{s.Exporter, l}, Place: "the file", Run: "r"}
-	_, err := e.Carry(t.Context(), 51)
+	_, err := e.Execute(t.Context(), 51)
 	return err
 }
 
@@ -101,7 +101,7 @@ func TestFailedExportIsUndone(t *testing.T) {
 	stop(t, s, 51, 10)
 	full := errors.New("disk full")
 	e := &importexport.Export{Destination: fullDisk{&gateway{}, full}, Store: s.Exporter, Place: "the file", Run: "r"}
-	if _, err := e.Carry(t.Context(), 51); !errors.Is(err, full) {
+	if _, err := e.Execute(t.Context(), 51); !errors.Is(err, full) {
 		t.Error(err)
 	}
 	old := &gateway{rows: accountRows(ana, 1)}
@@ -133,12 +133,12 @@ func TestConcurrentExports(t *testing.T) {
 	stop(t, s, 51, 10)
 	interrupted := func() {
 		e := &importexport.Export{Destination: fullDisk{g, context.Canceled}, Store: s.Exporter, Place: "the file", Run: "second"}
-		if _, err := e.Carry(t.Context(), 51); !errors.Is(err, context.Canceled) {
+		if _, err := e.Execute(t.Context(), 51); !errors.Is(err, context.Canceled) {
 			t.Error(err)
 		}
 	}
 	e := &importexport.Export{Destination: g, Store: hookedExportStore{s.Exporter, interrupted}, Place: "the file", Run: "first"}
-	_, err := e.Carry(t.Context(), 51)
+	_, err := e.Execute(t.Context(), 51)
 	paired, pairedErr := s.Accounts.Paired(t.Context(), 51)
 	if pairedErr != nil || paired == g.runs() || (err == nil) != g.runs() {
 		t.Errorf("paired here = %v, at the destination = %v; errors: %v, %v", paired, g.runs(), err, pairedErr)

@@ -72,7 +72,7 @@ func accountRows(jid types.JID, steps int) []importexport.Rows {
 		Values: [][]any{{jid.String(), "900@lid", int64(1), key(32), key(32), key(32),
 			int64(1), key(64), key(32), key(1), key(64), key(32), key(64)}}}
 	contacts := importexport.Rows{Table: "contacts", Columns: []string{"our_jid", "their_jid", "full_name"}}
-	for i := range importexport.MostRows + 1 {
+	for i := range importexport.MaxBatchRows + 1 {
 		contacts.Values = append(contacts.Values, []any{jid.String(), fmt.Sprintf("%d@s.whatsapp.net", i), "somebody"})
 	}
 	return []importexport.Rows{
@@ -145,7 +145,7 @@ func (g *gateway) Put(_ context.Context, _ types.JID, read func(put func(importe
 // runsHere reports whether a node would start the account.
 func runsHere(t *testing.T, s *store.Store) bool {
 	t.Helper()
-	wanted, err := s.Accounts.Wanted(t.Context())
+	wanted, err := s.Accounts.NeedingOwner(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -162,11 +162,11 @@ func stop(t *testing.T, s *store.Store, c ownership.Cliente, revision int64) {
 	hold := ownership.NewHold(context.Background(), c, token, ownership.NewLease(1, time.Now(), time.Hour, time.Second))
 	defer hold.End(ownership.ErrReleased)
 	a := s.Account(hold, nil)
-	if err := a.Container.Desire(t.Context(), account.Stopped); err != nil {
+	if err := a.Container.SetDesired(t.Context(), account.Stopped); err != nil {
 		t.Fatal(err)
 	}
-	a.Reporter.Tell(account.Snapshot{State: account.NotInitialized, Stopped: true})
-	a.Reporter.Written(t.Context())
+	a.Reporter.SaveSnapshot(account.Snapshot{State: account.NotInitialized, Stopped: true})
+	a.Reporter.FlushSnapshots(t.Context())
 	a.Guard.Quiesce()
 }
 

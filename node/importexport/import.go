@@ -15,9 +15,9 @@ import (
 
 // ImportStore is the part of the credential store that imports use.
 type ImportStore interface {
-	// Moved returns the move of an account, given its phone number or its full JID. Among several devices it prefers
+	// FindMove returns the move of an account, given its phone number or its full JID. Among several devices it prefers
 	// one that is being moved, and then one that is here.
-	Moved(ctx context.Context, name string) (Move, Stage, error)
+	FindMove(ctx context.Context, name string) (Move, Stage, error)
 	// CheckImport returns the stage of an import, or the reason why it is rejected. It changes nothing.
 	CheckImport(ctx context.Context, m Move) (Stage, error)
 	// BeginImport prepares the account, and deletes what an earlier attempt has stored.
@@ -47,7 +47,7 @@ type Import struct {
 const sharedKeysWindow = 15 * time.Minute
 
 // Plan describes the import of one account. Find returns it, and Execute runs it.
-type Arrival struct {
+type Plan struct {
 	Move
 	Account Account // as listed by the source; only the JID is set if the source no longer has it
 	Stage   Stage   // how far an earlier command got
@@ -55,11 +55,11 @@ type Arrival struct {
 }
 
 // Done reports whether an earlier command has moved the account.
-func (a Arrival) Done() bool { return a.Gone && a.Stage != Stored }
+func (a Plan) Done() bool { return a.Gone && a.Stage != Stored }
 
 // Find looks up name, a phone number or a full JID, among the source's accounts, and checks that it can be imported as
 // account c.
-func (i *Import) Find(ctx context.Context, accounts []Account, name string, c ownership.Cliente) (a Arrival, err error) {
+func (i *Import) Find(ctx context.Context, accounts []Account, name string, c ownership.Cliente) (a Plan, err error) {
 	var found []string
 	for _, one := range accounts {
 		if one.JID.String() == name || one.JID.User == name {
@@ -67,9 +67,9 @@ func (i *Import) Find(ctx context.Context, accounts []Account, name string, c ow
 		}
 	}
 	if len(found) > 1 {
-		return a, Refuse("%s has several devices: name one of them, %s", name, strings.Join(found, " or "))
+		return a, Rejectf("%s has several devices: name one of them, %s", name, strings.Join(found, " or "))
 	}
-	earlier, stage, err := i.Store.Moved(ctx, name)
+	earlier, stage, err := i.Store.FindMove(ctx, name)
 	if err != nil {
 		return a, err
 	}
@@ -86,22 +86,22 @@ func (i *Import) Find(ctx context.Context, accounts []Account, name string, c ow
 	case a.Gone && (a.Stage == Started || a.Stage == Here):
 		return a, nil
 	case a.Stage == Here:
-		return a, Refuse("%s is already here, as cliente %s: a second import would set its keys back", a.JID, c)
+		return a, Rejectf("%s is already here, as cliente %s: a second import would set its keys back", a.JID, c)
 	case a.Gone && a.Stage != Stored:
 		return a, i.unknown(name)
 	case a.Account.Retired && a.Stage == None:
-		return a, Refuse("%s was moved away from %s before: look for it in the store that it went to, or pair it again", a.JID, i.Place)
+		return a, Rejectf("%s was moved away from %s before: look for it in the store that it went to, or pair it again", a.JID, i.Place)
 	case len(a.Account.UnknownTables) > 0:
-		return a, Refuse("%s has rows in %s, which this release can't import, and nothing was changed. Update session-manager, "+
+		return a, Rejectf("%s has rows in %s, which this release can't import, and nothing was changed. Update session-manager, "+
 			"or delete these rows if the account doesn't need them", a.JID, strings.Join(a.Account.UnknownTables, ", "))
 	case !a.Gone && a.Account.PreKeys == 0:
-		return a, Refuse("%s was never fully paired (it has no pre-keys): pair it again", a.JID)
+		return a, Rejectf("%s was never fully paired (it has no pre-keys): pair it again", a.JID)
 	}
 	return a, nil
 }
 
 func (i *Import) unknown(name string) error {
-	return Refuse("%s has no account %s: leave out --as to list those that it has", i.Place, name)
+	return Rejectf("%s has no account %s: leave out --as to list those that it has", i.Place, name)
 }
 
 // Execute runs an import. The order of its steps ensures that the account never runs here while the other gateway can
@@ -116,7 +116,7 @@ func (i *Import) unknown(name string) error {
 //	StartImported | account removed | all rows, stopped  | starts the account
 //
 // With RetireFirst, Retire comes right after BeginImport, and the rows stay readable until the end.
-func (i *Import) Carry(ctx context.Context, a Arrival) error {
+func (i *Import) Execute(ctx context.Context, a Plan) error {
 	if a.Done() {
 		return nil
 	}
@@ -177,7 +177,7 @@ func (i *Import) copyRows(ctx context.Context, m Move, begin func(context.Contex
 			}
 			started = true
 		}
-		for batch := range slices.Chunk(rows.Values, MostRows) {
+		for batch := range slices.Chunk(rows.Values, MaxBatchRows) {
 			if storeErr = i.Store.PutRows(ctx, m, Rows{Table: rows.Table, Columns: rows.Columns, Values: batch}); storeErr != nil {
 				return storeErr
 			}

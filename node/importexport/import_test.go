@@ -62,7 +62,7 @@ func runImport(t *testing.T, g *gateway, s *store.Store, l *crashPoint, run stri
 	if err != nil {
 		return err
 	}
-	return i.Carry(t.Context(), a)
+	return i.Execute(t.Context(), a)
 }
 
 // The process dies at each call of an import in turn. The account never runs at both gateways, the other gateway may
@@ -162,7 +162,7 @@ func TestConcurrentImports(t *testing.T) {
 		if err := runImport(t, g, s, &crashPoint{left: -1}, "early"); err != nil {
 			t.Fatal(err)
 		}
-		if err := late.Carry(t.Context(), a); (err == nil) != keeps {
+		if err := late.Execute(t.Context(), a); (err == nil) != keeps {
 			t.Errorf("keeps=%v: the second command returned %v", keeps, err)
 		}
 		if !runsHere(t, s) {
@@ -179,7 +179,7 @@ func TestImportIgnoresInterruptAfterRetire(t *testing.T) {
 	i := &importexport.Import{Source: interruptingSource{g, interrupt}, Store: s.Importer, Place: "the file", Run: "r"}
 	a, err := i.Find(ctx, []importexport.Account{{JID: ana, PreKeys: 1}}, ana.User, 51)
 	if err == nil {
-		err = i.Carry(ctx, a)
+		err = i.Execute(ctx, a)
 	}
 	if err != nil || g.runs() || !runsHere(t, s) {
 		t.Errorf("got %v; runs at the source = %v, runs here = %v", err, g.runs(), runsHere(t, s))

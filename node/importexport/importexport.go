@@ -31,7 +31,7 @@ type Rows struct {
 }
 
 // MaxBatchRows is how many rows are read and written at a time. Larger batches would block a running node on SQLite.
-const MostRows = 500
+const MaxBatchRows = 500
 
 // Source is the origin of an import: another gateway's files or database.
 type Source interface {

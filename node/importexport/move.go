@@ -30,9 +30,9 @@ const (
 )
 
 // RejectedError explains why an account can't be moved, and what to do about it. Nothing was changed.
-type Refusal struct{ Reason string }
+type RejectedError struct{ Reason string }
 
-func (r *Refusal) Error() string { return r.Reason }
+func (r *RejectedError) Error() string { return r.Reason }
 
 // Rejectf returns a RejectedError with a formatted reason.
-func Refuse(format string, args ...any) error { return &Refusal{fmt.Sprintf(format, args...)} }
+func Rejectf(format string, args ...any) error { return &RejectedError{fmt.Sprintf(format, args...)} }

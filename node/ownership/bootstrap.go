@@ -22,14 +22,14 @@ type Lineage struct {
 
 // BootstrapState is what a node has read from the store and from etcd in order to check that they belong together (rule
 // 1).
-type Found struct {
+type BootstrapState struct {
 	Store Identity
 	// Recorded is the lineage saved in the store, and Current is the one that the database reports (rule 13).
-	Was, Is       Lineage
-	Born          bool  // the store has recorded that etcd holds the same identity
-	StoreRevision int64 // highest etcd revision that the store has seen
-	Etcd          Identity
-	EtcdRevision  int64 // revision in etcd's response header
+	Recorded, Current Lineage
+	Bootstrapped      bool  // the store has recorded that etcd holds the same identity
+	StoreRevision     int64 // highest etcd revision that the store has seen
+	Etcd              Identity
+	EtcdRevision      int64 // revision in etcd's response header
 
 	Copy        Copy
 	EtcdCounter int64 // Copy.Counter as last written to etcd
@@ -60,19 +60,19 @@ const (
 
 // MaxCounterLag is how far the store's counter may be behind etcd's. A standby that lagged slightly at a failover
 // misses that much.
-const MaxMissing = 2
+const MaxCounterLag = 2
 
 // BootstrapStep is the next step in binding etcd and the store to each other.
-type Birth uint8
+type BootstrapStep uint8
 
 const (
-	BirthWriteStore Birth = iota // both are empty: write the store's row with born = false
-	BirthWriteEtcd               // create etcd's record from the store's by compare-and-set
-	BirthRenewEtcd               // replace etcd's record of an older generation by compare-and-set
-	BirthLineage                 // record the store's lineage; a new timeline starts a new generation
-	BirthAccept                  // bring an accepted backup's generation and counter up to etcd's
-	BirthMark                    // both records agree: set born = true in the store
-	BirthDone                    // nothing is left to do
+	BootstrapWriteStore    BootstrapStep = iota // both are empty: write the store's row with born = false
+	BootstrapWriteEtcd                          // create etcd's record from the store's by compare-and-set
+	BootstrapReplaceEtcd                        // replace etcd's record of an older generation by compare-and-set
+	BootstrapRecordLineage                      // record the store's lineage; a new timeline starts a new generation
+	BootstrapAcceptBackup                       // bring an accepted backup's generation and counter up to etcd's
+	BootstrapMarkStore                          // both records agree: set born = true in the store
+	BootstrapDone                               // nothing is left to do
 )
 
 var (
@@ -99,29 +99,29 @@ var (
 //
 // The order (write the store, write etcd, mark the store) makes a crash between two steps harmless, because an empty
 // etcd is acceptable until the store is marked.
-func (f Found) Next() (Birth, error) {
+func (f BootstrapState) Next() (BootstrapStep, error) {
 	none := Identity{}
 	known := f.Store != none && f.Store.UUID == f.Etcd.UUID
 	switch {
 	case f.Copy.Backup == BackupMade:
 		return 0, fmt.Errorf("%w (a backup; last used: %s)", ErrOldStore, f.Copy.lastUsed())
 	case f.Copy.Backup == BackupAccepted && (known || f.Etcd == none):
-		return BirthAccept, nil
-	case known && f.EtcdCounter > f.Copy.Counter+MaxMissing:
+		return BootstrapAcceptBackup, nil
+	case known && f.EtcdCounter > f.Copy.Counter+MaxCounterLag:
 		return 0, fmt.Errorf("%w (last used: %s; its counter: %d; etcd's: %d)",
 			ErrOldStore, f.Copy.lastUsed(), f.Copy.Counter, f.EtcdCounter)
-	case f.Was.System != "" && f.Is.System != f.Was.System:
-		return 0, fmt.Errorf("%w (system identifier now: %s; written down: %s)", ErrOtherDatabase, f.Is.System, f.Was.System)
+	case f.Recorded.System != "" && f.Current.System != f.Recorded.System:
+		return 0, fmt.Errorf("%w (system identifier now: %s; written down: %s)", ErrOtherDatabase, f.Current.System, f.Recorded.System)
 	case f.Store == none && f.Etcd == none:
-		return BirthWriteStore, nil
+		return BootstrapWriteStore, nil
 	case f.Store == none:
 		return 0, fmt.Errorf("%w (etcd: %s; the store is empty)", ErrOtherStore, f.Etcd.UUID)
-	case f.Etcd == none && f.Born:
+	case f.Etcd == none && f.Bootstrapped:
 		return 0, fmt.Errorf("%w (store: %s, generation %d)", ErrWiped, f.Store.UUID, f.Store.Generation)
 	case f.Etcd == none:
-		return BirthWriteEtcd, nil
-	case !f.Born && f.Etcd.UUID == f.Store.UUID && f.Etcd.Generation < f.Store.Generation:
-		return BirthRenewEtcd, nil // an operator has started a new generation
+		return BootstrapWriteEtcd, nil
+	case !f.Bootstrapped && f.Etcd.UUID == f.Store.UUID && f.Etcd.Generation < f.Store.Generation:
+		return BootstrapReplaceEtcd, nil // an operator has started a new generation
 	case f.Etcd.UUID == f.Store.UUID && f.Etcd.Generation < f.Store.Generation:
 		return 0, fmt.Errorf("%w (etcd: generation %d; store: %d)", ErrRestored, f.Etcd.Generation, f.Store.Generation)
 	case f.Etcd.UUID == f.Store.UUID && f.Etcd.Generation > f.Store.Generation:
@@ -131,10 +131,10 @@ func (f Found) Next() (Birth, error) {
 			ErrOtherStore, f.Etcd.UUID, f.Etcd.Generation, f.Store.UUID, f.Store.Generation)
 	case f.EtcdRevision < f.StoreRevision:
 		return 0, fmt.Errorf("%w (etcd: %d, store has seen %d)", ErrRestored, f.EtcdRevision, f.StoreRevision)
-	case f.Is != f.Was:
-		return BirthLineage, nil
-	case !f.Born:
-		return BirthMark, nil
+	case f.Current != f.Recorded:
+		return BootstrapRecordLineage, nil
+	case !f.Bootstrapped:
+		return BootstrapMarkStore, nil
 	}
-	return BirthDone, nil
+	return BootstrapDone, nil
 }

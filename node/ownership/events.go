@@ -24,7 +24,7 @@ type (
 	// RaiseFailed reports that the fence belongs to a newer owner (ErrFenced) or that the store didn't respond.
 	RaiseFailed struct{ Cause error }
 	// Reattached reports that the running session has a new key under a new lease, and that the fence is at Token.
-	Rehung struct{ Token Token }
+	Reattached struct{ Token Token }
 	// Release asks for the account to be released.
 	Release struct{ Cause error }
 	// LeaseLost reports that the key's lease has expired.
@@ -46,7 +46,7 @@ func (CreateFailed) event()  {}
 func (CreateUnknown) event() {}
 func (Raised) event()        {}
 func (RaiseFailed) event()   {}
-func (Rehung) event()        {}
+func (Reattached) event()    {}
 func (Release) event()       {}
 func (LeaseLost) event()     {}
 func (SessionEnded) event()  {}

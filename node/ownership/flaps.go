@@ -18,7 +18,7 @@ type Flaps struct {
 func NewFlaps(t Timing) *Flaps { return &Flaps{timing: t} }
 
 // RecordLoss records that a lease was lost at now.
-func (f *Flaps) Lost(now time.Time) {
+func (f *Flaps) RecordLoss(now time.Time) {
 	f.losses = append(f.losses, now)
 	for now.Sub(f.losses[0]) > f.timing.FlapWindow {
 		f.losses = f.losses[1:]
@@ -29,7 +29,7 @@ func (f *Flaps) Lost(now time.Time) {
 }
 
 // EndPause ends the current pause. The losses still count, so another one starts the next pause.
-func (f *Flaps) Forgive() { f.until = time.Time{} }
+func (f *Flaps) EndPause() { f.until = time.Time{} }
 
 // MayTake reports whether the node may acquire accounts at now.
 func (f *Flaps) MayTake(now time.Time) bool { return !now.Before(f.until) }

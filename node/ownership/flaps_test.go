@@ -8,28 +8,28 @@ import (
 func TestFlaps(t *testing.T) {
 	f := NewFlaps(DefaultTiming())
 	minute := func(m int) time.Time { return start.Add(time.Duration(m) * time.Minute) }
-	f.Lost(minute(0))
-	f.Lost(minute(1))
+	f.RecordLoss(minute(0))
+	f.RecordLoss(minute(1))
 	if !f.MayTake(minute(1)) {
 		t.Error("paused after two losses")
 	}
-	f.Lost(minute(2))
+	f.RecordLoss(minute(2))
 	if f.MayTake(minute(2)) || !f.MayTake(minute(3)) || !f.Until().Equal(minute(3)) {
 		t.Errorf("third loss: paused until %v, want one minute", f.Until())
 	}
-	f.Lost(minute(4))
+	f.RecordLoss(minute(4))
 	if f.MayTake(minute(5)) || !f.MayTake(minute(6)) {
 		t.Errorf("fourth loss: paused until %v, want two minutes", f.Until())
 	}
-	f.Forgive()
+	f.EndPause()
 	if !f.MayTake(minute(4)) {
 		t.Errorf("after EndPause: paused until %v", f.Until())
 	}
-	f.Lost(minute(5))
+	f.RecordLoss(minute(5))
 	if f.MayTake(minute(8)) || !f.MayTake(minute(9)) {
 		t.Errorf("fifth loss: paused until %v, want four minutes", f.Until())
 	}
-	f.Lost(minute(30))
+	f.RecordLoss(minute(30))
 	if !f.MayTake(minute(30)) {
 		t.Error("losses older than the window count")
 	}

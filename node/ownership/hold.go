@@ -42,7 +42,7 @@ func (h *Hold) Cliente() Cliente { return h.cliente }
 func (h *Hold) Token() Token { return h.basis.Load().token }
 
 // PinToken returns the token that a write must carry, and blocks Swap until release is called.
-func (h *Hold) Steady() (t Token, release func()) {
+func (h *Hold) PinToken() (t Token, release func()) {
 	h.swap.RLock()
 	return h.Token(), h.swap.RUnlock
 }
@@ -70,7 +70,7 @@ func (h *Hold) Check(now time.Time) error {
 	if h.ctx.Err() != nil {
 		return context.Cause(h.ctx)
 	}
-	if h.basis.Load().lease.Passed(now) {
+	if h.basis.Load().lease.Expired(now) {
 		h.End(ErrLeaseLost)
 		return context.Cause(h.ctx)
 	}
@@ -110,8 +110,8 @@ func (l *Lease) ID() int64 { return l.id }
 
 // RecordRenewal records a renewal that was sent at sent and granted for ttl. If the lease has already expired at now,
 // it changes nothing and returns false.
-func (l *Lease) Renewed(sent, now time.Time, ttl time.Duration) bool {
-	if l.Passed(now) {
+func (l *Lease) RecordRenewal(sent, now time.Time, ttl time.Duration) bool {
+	if l.Expired(now) {
 		return false
 	}
 	extend(&l.etcd, sent.Add(ttl-l.margin))
@@ -120,8 +120,8 @@ func (l *Lease) Renewed(sent, now time.Time, ttl time.Duration) bool {
 
 // RecordVouch records a successful poll that was sent at sent, which extends the store deadline to sent + vouch. If the
 // lease has already expired at now, it changes nothing and returns false.
-func (l *Lease) Vouched(sent, now time.Time, vouch time.Duration) bool {
-	if l.Passed(now) {
+func (l *Lease) RecordVouch(sent, now time.Time, vouch time.Duration) bool {
+	if l.Expired(now) {
 		return false
 	}
 	extend(&l.store, sent.Add(vouch))
@@ -129,10 +129,10 @@ func (l *Lease) Vouched(sent, now time.Time, vouch time.Duration) bool {
 }
 
 // MarkEndedAtEtcd records that etcd has ended the lease. From then on only the store deadline counts.
-func (l *Lease) Lapse() { l.endedAtEtcd.Store(true) }
+func (l *Lease) MarkEndedAtEtcd() { l.endedAtEtcd.Store(true) }
 
 // EndedAtEtcd reports whether etcd has ended the lease.
-func (l *Lease) Lapsed() bool { return l.endedAtEtcd.Load() }
+func (l *Lease) EndedAtEtcd() bool { return l.endedAtEtcd.Load() }
 
 // RenewBy returns the etcd deadline.
 func (l *Lease) RenewBy() time.Time { return *l.etcd.Load() }
@@ -148,13 +148,13 @@ func (l *Lease) Deadline() time.Time {
 
 // OnHeartbeats reports whether only the store vouches for the lease at now, because the etcd deadline has passed or
 // etcd has ended the lease.
-func (l *Lease) Riding(now time.Time) bool {
-	return !l.Passed(now) && (l.endedAtEtcd.Load() || !before(now, l.etcd.Load()))
+func (l *Lease) OnHeartbeats(now time.Time) bool {
+	return !l.Expired(now) && (l.endedAtEtcd.Load() || !before(now, l.etcd.Load()))
 }
 
 // Expired reports whether the lease can no longer be relied on at now. It checks both clocks, because the monotonic
 // clock stops while the machine is suspended and the wall clock can be set back.
-func (l *Lease) Passed(now time.Time) bool {
+func (l *Lease) Expired(now time.Time) bool {
 	if l.expired.Load() {
 		return true
 	}

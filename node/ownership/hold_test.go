@@ -16,23 +16,23 @@ func TestRule2DeadlineCountsFromSendTime(t *testing.T) {
 	if l.ID() != 7 || !l.Deadline().Equal(at(3500)) {
 		t.Fatalf("id %d, deadline %v", l.ID(), l.Deadline())
 	}
-	if l.Passed(at(3499)) {
+	if l.Expired(at(3499)) {
 		t.Error("expired before its deadline")
 	}
-	if !l.Renewed(at(1000), at(3400), 5*time.Second) {
+	if !l.RecordRenewal(at(1000), at(3400), 5*time.Second) {
 		t.Error("a timely renewal was rejected")
 	}
 	if !l.Deadline().Equal(at(4500)) {
 		t.Errorf("deadline = %v, want it counted from sending the renewal", l.Deadline())
 	}
 	// A late response to an earlier renewal must not move the deadline back.
-	if !l.Renewed(at(500), at(3500), 5*time.Second) || !l.Deadline().Equal(at(4500)) {
+	if !l.RecordRenewal(at(500), at(3500), 5*time.Second) || !l.Deadline().Equal(at(4500)) {
 		t.Errorf("deadline went back to %v", l.Deadline())
 	}
-	if !l.Passed(at(4500)) {
+	if !l.Expired(at(4500)) {
 		t.Error("not expired at its deadline")
 	}
-	if l.Renewed(at(4400), at(4600), 5*time.Second) || !l.Passed(at(4000)) {
+	if l.RecordRenewal(at(4400), at(4600), 5*time.Second) || !l.Expired(at(4000)) {
 		t.Error("an expired lease was revived")
 	}
 }
@@ -44,41 +44,41 @@ func TestHeartbeatsExtendLease(t *testing.T) {
 	fresh := func() *Lease { return NewLease(7, at(0), 5*time.Second, 1500*time.Millisecond) }
 
 	l := fresh()
-	if l.Riding(at(3000)) || !l.Vouched(at(3000), at(3100), vouch) || l.Riding(at(3200)) {
+	if l.OnHeartbeats(at(3000)) || !l.RecordVouch(at(3000), at(3100), vouch) || l.OnHeartbeats(at(3200)) {
 		t.Error("on heartbeats before the etcd deadline")
 	}
 	if !l.Deadline().Equal(at(5500)) || !l.RenewBy().Equal(at(3500)) {
 		t.Errorf("deadline %v, at etcd %v", l.Deadline(), l.RenewBy())
 	}
-	if !l.Riding(at(3500)) || l.Passed(at(5499)) {
+	if !l.OnHeartbeats(at(3500)) || l.Expired(at(5499)) {
 		t.Error("not on heartbeats after the etcd deadline")
 	}
-	if !l.Renewed(at(5000), at(5400), 5*time.Second) || l.Riding(at(5600)) {
+	if !l.RecordRenewal(at(5000), at(5400), 5*time.Second) || l.OnHeartbeats(at(5600)) {
 		t.Error("still on heartbeats after a renewal")
 	}
-	if !l.Passed(at(8500)) || l.Vouched(at(8400), at(8600), vouch) || !l.Passed(at(8600)) {
+	if !l.Expired(at(8500)) || l.RecordVouch(at(8400), at(8600), vouch) || !l.Expired(at(8600)) {
 		t.Error("a late poll revived an expired lease")
 	}
 
 	l = fresh() // etcd ends the lease
-	if !l.Vouched(at(1000), at(1100), vouch) {
+	if !l.RecordVouch(at(1000), at(1100), vouch) {
 		t.Fatal("refused")
 	}
-	l.Lapse()
-	if !l.Lapsed() || !l.Riding(at(1200)) || !l.Deadline().Equal(at(3500)) {
+	l.MarkEndedAtEtcd()
+	if !l.EndedAtEtcd() || !l.OnHeartbeats(at(1200)) || !l.Deadline().Equal(at(3500)) {
 		t.Errorf("after etcd ended the lease: deadline %v", l.Deadline())
 	}
-	l.Renewed(at(1100), at(1200), 5*time.Second) // a response that was in flight
-	if !l.Passed(at(3500)) {
+	l.RecordRenewal(at(1100), at(1200), 5*time.Second) // a response that was in flight
+	if !l.Expired(at(3500)) {
 		t.Error("a renewal revived a lease that etcd has ended")
 	}
 
 	l = fresh()
-	l.Lapse()
-	if !l.Passed(at(1)) || l.Riding(at(1)) {
+	l.MarkEndedAtEtcd()
+	if !l.Expired(at(1)) || l.OnHeartbeats(at(1)) {
 		t.Error("a lease that etcd has ended is valid without a heartbeat")
 	}
-	if l = fresh(); !l.Vouched(at(0), at(1), 10*time.Second) || l.Vouched(at(-1000), at(2), vouch) && !l.Deadline().Equal(at(10000)) {
+	if l = fresh(); !l.RecordVouch(at(0), at(1), 10*time.Second) || l.RecordVouch(at(-1000), at(2), vouch) && !l.Deadline().Equal(at(10000)) {
 		t.Error("an earlier poll set the deadline back")
 	}
 }
@@ -92,7 +92,7 @@ func TestRule4SwapWaitsForPinnedToken(t *testing.T) {
 		t.Errorf("%v, token %v", err, h.Token())
 	}
 
-	token, release := h.Steady()
+	token, release := h.PinToken()
 	swapped := make(chan error)
 	go func() {
 		swapped <- h.Swap(Token{1, 12}, next, func(from Token) error {
@@ -111,7 +111,7 @@ func TestRule4SwapWaitsForPinnedToken(t *testing.T) {
 	if err := <-swapped; err != nil {
 		t.Fatal(err)
 	}
-	if token, release := h.Steady(); token != (Token{1, 12}) {
+	if token, release := h.PinToken(); token != (Token{1, 12}) {
 		t.Errorf("token %v", token)
 	} else {
 		release()
@@ -124,7 +124,7 @@ func TestRule4SwapWaitsForPinnedToken(t *testing.T) {
 func TestLeaseEnd(t *testing.T) {
 	l := NewLease(7, at(0), 5*time.Second, time.Second)
 	l.End()
-	if !l.Passed(at(1)) {
+	if !l.Expired(at(1)) {
 		t.Error("the lease is valid after End")
 	}
 }
@@ -133,7 +133,7 @@ func TestRule2WallClockExpiresLease(t *testing.T) {
 	now := time.Now() // has a wall and a monotonic reading
 	l := NewLease(1, now, 5*time.Second, time.Second)
 	suspended := now.Round(0).Add(time.Hour) // after a suspend, only the wall clock has advanced
-	if !l.Passed(suspended) {
+	if !l.Expired(suspended) {
 		t.Error("an hour on the wall clock did not end the lease")
 	}
 }

@@ -118,7 +118,7 @@ func (m *Machine) Step(e Event) []Effect {
 				m.releaseCause = e.Cause
 			}
 			return m.delete()
-		case Rehung:
+		case Reattached:
 			m.token, m.leaseLost = e.Token, false
 		}
 	case Deleting:

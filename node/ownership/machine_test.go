@@ -62,7 +62,7 @@ func parseEvent(t *testing.T, d *datadriven.TestData) Event {
 	case "raise-failed":
 		return RaiseFailed{Cause: cause()}
 	case "rehung":
-		return Rehung{Token: Token{Generation: 1, Revision: number("revision")}}
+		return Reattached{Token: Token{Generation: 1, Revision: number("revision")}}
 	case "release":
 		return Release{Cause: cause()}
 	case "lease-lost":
@@ -100,7 +100,7 @@ func describe(e Effect) string {
 // A free machine ignores the outcomes of effects. The test also covers the marker methods that seal Event and Effect.
 func TestFreeMachineReactsOnlyToAcquire(t *testing.T) {
 	for _, e := range []Event{Acquire{}, Created{}, Taken{}, Absent{}, CreateFailed{}, CreateUnknown{}, Raised{},
-		RaiseFailed{}, Rehung{}, Release{}, LeaseLost{}, SessionEnded{}, Deleted{}, DeleteUnknown{}} {
+		RaiseFailed{}, Reattached{}, Release{}, LeaseLost{}, SessionEnded{}, Deleted{}, DeleteUnknown{}} {
 		e.event()
 		var m Machine
 		_, acquires := e.(Acquire)

@@ -49,7 +49,7 @@ func ParseCall(payload []byte) (c Call, err error) { return c, json.Unmarshal(pa
 func (c *Call) JSON() []byte { return encode(c) }
 
 // StartTime returns when the call was offered.
-func (c *Call) Began() time.Time {
+func (c *Call) StartTime() time.Time {
 	at, _ := time.Parse(time.RFC3339, c.At) // formatted by Time, so it parses
 	return at
 }

@@ -16,7 +16,7 @@ func TestCall(t *testing.T) {
 		"phone":"52","lid":"520@lid","video":true,"timestamp":"2026-01-02T12:00:00.000Z","offline":false}`)
 	stored, err := ParseCall(received.JSON())
 	lid, pn := stored.Caller()
-	if err != nil || lid.String() != "520@lid" || pn.String() != "52@s.whatsapp.net" || !stored.Began().Equal(noon) {
+	if err != nil || lid.String() != "520@lid" || pn.String() != "52@s.whatsapp.net" || !stored.StartTime().Equal(noon) {
 		t.Errorf("%+v, %v", stored, err)
 	}
 	checkJSON(t, "ended", stored.Ended(CallMissed, noon.Add(time.Minute)), `{"id":"C1","chat":"52@s.whatsapp.net","from":"52@s.whatsapp.net",

@@ -68,7 +68,7 @@ func (m *Message) messageEvent() string {
 }
 
 // MarkAsEditOf marks the message as the replacement of an earlier one.
-func (m *Message) Edits(id string) {
+func (m *Message) MarkAsEditOf(id string) {
 	if m.RefersTo = (&Reference{ID: id, Sender: textOrNil(m.From)}); m.Media != nil {
 		m.Media.URL = nil // the file belongs to the original message
 	}

@@ -173,4 +173,4 @@ var textTypes = func() map[string]bool {
 
 // HasTextFallback reports whether a message of this type can be represented by its text in a format that lacks the
 // type.
-func StandsAsText(typ string) bool { return textTypes[typ] }
+func HasTextFallback(typ string) bool { return textTypes[typ] }

@@ -52,7 +52,7 @@ func TestMediaURL(t *testing.T) {
 			t.Fatal(event)
 		}
 		if c.isEdit {
-			p.Edits("OLD")
+			p.MarkAsEditOf("OLD")
 		}
 		if got := p.Media.URL; (got == nil) != (c.want == "") || got != nil && *got != c.want {
 			t.Errorf("%s: %v", name, got)

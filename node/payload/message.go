@@ -31,7 +31,7 @@ type Message struct {
 	At       string     `json:"timestamp"`
 	Offline  bool       `json:"offline"`           // delivered late, because the account was offline
 	History  bool       `json:"history,omitempty"` // imported from the phone's old chats when the account was linked
-	account.Remarks
+	account.Annotations
 	Choice *account.Choice `json:"choice,omitempty"` // the option that the sender tapped, or that the text names
 
 	people People
@@ -64,7 +64,7 @@ func NewMessage(info *types.MessageInfo, people People, offline bool) Message {
 
 // Sent returns the name and the payload of the event for a message that a caller sends.
 func Sent(
-	id string, chat types.JID, m *waE2E.Message, at time.Time, people People, annotations account.Remarks,
+	id string, chat types.JID, m *waE2E.Message, at time.Time, people People, annotations account.Annotations,
 ) (event string, payload []byte) {
 	p := NewMessage(&types.MessageInfo{
 		MessageSource: types.MessageSource{Chat: chat, Sender: people.Own, IsFromMe: true}, ID: id, Timestamp: at,
@@ -75,7 +75,7 @@ func Sent(
 	} else {
 		event = p.Describe(m, nil)
 	}
-	p.Source, p.Remarks = SourceAPI, annotations
+	p.Source, p.Annotations = SourceAPI, annotations
 	return event, p.JSON()
 }
 

@@ -55,7 +55,7 @@ func Status(now account.Snapshot, previous account.State) []byte {
 		Previous *string       `json:"previous"`
 		Reason   *string       `json:"reason"`  // a code, as in last_error
 		Message  *string       `json:"message"` // the human-readable reason
-	}{now.State, textOrNil(string(previous)), textOrNil(now.LastError.Code), textOrNil(account.Discreet(now.LastError.Message))})
+	}{now.State, textOrNil(string(previous)), textOrNil(now.LastError.Code), textOrNil(account.Sanitize(now.LastError.Message))})
 }
 
 // QR returns the payload of session.qr.

@@ -100,7 +100,7 @@ func TestSent(t *testing.T) {
 		"account_phone":"51","phone":"52","lid":"520@lid",
 		"name":null,"is_group":false,"type":"text","text":"hola","caption":null,"reply_to":null,"mentions":[],"media":null,
 		"timestamp":"2026-01-02T12:00:00.000Z","offline":false}`
-	event, sent := Sent("ID1", types.NewJID("52", types.DefaultUserServer), text, noon, testPeople, account.Remarks{})
+	event, sent := Sent("ID1", types.NewJID("52", types.DefaultUserServer), text, noon, testPeople, account.Annotations{})
 	if checkJSON(t, "by a caller", sent, want); event != account.EventSent {
 		t.Errorf("by a caller: %s", event)
 	}

@@ -7,7 +7,7 @@ import (
 )
 
 // Someone returns both addresses of a person, as far as the account knows them. alt is the other address, if WhatsApp has sent it.
-func (p People) Someone(jid, alt types.JID) account.Someone {
+func (p People) Someone(jid, alt types.JID) account.PersonID {
 	pn, lid := p.addresses(jid, alt)
-	return account.Someone{Phone: pn.User, LID: lid.String()}
+	return account.PersonID{Phone: pn.User, LID: lid.String()}
 }

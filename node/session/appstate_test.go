@@ -23,7 +23,7 @@ func TestAddressBookSyncsAcrossOwners(t *testing.T) {
 	s := fx.pair(acct)
 	save := func(name string) {
 		t.Helper()
-		if err := fx.emu.SaveContacts(mine, []phone.Saved{{Number: friend, Name: name}}); err != nil {
+		if err := fx.emu.SaveContacts(mine, []phone.AddressBookEntry{{Number: friend, Name: name}}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -72,14 +72,14 @@ func TestPartiallyStoredAddressBookIsFetchedAgain(t *testing.T) {
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
 	fx.eventually("the initial sync", func() bool { return !fx.emu.Devices()[0].Fresh })
-	if err := fx.emu.SaveContacts(mine, []phone.Saved{{Number: friend, Name: "Ana"}, {Number: mine, Name: "Eva"}}); err != nil {
+	if err := fx.emu.SaveContacts(mine, []phone.AddressBookEntry{{Number: friend, Name: "Ana"}, {Number: mine, Name: "Eva"}}); err != nil {
 		t.Fatal(err)
 	}
 	fx.eventually("the first contact", func() bool { return acct.savedName(t, friend) == "Ana" })
 	if _, err := acct.db.Exec("DELETE FROM whatsmeow_app_state_mutation_macs"); err != nil {
 		t.Fatal(err)
 	}
-	if err := fx.emu.SaveContacts(mine, []phone.Saved{{Number: friend, Name: "Ana Paz"}, {Number: mine}}); err != nil {
+	if err := fx.emu.SaveContacts(mine, []phone.AddressBookEntry{{Number: friend, Name: "Ana Paz"}, {Number: mine}}); err != nil {
 		t.Fatal(err)
 	}
 	fx.eventually("the change", func() bool { return acct.savedName(t, friend) == "Ana Paz" })
@@ -104,7 +104,7 @@ func TestAddressBookSyncWaitsForStore(t *testing.T) {
 	fx.eventually("the initial sync", func() bool { return !fx.emu.Devices()[0].Fresh })
 	awaitFetches(t, s)
 	stopNow(t, s)
-	if err := fx.emu.SaveContacts(mine, []phone.Saved{{Number: friend, Name: "Ana"}}); err != nil {
+	if err := fx.emu.SaveContacts(mine, []phone.AddressBookEntry{{Number: friend, Name: "Ana"}}); err != nil {
 		t.Fatal(err)
 	}
 	fx.engine.syncDelay, acct.failAddressBook = 0, 3

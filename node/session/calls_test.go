@@ -30,7 +30,7 @@ func (acct *fakeAccount) RingingCall(_ context.Context, id string) ([]byte, erro
 }
 
 // ring makes a phone call the account, and waits for the event.
-func (fx *fixture) ring(acct *fakeAccount, from string, c phone.Calling) (id string) {
+func (fx *fixture) ring(acct *fakeAccount, from string, c phone.CallRequest) (id string) {
 	fx.t.Helper()
 	before := acct.eventCount()
 	if c.To == "" {
@@ -68,23 +68,23 @@ func TestCallEndReasons(t *testing.T) {
 	s := fx.pair(acct)
 	reject := func(id string) error { return s.Do(t.Context(), &account.RejectCall{ID: id}) }
 	hangUp := func(who string) func(string) error {
-		return func(id string) error { _, err := fx.emu.HangUp(who, phone.Calling{ID: id}); return err }
+		return func(id string) error { _, err := fx.emu.HangUp(who, phone.CallRequest{ID: id}); return err }
 	}
 	var want []string
 	var last string
 	for _, c := range []struct {
 		name   string
-		call   phone.Calling
+		call   phone.CallRequest
 		do     func(id string) error
 		reason string
 	}{
-		{"the caller hangs up", phone.Calling{Video: true}, hangUp(friend), "missed"},
-		{"the caller gives up", phone.Calling{Seconds: 1}, func(string) error { return nil }, "missed"},
-		{"the phone answers", phone.Calling{},
-			func(id string) error { _, err := fx.emu.PickUp(mine, phone.Calling{ID: id}); return err }, "answered"},
-		{"the phone declines", phone.Calling{}, hangUp(mine), "rejected"},
-		{"rejected through the API", phone.Calling{}, reject, "rejected"},
-		{"rejected through the API, and keeps ringing", phone.Calling{Web: true}, reject, "rejected"},
+		{"the caller hangs up", phone.CallRequest{Video: true}, hangUp(friend), "missed"},
+		{"the caller gives up", phone.CallRequest{Seconds: 1}, func(string) error { return nil }, "missed"},
+		{"the phone answers", phone.CallRequest{},
+			func(id string) error { _, err := fx.emu.PickUp(mine, phone.CallRequest{ID: id}); return err }, "answered"},
+		{"the phone declines", phone.CallRequest{}, hangUp(mine), "rejected"},
+		{"rejected through the API", phone.CallRequest{}, reject, "rejected"},
+		{"rejected through the API, and keeps ringing", phone.CallRequest{Web: true}, reject, "rejected"},
 	} {
 		before, id := acct.eventCount(), fx.ring(acct, friend, c.call)
 		if err := c.do(id); err != nil {
@@ -130,7 +130,7 @@ func TestCallsSurviveFailover(t *testing.T) {
 		s = fx.start(acct)
 		fx.waitState(s, account.Ready)
 	}
-	id := fx.ring(acct, friend, phone.Calling{Video: true})
+	id := fx.ring(acct, friend, phone.CallRequest{Video: true})
 	stopNow(t, s)
 	restart()
 	if err := s.Do(t.Context(), &account.RejectCall{ID: id}); err != nil {
@@ -144,14 +144,14 @@ func TestCallsSurviveFailover(t *testing.T) {
 	acct.mu.Lock()
 	acct.settings.RejectCalls, acct.settings.RejectCallsText = true, "Escribinos, por favor"
 	acct.mu.Unlock()
-	ended, err := fx.emu.Call(friend, phone.Calling{To: mine})
+	ended, err := fx.emu.Call(friend, phone.CallRequest{To: mine})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := fx.emu.HangUp(friend, phone.Calling{ID: ended.ID}); err != nil {
+	if _, err := fx.emu.HangUp(friend, phone.CallRequest{ID: ended.ID}); err != nil {
 		t.Fatal(err)
 	}
-	ringing, err := fx.emu.Call(friend, phone.Calling{To: mine})
+	ringing, err := fx.emu.Call(friend, phone.CallRequest{To: mine})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -173,7 +173,7 @@ func TestCallWithoutEndExpiresAsMissed(t *testing.T) {
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
-	id := fx.ring(acct, friend, phone.Calling{})
+	id := fx.ring(acct, friend, phone.CallRequest{})
 	s.calls.Expire(id)
 	s.calls.Expire(id)
 	if got := acct.callEndReasons(); !slices.Equal(got, []string{"missed"}) {
@@ -194,25 +194,25 @@ func TestRejectedCallersGetAText(t *testing.T) {
 		defer acct.mu.Unlock()
 		acct.settings.RejectCalls, acct.settings.RejectCallsText = true, text
 	}
-	rejected := func(from string, c phone.Calling) {
+	rejected := func(from string, c phone.CallRequest) {
 		t.Helper()
 		n := len(acct.callEndReasons())
 		fx.ring(acct, from, c)
 		fx.eventually("the call to be rejected", func() bool { return len(acct.callEndReasons()) == n+1 })
 	}
 	set("")
-	rejected(third, phone.Calling{})
+	rejected(third, phone.CallRequest{})
 	set("Escribinos, por favor")
-	rejected(friend, phone.Calling{To: group})
-	rejected(friend, phone.Calling{})
+	rejected(friend, phone.CallRequest{To: group})
+	rejected(friend, phone.CallRequest{})
 	fx.eventually("the text", func() bool { return len(fx.inbox(friend)) == 1 })
-	rejected(friend, phone.Calling{})
-	rejected(third, phone.Calling{})
+	rejected(friend, phone.CallRequest{})
+	rejected(third, phone.CallRequest{})
 	fx.eventually("the other caller's text", func() bool { return len(fx.inbox(third)) == 1 })
 	if inbox := fx.inbox(friend); len(inbox) != 1 || inbox[0].Text != "Escribinos, por favor" {
 		t.Errorf("after two calls, the caller has %+v, want one text", inbox)
 	}
-	c := acct.call(t, fx.ring(acct, friend, phone.Calling{}))
+	c := acct.call(t, fx.ring(acct, friend, phone.CallRequest{}))
 	c.At = time.Now().Add(61 * time.Minute).UTC().Format(time.RFC3339)
 	s.calls.Reply(&c, "Escribinos, por favor")
 	fx.eventually("another text after an hour", func() bool { return len(fx.inbox(friend)) == 2 })

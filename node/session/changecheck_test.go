@@ -31,7 +31,7 @@ func changeOf(kind account.ChangeKind, chat, id, value string) account.Message {
 
 // phoneAction makes a phone change a message, and waits for the event.
 func (fx *fixture) phoneAction(
-	acct *fakeAccount, do func(string, phone.Writing) (string, error), from string, writing phone.Writing, event string,
+	acct *fakeAccount, do func(string, phone.SendRequest) (string, error), from string, writing phone.SendRequest, event string,
 ) {
 	fx.t.Helper()
 	before := acct.eventCount()
@@ -61,11 +61,11 @@ func TestChangesThatCannotWorkAreRejected(t *testing.T) {
 	s := fx.pair(acct)
 	fx.addNeighbor()
 	group := fx.addFriendsGroup()
-	theirs := fx.receiveMessage(acct, friend, phone.Writing{To: mine, Text: "hola"})
-	gone := fx.receiveMessage(acct, friend, phone.Writing{To: mine, Text: "oops"})
+	theirs := fx.receiveMessage(acct, friend, phone.SendRequest{To: mine, Text: "hola"})
+	gone := fx.receiveMessage(acct, friend, phone.SendRequest{To: mine, Text: "oops"})
 	fx.phoneAction(
-		acct, fx.emu.Revoke, friend, phone.Writing{To: mine, ID: gone}, account.EventRevoked)
-	inGroup := fx.receiveMessage(acct, friend, phone.Writing{To: group, Text: "hola"})
+		acct, fx.emu.Revoke, friend, phone.SendRequest{To: mine, ID: gone}, account.EventRevoked)
+	inGroup := fx.receiveMessage(acct, friend, phone.SendRequest{To: group, Text: "hola"})
 	text := fx.mustSend(s, "text", account.Message{To: friend, Text: "price: 5"})
 	file := fx.mustSend(s, "file", account.Message{To: friend, File: fileOf("document", []byte("%PDF-1.4 hola"))})
 	voice := fx.mustSend(s, "voice", account.Message{To: friend, File: fileOf("voice", samples.OggOpus(100, 312))})
@@ -181,7 +181,7 @@ func TestOnlyAnAdminsDeletionBlocksChanges(t *testing.T) {
 	}
 	fx.changeGroup(group, server.GroupChange{Promote: []string{mine}})
 	for by, want := range map[string]error{neighbor: nil, friend: account.ErrMessageDeleted} {
-		id := fx.mustSend(s, by, account.Message{To: group, Text: "offer", Remarks: account.Remarks{CallbackData: by}})
+		id := fx.mustSend(s, by, account.Message{To: group, Text: "offer", Annotations: account.Annotations{CallbackData: by}})
 		fx.storeChange(acct, account.EventRevoked, group, by, id, mine)
 		if _, err := fx.trySend(s, "delete "+by, changeOf(account.Revoke, group, id, "")); !errors.Is(err, want) {
 			t.Errorf("after a deletion by %s: got %v, want %v", by, err, want)
@@ -196,12 +196,12 @@ func TestReadMarksThatCannotWorkAreRejected(t *testing.T) {
 	s := fx.pair(acct)
 	fx.addNeighbor()
 	group := fx.addFriendsGroup()
-	theirs := fx.receiveMessage(acct, friend, phone.Writing{To: mine, Text: "hola"})
-	others := fx.receiveMessage(acct, neighbor, phone.Writing{To: mine, Text: "hola"})
-	inGroup := fx.receiveMessage(acct, friend, phone.Writing{To: group, Text: "hola"})
+	theirs := fx.receiveMessage(acct, friend, phone.SendRequest{To: mine, Text: "hola"})
+	others := fx.receiveMessage(acct, neighbor, phone.SendRequest{To: mine, Text: "hola"})
+	inGroup := fx.receiveMessage(acct, friend, phone.SendRequest{To: group, Text: "hola"})
 	own := fx.mustSend(s, "own", account.Message{To: friend, Text: "hola"})
 	reused := fx.mustSend(s, "reused", account.Message{To: friend, Text: "hola"})
-	fx.receiveMessage(acct, friend, phone.Writing{To: mine, ID: reused, Text: "hola"})
+	fx.receiveMessage(acct, friend, phone.SendRequest{To: mine, ID: reused, Text: "hola"})
 	for name, c := range map[string]struct {
 		mark account.MarkRead
 		want error

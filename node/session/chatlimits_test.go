@@ -35,7 +35,7 @@ func (acct *fakeAccount) PutChatLimit(_ context.Context, kind account.ChatLimit,
 func (fx *fixture) rejectedUntil(s *Session, recipient, text string, code int) time.Time {
 	fx.t.Helper()
 	_, err := s.Send(fx.t.Context(), textTo(recipient, text))
-	refusal, ok := errors.AsType[*account.Refusal](err)
+	refusal, ok := errors.AsType[*account.RejectedError](err)
 	if !ok || refusal.Code != code {
 		fx.t.Fatalf("got %v, want a rejection with code %d", err, code)
 	}
@@ -134,11 +134,11 @@ func TestRejectionIsTemporaryWhileLimitsAreUnknown(t *testing.T) {
 		t.Errorf("limited until %v, want a permanent rejection", until)
 	}
 	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:mex", Code: 503})
-	if _, err := s.Send(t.Context(), textTo(friend, "server error")); !errors.Is(err, account.ErrNoAnswer) {
-		t.Errorf("got %v, want %v", err, account.ErrNoAnswer)
+	if _, err := s.Send(t.Context(), textTo(friend, "server error")); !errors.Is(err, account.ErrNoResponse) {
+		t.Errorf("got %v, want %v", err, account.ErrNoResponse)
 	}
 	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:mex"})
-	if _, err := s.Send(fx.cancelAfter(referee.KindUnheard), textTo(friend, "no answer")); !errors.Is(err, account.ErrNoAnswer) {
-		t.Errorf("got %v, want %v", err, account.ErrNoAnswer)
+	if _, err := s.Send(fx.cancelAfter(referee.KindUnheard), textTo(friend, "no answer")); !errors.Is(err, account.ErrNoResponse) {
+		t.Errorf("got %v, want %v", err, account.ErrNoResponse)
 	}
 }

@@ -11,14 +11,14 @@ import (
 )
 
 // twoChoices offers two options.
-var twoChoices = account.Remarks{CallbackData: "order-7", Choices: &account.Choices{Kind: account.ButtonChoices, Options: []account.Option{
+var twoChoices = account.Annotations{CallbackData: "order-7", Choices: &account.Choices{Kind: account.ButtonChoices, Options: []account.Option{
 	{ID: "today", Title: "Hoy"}, {ID: "tomorrow", Title: "Mañana", Description: "por la tarde"},
 }}}
 
 // choose makes the friend write a text, and returns the IDs of the option and the question in its event.
 func (fx *fixture) choose(acct *fakeAccount, text, quoted string) (option, question string) {
 	fx.t.Helper()
-	writing := phone.Writing{To: mine, Text: text}
+	writing := phone.SendRequest{To: mine, Text: text}
 	if quoted != "" {
 		writing.ReplyTo = &phone.ReplyTo{ID: quoted, Sender: mine}
 	}
@@ -46,7 +46,7 @@ func TestTextRepliesSelectOptions(t *testing.T) {
 	if option, _ := fx.choose(acct, "1", ""); option != "" {
 		t.Errorf("got option %q without a question", option)
 	}
-	first := fx.mustSend(s, "first", account.Message{To: friend, Text: "¿Cuándo?\n\n1. Hoy\n2. Mañana", Remarks: twoChoices})
+	first := fx.mustSend(s, "first", account.Message{To: friend, Text: "¿Cuándo?\n\n1. Hoy\n2. Mañana", Annotations: twoChoices})
 	if !account.IsMarked(first) {
 		t.Errorf("ID %s is not marked as having choices", first)
 	}
@@ -68,7 +68,7 @@ func TestTextRepliesSelectOptions(t *testing.T) {
 	check("1", plain, "", "")
 	check("HOY", first, "today", first)
 
-	second := fx.mustSend(s, "second", account.Message{To: friend, Text: "¿Hoy?", Remarks: twoChoices})
+	second := fx.mustSend(s, "second", account.Message{To: friend, Text: "¿Hoy?", Annotations: twoChoices})
 	fx.waitShown(friend, second)
 	check("2", "", "tomorrow", second)
 	check("2", plain, "", "")
@@ -79,7 +79,7 @@ func TestTextRepliesSelectOptions(t *testing.T) {
 	fx.waitEvent(acct, before, account.EventSent)
 	check("2", "", "", "")
 	check("2", second, "tomorrow", second)
-	again := account.Message{To: friend, Text: "¿Hoy?", Key: "second", Remarks: twoChoices, BodyHash: [32]byte{6, 's'}}
+	again := account.Message{To: friend, Text: "¿Hoy?", Key: "second", Annotations: twoChoices, BodyHash: [32]byte{6, 's'}}
 	if _, err := s.Send(context.Background(), again); err != nil {
 		t.Fatal(err)
 	}

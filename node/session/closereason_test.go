@@ -55,7 +55,7 @@ func startStalled(t *testing.T) (*fixture, *Session, *stalledAccount) {
 	s := fx.start(a)
 	fx.waitState(s, account.Ready)
 	for i := range backlog {
-		if _, err := fx.emu.Write(friend, phone.Writing{To: mine, ID: fmt.Sprint("QUEUED", i), Text: "hola"}); err != nil {
+		if _, err := fx.emu.Write(friend, phone.SendRequest{To: mine, ID: fmt.Sprint("QUEUED", i), Text: "hola"}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -116,13 +116,13 @@ func TestLateCloseReasonPreventsNextLogin(t *testing.T) {
 	closing, logins := s.closeReason, fx.loginAttempts()
 	setUnavailable := func(is bool) { acct.mu.Lock(); defer acct.mu.Unlock(); acct.unavailable = is }
 	setUnavailable(true) // the session doesn't connect until the store recovers
-	if _, err := fx.emu.Write(friend, phone.Writing{To: mine, Text: "hola"}); err != nil {
+	if _, err := fx.emu.Write(friend, phone.SendRequest{To: mine, Text: "hola"}); err != nil {
 		t.Fatal(err)
 	}
 	fx.waitState(s, account.DisconnectedRecoverable)
 	closing.Note(&waBinary.Node{Tag: "stream:error", Content: []waBinary.Node{{Tag: "conflict", Attrs: waBinary.Attrs{"type": "replaced"}}}})
 	setUnavailable(false)
-	acct.recovered.Raise()
+	acct.recovered.Broadcast()
 	fx.eventually("the reason, or a login", func() bool {
 		return s.Snapshot().LastError.Code == "STREAM_REPLACED" || fx.loginAttempts() > logins
 	})

@@ -29,7 +29,7 @@ func (s *Session) Send(ctx context.Context, m account.Message) (account.Sent, er
 }
 
 // ResponseDelivered records that the caller of a request without an idempotency key has received the response.
-func (s *Session) Answered(key string) { s.sender.Answered(key) }
+func (s *Session) ResponseDelivered(key string) { s.sender.ResponseDelivered(key) }
 
 // handlers has one row for each command of package account.
 var handlers = handlersByType(
@@ -48,7 +48,7 @@ var handlers = handlersByType(
 	on(plain, func(ctx context.Context, s *Session, c *account.ShowTyping) error {
 		return s.sender.ShowTyping(ctx, c.Chat, c.State)
 	}),
-	on(plain, func(ctx context.Context, s *Session, c *account.Check) (err error) {
+	on(plain, func(ctx context.Context, s *Session, c *account.CheckNumbers) (err error) {
 		c.Contacts, err = s.recipients.Check(ctx, c.Numbers, c.Country)
 		return err
 	}),
@@ -67,7 +67,7 @@ var handlers = handlersByType(
 		c.Pairing, err = s.pairer.PairByCode(ctx, c.Phone)
 		return err
 	}),
-	on(plain, func(ctx context.Context, s *Session, c *account.AnswerPasskey) error {
+	on(plain, func(ctx context.Context, s *Session, c *account.SubmitPasskey) error {
 		return s.pairer.AnswerPasskey(ctx, c.Credential)
 	}),
 	on(plain, func(ctx context.Context, s *Session, _ *account.ConfirmPasskey) error {
@@ -96,7 +96,7 @@ var handlers = handlersByType(
 		c.Confirmed, err = s.operator.Delete(ctx)
 		return err
 	}),
-	on(plain, func(ctx context.Context, s *Session, _ *account.ReadSettings) error {
+	on(plain, func(ctx context.Context, s *Session, _ *account.ReloadSettings) error {
 		return s.ReadSettings(ctx)
 	}),
 

@@ -61,7 +61,7 @@ func TestVotesDecryptAfterPollIsResent(t *testing.T) {
 	if again := fx.mustSend(s, "poll", poll); again != id {
 		t.Fatalf("poll %s was sent again as %s", id, again)
 	}
-	if _, err := fx.emu.Vote(friend, phone.Writing{To: mine, ID: id, Options: []string{"later"}}); err != nil {
+	if _, err := fx.emu.Vote(friend, phone.SendRequest{To: mine, ID: id, Options: []string{"later"}}); err != nil {
 		t.Fatal(err)
 	}
 	fx.eventually("the vote", func() bool {
@@ -86,13 +86,13 @@ func TestVotesDecryptWithEitherSenderAddress(t *testing.T) {
 	})
 	id := fx.mustSend(s, "poll", account.Message{To: friend, Poll: &account.Poll{Name: "When?", Options: []string{"now", "later"}}})
 	fx.waitShown(friend, id)
-	if _, err := fx.emu.Vote(friend, phone.Writing{To: mine, ID: id, Options: []string{"later"}}); err != nil {
+	if _, err := fx.emu.Vote(friend, phone.SendRequest{To: mine, ID: id, Options: []string{"later"}}); err != nil {
 		t.Fatal(err)
 	}
 	vote := *<-votes
 	for range 2 {
 		var p payload.Message
-		s.receiver.ReadSealed(context.Background(), s.client, &vote, &p)
+		s.receiver.DecryptInner(context.Background(), s.client, &vote, &p)
 		if len(p.Votes) != 1 || p.Reason != "" {
 			t.Errorf("from %v: %v, %q", vote.Info.Sender, p.Votes, p.Reason)
 		}
@@ -234,8 +234,8 @@ func TestReadReceiptsAndTypingAreSent(t *testing.T) {
 	fx.eventually("their message", func() bool { l, _ := acct.Messages(context.Background(), theirs); return len(l) == 1 })
 	for _, c := range []account.Command{
 		&account.MarkRead{Chat: friend, IDs: []string{theirs}},
-		&account.ShowTyping{Chat: friend, State: account.IsTyping}, &account.ShowTyping{Chat: friend, State: account.IsRecording},
-		&account.ShowTyping{Chat: friend, State: account.HasPaused},
+		&account.ShowTyping{Chat: friend, State: account.TypingText}, &account.ShowTyping{Chat: friend, State: account.TypingRecording},
+		&account.ShowTyping{Chat: friend, State: account.TypingPaused},
 	} {
 		if err := s.Do(context.Background(), c); err != nil {
 			t.Fatalf("%T: %v", c, err)

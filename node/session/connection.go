@@ -23,9 +23,9 @@ func (s *Session) load(probe bool) lifecycle.Event {
 	if cause := s.stopCause(); cause != nil {
 		return stopped(cause)
 	}
-	s.recovered = s.stores.Fence.Returned() // before any query, so that a recovery can't be missed
+	s.recovered = s.stores.Fence.Recovered() // before any query, so that a recovery can't be missed
 	if probe {
-		if err := s.stores.Fence.Answers(s.conn.Context()); err != nil {
+		if err := s.stores.Fence.CheckWritable(s.conn.Context()); err != nil {
 			return s.loadFailed(err)
 		}
 	}
@@ -37,7 +37,7 @@ func (s *Session) load(probe bool) lifecycle.Event {
 			return s.loadFailed(err)
 		}
 		s.sender.LoadUnconfirmed()
-		s.client, found.Unproven = s.newClient(device), s.stores.Device.Unproven()
+		s.client, found.Unproven = s.newClient(device), s.stores.Device.NeverLoggedIn()
 		if device.ID != nil && found.Unproven && device.PushName == "" { // linked by the previous owner
 			s.sender.ExpectName()
 		}
@@ -45,7 +45,7 @@ func (s *Session) load(probe bool) lifecycle.Event {
 		s.rosters.Reset()
 		s.conn.SetClient(s.client, device.PushName)
 	}
-	last := s.stores.Device.Last()
+	last := s.stores.Device.LastSnapshot()
 	found.Interrupted, found.Unconfirmed = last.Pairing.Method != "", last.Unconfirmed
 	if !s.hasOwnProxy() {
 		found.Unreachable = unreachable(s.engine.Reachable())
@@ -58,7 +58,7 @@ func (s *Session) load(probe bool) lifecycle.Event {
 
 // loadFailed returns the event for a store error, which means that the account can't be read or must not connect.
 func (s *Session) loadFailed(err error) lifecycle.Event {
-	var quarantined *account.RestError
+	var quarantined *account.QuarantinedError
 	var restricted *account.RestrictedError
 	var halted *account.StoppedError
 	var how lifecycle.Ending
@@ -71,7 +71,7 @@ func (s *Session) loadFailed(err error) lifecycle.Event {
 		how = lifecycle.Halted(*halted)
 	case errors.As(err, &quarantined):
 		s.engine.metrics.Rests.Inc()
-		how = lifecycle.Crashed{RestError: quarantined}
+		how = lifecycle.Crashed{QuarantinedError: quarantined}
 	case errors.As(err, &restricted):
 		how = lifecycle.Known{Restriction: restricted.Restriction, Phone: restricted.Phone}
 	case errors.Is(err, account.ErrCorrupt):
@@ -156,13 +156,13 @@ func (s *Session) connectionEnded(how lifecycle.Ending) lifecycle.Event {
 		}
 		if time.Now().Before(s.stores.Device.SharedUntil()) {
 			how = lifecycle.Contested{}
-			if err := s.stores.State.Desire(s.conn.Context(), account.Stopped); err != nil {
+			if err := s.stores.State.SetDesired(s.conn.Context(), account.Stopped); err != nil {
 				s.conn.Log.Warn("saving the stopped state failed; the next owner may start the account", "err", err)
 			}
 		}
 	}
 	if s.state.isStable() {
-		s.conn.LogLimiter.Forget()
+		s.conn.LogLimiter.Reset()
 	}
 	return lifecycle.Ended{How: how}
 }
@@ -288,8 +288,8 @@ func (s *Session) restoreState(device *wastore.Device, err error) {
 		state = account.Ready // the event has been pruned from the log
 	}
 	if s.state.startPublishing(state) {
-		last := s.stores.Device.Last()
-		s.state.step(lifecycle.Recalled{
+		last := s.stores.Device.LastSnapshot()
+		s.state.step(lifecycle.Restored{
 			OfflineSince: last.LastOnline(), Unlinked: last.Unlinked, LastPhone: last.LastPhone, Fetches: last.Fetches,
 		})
 	}

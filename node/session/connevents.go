@@ -106,13 +106,13 @@ func (s *Session) translate(event any) lifecycle.Event {
 		if err != nil { // impossible: the extensions came as JSON
 			return lostEvent(lifecycle.CodePairing, err.Error())
 		}
-		return lifecycle.PasskeyAsked{Request: string(request)}
+		return lifecycle.PasskeyRequested{Request: string(request)}
 	case *events.PairPasskeyConfirmation:
 		if e.SkipHandoffUX {
 			s.pairer.confirmHandoff(s.client)
-			return lifecycle.PasskeyTaken{}
+			return lifecycle.PasskeyAccepted{}
 		}
-		return lifecycle.PasskeyTaken{Code: e.Code}
+		return lifecycle.PasskeyAccepted{Code: e.Code}
 	case *events.PairPasskeyError:
 		return lostEvent(lifecycle.CodePairing, e.Error.Error())
 	case *events.ManualLoginReconnect:
@@ -122,12 +122,12 @@ func (s *Session) translate(event any) lifecycle.Event {
 			return s.loggedIn()
 		}
 	case nameChanged: // after the first login, and whenever it changes on the phone
-		return lifecycle.Named{Name: string(e)}
+		return lifecycle.NameChanged{Name: string(e)}
 	case *events.KeepAliveTimeout:
-		return lostEvent(lifecycle.CodeDeaf, "WhatsApp did not answer a keep-alive")
+		return lostEvent(lifecycle.CodeUnresponsive, "WhatsApp did not answer a keep-alive")
 	case conn.AckTimedOut:
 		if s.isCurrent(time.Time(e)) {
-			return lostEvent(lifecycle.CodeDeaf, "WhatsApp did not acknowledge a message")
+			return lostEvent(lifecycle.CodeUnresponsive, "WhatsApp did not acknowledge a message")
 		}
 	case conn.SocketBroken:
 		if s.isCurrent(time.Time(e)) {
@@ -170,7 +170,7 @@ func rejectedEvent(state account.State, code string, err error) lifecycle.Event 
 // loggedIn records the addresses of the connected device, and returns the LoggedIn event.
 func (s *Session) loggedIn() lifecycle.Event {
 	s.engine.metrics.Logins.Inc()
-	s.engine.version.Worked(s.usedVersion())
+	s.engine.version.Accepted(s.usedVersion())
 	device := s.client.Store
 	s.conn.SetOwn(device.GetJID(), device.GetLID())
 	event := lifecycle.LoggedIn{LID: device.GetLID().User, Name: s.conn.Current().Name}

@@ -61,7 +61,7 @@ func TestAboutTexts(t *testing.T) {
 		}
 	}
 	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "usync", Code: 429, Backoff: 42})
-	var refusal *account.Refusal
+	var refusal *account.RejectedError
 	if err := s.Do(t.Context(), &account.ReadAbout{Of: friend}); !errors.As(err, &refusal) || refusal.Backoff != 42*time.Second {
 		t.Errorf("%v", err)
 	}
@@ -73,7 +73,7 @@ func TestBlocking(t *testing.T) {
 	fx := newFixture(t)
 	s := fx.pair(newFakeAccount(t))
 	third := addPhone(t, fx, "5491100000003")
-	list := func() []account.Someone {
+	list := func() []account.PersonID {
 		t.Helper()
 		var c account.ListBlocked
 		if err := s.Do(t.Context(), &c); err != nil {
@@ -81,23 +81,23 @@ func TestBlocking(t *testing.T) {
 		}
 		return c.People
 	}
-	someone := func(number string) account.Someone {
-		return account.Someone{Phone: number, LID: server.LIDOf(number) + "@lid"}
+	someone := func(number string) account.PersonID {
+		return account.PersonID{Phone: number, LID: server.LIDOf(number) + "@lid"}
 	}
 	for _, who := range []string{"+54 9 11 0000-0002", friend, third + "@c.us"} {
 		if err := s.Do(t.Context(), &account.Block{Who: who}); err != nil {
 			t.Fatalf("%s: %v", who, err)
 		}
 	}
-	if got := list(); !slices.Equal(got, []account.Someone{someone(friend), someone(third)}) {
+	if got := list(); !slices.Equal(got, []account.PersonID{someone(friend), someone(third)}) {
 		t.Errorf("blocked: %+v", got)
 	}
 	for range 2 {
-		if err := s.Do(t.Context(), &account.Block{Who: server.LIDOf(friend) + "@lid", End: true}); err != nil {
+		if err := s.Do(t.Context(), &account.Block{Who: server.LIDOf(friend) + "@lid", Unblock: true}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if got := list(); !slices.Equal(got, []account.Someone{someone(third)}) {
+	if got := list(); !slices.Equal(got, []account.PersonID{someone(third)}) {
 		t.Errorf("after unblocking: %+v", got)
 	}
 	if err := s.Do(t.Context(), &account.Block{Who: mine}); !errors.Is(err, account.ErrInvalidRecipient) {
@@ -142,7 +142,7 @@ func TestBlockDoesNotRevealUnknownNumber(t *testing.T) {
 		t.Fatal(err)
 	}
 	var c account.ListBlocked
-	if err := s.Do(t.Context(), &c); err != nil || !slices.Equal(c.People, []account.Someone{{LID: lid}}) {
+	if err := s.Do(t.Context(), &c); err != nil || !slices.Equal(c.People, []account.PersonID{{LID: lid}}) {
 		t.Errorf("%+v %v", c.People, err)
 	}
 }

@@ -110,7 +110,7 @@ func TestCrashedAccountIsQuarantined(t *testing.T) {
 	quarantine := func(left time.Duration) {
 		acct.mu.Lock()
 		defer acct.mu.Unlock()
-		acct.loadErr = &account.RestError{Left: left, Cause: "panic: poison"}
+		acct.loadErr = &account.QuarantinedError{Remaining: left, Cause: "panic: poison"}
 	}
 	quarantine(time.Hour)
 	s := fx.start(acct)

@@ -30,7 +30,7 @@ func TestUnlinkedThenPairedAgain(t *testing.T) {
 	}
 	s.Wake()
 	qr := fx.waitState(s, account.QRRequired)
-	if reason := qr.Trouble(); reason.Code != codes.LoggedOut.Name || reason == account.LoggedOut {
+	if reason := qr.Problem(); reason.Code != codes.LoggedOut.Name || reason == account.LoggedOut {
 		t.Errorf("during the next pairing: got reason %+v, want the logout", reason)
 	}
 	acct.last = qr
@@ -38,14 +38,14 @@ func TestUnlinkedThenPairedAgain(t *testing.T) {
 	<-s.Done()
 	s = fx.start(acct) // the next owner
 	qr = fx.waitState(s, account.QRRequired)
-	if reason := qr.Trouble(); reason.Code != codes.LoggedOut.Name || qr.LastPhone != "+"+mine {
+	if reason := qr.Problem(); reason.Code != codes.LoggedOut.Name || qr.LastPhone != "+"+mine {
 		t.Errorf("at the next owner: got reason %+v and number %q, want the logout and the previous number", reason, qr.LastPhone)
 	}
 	if _, err := fx.emu.Scan(context.Background(), mine, qr.QR); err != nil {
 		t.Fatal(err)
 	}
 	ready := fx.waitState(s, account.Ready)
-	if reason := ready.Trouble(); reason.Code != "" || ready.LastPhone != "" {
+	if reason := ready.Problem(); reason.Code != "" || ready.LastPhone != "" {
 		t.Errorf("after linking: got reason %+v and previous number %q, want neither", reason, ready.LastPhone)
 	}
 }
@@ -55,15 +55,15 @@ func TestAccountIsAGuessUntilQRCodeIsFetched(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)
 	s := fx.start(newFakeAccount(t))
-	for i := range account.FewFetches {
-		if now := fx.waitState(s, account.QRRequired); !now.IsGuess() {
+	for i := range account.ConfirmingFetches {
+		if now := fx.waitState(s, account.QRRequired); !now.IsTentative() {
 			t.Errorf("after %d fetches: %+v", i, now)
 		}
 		if err := s.Do(t.Context(), &account.CodeFetched{}); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if now := s.Snapshot(); now.IsGuess() {
+	if now := s.Snapshot(); now.IsTentative() {
 		t.Errorf("%+v", now)
 	}
 }

@@ -57,10 +57,10 @@ func TestDownloadErrors(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := fx.fetchFile(f); !errors.Is(err, account.ErrFetchFailed) ||
-		!strings.HasSuffix(account.Discreet(err.Error()), ".whatsapp.net answered 503") {
+		!strings.HasSuffix(account.Sanitize(err.Error()), ".whatsapp.net answered 503") {
 		t.Errorf("all hosts are down: %v", err)
 	}
-	if taken := space.Taken(); taken != 0 {
+	if taken := space.Reserved(); taken != 0 {
 		t.Errorf("failed downloads still hold %d bytes", taken)
 	}
 }

@@ -41,16 +41,16 @@ type Config struct {
 	Registerer       prometheus.Registerer
 	MaxReconnections int                // failed attempts before an unpaired account enters ERROR; defaults to MaxReconnections
 	Proxy            string             // default proxy URL for accounts without their own (see account.ParseProxy); optional
-	Gate             netguard.Gate      // restricts the addresses of tenants' proxies
-	Files            netguard.Gate      // restricts the URLs from which files are fetched for callers
+	ProxyGuard       netguard.Guard     // restricts the addresses of tenants' proxies
+	FileGuard        netguard.Guard     // restricts the URLs from which files are fetched for callers
 	SendPace         time.Duration      // minimum interval between an account's messages; 0 disables pacing
 	WebVersion       webversion.Version // WhatsApp Web version set by an operator; defaults to the latest known
 	Versions         webversion.Store   // persists the last version that worked; optional
 	LoginRate        int                // logins per second with a new version after WhatsApp rejected the old one; 0 is unlimited
 	Dir              string             // directory for downloads; defaults to the system's temporary directory
 	Spool            *spool.Spool       // temporary storage for attachments; defaults to a spool in Dir
-	Largest          int64              // maximum file size in bytes; defaults to 100 MB
-	Cache            int64              // size in bytes of the cache of received files in Dir; 0 disables it
+	MaxFileSize      int64              // maximum file size in bytes; defaults to 100 MB
+	CacheSize        int64              // size in bytes of the cache of received files in Dir; 0 disables it
 }
 
 // MaxReconnections is the default of Config.MaxReconnections. The API calls it max_reconnection_attempts.
@@ -91,9 +91,9 @@ func NewEngine(cfg Config) (*Engine, error) {
 	if cfg.MaxReconnections == 0 {
 		cfg.MaxReconnections = MaxReconnections
 	}
-	node := &conn.Node{Gate: cfg.Gate, PublicURL: cfg.PublicURL, KeepAlives: conn.NewKeepAliveSchedule()}
+	node := &conn.Node{Gate: cfg.ProxyGuard, PublicURL: cfg.PublicURL, KeepAlives: conn.NewKeepAliveSchedule()}
 	files, err := media.NewShared(node, media.Config{
-		Dir: cfg.Dir, Spool: cfg.Spool, MaxSize: cfg.Largest, CacheSize: cfg.Cache, Gate: cfg.Files,
+		Dir: cfg.Dir, Spool: cfg.Spool, MaxSize: cfg.MaxFileSize, CacheSize: cfg.CacheSize, Gate: cfg.FileGuard,
 	})
 	if err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	})
 	e.ctx, e.cancel = context.WithCancel(context.Background())
 	e.version = webversion.New(webversion.Config{
-		BuiltIn: wastore.GetWAVersion(), Set: cfg.WebVersion, Look: e.lookUpVersion, Rate: cfg.LoginRate, Log: cfg.Log,
+		BuiltIn: wastore.GetWAVersion(), Override: cfg.WebVersion, Lookup: e.lookUpVersion, Rate: cfg.LoginRate, Log: cfg.Log,
 		Store: cfg.Versions,
 	})
 	e.version.Load(e.ctx)

@@ -40,7 +40,7 @@ func TestPhoneActionsBecomeEvents(t *testing.T) {
 	if joined := fx.waitEvent(acct, 0, account.EventGroupJoined); joined["chat"] != group || joined["subject"] != "friends" {
 		t.Errorf("joined %v", joined)
 	}
-	write := func(action func(string, phone.Writing) (string, error), writing phone.Writing) func() error {
+	write := func(action func(string, phone.SendRequest) (string, error), writing phone.SendRequest) func() error {
 		return func() error { _, err := action(friend, writing); return err }
 	}
 	change := func(c server.GroupChange) func() error {
@@ -53,29 +53,29 @@ func TestPhoneActionsBecomeEvents(t *testing.T) {
 		event string
 		want  map[string]string // fields, formatted by fmt
 	}{
-		{write(fx.emu.Write, phone.Writing{To: mine, ID: "TEXT01", Text: "hola", Mentions: []string{mine}}), account.EventMessage,
+		{write(fx.emu.Write, phone.SendRequest{To: mine, ID: "TEXT01", Text: "hola", Mentions: []string{mine}}), account.EventMessage,
 			map[string]string{"id": "TEXT01", "chat": chat, "phone": friend, "type": "text", "text": "hola", "offline": "false",
 				"mentions": "[" + mine + "@s.whatsapp.net]"}},
-		{write(fx.emu.Write, phone.Writing{To: mine, Text: "yes", ReplyTo: &phone.ReplyTo{ID: "TEXT01"}}), account.EventMessage,
+		{write(fx.emu.Write, phone.SendRequest{To: mine, Text: "yes", ReplyTo: &phone.ReplyTo{ID: "TEXT01"}}), account.EventMessage,
 			map[string]string{"reply_to": "map[id:TEXT01 sender:" + chat + " text:hola]"}},
-		{write(fx.emu.Write, phone.Writing{To: mine, Type: "location", Latitude: 1, Longitude: 2, Name: "x"}), account.EventMessage,
+		{write(fx.emu.Write, phone.SendRequest{To: mine, Type: "location", Latitude: 1, Longitude: 2, Name: "x"}), account.EventMessage,
 			map[string]string{"type": "location", "location": "map[address:<nil> latitude:1 longitude:2 name:x]"}},
-		{write(fx.emu.Write, phone.Writing{To: mine, ID: "POLL01", Type: "poll",
+		{write(fx.emu.Write, phone.SendRequest{To: mine, ID: "POLL01", Type: "poll",
 			Poll: &phone.Poll{Name: "?", Options: []string{"a", "b"}, Selectable: 1}}), account.EventMessage,
 			map[string]string{"type": "poll", "poll": "map[name:? options:[a b] selectable:1]"}},
-		{write(fx.emu.Vote, phone.Writing{To: mine, ID: "POLL01", Options: []string{"a"}}), account.EventVote,
+		{write(fx.emu.Vote, phone.SendRequest{To: mine, ID: "POLL01", Options: []string{"a"}}), account.EventVote,
 			map[string]string{"votes": "[ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb]"}},
-		{write(fx.emu.React, phone.Writing{To: mine, ID: "TEXT01", Emoji: "👍"}), account.EventReaction,
+		{write(fx.emu.React, phone.SendRequest{To: mine, ID: "TEXT01", Emoji: "👍"}), account.EventReaction,
 			map[string]string{"emoji": "👍", "refers_to": "map[id:TEXT01 sender:" + chat + " text:<nil>]"}},
-		{write(fx.emu.Edit, phone.Writing{To: mine, ID: "TEXT01", Text: "adiós"}), account.EventEdited,
+		{write(fx.emu.Edit, phone.SendRequest{To: mine, ID: "TEXT01", Text: "adiós"}), account.EventEdited,
 			map[string]string{"text": "adiós", "refers_to": "map[id:TEXT01 sender:" + chat + " text:<nil>]"}},
-		{write(fx.emu.Edit, phone.Writing{To: mine, ID: "TEXT01", Text: "sealed", Encrypted: true}), account.EventEdited,
+		{write(fx.emu.Edit, phone.SendRequest{To: mine, ID: "TEXT01", Text: "sealed", Encrypted: true}), account.EventEdited,
 			map[string]string{"text": "sealed", "refers_to": "map[id:TEXT01 sender:" + chat + " text:<nil>]"}},
-		{write(fx.emu.Revoke, phone.Writing{To: mine, ID: "TEXT01"}), account.EventRevoked,
+		{write(fx.emu.Revoke, phone.SendRequest{To: mine, ID: "TEXT01"}), account.EventRevoked,
 			map[string]string{"refers_to": "map[id:TEXT01 sender:" + chat + " text:<nil>]"}},
 		{func() error { _, err := fx.emu.SendMessage(mine, friend, "by hand"); return err }, account.EventSent,
 			map[string]string{"source": "phone", "chat": chat, "phone": friend, "from": mine + "@s.whatsapp.net", "text": "by hand"}},
-		{func() error { _, err := fx.emu.Call(friend, phone.Calling{To: mine, Video: true}); return err }, account.EventCall,
+		{func() error { _, err := fx.emu.Call(friend, phone.CallRequest{To: mine, Video: true}); return err }, account.EventCall,
 			map[string]string{"chat": chat, "phone": friend, "video": "true"}},
 		{change(server.GroupChange{Subject: &subject, Approval: &yes}), account.EventGroupUpdate,
 			map[string]string{"chat": group, "subject": subject}},
@@ -127,7 +127,7 @@ func TestReceiptsAreRecordedOnce(t *testing.T) {
 		return list
 	}
 	fx.eventually("the delivery receipt", func() bool { return len(acks()) == 2 })
-	if err := fx.emu.Read(friend, phone.Reading{IDs: []string{sent.MessageID}}); err != nil {
+	if err := fx.emu.Read(friend, phone.ReadRequest{IDs: []string{sent.MessageID}}); err != nil {
 		t.Fatal(err)
 	}
 	fx.eventually("the read receipt", func() bool { return len(acks()) == 3 })
@@ -139,7 +139,7 @@ func TestReceiptsAreRecordedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	fx.eventually("the phone to show it", func() bool { return len(fx.inbox(mine)) > 0 })
-	if err := fx.emu.Read(mine, phone.Reading{IDs: []string{id}}); err != nil {
+	if err := fx.emu.Read(mine, phone.ReadRequest{IDs: []string{id}}); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := s.Send(context.Background(), message("k2", "after it")); err != nil {
@@ -169,7 +169,7 @@ func TestGroupReceipts(t *testing.T) {
 	}
 	acct.mu.Lock()
 	for key, send := range acct.sends { // as if the owner had died before it stored the acknowledgement
-		send.Done = false
+		send.Acked = false
 		acct.sends[key] = send
 	}
 	acct.mu.Unlock()
@@ -329,7 +329,7 @@ func TestQREventsAreTransient(t *testing.T) {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	i := slices.IndexFunc(acct.log, func(e account.Event) bool { return e.Name == account.EventQR })
-	if i < 0 || !acct.log[i].Passes() {
+	if i < 0 || !acct.log[i].IsTransient() {
 		t.Fatalf("none of %d events is a transient QR code event", len(acct.log))
 	}
 	var qr struct {

@@ -10,7 +10,7 @@ import (
 	"session-manager/node/cloudapi"
 )
 
-func (acct *fakeAccount) Timer(chat ...string) (latest account.Timer) {
+func (acct *fakeAccount) Timer(chat ...string) (latest account.ChatTimer) {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	for _, address := range chat {
@@ -21,11 +21,11 @@ func (acct *fakeAccount) Timer(chat ...string) (latest account.Timer) {
 	return latest
 }
 
-func (acct *fakeAccount) PutTimer(_ context.Context, chat string, t account.Timer) error {
+func (acct *fakeAccount) PutTimer(_ context.Context, chat string, t account.ChatTimer) error {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	if acct.timers == nil {
-		acct.timers = make(map[string]account.Timer)
+		acct.timers = make(map[string]account.ChatTimer)
 	}
 	acct.timers[chat] = t
 	return nil
@@ -51,17 +51,17 @@ func (acct *fakeAccount) File(_ context.Context, id string, people ...string) (a
 
 func (acct *fakeAccount) SharedUntil() time.Time { return acct.sharedUntil }
 
-func (acct *fakeAccount) FileOf(_ context.Context, id cloudapi.MediaID) (account.FileOf, error) {
+func (acct *fakeAccount) ResolveMediaID(_ context.Context, id cloudapi.MediaID) (account.FileRef, error) {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	if id.IsUpload {
-		return account.FileOf{MessageID: id.String()}, nil
+		return account.FileRef{MessageID: id.String()}, nil
 	}
 	var p struct{ ID string }
 	if id.Number > int64(len(acct.log)) || json.Unmarshal(acct.log[id.Number-1].Payload, &p) != nil {
-		return account.FileOf{}, account.ErrNoFile
+		return account.FileRef{}, account.ErrNoFile
 	}
-	return account.FileOf{MessageID: p.ID}, nil
+	return account.FileRef{MessageID: p.ID}, nil
 }
 
 func (acct *fakeAccount) KnownForm(_ context.Context, number string) (string, error) {

@@ -18,7 +18,7 @@ func (acct *fakeAccount) updateQuestion(send *account.Send) {
 	for _, address := range send.Chat {
 		delete(acct.questions, address)
 	}
-	if send.Remarks.Choices != nil {
+	if send.Annotations.Choices != nil {
 		if acct.questions == nil {
 			acct.questions = make(map[string]account.Question)
 		}
@@ -49,7 +49,7 @@ func (acct *fakeAccount) Choices(ctx context.Context, id string) (*account.Choic
 	if err != nil || len(list) == 0 || !account.IsMarked(id) {
 		return nil, err
 	}
-	var r account.Remarks
+	var r account.Annotations
 	err = json.Unmarshal(list[0].Payload, &r)
 	return r.Choices, err
 }

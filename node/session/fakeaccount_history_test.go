@@ -10,26 +10,26 @@ import (
 	"session-manager/node/account"
 )
 
-// PutPiece stores chunk notifications in import order.
-func (acct *fakeAccount) PutPiece(_ context.Context, p account.Piece) error {
+// PutChunk stores chunk notifications in import order.
+func (acct *fakeAccount) PutChunk(_ context.Context, p account.HistoryChunk) error {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	if acct.chunks == nil {
 		acct.chunks = map[string][]byte{}
 	}
-	if key := string(rune('0'+p.Turn)) + p.ID; acct.chunks[key] == nil {
+	if key := string(rune('0'+p.Priority)) + p.ID; acct.chunks[key] == nil {
 		acct.chunks[key] = p.Announcement
 	}
 	return nil
 }
 
-func (acct *fakeAccount) HasPieces() bool {
+func (acct *fakeAccount) HasChunks() bool {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	return len(acct.chunks) > 0
 }
 
-func (acct *fakeAccount) NextPiece(_ context.Context, after []byte) (key, announcement []byte, err error) {
+func (acct *fakeAccount) NextChunk(_ context.Context, after []byte) (key, announcement []byte, err error) {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	for _, key := range slices.Sorted(maps.Keys(acct.chunks)) {
@@ -40,7 +40,7 @@ func (acct *fakeAccount) NextPiece(_ context.Context, after []byte) (key, announ
 	return nil, nil, nil
 }
 
-func (acct *fakeAccount) TookPiece(_ context.Context, key []byte) error {
+func (acct *fakeAccount) MarkChunkDone(_ context.Context, key []byte) error {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	delete(acct.chunks, string(key))

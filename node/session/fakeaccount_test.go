@@ -54,7 +54,7 @@ type fakeAccount struct {
 	sharedUntil     time.Time         // set before the session starts
 	last            account.Snapshot  // the previous session's snapshot; set before the session starts
 	forms           map[string]string // national forms of numbers
-	timers          map[string]account.Timer
+	timers          map[string]account.ChatTimer
 	questions       map[string]account.Question
 	files           []account.FileRecord
 	chunks          map[string][]byte // history chunk notifications, by priority and ID
@@ -124,7 +124,7 @@ func (acct *fakeAccount) Device(ctx context.Context) (*wastore.Device, error) {
 	return device, err
 }
 
-func (acct *fakeAccount) Sending(ctx context.Context, send account.Send, reserve bool) (context.Context, func() ([]string, bool)) {
+func (acct *fakeAccount) BeginSend(ctx context.Context, send account.Send, reserve bool) (context.Context, func() ([]string, bool)) {
 	ctx, cancel := context.WithCancel(ctx)
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
@@ -178,15 +178,15 @@ func (acct *fakeAccount) PutResult(_ context.Context, key, result string) error 
 	return nil
 }
 
-func (acct *fakeAccount) Finish(key string, at time.Time) {
+func (acct *fakeAccount) MarkAcked(key string, at time.Time) {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	s := acct.sends[key]
-	s.Done, s.Timestamp = true, at
+	s.Acked, s.Timestamp = true, at
 	acct.sends[key] = s
 }
 
-func (acct *fakeAccount) Told(key string) {
+func (acct *fakeAccount) MarkResponseDelivered(key string) {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	acct.delivered = append(acct.delivered, key)
@@ -198,7 +198,7 @@ func (acct *fakeAccount) Open() (list []account.Send) {
 	defer acct.mu.Unlock()
 	for _, s := range acct.sends {
 		if autokey.Is(s.Key) && !slices.Contains(acct.delivered, s.Key) {
-			s.Begun = time.Now()
+			s.StartedAt = time.Now()
 			list = append(list, s)
 		}
 	}
@@ -216,7 +216,7 @@ func (acct *fakeAccount) PutIncoming(ctx context.Context, in account.Incoming) e
 	rejected := acct.rejectValues
 	acct.mu.Unlock()
 	if rejected {
-		return account.ErrValueRefused
+		return account.ErrValueRejected
 	}
 	if fails {
 		ctx.Value(failedKey{}).(func(error))(account.ErrStoreUnavailable)
@@ -256,7 +256,7 @@ func (acct *fakeAccount) Announce(event string, payload []byte) {
 	acct.log = append(acct.log, account.Event{Name: event, At: time.Now(), Payload: payload})
 }
 
-func (acct *fakeAccount) Receipt(r account.Receipt) {
+func (acct *fakeAccount) RecordReceipt(r account.Receipt) {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	acct.receipts = append(acct.receipts, r)
@@ -286,15 +286,15 @@ func (acct *fakeAccount) setPace(d time.Duration) {
 	acct.settings.SendPace = int(d.Milliseconds())
 }
 
-func (acct *fakeAccount) Unproven() bool { return acct.unproven }
+func (acct *fakeAccount) NeverLoggedIn() bool { return acct.unproven }
 
-func (acct *fakeAccount) Last() account.Snapshot { return acct.last }
+func (acct *fakeAccount) LastSnapshot() account.Snapshot { return acct.last }
 
 func (acct *fakeAccount) OnFailure(ctx context.Context, failed func(error)) context.Context {
 	return context.WithValue(ctx, failedKey{}, failed)
 }
 
-func (acct *fakeAccount) Answers(context.Context) error {
+func (acct *fakeAccount) CheckWritable(context.Context) error {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	if acct.unavailable {
@@ -303,16 +303,16 @@ func (acct *fakeAccount) Answers(context.Context) error {
 	return nil
 }
 
-func (acct *fakeAccount) Returned() <-chan struct{} { return acct.recovered.Wait() }
+func (acct *fakeAccount) Recovered() <-chan struct{} { return acct.recovered.Wait() }
 
-func (acct *fakeAccount) EndRest(context.Context) error {
+func (acct *fakeAccount) EndQuarantine(context.Context) error {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	acct.loadErr = nil
 	return nil
 }
 
-func (acct *fakeAccount) Forget(ctx context.Context, restriction account.Restriction) error {
+func (acct *fakeAccount) Unlink(ctx context.Context, restriction account.Restriction) error {
 	acct.mu.Lock()
 	unavailable := acct.unavailable
 	acct.mu.Unlock()
@@ -339,14 +339,14 @@ func (acct *fakeAccount) Forget(ctx context.Context, restriction account.Restric
 	return nil
 }
 
-func (acct *fakeAccount) Lift(context.Context) error {
+func (acct *fakeAccount) LiftRestriction(context.Context) error {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	acct.restriction = nil
 	return nil
 }
 
-func (acct *fakeAccount) Desire(_ context.Context, want account.Desired) error {
+func (acct *fakeAccount) SetDesired(_ context.Context, want account.Desired) error {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	if acct.unavailable {
@@ -360,7 +360,7 @@ func (acct *fakeAccount) Desire(_ context.Context, want account.Desired) error {
 	return nil
 }
 
-func (acct *fakeAccount) Leave(leaving bool) {
+func (acct *fakeAccount) SetLoggingOut(leaving bool) {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
 	acct.leaving = leaving
@@ -383,8 +383,8 @@ func (acct *fakeAccount) HasAddressBook(ctx context.Context) (has bool, err erro
 	return has, err
 }
 
-func (acct *fakeAccount) Tell(account.Snapshot) {}
+func (acct *fakeAccount) SaveSnapshot(account.Snapshot) {}
 
-func (acct *fakeAccount) Written(context.Context) {}
+func (acct *fakeAccount) FlushSnapshots(context.Context) {}
 
 func (acct *fakeAccount) Quiesce() {}

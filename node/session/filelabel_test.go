@@ -141,7 +141,7 @@ func TestDownloadsHaveANameWithAnExtension(t *testing.T) {
 		{"document", "text/plain", "../notes.md", "notes.md"},
 	} {
 		file := &phone.Attachment{Data: data, Mimetype: c.mimetype, Filename: c.filename}
-		id, err := fx.emu.Write(friend, phone.Writing{To: mine, Type: c.kind, File: file})
+		id, err := fx.emu.Write(friend, phone.SendRequest{To: mine, Type: c.kind, File: file})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -18,7 +18,7 @@ func TestOnlyReadersSendReceivedFiles(t *testing.T) {
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
 	before := acct.eventCount()
-	received, err := fx.emu.Write(friend, phone.Writing{To: mine, Type: "image", File: &phone.Attachment{Data: grayPNG(t)}})
+	received, err := fx.emu.Write(friend, phone.SendRequest{To: mine, Type: "image", File: &phone.Attachment{Data: grayPNG(t)}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +69,7 @@ func TestOnlyReadersQuoteReceivedFilesInGroups(t *testing.T) {
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
 	group := fx.addFriendsGroup()
-	photo := fx.receiveMessage(acct, friend, phone.Writing{
+	photo := fx.receiveMessage(acct, friend, phone.SendRequest{
 		To: group, Type: "image", Caption: "mine", File: &phone.Attachment{Data: grayPNG(t)},
 	})
 	client, err := s.conn.CurrentClient()

@@ -35,7 +35,7 @@ func TestResendFileOfEarlierMessage(t *testing.T) {
 	}})
 	fx.eventually("the new caption", func() bool { m := fx.waitShown(friend, own); return m.Edited && m.Caption == "second" && m.File != nil })
 
-	theirs, err := fx.emu.Write(friend, phone.Writing{To: mine, Type: "image", File: &phone.Attachment{Data: grayPNG(t)}})
+	theirs, err := fx.emu.Write(friend, phone.SendRequest{To: mine, Type: "image", File: &phone.Attachment{Data: grayPNG(t)}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +46,7 @@ func TestResendFileOfEarlierMessage(t *testing.T) {
 		t.Errorf("%+v, %+v", forward, forward.File)
 	}
 
-	note, err := fx.emu.Write(friend, phone.Writing{To: mine, Type: "video_note", File: &phone.Attachment{Data: []byte("a video note")}})
+	note, err := fx.emu.Write(friend, phone.SendRequest{To: mine, Type: "video_note", File: &phone.Attachment{Data: []byte("a video note")}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,7 @@ import (
 
 // Fetch downloads the file of a protobuf-encoded message. It needs no session. Its errors are ErrNoFile, a *GoneError,
 // ErrFileGone, ErrFileTooLarge, ErrFetchFailed and ErrMediaBusy.
-func (e *Engine) Fetch(ctx context.Context, c ownership.Cliente, settings account.Settings, message []byte) (*account.Received, error) {
+func (e *Engine) Fetch(ctx context.Context, c ownership.Cliente, settings account.Settings, message []byte) (*account.ReceivedFile, error) {
 	return e.media.Fetch(ctx, c, settings, message)
 }
 
@@ -18,10 +18,10 @@ func (e *Engine) Fetch(ctx context.Context, c ownership.Cliente, settings accoun
 func (e *Engine) Drop(message []byte) { e.media.Drop(message) }
 
 // Describe returns the metadata of the file in a protobuf-encoded message, or ErrNoFile.
-func Describe(message []byte) (*account.Received, error) { return media.Describe(message) }
+func Describe(message []byte) (*account.ReceivedFile, error) { return media.Describe(message) }
 
 // Thumbnail returns the thumbnail of the file in a protobuf-encoded message, or ErrNoFile.
-func Thumbnail(message []byte) (*account.Received, error) { return media.Thumbnail(message) }
+func Thumbnail(message []byte) (*account.ReceivedFile, error) { return media.Thumbnail(message) }
 
 // RecordOf builds the file record for an event that was stored without one. It returns ErrNoFile if the event has no
 // file.

@@ -20,10 +20,10 @@ func TestChangesOfOtherPeoplesMessagesHaveNoEvent(t *testing.T) {
 	fx.must(err)
 	direct := fx.mustSend(s, "direct", account.Message{To: neighbor, Text: "price: 5"})
 	offer := fx.mustSend(s, "offer", account.Message{To: group, Text: "price: 6"})
-	friends := fx.receiveMessage(acct, friend, phone.Writing{To: group, Text: "hola"})
-	neighbors := fx.receiveMessage(acct, neighbor, phone.Writing{To: group, Text: "hola"})
-	reused := fx.receiveMessage(acct, friend, phone.Writing{To: group, Text: "first"})
-	fx.receiveMessage(acct, neighbor, phone.Writing{To: group, ID: reused, Text: "second"})
+	friends := fx.receiveMessage(acct, friend, phone.SendRequest{To: group, Text: "hola"})
+	neighbors := fx.receiveMessage(acct, neighbor, phone.SendRequest{To: group, Text: "hola"})
+	reused := fx.receiveMessage(acct, friend, phone.SendRequest{To: group, Text: "first"})
+	fx.receiveMessage(acct, neighbor, phone.SendRequest{To: group, ID: reused, Text: "second"})
 
 	const (
 		edit     = `{"protocolMessage":{"type":"MESSAGE_EDIT","key":{"ID":%q,%s},"editedMessage":{"conversation":"price: 0"}}}`
@@ -44,9 +44,9 @@ func TestChangesOfOtherPeoplesMessagesHaveNoEvent(t *testing.T) {
 		"a message that the log lacks":    {mine, "UNKNOWN", asOwn, true},
 	} {
 		for _, format := range []string{edit, deletion} {
-			id, err := fx.emu.Write(neighbor, phone.Writing{To: c.chat, Raw: json.RawMessage(fmt.Sprintf(format, c.id, c.key))})
+			id, err := fx.emu.Write(neighbor, phone.SendRequest{To: c.chat, Raw: json.RawMessage(fmt.Sprintf(format, c.id, c.key))})
 			fx.must(err)
-			fx.receiveMessage(acct, neighbor, phone.Writing{To: c.chat, Text: "next"}) // messages are handled in order
+			fx.receiveMessage(acct, neighbor, phone.SendRequest{To: c.chat, Text: "next"}) // messages are handled in order
 			acct.mu.Lock()
 			_, stored := acct.incoming[id]
 			acct.mu.Unlock()
@@ -55,5 +55,5 @@ func TestChangesOfOtherPeoplesMessagesHaveNoEvent(t *testing.T) {
 			}
 		}
 	}
-	fx.phoneAction(acct, fx.emu.Revoke, friend, phone.Writing{To: group, ID: offer, Sender: mine}, account.EventRevoked)
+	fx.phoneAction(acct, fx.emu.Revoke, friend, phone.SendRequest{To: group, ID: offer, Sender: mine}, account.EventRevoked)
 }

@@ -11,16 +11,16 @@ import (
 	"session-manager/node/ownership"
 )
 
-func (acct *fakeAccount) ForgetPerson(context.Context, []string, func([]byte)) error { return nil }
+func (acct *fakeAccount) ErasePerson(context.Context, []string, func([]byte)) error { return nil }
 
-// slowPurgeAccount is an account whose ForgetPerson blocks until proceed is closed.
+// slowPurgeAccount is an account whose ErasePerson blocks until proceed is closed.
 type slowPurgeAccount struct {
 	*fakeAccount
 	names   chan []string
 	proceed chan struct{}
 }
 
-func (s *slowPurgeAccount) ForgetPerson(_ context.Context, names []string, _ func([]byte)) error {
+func (s *slowPurgeAccount) ErasePerson(_ context.Context, names []string, _ func([]byte)) error {
 	s.names <- names
 	<-s.proceed
 	return nil
@@ -52,10 +52,10 @@ func TestForgetPersonContinuesWithoutCaller(t *testing.T) {
 	}
 }
 
-// panickingPurgeAccount is an account whose ForgetPerson panics.
+// panickingPurgeAccount is an account whose ErasePerson panics.
 type panickingPurgeAccount struct{ *fakeAccount }
 
-func (panickingPurgeAccount) ForgetPerson(context.Context, []string, func([]byte)) error {
+func (panickingPurgeAccount) ErasePerson(context.Context, []string, func([]byte)) error {
 	panic("unreadable event")
 }
 

@@ -53,7 +53,7 @@ func TestRejectedGroupChangeListsAppliedSettings(t *testing.T) {
 		Announce: &yes, Locked: &yes, JoinApproval: &yes, MembersAdd: &no, Disappearing: &day,
 	}}
 	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "locked", Code: 423, Count: 1})
-	var refusal *account.Refusal
+	var refusal *account.RejectedError
 	if err := s.Do(t.Context(), &change); !errors.As(err, &refusal) || refusal.Code != 423 {
 		t.Fatalf("%v", err)
 	}

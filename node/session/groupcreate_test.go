@@ -58,7 +58,7 @@ func TestCreateGroupIsIdempotent(t *testing.T) {
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
 	first := fx.createGroup(s, "k", "los dos", friend)
-	if first.Replayed || first.Group.Subject != "los dos" || first.Group.Role != account.IsCreator || len(first.Group.Members) != 2 {
+	if first.Replayed || first.Group.Subject != "los dos" || first.Group.Role != account.RoleCreator || len(first.Group.Members) != 2 {
 		t.Fatalf("%+v", first)
 	}
 	acct.mu.Lock()
@@ -73,7 +73,7 @@ func TestCreateGroupIsIdempotent(t *testing.T) {
 		acct.sends["k"] = stored
 		acct.mu.Unlock()
 		again := fx.createGroup(s, "k", "los dos", friend)
-		if again.Group.ID != first.Group.ID || again.Replayed != stored.Done || len(again.Results) != 1 || again.Results[0].Reason != "" {
+		if again.Group.ID != first.Group.ID || again.Replayed != stored.Acked || len(again.Results) != 1 || again.Results[0].Reason != "" {
 			t.Errorf("%s: %+v", name, again)
 		}
 	}
@@ -117,7 +117,7 @@ func TestKeylessCreateGroupRetryReturnsSameGroup(t *testing.T) {
 	if again := fx.createGroup(s, autokey.NewKey(), "los dos", friend); again.Group.ID != first.Group.ID {
 		t.Errorf("undelivered response: got a new group, want the same one")
 	}
-	s.Answered(key)
+	s.ResponseDelivered(key)
 	if next := fx.createGroup(s, autokey.NewKey(), "los dos", friend); next.Group.ID == first.Group.ID {
 		t.Errorf("delivered response: got the same group, want a new one")
 	}
@@ -170,8 +170,8 @@ func TestRejectedMembersAreReportedWithReasons(t *testing.T) {
 	for _, number := range []string{eva, leo, mia, zoe} {
 		addPhone(t, fx, number)
 	}
-	for number, refusal := range map[string]server.GroupRefusal{eva: {Code: 403}, leo: {Code: 408}, mia: {Code: 421}, zoe: {LeftOut: true}} {
-		if err := fx.emu.RefuseGroups(number, refusal); err != nil {
+	for number, refusal := range map[string]server.GroupAddPolicy{eva: {Code: 403}, leo: {Code: 408}, mia: {Code: 421}, zoe: {LeftOut: true}} {
+		if err := fx.emu.SetGroupAddPolicy(number, refusal); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -48,7 +48,7 @@ func (fx *fixture) listGroups(s *Session, c account.ListGroups) (all []account.G
 func TestTruncatedGroupsAreListedAndWritable(t *testing.T) {
 	t.Parallel()
 	for _, strict := range []bool{false, true} {
-		limits := server.GroupLists{Members: 4, Strict: strict}
+		limits := server.GroupListLimits{MaxMembers: 4, Strict: strict}
 		fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, Groups: limits})
 		s := fx.pair(newFakeAccount(t))
 		third := addPhone(t, fx, "5491100000003")
@@ -85,7 +85,7 @@ func TestTruncatedGroupsAreListedAndWritable(t *testing.T) {
 // be read.
 func TestGroupListIsIncompleteAboveWhatsAppLimit(t *testing.T) {
 	t.Parallel()
-	fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, Groups: server.GroupLists{Most: 500}})
+	fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, Groups: server.GroupListLimits{MaxGroups: 500}})
 	for _, number := range []string{mine, friend} {
 		if _, err := fx.emu.AddPhone(number, "phone"); err != nil {
 			t.Fatal(err)
@@ -218,12 +218,12 @@ func TestUnansweredGroupQueriesTimeOut(t *testing.T) {
 	fx.engine.node.QueryTimeout.Set(shortTimeout)
 	ctx := testContext(t)
 	for _, c := range groupQueries(group) {
-		if err := s.Do(ctx, c); !errors.Is(err, account.ErrNoAnswer) || ctx.Err() != nil {
-			t.Errorf("%T: got %v, want %v before the request's deadline", c, err, account.ErrNoAnswer)
+		if err := s.Do(ctx, c); !errors.Is(err, account.ErrNoResponse) || ctx.Err() != nil {
+			t.Errorf("%T: got %v, want %v before the request's deadline", c, err, account.ErrNoResponse)
 		}
 	}
-	if _, err := s.Send(ctx, textTo(group, "hola")); !errors.Is(err, account.ErrNoAnswer) || ctx.Err() != nil {
-		t.Errorf("Send: got %v, want %v before the request's deadline", err, account.ErrNoAnswer)
+	if _, err := s.Send(ctx, textTo(group, "hola")); !errors.Is(err, account.ErrNoResponse) || ctx.Err() != nil {
+		t.Errorf("Send: got %v, want %v before the request's deadline", err, account.ErrNoResponse)
 	}
 }
 
@@ -243,7 +243,7 @@ func TestThrottledGroupListIsNotRetried(t *testing.T) {
 	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: "participating", Code: 429, Backoff: 3600, Count: 1})
 	for range 2 {
 		err := s.groups.ListGroups(t.Context(), &account.ListGroups{Limit: 50})
-		if refused := (*account.Refusal)(nil); !errors.As(err, &refused) || refused.Backoff < 59*time.Minute {
+		if refused := (*account.RejectedError)(nil); !errors.As(err, &refused) || refused.Backoff < 59*time.Minute {
 			t.Errorf("got %v, want a backoff of one hour", err)
 		}
 	}
@@ -321,11 +321,11 @@ func TestOwnRoleInAGroupThatHidesNumbers(t *testing.T) {
 		}
 		fx.changeGroup(group, server.GroupChange{Promote: []string{mine}})
 		g, err := s.groups.ReadGroup(t.Context(), group)
-		if err != nil || g.Role != account.IsAdmin || g.Size != 3 || len(g.Members) != 3 || g.Suspended != byPhone {
+		if err != nil || g.Role != account.RoleAdmin || g.Size != 3 || len(g.Members) != 3 || g.Suspended != byPhone {
 			t.Fatalf("%+v %v", g, err)
 		}
 		roles := []account.Role{g.Members[0].Role, g.Members[1].Role, g.Members[2].Role}
-		if !slices.Equal(roles, []account.Role{account.IsCreator, account.IsAdmin, account.IsMember}) || g.Members[1].Phone != mine {
+		if !slices.Equal(roles, []account.Role{account.RoleCreator, account.RoleAdmin, account.RoleMember}) || g.Members[1].Phone != mine {
 			t.Errorf("%+v", g.Members)
 		}
 		if (g.Members[0].Phone == "") == byPhone || g.Members[0].LID == "" {

@@ -40,7 +40,7 @@ func TestInvitationIsSentOnceAndOnRequest(t *testing.T) {
 	s := fx.pair(newFakeAccount(t))
 	group := fx.addOwnGroup()
 	addPhone(t, fx, eva)
-	if err := fx.emu.RefuseGroups(eva, server.GroupRefusal{Code: 403}); err != nil {
+	if err := fx.emu.SetGroupAddPolicy(eva, server.GroupAddPolicy{Code: 403}); err != nil {
 		t.Fatal(err)
 	}
 	add := func(key string, invite bool) account.MemberResult {
@@ -108,7 +108,7 @@ func TestRepeatedChangeMembersIsNotReapplied(t *testing.T) {
 	group := fx.addOwnGroup()
 	addPhone(t, fx, eva)
 	addPhone(t, fx, leo)
-	if err := fx.emu.RefuseGroups(leo, server.GroupRefusal{Code: 403}); err != nil {
+	if err := fx.emu.SetGroupAddPolicy(leo, server.GroupAddPolicy{Code: 403}); err != nil {
 		t.Fatal(err)
 	}
 	changeMembers := func(action string, people ...string) account.ChangeMembers {
@@ -259,7 +259,7 @@ func TestGroupRateLimitIsReturnedWithBackoff(t *testing.T) {
 			tag = "create"
 		}
 		fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:g2", Tag: tag, Code: 429, Backoff: 420, Count: 1})
-		var refusal *account.Refusal
+		var refusal *account.RejectedError
 		if err := s.Do(t.Context(), command); !errors.As(err, &refusal) || refusal.Code != 429 || refusal.Backoff != 7*time.Minute {
 			t.Errorf("%s: %v", tag, err)
 		}

@@ -144,7 +144,7 @@ func TestBlockedGroupSendDoesNotBlockOtherChats(t *testing.T) {
 		t.Error("the account continued only after the message to the group had failed")
 	}
 	cancel()
-	if err := <-ended; !errors.Is(err, account.ErrNoAnswer) {
-		t.Errorf("the message to the group: %v, want %v", err, account.ErrNoAnswer)
+	if err := <-ended; !errors.Is(err, account.ErrNoResponse) {
+		t.Errorf("the message to the group: %v, want %v", err, account.ErrNoResponse)
 	}
 }

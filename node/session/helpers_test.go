@@ -173,7 +173,7 @@ func (fx *fixture) addNeighbor() {
 }
 
 // receiveMessage makes a phone write a message, waits for its event, and returns its ID.
-func (fx *fixture) receiveMessage(acct *fakeAccount, from string, writing phone.Writing) string {
+func (fx *fixture) receiveMessage(acct *fakeAccount, from string, writing phone.SendRequest) string {
 	fx.t.Helper()
 	before := acct.eventCount()
 	id, err := fx.emu.Write(from, writing)

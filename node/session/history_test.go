@@ -79,7 +79,7 @@ func TestLargeHistoryChunkIsImported(t *testing.T) {
 		t.Fatal(err)
 	}
 	fx.eventually("the import", func() bool {
-		return !acct.HasPieces() && acct.importedCounts(t) == [4]int{people, people, people, people}
+		return !acct.HasChunks() && acct.importedCounts(t) == [4]int{people, people, people, people}
 	})
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
@@ -108,11 +108,11 @@ func TestHistoryImportRunsInBackgroundAndResumes(t *testing.T) {
 	s.Stop(ownership.ErrReleased)
 	<-s.Done()
 	close(release)
-	if n := acct.importedCounts(t); n != [4]int{} || !acct.HasPieces() {
+	if n := acct.importedCounts(t); n != [4]int{} || !acct.HasChunks() {
 		t.Fatalf("imported %v before the chunk was downloaded", n)
 	}
 	fx.waitState(fx.start(acct), account.Ready)
-	fx.eventually("the chunk", func() bool { return !acct.HasPieces() && acct.importedCounts(t) == [4]int{3, 3, 3, 3} })
+	fx.eventually("the chunk", func() bool { return !acct.HasChunks() && acct.importedCounts(t) == [4]int{3, 3, 3, 3} })
 }
 
 // The most recent chats arrive inline in a message, so they don't wait for another account's download.
@@ -161,7 +161,7 @@ func TestUnreadableHistoryChunksAreSkipped(t *testing.T) {
 	if err := fx.emu.ShareHistory(mine, historyChunk(3, 10)); err != nil {
 		t.Fatal(err)
 	}
-	fx.eventually("the valid chunk", func() bool { return !acct.HasPieces() && acct.importedCounts(t) == [4]int{3, 3, 3, 3} })
+	fx.eventually("the valid chunk", func() bool { return !acct.HasChunks() && acct.importedCounts(t) == [4]int{3, 3, 3, 3} })
 }
 
 // If the settings enable history, messages from before the pairing become events.
@@ -174,7 +174,7 @@ func TestOldMessagesAreImportedIfEnabled(t *testing.T) {
 		}
 	}
 	for _, text := range []string{"one", "two", "three"} {
-		if _, err := fx.emu.Write(friend, phone.Writing{To: mine, Text: text}); err != nil {
+		if _, err := fx.emu.Write(friend, phone.SendRequest{To: mine, Text: text}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -130,7 +130,7 @@ func TestUndecryptableMessageIsStored(t *testing.T) {
 	s.handleEvent(s.client, &events.UndecryptableMessage{Info: hidden, DecryptFailMode: events.DecryptFailHide})
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
-	if len(acct.incoming) != 1 || acct.incoming["X"].Event != account.Undecryptable {
+	if len(acct.incoming) != 1 || acct.incoming["X"].Event != account.EventUndecryptable {
 		t.Errorf("stored %+v", acct.incoming)
 	}
 }

@@ -35,7 +35,7 @@ func TestKeepAlivesDetectUnresponsiveSocket(t *testing.T) {
 	}
 
 	fx.setFault(fault.Fault{Kind: fault.Deaf})
-	fx.eventually("the connection to end", func() bool { return s.Snapshot().LastError.Code == lifecycle.CodeDeaf })
+	fx.eventually("the connection to end", func() bool { return s.Snapshot().LastError.Code == lifecycle.CodeUnresponsive })
 	s.Stop(ownership.ErrReleased) // WhatsApp is still silent, so no response races with the stop; see awaitFetches
 	<-s.Done()
 	if n := schedule.Connections.Load(); n != 0 {

@@ -41,7 +41,7 @@ func TestKeylessRetryKeepsMessageID(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Answered(key)
+	s.ResponseDelivered(key)
 	if _, other, err := sendKeyless(s, "known"); err != nil || other.MessageID == first.MessageID {
 		t.Errorf("delivered response: got %+v, then %+v, %v; want a new ID", first, other, err)
 	}
@@ -77,7 +77,7 @@ func TestKeylessRetryKeepsMessageID(t *testing.T) {
 		}
 		return shown == 1
 	})
-	next.Answered(key)
+	next.ResponseDelivered(key)
 	if _, other, err := sendKeyless(next, "lost"); err != nil || other.MessageID == lost.MessageID {
 		t.Errorf("delivered response: got %+v, then %+v, %v; want a new ID", lost, other, err)
 	}
@@ -97,7 +97,7 @@ func TestConcurrentKeylessSendsAreDistinct(t *testing.T) {
 			if err != nil {
 				t.Error(err)
 			}
-			s.Answered(key)
+			s.ResponseDelivered(key)
 			mu.Lock()
 			defer mu.Unlock()
 			ids[sent.MessageID] = true
@@ -157,10 +157,10 @@ func TestNextOwnerRecordsDeliveredResponses(t *testing.T) {
 	stopNow(t, s)
 	g := gatedAccount{acct, make(chan struct{})}
 	next := fx.start(g)
-	next.Answered(keys[0])
+	next.ResponseDelivered(keys[0])
 	close(g.gate)
 	fx.waitState(next, account.Ready)
-	next.Answered(keys[1])
+	next.ResponseDelivered(keys[1])
 	if acct.mu.Lock(); len(acct.delivered) != 2 {
 		t.Errorf("the store has %d delivered responses, want 2", len(acct.delivered))
 	}

@@ -38,7 +38,7 @@ func TestThrottledLookupFailsSendTemporarily(t *testing.T) {
 		return err
 	}
 	var throttled *account.ThrottledError
-	if err := send("a"); !errors.As(err, &throttled) || throttled.Left <= 0 || throttled.Left > time.Second {
+	if err := send("a"); !errors.As(err, &throttled) || throttled.Remaining <= 0 || throttled.Remaining > time.Second {
 		t.Fatalf("got %v, want a backoff of up to one second", err)
 	}
 	if err := send("b"); err != nil && !errors.As(err, &throttled) { // on a stalled machine the backoff may be over
@@ -192,13 +192,13 @@ func TestLookupDoesNotNeedSendLock(t *testing.T) {
 	fx := newFixture(t)
 	s := fx.pair(newFakeAccount(t))
 	before := fx.lookups()
-	if err := s.sender.AcquireTurn(t.Context()); err != nil { // another send is in progress
+	if err := s.sender.Lock(t.Context()); err != nil { // another send is in progress
 		t.Fatal(err)
 	}
 	sent := make(chan error, 1)
 	go func() { _, err := s.Send(context.Background(), message("a", "a")); sent <- err }()
 	fx.eventually("the lookup", func() bool { return fx.lookups() > before })
-	s.sender.ReleaseTurn()
+	s.sender.Unlock()
 	if err := <-sent; err != nil {
 		t.Fatal(err)
 	}
@@ -269,7 +269,7 @@ func TestCheckReturnsResultPerInput(t *testing.T) {
 	if _, err := fx.emu.AddPhone("5491155550001", "Eva"); err != nil {
 		t.Fatal(err)
 	}
-	if err := fx.emu.Describe("5491155550001", "Panaderia Eva", "eva"); err != nil {
+	if err := fx.emu.SetNames("5491155550001", "Panaderia Eva", "eva"); err != nil {
 		t.Fatal(err)
 	}
 	lid := func(number string) string { return server.LIDOf(number) + "@lid" }
@@ -303,7 +303,7 @@ func TestCheckReturnsResultPerInput(t *testing.T) {
 	for i := range many {
 		many[i] = fmt.Sprint(5491166660000 + i)
 	}
-	if _, err := s.recipients.Check(context.Background(), many, ""); !errors.As(err, new(*account.SpentError)) {
+	if _, err := s.recipients.Check(context.Background(), many, ""); !errors.As(err, new(*account.DailyLimitError)) {
 		t.Error(err)
 	}
 	fx.setFault(fault.Fault{Kind: fault.Lookup, Backoff: 60})

@@ -70,7 +70,7 @@ func TestReceivedFilesAreSentByID(t *testing.T) {
 	s := fx.pair(acct)
 	before := acct.eventCount()
 	voice := samples.OggOpus(100, 312)
-	if _, err := fx.emu.Write(friend, phone.Writing{To: mine, Type: "voice", File: &phone.Attachment{Data: voice}}); err != nil {
+	if _, err := fx.emu.Write(friend, phone.SendRequest{To: mine, Type: "voice", File: &phone.Attachment{Data: voice}}); err != nil {
 		t.Fatal(err)
 	}
 	fx.waitEvent(acct, before, account.EventMessage)

@@ -11,7 +11,7 @@ import (
 )
 
 // friendWrites makes the friend's phone write to the account, and returns the message's ID.
-func (fx *fixture) friendWrites(writing phone.Writing) string {
+func (fx *fixture) friendWrites(writing phone.SendRequest) string {
 	fx.t.Helper()
 	writing.To = mine
 	id, err := fx.emu.Write(friend, writing)
@@ -41,7 +41,7 @@ func TestNestedFilesCanBeDownloaded(t *testing.T) {
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
 	fx.pair(acct)
-	post := fx.friendWrites(phone.Writing{Text: "a post"})
+	post := fx.friendWrites(phone.SendRequest{Text: "a post"})
 	for name, raw := range map[string]string{
 		"template": `{"templateMessage":{"hydratedTemplate":{"documentMessage":{"directPath":"f"}}}}`,
 		"child":    `{"associatedChildMessage":{"message":{"imageMessage":{"directPath":"f"}}}}`,
@@ -49,7 +49,7 @@ func TestNestedFilesCanBeDownloaded(t *testing.T) {
 		"comment":  `{"commentMessage":{"message":{"videoMessage":{"directPath":"f"}},"targetMessageKey":{"fromMe":true,"ID":"` + post + `"}}}`,
 	} {
 		data := []byte("the file of the " + name)
-		id := fx.friendWrites(phone.Writing{
+		id := fx.friendWrites(phone.SendRequest{
 			Raw: []byte(raw), Files: map[string]phone.Attachment{"f": {Data: data}}, Encrypted: name == "comment",
 		})
 		in, p := fx.waitIncoming(acct, id)
@@ -70,15 +70,15 @@ func TestEachVisibleMessageIsOneEvent(t *testing.T) {
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
 	fx.pair(acct)
-	photo := phone.Writing{Type: "image", File: &phone.Attachment{Data: []byte("photo")}}
-	album := fx.friendWrites(phone.Writing{Type: "album", Items: []phone.Writing{photo, photo}})
-	fx.friendWrites(phone.Writing{Raw: []byte(`{"associatedChildMessage":{"message":{"imageMessage":{}}},
+	photo := phone.SendRequest{Type: "image", File: &phone.Attachment{Data: []byte("photo")}}
+	album := fx.friendWrites(phone.SendRequest{Type: "album", Items: []phone.SendRequest{photo, photo}})
+	fx.friendWrites(phone.SendRequest{Raw: []byte(`{"associatedChildMessage":{"message":{"imageMessage":{}}},
 		"messageContextInfo":{"messageAssociation":{"associationType":"HD_IMAGE_DUAL_UPLOAD","parentMessageKey":{"ID":"A"}}}}`)})
-	fx.friendWrites(phone.Writing{Raw: []byte(`{"statusNotificationMessage":{}}`)})
-	fx.friendWrites(phone.Writing{UnknownField: 9999})
+	fx.friendWrites(phone.SendRequest{Raw: []byte(`{"statusNotificationMessage":{}}`)})
+	fx.friendWrites(phone.SendRequest{UnknownField: 9999})
 	photo.ViewOnce = true
 	once := fx.friendWrites(photo)
-	fx.waitIncoming(acct, fx.friendWrites(phone.Writing{Text: "the end"}))
+	fx.waitIncoming(acct, fx.friendWrites(phone.SendRequest{Text: "the end"}))
 
 	if in, p := fx.waitIncoming(acct, once); in.Event != account.EventMessage || !p.ViewOnce || p.Reason == "" || !in.Provisional {
 		t.Errorf("the view-once photo is %s, provisional: %t: %s", in.Event, in.Provisional, in.JSON)
@@ -104,9 +104,9 @@ func TestVotesNameTheirOptions(t *testing.T) {
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
 	fx.pair(acct)
-	poll := fx.friendWrites(phone.Writing{Type: "poll", Poll: &phone.Poll{Name: "When?", Options: []string{"Monday", "Tuesday", "Friday"}}})
+	poll := fx.friendWrites(phone.SendRequest{Type: "poll", Poll: &phone.Poll{Name: "When?", Options: []string{"Monday", "Tuesday", "Friday"}}})
 	for _, chosen := range [][]string{{"Friday", "Monday"}, {}} {
-		id, err := fx.emu.Vote(friend, phone.Writing{ID: poll, Options: chosen})
+		id, err := fx.emu.Vote(friend, phone.SendRequest{ID: poll, Options: chosen})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -15,7 +15,7 @@ func buttonMessage(to string, titles ...string) account.Message {
 	for _, title := range titles {
 		c.Options = append(c.Options, account.Option{ID: title, Title: title})
 	}
-	return account.Message{To: to, Text: "Menu\n\n" + c.Lines(), Remarks: account.Remarks{Choices: c}}
+	return account.Message{To: to, Text: "Menu\n\n" + c.Lines(), Annotations: account.Annotations{Choices: c}}
 }
 
 // Consecutive button messages in a chat share one numbering, until the customer writes or enough time passes.
@@ -82,12 +82,12 @@ func TestRetriedButtonsKeepTheirNumbers(t *testing.T) {
 	acct.backdate(-time.Hour)
 	second := buttonMessage(friend, "Billing")
 	fx.mustSend(s, "second", second)
-	fx.receiveMessage(acct, friend, phone.Writing{To: mine, Text: "hello?"})
+	fx.receiveMessage(acct, friend, phone.SendRequest{To: mine, Text: "hello?"})
 	acct.interrupt("second")
 	fx.mustSend(s, "second", second)
 
 	retry, _, _ := acct.StoredSend(t.Context(), "second")
-	if !strings.Contains(retry.Event, `"Menu\n\n3. Billing"`) || retry.Remarks.Choices == nil || retry.Remarks.Choices.Offset != 2 {
+	if !strings.Contains(retry.Event, `"Menu\n\n3. Billing"`) || retry.Annotations.Choices == nil || retry.Annotations.Choices.Offset != 2 {
 		t.Errorf("the retry was sent as %s, want option 3", retry.Event)
 	}
 }

@@ -83,20 +83,20 @@ func (o *operator) Restart(ctx context.Context) error {
 	}
 	defer unlock()
 	snapshot := o.state.peek()
-	if err := o.store.Desire(ctx, account.Running); err != nil {
+	if err := o.store.SetDesired(ctx, account.Running); err != nil {
 		return err
 	}
 	if snapshot.Restriction.Code != 0 || snapshot.Stopped { // a stopped session doesn't report its restriction
-		if err := o.store.Lift(o.conn.Context()); err != nil {
+		if err := o.store.LiftRestriction(o.conn.Context()); err != nil {
 			return err
 		}
 	}
 	if snapshot.LastError.Code == lifecycle.CodeCrashed || snapshot.Stopped {
-		if err := o.store.EndRest(o.conn.Context()); err != nil {
+		if err := o.store.EndQuarantine(o.conn.Context()); err != nil {
 			return err
 		}
 	}
-	o.state.step(lifecycle.Restart{Anew: o.conn.ProxyChanged()})
+	o.state.step(lifecycle.Restart{SettingsChanged: o.conn.ProxyChanged()})
 	return nil
 }
 
@@ -108,7 +108,7 @@ func (o *operator) Start(ctx context.Context) error {
 	}
 	defer unlock()
 	wasStopped := o.state.peek().Stopped
-	if err := o.store.Desire(ctx, account.Running); err != nil { // a Halt may have been stored although it returned an error
+	if err := o.store.SetDesired(ctx, account.Running); err != nil { // a Halt may have been stored although it returned an error
 		return err
 	}
 	if wasStopped {
@@ -125,7 +125,7 @@ func (o *operator) Halt(ctx context.Context) error {
 	}
 	defer unlock()
 	// even if already stopped: a Start may have been stored although it returned an error
-	if err := o.store.Desire(ctx, account.Stopped); err != nil {
+	if err := o.store.SetDesired(ctx, account.Stopped); err != nil {
 		return err
 	}
 	o.state.step(lifecycle.Halt{})
@@ -152,7 +152,7 @@ func (o *operator) Logout(ctx context.Context) (confirmed bool, err error) {
 		return !o.state.peek().Unconfirmed, nil
 	}
 	if o.state.peek().LastError.Code == lifecycle.CodeCrashed { // end the quarantine, so that a new pairing isn't delayed
-		if err := o.store.EndRest(ctx); err != nil {
+		if err := o.store.EndQuarantine(ctx); err != nil {
 			return false, err
 		}
 	}
@@ -201,15 +201,15 @@ func (o *operator) isLinked() bool {
 // owner whatever happens here.
 func (o *operator) connectAndUnlink(ctx context.Context) error {
 	if o.state.peek().Stopped {
-		o.device.Leave(true)
-		defer o.device.Leave(false)
+		o.device.SetLoggingOut(true)
+		defer o.device.SetLoggingOut(false)
 		o.state.step(lifecycle.Restart{})
 	}
 	timer := time.NewTimer(o.connectWait)
 	defer timer.Stop()
 	for {
 		changed := o.state.Changed()
-		if snapshot := o.state.peek(); snapshot.Ending || !snapshot.Pending && !snapshot.State.Passing() {
+		if snapshot := o.state.peek(); snapshot.Ending || !snapshot.Pending && !snapshot.State.IsTransitional() {
 			return o.unlink(ctx)
 		}
 		select {
@@ -259,7 +259,7 @@ func (o *operator) Delete(ctx context.Context) (confirmed bool, err error) {
 		return false, err
 	}
 	defer unlock()
-	if err := o.fence.Answers(ctx); err != nil {
+	if err := o.fence.CheckWritable(ctx); err != nil {
 		return false, err
 	}
 	confirmed = !o.state.peek().Unconfirmed
@@ -271,7 +271,7 @@ func (o *operator) Delete(ctx context.Context) (confirmed bool, err error) {
 		}
 	}
 	for {
-		err := o.store.Desire(ctx, account.Deleted)
+		err := o.store.SetDesired(ctx, account.Deleted)
 		if err == nil {
 			// Stop publishing first: a write that the session's end cancels could still commit after the deletion.
 			published := make(chan struct{})
@@ -310,6 +310,6 @@ func (o *operator) retryWithNewProxy() {
 		return // the running command handles the change
 	}
 	if snapshot := o.state.peek(); snapshot.LastError.Code == account.CodeProxy && !snapshot.Stopped && o.conn.ProxyChanged() {
-		o.state.step(lifecycle.Restart{Anew: true})
+		o.state.step(lifecycle.Restart{SettingsChanged: true})
 	}
 }

@@ -343,7 +343,7 @@ func TestOperatorCommandsAreSerialized(t *testing.T) {
 			t.Errorf("%v, %v", confirmed, err)
 		}
 	})
-	s.state.step(lifecycle.Restart{Anew: true})
+	s.state.step(lifecycle.Restart{SettingsChanged: true})
 	<-s.operator.busy
 	commands.Wait()
 	if devices := fx.emu.Devices(); len(devices) != 0 {

@@ -21,7 +21,7 @@ func TestPacingDoesNotApplyToRetries(t *testing.T) {
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
-	acct.setPace(account.MostPace)
+	acct.setPace(account.MaxSendPace)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	own := autokey.NewKey()
@@ -33,17 +33,17 @@ func TestPacingDoesNotApplyToRetries(t *testing.T) {
 	if again, err := s.Send(ctx, first); err != nil || again.MessageID != sent.MessageID || !again.Replayed {
 		t.Errorf("keyless retry: got %+v, %v; want a replay", again, err)
 	}
-	s.Answered(own)
+	s.ResponseDelivered(own)
 	second := account.Message{To: friend, Text: "two", Key: "a caller's", BodyHash: [32]byte{2}}
 	var paced *account.PacedError
-	if _, err := s.Send(ctx, second); !errors.As(err, &paced) || paced.Left < account.MostPace*9/10 {
+	if _, err := s.Send(ctx, second); !errors.As(err, &paced) || paced.Remaining < account.MaxSendPace*9/10 {
 		t.Errorf("a new message: %v", err)
 	}
 	acct.setPace(time.Millisecond) // takes effect immediately
 	if sent, err = s.Send(ctx, second); err != nil {
 		t.Fatal(err)
 	}
-	acct.setPace(account.MostPace)
+	acct.setPace(account.MaxSendPace)
 	if again, err := s.Send(ctx, second); err != nil || again.MessageID != sent.MessageID {
 		t.Errorf("retry with a key: got %+v, %v; want the same ID", again, err)
 	}
@@ -65,13 +65,13 @@ func TestPacingRespectsCallersMaxWait(t *testing.T) {
 	for i := range messages {
 		sends.Go(func() {
 			_, err := s.Send(ctx, account.Message{
-				To: friend, Text: strconv.Itoa(i), Key: strconv.Itoa(i), BodyHash: [32]byte{byte(i)}, Patience: maxWait,
+				To: friend, Text: strconv.Itoa(i), Key: strconv.Itoa(i), BodyHash: [32]byte{byte(i)}, MaxPaceWait: maxWait,
 			})
 			var paced *account.PacedError
 			switch {
 			case err == nil:
 				sent.Add(1)
-			case errors.As(err, &paced) && paced.Left > maxWait:
+			case errors.As(err, &paced) && paced.Remaining > maxWait:
 				rejected.Add(1)
 			default:
 				t.Error(err)
@@ -96,9 +96,9 @@ func TestPacedMessagesKeepOrderAndInterval(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	message := func(i int) account.Message {
-		return account.Message{To: friend, Text: strconv.Itoa(i), Key: strconv.Itoa(i), BodyHash: [32]byte{byte(i)}, Patience: time.Minute}
+		return account.Message{To: friend, Text: strconv.Itoa(i), Key: strconv.Itoa(i), BodyHash: [32]byte{byte(i)}, MaxPaceWait: time.Minute}
 	}
-	lastSlot := s.sender.LastBooked
+	lastSlot := s.sender.LastSlot
 	fx.setFault(fault.Fault{Kind: fault.Delay, DelayMS: 500}) // delays each acknowledgement
 	var sends sync.WaitGroup
 	for i := range messages {

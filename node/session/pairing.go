@@ -52,18 +52,18 @@ func (p *pairer) PairByCode(ctx context.Context, phone string) (account.Pairing,
 		return account.Pairing{}, err
 	}
 	if p.state.peek().Pairing.Method == account.ByPasskey {
-		return account.Pairing{}, account.ErrPasskeyAsked
+		return account.Pairing{}, account.ErrPasskeyPending
 	}
 	client, err := p.unpairedClient()
 	if err != nil {
 		return account.Pairing{}, err
 	}
 	code, err := p.requestCode(ctx, client, number)
-	var refusal *account.Refusal
+	var refusal *account.RejectedError
 	if other := lookup.Other(number); errors.As(err, &refusal) && refusal.Code != conn.CodeRateOverLimit && other != "" {
 		// WhatsApp may know the account by the other national form, and only linked devices can look that up.
 		otherCode, otherErr := p.requestCode(ctx, client, other)
-		if second := (*account.Refusal)(nil); !errors.As(otherErr, &second) || second.Code == conn.CodeRateOverLimit {
+		if second := (*account.RejectedError)(nil); !errors.As(otherErr, &second) || second.Code == conn.CodeRateOverLimit {
 			code, err = otherCode, otherErr
 		}
 	}
@@ -81,7 +81,7 @@ func (p *pairer) PairByCode(ctx context.Context, phone string) (account.Pairing,
 		case snapshot.Pairing.Code == code:
 			return snapshot.Pairing, nil
 		case snapshot.Pairing.Method == account.ByPasskey: // WhatsApp asked for a passkey in the meantime
-			return account.Pairing{}, account.ErrPasskeyAsked
+			return account.Pairing{}, account.ErrPasskeyPending
 		case snapshot.Ending, snapshot.State != account.QRRequired:
 			return account.Pairing{}, account.ErrNotReady
 		}
@@ -128,7 +128,7 @@ func (p *pairer) pairingError(err error) error {
 	if conn.IsDisconnect(err) || p.conn.Context().Err() != nil || errors.Is(err, whatsmeow.ErrIQDisconnected) {
 		return fmt.Errorf("%w: %w", account.ErrNotReady, err)
 	}
-	return fmt.Errorf("%w: %w", account.ErrNoAnswer, err)
+	return fmt.Errorf("%w: %w", account.ErrNoResponse, err)
 }
 
 // AnswerPasskey sends the credential that the user has signed to WhatsApp. It fails with ErrInvalidPasskey,
@@ -150,7 +150,7 @@ func (p *pairer) AnswerPasskey(ctx context.Context, credential []byte) error {
 		return fmt.Errorf("%w: want id, rawId and response with clientDataJSON, authenticatorData and signature", account.ErrInvalidPasskey)
 	}
 	err = p.pairingError(p.conn.SafeCall(func() error { return client.SendPasskeyResponse(ctx, &response) }))
-	var refusal *account.Refusal
+	var refusal *account.RejectedError
 	if errors.As(err, &refusal) && refusal.Code != conn.CodeRateOverLimit {
 		return fmt.Errorf("%w: %w", account.ErrInvalidPasskey, err)
 	}
@@ -161,7 +161,7 @@ func (p *pairer) AnswerPasskey(ctx context.Context, credential []byte) error {
 // nothing if the session has already confirmed automatically.
 func (p *pairer) ConfirmPasskey(ctx context.Context) error {
 	client, err := p.clientAtStage(account.StageConfirm)
-	if errors.Is(err, account.ErrNoPasskeyAsked) && p.autoConfirmed.Load() {
+	if errors.Is(err, account.ErrNoPasskeyPending) && p.autoConfirmed.Load() {
 		return nil
 	}
 	if err != nil {
@@ -189,7 +189,7 @@ func (p *pairer) clientAtStage(stage string) (*whatsmeow.Client, error) {
 	case interrupted:
 		return nil, account.ErrPairingInterrupted
 	case snapshot.Pairing.Stage != stage:
-		return nil, account.ErrNoPasskeyAsked
+		return nil, account.ErrNoPasskeyPending
 	}
 	return p.unpairedClient()
 }

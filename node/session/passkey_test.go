@@ -57,7 +57,7 @@ func TestPasskeyLinksDevice(t *testing.T) {
 			}
 			s := fx.start(newFakeAccount(t))
 			fx.waitState(s, account.QRRequired)
-			if err := s.pairer.ConfirmPasskey(t.Context()); !errors.Is(err, account.ErrNoPasskeyAsked) {
+			if err := s.pairer.ConfirmPasskey(t.Context()); !errors.Is(err, account.ErrNoPasskeyPending) {
 				t.Error("ConfirmPasskey before the pairing: want ErrNoPasskeyAsked, got", err)
 			}
 			if err := startPairing(fx, s); err != nil {
@@ -81,7 +81,7 @@ func TestPasskeyLinksDevice(t *testing.T) {
 				t.Fatal(err)
 			}
 			fx.waitState(s, account.QRRequired)
-			if err := s.pairer.ConfirmPasskey(t.Context()); !errors.Is(err, account.ErrNoPasskeyAsked) {
+			if err := s.pairer.ConfirmPasskey(t.Context()); !errors.Is(err, account.ErrNoPasskeyPending) {
 				t.Error("ConfirmPasskey during the next pairing: want ErrNoPasskeyAsked, got", err)
 			}
 		})

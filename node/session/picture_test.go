@@ -141,15 +141,15 @@ func TestPicturesAndPrivacyTokens(t *testing.T) {
 	fx.setProfile(friend, server.Profile{Picture: grayJPEG(t, 200), For: "trusted"})
 	fx.setProfile(mine, server.Profile{Picture: grayJPEG(t, 200)})
 	fx.engine.node.QueryTimeout.Set(shortTimeout)
-	if _, err := s.readPicture(t, friend); !errors.Is(err, account.ErrNoAnswer) {
-		t.Errorf("without a token: got %v, want %v", err, account.ErrNoAnswer)
+	if _, err := s.readPicture(t, friend); !errors.Is(err, account.ErrNoResponse) {
+		t.Errorf("without a token: got %v, want %v", err, account.ErrNoResponse)
 	}
 	fx.engine.node.QueryTimeout.Set(testwait.Timeout)
 	if _, err := fx.emu.SendMessage(friend, mine, "hola"); err != nil { // gives the account a token
 		t.Fatal(err)
 	}
 	tokens := s.client.Store.PrivacyTokens
-	for _, who := range fx.emu.Acquaintances(types.NewJID(mine, types.DefaultUserServer)) { // as a history sync would store them
+	for _, who := range fx.emu.Contacts(types.NewJID(mine, types.DefaultUserServer)) { // as a history sync would store them
 		for _, owner := range []types.JID{who.LID, s.client.Store.GetLID().ToNonAD()} {
 			if err := tokens.PutPrivacyTokens(t.Context(), wastore.PrivacyToken{User: owner, Token: who.Token, Timestamp: who.TokenAt}); err != nil {
 				t.Fatal(err)
@@ -223,13 +223,13 @@ func TestUnansweredBlockHasUnknownOutcome(t *testing.T) {
 	fx := newFixture(t)
 	s := fx.pair(newFakeAccount(t))
 	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "blocklist"})
-	if err := s.Do(shortContext(t), &account.Block{Who: friend}); !errors.Is(err, account.ErrNoAnswer) || errors.Is(err, errUnknown) {
+	if err := s.Do(shortContext(t), &account.Block{Who: friend}); !errors.Is(err, account.ErrNoResponse) || errors.Is(err, errUnknown) {
 		t.Errorf("too little time: got %v, want ErrNoAnswer", err)
 	}
 	if err := s.Do(fx.cancelAfter(referee.KindUnheard), &account.Block{Who: friend}); !errors.Is(err, errUnknown) {
 		t.Errorf("%v", err)
 	}
-	if err := s.Do(shortContext(t), new(account.ListBlocked)); !errors.Is(err, account.ErrNoAnswer) {
+	if err := s.Do(shortContext(t), new(account.ListBlocked)); !errors.Is(err, account.ErrNoResponse) {
 		t.Errorf("%v", err)
 	}
 }

@@ -11,7 +11,7 @@ const webPage = "https://web.whatsapp.com/"
 
 // Probe returns nil if WhatsApp responds to this node with any status. It uses the node's transport, not the accounts'
 // proxies.
-func (e *Engine) TryReach(ctx context.Context, timeout time.Duration) error {
+func (e *Engine) Probe(ctx context.Context, timeout time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodHead, webPage, nil)
@@ -28,4 +28,4 @@ func (e *Engine) TryReach(ctx context.Context, timeout time.Duration) error {
 }
 
 // HasOwnProxy reports whether the account reaches WhatsApp through its own proxy.
-func (s *Session) HasOwnWay() bool { return s.hasOwnProxy() }
+func (s *Session) HasOwnProxy() bool { return s.hasOwnProxy() }

@@ -33,7 +33,7 @@ func TestRule8ProbeChecksReachability(t *testing.T) {
 		"network error": {func(*http.Request) (*http.Response, error) { return nil, errNetwork }, errNetwork},
 	} {
 		e.node.HTTP = &http.Client{Transport: c.transport}
-		if err := e.TryReach(t.Context(), time.Minute); !errors.Is(err, c.want) {
+		if err := e.Probe(t.Context(), time.Minute); !errors.Is(err, c.want) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -41,7 +41,7 @@ func TestRule8ProbeChecksReachability(t *testing.T) {
 	e.node.HTTP = &http.Client{Transport: roundTrip(func(*http.Request) (*http.Response, error) {
 		return &http.Response{Body: http.NoBody}, nil
 	})}
-	if err := e.TryReach(t.Context(), time.Minute); err != nil || e.Reachable() != nil {
+	if err := e.Probe(t.Context(), time.Minute); err != nil || e.Reachable() != nil {
 		t.Errorf("after recovery: got %v and %v, want nil", err, e.Reachable())
 	}
 }
@@ -51,13 +51,13 @@ func TestHasOwnProxy(t *testing.T) {
 	t.Parallel()
 	stored := newFakeAccount(t)
 	s := &Session{conn: conn.New(new(conn.Node), newHold(51), stored, slog.Default())}
-	if s.HasOwnWay() {
+	if s.HasOwnProxy() {
 		t.Error("got true without a proxy")
 	}
 	stored.mu.Lock()
 	stored.settings = account.Settings{Proxy: "http://proxy.example:3128"}
 	stored.mu.Unlock()
-	if !s.HasOwnWay() {
+	if !s.HasOwnProxy() {
 		t.Error("got false with a proxy")
 	}
 }

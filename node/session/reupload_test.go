@@ -19,7 +19,7 @@ import (
 // receiveDocument makes the friend send a document to a chat, and returns the account's record of it.
 func (fx *fixture) receiveDocument(acct *fakeAccount, to string, f phone.Attachment) account.FileRecord {
 	fx.t.Helper()
-	id, err := fx.emu.Write(friend, phone.Writing{To: to, Type: "document", File: &f})
+	id, err := fx.emu.Write(friend, phone.SendRequest{To: to, Type: "document", File: &f})
 	if err != nil {
 		fx.t.Fatal(err)
 	}
@@ -55,7 +55,7 @@ func (fx *fixture) waitGone(f account.FileRecord) *account.Reupload {
 		_, err := fx.fetchFile(f)
 		return errors.As(err, &gone)
 	})
-	return &account.Reupload{MessageID: f.MessageID, Sender: f.Sender, Path: gone.Ask.Path}
+	return &account.Reupload{MessageID: f.MessageID, Sender: f.Sender, Path: gone.Command.Path}
 }
 
 // reuploadRequests returns how often the phone was asked to upload a message's file again.
@@ -86,7 +86,7 @@ func TestReuploadIsRequestedOnce(t *testing.T) {
 		}
 		fx.emu.Media.Drop("")
 		reupload := fx.waitGone(f)
-		if err := fx.emu.SetReuploads(mine, phone.Reuploads{Available: proto.Bool(false)}); err != nil {
+		if err := fx.emu.SetReuploadPolicy(mine, phone.ReuploadPolicy{Available: proto.Bool(false)}); err != nil {
 			t.Fatal(err)
 		}
 		var all sync.WaitGroup
@@ -98,7 +98,7 @@ func TestReuploadIsRequestedOnce(t *testing.T) {
 			})
 		}
 		fx.eventually("the reupload request", func() bool { return fx.reuploadRequests(f.MessageID) > 0 })
-		if err := fx.emu.SetReuploads(mine, phone.Reuploads{ErrorWithPath: true}); err != nil {
+		if err := fx.emu.SetReuploadPolicy(mine, phone.ReuploadPolicy{ErrorWithPath: true}); err != nil {
 			t.Fatal(err)
 		}
 		all.Wait()
@@ -124,7 +124,7 @@ func TestReuploadErrors(t *testing.T) {
 	f := fx.receiveDocument(acct, mine, phone.Attachment{Data: []byte("hola"), Filename: "a"})
 	fx.emu.Media.Drop("")
 	reupload := fx.waitGone(f)
-	if err := fx.emu.SetReuploads(mine, phone.Reuploads{Code: 2}); err != nil {
+	if err := fx.emu.SetReuploadPolicy(mine, phone.ReuploadPolicy{Code: 2}); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Do(t.Context(), reupload); !errors.Is(err, account.ErrFileGone) {
@@ -133,7 +133,7 @@ func TestReuploadErrors(t *testing.T) {
 	if err := s.Do(t.Context(), &account.Reupload{MessageID: "NONE"}); !errors.Is(err, account.ErrNoFile) {
 		t.Error(err)
 	}
-	if err := fx.emu.SetReuploads(mine, phone.Reuploads{Available: proto.Bool(false)}); err != nil {
+	if err := fx.emu.SetReuploadPolicy(mine, phone.ReuploadPolicy{Available: proto.Bool(false)}); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
@@ -157,7 +157,7 @@ func TestMalformedReuploadResponseIsContained(t *testing.T) {
 	f := fx.receiveDocument(acct, mine, phone.Attachment{Data: []byte("hola"), Filename: "a"})
 	fx.emu.Media.Drop("")
 	reupload := fx.waitGone(f)
-	if err := fx.emu.SetReuploads(mine, phone.Reuploads{Available: proto.Bool(false)}); err != nil {
+	if err := fx.emu.SetReuploadPolicy(mine, phone.ReuploadPolicy{Available: proto.Bool(false)}); err != nil {
 		t.Fatal(err)
 	}
 	var pending sync.WaitGroup

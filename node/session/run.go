@@ -64,7 +64,7 @@ func stopped(cause error) lifecycle.Event {
 func (s *Session) wait(w lifecycle.Wait) lifecycle.Event {
 	var elapsed <-chan time.Time
 	if !w.For.Forever() {
-		timer := time.NewTimer(w.For.Least + rand.N(w.For.Most-w.For.Least+1))
+		timer := time.NewTimer(w.For.Min + rand.N(w.For.Max-w.For.Min+1))
 		defer timer.Stop()
 		elapsed = timer.C
 	}
@@ -80,7 +80,7 @@ func (s *Session) wait(w lifecycle.Wait) lifecycle.Event {
 	select {
 	case <-elapsed:
 	case <-recovered:
-		event = lifecycle.Returned{}
+		event = lifecycle.StoreRecovered{}
 	case <-changed:
 		in, err := s.engine.version.Retry(used)
 		event = lifecycle.Refreshed{In: in, Err: err}
@@ -96,7 +96,7 @@ func (s *Session) wait(w lifecycle.Wait) lifecycle.Event {
 
 // deleteDevice deletes the stored device, and stores the restriction that caused the deletion, if any.
 func (s *Session) deleteDevice(restriction account.Restriction) lifecycle.Event {
-	err := s.stores.Device.Forget(s.conn.Context(), restriction)
+	err := s.stores.Device.Unlink(s.conn.Context(), restriction)
 	switch {
 	case err == nil:
 		if restriction.Code != 0 {

@@ -20,8 +20,8 @@ func (acct *fakeAccount) lastFile() account.FileRecord {
 	return acct.files[len(acct.files)-1]
 }
 
-func documentWithID(id, content string) phone.Writing {
-	return phone.Writing{To: mine, ID: id, Type: "document", File: &phone.Attachment{Data: []byte(content), Filename: content}}
+func documentWithID(id, content string) phone.SendRequest {
+	return phone.SendRequest{To: mine, ID: id, Type: "document", File: &phone.Attachment{Data: []byte(content), Filename: content}}
 }
 
 // Two files with one message ID can be requested from the phone at the same time.
@@ -43,7 +43,7 @@ func TestReuploadsOfFilesWithOneID(t *testing.T) {
 		return len(slices.DeleteFunc(fx.inbox(mine), func(m phone.Message) bool { return m.ID != "SAME" || m.File == nil })) == 2
 	})
 	fx.emu.Media.Drop("")
-	if err := fx.emu.SetReuploads(mine, phone.Reuploads{Available: proto.Bool(false)}); err != nil {
+	if err := fx.emu.SetReuploadPolicy(mine, phone.ReuploadPolicy{Available: proto.Bool(false)}); err != nil {
 		t.Fatal(err)
 	}
 	var all sync.WaitGroup
@@ -56,7 +56,7 @@ func TestReuploadsOfFilesWithOneID(t *testing.T) {
 		})
 	}
 	fx.eventually("both requests", func() bool { return fx.reuploadRequests("SAME") == 2 })
-	if err := fx.emu.SetReuploads(mine, phone.Reuploads{}); err != nil {
+	if err := fx.emu.SetReuploadPolicy(mine, phone.ReuploadPolicy{}); err != nil {
 		t.Fatal(err)
 	}
 	all.Wait()

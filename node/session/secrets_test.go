@@ -82,7 +82,7 @@ func TestARepeatedSendKeepsItsSecret(t *testing.T) {
 	stopNow(t, s)
 	acct.mu.Lock()
 	unacknowledged := acct.sends["key"]
-	unacknowledged.Done = false
+	unacknowledged.Acked = false
 	acct.sends["key"] = unacknowledged
 	acct.mu.Unlock()
 
@@ -99,7 +99,7 @@ func TestARepeatedSendKeepsItsSecret(t *testing.T) {
 // checkEncryptedEdit makes the account's phone edit a sent message, and checks that the event has the new text.
 func (fx *fixture) checkEncryptedEdit(acct *fakeAccount, id string) {
 	fx.t.Helper()
-	edit, err := fx.emu.Edit(mine, phone.Writing{To: friend, ID: id, Sender: mine, Text: "corrected", Encrypted: true})
+	edit, err := fx.emu.Edit(mine, phone.SendRequest{To: friend, ID: id, Sender: mine, Text: "corrected", Encrypted: true})
 	if err != nil {
 		fx.t.Fatal(err)
 	}

@@ -164,7 +164,7 @@ func TestErrorAckCodesAreReturnedAndCounted(t *testing.T) {
 		if err := fx.emu.SetFault(fault.Fault{Kind: fault.Nack, Number: mine, Code: fault.Code(code), Count: 1}); err != nil {
 			t.Fatal(err)
 		}
-		var refusal *account.Refusal
+		var refusal *account.RejectedError
 		_, err := s.Send(context.Background(), textTo(friend, fmt.Sprint("refused by ", code)))
 		if !errors.As(err, &refusal) || refusal.Code != code || !refusal.Until.IsZero() {
 			t.Errorf("code %d: %v", code, err)
@@ -187,7 +187,7 @@ func TestErrorAckCodesAreReturnedAndCounted(t *testing.T) {
 		if err := fx.emu.SetFault(fault.Fault{Kind: fault.Nack, Number: mine, Code: 463, Count: 1}); err != nil {
 			t.Fatal(err)
 		}
-		var refusal *account.Refusal
+		var refusal *account.RejectedError
 		_, err := s.Send(context.Background(), textTo(friend, fmt.Sprint("lock ", active)))
 		if !errors.As(err, &refusal) || refusal.Until.IsZero() == active || active && !refusal.Until.Equal(until) {
 			t.Errorf("lock %v until %v: %v", active, until, err)

@@ -200,8 +200,8 @@ func (s *Session) shutdown(err error) {
 	s.err = err
 }
 
-// Written waits until the current snapshot is stored, so that any node can serve it, or until ctx ends.
-func (s *Session) Written(ctx context.Context) { s.stores.State.Written(ctx) }
+// WaitSaved waits until the current snapshot is stored, so that any node can serve it, or until ctx ends.
+func (s *Session) WaitSaved(ctx context.Context) { s.stores.State.FlushSnapshots(ctx) }
 
 // Wake tells the session that a request has arrived for the account. That ends a wait for requests, provided that a
 // caller has seen the current state.

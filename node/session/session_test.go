@@ -135,11 +135,11 @@ func TestStoreRecoveryEndsWait(t *testing.T) {
 	defer hold.End(ownership.ErrReleased)
 	s := &Session{conn: conn.New(new(conn.Node), hold, nil, slog.Default()), state: new(stateTracker), recovered: recovered}
 	close(recovered)
-	forever := lifecycle.Span{Least: time.Hour, Most: time.Hour}
-	if event := s.wait(lifecycle.Wait{For: forever, Store: true}); event != (lifecycle.Returned{}) {
+	forever := lifecycle.Span{Min: time.Hour, Max: time.Hour}
+	if event := s.wait(lifecycle.Wait{For: forever, Store: true}); event != (lifecycle.StoreRecovered{}) {
 		t.Errorf("got %T, want Returned", event)
 	}
-	if event := s.wait(lifecycle.Wait{For: lifecycle.Span{Least: 1, Most: 1}}); event != (lifecycle.Elapsed{}) {
+	if event := s.wait(lifecycle.Wait{For: lifecycle.Span{Min: 1, Max: 1}}); event != (lifecycle.Elapsed{}) {
 		t.Errorf("wait without Store: got %T, want Elapsed", event)
 	}
 }

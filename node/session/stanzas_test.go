@@ -65,7 +65,7 @@ func TestHandWrittenStanzasMatchWhatsmeows(t *testing.T) {
 	if _, err := fx.emu.SendMessage(friend, mine, "hola"); err != nil { // the friend now trusts the account
 		t.Fatal(err)
 	}
-	for _, who := range fx.emu.Acquaintances(types.NewJID(mine, types.DefaultUserServer)) {
+	for _, who := range fx.emu.Contacts(types.NewJID(mine, types.DefaultUserServer)) {
 		if who.LID == fx.lid {
 			fx.token = who.Token
 		}
@@ -104,7 +104,7 @@ func (fx *stanzaFixture) peopleCases() []stanzaCase {
 	return []stanzaCase{
 		// IsOnWhatsApp ignores an error inside the result, so a throttled lookup would report that nobody has an
 		// account.
-		{"look up a number", "usync get", fx.do(&account.Check{Numbers: []string{eva}}),
+		{"look up a number", "usync get", fx.do(&account.CheckNumbers{Numbers: []string{eva}}),
 			func() { _, _ = wa.IsOnWhatsApp(ctx, []string{"+" + eva}) },
 			[]difference{{"Baileys sends the number without the legacy suffix, too.", []string{
 				"+ iq/usync/list/user/contact: +" + eva, "- iq/usync/list/user/contact: +" + eva + "@c.us"}}}},
@@ -127,7 +127,7 @@ func (fx *stanzaFixture) peopleCases() []stanzaCase {
 				[]string{"+ iq/item unknown_identifier=true"}}}},
 		// GetBlocklist drops the phone numbers.
 		{"read the blocklist", "blocklist get", fx.do(new(account.ListBlocked)), func() { _, _ = wa.GetBlocklist(ctx) }, nil},
-		{"unblock", "blocklist set", fx.do(&account.Block{Who: friend, End: true}), block(fx.pn, events.BlocklistChangeActionUnblock), nil},
+		{"unblock", "blocklist set", fx.do(&account.Block{Who: friend, Unblock: true}), block(fx.pn, events.BlocklistChangeActionUnblock), nil},
 	}
 }
 

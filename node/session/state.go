@@ -78,9 +78,9 @@ func (t *stateTracker) stepAt(now time.Time, event lifecycle.Event) []lifecycle.
 		t.events.Announce(account.EventQR, payload.QR(after.QR, after.QRExpires))
 	}
 	switch e := event.(type) { // in any state, because subscribers may have no other way to find out
-	case lifecycle.PasskeyAsked:
+	case lifecycle.PasskeyRequested:
 		t.events.Announce(account.EventPasskey, payload.Passkey(account.StageChallenge, e.Request, ""))
-	case lifecycle.PasskeyTaken:
+	case lifecycle.PasskeyAccepted:
 		if e.Code != "" {
 			t.events.Announce(account.EventPasskey, payload.Passkey(account.StageConfirm, "", e.Code))
 		}
@@ -117,7 +117,7 @@ func (t *stateTracker) stepLocked(now time.Time, event lifecycle.Event) (before,
 		t.changed = make(chan struct{})
 	}
 	if after != before && !after.Pending {
-		t.store.Tell(after)
+		t.store.SaveSnapshot(after)
 	}
 	t.publishLocked(now, after)
 	return before, after, effects
@@ -130,7 +130,7 @@ func (t *stateTracker) logState(snapshot account.Snapshot) {
 	}
 	attributes := []any{"state", string(snapshot.State), "attempts", snapshot.Attempts, "err", snapshot.LastError.Message}
 	if snapshot.LastError.Code != "" {
-		allowed, skipped := t.conn.LogLimiter.Worth(string(snapshot.State)+" "+snapshot.LastError.Message, time.Now())
+		allowed, skipped := t.conn.LogLimiter.Allow(string(snapshot.State)+" "+snapshot.LastError.Message, time.Now())
 		if !allowed {
 			return
 		}
@@ -146,9 +146,9 @@ func (t *stateTracker) countOutdated(before, after account.Snapshot) {
 	was, is := before.LastError.Code == lifecycle.CodeOutdated, after.LastError.Code == lifecycle.CodeOutdated
 	switch {
 	case is && !was:
-		t.versions.Count(1)
+		t.versions.AddWaiting(1)
 	case was && !is:
-		t.versions.Count(-1)
+		t.versions.AddWaiting(-1)
 	}
 }
 
@@ -170,5 +170,5 @@ func (t *stateTracker) peekInterrupted() (snapshot account.Snapshot, interrupted
 func (t *stateTracker) isStable() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.machine.Steady(time.Now())
+	return t.machine.IsStable(time.Now())
 }

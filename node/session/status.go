@@ -40,7 +40,7 @@ func (t *stateTracker) publishLocked(at time.Time, snapshot account.Snapshot) {
 	if !t.publisher.loaded || t.publisher.running || t.publisher.closed {
 		return
 	}
-	if due, delay := lifecycle.Notice(at, snapshot, t.publisher.last); due || delay > 0 {
+	if due, delay := lifecycle.StatusEventDue(at, snapshot, t.publisher.last); due || delay > 0 {
 		t.publisher.running = true
 		t.publishing.Go(t.publishStates)
 	}
@@ -53,7 +53,7 @@ func (t *stateTracker) publishStates() {
 	for {
 		t.mu.Lock()
 		at, snapshot, changed, last := time.Now(), t.machine.Snapshot(), t.changed, t.publisher.last
-		due, delay := lifecycle.Notice(at, snapshot, last)
+		due, delay := lifecycle.StatusEventDue(at, snapshot, last)
 		if t.publisher.closed || t.conn.Context().Err() != nil || !due && delay == 0 {
 			t.publisher.running = false
 			t.mu.Unlock()

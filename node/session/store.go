@@ -47,10 +47,10 @@ type FenceStore interface {
 	// complete. This includes the device's stores.
 	OnFailure(ctx context.Context, failed func(error)) context.Context
 	// CheckWritable returns nil if the store accepts writes and has free space, and ErrStoreUnavailable otherwise.
-	Answers(ctx context.Context) error
+	CheckWritable(ctx context.Context) error
 	// Recovered returns a channel that is closed when the store accepts writes again after a failure that any account
 	// or the node has noticed. Call it before CheckWritable or Device, so that a recovery can't be missed.
-	Returned() <-chan struct{}
+	Recovered() <-chan struct{}
 	// Quiesce waits for writes in progress. Call it after the ownership has ended.
 	Quiesce()
 }
@@ -61,35 +61,35 @@ type DeviceStore interface {
 	// quarantined after a crash, a *RestrictedError if WhatsApp has restricted it, a *StoppedError or ErrDeleted if an
 	// operator has stopped or deleted it, ErrCorrupt, or ErrStoreUnavailable.
 	Device(ctx context.Context) (*wastore.Device, error)
-	// Unproven reports whether the device that Device returned is linked but isn't known to have logged in.
-	Unproven() bool
+	// NeverLoggedIn reports whether the device that Device returned is linked but isn't known to have logged in.
+	NeverLoggedIn() bool
 	// SharedUntil returns the time until which the gateway that the account was imported from may still use its
 	// credentials, as of the last call to Device. It is zero if there is no such gateway.
 	SharedUntil() time.Time
-	// Last returns the previous session's last snapshot if no device is linked, as of the last call to Device. It
+	// LastSnapshot returns the previous session's last snapshot if no device is linked, as of the last call to Device. It
 	// contains no secrets.
-	Last() account.Snapshot
+	LastSnapshot() account.Snapshot
 	// LastStatus returns the state in the last stored session.status event, or "" if there is none, as of the last call
 	// to Device.
 	LastStatus() account.State
-	// Leave sets whether Device returns the device of a stopped account, which must connect once more to log out.
-	Leave(leaving bool)
-	// Forget deletes the stored device with its keys. A non-zero restriction is stored in the same transaction.
-	Forget(ctx context.Context, restriction account.Restriction) error
+	// SetLoggingOut sets whether Device returns the device of a stopped account, which must connect once more to log out.
+	SetLoggingOut(leaving bool)
+	// Unlink deletes the stored device with its keys. A non-zero restriction is stored in the same transaction.
+	Unlink(ctx context.Context, restriction account.Restriction) error
 }
 
 // StateStore stores the session's state and the state that an operator wants.
 type StateStore interface {
-	// Desire stores the state that an operator wants, which also binds later owners.
-	Desire(ctx context.Context, want account.Desired) error
-	// Lift deletes the stored restriction, so that the account can be paired again.
-	Lift(ctx context.Context) error
+	// SetDesired stores the state that an operator wants, which also binds later owners.
+	SetDesired(ctx context.Context, want account.Desired) error
+	// LiftRestriction deletes the stored restriction, so that the account can be paired again.
+	LiftRestriction(ctx context.Context) error
 	// EndQuarantine ends the account's quarantine early.
-	EndRest(ctx context.Context) error
+	EndQuarantine(ctx context.Context) error
 	// SaveSnapshot queues the session's snapshot for storage. It doesn't block.
-	Tell(snapshot account.Snapshot)
-	// Written waits until the last snapshot is stored, or until ctx ends.
-	Written(ctx context.Context)
+	SaveSnapshot(snapshot account.Snapshot)
+	// FlushSnapshots waits until the last snapshot is stored, or until ctx ends.
+	FlushSnapshots(ctx context.Context)
 }
 
 // SettingsStore reads the account's settings.

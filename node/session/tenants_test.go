@@ -86,7 +86,7 @@ func (a tenant) deliver(key string, m account.Message) phone.Content {
 }
 
 // receive makes a phone write to the account or to the group m.To, and returns the event's payload.
-func (a tenant) receive(from string, m phone.Writing) (id string, event map[string]any) {
+func (a tenant) receive(from string, m phone.SendRequest) (id string, event map[string]any) {
 	m.To = cmp.Or(m.To, mine)
 	id, err := a.w.emu.Write(from, m)
 	a.w.must(err)
@@ -115,8 +115,8 @@ var probes = []struct {
 	name string
 	try  func(a tenant, p subject) any
 }{
-	{"check a number", func(a tenant, p subject) any { return a.do(&account.Check{Numbers: []string{p.number}}) }},
-	{"check a LID", func(a tenant, p subject) any { return a.do(&account.Check{Numbers: []string{p.lid}}) }},
+	{"check a number", func(a tenant, p subject) any { return a.do(&account.CheckNumbers{Numbers: []string{p.number}}) }},
+	{"check a LID", func(a tenant, p subject) any { return a.do(&account.CheckNumbers{Numbers: []string{p.lid}}) }},
 	{"send to a number", func(a tenant, p subject) any { return a.do(&account.SendMessage{Message: textTo(p.number, "hola")}) }},
 	{"send to the other form", func(a tenant, p subject) any { return a.do(&account.SendMessage{Message: textTo(p.otherForm, "hola")}) }},
 	{"send to a LID", func(a tenant, p subject) any { // the account's own phone gets a copy, which may name the number
@@ -146,11 +146,11 @@ var probes = []struct {
 	}},
 	{"receive a mention", func(a tenant, p subject) any {
 		mention := fmt.Sprintf(`{"extendedTextMessage":{"text":"hi","contextInfo":{"mentionedJID":["%s@s.whatsapp.net",%q]}}}`, p.number, p.lid)
-		_, event := a.receive(friend, phone.Writing{Raw: json.RawMessage(mention)})
+		_, event := a.receive(friend, phone.SendRequest{Raw: json.RawMessage(mention)})
 		return event["mentions"]
 	}},
 	{"show typing", func(a tenant, p subject) any {
-		return a.do(&account.ShowTyping{Chat: p.number, State: account.IsTyping})
+		return a.do(&account.ShowTyping{Chat: p.number, State: account.TypingText})
 	}},
 	{"mark as read", func(a tenant, p subject) any {
 		return a.do(&account.MarkRead{Chat: p.number, IDs: []string{p.messageID}})
@@ -158,12 +158,12 @@ var probes = []struct {
 	{"read a picture", func(a tenant, p subject) any { return a.do(&account.ReadPicture{Of: p.number}) }},
 	{"read an about text", func(a tenant, p subject) any { return a.do(&account.ReadAbout{Of: p.number}) }},
 	{"block a number", func(a tenant, p subject) any {
-		defer a.do(&account.Block{Who: p.number, End: true})
+		defer a.do(&account.Block{Who: p.number, Unblock: true})
 		return a.do(&account.Block{Who: p.number})
 	}},
 	{"block a LID", func(a tenant, p subject) any {
 		a.w.must(a.Do(a.w.t.Context(), &account.Block{Who: p.lid}))
-		defer a.do(&account.Block{Who: p.lid, End: true})
+		defer a.do(&account.Block{Who: p.lid, Unblock: true})
 		return a.do(&account.ListBlocked{})
 	}},
 	{"follow a presence", func(a tenant, p subject) any {
@@ -211,7 +211,7 @@ func TestAnAccountLearnsNothingFromAnotherAccount(t *testing.T) {
 		for j := range 2 {
 			number := addPhone(t, fx, fmt.Sprintf("54911555%d%04d", j, i))
 			fx.must(fx.emu.HideNumber(number, []string{friend}))
-			id, _ := ours.receive(number, phone.Writing{Type: "document", File: &phone.Attachment{Data: []byte(number), Filename: "a.txt"}})
+			id, _ := ours.receive(number, phone.SendRequest{Type: "document", File: &phone.Attachment{Data: []byte(number), Filename: "a.txt"}})
 			subjects[i][j] = subject{number, lookup.Other(number), server.LIDOf(number) + "@lid", id}
 		}
 		customers = append(customers, subjects[i][0].otherForm)
@@ -226,7 +226,7 @@ func TestAnAccountLearnsNothingFromAnotherAccount(t *testing.T) {
 		var seen [2]string
 		for j, p := range subjects[i] {
 			seen[j] = p.mask(fmt.Sprintf("%+v", probe.try(ours, p)))
-			_, event := ours.receive(p.number, phone.Writing{Text: "hola"})
+			_, event := ours.receive(p.number, phone.SendRequest{Text: "hola"})
 			pair, _, err := ours.db.Contacts.Pair(t.Context(), ours.cliente, []string{p.number + "@s.whatsapp.net", p.lid})
 			if err != nil || event["phone"] != nil || pair.LID != "" {
 				t.Errorf("%s: the next event has phone %v, and the account has the pair %v, %v", probe.name, event["phone"], pair, err)
@@ -237,7 +237,7 @@ func TestAnAccountLearnsNothingFromAnotherAccount(t *testing.T) {
 		}
 	}
 	pairs, _, err := ours.db.Contacts.Pairs(t.Context(), ours.cliente, "", 100)
-	pairs = slices.DeleteFunc(pairs, func(p account.Someone) bool { return p.Phone == mine || p.Phone == friend })
+	pairs = slices.DeleteFunc(pairs, func(p account.PersonID) bool { return p.Phone == mine || p.Phone == friend })
 	if len(pairs) > 0 || err != nil {
 		t.Errorf("the account lists %v, %v", pairs, err)
 	}
@@ -261,7 +261,7 @@ func TestSendingToAnotherAccountsCustomers(t *testing.T) {
 		if got := fx.waitShown(number, fx.mustSend(ours.Session, number, account.Message{To: chat, Text: "ours"})); got.Text != "ours" {
 			t.Errorf("a message to %s shows %+v", chat, got)
 		}
-		ours.receive(number, phone.Writing{Text: "thanks"})
+		ours.receive(number, phone.SendRequest{Text: "thanks"})
 	}
 }
 

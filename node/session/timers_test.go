@@ -23,7 +23,7 @@ func TestMessagesCarryChatTimer(t *testing.T) {
 	group := fx.addFriendsGroup()
 	set := func(by, chat, known string, seconds int) {
 		t.Helper()
-		if err := fx.emu.SetTimer(by, phone.Timing{To: chat, Seconds: seconds}); err != nil {
+		if err := fx.emu.SetTimer(by, phone.TimerRequest{To: chat, Seconds: seconds}); err != nil {
 			t.Fatal(err)
 		}
 		fx.eventually("the account to know the timer", func() bool { return acct.Timer(known).Seconds == uint32(seconds) })

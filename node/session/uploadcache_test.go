@@ -70,7 +70,7 @@ func TestUploadEndsWithItsSession(t *testing.T) {
 	if err := <-ended; !errors.Is(err, ownership.ErrReleased) {
 		t.Errorf("got %v, want ErrReleased", err)
 	}
-	if s.engine.media.Uploading() > 0 || s.engine.media.Config.Spool.Taken() > 0 {
+	if s.engine.media.Uploading() > 0 || s.engine.media.Config.Spool.Reserved() > 0 {
 		t.Error("the upload still holds its slot or its spool space")
 	}
 }

@@ -21,7 +21,7 @@ const freshVersionWait = 3 * time.Second
 // loginPayload returns whatsmeow's login payload with the current WhatsApp Web version. It doesn't set whatsmeow's
 // global version, because no lock guards that.
 func (e *Engine) loginPayload(device *wastore.Device, settings account.Settings) *waWa6.ClientPayload {
-	v := e.version.Now()
+	v := e.version.Current()
 	p := device.GetClientPayload()
 	p.UserAgent.AppVersion = v.ProtoAppVersion()
 	if pairing := p.DevicePairingData; pairing != nil {
@@ -61,14 +61,14 @@ func (e *Engine) lookUpVersion(ctx context.Context) (webversion.Version, error) 
 		e.log.Error("WhatsApp cannot be reached: sessions will not connect until it can; "+
 			"check this machine's way to https://web.whatsapp.com", "err", text)
 	} else {
-		e.log.Warn("looking up the WhatsApp Web version failed; keeping the current one", "version", e.version.Now().String(), "err", text)
+		e.log.Warn("looking up the WhatsApp Web version failed; keeping the current one", "version", e.version.Current().String(), "err", text)
 	}
 	return webversion.Version{}, err
 }
 
 // Outdated returns an error that tells the operator what to do if WhatsApp rejects this node's WhatsApp Web version. It
 // returns nil if no account is waiting for a newer version.
-func (e *Engine) Outdated() error { return e.version.Trouble() }
+func (e *Engine) Outdated() error { return e.version.Err() }
 
 // CheckVersion starts a lookup of the WhatsApp Web version.
 func (e *Engine) CheckVersion() { e.version.Check() }
@@ -77,7 +77,7 @@ func (e *Engine) CheckVersion() { e.version.Check() }
 // result.
 func (s *Session) refreshVersion() lifecycle.Event {
 	used := s.usedVersion()
-	if cause := s.await(s.engine.version.Refused(used), webversion.Timeout); cause != nil {
+	if cause := s.await(s.engine.version.Rejected(used), webversion.Timeout); cause != nil {
 		return stopped(cause)
 	}
 	delay, err := s.engine.version.Retry(used)

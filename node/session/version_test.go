@@ -102,7 +102,7 @@ func TestPairingWaitsForVersionLookup(t *testing.T) {
 func TestConfiguredVersionTakesPrecedence(t *testing.T) {
 	t.Parallel()
 	fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true})
-	set := fx.engine.version.Now()
+	set := fx.engine.version.Current()
 	set[2] = server.ClientRevision - 5
 	key := fx.emu.RootKey()
 	engine, err := NewEngine(Config{Endpoint: fx.emu.About().Endpoint, RootKey: key[:], WebVersion: set,

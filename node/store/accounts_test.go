@@ -34,19 +34,19 @@ func TestDesiredStateSurvivesATakeover(t *testing.T) {
 			{account.Running, 1, func(err error) bool { return err == nil }},
 			{account.Deleted, 0, func(err error) bool { return errors.Is(err, account.ErrDeleted) }},
 		} {
-			if err := a.Container.Desire(ctx, row.want); err != nil {
+			if err := a.Container.SetDesired(ctx, row.want); err != nil {
 				t.Fatal(err)
 			}
 			next, _ := acquire(t, s, 5, 2)
 			if _, err := next.Container.Device(ctx); !row.ok(err) {
 				t.Errorf("%s: %v", row.want, err)
 			}
-			if all, err := s.Accounts.Wanted(ctx); err != nil || len(all) != row.wanted {
+			if all, err := s.Accounts.NeedingOwner(ctx); err != nil || len(all) != row.wanted {
 				t.Errorf("%s: wanted %v, %v", row.want, all, err)
 			}
 			a = next
 		}
-		if pending, err := s.Accounts.Doomed(ctx); err != nil || len(pending) != 1 {
+		if pending, err := s.Accounts.PendingDeletion(ctx); err != nil || len(pending) != 1 {
 			t.Errorf("pending deletions: %v, %v; want one", pending, err)
 		}
 	})
@@ -59,14 +59,14 @@ func TestDeletedAccountRejectsNewData(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, hold := acquire(t, s, 5, 1)
-		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_all", Enabled: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_all", Enabled: true}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
 		if err := a.Log.Put(ctx, account.EventStatus, time.Now(), []byte("{}")); err != nil {
 			t.Fatal(err)
 		}
 		backlog := func() int {
-			all, err := s.Accounts.Backlog(ctx, 0)
+			all, err := s.Accounts.WithBacklog(ctx, 0)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -76,10 +76,10 @@ func TestDeletedAccountRejectsNewData(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := a.Container.Desire(ctx, account.Running); err != nil || backlog() != 1 {
+		if err := a.Container.SetDesired(ctx, account.Running); err != nil || backlog() != 1 {
 			t.Fatalf("%d accounts have undelivered events, want 1: %v", backlog(), err)
 		}
-		if err := a.Container.Desire(ctx, account.Deleted); err != nil || backlog() != 0 {
+		if err := a.Container.SetDesired(ctx, account.Deleted); err != nil || backlog() != 0 {
 			t.Errorf("%d accounts have undelivered events during the deletion, want 0: %v", backlog(), err)
 		}
 		device.ID, device.Account = &types.JID{User: "549110000", Device: 1, Server: types.DefaultUserServer}, &waAdv.ADVSignedDeviceIdentity{}
@@ -88,7 +88,7 @@ func TestDeletedAccountRejectsNewData(t *testing.T) {
 		}
 		try := func() (webhook, settings error) {
 			_, settings = s.Settings.ChangeSettings(ctx, 5, func(set *account.Settings) error { set.MarkRead = true; return nil })
-			return s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Cliente: 5, Enabled: true}, account.From{}), settings
+			return s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Cliente: 5, Enabled: true}, account.StartPoint{}), settings
 		}
 		if webhook, settings := try(); !errors.Is(webhook, account.ErrDeleted) || !errors.Is(settings, account.ErrDeleted) {
 			t.Errorf("a webhook: %v; settings: %v", webhook, settings)
@@ -117,10 +117,10 @@ func TestErase(t *testing.T) {
 		if err := a.Log.Put(ctx, account.EventStatus, time.Now(), []byte("{}")); err != nil {
 			t.Fatal(err)
 		}
-		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Cliente: 5, Enabled: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Cliente: 5, Enabled: true}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
-		a.Reporter.Tell(account.Snapshot{State: account.Ready})
+		a.Reporter.SaveSnapshot(account.Snapshot{State: account.Ready})
 		before := dumpTables(t, s)
 		err := s.Eraser.Erase(ctx, 5, ownership.Token{Generation: 1, Revision: 99})
 		if !errors.Is(err, ownership.ErrFenced) || !strings.Contains(dumpTables(t, s), "wh_1") {
@@ -175,7 +175,7 @@ func TestUnreadableAccountCanBeStoppedOrDeleted(t *testing.T) {
 				return errors.As(err, &stopped) && stopped.Phone != ""
 			},
 		} {
-			if err := a.Container.Desire(ctx, want); err != nil {
+			if err := a.Container.SetDesired(ctx, want); err != nil {
 				t.Fatal(err)
 			}
 			if _, err := a.Container.Device(ctx); !matches(err) {
@@ -192,21 +192,21 @@ func TestUnconfirmedLogoutSurvivesATakeover(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, _ := acquire(t, s, 5, 1)
-		if err := a.Container.Desire(ctx, account.Stopped); err != nil {
+		if err := a.Container.SetDesired(ctx, account.Stopped); err != nil {
 			t.Fatal(err)
 		}
-		a.Reporter.Tell(account.Snapshot{State: account.NotInitialized, Unconfirmed: true})
-		a.Reporter.Written(ctx)
+		a.Reporter.SaveSnapshot(account.Snapshot{State: account.NotInitialized, Unconfirmed: true})
+		a.Reporter.FlushSnapshots(ctx)
 		next, _ := acquire(t, s, 5, 2)
 		var stopped *account.StoppedError
 		if _, err := next.Container.Device(ctx); !errors.As(err, &stopped) || !stopped.Unconfirmed {
 			t.Errorf("got %+v, %v", stopped, err)
 		}
-		if err := next.Container.Desire(ctx, account.Running); err != nil {
+		if err := next.Container.SetDesired(ctx, account.Running); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := next.Container.Device(ctx); err != nil || !next.Container.Last().Unconfirmed {
-			t.Errorf("got %+v, %v", next.Container.Last(), err)
+		if _, err := next.Container.Device(ctx); err != nil || !next.Container.LastSnapshot().Unconfirmed {
+			t.Errorf("got %+v, %v", next.Container.LastSnapshot(), err)
 		}
 	})
 }
@@ -225,10 +225,10 @@ func TestPairingCancelsAPendingDeletion(t *testing.T) {
 			t.Fatal(err)
 		}
 		pairAs(t, device, "549110000")
-		if wanted, err := s.Accounts.Wanted(ctx); err != nil || len(wanted) != 1 {
+		if wanted, err := s.Accounts.NeedingOwner(ctx); err != nil || len(wanted) != 1 {
 			t.Errorf("got %v, %v", wanted, err)
 		}
-		if known, err := s.Accounts.Known(ctx, 5); !known || err != nil {
+		if known, err := s.Accounts.Exists(ctx, 5); !known || err != nil {
 			t.Errorf("got %v, %v", known, err)
 		}
 	})
@@ -242,9 +242,9 @@ func TestAccountsAreListed(t *testing.T) {
 		ctx := testContext(t)
 		a, _, _ := pairedAccount(t, s, 5, 1, "549110000")
 		b, hold := acquire(t, s, 6, 1)
-		a.Reporter.Tell(account.Snapshot{State: account.Reconnecting})
-		a.Reporter.Tell(account.Snapshot{State: account.Ready, Name: "Ana"})
-		b.Reporter.Tell(account.Snapshot{State: account.QRRequired, QR: "a secret"})
+		a.Reporter.SaveSnapshot(account.Snapshot{State: account.Reconnecting})
+		a.Reporter.SaveSnapshot(account.Snapshot{State: account.Ready, Name: "Ana"})
+		b.Reporter.SaveSnapshot(account.Snapshot{State: account.QRRequired, QR: "a secret"})
 		testwait.Eventually(t, "the states to be saved", func() bool {
 			all, err := s.Accounts.Accounts(ctx, 0, 10)
 			if err != nil {
@@ -265,8 +265,8 @@ func TestAccountsAreListed(t *testing.T) {
 		}
 		hold.End(ownership.ErrReleased)
 		b.Guard.Quiesce()
-		b.Reporter.Tell(account.Snapshot{State: account.Error}) // an ended session's reports are ignored
-		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1"}, account.From{}); err != nil {
+		b.Reporter.SaveSnapshot(account.Snapshot{State: account.Error}) // an ended session's reports are ignored
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1"}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
 		if q, err := s.Accounts.Queues(ctx, 5); err != nil || q != (account.Queues{DisabledWebhooks: 1}) {

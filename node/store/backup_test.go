@@ -21,7 +21,7 @@ func TestCounterAdvancesWhenDue(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openBootstrapped(t, url), testContext(t)
 		for step, want := range []int64{1, 0, 2, 0, 3, 0} {
-			if n, err := s.Identity.Count(ctx); err != nil || n != want {
+			if n, err := s.Identity.AdvanceCounter(ctx); err != nil || n != want {
 				t.Errorf("step %d: %d, %v; want %d", step, n, err, want)
 			}
 			if want == 0 {
@@ -62,7 +62,7 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 		if err := device.Sessions.PutSession(ctx, "them:1", []byte("old")); !errors.Is(err, ownership.ErrFenced) {
 			t.Errorf("a write of a running session returned %v, want ErrFenced", err)
 		}
-		if b := readIdentity(t, s); b.Copy.Backup != ownership.BackupAccepted || b.Born {
+		if b := readIdentity(t, s); b.Copy.Backup != ownership.BackupAccepted || b.Bootstrapped {
 			t.Errorf("got %+v", b)
 		}
 		for range 2 { // two nodes start
@@ -70,7 +70,7 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if b := readIdentity(t, s); b.Copy.Backup != "" || b.Copy.Counter != 99 || b.Identity.Generation != 8 || b.Born {
+		if b := readIdentity(t, s); b.Copy.Backup != "" || b.Copy.Counter != 99 || b.Identity.Generation != 8 || b.Bootstrapped {
 			t.Errorf("got %+v", b)
 		}
 

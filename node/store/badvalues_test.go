@@ -89,7 +89,7 @@ func TestHostileValuesAreNotAnOutage(t *testing.T) {
 				t.Errorf("%s: save the device: %v", kind, err)
 			}
 		}
-		if err := errors.Join(a.Guard.Answers(ctx), hold.Check(time.Now())); err != nil {
+		if err := errors.Join(a.Guard.CheckWritable(ctx), hold.Check(time.Now())); err != nil {
 			t.Error(err)
 		}
 	})
@@ -118,7 +118,7 @@ func callHostile(ctx context.Context, t *testing.T, kind, text, name string, met
 	}
 	out := call(args)
 	err, _ := out[len(out)-1].Interface().(error)
-	if err != nil && (errors.Is(err, account.ErrStoreUnavailable) || !unskippableWrites[name] && errors.Is(err, account.ErrValueRefused)) {
+	if err != nil && (errors.Is(err, account.ErrStoreUnavailable) || !unskippableWrites[name] && errors.Is(err, account.ErrValueRejected)) {
 		t.Errorf("%s of %s: %v", name, kind, err)
 	}
 }
@@ -173,7 +173,7 @@ func TestUnexpectedErrorIsReportedAsFailure(t *testing.T) {
 			t.Fatal(err)
 		}
 		failures := 0
-		err := a.Guard.Answers(a.Guard.OnFailure(ctx, func(error) { failures++ }))
+		err := a.Guard.CheckWritable(a.Guard.OnFailure(ctx, func(error) { failures++ }))
 		if !errors.Is(err, account.ErrStoreFailed) || strings.Contains(err.Error(), "unavailable") || failures == 0 {
 			t.Errorf("got %v and %d callbacks, want ErrStoreFailed and a callback", err, failures)
 		}

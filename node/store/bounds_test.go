@@ -68,7 +68,7 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 		return func(ctx context.Context) error { _, err := forget(ctx, time.Hour); return err }
 	}
 	sweep := func(context.Context) error { sweepAll(t, s, 100); return nil }
-	putAuditEntry := func(ctx context.Context) error { return s.Audit.PutAct(ctx, account.Act{At: time.Now()}) }
+	putAuditEntry := func(ctx context.Context) error { return s.Audit.PutAuditEntry(ctx, account.AuditEntry{At: time.Now()}) }
 	putForm := func(ctx context.Context) error { return a.NumberForms.PutForm(ctx, "541100000003", "5491100000003") }
 	putEvent := func(ctx context.Context) error { return a.Log.Put(ctx, "call.received", time.Now(), []byte("{}")) }
 	forgetHashes := func(ctx context.Context) error {
@@ -81,21 +81,21 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 	return map[string]expiry{
 		"acts":              {"id = '0'", putAuditEntry},
 		"api_keys":          {"expires_at = 1", sweep}, // operators revoke the keys that don't expire
-		"crashes":           {"rests_until = 1", unbatched(s.Pruner.ForgetCrashes)},
-		"dead_letters":      {"number = 1", inBatches(s.Pruner.ForgetDeadLetters)},
-		"events":            {"created_at = 1", inBatches(s.Pruner.ForgetEvents)},
-		"files":             {"created_at = 1", inBatches(s.Pruner.ForgetFiles)},
-		"forgotten_devices": {"", inBatches(s.Eraser.ForgetDevices)},
-		"notes":             {"noted_at = 1, touched_at = 1", unbatched(s.Pruner.ForgetNotes)},
+		"crashes":           {"rests_until = 1", unbatched(s.Pruner.PruneCrashes)},
+		"dead_letters":      {"number = 1", inBatches(s.Pruner.PruneDeadLetters)},
+		"events":            {"created_at = 1", inBatches(s.Pruner.PruneEvents)},
+		"files":             {"created_at = 1", inBatches(s.Pruner.PruneFiles)},
+		"forgotten_devices": {"", inBatches(s.Eraser.PruneDevices)},
+		"notes":             {"noted_at = 1, touched_at = 1", unbatched(s.Pruner.PruneHeartbeats)},
 		"number_forms":      {"checked_at = 1", putForm},
 		"outbox":            {"", putEvent}, // only old releases inserted rows, and the owner moves them to events
 		"probes":            {"", sweep},
-		"questions":         {"asked_at = 1", inBatches(s.Pruner.ForgetQuestions)},
-		"sends":             {"created_at = 1, sent_at = 1", inBatches(s.Pruner.ForgetSends)},
+		"questions":         {"asked_at = 1", inBatches(s.Pruner.PruneQuestions)},
+		"sends":             {"created_at = 1, sent_at = 1", inBatches(s.Pruner.PruneSends)},
 
 		"whatsmeow_event_buffer":    {"insert_timestamp = 1", forgetHashes},
 		"whatsmeow_message_secrets": {"expires_at = 1", sweep},
-		"whatsmeow_retry_buffer":    {"timestamp = 1", inBatches(s.Pruner.ForgetTexts)},
+		"whatsmeow_retry_buffer":    {"timestamp = 1", inBatches(s.Pruner.PruneTexts)},
 	}
 }
 

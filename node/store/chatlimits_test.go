@@ -32,7 +32,7 @@ func TestChatLimitsLastAsLongAsTheirDevice(t *testing.T) {
 		expect("after a takeover", lock, quota)
 		must(a.Restrictions.PutChatLimit(ctx, account.ChatLock, none))
 		expect("after the lock was lifted", none, quota)
-		must(a.Purge.Forget(ctx, account.Restriction{}))
+		must(a.Purge.Unlink(ctx, account.Restriction{}))
 		a, _, _ = pairedAccount(t, s, 5, 12, "5491100000002")
 		expect("with another number", none, none)
 		must(a.Restrictions.PutChatLimit(ctx, account.ChatLock, lock))

@@ -18,7 +18,7 @@ func TestScanBackward(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
-		if first, last, err := s.Events.Numbers(ctx, 5); first != 0 || last != 0 || err != nil {
+		if first, last, err := s.Events.SequenceRange(ctx, 5); first != 0 || last != 0 || err != nil {
 			t.Errorf("an empty log has sequences %d to %d, %v", first, last, err)
 		}
 		a, _ := acquire(t, s, 5, 10)
@@ -36,7 +36,7 @@ func TestScanBackward(t *testing.T) {
 		if err := a.Log.Put(ctx, account.EventStatus, time.Now(), []byte(`{"chat":"111"}`)); err != nil {
 			t.Fatal(err)
 		}
-		if first, last, err := s.Events.Numbers(ctx, 5); first != 1 || last != 5 || err != nil {
+		if first, last, err := s.Events.SequenceRange(ctx, 5); first != 1 || last != 5 || err != nil {
 			t.Errorf("the log has sequences %d to %d, want 1 to 5: %v", first, last, err)
 		}
 		sequences := func(events []account.Event, err error) (list []int64) {
@@ -63,12 +63,12 @@ func TestScanBackward(t *testing.T) {
 			{1, 100, []string{"111", "000", "222"}, []int64{4, 2, 1}},
 			{1, 1, nil, nil},
 		} {
-			list, end, err := s.Events.Back(ctx, 5, c.first, c.before, c.words)
+			list, end, err := s.Events.ScanBackward(ctx, 5, c.first, c.before, c.words)
 			if got := sequences(list, err); !slices.Equal(got, c.want) || end != c.first {
 				t.Errorf("%+v: got %d, ending at %d", c, got, end)
 			}
 		}
-		if got := sequences(s.Events.Pick(ctx, 5, []int64{1, 3, 77})); !slices.Equal(got, []int64{3, 1}) {
+		if got := sequences(s.Events.EventsAt(ctx, 5, []int64{1, 3, 77})); !slices.Equal(got, []int64{3, 1}) {
 			t.Errorf("got events %d, want 3 and 1", got)
 		}
 		for i := range 5 { // sequences 6 to 10
@@ -78,7 +78,7 @@ func TestScanBackward(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if list, end, err := s.Events.Back(ctx, 5, 1, 100, nil); !slices.Equal(sequences(list, err), []int64{10, 9, 8}) || end != 8 {
+		if list, end, err := s.Events.ScanBackward(ctx, 5, 1, 100, nil); !slices.Equal(sequences(list, err), []int64{10, 9, 8}) || end != 8 {
 			t.Errorf("large events: got %d, ending at %d; want 10, 9 and 8", sequences(list, err), end)
 		}
 	})
@@ -93,7 +93,7 @@ func TestAcksReturnsTheHighestAckOfEachMessage(t *testing.T) {
 			receipt("M", "", account.AckServer), receipt("M", "7@lid", account.AckRead), receipt("N", "", account.AckError),
 			receipt("O", "", account.AckError), receipt("O", "", account.AckServer),
 		} {
-			a.Log.Receipt(r)
+			a.Log.RecordReceipt(r)
 			e.waitFor(t, "a receipt", func() bool { return len(e.names()) == i+1 })
 		}
 		want := map[string]account.Ack{"M": account.AckRead, "N": account.AckError, "O": account.AckServer}

@@ -99,7 +99,7 @@ func TestConflictingStatementIsRetried(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := a.Guard.Answers(a.Guard.OnFailure(ctx, func(err error) { t.Errorf("unexpected failure callback: %v", err) })); err != nil {
+	if err := a.Guard.CheckWritable(a.Guard.OnFailure(ctx, func(err error) { t.Errorf("unexpected failure callback: %v", err) })); err != nil {
 		t.Error(err)
 	}
 	if hold := a.Guard.Hold; hold.Check(time.Now()) != nil || errors.Is(hold.Context().Err(), ownership.ErrFenced) {

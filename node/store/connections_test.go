@@ -93,7 +93,7 @@ func testOtherNodesAreListed(t *testing.T, url string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, err := s.DB.Others(testContext(t)); err != nil || len(got) != 1 ||
+	if got, err := s.DB.OtherNodes(testContext(t)); err != nil || len(got) != 1 ||
 		got[0] != map[string]string{"postgres": "n2", "sqlite": "another process"}[s.DB.Kind()] {
 		t.Errorf("got %q, %v", got, err)
 	}
@@ -101,7 +101,7 @@ func testOtherNodesAreListed(t *testing.T, url string) {
 		t.Fatal(err)
 	}
 	testwait.Eventually(t, "the server to notice the closed connections", func() bool {
-		got, err := s.DB.Others(testContext(t))
+		got, err := s.DB.OtherNodes(testContext(t))
 		if err != nil {
 			t.Fatal(err)
 		}

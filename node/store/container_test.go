@@ -121,7 +121,7 @@ func TestWriteToMissingRowDoesNotEndTheHold(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, device, hold := pairedAccount(t, s, 5, 10, "5491100000001")
-		a.Sends.Finish("never reserved", time.Now())
+		a.Sends.MarkAcked("never reserved", time.Now())
 		a.Guard.Quiesce()
 		if _, ok, err := a.Sends.StoredSend(ctx, "never reserved"); ok || err != nil {
 			t.Errorf("StoredSend returned %v, %v; want false, nil", ok, err)
@@ -205,10 +205,10 @@ func TestUploadedPreKeyCount(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
-		if a, _ := acquire(t, s, 5, 10); a.Container.Unproven() {
+		if a, _ := acquire(t, s, 5, 10); a.Container.NeverLoggedIn() {
 			t.Error("the device is unproven before it is loaded")
-		} else if _, err := a.Container.Device(ctx); err != nil || !a.Container.Unproven() {
-			t.Errorf("a linked device that never logged in: unproven is %v, %v; want true", a.Container.Unproven(), err)
+		} else if _, err := a.Container.Device(ctx); err != nil || !a.Container.NeverLoggedIn() {
+			t.Errorf("a linked device that never logged in: unproven is %v, %v; want true", a.Container.NeverLoggedIn(), err)
 		}
 		if _, err := device.PreKeys.GetOrGenPreKeys(ctx, 12); err != nil {
 			t.Fatal(err)
@@ -218,8 +218,8 @@ func TestUploadedPreKeyCount(t *testing.T) {
 		}
 		a, _ := acquire(t, s, 5, 11)
 		device, err := a.Container.Device(ctx)
-		if err != nil || a.Container.Unproven() {
-			t.Fatalf("unproven: %v, %v", a.Container.Unproven(), err)
+		if err != nil || a.Container.NeverLoggedIn() {
+			t.Fatalf("unproven: %v, %v", a.Container.NeverLoggedIn(), err)
 		}
 		for _, want := range []int{7, 7} {
 			if n, err := device.PreKeys.UploadedPreKeyCount(ctx); err != nil || n != want {

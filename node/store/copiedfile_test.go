@@ -21,7 +21,7 @@ type dataDir struct {
 func newDataDir(t *testing.T) *dataDir {
 	d := &dataDir{t: t, path: filepath.Dir(strings.TrimPrefix(newSQLite(t), "sqlite:"))}
 	d.open()
-	d.must(d.store.Identity.PutBirth(testContext(t), ownership.Identity{UUID: "u", Generation: 1}))
+	d.must(d.store.Identity.PutIdentity(testContext(t), ownership.Identity{UUID: "u", Generation: 1}))
 	return d.crash()
 }
 

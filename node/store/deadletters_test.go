@@ -15,7 +15,7 @@ func TestDeadLetters(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, _, _ := recordedAccount(t, s, 5, 10)
-		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
 		put := func(sequences ...int64) {
@@ -69,7 +69,7 @@ func TestDeadLetters(t *testing.T) {
 		if got := sequences(marked, err); !slices.Equal(got, []int64{1, 3}) {
 			t.Errorf("marked: %v", got)
 		}
-		if err := s.Deliveries.DropDeadLetters(ctx, lettersByHold{a.Guard.Hold: marked}); err != nil {
+		if err := s.Deliveries.DeleteDeadLetters(ctx, lettersByHold{a.Guard.Hold: marked}); err != nil {
 			t.Error(err)
 		}
 		if got := sequences(s.Deliveries.DeadLetters(ctx, "wh_1", 0, 0, 9)); !slices.Equal(got, []int64{2}) {
@@ -81,7 +81,7 @@ func TestDeadLetters(t *testing.T) {
 			if i == 0 {
 				age = time.Hour
 			}
-			if n, err := s.Pruner.ForgetDeadLetters(ctx, age, 1); n != want || err != nil {
+			if n, err := s.Pruner.PruneDeadLetters(ctx, age, 1); n != want || err != nil {
 				t.Errorf("call %d: pruned %d, %v; want %d", i, n, err, want)
 			}
 		}
@@ -94,7 +94,7 @@ func TestRedriveWorksInBatches(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
-		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Events: []string{"*"}, Enabled: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Events: []string{"*"}, Enabled: true}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
 		fillLogs(t, s, volume(1, 5000), 250)
@@ -141,7 +141,7 @@ func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		put := func(id string) {
 			t.Helper()
-			if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Enabled: true}, account.From{}); err != nil {
+			if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Enabled: true}, account.StartPoint{}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -163,7 +163,7 @@ func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 			t.Fatal(err)
 		}
 		left("5003")
-		if n, err := s.Pruner.ForgetDeadLetters(ctx, 0, 500); n != 500 || err != nil {
+		if n, err := s.Pruner.PruneDeadLetters(ctx, 0, 500); n != 500 || err != nil {
 			t.Errorf("pruned %d, %v; want 500", n, err)
 		}
 		put("wh_1")
@@ -171,7 +171,7 @@ func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 		if err := s.Webhooks.DeleteWebhook(ctx, "wh_0"); err != nil {
 			t.Fatal(err)
 		}
-		if n, err := s.Pruner.ForgetDeadLetters(ctx, time.Hour, 500); n != 3 || err != nil {
+		if n, err := s.Pruner.PruneDeadLetters(ctx, time.Hour, 500); n != 3 || err != nil {
 			t.Errorf("pruned %d, %v; want 3", n, err)
 		}
 		left("0")

@@ -70,7 +70,7 @@ func TestRule12FailureIsReportedFirst(t *testing.T) {
 			t.Errorf("%s: got %v and %d callbacks, want ErrStoreUnavailable and a callback", name, err, failures)
 		}
 	}
-	if err := a.Guard.Answers(context.Background()); !errors.Is(err, account.ErrStoreUnavailable) {
+	if err := a.Guard.CheckWritable(context.Background()); !errors.Is(err, account.ErrStoreUnavailable) {
 		t.Errorf("the write check returned %v, want ErrStoreUnavailable", err)
 	}
 	if hold.Context().Err() != nil {

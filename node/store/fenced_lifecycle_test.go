@@ -17,18 +17,18 @@ import (
 // lifecycleWrites returns the writes that accountWrites omits, because they change state that the other writes need.
 func lifecycleWrites(a *Account) map[string]func(ctx context.Context) error {
 	return map[string]func(context.Context) error{
-		"Desire":  func(ctx context.Context) error { return a.Container.Desire(ctx, account.Stopped) },
-		"EndRest": a.Restrictions.EndRest,
-		"Lift":    a.Restrictions.Lift,
-		"Answers": a.Guard.Answers,
-		"Forget":  func(ctx context.Context) error { return a.Purge.Forget(ctx, account.Restriction{}) },
+		"Desire":  func(ctx context.Context) error { return a.Container.SetDesired(ctx, account.Stopped) },
+		"EndRest": a.Restrictions.EndQuarantine,
+		"Lift":    a.Restrictions.LiftRestriction,
+		"Answers": a.Guard.CheckWritable,
+		"Forget":  func(ctx context.Context) error { return a.Purge.Unlink(ctx, account.Restriction{}) },
 		"Forget after a ban": func(ctx context.Context) error {
-			return a.Purge.Forget(ctx, account.Restriction{Code: 403, Since: time.Now()})
+			return a.Purge.Unlink(ctx, account.Restriction{Code: 403, Since: time.Now()})
 		},
 		"ExtendPast": func(ctx context.Context) error { return a.Log.ExtendPast(ctx, math.MaxInt64) },
 		"RecordSend": func(ctx context.Context) error {
-			remarks := account.Remarks{Choices: &account.Choices{}}
-			return a.Questions.RecordSend(ctx, &account.Send{EventName: account.EventSent, Chat: [2]string{"late"}, Remarks: remarks})
+			remarks := account.Annotations{Choices: &account.Choices{}}
+			return a.Questions.RecordSend(ctx, &account.Send{EventName: account.EventSent, Chat: [2]string{"late"}, Annotations: remarks})
 		},
 	}
 }
@@ -54,11 +54,11 @@ func TestRule11LifecycleWritesOfAStaleOwnerChangeNothing(t *testing.T) {
 			}
 		}
 		stale, _ := acquireWithoutRaise(old, 5, 10)
-		stale.Sends.Finish("before", time.Now())
-		stale.Sends.Told("before")
-		stale.Reporter.Tell(account.Snapshot{State: account.Ready})
-		stale.Reporter.Written(ctx)
-		stale.Log.Receipt(account.Receipt{MessageIDs: []string{"LATE"}, Ack: account.AckRead, At: time.Now()})
+		stale.Sends.MarkAcked("before", time.Now())
+		stale.Sends.MarkResponseDelivered("before")
+		stale.Reporter.SaveSnapshot(account.Snapshot{State: account.Ready})
+		stale.Reporter.FlushSnapshots(ctx)
+		stale.Log.RecordReceipt(account.Receipt{MessageIDs: []string{"LATE"}, Ack: account.AckRead, At: time.Now()})
 		stale.Guard.Quiesce()
 
 		if after := dumpTables(t, successor); after != before {

@@ -177,28 +177,28 @@ func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx conte
 			return a.Restrictions.PutChatLimit(ctx, account.ChatLock, time.Now())
 		},
 		"PutTimer": func(ctx context.Context) error {
-			return a.Timers.PutTimer(ctx, them.String(), account.Timer{Seconds: 86400, SetAt: time.Now()})
+			return a.Timers.PutTimer(ctx, them.String(), account.ChatTimer{Seconds: 86400, SetAt: time.Now()})
 		},
 		"EndQuestion": func(ctx context.Context) error {
 			restoreErr := a.Questions.Restore([]byte(`[["` + them.String() + `", "Q", 1]]`)) // otherwise there is no question to end
 			return errors.Join(restoreErr, a.Questions.EndQuestion(ctx, them.String()))
 		},
 		"A question": func(ctx context.Context) error {
-			remarks := account.Remarks{Choices: &account.Choices{}}
-			return a.Questions.RecordSend(ctx, &account.Send{EventName: account.EventSent, Chat: [2]string{"late"}, Remarks: remarks})
+			remarks := account.Annotations{Choices: &account.Choices{}}
+			return a.Questions.RecordSend(ctx, &account.Send{EventName: account.EventSent, Chat: [2]string{"late"}, Annotations: remarks})
 		},
 		"PutFile": func(ctx context.Context) error {
 			return a.Files.PutFile(ctx, account.FileRecord{MessageID: "LATE", Message: []byte("p")})
 		},
 		"PutPiece": func(ctx context.Context) error {
-			return a.History.PutPiece(ctx, account.Piece{ID: "LATE", Turn: 1, Announcement: []byte("p")})
+			return a.History.PutChunk(ctx, account.HistoryChunk{ID: "LATE", Priority: 1, Announcement: []byte("p")})
 		},
 		"TookPiece": func(ctx context.Context) error {
-			key, _, err := a.History.NextPiece(ctx, nil)
-			return errors.Join(err, a.History.TookPiece(ctx, key))
+			key, _, err := a.History.NextChunk(ctx, nil)
+			return errors.Join(err, a.History.MarkChunkDone(ctx, key))
 		},
 		"ForgetPerson": func(ctx context.Context) error {
-			return a.Purge.ForgetPerson(ctx, []string{them.String()}, func([]byte) {})
+			return a.Purge.ErasePerson(ctx, []string{them.String()}, func([]byte) {})
 		},
 		"PutNames": func(ctx context.Context) error { return a.History.PutNames(ctx, map[types.JID]string{them: "late"}) },
 		"Put":      func(ctx context.Context) error { return a.Log.Put(ctx, "late", time.Now(), []byte("{}")) },
@@ -212,7 +212,7 @@ func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx conte
 // reserve makes the store calls that whatsmeow makes before it sends a message. It returns the send that is stored
 // under the key afterwards.
 func reserve(ctx context.Context, a *Account, s *allStores, send account.Send) (account.Send, error) {
-	sending, end := a.Container.Sending(ctx, send, true)
+	sending, end := a.Container.BeginSend(ctx, send, true)
 	_, loadErr := s.GetManySessions(sending, []string{"them:1"})
 	err := errors.Join(loadErr,
 		s.AddOutgoingEvent(sending, types.JID{User: "them", Server: types.HiddenUserServer}, send.MessageID, "f", []byte("p")),
@@ -252,7 +252,7 @@ func seed(t *testing.T, a *Account, device *wastore.Device) {
 		s.PutBufferedEvent(ctx, [32]byte{1}, []byte("plain"), time.Now()),
 		s.PutPrivacyTokens(ctx, wastore.PrivacyToken{User: them, Token: []byte("t"), Timestamp: time.Unix(1, 0)}),
 		a.Inbox.PutIncoming(ctx, account.Incoming{MessageID: "IN", Payload: []byte("p")}),
-		a.History.PutPiece(ctx, account.Piece{ID: "HISTORY", Turn: 2, Announcement: []byte("p")}),
+		a.History.PutChunk(ctx, account.HistoryChunk{ID: "HISTORY", Priority: 2, Announcement: []byte("p")}),
 	); err != nil {
 		t.Fatal(err)
 	}
@@ -276,8 +276,8 @@ func TestRule11WritesOfAStaleOwnerChangeNothing(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			stale.Sends.Finish("before", time.Now())
-			stale.Log.Receipt(account.Receipt{MessageIDs: []string{"LATE"}, Ack: account.AckRead, At: time.Now()})
+			stale.Sends.MarkAcked("before", time.Now())
+			stale.Log.RecordReceipt(account.Receipt{MessageIDs: []string{"LATE"}, Ack: account.AckRead, At: time.Now()})
 			stale.Guard.Quiesce()
 			err = accountWrites(stale, device)[name](context.Background())
 			if name == "ClearBufferedEventPlaintext" && err == nil { // it is written later, so the test compares the rows

@@ -86,7 +86,7 @@ func TestFilesOutliveEvents(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, c := range []struct{ days, pruned int64 }{{35, 0}, {8, 1}, {8, 0}} {
-			if n, err := s.Pruner.ForgetFiles(ctx, time.Duration(c.days)*24*time.Hour, 10); err != nil || n != c.pruned {
+			if n, err := s.Pruner.PruneFiles(ctx, time.Duration(c.days)*24*time.Hour, 10); err != nil || n != c.pruned {
 				t.Errorf("pruned %d files older than %d days, want %d: %v", n, c.days, c.pruned, err)
 			}
 		}

@@ -64,7 +64,7 @@ func storePeople(t *testing.T, s *Store, a *Account, device *wastore.Device, hol
 			device.MsgSecrets.PutMessageSecret(ctx, groupJID, p.lid, "G1", []byte("key")),
 			device.Sessions.PutSession(ctx, p.lid.SignalAddress().String(), []byte("ratchet")),
 			device.PrivacyTokens.PutPrivacyTokens(ctx, wastore.PrivacyToken{User: p.lid, Token: []byte("token"), Timestamp: time.Now()}),
-			a.Timers.PutTimer(ctx, p.pn.String(), account.Timer{Seconds: 86400, SetAt: time.Now()}),
+			a.Timers.PutTimer(ctx, p.pn.String(), account.ChatTimer{Seconds: 86400, SetAt: time.Now()}),
 			a.Files.PutFile(ctx, account.FileRecord{
 				MessageID: "F1", Sender: p.lid.String(), Chat: groupJID.String(), Message: []byte("file of " + p.pn.User)}),
 			stores(device).AddOutgoingEvent(ctx, p.lid, "OUT", "f", []byte(secret)),
@@ -127,7 +127,7 @@ func TestForgottenPersonIsInNoTable(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
-		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
 		a, device, hold := pairedAccount(t, s, 51, 10, "5491100000051")
@@ -139,7 +139,7 @@ func TestForgottenPersonIsInNoTable(t *testing.T) {
 		files := 0
 		names := []string{"541155550001@s.whatsapp.net", eva.pn.String()} // the number as people type it, and as WhatsApp stores it
 		for range 2 {                                                     // repeating it is harmless
-			if err := a.Purge.ForgetPerson(ctx, names, func([]byte) { files++ }); err != nil {
+			if err := a.Purge.ErasePerson(ctx, names, func([]byte) { files++ }); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -180,7 +180,7 @@ func TestForgettingAnUnknownPersonChangesNothing(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
-		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
 		a, _, _ := pairedAccount(t, s, 51, 10, "5491100000051")
@@ -188,7 +188,7 @@ func TestForgettingAnUnknownPersonChangesNothing(t *testing.T) {
 		storePeople(t, s, b, other, hold)
 		before := dumpTables(t, s)
 		for _, name := range []string{eva.pn.String(), eva.lid.String(), "5491199999999@s.whatsapp.net"} {
-			if err := a.Purge.ForgetPerson(ctx, []string{name}, func([]byte) { t.Error("a file was deleted") }); err != nil {
+			if err := a.Purge.ErasePerson(ctx, []string{name}, func([]byte) { t.Error("a file was deleted") }); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
 		}

@@ -45,7 +45,7 @@ func TestPollFindsARaisedFence(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		n1, n2, _ := takeOver(t, url, false)
-		if err := n1.Identity.PutBirth(testContext(t), ownership.Identity{UUID: "u", Generation: 3}); err != nil {
+		if err := n1.Identity.PutIdentity(testContext(t), ownership.Identity{UUID: "u", Generation: 3}); err != nil {
 			t.Fatal(err)
 		}
 		acquire(t, n1, 6, 11)
@@ -56,14 +56,14 @@ func TestPollFindsARaisedFence(t *testing.T) {
 		if st, err := n2.Heartbeats.Poll(testContext(t)); err != nil || !maps.Equal(st.Clientes, map[ownership.Cliente]bool{5: true}) {
 			t.Errorf("n2: %+v, %v", st, err)
 		}
-		running, err := n1.Heartbeats.Riders(testContext(t), heartbeatMaxAge)
+		running, err := n1.Heartbeats.RunningOnHeartbeats(testContext(t), heartbeatMaxAge)
 		if want := map[string]bool{"of-n1": true, "of-n2": true}; err != nil || !maps.Equal(running, want) {
 			t.Errorf("running on heartbeats: %v, %v; want both nodes", running, err)
 		}
-		if err := n2.Heartbeats.EndNote(testContext(t)); err != nil {
+		if err := n2.Heartbeats.EndHeartbeat(testContext(t)); err != nil {
 			t.Fatal(err)
 		}
-		if running, err := n1.Heartbeats.Riders(testContext(t), heartbeatMaxAge); err != nil || len(running) != 1 {
+		if running, err := n1.Heartbeats.RunningOnHeartbeats(testContext(t), heartbeatMaxAge); err != nil || len(running) != 1 {
 			t.Errorf("running on heartbeats: %v, %v; want one node", running, err)
 		}
 	})
@@ -74,11 +74,11 @@ func TestTakeoverWaitsForAnOwnerWithAHeartbeat(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		n1, n2, hold := takeOver(t, url, true)
 		expectSettled(t, n2, 5, 20, false)
-		if err := n1.Fences.Stopped(testContext(t), 5, token(9)); err != nil { // a session under an older token
+		if err := n1.Fences.MarkStopped(testContext(t), 5, token(9)); err != nil { // a session under an older token
 			t.Fatal(err)
 		}
 		expectSettled(t, n2, 5, 20, false)
-		if err := n1.Fences.Stopped(testContext(t), 5, hold.Token()); err != nil {
+		if err := n1.Fences.MarkStopped(testContext(t), 5, hold.Token()); err != nil {
 			t.Fatal(err)
 		}
 		expectSettled(t, n2, 5, 20, true)
@@ -102,7 +102,7 @@ func TestTakeoverWaitsForAnOwnerWithAHeartbeat(t *testing.T) {
 			t.Fatal(err)
 		}
 		expectSettled(t, n2, 5, 40, false)
-		if err := n3.Heartbeats.EndNote(testContext(t)); err != nil {
+		if err := n3.Heartbeats.EndHeartbeat(testContext(t)); err != nil {
 			t.Fatal(err)
 		}
 		expectSettled(t, n2, 5, 40, true)
@@ -136,7 +136,7 @@ func TestRule3bFenceKeepsTheFormerOwner(t *testing.T) {
 		if stopped, err := n3.Fences.HasStopped(testContext(t), 5); stopped || err != nil {
 			t.Errorf("stopped: %v, %v", stopped, err)
 		}
-		if err := n1.Heartbeats.AllStopped(testContext(t), token(10)); err != nil {
+		if err := n1.Heartbeats.MarkAllStopped(testContext(t), token(10)); err != nil {
 			t.Fatal(err)
 		}
 		if stopped, err := n3.Fences.HasStopped(testContext(t), 5); !stopped || err != nil {

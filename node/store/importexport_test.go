@@ -72,7 +72,7 @@ func TestImportedRowsEqualExportedRows(t *testing.T) {
 			}
 		}
 		var contacts []wastore.ContactEntry
-		for i := range importexport.MostRows + 1 {
+		for i := range importexport.MaxBatchRows + 1 {
 			contacts = append(contacts, wastore.ContactEntry{JID: phoneNumber(i), FullName: "somebody"})
 		}
 		if err := device.Contacts.PutAllContactNames(ctx, contacts); err != nil {
@@ -185,19 +185,19 @@ func TestImportIntoAnAccountInUse(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		a.Reporter.Tell(account.Snapshot{State: account.QRRequired})
-		a.Reporter.Written(ctx)
+		a.Reporter.SaveSnapshot(account.Snapshot{State: account.QRRequired})
+		a.Reporter.FlushSnapshots(ctx)
 		want := "cliente 51 is waiting for its QR code at node n1: stop it first (POST /session/stop)"
 		if _, err := s.Importer.CheckImport(ctx, m); err == nil || err.Error() != want {
 			t.Errorf("%v, want %s", err, want)
 		}
-		if err := a.Container.Desire(ctx, account.Deleted); err != nil {
+		if err := a.Container.SetDesired(ctx, account.Deleted); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := s.Importer.CheckImport(ctx, m); err == nil || !strings.Contains(err.Error(), "being deleted") {
 			t.Error(err)
 		}
-		if err := a.Container.Desire(ctx, account.Stopped); err != nil {
+		if err := a.Container.SetDesired(ctx, account.Stopped); err != nil {
 			t.Fatal(err)
 		}
 		importRows(t, s, m, all[:1])
@@ -206,10 +206,10 @@ func TestImportIntoAnAccountInUse(t *testing.T) {
 				t.Errorf("%s: the chats of the former phone are left: %v", table, left)
 			}
 		}
-		if err := a.Container.Desire(ctx, account.Running); err == nil || hold.Context().Err() == nil {
+		if err := a.Container.SetDesired(ctx, account.Running); err == nil || hold.Context().Err() == nil {
 			t.Errorf("the former session was not fenced: %v", err)
 		}
-		if got, err := s.Accounts.Wanted(ctx, 51); err != nil || !slices.Equal(got, []ownership.Cliente{51}) {
+		if got, err := s.Accounts.NeedingOwner(ctx, 51); err != nil || !slices.Equal(got, []ownership.Cliente{51}) {
 			t.Errorf("got %v, %v", got, err)
 		}
 	})
@@ -234,7 +234,7 @@ func TestEraseDeletesAnUnfinishedImport(t *testing.T) {
 			t.Fatal(err)
 		}
 		a, hold := acquire(t, s, 51, 10)
-		if err := a.Container.Desire(ctx, account.Deleted); err != nil {
+		if err := a.Container.SetDesired(ctx, account.Deleted); err != nil {
 			t.Fatal(err)
 		}
 		if err := s.Eraser.Erase(ctx, 51, hold.Token()); err != nil {
@@ -258,7 +258,7 @@ func TestUndoExportFencesANewSession(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, device, _ := pairedAccount(t, s, 5, 1, "5491100000001")
-		if err := a.Container.Desire(ctx, account.Stopped); err != nil {
+		if err := a.Container.SetDesired(ctx, account.Stopped); err != nil {
 			t.Fatal(err)
 		}
 		m := importexport.Move{Cliente: 5, JID: *device.ID, Place: "there", Run: "r"}
@@ -290,7 +290,7 @@ func TestLatestImportOfAPhoneIsFound(t *testing.T) {
 			all[0].Values[0][0] = me.String()
 			m := importexport.Move{Cliente: 51, JID: me, Run: "r"}
 			importRows(t, s, m, all[:1])
-			if found, _, err := s.Importer.Moved(testContext(t), me.User); err != nil || found.JID != me {
+			if found, _, err := s.Importer.FindMove(testContext(t), me.User); err != nil || found.JID != me {
 				t.Errorf("got %v, %v, want %v", found.JID, err, me)
 			}
 			if _, err := s.DB.Exec(testContext(t), "UPDATE clientes SET jid = NULL, desired = 'stopped' WHERE cliente = 51"); err != nil {

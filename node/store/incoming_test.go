@@ -97,12 +97,12 @@ func TestUndecryptableMessageIsReplacedByItsRetry(t *testing.T) {
 			in   account.Incoming
 			want string
 		}{
-			{incoming("X", ana, "", account.Undecryptable), account.Undecryptable},
-			{incoming("X", ana, "", account.Undecryptable), account.Undecryptable},
+			{incoming("X", ana, "", account.EventUndecryptable), account.EventUndecryptable},
+			{incoming("X", ana, "", account.EventUndecryptable), account.EventUndecryptable},
 			{incoming("X", anaLID, ana, "message"), "message"},
-			{incoming("X", ana, "", account.Undecryptable), "message+" + account.Undecryptable}, // the LID of this number isn't known yet
+			{incoming("X", ana, "", account.EventUndecryptable), "message+" + account.EventUndecryptable}, // the LID of this number isn't known yet
 			{incoming("X", ana, anaLID, "message"), "message"},
-			{incoming("X", anaLID, ana, account.Undecryptable), "message"},
+			{incoming("X", anaLID, ana, account.EventUndecryptable), "message"},
 		} {
 			if err := a.Inbox.PutIncoming(ctx, step.in); err != nil {
 				t.Fatalf("step %d: %v", i, err)

@@ -19,7 +19,7 @@ func TestKeysVersionChangesWithTheKeys(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		before, err := s.Keys.KeysMark(ctx)
+		before, err := s.Keys.KeysVersion(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -29,7 +29,7 @@ func TestKeysVersionChangesWithTheKeys(t *testing.T) {
 		if known, err := s.Keys.DeleteKey(ctx, "old"); !known || err != nil {
 			t.Fatal(known, err)
 		}
-		if after, err := s.Keys.KeysMark(ctx); err != nil || after == before {
+		if after, err := s.Keys.KeysVersion(ctx); err != nil || after == before {
 			t.Errorf("after adding and deleting a key, the version is still %v, %v", after, err)
 		}
 	})

@@ -16,17 +16,17 @@ import (
 func openBootstrapped(t *testing.T, url string) *Store {
 	t.Helper()
 	s, ctx := openStore(t, url, "n1"), testContext(t)
-	if err := errors.Join(s.Identity.PutBirth(ctx, ownership.Identity{UUID: "u", Generation: 1}),
+	if err := errors.Join(s.Identity.PutIdentity(ctx, ownership.Identity{UUID: "u", Generation: 1}),
 		s.Identity.PutLineage(ctx, ownership.Lineage{}),
-		s.Identity.MarkBorn(ctx), s.Identity.SawRevision(ctx, 9)); err != nil {
+		s.Identity.MarkBootstrapped(ctx), s.Identity.RecordRevision(ctx, 9)); err != nil {
 		t.Fatal(err)
 	}
 	return s
 }
 
-func readIdentity(t *testing.T, s *Store) fence.Birth {
+func readIdentity(t *testing.T, s *Store) fence.IdentityRecord {
 	t.Helper()
-	b, err := s.Identity.Birth(testContext(t))
+	b, err := s.Identity.ReadIdentity(testContext(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,7 +38,7 @@ func TestLineageIsRecorded(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s := openBootstrapped(t, url)
 		b := readIdentity(t, s)
-		if b.Was != b.Is || !b.Born || b.Identity.Generation != 1 || (b.Is != ownership.Lineage{}) != (s.DB.Kind() == "postgres") {
+		if b.Recorded != b.Current || !b.Bootstrapped || b.Identity.Generation != 1 || (b.Current != ownership.Lineage{}) != (s.DB.Kind() == "postgres") {
 			t.Errorf("got %+v", b)
 		}
 		if st, err := s.Heartbeats.Poll(testContext(t)); err != nil || st.Moved || st.Generation != 1 {
@@ -47,7 +47,7 @@ func TestLineageIsRecorded(t *testing.T) {
 		if _, err := s.Identity.NewGeneration(testContext(t)); err != nil {
 			t.Fatal(err)
 		}
-		if now := readIdentity(t, s); now.Was != b.Is || now.Is != b.Is || now.Identity.Generation != 2 {
+		if now := readIdentity(t, s); now.Recorded != b.Current || now.Current != b.Current || now.Identity.Generation != 2 {
 			t.Errorf("got %+v", now)
 		}
 	})
@@ -60,7 +60,7 @@ func TestFailover(t *testing.T) {
 	ctx := testContext(t)
 	server, url := startPrivateServer(t)
 	s := openBootstrapped(t, url)
-	original := readIdentity(t, s).Is
+	original := readIdentity(t, s).Current
 	server.Kill()
 	if err := server.Standby(ctx); err != nil {
 		t.Fatal(err)
@@ -69,7 +69,7 @@ func TestFailover(t *testing.T) {
 		if st, err := s.Heartbeats.Poll(ctx); err == nil {
 			t.Fatalf("a poll of the standby succeeded: %+v", st)
 		}
-		if b, err := s.Identity.Birth(ctx); err == nil {
+		if b, err := s.Identity.ReadIdentity(ctx); err == nil {
 			t.Fatalf("the identity was read from the standby: %+v", b)
 		}
 	}
@@ -80,7 +80,7 @@ func TestFailover(t *testing.T) {
 		t.Errorf("got %+v, %v", st, err)
 	}
 	b := readIdentity(t, s)
-	if b.Was != original || b.Is != (ownership.Lineage{System: original.System, Timeline: original.Timeline + 1}) {
+	if b.Recorded != original || b.Current != (ownership.Lineage{System: original.System, Timeline: original.Timeline + 1}) {
 		t.Errorf("got %+v", b)
 	}
 	for _, node := range []*Store{s, openStore(t, url, "n2")} {
@@ -88,7 +88,7 @@ func TestFailover(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	want := fence.Birth{Identity: ownership.Identity{UUID: "u", Generation: 2}, Revision: 9, Was: b.Is, Is: b.Is}
+	want := fence.IdentityRecord{Identity: ownership.Identity{UUID: "u", Generation: 2}, Revision: 9, Recorded: b.Current, Current: b.Current}
 	if now := readIdentity(t, s); now != want {
 		t.Errorf("%+v, want %+v", now, want)
 	}
@@ -106,10 +106,10 @@ func TestRule13CopyInAnotherDatabaseIsRejected(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := readIdentity(t, s)
-	if before.Was.System != "42" || before.Is.System == "42" {
+	if before.Recorded.System != "42" || before.Current.System == "42" {
 		t.Errorf("got %+v", before)
 	}
-	if err := s.Identity.PutLineage(ctx, before.Was); err != nil || readIdentity(t, s) != before {
+	if err := s.Identity.PutLineage(ctx, before.Recorded); err != nil || readIdentity(t, s) != before {
 		t.Errorf("got %+v, %v", readIdentity(t, s), err)
 	}
 	if st, err := s.Heartbeats.Poll(ctx); err != nil || !st.Moved {
@@ -118,7 +118,7 @@ func TestRule13CopyInAnotherDatabaseIsRejected(t *testing.T) {
 	if _, err := s.Identity.NewGeneration(ctx); err != nil {
 		t.Fatal(err)
 	}
-	if now := readIdentity(t, s); now.Was != now.Is || now.Identity.Generation != 2 {
+	if now := readIdentity(t, s); now.Recorded != now.Current || now.Identity.Generation != 2 {
 		t.Errorf("got %+v", now)
 	}
 }
@@ -145,11 +145,11 @@ func TestServerThatHidesItsLineageIsUsable(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if err := errors.Join(s.Identity.PutBirth(ctx, ownership.Identity{UUID: "u", Generation: 1}),
+	if err := errors.Join(s.Identity.PutIdentity(ctx, ownership.Identity{UUID: "u", Generation: 1}),
 		s.Identity.PutLineage(ctx, ownership.Lineage{})); err != nil {
 		t.Fatal(err)
 	}
-	if b := readIdentity(t, s); b != (fence.Birth{Identity: ownership.Identity{UUID: "u", Generation: 1}}) {
+	if b := readIdentity(t, s); b != (fence.IdentityRecord{Identity: ownership.Identity{UUID: "u", Generation: 1}}) {
 		t.Errorf("got %+v", b)
 	}
 	if n := strings.Count(log.String(), "cannot identify the database"); n != 2 {

@@ -140,7 +140,7 @@ func TestEventsArePublishedAsStored(t *testing.T) {
 			page[0].Node != "n1" {
 			t.Errorf("got %+v, %v", page, err)
 		}
-		ack, since, ok, err := s.Events.Sent(ctx, 5, "3EB0")
+		ack, since, ok, err := s.Events.DeliveryState(ctx, 5, "3EB0")
 		if err != nil || !ok || ack != account.AckPending || since.IsZero() {
 			t.Errorf("sent: %v since %v, %v, %v", ack, since, ok, err)
 		}
@@ -246,14 +246,14 @@ func TestListenerLearnsTheEndOfTheLog(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		for c, change := range map[ownership.Cliente]func(a *Account) error{
-			5: func(a *Account) error { return a.Purge.Forget(ctx, account.Restriction{Code: 403, Since: time.Now()}) },
-			6: func(a *Account) error { return a.Purge.Forget(ctx, account.Restriction{}) },
+			5: func(a *Account) error { return a.Purge.Unlink(ctx, account.Restriction{Code: 403, Since: time.Now()}) },
+			6: func(a *Account) error { return a.Purge.Unlink(ctx, account.Restriction{}) },
 			7: func(*Account) error {
 				_, err := s.DB.Exec(ctx, "UPDATE whatsmeow_device SET lid = 'a.b.c:x@lid' WHERE jid LIKE '5491100000007%'")
 				return err
 			},
 			8: func(*Account) error {
-				_, err := s.Quarantine.Convict(ctx, admin.Crash{Cliente: 8, Process: ownership.Process{Node: "n1", Incarnation: "dead"}})
+				_, err := s.Quarantine.Quarantine(ctx, admin.Crash{Cliente: 8, Process: ownership.Process{Node: "n1", Incarnation: "dead"}})
 				return err
 			},
 		} {
@@ -293,7 +293,7 @@ func TestSequencesContinueAfterPruning(t *testing.T) {
 				t.Errorf("expired up to %d, %v; want %d", last, err, want)
 			}
 		}
-		if n, err := s.Pruner.ForgetEvents(ctx, time.Hour, 100); err != nil || n != 0 {
+		if n, err := s.Pruner.PruneEvents(ctx, time.Hour, 100); err != nil || n != 0 {
 			t.Errorf("pruned %d events older than an hour, want 0: %v", n, err)
 		}
 		expired(0)
@@ -304,10 +304,10 @@ func TestSequencesContinueAfterPruning(t *testing.T) {
 			t.Errorf("trimmed %d events at the limit, want 0: %v", n, err)
 		}
 		expired(1)
-		if n, err := s.Pruner.ForgetEvents(ctx, -time.Hour, 3); err != nil || n != 3 {
+		if n, err := s.Pruner.PruneEvents(ctx, -time.Hour, 3); err != nil || n != 3 {
 			t.Errorf("pruned %d events in the first batch, want 3: %v", n, err)
 		}
-		if n, err := s.Pruner.ForgetEvents(ctx, -time.Hour, 100); err != nil || n != 1 {
+		if n, err := s.Pruner.PruneEvents(ctx, -time.Hour, 100); err != nil || n != 1 {
 			t.Errorf("pruned %d events in the second batch, want 1: %v", n, err)
 		}
 		expired(5)

@@ -42,7 +42,7 @@ func TestLongBacklogIsEstimated(t *testing.T) {
 			{ID: "wh_7", Cliente: 7, Events: []string{"*"}},
 		}
 		for _, w := range all {
-			if err := s.Webhooks.PutWebhook(ctx, w, account.From{}); err != nil { // before the fences, so each log is read from its beginning
+			if err := s.Webhooks.PutWebhook(ctx, w, account.StartPoint{}); err != nil { // before the fences, so each log is read from its beginning
 				t.Fatal(err)
 			}
 		}
@@ -110,7 +110,7 @@ func TestWebhookStartsAtATimeInEachLog(t *testing.T) {
 		n := volume(100, 2000)
 		fillLogs(t, s, n, n/20)
 		first := int64(n * 3 / 4)
-		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_2"}, account.From{Time: time.UnixMicro(first * 1000)}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_2"}, account.StartPoint{Time: time.UnixMicro(first * 1000)}); err != nil {
 			t.Fatal(err)
 		}
 		found, err := s.Deliveries.Cursors(ctx, []ownership.Cliente{1, 20})

@@ -264,7 +264,7 @@ func queryColumn(t *testing.T, s *Store, query string) (list []string) {
 func purgeDevices(t *testing.T, s *Store) {
 	t.Helper()
 	for {
-		if n, err := s.Eraser.ForgetDevices(testContext(t), 0, 500); err != nil {
+		if n, err := s.Eraser.PruneDevices(testContext(t), 0, 500); err != nil {
 			t.Fatal(err)
 		} else if n == 0 {
 			return
@@ -275,7 +275,7 @@ func purgeDevices(t *testing.T, s *Store) {
 // lastSequence returns the highest sequence in an account's log.
 func lastSequence(t *testing.T, s *Store, c ownership.Cliente) int64 {
 	t.Helper()
-	_, last, err := s.Events.Numbers(testContext(t), c)
+	_, last, err := s.Events.SequenceRange(testContext(t), c)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,17 +31,17 @@ func TestFilesByMediaID(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		for number, want := range map[int64]account.FileOf{1: {MessageID: "3EB0IN", Sender: ana, Chat: ana}, 2: {}, 9: {}} {
-			got, err := a.Files.FileOf(ctx, cloudapi.MediaID{Cliente: 5, Number: number})
-			if got != want || errors.Is(err, account.ErrNoFile) != (want == account.FileOf{}) {
+		for number, want := range map[int64]account.FileRef{1: {MessageID: "3EB0IN", Sender: ana, Chat: ana}, 2: {}, 9: {}} {
+			got, err := a.Files.ResolveMediaID(ctx, cloudapi.MediaID{Cliente: 5, Number: number})
+			if got != want || errors.Is(err, account.ErrNoFile) != (want == account.FileRef{}) {
 				t.Errorf("event %d: got %+v, %v", number, got, err)
 			}
 		}
-		ref, err := s.Events.FileOf(ctx, upload)
+		ref, err := s.Events.ResolveMediaID(ctx, upload)
 		if f, ok, fileErr := s.Events.File(ctx, 5, ref.MessageID, "", ""); err != nil || fileErr != nil || !ok || string(f.Message) != "m" {
 			t.Errorf("got %+v, %v, %v, %v", f, ok, err, fileErr)
 		}
-		if err := s.Events.DropUpload(ctx, upload); err != nil {
+		if err := s.Events.DeleteUpload(ctx, upload); err != nil {
 			t.Fatal(err)
 		}
 		if _, ok, err := a.Files.File(ctx, ref.MessageID); ok || err != nil {

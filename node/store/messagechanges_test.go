@@ -84,7 +84,7 @@ func TestOwnChangesAndTheirAcks(t *testing.T) {
 		expectSequences(t, 1)(a.Messages.EventsWithID(ctx, "E"))
 		expectSequences(t, 2)(a.Messages.EventsWithID(ctx, "R", ana))
 		expectSequences(t)(a.Messages.EventsWithID(ctx, "R", bea))
-		a.Log.Receipt(account.Receipt{MessageIDs: []string{"E"}, Chat: ana, Ack: account.AckServer, At: time.Now()})
+		a.Log.RecordReceipt(account.Receipt{MessageIDs: []string{"E"}, Chat: ana, Ack: account.AckServer, At: time.Now()})
 		if acks, err := a.Messages.Acks(ctx, "E", "UNSENT"); err != nil || len(acks) != 1 || acks["E"] != account.AckServer {
 			t.Errorf("got %v, %v", acks, err)
 		}

@@ -40,7 +40,7 @@ func TestMessagesByID(t *testing.T) {
 		if err != nil || len(all) != 4 || all[3].Name != account.EventReaction {
 			t.Errorf("got %+v, %v", all, err)
 		}
-		if ack, _, ok, err := s.Events.Sent(ctx, 5, "3EB0R"); err != nil || !ok || ack != account.AckPending {
+		if ack, _, ok, err := s.Events.DeliveryState(ctx, 5, "3EB0R"); err != nil || !ok || ack != account.AckPending {
 			t.Errorf("the reaction: %v, %v, %v", ack, ok, err)
 		}
 	})

@@ -26,7 +26,7 @@ func migrate(ctx context.Context, db *database.Client) error {
 	}
 	db.UpgradeTable = upgrades.Table
 	db.VersionTable = "whatsmeow_version"
-	return db.Pool.Migrating(ctx, func() error {
+	return db.Pool.WithMigrationLock(ctx, func() error {
 		ours, err := goose.NewProvider(dialects[db.Kind()], db.Pool.DB, files)
 		if err != nil {
 			return err

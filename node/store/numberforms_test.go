@@ -49,7 +49,7 @@ func TestNumberFormsBelongToOneAccount(t *testing.T) {
 		if err := b.NumberForms.PutForm(ctx, "1", "2"); err != nil {
 			t.Fatal(err)
 		}
-		if err := a.Purge.ForgetPerson(ctx, []string{"2@s.whatsapp.net"}, nil); err != nil {
+		if err := a.Purge.ErasePerson(ctx, []string{"2@s.whatsapp.net"}, nil); err != nil {
 			t.Fatal(err)
 		}
 		if left := queryColumn(t, s, "SELECT asked FROM number_forms"); len(left) != 1 || left[0] != "6/1" {

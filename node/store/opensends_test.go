@@ -29,10 +29,10 @@ func TestOpenSendsSurviveATakeover(t *testing.T) {
 			put(key)
 		}
 		at := time.Now()
-		a.Sends.Finish(acked, at)
-		a.Sends.Finish(delivered, at)
-		a.Sends.Told(delivered)
-		a.Sends.Told(failed) // the send failed, and the caller received the error
+		a.Sends.MarkAcked(acked, at)
+		a.Sends.MarkAcked(delivered, at)
+		a.Sends.MarkResponseDelivered(delivered)
+		a.Sends.MarkResponseDelivered(failed) // the send failed, and the caller received the error
 		a.Guard.Quiesce()
 		for key, change := range map[string]string{old: "created_at = 1", legacy: "told = NULL", legacyDone: "told = NULL, done = true"} {
 			if _, err := s.DB.Exec(ctx, "UPDATE sends SET "+change+" WHERE key = $1", key); err != nil {
@@ -49,7 +49,7 @@ func TestOpenSendsSurviveATakeover(t *testing.T) {
 		var keys []string
 		for _, send := range b.Sends.Open() {
 			keys = append(keys, send.Key)
-			if send.MessageID != "ID of "+send.Key || send.BodyHash != [32]byte{7} || send.Begun.Before(started.Add(-time.Minute)) {
+			if send.MessageID != "ID of "+send.Key || send.BodyHash != [32]byte{7} || send.StartedAt.Before(started.Add(-time.Minute)) {
 				t.Errorf("got %+v", send)
 			}
 		}
@@ -74,9 +74,9 @@ func TestSendUpdateDuringItsWriteIsNotLost(t *testing.T) {
 			if _, err := reserve(ctx, a, stores(device), account.Send{Key: key, MessageID: key}); err != nil {
 				t.Fatal(err)
 			}
-			a.Sends.Finish(key, time.Now())
+			a.Sends.MarkAcked(key, time.Now())
 			time.Sleep(time.Duration(i) * time.Millisecond / 2) // spread the updates around the start of the write, after 10 ms
-			a.Sends.Told(key)
+			a.Sends.MarkResponseDelivered(key)
 		}
 		a.Guard.Quiesce()
 		if n := queryColumn(t, s, "SELECT count(*) FROM sends WHERE done AND told"); n[0] != "30" {

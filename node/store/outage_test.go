@@ -57,7 +57,7 @@ func TestOutage(t *testing.T) {
 			a.Guard.Quiesce() // after a timeout, the log may be reread in the background
 			s.DB.Timeout = timeout
 		}
-		setTimeout(database.AnswerTime)
+		setTimeout(database.StatementTimeout)
 		defer setTimeout(300 * time.Millisecond)
 		// A broken connection fails once more, at its next use.
 		testwait.Eventually(t, "writes to succeed "+what, func() bool { return write() == nil })

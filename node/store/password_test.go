@@ -88,7 +88,7 @@ func TestPasswordIsReadForEachConnection(t *testing.T) {
 		var loginErr error
 		testwait.Eventually(t, "a rejected login", func() bool { // the old connections close a moment later
 			s.Probe.Invalidate()
-			loginErr = s.Probe.Room(ctx)
+			loginErr = s.Probe.CheckSpace(ctx)
 			return errors.Is(loginErr, database.ErrLogin)
 		})
 		if !errors.Is(loginErr, account.ErrStoreUnavailable) || !strings.Contains(loginErr.Error(), "--store-password-file") {
@@ -96,7 +96,7 @@ func TestPasswordIsReadForEachConnection(t *testing.T) {
 		}
 		put("second")
 		s.Probe.Invalidate()
-		if err := s.Probe.Room(ctx); err != nil {
+		if err := s.Probe.CheckSpace(ctx); err != nil {
 			t.Errorf("%s: after the file was changed: %v", name, err)
 		}
 		if _, err := s.Heartbeats.Poll(ctx); err != nil {

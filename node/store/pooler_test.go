@@ -45,7 +45,7 @@ func startPooler(t *testing.T, mode string, options ...string) string {
 	if err = errors.Join(err, direct.Close(testContext(t))); err != nil {
 		t.Fatal(err)
 	}
-	port, err := ports.Keep(ports.Loopback)
+	port, err := ports.Reserve(ports.Loopback)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,10 +17,10 @@ func TestRecoveryWakesWaitingAccounts(t *testing.T) {
 		s := openStore(t, url, "n1")
 		first, _ := acquire(t, s, 5, 10)
 		second, _ := acquire(t, s, 6, 11)
-		if err := first.Guard.Answers(ctx); err != nil {
+		if err := first.Guard.CheckWritable(ctx); err != nil {
 			t.Fatal(err)
 		}
-		recovered := second.Guard.Returned()
+		recovered := second.Guard.Recovered()
 		do := func(statement string) {
 			t.Helper()
 			if _, err := s.DB.Exec(ctx, statement); err != nil {
@@ -29,7 +29,7 @@ func TestRecoveryWakesWaitingAccounts(t *testing.T) {
 		}
 		do("ALTER TABLE probes RENAME TO elsewhere") // has the effect of a full disk
 		s.Probe.Invalidate()
-		if err := second.Guard.Answers(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
+		if err := second.Guard.CheckWritable(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
 			t.Fatalf("without space: got %v, want ErrStoreUnavailable", err)
 		}
 		do("ALTER TABLE elsewhere RENAME TO probes")
@@ -38,7 +38,7 @@ func TestRecoveryWakesWaitingAccounts(t *testing.T) {
 			t.Fatal("recovery was signaled before a probe succeeded")
 		default:
 		}
-		testwait.Eventually(t, "the cached failure to expire", func() bool { return first.Guard.Answers(ctx) == nil })
+		testwait.Eventually(t, "the cached failure to expire", func() bool { return first.Guard.CheckWritable(ctx) == nil })
 		select {
 		case <-recovered:
 		default:
@@ -53,7 +53,7 @@ func TestFullDatabaseIsNotRecovered(t *testing.T) {
 	t.Parallel()
 	s, ctx := openStore(t, newSQLite(t), "n1"), testContext(t)
 	a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
-	if err := a.Guard.Answers(ctx); err != nil {
+	if err := a.Guard.CheckWritable(ctx); err != nil {
 		t.Fatal(err)
 	}
 	// max_page_count gives SQLite a real "disk full" error, once the free pages are used up.
@@ -67,14 +67,14 @@ func TestFullDatabaseIsNotRecovered(t *testing.T) {
 		t.Fatalf("an update in place: %v", err)
 	}
 	s.Probe.Invalidate()
-	if err := a.Guard.Answers(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
+	if err := a.Guard.CheckWritable(ctx); !errors.Is(err, account.ErrStoreUnavailable) {
 		t.Errorf("a full database: got %v, want ErrStoreUnavailable", err)
 	}
 	if _, err := s.DB.RawDB.Exec("PRAGMA max_page_count = 1000000"); err != nil {
 		t.Fatal(err)
 	}
 	s.Probe.Invalidate()
-	if err := a.Guard.Answers(ctx); err != nil {
+	if err := a.Guard.CheckWritable(ctx); err != nil {
 		t.Errorf("with space again: %v", err)
 	}
 	if n := queryColumn(t, s, "SELECT count(*) FROM probes"); n[0] != "0" {

@@ -34,7 +34,7 @@ func TestOldSendsArePruned(t *testing.T) {
 			}
 		}
 		for i, want := range []int64{2, 1, 0} {
-			if n, err := s.Pruner.ForgetSends(ctx, 24*time.Hour, 2); n != want || err != nil {
+			if n, err := s.Pruner.PruneSends(ctx, 24*time.Hour, 2); n != want || err != nil {
 				t.Errorf("call %d: pruned %d, %v; want %d", i, n, err, want)
 			}
 		}
@@ -54,8 +54,8 @@ func TestOldHeartbeatsArePruned(t *testing.T) {
 		running, ended, stopped := openStore(t, url, "running"), openStore(t, url, "ended"), openStore(t, url, "stopped")
 		_, runningErr := running.Heartbeats.Poll(ctx)
 		_, endedErr := ended.Heartbeats.Poll(ctx)
-		for _, err := range []error{runningErr, endedErr, ended.Heartbeats.EndNote(ctx),
-			stopped.Heartbeats.AllStopped(ctx, ownership.Token{Generation: 1, Revision: 9})} {
+		for _, err := range []error{runningErr, endedErr, ended.Heartbeats.EndHeartbeat(ctx),
+			stopped.Heartbeats.MarkAllStopped(ctx, ownership.Token{Generation: 1, Revision: 9})} {
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -66,7 +66,7 @@ func TestOldHeartbeatsArePruned(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if n, err := running.Pruner.ForgetNotes(ctx, time.Hour); n != 1 || err != nil {
+		if n, err := running.Pruner.PruneHeartbeats(ctx, time.Hour); n != 1 || err != nil {
 			t.Errorf("pruned %d, %v; want 1", n, err)
 		}
 		if left := queryColumn(t, running, "SELECT incarnation FROM notes ORDER BY incarnation"); !slices.Equal(left,

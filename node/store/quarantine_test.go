@@ -18,9 +18,9 @@ import (
 func quarantineLeft(t *testing.T, a *Account) time.Duration {
 	t.Helper()
 	_, err := a.Container.Device(testContext(t))
-	var quarantine *account.RestError
+	var quarantine *account.QuarantinedError
 	if errors.As(err, &quarantine) {
-		return quarantine.Left
+		return quarantine.Remaining
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -48,7 +48,7 @@ func TestQuarantine(t *testing.T) {
 			t.Helper()
 			p := ownership.Process{Node: "n1", Incarnation: incarnation}
 			start := time.Now()
-			quarantine, err := watcher.Convict(ctx, admin.Crash{
+			quarantine, err := watcher.Quarantine(ctx, admin.Crash{
 				Cliente: 5, Process: p, Ago: ago, Cause: "panic: \x00\xff " + strings.Repeat("é", 500),
 			})
 			if err != nil || quarantine > want || quarantine < want-want/10-time.Second-time.Since(start) {
@@ -65,17 +65,17 @@ func TestQuarantine(t *testing.T) {
 			t.Error("another account is quarantined")
 		}
 		unpaired, _ := acquire(t, s, 7, 22)
-		if _, err := watcher.Convict(ctx, admin.Crash{Cliente: 7, Process: ownership.Process{Node: "n1", Incarnation: "a"}}); err != nil ||
+		if _, err := watcher.Quarantine(ctx, admin.Crash{Cliente: 7, Process: ownership.Process{Node: "n1", Incarnation: "a"}}); err != nil ||
 			quarantineLeft(t, unpaired) == 0 {
 			t.Errorf("an account that crashed during pairing is not quarantined: %v", err)
 		}
 		// The owner ends the quarantine early, and the account causes another crash.
-		if err := account.Restrictions.EndRest(ctx); err != nil || quarantineLeft(t, account) != 0 {
+		if err := account.Restrictions.EndQuarantine(ctx); err != nil || quarantineLeft(t, account) != 0 {
 			t.Errorf("the quarantine did not end: %v", err)
 		}
 		reportCrash("c", 0, 2*admin.MinQuarantine)
 		for i := 2; i < 12; i++ {
-			if err := account.Restrictions.EndRest(ctx); err != nil {
+			if err := account.Restrictions.EndQuarantine(ctx); err != nil {
 				t.Fatal(err)
 			}
 			reportCrash(fmt.Sprint("c", i), 0, min(admin.MaxQuarantine, admin.MinQuarantine<<i))
@@ -91,16 +91,16 @@ func TestQuarantine(t *testing.T) {
 		reportCrash("d", 0, admin.MinQuarantine)
 		// A stale owner can't end a quarantine.
 		acquire(t, s, 5, 30)
-		if err := account.Restrictions.EndRest(ctx); !errors.Is(err, ownership.ErrFenced) {
+		if err := account.Restrictions.EndQuarantine(ctx); !errors.Is(err, ownership.ErrFenced) {
 			t.Errorf("a stale owner ended the quarantine: got %v, want ErrFenced", err)
 		}
-		if n, err := s.Pruner.ForgetCrashes(ctx, time.Hour); n != 0 || err != nil {
+		if n, err := s.Pruner.PruneCrashes(ctx, time.Hour); n != 0 || err != nil {
 			t.Errorf("pruned %d, %v; want 0", n, err)
 		}
 		if _, err := s.DB.Exec(ctx, "UPDATE crashes SET rests_until = rests_until - $1", 2*long); err != nil {
 			t.Fatal(err)
 		}
-		if n, err := s.Pruner.ForgetCrashes(ctx, time.Hour); n != 2 || err != nil {
+		if n, err := s.Pruner.PruneCrashes(ctx, time.Hour); n != 2 || err != nil {
 			t.Errorf("pruned %d, %v; want 2", n, err)
 		}
 	})

@@ -21,7 +21,7 @@ func questionSend(key string) account.Send {
 	id := account.MarkedID("3EB0" + strings.Repeat(key, 18)[:18])
 	return account.Send{
 		Key: key, MessageID: id, EventName: account.EventSent, Event: fmt.Sprintf(questionPayload, id), Chat: [2]string{ana, "900000000002@lid"},
-		Remarks: account.Remarks{CallbackData: "order-7", Choices: new(account.Choices)},
+		Annotations: account.Annotations{CallbackData: "order-7", Choices: new(account.Choices)},
 	}
 }
 
@@ -71,12 +71,12 @@ func TestQuestionsSurviveATakeover(t *testing.T) {
 		expectStored("after another message", "0")
 		for i, end := range []func() error{
 			func() error { return next.Questions.EndQuestion(ctx, ana) },
-			func() error { return next.Purge.ForgetPerson(ctx, []string{ana}, func([]byte) {}) },
+			func() error { return next.Purge.ErasePerson(ctx, []string{ana}, func([]byte) {}) },
 			func() error {
-				if n, err := s.Pruner.ForgetQuestions(ctx, time.Hour, 10); n != 0 || err != nil {
+				if n, err := s.Pruner.PruneQuestions(ctx, time.Hour, 10); n != 0 || err != nil {
 					t.Errorf("pruned %d recent questions, want 0: %v", n, err)
 				}
-				_, err := s.Pruner.ForgetQuestions(ctx, -time.Hour, 10)
+				_, err := s.Pruner.PruneQuestions(ctx, -time.Hour, 10)
 				next.Questions.Clear() // drop the cache, as a restart would
 				return err
 			},
@@ -130,10 +130,10 @@ func TestAcksCarryCallbackData(t *testing.T) {
 		if _, err := reserve(ctx, a, stores, question); err != nil {
 			t.Fatal(err)
 		}
-		a.Log.Receipt(account.Receipt{MessageIDs: []string{question.MessageID}, Ack: account.AckServer, At: time.Now()})
+		a.Log.RecordReceipt(account.Receipt{MessageIDs: []string{question.MessageID}, Ack: account.AckServer, At: time.Now()})
 		e.waitFor(t, "the first ack", func() bool { return len(e.names()) == 2 })
 		b, _, f := recordedAccount(t, openStore(t, url, "n2"), 5, 20)
-		b.Log.Receipt(account.Receipt{MessageIDs: []string{question.MessageID, "PLAIN"}, Ack: account.AckRead, At: time.Now()})
+		b.Log.RecordReceipt(account.Receipt{MessageIDs: []string{question.MessageID, "PLAIN"}, Ack: account.AckRead, At: time.Now()})
 		f.waitFor(t, "the other acks", func() bool { return len(f.names()) == 2 })
 		for _, payload := range queryColumn(t, s, "SELECT payload FROM events WHERE event = 'message.ack'") {
 			if has := strings.Contains(payload, `"callback_data":"order-7"`); has == strings.Contains(payload, "PLAIN") {

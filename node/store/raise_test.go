@@ -44,10 +44,10 @@ func TestRule3bFenceOnlyGrows(t *testing.T) {
 		if want := (fence.Fence{Token: token(2, 1), Process: a.DB.Process}); err != nil || former != want {
 			t.Errorf("the former fence is %+v (%v), want %+v", former, err, want)
 		}
-		if known, err := a.Accounts.Known(ctx, 5); err != nil || !known {
+		if known, err := a.Accounts.Exists(ctx, 5); err != nil || !known {
 			t.Errorf("known: %v, %v", known, err)
 		}
-		if known, _ := a.Accounts.Known(ctx, 6); known {
+		if known, _ := a.Accounts.Exists(ctx, 6); known {
 			t.Error("account 6 is known, but never existed")
 		}
 	})

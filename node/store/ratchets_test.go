@@ -24,7 +24,7 @@ func TestDecryptionWaitsForASend(t *testing.T) {
 	s := openStore(t, newSQLite(t), "n1")
 	a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 	for _, storesRatchets := range []bool{true, false} { // false: whatsmeow gives up before it stores them
-		ctx, ended := a.Container.Sending(testContext(t), account.Send{Key: "k", MessageID: "M"}, storesRatchets)
+		ctx, ended := a.Container.BeginSend(testContext(t), account.Send{Key: "k", MessageID: "M"}, storesRatchets)
 		if _, err := device.Sessions.GetManySessions(ctx, []string{"them:1"}); err != nil {
 			t.Fatal(err)
 		}
@@ -84,7 +84,7 @@ func TestRetriesAndSendsUseDistinctKeys(t *testing.T) {
 		for n := range 8 {
 			work.Go(func() error { return record(a.cipher().Encrypt(ctx, []byte("again"))) })
 			work.Go(func() error {
-				sending, ended := one.Container.Sending(ctx, account.Send{Key: fmt.Sprint(n), MessageID: fmt.Sprint(n)}, true)
+				sending, ended := one.Container.BeginSend(ctx, account.Send{Key: fmt.Sprint(n), MessageID: fmt.Sprint(n)}, true)
 				defer ended()
 				_, cached, err := device.WithCachedSessions(sending, []string{a.peer.String()})
 				if err != nil {
@@ -168,7 +168,7 @@ func TestMessageEncryptedForNoDeviceIsNotSent(t *testing.T) {
 	s, ctx := openStore(t, newSQLite(t), "n1"), testContext(t)
 	a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 	for _, encrypted := range []bool{false, true} {
-		sending, ended := a.Container.Sending(ctx, account.Send{Key: fmt.Sprint(encrypted), MessageID: "M"}, true)
+		sending, ended := a.Container.BeginSend(ctx, account.Send{Key: fmt.Sprint(encrypted), MessageID: "M"}, true)
 		getToken := func() {
 			_, _ = device.PrivacyTokens.GetPrivacyToken(sending, types.JID{User: "them", Server: types.HiddenUserServer})
 		}

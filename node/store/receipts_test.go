@@ -29,12 +29,12 @@ func TestGroupReceiptsAreMerged(t *testing.T) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, _, e := recordedAccount(t, s, 5, 10)
 		for i := range 1000 {
-			a.Log.Receipt(receipt("M", fmt.Sprint(i, "@lid"), account.AckDevice))
+			a.Log.RecordReceipt(receipt("M", fmt.Sprint(i, "@lid"), account.AckDevice))
 		}
 		e.waitFor(t, "the first ack", func() bool { return len(e.names()) == 1 })
 		for i := range 1000 {
-			a.Log.Receipt(receipt("M", fmt.Sprint(i, "@lid"), account.AckDevice))
-			a.Log.Receipt(receipt("M", fmt.Sprint(i, "@lid"), account.AckRead))
+			a.Log.RecordReceipt(receipt("M", fmt.Sprint(i, "@lid"), account.AckDevice))
+			a.Log.RecordReceipt(receipt("M", fmt.Sprint(i, "@lid"), account.AckRead))
 		}
 		start := time.Now()
 		if err := a.Inbox.PutIncoming(ctx, incoming("next", ana, "", "message")); err != nil {
@@ -42,8 +42,8 @@ func TestGroupReceiptsAreMerged(t *testing.T) {
 		}
 		t.Logf("the next message took %v", time.Since(start))
 		e.waitFor(t, "the second ack", func() bool { return len(e.names()) == 3 })
-		a.Log.Receipt(receipt("M", "7@lid", account.AckDevice)) // a late receipt
-		a.Log.Receipt(receipt("N", "7@lid", account.AckServer))
+		a.Log.RecordReceipt(receipt("M", "7@lid", account.AckDevice)) // a late receipt
+		a.Log.RecordReceipt(receipt("N", "7@lid", account.AckServer))
 		e.waitFor(t, "the ack of another message", func() bool { return len(e.names()) == 4 })
 		if got := acks(t, s); !slices.Equal(got, []string{"ack:M:2", "ack:M:3", "ack:N:1"}) {
 			t.Errorf("got %q", got)
@@ -57,7 +57,7 @@ func TestGroupReceiptsAreMerged(t *testing.T) {
 			first.Name != "DEVICE" || first.Count < 1 {
 			t.Errorf("%s: %v", e.published[0].Payload, err)
 		}
-		if ack, _, ok, err := s.Events.Sent(ctx, 5, "M"); err != nil || !ok || ack != account.AckRead {
+		if ack, _, ok, err := s.Events.DeliveryState(ctx, 5, "M"); err != nil || !ok || ack != account.AckRead {
 			t.Errorf("got ack %v, %v, %v; want READ", ack, ok, err)
 		}
 	})
@@ -70,16 +70,16 @@ func TestReceiptsAfterATakeover(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s := openStore(t, url, "n1")
 		a, _, e := recordedAccount(t, s, 5, 10)
-		a.Log.Receipt(receipt("M", "7@lid", account.AckRead))
+		a.Log.RecordReceipt(receipt("M", "7@lid", account.AckRead))
 		e.waitFor(t, "the ack", func() bool { return len(e.names()) == 1 })
 		next := openStore(t, url, "n2")
 		b, _, f := recordedAccount(t, next, 5, 20)
-		b.Log.Receipt(receipt("M", "8@lid", account.AckDevice))
-		b.Log.Receipt(receipt("M", "9@lid", account.AckRead))
-		a.Log.Receipt(receipt("STALE", "7@lid", account.AckRead))
+		b.Log.RecordReceipt(receipt("M", "8@lid", account.AckDevice))
+		b.Log.RecordReceipt(receipt("M", "9@lid", account.AckRead))
+		a.Log.RecordReceipt(receipt("STALE", "7@lid", account.AckRead))
 		a.Guard.Hold.End(ownership.ErrFenced)
 		a.Guard.Quiesce()
-		b.Log.Receipt(receipt("N", "7@lid", account.AckPlayed))
+		b.Log.RecordReceipt(receipt("N", "7@lid", account.AckPlayed))
 		f.waitFor(t, "the next ack", func() bool { return len(f.names()) == 1 })
 		if got := acks(t, s); !slices.Equal(got, []string{"ack:M:3", "ack:N:4"}) {
 			t.Errorf("got %q", got)
@@ -108,8 +108,8 @@ func TestRejectedReceiptDoesNotAffectOthers(t *testing.T) {
 		}
 		published := len(e.names())
 		for _, id := range []string{"1", "BAD", "2"} {
-			a.Log.Receipt(receipt(id, "7@lid", account.AckRead))
-			b.Log.Receipt(receipt(id+" of b", "7@lid", account.AckRead))
+			a.Log.RecordReceipt(receipt(id, "7@lid", account.AckRead))
+			b.Log.RecordReceipt(receipt(id+" of b", "7@lid", account.AckRead))
 		}
 		e.waitFor(t, "the account's other acks", func() bool { return len(e.names()) == published+2 })
 		f.waitFor(t, "the other account's acks", func() bool { return len(f.names()) == 3 })

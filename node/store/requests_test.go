@@ -28,11 +28,11 @@ func TestFirstRequestUnderAKeyIsKept(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got, _, err := next.Sends.StoredSend(ctx, "k"); err != nil || got.MessageID != "120363@g.us" ||
-			got.BodyHash != first.BodyHash || got.Done {
+			got.BodyHash != first.BodyHash || got.Acked {
 			t.Errorf("got %+v, %v", got, err)
 		}
-		next.Sends.Finish("k", time.Now())
-		if got, _, err := next.Sends.StoredSend(ctx, "k"); err != nil || !got.Done || got.MessageID != "120363@g.us" {
+		next.Sends.MarkAcked("k", time.Now())
+		if got, _, err := next.Sends.StoredSend(ctx, "k"); err != nil || !got.Acked || got.MessageID != "120363@g.us" {
 			t.Errorf("after the ack: %+v, %v", got, err)
 		}
 	})

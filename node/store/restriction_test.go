@@ -17,7 +17,7 @@ func TestRestrictionSurvivesATakeover(t *testing.T) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		restriction := account.Restriction{Code: 406, Reason: "406: banned", Since: time.UnixMicro(1_700_000_000_000_000).UTC()}
-		if err := a.Purge.Forget(ctx, restriction); err != nil {
+		if err := a.Purge.Unlink(ctx, restriction); err != nil {
 			t.Fatal(err)
 		}
 		purgeDevices(t, s)
@@ -32,11 +32,11 @@ func TestRestrictionSurvivesATakeover(t *testing.T) {
 		}
 		// The account still needs an owner, so that it reports its restriction after a failover. An old release sees a
 		// JID without a device row, and doesn't pair the account again.
-		if all, err := s.Accounts.Wanted(ctx); err != nil || len(all) != 1 {
+		if all, err := s.Accounts.NeedingOwner(ctx); err != nil || len(all) != 1 {
 			t.Errorf("wanted: %v, %v", all, err)
 		}
 		for range 2 {
-			if err := next.Restrictions.Lift(ctx); err != nil {
+			if err := next.Restrictions.LiftRestriction(ctx); err != nil {
 				t.Fatal(err)
 			}
 			if device, err := next.Container.Device(ctx); err != nil || device.ID != nil {
@@ -53,11 +53,11 @@ func TestRestrictionIsStoredWithoutAnAccountRow(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, hold := acquire(t, s, 5, 10)
-		if err := s.Eraser.Forsake(ctx, 5, hold.Token()); err != nil {
+		if err := s.Eraser.DeleteUnpaired(ctx, 5, hold.Token()); err != nil {
 			t.Fatal(err)
 		}
 		restriction := account.Restriction{Code: 403, Reason: "403: refused", Since: time.UnixMicro(1_700_000_000_000_000).UTC()}
-		if err := a.Purge.Forget(ctx, restriction); err != nil {
+		if err := a.Purge.Unlink(ctx, restriction); err != nil {
 			t.Fatal(err)
 		}
 		next, _ := acquire(t, openStore(t, url, "n2"), 5, 11)
@@ -76,19 +76,19 @@ func TestLogoutAndPairingClearTheRestriction(t *testing.T) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		jid, signed := *device.ID, device.Account
-		if err := errors.Join(a.Restrictions.Lift(ctx), a.Purge.Forget(ctx, account.Restriction{Code: 403, Reason: "403"}),
-			a.Purge.Forget(ctx, account.Restriction{})); err != nil {
+		if err := errors.Join(a.Restrictions.LiftRestriction(ctx), a.Purge.Unlink(ctx, account.Restriction{Code: 403, Reason: "403"}),
+			a.Purge.Unlink(ctx, account.Restriction{})); err != nil {
 			t.Fatal(err)
 		}
 		fresh, err := a.Container.Device(ctx)
 		if err != nil || fresh.ID != nil {
 			t.Fatalf("after a logout: %v", err)
 		}
-		if err := a.Purge.Forget(ctx, account.Restriction{Code: 403, Reason: "403"}); err != nil { // during registration
+		if err := a.Purge.Unlink(ctx, account.Restriction{Code: 403, Reason: "403"}); err != nil { // during registration
 			t.Fatal(err)
 		}
 		fresh.ID, fresh.Account = &jid, signed
-		if err := errors.Join(fresh.Save(ctx), a.Purge.Forget(ctx, account.Restriction{})); err != nil {
+		if err := errors.Join(fresh.Save(ctx), a.Purge.Unlink(ctx, account.Restriction{})); err != nil {
 			t.Fatal(err)
 		}
 		if device, err := a.Container.Device(ctx); err != nil || device.ID != nil {
@@ -116,7 +116,7 @@ func TestDevicePairedByAnOldReleaseIsNotRestricted(t *testing.T) {
 			if now, err := a.Container.Device(ctx); err != nil || now.ID == nil || *now.ID != *device.ID {
 				t.Errorf("%s: %v", what, err)
 			}
-			if err := a.Restrictions.Lift(ctx); err != nil {
+			if err := a.Restrictions.LiftRestriction(ctx); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -134,10 +134,10 @@ func TestStaleOwnerCannotChangeARestriction(t *testing.T) {
 		before := dumpTables(t, successor)
 		for name, write := range map[string]func(a *Account) error{
 			"ban": func(a *Account) error {
-				return a.Purge.Forget(context.Background(), account.Restriction{Code: 406, Reason: "406"})
+				return a.Purge.Unlink(context.Background(), account.Restriction{Code: 406, Reason: "406"})
 			},
-			"logout": func(a *Account) error { return a.Purge.Forget(context.Background(), account.Restriction{}) },
-			"lift":   func(a *Account) error { return a.Restrictions.Lift(context.Background()) },
+			"logout": func(a *Account) error { return a.Purge.Unlink(context.Background(), account.Restriction{}) },
+			"lift":   func(a *Account) error { return a.Restrictions.LiftRestriction(context.Background()) },
 		} {
 			stale, _ := acquireWithoutRaise(old, 5, 10)
 			if err := write(stale); !errors.Is(err, ownership.ErrFenced) {

@@ -42,7 +42,7 @@ func TestSettings(t *testing.T) {
 		if a.Settings.Settings() != want {
 			t.Errorf("the owner of a new account has %+v", a.Settings.Settings())
 		}
-		if err := s.Eraser.Forsake(ctx, 5, hold.Token()); err != nil {
+		if err := s.Eraser.DeleteUnpaired(ctx, 5, hold.Token()); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := a.Container.Device(ctx); err != nil || a.Settings.Settings() != want {

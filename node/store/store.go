@@ -29,7 +29,7 @@ type Config struct {
 	Log          *slog.Logger
 	MaxConns     int // maximum connections to Postgres; 0 means 16. SQLite has one for writes and two for reads
 	// OnRejected, if set, is called for each value of an account that the database rejects.
-	OnRefused func()
+	OnRejected func()
 }
 
 // Store holds the parts of the shared database that any node may use, whoever owns an account. All of them are safe for
@@ -77,7 +77,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 		_ = pool.Close()
 		return nil, fmt.Errorf("store %s: %w", pool.Address, err)
 	}
-	db.OnRejected = cfg.OnRefused
+	db.OnRejected = cfg.OnRejected
 
 	var identity *fence.IdentityStore
 	if err = pool.CheckVersion(ctx); err == nil {
@@ -91,7 +91,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	}
 	if err != nil {
 		_ = db.Close()
-		if database.Unusable(err) {
+		if database.IsUnusable(err) {
 			return nil, fmt.Errorf("%w: store %s: %w", database.ErrMisconfigured, pool.Address, err)
 		}
 		return nil, fmt.Errorf("%w: store %s: %w", account.ErrStoreUnavailable, pool.Address, database.Explain(err))

@@ -36,22 +36,22 @@ func TestFirstIdentityIsKept(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
-		if b, err := s.Identity.Birth(ctx); err != nil || b != (fence.Birth{}) {
+		if b, err := s.Identity.ReadIdentity(ctx); err != nil || b != (fence.IdentityRecord{}) {
 			t.Fatalf("got %+v, %v", b, err)
 		}
 		id := ownership.Identity{UUID: "u", Generation: 1}
 		other := ownership.Identity{UUID: "v", Generation: 1}
-		if err := errors.Join(s.Identity.PutBirth(ctx, id), s.Identity.PutBirth(ctx, other),
-			s.Identity.SawRevision(ctx, 9), s.Identity.SawRevision(ctx, 7)); err != nil {
+		if err := errors.Join(s.Identity.PutIdentity(ctx, id), s.Identity.PutIdentity(ctx, other),
+			s.Identity.RecordRevision(ctx, 9), s.Identity.RecordRevision(ctx, 7)); err != nil {
 			t.Fatal(err)
 		}
-		if b, _ := s.Identity.Birth(ctx); b != (fence.Birth{Identity: id, Revision: 9, Is: b.Is}) {
+		if b, _ := s.Identity.ReadIdentity(ctx); b != (fence.IdentityRecord{Identity: id, Revision: 9, Current: b.Current}) {
 			t.Errorf("got %+v", b)
 		}
-		if err := s.Identity.MarkBorn(ctx); err != nil {
+		if err := s.Identity.MarkBootstrapped(ctx); err != nil {
 			t.Fatal(err)
 		}
-		if b, _ := s.Identity.Birth(ctx); !b.Born {
+		if b, _ := s.Identity.ReadIdentity(ctx); !b.Bootstrapped {
 			t.Error("the store is not marked as bootstrapped")
 		}
 	})
@@ -62,7 +62,7 @@ func TestPairedDeviceSurvivesATakeover(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
-		if w, err := s.Accounts.Wanted(ctx); err != nil || !slices.Equal(w, []ownership.Cliente{5}) {
+		if w, err := s.Accounts.NeedingOwner(ctx); err != nil || !slices.Equal(w, []ownership.Cliente{5}) {
 			t.Errorf("wanted: %v, %v", w, err)
 		}
 		_, again, _ := pairedAccount(t, openStore(t, url, "n2"), 5, 11, "")
@@ -72,7 +72,7 @@ func TestPairedDeviceSurvivesATakeover(t *testing.T) {
 		if err := again.Delete(ctx); err != nil {
 			t.Fatal(err)
 		}
-		if w, _ := s.Accounts.Wanted(ctx); len(w) != 0 {
+		if w, _ := s.Accounts.NeedingOwner(ctx); len(w) != 0 {
 			t.Errorf("wanted after logout: %v", w)
 		}
 		a, _ := acquire(t, s, 5, 12)
@@ -124,8 +124,8 @@ func TestSendIsStoredOncePerKey(t *testing.T) {
 		}
 		at := time.Now().UTC().Truncate(time.Microsecond)
 		done := first
-		done.Done, done.Timestamp = true, at
-		a.Sends.Finish("k", at)
+		done.Acked, done.Timestamp = true, at
+		a.Sends.MarkAcked("k", at)
 		if got, ok, err := a.Sends.StoredSend(ctx, "k"); err != nil || !ok || got != done {
 			t.Errorf("before the write: %+v, %v", got, err)
 		}
@@ -157,7 +157,7 @@ func TestIncomingIsStoredOnce(t *testing.T) {
 func TestUnavailableStoreLeaksNoPasswordAndKeepsTheHold(t *testing.T) {
 	t.Parallel()
 	ctx := testContext(t)
-	closed, err := ports.Keep(ports.Loopback) // reserved, but nothing listens
+	closed, err := ports.Reserve(ports.Loopback) // reserved, but nothing listens
 	if err != nil {
 		t.Fatal(err)
 	}

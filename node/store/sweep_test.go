@@ -76,7 +76,7 @@ func TestMessageSecretsExpire(t *testing.T) {
 			}))
 		}
 		must(other.MsgSecrets.PutMessageSecret(testContext(t), chat, sender, "text of another account", []byte("key")))
-		sending, ended := a.Container.Sending(ctx, account.Send{}, false)
+		sending, ended := a.Container.BeginSend(ctx, account.Send{}, false)
 		must(device.MsgSecrets.PutMessageSecret(sending, chat, *device.ID, "sent poll", []byte("key")))
 		ended()
 		// Nodes of an earlier release and imports insert rows like this.

@@ -22,7 +22,7 @@ func TestTimersSurviveATakeover(t *testing.T) {
 		noon := time.UnixMicro(1_800_000_000_000_000)
 		put := func(chat string, seconds uint32, at time.Time) {
 			t.Helper()
-			if err := a.Timers.PutTimer(testContext(t), chat, account.Timer{Seconds: seconds, SetAt: at}); err != nil {
+			if err := a.Timers.PutTimer(testContext(t), chat, account.ChatTimer{Seconds: seconds, SetAt: at}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -39,7 +39,7 @@ func TestTimersSurviveATakeover(t *testing.T) {
 			if got := a.Timers.Timer(other); got.Seconds != 0 || got.SetAt.IsZero() {
 				t.Errorf("%s, turned off: %+v", when, got)
 			}
-			if got := a.Timers.Timer("unknown@lid"); got != (account.Timer{}) {
+			if got := a.Timers.Timer("unknown@lid"); got != (account.ChatTimer{}) {
 				t.Errorf("%s, unknown: %+v", when, got)
 			}
 		}
@@ -48,7 +48,7 @@ func TestTimersSurviveATakeover(t *testing.T) {
 		next, _, hold := pairedAccount(t, s, 5, 20, "5491100000001")
 		check(next, "after a takeover")
 
-		if err := next.Purge.Forget(testContext(t), account.Restriction{}); err != nil {
+		if err := next.Purge.Unlink(testContext(t), account.Restriction{}); err != nil {
 			t.Fatal(err)
 		}
 		device, err := next.Container.Device(testContext(t))
@@ -56,10 +56,10 @@ func TestTimersSurviveATakeover(t *testing.T) {
 			t.Fatal(err)
 		}
 		pairAs(t, device, "5491100000009")
-		if got := next.Timers.Timer(phone, lid); got != (account.Timer{}) {
+		if got := next.Timers.Timer(phone, lid); got != (account.ChatTimer{}) {
 			t.Errorf("another phone has %+v", got)
 		}
-		if err := next.Timers.PutTimer(testContext(t), phone, account.Timer{Seconds: 86400, SetAt: noon}); err != nil {
+		if err := next.Timers.PutTimer(testContext(t), phone, account.ChatTimer{Seconds: 86400, SetAt: noon}); err != nil {
 			t.Fatal(err)
 		}
 		if err := s.Eraser.Erase(testContext(t), ownership.Cliente(5), hold.Token()); err != nil {
@@ -82,7 +82,7 @@ func TestTimersInMemoryAreBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	a, _, _ := pairedAccount(t, s, 5, 11, "5491100000001")
-	if err := a.Timers.PutTimer(testContext(t), "new", account.Timer{Seconds: 1, SetAt: time.Unix(devicestore.MaxTimers+10, 0)}); err != nil {
+	if err := a.Timers.PutTimer(testContext(t), "new", account.ChatTimer{Seconds: 1, SetAt: time.Unix(devicestore.MaxTimers+10, 0)}); err != nil {
 		t.Fatal(err)
 	}
 	chats := queryColumn(t, s, "SELECT chat FROM timers")

@@ -32,16 +32,16 @@ func TestOnlyNeverPairedAccountsAreDeleted(t *testing.T) {
 			}
 		}
 		for c, known := range map[ownership.Cliente]bool{5: false, 6: true, 7: true} {
-			if err := s.Eraser.Forsake(ctx, c, token(9)); err != nil {
+			if err := s.Eraser.DeleteUnpaired(ctx, c, token(9)); err != nil {
 				t.Fatal(err)
 			}
-			if known, err := s.Accounts.Known(ctx, c); err != nil || !known {
+			if known, err := s.Accounts.Exists(ctx, c); err != nil || !known {
 				t.Errorf("account %s was deleted under a stale token: %v", c, err)
 			}
-			if err := s.Eraser.Forsake(ctx, c, token(int64(c)+5)); err != nil {
+			if err := s.Eraser.DeleteUnpaired(ctx, c, token(int64(c)+5)); err != nil {
 				t.Fatal(err)
 			}
-			if got, err := s.Accounts.Known(ctx, c); err != nil || got != known {
+			if got, err := s.Accounts.Exists(ctx, c); err != nil || got != known {
 				t.Errorf("account %s: known is %v, %v", c, got, err)
 			}
 		}
@@ -58,7 +58,7 @@ func TestOnlyNeverPairedAccountsAreDeleted(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := s.Eraser.Forsake(ctx, 5, token(20)); err != nil {
+		if err := s.Eraser.DeleteUnpaired(ctx, 5, token(20)); err != nil {
 			t.Fatal(err)
 		}
 		device.ID, device.Account = &types.JID{User: "5491100000003", Device: 1, Server: types.DefaultUserServer}, &waAdv.ADVSignedDeviceIdentity{
@@ -67,7 +67,7 @@ func TestOnlyNeverPairedAccountsAreDeleted(t *testing.T) {
 		if err := device.Save(ctx); err != nil {
 			t.Fatal(err)
 		}
-		if wanted, err := s.Accounts.Wanted(ctx, 5); err != nil || len(wanted) != 1 {
+		if wanted, err := s.Accounts.NeedingOwner(ctx, 5); err != nil || len(wanted) != 1 {
 			t.Errorf("paired without a row: %v, %v", wanted, err)
 		}
 		acquire(t, s, 8, 30)

@@ -24,7 +24,7 @@ func TestDataOfSchema12Opens(t *testing.T) {
 	onEmpty(t, func(t *testing.T, url string) {
 		loadRelease(t, url, "700ff08")
 		s, ctx := openStore(t, url, "n2"), testContext(t)
-		if b, err := s.Identity.Birth(ctx); err != nil || !b.Born || b.Identity.Generation != 1 || b.Revision != 9 {
+		if b, err := s.Identity.ReadIdentity(ctx); err != nil || !b.Bootstrapped || b.Identity.Generation != 1 || b.Revision != 9 {
 			t.Errorf("identity %+v, %v", b, err)
 		}
 		checkEntries(ctx, t, s)
@@ -32,7 +32,7 @@ func TestDataOfSchema12Opens(t *testing.T) {
 		a, _ := acquire(t, s, 5, 21)
 		checkDevice(ctx, t, a)
 		checkLog(ctx, t, s, a)
-		if n, err := s.Eraser.ForgetDevices(ctx, 0, 500); err != nil || n == 0 {
+		if n, err := s.Eraser.PruneDevices(ctx, 0, 500); err != nil || n == 0 {
 			t.Errorf("deleted %d rows of a logged-out device, want some: %v", n, err)
 		}
 	})
@@ -46,7 +46,7 @@ func checkEntries(ctx context.Context, t *testing.T, s *Store) {
 	if err != nil || len(entries) != 5 {
 		t.Fatalf("accounts %+v, %v", entries, err)
 	}
-	for i, want := range []account.Entry{
+	for i, want := range []account.Record{
 		{Cliente: 5, Phone: "+5491100000001", Desired: account.Running},
 		{Cliente: 6, Desired: account.Running},
 		{Cliente: 7, Phone: "+5491100000007", Desired: account.Running,
@@ -63,7 +63,7 @@ func checkEntries(ctx context.Context, t *testing.T, s *Store) {
 			t.Errorf("account %+v, want %+v", got, want)
 		}
 	}
-	if wanted, err := s.Accounts.Wanted(ctx); err != nil || !slices.Equal(slices.Sorted(slices.Values(wanted)), []ownership.Cliente{5, 7}) {
+	if wanted, err := s.Accounts.NeedingOwner(ctx); err != nil || !slices.Equal(slices.Sorted(slices.Values(wanted)), []ownership.Cliente{5, 7}) {
 		t.Errorf("wanted %v, %v", wanted, err)
 	}
 	if n := queryColumn(t, s, "SELECT cause FROM crashes WHERE cliente = 5 AND rest > 0"); !slices.Equal(n, []string{"panic: x"}) {
@@ -93,7 +93,7 @@ func checkAdministration(ctx context.Context, t *testing.T, s *Store) {
 	if keys, err := s.Keys.Keys(ctx); err != nil || len(keys) != 1 || keys[0].Name != "shop" || keys[0].Grants != "shop 5 send hash" {
 		t.Errorf("keys %+v, %v", keys, err)
 	}
-	if entries, err := s.Audit.Acts(ctx, "", 10); err != nil || len(entries) != 1 ||
+	if entries, err := s.Audit.AuditEntries(ctx, "", 10); err != nil || len(entries) != 1 ||
 		entries[0].Path != "/session/stop" || entries[0].Cliente != 8 {
 		t.Errorf("audit entries %+v, %v", entries, err)
 	}
@@ -140,7 +140,7 @@ func checkDevice(ctx context.Context, t *testing.T, a *Account) {
 func checkLog(ctx context.Context, t *testing.T, s *Store, a *Account) {
 	t.Helper()
 	for key, want := range map[string]account.Send{
-		"done":    {Key: "done", MessageID: "3EB0DONE", BodyHash: [32]byte{1}, Done: true, Timestamp: fixtureTime},
+		"done":    {Key: "done", MessageID: "3EB0DONE", BodyHash: [32]byte{1}, Acked: true, Timestamp: fixtureTime},
 		"pending": {Key: "pending", MessageID: "3EB0PENDING", BodyHash: [32]byte{2}},
 	} {
 		if got, ok, err := a.Sends.StoredSend(ctx, key); err != nil || !ok || got != want {

@@ -43,13 +43,13 @@ func TestDataOfSchema4Opens(t *testing.T) {
 	onEmpty(t, func(t *testing.T, url string) {
 		loadRelease(t, url, "5496dd9")
 		s, ctx := openStore(t, url, "n2"), testContext(t)
-		if b, err := s.Identity.Birth(ctx); err != nil || !b.Born || b.Identity.Generation != 1 || b.Revision != 9 {
+		if b, err := s.Identity.ReadIdentity(ctx); err != nil || !b.Bootstrapped || b.Identity.Generation != 1 || b.Revision != 9 {
 			t.Errorf("identity %+v, %v", b, err)
 		}
-		if wanted, err := s.Accounts.Wanted(ctx); err != nil || !slices.Equal(wanted, []ownership.Cliente{5}) {
+		if wanted, err := s.Accounts.NeedingOwner(ctx); err != nil || !slices.Equal(wanted, []ownership.Cliente{5}) {
 			t.Errorf("wanted %v, %v", wanted, err)
 		}
-		if known, err := s.Accounts.Known(ctx, 6); err != nil || !known {
+		if known, err := s.Accounts.Exists(ctx, 6); err != nil || !known {
 			t.Errorf("an account that was never paired: %v, %v", known, err)
 		}
 		if n := queryColumn(t, s, "SELECT count(*) FROM notes WHERE incarnation = 'of-n1' AND noted_at > 0"); n[0] != "1" {
@@ -124,7 +124,7 @@ func checkCredentials(ctx context.Context, t *testing.T, a *Account) {
 func checkSends(ctx context.Context, t *testing.T, a *Account) {
 	t.Helper()
 	for key, want := range map[string]account.Send{
-		"done":    {Key: "done", MessageID: "3EB0DONE", BodyHash: [32]byte{1}, Done: true, Timestamp: time.Unix(1764000000, 0).UTC()},
+		"done":    {Key: "done", MessageID: "3EB0DONE", BodyHash: [32]byte{1}, Acked: true, Timestamp: time.Unix(1764000000, 0).UTC()},
 		"pending": {Key: "pending", MessageID: "3EB0PENDING", BodyHash: [32]byte{2}},
 	} {
 		if got, ok, err := a.Sends.StoredSend(ctx, key); err != nil || !ok || got != want {

@@ -11,7 +11,7 @@ func TestWebhookOptionsSurviveARewriteByAnOlderNode(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
-		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", MaxAttempts: 4, UserIDInFrom: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", MaxAttempts: 4, UserIDInFrom: true}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := s.DB.Exec(ctx, `UPDATE webhooks SET config = '{"id":"wh_1","paused":true}'`); err != nil {
@@ -34,7 +34,7 @@ func TestDeferredEventKeepsItsAttempts(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, _, _ := recordedAccount(t, s, 5, 10)
-		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1"}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1"}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
 		letter := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: 1, Marked: true}

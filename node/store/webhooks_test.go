@@ -47,15 +47,15 @@ func TestWebhookStartPosition(t *testing.T) {
 		putEvents(t, a, 3)
 		for id, w := range map[string]struct {
 			cliente int64
-			from    account.From
+			from    account.StartPoint
 			want    map[ownership.Cliente]int64
 		}{
-			"wh_all":   {0, account.From{}, map[ownership.Cliente]int64{5: 5, 6: 1}},
-			"wh_one":   {6, account.From{}, map[ownership.Cliente]int64{6: 1}},
-			"wh_time":  {0, account.From{Time: third}, map[ownership.Cliente]int64{5: 2, 6: 1}},
-			"wh_first": {5, account.From{Sequence: 1}, map[ownership.Cliente]int64{5: 0}},
-			"wh_later": {5, account.From{Sequence: 4}, map[ownership.Cliente]int64{5: 3}},
-			"wh_never": {0, account.From{Sequence: 9}, map[ownership.Cliente]int64{5: 5, 6: 1}},
+			"wh_all":   {0, account.StartPoint{}, map[ownership.Cliente]int64{5: 5, 6: 1}},
+			"wh_one":   {6, account.StartPoint{}, map[ownership.Cliente]int64{6: 1}},
+			"wh_time":  {0, account.StartPoint{Time: third}, map[ownership.Cliente]int64{5: 2, 6: 1}},
+			"wh_first": {5, account.StartPoint{Sequence: 1}, map[ownership.Cliente]int64{5: 0}},
+			"wh_later": {5, account.StartPoint{Sequence: 4}, map[ownership.Cliente]int64{5: 3}},
+			"wh_never": {0, account.StartPoint{Sequence: 9}, map[ownership.Cliente]int64{5: 5, 6: 1}},
 		} {
 			if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Cliente: w.cliente, Enabled: true}, w.from); err != nil {
 				t.Fatal(err)
@@ -85,7 +85,7 @@ func TestWebhookChangesAreAtomic(t *testing.T) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		w := account.Webhook{ID: "wh_1", URL: "https://hub.example", Events: []string{"*"}, Headers: map[string]string{"a": "b"},
 			Secret: "whsec_", Enabled: true, CreatedAt: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)}
-		if err := s.Webhooks.PutWebhook(ctx, w, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, w, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
 		if got, err := s.Webhooks.Webhook(ctx, w.ID); err != nil || !reflect.DeepEqual(got, w) {
@@ -136,7 +136,7 @@ func TestRule11StaleOwnerMovesNoCursor(t *testing.T) {
 		a, _, _ := recordedAccount(t, s, 5, 10)
 		b, _, _ := recordedAccount(t, s, 6, 10)
 		for _, id := range []string{"wh_1", "wh_2"} {
-			if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Enabled: true}, account.From{}); err != nil {
+			if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Enabled: true}, account.StartPoint{}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -149,7 +149,7 @@ func TestRule11StaleOwnerMovesNoCursor(t *testing.T) {
 		}
 		deliver := func(positions cursorsByHold) {
 			t.Helper()
-			if err := s.Deliveries.Delivered(ctx, positions); err != nil {
+			if err := s.Deliveries.AdvanceCursors(ctx, positions); err != nil {
 				t.Error(err)
 			}
 		}
@@ -172,7 +172,7 @@ func TestRule11StaleOwnerMovesNoCursor(t *testing.T) {
 		deliver(cursorsByHold{a.Guard.Hold: {{Webhook: "wh_2", Sequence: 8}}})
 		dead.Reason = "stale"
 		if err := errors.Join(s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}}),
-			s.Deliveries.DropDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}})); err != nil {
+			s.Deliveries.DeleteDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}})); err != nil {
 			t.Error(err)
 		}
 		if after := dumpTables(t, s); after != before {
@@ -200,7 +200,7 @@ func TestWebhookStatus(t *testing.T) {
 			{ID: "wh_5", Cliente: 5, Events: []string{"message", "message.ack"}, Enabled: true},
 			{ID: "wh_none", Cliente: 5, Events: []string{"session.status"}}}
 		for _, w := range all {
-			if err := s.Webhooks.PutWebhook(ctx, w, account.From{}); err != nil {
+			if err := s.Webhooks.PutWebhook(ctx, w, account.StartPoint{}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -226,7 +226,7 @@ func TestWebhookStatus(t *testing.T) {
 		retried := account.DeadLetter{Webhook: "wh_5", Cliente: 5, Sequence: 1, EventID: "evt_1", Marked: true}
 		dead := account.DeadLetter{Webhook: "wh_all", Cliente: 6, Sequence: 1, EventID: "evt_2"}
 		err := errors.Join(s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: {retried}, b.Guard.Hold: {dead}}),
-			s.Deliveries.Delivered(ctx, cursorsByHold{
+			s.Deliveries.AdvanceCursors(ctx, cursorsByHold{
 				a.Guard.Hold: {{Webhook: "wh_5", Sequence: 2}}, b.Guard.Hold: {{Webhook: "wh_all", Sequence: 1}},
 			}))
 		if err != nil {
@@ -247,8 +247,8 @@ func TestWebhookStatus(t *testing.T) {
 			if err := s.Webhooks.ReportWebhook(ctx, "wh_5", step.at, step.response); err != nil {
 				t.Fatal(err)
 			}
-			if w, err := s.Webhooks.Webhook(ctx, "wh_5"); err != nil || !w.FailingSince.Equal(step.want) || w.LastAnswer != step.response {
-				t.Errorf("%q: since %v, %q, %v", step.response, w.FailingSince, w.LastAnswer, err)
+			if w, err := s.Webhooks.Webhook(ctx, "wh_5"); err != nil || !w.FailingSince.Equal(step.want) || w.LastError != step.response {
+				t.Errorf("%q: since %v, %q, %v", step.response, w.FailingSince, w.LastError, err)
 			}
 		}
 	})
@@ -260,25 +260,25 @@ func TestBacklog(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, _, _ := recordedAccount(t, s, 5, 10)
-		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.From{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
 		putEvents(t, a, 2)
 		want := func(what string, want ...ownership.Cliente) {
 			t.Helper()
-			if got, err := s.Accounts.Backlog(ctx, 0); err != nil || !slices.Equal(got, want) {
+			if got, err := s.Accounts.WithBacklog(ctx, 0); err != nil || !slices.Equal(got, want) {
 				t.Errorf("%s: %v, %v", what, got, err)
 			}
 		}
 		want("paired")
-		if err := a.Container.Desire(ctx, account.Stopped); err != nil {
+		if err := a.Container.SetDesired(ctx, account.Stopped); err != nil {
 			t.Fatal(err)
 		}
 		want("stopped", 5)
-		if err := a.Container.Desire(ctx, account.Running); err != nil {
+		if err := a.Container.SetDesired(ctx, account.Running); err != nil {
 			t.Fatal(err)
 		}
-		if err := a.Purge.Forget(ctx, account.Restriction{}); err != nil {
+		if err := a.Purge.Unlink(ctx, account.Restriction{}); err != nil {
 			t.Fatal(err)
 		}
 		want("logged out", 5)
@@ -291,11 +291,11 @@ func TestBacklog(t *testing.T) {
 		pause(true)
 		want("webhook paused")
 		pause(false)
-		if err := s.Deliveries.Delivered(ctx, cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 1}}}); err != nil {
+		if err := s.Deliveries.AdvanceCursors(ctx, cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 1}}}); err != nil {
 			t.Fatal(err)
 		}
 		want("one event is left", 5)
-		if err := s.Deliveries.Delivered(ctx, cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 2}}}); err != nil {
+		if err := s.Deliveries.AdvanceCursors(ctx, cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 2}}}); err != nil {
 			t.Fatal(err)
 		}
 		want("all are delivered")
@@ -308,10 +308,10 @@ func TestBacklog(t *testing.T) {
 			t.Fatal(err)
 		}
 		want("dead letter redriven", 5)
-		if got, err := s.Accounts.Backlog(ctx, 6); err != nil || len(got) != 0 {
+		if got, err := s.Accounts.WithBacklog(ctx, 6); err != nil || len(got) != 0 {
 			t.Errorf("another account: %v, %v", got, err)
 		}
-		if err := s.Deliveries.DropDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}}); err != nil {
+		if err := s.Deliveries.DeleteDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}}); err != nil {
 			t.Fatal(err)
 		}
 		want("dead letter delivered")
@@ -327,7 +327,7 @@ func TestCloudWebhooksAreDisabledForOlderNodes(t *testing.T) {
 		for _, w := range []account.Webhook{
 			{ID: "wh_cloud", Format: account.FormatCloud, Enabled: true}, {ID: "wh_event", Format: account.FormatEvent, Enabled: true},
 		} {
-			if err := s.Webhooks.PutWebhook(ctx, w, account.From{}); err != nil {
+			if err := s.Webhooks.PutWebhook(ctx, w, account.StartPoint{}); err != nil {
 				t.Fatal(err)
 			}
 			for _, enabled := range []bool{true, false, true} {

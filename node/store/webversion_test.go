@@ -15,7 +15,7 @@ func TestWebVersionIsSharedByAllNodes(t *testing.T) {
 			t.Errorf("a new store has %q (%v)", got, err)
 		}
 		const version = "2.3000.1050000000"
-		if err := errors.Join(s.Identity.PutBirth(ctx, ownership.Identity{UUID: "u", Generation: 1}),
+		if err := errors.Join(s.Identity.PutIdentity(ctx, ownership.Identity{UUID: "u", Generation: 1}),
 			s.WebVersions.PutWebVersion(ctx, version)); err != nil {
 			t.Fatal(err)
 		}

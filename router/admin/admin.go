@@ -20,19 +20,19 @@ import (
 
 // Config configures a Handler. Stores and Webhooks return nil values while the node is starting.
 type Config struct {
-	Node     string
-	Version  string
-	OpenAPI  []byte // served at /openapi.yaml
-	Operator Operator
-	Orders   Orders
-	Stores   func() Stores
-	Webhooks func() (Webhooks, Deliveries)
-	Keys     *keys.File // API keys of the public port; nil if none are required
+	Node      string
+	Version   string
+	OpenAPI   []byte // served at /openapi.yaml
+	Operator  Operator
+	Placement Placement
+	Stores    func() Stores
+	Webhooks  func() (Webhooks, Deliveries)
+	Keys      *keys.File // API keys of the public port; nil if none are required
 	// Phone returns an account's phone number as digits, or "" if it isn't known.
-	Phone   func(ctx context.Context, c ownership.Cliente) (string, error)
-	Entries int           // limit on concurrent audit writes
-	Look    time.Duration // timeout for a call to the store
-	Log     *slog.Logger
+	Phone          func(ctx context.Context, c ownership.Cliente) (string, error)
+	MaxAuditWrites int           // limit on concurrent audit writes
+	StoreTimeout   time.Duration // timeout for a call to the store
+	Log            *slog.Logger
 }
 
 // Stores are the parts of the store that this package uses. Both fields are nil while the node is starting.
@@ -42,54 +42,56 @@ type Stores struct {
 }
 
 // Handler serves the routes that need only the store and etcd.
-type Desk struct {
+type Handler struct {
 	cfg         Config
 	auditWrites sync.WaitGroup // audit writes in flight
 	auditSlots  chan struct{}  // holds a token per audit write
 }
 
 // New returns a Handler. Call Wait before the process exits.
-func New(c Config) *Desk { return &Desk{cfg: c, auditSlots: make(chan struct{}, c.Entries)} }
+func New(c Config) *Handler {
+	return &Handler{cfg: c, auditSlots: make(chan struct{}, c.MaxAuditWrites)}
+}
 
 // Wait blocks until all pending audit writes have finished.
-func (h *Desk) Wait() { h.auditWrites.Wait() }
+func (h *Handler) Wait() { h.auditWrites.Wait() }
 
 // reject maps an error to a response.
-func (h *Desk) reject(q *call.Call, err error) call.Answer {
+func (h *Handler) reject(q *call.Request, err error) call.Response {
 	if scope, ok := errors.AsType[scopeError](err); ok {
-		return q.RefuseScope(scope.missing, scope.Error())
+		return q.RejectScope(scope.missing, scope.Error())
 	}
 	switch {
 	case errors.Is(err, account.ErrInvalidWebhook):
-		return q.Refuse(codes.InvalidWebhook, err.Error())
+		return q.Reject(codes.InvalidWebhook, err.Error())
 	case errors.Is(err, errInvalidKey), errors.Is(err, keys.ErrInvalidName):
-		return q.Refuse(codes.InvalidRequest, err.Error())
+		return q.Reject(codes.InvalidRequest, err.Error())
 	case errors.Is(err, account.ErrUnverified):
-		return q.Refuse(codes.WebhookUnverified, err.Error())
+		return q.Reject(codes.WebhookUnverified, err.Error())
 	case errors.Is(err, account.ErrNoWebhook):
-		return q.Refuse(codes.WebhookNotFound)
+		return q.Reject(codes.WebhookNotFound)
 	case errors.Is(err, errExpired):
-		return q.Refuse(codes.AlreadyExpired)
+		return q.Reject(codes.AlreadyExpired)
 	case errors.Is(err, account.ErrNameTaken):
-		return q.Refuse(codes.KeyExists)
+		return q.Reject(codes.KeyExists)
 	}
-	return rest.RefuseError(h.cfg.Log, q, err)
+	return rest.RejectError(h.cfg.Log, q, err)
 }
 
 // Routes returns this package's rows of the route table.
-func (h *Desk) Routes() []call.Action {
+func (h *Handler) Routes() []call.Action {
 	return slices.Concat(h.clusterRoutes(), h.keyRoutes(), h.auditRoutes(), h.webhookRoutes(), pageRoutes(h.cfg.OpenAPI))
 }
 
 // handlerFunc serves a request at the node that received it.
-type handlerFunc = func(context.Context, *call.Call) call.Answer
+type handlerFunc = func(context.Context, *call.Request) call.Response
 
 // operatorRoute returns a row for a route that shows something to operators.
-func operatorRoute(route string, flags call.Traits, serve handlerFunc) call.Action {
-	return call.Action{Name: "operator", Route: route, Scope: keys.Operator, Account: call.NoAccount, Is: flags, Any: serve}
+func operatorRoute(route string, flags call.Flags, serve handlerFunc) call.Action {
+	return call.Action{Name: "operator", Route: route, Scope: keys.Operator, Account: call.NoAccount, Flags: flags, Local: serve}
 }
 
 // commandRoute returns a row for a route by which operators manage the cluster.
-func commandRoute(route, query string, flags call.Traits, serve handlerFunc) call.Action {
-	return call.Action{Name: "order", Route: route, Scope: keys.Operator, Account: call.NoAccount, Query: query, Is: flags, Any: serve}
+func commandRoute(route, query string, flags call.Flags, serve handlerFunc) call.Action {
+	return call.Action{Name: "order", Route: route, Scope: keys.Operator, Account: call.NoAccount, Query: query, Flags: flags, Local: serve}
 }

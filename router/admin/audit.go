@@ -14,21 +14,21 @@ import (
 	"session-manager/router/keys"
 )
 
-func (h *Desk) auditRoutes() []call.Action {
+func (h *Handler) auditRoutes() []call.Action {
 	return []call.Action{
-		{Name: "order", Route: "GET /audit", Scope: keys.Operator, Account: call.ByHeaderOrAll, Query: "limit cursor", Any: h.Audit},
+		{Name: "order", Route: "GET /audit", Scope: keys.Operator, Account: call.ByHeaderOrAll, Query: "limit cursor", Local: h.Audit},
 	}
 }
 
 // AuditStore holds the audit log.
 type AuditStore interface {
-	PutAct(ctx context.Context, entry account.Act) error
-	Acts(ctx context.Context, before string, limit int) ([]account.Act, error)
+	PutAuditEntry(ctx context.Context, entry account.AuditEntry) error
+	AuditEntries(ctx context.Context, before string, limit int) ([]account.AuditEntry, error)
 }
 
 // auditEntryBody is an audit entry with its time in the API's format.
 type auditEntryBody struct {
-	account.Act
+	account.AuditEntry
 	At string `json:"at"`
 }
 
@@ -40,7 +40,7 @@ const maxAuditScan = 10_000
 const auditBatchSize = 500
 
 // Audit handles GET /audit. It lists the newest entries first, and only those of one account if X-Cliente-Id is set.
-func (h *Desk) Audit(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) Audit(ctx context.Context, q *call.Request) call.Response {
 	store := h.cfg.Stores().Audit
 	if store == nil {
 		return h.reject(q, rest.ErrStarting)
@@ -56,7 +56,7 @@ func (h *Desk) Audit(ctx context.Context, q *call.Call) call.Answer {
 	}
 	page, cursor, more := []auditEntryBody{}, q.Arg("cursor"), true
 	for read := 0; more && len(page) < limit && read < maxAuditScan; {
-		entries, err := store.Acts(ctx, cursor, batchSize)
+		entries, err := store.AuditEntries(ctx, cursor, batchSize)
 		if err != nil {
 			return h.reject(q, err)
 		}
@@ -85,7 +85,7 @@ const minAuditWait = 500 * time.Millisecond
 
 // RecordAudit logs a command and, unless it was rejected, stores an audit entry in the background. It blocks only while
 // too many writes are in flight. If the write fails, the log line is the only record.
-func (h *Desk) Enter(start time.Time, entry account.Act) {
+func (h *Handler) RecordAudit(start time.Time, entry account.AuditEntry) {
 	entry.Node = h.cfg.Node
 	level, msg := slog.LevelInfo, "command accepted"
 	if entry.Status >= http.StatusBadRequest {
@@ -104,15 +104,15 @@ func (h *Desk) Enter(start time.Time, entry account.Act) {
 	}
 	select { // the command may already have used up StoreTimeout
 	case h.auditSlots <- struct{}{}:
-	case <-time.After(max(minAuditWait, h.cfg.Look-time.Since(start))):
+	case <-time.After(max(minAuditWait, h.cfg.StoreTimeout-time.Since(start))):
 		h.cfg.Log.Warn("audit entry dropped: too many pending writes", "request_id", entry.RequestID)
 		return
 	}
 	h.auditWrites.Go(func() {
 		defer func() { <-h.auditSlots }()
-		ctx, cancel := context.WithTimeout(context.Background(), h.cfg.Look)
+		ctx, cancel := context.WithTimeout(context.Background(), h.cfg.StoreTimeout)
 		defer cancel()
-		if err := store.PutAct(ctx, entry); err != nil {
+		if err := store.PutAuditEntry(ctx, entry); err != nil {
 			h.cfg.Log.Warn("saving audit entry failed", "request_id", entry.RequestID, "err", err)
 		}
 	})

@@ -25,7 +25,7 @@ func callbackID(c ownership.Cliente) string { return "wh_cloud_" + c.String() }
 // SetCallback creates or replaces the account's Cloud API webhook and responds with 204. An empty url deletes it. If
 // verifyToken is set, the endpoint must first echo a challenge, or the response is codes.WebhookUnverified. A new
 // webhook gets a generated secret if none is given.
-func (h *Desk) SetCallback(ctx context.Context, q *call.Call, url, verifyToken, secret string) call.Answer {
+func (h *Handler) SetCallback(ctx context.Context, q *call.Request, url, verifyToken, secret string) call.Response {
 	webhooks, _ := h.cfg.Webhooks()
 	if webhooks == nil {
 		return h.reject(q, rest.ErrStarting)
@@ -57,7 +57,7 @@ func putCallback(ctx context.Context, webhooks Webhooks, c ownership.Cliente, se
 	w := newCallback(c)
 	w.ID = callbackID(c)
 	set(&w)
-	if _, err = webhooks.Create(ctx, w, account.From{}); err == nil || errors.Is(err, account.ErrInvalidWebhook) ||
+	if _, err = webhooks.Create(ctx, w, account.StartPoint{}); err == nil || errors.Is(err, account.ErrInvalidWebhook) ||
 		errors.Is(err, account.ErrUnverified) {
 		return err
 	}
@@ -68,7 +68,7 @@ func putCallback(ctx context.Context, webhooks Webhooks, c ownership.Cliente, se
 }
 
 // Callback returns the URL set by SetCallback, or "" if there is none.
-func (h *Desk) Callback(ctx context.Context, q *call.Call) (url string, err error) {
+func (h *Handler) Callback(ctx context.Context, q *call.Request) (url string, err error) {
 	webhooks, _ := h.cfg.Webhooks()
 	if webhooks == nil {
 		return "", rest.ErrStarting

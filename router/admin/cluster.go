@@ -12,15 +12,15 @@ import (
 	"session-manager/router/internal/jsonbody"
 )
 
-func (h *Desk) clusterRoutes() []call.Action {
+func (h *Handler) clusterRoutes() []call.Action {
 	return []call.Action{
-		{Name: "probe", Route: "GET /health", Is: call.Contract, Account: call.NoAccount, Any: h.Health},
-		{Name: "probe", Route: "GET /livez", Is: call.Contract, Account: call.NoAccount, Any: h.Live},
-		{Name: "probe", Route: "GET /readyz", Is: call.Contract, Account: call.NoAccount, Any: h.Ready},
+		{Name: "probe", Route: "GET /health", Flags: call.Contract, Account: call.NoAccount, Local: h.Health},
+		{Name: "probe", Route: "GET /livez", Flags: call.Contract, Account: call.NoAccount, Local: h.Live},
+		{Name: "probe", Route: "GET /readyz", Flags: call.Contract, Account: call.NoAccount, Local: h.Ready},
 
 		operatorRoute("GET /cluster", call.Contract, h.Cluster),
 		operatorRoute("GET /owners/{cliente}", 0, h.Owner),
-		commandRoute("PUT /owners/{cliente}/target", "", call.Body|call.Audited, h.Target),
+		commandRoute("PUT /owners/{cliente}/target", "", call.HasBody|call.Audited, h.Target),
 		commandRoute("DELETE /owners/{cliente}/target", "", call.Audited, h.Untarget),
 		commandRoute("PUT /drains/{node}", "", call.Audited, h.Drain),
 		commandRoute("DELETE /drains/{node}", "", call.Audited, h.Undrain),
@@ -37,10 +37,10 @@ type Operator interface {
 }
 
 // Health handles GET /health.
-func (h *Desk) Health(context.Context, *call.Call) call.Answer {
+func (h *Handler) Health(context.Context, *call.Request) call.Response {
 	whatsapp := "reachable"
 	if err := h.cfg.Operator.Reachable(); err != nil {
-		whatsapp = account.Discreet(err.Error())
+		whatsapp = account.Sanitize(err.Error())
 	}
 	return call.JSON(http.StatusOK, struct {
 		Status   string `json:"status"`
@@ -52,34 +52,34 @@ func (h *Desk) Health(context.Context, *call.Call) call.Answer {
 }
 
 // Live handles GET /livez.
-func (h *Desk) Live(context.Context, *call.Call) call.Answer {
+func (h *Handler) Live(context.Context, *call.Request) call.Response {
 	return call.JSON(http.StatusOK, struct {
 		Status string `json:"status"`
 	}{"ok"})
 }
 
 // Ready handles GET /readyz.
-func (h *Desk) Ready(_ context.Context, q *call.Call) call.Answer {
+func (h *Handler) Ready(_ context.Context, q *call.Request) call.Response {
 	if err := h.cfg.Operator.Ready(); err != nil {
-		return q.Refuse(codes.NotReady, err.Error())
+		return q.Reject(codes.NotReady, err.Error())
 	}
 	return call.JSON(http.StatusOK, struct {
 		Status  string `json:"status"`
 		Node    string `json:"node"`
 		Message string `json:"message,omitempty"` // what the node temporarily can't do
-	}{"ready", h.cfg.Node, account.Discreet(h.cfg.Operator.Note())})
+	}{"ready", h.cfg.Node, account.Sanitize(h.cfg.Operator.Note())})
 }
 
 // Cluster handles GET /cluster.
-func (h *Desk) Cluster(context.Context, *call.Call) call.Answer {
+func (h *Handler) Cluster(context.Context, *call.Request) call.Response {
 	return call.JSON(http.StatusOK, h.cfg.Operator.Cluster())
 }
 
 // Owner handles GET /owners/{cliente}.
-func (h *Desk) Owner(_ context.Context, q *call.Call) call.Answer {
+func (h *Handler) Owner(_ context.Context, q *call.Request) call.Response {
 	c, err := ownership.ParseCliente(q.Arg("cliente"))
 	if err != nil {
-		return q.Refuse(codes.InvalidClientID)
+		return q.Reject(codes.InvalidClientID)
 	}
 	return call.JSON(http.StatusOK, h.cfg.Operator.Owner(c))
 }
@@ -89,7 +89,7 @@ var ErrUnknownNode = errors.New("no such node in the cluster")
 
 // Placement stores an operator's placement overrides, which last until they are removed. Both methods can return
 // ErrUnknownNode.
-type Orders interface {
+type Placement interface {
 	// SetTarget pins an account to a node. An empty node returns the account to its place on the ring.
 	SetTarget(ctx context.Context, c ownership.Cliente, node string) error
 	// SetDrain starts or stops draining a node of its accounts.
@@ -100,16 +100,16 @@ type Orders interface {
 // matters on a port that requires no key.
 
 // Target handles PUT /owners/{cliente}/target, which moves an account to a node.
-func (h *Desk) Target(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) Target(ctx context.Context, q *call.Request) call.Response {
 	var body struct {
 		Node string `json:"node"`
 	}
 	unknown, err := jsonbody.DecodeKnown(q.Body, &body)
 	if err != nil {
-		return q.Refuse(codes.InvalidRequest, err.Error()+` - want {"node":"NAME"}`)
+		return q.Reject(codes.InvalidRequest, err.Error()+` - want {"node":"NAME"}`)
 	}
 	if body.Node == "" {
-		return q.Refuse(codes.InvalidRequest, `Body must be {"node":"NAME"}`)
+		return q.Reject(codes.InvalidRequest, `Body must be {"node":"NAME"}`)
 	}
 	a := h.target(ctx, q, body.Node)
 	a.Ignore(unknown)
@@ -117,34 +117,36 @@ func (h *Desk) Target(ctx context.Context, q *call.Call) call.Answer {
 }
 
 // Untarget handles DELETE /owners/{cliente}/target.
-func (h *Desk) Untarget(ctx context.Context, q *call.Call) call.Answer { return h.target(ctx, q, "") }
+func (h *Handler) Untarget(ctx context.Context, q *call.Request) call.Response {
+	return h.target(ctx, q, "")
+}
 
-func (h *Desk) target(ctx context.Context, q *call.Call, node string) call.Answer {
+func (h *Handler) target(ctx context.Context, q *call.Request, node string) call.Response {
 	c, err := ownership.ParseCliente(q.Arg("cliente"))
 	if err != nil {
-		return q.Refuse(codes.InvalidClientID)
+		return q.Reject(codes.InvalidClientID)
 	}
-	return placementResponse(q, h.cfg.Orders.SetTarget(ctx, c, node))
+	return placementResponse(q, h.cfg.Placement.SetTarget(ctx, c, node))
 }
 
 // Drain handles PUT /drains/{node}, which moves all accounts away from a node.
-func (h *Desk) Drain(ctx context.Context, q *call.Call) call.Answer {
-	return placementResponse(q, h.cfg.Orders.SetDrain(ctx, q.Arg("node"), true))
+func (h *Handler) Drain(ctx context.Context, q *call.Request) call.Response {
+	return placementResponse(q, h.cfg.Placement.SetDrain(ctx, q.Arg("node"), true))
 }
 
 // Undrain handles DELETE /drains/{node}.
-func (h *Desk) Undrain(ctx context.Context, q *call.Call) call.Answer {
-	return placementResponse(q, h.cfg.Orders.SetDrain(ctx, q.Arg("node"), false))
+func (h *Handler) Undrain(ctx context.Context, q *call.Request) call.Response {
+	return placementResponse(q, h.cfg.Placement.SetDrain(ctx, q.Arg("node"), false))
 }
 
-func placementResponse(q *call.Call, err error) call.Answer {
+func placementResponse(q *call.Request, err error) call.Response {
 	switch {
 	case err == nil:
 		return call.JSON(http.StatusOK, struct {
 			OK bool `json:"ok"`
 		}{true})
 	case errors.Is(err, ErrUnknownNode):
-		return q.Refuse(codes.NodeNotFound, err.Error())
+		return q.Reject(codes.NodeNotFound, err.Error())
 	}
-	return q.Refuse(codes.OrderNotTaken, "etcd did not take the order: "+err.Error())
+	return q.Reject(codes.OrderNotTaken, "etcd did not take the order: "+err.Error())
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // Rotate handles POST /webhooks/{id}/rotate-secret.
-func (q *WebhookCall) Rotate(ctx context.Context) (a call.Answer, err error) {
+func (q *WebhookRequest) Rotate(ctx context.Context) (a call.Response, err error) {
 	w, err := q.deliveries.Rotate(ctx, q.Cliente, q.id)
 	if err != nil {
 		return a, err
@@ -23,11 +23,11 @@ func (q *WebhookCall) Rotate(ctx context.Context) (a call.Answer, err error) {
 	return call.JSON(http.StatusOK, struct {
 		webhookBody
 		FormerEnds string `json:"former_secret_ends"` // until then, deliveries are signed with both secrets
-	}{b, rest.Time(w.FormerEnds)}), nil
+	}{b, rest.Time(w.PreviousSecretExpires)}), nil
 }
 
 // Test handles POST /webhooks/{id}/test.
-func (q *WebhookCall) Test(ctx context.Context) (a call.Answer, err error) {
+func (q *WebhookRequest) Test(ctx context.Context) (a call.Response, err error) {
 	phone := ""
 	if q.Cliente != 0 {
 		if phone, err = q.phone(ctx, q.Cliente); err != nil {
@@ -55,7 +55,7 @@ func (q *WebhookCall) Test(ctx context.Context) (a call.Answer, err error) {
 }
 
 // Redrive handles POST /webhooks/{id}/redrive.
-func (q *WebhookCall) Redrive(ctx context.Context) (a call.Answer, err error) {
+func (q *WebhookRequest) Redrive(ctx context.Context) (a call.Response, err error) {
 	n, err := q.deliveries.Redrive(ctx, q.Cliente, q.id)
 	return call.JSON(http.StatusOK, struct {
 		Redriven int `json:"redriven"`
@@ -75,7 +75,7 @@ type deliveryBody struct {
 }
 
 // Deliveries handles GET /webhooks/{id}/deliveries, which lists dead letters.
-func (q *WebhookCall) Deliveries(ctx context.Context) (a call.Answer, err error) {
+func (q *WebhookRequest) Deliveries(ctx context.Context) (a call.Response, err error) {
 	if state := q.Arg("state"); state != "" && state != "dead" {
 		return a, fmt.Errorf("%w: state must be dead", account.ErrInvalidWebhook)
 	}

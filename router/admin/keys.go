@@ -19,12 +19,12 @@ import (
 	"session-manager/router/keys"
 )
 
-func (h *Desk) keyRoutes() []call.Action {
+func (h *Handler) keyRoutes() []call.Action {
 	return []call.Action{
 		commandRoute("GET /keys", "limit cursor", 0, h.ListKeys),
-		commandRoute("POST /keys", "", call.Body|call.Audited, h.MakeKey),
+		commandRoute("POST /keys", "", call.HasBody|call.Audited, h.CreateKey),
 		commandRoute("DELETE /keys/{name}", "", call.Audited, h.RevokeKey),
-		{Name: "key", Route: "GET /key", Scope: keys.Read, Account: call.NoAccount, Is: call.AnyKey, Any: h.OwnKey},
+		{Name: "key", Route: "GET /key", Scope: keys.Read, Account: call.NoAccount, Flags: call.AnyKey, Local: h.OwnKey},
 	}
 }
 
@@ -50,7 +50,7 @@ type keyBody struct {
 }
 
 func keyBodyOf(k *account.Key, g *keys.Grant) keyBody {
-	b := keyBody{Name: k.Name, Clientes: g.For(), Scopes: g.Scopes.String()}
+	b := keyBody{Name: k.Name, Clientes: g.FormatClientes(), Scopes: g.Scopes.String()}
 	for _, time := range []struct {
 		to *(*string)
 		at time.Time
@@ -63,7 +63,7 @@ func keyBodyOf(k *account.Key, g *keys.Grant) keyBody {
 }
 
 // ListKeys handles GET /keys. Keys are sorted by name, and the cursor is the last name returned.
-func (h *Desk) ListKeys(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) ListKeys(ctx context.Context, q *call.Request) call.Response {
 	store := h.cfg.Stores().Keys
 	if store == nil {
 		return h.reject(q, rest.ErrStarting)
@@ -80,7 +80,7 @@ func (h *Desk) ListKeys(ctx context.Context, q *call.Call) call.Answer {
 	page, next := make([]keyBody, 0, min(limit, len(all))), (*string)(nil)
 	slices.SortFunc(all, func(a, b account.Key) int { return strings.Compare(a.Name, b.Name) }) // database collations differ
 	for i := range all {
-		g, err := keys.ReadLine(all[i].Grants)
+		g, err := keys.ParseLine(all[i].Grants)
 		if err != nil || all[i].Name <= after {
 			continue
 		}
@@ -101,7 +101,7 @@ var errInvalidKey = errors.New(`want {"name":"shop","clientes":"51,52","scopes":
 var errExpired = errors.New("it has expired already")
 
 // CreateKey handles POST /keys. The new key is valid on all nodes, and appears only in this response.
-func (h *Desk) MakeKey(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) CreateKey(ctx context.Context, q *call.Request) call.Response {
 	store := h.cfg.Stores().Keys
 	if store == nil {
 		return h.reject(q, rest.ErrStarting)
@@ -125,7 +125,7 @@ func (h *Desk) MakeKey(ctx context.Context, q *call.Call) call.Answer {
 }
 
 // newKey generates the key that a request body describes.
-func (h *Desk) newKey(body []byte) (k account.Key, g keys.Grant, key string, err error) {
+func (h *Handler) newKey(body []byte) (k account.Key, g keys.Grant, key string, err error) {
 	var params struct {
 		Name     string     `json:"name"`
 		Clientes string     `json:"clientes"`
@@ -141,7 +141,7 @@ func (h *Desk) newKey(body []byte) (k account.Key, g keys.Grant, key string, err
 	g.Name = params.Name
 	var clientesErr, scopesErr error
 	g.All, g.Clientes, clientesErr = keys.ParseClientes(params.Clientes)
-	g.Scopes = keys.Every
+	g.Scopes = keys.TenantScopes
 	if params.Scopes != nil {
 		g.Scopes, scopesErr = keys.ParseScopes(*params.Scopes)
 	}
@@ -168,7 +168,7 @@ func (h *Desk) newKey(body []byte) (k account.Key, g keys.Grant, key string, err
 }
 
 // RevokeKey handles DELETE /keys/{name}.
-func (h *Desk) RevokeKey(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) RevokeKey(ctx context.Context, q *call.Request) call.Response {
 	store := h.cfg.Stores().Keys
 	if store == nil {
 		return h.reject(q, rest.ErrStarting)
@@ -178,21 +178,21 @@ func (h *Desk) RevokeKey(ctx context.Context, q *call.Call) call.Answer {
 	case err != nil:
 		return h.reject(q, err)
 	case !known:
-		return q.Refuse(codes.KeyNotFound)
+		return q.Reject(codes.KeyNotFound)
 	}
 	return call.NoContent
 }
 
 // OwnKey handles GET /key, which returns the permissions of the caller's key. A port without keys allows everything.
-func (h *Desk) OwnKey(_ context.Context, q *call.Call) call.Answer {
+func (h *Handler) OwnKey(_ context.Context, q *call.Request) call.Response {
 	body := struct {
 		Name     *string `json:"name"`
 		Clientes string  `json:"clientes"` // as in GET /keys
 		Scopes   string  `json:"scopes"`
 		Expires  *string `json:"expires_at"`
-	}{Clientes: "*", Scopes: (keys.Every | keys.Operator | keys.Metrics).String()}
+	}{Clientes: "*", Scopes: (keys.TenantScopes | keys.Operator | keys.Metrics).String()}
 	if g := q.Grant; g != nil {
-		body.Name, body.Clientes, body.Scopes = &g.Name, g.For(), g.Scopes.String()
+		body.Name, body.Clientes, body.Scopes = &g.Name, g.FormatClientes(), g.Scopes.String()
 		if !g.Expires.IsZero() {
 			body.Expires = new(rest.Time(g.Expires))
 		}

@@ -12,34 +12,34 @@ import (
 // pageRoutes returns the rows for the console at / and the API reference at /docs. The files that they load need no key, because the
 // pages themselves ask for it.
 func pageRoutes(openAPI []byte) []call.Action {
-	public := func(name, route string, flags call.Traits, serve handlerFunc) call.Action {
-		return call.Action{Name: name, Route: route, Account: call.NoAccount, Is: flags, Any: serve}
+	public := func(name, route string, flags call.Flags, serve handlerFunc) call.Action {
+		return call.Action{Name: name, Route: route, Account: call.NoAccount, Flags: flags, Local: serve}
 	}
 	return []call.Action{
 		operatorRoute("GET /", call.Contract|call.Page, File("text/html; charset=utf-8", console.Page)),
 		operatorRoute("GET /openapi.yaml", call.Contract|call.AnyKey, File("application/yaml", openAPI)),
 		public("operator", "GET /console.js", call.Contract, File("text/javascript; charset=utf-8", console.Script)),
 		public("operator", "GET /console.css", call.Contract, File("text/css; charset=utf-8", console.Style)),
-		public("page", "GET /console/{file}", 0, Parts(console.Part)),
+		public("page", "GET /console/{file}", 0, Assets(console.Part)),
 		public("page", "GET /docs", 0, File("text/html; charset=utf-8", console.Docs)),
-		public("page", "GET /docs/{file}", 0, Parts(console.DocsPart)),
+		public("page", "GET /docs/{file}", 0, Assets(console.DocsPart)),
 	}
 }
 
 // File returns a handler that serves fixed content.
-func File(kind string, content []byte) func(context.Context, *call.Call) call.Answer {
-	return func(context.Context, *call.Call) call.Answer {
-		return call.Answer{Status: http.StatusOK, Type: kind, Body: content, Policy: console.Policy}
+func File(kind string, content []byte) func(context.Context, *call.Request) call.Response {
+	return func(context.Context, *call.Request) call.Response {
+		return call.Response{Status: http.StatusOK, Type: kind, Body: content, Policy: console.Policy}
 	}
 }
 
 // Assets returns a handler that serves the files that a page loads, looking them up with find.
-func Parts(find func(name string) (console.File, bool)) func(context.Context, *call.Call) call.Answer {
-	return func(_ context.Context, q *call.Call) call.Answer {
+func Assets(find func(name string) (console.File, bool)) func(context.Context, *call.Request) call.Response {
+	return func(_ context.Context, q *call.Request) call.Response {
 		f, ok := find(q.Arg("file"))
 		if !ok {
-			return q.Refuse(codes.NotFound)
+			return q.Reject(codes.NotFound)
 		}
-		return call.Answer{Status: http.StatusOK, Type: f.Type, Encoding: f.Encoding, Body: f.Body, Policy: console.Policy}
+		return call.Response{Status: http.StatusOK, Type: f.Type, Encoding: f.Encoding, Body: f.Body, Policy: console.Policy}
 	}
 }

@@ -125,7 +125,7 @@ func (o *webhookParams) apply(w *account.Webhook) {
 }
 
 // params decodes and checks the request body.
-func (q *WebhookCall) params() (*webhookParams, error) {
+func (q *WebhookRequest) params() (*webhookParams, error) {
 	o := new(webhookParams)
 	if len(bytes.TrimSpace(q.Body)) == 0 {
 		return o, nil
@@ -151,9 +151,9 @@ func (e scopeError) Error() string {
 
 // checkEventScopes returns an error if the caller's key may not subscribe to the events. Pairing events need the same
 // scopes as GET /passkey and GET /qr.
-func (q *WebhookCall) checkEventScopes(events []string) error {
+func (q *WebhookRequest) checkEventScopes(events []string) error {
 	for _, needs := range []scopeError{{keys.Control, account.EventPasskey}, {keys.Read, account.EventQR}} {
-		if slices.Contains(events, needs.event) && !q.May(needs.missing) {
+		if slices.Contains(events, needs.event) && !q.HasScope(needs.missing) {
 			return needs
 		}
 	}
@@ -161,23 +161,23 @@ func (q *WebhookCall) checkEventScopes(events []string) error {
 }
 
 // parseFrom parses the starting point of a new webhook: "now", a time, or an event's sequence number.
-func parseFrom(from any) (account.From, error) {
+func parseFrom(from any) (account.StartPoint, error) {
 	switch from := from.(type) {
 	case nil:
-		return account.From{}, nil
+		return account.StartPoint{}, nil
 	case float64:
 		if from >= 1 && from <= float64(ownership.MaxCliente) && from == float64(int64(from)) { // larger numbers are not exact in JSON
-			return account.From{Sequence: int64(from)}, nil
+			return account.StartPoint{Sequence: int64(from)}, nil
 		}
 	case string:
 		if from == "now" {
-			return account.From{}, nil
+			return account.StartPoint{}, nil
 		}
 		if at, err := time.Parse(time.RFC3339, from); err == nil {
-			return account.From{Time: at}, nil
+			return account.StartPoint{Time: at}, nil
 		}
 	}
-	return account.From{}, fmt.Errorf(`%w: from must be "now", a time as 2026-01-04T12:34:56Z, or the sequence of an event`,
+	return account.StartPoint{}, fmt.Errorf(`%w: from must be "now", a time as 2026-01-04T12:34:56Z, or the sequence of an event`,
 		account.ErrInvalidWebhook)
 }
 
@@ -190,7 +190,7 @@ func newWebhook(c ownership.Cliente) account.Webhook {
 }
 
 // Create handles POST /webhooks.
-func (q *WebhookCall) Create(ctx context.Context) (a call.Answer, err error) {
+func (q *WebhookRequest) Create(ctx context.Context) (a call.Response, err error) {
 	o, err := q.params()
 	if err != nil {
 		return a, err
@@ -215,7 +215,7 @@ func (q *WebhookCall) Create(ctx context.Context) (a call.Answer, err error) {
 }
 
 // List handles GET /webhooks.
-func (q *WebhookCall) List(ctx context.Context) (a call.Answer, err error) {
+func (q *WebhookRequest) List(ctx context.Context) (a call.Response, err error) {
 	limit, after, err := q.page()
 	if err != nil {
 		return a, err
@@ -240,25 +240,25 @@ func (q *WebhookCall) List(ctx context.Context) (a call.Answer, err error) {
 }
 
 // page parses the limit and cursor parameters.
-func (q *WebhookCall) page() (limit int, cursor int64, err error) {
-	if limit, cursor, err = rest.Page(q.Call, true); err != nil {
+func (q *WebhookRequest) page() (limit int, cursor int64, err error) {
+	if limit, cursor, err = rest.Page(q.Request, true); err != nil {
 		err = fmt.Errorf("%w: %w", account.ErrInvalidWebhook, err)
 	}
 	return limit, cursor, err
 }
 
 // show responds with a webhook.
-func show(w account.Webhook, err error) (call.Answer, error) {
+func show(w account.Webhook, err error) (call.Response, error) {
 	return call.JSON(http.StatusOK, webhookBodyOf(&w)), err
 }
 
 // Get handles GET /webhooks/{id}.
-func (q *WebhookCall) Get(ctx context.Context) (call.Answer, error) {
+func (q *WebhookRequest) Get(ctx context.Context) (call.Response, error) {
 	return show(q.webhooks.Get(ctx, q.Cliente, q.id))
 }
 
 // Change handles PATCH /webhooks/{id}.
-func (q *WebhookCall) Change(ctx context.Context) (a call.Answer, err error) {
+func (q *WebhookRequest) Change(ctx context.Context) (a call.Response, err error) {
 	o, err := q.params()
 	if err != nil {
 		return a, err
@@ -266,7 +266,7 @@ func (q *WebhookCall) Change(ctx context.Context) (a call.Answer, err error) {
 	if o.From != nil {
 		return a, fmt.Errorf("%w: from is for new webhooks", account.ErrInvalidWebhook)
 	}
-	if !q.May(keys.Control | keys.Read) {
+	if !q.HasScope(keys.Control | keys.Read) {
 		w, err := q.webhooks.Get(ctx, q.Cliente, q.id)
 		if err == nil {
 			err = q.checkEventScopes(w.Events) // changing the URL would give the caller these events
@@ -279,7 +279,7 @@ func (q *WebhookCall) Change(ctx context.Context) (a call.Answer, err error) {
 }
 
 // Pause handles POST /webhooks/{id}/pause. It holds back events, or resumes delivery for {"paused":false}.
-func (q *WebhookCall) Pause(ctx context.Context) (a call.Answer, err error) {
+func (q *WebhookRequest) Pause(ctx context.Context) (a call.Response, err error) {
 	o, err := q.params()
 	if err != nil {
 		return a, err
@@ -289,6 +289,6 @@ func (q *WebhookCall) Pause(ctx context.Context) (a call.Answer, err error) {
 }
 
 // Remove handles DELETE /webhooks/{id}.
-func (q *WebhookCall) Remove(ctx context.Context) (call.Answer, error) {
+func (q *WebhookRequest) Remove(ctx context.Context) (call.Response, error) {
 	return call.NoContent, q.webhooks.Delete(ctx, q.Cliente, q.id)
 }

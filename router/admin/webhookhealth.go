@@ -17,7 +17,7 @@ func healthOf(w *account.Webhook) webhookHealth {
 	h := webhookHealth{Waiting: w.Waiting, Dead: w.Dead}
 	if !w.FailingSince.IsZero() {
 		since := rest.Time(w.FailingSince)
-		h.FailingSince, h.LastAnswer = &since, &w.LastAnswer
+		h.FailingSince, h.LastAnswer = &since, &w.LastError
 	}
 	return h
 }

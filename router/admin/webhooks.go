@@ -10,21 +10,21 @@ import (
 	"session-manager/router/keys"
 )
 
-func (h *Desk) webhookRoutes() []call.Action {
-	row := func(route, query string, flags call.Traits, serve handlerFunc) call.Action {
-		return call.Action{Name: "webhooks", Route: route, Scope: keys.Webhooks, Account: call.ByHeaderOrAll, Query: query, Is: flags, Any: serve}
+func (h *Handler) webhookRoutes() []call.Action {
+	row := func(route, query string, flags call.Flags, serve handlerFunc) call.Action {
+		return call.Action{Name: "webhooks", Route: route, Scope: keys.Webhooks, Account: call.ByHeaderOrAll, Query: query, Flags: flags, Local: serve}
 	}
 	return []call.Action{
-		row("GET /webhooks", "limit cursor", 0, h.Webhook((*WebhookCall).List)),
-		row("POST /webhooks", "", call.Body|call.Slow|call.Audited, h.Webhook((*WebhookCall).Create)),
-		row("GET /webhooks/{id}", "", 0, h.Webhook((*WebhookCall).Get)),
-		row("PATCH /webhooks/{id}", "", call.Body|call.Slow|call.Audited, h.Webhook((*WebhookCall).Change)),
-		row("DELETE /webhooks/{id}", "", call.Audited, h.Webhook((*WebhookCall).Remove)),
-		row("POST /webhooks/{id}/test", "", call.Slow|call.Audited, h.Webhook((*WebhookCall).Test)),
-		row("POST /webhooks/{id}/rotate-secret", "", call.Audited, h.Webhook((*WebhookCall).Rotate)),
-		row("POST /webhooks/{id}/redrive", "", call.Audited, h.Webhook((*WebhookCall).Redrive)),
-		row("POST /webhooks/{id}/pause", "", call.Body|call.Audited, h.Webhook((*WebhookCall).Pause)),
-		row("GET /webhooks/{id}/deliveries", "limit cursor state", 0, h.Webhook((*WebhookCall).Deliveries)),
+		row("GET /webhooks", "limit cursor", 0, h.Webhook((*WebhookRequest).List)),
+		row("POST /webhooks", "", call.HasBody|call.Slow|call.Audited, h.Webhook((*WebhookRequest).Create)),
+		row("GET /webhooks/{id}", "", 0, h.Webhook((*WebhookRequest).Get)),
+		row("PATCH /webhooks/{id}", "", call.HasBody|call.Slow|call.Audited, h.Webhook((*WebhookRequest).Change)),
+		row("DELETE /webhooks/{id}", "", call.Audited, h.Webhook((*WebhookRequest).Remove)),
+		row("POST /webhooks/{id}/test", "", call.Slow|call.Audited, h.Webhook((*WebhookRequest).Test)),
+		row("POST /webhooks/{id}/rotate-secret", "", call.Audited, h.Webhook((*WebhookRequest).Rotate)),
+		row("POST /webhooks/{id}/redrive", "", call.Audited, h.Webhook((*WebhookRequest).Redrive)),
+		row("POST /webhooks/{id}/pause", "", call.HasBody|call.Audited, h.Webhook((*WebhookRequest).Pause)),
+		row("GET /webhooks/{id}/deliveries", "limit cursor state", 0, h.Webhook((*WebhookRequest).Deliveries)),
 	}
 }
 
@@ -35,7 +35,7 @@ type Webhooks interface {
 	List(ctx context.Context, c ownership.Cliente) ([]account.Webhook, error)
 	Get(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error)
 	// Create and Change return an error that wraps account.ErrInvalidWebhook for invalid input.
-	Create(ctx context.Context, w account.Webhook, from account.From) (account.Webhook, error)
+	Create(ctx context.Context, w account.Webhook, from account.StartPoint) (account.Webhook, error)
 	Change(ctx context.Context, c ownership.Cliente, id string, change func(*account.Webhook)) (account.Webhook, error)
 	Delete(ctx context.Context, c ownership.Cliente, id string) error
 }
@@ -52,8 +52,8 @@ type Deliveries interface {
 }
 
 // WebhookRequest is a request to a webhook route, with the services that it needs.
-type WebhookCall struct {
-	*call.Call
+type WebhookRequest struct {
+	*call.Request
 	id         string
 	webhooks   Webhooks
 	deliveries Deliveries
@@ -61,9 +61,9 @@ type WebhookCall struct {
 }
 
 // Webhook adapts a method of WebhookRequest to a route handler.
-func (h *Desk) Webhook(serve func(*WebhookCall, context.Context) (call.Answer, error)) func(context.Context, *call.Call) call.Answer {
-	return func(ctx context.Context, q *call.Call) call.Answer {
-		w := &WebhookCall{Call: q, id: q.Arg("id"), phone: h.cfg.Phone}
+func (h *Handler) Webhook(serve func(*WebhookRequest, context.Context) (call.Response, error)) func(context.Context, *call.Request) call.Response {
+	return func(ctx context.Context, q *call.Request) call.Response {
+		w := &WebhookRequest{Request: q, id: q.Arg("id"), phone: h.cfg.Phone}
 		if w.webhooks, w.deliveries = h.cfg.Webhooks(); w.webhooks == nil {
 			return h.reject(q, rest.ErrStarting)
 		}

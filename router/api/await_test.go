@@ -55,9 +55,9 @@ func (s *fakeSession) Do(_ context.Context, command account.Command) error {
 	}
 	return nil
 }
-func (s *fakeSession) Wake()                   {}
-func (s *fakeSession) Answered(string)         {}
-func (s *fakeSession) Written(context.Context) {}
+func (s *fakeSession) Wake()                     {}
+func (s *fakeSession) ResponseDelivered(string)  {}
+func (s *fakeSession) WaitSaved(context.Context) {}
 
 // result is a route's response and how long it took.
 type result struct {
@@ -73,7 +73,7 @@ func serve(route string, s account.Session) result {
 
 func serveFor(ctx context.Context, route, body string, s account.Session) result {
 	h := &Handler{MaxReconnections: 3, ReadyWait: 15 * time.Second, QRWait: 4 * time.Second}
-	q := &call.Call{Action: &call.Action{Is: call.Contract}, Cliente: 51, Body: []byte(body)}
+	q := &call.Request{Action: &call.Action{Flags: call.Contract}, Cliente: 51, Body: []byte(body)}
 	start := time.Now()
 	a := map[string]Owner{
 		"status": Show(h.Status), "qr-code": ShowQR(h.QRCode), "qr": ShowQR(h.QR), "hub-session": Show(h.HubSession),

@@ -10,11 +10,11 @@ import (
 
 func (h *Handler) callRoutes() []call.Action {
 	return []call.Action{
-		{Name: "reject-call", Route: "POST /calls/{id}/reject", Scope: keys.Send, Number: 50, Is: call.Slow | call.Keyed, Owner: h.RejectCall},
+		{Name: "reject-call", Route: "POST /calls/{id}/reject", Scope: keys.Send, Number: 50, Flags: call.Slow | call.Idempotent, Owner: h.RejectCall},
 	}
 }
 
 // RejectCall handles POST /calls/{id}/reject.
-func (h *Handler) RejectCall(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) RejectCall(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	return h.Run(ctx, q, s, &account.RejectCall{ID: q.Arg("id")})
 }

@@ -16,18 +16,18 @@ import (
 
 func (h *Handler) chatRoutes() []call.Action {
 	return []call.Action{
-		{Name: "chats", Route: "GET /chats", Scope: keys.Read, Query: "limit cursor", Is: call.Large, Any: h.Chats},
-		{Name: "chats", Route: "GET /chats/{chat}/messages", Scope: keys.Read, Query: "limit cursor", Is: call.Large, Any: h.Messages},
-		{Name: "read", Route: "POST /chats/{chat}/read", Scope: keys.Send, Number: 26, Is: call.Body, Owner: h.MarkRead},
-		{Name: "typing", Route: "POST /chats/{chat}/typing", Scope: keys.Send, Number: 27, Is: call.Body, Owner: h.ShowTyping},
+		{Name: "chats", Route: "GET /chats", Scope: keys.Read, Query: "limit cursor", Flags: call.Expensive, Local: h.Chats},
+		{Name: "chats", Route: "GET /chats/{chat}/messages", Scope: keys.Read, Query: "limit cursor", Flags: call.Expensive, Local: h.Messages},
+		{Name: "read", Route: "POST /chats/{chat}/read", Scope: keys.Send, Number: 26, Flags: call.HasBody, Owner: h.MarkRead},
+		{Name: "typing", Route: "POST /chats/{chat}/typing", Scope: keys.Send, Number: 27, Flags: call.HasBody, Owner: h.ShowTyping},
 	}
 }
 
 // Chats handles GET /chats, which lists the chats found in the account's event log.
-func (h *Handler) Chats(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) Chats(ctx context.Context, q *call.Request) call.Response {
 	store := h.Stores().Settings
 	if store == nil {
-		return rest.RefuseError(h.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.Log, q, rest.ErrStarting)
 	}
 	return h.readChats(ctx, q, func(r chats.Reader, limit int) (any, error) {
 		list, next, err := r.Chats(ctx, q.Cliente, q.Arg("cursor"), limit)
@@ -48,10 +48,10 @@ func (h *Handler) Chats(ctx context.Context, q *call.Call) call.Answer {
 }
 
 // Messages handles GET /chats/{chat}/messages.
-func (h *Handler) Messages(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) Messages(ctx context.Context, q *call.Request) call.Response {
 	names, err := h.Chat(q.Arg("chat"))
 	if err != nil {
-		return q.Refuse(codes.InvalidRecipient, err.Error())
+		return q.Reject(codes.InvalidRecipient, err.Error())
 	}
 	return h.readChats(ctx, q, func(r chats.Reader, limit int) (any, error) {
 		list, next, err := r.Messages(ctx, q.Cliente, names, q.Arg("cursor"), limit)
@@ -63,28 +63,28 @@ func (h *Handler) Messages(ctx context.Context, q *call.Call) call.Answer {
 }
 
 // readChats responds with the page that read returns, or with 404 if the account doesn't exist.
-func (h *Handler) readChats(ctx context.Context, q *call.Call, read func(r chats.Reader, limit int) (any, error)) call.Answer {
+func (h *Handler) readChats(ctx context.Context, q *call.Request, read func(r chats.Reader, limit int) (any, error)) call.Response {
 	log := h.ChatLog()
 	if log == nil {
-		return rest.RefuseError(h.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.Log, q, rest.ErrStarting)
 	}
 	limit, _, err := rest.Page(q, false)
 	if err != nil {
-		return rest.RefuseError(h.Log, q, err)
+		return rest.RejectError(h.Log, q, err)
 	}
-	known, err := h.Known(ctx, q.Cliente)
+	known, err := h.Exists(ctx, q.Cliente)
 	if err != nil {
-		return rest.RefuseError(h.Log, q, err)
+		return rest.RejectError(h.Log, q, err)
 	}
 	if !known {
-		return q.Refuse(codes.SessionNotFound)
+		return q.Reject(codes.SessionNotFound)
 	}
 	body, err := read(chats.Reader{Log: log}, limit)
 	if errors.Is(err, chats.ErrCursor) {
 		err = rest.InvalidError("cursor must be the next_cursor of an answer")
 	}
 	if err != nil {
-		return rest.RefuseError(h.Log, q, err)
+		return rest.RejectError(h.Log, q, err)
 	}
 	return call.JSON(http.StatusOK, body)
 }
@@ -93,7 +93,7 @@ func (h *Handler) readChats(ctx context.Context, q *call.Call, read func(r chats
 const maxRead = 256
 
 // MarkRead handles POST /chats/{chat}/read.
-func (h *Handler) MarkRead(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) MarkRead(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	r := ReadFields(q, "message_ids", "sender")
 	mark := account.MarkRead{Chat: q.Arg("chat"), Sender: r.digits("sender"), IDs: r.Texts("message_ids", maxRead)}
 	for _, id := range mark.IDs {
@@ -108,11 +108,11 @@ func (h *Handler) MarkRead(ctx context.Context, q *call.Call, s account.Session)
 }
 
 // ShowTyping handles POST /chats/{chat}/typing.
-func (h *Handler) ShowTyping(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) ShowTyping(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	r := ReadFields(q, "state")
 	show := account.ShowTyping{Chat: q.Arg("chat"), State: account.Typing(r.Text("state"))}
 	switch show.State {
-	case account.IsTyping, account.IsRecording, account.HasPaused:
+	case account.TypingText, account.TypingRecording, account.TypingPaused:
 	default:
 		r.Fail("state must be typing, recording or paused")
 	}

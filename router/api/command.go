@@ -11,7 +11,7 @@ import (
 )
 
 // Do runs a command once the session is READY. If ok is false, the caller must return the response a.
-func (h *Handler) Do(ctx context.Context, q *call.Call, s account.Session, c account.Command) (a call.Answer, ok bool) {
+func (h *Handler) Do(ctx context.Context, q *call.Request, s account.Session, c account.Command) (a call.Response, ok bool) {
 	for {
 		if a, ok := h.AwaitReady(ctx, q, s); !ok {
 			return a, false
@@ -26,32 +26,32 @@ func (h *Handler) Do(ctx context.Context, q *call.Call, s account.Session, c acc
 }
 
 // rejectCommand maps a command's error to a response.
-func rejectCommand(q *call.Call, err error) call.Answer {
-	var spent *account.SpentError
+func rejectCommand(q *call.Request, err error) call.Response {
+	var spent *account.DailyLimitError
 	switch {
 	case errors.As(err, &spent):
-		return q.RefuseFor(spent.Left, codes.RateLimited,
+		return q.RejectFor(spent.Remaining, codes.RateLimited,
 			"This account has checked as many new numbers as is safe in a day - retry after the time given, or send without a check")
 	case errors.Is(err, account.ErrInvalidCountry):
-		return q.Refuse(codes.InvalidRequest, err.Error())
-	case errors.Is(err, account.ErrNoAnswer):
-		return q.Refuse(codes.WhatsAppAway)
+		return q.Reject(codes.InvalidRequest, err.Error())
+	case errors.Is(err, account.ErrNoResponse):
+		return q.Reject(codes.WhatsAppAway)
 	case errors.Is(err, ownership.ErrUnknownOutcome):
-		return q.Refuse(codes.OutcomeUnknown, "WhatsApp did not answer in time, so this may have been done - repeat it")
+		return q.Reject(codes.OutcomeUnknown, "WhatsApp did not answer in time, so this may have been done - repeat it")
 	}
 	return rejectSend(q, err)
 }
 
 // runIfValid is like Run, but first rejects the request if r has a problem.
-func (h *Handler) runIfValid(ctx context.Context, q *call.Call, s account.Session, r *Fields, c account.Command) call.Answer {
+func (h *Handler) runIfValid(ctx context.Context, q *call.Request, s account.Session, r *Fields, c account.Command) call.Response {
 	if r.Problem != "" {
-		return q.Refuse(codes.InvalidRequest, r.Problem)
+		return q.Reject(codes.InvalidRequest, r.Problem)
 	}
 	return h.Run(ctx, q, s, c)
 }
 
 // Run executes a command that has no results, and responds with 204.
-func (h *Handler) Run(ctx context.Context, q *call.Call, s account.Session, c account.Command) call.Answer {
+func (h *Handler) Run(ctx context.Context, q *call.Request, s account.Session, c account.Command) call.Response {
 	if a, ok := h.Do(ctx, q, s, c); !ok {
 		return a
 	}

@@ -17,21 +17,21 @@ import (
 
 func (h *Handler) contactRoutes() []call.Action {
 	return []call.Action{
-		{Name: "people", Route: "GET /contacts", Scope: keys.Read, Query: "q limit cursor", Is: call.Large, Any: h.ListContacts},
-		{Name: "contact", Route: "GET /contacts/{number}", Scope: keys.Read, Number: 21, Is: call.Slow, Owner: h.Contact},
-		{Name: "contacts", Route: "POST /contacts/check", Scope: keys.Read, Number: 22, Is: call.Body | call.Slow, Owner: h.Contacts},
-		{Name: "person", Route: "GET /contacts/{number}/picture", Scope: keys.Read, Number: 44, Is: call.Slow, Query: "size", Owner: h.Picture},
-		{Name: "person", Route: "GET /contacts/{number}/about", Scope: keys.Read, Number: 45, Is: call.Slow, Owner: h.About},
-		{Name: "block", Route: "PUT /contacts/{number}/block", Scope: keys.Send, Number: 46, Is: call.Slow | call.Keyed, Owner: h.Block},
-		{Name: "block", Route: "DELETE /contacts/{number}/block", Scope: keys.Send, Number: 47, Is: call.Slow | call.Keyed, Owner: h.Unblock},
-		{Name: "person", Route: "GET /blocklist", Scope: keys.Read, Number: 48, Is: call.Slow, Owner: h.Blocked},
+		{Name: "people", Route: "GET /contacts", Scope: keys.Read, Query: "q limit cursor", Flags: call.Expensive, Local: h.ListContacts},
+		{Name: "contact", Route: "GET /contacts/{number}", Scope: keys.Read, Number: 21, Flags: call.Slow, Owner: h.Contact},
+		{Name: "contacts", Route: "POST /contacts/check", Scope: keys.Read, Number: 22, Flags: call.HasBody | call.Slow, Owner: h.Contacts},
+		{Name: "person", Route: "GET /contacts/{number}/picture", Scope: keys.Read, Number: 44, Flags: call.Slow, Query: "size", Owner: h.Picture},
+		{Name: "person", Route: "GET /contacts/{number}/about", Scope: keys.Read, Number: 45, Flags: call.Slow, Owner: h.About},
+		{Name: "block", Route: "PUT /contacts/{number}/block", Scope: keys.Send, Number: 46, Flags: call.Slow | call.Idempotent, Owner: h.Block},
+		{Name: "block", Route: "DELETE /contacts/{number}/block", Scope: keys.Send, Number: 47, Flags: call.Slow | call.Idempotent, Owner: h.Unblock},
+		{Name: "person", Route: "GET /blocklist", Scope: keys.Read, Number: 48, Flags: call.Slow, Owner: h.Blocked},
 		{Name: "forget", Route: "DELETE /contacts/{number}/data", Scope: keys.Control, Number: 49,
-			Is: call.Slow | call.Keyed | call.Audited | call.Known, Owner: h.ForgetPerson, Any: h.OrderKnown},
+			Flags: call.Slow | call.Idempotent | call.Audited | call.MustExist, Owner: h.ForgetPerson, Local: h.ForwardIfExists},
 	}
 }
 
 // MaxContacts limits the numbers that one request may check.
-const MostContacts = 50
+const MaxContacts = 50
 
 // contactBody is the result of looking up a number on WhatsApp.
 type contactBody struct {
@@ -56,8 +56,8 @@ func contactOf(c account.Contact) contactBody {
 }
 
 // Contact handles GET /contacts/{number}.
-func (h *Handler) Contact(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	check := account.Check{Numbers: []string{q.Arg("number")}}
+func (h *Handler) Contact(ctx context.Context, q *call.Request, s account.Session) call.Response {
+	check := account.CheckNumbers{Numbers: []string{q.Arg("number")}}
 	if a, ok := h.Do(ctx, q, s, &check); !ok {
 		return a
 	}
@@ -68,11 +68,11 @@ func (h *Handler) Contact(ctx context.Context, q *call.Call, s account.Session) 
 }
 
 // Contacts handles POST /contacts/check.
-func (h *Handler) Contacts(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) Contacts(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	r := ReadFields(q, "numbers", "default_country")
-	check := account.Check{Numbers: r.numbers(), Country: r.country()}
+	check := account.CheckNumbers{Numbers: r.numbers(), Country: r.country()}
 	if r.Problem != "" {
-		return q.Refuse(codes.InvalidRequest, r.Problem)
+		return q.Reject(codes.InvalidRequest, r.Problem)
 	}
 	if a, ok := h.Do(ctx, q, s, &check); !ok {
 		return a
@@ -81,7 +81,7 @@ func (h *Handler) Contacts(ctx context.Context, q *call.Call, s account.Session)
 	for i, c := range check.Contacts {
 		results[i] = checkedBody{Input: c.Input, contactBody: contactOf(c)}
 		if c.Err != nil {
-			results[i].Error = &errorBody{rowOf(c.Err).code.Name, account.Discreet(c.Err.Error())}
+			results[i].Error = &errorBody{rowOf(c.Err).code.Name, account.Sanitize(c.Err.Error())}
 		}
 	}
 	return call.JSON(http.StatusOK, struct {
@@ -92,8 +92,8 @@ func (h *Handler) Contacts(ctx context.Context, q *call.Call, s account.Session)
 // numbers reads the numbers to check, each a JSON string or number.
 func (r *Fields) numbers() []string {
 	var list []json.RawMessage
-	if json.Unmarshal(r.Raw["numbers"], &list) != nil || len(list) == 0 || len(list) > MostContacts {
-		r.Fail(`Body must be {"numbers":["5491100000001"]}, with 1 to %d numbers`, MostContacts)
+	if json.Unmarshal(r.Raw["numbers"], &list) != nil || len(list) == 0 || len(list) > MaxContacts {
+		r.Fail(`Body must be {"numbers":["5491100000001"]}, with 1 to %d numbers`, MaxContacts)
 		return nil
 	}
 	numbers := make([]string, len(list))
@@ -120,7 +120,7 @@ func (r *Fields) country() string {
 }
 
 // About handles GET /contacts/{number}/about.
-func (h *Handler) About(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) About(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	about := account.ReadAbout{Of: q.Arg("number")}
 	if a, ok := h.Do(ctx, q, s, &about); !ok {
 		return a
@@ -133,17 +133,17 @@ func (h *Handler) About(ctx context.Context, q *call.Call, s account.Session) ca
 }
 
 // Block handles PUT /contacts/{number}/block.
-func (h *Handler) Block(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) Block(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	return h.Run(ctx, q, s, &account.Block{Who: q.Arg("number")})
 }
 
 // Unblock handles DELETE /contacts/{number}/block.
-func (h *Handler) Unblock(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	return h.Run(ctx, q, s, &account.Block{Who: q.Arg("number"), End: true})
+func (h *Handler) Unblock(ctx context.Context, q *call.Request, s account.Session) call.Response {
+	return h.Run(ctx, q, s, &account.Block{Who: q.Arg("number"), Unblock: true})
 }
 
 // Blocked handles GET /blocklist.
-func (h *Handler) Blocked(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) Blocked(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	var blocked account.ListBlocked
 	if a, ok := h.Do(ctx, q, s, &blocked); !ok {
 		return a
@@ -158,23 +158,23 @@ func (h *Handler) Blocked(ctx context.Context, q *call.Call, s account.Session) 
 }
 
 // ForgetPerson handles DELETE /contacts/{number}/data. The session need not be connected.
-func (h *Handler) ForgetPerson(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) ForgetPerson(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	switch err := s.Do(ctx, &account.ForgetPerson{Who: q.Arg("number")}); {
 	case err == nil:
 		return call.NoContent
 	case errors.Is(err, ownership.ErrUnknownOutcome):
-		return q.Refuse(codes.OutcomeUnknown, "There is much to delete, and it goes on - repeat this until it answers 204")
+		return q.Reject(codes.OutcomeUnknown, "There is much to delete, and it goes on - repeat this until it answers 204")
 	case errors.Is(err, account.ErrStoreUnavailable):
-		return q.Refuse(codes.StoreUnavailable)
+		return q.Reject(codes.StoreUnavailable)
 	default:
-		return RefuseError(q, err)
+		return RejectError(q, err)
 	}
 }
 
 // Picture handles GET /contacts/{number}/picture.
-func (h *Handler) Picture(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) Picture(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	if IsGroupJID(q.Arg("number")) {
-		return q.Refuse(codes.InvalidRecipient, "This is a group: its picture is at /groups/{id}/picture")
+		return q.Reject(codes.InvalidRecipient, "This is a group: its picture is at /groups/{id}/picture")
 	}
 	return h.ProfilePicture(ctx, q, s, q.Arg("number"))
 }

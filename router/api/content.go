@@ -54,7 +54,7 @@ func isEmpty(raw json.RawMessage) bool {
 }
 
 // parseContent parses everything beyond a plain text into m. A response with a nonzero status rejects the request.
-func parseContent(q *call.Call, in map[string]json.RawMessage, m *account.Message) (rejected call.Answer) {
+func parseContent(q *call.Request, in map[string]json.RawMessage, m *account.Message) (rejected call.Response) {
 	r := Fields{Raw: in}
 	kind := "text"
 	if !isTextType(in["type"]) {
@@ -65,7 +65,7 @@ func parseContent(q *call.Call, in map[string]json.RawMessage, m *account.Messag
 	switch {
 	case r.Problem != "":
 	case slices.Contains(unsupportedTypes, kind):
-		return q.Refuse(codes.NotDelivered)
+		return q.Reject(codes.NotDelivered)
 	case kind == "text" && q.File != nil:
 		r.Problem = "type is missing: image, video, document, sticker, audio or voice, for a file"
 	case !ok:
@@ -78,7 +78,7 @@ func parseContent(q *call.Call, in map[string]json.RawMessage, m *account.Messag
 		r.shared(m)
 	}
 	if m.ReplyTo != nil {
-		m.ReplyTo.OwnOnly = !q.MayRead()
+		m.ReplyTo.OwnOnly = !q.CanRead()
 	}
 	if r.Problem == "" {
 		switch kind {
@@ -97,11 +97,11 @@ func parseContent(q *call.Call, in map[string]json.RawMessage, m *account.Messag
 		r.Fail("choices need a text or a file that offers them")
 	}
 	if r.Problem != "" {
-		return q.Refuse(codes.InvalidRequest, r.Problem)
+		return q.Reject(codes.InvalidRequest, r.Problem)
 	}
 	if m.File != nil && m.File.MediaID != "" {
 		if id, ok := cloudapi.ParseMediaID(m.File.MediaID); !ok || id.Cliente != q.Cliente {
-			return q.Refuse(codes.MediaUnknown)
+			return q.Reject(codes.MediaUnknown)
 		}
 	}
 	return rejected
@@ -150,7 +150,7 @@ func (r *Fields) reference(name string) *account.Reference {
 }
 
 // File reads a message's file, either from the JSON or from the request's attachment.
-func (r *Fields) File(q *call.Call, m *account.Message, kind string) {
+func (r *Fields) File(q *call.Request, m *account.Message, kind string) {
 	const want = `{"url"}, {"message_id"}, {"media_id"} or {"data"}, with the file as base64, or the part of a form`
 	m.Text = r.Text("caption")
 	f := Fields{Raw: Field[map[string]json.RawMessage](r, "file", want)}
@@ -200,7 +200,7 @@ func (r *Fields) File(q *call.Call, m *account.Message, kind string) {
 	} else if sources != 1 {
 		f.Fail("want either url, data, message_id or media_id")
 	}
-	file.Type, file.OwnOnly = kind, !q.MayRead() && (file.Of != nil || file.MediaID != "")
+	file.Type, file.OwnOnly = kind, !q.CanRead() && (file.Of != nil || file.MediaID != "")
 	file.Mimetype = cmp.Or(f.Text("mimetype"), r.Text("mimetype"), file.Mimetype)
 	file.Filename = cmp.Or(f.Text("filename"), r.Text("filename"), file.Filename)
 	if f.Problem != "" {

@@ -29,11 +29,11 @@ func TestParseContent(t *testing.T) {
 		`"message":"a","typing_ms":500,"expires_in_seconds":86400`: {Text: "a", Typing: 500 * time.Millisecond, Expires: &day},
 		`"message":"a","type":"text"`:                              {Text: "a"},
 		`"message":"a","callback_data":"order-7","choices":{"kind":"list","options":[{"id":1,"title":"Hoy","description":"tarde"}]}`: {
-			Text: "a", Remarks: account.Remarks{CallbackData: "order-7", Choices: &account.Choices{Kind: "list", Options: []account.Option{
+			Text: "a", Annotations: account.Annotations{CallbackData: "order-7", Choices: &account.Choices{Kind: "list", Options: []account.Option{
 				{ID: "1", Title: "Hoy", Description: "tarde"}}}}},
 		`"message":"a","callback_data":null,"choices":null`: {Text: "a"},
 	} {
-		want.To, want.Named = "1234567", true
+		want.To, want.IncludeChat = "1234567", true
 		if got, rejected := parseMessage(`{"to":"1234567",` + body + `}`); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s\n got %+v %v\nwant %+v", body, got, rejected, want)
 		}

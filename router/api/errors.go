@@ -46,7 +46,7 @@ var errorTable = []errorRow{
 	{err: account.ErrDeleteClosed, code: codes.DeleteClosed},
 	{err: account.ErrMessageDeleted, code: codes.MessageDeleted},
 	{err: account.ErrNotAdmin, code: codes.NotAdmin},
-	{account.ErrReachedNobody, codes.SendFailed, "Message reached no device of the recipient"},
+	{account.ErrNoRecipientDevice, codes.SendFailed, "Message reached no device of the recipient"},
 	{err: account.ErrNotOnWhatsApp, code: codes.NotOnWhatsApp},
 	{account.ErrLIDUnknown, codes.NotOnWhatsApp, "WhatsApp knows nobody by this LID"},
 	{err: account.ErrGroupUnknown, code: codes.GroupUnknown},
@@ -58,7 +58,7 @@ var errorTable = []errorRow{
 	{err: account.ErrNoCall, code: codes.CallUnknown},
 	{account.ErrNotInGroup, codes.RecipientRefused, "This account is not in the group"},
 	{account.ErrAdminsOnly, codes.RecipientRefused, "Only admins may write to this group"},
-	{account.ErrNoAnswer, codes.WhatsAppAway, "WhatsApp did not answer, message not sent - retry"},
+	{account.ErrNoResponse, codes.WhatsAppAway, "WhatsApp did not answer, message not sent - retry"},
 	{err: account.ErrKeyReused, code: codes.KeyReused},
 	{err: account.ErrStoreFailed, code: codes.StoreFailed},
 	{account.ErrStoreUnavailable, codes.StoreUnavailable, "Credential store unavailable, message not sent - retry"},
@@ -72,7 +72,7 @@ func rowOf(err error) errorRow {
 }
 
 // RejectError returns the response that errorTable specifies for err.
-func RefuseError(q *call.Call, err error) call.Answer {
+func RejectError(q *call.Request, err error) call.Response {
 	r := rowOf(err)
 	fetch, isFetch := errors.AsType[*account.FetchError](err)
 	switch {
@@ -81,16 +81,16 @@ func RefuseError(q *call.Call, err error) call.Answer {
 	case r.code == codes.MediaFetchFailed && isFetch:
 		return rejectFetch(q, fetch)
 	case r.message != "":
-		return q.Refuse(r.code, r.message)
+		return q.Reject(r.code, r.message)
 	case r.code.Text != "":
-		return q.Refuse(r.code)
+		return q.Reject(r.code)
 	}
-	return q.Refuse(r.code, err.Error())
+	return q.Reject(r.code, err.Error())
 }
 
 // rejectSend maps the error of a send, or of a lookup that preceded it, to a response.
-func rejectSend(q *call.Call, err error) call.Answer {
-	var refusal *account.Refusal
+func rejectSend(q *call.Request, err error) call.Response {
+	var refusal *account.RejectedError
 	var paced *account.PacedError
 	var throttled *account.ThrottledError
 	switch {
@@ -98,25 +98,25 @@ func rejectSend(q *call.Call, err error) call.Answer {
 		return rejectWhatsAppError(q, refusal)
 	case errors.As(err, &throttled):
 		a := call.JSON(codes.WhatsAppLimited.Status, whatsAppErrorBody{
-			FullFailure: q.Failure(codes.WhatsAppLimited,
+			FullErrorBody: q.ErrorBody(codes.WhatsAppLimited,
 				"WhatsApp does not say for now who has which number, and nothing was sent - retry after the time given"),
 			WhatsAppCode: codeRateLimited,
 		})
-		a.RetryAfter = call.Seconds(throttled.Left)
+		a.RetryAfter = call.Seconds(throttled.Remaining)
 		return a
 	case errors.Is(err, account.ErrReceivedFile):
-		return q.RefuseReceivedFile()
+		return q.RejectReceivedFile()
 	case errors.As(err, &paced):
-		return q.RefuseFor(paced.Left, codes.RateLimited,
+		return q.RejectFor(paced.Remaining, codes.RateLimited,
 			"This account sends its messages slowly, as it is set to: this one was not sent - retry, or send Prefer: wait=SECONDS")
 	}
-	return RefuseError(q, err)
+	return RejectError(q, err)
 }
 
 // whatsAppErrorBody is the response to a request that WhatsApp rejected. A permanent rejection is never a 5xx, because
 // job queues retry those.
 type whatsAppErrorBody struct {
-	call.FullFailure
+	call.FullErrorBody
 	WhatsAppCode int     `json:"whatsapp_code"`
 	Until        *string `json:"until,omitempty"`
 }
@@ -130,14 +130,14 @@ const (
 // rateLimitPause is the Retry-After, in seconds, for a WhatsApp rate limit that specifies no backoff.
 const rateLimitPause = 60
 
-func rejectWhatsAppError(q *call.Call, r *account.Refusal) call.Answer {
+func rejectWhatsAppError(q *call.Request, r *account.RejectedError) call.Response {
 	code, message, wait := codes.SendRefused, r.Error(), 0
 	var until *string
 	switch {
 	case !r.Until.IsZero():
 		code, message, until = codes.ReachoutLocked, codes.ReachoutLocked.Text, rest.TimeOrNull(r.Until)
 		wait = max(1, int(time.Until(r.Until).Seconds()))
-	case r.Code == account.RefusedReachout:
+	case r.Code == account.RejectedReachout:
 		code = codes.RecipientRefused
 		message = "WhatsApp does not let this account write to this recipient (463) - the recipient has to write first"
 	case r.Code == codeRateLimited, r.Code == codeCalmDown:
@@ -147,40 +147,40 @@ func rejectWhatsAppError(q *call.Call, r *account.Refusal) call.Answer {
 			wait, message = call.Seconds(r.Backoff), "WhatsApp limits the rate of this account - retry after the time given"
 		}
 	}
-	a := call.JSON(code.Status, whatsAppErrorBody{FullFailure: q.Failure(code, message), WhatsAppCode: r.Code, Until: until})
+	a := call.JSON(code.Status, whatsAppErrorBody{FullErrorBody: q.ErrorBody(code, message), WhatsAppCode: r.Code, Until: until})
 	a.RetryAfter = wait
 	return a
 }
 
 // rejectNotReady explains why a request that needs a READY session can't run.
-func rejectNotReady(q *call.Call, snap account.Snapshot) call.Answer {
+func rejectNotReady(q *call.Request, snap account.Snapshot) call.Response {
 	if snap.Stopped {
-		return q.Refuse(codes.SessionStopped)
+		return q.Reject(codes.SessionStopped)
 	}
-	if snap.State.Passing() {
+	if snap.State.IsTransitional() {
 		switch snap.LastError.Code {
 		case codes.ProxyFailed.Name:
-			return q.Refuse(codes.WhatsAppAway,
+			return q.Reject(codes.WhatsAppAway,
 				"This account's own proxy does not lead to WhatsApp, message not sent - see GET /session/settings: "+snap.LastError.Message)
 		case codes.ConnectFailed.Name:
-			return q.Refuse(codes.WhatsAppAway, "The session's node cannot reach WhatsApp, message not sent - "+
+			return q.Reject(codes.WhatsAppAway, "The session's node cannot reach WhatsApp, message not sent - "+
 				"retry, and check its network, DNS and firewall: "+snap.LastError.Message)
 		case codes.StoreUnavailable.Name:
-			return RefuseError(q, account.ErrStoreUnavailable)
+			return RejectError(q, account.ErrStoreUnavailable)
 		case codes.StoreFailed.Name:
-			return RefuseError(q, account.ErrStoreFailed)
+			return RejectError(q, account.ErrStoreFailed)
 		}
 	}
-	return q.Refuse(codes.SessionNotReady, "WhatsApp session not ready. Current state: "+string(snap.State))
+	return q.Reject(codes.SessionNotReady, "WhatsApp session not ready. Current state: "+string(snap.State))
 }
 
 // rejectFetch rejects a request whose file could not be downloaded. Only a temporary failure is retryable and has
 // Retry-After.
-func rejectFetch(q *call.Call, err *account.FetchError) call.Answer {
+func rejectFetch(q *call.Request, err *account.FetchError) call.Response {
 	if !err.Permanent {
-		return q.Refuse(codes.MediaFetchFailed, err.Error())
+		return q.Reject(codes.MediaFetchFailed, err.Error())
 	}
-	body := q.Failure(codes.MediaFetchFailed, err.Error())
+	body := q.ErrorBody(codes.MediaFetchFailed, err.Error())
 	body.Retryable = false
 	return call.JSON(codes.MediaFetchFailed.Status, body)
 }

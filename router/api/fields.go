@@ -17,7 +17,7 @@ type Fields struct {
 }
 
 // ReadFields parses a request body that must be a JSON object with only the given fields.
-func ReadFields(q *call.Call, fields ...string) Fields {
+func ReadFields(q *call.Request, fields ...string) Fields {
 	in, err := jsonbody.Object(q.Body)
 	if err != nil {
 		return Fields{Problem: q.DescribeBodyError(err)}

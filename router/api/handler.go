@@ -30,11 +30,11 @@ import (
 // Handler serves the routes of tenants. Functions that return a dependency return nil while the node is starting.
 type Handler struct {
 	Node             string
-	MaxReconnections int           // reported as max_reconnection_attempts
-	ReadyWait        time.Duration // how long a command waits for the session to become READY
-	QRWait           time.Duration // how long POST .../qr waits for the first code
-	StoreTimeout     time.Duration // limit for checking whether an account exists
-	Gate             netguard.Gate // addresses that a tenant's proxy may have
+	MaxReconnections int            // reported as max_reconnection_attempts
+	ReadyWait        time.Duration  // how long a command waits for the session to become READY
+	QRWait           time.Duration  // how long POST .../qr waits for the first code
+	StoreTimeout     time.Duration  // limit for checking whether an account exists
+	Gate             netguard.Guard // addresses that a tenant's proxy may have
 	Log              *slog.Logger
 
 	Sessions func() Sessions
@@ -42,17 +42,17 @@ type Handler struct {
 	Sends    func() Sends
 	ChatLog  func() chats.Log
 
-	// Known reports whether an account exists, and IsOwned whether it has an owner.
-	Known   func(ctx context.Context, c ownership.Cliente) (bool, error)
+	// Exists reports whether an account exists, and IsOwned whether it has an owner.
+	Exists  func(ctx context.Context, c ownership.Cliente) (bool, error)
 	IsOwned func(c ownership.Cliente) bool
 	// Person returns the JID for a phone number or JID in a request, or account.ErrInvalidRecipient.
 	Person func(text string) (jid string, err error)
 	// Chat is like Person, but accepts groups and returns all JIDs that the text may mean, the likeliest first.
 	Chat func(text string) (jids []string, err error)
 	// Forward sends a request to the account's owner and returns the response.
-	Ask func(q *call.Call) call.Answer
+	Forward func(q *call.Request) call.Response
 	// ActionByNumber returns the action with the given wire number.
-	Numbered func(n uint8) *call.Action
+	ActionByNumber func(n uint8) *call.Action
 
 	qrCache qrCache
 }
@@ -73,32 +73,32 @@ func (h *Handler) Routes() []call.Action {
 }
 
 // readStores responds with the result of read, or with 404 if the account doesn't exist.
-func (h *Handler) readStores(ctx context.Context, q *call.Call, read func(Stores) (any, error)) call.Answer {
+func (h *Handler) readStores(ctx context.Context, q *call.Request, read func(Stores) (any, error)) call.Response {
 	stores := h.Stores()
 	if stores.Contacts == nil {
-		return rest.RefuseError(h.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.Log, q, rest.ErrStarting)
 	}
-	known, err := h.Known(ctx, q.Cliente)
+	known, err := h.Exists(ctx, q.Cliente)
 	if err != nil {
-		return rest.RefuseError(h.Log, q, err)
+		return rest.RejectError(h.Log, q, err)
 	}
 	if !known {
-		return q.Refuse(codes.SessionNotFound)
+		return q.Reject(codes.SessionNotFound)
 	}
 	body, err := read(stores)
 	if err != nil {
-		return rest.RefuseError(h.Log, q, err)
+		return rest.RejectError(h.Log, q, err)
 	}
 	return call.JSON(http.StatusOK, body)
 }
 
 // Owner handles a request with the account's session.
-type Owner = func(ctx context.Context, q *call.Call, s account.Session) call.Answer
+type Owner = func(ctx context.Context, q *call.Request, s account.Session) call.Response
 
 // Show returns a handler that renders the session's snapshot with show. The snapshot is passed by value, because a
 // pointer would move it to the heap on every request.
-func Show(show func(q *call.Call, snap account.Snapshot) call.Answer) Owner {
-	return func(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func Show(show func(q *call.Request, snap account.Snapshot) call.Response) Owner {
+	return func(ctx context.Context, q *call.Request, s account.Session) call.Response {
 		snap := s.Snapshot()
 		if useOf(&snap) != useShow {
 			var reason string
@@ -116,15 +116,15 @@ func Show(show func(q *call.Call, snap account.Snapshot) call.Answer) Owner {
 // recordQRFetch counts that a QR code was shown. A new account is listed only after the second time, because its ID may
 // be a typo.
 func recordQRFetch(ctx context.Context, s account.Session, snap *account.Snapshot) {
-	if snap.State == account.QRRequired && snap.QR != "" && snap.Fetches < account.FewFetches {
+	if snap.State == account.QRRequired && snap.QR != "" && snap.Fetches < account.ConfirmingFetches {
 		_ = s.Do(ctx, &account.CodeFetched{}) // cannot fail
 	}
 }
 
 // ShowQR is like Show for routes that return a QR code. It starts pairing if necessary, and waits briefly for the first
 // code.
-func ShowQR(show func(q *call.Call, snap account.Snapshot) call.Answer) Owner {
-	return func(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func ShowQR(show func(q *call.Request, snap account.Snapshot) call.Response) Owner {
+	return func(ctx context.Context, q *call.Request, s account.Session) call.Response {
 		renewQR(ctx, s)
 		snap, notStarted := readable(ctx, s)
 		if notStarted != "" {
@@ -153,7 +153,7 @@ func reasonOf(snap *account.Snapshot) string {
 	if cause.Code == "" {
 		return ""
 	}
-	return printable(cause.Code + ": " + account.Discreet(cause.Message))
+	return printable(cause.Code + ": " + account.Sanitize(cause.Message))
 }
 
 // printable makes text safe for a header: printable ASCII, at most 300 bytes.

@@ -18,11 +18,11 @@ import (
 func (h *Handler) hubRoutes() []call.Action {
 	return []call.Action{
 		{Name: "hub-session", Route: "GET /api/session-manager/sessions/{name}", Scope: keys.Read, Account: call.ByHubName, Number: 4,
-			Is: call.Contract | call.Brief, Owner: Show(h.HubSession), Any: h.OrderKnown},
+			Flags: call.Contract | call.Quick, Owner: Show(h.HubSession), Local: h.ForwardIfExists},
 		{Name: "hub-qr", Route: "POST /api/session-manager/sessions/{name}/qr", Scope: keys.Control, Account: call.ByHubName, Number: 5,
-			Is: call.Contract, Owner: h.HubQR},
+			Flags: call.Contract, Owner: h.HubQR},
 		{Name: "front-status", Route: "GET /api/whatsapp/{cliente}/status", Scope: keys.Read, Account: call.ByPath, Number: 6,
-			Is: call.Contract | call.Brief, Owner: Show(h.FrontStatus)},
+			Flags: call.Contract | call.Quick, Owner: Show(h.FrontStatus)},
 	}
 }
 
@@ -72,22 +72,22 @@ func hubQRStatus(snap *account.Snapshot) string {
 }
 
 // HubSession handles GET /api/session-manager/sessions/sender_N.
-func (h *Handler) HubSession(q *call.Call, snap account.Snapshot) call.Answer {
+func (h *Handler) HubSession(q *call.Request, snap account.Snapshot) call.Response {
 	cause := notReadyReason(&snap)
 	return call.JSON(http.StatusOK, hubBody{
 		InstanceID: "sender_" + q.Cliente.String(), PhoneNumber: rest.OrNull(snap.Phone),
 		Status: hubStatus(snap.State), QRStatus: hubQRStatus(&snap),
 		QRString: h.qrImage(&snap), QRGeneratedAt: rfc3339OrNull(snap.QRGenerated), QRExpiresAt: rfc3339OrNull(snap.QRExpires),
 		ConnectedAt: rfc3339OrNull(snap.ConnectedAt), DisconnectedAt: rfc3339OrNull(snap.DisconnectedAt),
-		LastErrorCode: rest.OrNull(cause.Code), LastErrorText: rest.OrNull(account.Discreet(cause.Message)),
+		LastErrorCode: rest.OrNull(cause.Code), LastErrorText: rest.OrNull(account.Sanitize(cause.Message)),
 	})
 }
 
 // HubQR responds with the current QR code, waiting up to QRWait for one.
-func (h *Handler) HubQR(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) HubQR(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	// the loop reports ErrAlreadyPaired from the state
 	if err := s.Do(ctx, &account.RenewQR{}); err != nil && !errors.Is(err, account.ErrAlreadyPaired) {
-		return q.Refuse(codes.QRFailed, err.Error())
+		return q.Reject(codes.QRFailed, err.Error())
 	}
 	timer := time.NewTimer(h.QRWait)
 	defer timer.Stop()
@@ -107,9 +107,9 @@ func (h *Handler) HubQR(ctx context.Context, q *call.Call, s account.Session) ca
 		case errors.Is(err, account.ErrStopped):
 			return rejectNotReady(q, snap)
 		case errors.Is(err, account.ErrAlreadyPaired):
-			return q.Refuse(codes.AlreadyConnected)
+			return q.Reject(codes.AlreadyConnected)
 		case err != nil:
-			return q.Refuse(codes.QRFailed, err.Error())
+			return q.Reject(codes.QRFailed, err.Error())
 		case picture != nil:
 			recordQRFetch(ctx, s, &snap)
 			return call.JSON(http.StatusOK, struct {
@@ -122,7 +122,7 @@ func (h *Handler) HubQR(ctx context.Context, q *call.Call, s account.Session) ca
 			if lastErr == nil {
 				lastErr = errors.New("WhatsApp has not sent a QR code yet - try again")
 			}
-			return q.Refuse(codes.QRFailed, lastErr.Error())
+			return q.Reject(codes.QRFailed, lastErr.Error())
 		}
 		select {
 		case <-changed:
@@ -175,7 +175,7 @@ type frontBody struct {
 }
 
 // FrontStatus handles GET /api/whatsapp/N/status.
-func (h *Handler) FrontStatus(q *call.Call, snap account.Snapshot) call.Answer {
+func (h *Handler) FrontStatus(q *call.Request, snap account.Snapshot) call.Response {
 	t := stateInfoOf(&snap)
 	return call.JSON(http.StatusOK, frontBody{
 		OK: true, Cliente: q.Cliente, State: snap.State, Connected: t.connected,

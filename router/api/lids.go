@@ -16,17 +16,17 @@ import (
 
 func (h *Handler) lidRoutes() []call.Action {
 	return []call.Action{
-		{Name: "people", Route: "GET /lids", Scope: keys.Read, Query: "phone limit cursor", Any: h.LIDs},
-		{Name: "people", Route: "GET /lids/{lid}", Scope: keys.Read, Any: h.LID},
+		{Name: "people", Route: "GET /lids", Scope: keys.Read, Query: "phone limit cursor", Local: h.LIDs},
+		{Name: "people", Route: "GET /lids/{lid}", Scope: keys.Read, Local: h.LID},
 	}
 }
 
 // LIDStore holds an account's mapping between phone numbers and LIDs.
 type LIDStore interface {
 	// Pair returns the first person with one of these JIDs, if the account knows both addresses.
-	Pair(ctx context.Context, c ownership.Cliente, names []string) (p account.Someone, ok bool, err error)
+	Pair(ctx context.Context, c ownership.Cliente, names []string) (p account.PersonID, ok bool, err error)
 	// Pairs returns a page of mappings. from is "" for the first page, and otherwise the previous page's next.
-	Pairs(ctx context.Context, c ownership.Cliente, from string, limit int) (list []account.Someone, next string, err error)
+	Pairs(ctx context.Context, c ownership.Cliente, from string, limit int) (list []account.PersonID, next string, err error)
 }
 
 // pairBody is the JSON form of a mapping.
@@ -35,27 +35,27 @@ type pairBody struct {
 	Phone *string `json:"phone"`
 }
 
-func pairOf(p account.Someone) pairBody { return pairBody{rest.OrNull(p.LID), rest.OrNull(p.Phone)} }
+func pairOf(p account.PersonID) pairBody { return pairBody{rest.OrNull(p.LID), rest.OrNull(p.Phone)} }
 
 // isPairCursor matches the cursors of LIDStore.Pairs.
 var isPairCursor = regexp.MustCompile(`^([lp][0-9]{1,20})?$`)
 
 // LIDs handles GET /lids. With the phone parameter, it returns a single mapping.
-func (h *Handler) LIDs(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) LIDs(ctx context.Context, q *call.Request) call.Response {
 	if slices.ContainsFunc(q.Args, func(a call.Arg) bool { return a.Name == "phone" }) {
 		names, err := h.Chat(q.Arg("phone"))
 		if err != nil || !strings.HasSuffix(names[0], "@s.whatsapp.net") {
-			return q.Refuse(codes.InvalidRecipient, "phone must be a number with its country code")
+			return q.Reject(codes.InvalidRecipient, "phone must be a number with its country code")
 		}
 		phone, _, _ := strings.Cut(names[0], "@")
-		return h.pair(ctx, q, names, account.Someone{Phone: phone})
+		return h.pair(ctx, q, names, account.PersonID{Phone: phone})
 	}
 	limit, _, err := rest.Page(q, false)
 	if err != nil {
-		return rest.RefuseError(h.Log, q, err)
+		return rest.RejectError(h.Log, q, err)
 	}
 	if !isPairCursor.MatchString(q.Arg("cursor")) {
-		return rest.RefuseError(h.Log, q, rest.InvalidError("cursor must be the next_cursor of an answer"))
+		return rest.RejectError(h.Log, q, rest.InvalidError("cursor must be the next_cursor of an answer"))
 	}
 	return h.readStores(ctx, q, func(stores Stores) (any, error) {
 		list, next, err := stores.LIDs.Pairs(ctx, q.Cliente, q.Arg("cursor"), limit)
@@ -71,20 +71,20 @@ func (h *Handler) LIDs(ctx context.Context, q *call.Call) call.Answer {
 }
 
 // LID handles GET /lids/{lid}.
-func (h *Handler) LID(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) LID(ctx context.Context, q *call.Request) call.Response {
 	lid := q.Arg("lid")
 	if !strings.Contains(lid, "@") {
 		lid += "@lid"
 	}
 	names, err := h.Chat(lid) // Chat ignores the case of the server part
 	if err != nil || !strings.HasSuffix(names[0], "@lid") {
-		return q.Refuse(codes.InvalidRecipient, "The path must end with a LID, such as /lids/123456789012345")
+		return q.Reject(codes.InvalidRecipient, "The path must end with a LID, such as /lids/123456789012345")
 	}
-	return h.pair(ctx, q, names, account.Someone{LID: names[0]})
+	return h.pair(ctx, q, names, account.PersonID{LID: names[0]})
 }
 
 // pair responds with a person's mapping, or with fallback if the account doesn't know the other address.
-func (h *Handler) pair(ctx context.Context, q *call.Call, names []string, fallback account.Someone) call.Answer {
+func (h *Handler) pair(ctx context.Context, q *call.Request, names []string, fallback account.PersonID) call.Response {
 	return h.readStores(ctx, q, func(stores Stores) (any, error) {
 		p, ok, err := stores.LIDs.Pair(ctx, q.Cliente, names)
 		if !ok {

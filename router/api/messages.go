@@ -12,17 +12,17 @@ import (
 
 func (h *Handler) messageRoutes() []call.Action {
 	return []call.Action{
-		{Name: "reaction", Route: "POST /messages/{id}/reaction", Scope: keys.Send, Number: 23, Is: call.Slow | call.Keyed | call.Body,
+		{Name: "reaction", Route: "POST /messages/{id}/reaction", Scope: keys.Send, Number: 23, Flags: call.Slow | call.Idempotent | call.HasBody,
 			Owner: h.React},
-		{Name: "edit", Route: "PUT /messages/{id}", Scope: keys.Send, Number: 24, Is: call.Slow | call.Keyed | call.Body, Owner: h.Edit},
-		{Name: "revoke", Route: "DELETE /messages/{id}", Scope: keys.Send, Number: 25, Is: call.Slow | call.Keyed, Query: "chat sender",
+		{Name: "edit", Route: "PUT /messages/{id}", Scope: keys.Send, Number: 24, Flags: call.Slow | call.Idempotent | call.HasBody, Owner: h.Edit},
+		{Name: "revoke", Route: "DELETE /messages/{id}", Scope: keys.Send, Number: 25, Flags: call.Slow | call.Idempotent, Query: "chat sender",
 			Owner: h.Revoke},
 	}
 }
 
 // change sends a reaction, edit or revocation for the message in the path. It fills in m.Change.Of.ID.
-func (h *Handler) change(ctx context.Context, q *call.Call, s account.Session, r *Fields, m account.Message) call.Answer {
-	m.Named, m.Change.Of.ID = true, q.Arg("id")
+func (h *Handler) change(ctx context.Context, q *call.Request, s account.Session, r *Fields, m account.Message) call.Response {
+	m.IncludeChat, m.Change.Of.ID = true, q.Arg("id")
 	if m.To == "" {
 		r.Fail("chat is missing: a phone number, or the JID of the message's event")
 	}
@@ -30,13 +30,13 @@ func (h *Handler) change(ctx context.Context, q *call.Call, s account.Session, r
 		r.Fail("The path has no message's ID")
 	}
 	if r.Problem != "" {
-		return q.Refuse(codes.InvalidRequest, r.Problem)
+		return q.Reject(codes.InvalidRequest, r.Problem)
 	}
 	return h.send(ctx, q, s, m, "")
 }
 
 // React handles POST /messages/{id}/reaction.
-func (h *Handler) React(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) React(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	r := ReadFields(q, "chat", "emoji", "sender")
 	if _, ok := r.Raw["emoji"]; !ok {
 		r.Fail(`emoji is missing: "" takes a reaction back`)
@@ -47,7 +47,7 @@ func (h *Handler) React(ctx context.Context, q *call.Call, s account.Session) ca
 }
 
 // Edit handles PUT /messages/{id}.
-func (h *Handler) Edit(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) Edit(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	r := ReadFields(q, "chat", "message", "caption", "mentions")
 	m := account.Message{To: r.digits("chat"), Text: r.digits("message"), Change: &account.Change{Kind: account.Edit}}
 	if !isEmpty(r.Raw["mentions"]) { // without the field, the message keeps its mentions
@@ -63,13 +63,13 @@ func (h *Handler) Edit(ctx context.Context, q *call.Call, s account.Session) cal
 		r.Fail("message is missing: DELETE deletes the message")
 	}
 	if utf8.RuneCountInString(m.Text) > MaxText {
-		return q.Refuse(codes.TextTooLong)
+		return q.Reject(codes.TextTooLong)
 	}
 	return h.change(ctx, q, s, &r, m)
 }
 
 // Revoke handles DELETE /messages/{id}.
-func (h *Handler) Revoke(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) Revoke(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	return h.change(ctx, q, s, new(Fields), account.Message{To: q.Arg("chat"), Change: &account.Change{
 		Kind: account.Revoke, Of: account.Reference{Sender: q.Arg("sender")},
 	}})

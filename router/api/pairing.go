@@ -20,12 +20,12 @@ import (
 )
 
 func (h *Handler) pairingRoutes() []call.Action {
-	const steps = call.Body | call.Slow | call.Audited
+	const steps = call.HasBody | call.Slow | call.Audited
 	return []call.Action{
-		{Name: "pairing-code", Route: "POST /pairing-code", Scope: keys.Control, Number: 16, Is: steps, Owner: h.PairingCode},
-		{Name: "passkey", Route: "GET /passkey", Scope: keys.Control, Number: 17, Is: call.Brief, Owner: Show(Passkey)},
-		{Name: "passkey-answer", Route: "POST /passkey", Scope: keys.Control, Number: 18, Is: steps | call.Once, Owner: h.AnswerPasskey},
-		{Name: "passkey-confirm", Route: "POST /passkey/confirm", Scope: keys.Control, Number: 19, Is: steps | call.Once,
+		{Name: "pairing-code", Route: "POST /pairing-code", Scope: keys.Control, Number: 16, Flags: steps, Owner: h.PairingCode},
+		{Name: "passkey", Route: "GET /passkey", Scope: keys.Control, Number: 17, Flags: call.Quick, Owner: Show(Passkey)},
+		{Name: "passkey-answer", Route: "POST /passkey", Scope: keys.Control, Number: 18, Flags: steps | call.NoRetry, Owner: h.AnswerPasskey},
+		{Name: "passkey-confirm", Route: "POST /passkey/confirm", Scope: keys.Control, Number: 19, Flags: steps | call.NoRetry,
 			Owner: h.ConfirmPasskey},
 	}
 }
@@ -33,13 +33,13 @@ func (h *Handler) pairingRoutes() []call.Action {
 // This file serves pairing by code, and the passkey steps that WhatsApp may require.
 
 // PairingCode handles POST /pairing-code, which returns a code to enter on the phone.
-func (h *Handler) PairingCode(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) PairingCode(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	if reason := awaitKnown(ctx, s); reason != "" { // the session may just have started here, after the previous owner died
 		return call.NotStarted(reason)
 	}
 	in, err := jsonbody.Object(q.Body)
 	if err != nil { // callers expect this code for every invalid body
-		return q.Refuse(codes.InvalidPhone, err.Error())
+		return q.Reject(codes.InvalidPhone, err.Error())
 	}
 	phone, ok := digitsOrText(in["phone"])
 	if !ok {
@@ -52,7 +52,7 @@ func (h *Handler) PairingCode(ctx context.Context, q *call.Call, s account.Sessi
 	if err := s.Do(ctx, &pair); err != nil {
 		return rejectPairing(q, err)
 	}
-	s.Written(ctx) // so that GET /session shows the same on every node
+	s.WaitSaved(ctx) // so that GET /session shows the same on every node
 	a := call.JSON(http.StatusOK, struct {
 		Code    string  `json:"code"`
 		Expires *string `json:"expires_at"`
@@ -63,20 +63,20 @@ func (h *Handler) PairingCode(ctx context.Context, q *call.Call, s account.Sessi
 }
 
 // AnswerPasskey handles POST /passkey.
-func (h *Handler) AnswerPasskey(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) AnswerPasskey(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	if _, err := jsonbody.Object(q.Body); err != nil {
-		return q.Refuse(codes.InvalidRequest, err.Error())
+		return q.Reject(codes.InvalidRequest, err.Error())
 	}
-	return passkeyStep(ctx, q, s, &account.AnswerPasskey{Credential: q.Body}, false)
+	return passkeyStep(ctx, q, s, &account.SubmitPasskey{Credential: q.Body}, false)
 }
 
 // ConfirmPasskey handles POST /passkey/confirm.
-func (h *Handler) ConfirmPasskey(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) ConfirmPasskey(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	return passkeyStep(ctx, q, s, &account.ConfirmPasskey{}, true)
 }
 
 // passkeyStep runs a step, and responds with the passkey state once WhatsApp has reacted or readWait has passed.
-func passkeyStep(ctx context.Context, q *call.Call, s account.Session, step account.Command, isLast bool) call.Answer {
+func passkeyStep(ctx context.Context, q *call.Request, s account.Session, step account.Command, isLast bool) call.Response {
 	if reason := awaitKnown(ctx, s); reason != "" {
 		return call.NotStarted(reason)
 	}
@@ -133,47 +133,47 @@ func (h *Handler) awaitUnlinked(ctx context.Context, s account.Session) error {
 var errPending = errors.New(reasonPending)
 
 // rejectPairing maps the error of a pairing step to a response.
-func rejectPairing(q *call.Call, err error) call.Answer {
-	var refusal *account.Refusal
+func rejectPairing(q *call.Request, err error) call.Response {
+	var refusal *account.RejectedError
 	limited := errors.As(err, &refusal) && refusal.Code == codeRateLimited
 	var restricted *account.RestrictedError
 	switch {
 	case errors.Is(err, errPending):
 		return call.NotStarted(reasonPending)
 	case errors.Is(err, account.ErrInvalidPhone) && refusal != nil && refusal.Code == http.StatusNotFound:
-		return RefuseError(q, account.ErrNotOnWhatsApp)
+		return RejectError(q, account.ErrNotOnWhatsApp)
 	case errors.Is(err, account.ErrInvalidPhone) && refusal != nil:
-		return q.Refuse(codes.InvalidPhone,
+		return q.Reject(codes.InvalidPhone,
 			"WhatsApp makes no code for this number ("+strconv.Itoa(refusal.Code)+") - check it, with its country code")
 	case errors.Is(err, account.ErrInvalidPhone):
-		return q.Refuse(codes.InvalidPhone)
+		return q.Reject(codes.InvalidPhone)
 	case errors.Is(err, account.ErrAlreadyPaired):
-		return q.Refuse(codes.AlreadyConnected, "The session is paired already - POST /session/logout ends that")
+		return q.Reject(codes.AlreadyConnected, "The session is paired already - POST /session/logout ends that")
 	case errors.Is(err, account.ErrStopped):
-		return q.Refuse(codes.SessionStopped)
+		return q.Reject(codes.SessionStopped)
 	case errors.As(err, &restricted):
-		return q.Refuse(codes.SessionNotReady, "WhatsApp has banned or locked this account - POST /session/restart pairs it again")
-	case errors.Is(err, account.ErrPasskeyAsked):
-		return q.Refuse(codes.PasskeyRequired)
-	case errors.Is(err, account.ErrNoPasskeyAsked):
-		return q.Refuse(codes.PasskeyNotExpected)
+		return q.Reject(codes.SessionNotReady, "WhatsApp has banned or locked this account - POST /session/restart pairs it again")
+	case errors.Is(err, account.ErrPasskeyPending):
+		return q.Reject(codes.PasskeyRequired)
+	case errors.Is(err, account.ErrNoPasskeyPending):
+		return q.Reject(codes.PasskeyNotExpected)
 	case errors.Is(err, account.ErrPairingInterrupted):
-		return q.Refuse(codes.PairingExpired)
+		return q.Reject(codes.PairingExpired)
 	case errors.Is(err, account.ErrInvalidPasskey) && refusal != nil:
-		return q.Refuse(codes.PasskeyRefused,
+		return q.Reject(codes.PasskeyRefused,
 			"WhatsApp refuses this answer ("+strconv.Itoa(refusal.Code)+") - sign the request of GET /passkey with the account's own passkey")
 	case errors.Is(err, account.ErrInvalidPasskey):
-		return q.Refuse(codes.InvalidRequest, err.Error())
+		return q.Reject(codes.InvalidRequest, err.Error())
 	case limited:
 		return rejectWhatsAppError(q, refusal)
 	case rowOf(err).code == nil:
-		return RefuseError(q, err)
+		return RejectError(q, err)
 	}
-	return q.Refuse(codes.WhatsAppAway, "The pairing did not go on - retry: "+err.Error())
+	return q.Reject(codes.WhatsAppAway, "The pairing did not go on - retry: "+err.Error())
 }
 
 // Passkey handles GET /passkey, which returns the step that WhatsApp is waiting for.
-func Passkey(_ *call.Call, snap account.Snapshot) call.Answer {
+func Passkey(_ *call.Request, snap account.Snapshot) call.Response {
 	stage := "none"
 	p := account.Pairing{}
 	if snap.Pairing.WantsPasskey() {

@@ -15,10 +15,10 @@ import (
 func IsGroupJID(text string) bool { return strings.HasSuffix(text, "@g.us") }
 
 // ProfilePicture responds with the link to the picture of a person or a group.
-func (h *Handler) ProfilePicture(ctx context.Context, q *call.Call, s account.Session, of string) call.Answer {
+func (h *Handler) ProfilePicture(ctx context.Context, q *call.Request, s account.Session, of string) call.Response {
 	size := q.Arg("size")
 	if size != "" && size != "preview" && size != "full" {
-		return q.Refuse(codes.InvalidRequest, "size must be preview or full")
+		return q.Reject(codes.InvalidRequest, "size must be preview or full")
 	}
 	read := account.ReadPicture{Of: of, Full: size == "full"}
 	if a, ok := h.Do(ctx, q, s, &read); !ok {
@@ -39,7 +39,7 @@ type Person struct {
 }
 
 // PersonOf returns the JSON form of a person.
-func PersonOf(p account.Someone) Person {
+func PersonOf(p account.PersonID) Person {
 	b := Person{Phone: rest.OrNull(p.Phone), LID: rest.OrNull(p.LID), JID: p.LID}
 	if p.Phone != "" {
 		b.JID = p.Phone + "@s.whatsapp.net"

@@ -12,27 +12,27 @@ import (
 
 func (h *Handler) presenceRoutes() []call.Action {
 	return []call.Action{
-		{Name: "settings", Route: "POST /presence", Scope: keys.Control, Is: call.Body | call.Audited, Any: h.SetPresence},
-		{Name: "settings", Route: "PUT /chats/{chat}/presence", Scope: keys.Control, Is: call.Audited, Any: h.WatchPresence},
-		{Name: "settings", Route: "DELETE /chats/{chat}/presence", Scope: keys.Control, Is: call.Audited, Any: h.UnwatchPresence},
+		{Name: "settings", Route: "POST /presence", Scope: keys.Control, Flags: call.HasBody | call.Audited, Local: h.SetPresence},
+		{Name: "settings", Route: "PUT /chats/{chat}/presence", Scope: keys.Control, Flags: call.Audited, Local: h.WatchPresence},
+		{Name: "settings", Route: "DELETE /chats/{chat}/presence", Scope: keys.Control, Flags: call.Audited, Local: h.UnwatchPresence},
 	}
 }
 
 // Presence is a setting: any node stores it, and the owner applies it to the current connection and all later ones.
 
-func noContent(account.Settings) call.Answer { return call.NoContent }
+func noContent(account.Settings) call.Response { return call.NoContent }
 
 // SetPresence handles POST /presence, which shows the account online or offline.
-func (h *Handler) SetPresence(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) SetPresence(ctx context.Context, q *call.Request) call.Response {
 	var body struct {
 		State string `json:"state"`
 	}
 	unknown, err := jsonbody.DecodeKnown(q.Body, &body)
 	if err != nil {
-		return q.Refuse(codes.InvalidRequest, err.Error())
+		return q.Reject(codes.InvalidRequest, err.Error())
 	}
 	if body.State != "online" && body.State != "offline" {
-		return q.Refuse(codes.InvalidRequest, `Body must be {"state":"online"} or {"state":"offline"}`)
+		return q.Reject(codes.InvalidRequest, `Body must be {"state":"online"} or {"state":"offline"}`)
 	}
 	a := h.updateSettings(ctx, q, func(set *account.Settings) error {
 		set.Online = body.State == "online"
@@ -43,19 +43,19 @@ func (h *Handler) SetPresence(ctx context.Context, q *call.Call) call.Answer {
 }
 
 // WatchPresence handles PUT /chats/{chat}/presence, which subscribes to a person's presence.
-func (h *Handler) WatchPresence(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) WatchPresence(ctx context.Context, q *call.Request) call.Response {
 	return h.watch(ctx, q, true)
 }
 
 // UnwatchPresence handles DELETE /chats/{chat}/presence.
-func (h *Handler) UnwatchPresence(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) UnwatchPresence(ctx context.Context, q *call.Request) call.Response {
 	return h.watch(ctx, q, false)
 }
 
-func (h *Handler) watch(ctx context.Context, q *call.Call, follow bool) call.Answer {
+func (h *Handler) watch(ctx context.Context, q *call.Request, follow bool) call.Response {
 	jid, err := h.Person(q.Arg("chat"))
 	if err != nil {
-		return q.Refuse(codes.InvalidRecipient, err.Error())
+		return q.Reject(codes.InvalidRecipient, err.Error())
 	}
 	return h.updateSettings(ctx, q, func(set *account.Settings) error { return set.Watch(jid, follow) }, noContent)
 }

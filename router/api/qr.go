@@ -16,12 +16,12 @@ import (
 )
 
 func (h *Handler) qrRoutes() []call.Action {
-	code := call.Action{Name: "code", Number: 15, Is: call.Brief, Owner: ShowQR(h.Code)} // only nodes request the text of a QR code
+	code := call.Action{Name: "code", Number: 15, Flags: call.Quick, Owner: ShowQR(h.Code)} // only nodes request the text of a QR code
 	return []call.Action{
-		{Name: "qr-code", Route: "GET /qr-code", Scope: keys.Read, Number: 1, Is: call.Contract | call.Brief | call.Picture, Query: "format",
-			Owner: ShowQR(h.QRCode), Any: h.formatQR(&code, true)},
-		{Name: "qr", Route: "GET /qr", Scope: keys.Read, Number: 2, Is: call.Contract | call.Brief | call.Picture, Query: "format",
-			Owner: ShowQR(h.QR), Any: h.formatQR(&code, false)},
+		{Name: "qr-code", Route: "GET /qr-code", Scope: keys.Read, Number: 1, Flags: call.Contract | call.Quick | call.Negotiated, Query: "format",
+			Owner: ShowQR(h.QRCode), Local: h.formatQR(&code, true)},
+		{Name: "qr", Route: "GET /qr", Scope: keys.Read, Number: 2, Flags: call.Contract | call.Quick | call.Negotiated, Query: "format",
+			Owner: ShowQR(h.QR), Local: h.formatQR(&code, false)},
 		code,
 	}
 }
@@ -42,7 +42,7 @@ func (h *Handler) qrImage(snap *account.Snapshot) *string {
 const NeedsPasskey = "WhatsApp pide la passkey del dueño de la cuenta: GET /passkey dice qué hacer"
 
 // QRCode handles GET /qr-code.
-func (h *Handler) QRCode(_ *call.Call, snap account.Snapshot) call.Answer {
+func (h *Handler) QRCode(_ *call.Request, snap account.Snapshot) call.Response {
 	picture := h.qrImage(&snap)
 	switch {
 	case picture != nil:
@@ -72,11 +72,11 @@ func (h *Handler) QRCode(_ *call.Call, snap account.Snapshot) call.Answer {
 const PlainText = "text/plain; charset=utf-8"
 
 // Code responds with the QR code as text. Its errors are those of GET /qr-code.
-func (h *Handler) Code(q *call.Call, snap account.Snapshot) call.Answer {
+func (h *Handler) Code(q *call.Request, snap account.Snapshot) call.Response {
 	if snap.State != account.QRRequired || snap.QR == "" {
 		return h.QRCode(q, snap)
 	}
-	return call.Answer{Status: http.StatusOK, Type: PlainText, Body: []byte(snap.QR)}
+	return call.Response{Status: http.StatusOK, Type: PlainText, Body: []byte(snap.QR)}
 }
 
 // firstQR waits briefly for the first code of a pairing that has just started.
@@ -87,7 +87,7 @@ func firstQR(ctx context.Context, s account.Session) account.Snapshot {
 }
 
 // QR handles GET /qr.
-func (h *Handler) QR(_ *call.Call, snap account.Snapshot) call.Answer {
+func (h *Handler) QR(_ *call.Request, snap account.Snapshot) call.Response {
 	if picture := h.qrImage(&snap); picture != nil {
 		return call.JSON(http.StatusOK, struct {
 			State     account.State `json:"state"`

@@ -25,17 +25,17 @@ const qrRefresh = 2
 
 // formatQR returns a handler for GET /qr-code or GET /qr that responds with JSON, a PNG, text or, if hasPage is true,
 // an HTML page. The owner returns only JSON or text; the other formats are rendered here.
-func (h *Handler) formatQR(code *call.Action, hasPage bool) func(context.Context, *call.Call) call.Answer {
-	return func(_ context.Context, q *call.Call) call.Answer {
+func (h *Handler) formatQR(code *call.Action, hasPage bool) func(context.Context, *call.Request) call.Response {
+	return func(_ context.Context, q *call.Request) call.Response {
 		format, isPage := qrFormat(q)
 		if format != "" && format != "png" && format != "raw" {
-			return q.Refuse(codes.InvalidRequest, "format must be png or raw")
+			return q.Reject(codes.InvalidRequest, "format must be png or raw")
 		}
 		forwarded := *q
 		if forwarded.Args = nil; format != "" {
 			forwarded.Action = code
 		}
-		a := h.Ask(&forwarded)
+		a := h.Forward(&forwarded)
 		switch {
 		case isPage && hasPage:
 			return pageOf(a)
@@ -47,7 +47,7 @@ func (h *Handler) formatQR(code *call.Action, hasPage bool) func(context.Context
 }
 
 // qrFormat returns the format that the caller asked for. An empty format means JSON, or the page if isPage is true.
-func qrFormat(q *call.Call) (format string, isPage bool) {
+func qrFormat(q *call.Request) (format string, isPage bool) {
 	format, accept := q.Arg("format"), q.Arg(call.Accept)
 	switch {
 	case format != "":
@@ -62,10 +62,10 @@ func qrFormat(q *call.Call) (format string, isPage bool) {
 }
 
 // renderPNG converts a response with a code as text to an image.
-func renderPNG(q *call.Call, a call.Answer) call.Answer {
+func renderPNG(q *call.Request, a call.Response) call.Response {
 	picture, err := PNG(string(a.Body))
 	if err != nil {
-		return q.Refuse(codes.QRFailed, err.Error())
+		return q.Reject(codes.QRFailed, err.Error())
 	}
 	a.Type, a.Body = "image/png", picture
 	return a
@@ -73,7 +73,7 @@ func renderPNG(q *call.Call, a call.Answer) call.Answer {
 
 // pageOf converts a response of GET /qr-code to a page that reloads itself. Errors that waiting won't fix are returned
 // unchanged.
-func pageOf(a call.Answer) call.Answer {
+func pageOf(a call.Response) call.Response {
 	switch a.Status {
 	case http.StatusOK, http.StatusNotFound, http.StatusConflict, http.StatusServiceUnavailable:
 	default:

@@ -26,14 +26,14 @@ import (
 
 func (h *Handler) sendRoutes() []call.Action {
 	return []call.Action{
-		{Name: "send", Route: "POST /send", Scope: keys.Send, Number: 3, Is: call.Contract | call.Body | call.Slow | call.Keyed | call.Attached,
+		{Name: "send", Route: "POST /send", Scope: keys.Send, Number: 3, Flags: call.Contract | call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile,
 			Owner: h.Send},
-		{Name: "sends", Route: "GET /sends/{id}", Scope: keys.Read, Any: h.Sent},
+		{Name: "sends", Route: "GET /sends/{id}", Scope: keys.Read, Local: h.Sent},
 	}
 }
 
 // Send handles POST /send.
-func (h *Handler) Send(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) Send(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	in, rejected := decodeSend(q)
 	if rejected.Status != 0 {
 		return rejected
@@ -52,10 +52,10 @@ func (h *Handler) Send(ctx context.Context, q *call.Call, s account.Session) cal
 }
 
 // send sends a message and responds once WhatsApp has acknowledged it. If rejection is set, it accepts only a retry.
-func (h *Handler) send(ctx context.Context, q *call.Call, s account.Session, m account.Message, rejection string) call.Answer {
+func (h *Handler) send(ctx context.Context, q *call.Request, s account.Session, m account.Message, rejection string) call.Response {
 	wait, _ := strconv.Atoi(q.Arg(call.Wait)) // seconds; already validated
 	m.BodyHash = hashOf(&m)
-	m.Key, m.Patience = q.Key, time.Duration(wait)*time.Second
+	m.Key, m.MaxPaceWait = q.Key, time.Duration(wait)*time.Second
 	if reason := cmp.Or(rejection, q.Arg(call.Rejection)); reason != "" {
 		if a, ok := rejectUnlessRetry(ctx, q, s, account.FindSend{Key: m.Key, BodyHash: m.BodyHash}, reason); !ok {
 			return a
@@ -66,7 +66,7 @@ func (h *Handler) send(ctx context.Context, q *call.Call, s account.Session, m a
 		if a, ok := h.AwaitReady(ctx, q, s); !ok {
 			return a
 		}
-		var a call.Answer
+		var a call.Response
 		switch err := s.Do(ctx, &send); {
 		case err == nil:
 			a = call.JSON(http.StatusOK, sentOf(&send))
@@ -78,13 +78,13 @@ func (h *Handler) send(ctx context.Context, q *call.Call, s account.Session, m a
 		default:
 			a = rejectSend(q, err)
 		}
-		return Reported(q, a)
+		return WithReport(q, a)
 	}
 }
 
 // WithReport requests a delivery report for a definite response to a request with an automatic idempotency key. Once
 // the caller has the response, an identical body counts as a new request instead of a retry.
-func Reported(q *call.Call, a call.Answer) call.Answer {
+func WithReport(q *call.Request, a call.Response) call.Response {
 	if known := a.NotStarted == "" && (a.Status < 502 || a.Status > 504); known && autokey.Is(q.Key) {
 		a.Report = call.Here
 	}
@@ -108,7 +108,7 @@ type sentTo struct {
 
 func sentOf(m *account.SendMessage) sentBody {
 	b := sentBody{OK: true, MessageID: m.Sent.MessageID}
-	if m.Named {
+	if m.IncludeChat {
 		b.sentTo = &sentTo{rest.TimeOrNull(m.Sent.Timestamp), rest.OrNull(m.Sent.Chat), rest.OrNull(m.Sent.Phone), rest.OrNull(m.Sent.LID)}
 	}
 	return b
@@ -143,28 +143,28 @@ const minNumberDigits = 5
 
 // decodeSend returns the fields of the body of POST /send. The legacy contract fixes the messages for invalid UTF-8 and for a body that
 // contains no object at all, so those two have no details.
-func decodeSend(q *call.Call) (in map[string]json.RawMessage, rejected call.Answer) {
+func decodeSend(q *call.Request) (in map[string]json.RawMessage, rejected call.Response) {
 	in, err := jsonbody.Object(q.Body)
 	switch {
 	case err == nil, string(bytes.TrimSpace(q.Body)) == "null":
 		return in, rejected
 	case errors.Is(err, jsonbody.ErrNotUTF8):
-		return nil, q.Refuse(codes.InvalidRequest, jsonbody.ErrNotUTF8.Error())
+		return nil, q.Reject(codes.InvalidRequest, jsonbody.ErrNotUTF8.Error())
 	case !bytes.Contains(q.Body, []byte("{")):
-		return nil, q.Refuse(codes.InvalidRequest, "Body is not valid JSON")
+		return nil, q.Reject(codes.InvalidRequest, "Body is not valid JSON")
 	}
-	return nil, q.Refuse(codes.InvalidRequest, q.DescribeBodyError(err))
+	return nil, q.Reject(codes.InvalidRequest, q.DescribeBodyError(err))
 }
 
 // parseSend parses the fields of POST /send. Field names are case-sensitive, and an integer is accepted in place of a
 // string.
-func parseSend(q *call.Call, in map[string]json.RawMessage) (m account.Message, rejected call.Answer) {
-	invalid := func(message string) (account.Message, call.Answer) {
-		return account.Message{}, q.Refuse(codes.InvalidRequest, message)
+func parseSend(q *call.Request, in map[string]json.RawMessage) (m account.Message, rejected call.Response) {
+	invalid := func(message string) (account.Message, call.Response) {
+		return account.Message{}, q.Reject(codes.InvalidRequest, message)
 	}
-	m.Named = q.File != nil
+	m.IncludeChat = q.File != nil
 	for name := range in {
-		m.Named = m.Named || slices.Contains(contentFields, name)
+		m.IncludeChat = m.IncludeChat || slices.Contains(contentFields, name)
 	}
 	isMissing := func(name string) bool {
 		return len(in[name]) == 0 || string(in[name]) == "null" || string(in[name]) == `""`
@@ -197,13 +197,13 @@ func parseSend(q *call.Call, in map[string]json.RawMessage) (m account.Message, 
 	if named, ok := in["cliente_id"]; ok && !matchesCliente(named, q.Cliente) {
 		return invalid("cliente_id does not match X-Cliente-Id")
 	}
-	if m.Named {
+	if m.IncludeChat {
 		if wrong := parseContent(q, in, &m); wrong.Status != 0 {
 			return account.Message{}, wrong
 		}
 	}
 	if utf8.RuneCountInString(m.Text) > MaxText { // applies to captions too
-		return account.Message{}, q.Refuse(codes.TextTooLong)
+		return account.Message{}, q.Reject(codes.TextTooLong)
 	}
 	return m, rejected
 }
@@ -236,20 +236,20 @@ func matchesCliente(raw json.RawMessage, c ownership.Cliente) bool {
 func shouldFailFast(snap *account.Snapshot) bool {
 	switch snap.LastError.Code {
 	case codes.StoreUnavailable.Name, codes.StoreFailed.Name, codes.ConnectFailed.Name, codes.ProxyFailed.Name:
-		return snap.State.Passing() && time.Since(snap.Since) >= reconnectGrace
+		return snap.State.IsTransitional() && time.Since(snap.Since) >= reconnectGrace
 	}
 	return false
 }
 
 // AwaitReady waits up to ReadyWait for a connecting session to become READY. If ok is false, the caller must return the
 // response a.
-func (h *Handler) AwaitReady(ctx context.Context, q *call.Call, s account.Session) (a call.Answer, ok bool) {
+func (h *Handler) AwaitReady(ctx context.Context, q *call.Request, s account.Session) (a call.Response, ok bool) {
 	snap := s.Snapshot()
 	if snap.State == account.Ready && !snap.Pending && !snap.Ending { // fast path
 		return a, true
 	}
 	snap = awaitState(ctx, s, h.ReadyWait, func(snap *account.Snapshot) bool {
-		return snap.Ending || !snap.Pending && (snap.State == account.Ready || !snap.State.Passing() || shouldFailFast(snap))
+		return snap.Ending || !snap.Pending && (snap.State == account.Ready || !snap.State.IsTransitional() || shouldFailFast(snap))
 	})
 	switch {
 	case snap.Ending:

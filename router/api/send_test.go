@@ -60,13 +60,13 @@ func TestParseSendBody(t *testing.T) {
 }
 
 // parse parses the body of a POST /send for account 51.
-func parse(body string) (to, text string, rejected call.Failure) {
+func parse(body string) (to, text string, rejected call.ErrorBody) {
 	m, rejected := parseMessage(body)
 	return m.To, m.Text, rejected
 }
 
-func parseMessage(body string) (m account.Message, rejected call.Failure) {
-	q := &call.Call{Cliente: 51, Body: []byte(body)}
+func parseMessage(body string) (m account.Message, rejected call.ErrorBody) {
+	q := &call.Request{Cliente: 51, Body: []byte(body)}
 	in, a := decodeSend(q)
 	if a.Status == 0 {
 		m, a = parseSend(q, in)

@@ -13,8 +13,8 @@ import (
 
 // Sends reports the delivery state of sent messages.
 type Sends interface {
-	// Sent returns a message's delivery state and when it was reached. ok is false if the message is not in the log.
-	Sent(ctx context.Context, c ownership.Cliente, messageID string) (ack account.Ack, at time.Time, ok bool, err error)
+	// DeliveryState returns a message's delivery state and when it was reached. ok is false if the message is not in the log.
+	DeliveryState(ctx context.Context, c ownership.Cliente, messageID string) (ack account.Ack, at time.Time, ok bool, err error)
 }
 
 // sentStates are the API's names for delivery states.
@@ -24,15 +24,15 @@ var sentStates = map[account.Ack]string{
 }
 
 // Sent handles GET /sends/{id}, which returns a message's delivery state.
-func (h *Handler) Sent(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) Sent(ctx context.Context, q *call.Request) call.Response {
 	log := h.Sends()
 	if log == nil {
-		return rest.RefuseError(h.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.Log, q, rest.ErrStarting)
 	}
 	id := q.Arg("id")
-	ack, at, known, err := log.Sent(ctx, q.Cliente, id)
+	ack, at, known, err := log.DeliveryState(ctx, q.Cliente, id)
 	if err != nil {
-		return rest.RefuseError(h.Log, q, err)
+		return rest.RejectError(h.Log, q, err)
 	}
 	body := struct {
 		MessageID string  `json:"message_id"`

@@ -18,21 +18,21 @@ import (
 
 func (h *Handler) sessionRoutes() []call.Action {
 	const (
-		command = call.Order | call.Audited
-		known   = command | call.Known
+		command = call.Command | call.Audited
+		known   = command | call.MustExist
 	)
 	return []call.Action{
 		{Name: "sessions", Route: "GET /sessions", Scope: keys.Read, Account: call.NoAccount, Query: "limit cursor state owner",
-			Any: h.ListSessions},
-		{Name: "sessions", Route: "GET /session", Scope: keys.Read, Any: h.ShowSession},
-		{Name: "start", Route: "POST /session/start", Scope: keys.Control, Number: 10, Is: command, Owner: h.Order(&account.Start{})},
-		{Name: "stop", Route: "POST /session/stop", Scope: keys.Control, Number: 11, Is: known,
-			Owner: h.Order(&account.Halt{}), Any: h.OrderKnown},
-		{Name: "restart", Route: "POST /session/restart", Scope: keys.Control, Number: 8, Is: command, Owner: h.Order(&account.Restart{})},
-		{Name: "logout", Route: "POST /session/logout", Scope: keys.Control, Number: 12, Is: known | call.Slow,
-			Owner: h.Logout, Any: h.OrderKnown},
-		{Name: "delete", Route: "DELETE /session", Scope: keys.Control, Number: 13, Is: known | call.Slow | call.Deletes,
-			Owner: h.Delete, Any: h.deleteIfExists},
+			Local: h.ListSessions},
+		{Name: "sessions", Route: "GET /session", Scope: keys.Read, Local: h.ShowSession},
+		{Name: "start", Route: "POST /session/start", Scope: keys.Control, Number: 10, Flags: command, Owner: h.Command(&account.Start{})},
+		{Name: "stop", Route: "POST /session/stop", Scope: keys.Control, Number: 11, Flags: known,
+			Owner: h.Command(&account.Halt{}), Local: h.ForwardIfExists},
+		{Name: "restart", Route: "POST /session/restart", Scope: keys.Control, Number: 8, Flags: command, Owner: h.Command(&account.Restart{})},
+		{Name: "logout", Route: "POST /session/logout", Scope: keys.Control, Number: 12, Flags: known | call.Slow,
+			Owner: h.Logout, Local: h.ForwardIfExists},
+		{Name: "delete", Route: "DELETE /session", Scope: keys.Control, Number: 13, Flags: known | call.Slow | call.Deletes,
+			Owner: h.Delete, Local: h.deleteIfExists},
 	}
 }
 
@@ -79,7 +79,7 @@ func accountOf(a *Account) accountBody {
 		b.Desired = account.Stopped
 	}
 	if !snap.OfflineSince.IsZero() {
-		b.OfflineSince, b.LinkedUntil = rest.TimeOrNull(snap.OfflineSince), rest.TimeOrNull(snap.OfflineSince.Add(account.IdleLimit))
+		b.OfflineSince, b.LinkedUntil = rest.TimeOrNull(snap.OfflineSince), rest.TimeOrNull(snap.OfflineSince.Add(account.MaxDeviceOffline))
 	}
 	if len(snap.Phone) > 1 {
 		digits := snap.Phone[1:]
@@ -91,8 +91,8 @@ func accountOf(a *Account) accountBody {
 		lid := snap.LID + "@lid"
 		b.LID = &lid
 	}
-	if cause := snap.Trouble(); cause.Code != "" {
-		b.LastError = &errorBody{cause.Code, account.Discreet(cause.Message)}
+	if cause := snap.Problem(); cause.Code != "" {
+		b.LastError = &errorBody{cause.Code, account.Sanitize(cause.Message)}
 	}
 	if snap.Restriction.Code != 0 {
 		b.Restriction = &restrictionBody{snap.Restriction.Code, snap.Restriction.Reason, rest.TimeOrNull(snap.Restriction.Since)}
@@ -101,18 +101,18 @@ func accountOf(a *Account) accountBody {
 }
 
 // Command returns a handler that runs a command and responds with the updated account.
-func (h *Handler) Order(command account.Command) Owner {
-	return func(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) Command(command account.Command) Owner {
+	return func(ctx context.Context, q *call.Request, s account.Session) call.Response {
 		return h.runAndShow(ctx, q, s, command, h.show)
 	}
 }
 
 // Logout handles POST /session/logout.
-func (h *Handler) Logout(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) Logout(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	var logout account.Logout
-	return h.runAndShow(ctx, q, s, &logout, func(q *call.Call, snap account.Snapshot) call.Answer {
+	return h.runAndShow(ctx, q, s, &logout, func(q *call.Request, snap account.Snapshot) call.Response {
 		if !logout.Confirmed {
-			return q.Refuse(codes.LogoutNotSure, "The credentials are deleted, and WhatsApp has not confirmed it: "+unlinkHint)
+			return q.Reject(codes.LogoutNotSure, "The credentials are deleted, and WhatsApp has not confirmed it: "+unlinkHint)
 		}
 		return h.show(q, snap)
 	})
@@ -121,7 +121,7 @@ func (h *Handler) Logout(ctx context.Context, q *call.Call, s account.Session) c
 const unlinkHint = "unlink the device on the phone if it is still listed there"
 
 // Delete handles DELETE /session.
-func (h *Handler) Delete(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) Delete(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	if reason := awaitKnown(ctx, s); reason != "" {
 		return call.NotStarted(reason)
 	}
@@ -138,8 +138,8 @@ func (h *Handler) Delete(ctx context.Context, q *call.Call, s account.Session) c
 
 // runAndShow runs a command and renders the resulting snapshot with show.
 func (h *Handler) runAndShow(
-	ctx context.Context, q *call.Call, s account.Session, command account.Command, show func(*call.Call, account.Snapshot) call.Answer,
-) call.Answer {
+	ctx context.Context, q *call.Request, s account.Session, command account.Command, show func(*call.Request, account.Snapshot) call.Response,
+) call.Response {
 	if reason := awaitKnown(ctx, s); reason != "" { // a session that this request started may turn out to be stopped or quarantined
 		return call.NotStarted(reason)
 	}
@@ -150,30 +150,30 @@ func (h *Handler) runAndShow(
 	if reason == reasonMoved {
 		return call.NotStarted(reason)
 	}
-	s.Written(ctx) // so that GET /session shows the same on every node
+	s.WaitSaved(ctx) // so that GET /session shows the same on every node
 	return show(q, snap)
 }
 
 // show responds with the account.
-func (h *Handler) show(q *call.Call, snap account.Snapshot) call.Answer {
+func (h *Handler) show(q *call.Request, snap account.Snapshot) call.Response {
 	return call.JSON(http.StatusOK, accountOf(&Account{Cliente: q.Cliente, Snapshot: snap, Owner: h.Node, Epoch: q.Epoch.String()}))
 }
 
 // rejectLifecycle maps the error of a start, stop, restart, logout or delete to a response.
-func rejectLifecycle(q *call.Call, err error) call.Answer {
+func rejectLifecycle(q *call.Request, err error) call.Response {
 	switch {
 	case rowOf(err).code == nil:
-		return RefuseError(q, err)
+		return RejectError(q, err)
 	case errors.Is(err, account.ErrDeleted):
-		return q.Refuse(codes.SessionNotFound)
+		return q.Reject(codes.SessionNotFound)
 	case errors.Is(err, context.DeadlineExceeded): // the command may have been stored
-		return q.Refuse(codes.OutcomeUnknown, "The order was not confirmed in time - repeat it")
+		return q.Reject(codes.OutcomeUnknown, "The order was not confirmed in time - repeat it")
 	case errors.Is(err, account.ErrStoreUnavailable):
-		return q.Refuse(codes.StoreUnavailable, "Credential store unavailable, order not carried out, or not to its end - retry")
+		return q.Reject(codes.StoreUnavailable, "Credential store unavailable, order not carried out, or not to its end - retry")
 	case errors.Is(err, account.ErrBusy):
-		return q.Refuse(codes.SessionBusy, "Another order of this account is being carried out - retry")
+		return q.Reject(codes.SessionBusy, "Another order of this account is being carried out - retry")
 	}
-	return q.Refuse(codes.OrderFailed, err.Error())
+	return q.Reject(codes.OrderFailed, err.Error())
 }
 
 // Account is the state of an account that is visible to every node.
@@ -185,7 +185,7 @@ type Account struct {
 }
 
 // List builds the response of GET /sessions. next is the cursor of the next page, or "" at the end.
-func List(accounts []Account, next string) call.Answer {
+func List(accounts []Account, next string) call.Response {
 	bodies := make([]accountBody, len(accounts))
 	for i := range accounts {
 		bodies[i] = accountOf(&accounts[i])
@@ -221,7 +221,7 @@ type webhookStatsBody struct {
 }
 
 // Detail builds the response of GET /session.
-func One(a *Account, q account.Queues) call.Answer {
+func Detail(a *Account, q account.Queues) call.Response {
 	p := pairingBody{Method: "qr", Stage: "none"}
 	switch {
 	case a.State == account.Initializing, a.Pairing.Stage == account.StageLinking:
@@ -248,24 +248,24 @@ type Sessions interface {
 }
 
 // ListSessions handles GET /sessions.
-func (h *Handler) ListSessions(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) ListSessions(ctx context.Context, q *call.Request) call.Response {
 	all := h.Sessions()
 	if all == nil {
-		return rest.RefuseError(h.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.Log, q, rest.ErrStarting)
 	}
 	limit, cursor, err := rest.Page(q, true)
 	if err != nil {
-		return rest.RefuseError(h.Log, q, err)
+		return rest.RejectError(h.Log, q, err)
 	}
 	state, owner := q.Arg("state"), q.Arg("owner")
 	if state != "" && !account.State(state).IsKnown() {
-		return q.Refuse(codes.InvalidRequest, "state must be one that accounts have, as READY")
+		return q.Reject(codes.InvalidRequest, "state must be one that accounts have, as READY")
 	}
 	found, next, err := all.List(ctx, ownership.Cliente(cursor), limit, func(a *Account) bool {
-		return !a.IsGuess() && (state == "" || state == string(a.State)) && (owner == "" || owner == a.Owner)
+		return !a.IsTentative() && (state == "" || state == string(a.State)) && (owner == "" || owner == a.Owner)
 	})
 	if err != nil {
-		return rest.RefuseError(h.Log, q, err)
+		return rest.RejectError(h.Log, q, err)
 	}
 	more := ""
 	if next != 0 {
@@ -275,42 +275,42 @@ func (h *Handler) ListSessions(ctx context.Context, q *call.Call) call.Answer {
 }
 
 // ShowSession handles GET /session. It never starts a session.
-func (h *Handler) ShowSession(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) ShowSession(ctx context.Context, q *call.Request) call.Response {
 	all := h.Sessions()
 	if all == nil {
-		return rest.RefuseError(h.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.Log, q, rest.ErrStarting)
 	}
 	one, queues, known, err := all.Get(ctx, q.Cliente)
 	switch {
 	case err != nil:
-		return rest.RefuseError(h.Log, q, err)
+		return rest.RejectError(h.Log, q, err)
 	case !known:
-		return q.Refuse(codes.SessionNotFound)
+		return q.Reject(codes.SessionNotFound)
 	}
-	return One(&one, queues)
+	return Detail(&one, queues)
 }
 
 // ForwardIfExists forwards a request to the account's owner, or responds with 404 instead of creating the account.
-func (h *Handler) OrderKnown(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) ForwardIfExists(ctx context.Context, q *call.Request) call.Response {
 	ctx, cancel := context.WithTimeout(ctx, h.StoreTimeout)
 	defer cancel()
-	known, err := h.Known(ctx, q.Cliente)
+	known, err := h.Exists(ctx, q.Cliente)
 	switch {
 	case err != nil:
-		return q.Refuse(codes.StoreUnavailable)
+		return q.Reject(codes.StoreUnavailable)
 	case !known:
-		return q.Refuse(codes.SessionNotFound)
+		return q.Reject(codes.SessionNotFound)
 	}
-	return h.Ask(q)
+	return h.Forward(q)
 }
 
 // deleteIfExists handles DELETE /session. It also deletes settings that were stored before the account existed.
-func (h *Handler) deleteIfExists(ctx context.Context, q *call.Call) call.Answer {
-	var a call.Answer
+func (h *Handler) deleteIfExists(ctx context.Context, q *call.Request) call.Response {
+	var a call.Response
 	if h.IsOwned(q.Cliente) { // the owner may not know yet that the account was deleted
-		a = h.Ask(q)
+		a = h.Forward(q)
 	} else {
-		a = h.OrderKnown(ctx, q)
+		a = h.ForwardIfExists(ctx, q)
 	}
 	if store := h.Stores().Settings; a.Status == http.StatusNotFound && store != nil {
 		if existed, err := store.DeleteSettings(ctx, q.Cliente); err == nil && existed {

@@ -23,25 +23,25 @@ const readSettings = 20
 
 func (h *Handler) settingsRoutes() []call.Action {
 	return []call.Action{
-		{Name: "sessions", Route: "GET /session/settings", Scope: keys.Control, Any: h.ShowSettings},
-		{Name: "settings", Route: "PATCH /session/settings", Scope: keys.Control, Number: readSettings, Is: call.Body | call.Audited,
-			Owner: h.ReadSettings, Any: h.ChangeSettings},
+		{Name: "sessions", Route: "GET /session/settings", Scope: keys.Control, Local: h.ShowSettings},
+		{Name: "settings", Route: "PATCH /session/settings", Scope: keys.Control, Number: readSettings, Flags: call.HasBody | call.Audited,
+			Owner: h.ReadSettings, Local: h.ChangeSettings},
 	}
 }
 
 // ReadSettings makes the session reload the settings that the receiving node has stored.
-func (h *Handler) ReadSettings(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	switch err := s.Do(ctx, &account.ReadSettings{}); {
+func (h *Handler) ReadSettings(ctx context.Context, q *call.Request, s account.Session) call.Response {
+	switch err := s.Do(ctx, &account.ReloadSettings{}); {
 	case err == nil:
 		return call.NoContent
 	case rowOf(err).code == nil:
-		return RefuseError(q, err)
+		return RejectError(q, err)
 	}
-	return q.Refuse(codes.StoreUnavailable)
+	return q.Reject(codes.StoreUnavailable)
 }
 
 // Settings builds the response with an account's settings. The proxy password is masked.
-func Settings(set account.Settings) call.Answer {
+func Settings(set account.Settings) call.Response {
 	body := struct {
 		Proxy       *string `json:"proxy"`
 		DeviceName  *string `json:"device_name"`
@@ -50,7 +50,7 @@ func Settings(set account.Settings) call.Answer {
 		MarkRead    bool    `json:"mark_read"`
 		SendPace    int     `json:"send_pace_ms"`
 		History     string  `json:"history"`
-	}{rest.OrNull(account.ShownProxy(set.Proxy)), rest.OrNull(set.DeviceName), set.RejectCalls, set.RejectCallsText, set.MarkRead,
+	}{rest.OrNull(account.RedactProxy(set.Proxy)), rest.OrNull(set.DeviceName), set.RejectCalls, set.RejectCallsText, set.MarkRead,
 		set.SendPace, account.HistoryNone}
 	if set.History != "" {
 		body.History = set.History
@@ -84,7 +84,7 @@ func ParseSettings(body []byte) (func(*account.Settings) error, error) {
 				return fmt.Errorf("%w: %s cannot be %s", account.ErrInvalidSetting, name, value)
 			}
 		}
-		if set.Proxy != "" && set.Proxy == account.ShownProxy(proxy) {
+		if set.Proxy != "" && set.Proxy == account.RedactProxy(proxy) {
 			set.Proxy = proxy
 		}
 		return set.Check()
@@ -125,45 +125,45 @@ type SettingsStore interface {
 }
 
 // ShowSettings handles GET /session/settings. The account need not exist yet.
-func (h *Handler) ShowSettings(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) ShowSettings(ctx context.Context, q *call.Request) call.Response {
 	store := h.Stores().Settings
 	if store == nil {
-		return rest.RefuseError(h.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.Log, q, rest.ErrStarting)
 	}
 	set, err := store.Settings(ctx, q.Cliente)
 	if err != nil {
-		return rest.RefuseError(h.Log, q, err)
+		return rest.RejectError(h.Log, q, err)
 	}
 	return Settings(set)
 }
 
 // ChangeSettings handles PATCH /session/settings.
-func (h *Handler) ChangeSettings(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) ChangeSettings(ctx context.Context, q *call.Request) call.Response {
 	change, err := ParseSettings(q.Body)
 	if err != nil {
-		return rest.RefuseError(h.Log, q, err)
+		return rest.RejectError(h.Log, q, err)
 	}
 	return h.updateSettings(ctx, q, change, Settings)
 }
 
 // updateSettings stores a change, makes the account's owner reload the settings, and renders them with show.
 func (h *Handler) updateSettings(
-	ctx context.Context, q *call.Call, change func(*account.Settings) error, show func(account.Settings) call.Answer,
-) call.Answer {
+	ctx context.Context, q *call.Request, change func(*account.Settings) error, show func(account.Settings) call.Response,
+) call.Response {
 	store := h.Stores().Settings
 	if store == nil {
-		return rest.RefuseError(h.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.Log, q, rest.ErrStarting)
 	}
 	change, err := h.checkProxy(ctx, store, q, change)
 	if err != nil {
-		return rest.RefuseError(h.Log, q, err)
+		return rest.RejectError(h.Log, q, err)
 	}
 	set, err := store.ChangeSettings(ctx, q.Cliente, change)
 	if err != nil {
-		return rest.RefuseError(h.Log, q, err)
+		return rest.RejectError(h.Log, q, err)
 	}
 	if h.IsOwned(q.Cliente) && !h.applySettings(q) { // a future owner loads them when it starts
-		return q.Refuse(codes.SettingsNotRead)
+		return q.Reject(codes.SettingsNotRead)
 	}
 	return show(set)
 }
@@ -171,9 +171,9 @@ func (h *Handler) updateSettings(
 // checkProxy rejects a proxy at a private address unless the caller is an operator. It returns a change that also
 // records whether an operator set the proxy.
 func (h *Handler) checkProxy(
-	ctx context.Context, store SettingsStore, q *call.Call, change func(*account.Settings) error,
+	ctx context.Context, store SettingsStore, q *call.Request, change func(*account.Settings) error,
 ) (func(*account.Settings) error, error) {
-	isOperator := q.May(keys.Operator)
+	isOperator := q.HasScope(keys.Operator)
 	if !isOperator {
 		before, err := store.Settings(ctx, q.Cliente)
 		if err != nil {
@@ -198,8 +198,8 @@ func (h *Handler) checkProxy(
 }
 
 // applySettings makes the account's owner reload its settings, and reports whether that succeeded.
-func (h *Handler) applySettings(q *call.Call) bool {
+func (h *Handler) applySettings(q *call.Request) bool {
 	read := *q
-	read.Action, read.Body, read.Args = h.Numbered(readSettings), nil, nil
-	return h.Ask(&read).Status == http.StatusNoContent
+	read.Action, read.Body, read.Args = h.ActionByNumber(readSettings), nil, nil
+	return h.Forward(&read).Status == http.StatusNoContent
 }

@@ -16,10 +16,10 @@ import (
 
 func (h *Handler) statusRoutes() []call.Action {
 	return []call.Action{
-		{Name: "status", Route: "GET /status", Scope: keys.Read, Number: 0, Is: call.Contract | call.Brief, Owner: Show(h.Status)},
-		{Name: "connect", Route: "POST /connect", Scope: keys.Control, Number: 7, Is: call.Contract, Owner: h.Connect},
+		{Name: "status", Route: "GET /status", Scope: keys.Read, Number: 0, Flags: call.Contract | call.Quick, Owner: Show(h.Status)},
+		{Name: "connect", Route: "POST /connect", Scope: keys.Control, Number: 7, Flags: call.Contract, Owner: h.Connect},
 		{Name: "disconnect", Route: "POST /disconnect", Scope: keys.Control, Number: 14,
-			Is: call.Order | call.Audited | call.Known | call.Contract, Owner: h.Disconnect, Any: h.disconnectIfExists},
+			Flags: call.Command | call.Audited | call.MustExist | call.Contract, Owner: h.Disconnect, Local: h.disconnectIfExists},
 	}
 }
 
@@ -50,9 +50,9 @@ func statusOf(c ownership.Cliente, snap *account.Snapshot, maxAttempts int) stat
 }
 
 // Status handles GET /status.
-func (h *Handler) Status(q *call.Call, snap account.Snapshot) call.Answer {
+func (h *Handler) Status(q *call.Request, snap account.Snapshot) call.Response {
 	body := appendStatus(make([]byte, 0, statusBufferSize), q.Cliente, &snap, h.MaxReconnections, h.qrImage(&snap))
-	return call.Answer{Status: http.StatusOK, Body: body}
+	return call.Response{Status: http.StatusOK, Body: body}
 }
 
 // statusText holds the pre-encoded JSON fragments for one state.
@@ -111,7 +111,7 @@ func appendStatus(b []byte, c ownership.Cliente, snap *account.Snapshot, maxAtte
 
 // Connect handles POST /connect, which the newest hub uses to start a session. Unlike other requests, it also starts a
 // stopped account.
-func (h *Handler) Connect(ctx context.Context, q *call.Call, s account.Session) (a call.Answer) {
+func (h *Handler) Connect(ctx context.Context, q *call.Request, s account.Session) (a call.Response) {
 	renewQR(ctx, s)
 	snap, reason := readable(ctx, s)
 	if reason != "" {
@@ -131,7 +131,7 @@ func (h *Handler) Connect(ctx context.Context, q *call.Call, s account.Session) 
 	return a
 }
 
-func connected(state account.State, already bool) call.Answer {
+func connected(state account.State, already bool) call.Response {
 	return call.JSON(http.StatusOK, struct {
 		Success   bool          `json:"success"`
 		State     account.State `json:"state"`
@@ -140,7 +140,7 @@ func connected(state account.State, already bool) call.Answer {
 }
 
 // Disconnected is the response to POST /disconnect for an account that doesn't exist.
-func Disconnected() call.Answer { return connected(account.NotInitialized, false) }
+func Disconnected() call.Response { return connected(account.NotInitialized, false) }
 
 // stateInfo holds the fields that the API derives from a state.
 type stateInfo struct {
@@ -190,8 +190,8 @@ var stateTable = map[account.State]stateInfo{
 
 // disconnectIfExists handles POST /disconnect. It succeeds for unknown accounts, because hubs send it after every
 // abandoned pairing.
-func (h *Handler) disconnectIfExists(ctx context.Context, q *call.Call) call.Answer {
-	a := h.OrderKnown(ctx, q)
+func (h *Handler) disconnectIfExists(ctx context.Context, q *call.Request) call.Response {
+	a := h.ForwardIfExists(ctx, q)
 	if a.Status == http.StatusNotFound {
 		return Disconnected()
 	}
@@ -199,8 +199,8 @@ func (h *Handler) disconnectIfExists(ctx context.Context, q *call.Call) call.Ans
 }
 
 // Disconnect handles POST /disconnect, which the newest hub uses to stop a session.
-func (h *Handler) Disconnect(ctx context.Context, q *call.Call, s account.Session) call.Answer {
-	return h.runAndShow(ctx, q, s, &account.Halt{}, func(_ *call.Call, snap account.Snapshot) call.Answer {
+func (h *Handler) Disconnect(ctx context.Context, q *call.Request, s account.Session) call.Response {
+	return h.runAndShow(ctx, q, s, &account.Halt{}, func(_ *call.Request, snap account.Snapshot) call.Response {
 		return connected(snap.State, stateTable[snap.State].connected)
 	})
 }

@@ -103,8 +103,8 @@ func isCoordinate(raw json.RawMessage) bool {
 // such requests, and a caller that got 400 for a delivered message would correct it and send it twice. If ok is true, the message takes
 // the usual path, which replays or completes the earlier attempt, or reports that the key was used for another body.
 func rejectUnlessRetry(
-	ctx context.Context, q *call.Call, s account.Session, find account.FindSend, reason string,
-) (a call.Answer, ok bool) {
+	ctx context.Context, q *call.Request, s account.Session, find account.FindSend, reason string,
+) (a call.Response, ok bool) {
 	if pending := awaitKnown(ctx, s); pending != "" {
 		return call.NotStarted(pending), false
 	}
@@ -112,7 +112,7 @@ func rejectUnlessRetry(
 		return rejectSend(q, err), false
 	}
 	if !find.Found {
-		return q.Refuse(codes.InvalidRequest, reason), false
+		return q.Reject(codes.InvalidRequest, reason), false
 	}
 	return a, true
 }

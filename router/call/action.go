@@ -18,54 +18,54 @@ type Action struct {
 	Name    string      // metric label; some actions share one
 	Route   string      // such as "GET /contacts/{number}"; empty if only nodes use the action
 	Scope   keys.Scopes // required of the API key; 0 if no key is required
-	Account Naming
-	Is      Traits
+	Account AccountSource
+	Flags   Flags
 	Query   string // accepted query parameters, separated by spaces
 	Number  uint8  // wire number of an action with an Owner; never changed or reused
 
 	// Owner handles the request on the node that runs the account's session. It may return NotStarted.
-	Owner func(ctx context.Context, q *Call, s account.Session) Answer
+	Owner func(ctx context.Context, q *Request, s account.Session) Response
 	// Local handles the request on the node that received it. If Local is nil, that node only forwards the request to
 	// the owner.
-	Any func(ctx context.Context, q *Call) Answer
+	Local func(ctx context.Context, q *Request) Response
 }
 
 // Flags describe how the router treats an action.
-type Traits uint32
+type Flags uint32
 
 // Action flags.
 const (
-	Contract Traits = 1 << iota // part of the first release, whose responses must not change by a byte
-	Brief                       // read-only, and a running session responds immediately
-	Body                        // the request has a body
-	Slow                        // the timeout is 25 s instead of 4.5 s
-	Keyed                       // can be retried under its Idempotency-Key
-	Once                        // must not be retried after an unknown outcome
-	Order                       // a command to an account
-	Known                       // starts no session for an account that doesn't exist
-	Audited                     // recorded in the audit log
-	Deletes                     // a missing account means that an earlier attempt deleted it
-	Long                        // the response is a stream
-	Picture                     // the Accept header selects the response format
-	Large                       // expensive for the store, so concurrency is limited overall and per key
-	Page                        // served to browsers without a key; the page prompts for one
-	Attached                    // the request may carry a file
-	AnyKey                      // open to every key except a metrics-only one, whatever its accounts and scopes
-	Cloud                       // follows Meta's Cloud API, which ignores unknown parameters
-	Signs                       // needs Request.AppSecret
-	Links                       // needs Request.BaseURL
+	Contract       Flags = 1 << iota // part of the first release, whose responses must not change by a byte
+	Quick                            // read-only, and a running session responds immediately
+	HasBody                          // the request has a body
+	Slow                             // the timeout is 25 s instead of 4.5 s
+	Idempotent                       // can be retried under its Idempotency-Key
+	NoRetry                          // must not be retried after an unknown outcome
+	Command                          // a command to an account
+	MustExist                        // starts no session for an account that doesn't exist
+	Audited                          // recorded in the audit log
+	Deletes                          // a missing account means that an earlier attempt deleted it
+	Streaming                        // the response is a stream
+	Negotiated                       // the Accept header selects the response format
+	Expensive                        // expensive for the store, so concurrency is limited overall and per key
+	Page                             // served to browsers without a key; the page prompts for one
+	AcceptsFile                      // the request may carry a file
+	AnyKey                           // open to every key except a metrics-only one, whatever its accounts and scopes
+	Cloud                            // follows Meta's Cloud API, which ignores unknown parameters
+	NeedsAppSecret                   // needs Request.AppSecret
+	NeedsBaseURL                     // needs Request.BaseURL
 )
 
 // AccountSource says where a request identifies its account.
-type Naming uint8
+type AccountSource uint8
 
 // Account sources.
 const (
-	ByHeader      Naming = iota // X-Cliente-Id
-	ByHeaderOrAll               // X-Cliente-Id, or all accounts if the header is absent
-	ByHubName                   // the path, as sender_51
-	ByPath                      // the path, as 51
-	ByCloudID                   // the path, as 51 or as a media ID of the account (see package cloudapi)
+	ByHeader      AccountSource = iota // X-Cliente-Id
+	ByHeaderOrAll                      // X-Cliente-Id, or all accounts if the header is absent
+	ByHubName                          // the path, as sender_51
+	ByPath                             // the path, as 51
+	ByCloudID                          // the path, as 51 or as a media ID of the account (see package cloudapi)
 	NoAccount
 )
 
@@ -109,15 +109,15 @@ func (a *Action) Cliente(header string, hasHeader bool, part string) (ownership.
 func (a *Action) accountInPath() bool { return a.Account == ByHubName || a.Account == ByPath }
 
 // HasParam reports whether the action accepts the query parameter.
-func (a *Action) Takes(name string) bool { return slices.Contains(strings.Fields(a.Query), name) }
+func (a *Action) HasParam(name string) bool { return slices.Contains(strings.Fields(a.Query), name) }
 
 // UnknownParameter rejects a request for a query parameter that its action doesn't accept.
-func (q *Call) UnknownParameter(name string) Answer {
+func (q *Request) UnknownParameter(name string) Response {
 	known := "this route takes none"
 	if q.Action.Query != "" {
 		known = "want " + strings.Join(strings.Fields(q.Action.Query), ", ")
 	}
-	return q.Refuse(codes.InvalidRequest, "There is no parameter "+name+": "+known)
+	return q.Reject(codes.InvalidRequest, "There is no parameter "+name+": "+known)
 }
 
 // Table looks up actions by route or by wire number.
@@ -166,7 +166,7 @@ func NewTable(list []Action) *Table {
 }
 
 // ByNumber returns the action with the given wire number, or nil.
-func (t *Table) Numbered(n uint8) *Action { return t.byNumber[n] }
+func (t *Table) ByNumber(n uint8) *Action { return t.byNumber[n] }
 
 // Route returns the action for a route such as "POST /send", or nil.
 func (t *Table) Route(route string) *Action { return t.routes[route] }
@@ -201,7 +201,7 @@ func (p *pattern) match(path string) (part string, ok bool) {
 func (t *Table) Methods(path string) (methods []string) {
 	add := func(method string, a *Action) {
 		methods = append(methods, method)
-		if a.Is&Contract != 0 {
+		if a.Flags&Contract != 0 {
 			methods = nil
 			path = "" // prevents further matches
 		}

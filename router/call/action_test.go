@@ -8,7 +8,7 @@ import (
 )
 
 func TestNewTablePanicsOnDuplicates(t *testing.T) {
-	owner := func(context.Context, *Call, account.Session) Answer { return NoContent }
+	owner := func(context.Context, *Request, account.Session) Response { return NoContent }
 	for name, list := range map[string][]Action{
 		"number":         {{Route: "GET /a", Number: 7, Owner: owner}, {Route: "GET /b", Number: 7, Owner: owner}},
 		"missing number": {{Route: "GET /a", Owner: owner}, {Route: "GET /b", Owner: owner}},

@@ -20,8 +20,8 @@ const attachedPath = "/attached"
 
 // attachmentHeader is the first line of such a request's body. The caller's own body follows, and then the file.
 type attachmentHeader struct {
-	Said int          `json:"said"` // length of the caller's body in bytes
-	File account.File `json:"file"`
+	BodySize int          `json:"said"` // length of the caller's body in bytes
+	File     account.File `json:"file"`
 
 	Disposition []byte `json:"disposition,omitempty"` // File.Disposition, which may not be UTF-8
 }
@@ -30,7 +30,7 @@ type attachmentHeader struct {
 const maxAttachmentHeader = 64 << 10
 
 // Attach adds the body and the file of q to r, which must come from HTTPRequest.
-func (q *Call) Attach(r *http.Request) error {
+func (q *Request) Attach(r *http.Request) error {
 	head, err := json.Marshal(attachmentHeader{len(q.Body), *q.File, []byte(q.File.Disposition)})
 	if err != nil {
 		return err
@@ -54,7 +54,7 @@ func IsAttached(r *http.Request) bool {
 var errTruncated = errors.New("the request is cut off")
 
 // ReadAttached reads a body written by Attach. It accepts up to limit bytes for q.Body, and copies the file to to.
-func (q *Call) ReadAttached(from io.Reader, limit int, to interface {
+func (q *Request) ReadAttached(from io.Reader, limit int, to interface {
 	io.Writer
 	io.ReaderAt
 }) error {
@@ -64,10 +64,10 @@ func (q *Call) ReadAttached(from io.Reader, limit int, to interface {
 		return fmt.Errorf("%w: %v", errTruncated, err)
 	}
 	var head attachmentHeader
-	if err := json.Unmarshal(line, &head); err != nil || head.Said < 0 || head.Said > limit {
+	if err := json.Unmarshal(line, &head); err != nil || head.BodySize < 0 || head.BodySize > limit {
 		return fmt.Errorf("%w: its first line is %.100q", errTruncated, line)
 	}
-	q.Body = make([]byte, head.Said)
+	q.Body = make([]byte, head.BodySize)
 	if _, err := io.ReadFull(in, q.Body); err != nil {
 		return fmt.Errorf("%w: %v", errTruncated, err)
 	}

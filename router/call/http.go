@@ -23,7 +23,7 @@ const (
 )
 
 // HTTPRequest encodes q, without its body, for another node. left is the time until the deadline.
-func (q *Call) Request(left time.Duration) *http.Request {
+func (q *Request) HTTPRequest(left time.Duration) *http.Request {
 	method, path, _ := strings.Cut(strings.Replace(q.Action.Route, "...}", "}", 1), " ")
 	if q.Action.Route == "" {
 		method, path = http.MethodPost, numberedPath+strconv.Itoa(int(q.Action.Number))
@@ -69,11 +69,11 @@ func (q *Call) Request(left time.Duration) *http.Request {
 
 // FromRequest decodes a forwarded request, without its body. It reports false if this release has no such action or the
 // account is invalid. limit returns an action's timeout.
-func (t *Table) FromRequest(r *http.Request, limit func(*Action) time.Duration) (*Call, bool) {
+func (t *Table) FromRequest(r *http.Request, limit func(*Action) time.Duration) (*Request, bool) {
 	a, part := t.Find([]byte(r.Method), []byte(r.URL.Path))
 	if number, ok := strings.CutPrefix(r.URL.Path, numberedPath); ok {
 		n, _ := strconv.ParseUint(number, 10, 8) // an invalid number yields action 0, which has a route and is rejected below
-		if a = t.Numbered(uint8(n)); a != nil && a.Route != "" {
+		if a = t.ByNumber(uint8(n)); a != nil && a.Route != "" {
 			a = nil
 		}
 	}
@@ -89,8 +89,8 @@ func (t *Table) FromRequest(r *http.Request, limit func(*Action) time.Duration) 
 	if ms, err := strconv.ParseUint(r.Header.Get(headerLeft), 10, 31); err == nil {
 		left = min(left, time.Duration(ms)*time.Millisecond)
 	}
-	q := &Call{Action: a, Cliente: c, Key: r.Header.Get(headerKey), RequestID: r.Header.Get(headerRequestID), Deadline: time.Now().Add(left)}
-	q.Part(part)
+	q := &Request{Action: a, Cliente: c, Key: r.Header.Get(headerKey), RequestID: r.Header.Get(headerRequestID), Deadline: time.Now().Add(left)}
+	q.AddPathArg(part)
 	for name, values := range r.URL.Query() {
 		for _, value := range values {
 			q.Args = append(q.Args, Arg{name, value})
@@ -99,7 +99,7 @@ func (t *Table) FromRequest(r *http.Request, limit func(*Action) time.Duration) 
 	if id := r.Header.Get(LastEvent); id != "" {
 		q.Args = append(q.Args, Arg{LastEvent, id})
 	}
-	if accept := r.Header.Get(Accept); accept != "" && a.Is&Picture != 0 {
+	if accept := r.Header.Get(Accept); accept != "" && a.Flags&Negotiated != 0 {
 		q.Args = append(q.Args, Arg{Accept, accept})
 	}
 	if wait := ParsePrefer(r.Header.Get(headerPrefer)); wait > 0 {
@@ -123,7 +123,7 @@ func ParsePrefer(header string) int {
 }
 
 // WriteTo sends the response to another node. For a Stream, it writes only the headers.
-func (a *Answer) WriteTo(w http.ResponseWriter) error {
+func (a *Response) WriteTo(w http.ResponseWriter) error {
 	a.Headers(true, func(name, value string) { w.Header()[name] = []string{value} })
 	w.WriteHeader(a.Status)
 	_, err := w.Write(a.Body)
@@ -131,8 +131,8 @@ func (a *Answer) WriteTo(w http.ResponseWriter) error {
 }
 
 // FromResponse decodes the status and headers of another node's response.
-func FromResponse(r *http.Response) Answer {
-	a := Answer{Status: r.StatusCode}
+func FromResponse(r *http.Response) Response {
+	a := Response{Status: r.StatusCode}
 	for name, values := range r.Header {
 		a.SetHeader(name, values[0])
 	}

@@ -15,7 +15,7 @@ const (
 
 // Ignore names the fields of a successful request that had no effect, for the header X-Ignored-Fields. The names come from the caller,
 // so they are shortened, and unusual characters become underscores. "..." stands for the names that do not fit.
-func (a *Answer) Ignore(fields []string) {
+func (a *Response) Ignore(fields []string) {
 	if len(fields) == 0 || a.Status < 200 || a.Status > 299 {
 		return
 	}

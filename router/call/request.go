@@ -15,7 +15,7 @@ import (
 )
 
 // Request is an authorized API request.
-type Call struct {
+type Request struct {
 	Action    *Action
 	Cliente   ownership.Cliente // 0 means no account, or all accounts
 	Key       string            // Idempotency-Key
@@ -26,7 +26,7 @@ type Call struct {
 	File      *account.File   // optional attachment; valid as long as Body
 	Grant     *keys.Grant     // permissions of the API key; nil allows everything; not forwarded
 	AppSecret string          // app secret of the API key, for actions with NeedsAppSecret; not forwarded
-	Site      string          // this service as the caller sees it, https://host:port, for actions with NeedsBaseURL; not forwarded
+	BaseURL   string          // this service as the caller sees it, https://host:port, for actions with NeedsBaseURL; not forwarded
 	Epoch     ownership.Token // epoch of the session that handles the request; set by the owner
 }
 
@@ -49,7 +49,7 @@ const Rejection = "rejection"
 const SharedNumbering = "shared_numbering"
 
 // DescribeBodyError returns the message for an error of package jsonbody. A streamed file is no longer part of Body, which shifts columns.
-func (q *Call) DescribeBodyError(err error) string {
+func (q *Request) DescribeBodyError(err error) string {
 	if q.File != nil {
 		return err.Error() + " (the position does not count the content of file.data)"
 	}
@@ -57,7 +57,7 @@ func (q *Call) DescribeBodyError(err error) string {
 }
 
 // Arg returns the value of the first argument with the given name, or "" if there is none.
-func (q *Call) Arg(name string) string {
+func (q *Request) Arg(name string) string {
 	for i := range q.Args {
 		if q.Args[i].Name == name {
 			return q.Args[i].Value
@@ -67,14 +67,14 @@ func (q *Call) Arg(name string) string {
 }
 
 // AddPathArg adds the argument from the path, unless it identifies the account.
-func (q *Call) Part(part Arg) {
+func (q *Request) AddPathArg(part Arg) {
 	if part.Name != "" && !q.Action.accountInPath() {
 		q.Args = append(q.Args, part)
 	}
 }
 
 // Set sets an argument, replacing any existing values.
-func (q *Call) Set(name, value string) {
+func (q *Request) Set(name, value string) {
 	args := make([]Arg, 0, len(q.Args)+1)
 	for _, a := range q.Args {
 		if a.Name != name {
@@ -85,25 +85,25 @@ func (q *Call) Set(name, value string) {
 }
 
 // HasScope reports whether the caller's key has the scope.
-func (q *Call) May(s keys.Scopes) bool { return q.Grant == nil || q.Grant.May(s) }
+func (q *Request) HasScope(s keys.Scopes) bool { return q.Grant == nil || q.Grant.HasScope(s) }
 
 // missingScopeArg is the argument that tells the owner that the caller's key lacks the read scope.
 const missingScopeArg = "lacks"
 
 // CanRead reports whether the caller's key has the read scope. Unlike HasScope, it also works on the owner, after
 // ForwardScope.
-func (q *Call) MayRead() bool { return q.May(keys.Read) && q.Arg(missingScopeArg) == "" }
+func (q *Request) CanRead() bool { return q.HasScope(keys.Read) && q.Arg(missingScopeArg) == "" }
 
 // ForwardScope records a missing read scope in the arguments, because the Grant is not forwarded. Only actions that can
 // refer to a file need this.
-func (q *Call) PassScope() {
-	if q.Action.Is&Attached != 0 && !q.May(keys.Read) {
+func (q *Request) ForwardScope() {
+	if q.Action.Flags&AcceptsFile != 0 && !q.HasScope(keys.Read) {
 		q.Set(missingScopeArg, keys.Read.String())
 	}
 }
 
 // KeyName returns the name of the caller's key, or "" if no key was required.
-func (q *Call) KeyName() string {
+func (q *Request) KeyName() string {
 	if q.Grant == nil {
 		return ""
 	}

@@ -15,30 +15,30 @@ import (
 )
 
 // Response is the result of a Request.
-type Answer struct {
+type Response struct {
 	Status int
 	Type   string // content type of Body; empty means JSON
 	Body   []byte
-	File   *account.Received // replaces Body; the writer of the response closes it
-	Stream Stream            // if not nil, replaces the Body of a 200 response
+	File   *account.ReceivedFile // replaces Body; the writer of the response closes it
+	Stream Stream                // if not nil, replaces the Body of a 200 response
 
 	// NotStarted, if not empty, is the reason why the node did nothing. The request can then be retried on the next
 	// owner.
 	NotStarted string
 
-	RetryAfter int         // seconds; 0 omits the header
-	Location   string      // URL of the created resource
-	Allow      string      // allowed methods, for a 405
-	Policy     string      // Content-Security-Policy of a page
-	Encoding   string      // content encoding of Body, such as gzip
-	Reason     string      // why the account isn't READY, or its last error
-	Ignored    string      // request fields that had no effect; see Ignore
-	Replayed   bool        // the message was already sent under the same idempotency key
-	Lacks      keys.Scopes // scopes whose absence caused the rejection
-	Started    bool        // POST /connect started a stopped account
-	Owner      string      // name of the owning node
-	Epoch      string      // ownership epoch
-	Report     string      // node to notify once the response is delivered: Here, or the owner's address
+	RetryAfter    int         // seconds; 0 omits the header
+	Location      string      // URL of the created resource
+	Allow         string      // allowed methods, for a 405
+	Policy        string      // Content-Security-Policy of a page
+	Encoding      string      // content encoding of Body, such as gzip
+	Reason        string      // why the account isn't READY, or its last error
+	Ignored       string      // request fields that had no effect; see Ignore
+	Replayed      bool        // the message was already sent under the same idempotency key
+	MissingScopes keys.Scopes // scopes whose absence caused the rejection
+	Started       bool        // POST /connect started a stopped account
+	Owner         string      // name of the owning node
+	Epoch         string      // ownership epoch
+	Report        string      // node to notify once the response is delivered: Here, or the owner's address
 }
 
 // Here is the value of Response.Report while the response is still on the owner's node.
@@ -48,30 +48,30 @@ const Here = "here"
 type Stream func(ctx context.Context, to io.Writer) error
 
 // NotStarted returns the response of a node that did nothing with the request.
-func NotStarted(reason string) Answer { return Answer{NotStarted: reason} }
+func NotStarted(reason string) Response { return Response{NotStarted: reason} }
 
 // JSON returns a response with body encoded as JSON.
-func JSON(status int, body any) Answer {
+func JSON(status int, body any) Response {
 	text, err := json.Marshal(body)
 	if err != nil {
 		panic(err) // all response types can be marshaled
 	}
-	return Answer{Status: status, Body: text}
+	return Response{Status: status, Body: text}
 }
 
 // NoContent is a successful response without a body.
-var NoContent = Answer{Status: http.StatusNoContent}
+var NoContent = Response{Status: http.StatusNoContent}
 
 // ErrorBody is the error response body of the first release.
-type Failure struct {
+type ErrorBody struct {
 	Error   bool   `json:"error"`
 	Code    string `json:"code"`
 	Message string `json:"message"`
 }
 
 // FullErrorBody is the error response body with the fields that were added later.
-type FullFailure struct {
-	Failure
+type FullErrorBody struct {
+	ErrorBody
 	Retryable bool   `json:"retryable"`
 	RequestID string `json:"request_id"`
 }
@@ -80,10 +80,10 @@ type FullFailure struct {
 const retryAfter = 1
 
 // Reject returns an error response. The message defaults to the code's text.
-func (q *Call) Refuse(code *codes.Code, message ...string) Answer {
-	body := q.Failure(code, message...)
-	if short := q.Action == nil || q.Action.Is&Contract != 0; short && contractCodes[code] {
-		return JSON(code.Status, body.Failure)
+func (q *Request) Reject(code *codes.Code, message ...string) Response {
+	body := q.ErrorBody(code, message...)
+	if short := q.Action == nil || q.Action.Flags&Contract != 0; short && contractCodes[code] {
+		return JSON(code.Status, body.ErrorBody)
 	}
 	a := JSON(code.Status, body)
 	if code.Retryable() {
@@ -93,20 +93,20 @@ func (q *Call) Refuse(code *codes.Code, message ...string) Answer {
 }
 
 // RejectScope rejects a request because its API key lacks a scope.
-func (q *Call) RefuseScope(missing keys.Scopes, message string) Answer {
-	a := q.Refuse(codes.Forbidden, message)
-	a.Lacks = missing
+func (q *Request) RejectScope(missing keys.Scopes, message string) Response {
+	a := q.Reject(codes.Forbidden, message)
+	a.MissingScopes = missing
 	return a
 }
 
 // RejectReceivedFile rejects a request that uses a received file with a key that lacks the read scope.
-func (q *Call) RefuseReceivedFile() Answer {
-	return q.RefuseScope(keys.Read, "API key lacks the scope read, which is required for files that the account received")
+func (q *Request) RejectReceivedFile() Response {
+	return q.RejectScope(keys.Read, "API key lacks the scope read, which is required for files that the account received")
 }
 
 // RejectFor returns an error response that tells the caller to retry after the given time.
-func (q *Call) RefuseFor(left time.Duration, code *codes.Code, message ...string) Answer {
-	a := q.Refuse(code, message...)
+func (q *Request) RejectFor(left time.Duration, code *codes.Code, message ...string) Response {
+	a := q.Reject(code, message...)
 	a.RetryAfter = Seconds(left)
 	return a
 }
@@ -115,15 +115,15 @@ func (q *Call) RefuseFor(left time.Duration, code *codes.Code, message ...string
 func Seconds(left time.Duration) int { return max(1, int(math.Ceil(left.Seconds()))) }
 
 // ErrorBody returns the body of an error response. For a 5xx code, it removes internal details from the message.
-func (q *Call) Failure(code *codes.Code, message ...string) FullFailure {
+func (q *Request) ErrorBody(code *codes.Code, message ...string) FullErrorBody {
 	text := code.Text
 	if len(message) > 0 {
 		text = message[0]
 	}
 	if code.Status >= http.StatusInternalServerError {
-		text = account.Discreet(text)
+		text = account.Sanitize(text)
 	}
-	return FullFailure{Failure{Error: true, Code: code.Name, Message: text}, code.Retryable(), q.RequestID}
+	return FullErrorBody{ErrorBody{Error: true, Code: code.Name, Message: text}, code.Retryable(), q.RequestID}
 }
 
 // contractCodes are the codes whose responses must stay byte-identical on the routes of the first release.
@@ -134,7 +134,7 @@ var contractCodes = map[*codes.Code]bool{
 
 // Headers calls set for each response header, except the connection and length headers. If isPeer is true, it includes
 // the headers that only nodes use.
-func (a *Answer) Headers(isPeer bool, set func(name, value string)) {
+func (a *Response) Headers(isPeer bool, set func(name, value string)) {
 	kind := a.Type
 	if kind == "" {
 		kind = jsonType
@@ -161,8 +161,8 @@ func (a *Answer) Headers(isPeer bool, set func(name, value string)) {
 	if isPeer && a.Report != "" {
 		set(headerReport, a.Report)
 	}
-	if isPeer && a.Lacks != 0 {
-		set(headerMissingScopes, a.Lacks.String())
+	if isPeer && a.MissingScopes != 0 {
+		set(headerMissingScopes, a.MissingScopes.String())
 	}
 	if isPeer && a.NotStarted != "" {
 		set(headerNotStarted, "1")
@@ -170,7 +170,7 @@ func (a *Answer) Headers(isPeer bool, set func(name, value string)) {
 }
 
 // SetHeader sets the field that corresponds to a header received from another node.
-func (a *Answer) SetHeader(name, value string) {
+func (a *Response) SetHeader(name, value string) {
 	switch name {
 	case headerType:
 		if a.Type = value; value == jsonType {
@@ -193,7 +193,7 @@ func (a *Answer) SetHeader(name, value string) {
 	case headerStarted:
 		a.Started = true
 	case headerMissingScopes:
-		a.Lacks, _ = keys.ParseScopes(value) // only the log uses it
+		a.MissingScopes, _ = keys.ParseScopes(value) // only the log uses it
 	case headerReport:
 		a.Report = value
 	case headerNotStarted:

@@ -36,7 +36,7 @@ type File struct {
 }
 
 // ExpectShared announces that Share will load the keys of the cluster.
-func (f *File) Await() { f.pending.Store(true) }
+func (f *File) ExpectShared() { f.pending.Store(true) }
 
 // IsComplete reports whether all keys are loaded, so that a key unknown to Check is invalid.
 func (f *File) IsComplete() bool { return !f.pending.Load() }
@@ -66,7 +66,7 @@ func (f *File) Check(key []byte) *Grant {
 }
 
 // Current returns the current version of a grant, or nil if its key was revoked or has expired.
-func (f *File) Now(g *Grant) *Grant {
+func (f *File) Current(g *Grant) *Grant {
 	for _, set := range [...]*Set{f.set.Load(), f.shared.Load()} {
 		for _, current := range *set {
 			if current.hash == g.hash && !current.expired() {
@@ -82,7 +82,7 @@ func (f *File) Len() int { return len(*f.set.Load()) }
 
 // Watch reloads the file whenever it changes, checking at the given interval, until ctx is done. If the file can't be
 // read, it logs an error and keeps the current keys.
-func (f *File) Follow(ctx context.Context, interval time.Duration, log *slog.Logger) {
+func (f *File) Watch(ctx context.Context, interval time.Duration, log *slog.Logger) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -142,12 +142,12 @@ func List(path string) (Set, error) {
 
 // Create adds a key for the given accounts, or for all of them and the operator's routes, and returns it. The file is
 // created if necessary, and holds only the key's hash.
-func Make(path, name string, all bool, clientes []ownership.Cliente) (key string, err error) {
-	return MakeFor(path, Grant{Name: name, All: all, Clientes: clientes, Scopes: defaultScopes(all)})
+func Create(path, name string, all bool, clientes []ownership.Cliente) (key string, err error) {
+	return CreateWith(path, Grant{Name: name, All: all, Clientes: clientes, Scopes: defaultScopes(all)})
 }
 
 // CreateWith adds a key with the permissions of g to the file, and returns it.
-func MakeFor(path string, g Grant) (key string, err error) {
+func CreateWith(path string, g Grant) (key string, err error) {
 	if key, err = New(&g); err != nil {
 		return "", err
 	}

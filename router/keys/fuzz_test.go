@@ -10,7 +10,7 @@ import (
 func FuzzParse(f *testing.F) {
 	hash := strings.Repeat("0f", 32)
 	for _, text := range []string{
-		"hub " + hash + " *\n", "front " + hash + " 7,51\n# a comment\n\n", "front " + hash + " 51,7,7 " + Every.String() + "\n",
+		"hub " + hash + " *\n", "front " + hash + " 7,51\n# a comment\n\n", "front " + hash + " 51,7,7 " + TenantScopes.String() + "\n",
 		"hub " + hash + " * webhooks,read,read", "hub " + hash + " * operator", "hub " + hash + " 1 metrics", "hub " + hash + " 1 operator",
 		"hub " + hash + " 1 ,",
 		"hub " + hash + " *\nhub " + hash + " 1\n", "hub " + hash + " 0\n", "hub 0f *\n", "hub\n", "\r\n",
@@ -31,7 +31,7 @@ func FuzzParse(f *testing.F) {
 				!slices.Equal(g.Clientes, other.Clientes) {
 				t.Errorf("%+v round-trips to %+v", g, other)
 			}
-			if !g.All && len(g.Clientes) == 0 || g.Scopes == 0 || g.May(Operator) && !g.All {
+			if !g.All && len(g.Clientes) == 0 || g.Scopes == 0 || g.HasScope(Operator) && !g.All {
 				t.Errorf("Parse accepted the invalid grant %+v", g)
 			}
 		}

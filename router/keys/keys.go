@@ -136,7 +136,7 @@ func (g *Grant) check() error {
 	switch {
 	case g.Scopes == 0:
 		return errors.New("a key needs a scope")
-	case g.May(Operator) && !g.All:
+	case g.HasScope(Operator) && !g.All:
 		return errors.New("the scope operator is for a key of all clientes")
 	}
 	return nil
@@ -175,7 +175,7 @@ func (s Set) find(name string) int {
 func (s Set) String() string {
 	var b strings.Builder
 	for _, g := range s {
-		fmt.Fprintf(&b, "%s %s %s", g.Name, hex.EncodeToString(g.hash[:]), g.For())
+		fmt.Fprintf(&b, "%s %s %s", g.Name, hex.EncodeToString(g.hash[:]), g.FormatClientes())
 		if g.Scopes != defaultScopes(g.All) {
 			b.WriteString(" " + g.Scopes.String())
 		}
@@ -185,7 +185,7 @@ func (s Set) String() string {
 }
 
 // FormatClientes returns "*", or the account numbers separated by commas.
-func (g *Grant) For() string {
+func (g *Grant) FormatClientes() string {
 	if g.All {
 		return "*"
 	}

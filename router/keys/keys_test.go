@@ -21,11 +21,11 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func TestCreateCheckRevoke(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "keys")
-	all, err := Make(path, "hub", true, nil)
+	all, err := Create(path, "hub", true, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	some, err := Make(path, "front-end", false, []ownership.Cliente{7, 51})
+	some, err := Create(path, "front-end", false, []ownership.Cliente{7, 51})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,7 +54,7 @@ func TestCreateCheckRevoke(t *testing.T) {
 			t.Errorf("%q was accepted as the key %s", wrong, g.Name)
 		}
 	}
-	if _, err := Make(path, "hub", true, nil); !errors.Is(err, ErrNameTaken) {
+	if _, err := Create(path, "hub", true, nil); !errors.Is(err, ErrNameTaken) {
 		t.Errorf("duplicate name: got %v, want ErrNameTaken", err)
 	}
 	if err := Revoke(path, "nobody"); !errors.Is(err, ErrUnknownName) {
@@ -74,7 +74,7 @@ func TestCreateCheckRevoke(t *testing.T) {
 
 func TestWatchPicksUpRevocation(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "keys")
-	key, err := Make(path, "hub", true, nil)
+	key, err := Create(path, "hub", true, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +84,7 @@ func TestWatchPicksUpRevocation(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	var follow sync.WaitGroup
-	follow.Go(func() { f.Follow(ctx, time.Millisecond, slog.New(slog.DiscardHandler)) })
+	follow.Go(func() { f.Watch(ctx, time.Millisecond, slog.New(slog.DiscardHandler)) })
 	defer follow.Wait()
 	defer cancel()
 	if err := Revoke(path, "hub"); err != nil {
@@ -124,20 +124,20 @@ func TestScopes(t *testing.T) {
 		want    Scopes
 		written string // after the hash
 	}{
-		{"51", Every, "51"},
-		{"*", Every | Operator, "*"},
-		{"* read,send,control,webhooks", Every, "* read,send,control,webhooks"},
-		{"51 webhooks,control,send,read", Every, "51"},
+		{"51", TenantScopes, "51"},
+		{"*", TenantScopes | Operator, "*"},
+		{"* read,send,control,webhooks", TenantScopes, "* read,send,control,webhooks"},
+		{"51 webhooks,control,send,read", TenantScopes, "51"},
 		{"51 send,read", Read | Send, "51 read,send"},
 		{"* operator", Operator, "* operator"},
-		{"* operator,webhooks,control,send,read", Every | Operator, "*"},
+		{"* operator,webhooks,control,send,read", TenantScopes | Operator, "*"},
 	} {
 		s, err := Parse("hub " + hash + " " + row.line + "\n")
 		if err != nil || s[0].Scopes != row.want || s.String() != "hub "+hash+" "+row.written+"\n" {
 			t.Errorf("%s: %v, %v", row.line, s, err)
 		}
 	}
-	if _, err := MakeFor(filepath.Join(t.TempDir(), "keys"), Grant{Name: "none", All: true}); err == nil {
+	if _, err := CreateWith(filepath.Join(t.TempDir(), "keys"), Grant{Name: "none", All: true}); err == nil {
 		t.Error("created a key without a scope")
 	}
 }

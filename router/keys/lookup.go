@@ -45,7 +45,7 @@ func (l *lookups) end() {
 }
 
 // Lookup waits for the next read of the store and checks the key again. It returns nil if the key is still unknown.
-func (f *File) Learn(ctx context.Context, key []byte) *Grant {
+func (f *File) Lookup(ctx context.Context, key []byte) *Grant {
 	f.lookups.mu.Lock()
 	next := f.lookups.next
 	f.lookups.mu.Unlock()

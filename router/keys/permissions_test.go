@@ -10,7 +10,7 @@ import (
 // An edit, even by root, keeps the file's owner and mode. A node that lost read access would miss revocations.
 func TestEditKeepsOwnerAndMode(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "keys")
-	if _, err := Make(path, "a", true, nil); err != nil {
+	if _, err := Create(path, "a", true, nil); err != nil {
 		t.Fatal(err)
 	}
 	owner := os.Geteuid()

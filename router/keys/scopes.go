@@ -20,7 +20,7 @@ const (
 
 // TenantScopes holds all scopes except Operator and Metrics. It is the default for a key that is limited to some
 // accounts.
-const Every = Read | Send | Control | Webhooks
+const TenantScopes = Read | Send | Control | Webhooks
 
 var scopeNames = [...]string{"read", "send", "control", "webhooks", "operator", "metrics"}
 
@@ -52,7 +52,7 @@ func (s Scopes) String() string {
 }
 
 // HasScope reports whether the key has all the given scopes.
-func (g *Grant) May(s Scopes) bool {
+func (g *Grant) HasScope(s Scopes) bool {
 	has := g.Scopes
 	if has&Operator != 0 {
 		has |= Metrics
@@ -63,7 +63,7 @@ func (g *Grant) May(s Scopes) bool {
 // defaultScopes returns the scopes of a key whose line lists none.
 func defaultScopes(all bool) Scopes {
 	if all {
-		return Every | Operator
+		return TenantScopes | Operator
 	}
-	return Every
+	return TenantScopes
 }

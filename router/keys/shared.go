@@ -14,8 +14,8 @@ import (
 // Store holds the keys that are valid at all nodes.
 type Store interface {
 	Keys(ctx context.Context) ([]account.Key, error)
-	KeysMark(ctx context.Context) ([2]int64, error) // changes with every change of the keys
-	KeysUsed(ctx context.Context, names []string, at time.Time) error
+	KeysVersion(ctx context.Context) ([2]int64, error) // changes with every change of the keys
+	MarkKeysUsed(ctx context.Context, names []string, at time.Time) error
 }
 
 const (
@@ -35,7 +35,7 @@ func (f *File) Share(ctx context.Context, s Store, log *slog.Logger) {
 	for {
 		timer.Reset(tick.Second().Within(pollInterval))
 		start, done := time.Now(), f.lookups.begin()
-		if current, err := s.KeysMark(ctx); err == nil && current != mark {
+		if current, err := s.KeysVersion(ctx); err == nil && current != mark {
 			if all, err := s.Keys(ctx); err == nil {
 				mark = current
 				f.setShared(all, log)
@@ -45,7 +45,7 @@ func (f *File) Share(ctx context.Context, s Store, log *slog.Logger) {
 		if time.Since(written) >= usedInterval {
 			written = time.Now()
 			if names := f.usedKeys(); len(names) > 0 {
-				_ = s.KeysUsed(ctx, names, written) // best effort: the next use is recorded again
+				_ = s.MarkKeysUsed(ctx, names, written) // best effort: the next use is recorded again
 			}
 		}
 		select {
@@ -72,7 +72,7 @@ func (f *File) setShared(all []account.Key, log *slog.Logger) {
 			continue
 		}
 		g.Expires, g.used = k.Expires, new(atomic.Bool)
-		if known := f.Now(g); known != nil && known.used != nil {
+		if known := f.Current(g); known != nil && known.used != nil {
 			g.used = known.used // not recorded in the store yet
 		}
 		set = append(set, g)
@@ -101,7 +101,7 @@ func (f *File) Has(name string) bool { return f.set.Load().find(name) >= 0 }
 func (g *Grant) Line() string { return Set{g}.String() }
 
 // ParseLine parses a line of a keys file. The hash in the grant can't be turned back into the key.
-func ReadLine(line string) (*Grant, error) {
+func ParseLine(line string) (*Grant, error) {
 	g, err := parseLine(line)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrMalformed, err)

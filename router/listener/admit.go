@@ -9,11 +9,11 @@ type source struct {
 // admit admits a new connection. It blocks while the port is at its limit, and queues the connection if its source is at its limit.
 func (l *Listener) admit(c *Conn) {
 	l.mu.Lock()
-	for l.limits.Most > 0 && len(l.conns) >= l.limits.Most {
+	for l.limits.Max > 0 && len(l.conns) >= l.limits.Max {
 		l.full = true
 		l.startTimer()
 		l.mu.Unlock()
-		l.warn("port is at its connection limit; new connections wait", "connections", l.limits.Most)
+		l.warn("port is at its connection limit; new connections wait", "connections", l.limits.Max)
 		l.wait(maxPause)
 		if l.isClosed() {
 			_ = c.TCPConn.Close()
@@ -47,7 +47,7 @@ func (l *Listener) admit(c *Conn) {
 
 // maxWaiting returns how many connections of one source may wait. They use file descriptors too, so the limit leaves
 // room for other sources.
-func (l *Listener) maxWaiting() int { return max(1, (l.limits.Most-l.limits.PerSource)/2) }
+func (l *Listener) maxWaiting() int { return max(1, (l.limits.Max-l.limits.PerSource)/2) }
 
 // enqueue admits c and hands it to Accept. The caller holds mu.
 func (l *Listener) enqueue(c *Conn, s *source) {

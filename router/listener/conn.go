@@ -99,7 +99,7 @@ func (c *Conn) closeNow() {
 // rejectNow rejects a connection that was just accepted, without waiting. The kernel may discard the response if the
 // caller has already sent data.
 func (c *Conn) rejectNow() {
-	if !c.listener.limits.Secret {
+	if !c.listener.limits.TLS {
 		_, _ = io.WriteString(c.TCPConn, tooBusy) // doesn't block: the send buffer of a new connection is empty
 	}
 	_ = c.TCPConn.Close()
@@ -108,7 +108,7 @@ func (c *Conn) rejectNow() {
 // reject closes the connection with a 503 response, unless the port uses TLS. It first reads what the caller has sent,
 // because unread data would make the kernel discard the response.
 func (c *Conn) reject() {
-	if !c.listener.limits.Secret {
+	if !c.listener.limits.TLS {
 		_ = c.TCPConn.SetDeadline(time.Now().Add(rejectTimeout)) // if this fails, so do the calls below
 		_, _ = c.TCPConn.Read(make([]byte, 16<<10))
 		_, _ = io.WriteString(c.TCPConn, tooBusy)

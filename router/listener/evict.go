@@ -41,8 +41,8 @@ func (l *Listener) nextRound() {
 		}
 	}
 	if l.full {
-		n, s := max(4, l.limits.Most/16), l.largest()
-		quiet = append(quiet, l.evictable(s, max(4, l.limits.Most/2), n)...)
+		n, s := max(4, l.limits.Max/16), l.largest()
+		quiet = append(quiet, l.evictable(s, max(4, l.limits.Max/2), n)...)
 		if len(quiet) == 0 && s != nil { // nil if all have ended since
 			expired = append(expired, s.waiting[:min(n, len(s.waiting), maxRejections)]...)
 		}

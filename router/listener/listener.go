@@ -10,22 +10,22 @@ import (
 )
 
 // Limits holds the limits of one port.
-type Bounds struct {
-	Most      int  // connections at a time; 0: no limit
+type Limits struct {
+	Max       int  // connections at a time; 0: no limit
 	PerSource int  // connections from one address; 0: same as Max
-	Secret    bool // the port uses TLS, so a plain-text rejection would be unreadable
+	TLS       bool // the port uses TLS, so a plain-text rejection would be unreadable
 }
 
 const (
 	// Quiet is how long a connection must have been silent before it can be closed to make room.
 	Quiet = time.Second
 	// MaxWait is how long a connection waits while its source is at its limit.
-	Patience = 2 * time.Second
+	MaxWait = 2 * time.Second
 
 	interval      = 100 * time.Millisecond // length of a round
 	quietRounds   = uint32(Quiet / interval)
 	unreadRounds  = 1
-	maxWaitRounds = uint32(Patience / interval)
+	maxWaitRounds = uint32(MaxWait / interval)
 
 	firstPause = 5 * time.Millisecond // first pause after a failed accept
 	maxPause   = time.Second
@@ -41,7 +41,7 @@ const (
 type Listener struct {
 	net.Listener
 	port    string
-	limits  Bounds
+	limits  Limits
 	log     *slog.Logger
 	metrics *Metrics
 
@@ -63,9 +63,9 @@ type Listener struct {
 }
 
 // New wraps a listener with limits. TCP connections that it accepts are of type *Conn. m may be nil.
-func Bound(l net.Listener, port string, b Bounds, m *Metrics, log *slog.Logger) *Listener {
-	if b.PerSource == 0 || b.Most > 0 && b.PerSource > b.Most {
-		b.PerSource = b.Most
+func New(l net.Listener, port string, b Limits, m *Metrics, log *slog.Logger) *Listener {
+	if b.PerSource == 0 || b.Max > 0 && b.PerSource > b.Max {
+		b.PerSource = b.Max
 	}
 	e := &Listener{
 		Listener: l, port: port, limits: b, log: log, metrics: m, closed: make(chan struct{}),

@@ -35,13 +35,13 @@ func (f *failingListener) Accept() (net.Conn, error) {
 }
 
 // listenEcho starts an echo server on a bounded loopback listener whose first accepts fail with errs.
-func listenEcho(t *testing.T, b Bounds, errs ...error) *Listener {
+func listenEcho(t *testing.T, b Limits, errs ...error) *Listener {
 	t.Helper()
 	tcp, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	l := Bound(&failingListener{Listener: tcp, errs: errs}, "test", b, NewMetrics(prometheus.NewRegistry()), slog.New(slog.DiscardHandler))
+	l := New(&failingListener{Listener: tcp, errs: errs}, "test", b, NewMetrics(prometheus.NewRegistry()), slog.New(slog.DiscardHandler))
 	var serving sync.WaitGroup
 	serving.Go(func() {
 		for {
@@ -104,7 +104,7 @@ func checkEcho(c net.Conn) error {
 
 // Accept is retried after every kind of error.
 func TestAcceptIsRetriedAfterErrors(t *testing.T) {
-	l := listenEcho(t, Bounds{}, syscall.EMFILE, syscall.ENFILE, syscall.ECONNABORTED, syscall.ENOBUFS, syscall.EPROTO)
+	l := listenEcho(t, Limits{}, syscall.EMFILE, syscall.ENFILE, syscall.ECONNABORTED, syscall.ENOBUFS, syscall.EPROTO)
 	if err := checkEcho(dialFrom(t, l, "127.0.0.1")); err != nil {
 		t.Error(err)
 	}
@@ -115,7 +115,7 @@ func TestAcceptIsRetriedAfterErrors(t *testing.T) {
 func TestConnectionWaitsWhilePortIsFull(t *testing.T) {
 	for name, sources := range map[string]int{"one source": 1, "separate sources": 5} {
 		t.Run(name, func(t *testing.T) {
-			l := listenEcho(t, Bounds{Most: 3})
+			l := listenEcho(t, Limits{Max: 3})
 			dialed := 0
 			next := func() net.Conn {
 				dialed++
@@ -152,7 +152,7 @@ func TestConnectionWaitsWhilePortIsFull(t *testing.T) {
 // One source can't take the share of others, however many connections it opens and however busy they are.
 func TestBusySourceDoesNotBlockOthers(t *testing.T) {
 	const maxConns, perSource = 12, 8
-	l := listenEcho(t, Bounds{Most: maxConns, PerSource: perSource})
+	l := listenEcho(t, Limits{Max: maxConns, PerSource: perSource})
 	stop := make(chan struct{})
 	var talking sync.WaitGroup
 	defer talking.Wait()
@@ -193,7 +193,7 @@ func TestBusySourceDoesNotBlockOthers(t *testing.T) {
 // Waiting connections use file descriptors, too. One source can't block others with any number of them.
 func TestWaitingConnectionsDoNotBlockOthers(t *testing.T) {
 	const maxConns, perSource = 12, 8
-	l := listenEcho(t, Bounds{Most: maxConns, PerSource: perSource})
+	l := listenEcho(t, Limits{Max: maxConns, PerSource: perSource})
 	for range perSource {
 		if err := checkEcho(dialFrom(t, l, "127.0.0.1")); err != nil {
 			t.Fatal(err)
@@ -233,7 +233,7 @@ func rejections(t *testing.T, l *Listener) (n int) {
 
 // A connection gets a 503 response if its source is at its limit and has no quiet connection to evict.
 func TestRejectedConnectionGets503(t *testing.T) {
-	l := listenEcho(t, Bounds{Most: 4, PerSource: 1})
+	l := listenEcho(t, Limits{Max: 4, PerSource: 1})
 	busy := dialFrom(t, l, "127.0.0.1")
 	if err := checkEcho(busy); err != nil {
 		t.Fatal(err)
@@ -271,7 +271,7 @@ func TestRejectedConnectionGets503(t *testing.T) {
 
 // A hijacked connection, such as one from another node, is never evicted.
 func TestHijackedConnectionIsNotEvicted(t *testing.T) {
-	l := listenEcho(t, Bounds{Most: 2})
+	l := listenEcho(t, Limits{Max: 2})
 	a, b := dialFrom(t, l, "127.0.0.1"), dialFrom(t, l, "127.0.0.1")
 	if err := errors.Join(checkEcho(a), checkEcho(b)); err != nil {
 		t.Fatal(err)
@@ -296,7 +296,7 @@ func TestHijackedConnectionIsNotEvicted(t *testing.T) {
 
 // All connections may end while another waits for room. Then there is none to evict.
 func TestRoundWithNoConnectionsLeft(t *testing.T) {
-	l := listenEcho(t, Bounds{Most: 1})
+	l := listenEcho(t, Limits{Max: 1})
 	l.mu.Lock()
 	l.full = true // as admit leaves it until it notices that they have ended
 	l.mu.Unlock()
@@ -310,7 +310,7 @@ func TestRoundWithNoConnectionsLeft(t *testing.T) {
 
 // A connection that was quiet when it was chosen for eviction, but has become busy since, is served.
 func TestConnectionThatBecomesBusyIsNotEvicted(t *testing.T) {
-	l := listenEcho(t, Bounds{Most: 2})
+	l := listenEcho(t, Limits{Max: 2})
 	c := dialFrom(t, l, "127.0.0.1")
 	if err := checkEcho(c); err != nil {
 		t.Fatal(err)

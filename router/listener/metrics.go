@@ -40,7 +40,7 @@ func (m *Metrics) watch(l *Listener) {
 		}),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "session_manager_connections_most", Help: "Connections that the port may have; 0: any number.", ConstLabels: labels,
-		}, func() float64 { return float64(l.limits.Most) }))
+		}, func() float64 { return float64(l.limits.Max) }))
 }
 
 func (m *Metrics) failed(port string) {

@@ -21,13 +21,13 @@ const (
 
 // Watcher opens keep-alive connections to other nodes.
 type Watcher struct {
-	Proof *Proof      // nil skips the handshake
-	TLS   *tls.Config // nil means unencrypted
+	Auth *Authenticator // nil skips the handshake
+	TLS  *tls.Config    // nil means unencrypted
 }
 
 // Open returns a keep-alive connection to the given incarnation of another node. No data arrives on it; a read returns
 // only when the connection closes. Open gives up when ctx is done.
-func (w Watcher) Open(ctx context.Context, to Other, incarnation string) (net.Conn, error) {
+func (w Watcher) Open(ctx context.Context, to Node, incarnation string) (net.Conn, error) {
 	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", to.Address)
 	if err != nil {
 		return nil, err
@@ -35,8 +35,8 @@ func (w Watcher) Open(ctx context.Context, to Other, incarnation string) (net.Co
 	if conn, err = startTLS(ctx, conn, w.TLS); err != nil {
 		return nil, err
 	}
-	if w.Proof != nil {
-		if err := w.Proof.Introduce(ctx, conn, to); err != nil {
+	if w.Auth != nil {
+		if err := w.Auth.Handshake(ctx, conn, to); err != nil {
 			return nil, err
 		}
 	}
@@ -47,7 +47,7 @@ func (w Watcher) Open(ctx context.Context, to Other, incarnation string) (net.Co
 	return conn, nil
 }
 
-func (w Watcher) request(ctx context.Context, conn net.Conn, to Other, incarnation string) error {
+func (w Watcher) request(ctx context.Context, conn net.Conn, to Node, incarnation string) error {
 	deadline, _ := ctx.Deadline()
 	_ = conn.SetDeadline(deadline) // if this fails, so does the next write
 	request := "GET " + alivePath + " HTTP/1.1\r\nHost: " + to.Address + "\r\n"

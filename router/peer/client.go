@@ -26,13 +26,13 @@ var ErrOverdue = errors.New("no answer in time")
 
 // ClientConfig configures a Client.
 type ClientConfig struct {
-	Proof       *Proof        // nil skips the handshake
-	TLS         *tls.Config   // nil means unencrypted
-	Connections int           // limit per node, for requests that don't go in a frame
-	Head, Body  int           // size limits of a response, in bytes
-	Reserve     time.Duration // time for the response to travel back; subtracted from the forwarded deadline
-	Stalled     time.Duration // how long an exchange may make no progress; 0 means 30 s
-	Log         *slog.Logger
+	Auth               *Authenticator // nil skips the handshake
+	TLS                *tls.Config    // nil means unencrypted
+	MaxConns           int            // limit per node, for requests that don't go in a frame
+	MaxHeader, MaxBody int            // size limits of a response, in bytes
+	Reserve            time.Duration  // time for the response to travel back; subtracted from the forwarded deadline
+	StallTimeout       time.Duration  // how long an exchange may make no progress; 0 means 30 s
+	Log                *slog.Logger
 }
 
 // Client sends requests to other nodes. It never retries; its caller decides what is safe to retry.
@@ -48,26 +48,26 @@ type Client struct {
 
 // NewClient returns a client that connects on demand. The caller must call Close.
 func NewClient(c ClientConfig) *Client {
-	c.Stalled = cmp.Or(c.Stalled, defaultStallTimeout)
-	d := &dialer{tls: c.TLS, auth: c.Proof}
-	calls := newTransport(d, c.Head, followBuffer, ackTimeout)
-	calls.MaxConnsPerHost = c.Connections
+	c.StallTimeout = cmp.Or(c.StallTimeout, defaultStallTimeout)
+	d := &dialer{tls: c.TLS, auth: c.Auth}
+	calls := newTransport(d, c.MaxHeader, followBuffer, ackTimeout)
+	calls.MaxConnsPerHost = c.MaxConns
 	return &Client{
-		cfg: c, dialer: d, pool: newPool(d, c.Head+c.Body),
-		exchanges: newTransport(d, c.Head, exchangeBuffer, c.Stalled), follows: newTransport(d, c.Head, followBuffer, c.Stalled),
+		cfg: c, dialer: d, pool: newPool(d, c.MaxHeader+c.MaxBody),
+		exchanges: newTransport(d, c.MaxHeader, exchangeBuffer, c.StallTimeout), follows: newTransport(d, c.MaxHeader, followBuffer, c.StallTimeout),
 		calls: calls,
 	}
 }
 
 // Do sends a request to the node at address and waits for the response until the request's deadline. An error other
 // than ErrUnsent or ErrOverdue means that the connection was lost and the request may have run.
-func (c *Client) Ask(address string, q *call.Call) (call.Answer, error) {
+func (c *Client) Do(address string, q *call.Request) (call.Response, error) {
 	if !fitsFrame(q) {
 		return c.doExchange(address, q)
 	}
 	to, err := c.pool.stream(address)
 	if err != nil {
-		return call.Answer{}, &classifiedError{classify(err), ErrUnsent}
+		return call.Response{}, &classifiedError{classify(err), ErrUnsent}
 	}
 	p := c.pool.calls.Get().(*pending)
 	defer c.pool.putBack(p)
@@ -77,11 +77,11 @@ func (c *Client) Ask(address string, q *call.Call) (call.Answer, error) {
 	case errNoStream: // the stream is full or has just closed
 		return c.doExchange(address, q)
 	case errUnsent:
-		return call.Answer{}, &classifiedError{err, ErrUnsent}
+		return call.Response{}, &classifiedError{err, ErrUnsent}
 	case errOverdue:
-		return call.Answer{}, &classifiedError{err, ErrOverdue}
+		return call.Response{}, &classifiedError{err, ErrOverdue}
 	default:
-		return call.Answer{}, err
+		return call.Response{}, err
 	}
 }
 
@@ -91,7 +91,7 @@ var (
 )
 
 // doExchange sends a request as an exchange, because it is too long for a frame or the stream is full.
-func (c *Client) doExchange(address string, q *call.Call) (a call.Answer, err error) {
+func (c *Client) doExchange(address string, q *call.Request) (a call.Response, err error) {
 	if q.Action.Route == "" {
 		return a, &classifiedError{errNoStream, ErrUnsent}
 	}
@@ -99,14 +99,14 @@ func (c *Client) doExchange(address string, q *call.Call) (a call.Answer, err er
 	ctx, cancel := context.WithDeadline(context.Background(), q.Deadline)
 	defer cancel()
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected = true }})
-	request := q.Request(time.Until(q.Deadline) - c.cfg.Reserve).WithContext(ctx)
+	request := q.HTTPRequest(time.Until(q.Deadline) - c.cfg.Reserve).WithContext(ctx)
 	if len(q.Body) > 0 {
 		request.Body, request.ContentLength = io.NopCloser(bytes.NewReader(q.Body)), int64(len(q.Body))
 	}
 	response, err := c.exchange(c.calls, address, request)
 	switch {
 	case errors.Is(err, ErrUnsupported):
-		return call.Answer{Status: http.StatusNotFound}, nil
+		return call.Response{Status: http.StatusNotFound}, nil
 	case err != nil && !connected && !errors.Is(err, ErrUnsent): // the deadline passed while all connections were in use
 		return a, &classifiedError{errNoConnection, ErrUnsent}
 	case err != nil:
@@ -114,10 +114,10 @@ func (c *Client) doExchange(address string, q *call.Call) (a call.Answer, err er
 	}
 	defer response.Body.Close()
 	a = call.FromResponse(response)
-	switch a.Body, err = io.ReadAll(io.LimitReader(response.Body, int64(c.cfg.Body)+1)); {
+	switch a.Body, err = io.ReadAll(io.LimitReader(response.Body, int64(c.cfg.MaxBody)+1)); {
 	case err != nil && ctx.Err() != nil:
 		err = &classifiedError{err, ErrOverdue}
-	case len(a.Body) > c.cfg.Body:
+	case len(a.Body) > c.cfg.MaxBody:
 		err = errResponseTooLong
 	}
 	return a, err
@@ -141,14 +141,14 @@ func classify(err error) error {
 	case isTLSFailure(err):
 		return &classifiedError{&classifiedError{err, ErrInsecure}, ErrUnsent}
 	case errors.As(err, &op) && op.Op == "dial",
-		errors.Is(err, ErrRefused), errors.Is(err, ErrStranger), errors.Is(err, ErrUnknown), errors.Is(err, ErrSilent):
+		errors.Is(err, ErrRejected), errors.Is(err, ErrPeerAuth), errors.Is(err, ErrUnknownAddress), errors.Is(err, ErrHandshakeAborted):
 		return &classifiedError{err, ErrUnsent}
 	}
 	return err
 }
 
 // HasStream reports whether a stream to the address is open.
-func (c *Client) Streams(address string) bool {
+func (c *Client) HasStream(address string) bool {
 	c.pool.mu.Lock()
 	defer c.pool.mu.Unlock()
 	l := c.pool.entries[address]
@@ -161,7 +161,7 @@ func (c *Client) Unreachable(address string, limit time.Duration) error {
 }
 
 // Disconnect closes all connections to a node that has left. Requests in flight fail as if the connection was lost.
-func (c *Client) Forsake(address string) {
+func (c *Client) Disconnect(address string) {
 	if n := c.dialer.conns.disconnect(address); n > 0 {
 		c.cfg.Log.Warn("closed connections to a departed node", "peer", address, "connections", n)
 	}

@@ -23,7 +23,7 @@ func clientWithStream(t *testing.T, address string) *Client {
 
 func TestReportArrivesByHTTPAndByStream(t *testing.T) {
 	received := make(chan string, 1)
-	address := startServer(t, ServerConfig{Reported: func(c ownership.Cliente, key string) { received <- c.String() + " " + key }})
+	address := startServer(t, ServerConfig{OnReport: func(c ownership.Cliente, key string) { received <- c.String() + " " + key }})
 	for name, c := range map[string]*Client{"by HTTP": newTestClient(t, ClientConfig{}), "by a stream": clientWithStream(t, address)} {
 		c.Report(address, 51, name)
 		select {
@@ -40,9 +40,9 @@ func TestReportArrivesByHTTPAndByStream(t *testing.T) {
 // The owner receives all fields of the request and the time remaining.
 func TestRequestRoundTripsOverStream(t *testing.T) {
 	args := []call.Arg{{Name: "number", Value: "+54 9"}, {Name: "wait", Value: "5"}}
-	address := startServer(t, ServerConfig{Serve: func(q *call.Call) call.Answer {
+	address := startServer(t, ServerConfig{Serve: func(q *call.Request) call.Response {
 		left := time.Until(q.Deadline)
-		if q.Action != actions.Numbered(3) || q.Cliente != 51 || q.Key+q.RequestID+string(q.Body) != "key id body" ||
+		if q.Action != actions.ByNumber(3) || q.Cliente != 51 || q.Key+q.RequestID+string(q.Body) != "key id body" ||
 			!slices.Equal(q.Args, args) || left <= 0 || left > time.Minute {
 			t.Errorf("%+v", q)
 		}
@@ -53,7 +53,7 @@ func TestRequestRoundTripsOverStream(t *testing.T) {
 	c := clientWithStream(t, address)
 	q := newRequest(time.Minute)
 	q.Key, q.RequestID, q.Body, q.Args = "key", " id", []byte(" body"), args
-	a, err := c.Ask(address, q)
+	a, err := c.Do(address, q)
 	if err != nil || a.Status != http.StatusConflict || string(a.Body) != "answer" || a.Owner != "n2" || a.RetryAfter != 7 {
 		t.Errorf("%v, %+v", err, a)
 	}
@@ -62,7 +62,7 @@ func TestRequestRoundTripsOverStream(t *testing.T) {
 // Drain waits for requests in flight, but no longer than its context allows.
 func TestDrain(t *testing.T) {
 	started, release := make(chan bool, 1), make(chan bool)
-	address, s, stop := startStoppableServer(t, ServerConfig{Serve: func(*call.Call) call.Answer {
+	address, s, stop := startStoppableServer(t, ServerConfig{Serve: func(*call.Request) call.Response {
 		started <- true
 		<-release
 		return okResponse("answer")
@@ -71,7 +71,7 @@ func TestDrain(t *testing.T) {
 	c := clientWithStream(t, address)
 	responded := make(chan string, 1)
 	go func() {
-		a, err := c.Ask(address, newRequest(time.Minute))
+		a, err := c.Do(address, newRequest(time.Minute))
 		responded <- string(a.Body) + errors.Join(err, errors.New("")).Error()
 	}()
 	<-started
@@ -93,15 +93,15 @@ func TestDrain(t *testing.T) {
 func TestKeepAlive(t *testing.T) {
 	callee := newAuthenticator("n2", "a")
 	callee.Address = "" // accept any address
-	address, s, stop := startStoppableServer(t, ServerConfig{Incarnation: "i1", Proof: callee}, nil)
+	address, s, stop := startStoppableServer(t, ServerConfig{Incarnation: "i1", Auth: callee}, nil)
 	defer stop()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	watcher := Watcher{Proof: newAuthenticator("n1", "a")}
-	if _, err := watcher.Open(ctx, Other{Name: "n2", Address: address}, "i0"); err == nil {
+	watcher := Watcher{Auth: newAuthenticator("n1", "a")}
+	if _, err := watcher.Open(ctx, Node{Name: "n2", Address: address}, "i0"); err == nil {
 		t.Error("Open accepted the wrong incarnation")
 	}
-	conn, err := watcher.Open(ctx, Other{Name: "n2", Address: address}, "i1")
+	conn, err := watcher.Open(ctx, Node{Name: "n2", Address: address}, "i1")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,8 +30,8 @@ var ErrInsecure = errors.New("no TLS handshake")
 // dialer connects to other nodes. TLS and the handshake are part of the dial, so they fail before any byte of a request
 // is written.
 type dialer struct {
-	tls   *tls.Config // nil means unencrypted
-	auth  *Proof      // nil skips the handshake
+	tls   *tls.Config    // nil means unencrypted
+	auth  *Authenticator // nil skips the handshake
 	conns connTracker
 }
 
@@ -56,7 +56,7 @@ func (d *dialer) open(address string, ackTimeout time.Duration) (net.Conn, error
 			_ = conn.Close()
 			return nil, err
 		}
-		if err := d.auth.Introduce(ctx, conn, to); err != nil {
+		if err := d.auth.Handshake(ctx, conn, to); err != nil {
 			return nil, err
 		}
 	}

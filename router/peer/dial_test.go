@@ -57,21 +57,21 @@ func TestRejectedCertificateCountsAsUnsent(t *testing.T) {
 
 // An address is unreachable from a failed dial until a successful one, and a connection is tracked until it closes.
 func TestDialerTracksConnections(t *testing.T) {
-	address := startServer(t, ServerConfig{Serve: func(*call.Call) call.Answer { return okResponse("") }})
+	address := startServer(t, ServerConfig{Serve: func(*call.Request) call.Response { return okResponse("") }})
 	c := newTestClient(t, ClientConfig{})
 	c.dialer.conns.recordDial(address, errors.New("cut off"))
 	if c.Unreachable(address, 0) == nil || c.Unreachable(address, time.Hour) != nil {
 		t.Error("after a failed dial: want the address unreachable with a limit of 0, but not with a limit of an hour")
 	}
-	if _, err := c.Ask(address, newRequest(testwait.Timeout)); err != nil {
+	if _, err := c.Do(address, newRequest(testwait.Timeout)); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Unreachable(address, 0); err != nil {
 		t.Errorf("Unreachable after a successful request = %v, want nil", err)
 	}
-	testwait.Eventually(t, "a stream", func() bool { return c.Streams(address) })
-	c.Forsake(address)
-	testwait.Eventually(t, "the stream to close", func() bool { return !c.Streams(address) })
+	testwait.Eventually(t, "a stream", func() bool { return c.HasStream(address) })
+	c.Disconnect(address)
+	testwait.Eventually(t, "the stream to close", func() bool { return !c.HasStream(address) })
 	c.dialer.conns.mu.Lock()
 	defer c.dialer.conns.mu.Unlock()
 	if n := len(c.dialer.conns.open); n != 0 {

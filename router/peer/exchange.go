@@ -95,7 +95,7 @@ func (c *Client) exchange(by *http.Transport, address string, request *http.Requ
 		sent.end()
 		return nil, err
 	}
-	response.Body = newIncomingBody(response.Body, c.cfg.Stalled, func() { end(ErrStalled) }, func() {
+	response.Body = newIncomingBody(response.Body, c.cfg.StallTimeout, func() { end(ErrStalled) }, func() {
 		end(errExchangeClosed)
 		sent.end()
 	})

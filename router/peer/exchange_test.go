@@ -139,14 +139,14 @@ func TestExchangeWithIncompatibleNodeSendsNothing(t *testing.T) {
 	served := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { _, _ = io.Copy(io.Discard, r.Body) })
 	callee := newAuthenticator("n2", "a")
 	callee.Address = ""
-	address := startServer(t, ServerConfig{Proof: callee, Exchange: served})
+	address := startServer(t, ServerConfig{Auth: callee, Exchange: served})
 	for _, row := range []struct {
 		secret string
 		want   error
-	}{{"x", ErrRefused}, {"a", nil}} {
+	}{{"x", ErrRejected}, {"a", nil}} {
 		caller := newAuthenticator("n1", row.secret)
-		caller.Know(func() []Other { return []Other{{Name: "n2", Address: address}} })
-		response, err := exchangeUntil(t, newTestClient(t, ClientConfig{Proof: caller}), address, request, row.want)
+		caller.SetNodes(func() []Node { return []Node{{Name: "n2", Address: address}} })
+		response, err := exchangeUntil(t, newTestClient(t, ClientConfig{Auth: caller}), address, request, row.want)
 		if !errors.Is(err, row.want) || err != nil && !errors.Is(err, ErrUnsent) {
 			t.Errorf("secret %s: %v, want %v", row.secret, err, row.want)
 		}
@@ -171,10 +171,10 @@ func TestExchangeOverTLS(t *testing.T) {
 		}
 		_, _ = io.Copy(w, r.Body)
 	})
-	address, _, stop := startStoppableServer(t, ServerConfig{Proof: callee, Exchange: handler}, side)
+	address, _, stop := startStoppableServer(t, ServerConfig{Auth: callee, Exchange: handler}, side)
 	defer stop()
-	caller.Know(func() []Other { return []Other{{Name: "n2", Address: address}} })
-	c := newTestClient(t, ClientConfig{Proof: caller, TLS: side})
+	caller.SetNodes(func() []Node { return []Node{{Name: "n2", Address: address}} })
+	c := newTestClient(t, ClientConfig{Auth: caller, TLS: side})
 	response := exchange(t, c, address, "/", noise(8<<20))
 	if got, want := digest(t, response.Body), digest(t, noise(8<<20)); got != want {
 		t.Errorf("got %s, want %s", got, want)
@@ -190,7 +190,7 @@ func TestExchangeOverTLS(t *testing.T) {
 	if !errors.Is(err, ErrOverdue) || errors.Is(err, ErrUnsent) {
 		t.Errorf("no response: got %v, want ErrOverdue only", err)
 	}
-	if _, err := newTestClient(t, ClientConfig{Proof: caller}).Exchange(address, late.Clone(t.Context())); !errors.Is(err, ErrUnsent) {
+	if _, err := newTestClient(t, ClientConfig{Auth: caller}).Exchange(address, late.Clone(t.Context())); !errors.Is(err, ErrUnsent) {
 		t.Errorf("without TLS: %v", err)
 	}
 }

@@ -23,7 +23,7 @@ const lingerTime = 5 * time.Second
 // no "Connection: close".
 func newExchangeServer(c ServerConfig) *http.Server {
 	return &http.Server{
-		ReadHeaderTimeout: c.Stalled,
+		ReadHeaderTimeout: c.StallTimeout,
 		ErrorLog:          log.New(io.Discard, "", 0), // per-connection errors are noise
 		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
 			return context.WithValue(ctx, connKey{}, conn)
@@ -33,10 +33,10 @@ func newExchangeServer(c ServerConfig) *http.Server {
 			_ = control.EnableFullDuplex() // lets the response start before the request ends; cannot fail for HTTP/1.1
 			conn, handled := r.Context().Value(connKey{}).(*singleConn), r.WithContext(r.Context())
 			if r.Body != http.NoBody {
-				handled.Body = newIncomingBody(r.Body, c.Stalled, func() { _ = conn.Close() }, func() {})
+				handled.Body = newIncomingBody(r.Body, c.StallTimeout, func() { _ = conn.Close() }, func() {})
 			}
 			c.Exchange.ServeHTTP(w, handled)
-			_ = control.SetReadDeadline(time.Now().Add(c.Stalled)) // limits draining the unread part of the body
+			_ = control.SetReadDeadline(time.Now().Add(c.StallTimeout)) // limits draining the unread part of the body
 			conn.responded.Store(true)
 		}),
 	}
@@ -44,7 +44,7 @@ func newExchangeServer(c ServerConfig) *http.Server {
 
 // serveExchange serves HTTP on one connection until it closes.
 func (s *Server) serveExchange(c net.Conn) {
-	l := &singleConn{Conn: &timeoutConn{c, s.cfg.Stalled}, closed: make(chan struct{})}
+	l := &singleConn{Conn: &timeoutConn{c, s.cfg.StallTimeout}, closed: make(chan struct{})}
 	_ = s.exchange.Serve(l) // always fails with the listener's EOF
 	_ = l.Close()
 	_ = c.SetDeadline(time.Now().Add(lingerTime)) // if this fails, so does the read

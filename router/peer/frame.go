@@ -39,7 +39,7 @@ const (
 var errFrame = errors.New("malformed frame")
 
 // fitsFrame reports whether a request can be sent as a frame. A long request would delay those behind it.
-func fitsFrame(q *call.Call) bool {
+func fitsFrame(q *call.Request) bool {
 	size := 0
 	for _, a := range q.Args {
 		size += 3 + len(a.Name) + len(a.Value)
@@ -48,7 +48,7 @@ func fitsFrame(q *call.Call) bool {
 }
 
 // appendRequest appends the frame of a request, which must satisfy fitsFrame. left is the time until the deadline.
-func appendRequest(b []byte, number uint32, q *call.Call, left time.Duration) []byte {
+func appendRequest(b []byte, number uint32, q *call.Request, left time.Duration) []byte {
 	start := len(b)
 	b = binary.BigEndian.AppendUint32(append(b, 0, 0, 0, 0), number)
 	b = append(b, q.Action.Number)
@@ -70,7 +70,7 @@ func appendRequest(b []byte, number uint32, q *call.Call, left time.Duration) []
 
 // wireRequest is a decoded request whose action has not been looked up yet.
 type wireRequest struct {
-	call.Call
+	call.Request
 	number byte // wire number of the action
 	left   time.Duration
 }
@@ -105,7 +105,7 @@ func parseRequest(b []byte) (q wireRequest, err error) {
 }
 
 // appendResponse appends the frame of a response.
-func appendResponse(b []byte, number uint32, a *call.Answer) []byte {
+func appendResponse(b []byte, number uint32, a *call.Response) []byte {
 	start := len(b)
 	b = append(b, make([]byte, frameHeaderSize)...)
 	b = binary.BigEndian.AppendUint16(b, uint16(a.Status))
@@ -123,7 +123,7 @@ func appendResponse(b []byte, number uint32, a *call.Answer) []byte {
 }
 
 // parseResponse decodes the payload of a response frame.
-func parseResponse(b []byte) (a call.Answer, err error) {
+func parseResponse(b []byte) (a call.Response, err error) {
 	if len(b) < responseHeaderSize {
 		return a, errFrame
 	}

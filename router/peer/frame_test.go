@@ -21,7 +21,7 @@ func TestFramesRoundTrip(t *testing.T) {
 		text := func(maxLen int, name string) string {
 			return string(rapid.SliceOfN(rapid.Byte(), 0, maxLen).Draw(t, name))
 		}
-		sent := call.Call{
+		sent := call.Request{
 			Action:  &call.Action{Number: rapid.Uint8().Draw(t, "action")},
 			Cliente: ownership.Cliente(rapid.Int64Range(1, int64(ownership.MaxCliente)).Draw(t, "cliente")),
 			Key:     text(maxShortField, "key"), RequestID: text(maxShortField, "id"), Body: rapid.SliceOf(rapid.Byte()).Draw(t, "body"),
@@ -37,7 +37,7 @@ func TestFramesRoundTrip(t *testing.T) {
 			got.RequestID != sent.RequestID || !bytes.Equal(got.Body, sent.Body) || !slices.Equal(got.Args, sent.Args) {
 			t.Errorf("%+v became %+v, %v", sent, got, err)
 		}
-		response := call.Answer{
+		response := call.Response{
 			Status: rapid.IntRange(200, 599).Draw(t, "status"), Body: rapid.SliceOf(rapid.Byte()).Draw(t, "answer"),
 			RetryAfter: rapid.IntRange(0, 1e6).Draw(t, "retry"), Owner: text(200, "owner"), Epoch: text(40, "epoch"), Reason: text(300, "reason"),
 			Location: text(300, "location"), Report: text(100, "report"), Replayed: rapid.Bool().Draw(t, "replayed"),

@@ -47,7 +47,7 @@ func FuzzServerHandshake(f *testing.F) {
 	f.Add([]byte(magic + "\x01\xff\xff"))
 	f.Add([]byte(magic + "\x01\x00\x04null"))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		serverConn := &Met{Conn: scriptedConn{b: bytes.NewReader(b)}, auth: callee}
+		serverConn := &ServerConn{Conn: scriptedConn{b: bytes.NewReader(b)}, auth: callee}
 		got, _ := io.ReadAll(serverConn)
 		if serverConn.From() != "" {
 			t.Errorf("authenticated as node %q", serverConn.From())
@@ -60,7 +60,7 @@ func FuzzServerHandshake(f *testing.F) {
 
 // No input authenticates a callee that lacks the secret.
 func FuzzClientHandshake(f *testing.F) {
-	to := Other{Name: "n2", Address: "n2:7001"}
+	to := Node{Name: "n2", Address: "n2:7001"}
 	f.Add(messages(f, reply{Nonce: make([]byte, nonceSize), Key: Fingerprint(secret("a")), MAC: make([]byte, 32)}, reply{}))
 	f.Add(messages(f, reply{Refused: "no"}))
 	f.Add(messages(f, reply{}, reply{}))
@@ -74,11 +74,11 @@ func FuzzClientHandshake(f *testing.F) {
 
 // A frame is either rejected or has exactly one encoding.
 func FuzzFrames(f *testing.F) {
-	q := &call.Call{Action: &call.Action{Number: 1}, Cliente: 51, Key: "key", RequestID: "id", Body: []byte("{}"),
+	q := &call.Request{Action: &call.Action{Number: 1}, Cliente: 51, Key: "key", RequestID: "id", Body: []byte("{}"),
 		Args: []call.Arg{{Name: "number", Value: "1"}}}
 	f.Add(appendRequest(nil, 1, q, time.Second))
-	f.Add(appendRequest(nil, 0, &call.Call{Action: reportAction, Cliente: 51, Key: "key"}, 0))
-	f.Add(appendResponse(nil, 1, &call.Answer{Status: 200, Owner: "n2", Body: []byte("{}")}))
+	f.Add(appendRequest(nil, 0, &call.Request{Action: reportAction, Cliente: 51, Key: "key"}, 0))
+	f.Add(appendResponse(nil, 1, &call.Response{Status: 200, Owner: "n2", Body: []byte("{}")}))
 	f.Add([]byte("\xff\xff\xff\xff\x00\x00\x00\x01"))
 	f.Add([]byte("\x00\x00\x00\x0f\x00\x00\x00\x01\x00\x00\x00\x00\x00\x00\x00\x00\x33\x00\x00\x00\x00\xff\xff"))
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -96,7 +96,7 @@ func FuzzFrames(f *testing.F) {
 		}
 		if q, err := parseRequest(frame); err == nil {
 			q.Action = &call.Action{Number: q.number}
-			if again := appendRequest(nil, number, &q.Call, q.left); !bytes.Equal(again, b[:frameHeaderSize+length]) {
+			if again := appendRequest(nil, number, &q.Request, q.left); !bytes.Equal(again, b[:frameHeaderSize+length]) {
 				t.Errorf("%q decodes to %+v, which encodes to %q", b, q, again)
 			}
 		}

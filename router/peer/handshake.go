@@ -65,7 +65,7 @@ func handshakeMAC(secret []byte, role string, encoded []byte, nonce []byte, bind
 }
 
 // Handshake runs the caller's side of the handshake on conn. It closes conn on failure.
-func (p *Proof) Introduce(ctx context.Context, conn net.Conn, to Other) error {
+func (p *Authenticator) Handshake(ctx context.Context, conn net.Conn, to Node) error {
 	deadline, _ := ctx.Deadline()
 	err := conn.SetDeadline(deadline)
 	if err == nil {
@@ -78,17 +78,17 @@ func (p *Proof) Introduce(ctx context.Context, conn net.Conn, to Other) error {
 		_ = conn.Close()
 		var network net.Error
 		switch {
-		case errors.Is(err, ErrRefused):
+		case errors.Is(err, ErrRejected):
 		case errors.As(err, &network), errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.ErrClosedPipe):
-			err = fmt.Errorf("%w: %w", ErrSilent, err) // typical of a node that is paused or exiting
+			err = fmt.Errorf("%w: %w", ErrHandshakeAborted, err) // typical of a node that is paused or exiting
 		default:
-			err = fmt.Errorf("%w: %w", ErrStranger, err)
+			err = fmt.Errorf("%w: %w", ErrPeerAuth, err)
 		}
 	}
 	return err
 }
 
-func (p *Proof) handshake(conn net.Conn, to Other) error {
+func (p *Authenticator) handshake(conn net.Conn, to Node) error {
 	keys := p.currentSecrets().Keys
 	mine := hello{Nonce: nonce(), Caller: p.Node, Callee: to.Name, Address: to.Address}
 	for _, key := range keys {
@@ -103,7 +103,7 @@ func (p *Proof) handshake(conn net.Conn, to Other) error {
 		return err
 	}
 	if theirs.Refused != "" {
-		return fmt.Errorf("%w: %s", ErrRefused, theirs.Refused)
+		return fmt.Errorf("%w: %s", ErrRejected, theirs.Refused)
 	}
 	at := slices.Index(mine.Keys, theirs.Key)
 	if at < 0 || len(theirs.Nonce) != nonceSize {
@@ -124,13 +124,13 @@ func (p *Proof) handshake(conn net.Conn, to Other) error {
 		return err
 	}
 	if verdict.Refused != "" {
-		return fmt.Errorf("%w: %s", ErrRefused, verdict.Refused)
+		return fmt.Errorf("%w: %s", ErrRejected, verdict.Refused)
 	}
 	return nil
 }
 
 // acceptHandshake runs the callee's side of the handshake and returns the caller's name.
-func (p *Proof) acceptHandshake(conn net.Conn, in io.Reader) (string, error) {
+func (p *Authenticator) acceptHandshake(conn net.Conn, in io.Reader) (string, error) {
 	var theirs hello
 	encoded, err := readMessage(in, &theirs)
 	if err != nil {
@@ -142,7 +142,7 @@ func (p *Proof) acceptHandshake(conn net.Conn, in io.Reader) (string, error) {
 	}
 	authFailure := func(reason string) (string, error) {
 		_, err := reject(reason)
-		return "", fmt.Errorf("%w: %w", ErrStranger, err)
+		return "", fmt.Errorf("%w: %w", ErrPeerAuth, err)
 	}
 	keys := p.currentSecrets().Keys
 	at := slices.IndexFunc(keys, func(key []byte) bool { return slices.Contains(theirs.Keys, Fingerprint(key)) })

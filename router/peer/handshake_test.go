@@ -16,13 +16,13 @@ import (
 
 func secret(letter string) []byte { return bytes.Repeat([]byte(letter), SecretSize) }
 
-func newAuthenticator(name string, secrets ...string) *Proof {
-	p := &Proof{Node: name, Address: name + ":7001"}
+func newAuthenticator(name string, secrets ...string) *Authenticator {
+	p := &Authenticator{Node: name, Address: name + ":7001"}
 	var keys [][]byte
 	for _, s := range secrets {
 		keys = append(keys, secret(s))
 	}
-	p.Use(Secrets{Keys: keys})
+	p.SetSecrets(Secrets{Keys: keys})
 	return p
 }
 
@@ -42,12 +42,12 @@ func (r *recordingConn) Write(b []byte) (int, error) {
 
 // runHandshake runs a handshake and returns the name that the callee authenticated, the bytes that the caller sent, and
 // both errors.
-func runHandshake(t *testing.T, caller, callee *Proof, to Other) (from string, encoded []byte, callerErr, calleeErr error) {
+func runHandshake(t *testing.T, caller, callee *Authenticator, to Node) (from string, encoded []byte, callerErr, calleeErr error) {
 	t.Helper()
 	here, there := net.Pipe()
 	defer here.Close()
 	defer there.Close()
-	serverConn := &Met{Conn: there, auth: callee}
+	serverConn := &ServerConn{Conn: there, auth: callee}
 	done := make(chan error, 1)
 	go func() {
 		_, err := io.ReadFull(serverConn, make([]byte, 5))
@@ -59,7 +59,7 @@ func runHandshake(t *testing.T, caller, callee *Proof, to Other) (from string, e
 	ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 	defer cancel()
 	out := &recordingConn{Conn: here}
-	if callerErr = caller.Introduce(ctx, out, to); callerErr == nil {
+	if callerErr = caller.Handshake(ctx, out, to); callerErr == nil {
 		_, _ = io.WriteString(here, "hello")
 	}
 	_ = here.SetDeadline(time.Now().Add(testwait.Timeout))
@@ -69,10 +69,10 @@ func runHandshake(t *testing.T, caller, callee *Proof, to Other) (from string, e
 
 // A handshake with the wrong node or secret is rejected, and the caller learns why.
 func TestHandshake(t *testing.T) {
-	to := Other{Name: "n2", Address: "n2:7001"}
+	to := Node{Name: "n2", Address: "n2:7001"}
 	for name, row := range map[string]struct {
-		caller, callee *Proof
-		to             Other
+		caller, callee *Authenticator
+		to             Node
 		wantErr        error
 		wantText       string
 	}{
@@ -80,12 +80,12 @@ func TestHandshake(t *testing.T) {
 		"rotation, before":         {newAuthenticator("n1", "a"), newAuthenticator("n2", "a", "b"), to, nil, ""},
 		"rotation, between":        {newAuthenticator("n1", "a", "b"), newAuthenticator("n2", "b", "a"), to, nil, ""},
 		"rotation, after":          {newAuthenticator("n1", "b"), newAuthenticator("n2", "b", "a"), to, nil, ""},
-		"different secret":         {newAuthenticator("n1", "x"), newAuthenticator("n2", "a"), to, ErrRefused, "secrets differ"},
-		"a callee without secrets": {newAuthenticator("n1", "a"), newAuthenticator("n2"), to, ErrRefused, "starting"},
-		"a caller without secrets": {newAuthenticator("n1"), newAuthenticator("n2", "a"), to, ErrRefused, "secrets differ"},
-		"wrong node":               {newAuthenticator("n1", "a"), newAuthenticator("n3", "a"), to, ErrRefused, `node "n3"`},
+		"different secret":         {newAuthenticator("n1", "x"), newAuthenticator("n2", "a"), to, ErrRejected, "secrets differ"},
+		"a callee without secrets": {newAuthenticator("n1", "a"), newAuthenticator("n2"), to, ErrRejected, "starting"},
+		"a caller without secrets": {newAuthenticator("n1"), newAuthenticator("n2", "a"), to, ErrRejected, "secrets differ"},
+		"wrong node":               {newAuthenticator("n1", "a"), newAuthenticator("n3", "a"), to, ErrRejected, `node "n3"`},
 		"relayed from another address": {newAuthenticator("n1", "a"), newAuthenticator("n2", "a"),
-			Other{Name: "n2", Address: "evil:7001"}, ErrRefused, "n2:7001"},
+			Node{Name: "n2", Address: "evil:7001"}, ErrRejected, "n2:7001"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			from, _, err, calleeErr := runHandshake(t, row.caller, row.callee, row.to)
@@ -101,7 +101,7 @@ func TestHandshake(t *testing.T) {
 
 // A recorded handshake can't be replayed, because the callee picks a new nonce.
 func TestHandshakeCannotBeReplayed(t *testing.T) {
-	to := Other{Name: "n2", Address: "n2:7001"}
+	to := Node{Name: "n2", Address: "n2:7001"}
 	callee := newAuthenticator("n2", "a")
 	from, encoded, err, _ := runHandshake(t, newAuthenticator("n1", "a"), callee, to)
 	if from != "n1" || err != nil {
@@ -110,7 +110,7 @@ func TestHandshakeCannotBeReplayed(t *testing.T) {
 	here, there := net.Pipe()
 	defer here.Close()
 	defer there.Close()
-	serverConn := &Met{Conn: there, auth: callee}
+	serverConn := &ServerConn{Conn: there, auth: callee}
 	done := make(chan error, 1)
 	go func() {
 		_, err := serverConn.Read(make([]byte, 4096))
@@ -131,7 +131,7 @@ func TestHandshakeCannotBeReplayed(t *testing.T) {
 
 // The caller sends nothing after its hello to a callee that can't prove that it knows the secret.
 func TestHandshakeRejectsImpostorCallee(t *testing.T) {
-	to := Other{Name: "n2", Address: "n2:7001"}
+	to := Node{Name: "n2", Address: "n2:7001"}
 	silent := map[string]bool{"nothing": true} // not an authentication failure: a node that exits does the same
 	for name, response := range map[string]func(c net.Conn){
 		"wrong MAC": func(c net.Conn) {
@@ -155,8 +155,8 @@ func TestHandshakeRejectsImpostorCallee(t *testing.T) {
 			}()
 			ctx, cancel := context.WithTimeout(context.Background(), testwait.Timeout)
 			defer cancel()
-			want := map[bool]error{false: ErrStranger, true: ErrSilent}[silent[name]]
-			if err := newAuthenticator("n1", "a").Introduce(ctx, here, to); !errors.Is(err, want) {
+			want := map[bool]error{false: ErrPeerAuth, true: ErrHandshakeAborted}[silent[name]]
+			if err := newAuthenticator("n1", "a").Handshake(ctx, here, to); !errors.Is(err, want) {
 				t.Errorf("got %v, want %v", err, want)
 			}
 			if rest := <-received; len(rest) > 0 {

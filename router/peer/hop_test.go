@@ -21,16 +21,16 @@ import (
 // runs, for example: time go test ./router/peer -run - -bench Hop/frames -benchtime 200000x.
 func BenchmarkHop(b *testing.B) {
 	body := bytes.Repeat([]byte("x"), 280) // the size of a status response
-	address := startServer(b, ServerConfig{Serve: func(*call.Call) call.Answer { return okResponse(string(body)) },
+	address := startServer(b, ServerConfig{Serve: func(*call.Request) call.Response { return okResponse(string(body)) },
 		Exchange: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(body) })})
 	c := newTestClient(b, ClientConfig{})
-	ask := func(b *testing.B, by func(string, *call.Call) (call.Answer, error)) {
+	ask := func(b *testing.B, by func(string, *call.Request) (call.Response, error)) {
 		runCallers(b, func() func() error {
 			return func() error { _, err := by(address, newRequest(time.Minute)); return err }
 		})
 	}
 	b.Run("HTTP", func(b *testing.B) { ask(b, c.doExchange) })
-	b.Run("frames", func(b *testing.B) { ask(b, c.Ask) })
+	b.Run("frames", func(b *testing.B) { ask(b, c.Do) })
 	b.Run("gRPC", func(b *testing.B) { benchmarkGRPC(b, body) })
 	b.Run("HTTP2", func(b *testing.B) { benchmarkHTTP2(b, body) })
 }

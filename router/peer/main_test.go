@@ -22,17 +22,17 @@ func TestMain(m *testing.M) {
 }
 
 // actions contains a single action, with wire number 3.
-var actions = call.NewTable([]call.Action{{Number: 3, Route: "POST /send", Is: call.Body,
-	Owner: func(context.Context, *call.Call, account.Session) call.Answer { return call.Answer{} }}})
+var actions = call.NewTable([]call.Action{{Number: 3, Route: "POST /send", Flags: call.HasBody,
+	Owner: func(context.Context, *call.Request, account.Session) call.Response { return call.Response{} }}})
 
 // newRequest returns a request for account 51 with the given timeout.
-func newRequest(left time.Duration) *call.Call {
-	return &call.Call{Action: actions.Numbered(3), Cliente: 51, Deadline: time.Now().Add(left)}
+func newRequest(left time.Duration) *call.Request {
+	return &call.Request{Action: actions.ByNumber(3), Cliente: 51, Deadline: time.Now().Add(left)}
 }
 
 // okResponse returns a 200 response with the given body.
-func okResponse(body string) call.Answer {
-	return call.Answer{Status: http.StatusOK, Body: []byte(body)}
+func okResponse(body string) call.Response {
+	return call.Response{Status: http.StatusOK, Body: []byte(body)}
 }
 
 // startServer runs a server until the test ends.
@@ -54,8 +54,8 @@ func startStoppableServer(t testing.TB, c ServerConfig, secure *tls.Config) (add
 	if secure != nil {
 		l = tls.NewListener(l, secure)
 	}
-	if c.Proof != nil {
-		l = Listen(l, c.Proof, nil)
+	if c.Auth != nil {
+		l = Listen(l, c.Auth, nil)
 	}
 	c.Actions = actions
 	s = NewServer(c)
@@ -79,7 +79,7 @@ func startStoppableServer(t testing.TB, c ServerConfig, secure *tls.Config) (add
 func newTestClient(t testing.TB, c ClientConfig) *Client {
 	t.Helper()
 	c.Log = slog.New(slog.DiscardHandler)
-	c.Head, c.Body, c.Connections = 16<<10, 1<<20, 100
+	c.MaxHeader, c.MaxBody, c.MaxConns = 16<<10, 1<<20, 100
 	client := NewClient(c)
 	t.Cleanup(client.Close)
 	return client

@@ -45,7 +45,7 @@ func (c *Client) Report(address string, cliente ownership.Cliente, key string) {
 	}
 	c.pool.mu.Unlock()
 	if s != nil {
-		q := &call.Call{Action: reportAction, Cliente: cliente, Key: key}
+		q := &call.Request{Action: reportAction, Cliente: cliente, Key: key}
 		if _, ok := s.out.add(false, func(b []byte) []byte { return appendRequest(b, 0, q, 0) }); ok {
 			return
 		}
@@ -77,7 +77,7 @@ func (c *Client) reportByHTTP(address string, cliente ownership.Cliente, key str
 	if err := errors.Join(conn.SetDeadline(deadline), request.Write(conn)); err != nil {
 		return err
 	}
-	response, err := http.ReadResponse(bufio.NewReader(io.LimitReader(conn, int64(c.cfg.Head))), request)
+	response, err := http.ReadResponse(bufio.NewReader(io.LimitReader(conn, int64(c.cfg.MaxHeader))), request)
 	if err != nil {
 		return err
 	}

@@ -23,21 +23,21 @@ const streamPath = "/calls"
 
 // ServerConfig configures a Server.
 type ServerConfig struct {
-	Proof       *Proof // nil accepts every caller
-	Incarnation string // identifies this process
+	Auth        *Authenticator // nil accepts every caller
+	Incarnation string         // identifies this process
 	Actions     *call.Table
 	// Serve handles a request from a stream. It is called concurrently, and the request body is valid only until it
 	// returns.
-	Serve    func(q *call.Call) call.Answer
-	Reported func(c ownership.Cliente, key string) // receives Client.Report; must not block
+	Serve    func(q *call.Request) call.Response
+	OnReport func(c ownership.Cliente, key string) // receives Client.Report; must not block
 	// Exchange handles HTTP requests, such as those of Client.Exchange. A request's context is canceled when the other
 	// node disconnects. If Exchange is nil, the server responds with 404.
-	Exchange http.Handler
-	Refused  func()        // optional; called for each unauthenticated request
-	Stalled  time.Duration // see ClientConfig
-	Read     time.Duration // for reading an HTTP request, and for writing its response; 0 means a minute
-	Idle     time.Duration // for idle connections; 0 means none
-	Head     int           // maximum size of request headers; 0 means net/http's default
+	Exchange     http.Handler
+	OnRejected   func()        // optional; called for each unauthenticated request
+	StallTimeout time.Duration // see ClientConfig
+	ReadTimeout  time.Duration // for reading an HTTP request, and for writing its response; 0 means a minute
+	IdleTimeout  time.Duration // for idle connections; 0 means none
+	MaxHeader    int           // maximum size of request headers; 0 means net/http's default
 }
 
 // Server serves the peer port.
@@ -53,10 +53,10 @@ type Server struct {
 
 // NewServer returns a server for the given configuration.
 func NewServer(c ServerConfig) *Server {
-	c.Stalled, c.Read = cmp.Or(c.Stalled, defaultStallTimeout), cmp.Or(c.Read, time.Minute)
+	c.StallTimeout, c.ReadTimeout = cmp.Or(c.StallTimeout, defaultStallTimeout), cmp.Or(c.ReadTimeout, time.Minute)
 	s := &Server{cfg: c, exchange: newExchangeServer(c), received: sync.Pool{New: func() any { return new(incoming) }}}
 	s.port = &http.Server{
-		Handler: s, ReadTimeout: c.Read, WriteTimeout: max(c.Read, time.Minute), IdleTimeout: c.Idle, MaxHeaderBytes: c.Head,
+		Handler: s, ReadTimeout: c.ReadTimeout, WriteTimeout: max(c.ReadTimeout, time.Minute), IdleTimeout: c.IdleTimeout, MaxHeaderBytes: c.MaxHeader,
 		ErrorLog: log.New(io.Discard, "", 0), // per-connection errors are noise
 		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
 			return context.WithValue(ctx, connKey{}, conn)
@@ -75,13 +75,13 @@ func (s *Server) Shutdown(ctx context.Context) error { return s.port.Shutdown(ct
 // ServeHTTP handles an upgrade, a report or a plain request from another node.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer func() { // the response is flushed after this returns; a hijacked connection is already closed
-		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(s.cfg.Read))
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(s.cfg.ReadTimeout))
 	}()
-	if serverConn, ok := r.Context().Value(connKey{}).(*Met); s.cfg.Proof != nil && (!ok || serverConn.From() == "") {
-		if s.cfg.Refused != nil {
-			s.cfg.Refused()
+	if serverConn, ok := r.Context().Value(connKey{}).(*ServerConn); s.cfg.Auth != nil && (!ok || serverConn.From() == "") {
+		if s.cfg.OnRejected != nil {
+			s.cfg.OnRejected()
 		}
-		a := new(call.Call).Refuse(codes.Forbidden, "Not a node of this cluster")
+		a := new(call.Request).Reject(codes.Forbidden, "Not a node of this cluster")
 		_ = a.WriteTo(w) // best effort
 		return
 	}
@@ -89,7 +89,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		// net/http keeps a read pending while a request is served, which would make the connection look idle (see
 		// listener.Conn).
 		_ = conn.SetDeadline(time.Time{})
-		_ = conn.SetReadDeadline(time.Now().Add(s.cfg.Read)) // for the body; if either call fails, so does the response
+		_ = conn.SetReadDeadline(time.Now().Add(s.cfg.ReadTimeout)) // for the body; if either call fails, so does the response
 	}
 	switch r.URL.Path {
 	case alivePath:
@@ -99,7 +99,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.hijack(w, &s.streams, s.serveFrames)
 	case reportPath:
 		if c, err := ownership.ParseCliente(r.Header.Get(headerCliente)); err == nil {
-			s.cfg.Reported(c, r.Header.Get(headerKey))
+			s.cfg.OnReport(c, r.Header.Get(headerKey))
 		}
 		w.WriteHeader(http.StatusNoContent)
 	case exchangePath:
@@ -173,16 +173,16 @@ func (s *Server) serveFrames(c net.Conn) {
 			break
 		}
 		if q.wireRequest.number == reportNumber {
-			s.cfg.Reported(q.Cliente, q.Key)
+			s.cfg.OnReport(q.Cliente, q.Key)
 			s.received.Put(q)
 			continue
 		}
 		slots <- struct{}{}
 		serving.Go(func() {
-			q.Action, q.Deadline = s.cfg.Actions.Numbered(q.wireRequest.number), time.Now().Add(q.left)
-			a := call.Answer{Status: http.StatusNotFound} // no Owner header: this release doesn't know the action
+			q.Action, q.Deadline = s.cfg.Actions.ByNumber(q.wireRequest.number), time.Now().Add(q.left)
+			a := call.Response{Status: http.StatusNotFound} // no Owner header: this release doesn't know the action
 			if q.Action != nil {
-				a = s.cfg.Serve(&q.Call)
+				a = s.cfg.Serve(&q.Request)
 			}
 			out.add(len(slots) == 1, func(b []byte) []byte { return appendResponse(b, q.number, &a) }) // on failure the response is dropped
 			s.received.Put(q)
@@ -276,13 +276,13 @@ func (h *connSet) wait(ctx context.Context) error {
 
 // Listen wraps l so that the first Read on each connection runs the handshake. If a caller fails to authenticate,
 // onFailure is called with the reason, unless it is nil.
-func Listen(l net.Listener, p *Proof, onFailure func(error)) net.Listener {
+func Listen(l net.Listener, p *Authenticator, onFailure func(error)) net.Listener {
 	return listener{l, p, onFailure}
 }
 
 type listener struct {
 	net.Listener
-	auth      *Proof
+	auth      *Authenticator
 	onFailure func(error)
 }
 
@@ -291,23 +291,23 @@ func (l listener) Accept() (net.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Met{Conn: c, auth: l.auth, onFailure: l.onFailure}, nil
+	return &ServerConn{Conn: c, auth: l.auth, onFailure: l.onFailure}, nil
 }
 
 // ServerConn is an accepted connection that runs the handshake on its first Read. Reads must not be concurrent.
-type Met struct {
+type ServerConn struct {
 	net.Conn
-	auth      *Proof
+	auth      *Authenticator
 	onFailure func(error)
 	started   bool
 	from      string
 }
 
 // From returns the name of the authenticated node, or "" if there is none.
-func (m *Met) From() string { return m.from }
+func (m *ServerConn) From() string { return m.from }
 
 // Read reads the data that follows the handshake.
-func (m *Met) Read(b []byte) (int, error) {
+func (m *ServerConn) Read(b []byte) (int, error) {
 	if m.started {
 		return m.Conn.Read(b)
 	}
@@ -318,7 +318,7 @@ func (m *Met) Read(b []byte) (int, error) {
 	}
 	first := bytes.NewReader(bytes.Clone(b[:n]))
 	if m.from, err = m.auth.acceptHandshake(m.Conn, io.MultiReader(first, m.Conn)); err != nil {
-		if m.onFailure != nil && errors.Is(err, ErrStranger) {
+		if m.onFailure != nil && errors.Is(err, ErrPeerAuth) {
 			m.onFailure(err)
 		}
 		return 0, err

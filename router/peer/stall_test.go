@@ -47,8 +47,8 @@ func TestStalledReceiver(t *testing.T) {
 	const stallTimeout = 500 * time.Millisecond
 	ended := make(chan error, 1)
 	address := startServer(t, ServerConfig{
-		Stalled: stallTimeout,
-		Serve:   func(*call.Call) call.Answer { return okResponse("small") },
+		StallTimeout: stallTimeout,
+		Serve:        func(*call.Request) call.Response { return okResponse("small") },
 		Exchange: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/endless" {
 				_, err := io.Copy(w, noise(1<<40))
@@ -58,14 +58,14 @@ func TestStalledReceiver(t *testing.T) {
 			_, _ = io.Copy(w, noise(1<<20))
 		}),
 	})
-	c := newTestClient(t, ClientConfig{Stalled: time.Minute})
+	c := newTestClient(t, ClientConfig{StallTimeout: time.Minute})
 	started := time.Now()
 	_ = exchange(t, c, address, "/endless", nil) // the body is never read
 	for over := false; !over; {
 		if got, want := digest(t, exchange(t, c, address, "/", nil).Body), digest(t, noise(1<<20)); got != want {
 			t.Fatalf("concurrent exchange: got %s, want %s", got, want)
 		}
-		if small, err := c.Ask(address, newRequest(testwait.Timeout)); err != nil || string(small.Body) != "small" {
+		if small, err := c.Do(address, newRequest(testwait.Timeout)); err != nil || string(small.Body) != "small" {
 			t.Fatalf("concurrent request: got %q, %v", small.Body, err)
 		}
 		select {
@@ -93,11 +93,11 @@ func (s blockingReader) Read(b []byte) (int, error) {
 // Both sides time out when the other stops sending.
 func TestStalledSender(t *testing.T) {
 	const stallTimeout = 100 * time.Millisecond // timeout of one side; the other's is longer, so it notices later
-	server := startServer(t, ServerConfig{Stalled: time.Minute, Exchange: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := startServer(t, ServerConfig{StallTimeout: time.Minute, Exchange: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_ = http.NewResponseController(w).Flush()
 		<-r.Context().Done()
 	})})
-	client := newTestClient(t, ClientConfig{Stalled: stallTimeout})
+	client := newTestClient(t, ClientConfig{StallTimeout: stallTimeout})
 	testwait.Eventually(t, "ErrStalled from an idle response", func() bool {
 		request, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil)
 		response, err := client.Exchange(server, request)
@@ -111,11 +111,11 @@ func TestStalledSender(t *testing.T) {
 	silence, end := context.WithCancel(t.Context())
 	defer end()
 	ended := make(chan error, 100)
-	address := startServer(t, ServerConfig{Stalled: stallTimeout, Exchange: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	address := startServer(t, ServerConfig{StallTimeout: stallTimeout, Exchange: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		_, err := io.Copy(io.Discard, r.Body)
 		ended <- err
 	})})
-	c := newTestClient(t, ClientConfig{Stalled: time.Minute})
+	c := newTestClient(t, ClientConfig{StallTimeout: time.Minute})
 	for reached := false; !reached; {
 		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, "/",
 			io.MultiReader(bytes.NewReader(make([]byte, 100)), blockingReader{silence}))

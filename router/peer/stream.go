@@ -62,7 +62,7 @@ func newStream(conn net.Conn, in *bufio.Reader, limit int) *stream {
 
 // roundTrip sends a request and waits for the response until the request's deadline. On success, p.response holds the
 // payload. left is the timeout that is passed to the other node.
-func (s *stream) roundTrip(p *pending, q *call.Call, left time.Duration) error {
+func (s *stream) roundTrip(p *pending, q *call.Request, left time.Duration) error {
 	number, alone, ok := s.register(p, q.Deadline)
 	if !ok {
 		return errNoStream

@@ -17,7 +17,7 @@ import (
 
 // A malformed frame closes its stream and leaves the server running.
 func TestMalformedFrameClosesStream(t *testing.T) {
-	address := startServer(t, ServerConfig{Serve: func(*call.Call) call.Answer { return okResponse("") }})
+	address := startServer(t, ServerConfig{Serve: func(*call.Request) call.Response { return okResponse("") }})
 	p := newPool(&dialer{}, 1<<20)
 	head := func(action, cliente, key, id, args byte) string {
 		return "\x00\x00\x00\x11\x00\x00\x00\x01" + string([]byte{action, 0, 0, 0, 0, 0, 0, 0, cliente, 0, 0, 9, 9, key, id, 0, args})

@@ -79,8 +79,8 @@ func (c *Client) Scan(ctx context.Context, number, code string) (string, error) 
 }
 
 // Link links devices without pairing, for load tests that need thousands.
-func (c *Client) Link(ctx context.Context, devices []server.Linking) ([]server.Linked, error) {
-	var out struct{ Devices []server.Linked }
+func (c *Client) Link(ctx context.Context, devices []server.LinkRequest) ([]server.LinkResult, error) {
+	var out struct{ Devices []server.LinkResult }
 	err := c.call(ctx, http.MethodPost, "/devices", map[string]any{"devices": devices}, &out)
 	return out.Devices, err
 }

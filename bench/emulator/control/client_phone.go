@@ -13,32 +13,32 @@ import (
 // This file holds the client's methods for user actions on phones and in groups.
 
 // Write sends a message of any type from a phone and returns its ID.
-func (c *Client) Write(ctx context.Context, number string, w phone.Writing) (string, error) {
+func (c *Client) Write(ctx context.Context, number string, w phone.SendRequest) (string, error) {
 	return c.write(ctx, number, "messages", w)
 }
 
 // React adds or removes a phone's reaction to a message.
-func (c *Client) React(ctx context.Context, number string, w phone.Writing) (string, error) {
+func (c *Client) React(ctx context.Context, number string, w phone.SendRequest) (string, error) {
 	return c.write(ctx, number, "react", w)
 }
 
 // Edit changes the text of a phone's own message.
-func (c *Client) Edit(ctx context.Context, number string, w phone.Writing) (string, error) {
+func (c *Client) Edit(ctx context.Context, number string, w phone.SendRequest) (string, error) {
 	return c.write(ctx, number, "edit", w)
 }
 
 // Revoke deletes a message for everyone.
-func (c *Client) Revoke(ctx context.Context, number string, w phone.Writing) (string, error) {
+func (c *Client) Revoke(ctx context.Context, number string, w phone.SendRequest) (string, error) {
 	return c.write(ctx, number, "revoke", w)
 }
 
 // Vote selects options of a poll.
-func (c *Client) Vote(ctx context.Context, number string, w phone.Writing) (string, error) {
+func (c *Client) Vote(ctx context.Context, number string, w phone.SendRequest) (string, error) {
 	return c.write(ctx, number, "vote", w)
 }
 
 // SetReuploadPolicy sets how a phone responds to re-upload requests.
-func (c *Client) SetReuploads(ctx context.Context, number string, r phone.Reuploads) error {
+func (c *Client) SetReuploadPolicy(ctx context.Context, number string, r phone.ReuploadPolicy) error {
 	return c.call(ctx, http.MethodPost, phonePath(number, "media"), r, nil)
 }
 
@@ -50,7 +50,7 @@ func (c *Client) DropMedia(ctx context.Context, directPath string) (int, error) 
 	return out.Dropped, err
 }
 
-func (c *Client) write(ctx context.Context, number, action string, w phone.Writing) (string, error) {
+func (c *Client) write(ctx context.Context, number, action string, w phone.SendRequest) (string, error) {
 	var out struct{ ID string }
 	err := c.call(ctx, http.MethodPost, phonePath(number, action), w, &out)
 	return out.ID, err
@@ -92,7 +92,7 @@ func (c *Client) HideNumber(ctx context.Context, number string, shownTo ...strin
 }
 
 // SetGroupAddPolicy sets how attempts to add a phone's owner to groups fail.
-func (c *Client) RefuseGroups(ctx context.Context, number string, r server.GroupRefusal) error {
+func (c *Client) SetGroupAddPolicy(ctx context.Context, number string, r server.GroupAddPolicy) error {
 	return c.call(ctx, http.MethodPost, phonePath(number, "groups"), r, nil)
 }
 
@@ -102,7 +102,7 @@ func (c *Client) Accept(ctx context.Context, number, messageID string) error {
 }
 
 // Read marks messages as read on a phone and notifies their senders.
-func (c *Client) Read(ctx context.Context, number string, r phone.Reading) error {
+func (c *Client) Read(ctx context.Context, number string, r phone.ReadRequest) error {
 	return c.call(ctx, http.MethodPost, phonePath(number, "read"), r, nil)
 }
 
@@ -121,24 +121,24 @@ func (c *Client) SetOnline(ctx context.Context, number string, online bool) erro
 }
 
 // SetTimer sets a chat's disappearing timer.
-func (c *Client) SetTimer(ctx context.Context, number string, t phone.Timing) error {
+func (c *Client) SetTimer(ctx context.Context, number string, t phone.TimerRequest) error {
 	return c.call(ctx, http.MethodPost, phonePath(number, "timer"), t, nil)
 }
 
 // Call starts a call from a phone.
-func (c *Client) Call(ctx context.Context, number string, req phone.Calling) (out server.Call, err error) {
+func (c *Client) Call(ctx context.Context, number string, req phone.CallRequest) (out server.Call, err error) {
 	err = c.call(ctx, http.MethodPost, phonePath(number, "call"), req, &out)
 	return out, err
 }
 
 // PickUp accepts a ringing call.
-func (c *Client) PickUp(ctx context.Context, number string, req phone.Calling) (out server.Call, err error) {
+func (c *Client) PickUp(ctx context.Context, number string, req phone.CallRequest) (out server.Call, err error) {
 	err = c.call(ctx, http.MethodPost, phonePath(number, "pickup"), req, &out)
 	return out, err
 }
 
 // HangUp ends a call, or rejects a ringing one.
-func (c *Client) HangUp(ctx context.Context, number string, req phone.Calling) (out server.Call, err error) {
+func (c *Client) HangUp(ctx context.Context, number string, req phone.CallRequest) (out server.Call, err error) {
 	err = c.call(ctx, http.MethodPost, phonePath(number, "hangup"), req, &out)
 	return out, err
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // routePhones registers the routes for phones.
-func (e Emulated) routePhones(mux *http.ServeMux) {
+func (e API) routePhones(mux *http.ServeMux) {
 	mux.HandleFunc("POST /phones", jsonHandler(http.StatusCreated, func(r *http.Request) (any, error) {
 		var in struct {
 			Number, Name string
@@ -28,7 +28,7 @@ func (e Emulated) routePhones(mux *http.ServeMux) {
 			err = e.Phones.RequirePasskey(in.Number)
 		}
 		if err == nil && in.Business+in.Username != "" {
-			err = e.Server.Describe(in.Number, in.Business, in.Username)
+			err = e.Server.SetNames(in.Number, in.Business, in.Username)
 		}
 		return map[string]string{"jid": jid}, err
 	}))
@@ -85,11 +85,11 @@ func (e Emulated) routePhones(mux *http.ServeMux) {
 		return struct{}{}, e.Server.HideNumber(r.PathValue("number"), in.ShownTo)
 	}))
 	mux.HandleFunc("POST /phones/{number}/groups", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
-		var in server.GroupRefusal
+		var in server.GroupAddPolicy
 		if err := decode(r, &in); err != nil {
 			return nil, err
 		}
-		return struct{}{}, e.Server.RefuseGroups(r.PathValue("number"), in)
+		return struct{}{}, e.Server.SetGroupAddPolicy(r.PathValue("number"), in)
 	}))
 	mux.HandleFunc("POST /phones/{number}/accept", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in struct{ ID string }
@@ -101,12 +101,12 @@ func (e Emulated) routePhones(mux *http.ServeMux) {
 	mux.HandleFunc("POST /phones/{number}/forget", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		return struct{}{}, e.Phones.ForgetSessions(r.PathValue("number"))
 	}))
-	for action, write := range map[string]func(string, phone.Writing) (string, error){
+	for action, write := range map[string]func(string, phone.SendRequest) (string, error){
 		"messages": e.Phones.Write, "react": e.Phones.React, "edit": e.Phones.Edit, "revoke": e.Phones.Revoke,
 		"vote": e.Phones.Vote,
 	} {
 		mux.HandleFunc("POST /phones/{number}/"+action, jsonHandlerLimit(maxFile, http.StatusOK, func(r *http.Request) (any, error) {
-			var in phone.Writing
+			var in phone.SendRequest
 			if err := decode(r, &in); err != nil {
 				return nil, err
 			}
@@ -124,7 +124,7 @@ func (e Emulated) routePhones(mux *http.ServeMux) {
 		return struct{}{}, e.Phones.Reinstall(r.PathValue("number"), in.Tell)
 	}))
 	mux.HandleFunc("POST /phones/{number}/read", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
-		var in phone.Reading
+		var in phone.ReadRequest
 		if err := decode(r, &in); err != nil {
 			return nil, err
 		}
@@ -138,18 +138,18 @@ func (e Emulated) routePhones(mux *http.ServeMux) {
 		return struct{}{}, e.Phones.Type(r.PathValue("number"), in)
 	}))
 	mux.HandleFunc("POST /phones/{number}/timer", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
-		var in phone.Timing
+		var in phone.TimerRequest
 		if err := decode(r, &in); err != nil {
 			return nil, err
 		}
 		return struct{}{}, e.Phones.SetTimer(r.PathValue("number"), in)
 	}))
 	mux.HandleFunc("POST /phones/{number}/media", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
-		var in phone.Reuploads
+		var in phone.ReuploadPolicy
 		if err := decode(r, &in); err != nil {
 			return nil, err
 		}
-		return struct{}{}, e.Phones.SetReuploads(r.PathValue("number"), in)
+		return struct{}{}, e.Phones.SetReuploadPolicy(r.PathValue("number"), in)
 	}))
 	mux.HandleFunc("POST /phones/{number}/presence", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in struct{ State string }
@@ -161,11 +161,11 @@ func (e Emulated) routePhones(mux *http.ServeMux) {
 		}
 		return struct{}{}, e.Phones.SetOnline(r.PathValue("number"), in.State == "online")
 	}))
-	for action, call := range map[string]func(string, phone.Calling) (server.Call, error){
+	for action, call := range map[string]func(string, phone.CallRequest) (server.Call, error){
 		"call": e.Phones.Call, "hangup": e.Phones.HangUp, "pickup": e.Phones.PickUp,
 	} {
 		mux.HandleFunc("POST /phones/{number}/"+action, jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
-			var in phone.Calling
+			var in phone.CallRequest
 			if err := decode(r, &in); err != nil {
 				return nil, err
 			}

@@ -9,7 +9,7 @@ import (
 )
 
 // routeProfiles registers the routes for profiles and address books.
-func (e Emulated) routeProfiles(mux *http.ServeMux) {
+func (e API) routeProfiles(mux *http.ServeMux) {
 	mux.HandleFunc("POST /phones/{number}/profile", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in server.Profile
 		if err := decode(r, &in); err != nil {
@@ -18,7 +18,7 @@ func (e Emulated) routeProfiles(mux *http.ServeMux) {
 		return struct{}{}, e.Server.SetProfile(r.PathValue("number"), in)
 	}))
 	mux.HandleFunc("POST /phones/{number}/contacts", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
-		var in struct{ Contacts []phone.Saved }
+		var in struct{ Contacts []phone.AddressBookEntry }
 		if err := decode(r, &in); err != nil {
 			return nil, err
 		}
@@ -32,6 +32,6 @@ func (c *Client) SetProfile(ctx context.Context, number string, p server.Profile
 }
 
 // SaveContacts saves contacts in a phone's address book. An entry without a name deletes the contact.
-func (c *Client) SaveContacts(ctx context.Context, number string, contacts ...phone.Saved) error {
+func (c *Client) SaveContacts(ctx context.Context, number string, contacts ...phone.AddressBookEntry) error {
 	return c.call(ctx, http.MethodPost, phonePath(number, "contacts"), map[string]any{"contacts": contacts}, nil)
 }

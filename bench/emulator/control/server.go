@@ -8,7 +8,7 @@ import (
 )
 
 // routeServer registers the routes for groups, devices, raw stanzas, faults, media and versions.
-func (e Emulated) routeServer(mux *http.ServeMux) {
+func (e API) routeServer(mux *http.ServeMux) {
 	mux.HandleFunc("POST /groups", jsonHandler(http.StatusCreated, func(r *http.Request) (any, error) {
 		var in struct {
 			Subject string
@@ -31,12 +31,12 @@ func (e Emulated) routeServer(mux *http.ServeMux) {
 		return e.Server.ChangeGroup(r.PathValue("jid"), in)
 	}))
 	mux.HandleFunc("POST /devices", jsonHandler(http.StatusCreated, func(r *http.Request) (any, error) {
-		var in struct{ Devices []server.Linking }
+		var in struct{ Devices []server.LinkRequest }
 		if err := decode(r, &in); err != nil {
 			return nil, err
 		}
 		linked, err := e.Phones.Link(in.Devices)
-		return map[string][]server.Linked{"devices": linked}, err
+		return map[string][]server.LinkResult{"devices": linked}, err
 	}))
 	mux.HandleFunc("GET /devices", jsonHandler(http.StatusOK, func(*http.Request) (any, error) { return e.Server.Devices(), nil }))
 	mux.HandleFunc("POST /stanza", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {

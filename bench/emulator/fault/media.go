@@ -33,7 +33,7 @@ func (f Fault) validateMedia() error {
 }
 
 // UseMedia is like Use for a media request. size is the file's size in bytes.
-func (b *Book) UseMedia(host, method string, size int64) (a *Active, last bool) {
+func (b *Set) UseMedia(host, method string, size int64) (a *Active, last bool) {
 	name, _, err := net.SplitHostPort(host)
 	if err != nil {
 		name = host

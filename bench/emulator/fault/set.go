@@ -6,7 +6,7 @@ import (
 )
 
 // Set holds the active faults. It is not safe for concurrent use.
-type Book struct{ active []*Active }
+type Set struct{ active []*Active }
 
 // Active is a fault that is in effect.
 type Active struct {
@@ -21,7 +21,7 @@ type Active struct {
 
 // Add activates a fault, unless it is a one-time fault. If the fault has a duration, ended is called in another
 // goroutine when it expires.
-func (b *Book) Add(f Fault, ended func(*Active)) {
+func (b *Set) Add(f Fault, ended func(*Active)) {
 	if !f.persistent() {
 		return
 	}
@@ -35,11 +35,11 @@ func (b *Book) Add(f Fault, ended func(*Active)) {
 }
 
 // Find returns the active fault of a kind for a number, or nil. An empty number matches only faults for Everyone.
-func (b *Book) Find(kind, number string) *Active {
+func (b *Set) Find(kind, number string) *Active {
 	return b.find(number, func(f *Fault) bool { return f.Kind == kind })
 }
 
-func (b *Book) find(number string, match func(*Fault) bool) *Active {
+func (b *Set) find(number string, match func(*Fault) bool) *Active {
 	for _, a := range b.active {
 		if match(&a.Fault) && (a.Number == Everyone || a.Number == number) && (a.until.IsZero() || time.Now().Before(a.until)) {
 			return a
@@ -50,12 +50,12 @@ func (b *Book) find(number string, match func(*Fault) bool) *Active {
 
 // Use is like Find, but also counts one use. last reports that the fault is used up, and the caller must then remove
 // it. Use returns nil for the matches that Every skips.
-func (b *Book) Use(kind, number string) (a *Active, last bool) {
+func (b *Set) Use(kind, number string) (a *Active, last bool) {
 	return b.Find(kind, number).use()
 }
 
 // UseIQ is like Use for a query, given its namespace and the tag of its first child.
-func (b *Book) UseIQ(number, xmlns, tag string) (a *Active, last bool) {
+func (b *Set) UseIQ(number, xmlns, tag string) (a *Active, last bool) {
 	return b.find(number, func(f *Fault) bool { return f.Kind == IQ && f.XMLNS == xmlns && (f.Tag == "" || f.Tag == tag) }).use()
 }
 
@@ -74,7 +74,7 @@ func (a *Active) use() (_ *Active, last bool) {
 }
 
 // Remove removes and returns the matching faults.
-func (b *Book) Remove(match func(*Active) bool) (removed []*Active) {
+func (b *Set) Remove(match func(*Active) bool) (removed []*Active) {
 	b.active = slices.DeleteFunc(b.active, func(a *Active) bool {
 		if !match(a) {
 			return false
@@ -89,7 +89,7 @@ func (b *Book) Remove(match func(*Active) bool) (removed []*Active) {
 }
 
 // List returns the active faults, oldest first.
-func (b *Book) List() []Fault {
+func (b *Set) List() []Fault {
 	out := []Fault{}
 	for _, a := range b.active {
 		out = append(out, a.Fault)

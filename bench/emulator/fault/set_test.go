@@ -11,7 +11,7 @@ import (
 // A fault applies to its number, or to all with Everyone, until it expires, is used up or is removed.
 func TestFaultLifetime(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
-		var b Book
+		var b Set
 		var ended []string
 		end := func(a *Active) { ended = append(ended, a.Kind) }
 		b.Add(Fault{Kind: Deaf, Number: "1", ForMS: 1000}, end)
@@ -56,7 +56,7 @@ func TestLoginFailureAttributes(t *testing.T) {
 			{Fault{Kind: Ban, Code: 403}, 403, nil, nil},
 			{Fault{Kind: Fail, Code: 503}, 503, nil, nil},
 		} {
-			var b Book
+			var b Set
 			c.fault.Number = Everyone
 			b.Add(c.fault, func(*Active) {})
 			code, extra := b.Find(c.fault.Kind, "1").Failure()

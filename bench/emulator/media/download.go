@@ -25,11 +25,11 @@ func (h *Hosts) download(rec *recorder, r *http.Request) {
 			size = stat.Size()
 		}
 	}
-	f := h.Spoil(r.Host, http.MethodGet, size)
+	f := h.Fault(r.Host, http.MethodGet, size)
 	switch q := r.URL.Query(); {
 	case f != nil && f.Status != 0:
 		writeFault(rec, f)
-	case errors.Is(err, ErrEnded):
+	case errors.Is(err, ErrExpired):
 		http.Error(rec, "URL signature mismatch or expired", http.StatusForbidden)
 	case errors.Is(err, ErrDropped):
 		http.Error(rec, err.Error(), http.StatusGone)
@@ -54,7 +54,7 @@ func (h *Hosts) remove(rec *recorder, r *http.Request) {
 	q := r.URL.Query()
 	path, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(q.Get("d_md"), "="))
 	name := string(path[strings.LastIndexByte(string(path), '/')+1:])
-	switch f := h.Spoil(r.Host, r.Method, 0); {
+	switch f := h.Fault(r.Host, r.Method, 0); {
 	case f != nil && f.Status != 0:
 		writeFault(rec, f)
 	case !h.validAuth(q.Get("auth")):

@@ -18,9 +18,9 @@ import (
 
 // Errors returned by Open.
 var (
-	ErrEnded   = errors.New("the path is not signed, or has ended")
-	ErrDropped = errors.New("the file was deleted")
-	ErrNone    = errors.New("no file is there")
+	ErrExpired  = errors.New("the path is not signed, or has ended")
+	ErrDropped  = errors.New("the file was deleted")
+	ErrNotFound = errors.New("no file is there")
 )
 
 // buckets maps each media kind to its path segment.
@@ -100,7 +100,7 @@ func (h *Hosts) Open(directPath string) (*os.File, error) {
 	path, query, _ := strings.Cut(directPath, "?")
 	q, err := url.ParseQuery(query)
 	if err != nil || !h.validPath(path, q) {
-		return nil, ErrEnded
+		return nil, ErrExpired
 	}
 	dir, err := h.mediaDir()
 	if err != nil {
@@ -114,7 +114,7 @@ func (h *Hosts) Open(directPath string) (*os.File, error) {
 	if _, err = os.Stat(file + droppedSuffix); err == nil {
 		return nil, ErrDropped
 	}
-	return nil, ErrNone
+	return nil, ErrNotFound
 }
 
 // Drop deletes the file at a direct path, as WhatsApp does after a few weeks. An empty path deletes all files. It
@@ -136,7 +136,7 @@ func (h *Hosts) Drop(directPath string) int {
 }
 
 // Reupload stores a file again on behalf of a phone and returns its new path.
-func (h *Hosts) Again(directPath string) (string, error) {
+func (h *Hosts) Reupload(directPath string) (string, error) {
 	dir, err := h.mediaDir()
 	if err != nil {
 		return "", err
@@ -145,11 +145,11 @@ func (h *Hosts) Again(directPath string) (string, error) {
 	old, bucket := filepath.Join(dir, filepath.Base(path)), filepath.Base(filepath.Dir(path))
 	parts := strings.SplitAfterN(filepath.Base(path), "_", 3)
 	if len(parts) < 3 {
-		return "", ErrNone
+		return "", ErrNotFound
 	}
 	name := h.name(parts[0] + parts[1])
 	if os.Link(old, filepath.Join(dir, name)) != nil && os.Link(old+droppedSuffix, filepath.Join(dir, name)) != nil {
-		return "", ErrNone
+		return "", ErrNotFound
 	}
 	return h.directPath(bucket, name), nil
 }

@@ -33,7 +33,7 @@ type upload struct {
 func (h *Hosts) upload(rec *recorder, r *http.Request) {
 	q, kind := r.URL.Query(), r.PathValue("kind")
 	hash, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(r.PathValue("token"), "="))
-	f := h.Spoil(r.Host, r.Method, r.ContentLength)
+	f := h.Fault(r.Host, r.Method, r.ContentLength)
 	body := &countingReader{http.MaxBytesReader(rec, r.Body, MaxSize), rec}
 	faulted, allowed := f != nil && f.Status != 0, h.validAuth(q.Get("auth"))
 	known := buckets[kind] != "" && err == nil && len(hash) == sha256.Size && q.Get("token") == r.PathValue("token")

@@ -29,7 +29,7 @@ func FuzzHandshake(f *testing.F) {
 		}
 		for _, start := range []func([]byte) (*Handshake, error){Start, StartFallback} {
 			h := mustStart(start)
-			if _, _, _, err := h.Answer(ephemeral, static, []byte("certificate")); err == nil {
+			if _, _, _, err := h.Hello(ephemeral, static, []byte("certificate")); err == nil {
 				_, _, err = h.Finish(encStatic, encPayload)
 				if !errors.Is(err, ErrHandshake) {
 					t.Fatal("ClientFinish: ", err)

@@ -16,7 +16,7 @@ type HelloIK struct {
 }
 
 // ResponseIK is the result of processing a HelloIK.
-type AnswerIK struct {
+type ResponseIK struct {
 	Ephemeral, Certificate []byte   // for ServerHello, which has no static key; Certificate is encrypted
 	Static                 [32]byte // the client's key, which authenticates a login
 	Payload                []byte   // decrypted
@@ -31,8 +31,8 @@ func StartFallback(header []byte) (*Handshake, error) { return start(nameFallbac
 
 // Respond processes the client's hello and completes the handshake, after which Ciphers may be called. It returns
 // ErrOtherKey if the server's static key can't decrypt the hello.
-func (h *Handshake) Respond(hello HelloIK, static *ecdh.PrivateKey, certificate []byte) (AnswerIK, error) {
-	var out AnswerIK
+func (h *Handshake) Respond(hello HelloIK, static *ecdh.PrivateKey, certificate []byte) (ResponseIK, error) {
+	var out ResponseIK
 	peer, err := ecdh.X25519().NewPublicKey(hello.Ephemeral)
 	if err != nil {
 		return out, fmt.Errorf("%w: client ephemeral: %w", ErrHandshake, err)

@@ -63,7 +63,7 @@ func firstHash(name string) []byte {
 
 // Hello takes the client's 32-byte ephemeral key and returns the parts of ServerHello: the server's ephemeral key, its
 // encrypted static key and its encrypted certificate.
-func (h *Handshake) Answer(client []byte, static *ecdh.PrivateKey, certificate []byte) (
+func (h *Handshake) Hello(client []byte, static *ecdh.PrivateKey, certificate []byte) (
 	ephemeral, encStatic, encCertificate []byte, err error,
 ) {
 	peer, err := ecdh.X25519().NewPublicKey(client)

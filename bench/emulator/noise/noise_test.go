@@ -21,12 +21,12 @@ func TestMalformedHandshakeIsRejected(t *testing.T) {
 		return h
 	}
 	for _, key := range [][]byte{nil, make([]byte, 31), make([]byte, 32)} { // missing, short, low order
-		if _, _, _, err := mustStart().Answer(key, static, []byte("cert")); !errors.Is(err, ErrHandshake) {
+		if _, _, _, err := mustStart().Hello(key, static, []byte("cert")); !errors.Is(err, ErrHandshake) {
 			t.Errorf("client key of %d bytes: %v", len(key), err)
 		}
 	}
 	h := mustStart()
-	if _, _, _, err := h.Answer(static.PublicKey().Bytes(), static, []byte("cert")); err != nil {
+	if _, _, _, err := h.Hello(static.PublicKey().Bytes(), static, []byte("cert")); err != nil {
 		t.Fatal(err)
 	}
 	if _, _, err := h.Finish(make([]byte, 48), make([]byte, 32)); !errors.Is(err, ErrHandshake) {

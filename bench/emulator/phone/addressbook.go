@@ -14,13 +14,13 @@ import (
 )
 
 // AddressBookEntry is a contact in a phone's address book.
-type Saved struct {
+type AddressBookEntry struct {
 	Number string `json:"number"`
 	Name   string `json:"name"` // empty deletes the contact
 }
 
 // SaveContacts saves contacts in a phone's address book as one patch. The numbers don't have to be registered.
-func (ps *Phones) SaveContacts(number string, contacts []Saved) error {
+func (ps *Phones) SaveContacts(number string, contacts []AddressBookEntry) error {
 	p, err := ps.find(number)
 	if err != nil {
 		return err
@@ -38,7 +38,7 @@ func (ps *Phones) SaveContacts(number string, contacts []Saved) error {
 		if first, _, _ := strings.Cut(c.Name, " "); c.Name != "" {
 			action.FullName, action.FirstName, action.SaveOnPrimaryAddressbook = &c.Name, &first, proto.Bool(true)
 		}
-		if person, ok := ps.server.Who(pn); ok {
+		if person, ok := ps.server.Owner(pn); ok {
 			action.LidJID = proto.String(person.LID.String())
 		}
 		entries = append(entries, entry{
@@ -58,7 +58,7 @@ func (ps *Phones) SaveContacts(number string, contacts []Saved) error {
 	}
 	for _, device := range ps.server.DevicesIn(p.self.LID) { // with Options.FewPrekeys, they don't have the key yet
 		if device.Device != 0 {
-			err = errors.Join(err, p.Introduce(device))
+			err = errors.Join(err, p.InitialSync(device))
 		}
 	}
 	return err

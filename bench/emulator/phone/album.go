@@ -11,7 +11,7 @@ import (
 )
 
 // newAlbum returns the message that announces an album. The items are sent separately.
-func newAlbum(items []Writing, info *waE2E.ContextInfo) (*waE2E.AlbumMessage, error) {
+func newAlbum(items []SendRequest, info *waE2E.ContextInfo) (*waE2E.AlbumMessage, error) {
 	images, videos := uint32(0), uint32(0)
 	for _, item := range items {
 		switch {
@@ -30,7 +30,7 @@ func newAlbum(items []Writing, info *waE2E.ContextInfo) (*waE2E.AlbumMessage, er
 }
 
 // sendAlbumItems sends each item of an album as its own message.
-func (p *Phone) sendAlbumItems(album outgoing, items []Writing) error {
+func (p *Phone) sendAlbumItems(album outgoing, items []SendRequest) error {
 	parent := &waCommon.MessageKey{RemoteJID: proto.String(album.to.String()), FromMe: proto.Bool(true), ID: &album.id}
 	for i, item := range items {
 		msg := outgoing{id: newMessageID(), to: album.to}

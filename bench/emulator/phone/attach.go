@@ -45,7 +45,7 @@ var fileTypes = map[string]fileType{
 }
 
 // attach uploads the request's file and makes l a media message.
-func (p *Phone) attach(msg *outgoing, w Writing, info *waE2E.ContextInfo) error {
+func (p *Phone) attach(msg *outgoing, w SendRequest, info *waE2E.ContextInfo) error {
 	kind := fileTypes[w.Type]
 	if w.File == nil {
 		return fmt.Errorf("%w: type %s: file is missing", server.ErrBadInput, w.Type)

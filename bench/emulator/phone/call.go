@@ -8,7 +8,7 @@ import (
 )
 
 // CallRequest describes a call to start, accept or end.
-type Calling struct {
+type CallRequest struct {
 	To    string `json:"to,omitempty"` // phone number or group JID
 	Video bool   `json:"video,omitempty"`
 	// Web places the call from WhatsApp Web, which ignores rejections.
@@ -22,12 +22,12 @@ type Calling struct {
 }
 
 // Call starts a call from a phone to a person or group. It rings until it is accepted, is rejected or times out.
-func (ps *Phones) Call(number string, c Calling) (server.Call, error) {
+func (ps *Phones) Call(number string, c CallRequest) (server.Call, error) {
 	p, err := ps.find(number)
 	if err != nil {
 		return server.Call{}, err
 	}
-	opts := server.Ringing{Video: c.Video, Web: c.Web, For: time.Duration(c.Seconds) * time.Second}
+	opts := server.CallOptions{Video: c.Video, Web: c.Web, Timeout: time.Duration(c.Seconds) * time.Second}
 	if strings.Contains(c.To, "@g.us") {
 		group, err := p.server.FindGroup(c.To)
 		if err != nil {
@@ -43,7 +43,7 @@ func (ps *Phones) Call(number string, c Calling) (server.Call, error) {
 }
 
 // HangUp ends or rejects one of a phone's calls. See server.Server.EndCall.
-func (ps *Phones) HangUp(number string, c Calling) (server.Call, error) {
+func (ps *Phones) HangUp(number string, c CallRequest) (server.Call, error) {
 	p, err := ps.find(number)
 	if err != nil {
 		return server.Call{}, err
@@ -52,12 +52,12 @@ func (ps *Phones) HangUp(number string, c Calling) (server.Call, error) {
 }
 
 // PickUp accepts a ringing call on a phone. See server.Server.AcceptCall.
-func (ps *Phones) PickUp(number string, c Calling) (server.Call, error) {
+func (ps *Phones) PickUp(number string, c CallRequest) (server.Call, error) {
 	p, err := ps.find(number)
 	if err != nil {
 		return server.Call{}, err
 	}
-	return p.server.TakeCall(p.self, c.ID)
+	return p.server.AcceptCall(p.self, c.ID)
 }
 
 // Calls returns a phone's incoming and outgoing calls, oldest first.

@@ -100,7 +100,7 @@ func (p *Phone) target(n *node, sender types.JID, key *waCommon.MessageKey) mess
 	default:
 		author = stanza.JID(n, "recipient") // one of this account's devices refers to the other party's message
 	}
-	if person, ok := p.server.Who(author); ok {
+	if person, ok := p.server.Owner(author); ok {
 		author = person.LID
 	}
 	return messageKey{author.User, key.GetID()}
@@ -215,8 +215,8 @@ func (p *Phone) decryptChange(c *change, use string, payload encryptedPayload, i
 	if key == nil {
 		return fmt.Errorf("%s of message %s, whose secret the phone has not", c.kind, c.target.id)
 	}
-	by, known := p.server.Who(c.by)
-	author, authorKnown := p.server.Who(types.NewJID(c.target.sender, types.HiddenUserServer))
+	by, known := p.server.Owner(c.by)
+	author, authorKnown := p.server.Owner(types.NewJID(c.target.sender, types.HiddenUserServer))
 	if !known || !authorKnown {
 		return fmt.Errorf("%s of message %s: its sender is unknown", c.kind, c.target.id)
 	}

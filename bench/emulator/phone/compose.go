@@ -23,7 +23,7 @@ const (
 )
 
 // compose builds the message and its stanza attributes from a request.
-func (p *Phone) compose(msg *outgoing, w Writing) error {
+func (p *Phone) compose(msg *outgoing, w SendRequest) error {
 	if w.Raw != nil || w.Files != nil || w.UnknownField != 0 {
 		return p.composeRaw(msg, w)
 	}
@@ -134,7 +134,7 @@ func (msg *outgoing) setPoll(poll *Poll, info *waE2E.ContextInfo) error {
 }
 
 // contextOf returns the mentions and the quoted message of a request, or nil if it has neither.
-func (p *Phone) contextOf(w Writing) (*waE2E.ContextInfo, error) {
+func (p *Phone) contextOf(w SendRequest) (*waE2E.ContextInfo, error) {
 	if w.ReplyTo == nil && len(w.Mentions) == 0 {
 		return nil, nil
 	}

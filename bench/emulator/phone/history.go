@@ -77,7 +77,7 @@ func (p *Phone) history() []*waHistorySync.HistorySync {
 	chats := p.chats()
 	var names []*waHistorySync.Pushname
 	var pairs []*waHistorySync.PhoneNumberToLIDMapping
-	for _, person := range p.server.Acquaintances(p.self.PN) {
+	for _, person := range p.server.Contacts(p.self.PN) {
 		lid, pn := person.LID.String(), person.PN.String()
 		chat := chats[lid]
 		if chat == nil {
@@ -137,7 +137,7 @@ func (ps *Phones) ShareHistory(number string, chunk *waHistorySync.HistorySync) 
 		if device.Device == 0 {
 			continue
 		}
-		keys, ok := ps.server.LastingKeys(device)
+		keys, ok := ps.server.LongTermKeys(device)
 		if !ok {
 			continue // unlinked in the meantime
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // InitialSync sends a linked device the app state key and the history.
-func (p *Phone) Introduce(device types.JID) error {
+func (p *Phone) InitialSync(device types.JID) error {
 	p.mu.Lock()
 	s, err := p.stateLocked()
 	p.mu.Unlock()
@@ -20,7 +20,7 @@ func (p *Phone) Introduce(device types.JID) error {
 		return err
 	}
 	id := newMessageID()
-	keys, ok := p.server.BeginIntroduction(device, id)
+	keys, ok := p.server.BeginInitialSync(device, id)
 	if !ok {
 		return nil // unlinked in the meantime
 	}
@@ -64,7 +64,7 @@ func (p *Phone) stateLocked() (*appState, error) {
 func (p *Phone) publishLocked(name appstate.WAPatchName, entries ...entry) error {
 	patch, err := p.state.change(name, entries...)
 	if err == nil {
-		p.server.Share(p.self, string(name), patch)
+		p.server.PublishPatch(p.self, string(name), patch)
 	}
 	return err
 }
@@ -122,7 +122,7 @@ func (p *Phone) sendPeer(msg outgoing, keys *node) error {
 // holds p.mu.
 func (p *Phone) repeatInitialSync(device types.JID) {
 	p.server.Go(func() {
-		if err := p.Introduce(device); err != nil {
+		if err := p.InitialSync(device); err != nil {
 			p.log.Warn("sharing the app state key failed", "device", device.String(), "err", err)
 		}
 	})

@@ -42,7 +42,7 @@ func (ps *Phones) EnterCode(ctx context.Context, number, code string) (string, e
 	if len(code) != codeLength || strings.Trim(code, codeAlphabet) != "" {
 		return "", fmt.Errorf("%w: code %q: want eight letters and digits, as ABCD-EFGH", server.ErrBadInput, code)
 	}
-	c, wrapped, ref, err := ps.server.CodeAsked(p.self)
+	c, wrapped, ref, err := ps.server.PendingPairingCode(p.self)
 	if err != nil {
 		return "", err
 	}
@@ -57,17 +57,17 @@ func (ps *Phones) EnterCode(ctx context.Context, number, code string) (string, e
 		{Tag: "primary_identity_pub", Content: key[:]},
 		{Tag: "link_code_pairing_ref", Content: []byte(ref)},
 	}})
-	req, finish, err := c.Question(ctx, "link_code_companion_reg", clientTimeout)
+	req, finish, err := c.AwaitRequest(ctx, "link_code_companion_reg", clientTimeout)
 	if err != nil {
 		return "", err
 	}
-	c.Answer(req)
+	c.Accept(req)
 	theirs := wrap(code, wrapped[:32], wrapped[32:48], wrapped[48:])
 	secret, err := p.openBundle(own, theirs, stanza.ChildBytes(finish, "link_code_pairing_wrapped_key_bundle"), c.Identity())
 	if err != nil {
 		return "", err
 	}
-	c.RefreshAnswered()
+	c.RefreshAfterReply()
 	return p.link(ctx, c, secret)
 }
 

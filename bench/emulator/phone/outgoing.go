@@ -84,7 +84,7 @@ func (p *Phone) newOutgoing(chat string) (outgoing, error) {
 
 // newChange starts a message that modifies another one. It also returns the target's key from the phone's point of
 // view.
-func (ps *Phones) newChange(number string, w Writing) (*Phone, outgoing, *waCommon.MessageKey, error) {
+func (ps *Phones) newChange(number string, w SendRequest) (*Phone, outgoing, *waCommon.MessageKey, error) {
 	if err := checkMessageID(w.ID); err != nil {
 		return nil, outgoing{}, nil, err
 	}

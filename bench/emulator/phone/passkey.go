@@ -101,17 +101,17 @@ func (p *Phone) provePasskey(ctx context.Context, c *server.Companion, key *auth
 	c.Notify("passkey_prologue_request", node{Tag: "passkey_request_options", Content: options})
 	var prologue *node
 	for prologue == nil {
-		req, child, err := c.Question(ctx, "passkey_prologue", passkeyTimeout)
+		req, child, err := c.AwaitRequest(ctx, "passkey_prologue", passkeyTimeout)
 		if err != nil {
 			return nil, err
 		}
 		if err := checkPrologue(key, request, scanned, child); err != nil {
 			p.log.Warn("passkey assertion rejected", "number", p.self.Number, "err", err)
-			c.Refuse(req, 401)
+			c.Reject(req, 401)
 			continue
 		}
 		prologue = child
-		c.Answer(req)
+		c.Accept(req)
 	}
 	var payload waCompanionReg.ProloguePayload
 	var companion waCompanionReg.CompanionEphemeralIdentity
@@ -130,17 +130,17 @@ func (p *Phone) provePasskey(ctx context.Context, c *server.Companion, key *auth
 		return nil, err
 	}
 	c.Notify("crsc_continuation", node{Tag: "primary_ephemeral_identity", Content: hello})
-	req, _, err := c.Question(ctx, "companion_nonce", clientTimeout)
+	req, _, err := c.AwaitRequest(ctx, "companion_nonce", clientTimeout)
 	if err != nil {
 		return nil, err
 	}
 	theirs := stanza.ChildBytes(req, "companion_nonce")
 	sum := sha256.Sum256(slices.Concat(payload.GetCompanionEphemeralIdentity(), theirs))
 	if !slices.Equal(sum[:], payload.GetCommitment().GetHash()) {
-		c.Refuse(req, 401)
+		c.Reject(req, 401)
 		return nil, fmt.Errorf("%w: its nonce is not the one that it was committed to", server.ErrPairing)
 	}
-	c.Answer(req)
+	c.Accept(req)
 	if !stanza.Has(prologue, "pairing_handoff_proof") {
 		p.showCode(confirmationCode(theirs, own.PublicKey().Bytes(), nonce))
 	}
@@ -183,7 +183,7 @@ func confirmationCode(theirNonce, ownKey, ownNonce []byte) string {
 func (p *Phone) receiveSecret(
 	ctx context.Context, c *server.Companion, own *ecdh.PrivateKey, companion *waCompanionReg.CompanionEphemeralIdentity,
 ) ([]byte, error) {
-	req, _, err := c.Question(ctx, "encrypted_pairing_request", passkeyTimeout)
+	req, _, err := c.AwaitRequest(ctx, "encrypted_pairing_request", passkeyTimeout)
 	if err != nil {
 		return nil, err
 	}
@@ -198,7 +198,7 @@ func (p *Phone) receiveSecret(
 	salt := fmt.Sprintf("Companion Pairing %d with ref %s", companion.GetDeviceType(), companion.GetRef())
 	plain, err := decryptGCM(shared, []byte(salt), "Pairing Information Encryption Key", encrypted.GetIV(), encrypted.GetEncryptedPayload())
 	if err != nil {
-		c.Refuse(req, 401)
+		c.Reject(req, 401)
 		return nil, fmt.Errorf("%w: what it has sealed cannot be opened: %w", server.ErrPairing, err)
 	}
 	var pairing waCompanionReg.PairingRequest
@@ -207,9 +207,9 @@ func (p *Phone) receiveSecret(
 	}
 	noise, identity := c.Noise(), c.Identity()
 	if !slices.Equal(pairing.GetCompanionPublicKey(), noise[:]) || !slices.Equal(pairing.GetCompanionIdentityKey(), identity[:]) {
-		c.Refuse(req, 401)
+		c.Reject(req, 401)
 		return nil, fmt.Errorf("%w: it names other keys than its socket has", server.ErrPairing)
 	}
-	c.Answer(req)
+	c.Accept(req)
 	return pairing.GetAdvSecret(), nil
 }

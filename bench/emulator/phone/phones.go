@@ -71,7 +71,7 @@ func (ps *Phones) Scan(ctx context.Context, number, code string) (string, error)
 	if err != nil {
 		return "", err
 	}
-	c, err := ps.server.Scanned(qr)
+	c, err := ps.server.ClaimQR(qr)
 	if err != nil {
 		return "", err
 	}
@@ -96,19 +96,19 @@ func (ps *Phones) Refresh(number, code string) error {
 		return err
 	}
 	if code == "" {
-		return ps.server.RefreshShown(p.self, nil)
+		return ps.server.RefreshSecret(p.self, nil)
 	}
 	qr, err := readCode(code)
 	if err != nil {
 		return err
 	}
-	return ps.server.RefreshShown(p.self, &qr)
+	return ps.server.RefreshSecret(p.self, &qr)
 }
 
 // Link links devices without pairing, for load tests that need thousands; see server.Server.LinkDevice. It registers
 // their phones if necessary.
-func (ps *Phones) Link(devices []server.Linking) ([]server.Linked, error) {
-	linked := make([]server.Linked, 0, len(devices))
+func (ps *Phones) Link(devices []server.LinkRequest) ([]server.LinkResult, error) {
+	linked := make([]server.LinkResult, 0, len(devices))
 	for _, msg := range devices {
 		one, err := ps.link(msg)
 		if err != nil {
@@ -119,13 +119,13 @@ func (ps *Phones) Link(devices []server.Linking) ([]server.Linked, error) {
 	return linked, nil
 }
 
-func (ps *Phones) link(msg server.Linking) (server.Linked, error) {
-	device, err := msg.Check()
+func (ps *Phones) link(msg server.LinkRequest) (server.LinkResult, error) {
+	device, err := msg.Validate()
 	if err != nil {
-		return server.Linked{}, err
+		return server.LinkResult{}, err
 	}
 	if _, err := ps.AddPhone(msg.Number, msg.Name); err != nil && !errors.Is(err, server.ErrConflict) {
-		return server.Linked{}, err
+		return server.LinkResult{}, err
 	}
 	return ps.server.LinkDevice(device)
 }

@@ -43,6 +43,6 @@ func (ps *Phones) SetOnline(number string, online bool) error {
 	if err != nil {
 		return err
 	}
-	p.server.Present(p.self, online)
+	p.server.SetPhonePresence(p.self, online)
 	return nil
 }

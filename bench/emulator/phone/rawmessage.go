@@ -19,7 +19,7 @@ import (
 const secretComment = "Enc Comment"
 
 // composeRaw builds the message from the waE2E.Message that the request gives as JSON.
-func (p *Phone) composeRaw(msg *outgoing, w Writing) error {
+func (p *Phone) composeRaw(msg *outgoing, w SendRequest) error {
 	if w.Type != "" || w.Text+w.Message+w.Caption != "" || w.File != nil || w.ReplyTo != nil || w.Mentions != nil || w.ViewOnce {
 		return fmt.Errorf("%w: raw is the whole message: only to, id, files, unknown_field and encrypted may accompany it", server.ErrBadInput)
 	}

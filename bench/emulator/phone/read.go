@@ -12,7 +12,7 @@ import (
 )
 
 // ReadRequest lists messages to mark as read or played.
-type Reading struct {
+type ReadRequest struct {
 	IDs []string `json:"ids"`
 	// To is the chat, and Sender is the author's phone number. Both are optional for messages that the phone has. Chat
 	// is an alias of To.
@@ -31,7 +31,7 @@ const (
 
 // Read marks messages as read on a phone and sends one receipt per chat and sender. It returns ErrConflict for the
 // phone's own messages.
-func (ps *Phones) Read(number string, r Reading) error {
+func (ps *Phones) Read(number string, r ReadRequest) error {
 	if len(r.IDs) == 0 {
 		return fmt.Errorf("%w: ids is empty", server.ErrBadInput)
 	}
@@ -54,7 +54,7 @@ func (ps *Phones) Read(number string, r Reading) error {
 		receipts[i].ids = append(receipts[i].ids, id)
 	}
 	for _, id := range r.IDs {
-		_, msg, key, err := ps.newChange(number, Writing{ID: id, To: cmp.Or(r.To, r.Chat), Sender: r.Sender})
+		_, msg, key, err := ps.newChange(number, SendRequest{ID: id, To: cmp.Or(r.To, r.Chat), Sender: r.Sender})
 		if err != nil {
 			return err
 		}

@@ -29,7 +29,7 @@ func (p *Phone) checkToken(n *node, sender types.JID, message *waE2E.Message, c 
 		chat, _ = types.ParseJID(sent.GetDestinationJID()) // a wrong destination gives a wrong token
 		message = sent.GetMessage()
 	}
-	author, _ := p.server.Who(sender)
+	author, _ := p.server.Owner(sender)
 	plain, err := proto.Marshal(message)
 	if err == nil && len(messageSecret(message)) == secretSize {
 		for _, address := range []types.JID{author.LID, author.PN} { // older groups address their members by phone number

@@ -18,7 +18,7 @@ import (
 // requests it.
 
 // ReuploadPolicy configures how a phone responds to re-upload requests.
-type Reuploads struct {
+type ReuploadPolicy struct {
 	// Available defaults to true. While it is false, the phone is off and defers its responses.
 	Available *bool `json:"available,omitempty"`
 	// Code is the error to respond with: 2 for a missing file, or 3 for an undecryptable request. Zero uploads the
@@ -35,7 +35,7 @@ const (
 )
 
 // SetReuploadPolicy sets how a phone responds to re-upload requests.
-func (ps *Phones) SetReuploads(number string, r Reuploads) error {
+func (ps *Phones) SetReuploadPolicy(number string, r ReuploadPolicy) error {
 	p, err := ps.find(number)
 	if err != nil {
 		return err
@@ -56,7 +56,7 @@ func (ps *Phones) SetReuploads(number string, r Reuploads) error {
 	return nil
 }
 
-func (r Reuploads) available() bool { return r.Available == nil || *r.Available }
+func (r ReuploadPolicy) available() bool { return r.Available == nil || *r.Available }
 
 // handleReupload handles a linked device's request to upload a message's file again.
 func (p *Phone) handleReupload(n *node) {
@@ -83,7 +83,7 @@ func (p *Phone) handleReupload(n *node) {
 	}
 	key := hkdfutil.SHA256(file.key, nil, []byte("WhatsApp Media Retry Notification"), 32)
 	if code == 0 {
-		path, err := p.media.Again(file.path)
+		path, err := p.media.Reupload(file.path)
 		resp.DirectPath = &path
 		if !known || err != nil {
 			code = codeNotFound
@@ -121,7 +121,7 @@ func (p *Phone) findFile(rmr *node, id string) (mediaRef, bool) {
 		}
 		author = p.self.LID
 	}
-	if person, ok := p.server.Who(author); ok {
+	if person, ok := p.server.Owner(author); ok {
 		author = person.LID
 	}
 	f, ok := p.files[messageKey{author.User, id}]

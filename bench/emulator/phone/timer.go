@@ -21,14 +21,14 @@ type timer struct {
 }
 
 // TimerRequest sets a chat's disappearing timer.
-type Timing struct {
+type TimerRequest struct {
 	To      string `json:"to,omitempty"`
 	Chat    string `json:"chat,omitempty"` // alias of To
 	Seconds int    `json:"seconds"`        // 0 turns the timer off; see server.ValidTimer
 }
 
 // SetTimer sets a chat's disappearing timer from a phone. In a direct chat, it sends a protocol message.
-func (ps *Phones) SetTimer(number string, t Timing) error {
+func (ps *Phones) SetTimer(number string, t TimerRequest) error {
 	p, err := ps.find(number)
 	if err != nil {
 		return err
@@ -37,7 +37,7 @@ func (ps *Phones) SetTimer(number string, t Timing) error {
 	if err != nil {
 		return err
 	}
-	if !server.GoodTimer(t.Seconds) {
+	if !server.ValidTimer(t.Seconds) {
 		return fmt.Errorf("%w: a timer of %d seconds: want 86400, 604800, 7776000, or 0", server.ErrBadInput, t.Seconds)
 	}
 	if msg.inGroup() {
@@ -91,7 +91,7 @@ func (p *Phone) chatOf(n *node, sender types.JID) types.JID {
 	} else if sender.User == p.self.LID.User { // a copy from one of this account's devices
 		chat = stanza.JID(n, "recipient")
 	}
-	if person, ok := p.server.Who(chat); ok {
+	if person, ok := p.server.Owner(chat); ok {
 		return person.LID
 	}
 	return chat

@@ -14,7 +14,7 @@ import (
 
 // Vote selects options of a poll from a phone and returns the ID of the vote message. An empty selection retracts the
 // vote.
-func (ps *Phones) Vote(number string, w Writing) (string, error) {
+func (ps *Phones) Vote(number string, w SendRequest) (string, error) {
 	p, msg, key, err := ps.newChange(number, w)
 	if err != nil {
 		return "", err

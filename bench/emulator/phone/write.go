@@ -18,7 +18,7 @@ import (
 const maxText = 65_536
 
 // SendRequest describes a new message, or a change to an existing one.
-type Writing struct {
+type SendRequest struct {
 	// To is the chat: a phone number, a JID or a group JID. It is optional for a change to a message that the phone
 	// has. Chat is an alias that matches the product's routes.
 	To   string `json:"to,omitempty"`
@@ -38,7 +38,7 @@ type Writing struct {
 	ViewOnce bool `json:"view_once,omitempty"`
 	// Items are an album's images and videos, each with Type, File and Caption. They are sent as separate messages
 	// after the album message.
-	Items []Writing `json:"items,omitempty"`
+	Items []SendRequest `json:"items,omitempty"`
 	// ReplyTo is the message to quote. Mentions lists phone numbers, or "all".
 	ReplyTo  *ReplyTo `json:"reply_to,omitempty"`
 	Mentions []string `json:"mentions,omitempty"`
@@ -69,11 +69,11 @@ type Writing struct {
 
 // SendMessage sends a text from a phone to a person or group and returns the message's ID.
 func (ps *Phones) SendMessage(number, to, body string) (string, error) {
-	return ps.Write(number, Writing{To: to, Text: body})
+	return ps.Write(number, SendRequest{To: to, Text: body})
 }
 
 // Write sends a message of any type from a phone and returns its ID.
-func (ps *Phones) Write(number string, w Writing) (string, error) {
+func (ps *Phones) Write(number string, w SendRequest) (string, error) {
 	if w.ID != "" {
 		if err := checkMessageID(w.ID); err != nil {
 			return "", err
@@ -98,7 +98,7 @@ func (ps *Phones) Write(number string, w Writing) (string, error) {
 }
 
 // React adds or removes a phone's reaction to a message. It returns the ID of the reaction message.
-func (ps *Phones) React(number string, w Writing) (string, error) {
+func (ps *Phones) React(number string, w SendRequest) (string, error) {
 	p, msg, key, err := ps.newChange(number, w)
 	if err != nil {
 		return "", err
@@ -114,7 +114,7 @@ func (ps *Phones) React(number string, w Writing) (string, error) {
 }
 
 // Edit changes the text of a phone's own message. It returns the ID of the edit message.
-func (ps *Phones) Edit(number string, w Writing) (string, error) {
+func (ps *Phones) Edit(number string, w SendRequest) (string, error) {
 	text, err := w.text()
 	if err != nil {
 		return "", err
@@ -145,7 +145,7 @@ func (ps *Phones) Edit(number string, w Writing) (string, error) {
 
 // Revoke deletes a message for everyone: the phone's own, or any message in a group where it is an admin. It returns
 // the ID of the revocation message.
-func (ps *Phones) Revoke(number string, w Writing) (string, error) {
+func (ps *Phones) Revoke(number string, w SendRequest) (string, error) {
 	p, msg, key, err := ps.newChange(number, w)
 	if err != nil {
 		return "", err
@@ -162,7 +162,7 @@ func (ps *Phones) Revoke(number string, w Writing) (string, error) {
 }
 
 // text returns the request's text as a message.
-func (w Writing) text() (*waE2E.Message, error) {
+func (w SendRequest) text() (*waE2E.Message, error) {
 	body := cmp.Or(w.Text, w.Message)
 	if n := utf8.RuneCountInString(body); n == 0 || n > maxText {
 		return nil, fmt.Errorf("%w: text of %d characters: want 1 to %d", server.ErrBadInput, n, maxText)

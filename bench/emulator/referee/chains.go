@@ -30,7 +30,7 @@ type Received struct {
 
 // Check records ev as a fork if the message returns to an earlier chain. Within one login that is allowed, because
 // concurrent frames may be sent out of order (see ratchets).
-func (c *Chains) Judge(m Received, ev Event) {
+func (c *Chains) Check(m Received, ev Event) {
 	at := sessionID{m.Device, m.Session}
 	session := c.sessions[at]
 	if session == nil {
@@ -41,7 +41,7 @@ func (c *Chains) Judge(m Received, ev Event) {
 	case session.past[m.Chain]:
 		if m.Login != session.login {
 			ev.Kind, ev.Login, ev.Detail = KindFork, m.Login, "went back to a chain that its session had left"
-			c.referee.Note(ev)
+			c.referee.Record(ev)
 		}
 	case session.current != m.Chain:
 		if session.current != ([32]byte{}) {

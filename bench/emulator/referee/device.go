@@ -34,9 +34,9 @@ func (r *Referee) Device(number, jid string) *Device {
 }
 
 // Record records an event of this device.
-func (d *Device) Note(ev Event) {
+func (d *Device) Record(ev Event) {
 	ev.Number, ev.Device = d.number, d.name
-	d.referee.Note(ev)
+	d.referee.Record(ev)
 }
 
 // Logins returns the device's login counters.
@@ -56,18 +56,18 @@ func (d *Device) Login(previous int, open bool) int {
 	d.logins.Last = now
 	d.referee.loggedIn(d.recentLocked(now))
 	login := d.logins.Count
-	d.Note(Event{Kind: KindLogin, Login: login})
+	d.Record(Event{Kind: KindLogin, Login: login})
 	switch {
 	case previous == 0:
 		d.referee.connected(1)
 	case !open:
-		d.Note(Event{Kind: KindLogout, Login: previous}) // the client had disconnected before the server noticed
+		d.Record(Event{Kind: KindLogout, Login: previous}) // the client had disconnected before the server noticed
 	default:
 		d.logins.Conflicts++
 		detail := fmt.Sprintf("the socket of login %d was open when login %d came", previous, login)
-		d.Note(Event{Kind: KindOverlap, Login: previous, Detail: detail})
-		d.Note(Event{Kind: KindConflict, Login: previous, Detail: fmt.Sprintf("kicked by login %d", login)})
-		d.Note(Event{Kind: KindLogout, Login: previous, Detail: "replaced"})
+		d.Record(Event{Kind: KindOverlap, Login: previous, Detail: detail})
+		d.Record(Event{Kind: KindConflict, Login: previous, Detail: fmt.Sprintf("kicked by login %d", login)})
+		d.Record(Event{Kind: KindLogout, Login: previous, Detail: "replaced"})
 	}
 	return login
 }
@@ -81,7 +81,7 @@ func (d *Device) recentLocked(now time.Time) int {
 // Logout records that the device has disconnected. reason is empty if the client closed the socket.
 func (d *Device) Logout(login int, reason string) {
 	d.referee.connected(-1)
-	d.Note(Event{Kind: KindLogout, Login: login, Detail: reason})
+	d.Record(Event{Kind: KindLogout, Login: login, Detail: reason})
 }
 
 // Ciphertext is a ciphertext that a device has sent.
@@ -108,6 +108,6 @@ func (d *Device) Sent(login int, c Ciphertext) (fork bool) {
 	default:
 		return false
 	}
-	d.Note(ev)
+	d.Record(ev)
 	return v == verdictFork
 }

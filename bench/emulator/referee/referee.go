@@ -29,8 +29,8 @@ type Stats struct {
 	Retries       int64 `json:"retries"`
 	Unknown       int64 `json:"unknown"` // stanzas and queries that the emulator doesn't implement
 	// MaxLogins10s is the highest number of logins by one device within any 10 s.
-	MostLogins10s int64 `json:"most_logins_10s"`
-	LastEvent     int64 `json:"last_event"`
+	MaxLogins10s int64 `json:"most_logins_10s"`
+	LastEvent    int64 `json:"last_event"`
 }
 
 // Referee holds the event log and the counters. It is safe for concurrent use.
@@ -46,7 +46,7 @@ type Referee struct {
 func New(limit int) *Referee { return &Referee{limit: limit} }
 
 // Record numbers and timestamps an event, appends it to the log and updates the counters.
-func (r *Referee) Note(ev Event) {
+func (r *Referee) Record(ev Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.stats.LastEvent++
@@ -91,7 +91,7 @@ func (r *Referee) connected(change int64) {
 func (r *Referee) loggedIn(recent int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.stats.MostLogins10s = max(r.stats.MostLogins10s, int64(recent))
+	r.stats.MaxLogins10s = max(r.stats.MaxLogins10s, int64(recent))
 }
 
 // Events returns the events numbered above since, oldest first. Old events may have been discarded, which their numbers

@@ -52,7 +52,7 @@ func TestRatchetVerdicts(t *testing.T) {
 func TestEventsAreNumberedWithoutGaps(t *testing.T) {
 	r := New(10)
 	for i := range 35 {
-		r.Note(Event{Kind: KindKeys, Code: i})
+		r.Record(Event{Kind: KindKeys, Code: i})
 	}
 	all := r.Events(0)
 	if len(all) < 10 || all[len(all)-1].N != 35 {
@@ -92,7 +92,7 @@ func TestDuplicates(t *testing.T) {
 	message := func(id string, resend bool) { s.Message(Event{ID: id}, resend) }
 	message("A", false)
 	message("A", false) // a duplicate
-	s.AskedAgain("A")
+	s.RetryRequested("A")
 	message("A", false) // a requested resend to all devices
 	message("A", true)  // a resend to one device needs no request
 	message("A", false) // a duplicate, since the request is used up
@@ -136,7 +136,7 @@ func TestReturningToOldChainIsFork(t *testing.T) {
 		r := New(10)
 		chains := r.Chains()
 		for _, m := range c.sent {
-			chains.Judge(m, Event{})
+			chains.Check(m, Event{})
 		}
 		if got := r.Stats().RatchetForks; got != c.forks {
 			t.Errorf("%s: %d forks, want %d", name, got, c.forks)

@@ -17,7 +17,7 @@ func (r *Referee) Sender() *Sender {
 }
 
 // RetryRequested records that a device has requested a resend.
-func (s *Sender) AskedAgain(id string) {
+func (s *Sender) RetryRequested(id string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.retries[id]++
@@ -36,7 +36,7 @@ func (s *Sender) Message(ev Event, resend bool) {
 		ev.Kind = KindDuplicate
 	}
 	s.accepted[ev.ID] = struct{}{}
-	s.referee.Note(ev)
+	s.referee.Record(ev)
 }
 
 // takeRetryLocked consumes one retry request for a message and reports whether there was one.

@@ -52,7 +52,7 @@ type Phone interface {
 	// Keys returns the phone's prekey bundle, including a one-time key.
 	Keys() []stanza.Node
 	// InitialSync sends a newly paired device the app state key and the history.
-	Introduce(device types.JID) error
+	InitialSync(device types.JID) error
 	// Snapshot returns the version of an app state collection and a reference to its snapshot. Version 0 means that
 	// there is no snapshot.
 	Snapshot(collection string) (version int, ref []byte, err error)
@@ -77,7 +77,7 @@ type account struct {
 	presence    presence
 	business    string // verified business name, if any
 	username    string // optional
-	groupPolicy GroupRefusal
+	groupPolicy GroupAddPolicy
 }
 
 // device is a linked device. Server.mu guards it.
@@ -138,7 +138,7 @@ func (s *Server) AddAccount(person Person, phone Phone, forms ...string) error {
 	for _, n := range forms {
 		s.forms[n] = a
 	}
-	s.referee.Note(referee.Event{Kind: referee.KindPhone, Number: a.Number})
+	s.referee.Record(referee.Event{Kind: referee.KindPhone, Number: a.Number})
 	return nil
 }
 

@@ -12,7 +12,7 @@ import (
 // them. It stores and numbers the patches, and notifies the devices of new ones.
 
 // PublishPatch appends a patch to one of a phone's collections and notifies the account's linked devices.
-func (s *Server) Share(phone Person, collection string, patch []byte) {
+func (s *Server) PublishPatch(phone Person, collection string, patch []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a := s.accounts[phone.Number]

@@ -52,14 +52,14 @@ type call struct {
 }
 
 // CallOptions configures an outgoing call.
-type Ringing struct {
+type CallOptions struct {
 	Video, Web bool
-	For        time.Duration // ring timeout; 0 means 90 s
+	Timeout    time.Duration // ring timeout; 0 means 90 s
 }
 
 // Ring starts a call to a person or group and offers it to the callees' linked devices. An offline device receives the
 // offer at its next login.
-func (s *Server) Ring(phone Person, to types.JID, opts Ringing) (Call, error) {
+func (s *Server) Ring(phone Person, to types.JID, opts CallOptions) (Call, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	c := &call{caller: s.accounts[phone.Number]}
@@ -85,10 +85,10 @@ func (s *Server) Ring(phone Person, to types.JID, opts Ringing) (Call, error) {
 	s.calls = append(s.calls, c)
 	offer := c.offer()
 	for _, a := range c.callees {
-		s.referee.Note(referee.Event{Kind: referee.KindCall, Number: c.From, Peer: a.PN.String(), ID: c.ID, Detail: offer.Tag})
+		s.referee.Record(referee.Event{Kind: referee.KindCall, Number: c.From, Peer: a.PN.String(), ID: c.ID, Detail: offer.Tag})
 		s.notifyCallLocked(c, c.caller, a, offer)
 	}
-	time.AfterFunc(cmp.Or(opts.For, defaultRingTimeout), func() { s.timeOutCall(c) })
+	time.AfterFunc(cmp.Or(opts.Timeout, defaultRingTimeout), func() { s.timeOutCall(c) })
 	return c.Call, nil
 }
 
@@ -132,7 +132,7 @@ func (s *Server) EndCall(phone Person, id, reason string) (Call, error) {
 }
 
 // AcceptCall answers a ringing call on a phone. It returns the same errors as EndCall.
-func (s *Server) TakeCall(phone Person, id string) (Call, error) {
+func (s *Server) AcceptCall(phone Person, id string) (Call, error) {
 	return s.withCall(phone, id, func(c *call, a *account) { s.respondToCallLocked(c, a, a.PN, "accept") })
 }
 
@@ -163,7 +163,7 @@ func (s *Server) endCallLocked(c *call, by *account, reason string) {
 		if a == by && a == c.caller {
 			continue // the caller's linked devices never rang
 		}
-		s.referee.Note(referee.Event{Kind: referee.KindCall, Number: by.Number, Peer: a.PN.String(), ID: c.ID, Detail: "terminate"})
+		s.referee.Record(referee.Event{Kind: referee.KindCall, Number: by.Number, Peer: a.PN.String(), ID: c.ID, Detail: "terminate"})
 		s.notifyCallLocked(c, by, a, end)
 	}
 }
@@ -215,7 +215,7 @@ func (s *Server) receiveCall(c *conn, d *device, n *node) {
 		ev.Kind, ev.Detail = referee.KindClientError, cmp.Or(ev.Detail, "nothing")+" of a call that there is not"
 		ack["error"] = nackNotFound
 	}
-	d.record.Note(ev)
+	d.record.Record(ev)
 	s.sendLocked(c, node{Tag: "ack", Attrs: ack})
 	if target == nil || target.ended() {
 		return

@@ -26,7 +26,7 @@ func (c *Companion) Identity() [32]byte { return c.p.keys.identity }
 
 // PendingPairingCode returns the client that requested a pairing code for the phone, and the key that it wrapped with
 // the code. It returns ErrConflict if there is no such client or the client's version is too old.
-func (s *Server) CodeAsked(phone Person) (c *Companion, wrapped []byte, ref string, err error) {
+func (s *Server) PendingPairingCode(phone Person) (c *Companion, wrapped []byte, ref string, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	p := s.codes[phone.Number]
@@ -103,7 +103,7 @@ func (c *Companion) Notify(kind string, content ...node) {
 
 // AwaitRequest waits for the client's next request, which must have a child with the given tag. It returns ErrPairing
 // if the client sends something else, times out or disconnects. The caller must call Accept or Reject on the request.
-func (c *Companion) Question(ctx context.Context, tag string, timeout time.Duration) (req, child *node, err error) {
+func (c *Companion) AwaitRequest(ctx context.Context, tag string, timeout time.Duration) (req, child *node, err error) {
 	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	select {
@@ -120,21 +120,21 @@ func (c *Companion) Question(ctx context.Context, tag string, timeout time.Durat
 	}
 	child, ok := stanza.Child(req, tag)
 	if !ok {
-		c.Refuse(req, 400)
+		c.Reject(req, 400)
 		return nil, nil, fmt.Errorf("%w: it sent %s in place of %s", ErrPairing, describe(req), tag)
 	}
 	return req, child, nil
 }
 
 // Accept responds to a request with an empty result.
-func (c *Companion) Answer(req *node) {
+func (c *Companion) Accept(req *node) {
 	c.s.reply(c.p.conn, node{Tag: "iq", Attrs: attrs{
 		"from": from(req), "type": "result", "id": stanza.Text(req, "id"), "t": time.Now().Unix(),
 	}})
 }
 
 // Reject responds to a request with an error code.
-func (c *Companion) Refuse(req *node, code int) {
+func (c *Companion) Reject(req *node, code int) {
 	c.s.reply(c.p.conn, (&iqError{code: code, text: "not-authorized"}).response(req))
 }
 
@@ -149,7 +149,7 @@ func (c *Companion) Link(ctx context.Context, phone Person, secret []byte) (stri
 	if err != nil {
 		return "", err
 	}
-	identity, err := d.account.phone.Identity().Scanned(d.number, d.keys.identity, secret)
+	identity, err := d.account.phone.Identity().DeviceWithHMAC(d.number, d.keys.identity, secret)
 	if err == nil {
 		err = s.offerPairing(ctx, c.p, d, identity)
 	}
@@ -164,6 +164,6 @@ func (c *Companion) Link(ctx context.Context, phone Person, secret []byte) (stri
 
 // Drop records a failed pairing and closes the client's connection.
 func (c *Companion) Drop(phone Person, reason error) {
-	c.s.referee.Note(referee.Event{Kind: referee.KindPairFailed, Number: phone.Number, Detail: reason.Error()})
+	c.s.referee.Record(referee.Event{Kind: referee.KindPairFailed, Number: phone.Number, Detail: reason.Error()})
 	streamEnd(c.p.conn)
 }

@@ -33,7 +33,7 @@ func (s *Server) SetFault(f fault.Fault) error {
 	if _, ok := s.accounts[f.Number]; !ok && f.Number != fault.Everyone {
 		return fmt.Errorf("%w: phone %s", ErrNotFound, f.Number)
 	}
-	s.referee.Note(referee.Event{Kind: referee.KindFault, Number: f.Number, Detail: "set " + f.Kind})
+	s.referee.Record(referee.Event{Kind: referee.KindFault, Number: f.Number, Detail: "set " + f.Kind})
 	s.log.Info("fault set", "kind", f.Kind, "number", f.Number, "for_ms", f.ForMS)
 	s.removeFaultsLocked(func(a *fault.Active) bool { return f.Replaces(a.Fault) })
 	s.faults.Add(f, s.endFault)
@@ -59,7 +59,7 @@ func (s *Server) ClearFaults() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.removeFaultsLocked(func(*fault.Active) bool { return true })
-	s.referee.Note(referee.Event{Kind: referee.KindFault, Number: fault.Everyone, Detail: "cleared"})
+	s.referee.Record(referee.Event{Kind: referee.KindFault, Number: fault.Everyone, Detail: "cleared"})
 }
 
 // Faults returns the active faults.
@@ -74,7 +74,7 @@ func (s *Server) endFault(a *fault.Active) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if len(s.removeFaultsLocked(func(other *fault.Active) bool { return other == a })) > 0 {
-		s.referee.Note(referee.Event{Kind: referee.KindFault, Number: a.Number, Detail: "ended " + a.Kind})
+		s.referee.Record(referee.Event{Kind: referee.KindFault, Number: a.Number, Detail: "ended " + a.Kind})
 	}
 }
 
@@ -99,7 +99,7 @@ func (s *Server) useFaultLocked(kind, number string) *fault.Active {
 func (s *Server) retireIfLastLocked(a *fault.Active, last bool) *fault.Active {
 	if last {
 		s.removeFaultsLocked(func(other *fault.Active) bool { return other == a })
-		s.referee.Note(referee.Event{Kind: referee.KindFault, Number: a.Number, Detail: "used up " + a.Kind})
+		s.referee.Record(referee.Event{Kind: referee.KindFault, Number: a.Number, Detail: "used up " + a.Kind})
 	}
 	return a
 }

@@ -26,7 +26,7 @@ func (s *Server) ackLocked(c *conn, d *device, ack attrs) {
 	n := node{Tag: "ack", Attrs: ack}
 	s.sendLocked(c, n)
 	if s.useFaultLocked(fault.DupAck, d.account.Number) != nil {
-		d.record.Note(referee.Event{Kind: referee.KindDupAck, Login: c.login, ID: stanza.Text(&n, "id")})
+		d.record.Record(referee.Event{Kind: referee.KindDupAck, Login: c.login, ID: stanza.Text(&n, "id")})
 		s.sendLocked(c, n)
 	}
 }

@@ -27,7 +27,7 @@ func (s *Server) iqFault(d *device, n *node) (iqErr *iqError, dropped bool) {
 	case a == nil:
 		return nil, false
 	case a.Code == 0:
-		d.record.Note(referee.Event{Kind: referee.KindUnheard, ID: stanza.Text(n, "id"), Detail: describe(n)})
+		d.record.Record(referee.Event{Kind: referee.KindUnheard, ID: stanza.Text(n, "id"), Detail: describe(n)})
 		return nil, true
 	}
 	code := int(a.Code)

@@ -24,7 +24,7 @@ func (s *Server) rejectedByFault(c *conn, p *waWa6.ClientPayload) bool {
 	case 0:
 		return false
 	case closeSilently:
-		s.referee.Note(referee.Event{Kind: referee.KindRefused, Number: number, Detail: "closed by the fault drop"})
+		s.referee.Record(referee.Event{Kind: referee.KindRefused, Number: number, Detail: "closed by the fault drop"})
 		streamEnd(c)
 	default:
 		s.rejectLogin(c, number, code, extra, "fault")

@@ -40,7 +40,7 @@ func (s *Server) breakAtLocked(c *conn, at string) {
 func (s *Server) breakStreamLocked(c *conn, f fault.Fault) {
 	n := f.StreamError()
 	d := c.device
-	d.record.Note(referee.Event{Kind: referee.KindStreamError, Login: c.login, Code: int(f.Code), Detail: f.Tag})
+	d.record.Record(referee.Event{Kind: referee.KindStreamError, Login: c.login, Code: int(f.Code), Detail: f.Tag})
 	if f.Close != nil && !*f.Close {
 		s.sendLocked(c, n)
 		return

@@ -24,7 +24,7 @@ func (p stubPhone) Identity() vouch.Identity           { return p.identity }
 func (stubPhone) Deliver(stanza.Node)                  {}
 func (stubPhone) SetAway(bool)                         {}
 func (stubPhone) Keys() []stanza.Node                  { return nil }
-func (stubPhone) Introduce(types.JID) error            { return nil }
+func (stubPhone) InitialSync(types.JID) error          { return nil }
 func (stubPhone) Snapshot(string) (int, []byte, error) { return 0, nil, nil }
 
 // closedSocket is a websocket whose reads and writes fail.
@@ -139,7 +139,7 @@ func FuzzStanza(f *testing.F) {
 		for _, a := range s.accounts {
 			for _, d := range a.devices {
 				for _, q := range d.queue {
-					if !stanza.Sound(&q.node) {
+					if !stanza.Encodable(&q.node) {
 						t.Fatalf("unencodable stanza queued for %s: %v", d.pn, q.node)
 					}
 				}

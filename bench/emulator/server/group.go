@@ -121,7 +121,7 @@ func (s *Server) addGroupLocked(subject string, members []*account) *group {
 	s.sequence++
 	g.jid = types.NewJID(strconv.FormatUint(120363000000000000+s.sequence, 10), types.GroupServer)
 	s.groups[g.jid.User] = g
-	s.referee.Note(referee.Event{Kind: referee.KindGroup, Number: g.creator.Number, Peer: g.jid.String(), Detail: "create"})
+	s.referee.Record(referee.Event{Kind: referee.KindGroup, Number: g.creator.Number, Peer: g.jid.String(), Detail: "create"})
 	return g
 }
 

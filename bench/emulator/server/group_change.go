@@ -66,7 +66,7 @@ func (s *Server) changeGroupLocked(g *group, by *account, req *node) ([]node, *i
 		return s.resolveJoinRequestsLocked(g, by, req)
 	case timerOn:
 		seconds := stanza.Number(req, "expiration")
-		if !GoodTimer(seconds) || seconds == 0 {
+		if !ValidTimer(seconds) || seconds == 0 {
 			return nil, badRequest(fmt.Errorf("a timer of %d seconds", seconds))
 		}
 		g.timer = seconds

@@ -33,7 +33,7 @@ func (s *Server) createGroupLocked(by *account, req *node) ([]node, *iqError) {
 		case "description":
 			g.description = groupText{text: string(stanza.ChildBytes(&setting, "body")), id: stanza.Text(&setting, "id"), by: by, at: g.created}
 		case timerOn:
-			if seconds := stanza.Number(&setting, "expiration"); GoodTimer(seconds) {
+			if seconds := stanza.Number(&setting, "expiration"); ValidTimer(seconds) {
 				g.timer = seconds
 			}
 		default:

@@ -12,13 +12,13 @@ import (
 
 // GroupListLimits limits responses that contain many groups. WhatsApp's real limits are unknown, so the defaults are
 // guesses.
-type GroupLists struct {
+type GroupListLimits struct {
 	// MaxGroups limits the number of groups in a list; 0 means no limit. Accounts in more than 500 groups reportedly
 	// get 500.
-	Most int
+	MaxGroups int
 	// MaxMembers limits the total number of members in a response. The default is 50,000, the most that official
 	// clients request at a time. Groups that don't fit are truncated to their ID and size.
-	Members int
+	MaxMembers int
 	// Strict applies MaxMembers even if the client doesn't request the members.
 	Strict bool
 }
@@ -32,7 +32,7 @@ func (s *Server) listGroupsLocked(d *device, req *node) []node {
 	budget := s.newMemberBudget()
 	rows := []node{}
 	for _, user := range slices.Backward(slices.Sorted(maps.Keys(s.groups))) {
-		if limit := s.options.Groups.Most; limit > 0 && len(rows) == limit {
+		if limit := s.options.Groups.MaxGroups; limit > 0 && len(rows) == limit {
 			break
 		}
 		if g := s.groups[user]; g.has(d.account) {
@@ -65,7 +65,7 @@ func (s *Server) describeGroupsLocked(d *device, req *node) ([]node, *iqError) {
 }
 
 func (s *Server) recordGroupQueryLocked(d *device, req *node) {
-	d.record.Note(referee.Event{Kind: referee.KindGroupsAsked, Detail: req.Tag})
+	d.record.Record(referee.Event{Kind: referee.KindGroupsAsked, Detail: req.Tag})
 }
 
 // memberBudget tracks how many more members fit in a response.
@@ -75,7 +75,7 @@ type memberBudget struct {
 }
 
 func (s *Server) newMemberBudget() *memberBudget {
-	return &memberBudget{cmp.Or(s.options.Groups.Members, defaultMaxListMembers), s.options.Groups.Strict}
+	return &memberBudget{cmp.Or(s.options.Groups.MaxMembers, defaultMaxListMembers), s.options.Groups.Strict}
 }
 
 // row returns a group's metadata, truncated if its members exceed the budget.

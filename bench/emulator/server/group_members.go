@@ -13,7 +13,7 @@ import (
 // The response to a membership change has one entry per person, even if the change fails for all of them.
 
 // GroupAddPolicy determines how attempts to add a person to groups fail.
-type GroupRefusal struct {
+type GroupAddPolicy struct {
 	// Code is WhatsApp's error code for the person, such as 401 (has blocked the requester), 402 (banned), 403
 	// (invitation only), 408 (left recently) or 451. Zero allows anyone to add the person.
 	Code int `json:"code,omitempty"`
@@ -22,7 +22,7 @@ type GroupRefusal struct {
 }
 
 // SetGroupAddPolicy sets the policy for a phone's owner. It returns ErrNotFound for an unknown phone.
-func (s *Server) RefuseGroups(number string, r GroupRefusal) error {
+func (s *Server) SetGroupAddPolicy(number string, r GroupAddPolicy) error {
 	if r.Code != 0 && (r.Code < 400 || r.Code > 599) {
 		return fmt.Errorf("%w: code %d: want 400 to 599", ErrBadInput, r.Code)
 	}

@@ -8,7 +8,7 @@ import (
 // As with WhatsApp, the device that requested the change is notified too.
 func (s *Server) notifyGroupLocked(g *group, by *account, people []*account, changes ...node) {
 	for _, change := range changes {
-		s.referee.Note(referee.Event{Kind: referee.KindGroup, Number: by.Number, Peer: g.jid.String(), Detail: change.Tag})
+		s.referee.Record(referee.Event{Kind: referee.KindGroup, Number: by.Number, Peer: g.jid.String(), Detail: change.Tag})
 	}
 	if g.batching && changes[0].Tag != "create" { // "create" is always sent on its own
 		g.batch = append(g.batch, changes...)

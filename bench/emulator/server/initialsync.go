@@ -18,7 +18,7 @@ func (s *Server) startInitialSync(c *conn) {
 	if wait {
 		return
 	}
-	if err := d.account.phone.Introduce(d.lid); err != nil {
+	if err := d.account.phone.InitialSync(d.lid); err != nil {
 		s.log.Warn("sharing the app state key failed", "device", d.pn.String(), "err", err)
 	}
 }
@@ -26,7 +26,7 @@ func (s *Server) startInitialSync(c *conn) {
 // BeginInitialSync records the ID of the message in which a phone is about to send the app state key. It returns the
 // device's keys without a one-time key, since those are reserved for other senders. It returns false if the device is
 // no longer linked.
-func (s *Server) BeginIntroduction(device types.JID, message string) (node, bool) {
+func (s *Server) BeginInitialSync(device types.JID, message string) (node, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	d := s.deviceLocked(device)
@@ -38,7 +38,7 @@ func (s *Server) BeginIntroduction(device types.JID, message string) (node, bool
 }
 
 // LongTermKeys returns a linked device's keys without a one-time key.
-func (s *Server) LastingKeys(device types.JID) (node, bool) {
+func (s *Server) LongTermKeys(device types.JID) (node, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	d := s.deviceLocked(device)

@@ -33,11 +33,11 @@ func (s *Server) handleEncrypt(d *device, n *node, set bool) ([]node, *iqError) 
 		return []node{d.keys.digest()}, nil
 	case set && has("registration"):
 		if err := d.keys.upload(n); err != nil {
-			d.record.Note(referee.Event{Kind: referee.KindClientError, Detail: "key upload: " + err.Error()})
+			d.record.Record(referee.Event{Kind: referee.KindClientError, Detail: "key upload: " + err.Error()})
 			return nil, badRequest(err)
 		}
 		d.lowKeysNotified = false
-		d.record.Note(referee.Event{Kind: referee.KindKeys, Detail: strconv.Itoa(len(d.keys.oneTime)) + " one-time keys"})
+		d.record.Record(referee.Event{Kind: referee.KindKeys, Detail: strconv.Itoa(len(d.keys.oneTime)) + " one-time keys"})
 		return nil, nil
 	case set && has("rotate"):
 		rotate, _ := stanza.Child(n, "rotate")

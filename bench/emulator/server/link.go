@@ -9,7 +9,7 @@ import (
 
 // LinkRequest describes a device to link without pairing. It holds the keys that the device would show in its QR code,
 // register, and upload at its first login.
-type Linking struct {
+type LinkRequest struct {
 	Number       string   `json:"number"` // the phone's number; registered if necessary
 	Name         string   `json:"name"`   // push name, if the phone is new
 	Registration uint32   `json:"registration"`
@@ -21,7 +21,7 @@ type Linking struct {
 }
 
 // LinkResult holds what a client would learn from pairing.
-type Linked struct {
+type LinkResult struct {
 	Device string `json:"device"` // JID
 	LID    string `json:"lid"`
 	// Identity is an ADVSignedDeviceIdentity signed by the phone. The client adds the device's signature, as in
@@ -31,23 +31,23 @@ type Linked struct {
 
 // LinkDevice links a device without pairing, for load tests that need thousands. The phone must be registered. The
 // client can log in once it has stored the result.
-func (s *Server) LinkDevice(r Registration) (Linked, error) {
+func (s *Server) LinkDevice(r Registration) (LinkResult, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a, err := s.accountByNumberLocked(r.number)
 	if err != nil {
-		return Linked{}, err
+		return LinkResult{}, err
 	}
 	d, err := a.newDeviceLocked(s.referee, r.noise, r.keys)
 	if err != nil {
-		return Linked{}, err
+		return LinkResult{}, err
 	}
 	identity, err := a.phone.Identity().Device(d.number, r.keys.identity)
 	if err != nil {
-		return Linked{}, err
+		return LinkResult{}, err
 	}
 	s.addDeviceLocked(d)
-	return Linked{Device: d.pn.String(), LID: d.lid.String(), Identity: identity}, nil
+	return LinkResult{Device: d.pn.String(), LID: d.lid.String(), Identity: identity}, nil
 }
 
 // Registration is a validated LinkRequest.
@@ -58,7 +58,7 @@ type Registration struct {
 }
 
 // Validate applies the same checks to the public keys as pairing does.
-func (l Linking) Check() (Registration, error) {
+func (l LinkRequest) Validate() (Registration, error) {
 	keys, err := l.keys()
 	if err != nil {
 		return Registration{}, fmt.Errorf("%w: %w", ErrBadInput, err)
@@ -66,7 +66,7 @@ func (l Linking) Check() (Registration, error) {
 	return Registration{number: l.Number, noise: [32]byte(l.Noise), keys: keys}, nil
 }
 
-func (l Linking) keys() (deviceKeys, error) {
+func (l LinkRequest) keys() (deviceKeys, error) {
 	if len(l.Noise) != 32 || len(l.Identity) != 32 {
 		return deviceKeys{}, errors.New("noise or identity key of wrong length")
 	}

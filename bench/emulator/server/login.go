@@ -94,7 +94,7 @@ func (s *Server) welcomeLocked(c *conn) {
 
 // rejectLogin records a rejected login and sends the client the failure.
 func (s *Server) rejectLogin(c *conn, number string, code int, extra attrs, reason string) {
-	s.referee.Note(referee.Event{Kind: referee.KindRefused, Number: number, Code: code, Detail: reason})
+	s.referee.Record(referee.Event{Kind: referee.KindRefused, Number: number, Code: code, Detail: reason})
 	s.log.Info("login rejected", "number", number, "code", code, "reason", reason)
 	s.fail(c, code, extra)
 }

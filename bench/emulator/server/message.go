@@ -25,7 +25,7 @@ const (
 func (s *Server) receiveMessage(c *conn, d *device, n *node) {
 	id, to := stanza.Text(n, "id"), stanza.JID(n, "to")
 	if id == "" || to.IsEmpty() {
-		d.record.Note(referee.Event{Kind: referee.KindClientError, ID: id, Detail: "message without id or to"})
+		d.record.Record(referee.Event{Kind: referee.KindClientError, ID: id, Detail: "message without id or to"})
 		return
 	}
 	s.mu.Lock()
@@ -49,13 +49,13 @@ func (s *Server) receiveMessage(c *conn, d *device, n *node) {
 	if code != 0 {
 		ack["error"] = code
 		ev.Kind, ev.Code = referee.KindMessageFailed, code
-		s.referee.Note(ev)
+		s.referee.Record(ev)
 	} else if hash := s.staleListLocked(m); hash != "" {
 		ack["phash"] = hash // makes the client refresh its stale device list
 	}
 	if code == 0 && s.losesAckLocked(d) {
 		ev.Kind = referee.KindLostAck
-		s.referee.Note(ev)
+		s.referee.Record(ev)
 		return
 	}
 	s.ackLocked(c, d, ack)
@@ -128,7 +128,7 @@ func (s *Server) checkPartsLocked(m *envelope) int {
 	if m.device != nil {
 		ev.Device = m.device.pn.String()
 	}
-	s.referee.Note(ev)
+	s.referee.Record(ev)
 	return nackBadRequest
 }
 
@@ -175,7 +175,7 @@ func (s *Server) staleListLocked(m *envelope) string {
 		return ""
 	}
 	if len(missed) > 0 {
-		s.referee.Note(referee.Event{
+		s.referee.Record(referee.Event{
 			Kind: referee.KindMissed, Number: m.sender.Number, Peer: m.target.PN.String(), ID: m.id, Detail: strings.Join(missed, " "),
 		})
 	}

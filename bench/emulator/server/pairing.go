@@ -99,7 +99,7 @@ func (s *Server) expirePairing(p *pairing) {
 	busy := p.scanned || left > 0
 	s.mu.Unlock()
 	if !busy {
-		s.referee.Note(referee.Event{Kind: referee.KindRefused, Detail: "nobody scanned the codes in time"})
+		s.referee.Record(referee.Event{Kind: referee.KindRefused, Detail: "nobody scanned the codes in time"})
 		streamEnd(p.conn)
 	}
 }

@@ -23,7 +23,7 @@ func (s *Server) Find(number string) (Person, error) {
 }
 
 // Owner returns the owner of a JID. ok is false if the JID isn't registered.
-func (s *Server) Who(j types.JID) (person Person, ok bool) {
+func (s *Server) Owner(j types.JID) (person Person, ok bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if a := s.accountLocked(j); a != nil {
@@ -112,7 +112,7 @@ func (s *Server) Reinstalled(phone Person, notify bool) {
 	defer s.mu.Unlock()
 	a := s.accounts[phone.Number]
 	a.appState = nil
-	s.referee.Note(referee.Event{Kind: referee.KindReinstalled, Number: phone.Number})
+	s.referee.Record(referee.Event{Kind: referee.KindReinstalled, Number: phone.Number})
 	for _, d := range a.sortedDevices() {
 		s.removeLocked(d, "the phone was installed anew")
 	}

@@ -48,11 +48,11 @@ func (s *Server) receivePresence(c *conn, d *device, n *node) {
 		d.name = cmp.Or(stanza.Text(n, "name"), d.name)
 		s.updatePresenceLocked(d.account)
 	}
-	d.record.Note(ev)
+	d.record.Record(ev)
 }
 
 // SetPhonePresence sets whether the app is open on a phone.
-func (s *Server) Present(phone Person, online bool) {
+func (s *Server) SetPhonePresence(phone Person, online bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a := s.accounts[phone.Number]
@@ -101,14 +101,14 @@ func (s *Server) receiveChatState(c *conn, d *device, n *node) {
 	ev := referee.Event{Kind: referee.KindTyping, Login: c.login, Peer: to.String()}
 	if len(states) != 1 || to.IsEmpty() {
 		ev.Kind, ev.Peer, ev.Detail = referee.KindClientError, "", "chatstate without to, or without one state"
-		d.record.Note(ev)
+		d.record.Record(ev)
 		return
 	}
 	ev.Detail = states[0].Tag
 	if stanza.Text(&states[0], "media") == "audio" {
 		ev.Detail = "recording"
 	}
-	d.record.Note(ev)
+	d.record.Record(ev)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.notifyTypingLocked(d.account, to, states[0])

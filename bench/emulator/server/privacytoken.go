@@ -66,25 +66,25 @@ func (s *Server) reachoutLocked(m *envelope) int {
 }
 
 // Contact is a person with whom an account has exchanged messages.
-type Acquaintance struct {
+type Contact struct {
 	Person
 	Token   []byte // the contact's privacy token for the account, or nil
 	TokenAt time.Time
 }
 
 // Contacts returns an account's contacts, ordered by phone number.
-func (s *Server) Acquaintances(person types.JID) []Acquaintance {
+func (s *Server) Contacts(person types.JID) []Contact {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a := s.accountLocked(person)
 	if a == nil {
 		return nil
 	}
-	var all []Acquaintance
+	var all []Contact
 	for other := range a.contacts {
 		provided := a.tokens[other]
-		all = append(all, Acquaintance{Person: other.Person, Token: provided.token, TokenAt: provided.at})
+		all = append(all, Contact{Person: other.Person, Token: provided.token, TokenAt: provided.at})
 	}
-	slices.SortFunc(all, func(x, y Acquaintance) int { return cmp.Compare(x.Number, y.Number) })
+	slices.SortFunc(all, func(x, y Contact) int { return cmp.Compare(x.Number, y.Number) })
 	return all
 }

@@ -194,7 +194,7 @@ func (s *Server) dequeueLocked(c *conn, d *device, a acknowledgement) {
 	if other == nil {
 		return
 	}
-	s.referee.Note(referee.Event{
+	s.referee.Record(referee.Event{
 		Kind: referee.KindClientError, Number: d.account.Number, Device: d.pn.String(), Login: c.login, Peer: a.to.String(), ID: a.id,
 		Detail: fmt.Sprintf("acknowledged to %s for a %s from %s", formatSender(a.to, a.by), a.class, formatSender(other.from, other.by)),
 	})

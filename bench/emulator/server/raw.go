@@ -59,7 +59,7 @@ func (s *Server) SendStanza(raw RawStanza) (StanzaSent, error) {
 	if out == (StanzaSent{}) {
 		return out, fmt.Errorf("%w: no linked device of %s is connected: want one, or \"queue\":true", ErrConflict, raw.Number)
 	}
-	s.referee.Note(referee.Event{Kind: referee.KindStanza, Number: raw.Number, Device: raw.Device, ID: stanza.Text(&n, "id"), Detail: n.Tag})
+	s.referee.Record(referee.Event{Kind: referee.KindStanza, Number: raw.Number, Device: raw.Device, ID: stanza.Text(&n, "id"), Detail: n.Tag})
 	return out, nil
 }
 

@@ -27,12 +27,12 @@ func (s *Server) receive(c *conn, n *node) {
 	case c.replaced:
 		// A stanza on a replaced connection proves that its client was still alive.
 		if n.Tag != "ack" && n.Tag != "receipt" {
-			d.record.Note(referee.Event{Kind: referee.KindStale, Login: c.login, ID: stanza.Text(n, "id"), Detail: n.Tag})
+			d.record.Record(referee.Event{Kind: referee.KindStale, Login: c.login, ID: stanza.Text(n, "id"), Detail: n.Tag})
 		}
 		s.mu.Unlock()
 		return
 	case s.deafLocked(d):
-		d.record.Note(referee.Event{Kind: referee.KindUnheard, Login: c.login, ID: stanza.Text(n, "id"), Detail: n.Tag})
+		d.record.Record(referee.Event{Kind: referee.KindUnheard, Login: c.login, ID: stanza.Text(n, "id"), Detail: n.Tag})
 		s.mu.Unlock()
 		return
 	}
@@ -63,7 +63,7 @@ func (s *Server) receive(c *conn, n *node) {
 	case "notification":
 		s.reply(c, node{Tag: "ack", Attrs: attrs{"class": n.Tag, "id": stanza.Text(n, "id"), "from": types.ServerJID}})
 	default:
-		d.record.Note(referee.Event{Kind: referee.KindUnknown, ID: stanza.Text(n, "id"), Detail: "stanza " + n.Tag})
+		d.record.Record(referee.Event{Kind: referee.KindUnknown, ID: stanza.Text(n, "id"), Detail: "stanza " + n.Tag})
 	}
 }
 
@@ -76,16 +76,16 @@ func (s *Server) receiveUnpaired(c *conn, n *node) {
 	switch {
 	case p == nil || n.Tag == "ib" || n.Tag == "ack":
 	case s.faults.Find(fault.Deaf, "") != nil:
-		s.referee.Note(referee.Event{Kind: referee.KindUnheard, ID: id, Detail: "unpaired: " + n.Tag})
+		s.referee.Record(referee.Event{Kind: referee.KindUnheard, ID: id, Detail: "unpaired: " + n.Tag})
 	case n.Tag != "iq":
-		s.referee.Note(referee.Event{Kind: referee.KindUnknown, ID: id, Detail: "unpaired: stanza " + n.Tag})
+		s.referee.Record(referee.Event{Kind: referee.KindUnknown, ID: id, Detail: "unpaired: stanza " + n.Tag})
 	case kind == "result" || kind == "error":
 		if p.responseID != "" && id == p.responseID {
 			p.responseID = ""
 			p.response <- n
 		}
 	case id == "":
-		s.referee.Note(referee.Event{Kind: referee.KindClientError, Detail: "unpaired: iq without id"})
+		s.referee.Record(referee.Event{Kind: referee.KindClientError, Detail: "unpaired: iq without id"})
 	case isPing(n):
 		s.sendLocked(c, node{Tag: "iq", Attrs: attrs{"from": from(n), "type": "result", "id": id, "t": time.Now().Unix()}})
 	default:
@@ -94,7 +94,7 @@ func (s *Server) receiveUnpaired(c *conn, n *node) {
 		case deferred:
 		case iqErr != nil:
 			if iqErr.unknown {
-				s.referee.Note(referee.Event{Kind: referee.KindUnknown, ID: id, Detail: "unpaired: " + describe(n)})
+				s.referee.Record(referee.Event{Kind: referee.KindUnknown, ID: id, Detail: "unpaired: " + describe(n)})
 			}
 			s.sendLocked(c, iqErr.response(n))
 		default:
@@ -122,7 +122,7 @@ func (s *Server) receiveIQ(c *conn, d *device, n *node) {
 		return
 	}
 	if id == "" {
-		d.record.Note(referee.Event{Kind: referee.KindClientError, Detail: "iq without id"})
+		d.record.Record(referee.Event{Kind: referee.KindClientError, Detail: "iq without id"})
 		return
 	}
 	iqErr, dropped := s.iqFault(d, n)
@@ -135,11 +135,11 @@ func (s *Server) receiveIQ(c *conn, d *device, n *node) {
 	}
 	if iqErr != nil {
 		if iqErr.silent {
-			d.record.Note(referee.Event{Kind: referee.KindUnheard, ID: id, Detail: describe(n)})
+			d.record.Record(referee.Event{Kind: referee.KindUnheard, ID: id, Detail: describe(n)})
 			return
 		}
 		if iqErr.unknown {
-			d.record.Note(referee.Event{Kind: referee.KindUnknown, ID: id, Detail: describe(n)})
+			d.record.Record(referee.Event{Kind: referee.KindUnknown, ID: id, Detail: describe(n)})
 		}
 		s.reply(c, iqErr.response(n))
 		return
@@ -184,6 +184,6 @@ func (s *Server) receiveAck(c *conn, d *device, n *node) {
 	s.advanceSyncLocked(d, id)
 	s.dequeueLocked(c, d, acknowledgement{class: class, id: id, to: stanza.JID(n, "to"), by: stanza.JID(n, "participant")})
 	if code := stanza.Text(n, "error"); code != "" {
-		d.record.Note(referee.Event{Kind: referee.KindNack, Login: c.login, ID: id, Code: stanza.Number(n, "error"), Detail: class})
+		d.record.Record(referee.Event{Kind: referee.KindNack, Login: c.login, ID: id, Code: stanza.Number(n, "error"), Detail: class})
 	}
 }

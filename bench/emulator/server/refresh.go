@@ -17,7 +17,7 @@ import (
 // RefreshSecret asks clients for a new secret. If shown is set, it asks the client that displays that code and retires
 // the code's secret. Otherwise it asks the client that requested a pairing code for the phone or, failing that, all
 // unpaired clients. It returns ErrConflict if there is no such client.
-func (s *Server) RefreshShown(phone Person, shown *QR) error {
+func (s *Server) RefreshSecret(phone Person, shown *QR) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	const tag = "companion_reg_refresh"
@@ -60,13 +60,13 @@ func (s *Server) refreshLocked(p *pairing, retired []byte, tag string) {
 		}
 		p.retired[string(retired)] = struct{}{}
 	}
-	s.referee.Note(referee.Event{Kind: referee.KindRefresh, Number: p.code.number, Detail: tag})
+	s.referee.Record(referee.Event{Kind: referee.KindRefresh, Number: p.code.number, Detail: tag})
 	s.sendLocked(p.conn, notification("companion_reg_refresh", s.nextIDLocked("refresh"), attrs{"from": types.ServerJID}, node{Tag: tag}))
 }
 
 // RefreshAfterReply asks the client for a new secret after the phone has replied, if Options.RefreshCodes is set.
 // WhatsApp does this too, and the client must keep the secret that it agreed on with the phone.
-func (c *Companion) RefreshAnswered() {
+func (c *Companion) RefreshAfterReply() {
 	c.s.mu.Lock()
 	defer c.s.mu.Unlock()
 	if c.s.options.RefreshCodes {

@@ -26,7 +26,7 @@ type QR struct {
 
 // ClaimQR marks a code as scanned and returns the client that displayed it. It returns ErrConflict if the code is
 // expired, unknown or doesn't match the client's keys, or if the client's version is too old.
-func (s *Server) Scanned(code QR) (*Companion, error) {
+func (s *Server) ClaimQR(code QR) (*Companion, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	p := s.refs[code.Ref]
@@ -68,7 +68,7 @@ func (a *account) newDeviceLocked(ref *referee.Referee, noise [32]byte, keys dev
 // addDeviceLocked links a device and announces it.
 func (s *Server) addDeviceLocked(d *device) {
 	d.account.devices[d.number] = d
-	d.record.Note(referee.Event{Kind: referee.KindPaired})
+	d.record.Record(referee.Event{Kind: referee.KindPaired})
 	s.announceLocked(d, "add")
 }
 

@@ -44,7 +44,7 @@ func (s *Server) ServeSocket(w http.ResponseWriter, r *http.Request) {
 func (s *Server) serve(ws socket.Websocket, host string, peer *referee.Socket) {
 	c := &conn{peer: peer, host: host}
 	c.Conn = socket.New(s.ctx, ws, socket.Host{
-		Go: s.Go, Log: s.log, Unsound: func(tag string) { s.recordUnencodable(c, tag) }, NoLinger: s.options.NoLinger,
+		Go: s.Go, Log: s.log, OnUnencodable: func(tag string) { s.recordUnencodable(c, tag) }, NoLinger: s.options.NoLinger,
 	})
 	s.mu.Lock()
 	if s.closed {
@@ -71,14 +71,14 @@ func (s *Server) recordUnencodable(c *conn, tag string) {
 	if c.device != nil {
 		ev.Device = c.device.pn.String()
 	}
-	s.referee.Note(ev)
+	s.referee.Record(ev)
 }
 
 func (s *Server) runConn(c *conn) error {
 	payload, static, err := c.Handshake(s.identity)
 	if err != nil {
 		if !isClosed(err) {
-			s.referee.Note(referee.Event{Kind: referee.KindRefused, Detail: "handshake: " + err.Error()})
+			s.referee.Record(referee.Event{Kind: referee.KindRefused, Detail: "handshake: " + err.Error()})
 			s.log.Warn("handshake rejected", "err", err)
 		}
 		return err

@@ -53,7 +53,7 @@ type Server struct {
 	refs     map[string]*pairing // by QR reference
 	codes    map[string]*pairing // pairing code requests by phone number
 	conns    map[*conn]struct{}
-	faults   fault.Book
+	faults   fault.Set
 	versions Versions
 	sequence uint64 // counter for generated IDs
 }
@@ -79,7 +79,7 @@ func New(options Options, ref *referee.Referee) (*Server, error) {
 		conns:    make(map[*conn]struct{}),
 		versions: Versions{Current: ClientRevision, LinksFrom: linksFrom},
 	}
-	s.media = media.New(media.Surroundings{Now: options.Now, Judge: ref, Spoil: s.mediaFault, Dir: options.MediaDir})
+	s.media = media.New(media.Config{Now: options.Now, Referee: ref, Fault: s.mediaFault, Dir: options.MediaDir})
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	return s, nil
 }

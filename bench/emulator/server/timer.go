@@ -16,7 +16,7 @@ const (
 )
 
 // ValidTimer reports whether WhatsApp supports a timer of this many seconds: a day, a week, 90 days, or 0 for off.
-func GoodTimer(seconds int) bool {
+func ValidTimer(seconds int) bool {
 	return slices.Contains([]int{0, 86_400, 604_800, 7_776_000}, seconds)
 }
 

@@ -31,7 +31,7 @@ func (s *Server) Unlink(number, name string) error {
 
 func (s *Server) removeLocked(d *device, reason string) {
 	delete(d.account.devices, d.number)
-	d.record.Note(referee.Event{Kind: referee.KindUnlinked, Detail: reason})
+	d.record.Record(referee.Event{Kind: referee.KindUnlinked, Detail: reason})
 	if c := d.conn; c != nil {
 		deaf := s.deafLocked(d)
 		s.dropLocked(c, reason)

@@ -67,7 +67,7 @@ func (s *Server) lookUpLocked(d *device, usync, query *node) (result []node, thr
 		}
 		result[i].Content = []node{{Tag: "error", Attrs: errAttrs}}
 	}
-	d.record.Note(ev)
+	d.record.Record(ev)
 	return result, ev.Code != 0
 }
 
@@ -158,7 +158,7 @@ func businessNode(name string) node {
 }
 
 // SetNames sets an account's verified business name and username. An empty value removes the name.
-func (s *Server) Describe(number, business, username string) error {
+func (s *Server) SetNames(number, business, username string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a, err := s.accountByNumberLocked(number)

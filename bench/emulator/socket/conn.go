@@ -40,9 +40,9 @@ type Websocket interface {
 
 // Host holds what a Conn needs from its server.
 type Host struct {
-	Go      func(func()) bool // starts a goroutine that the server waits for
-	Log     *slog.Logger
-	Unsound func(tag string) // called for a stanza that was dropped because it can't be encoded
+	Go            func(func()) bool // starts a goroutine that the server waits for
+	Log           *slog.Logger
+	OnUnencodable func(tag string) // called for a stanza that was dropped because it can't be encoded
 
 	NoLinger bool // Finish closes right after the last stanza, except after Restart
 }

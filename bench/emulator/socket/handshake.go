@@ -72,7 +72,7 @@ func (c *Conn) handshakeIK(id *Identity, header []byte, hello *waWa6.HandshakeMe
 func (c *Conn) finishXX(ctx context.Context, id *Identity, hs *noise.Handshake, hello *waWa6.HandshakeMessage_ClientHello) (
 	*waWa6.ClientPayload, [32]byte, error) {
 	var static [32]byte
-	ephemeral, encStatic, encCert, err := hs.Answer(hello.GetEphemeral(), id.static, id.chain)
+	ephemeral, encStatic, encCert, err := hs.Hello(hello.GetEphemeral(), id.static, id.chain)
 	if err != nil {
 		return nil, static, err
 	}

@@ -90,8 +90,8 @@ func (c *Conn) write(o outgoing) error {
 	}
 	frame := o.raw
 	if frame == nil {
-		if !stanza.Sound(&o.node) {
-			c.host.Unsound(o.node.Tag)
+		if !stanza.Encodable(&o.node) {
+			c.host.OnUnencodable(o.node.Tag)
 			return nil
 		}
 		plain, err := waBinary.Marshal(o.node)

@@ -27,7 +27,7 @@ func FuzzRaw(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if !Sound(&n) {
+		if !Encodable(&n) {
 			t.Fatalf("accepted an unencodable node: %v", n)
 		}
 		sent, err := waBinary.Marshal(n)

@@ -93,7 +93,7 @@ func With(n Node, extra Attrs) Node {
 
 // Encodable reports whether a stanza is safe to send to any client. An empty JID crashes the decoders of some clients,
 // and an attribute of an unsupported type panics in the encoder.
-func Sound(n *Node) bool {
+func Encodable(n *Node) bool {
 	for _, value := range n.Attrs {
 		switch v := value.(type) {
 		case types.JID:
@@ -110,7 +110,7 @@ func Sound(n *Node) bool {
 		return true
 	case []Node:
 		for i := range content {
-			if !Sound(&content[i]) {
+			if !Encodable(&content[i]) {
 				return false
 			}
 		}

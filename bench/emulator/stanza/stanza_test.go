@@ -14,11 +14,11 @@ func TestEncodableRejectsNodesThatCrashCodecs(t *testing.T) {
 		{Tag: "a", Content: "text"},
 		{Tag: "a", Content: []Node{{Tag: "b", Attrs: Attrs{"t": time.Second.Seconds()}}}},
 	} {
-		if Sound(&n) {
+		if Encodable(&n) {
 			t.Errorf("%v is reported as encodable", n)
 		}
 	}
-	if n := (Node{Tag: "a", Attrs: Attrs{"to": types.ServerJID, "n": 1}, Content: []Node{{Tag: "b", Content: []byte{1}}}}); !Sound(&n) {
+	if n := (Node{Tag: "a", Attrs: Attrs{"to": types.ServerJID, "n": 1}, Content: []Node{{Tag: "b", Content: []byte{1}}}}); !Encodable(&n) {
 		t.Error("a valid node is reported as unencodable")
 	}
 }

@@ -84,7 +84,7 @@ func (i Identity) Device(number uint16, key [32]byte) ([]byte, error) {
 
 // DeviceWithHMAC is like Device, but also authenticates the result with the pairing secret. It returns an encoded
 // ADVSignedDeviceIdentityHMAC.
-func (i Identity) Scanned(number uint16, key [32]byte, secret []byte) ([]byte, error) {
+func (i Identity) DeviceWithHMAC(number uint16, key [32]byte, secret []byte) ([]byte, error) {
 	signed, err := i.Device(number, key)
 	if err != nil {
 		return nil, err

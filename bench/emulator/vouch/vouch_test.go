@@ -46,7 +46,7 @@ func TestCheckRequiresBothSignatures(t *testing.T) {
 
 func TestDeviceIdentityHMACUsesPairingSecret(t *testing.T) {
 	secret := []byte("what only the screen has shown")
-	raw, err := New(keys.NewKeyPair()).Scanned(1, *keys.NewKeyPair().Pub, secret)
+	raw, err := New(keys.NewKeyPair()).DeviceWithHMAC(1, *keys.NewKeyPair().Pub, secret)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -83,7 +83,7 @@ func (fx *Fixture) checkReferee(ctx context.Context, r *Result, maxOverlaps int)
 	} else {
 		r.AtMost("overlaps", n, "", float64(maxOverlaps))
 	}
-	r.AtMost("most logins of one device in 10 s", float64(stats.MostLogins10s), "", maxLogins)
+	r.AtMost("most logins of one device in 10 s", float64(stats.MaxLogins10s), "", maxLogins)
 	r.Record("conflicts", float64(stats.Conflicts-fx.Baseline.Conflicts), "")
 	r.Record("same ID again", float64(stats.Duplicates-fx.Baseline.Duplicates), "")
 	var violations []string

@@ -163,7 +163,7 @@ func FriendNumbers() []string {
 }
 
 // ReportError records an error of the harness itself, which Check adds to the notes.
-func (fx *Fixture) ReportTrouble(err error) {
+func (fx *Fixture) ReportError(err error) {
 	fx.mu.Lock()
 	defer fx.mu.Unlock()
 	fx.errs = append(fx.errs, err)

@@ -99,7 +99,7 @@ func recordSends(r *Result, l *workload.Load, maxFailures int, maxLatency time.D
 
 // ErrorKind describes an error without details such as addresses, so that equal errors can be counted.
 func ErrorKind(err error) string {
-	var apiErr *cluster.Refusal
+	var apiErr *cluster.APIError
 	if errors.As(err, &apiErr) {
 		return apiErr.Error()
 	}

@@ -9,7 +9,7 @@ import (
 
 // mount creates a tmpfs of the given size, which disappears with this process's mount namespace.
 func mount(megabytes int) (dir string, err error) {
-	if !Inside() {
+	if !InNamespace() {
 		return "", errors.New("not in a private mount namespace")
 	}
 	if dir, err = os.MkdirTemp("", "disk-"); err != nil {

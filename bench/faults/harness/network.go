@@ -29,10 +29,10 @@ const (
 )
 
 // InNamespace reports whether this process was started by Reexec.
-func Inside() bool { return os.Getenv(namespaceEnv) != "" }
+func InNamespace() bool { return os.Getenv(namespaceEnv) != "" }
 
 // Reexec runs this program with the given arguments in new network and mount namespaces, and returns its exit code.
-func Again(ctx context.Context, args ...string) (code int, err error) {
+func Reexec(ctx context.Context, args ...string) (code int, err error) {
 	if os.Geteuid() != 0 {
 		return 0, errors.New("this scenario needs root to create network namespaces")
 	}
@@ -68,7 +68,7 @@ type Network struct {
 }
 
 func newNetwork(ctx context.Context) (n *Network, err error) {
-	if !Inside() {
+	if !InNamespace() {
 		return nil, errors.New("not in a private network namespace")
 	}
 	n = &Network{hosts: make(map[string]string)}

@@ -41,7 +41,7 @@ func formatNumber(v float64, unit string) string {
 // Result is the outcome of one run of a scenario.
 type Result struct {
 	Scenario string
-	Begun    time.Time
+	Started  time.Time
 	Took     float64         // seconds
 	Figures  []report.Figure // each with one value at most, and no lower limit
 	Notes    []string        // evidence of what went wrong
@@ -75,11 +75,11 @@ func (r *Result) MarshalJSON() ([]byte, error) {
 		Figures  []figure  `json:"figures"`
 		Notes    []string  `json:"notes,omitempty"`
 		Err      string    `json:"error,omitempty"`
-	}{r.Scenario, r.Begun, r.Took, figures, r.Notes, r.Err})
+	}{r.Scenario, r.Started, r.Took, figures, r.Notes, r.Err})
 }
 
 // Failed reports whether an invariant was violated or the scenario could not be completed.
-func (r *Result) Broken() bool {
+func (r *Result) Failed() bool {
 	return r.Err != "" || slices.ContainsFunc(r.Figures, func(f report.Figure) bool { return !f.Met() && f.Threshold.Invariant })
 }
 

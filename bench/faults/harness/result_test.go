@@ -35,8 +35,8 @@ func TestVerdicts(t *testing.T) {
 	} {
 		r := &Result{Scenario: "s"}
 		c.fill(r)
-		if r.Verdict() != c.verdict || r.Broken() != c.failed {
-			t.Errorf("%s: got %s, failed %v; want %s, %v", c.name, r.Verdict(), r.Broken(), c.verdict, c.failed)
+		if r.Verdict() != c.verdict || r.Failed() != c.failed {
+			t.Errorf("%s: got %s, failed %v; want %s, %v", c.name, r.Verdict(), r.Failed(), c.verdict, c.failed)
 		}
 		if !strings.HasPrefix(r.String(), c.verdict+" s: ") {
 			t.Errorf("%s: summary %q doesn't start with the verdict", c.name, r)
@@ -48,7 +48,7 @@ func TestVerdicts(t *testing.T) {
 }
 
 func TestResultKeepsItsJSONFormat(t *testing.T) {
-	r := &Result{Scenario: "s", Begun: time.Unix(0, 0).UTC(), Took: 1.5, Notes: []string{"note"}, Err: "failed"}
+	r := &Result{Scenario: "s", Started: time.Unix(0, 0).UTC(), Took: 1.5, Notes: []string{"note"}, Err: "failed"}
 	r.Record("sends", 7, "")
 	r.AtMost("gap", math.NaN(), "ms", 10)
 	r.RequireZero("lost", 0)
@@ -60,7 +60,7 @@ func TestResultKeepsItsJSONFormat(t *testing.T) {
 }
 
 func TestErrorsAreCountedByKind(t *testing.T) {
-	rejection := &cluster.Refusal{Call: "POST /send", Status: 503, Code: "STORE_UNAVAILABLE"}
+	rejection := &cluster.APIError{Call: "POST /send", Status: 503, Code: "STORE_UNAVAILABLE"}
 	reset := &net.OpError{Op: "read", Err: syscall.ECONNRESET, Addr: &net.TCPAddr{Port: 1}}
 	for _, c := range []struct {
 		err  error

@@ -15,7 +15,7 @@ func Totals(name string, results []*Result) string {
 			continue
 		}
 		runs++
-		if r.Broken() {
+		if r.Failed() {
 			failed++
 		}
 		for _, f := range r.Figures {

@@ -34,7 +34,7 @@ func importAccount(ctx context.Context, o Options, program *nodejs.Program, c *c
 			return err
 		}
 	}
-	if err := c.Emulator.SaveContacts(ctx, number, phone.Saved{Number: contacts[0], Name: savedName}); err != nil {
+	if err := c.Emulator.SaveContacts(ctx, number, phone.AddressBookEntry{Number: contacts[0], Name: savedName}); err != nil {
 		return err
 	}
 	group, err := c.Emulator.AddGroup(ctx, "todos", members)
@@ -72,7 +72,7 @@ func importAccount(ctx context.Context, o Options, program *nodejs.Program, c *c
 	if err := awaitAcks(ctx, c, number, queued); err != nil {
 		return err
 	}
-	stats, err := c.Clean(ctx)
+	stats, err := c.CheckReferee(ctx)
 	if err == nil && stats.Retries+stats.Conflicts > 0 {
 		err = fmt.Errorf("%w: %d messages were sent again, %d conflicts", nodejs.ErrFailed, stats.Retries, stats.Conflicts)
 	}

@@ -25,7 +25,7 @@ import (
 )
 
 // Pool is a set of whatsmeow clients in one process.
-type Floor struct {
+type Pool struct {
 	container *sqlstore.Container
 	phones    *control.Client
 	http      *http.Client // shared by all clients
@@ -45,10 +45,10 @@ type account struct {
 
 // Open opens the store and points whatsmeow at the emulator whose control API is at emulatorURL. This sets whatsmeow's
 // root key, which is a global variable.
-func Open(ctx context.Context, store, emulatorURL string) (*Floor, error) {
+func Open(ctx context.Context, store, emulatorURL string) (*Pool, error) {
 	var silent logger.Loggable = discardLogger{}
 	logger.Setup(&silent)
-	p := &Floor{phones: control.Dial(emulatorURL), accounts: make(map[string]*account)}
+	p := &Pool{phones: control.Dial(emulatorURL), accounts: make(map[string]*account)}
 	about, err := p.phones.About(ctx)
 	if err != nil {
 		return nil, err
@@ -74,7 +74,7 @@ func Open(ctx context.Context, store, emulatorURL string) (*Floor, error) {
 }
 
 // Close disconnects all clients and closes the store.
-func (p *Floor) Close() error {
+func (p *Pool) Close() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, a := range p.accounts {
@@ -85,7 +85,7 @@ func (p *Floor) Close() error {
 	return p.container.Close()
 }
 
-func (p *Floor) newAccount(device *store.Device) *account {
+func (p *Pool) newAccount(device *store.Device) *account {
 	a := &account{client: whatsmeow.NewClient(device, nil), codes: make(chan string, 1), loggedIn: make(chan struct{})}
 	a.client.SetWebsocketHTTPClient(p.http)
 	a.client.SetPreLoginHTTPClient(p.http)
@@ -106,13 +106,13 @@ func (p *Floor) newAccount(device *store.Device) *account {
 	return a
 }
 
-func (p *Floor) add(number string, a *account) {
+func (p *Pool) add(number string, a *account) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.accounts[number] = a
 }
 
-func (p *Floor) account(number string) (*account, error) {
+func (p *Pool) account(number string) (*account, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if a, ok := p.accounts[number]; ok {
@@ -133,7 +133,7 @@ func (a *account) waitConnected(ctx context.Context) error {
 
 // Connect logs in the stored devices of the given numbers, or all devices if there are no numbers, and waits for them.
 // It skips those that are already connected.
-func (p *Floor) Connect(ctx context.Context, numbers []string, concurrency int) error {
+func (p *Pool) Connect(ctx context.Context, numbers []string, concurrency int) error {
 	devices, err := p.storedDevices(ctx, numbers)
 	if err != nil {
 		return err
@@ -156,7 +156,7 @@ func (p *Floor) Connect(ctx context.Context, numbers []string, concurrency int) 
 	return g.Wait()
 }
 
-func (p *Floor) storedDevices(ctx context.Context, numbers []string) (devices []*store.Device, err error) {
+func (p *Pool) storedDevices(ctx context.Context, numbers []string) (devices []*store.Device, err error) {
 	if len(numbers) == 0 {
 		return p.container.GetAllDevices(ctx)
 	}
@@ -174,7 +174,7 @@ func (p *Floor) storedDevices(ctx context.Context, numbers []string) (devices []
 }
 
 // Pair links a new device to each number's phone by QR code, and waits until all are connected.
-func (p *Floor) Pair(ctx context.Context, numbers []string, concurrency int) error {
+func (p *Pool) Pair(ctx context.Context, numbers []string, concurrency int) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.SetLimit(max(1, concurrency))
 	for _, number := range numbers {
@@ -188,7 +188,7 @@ func (p *Floor) Pair(ctx context.Context, numbers []string, concurrency int) err
 	return g.Wait()
 }
 
-func (p *Floor) pair(ctx context.Context, number string) error {
+func (p *Pool) pair(ctx context.Context, number string) error {
 	if _, err := p.phones.AddPhone(ctx, number, "Account "+number); err != nil && !errors.Is(err, server.ErrConflict) {
 		return err
 	}
@@ -217,7 +217,7 @@ type Report struct {
 }
 
 // Report returns the current state of the process.
-func (p *Floor) Report() Report {
+func (p *Pool) Report() Report {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	r := Report{Accounts: len(p.accounts), Received: p.received.Load(), Goroutines: runtime.NumGoroutine()}

@@ -117,11 +117,11 @@ func TestCommands(t *testing.T) {
 			}
 			var none struct{}
 			url, stop := run(t, store, "http://"+e.Addr())
-			call(t, "POST", url+"/pair", Logins{Numbers: accounts, AtOnce: 2}, &none)
+			call(t, "POST", url+"/pair", Logins{Numbers: accounts, Concurrency: 2}, &none)
 			stop()
 			url, stop = run(t, store, "http://"+e.Addr())
-			call(t, "POST", url+"/connect", Logins{Numbers: accounts[:1], AtOnce: 2}, &none)
-			call(t, "POST", url+"/connect", Logins{AtOnce: 2}, &none)
+			call(t, "POST", url+"/connect", Logins{Numbers: accounts[:1], Concurrency: 2}, &none)
+			call(t, "POST", url+"/connect", Logins{Concurrency: 2}, &none)
 			var sent Sent
 			call(t, "POST", url+"/send", Texts{From: accounts, To: []string{friend}, Each: 3, Text: "hola"}, &sent)
 			if len(sent.Waits) != 6 || sent.Seconds <= 0 || sent.Waits[5] <= 0 {

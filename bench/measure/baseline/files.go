@@ -28,12 +28,12 @@ func (f *Files) FileName(i, n int) string { return fmt.Sprintf("%s-%d-%d.bin", f
 
 // SendFiles runs a Files command. Each account reuses one buffer, in which only the last bytes change between
 // documents.
-func (p *Floor) SendFiles(ctx context.Context, o Files) (Sent, error) {
+func (p *Pool) SendFiles(ctx context.Context, o Files) (Sent, error) {
 	waits := make([]float64, len(o.From)*o.Each)
-	generator := upload.NewMaker(o.Size)
+	generator := upload.NewGenerator(o.Size)
 	buffers := make([][]byte, len(o.From))
 	for i := range buffers {
-		buffers[i] = generator.Document("").Over(nil)
+		buffers[i] = generator.Document("").Bytes(nil)
 	}
 	g, ctx := errgroup.WithContext(ctx)
 	start := time.Now()
@@ -47,7 +47,7 @@ func (p *Floor) SendFiles(ctx context.Context, o Files) (Sent, error) {
 			for n := range o.Each {
 				d := generator.Document(o.FileName(i, n))
 				before := time.Now()
-				if err := a.sendFile(ctx, to, d.Name, d.Over(buffers[i])); err != nil {
+				if err := a.sendFile(ctx, to, d.Name, d.Bytes(buffers[i])); err != nil {
 					return fmt.Errorf("send %s from %s to %s: %w", d.Name, from, to.User, err)
 				}
 				waits[i*o.Each+n] = float64(time.Since(before)) / float64(time.Millisecond)

@@ -24,7 +24,7 @@ const (
 	// commandTimeout limits each command. 10,000 logins take 90 s on a busy machine.
 	commandTimeout = 5 * time.Minute
 	// LoginConcurrency is the number of concurrent logins. More are no faster.
-	LoginsAtOnce = 32
+	LoginConcurrency = 32
 )
 
 // Process controls a Pool that runs in a child process.
@@ -75,12 +75,12 @@ func (p *Process) Stop(ctx context.Context) error {
 
 // Pair links a new device to the phone of each number.
 func (p *Process) Pair(ctx context.Context, numbers []string, concurrency int) error {
-	return p.call(ctx, http.MethodPost, "/pair", Logins{Numbers: numbers, AtOnce: concurrency}, nil)
+	return p.call(ctx, http.MethodPost, "/pair", Logins{Numbers: numbers, Concurrency: concurrency}, nil)
 }
 
 // Connect logs in the stored accounts with the given numbers, or all if there are none.
 func (p *Process) Connect(ctx context.Context, numbers ...string) error {
-	return p.call(ctx, http.MethodPost, "/connect", Logins{Numbers: numbers, AtOnce: LoginsAtOnce}, nil)
+	return p.call(ctx, http.MethodPost, "/connect", Logins{Numbers: numbers, Concurrency: LoginConcurrency}, nil)
 }
 
 // Send sends texts.

@@ -28,7 +28,7 @@ type Sent struct {
 }
 
 // Send runs a Texts command. It fails if a text is not acknowledged.
-func (p *Floor) Send(ctx context.Context, t Texts) (Sent, error) {
+func (p *Pool) Send(ctx context.Context, t Texts) (Sent, error) {
 	waits := make([]float64, len(t.From)*t.Each)
 	g, ctx := errgroup.WithContext(ctx)
 	start := time.Now()

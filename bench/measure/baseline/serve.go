@@ -14,8 +14,8 @@ import (
 
 // Logins is a command to pair or connect accounts.
 type Logins struct {
-	Numbers []string `json:"numbers,omitempty"` // when connecting, empty means all stored accounts
-	AtOnce  int      `json:"at_once"`
+	Numbers     []string `json:"numbers,omitempty"` // when connecting, empty means all stored accounts
+	Concurrency int      `json:"at_once"`
 }
 
 // Serve accepts commands on l until ctx is done:
@@ -27,13 +27,13 @@ type Logins struct {
 //	POST /collect         → {}, after two garbage collections
 //	GET  /report          → Report
 //	GET  /debug/pprof/…
-func (p *Floor) Serve(ctx context.Context, l net.Listener) error {
+func (p *Pool) Serve(ctx context.Context, l net.Listener) error {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST /pair", handle(func(ctx context.Context, in Logins) (any, error) {
-		return struct{}{}, p.Pair(ctx, in.Numbers, in.AtOnce)
+		return struct{}{}, p.Pair(ctx, in.Numbers, in.Concurrency)
 	}))
 	mux.HandleFunc("POST /connect", handle(func(ctx context.Context, in Logins) (any, error) {
-		return struct{}{}, p.Connect(ctx, in.Numbers, in.AtOnce)
+		return struct{}{}, p.Connect(ctx, in.Numbers, in.Concurrency)
 	}))
 	mux.HandleFunc("POST /send", handle(func(ctx context.Context, in Texts) (any, error) { return p.Send(ctx, in) }))
 	mux.HandleFunc("POST /files", handle(func(ctx context.Context, in Files) (any, error) { return p.SendFiles(ctx, in) }))

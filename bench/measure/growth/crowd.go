@@ -52,11 +52,11 @@ func (s *Scale) measureCrowds(ctx context.Context, env measure.Env, into *report
 			return fmt.Errorf("%d accounts: %w", n, err)
 		}
 		prefix := fmt.Sprintf("%d clientes of %d nodes: ", n, crowdNodes)
-		into.Tell(prefix+"nodes that own some", "", float64(crowd.owners))
-		into.Tell(prefix+"most of one node, of the mean", "x", crowd.fullest)
-		into.Tell(prefix+"keys of etcd", "", float64(crowd.keys))
-		into.Tell(prefix+"memory of a node", "MB", crowd.memory)
-		into.Tell(prefix+"status at any node, one after the other, median", "us", crowd.status)
+		into.Record(prefix+"nodes that own some", "", float64(crowd.owners))
+		into.Record(prefix+"most of one node, of the mean", "x", crowd.fullest)
+		into.Record(prefix+"keys of etcd", "", float64(crowd.keys))
+		into.Record(prefix+"memory of a node", "MB", crowd.memory)
+		into.Record(prefix+"status at any node, one after the other, median", "us", crowd.status)
 		memory.X, memory.Y = append(memory.X, float64(n)), append(memory.Y, crowd.memory)
 		status.X, status.Y = append(status.X, float64(n)), append(status.Y, crowd.status)
 	}
@@ -65,7 +65,7 @@ func (s *Scale) measureCrowds(ctx context.Context, env measure.Env, into *report
 			Series: []report.Series{memory}},
 		report.Plot{File: "scale-clientes.svg", Title: "Time of a status, asked one after the other", X: "clientes", Y: "µs", LogX: true,
 			Series: []report.Series{status}})
-	_, err = c.Clean(ctx)
+	_, err = c.CheckReferee(ctx)
 	return err
 }
 
@@ -104,7 +104,7 @@ func (s *Scale) measureCrowd(ctx context.Context, c *cluster.Cluster, n int) (w 
 			// a prime stride spreads over all accounts
 			return load.Request(http.MethodGet, "/status", nil, "X-Cliente-Id", fmt.Sprint(1+k*7919%n))
 		}})
-		if err = errors.Join(err, r.Clean()); err != nil {
+		if err = errors.Join(err, r.Check()); err != nil {
 			return w, err
 		}
 		w.status += float64(r.Quantile(0.5).Nanoseconds()) / 1e3 / crowdNodes

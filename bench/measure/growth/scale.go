@@ -66,8 +66,8 @@ func (s *Scale) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 		if err != nil {
 			return fmt.Errorf("%d nodes: %w", nodes, err)
 		}
-		into.Tell(fmt.Sprintf("%d nodes: CPU of a status, all nodes together", nodes), "us", perStatus...)
-		into.Tell(fmt.Sprintf("%d nodes: CPU of a text, all nodes together", nodes), "us", perText...)
+		into.Record(fmt.Sprintf("%d nodes: CPU of a status, all nodes together", nodes), "us", perStatus...)
+		into.Record(fmt.Sprintf("%d nodes: CPU of a text, all nodes together", nodes), "us", perText...)
 		status.X, status.Y = append(status.X, float64(nodes)), append(status.Y, report.Figure{Values: perStatus}.Median())
 		text.X, text.Y = append(text.X, float64(nodes)), append(text.Y, report.Figure{Values: perText}.Median())
 	}
@@ -109,7 +109,7 @@ func (s *Scale) measureSize(ctx context.Context, env measure.Env, nodes int) (pe
 			if err != nil {
 				return 0, err
 			}
-			return r.Good(), r.Clean()
+			return r.Succeeded(), r.Check()
 		})
 		if err != nil {
 			return nil, nil, err
@@ -121,7 +121,7 @@ func (s *Scale) measureSize(ctx context.Context, env measure.Env, nodes int) (pe
 		}
 		perText = append(perText, spent/float64(n))
 	}
-	_, err = c.Clean(ctx)
+	_, err = c.CheckReferee(ctx)
 	return perStatus, perText, err
 }
 

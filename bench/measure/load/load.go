@@ -23,7 +23,7 @@ type Options struct {
 	// concurrently, and its result is not modified.
 	Next func(connection, n int) []byte
 	// OnResponse, if not nil, is called concurrently for every response. The body is valid only until it returns.
-	See func(connection, n, status int, body []byte)
+	OnResponse func(connection, n, status int, body []byte)
 }
 
 // Run generates the load and waits for the last responses. If ctx is done first, it aborts the requests in flight and

@@ -45,10 +45,10 @@ func TestRequestsArrive(t *testing.T) {
 		Next: func(connection, n int) []byte {
 			return Request("POST", "/p", []byte(strconv.Itoa(connection)+"/"+strconv.Itoa(n)), "X-A", "b")
 		},
-		See: func(connection, n, status int, body []byte) { responses.Store(string(body), status) },
+		OnResponse: func(connection, n, status int, body []byte) { responses.Store(string(body), status) },
 	})
-	if err != nil || r.Clean() != nil || r.Good() != 100 || r.Statuses[200] != 100 {
-		t.Fatalf("%+v, %v, %v", r, err, r.Clean())
+	if err != nil || r.Check() != nil || r.Succeeded() != 100 || r.Statuses[200] != 100 {
+		t.Fatalf("%+v, %v, %v", r, err, r.Check())
 	}
 	for request, n := range got {
 		sent, _ := strings.CutPrefix(request, "POST/p")
@@ -82,13 +82,13 @@ func TestFailuresAreCounted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r.Statuses[503] != 1 || r.Broken != 1 || r.Bad() != 2 || r.Good() != 8 || r.Err == nil {
+	if r.Statuses[503] != 1 || r.Broken != 1 || r.Failed() != 2 || r.Succeeded() != 8 || r.Err == nil {
 		t.Errorf("%+v", r)
 	}
-	if err := r.Clean(); !errors.Is(err, r.Err) {
+	if err := r.Check(); !errors.Is(err, r.Err) {
 		t.Errorf("Check() = %v, want it to wrap the first error", err)
 	}
-	if err := (&Result{}).Clean(); err == nil {
+	if err := (&Result{}).Check(); err == nil {
 		t.Error("Check() succeeded for a load without requests")
 	}
 }
@@ -98,7 +98,7 @@ func TestEndConditions(t *testing.T) {
 	address := serve(t, func(http.ResponseWriter, *http.Request) {})
 	next := func(int, int) []byte { return Request("GET", "/", nil) }
 	r, err := Run(context.Background(), Options{Addresses: []string{address}, Connections: 3, For: 500 * time.Millisecond, Next: next})
-	if err != nil || r.Clean() != nil || r.Took < 500*time.Millisecond {
+	if err != nil || r.Check() != nil || r.Took < 500*time.Millisecond {
 		t.Errorf("by time: %+v, %v", r, err)
 	}
 	hold := make(chan struct{})
@@ -107,7 +107,7 @@ func TestEndConditions(t *testing.T) {
 	defer cancel()
 	r, err = Run(ctx, Options{Addresses: []string{held}, Connections: 3, Requests: 3, Next: next})
 	close(hold)
-	if !errors.Is(err, context.DeadlineExceeded) || r.Broken != 0 || r.Good() != 0 {
+	if !errors.Is(err, context.DeadlineExceeded) || r.Broken != 0 || r.Succeeded() != 0 {
 		t.Errorf("by ctx: %+v, %v", r, err)
 	}
 	for _, o := range []Options{{}, {Addresses: []string{address}, Connections: 1, Next: next}, {Connections: 1, Next: next, For: 1}} {
@@ -118,7 +118,7 @@ func TestEndConditions(t *testing.T) {
 }
 
 func TestConnectionRefused(t *testing.T) {
-	port, err := ports.Keep(ports.Loopback)
+	port, err := ports.Reserve(ports.Loopback)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,10 +17,10 @@ type Result struct {
 }
 
 // Succeeded returns the number of 2xx responses.
-func (r *Result) Good() int { return len(r.Latency) }
+func (r *Result) Succeeded() int { return len(r.Latency) }
 
 // Failed returns the number of requests that got another status, or no response.
-func (r *Result) Bad() int {
+func (r *Result) Failed() int {
 	n := r.Broken
 	for status, count := range r.Statuses {
 		if !isSuccess(status) {
@@ -31,11 +31,11 @@ func (r *Result) Bad() int {
 }
 
 // Check returns an error unless there was at least one request and all got a 2xx response.
-func (r *Result) Clean() error {
-	if r.Good() > 0 && r.Bad() == 0 {
+func (r *Result) Check() error {
+	if r.Succeeded() > 0 && r.Failed() == 0 {
 		return nil
 	}
-	err := fmt.Errorf("%d of %d requests succeeded; statuses %v, %d without a response", r.Good(), r.Good()+r.Bad(), r.Statuses,
+	err := fmt.Errorf("%d of %d requests succeeded; statuses %v, %d without a response", r.Succeeded(), r.Succeeded()+r.Failed(), r.Statuses,
 		r.Broken)
 	if r.Err != nil {
 		err = fmt.Errorf("%w: %w", err, r.Err)
@@ -44,7 +44,7 @@ func (r *Result) Clean() error {
 }
 
 // Rate returns the 2xx responses per second.
-func (r *Result) Rate() float64 { return float64(r.Good()) / r.Took.Seconds() }
+func (r *Result) Rate() float64 { return float64(r.Succeeded()) / r.Took.Seconds() }
 
 // Quantile returns the q-quantile of the 2xx latencies, or 0 if there are none.
 func (r *Result) Quantile(q float64) time.Duration {

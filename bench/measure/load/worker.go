@@ -87,8 +87,8 @@ func (w *worker) roundTrip(ctx context.Context, n int, now time.Time) (status in
 	if err != nil {
 		return 0, err
 	}
-	if w.o.See != nil {
-		w.o.See(w.number, n, resp.status, resp.body)
+	if w.o.OnResponse != nil {
+		w.o.OnResponse(w.number, n, resp.status, resp.body)
 	}
 	if resp.closing {
 		w.close()

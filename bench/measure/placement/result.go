@@ -40,15 +40,15 @@ func (r result) record(into *report.Scenario) {
 	few := func(s sample) float64 { return s.fullestOfTenth }
 	emptiest := func(s sample) float64 { return s.emptiest }
 	median := func(all []float64) float64 { return quantile.Of(all, 0.5) }
-	into.Tell("a join moves, of its ideal share: median of the sizes", "x", r.perRound(join, median)...)
-	into.Tell("a join moves, of its ideal share: most of the sizes", "x", r.perRound(join, slices.Max[[]float64])...)
-	into.Tell("a leave moves, of its ideal share: median of the sizes", "x", r.perRound(leave, median)...)
-	into.Tell("a leave moves, of its ideal share: most of the sizes", "x", r.perRound(leave, slices.Max[[]float64])...)
-	into.Tell(fmt.Sprintf("fullest node, of the mean, %s: most of the sizes", millions(r.accounts)), "x",
+	into.Record("a join moves, of its ideal share: median of the sizes", "x", r.perRound(join, median)...)
+	into.Record("a join moves, of its ideal share: most of the sizes", "x", r.perRound(join, slices.Max[[]float64])...)
+	into.Record("a leave moves, of its ideal share: median of the sizes", "x", r.perRound(leave, median)...)
+	into.Record("a leave moves, of its ideal share: most of the sizes", "x", r.perRound(leave, slices.Max[[]float64])...)
+	into.Record(fmt.Sprintf("fullest node, of the mean, %s: most of the sizes", millions(r.accounts)), "x",
 		r.perRound(fullest, slices.Max[[]float64])...)
-	into.Tell(fmt.Sprintf("fullest node, of the mean, %s: most of the sizes", millions(r.accounts/10)), "x",
+	into.Record(fmt.Sprintf("fullest node, of the mean, %s: most of the sizes", millions(r.accounts/10)), "x",
 		r.perRound(few, slices.Max[[]float64])...)
-	into.Tell(fmt.Sprintf("emptiest node, of the mean, %s: least of the sizes", millions(r.accounts)), "x",
+	into.Record(fmt.Sprintf("emptiest node, of the mean, %s: least of the sizes", millions(r.accounts)), "x",
 		r.perRound(emptiest, slices.Min[[]float64])...)
 
 	ideal, bound, limit := 1.0, 1.25, maxBuildTime

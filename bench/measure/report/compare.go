@@ -9,12 +9,12 @@ import (
 // reproduces each one, meaning that b's median lies within a's expected range. It rejects a run that a already
 // includes, since that run has shaped the range.
 func Compare(a, b *Report) (string, error) {
-	if a.hasRun(b.Begun) {
+	if a.hasRun(b.Started) {
 		return "", fmt.Errorf("the first report already includes the run of %s; compare an independent run",
-			b.Begun.Format(runTimeLayout))
+			b.Started.Format(runTimeLayout))
 	}
 	t := table{right: []bool{false, false, true, true, true, true, false}}
-	t.add("scenario", "what", "bar", a.Begun.Format(runTimeLayout), "95 of 100 runs", b.Begun.Format(runTimeLayout), "")
+	t.add("scenario", "what", "bar", a.Started.Format(runTimeLayout), "95 of 100 runs", b.Started.Format(runTimeLayout), "")
 	var all, ratios tally
 	singles := 0
 	for _, s := range a.Scenarios {
@@ -25,7 +25,7 @@ func Compare(a, b *Report) (string, error) {
 			}
 			same, verdict := f.reproducedBy(other)
 			t.add(s.Name, f.Name, f.formatThreshold(), f.measured(), f.formatExpected(), other.measured(), verdict)
-			if _, _, ok := f.Stated(); !ok && len(f.Values) == 1 {
+			if _, _, ok := f.ExpectedRange(); !ok && len(f.Values) == 1 {
 				singles++
 				continue
 			}
@@ -74,7 +74,7 @@ func (r *Report) figure(scenario, name string) (Figure, bool) {
 // reproducedBy reports whether another measurement's median lies within f's expected range. If not, verdict is the
 // relative difference of the medians.
 func (f Figure) reproducedBy(other Figure) (same bool, verdict string) {
-	if lo, hi, _ := f.Stated(); lo <= other.Median() && other.Median() <= hi {
+	if lo, hi, _ := f.ExpectedRange(); lo <= other.Median() && other.Median() <= hi {
 		return true, "same"
 	}
 	if f.Median() == 0 {

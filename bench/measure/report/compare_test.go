@@ -8,11 +8,11 @@ import (
 
 func TestCompare(t *testing.T) {
 	newReport := func(hour int, values map[string][]float64) *Report {
-		r := &Report{Begun: time.Date(2026, 11, 25, hour, 0, 0, 0, time.UTC), Scenarios: []*Scenario{{Name: "s"}}}
+		r := &Report{Started: time.Date(2026, 11, 25, hour, 0, 0, 0, time.UTC), Scenarios: []*Scenario{{Name: "s"}}}
 		for _, name := range []string{"within", "apart", "once", "zero", "time", "only one", "told"} {
 			unit := map[bool]string{true: "ms", false: "x"}[name == "time"]
 			if v := values[name]; v != nil && name == "told" {
-				r.Scenarios[0].Tell(name, unit, v...)
+				r.Scenarios[0].Record(name, unit, v...)
 			} else if v != nil {
 				r.Scenarios[0].AtMost(1, name, unit, v...)
 			}

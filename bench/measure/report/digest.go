@@ -10,7 +10,7 @@ import (
 // all figures, their rounds, and the other runs.
 func (r *Report) Digest() string {
 	var text strings.Builder
-	fmt.Fprintf(&text, "%s%s\n\n%s", measuredOn, r.Begun.Format("2 January 2006, 15:04"), r.preamble())
+	fmt.Fprintf(&text, "%s%s\n\n%s", measuredOn, r.Started.Format("2 January 2006, 15:04"), r.preamble())
 	text.WriteString("Measured is the median of the rounds.")
 	if n := len(r.Others); n >= minRuns-1 {
 		fmt.Fprintf(&text, " Expected is where 95 of 100 further runs have theirs, by this run and %d others, on several\n"+

@@ -10,7 +10,7 @@ import (
 // Markdown renders the full report: a summary of the thresholds, followed by all figures of each scenario.
 func (r *Report) Markdown() string {
 	var text strings.Builder
-	fmt.Fprintf(&text, "%s%s\n\n", measuredOn, r.Begun.Format("2 January 2006, 15:04"))
+	fmt.Fprintf(&text, "%s%s\n\n", measuredOn, r.Started.Format("2 January 2006, 15:04"))
 	text.WriteString(r.preamble())
 	text.WriteString("Figures are medians, with the least and the most of the rounds in parentheses. A ratio (×) is\n" +
 		"taken between things that were measured one right after the other, in the same round.\n\n")

@@ -9,18 +9,18 @@ import (
 
 // AddRuns adds the medians of other runs, and of the runs that those already include, to the report's figures. The runs
 // must have the same sizes. They show the variation between machines and days, which the rounds of a single run can't.
-func (r *Report) Beside(others ...*Report) error {
+func (r *Report) AddRuns(others ...*Report) error {
 	for _, o := range others {
-		switch at := o.Begun.Format(runTimeLayout); {
+		switch at := o.Started.Format(runTimeLayout); {
 		case o.Quick != r.Quick:
 			return fmt.Errorf("cannot add the run of %s: only one of the two runs is quick", at)
-		case o.Begun.Equal(r.Begun):
+		case o.Started.Equal(r.Started):
 			return fmt.Errorf("cannot add the run of %s: it is the report's own run", at)
 		}
 		for i, otherRun := range o.Others {
 			r.addRun(otherRun, o, func(f Figure) *float64 { return f.Others[i] })
 		}
-		r.addRun(Other{Begun: o.Begun, CPU: o.Machine.CPU, Product: o.Versions["session-manager"]}, o, func(f Figure) *float64 {
+		r.addRun(Other{Started: o.Started, CPU: o.Machine.CPU, Product: o.Versions["session-manager"]}, o, func(f Figure) *float64 {
 			if len(f.Values) == 0 {
 				return nil
 			}
@@ -33,7 +33,7 @@ func (r *Report) Beside(others ...*Report) error {
 // addRun adds one run's medians to r's figures, unless r already has that run. median extracts them from the figures of
 // source.
 func (r *Report) addRun(run Other, source *Report, median func(Figure) *float64) {
-	if r.hasRun(run.Begun) {
+	if r.hasRun(run.Started) {
 		return
 	}
 	r.Others = append(r.Others, run)
@@ -50,7 +50,7 @@ func (r *Report) addRun(run Other, source *Report, median func(Figure) *float64)
 
 // hasRun reports whether the report includes the run that started at the given time.
 func (r *Report) hasRun(started time.Time) bool {
-	return started.Equal(r.Begun) || slices.ContainsFunc(r.Others, func(o Other) bool { return o.Begun.Equal(started) })
+	return started.Equal(r.Started) || slices.ContainsFunc(r.Others, func(o Other) bool { return o.Started.Equal(started) })
 }
 
 const runTimeLayout = "2 January, 15:04"
@@ -69,5 +69,5 @@ func (f Figure) formatOthers() string {
 
 // describe returns the run's time, CPU and product version.
 func (o Other) describe() string {
-	return fmt.Sprintf("%s on %s (%s)", o.Begun.Format(runTimeLayout), o.CPU, o.Product)
+	return fmt.Sprintf("%s on %s (%s)", o.Started.Format(runTimeLayout), o.CPU, o.Product)
 }

@@ -9,10 +9,10 @@ import (
 // The medians of other runs are shown with each figure, and determine its expected range.
 func TestAddRuns(t *testing.T) {
 	newReport := func(hour int, values ...float64) *Report {
-		r := &Report{Begun: time.Date(2026, 11, 25, hour, 0, 0, 0, time.UTC), Machine: Machine{CPU: "A CPU"},
+		r := &Report{Started: time.Date(2026, 11, 25, hour, 0, 0, 0, time.UTC), Machine: Machine{CPU: "A CPU"},
 			Versions: map[string]string{"session-manager": "v1"}, Scenarios: []*Scenario{{Name: "s"}}}
 		r.Scenarios[0].AtMost(3, "figure", "x", values...)
-		r.Scenarios[0].Tell("of this run", "", 1)
+		r.Scenarios[0].Record("of this run", "", 1)
 		return r
 	}
 	r, empty := newReport(1, 2, 2.5, 2.25), newReport(4)
@@ -21,7 +21,7 @@ func TestAddRuns(t *testing.T) {
 	}
 	// The run of hour 2 is added twice.
 	for _, others := range [][]*Report{{newReport(2, 1, 3, 1.75)}, {newReport(2, 9), newReport(3, 2.75), empty}} {
-		if err := r.Beside(others...); err != nil {
+		if err := r.AddRuns(others...); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -44,7 +44,7 @@ func TestAddRuns(t *testing.T) {
 		}
 	}
 	next := newReport(7, 2)
-	if err := next.Beside(r, newReport(2, 1, 3, 1.75)); err != nil { // r already includes the run of hour 2
+	if err := next.AddRuns(r, newReport(2, 1, 3, 1.75)); err != nil { // r already includes the run of hour 2
 		t.Fatal(err)
 	}
 	if got := next.Scenarios[0].Figures[0].formatOthers(); got != "1.75, 2.75, –, 2.25" || len(next.Others) != 4 {
@@ -53,7 +53,7 @@ func TestAddRuns(t *testing.T) {
 	quick := newReport(6, 1)
 	quick.Quick = true
 	for what, other := range map[string]*Report{"itself": newReport(1, 2), "a quick run": quick} {
-		if err := r.Beside(other); err == nil {
+		if err := r.AddRuns(other); err == nil {
 			t.Errorf("AddRuns accepted %s", what)
 		}
 	}

@@ -19,7 +19,7 @@ const (
 // ExpectedRange returns the 95% prediction interval for another run's median, based on the medians of this run and the
 // others. With fewer than three medians, ok is false and the range is the spread of the rounds, which doesn't reflect
 // differences between machines or days.
-func (f Figure) Stated() (lo, hi float64, ok bool) {
+func (f Figure) ExpectedRange() (lo, hi float64, ok bool) {
 	if len(f.Values) == 0 {
 		return 0, 0, false
 	}
@@ -74,7 +74,7 @@ func predictionInterval(values []float64) (lo, hi float64) {
 
 // formatExpected formats the expected range, or returns "" if there are too few runs.
 func (f Figure) formatExpected() string {
-	lo, hi, ok := f.Stated()
+	lo, hi, ok := f.ExpectedRange()
 	switch {
 	case !ok:
 		return ""

@@ -28,7 +28,7 @@ func TestExpectedRange(t *testing.T) {
 		"factors":                {Figure{Values: []float64{2}, Others: []*float64{new(1.), new(4.)}}, 0.0639, 62.6, true},
 		"equal positive medians": {Figure{Values: []float64{0.1}, Others: []*float64{new(0.1), new(0.1)}}, 0.1, 0.1, true},
 	} {
-		lo, hi, ok := tt.figure.Stated()
+		lo, hi, ok := tt.figure.ExpectedRange()
 		if math.Abs(lo-tt.lo) > 1e-3*max(1, math.Abs(lo)) || math.Abs(hi-tt.hi) > 1e-3*max(1, hi) || ok != tt.ok {
 			t.Errorf("%s: got %g to %g, %v; want %g to %g, %v", name, lo, hi, ok, tt.lo, tt.hi, tt.ok)
 		}
@@ -43,7 +43,7 @@ func TestExpectedRangeCoverage(t *testing.T) {
 	within := 0
 	for range trials {
 		f := Figure{Values: []float64{run()}, Others: []*float64{new(run()), new(run()), new(run())}}
-		lo, hi, _ := f.Stated()
+		lo, hi, _ := f.ExpectedRange()
 		if next := run(); lo <= next && next <= hi {
 			within++
 		}

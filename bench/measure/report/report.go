@@ -10,7 +10,7 @@ import (
 
 // Report is the result of one benchmark run.
 type Report struct {
-	Begun     time.Time         `json:"begun"`
+	Started   time.Time         `json:"begun"`
 	Took      float64           `json:"took_s"`
 	Quick     bool              `json:"quick"` // sizes were reduced, so the figures are only indicative
 	Seed      uint64            `json:"seed"`
@@ -22,7 +22,7 @@ type Report struct {
 
 // Other identifies a run at another time or on another machine. Its medians are in Figure.Others.
 type Other struct {
-	Begun   time.Time `json:"begun"`
+	Started time.Time `json:"begun"`
 	CPU     string    `json:"cpu"`
 	Product string    `json:"product"` // the product's version
 }
@@ -51,7 +51,7 @@ type Scenario struct {
 }
 
 // Record adds a figure without a threshold.
-func (s *Scenario) Tell(name, unit string, values ...float64) { s.add(nil, name, unit, values) }
+func (s *Scenario) Record(name, unit string, values ...float64) { s.add(nil, name, unit, values) }
 
 // AtLeast adds a figure with a lower limit.
 func (s *Scenario) AtLeast(limit float64, name, unit string, values ...float64) {

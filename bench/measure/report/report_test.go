@@ -43,7 +43,7 @@ func TestNaNAndInfAreDropped(t *testing.T) {
 	given := []float64{math.NaN(), 2, math.Inf(1)}
 	s.AtLeast(1, "a", "x", given...)
 	s.AtMost(1, "b", "x", math.Inf(-1))
-	s.Tell("c", "x", 1, 2)
+	s.Record("c", "x", 1, 2)
 	if f := s.Figures[0]; f.Median() != 2 || !f.Met() || len(f.Values) != 1 || len(given) != 3 || given[1] != 2 {
 		t.Errorf("got %+v from %v, want the single value 2 and an unchanged input", f, given)
 	}

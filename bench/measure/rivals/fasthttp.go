@@ -7,14 +7,14 @@ import (
 )
 
 // Response is the fixed response of Bare.
-type Answer struct {
+type Response struct {
 	Headers [][2]string // names and values, apart from those that every server sets
 	Body    []byte
 }
 
 // Bare runs a fasthttp server with a fixed response, as a lower bound for the cost of a request. program is the path of
 // bench.
-func Bare(ctx context.Context, program, dir string, resp Answer) (*Rival, error) {
+func Bare(ctx context.Context, program, dir string, resp Response) (*Rival, error) {
 	body := filepath.Join(dir, "bare.body")
 	if err := os.WriteFile(body, resp.Body, 0o644); err != nil {
 		return nil, err

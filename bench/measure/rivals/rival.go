@@ -33,7 +33,7 @@ const (
 // start runs a server on a free port and waits until it accepts connections. argv returns the command line for that
 // address. The output goes to a log file in dir.
 func start(ctx context.Context, name, dir string, env []string, argv func(address string) ([]string, error)) (*Rival, error) {
-	port, err := ports.Keep(ports.Loopback)
+	port, err := ports.Reserve(ports.Loopback)
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +45,7 @@ func start(ctx context.Context, name, dir string, env []string, argv func(addres
 	r := &Rival{Address: port.Address(), port: port}
 	r.Process = process.New(process.Spec{
 		Name: name, Path: args[0], Args: args[1:], Env: env, Dir: dir, Log: filepath.Join(dir, name+".log"),
-		Ready: r.isListening, Orphaned: syscall.SIGTERM, // SIGKILL would orphan a master's workers
+		Ready: r.isListening, ParentDeathSignal: syscall.SIGTERM, // SIGKILL would orphan a master's workers
 	})
 	ctx, cancel := context.WithTimeoutCause(ctx, startTimeout, fmt.Errorf("not listening after %v", startTimeout))
 	defer cancel()

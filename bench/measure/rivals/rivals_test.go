@@ -117,7 +117,7 @@ func TestExpress(t *testing.T) {
 }
 
 func TestBare(t *testing.T) {
-	a := Answer{Headers: [][2]string{{"Content-Type", "application/json; charset=utf-8"}, {"X-Session-Owner", "a=b,c"}},
+	a := Response{Headers: [][2]string{{"Content-Type", "application/json; charset=utf-8"}, {"X-Session-Owner", "a=b,c"}},
 		Body: []byte(`{"a":1}`)}
 	r, err := Bare(context.Background(), self(t), t.TempDir(), a)
 	r = mustStart(t, r, err)

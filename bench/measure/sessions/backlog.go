@@ -44,7 +44,7 @@ func drainBacklog(ctx context.Context, a *testbed.Accounts, events int, into *re
 	}
 	defer hook.Close()
 	start := time.Now()
-	webhook, err := a.Client().Deliver(ctx, 0, cluster.Webhook{From: since.UTC().Format(time.RFC3339Nano)}, hook)
+	webhook, err := a.Client().AddReceiver(ctx, 0, cluster.Webhook{From: since.UTC().Format(time.RFC3339Nano)}, hook)
 	if err != nil {
 		return err
 	}
@@ -65,6 +65,6 @@ func drainBacklog(ctx context.Context, a *testbed.Accounts, events int, into *re
 	prefix := fmt.Sprintf("a backlog of %d events of %d clientes: ", a.Count*each, a.Count)
 	into.AtLeast(minDrainRate, prefix+"drained", "1/s", float64(len(arrivals))/took.Seconds())
 	into.AtMost(maxBacklogMB, prefix+"memory more while it is drained", "MB", float64(peak-before)/(1<<20))
-	into.AtMost(0, prefix+"out of order, twice under two IDs, or not signed", "", float64(len(f.Disordered)+len(f.Doubled)+len(f.Forged)))
+	into.AtMost(0, prefix+"out of order, twice under two IDs, or not signed", "", float64(len(f.OutOfOrder)+len(f.Duplicated)+len(f.Forged)))
 	return a.Client().DeleteWebhook(ctx, 0, webhook.ID)
 }

@@ -65,9 +65,9 @@ func (c *Cloud) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 	into.AtMost(maxCloudCPU, "CPU per text, against /send", "x", testbed.Ratios(cloud.CPU, native.CPU)...)
 	for i, side := range []string{"Cloud API", "/send"} {
 		s := []testbed.Samples{cloud, native}[i]
-		into.Tell(side+", CPU per text", "ms", s.CPU...)
-		into.Tell(side+", texts a second", "1/s", s.Rate...)
-		into.Tell(side+", median", "ms", s.Median...)
+		into.Record(side+", CPU per text", "ms", s.CPU...)
+		into.Record(side+", texts a second", "1/s", s.Rate...)
+		into.Record(side+", median", "ms", s.Median...)
 	}
 	return tb.CheckReferee(ctx)
 }
@@ -96,7 +96,7 @@ func (c *Cloud) sendTexts(ctx context.Context, a *testbed.Accounts, into *testbe
 			return 0, err
 		}
 		start := time.Now()
-		_, err = a.Caller().Do(fasthttp.MethodPost, path, from, "", body)
+		_, err = a.FirstClient().Do(fasthttp.MethodPost, path, from, "", body)
 		return time.Since(start), err
 	})
 }

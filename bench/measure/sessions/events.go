@@ -88,14 +88,14 @@ func (o *Events) Run(ctx context.Context, env measure.Env, into *report.Scenario
 
 // endpointOutage has phones write while the accounts' shared endpoint fails every request, and measures the recovery.
 func endpointOutage(ctx context.Context, a *testbed.Accounts, perSecond int, outage time.Duration, into *report.Scenario) error {
-	return a.WithWebhook(ctx, receiver.Conduct{FailShare: 1}, func(hook *receiver.Receiver) error {
+	return a.WithWebhook(ctx, receiver.Behavior{FailRate: 1}, func(hook *receiver.Receiver) error {
 		var attempts int
 		var recovered time.Time
 		returned := make(chan error, 1)
 		go func() {
 			err := testkit.Sleep(ctx, outage)
 			attempts, recovered = hook.Findings().Calls, time.Now()
-			hook.Behave(receiver.Conduct{})
+			hook.SetBehavior(receiver.Behavior{})
 			returned <- err
 		}()
 		waits, err := a.SharedEndpoint(hook).MeasureLatency(ctx, perSecond, outage)
@@ -105,12 +105,12 @@ func endpointOutage(ctx context.Context, a *testbed.Accounts, perSecond int, out
 		arrivals, f := hook.Arrivals(0), hook.Findings()
 		const prefix = "an endpoint that was away for an hour, 100 times faster: "
 		into.AtMost(0, prefix+"events out of order, twice under two IDs, or not signed", "",
-			float64(len(f.Disordered)+len(f.Doubled)+len(f.Forged)))
+			float64(len(f.OutOfOrder)+len(f.Duplicated)+len(f.Forged)))
 		into.AtMost(maxOutageAttempts, prefix+"calls meanwhile, against one each probe", "x",
 			float64(attempts)/(outage.Seconds()/fastProbe.Seconds()))
-		into.Tell(prefix+"messages that waited, all delivered", "", float64(len(waits)))
-		into.Tell(prefix+"most calls at once", "", float64(f.AtOnce))
-		into.Tell(prefix+"until all had come", "ms", testbed.Millis(arrivals[len(arrivals)-1].At.Sub(recovered)))
+		into.Record(prefix+"messages that waited, all delivered", "", float64(len(waits)))
+		into.Record(prefix+"most calls at once", "", float64(f.MaxConcurrent))
+		into.Record(prefix+"until all had come", "ms", testbed.Millis(arrivals[len(arrivals)-1].At.Sub(recovered)))
 		return nil
 	})
 }

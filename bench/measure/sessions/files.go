@@ -83,18 +83,18 @@ func (f *Files) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 	into.AtLeast(minFilesRate, "documents a second, against bare whatsmeow", "x", testbed.Ratios(product.Rate, rival.Rate)...)
 	into.AtMost(maxFilesCPU, "CPU per document with the store's, against bare whatsmeow", "x",
 		testbed.Ratios(testbed.TotalCPU(product), testbed.TotalCPU(rival))...)
-	into.Tell("CPU per document without the store's, against bare whatsmeow", "x", testbed.Ratios(product.CPU, rival.CPU)...)
+	into.Record("CPU per document without the store's, against bare whatsmeow", "x", testbed.Ratios(product.CPU, rival.CPU)...)
 	for i, side := range []string{testbed.ProductName, testbed.RivalName} {
 		s := []testbed.Samples{product, rival}[i]
-		into.Tell(side+", documents a second", "1/s", s.Rate...)
-		into.Tell(side+", median", "ms", s.Median...)
-		into.Tell(side+", p99", "ms", s.P99...)
-		into.Tell(side+", CPU per document", "ms", s.CPU...)
+		into.Record(side+", documents a second", "1/s", s.Rate...)
+		into.Record(side+", median", "ms", s.Median...)
+		into.Record(side+", p99", "ms", s.P99...)
+		into.Record(side+", CPU per document", "ms", s.CPU...)
 		if o.Store == cluster.Postgres {
-			into.Tell(side+", Postgres's CPU per document", "ms", s.StoreCPU...)
+			into.Record(side+", Postgres's CPU per document", "ms", s.StoreCPU...)
 		}
 	}
-	into.Tell("callers' CPU per document, not counted", "ms", product.CallerCPU...)
+	into.Record("callers' CPU per document, not counted", "ms", product.ClientCPU...)
 	into.Note("CPU is that of the node's process, and of the rival's. The rival makes its documents itself, by changing 32 bytes of a " +
 		"buffer; those for the node are made, and sent over loopback, by the process of the measurement, which is not counted " +
 		"but shares the machine.")
@@ -107,8 +107,8 @@ func (f *Files) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 // senders is a set of accounts that send documents of one size.
 type senders struct {
 	*testbed.Accounts
-	client    *upload.Caller
-	generator *upload.Maker
+	client    *upload.Client
+	generator *upload.Generator
 	form      upload.Form
 	sent      []upload.Document // by the product and the rival
 
@@ -116,7 +116,7 @@ type senders struct {
 }
 
 func newSenders(a *testbed.Accounts, size int64, form upload.Form) *senders {
-	return &senders{Accounts: a, client: upload.NewCaller(a.Count), generator: upload.NewMaker(size), form: form}
+	return &senders{Accounts: a, client: upload.NewClient(a.Count), generator: upload.NewGenerator(size), form: form}
 }
 
 // nextBatch describes the next batch of documents, and records them as sent.
@@ -150,7 +150,7 @@ func (s *senders) send(ctx context.Context, i int, name, node string) error {
 	}
 	ctx, cancel := testbed.WithTimeout(ctx)
 	defer cancel()
-	_, failed, err := s.client.Insist(ctx, upload.Request{Cliente: ownership.Cliente(i + 1), Key: name, Body: body},
+	_, failed, err := s.client.SendWithRetry(ctx, upload.Request{Cliente: ownership.Cliente(i + 1), Key: name, Body: body},
 		func() []string { return []string{node} })
 	s.retries.Add(int64(len(failed)))
 	if err != nil {
@@ -176,17 +176,17 @@ func (s *senders) rival(ctx context.Context, each int, into *testbed.Samples) er
 
 // checkArrivals records how many documents are lost, duplicated or damaged, and resets the list of sent documents.
 func (s *senders) checkArrivals(ctx context.Context, into *report.Scenario, prefix string) error {
-	found, err := upload.Look(ctx, s.Emulator, s.Friends, s.sent)
+	found, err := upload.Check(ctx, s.Emulator, s.Friends, s.sent)
 	if err != nil {
 		return err
 	}
-	bad := append(append(found.Missing, found.Doubled...), found.Damaged...)
+	bad := append(append(found.Missing, found.Duplicated...), found.Damaged...)
 	into.AtMost(0, prefix+"documents lost, doubled or damaged", "", float64(len(bad)))
 	if len(bad) > 0 {
 		into.Note("%sof %d documents %d did not arrive as they should: %s", prefix, len(s.sent), len(bad),
 			strings.Join(bad[:min(len(bad), maxListed)], "; "))
 	}
-	into.Tell(prefix+"requests that were repeated, after 503 or a broken connection", "", float64(s.retries.Swap(0)))
+	into.Record(prefix+"requests that were repeated, after 503 or a broken connection", "", float64(s.retries.Swap(0)))
 	s.sent = nil
 	return nil
 }

@@ -86,13 +86,13 @@ func (f *FilesMemory) Run(ctx context.Context, env measure.Env, into *report.Sce
 			}
 		}
 	}
-	into.Tell("memory of the idle owner", "MB", idle[0])
-	into.Tell("memory of the other idle node", "MB", idle[1])
+	into.Record("memory of the idle owner", "MB", idle[0])
+	into.Record("memory of the other idle node", "MB", idle[1])
 	for _, b := range forms {
 		prefix := string(b.form) + ": "
 		into.AtMost(maxFilesMemory, prefix+"memory more than idle, at the owner", "MB", b.growth[0]...)
 		into.AtMost(maxFilesMemory, prefix+"memory more than idle, at the node that was asked", "MB", b.growth[1]...)
-		into.Tell(prefix+"until all were sent", "s", b.took...)
+		into.Record(prefix+"until all were sent", "s", b.took...)
 		if err := b.checkArrivals(ctx, into, prefix); err != nil {
 			return err
 		}

@@ -74,13 +74,13 @@ func (f *FilesTexts) Run(ctx context.Context, env measure.Env, into *report.Scen
 		}
 	}
 	into.AtMost(maxFilesTextsSlowdown, "texts beside uploads, against without: p99", "x", testbed.Ratios(loaded.P99, unloaded.P99)...)
-	into.Tell("texts beside uploads, against without: p99 after the first second", "x", testbed.Ratios(loaded.LaterP99, unloaded.LaterP99)...)
-	into.Tell("texts beside uploads, against without: median", "x", testbed.Ratios(loaded.Median, unloaded.Median)...)
+	into.Record("texts beside uploads, against without: p99 after the first second", "x", testbed.Ratios(loaded.LaterP99, unloaded.LaterP99)...)
+	into.Record("texts beside uploads, against without: median", "x", testbed.Ratios(loaded.Median, unloaded.Median)...)
 	for i, side := range []string{"texts beside uploads", "texts without uploads"} {
 		p := []testbed.Latencies{loaded, unloaded}[i]
-		into.Tell(side+", median", "ms", p.Median...)
-		into.Tell(side+", p99", "ms", p.P99...)
-		into.Tell(side+", p99 after the first second", "ms", p.LaterP99...)
+		into.Record(side+", median", "ms", p.Median...)
+		into.Record(side+", p99", "ms", p.P99...)
+		into.Record(side+", p99 after the first second", "ms", p.LaterP99...)
 	}
 	into.Note("A text's time is counted from when it was due. The texts take as long as the media hosts need for one document, %v. In the "+
 		"first second the documents come to the node as fast as loopback brings them, and are encrypted: that takes both cores.", o.uploadTime())

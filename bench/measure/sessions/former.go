@@ -129,7 +129,7 @@ func (f *Former) statuses(ctx context.Context, a *testbed.Accounts, record func(
 	for i := range requests {
 		requests[i] = load.Status(ownership.Cliente(i + 1).String())
 	}
-	o := load.Options{Addresses: []string{a.Caller().Host}, Connections: 16, For: f.Load / 8,
+	o := load.Options{Addresses: []string{a.FirstClient().Host}, Connections: 16, For: f.Load / 8,
 		Next: func(connection, n int) []byte { return requests[(connection+n)%len(requests)] }}
 	succeeded := 0
 	runLoad := func() error {
@@ -137,8 +137,8 @@ func (f *Former) statuses(ctx context.Context, a *testbed.Accounts, record func(
 		if err != nil {
 			return err
 		}
-		succeeded = r.Good()
-		return r.Clean()
+		succeeded = r.Succeeded()
+		return r.Check()
 	}
 	if err := runLoad(); err != nil { // warm up
 		return err
@@ -159,7 +159,7 @@ func (f *Former) received(ctx context.Context, a *testbed.Accounts, record func(
 	prefix := fmt.Sprintf("%d messages at once, until a webhook has them: ", a.Count*f.Each)
 	record(comparison{name: prefix + "a second", unit: "1/s", higherIsBetter: true}, rate)
 	record(comparison{name: prefix + "CPU of each", unit: "ms", withinSpread: true}, burst.CPU[0])
-	return a.WithWebhook(ctx, receiver.Conduct{}, func(hook *receiver.Receiver) error {
+	return a.WithWebhook(ctx, receiver.Behavior{}, func(hook *receiver.Receiver) error {
 		// measured separately, since a new webhook takes a moment to take effect
 		first, err := a.SharedEndpoint(hook).MeasureLatency(ctx, a.Count, time.Second)
 		if err != nil {
@@ -188,7 +188,7 @@ func (f *Former) failover(ctx context.Context, env measure.Env, program string, 
 	defer func() { err = tb.CloseAfter(err) }()
 	killed := time.Now()
 	tb.FirstNode().Kill()
-	if err := tb.AwaitReadyAt(ctx, f.Cluster, tb.Callers[1:]...); err != nil {
+	if err := tb.AwaitReadyAt(ctx, f.Cluster, tb.Clients[1:]...); err != nil {
 		return err
 	}
 	record(comparison{name: fmt.Sprintf("one of three nodes with %d clientes is killed: until all are READY", f.Cluster), unit: "ms",

@@ -116,12 +116,12 @@ func (o *Groups) Run(ctx context.Context, env measure.Env, into *report.Scenario
 	into.AtMost(1, "queries for groups", "", lists...)
 	into.AtMost(1, "queries of a list without members", "", withoutMembers...)
 	into.AtMost(maxGroupsTextsSlowdown, "texts beside lists, against without: p99", "x", testbed.Ratios(loaded.P99, unloaded.P99)...)
-	into.Tell("until all pages were read", "s", took...)
-	into.Tell("the owner's CPU for them", "s", cpu...)
+	into.Record("until all pages were read", "s", took...)
+	into.Record("the owner's CPU for them", "s", cpu...)
 	for i, side := range []string{"texts beside lists", "texts without lists"} {
 		p := []testbed.Latencies{loaded, unloaded}[i]
-		into.Tell(side+", median", "ms", p.Median...)
-		into.Tell(side+", p99", "ms", p.P99...)
+		into.Record(side+", median", "ms", p.Median...)
+		into.Record(side+", p99", "ms", p.P99...)
 	}
 	into.Note("Idle is after two collections of garbage, and once the memory shrinks no more. The most is the kernel's VmHWM. Beside the " +
 		"texts, an account reads all pages again and again, with a pause after each.")
@@ -157,7 +157,7 @@ var nextCursor = regexp.MustCompile(`"next_cursor":"([^"]+)"`)
 func (o *Groups) list(ctx context.Context, a *testbed.Accounts, query string, pause time.Duration) error {
 	roles, cursor := 0, "&refresh=true"
 	for cursor != "" {
-		body, err := a.Caller().Do(http.MethodGet, listPath+query+cursor, 1, "", nil)
+		body, err := a.FirstClient().Do(http.MethodGet, listPath+query+cursor, 1, "", nil)
 		if err != nil {
 			return err
 		}

@@ -22,7 +22,7 @@ func measureHops(ctx context.Context, a *testbed.Accounts, pairs int, into *repo
 	a.Reconnect()
 	defer second.Kill()      // later measurements expect a single node
 	for i := range a.Count { // warm up the connection to the owner
-		if _, err := a.SendText(ctx, a.Callers[1], i, -1); err != nil {
+		if _, err := a.SendText(ctx, a.Clients[1], i, -1); err != nil {
 			return err
 		}
 	}
@@ -33,7 +33,7 @@ func measureHops(ctx context.Context, a *testbed.Accounts, pairs int, into *repo
 		_, _, err := a.MeasureCPU(ctx, a.FirstNode().PID(), func() error {
 			for n := range 2 * pairs {
 				at := (n/2 + round + n) % 2 // alternate which node goes first
-				wait, err := a.SendText(ctx, a.Callers[at], n/2%a.Count, n)
+				wait, err := a.SendText(ctx, a.Clients[at], n/2%a.Count, n)
 				if err != nil {
 					return fmt.Errorf("at %s: %w", a.Nodes()[at].Name(), err)
 				}
@@ -49,8 +49,8 @@ func measureHops(ctx context.Context, a *testbed.Accounts, pairs int, into *repo
 		adds50 = append(adds50, quantile.Of(waits[1], 0.5)-quantile.Of(waits[0], 0.5))
 	}
 	into.AtMost(maxHopLatency, "a hop adds to /send, p99", "ms", adds99...)
-	into.Tell("a hop adds to /send, median", "ms", adds50...)
-	into.Tell("/send at the owner, one by one, p99", "ms", direct...)
-	into.Tell("/send through another node, one by one, p99", "ms", hopped...)
+	into.Record("a hop adds to /send, median", "ms", adds50...)
+	into.Record("/send at the owner, one by one, p99", "ms", direct...)
+	into.Record("/send through another node, one by one, p99", "ms", hopped...)
 	return nil
 }

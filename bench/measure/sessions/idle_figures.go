@@ -16,19 +16,19 @@ func (i *Idle) record(into *report.Scenario, product, bare []testbed.Usage, empt
 	if i.Sessions >= minSessionsForKB {
 		into.AtMost(maxSessionKB, name, "KB", perRound(product, testbed.Usage.PerSession)...)
 	} else {
-		into.Tell(name, "KB", perRound(product, testbed.Usage.PerSession)...)
+		into.Record(name, "KB", perRound(product, testbed.Usage.PerSession)...)
 	}
-	into.Tell(prefix+"bare whatsmeow, memory of each", "KB", perRound(bare, testbed.Usage.PerSession)...)
+	into.Record(prefix+"bare whatsmeow, memory of each", "KB", perRound(bare, testbed.Usage.PerSession)...)
 	for _, side := range []struct {
 		name   string
 		empty  int64
 		rounds []testbed.Usage
 	}{{testbed.ProductName, emptyNode, product}, {testbed.RivalName, emptyRival, bare}} {
-		into.Tell(prefix+side.name+", without sessions", "MB", float64(side.empty)/(1<<20))
-		into.Tell(prefix+side.name+", goroutines of each", "", perRound(side.rounds,
+		into.Record(prefix+side.name+", without sessions", "MB", float64(side.empty)/(1<<20))
+		into.Record(prefix+side.name+", goroutines of each", "", perRound(side.rounds,
 			func(i testbed.Usage) float64 { return float64(i.Goroutines) / float64(i.Sessions) })...)
-		into.Tell(prefix+side.name+", CPU", "cores", perRound(side.rounds, func(i testbed.Usage) float64 { return i.Cores })...)
-		into.Tell(prefix+side.name+", from the start of the process until all are in", "s",
+		into.Record(prefix+side.name+", CPU", "cores", perRound(side.rounds, func(i testbed.Usage) float64 { return i.Cores })...)
+		into.Record(prefix+side.name+", from the start of the process until all are in", "s",
 			perRound(side.rounds, func(i testbed.Usage) float64 { return i.StartTime.Seconds() })...)
 	}
 }
@@ -40,11 +40,11 @@ func (i *Idle) recordFullNode(into *report.Scenario, usage testbed.Usage) {
 		into.AtMost(maxResidentGB, prefix+"resident", "GB", resident)
 		into.AtMost(maxIdleCores, prefix+"CPU while idle", "cores", cores)
 	} else {
-		into.Tell(prefix+"resident", "GB", resident)
-		into.Tell(prefix+"CPU while idle", "cores", cores)
+		into.Record(prefix+"resident", "GB", resident)
+		into.Record(prefix+"CPU while idle", "cores", cores)
 	}
-	into.Tell(prefix+"most resident while watched", "GB", float64(usage.Peak)/1e9)
-	into.Tell(prefix+"goroutines", "", float64(usage.Goroutines))
-	into.Tell(prefix+"from the start of the process until all are READY", "s", usage.StartTime.Seconds())
+	into.Record(prefix+"most resident while watched", "GB", float64(usage.Peak)/1e9)
+	into.Record(prefix+"goroutines", "", float64(usage.Goroutines))
+	into.Record(prefix+"from the start of the process until all are READY", "s", usage.StartTime.Seconds())
 	into.Notes = append(into.Notes, strings.TrimSuffix(prefix, ": ")+": READY, and still so at the end.")
 }

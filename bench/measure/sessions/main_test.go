@@ -7,6 +7,6 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-var built = testbin.Programs{Further: []string{baseline.Program}}
+var built = testbin.Programs{Extra: []string{baseline.Program}}
 
 func TestMain(m *testing.M) { built.Main(m) }

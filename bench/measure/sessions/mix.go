@@ -69,7 +69,7 @@ func (m *mix) recordError(err error) {
 
 func (m *mix) status(n int) error {
 	start := time.Now()
-	if _, err := m.Callers[n%len(m.Callers)].State(ownership.Cliente(n%m.Count + 1)); err != nil {
+	if _, err := m.Clients[n%len(m.Clients)].State(ownership.Cliente(n%m.Count + 1)); err != nil {
 		return err
 	}
 	latency := testbed.Millis(time.Since(start))

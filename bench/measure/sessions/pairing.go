@@ -59,11 +59,11 @@ func (s *Start) pairings(ctx context.Context, env measure.Env, store string, ste
 	prefix := store + ", a first pairing: "
 	into.AtMost(maxPairingCPU, prefix+"CPU with the store's, against bare whatsmeow", "x", testbed.Ratios(product, bare)...)
 	for i, side := range []string{testbed.ProductName, testbed.RivalName} {
-		into.Tell(prefix+side+", CPU", "ms", cpu[i]...)
+		into.Record(prefix+side+", CPU", "ms", cpu[i]...)
 		if store == cluster.Postgres {
-			into.Tell(prefix+side+", Postgres's CPU", "ms", storeCPUs[i]...)
+			into.Record(prefix+side+", Postgres's CPU", "ms", storeCPUs[i]...)
 		}
-		into.Tell(prefix+side+", time", "ms", took[i]...)
+		into.Record(prefix+side+", time", "ms", took[i]...)
 	}
 	return tb.CheckReferee(ctx)
 }
@@ -76,8 +76,8 @@ func pairByQR(ctx context.Context, tb *testbed.Testbed, c ownership.Cliente) err
 	if _, err := tb.Emulator.AddPhone(ctx, number, "Cliente "+c.String()); err != nil {
 		return err
 	}
-	image := tb.Caller().QRCode(c)
-	for ; image == ""; image = tb.Caller().QRCode(c) {
+	image := tb.FirstClient().QRCode(c)
+	for ; image == ""; image = tb.FirstClient().QRCode(c) {
 		if err := testkit.Sleep(ctx, testbed.PollInterval); err != nil {
 			return fmt.Errorf("no QR code: %w", context.Cause(ctx))
 		}

@@ -50,7 +50,7 @@ func groupReceipts(ctx context.Context, a *testbed.Accounts, members int, into *
 	if err != nil {
 		return err
 	}
-	first, err := a.Caller().Send(1, group, "hola", "group")
+	first, err := a.FirstClient().Send(1, group, "hola", "group")
 	if err := errors.Join(err, a.AwaitQuiet(ctx)); err != nil {
 		return err
 	}
@@ -78,9 +78,9 @@ func groupReceipts(ctx context.Context, a *testbed.Accounts, members int, into *
 	}
 	prefix := fmt.Sprintf("a group of %d answers with %d receipts: ", members, 2*members)
 	into.AtMost(maxReceiptDelay, prefix+"the next message waits", "ms", differences(withReceipts, withoutReceipts)...)
-	into.Tell(prefix+"from the node's return to the webhook", "ms", withReceipts...)
-	into.Tell(prefix+"the same without receipts", "ms", withoutReceipts...)
-	into.Tell(prefix+"first text to it", "ms", testbed.Millis(first))
+	into.Record(prefix+"from the node's return to the webhook", "ms", withReceipts...)
+	into.Record(prefix+"the same without receipts", "ms", withoutReceipts...)
+	into.Record(prefix+"first text to it", "ms", testbed.Millis(first))
 	return e.Remove(ctx)
 }
 
@@ -121,7 +121,7 @@ func markRead(ctx context.Context, a *testbed.Accounts, numbers []string, id str
 	for _, number := range numbers {
 		readers.Go(func() error {
 			return testkit.Await(ctx, number+" to read", func(ctx context.Context) (bool, string, error) {
-				err := a.Emulator.Read(ctx, number, phone.Reading{IDs: []string{id}})
+				err := a.Emulator.Read(ctx, number, phone.ReadRequest{IDs: []string{id}})
 				return err == nil, fmt.Sprint(err), nil
 			})
 		})

@@ -94,17 +94,17 @@ func (r *Receive) measureStore(ctx context.Context, env measure.Env, store strin
 	}
 	rate.Add(store, both[0].Rate, both[1].Rate)
 	prefix := fmt.Sprintf("%s, %d at once: ", store, r.Accounts)
-	into.Tell(prefix+"messages a second, against bare whatsmeow", "x", testbed.Ratios(both[0].Rate, both[1].Rate)...)
-	into.Tell(prefix+"CPU per message with the store's, against bare whatsmeow", "x",
+	into.Record(prefix+"messages a second, against bare whatsmeow", "x", testbed.Ratios(both[0].Rate, both[1].Rate)...)
+	into.Record(prefix+"CPU per message with the store's, against bare whatsmeow", "x",
 		testbed.Ratios(testbed.TotalCPU(both[0]), testbed.TotalCPU(both[1]))...)
-	into.Tell(prefix+"messages a second while a webhook gets them, against without", "x", testbed.Ratios(delivered.Rate, both[0].Rate)...)
+	into.Record(prefix+"messages a second while a webhook gets them, against without", "x", testbed.Ratios(delivered.Rate, both[0].Rate)...)
 	into.AtMost(maxReceiveCPU, prefix+"CPU per message stored and delivered to a webhook, with the store's, against bare whatsmeow", "x",
 		testbed.Ratios(testbed.TotalCPU(delivered), testbed.TotalCPU(both[1]))...)
 	for i, side := range []string{testbed.ProductName, testbed.RivalName} {
-		into.Tell(prefix+side+", messages a second", "1/s", both[i].Rate...)
-		into.Tell(prefix+side+", CPU per message", "ms", both[i].CPU...)
+		into.Record(prefix+side+", messages a second", "1/s", both[i].Rate...)
+		into.Record(prefix+side+", CPU per message", "ms", both[i].CPU...)
 		if store == cluster.Postgres {
-			into.Tell(prefix+side+", Postgres's CPU per message", "ms", both[i].StoreCPU...)
+			into.Record(prefix+side+", Postgres's CPU per message", "ms", both[i].StoreCPU...)
 		}
 	}
 	if store == cluster.Postgres {

@@ -89,15 +89,15 @@ func threeNodes(ctx context.Context, env measure.Env, program string, accounts i
 }
 
 func (c *comparison) record(into *report.Scenario) {
-	into.Tell(c.name+": "+testbed.ProductName, c.unit, c.rounds[0]...)
+	into.Record(c.name+": "+testbed.ProductName, c.unit, c.rounds[0]...)
 	if c.rounds[1] == nil {
 		return
 	}
-	into.Tell(c.name+": "+otherName, c.unit, c.rounds[1]...)
+	into.Record(c.name+": "+otherName, c.unit, c.rounds[1]...)
 	name, ratio := c.name+", against "+otherName, testbed.Ratios(c.rounds[0], c.rounds[1])
 	switch {
 	case !c.withinSpread || len(ratio) < 2: // a single round has no spread
-		into.Tell(name, "x", ratio...)
+		into.Record(name, "x", ratio...)
 	case c.higherIsBetter:
 		into.AtLeast(c.spread(), name, "x", ratio...)
 	default:

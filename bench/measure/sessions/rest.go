@@ -85,7 +85,7 @@ func (r *Rest) singleNode(ctx context.Context, env measure.Env, program string, 
 		return err
 	}
 	record(comparison{name: fmt.Sprintf("%sCPU in %v", prefix, r.Watch), unit: "ms"}, spent)
-	anonymous, files, err := process.Own(tb.FirstNode().PID())
+	anonymous, files, err := process.Memory(tb.FirstNode().PID())
 	record(comparison{name: prefix + "memory", unit: "MB"}, float64(anonymous+files)/(1<<20))
 	record(comparison{name: prefix + "memory without mapped files", unit: "MB"}, float64(anonymous)/(1<<20))
 	return err
@@ -113,7 +113,7 @@ func (r *Rest) smallCluster(ctx context.Context, env measure.Env, program string
 
 // idleCPU waits until the accounts have settled, and returns the CPU that the processes use after that, in ms.
 func (r *Rest) idleCPU(ctx context.Context, tb *testbed.Testbed, accounts int, pids ...int) (float64, error) {
-	for _, c := range tb.Callers {
+	for _, c := range tb.Clients {
 		c.Close()
 	}
 	settle := r.Settle

@@ -129,22 +129,22 @@ func (c sendCharts) record(into *report.Scenario, store string, accounts int, bo
 	name := prefix + "texts a second, against bare whatsmeow"
 	switch {
 	case accounts < 100:
-		into.Tell(name, "x", ratio...)
+		into.Record(name, "x", ratio...)
 	case store == cluster.Postgres:
 		into.AtLeast(minSendRatePostgres, name, "x", ratio...)
 	default:
 		into.AtLeast(minSendRateSQLite, name, "x", ratio...)
 	}
-	into.Tell(prefix+"CPU per text with the store's, against bare whatsmeow", "x",
+	into.Record(prefix+"CPU per text with the store's, against bare whatsmeow", "x",
 		testbed.Ratios(testbed.TotalCPU(both[0]), testbed.TotalCPU(both[1]))...)
 	for i, side := range []string{testbed.ProductName, testbed.RivalName} {
 		s := both[i]
-		into.Tell(prefix+side+", texts a second", "1/s", s.Rate...)
-		into.Tell(prefix+side+", median", "ms", s.Median...)
-		into.Tell(prefix+side+", p99", "ms", s.P99...)
-		into.Tell(prefix+side+", CPU per text", "ms", s.CPU...)
+		into.Record(prefix+side+", texts a second", "1/s", s.Rate...)
+		into.Record(prefix+side+", median", "ms", s.Median...)
+		into.Record(prefix+side+", p99", "ms", s.P99...)
+		into.Record(prefix+side+", CPU per text", "ms", s.CPU...)
 		if store == cluster.Postgres {
-			into.Tell(prefix+side+", Postgres's CPU per text", "ms", s.StoreCPU...)
+			into.Record(prefix+side+", Postgres's CPU per text", "ms", s.StoreCPU...)
 		}
 	}
 }
@@ -159,8 +159,8 @@ func countStatements(ctx context.Context, a *testbed.Accounts, into *report.Scen
 		return err
 	}
 	into.AtMost(maxStatements, "store statements per text, without BEGIN and COMMIT", "", counts[0].Queries)
-	into.Tell("BEGIN, COMMIT and their like per text", "", counts[0].Control)
-	into.Tell("bare whatsmeow, store statements per text, without BEGIN and COMMIT", "", counts[1].Queries)
-	into.Tell("bare whatsmeow, BEGIN, COMMIT and their like per text", "", counts[1].Control)
+	into.Record("BEGIN, COMMIT and their like per text", "", counts[0].Control)
+	into.Record("bare whatsmeow, store statements per text, without BEGIN and COMMIT", "", counts[1].Queries)
+	into.Record("bare whatsmeow, BEGIN, COMMIT and their like per text", "", counts[1].Control)
 	return nil
 }

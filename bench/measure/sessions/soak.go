@@ -93,12 +93,12 @@ func (s *Soak) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 		return err
 	}
 	into.AtMost(maxSoakGrowth, "memory of the nodes at the end, against the start", "x", float64(after.Resident)/float64(before.Resident))
-	into.Tell("memory of the nodes at the start", "MB", float64(before.Resident)/(1<<20))
-	into.Tell("memory of the nodes at the end", "MB", float64(after.Resident)/(1<<20))
+	into.Record("memory of the nodes at the start", "MB", float64(before.Resident)/(1<<20))
+	into.Record("memory of the nodes at the end", "MB", float64(after.Resident)/(1<<20))
 	into.AtMost(maxSoakGrowth, "goroutines of the nodes at the end, against the start", "x",
 		float64(after.Goroutines)/float64(before.Goroutines))
-	into.Tell("goroutines of the nodes at the start", "", float64(before.Goroutines))
-	into.Tell("goroutines of the nodes at the end", "", float64(after.Goroutines))
+	into.Record("goroutines of the nodes at the start", "", float64(before.Goroutines))
+	into.Record("goroutines of the nodes at the end", "", float64(after.Goroutines))
 	return nil
 }
 
@@ -134,7 +134,7 @@ func plotMemory(tb *testbed.Testbed, work func() error) (report.Plot, error) {
 func totalUsage(ctx context.Context, tb *testbed.Testbed) (sum testbed.Usage, err error) {
 	for i, n := range tb.Nodes() {
 		resident, err1 := tb.SettledMemory(ctx, n.PID(), testbed.CollectNode(n))
-		goroutines, err2 := tb.Callers[i].Metric("go_goroutines")
+		goroutines, err2 := tb.Clients[i].Metric("go_goroutines")
 		if err := errors.Join(err1, err2); err != nil {
 			return testbed.Usage{}, err
 		}
@@ -171,13 +171,13 @@ func (m *mix) record(ctx context.Context, into *report.Scenario) error {
 	into.AtMost(0, "messages to clientes that none acknowledged", "", float64(len(unacknowledged)))
 	into.AtMost(0, "ratchets forked, messages that could not be decrypted, texts to nobody", "",
 		float64(s.RatchetForks+s.Undecryptable+s.Empty))
-	into.Tell("texts", "", float64(len(latencies)))
-	into.Tell("messages to clientes", "", float64(len(incoming)))
-	into.Tell("statuses", "", float64(len(m.statuses)))
-	into.Tell("sockets dropped", "", float64(m.drops))
-	into.Tell("texts, p99", "ms", quantile.Ms(latencies, 0.99))
-	into.Tell("texts, longest", "ms", quantile.Ms(latencies, 1))
-	into.Tell("statuses, p99", "ms", quantile.Of(m.statuses, 0.99))
+	into.Record("texts", "", float64(len(latencies)))
+	into.Record("messages to clientes", "", float64(len(incoming)))
+	into.Record("statuses", "", float64(len(m.statuses)))
+	into.Record("sockets dropped", "", float64(m.drops))
+	into.Record("texts, p99", "ms", quantile.Ms(latencies, 0.99))
+	into.Record("texts, longest", "ms", quantile.Ms(latencies, 1))
+	into.Record("statuses, p99", "ms", quantile.Of(m.statuses, 0.99))
 	return nil
 }
 

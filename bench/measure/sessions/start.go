@@ -71,7 +71,7 @@ func (s *Start) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 	charts.restart.AddTo(into)
 	charts.pairing.AddTo(into)
 	into.Notes = append(into.Notes, fmt.Sprintf("Bare whatsmeow logs %d accounts in at once. Both times begin with the start of the process.",
-		baseline.LoginsAtOnce))
+		baseline.LoginConcurrency))
 	return nil
 }
 
@@ -118,16 +118,16 @@ func (s *Start) restarts(ctx context.Context, env measure.Env, store string, ste
 	prefix := fmt.Sprintf("%s, %d sessions after a restart: ", store, s.Sessions)
 	into.AtMost(maxRestartTime, prefix+"time until all are READY, against bare whatsmeow", "x", testbed.Ratios(took[0], took[1])...)
 	for i, side := range []string{testbed.ProductName, testbed.RivalName} {
-		into.Tell(prefix+side, "ms", took[i]...)
-		into.Tell(prefix+side+", CPU of each", "ms", cpu[i]...)
+		into.Record(prefix+side, "ms", took[i]...)
+		into.Record(prefix+side+", CPU of each", "ms", cpu[i]...)
 		if store == cluster.Postgres {
-			into.Tell(prefix+side+", Postgres's CPU of each", "ms", storeCPU[i]...)
+			into.Record(prefix+side+", Postgres's CPU of each", "ms", storeCPU[i]...)
 		}
 		if s.Lazy == 0 {
 			continue
 		}
-		into.Tell(fmt.Sprintf("%s, one session by a request: %s, median", store, side), "ms", quantile.Of(lazy[i], 0.5))
-		into.Tell(fmt.Sprintf("%s, one session by a request: %s, p99", store, side), "ms", quantile.Of(lazy[i], 0.99))
+		into.Record(fmt.Sprintf("%s, one session by a request: %s, median", store, side), "ms", quantile.Of(lazy[i], 0.5))
+		into.Record(fmt.Sprintf("%s, one session by a request: %s, p99", store, side), "ms", quantile.Of(lazy[i], 0.99))
 	}
 	if store == cluster.Postgres {
 		all := s.Sessions + env.Rounds*s.Lazy

@@ -33,8 +33,8 @@ func measureStreams(ctx context.Context, a *testbed.Accounts, n int, into *repor
 	}
 	prefix := fmt.Sprintf("%d open streams: ", n)
 	into.AtMost(maxStreamMemory, prefix+"memory of each, against an idle connection", "x", open/idle)
-	into.Tell(prefix+"memory of each", "KB", open/1024)
-	into.Tell(fmt.Sprintf("%d idle connections: memory of each", n), "KB", idle/1024)
+	into.Record(prefix+"memory of each", "KB", open/1024)
+	into.Record(fmt.Sprintf("%d idle connections: memory of each", n), "KB", idle/1024)
 	return nil
 }
 

@@ -80,7 +80,7 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 			return err
 		}
 		err := testbed.Alternate(round, withoutHang, func() error {
-			return a.WithWebhook(ctx, receiver.Conduct{Hang: hangTime}, func(*receiver.Receiver) error {
+			return a.WithWebhook(ctx, receiver.Behavior{Delay: hangTime}, func(*receiver.Receiver) error {
 				waits, err := e.MeasureLatency(ctx, s.Rate, s.For)
 				p99WithHang = append(p99WithHang, quantile.Of(waits, 0.99))
 				return err
@@ -92,7 +92,7 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 	}
 	into.AtMost(maxDeliveryMedian, "from phone to webhook, median", "ms", median...)
 	into.AtMost(maxDeliveryP99, "from phone to webhook, p99", "ms", p99...)
-	into.Tell("beside an endpoint that hangs, p99", "ms", p99WithHang...)
+	into.Record("beside an endpoint that hangs, p99", "ms", p99WithHang...)
 	into.AtMost(maxHangSlowdown, "beside an endpoint that hangs, against without: p99", "x", testbed.Ratios(p99WithHang, p99)...)
 	into.Notes = append(into.Notes, "The endpoint that hangs is a webhook of every cliente, so that each of the others is "+
 		"beside it twice: at its node, and in its cliente.")

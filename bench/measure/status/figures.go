@@ -15,10 +15,10 @@ func (s *Status) record(fx *fixture, into *report.Scenario) {
 		byName[c.name] = c
 	}
 	if rival := byName[express]; rival != nil {
-		into.Tell("owner / Express: requests per CPU-second", "x", byName[owner].ratioTo(rival, perCPU)...)
-		into.Tell("bare fasthttp / Express: requests per CPU-second", "x", byName[bareServer].ratioTo(rival, perCPU)...)
+		into.Record("owner / Express: requests per CPU-second", "x", byName[owner].ratioTo(rival, perCPU)...)
+		into.Record("bare fasthttp / Express: requests per CPU-second", "x", byName[bareServer].ratioTo(rival, perCPU)...)
 	}
-	into.Tell("owner / bare fasthttp: requests per CPU-second", "x", byName[owner].ratioTo(byName[bareServer], perCPU)...)
+	into.Record("owner / bare fasthttp: requests per CPU-second", "x", byName[owner].ratioTo(byName[bareServer], perCPU)...)
 	for _, name := range []string{nginx, haproxy} {
 		if rival := byName[name]; rival != nil {
 			into.AtLeast(proxyThreshold, "one hop / "+name+": requests per CPU-second", "x", byName[hop].ratioTo(rival, perCPU)...)
@@ -26,16 +26,16 @@ func (s *Status) record(fx *fixture, into *report.Scenario) {
 		}
 	}
 	into.AtMost(maxMallocs, "allocations of a forwarded request", "", byName[hop].perRound(mallocs)...)
-	into.Tell("allocations of a request at the owner", "", byName[owner].perRound(mallocs)...)
-	into.Tell("one hop / naive fasthttp proxy: requests per CPU-second", "x", byName[hop].ratioTo(byName[naive], perCPU)...)
-	into.Tell("one hop / naive fasthttp proxy: p99 latency", "x", byName[hop].ratioTo(byName[naive], p99)...)
+	into.Record("allocations of a request at the owner", "", byName[owner].perRound(mallocs)...)
+	into.Record("one hop / naive fasthttp proxy: requests per CPU-second", "x", byName[hop].ratioTo(byName[naive], perCPU)...)
+	into.Record("one hop / naive fasthttp proxy: p99 latency", "x", byName[hop].ratioTo(byName[naive], p99)...)
 	direct, forwarding := []string{owner, bareServer, express}, []string{hop, nginx, haproxy, naive}
 	for _, name := range append(direct, forwarding...) {
 		if c := byName[name]; c != nil {
-			into.Tell(name+": CPU of a request", "us", c.perRound(cost)...)
-			into.Tell(name+": requests", "1/s", c.perRound(perSecond)...)
-			into.Tell(name+": latency, median", "ms", c.perRound(p50)...)
-			into.Tell(name+": latency, p99", "ms", c.perRound(p99)...)
+			into.Record(name+": CPU of a request", "us", c.perRound(cost)...)
+			into.Record(name+": requests", "1/s", c.perRound(perSecond)...)
+			into.Record(name+": latency, median", "ms", c.perRound(p50)...)
+			into.Record(name+": latency, p99", "ms", c.perRound(p99)...)
 		}
 	}
 	into.Plots = append(into.Plots,

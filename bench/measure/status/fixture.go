@@ -123,7 +123,7 @@ func (fx *fixture) startRivals(ctx context.Context, s *Status, env measure.Env) 
 		numbers = append(numbers, c.String())
 	}
 	routes := []rivals.Route{{Node: fx.owner.Name(), Address: hostPort(fx.owner.URL()), Clientes: numbers}}
-	resp := rivals.Answer{Body: body}
+	resp := rivals.Response{Body: body}
 	for _, name := range []string{"Content-Type", "X-Session-Owner", "X-Session-Epoch"} {
 		resp.Headers = append(resp.Headers, [2]string{name, header.Get(name)})
 	}

@@ -180,7 +180,7 @@ func (s *Status) measure(ctx context.Context, fx *fixture, c *contender, duratio
 	if err != nil {
 		return err
 	}
-	requests := float64(r.Good())
+	requests := float64(r.Succeeded())
 	c.samples = append(c.samples, sample{
 		perCPU: requests / (after - before).Seconds(), perSecond: r.Rate(), mallocs: (mallocs2 - mallocs) / requests,
 		p50: ms(r.Quantile(0.5)), p99: ms(r.Quantile(0.99)),
@@ -193,7 +193,7 @@ func requireSuccess(r *load.Result, err error) (*load.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	return r, r.Clean()
+	return r, r.Check()
 }
 
 func ms(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }

@@ -60,7 +60,7 @@ func (tb *Testbed) NewAccounts(ctx context.Context, count int) (*Accounts, error
 func (a *Accounts) SendTexts(ctx context.Context, accounts, each int, into *Samples) error {
 	a.Batch++
 	return a.SendConcurrently(ctx, accounts, each, into, func(ctx context.Context, i, n int) (time.Duration, error) {
-		return a.SendText(ctx, a.Caller(), i, n)
+		return a.SendText(ctx, a.FirstClient(), i, n)
 	})
 }
 
@@ -93,7 +93,7 @@ func (a *Accounts) SendConcurrently(
 		return err
 	}
 	into.Add(waits, took.Seconds(), cpu, store)
-	into.CallerCPU = append(into.CallerCPU, Millis(clientCPU)/float64(len(waits)))
+	into.ClientCPU = append(into.ClientCPU, Millis(clientCPU)/float64(len(waits)))
 	return nil
 }
 
@@ -111,7 +111,7 @@ func (a *Accounts) MeasureCPU(ctx context.Context, pid int, work func() error) (
 }
 
 // SendText has the i-th account send the n-th text of the current batch through a node.
-func (a *Accounts) SendText(ctx context.Context, client *Caller, i, n int) (time.Duration, error) {
+func (a *Accounts) SendText(ctx context.Context, client *Client, i, n int) (time.Duration, error) {
 	if err := ctx.Err(); err != nil {
 		return 0, err
 	}
@@ -155,7 +155,7 @@ func (a *Accounts) SendPaced(ctx context.Context, rate int, duration time.Durati
 		if err := testkit.Sleep(ctx, time.Until(due)); err != nil {
 			return err
 		}
-		if _, err := a.SendText(ctx, a.Caller(), sender(n), n); err != nil {
+		if _, err := a.SendText(ctx, a.FirstClient(), sender(n), n); err != nil {
 			return err
 		}
 		waits[n] = Millis(time.Since(due))

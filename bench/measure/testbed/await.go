@@ -24,11 +24,11 @@ func (tb *Testbed) AwaitRing(ctx context.Context) error {
 
 // AwaitReady waits until n sessions are READY across all nodes.
 func (tb *Testbed) AwaitReady(ctx context.Context, n int) error {
-	return tb.AwaitReadyAt(ctx, n, tb.Callers...)
+	return tb.AwaitReadyAt(ctx, n, tb.Clients...)
 }
 
 // AwaitReadyAt waits until n sessions are READY across the given nodes.
-func (tb *Testbed) AwaitReadyAt(ctx context.Context, n int, clients ...*Caller) error {
+func (tb *Testbed) AwaitReadyAt(ctx context.Context, n int, clients ...*Client) error {
 	return tb.poll(ctx, fmt.Sprintf("%d sessions READY", n), func() (bool, string, error) {
 		sum := 0.0
 		for _, c := range clients {

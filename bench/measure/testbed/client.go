@@ -19,7 +19,7 @@ import (
 
 // Client calls one node over persistent connections, as a backend behind a load balancer does. It uses a tenth of the
 // CPU of net/http's client, and unlike fasthttp's client it leaves no goroutines behind.
-type Caller struct {
+type Client struct {
 	base, Host string
 
 	mu   sync.Mutex // guards idle
@@ -40,12 +40,12 @@ const (
 	keepIdle = 5 * time.Second
 )
 
-func newClient(base string) *Caller {
-	return &Caller{base: base, Host: strings.TrimPrefix(base, "http://")}
+func newClient(base string) *Client {
+	return &Client{base: base, Host: strings.TrimPrefix(base, "http://")}
 }
 
 // Close closes the idle connections. The client remains usable.
-func (c *Caller) Close() {
+func (c *Client) Close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, pc := range c.idle {
@@ -55,7 +55,7 @@ func (c *Caller) Close() {
 }
 
 // getConn returns the most recently used connection, or dials a new one.
-func (c *Caller) getConn() (*pooledConn, error) {
+func (c *Client) getConn() (*pooledConn, error) {
 	c.mu.Lock()
 	for n := len(c.idle); n > 0; n = len(c.idle) {
 		pc := c.idle[n-1]
@@ -74,7 +74,7 @@ func (c *Caller) getConn() (*pooledConn, error) {
 	return &pooledConn{Conn: conn, r: bufio.NewReader(conn), w: bufio.NewWriter(conn)}, nil
 }
 
-func (c *Caller) putConn(pc *pooledConn) {
+func (c *Client) putConn(pc *pooledConn) {
 	pc.used = time.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -82,7 +82,7 @@ func (c *Caller) putConn(pc *pooledConn) {
 }
 
 // Do sends a request and returns the body of a 200 response. key is an optional idempotency key.
-func (c *Caller) Do(method, path string, account ownership.Cliente, key string, body []byte) ([]byte, error) {
+func (c *Client) Do(method, path string, account ownership.Cliente, key string, body []byte) ([]byte, error) {
 	req, resp := fasthttp.AcquireRequest(), fasthttp.AcquireResponse()
 	defer fasthttp.ReleaseRequest(req)
 	defer fasthttp.ReleaseResponse(resp)
@@ -107,7 +107,7 @@ func (c *Caller) Do(method, path string, account ownership.Cliente, key string, 
 	return bytes.Clone(resp.Body()), nil
 }
 
-func (c *Caller) exchange(req *fasthttp.Request, resp *fasthttp.Response) error {
+func (c *Client) exchange(req *fasthttp.Request, resp *fasthttp.Response) error {
 	pc, err := c.getConn()
 	if err != nil {
 		return err
@@ -125,7 +125,7 @@ func (c *Caller) exchange(req *fasthttp.Request, resp *fasthttp.Response) error 
 }
 
 // Send sends a text with an idempotency key and returns the latency.
-func (c *Caller) Send(account ownership.Cliente, to, text, key string) (time.Duration, error) {
+func (c *Client) Send(account ownership.Cliente, to, text, key string) (time.Duration, error) {
 	body, err := json.Marshal(map[string]string{"to": to, "message": text})
 	if err != nil {
 		return 0, err
@@ -136,7 +136,7 @@ func (c *Caller) Send(account ownership.Cliente, to, text, key string) (time.Dur
 }
 
 // State returns a session's state. The request starts the session if necessary.
-func (c *Caller) State(account ownership.Cliente) (string, error) {
+func (c *Client) State(account ownership.Cliente) (string, error) {
 	raw, err := c.Do(fasthttp.MethodGet, "/status", account, "", nil)
 	if err != nil {
 		return "", err
@@ -148,7 +148,7 @@ func (c *Caller) State(account ownership.Cliente) (string, error) {
 }
 
 // QRCode returns the image of a session's QR code, or "" if there is none yet.
-func (c *Caller) QRCode(account ownership.Cliente) string {
+func (c *Client) QRCode(account ownership.Cliente) string {
 	raw, err := c.Do(fasthttp.MethodGet, "/qr-code", account, "", nil)
 	if err != nil {
 		return ""
@@ -163,7 +163,7 @@ func (c *Caller) QRCode(account ownership.Cliente) string {
 var errNoMetric = errors.New("no such metric")
 
 // Metric returns the value of one of the node's metrics. A missing series with labels counts as 0.
-func (c *Caller) Metric(name string) (float64, error) {
+func (c *Client) Metric(name string) (float64, error) {
 	raw, err := c.Do(fasthttp.MethodGet, "/metrics", 0, "", nil)
 	if err != nil {
 		return 0, err

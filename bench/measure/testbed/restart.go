@@ -79,7 +79,7 @@ func (tb *Testbed) AwaitAccount(ctx context.Context, c ownership.Cliente, interv
 	ctx, cancel := WithTimeout(ctx)
 	defer cancel()
 	for {
-		state, err := tb.Caller().State(c)
+		state, err := tb.FirstClient().State(c)
 		if err != nil || state == "READY" {
 			return err
 		}

@@ -15,7 +15,7 @@ func Millis(d time.Duration) float64 { return float64(d) / float64(time.Millisec
 type Samples struct {
 	Rate, Median, P99 []float64 // operations per second; ms; ms
 	CPU, StoreCPU     []float64 // ms of CPU per operation, of the process and of Postgres
-	CallerCPU         []float64 // ms of CPU per operation, of this process; empty for the rival
+	ClientCPU         []float64 // ms of CPU per operation, of this process; empty for the rival
 }
 
 // Ratios divides round by round. It skips rounds in which the divisor is 0.

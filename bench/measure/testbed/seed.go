@@ -108,10 +108,10 @@ func newSeedDevice(container *sqlstore.Container) *seedDevice {
 
 // link links the devices at the emulator, and signs their identities as whatsmeow does during pairing.
 func link(ctx context.Context, phones *control.Client, seeds []*seedDevice, number func(i int) string) error {
-	requests := make([]server.Linking, len(seeds))
+	requests := make([]server.LinkRequest, len(seeds))
 	for i, s := range seeds {
 		d := s.device
-		requests[i] = server.Linking{
+		requests[i] = server.LinkRequest{
 			Number: number(i), Name: "Account " + number(i), Registration: d.RegistrationID,
 			Noise: d.NoiseKey.Pub[:], Identity: d.IdentityKey.Pub[:],
 			SignedKey: d.SignedPreKey.Pub[:], Signature: d.SignedPreKey.Signature[:],

@@ -29,8 +29,8 @@ type StatementCounts struct{ Queries, Control float64 }
 // RecordStatements adds the counts of both sides as figures without thresholds.
 func RecordStatements(into *report.Scenario, prefix, what string, counts [2]StatementCounts) {
 	for i, side := range []string{ProductName, RivalName} {
-		into.Tell(fmt.Sprintf("%s%s, store statements per %s", prefix, side, what), "", counts[i].Queries)
-		into.Tell(fmt.Sprintf("%s%s, BEGIN, COMMIT and their like per %s", prefix, side, what), "", counts[i].Control)
+		into.Record(fmt.Sprintf("%s%s, store statements per %s", prefix, side, what), "", counts[i].Queries)
+		into.Record(fmt.Sprintf("%s%s, BEGIN, COMMIT and their like per %s", prefix, side, what), "", counts[i].Control)
 	}
 }
 

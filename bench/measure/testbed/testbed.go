@@ -34,7 +34,7 @@ type Testbed struct {
 	store      string           // the product's store
 	rivalStore string
 	Rival      *baseline.Process
-	Callers    []*Caller // one per node, in the order of Nodes
+	Clients    []*Client // one per node, in the order of Nodes
 }
 
 // Start starts the cluster and the rival, both with empty stores. The caller closes the testbed.
@@ -90,12 +90,12 @@ const (
 
 // Reconnect replaces the clients of all nodes, whose connections don't survive a restart.
 func (tb *Testbed) Reconnect() {
-	for _, c := range tb.Callers {
+	for _, c := range tb.Clients {
 		c.Close()
 	}
-	tb.Callers = nil
+	tb.Clients = nil
 	for _, n := range tb.Nodes() {
-		tb.Callers = append(tb.Callers, newClient(n.URL()))
+		tb.Clients = append(tb.Clients, newClient(n.URL()))
 	}
 }
 
@@ -103,7 +103,7 @@ func (tb *Testbed) Reconnect() {
 func (tb *Testbed) FirstNode() *cluster.Node { return tb.Nodes()[0] }
 
 // FirstClient returns the client of the first node.
-func (tb *Testbed) Caller() *Caller { return tb.Callers[0] }
+func (tb *Testbed) FirstClient() *Client { return tb.Clients[0] }
 
 // PostgresPIDs returns the PID of the Postgres server, or nil with SQLite.
 func (tb *Testbed) PostgresPIDs() []int {
@@ -116,7 +116,7 @@ func (tb *Testbed) PostgresPIDs() []int {
 // Close stops the cluster, the rival and Postgres.
 func (tb *Testbed) Close() error {
 	var errs []error
-	for _, c := range tb.Callers {
+	for _, c := range tb.Clients {
 		c.Close()
 	}
 	if tb.Rival != nil {

@@ -45,7 +45,7 @@ func (tb *Testbed) IdleNode(ctx context.Context, n int, watch time.Duration) (ou
 	if err := out.watch(ctx, tb, tb.FirstNode().PID(), CollectNode(tb.FirstNode()), watch); err != nil {
 		return Usage{}, err
 	}
-	goroutines, err := tb.Caller().Metric("go_goroutines")
+	goroutines, err := tb.FirstClient().Metric("go_goroutines")
 	out.Goroutines = int(goroutines)
 	if err != nil {
 		return Usage{}, err

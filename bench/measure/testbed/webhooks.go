@@ -39,14 +39,14 @@ func (tb *Testbed) NewReceivers(ctx context.Context, n int) (*Accounts, error) {
 func ProductOf(i int) string { return ProductNumber(ownership.Cliente(i + 1)) }
 
 // WithWebhook runs work while a webhook for all accounts delivers to a local receiver with the given behavior.
-func (tb *Testbed) WithWebhook(ctx context.Context, c receiver.Conduct, work func(*receiver.Receiver) error) (err error) {
+func (tb *Testbed) WithWebhook(ctx context.Context, c receiver.Behavior, work func(*receiver.Receiver) error) (err error) {
 	hook, err := receiver.Start(tb.Env.Seed)
 	if err != nil {
 		return err
 	}
 	defer hook.Close()
-	hook.Behave(c)
-	webhook, err := tb.Client().Deliver(ctx, 0, cluster.Webhook{}, hook)
+	hook.SetBehavior(c)
+	webhook, err := tb.Client().AddReceiver(ctx, 0, cluster.Webhook{}, hook)
 	if err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (tb *Testbed) WithWebhook(ctx context.Context, c receiver.Conduct, work fun
 
 // ReceiveAtWebhook makes phones write to n accounts, and returns how many messages per second a webhook for all of them gets.
 func (a *Accounts) ReceiveAtWebhook(ctx context.Context, n, each int, into *Samples) (perSecond float64, err error) {
-	err = a.WithWebhook(ctx, receiver.Conduct{}, func(hook *receiver.Receiver) error {
+	err = a.WithWebhook(ctx, receiver.Behavior{}, func(hook *receiver.Receiver) error {
 		a.afterAcks = func(since time.Time) error {
 			err := a.poll(ctx, "all events", func() (bool, string, error) {
 				got := hook.Count()
@@ -95,7 +95,7 @@ func (a *Accounts) NewEndpoints(ctx context.Context, n int) (*Endpoints, error) 
 			return e, err
 		}
 		e.Hooks = append(e.Hooks, hook)
-		webhook, err := a.Client().Deliver(ctx, ownership.Cliente(i+1), cluster.Webhook{}, hook)
+		webhook, err := a.Client().AddReceiver(ctx, ownership.Cliente(i+1), cluster.Webhook{}, hook)
 		if err != nil {
 			return e, err
 		}
@@ -166,11 +166,11 @@ func (e *Endpoints) Record(into *report.Scenario) error {
 	for _, hook := range e.Hooks {
 		f := hook.Findings()
 		received += hook.Count()
-		faulty += len(f.Disordered) + len(f.Doubled) + len(f.Forged)
-		into.Notes = append(into.Notes, append(append(f.Disordered, f.Doubled...), f.Forged...)...)
+		faulty += len(f.OutOfOrder) + len(f.Duplicated) + len(f.Forged)
+		into.Notes = append(into.Notes, append(append(f.OutOfOrder, f.Duplicated...), f.Forged...)...)
 	}
 	into.AtMost(0, "events out of order, twice under two IDs, or not signed", "", float64(faulty))
-	into.Tell("events", "", float64(received))
+	into.Record("events", "", float64(received))
 	if received == 0 {
 		return errors.New("no endpoint received an event")
 	}

@@ -17,7 +17,7 @@ import (
 )
 
 // TB is the part of testing.TB that an Authority needs.
-type Owner interface {
+type TB interface {
 	Helper()
 	Fatal(why ...any)
 	TempDir() string
@@ -27,13 +27,13 @@ type Owner interface {
 type Authority struct {
 	File string // path of the authority's own certificate, in PEM
 
-	t    Owner
+	t    TB
 	cert *x509.Certificate
 	key  *ecdsa.PrivateKey
 }
 
 // New creates an authority and writes its certificate to a temporary directory of t.
-func New(t Owner) *Authority {
+func New(t TB) *Authority {
 	t.Helper()
 	a := &Authority{t: t, File: filepath.Join(t.TempDir(), "ca.pem")}
 	a.key = a.newKey()

@@ -24,13 +24,13 @@ func (c *Client) Account(ctx context.Context, cliente ownership.Cliente) (out Ac
 }
 
 // Command sends a request that has no body, such as POST /session/stop.
-func (c *Client) Order(ctx context.Context, method, path string, cliente ownership.Cliente) error {
+func (c *Client) Command(ctx context.Context, method, path string, cliente ownership.Cliente) error {
 	_, err := c.call(ctx, request{method: method, path: path, cliente: cliente})
 	return err
 }
 
 // CreateKey creates an API key that every node accepts.
-func (c *Client) MakeKey(ctx context.Context, name, clientes, scopes string) (string, error) {
+func (c *Client) CreateKey(ctx context.Context, name, clientes, scopes string) (string, error) {
 	var out struct{ Key string }
 	body := map[string]string{"name": name, "clientes": clientes, "scopes": scopes}
 	_, err := c.call(ctx, request{method: http.MethodPost, path: "/keys", body: body, into: &out})
@@ -59,7 +59,7 @@ func (c *Client) Passkey(ctx context.Context, cliente ownership.Cliente) (out Pa
 }
 
 // SubmitPasskey posts the signed credential.
-func (c *Client) AnswerPasskey(ctx context.Context, cliente ownership.Cliente, credential json.RawMessage) (out Passkey, err error) {
+func (c *Client) SubmitPasskey(ctx context.Context, cliente ownership.Cliente, credential json.RawMessage) (out Passkey, err error) {
 	_, err = c.call(ctx, request{method: http.MethodPost, path: "/passkey", cliente: cliente, body: credential, into: &out})
 	return out, err
 }

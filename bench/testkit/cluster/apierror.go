@@ -12,7 +12,7 @@ import (
 )
 
 // APIError is a response with a status other than 2xx.
-type Refusal struct {
+type APIError struct {
 	Call    string // method and path
 	Status  int    // HTTP status
 	Code    string // the "code" field, or else the "error" field if that is a string
@@ -22,7 +22,7 @@ type Refusal struct {
 	RetryAfter time.Duration // 0 if the response has no Retry-After header
 }
 
-func (e *Refusal) Error() string {
+func (e *APIError) Error() string {
 	text := fmt.Sprintf("%s: %d", e.Call, e.Status)
 	for _, part := range []string{e.Code, e.State, e.Message} {
 		if part != "" {
@@ -34,8 +34,8 @@ func (e *Refusal) Error() string {
 
 // NotExecuted reports whether err guarantees that the request had no effect, so that it is safe to retry. That holds
 // for status 503 and for a failure to connect.
-func NotCarriedOut(err error) bool {
-	var apiErr *Refusal
+func NotExecuted(err error) bool {
+	var apiErr *APIError
 	if errors.As(err, &apiErr) {
 		return apiErr.Status == http.StatusServiceUnavailable
 	}
@@ -48,9 +48,9 @@ func isDialError(err error) bool {
 }
 
 // newAPIError decodes any of the API's error formats.
-func newAPIError(r request, status int, header http.Header, raw []byte) *Refusal {
+func newAPIError(r request, status int, header http.Header, raw []byte) *APIError {
 	seconds, _ := strconv.Atoi(header.Get("Retry-After"))
-	e := &Refusal{Call: r.method + " " + r.path, Status: status, RetryAfter: time.Duration(seconds) * time.Second}
+	e := &APIError{Call: r.method + " " + r.path, Status: status, RetryAfter: time.Duration(seconds) * time.Second}
 	var body struct {
 		Error         any    `json:"error"`
 		Code, Message string `json:",omitempty"`

@@ -53,7 +53,7 @@ func TestClientDecodesEveryErrorFormat(t *testing.T) {
 	} {
 		url, _ := fakeServer(t, respond(tt.status, tt.body))
 		_, err := cluster.NewClient(url).QRCode(withTimeout(t, testwait.Timeout), 51)
-		var apiErr *cluster.Refusal
+		var apiErr *cluster.APIError
 		if !errors.As(err, &apiErr) || apiErr.Status != tt.status || apiErr.Code != tt.code || apiErr.State != tt.state ||
 			err.Error() != tt.shown {
 			t.Errorf("%s: got %v", tt.body, err)
@@ -76,7 +76,7 @@ func TestStatusNamesTheOwner(t *testing.T) {
 }
 
 func TestClientSkipsNodeThatIsDown(t *testing.T) {
-	port, err := ports.Keep(ports.Loopback) // so that no other process listens there
+	port, err := ports.Reserve(ports.Loopback) // so that no other process listens there
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,7 +93,7 @@ func TestClientSkipsNodeThatIsDown(t *testing.T) {
 		t.Fatalf("got %d requests, want 4", n.Load())
 	}
 	_, err = cluster.NewClient(down).ClusterInfo(withTimeout(t, testwait.Timeout))
-	if !cluster.NotCarriedOut(err) {
+	if !cluster.NotExecuted(err) {
 		t.Fatalf("NotExecuted(%v) = false, want true for a refused connection", err)
 	}
 }
@@ -114,11 +114,11 @@ func TestWaitReadyReportsLastState(t *testing.T) {
 
 func TestWaitFailoverRejectsQRCodeAndFormerOwner(t *testing.T) {
 	url, _ := fakeServer(t, respond(200, `{"state":"RECONNECTING"}`), respond(200, `{"state":"QR_REQUIRED","needs_qr":true}`))
-	if _, err := cluster.NewClient(url).WaitBack(withTimeout(t, testwait.Timeout), 51, "node1"); !errors.Is(err, cluster.ErrNeededQR) {
+	if _, err := cluster.NewClient(url).WaitFailover(withTimeout(t, testwait.Timeout), 51, "node1"); !errors.Is(err, cluster.ErrNeededQR) {
 		t.Fatalf("got %v", err)
 	}
 	url, _ = fakeServer(t, respond(200, `{"state":"READY"}`))
-	if _, err := cluster.NewClient(url).WaitBack(withTimeout(t, 200*time.Millisecond), 51, "node2"); err == nil {
+	if _, err := cluster.NewClient(url).WaitFailover(withTimeout(t, 200*time.Millisecond), 51, "node2"); err == nil {
 		t.Fatal("WaitFailover accepted READY at the former owner")
 	}
 }

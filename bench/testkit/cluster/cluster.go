@@ -119,7 +119,7 @@ func (c *Cluster) freeAddr(host string) (string, error) {
 	if c.closed {
 		return "", errClosed
 	}
-	p, err := ports.Keep(ports.Loopback)
+	p, err := ports.Reserve(ports.Loopback)
 	if err != nil {
 		return "", err
 	}

@@ -65,7 +65,7 @@ func (c *Cluster) newNode() (*Node, error) {
 		return nil, err
 	}
 	if c.o.Program != "" {
-		p.Use(c.o.Program)
+		p.SetProgram(c.o.Program)
 	}
 	n.Process = p
 	c.mu.Lock()

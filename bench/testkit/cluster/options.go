@@ -55,7 +55,7 @@ type Place struct {
 }
 
 // WithFileLimit returns a Place on loopback whose process may open at most limit files.
-func Files(limit int) Place {
+func WithFileLimit(limit int) Place {
 	return Place{Enter: []string{"sh", "-c", fmt.Sprintf(`ulimit -n %d && exec "$@"`, limit), "sh"}}
 }
 

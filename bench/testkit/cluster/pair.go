@@ -64,7 +64,7 @@ func nextCode(ctx context.Context, client *Client, cliente ownership.Cliente, pr
 		if err == nil {
 			return picture != previous, "the same code", nil
 		}
-		var apiErr *Refusal
+		var apiErr *APIError
 		if errors.As(err, &apiErr) && apiErr.Status == http.StatusConflict {
 			return false, "", err // the account is already paired, or can't be paired
 		}

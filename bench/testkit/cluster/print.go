@@ -8,7 +8,7 @@ import (
 )
 
 // PrintAddresses writes one line for each running process, with its address and process ID.
-func (c *Cluster) Show(w io.Writer) {
+func (c *Cluster) PrintAddresses(w io.Writer) {
 	line := func(name, where string, p *Process) {
 		fmt.Fprintf(w, "    %-9s %s  pid %d\n", name, where, p.PID())
 	}
@@ -27,7 +27,7 @@ func (c *Cluster) Show(w io.Writer) {
 }
 
 // ReportExits writes a line whenever a node exits, until ctx is done.
-func (c *Cluster) Tell(ctx context.Context, w io.Writer) {
+func (c *Cluster) ReportExits(ctx context.Context, w io.Writer) {
 	var wg sync.WaitGroup
 	for _, n := range c.Nodes() {
 		wg.Go(func() {

@@ -31,7 +31,7 @@ func violationCounters(s referee.Stats) []struct {
 // CheckReferee returns the referee's statistics, and an error that lists the violations if there are any. A repeated
 // message ID is not a violation: if a node dies before it sees the acknowledgement, the message is deliberately sent
 // again with the same ID. Use CountShown to detect duplicates that a recipient would see.
-func (c *Cluster) Clean(ctx context.Context) (referee.Stats, error) {
+func (c *Cluster) CheckReferee(ctx context.Context) (referee.Stats, error) {
 	stats, err := c.Emulator.Stats(ctx)
 	if err != nil {
 		return stats, err
@@ -60,7 +60,7 @@ func (c *Cluster) Clean(ctx context.Context) (referee.Stats, error) {
 }
 
 // CountShown returns how many messages with the given text a phone shows, and how many copies of them it received.
-func (c *Cluster) Shown(ctx context.Context, number, text string) (shown int, copies int, err error) {
+func (c *Cluster) CountShown(ctx context.Context, number, text string) (shown int, copies int, err error) {
 	inbox, err := c.Emulator.Inbox(ctx, number)
 	for _, m := range inbox {
 		if m.Text == text {
@@ -98,7 +98,7 @@ func (c *Cluster) WaitShownOnce(ctx context.Context, number, text string) error 
 	shown := 0
 	err := testkit.Await(ctx, fmt.Sprintf("%q on phone %s", text, number), func(ctx context.Context) (bool, string, error) {
 		var err error
-		shown, _, err = c.Shown(ctx, number, text)
+		shown, _, err = c.CountShown(ctx, number, text)
 		return shown > 0, "not there", err
 	})
 	if err == nil && shown != 1 {

@@ -23,7 +23,7 @@ func (c *Client) WaitReady(ctx context.Context, cliente ownership.Cliente) (Stat
 
 // WaitFailover polls until a paired session is READY at a node other than former. It returns ErrNeededQR as soon as the
 // session asks for a QR code.
-func (c *Client) WaitBack(ctx context.Context, cliente ownership.Cliente, former string) (Status, error) {
+func (c *Client) WaitFailover(ctx context.Context, cliente ownership.Cliente, former string) (Status, error) {
 	return c.waitReady(ctx, cliente, func(s Status) (bool, error) {
 		if s.NeedsQR {
 			return false, fmt.Errorf("%w: %s at %s", ErrNeededQR, s.State, s.Owner)
@@ -72,7 +72,7 @@ func (c *Client) SendUntil(ctx context.Context, cliente ownership.Cliente, m Mes
 		if sent, err = c.Send(ctx, cliente, m); err == nil {
 			return sent, tries, nil
 		}
-		var apiErr *Refusal
+		var apiErr *APIError
 		if errors.As(err, &apiErr) && (apiErr.Status == 400 || apiErr.Status == 422) {
 			return Sent{}, tries, err
 		}

@@ -58,11 +58,11 @@ func (c *Client) RotateSecret(ctx context.Context, cliente ownership.Cliente, id
 }
 
 // AddReceiver creates a webhook that posts to a receiver, and gives the receiver its secret.
-func (c *Client) Deliver(ctx context.Context, cliente ownership.Cliente, w Webhook, to *receiver.Receiver) (Webhook, error) {
+func (c *Client) AddReceiver(ctx context.Context, cliente ownership.Cliente, w Webhook, to *receiver.Receiver) (Webhook, error) {
 	w.URL = to.URL()
 	created, err := c.AddWebhook(ctx, cliente, w)
 	if err != nil {
 		return created, err
 	}
-	return created, to.Trust(created.Secret)
+	return created, to.SetSecret(created.Secret)
 }

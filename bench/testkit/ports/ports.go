@@ -30,7 +30,7 @@ const (
 )
 
 // ErrNoFreePort means that every port that Reserve tried was in use.
-var ErrNone = errors.New("no free port")
+var ErrNoFreePort = errors.New("no free port")
 
 // Port is a port that is reserved until Close.
 type Port struct {
@@ -40,7 +40,7 @@ type Port struct {
 
 // Reserve reserves a port that is free for both TCP and UDP on host, which must be an IP address of this machine. A
 // program that sets SO_REUSEADDR can listen on it any number of times.
-func Keep(host string) (*Port, error) {
+func Reserve(host string) (*Port, error) {
 	ip, err := netip.ParseAddr(host)
 	if err != nil {
 		return nil, fmt.Errorf("reserving a port on %q: want an IP address: %w", host, err)
@@ -51,7 +51,7 @@ func Keep(host string) (*Port, error) {
 			return p, err
 		}
 	}
-	return nil, fmt.Errorf("%w on %s", ErrNone, host)
+	return nil, fmt.Errorf("%w on %s", ErrNoFreePort, host)
 }
 
 // reserve reserves the given port. It fails with EADDRINUSE if the port is taken.

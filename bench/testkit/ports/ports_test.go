@@ -12,7 +12,7 @@ import (
 
 func mustReserve(t *testing.T) *Port {
 	t.Helper()
-	p, err := Keep(Loopback)
+	p, err := Reserve(Loopback)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -114,7 +114,7 @@ func TestReserveDuringForks(t *testing.T) {
 		})
 	}
 	for range 2000 {
-		p, err := Keep(Loopback)
+		p, err := Reserve(Loopback)
 		if err != nil {
 			t.Error(err)
 			break
@@ -142,7 +142,7 @@ func TestReserveDuringForks(t *testing.T) {
 
 func TestReserveRejectsInvalidHosts(t *testing.T) {
 	for _, host := range []string{"", "localhost", "2001:db8::1", "192.0.2.1"} {
-		if p, err := Keep(host); err == nil {
+		if p, err := Reserve(host); err == nil {
 			t.Errorf("%s: %v", host, p)
 			p.Close()
 		}
@@ -150,7 +150,7 @@ func TestReserveRejectsInvalidHosts(t *testing.T) {
 }
 
 func TestReserveIPv6(t *testing.T) {
-	p, err := Keep("::1")
+	p, err := Reserve("::1")
 	if errors.Is(err, syscall.EADDRNOTAVAIL) || errors.Is(err, syscall.EAFNOSUPPORT) {
 		t.Skip("this machine has no IPv6: ", err)
 	}

@@ -86,7 +86,7 @@ func (s *Server) initAndRun(ctx context.Context) error {
 		}
 	}
 	var err error
-	if s.port, err = ports.Keep(s.host); err != nil {
+	if s.port, err = ports.Reserve(s.host); err != nil {
 		return err
 	}
 	return s.Run(ctx)
@@ -169,7 +169,7 @@ func (s *Server) Run(ctx context.Context) error {
 			Name: "postgres", Path: filepath.Join(s.bin, "postgres"), Dir: s.dir, Log: s.LogPath(),
 			Args: []string{"-D", s.data(), "-h", s.host, "-p", strconv.Itoa(s.port.Number()), "-k", "",
 				"-c", "fsync=" + onOff, "-c", "full_page_writes=" + onOff, "-c", "max_connections=200"},
-			Ready: s.acceptsConnections, Orphaned: syscall.SIGQUIT, Account: s.credential,
+			Ready: s.acceptsConnections, ParentDeathSignal: syscall.SIGQUIT, Credential: s.credential,
 		})
 	}
 	return s.process.Start(ctx)

@@ -38,9 +38,9 @@ type Spec struct {
 	// Ready reports whether the program is serving, given the output of the current run.
 	Ready func(ctx context.Context, out string) (bool, error)
 	// ParentDeathSignal is sent to the program if the current process dies. The default is SIGKILL.
-	Orphaned syscall.Signal
-	Account  *syscall.Credential // user to run as; defaults to the current one
-	Trace    *slog.Logger        // optional
+	ParentDeathSignal syscall.Signal
+	Credential        *syscall.Credential // user to run as; defaults to the current one
+	Trace             *slog.Logger        // optional
 }
 
 // Process is a program that can be stopped, paused and restarted. It is safe for concurrent use. Start fails if the
@@ -56,8 +56,8 @@ type Process struct {
 
 // New returns a process that has not been started.
 func New(s Spec) *Process {
-	if s.Orphaned == 0 {
-		s.Orphaned = syscall.SIGKILL
+	if s.ParentDeathSignal == 0 {
+		s.ParentDeathSignal = syscall.SIGKILL
 	}
 	if s.Trace == nil {
 		s.Trace = slog.New(slog.DiscardHandler)
@@ -135,14 +135,14 @@ func (p *Process) Start(ctx context.Context) error {
 }
 
 // SetProgram sets the path of the program for later runs, as an upgrade would.
-func (p *Process) Use(path string) {
+func (p *Process) SetProgram(path string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.path = path
 }
 
 // SetExtraArgs sets arguments that later runs get in addition to Spec.Args.
-func (p *Process) Add(args ...string) {
+func (p *Process) SetExtraArgs(args ...string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.extraArgs = args
@@ -176,7 +176,7 @@ func (p *Process) launch() (*run, int64, error) {
 	cmd := exec.Command(line[0], line[1:]...)
 	cmd.Dir, cmd.Env = p.spec.Dir, append(environment(), p.spec.Env...)
 	cmd.Stdout, cmd.Stderr = log, log // a file rather than a pipe, so that a slow reader can't block the program
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: p.spec.Orphaned, Credential: p.spec.Account}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: p.spec.ParentDeathSignal, Credential: p.spec.Credential}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if err := cmd.Start(); err != nil {

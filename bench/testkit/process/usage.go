@@ -46,7 +46,7 @@ func Resident(pids ...int) (int64, error) {
 
 // Memory returns the memory of the processes and their descendants, in bytes. anonymous is the sum of their anonymous
 // pages. files is the largest amount of file-backed pages in any one of them, because they may map the same files.
-func Own(pids ...int) (anonymous, files int64, err error) {
+func Memory(pids ...int) (anonymous, files int64, err error) {
 	all, err := withDescendants(pids)
 	if err != nil {
 		return 0, 0, err

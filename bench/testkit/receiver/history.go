@@ -26,13 +26,13 @@ type Arrival struct {
 
 // Findings summarizes the requests that a receiver has seen.
 type Findings struct {
-	Calls      int      // all requests
-	Failed     int      // requests that the receiver failed on purpose
-	AtOnce     int      // maximum number of concurrent requests
-	Repeated   int      // deliveries of an event that was already accepted, which are allowed after a crash
-	Forged     []string // requests with an invalid signature, headers or body
-	Disordered []string // events that arrived after a later event of the same account
-	Doubled    []string // messages that arrived as two different events
+	Calls         int      // all requests
+	Failed        int      // requests that the receiver failed on purpose
+	MaxConcurrent int      // maximum number of concurrent requests
+	Repeated      int      // deliveries of an event that was already accepted, which are allowed after a crash
+	Forged        []string // requests with an invalid signature, headers or body
+	OutOfOrder    []string // events that arrived after a later event of the same account
+	Duplicated    []string // messages that arrived as two different events
 }
 
 // history records the requests that a receiver has seen.
@@ -117,8 +117,8 @@ func (r *Receiver) Findings() Findings {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	h := &r.history
-	return Findings{Calls: h.calls, Failed: h.failed, AtOnce: h.maxInFlight, Repeated: h.repeated, Forged: slices.Clone(h.forged),
-		Disordered: slices.Clone(h.outOfOrder), Doubled: slices.Clone(h.duplicated)}
+	return Findings{Calls: h.calls, Failed: h.failed, MaxConcurrent: h.maxInFlight, Repeated: h.repeated, Forged: slices.Clone(h.forged),
+		OutOfOrder: slices.Clone(h.outOfOrder), Duplicated: slices.Clone(h.duplicated)}
 }
 
 // Arrivals returns the accepted events after the first n, in order of arrival.

@@ -31,11 +31,11 @@ const (
 )
 
 // Behavior determines how the endpoint responds. The zero value accepts every event immediately.
-type Conduct struct {
-	FailShare float64       // fraction of requests, from 0 to 1, that get status 503
-	Hang      time.Duration // delay before each response
-	Status    int           // if not 0, the status of every response
-	Refuse    string        // if not empty, messages whose text has this suffix get status 500
+type Behavior struct {
+	FailRate     float64       // fraction of requests, from 0 to 1, that get status 503
+	Delay        time.Duration // delay before each response
+	Status       int           // if not 0, the status of every response
+	RejectSuffix string        // if not empty, messages whose text has this suffix get status 500
 }
 
 // Receiver is the endpoint of one webhook. It is safe for concurrent use.
@@ -47,7 +47,7 @@ type Receiver struct {
 
 	mu       sync.Mutex // guards the fields below
 	key      *standardwebhooks.Webhook
-	behavior Conduct
+	behavior Behavior
 	random   *rand.Rand
 	server   *http.Server // nil while down
 	history  history
@@ -55,7 +55,7 @@ type Receiver struct {
 
 // Start starts a receiver, which the caller must close. seed determines which requests fail under Behavior.FailRate.
 func Start(seed uint64) (*Receiver, error) {
-	port, err := ports.Keep(ports.Loopback)
+	port, err := ports.Reserve(ports.Loopback)
 	if err != nil {
 		return nil, err
 	}
@@ -71,7 +71,7 @@ func Start(seed uint64) (*Receiver, error) {
 func (r *Receiver) URL() string { return "http://" + r.port.Address() + "/events" }
 
 // SetSecret sets the webhook's secret ("whsec_…"). It may be called only once, and earlier requests wait for it.
-func (r *Receiver) Trust(secret string) error {
+func (r *Receiver) SetSecret(secret string) error {
 	key, err := standardwebhooks.NewWebhook(secret)
 	if err != nil {
 		return fmt.Errorf("parsing the webhook secret: %w", err)
@@ -87,7 +87,7 @@ func (r *Receiver) Trust(secret string) error {
 }
 
 // SetBehavior sets the behavior for later requests.
-func (r *Receiver) Behave(c Conduct) {
+func (r *Receiver) SetBehavior(c Behavior) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.behavior = c
@@ -173,10 +173,10 @@ func (r *Receiver) finishRequest() {
 func (r *Receiver) nextResponse() (delay time.Duration, status int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.random.Float64() < r.behavior.FailShare {
-		return r.behavior.Hang, http.StatusServiceUnavailable
+	if r.random.Float64() < r.behavior.FailRate {
+		return r.behavior.Delay, http.StatusServiceUnavailable
 	}
-	return r.behavior.Hang, r.behavior.Status
+	return r.behavior.Delay, r.behavior.Status
 }
 
 // record checks a request and returns the status of the response. It accepts the event only if status is 0.
@@ -189,7 +189,7 @@ func (r *Receiver) record(at time.Time, header http.Header, body []byte, status 
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.history.calls++
-	if status == 0 && r.behavior.Refuse != "" && strings.HasSuffix(e.Payload.Text, r.behavior.Refuse) {
+	if status == 0 && r.behavior.RejectSuffix != "" && strings.HasSuffix(e.Payload.Text, r.behavior.RejectSuffix) {
 		status = http.StatusInternalServerError
 	}
 	switch {

@@ -29,7 +29,7 @@ func start(t *testing.T) (*Receiver, *sender) {
 		t.Fatal(err)
 	}
 	t.Cleanup(r.Close)
-	if err := r.Trust(secret); err != nil {
+	if err := r.SetSecret(secret); err != nil {
 		t.Fatal(err)
 	}
 	s := &sender{t: t, to: r, client: &http.Client{Transport: &http.Transport{}, Timeout: 10 * time.Second}, secret: secret}
@@ -87,7 +87,7 @@ func TestReceiverFindsViolations(t *testing.T) {
 	s.want(204, s.post(51, 3, "B", "no time"))
 	s.want(204, s.post(52, 1, "C", ""))
 	s.want(204, s.post(51, 1, "A", "")) // a redelivery, as after a crash
-	if f := r.Findings(); f.Calls != 4 || f.Repeated != 1 || len(f.Forged)+len(f.Disordered)+len(f.Doubled) != 0 {
+	if f := r.Findings(); f.Calls != 4 || f.Repeated != 1 || len(f.Forged)+len(f.OutOfOrder)+len(f.Duplicated) != 0 {
 		t.Fatalf("got %+v, want 4 calls, 1 repeated and no violations", f)
 	}
 	s.want(204, s.post(51, 2, "D", ""))
@@ -95,11 +95,11 @@ func TestReceiverFindsViolations(t *testing.T) {
 	s.secret = "whsec_" + strings.Repeat("A", 32)
 	s.want(400, s.post(51, 5, "E", ""))
 	f := r.Findings()
-	if len(f.Disordered) != 1 || !strings.Contains(f.Disordered[0], "message 2 (evt_51_2) after message 3 (evt_51_3)") {
-		t.Errorf("out of order: %q", f.Disordered)
+	if len(f.OutOfOrder) != 1 || !strings.Contains(f.OutOfOrder[0], "message 2 (evt_51_2) after message 3 (evt_51_3)") {
+		t.Errorf("out of order: %q", f.OutOfOrder)
 	}
-	if len(f.Doubled) != 1 || !strings.Contains(f.Doubled[0], "message B arrived as evt_51_3 and as evt_51_4") {
-		t.Errorf("duplicated: %q", f.Doubled)
+	if len(f.Duplicated) != 1 || !strings.Contains(f.Duplicated[0], "message B arrived as evt_51_3 and as evt_51_4") {
+		t.Errorf("duplicated: %q", f.Duplicated)
 	}
 	if len(f.Forged) != 1 || !strings.Contains(f.Forged[0], "evt_51_5") {
 		t.Errorf("forged: %q", f.Forged)
@@ -139,12 +139,12 @@ func TestParseEventRejectsInvalidEvents(t *testing.T) {
 // The receiver fails, delays and goes down on demand, and doesn't count a failed delivery as accepted.
 func TestReceiverFailsOnDemand(t *testing.T) {
 	r, s := start(t)
-	r.Behave(Conduct{FailShare: 1})
+	r.SetBehavior(Behavior{FailRate: 1})
 	s.want(503, s.post(51, 1, "A", ""))
 	if r.Count() != 0 || r.Findings().Failed != 1 {
 		t.Errorf("got %d accepted events and %+v, want 0 accepted and 1 failed", r.Count(), r.Findings())
 	}
-	r.Behave(Conduct{FailShare: 0.5})
+	r.SetBehavior(Behavior{FailRate: 0.5})
 	statuses := make(map[int]int)
 	for n := range 200 {
 		statuses[s.post(52, n+1, "", "")]++
@@ -152,7 +152,7 @@ func TestReceiverFailsOnDemand(t *testing.T) {
 	if statuses[204]+statuses[503] != 200 || statuses[204] < 50 || statuses[503] < 50 {
 		t.Errorf("got statuses %v, want about half to fail", statuses)
 	}
-	r.Behave(Conduct{Hang: time.Minute})
+	r.SetBehavior(Behavior{Delay: time.Minute})
 	done := make(chan int)
 	go func() { done <- s.post(51, 1, "A", "") }()
 	select {
@@ -163,7 +163,7 @@ func TestReceiverFailsOnDemand(t *testing.T) {
 	r.Down()
 	s.want(0, <-done)
 	s.want(0, s.post(51, 1, "A", ""))
-	r.Behave(Conduct{})
+	r.SetBehavior(Behavior{})
 	if err := r.Up(); err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,7 @@ const commands = "session-manager/cmd/"
 
 // DirEnv is the environment variable that names a directory of programs that are already built from the current
 // sources. make test sets it, so that packages don't each build them again.
-const Built = "TEST_PROGRAMS"
+const DirEnv = "TEST_PROGRAMS"
 
 // Build puts the programs of a cluster into dir, together with the extra programs from cmd.
 func Build(dir string, extra ...string) error {
@@ -32,7 +32,7 @@ func Build(dir string, extra ...string) error {
 		sources[name] = commands + name
 	}
 	for name, source := range sources {
-		if prebuilt := os.Getenv(Built); prebuilt != "" {
+		if prebuilt := os.Getenv(DirEnv); prebuilt != "" {
 			if err := os.Symlink(filepath.Join(prebuilt, name), filepath.Join(dir, name)); err != nil {
 				return err
 			}
@@ -50,7 +50,7 @@ func Build(dir string, extra ...string) error {
 
 // Programs builds the programs once for all tests of a package, when the first test needs them.
 type Programs struct {
-	Further []string     // programs from cmd to build in addition to those of a cluster
+	Extra   []string     // programs from cmd to build in addition to those of a cluster
 	Cleanup func() error // if not nil, Main calls it after the last test to stop what the tests share
 
 	mu   sync.Mutex // guards the fields below
@@ -65,10 +65,10 @@ func (p *Programs) Dir(t testing.TB) string {
 	defer p.mu.Unlock()
 	if p.path == "" && p.err == nil {
 		if p.path, p.err = os.MkdirTemp("", "testbin-"); p.err == nil {
-			p.err = Build(p.path, p.Further...)
+			p.err = Build(p.path, p.Extra...)
 		}
 		if p.err == nil {
-			p.err = os.Setenv(Built, p.path) // for child processes of the tests
+			p.err = os.Setenv(DirEnv, p.path) // for child processes of the tests
 		}
 	}
 	if p.err != nil {

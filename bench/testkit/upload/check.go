@@ -9,14 +9,14 @@ import (
 )
 
 // Report lists the documents that did not arrive intact and exactly once.
-type Arrived struct {
-	Missing []string
-	Doubled []string
-	Damaged []string // can't be opened, or differ from what was sent
+type Report struct {
+	Missing    []string
+	Duplicated []string
+	Damaged    []string // can't be opened, or differ from what was sent
 }
 
 // Check compares the inboxes of the phones with the documents that should each have arrived once.
-func Look(ctx context.Context, phones *control.Client, numbers []string, want []Document) (a Arrived, err error) {
+func Check(ctx context.Context, phones *control.Client, numbers []string, want []Document) (a Report, err error) {
 	var all []phone.Message
 	for _, number := range numbers {
 		inbox, err := phones.Inbox(ctx, number)
@@ -28,7 +28,7 @@ func Look(ctx context.Context, phones *control.Client, numbers []string, want []
 	return compare(all, want), nil
 }
 
-func compare(inbox []phone.Message, want []Document) (a Arrived) {
+func compare(inbox []phone.Message, want []Document) (a Report) {
 	files := make(map[string][]*phone.File)
 	for _, m := range inbox {
 		if m.File != nil {
@@ -41,7 +41,7 @@ func compare(inbox []phone.Message, want []Document) (a Arrived) {
 			a.Missing = append(a.Missing, d.Name)
 		}
 		if len(found) > 1 {
-			a.Doubled = append(a.Doubled, fmt.Sprintf("%s arrived %d times", d.Name, len(found)))
+			a.Duplicated = append(a.Duplicated, fmt.Sprintf("%s arrived %d times", d.Name, len(found)))
 		}
 		for _, f := range found {
 			if f.SHA256 != d.SHA256 || f.Problem != "" {

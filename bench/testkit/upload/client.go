@@ -24,14 +24,14 @@ const (
 )
 
 // Client sends files. It is safe for concurrent use.
-type Caller struct {
+type Client struct {
 	http *http.Client
 }
 
 // NewClient returns a client that keeps up to maxIdle idle connections to each node. With 0, every request opens its
 // own connection, so that none fails because the node has restarted.
-func NewCaller(maxIdle int) *Caller {
-	return &Caller{http: &http.Client{Timeout: responseTimeout, Transport: &http.Transport{
+func NewClient(maxIdle int) *Client {
+	return &Client{http: &http.Client{Timeout: responseTimeout, Transport: &http.Transport{
 		DialContext:       (&net.Dialer{Timeout: dialTimeout}).DialContext,
 		DisableKeepAlives: maxIdle == 0, MaxIdleConnsPerHost: maxIdle, IdleConnTimeout: idleTimeout, WriteBufferSize: bufferSize,
 		DisableCompression: true,
@@ -39,7 +39,7 @@ func NewCaller(maxIdle int) *Caller {
 }
 
 // Close closes the idle connections.
-func (c *Caller) Close() { c.http.CloseIdleConnections() }
+func (c *Client) Close() { c.http.CloseIdleConnections() }
 
 // Request is a request to POST /send.
 type Request struct {
@@ -50,7 +50,7 @@ type Request struct {
 
 // Send sends a request to the first node that accepts a connection, and returns the message ID. It doesn't retry. For a
 // status other than 200, the error is a *cluster.APIError.
-func (c *Caller) Send(ctx context.Context, r Request, nodes ...string) (id string, err error) {
+func (c *Client) Send(ctx context.Context, r Request, nodes ...string) (id string, err error) {
 	err = errors.New("no node is running")
 	for _, base := range nodes {
 		var dial *net.OpError
@@ -61,7 +61,7 @@ func (c *Caller) Send(ctx context.Context, r Request, nodes ...string) (id strin
 	return id, err
 }
 
-func (c *Caller) send(ctx context.Context, r Request, base string) (string, error) {
+func (c *Client) send(ctx context.Context, r Request, base string) (string, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, base+"/send", r.Body.Open())
 	if err != nil {
 		return "", err
@@ -87,7 +87,7 @@ func (c *Caller) send(ctx context.Context, r Request, base string) (string, erro
 	err = json.Unmarshal(text, &result)
 	if response.StatusCode != http.StatusOK {
 		seconds, _ := strconv.Atoi(response.Header.Get("Retry-After"))
-		return "", &cluster.Refusal{Call: "POST /send", Status: response.StatusCode, Code: result.Code, Message: result.Message,
+		return "", &cluster.APIError{Call: "POST /send", Status: response.StatusCode, Code: result.Code, Message: result.Message,
 			RetryAfter: time.Duration(seconds) * time.Second}
 	}
 	if err == nil && result.ID == "" {

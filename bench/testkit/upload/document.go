@@ -21,7 +21,7 @@ const (
 )
 
 // Generator generates documents of one size.
-type Maker struct {
+type Generator struct {
 	shared         int64  // length of the prefix that all documents share; a multiple of 3
 	suffixLen      int    // length of the unique suffix
 	block, encoded []byte // the block that the prefix repeats, and its base64 encoding
@@ -29,9 +29,9 @@ type Maker struct {
 }
 
 // NewGenerator returns a generator of documents with the given size in bytes. The minimum size is 32.
-func NewMaker(size int64) *Maker {
+func NewGenerator(size int64) *Generator {
 	size = max(size, suffixSize)
-	m := &Maker{shared: (size - suffixSize) / 3 * 3, block: make([]byte, blockSize)}
+	m := &Generator{shared: (size - suffixSize) / 3 * 3, block: make([]byte, blockSize)}
 	m.suffixLen = int(size - m.shared)
 	_, _ = rand.NewChaCha8([32]byte{}).Read(m.block)
 	m.encoded = base64.StdEncoding.AppendEncode(nil, m.block)
@@ -42,19 +42,19 @@ func NewMaker(size int64) *Maker {
 }
 
 // Size returns the size of each document in bytes.
-func (m *Maker) Size() int64 { return m.shared + int64(m.suffixLen) }
+func (m *Generator) Size() int64 { return m.shared + int64(m.suffixLen) }
 
 // Document is a file whose content is unique to its name.
 type Document struct {
 	Name   string
 	SHA256 string // hexadecimal
 
-	generator *Maker
+	generator *Generator
 	suffix    []byte // the unique last bytes
 }
 
 // Document returns the document with the given name.
-func (m *Maker) Document(name string) Document {
+func (m *Generator) Document(name string) Document {
 	suffix := make([]byte, m.suffixLen)
 	id := sha256.Sum256([]byte(name))
 	copy(suffix, id[:])
@@ -69,7 +69,7 @@ func (m *Maker) Document(name string) Document {
 
 // Bytes returns the content of the document. It reuses buffer, which must be nil or hold another document of the same
 // generator.
-func (d Document) Over(buffer []byte) []byte {
+func (d Document) Bytes(buffer []byte) []byte {
 	if size := int(d.generator.Size()); len(buffer) != size {
 		buffer = slices.Grow(buffer[:0], size)[:size]
 		_, _ = io.ReadFull(&repeatReader{block: d.generator.block, left: d.generator.shared}, buffer[:d.generator.shared])

@@ -21,13 +21,13 @@ type Failure struct {
 
 // SendWithRetry retries a request with the same key until it succeeds or fails with an error that is not Retryable.
 // nodes returns the load balancer's current backends. failed lists the attempts that were retryable.
-func (c *Caller) Insist(ctx context.Context, r Request, nodes func() []string) (id string, failed []Failure, err error) {
+func (c *Client) SendWithRetry(ctx context.Context, r Request, nodes func() []string) (id string, failed []Failure, err error) {
 	for {
-		if id, err = c.Send(ctx, r, nodes()...); !MayRepeat(err) {
+		if id, err = c.Send(ctx, r, nodes()...); !Retryable(err) {
 			return id, failed, err
 		}
 		wait := retryDelay
-		var apiErr *cluster.Refusal
+		var apiErr *cluster.APIError
 		if errors.As(err, &apiErr) {
 			wait = max(wait, apiErr.RetryAfter)
 		}
@@ -40,8 +40,8 @@ func (c *Caller) Insist(ctx context.Context, r Request, nodes func() []string) (
 
 // Retryable reports whether a caller should retry after err, which is so for a connection error and for status 502, 503
 // or 504.
-func MayRepeat(err error) bool {
-	var apiErr *cluster.Refusal
+func Retryable(err error) bool {
+	var apiErr *cluster.APIError
 	if !errors.As(err, &apiErr) {
 		return err != nil
 	}

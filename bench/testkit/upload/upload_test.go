@@ -20,8 +20,8 @@ import (
 func TestBothFormsContainTheDocument(t *testing.T) {
 	var before []byte
 	for _, size := range []int{32, 33, 34, 1000, blockSize + suffixSize, 3*blockSize + 7} {
-		d := NewMaker(int64(size)).Document("a.bin")
-		plain := d.Over(nil)
+		d := NewGenerator(int64(size)).Document("a.bin")
+		plain := d.Bytes(nil)
 		sum := sha256.Sum256(plain)
 		if len(plain) != size || hex.EncodeToString(sum[:]) != d.SHA256 {
 			t.Errorf("size %d: got %d bytes with hash %x, want hash %s", size, len(plain), sum, d.SHA256)
@@ -81,35 +81,35 @@ func read(t *testing.T, d Document, form Form) []byte {
 }
 
 func TestBytesReusesBuffer(t *testing.T) {
-	m := NewMaker(100_000)
-	buffer := m.Document("a").Over(nil)
+	m := NewGenerator(100_000)
+	buffer := m.Document("a").Bytes(nil)
 	first := bytes.Clone(buffer)
-	again, want := m.Document("b").Over(buffer), m.Document("b").Over(nil)
+	again, want := m.Document("b").Bytes(buffer), m.Document("b").Bytes(nil)
 	if &again[0] != &buffer[0] || !bytes.Equal(again, want) || bytes.Equal(again, first) {
 		t.Error("the second document is wrong, or doesn't reuse the buffer")
 	}
 }
 
 func TestCompare(t *testing.T) {
-	m := NewMaker(40)
+	m := NewGenerator(40)
 	good, twice, damaged, missing := m.Document("good"), m.Document("twice"), m.Document("damaged"), m.Document("missing")
 	shown := func(d Document, sum string) phone.Message {
 		return phone.Message{Content: phone.Content{File: &phone.File{Filename: d.Name, SHA256: sum}}}
 	}
 	got := compare([]phone.Message{{}, shown(good, good.SHA256), shown(twice, twice.SHA256), shown(twice, twice.SHA256), shown(damaged, "00")},
 		[]Document{good, twice, damaged, missing})
-	if !slices.Equal(got.Missing, []string{"missing"}) || len(got.Doubled) != 1 || len(got.Damaged) != 1 {
+	if !slices.Equal(got.Missing, []string{"missing"}) || len(got.Duplicated) != 1 || len(got.Damaged) != 1 {
 		t.Errorf("%+v", got)
 	}
 }
 
 func TestRetryable(t *testing.T) {
 	for status, want := range map[int]bool{400: false, 409: false, 413: false, 429: false, 500: false, 502: true, 503: true, 504: true} {
-		if MayRepeat(&cluster.Refusal{Status: status}) != want {
+		if Retryable(&cluster.APIError{Status: status}) != want {
 			t.Errorf("status %d: want %v", status, want)
 		}
 	}
-	if !MayRepeat(errors.New("connection reset")) || MayRepeat(nil) {
+	if !Retryable(errors.New("connection reset")) || Retryable(nil) {
 		t.Error("want a connection error to be retryable, and nil not to be")
 	}
 }

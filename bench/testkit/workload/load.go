@@ -57,7 +57,7 @@ type RetryPolicy func(err error) (delay time.Duration, retry bool)
 // RetryAfter returns a policy that retries after a fixed delay, unless the request was rejected as invalid.
 func RetryAfter(delay time.Duration) RetryPolicy {
 	return func(err error) (time.Duration, bool) {
-		var rejection *cluster.Refusal
+		var rejection *cluster.APIError
 		invalid := errors.As(err, &rejection) &&
 			(rejection.Status == http.StatusBadRequest || rejection.Status == http.StatusUnprocessableEntity)
 		return delay, !invalid

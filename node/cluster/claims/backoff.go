@@ -31,7 +31,7 @@ type backoff struct {
 	accounts map[ownership.Cliente]accountBackoff
 	streak   int       // consecutive failures, across accounts
 	next     time.Time // during an outage: time of the next probe
-	last     *SetbackError
+	last     *BackoffError
 	at       time.Time // time of the last failure
 	logged   time.Time
 	random   func(c ownership.Cliente) uint64
@@ -45,10 +45,10 @@ type accountBackoff struct {
 
 // BackoffError wraps the reason why an account couldn't be acquired. Requests during the backoff fail with it
 // immediately.
-type SetbackError struct{ Cause error }
+type BackoffError struct{ Cause error }
 
-func (e *SetbackError) Error() string { return e.Cause.Error() }
-func (e *SetbackError) Unwrap() error { return e.Cause }
+func (e *BackoffError) Error() string { return e.Cause.Error() }
+func (e *BackoffError) Unwrap() error { return e.Cause }
 
 // check returns the last error if the account must not be tried yet, else nil.
 func (s *backoff) check(c ownership.Cliente, now time.Time) error {
@@ -66,7 +66,7 @@ func (s *backoff) check(c ownership.Cliente, now time.Time) error {
 }
 
 // failed records a failure. It reports whether to log it.
-func (s *backoff) failed(c ownership.Cliente, err *SetbackError, now time.Time) (shouldLog bool) {
+func (s *backoff) failed(c ownership.Cliente, err *BackoffError, now time.Time) (shouldLog bool) {
 	if s.accounts == nil || len(s.accounts) >= maxBackoffEntries {
 		s.accounts = make(map[ownership.Cliente]accountBackoff)
 	}
@@ -102,11 +102,11 @@ func (s *backoff) delay(c ownership.Cliente, n int) time.Duration {
 // recordFailure records that an account couldn't be acquired and returns the error for waiting requests. It returns
 // cause unchanged if an immediate retry may work.
 func (k *Keeper) recordFailure(en *entry, cause error) error {
-	by := Culprit(cause)
-	if by == "" || en.lease.Passed(time.Now()) {
+	by := FailureSource(cause)
+	if by == "" || en.lease.Expired(time.Now()) {
 		return cause
 	}
-	err := &SetbackError{cause}
+	err := &BackoffError{cause}
 	k.mu.Lock()
 	shouldLog := k.backoff.failed(en.cliente, err, time.Now())
 	if k.backoff.streak >= outageThreshold {
@@ -123,7 +123,7 @@ func (k *Keeper) recordFailure(en *entry, cause error) error {
 
 // FailureSource returns "store" or "etcd" if that is why an account couldn't be acquired and an immediate retry would
 // fail too. Otherwise it returns "".
-func Culprit(cause error) string {
+func FailureSource(cause error) string {
 	switch {
 	case errors.Is(cause, ownership.ErrFenced), errors.Is(cause, context.Canceled):
 		return ""
@@ -142,12 +142,12 @@ func (k *Keeper) recordAcquired(c ownership.Cliente) {
 	k.mu.Unlock()
 	if recovered {
 		k.log.Info("acquiring accounts works again")
-		k.capacityChanged.Raise()
+		k.capacityChanged.Broadcast()
 	}
 }
 
 // RecentFailure returns why accounts couldn't be acquired here recently, or nil.
-func (k *Keeper) Setback() error {
+func (k *Keeper) RecentFailure() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.backoff.streak == 0 || time.Since(k.backoff.at) > failureReportTTL {

@@ -28,9 +28,9 @@ var acquireFailures = map[string]struct {
 	"store unavailable": {func(k *keeperTest, on bool) {
 		k.fences.Fail(map[bool]error{true: fmt.Errorf("%w: read-only", account.ErrStoreUnavailable)}[on])
 	}, "store"},
-	"etcd quota exceeded": {func(k *keeperTest, on bool) { k.etcd.Refusing(map[bool]error{true: noSpace()}[on]) }, "etcd"},
+	"etcd quota exceeded": {func(k *keeperTest, on bool) { k.etcd.SetCreateError(map[bool]error{true: noSpace()}[on]) }, "etcd"},
 	"etcd rejects the user": {func(k *keeperTest, on bool) {
-		k.etcd.Refusing(map[bool]error{true: ownership.ErrRefused}[on])
+		k.etcd.SetCreateError(map[bool]error{true: ownership.ErrRefused}[on])
 	}, "etcd"},
 }
 
@@ -52,8 +52,8 @@ func TestAcquisitionBacksOffDuringOutage(t *testing.T) {
 						k.Restore(c)
 					}
 					_, _, err := k.Session(k.ctx, 51)
-					var backoff *SetbackError
-					if !errors.As(err, &backoff) || Culprit(backoff) != h.by {
+					var backoff *BackoffError
+					if !errors.As(err, &backoff) || FailureSource(backoff) != h.by {
 						t.Fatalf("%v", err)
 					}
 					time.Sleep(time.Millisecond)
@@ -65,11 +65,11 @@ func TestAcquisitionBacksOffDuringOutage(t *testing.T) {
 				if n := strings.Count(lines.String(), "level="); n != 1 || !strings.Contains(lines.String(), "by="+h.by) {
 					t.Errorf("log:\n%s", lines.String())
 				}
-				if err := k.Setback(); err == nil {
+				if err := k.RecentFailure(); err == nil {
 					t.Error("no failure is reported for /readyz")
 				}
 				h.set(k, false)
-				testwait.Eventually(t, "account 1 to be acquired", func() bool { k.Restore(1); return k.Kept(1) && k.Setback() == nil })
+				testwait.Eventually(t, "account 1 to be acquired", func() bool { k.Restore(1); return k.Kept(1) && k.RecentFailure() == nil })
 				wait(t, "the recovery signal", recovered)
 				for c := ownership.Cliente(1); c <= 51; c++ {
 					if _, _, err := k.Session(k.ctx, c); err != nil {

@@ -34,11 +34,11 @@ func (k *Keeper) updateCapacity() {
 	if k.capacity.full {
 		k.log.Warn("node is full; new accounts go to other nodes", "err", k.capacity.err)
 	}
-	k.capacityChanged.Raise()
+	k.capacityChanged.Broadcast()
 }
 
 // CapacityChanged returns a channel that is closed when this node becomes full or can acquire accounts again.
-func (k *Keeper) Able() <-chan struct{} { return k.capacityChanged.Wait() }
+func (k *Keeper) CapacityChanged() <-chan struct{} { return k.capacityChanged.Wait() }
 
 // Full reports whether this node is at its limit of accounts.
 func (k *Keeper) Full() bool {
@@ -48,7 +48,7 @@ func (k *Keeper) Full() bool {
 }
 
 // MaxAccounts returns the limit of accounts; 0 means none.
-func (k *Keeper) Most() int {
+func (k *Keeper) MaxAccounts() int {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.capacity.limit

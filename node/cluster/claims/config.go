@@ -17,7 +17,7 @@ type Authority interface {
 	CreateOwner(ctx context.Context, c ownership.Cliente, lease int64, p ownership.Process) (int64, error)
 	// OwnerRevision returns the create revision of the ownership key, or 0 if there is none, and whether the key is
 	// attached to the lease.
-	Standing(ctx context.Context, c ownership.Cliente, lease int64) (revision int64, mine bool, err error)
+	OwnerRevision(ctx context.Context, c ownership.Cliente, lease int64) (revision int64, mine bool, err error)
 	DeleteOwner(ctx context.Context, c ownership.Cliente, revision int64) error
 }
 
@@ -28,11 +28,11 @@ type Fences interface {
 	Raise(ctx context.Context, c ownership.Cliente, t ownership.Token) error
 	// Swap moves the fence of a running session from its old token to a new one.
 	Swap(ctx context.Context, c ownership.Cliente, old, t ownership.Token) error
-	// Stopped records that the session under the token has ended, for a successor that waits for it.
-	Stopped(ctx context.Context, c ownership.Cliente, t ownership.Token) error
+	// MarkStopped records that the session under the token has ended, for a successor that waits for it.
+	MarkStopped(ctx context.Context, c ownership.Cliente, t ownership.Token) error
 	// DeleteUnpaired deletes the stored data of an account that was never paired, except the fence, if the fence is at
 	// the token.
-	Forsake(ctx context.Context, c ownership.Cliente, t ownership.Token) error
+	DeleteUnpaired(ctx context.Context, c ownership.Cliente, t ownership.Token) error
 	// Erase deletes the stored data of an account that an operator has deleted, under the same condition.
 	Erase(ctx context.Context, c ownership.Cliente, t ownership.Token) error
 }
@@ -50,7 +50,7 @@ type Session interface {
 	// Halted reports whether the account was stopped by a command, and no other command is running.
 	Halted() bool
 	// HasOwnProxy reports whether the account reaches WhatsApp through its own proxy.
-	HasOwnWay() bool
+	HasOwnProxy() bool
 	Stop(cause error)
 	// AfterDone calls f in another goroutine when the session has fully ended.
 	AfterDone(f func())
@@ -70,13 +70,13 @@ type Config struct {
 
 	// MaxAccounts limits the accounts kept at a time; 0 means no limit. Full is ErrFull wrapped with advice for the
 	// operator.
-	Most int
-	Full error
+	MaxAccounts int
+	Full        error
 
 	// MaxUnpaired limits the accounts that are not known to be paired; 0 means no limit. Such an account is released if
 	// it gets no request for UnpairedIdle; 0 means three minutes.
-	MostUnpaired int
-	Unasked      time.Duration
+	MaxUnpaired  int
+	UnpairedIdle time.Duration
 	// IsPaired looks in the store for the account's credentials. It is called only when MaxUnpaired is reached.
 	IsPaired func(ctx context.Context, c ownership.Cliente) (bool, error)
 

@@ -36,7 +36,7 @@ func (k *Keeper) call(en *entry, e ownership.Effect) ownership.Event {
 	case ownership.RaiseFence:
 		// The lease's deadline bounds the raise better than a timeout. If the raise comes late, the next owner just raises the
 		// fence again.
-		ctx, cancel := context.WithTimeout(k.ctx, k.timing.TTL+k.timing.AccusedHoldBack())
+		ctx, cancel := context.WithTimeout(k.ctx, k.timing.TTL+k.timing.RevokedTakeoverDelay())
 		defer cancel()
 		if err := k.fences.Raise(ctx, en.cliente, e.Token); err != nil {
 			cause := k.recordFailure(en, fmt.Errorf("acquire %s: %w", en.cliente, err))
@@ -83,7 +83,7 @@ func (k *Keeper) create(en *entry) ownership.Event {
 func (k *Keeper) read(en *entry) ownership.Event {
 	ctx, cancel := context.WithTimeout(k.ctx, k.timing.RenewTimeout)
 	defer cancel()
-	revision, mine, err := k.authority.Standing(ctx, en.cliente, en.lease.ID())
+	revision, mine, err := k.authority.OwnerRevision(ctx, en.cliente, en.lease.ID())
 	switch {
 	case err != nil:
 		return ownership.CreateUnknown{}
@@ -101,7 +101,7 @@ func (k *Keeper) absent(en *entry) ownership.Event {
 	k.mu.Lock()
 	createErr := en.createErr
 	k.mu.Unlock()
-	if Culprit(createErr) == "" {
+	if FailureSource(createErr) == "" {
 		return ownership.Absent{}
 	}
 	return ownership.CreateFailed{Cause: k.recordFailure(en, fmt.Errorf("acquire %s: %w", en.cliente, createErr))}
@@ -109,7 +109,7 @@ func (k *Keeper) absent(en *entry) ownership.Event {
 
 // warn logs a warning unless the cause is a BackoffError. recordFailure logs those, at a limited rate.
 func (k *Keeper) warn(cause error, message string, attributes ...any) {
-	var backoff *SetbackError
+	var backoff *BackoffError
 	if !errors.As(cause, &backoff) {
 		k.log.Warn(message, attributes...)
 	}
@@ -134,7 +134,7 @@ func (k *Keeper) start(en *entry, token ownership.Token) {
 	k.mu.Unlock()
 	k.log.Info("account acquired", "cliente", en.cliente, "node", k.process.Node, "token", token.String())
 	k.metrics.acquired.Inc()
-	k.changed.Raise()
+	k.changed.Broadcast()
 	if leaving {
 		hold.End(ownership.ErrReleased)
 		s.Stop(ownership.ErrReleased)
@@ -159,7 +159,7 @@ func (k *Keeper) reportStopped(hold *ownership.Hold) {
 	}
 	ctx, cancel := context.WithTimeout(k.ctx, k.timing.RenewTimeout)
 	defer cancel()
-	if err := k.fences.Stopped(ctx, hold.Cliente(), hold.Token()); err != nil {
+	if err := k.fences.MarkStopped(ctx, hold.Cliente(), hold.Token()); err != nil {
 		k.log.Warn("recording session stop in the store failed", "cliente", hold.Cliente(), "err", err)
 	}
 }
@@ -168,7 +168,7 @@ func (k *Keeper) stop(en *entry, cause error) {
 	k.mu.Lock()
 	s := en.session
 	k.mu.Unlock()
-	k.changed.Raise()
+	k.changed.Broadcast()
 	if s != nil {
 		s.Stop(cause)
 	}

@@ -32,7 +32,7 @@ type Keeper struct {
 	changed         *notify.Change // raised whenever the set of owned accounts changes
 	capacityChanged *notify.Change // raised when the node becomes able or unable to take accounts
 	log             *slog.Logger
-	throttle        lograte.Lines // for warnings that retries would repeat
+	throttle        lograte.Limiter // for warnings that retries would repeat
 	metrics         *metrics
 
 	ctx  context.Context // parent of all Holds; ends after the node has drained
@@ -77,9 +77,9 @@ func New(ctx context.Context, c Config) *Keeper {
 		queue:            ownership.NewQueue(c.StartRate, time.Now()),
 		refusal:          ErrNoLease,
 		unreachableSince: time.Now(),
-		capacity:         capacity{limit: c.Most, err: c.Full},
+		capacity:         capacity{limit: c.MaxAccounts, err: c.Full},
 		unpaired: unpaired{
-			limit: c.MostUnpaired, idleTimeout: cmp.Or(c.Unasked, defaultUnpairedIdle), paired: c.IsPaired,
+			limit: c.MaxUnpaired, idleTimeout: cmp.Or(c.UnpairedIdle, defaultUnpairedIdle), paired: c.IsPaired,
 			entries: make(map[ownership.Cliente]*entry),
 		},
 	}
@@ -95,7 +95,7 @@ var (
 	// ErrNoLease means that this node has no lease yet and can't take accounts.
 	ErrNoLease = errors.New("this node holds no lease yet")
 	// ErrEtcdUnreachable means that etcd has been unreachable for longer than a failover takes.
-	ErrSilent = errors.New("etcd has let this node take nothing for too long")
+	ErrEtcdUnreachable = errors.New("etcd has let this node take nothing for too long")
 )
 
 // step applies an event to the machine. The caller holds k.mu, and runs the effects after releasing it.
@@ -126,7 +126,7 @@ func (k *Keeper) forget(en *entry, cause error) {
 	k.updateCapacity()
 	delete(k.unpaired.entries, en.cliente)
 	close(en.gone)
-	k.changed.Raise()
+	k.changed.Broadcast()
 }
 
 // Wait returns when no effect is in flight.

@@ -51,7 +51,7 @@ func TestRule3aKeyIsReadBack(t *testing.T) {
 	k.etcd.LoseReply = 2
 	k.etcd.Mu.Unlock()
 	wait(t, "release", k.Release(5, ownership.ErrReleased))
-	if k.etcd.Stands(5) {
+	if k.etcd.HasKey(5) {
 		t.Error("the key exists after the release")
 	}
 }
@@ -71,11 +71,11 @@ func (f slowFences) Raise(ctx context.Context, c ownership.Cliente, t ownership.
 func TestRule3dStartIsLast(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		k := newKeeperTest(t)
-		k.Keeper.fences = slowFences{k.fences, k.timing.HoldBack}
+		k.Keeper.fences = slowFences{k.fences, k.timing.TakeoverDelay}
 		k.Restore(5)
-		time.Sleep(k.timing.HoldBack - time.Millisecond)
-		if !k.etcd.Stands(5) || k.sessions.Count() != 0 {
-			t.Errorf("during the takeover delay: key exists: %v, %d sessions", k.etcd.Stands(5), k.sessions.Count())
+		time.Sleep(k.timing.TakeoverDelay - time.Millisecond)
+		if !k.etcd.HasKey(5) || k.sessions.Count() != 0 {
+			t.Errorf("during the takeover delay: key exists: %v, %d sessions", k.etcd.HasKey(5), k.sessions.Count())
 		}
 		time.Sleep(2 * time.Millisecond)
 		if k.sessions.Count() != 1 {
@@ -90,7 +90,7 @@ func TestFailedRaiseDeletesKey(t *testing.T) {
 	if _, _, err := k.Session(k.ctx, 5); !errors.Is(err, ownership.ErrFenced) {
 		t.Errorf("got %v", err)
 	}
-	if k.etcd.Stands(5) || k.sessions.Count() != 0 {
+	if k.etcd.HasKey(5) || k.sessions.Count() != 0 {
 		t.Error("a session or key exists although the fence was not raised")
 	}
 }
@@ -105,12 +105,12 @@ func TestRule6ReleaseEndsTheSessionBeforeTheKey(t *testing.T) {
 	if _, owned := k.Owned(5); owned {
 		t.Error("the account is reported as owned while it is being released")
 	}
-	if !k.etcd.Stands(5) {
+	if !k.etcd.HasKey(5) {
 		t.Fatal("the key was deleted before the session ended")
 	}
 	k.sessions.Started[0].End(nil)
 	wait(t, "release", gone)
-	if k.etcd.Stands(5) {
+	if k.etcd.HasKey(5) {
 		t.Error("the key exists after the release")
 	}
 }
@@ -153,7 +153,7 @@ func TestLeaseLostEndsHoldsImmediately(t *testing.T) {
 	}
 	s.End(nil)
 	wait(t, "the session's end", sessions[0])
-	if !k.etcd.Stands(5) {
+	if !k.etcd.HasKey(5) {
 		t.Error("the keeper deleted a key on a lost lease")
 	}
 }
@@ -198,7 +198,7 @@ func TestStrayIsDeleted(t *testing.T) {
 			wait(t, "stray", changed)
 		}
 	}
-	if k.etcd.Stands(5) || k.sessions.Count() != 0 {
+	if k.etcd.HasKey(5) || k.sessions.Count() != 0 {
 		t.Error("the stray key still exists, or got a session")
 	}
 }

@@ -11,7 +11,7 @@ func (k *Keeper) LeaseGranted(l *ownership.Lease, generation int64) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.lease, k.generation = l, generation
-	k.changed.Raise()
+	k.changed.Broadcast()
 	k.wakeUp() // for entries queued while there was no lease
 }
 
@@ -90,7 +90,7 @@ func (k *Keeper) Release(c ownership.Cliente, cause error) <-chan struct{} {
 func (k *Keeper) KeyGone(c ownership.Cliente, revision int64) {
 	k.mu.Lock()
 	en, ok := k.entries[c]
-	if !ok || en.machine.Phase() != ownership.Running || en.machine.Token().Revision != revision || en.lease.Riding(time.Now()) {
+	if !ok || en.machine.Phase() != ownership.Running || en.machine.Token().Revision != revision || en.lease.OnHeartbeats(time.Now()) {
 		k.mu.Unlock()
 		return
 	}
@@ -125,7 +125,7 @@ func (k *Keeper) Lease() *ownership.Lease {
 
 // EtcdDowntime returns how long this node has been without a valid etcd lease, or 0 if it has one. Its view of owners
 // is as old.
-func (k *Keeper) Silence() time.Duration {
+func (k *Keeper) EtcdDowntime() time.Duration {
 	now := time.Now()
 	k.mu.Lock()
 	lease, since := k.lease, k.unreachableSince
@@ -133,7 +133,7 @@ func (k *Keeper) Silence() time.Duration {
 	switch {
 	case lease == nil:
 		return now.Sub(since)
-	case lease.Lapsed(), !now.Before(lease.RenewBy()):
+	case lease.EndedAtEtcd(), !now.Before(lease.RenewBy()):
 		return now.Sub(k.lastRenewed(lease))
 	}
 	return 0
@@ -145,8 +145,8 @@ func (k *Keeper) lastRenewed(l *ownership.Lease) time.Time {
 }
 
 // Accepting reports whether this node is acquiring accounts.
-func (k *Keeper) Takes() bool {
-	return k.Refusal() == nil && k.Silence() == 0
+func (k *Keeper) Accepting() bool {
+	return k.Refusal() == nil && k.EtcdDowntime() == 0
 }
 
 // Refusal returns the error set by Refuse, or nil.

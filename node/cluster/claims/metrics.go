@@ -37,11 +37,11 @@ func newMetrics(r prometheus.Registerer, k *Keeper) *metrics {
 		value      func() int
 	}{
 		{"clientes_kept", "Clientes that this node owns, is about to own or is giving up.", k.Count},
-		{"clientes_most", "Clientes that this node may keep, by its limit of open files; 0: any number.", k.Most},
+		{"clientes_most", "Clientes that this node may keep, by its limit of open files; 0: any number.", k.MaxAccounts},
 		{"start_queue", "Clientes that wait to be started here.", k.Queued},
 		{"clientes_unpaired", "Clientes here that are not known to be paired; --max-unpaired bounds them.", k.countUnpaired},
 		{"riding", "1 while only the store vouches for this node's sessions.", func() int {
-			if k.Riding() {
+			if k.OnHeartbeats() {
 				return 1
 			}
 			return 0

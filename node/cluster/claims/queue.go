@@ -41,7 +41,7 @@ func (k *Keeper) Run(ctx context.Context) {
 // nothing to start, and a negative value to continue immediately.
 func (k *Keeper) startNext() time.Duration {
 	k.mu.Lock()
-	if k.lease == nil || k.lease.Lapsed() {
+	if k.lease == nil || k.lease.EndedAtEtcd() {
 		k.mu.Unlock()
 		return 0
 	}

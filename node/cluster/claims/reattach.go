@@ -45,7 +45,7 @@ func (k *Keeper) Leases() []*ownership.Lease {
 }
 
 // EntriesOn returns the number of entries on the lease, in any phase.
-func (k *Keeper) Hangs(l *ownership.Lease) int {
+func (k *Keeper) EntriesOn(l *ownership.Lease) int {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	n := 0
@@ -58,7 +58,7 @@ func (k *Keeper) Hangs(l *ownership.Lease) int {
 }
 
 // EndFenced ends a session whose fence was raised by another node that is taking over the account.
-func (k *Keeper) Raised(cl claim) {
+func (k *Keeper) EndFenced(cl claim) {
 	k.mu.Lock()
 	if k.entries[cl.Cliente] != cl.entry || cl.entry.machine.Token() != cl.Token {
 		k.mu.Unlock()
@@ -76,7 +76,7 @@ const maxConcurrentReattaches = 64
 // Reattach moves the sessions on a lease that etcd has ended to the current one. Each gets a new key and its fence is
 // moved to the new token, without interrupting the session (rule 5). Reattach tries each session once; those that
 // failed stay on the old lease.
-func (k *Keeper) Rehang(ctx context.Context, old *ownership.Lease) {
+func (k *Keeper) Reattach(ctx context.Context, old *ownership.Lease) {
 	k.mu.Lock()
 	next, generation := k.lease, k.generation
 	k.mu.Unlock()
@@ -102,7 +102,7 @@ func (k *Keeper) reattach(ctx context.Context, cl claim, next *ownership.Lease, 
 	switch {
 	case errors.Is(err, ownership.ErrTaken):
 		k.log.Warn("another node took over account while this node ran on heartbeats", "cliente", cl.Cliente)
-		k.Raised(cl)
+		k.EndFenced(cl)
 		return
 	case err != nil:
 		// The key may exist or not. The next attempt treats an existing key under this lease as created. Without one, the key is a
@@ -127,21 +127,21 @@ func (k *Keeper) reattach(ctx context.Context, cl claim, next *ownership.Lease, 
 		return // the session has ended; the new key is a stray
 	}
 	cl.entry.lease = next
-	do := k.step(cl.entry, ownership.Rehung{Token: token})
+	do := k.step(cl.entry, ownership.Reattached{Token: token})
 	if err != nil {
 		do = append(do, k.step(cl.entry, ownership.Release{Cause: ownership.ErrFenced})...)
 	}
 	k.mu.Unlock()
 	k.runEffects(cl.entry, do)
-	k.changed.Raise()
+	k.changed.Broadcast()
 }
 
 // ApplyPoll ends the polled sessions whose accounts are not in owned, the store's list of this process's fences. It
 // returns their number.
-func (k *Keeper) Vouched(claims []claim, owned map[ownership.Cliente]bool) (raised int) {
+func (k *Keeper) ApplyPoll(claims []claim, owned map[ownership.Cliente]bool) (raised int) {
 	for _, cl := range claims {
 		if !owned[cl.Cliente] {
-			k.Raised(cl)
+			k.EndFenced(cl)
 			raised++
 		}
 	}
@@ -159,8 +159,8 @@ func Latest(claims []claim) (t ownership.Token) {
 }
 
 // OnHeartbeats reports whether only the store vouches for this node.
-func (k *Keeper) Riding() bool {
+func (k *Keeper) OnHeartbeats() bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return k.lease != nil && k.lease.Riding(time.Now())
+	return k.lease != nil && k.lease.OnHeartbeats(time.Now())
 }

@@ -19,7 +19,7 @@ func (k *Keeper) Session(ctx context.Context, c ownership.Cliente) (Session, own
 	var before error // why the account was released while this request waited
 	for {
 		en, err := k.request(c, ownership.Requested)
-		if errors.Is(err, ErrCrowded) {
+		if errors.Is(err, ErrTooManyUnpaired) {
 			en, err = k.admit(ctx, c)
 		}
 		if err != nil {
@@ -51,7 +51,7 @@ func waitError(before, err error) error {
 
 // mayRetry reports whether a waiting request may start an account again after it was released for the given cause.
 func mayRetry(cause error) bool {
-	var backoff *SetbackError
+	var backoff *BackoffError
 	if errors.As(cause, &backoff) {
 		return false // it would fail again
 	}
@@ -98,7 +98,7 @@ func (k *Keeper) entryFor(c ownership.Cliente, p ownership.Priority, paired bool
 		case p == ownership.Restored:
 			en.used = time.Time{}
 		case !paired && k.atUnpairedLimit():
-			return nil, ErrCrowded
+			return nil, ErrTooManyUnpaired
 		case !paired:
 			k.unpaired.entries[c] = en
 		}
@@ -124,7 +124,7 @@ func (k *Keeper) await(ctx context.Context, started, gone <-chan struct{}) error
 	}
 	ticker := time.NewTicker(k.timing.Poll)
 	defer ticker.Stop()
-	for k.Silence() < k.timing.Failover() {
+	for k.EtcdDowntime() < k.timing.Failover() {
 		select {
 		case <-started:
 			return nil
@@ -135,7 +135,7 @@ func (k *Keeper) await(ctx context.Context, started, gone <-chan struct{}) error
 		case <-ticker.C:
 		}
 	}
-	return ErrSilent
+	return ErrEtcdUnreachable
 }
 
 // Owned returns the token of the account's session if it runs here.

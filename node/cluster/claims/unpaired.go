@@ -11,8 +11,8 @@ import (
 
 var (
 	// ErrTooManyUnpaired means that this node has reached its limit of unpaired accounts.
-	ErrCrowded      = errors.New("this node has as many clientes that are not paired as it may")
-	errUnpairedIdle = errors.New("not paired, and nobody asked for it")
+	ErrTooManyUnpaired = errors.New("this node has as many clientes that are not paired as it may")
+	errUnpairedIdle    = errors.New("not paired, and nobody asked for it")
 )
 
 // defaultUnpairedIdle is how long an unpaired account is kept without a request. Its QR codes expire earlier.
@@ -44,7 +44,7 @@ func (k *Keeper) atUnpairedLimit() bool {
 func (k *Keeper) admit(ctx context.Context, c ownership.Cliente) (*entry, error) {
 	k.refreshUnpaired()
 	en, err := k.request(c, ownership.Requested)
-	if !errors.Is(err, ErrCrowded) {
+	if !errors.Is(err, ErrTooManyUnpaired) {
 		return en, err
 	}
 	known, err := k.unpaired.paired(ctx, c)
@@ -53,7 +53,7 @@ func (k *Keeper) admit(ctx context.Context, c ownership.Cliente) (*entry, error)
 		return nil, err
 	case !known:
 		k.metrics.unpairedRejected.Inc()
-		return nil, ErrCrowded
+		return nil, ErrTooManyUnpaired
 	}
 	return k.entryFor(c, ownership.Requested, true)
 }
@@ -92,7 +92,7 @@ func (k *Keeper) markPaired(en *entry) {
 
 // ReleaseIdleUnpaired releases the unpaired accounts that have had no request for a while, unless a user is linking
 // them. An account that was unlinked from the phone counts as unpaired from then on.
-func (k *Keeper) EndUnasked(now time.Time) {
+func (k *Keeper) ReleaseIdleUnpaired(now time.Time) {
 	type running struct {
 		*entry
 		session Session
@@ -142,7 +142,7 @@ func (k *Keeper) deleteUnpaired(en *entry, hold *ownership.Hold, cause error) {
 	}
 	ctx, cancel := context.WithTimeout(k.ctx, k.timing.RenewTimeout)
 	defer cancel()
-	if err := k.fences.Forsake(ctx, hold.Cliente(), hold.Token()); err != nil {
+	if err := k.fences.DeleteUnpaired(ctx, hold.Cliente(), hold.Token()); err != nil {
 		k.log.Warn("deleting data of unpaired account failed", "cliente", hold.Cliente(), "err", err)
 	}
 }

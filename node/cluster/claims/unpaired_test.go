@@ -26,7 +26,7 @@ func TestUnpairedAccountsAreLimited(t *testing.T) {
 		}
 	}
 	for c := ownership.Cliente(4); c < 50; c++ {
-		if _, _, err := k.Session(k.ctx, c); !errors.Is(err, ErrCrowded) {
+		if _, _, err := k.Session(k.ctx, c); !errors.Is(err, ErrTooManyUnpaired) {
 			t.Fatalf("account %s: got %v, want ErrTooManyUnpaired", c, err)
 		}
 	}
@@ -47,7 +47,7 @@ func TestUnpairedAccountsAreLimited(t *testing.T) {
 	if _, _, err := k.Session(k.ctx, 6); err != nil {
 		t.Errorf("after one was paired: %v", err)
 	}
-	if _, _, err := k.Session(k.ctx, 7); !errors.Is(err, ErrCrowded) {
+	if _, _, err := k.Session(k.ctx, 7); !errors.Is(err, ErrTooManyUnpaired) {
 		t.Errorf("next account: got %v, want ErrTooManyUnpaired", err)
 	}
 	wait(t, "the release", k.Release(6, ownership.ErrReleased))
@@ -73,15 +73,15 @@ func TestLinkingAccountIsNotReleased(t *testing.T) {
 	k.mu.Lock()
 	gone := k.entries[1].gone
 	k.mu.Unlock()
-	k.sessions.At(0).Busy.Store(true)
+	k.sessions.At(0).IsLinking.Store(true)
 	now := time.Now()
-	k.EndUnasked(now)
-	k.EndUnasked(now.Add(time.Hour))
+	k.ReleaseIdleUnpaired(now)
+	k.ReleaseIdleUnpaired(now.Add(time.Hour))
 	if !k.runs(1) {
 		t.Fatal("the account was released while it was being linked")
 	}
-	k.sessions.At(0).Busy.Store(false)
-	k.EndUnasked(now.Add(time.Hour))
+	k.sessions.At(0).IsLinking.Store(false)
+	k.ReleaseIdleUnpaired(now.Add(time.Hour))
 	wait(t, "the release", gone)
 }
 
@@ -96,7 +96,7 @@ func TestIdleUnpairedAccountIsReleased(t *testing.T) {
 		}
 	}
 	k.sessions.At(1).Linked.Store(true)
-	checkIdle := func(after time.Duration) { k.EndUnasked(start.Add(after)) }
+	checkIdle := func(after time.Duration) { k.ReleaseIdleUnpaired(start.Add(after)) }
 	setLastUse := func(c ownership.Cliente, after time.Duration) {
 		k.mu.Lock()
 		defer k.mu.Unlock()
@@ -121,15 +121,15 @@ func TestIdleUnpairedAccountIsReleased(t *testing.T) {
 	testwait.Eventually(t, "the account's data to be deleted", func() bool {
 		k.fences.Mu.Lock()
 		defer k.fences.Mu.Unlock()
-		return slices.Equal(k.fences.Forsaken, []ownership.Cliente{1})
+		return slices.Equal(k.fences.DeletedUnpaired, []ownership.Cliente{1})
 	})
 	// If the codes expire while requests still come, the row stays and the account starts again.
 	k.sessions.At(2).End(account.ErrPairingExpired)
 	if _, _, err := k.Session(k.ctx, 3); err != nil {
 		t.Error(err)
 	}
-	if k.fences.Mu.Lock(); len(k.fences.Forsaken) != 1 {
-		t.Errorf("deleted accounts: %v, want one", k.fences.Forsaken)
+	if k.fences.Mu.Lock(); len(k.fences.DeletedUnpaired) != 1 {
+		t.Errorf("deleted accounts: %v, want one", k.fences.DeletedUnpaired)
 	}
 	k.fences.Mu.Unlock()
 	// If the codes expire after the requests have stopped, the data is deleted immediately, without waiting for the
@@ -139,7 +139,7 @@ func TestIdleUnpairedAccountIsReleased(t *testing.T) {
 	testwait.Eventually(t, "the account's data to be deleted", func() bool {
 		k.fences.Mu.Lock()
 		defer k.fences.Mu.Unlock()
-		return slices.Equal(k.fences.Forsaken, []ownership.Cliente{1, 2})
+		return slices.Equal(k.fences.DeletedUnpaired, []ownership.Cliente{1, 2})
 	})
 }
 
@@ -157,7 +157,7 @@ func TestRestoredAccountWithoutCredentialsIsReleased(t *testing.T) {
 	for i := range 2 {
 		k.sessions.At(i).State.Store(account.QRRequired)
 	}
-	k.EndUnasked(time.Now())
+	k.ReleaseIdleUnpaired(time.Now())
 	wait(t, "the release", restored.gone)
 	if !k.runs(2) {
 		t.Error("a requested account was released too")

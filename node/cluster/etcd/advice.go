@@ -31,18 +31,18 @@ var advice = []struct {
 
 // RejectedError means that etcd responded with an error that has a known remedy. The request may still have been
 // applied; see call.outcome.
-type Refusal struct {
+type RejectedError struct {
 	err, serverErr error
 	Advice         string // the remedy
 }
 
-func (r *Refusal) Error() string { return fmt.Sprintf("%s (%v)", r.Advice, r.serverErr) }
+func (r *RejectedError) Error() string { return fmt.Sprintf("%s (%v)", r.Advice, r.serverErr) }
 
 // Unwrap returns etcd's error, wrapped in ErrUnreachable if the request was not sent.
-func (r *Refusal) Unwrap() error { return r.err }
+func (r *RejectedError) Unwrap() error { return r.err }
 
 // Is makes every RejectedError match ownership.ErrRefused.
-func (r *Refusal) Is(target error) bool { return target == ownership.ErrRefused }
+func (r *RejectedError) Is(target error) bool { return target == ownership.ErrRefused }
 
 // withAdvice wraps err in a RejectedError if it is an etcd server error with a known remedy.
 func withAdvice(err error) error {
@@ -52,7 +52,7 @@ func withAdvice(err error) error {
 	}
 	for _, a := range advice {
 		if errors.Is(serverErr, a.err) {
-			return &Refusal{err, err, a.text}
+			return &RejectedError{err, err, a.text}
 		}
 	}
 	return err

@@ -38,7 +38,7 @@ func TestServerErrorsGetAdvice(t *testing.T) {
 		k := &call{}
 		k.sent.Store(true)
 		err := k.outcome(c.err)
-		var r *Refusal
+		var r *RejectedError
 		if errors.As(err, &r) != (c.advice != "") || c.advice != "" && !strings.Contains(err.Error(), c.advice) ||
 			errors.Is(err, ownership.ErrUnknownOutcome) != c.unknown ||
 			errors.Is(err, ownership.ErrRefused) != (c.advice != "") {
@@ -66,7 +66,7 @@ func TestExceededQuotaBlocksOnlyNewKeys(t *testing.T) {
 		_, _, err := c.Grant(context.WithoutCancel(ctx), time.Minute)
 		return err != nil
 	})
-	var rejected *Refusal
+	var rejected *RejectedError
 	if _, err := c.CreateOwner(ctx, 2, lease, me); !errors.As(err, &rejected) || !errors.Is(err, ownership.ErrUnknownOutcome) {
 		t.Errorf("create: %v", err)
 	}

@@ -224,7 +224,7 @@ func TestPasswordFileIsReread(t *testing.T) {
 	if _, err := root.remote.UserChangePassword(ctx, "node", "other"); err != nil {
 		t.Fatal(err)
 	}
-	var rejected *Refusal
+	var rejected *RejectedError
 	for what, call := range map[string]func() error{
 		"renew":  func() error { _, err := c.Renew(ctx, lease); return err },
 		"create": func() error { _, err := c.CreateOwner(ctx, 5, lease, me); return err },

@@ -59,7 +59,7 @@ const DefaultPrefix = "/session-manager/"
 // Config holds the settings of a Client.
 type Config struct {
 	// Local, if set, replaces the etcd at Endpoints in a node without --etcd. The client doesn't close it.
-	Lone      *local.Authority
+	Local     *local.Authority
 	Endpoints []string // at least one; "https://host:port" with TLS, "http://host:port" or "host:port" without
 	Prefix    string   // of all keys; "" means DefaultPrefix. A missing final slash is added
 	TLS       *tls.Config
@@ -111,8 +111,8 @@ func Open(cfg Config) (*Client, error) {
 	}
 	c := &Client{prefix: cfg.Prefix, timing: cfg.Timing, log: cfg.Log}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
-	if cfg.Lone != nil {
-		c.kv, c.watcher = cfg.Lone, cfg.Lone.NewWatcher
+	if cfg.Local != nil {
+		c.kv, c.watcher = cfg.Local, cfg.Local.NewWatcher
 		return c, nil
 	}
 	auth := &authInterceptor{passwordFile: cfg.PasswordFile}

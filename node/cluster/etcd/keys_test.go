@@ -238,16 +238,16 @@ func TestRevokePeerLease(t *testing.T) {
 		}
 		stale := m
 		stale.Lease++
-		if err := c.Accuse(ctx, stale, "n2"); err != nil {
+		if err := c.RevokePeerLease(ctx, stale, "n2"); err != nil {
 			t.Fatal(err)
 		}
-		if revoked, err := c.Accused(ctx, "i1"); revoked || err != nil {
+		if revoked, err := c.WasRevoked(ctx, "i1"); revoked || err != nil {
 			t.Fatalf("revoked with a stale lease ID: %v, %v", revoked, err)
 		}
-		if err := c.Accuse(ctx, m, "n2"); err != nil {
+		if err := c.RevokePeerLease(ctx, m, "n2"); err != nil {
 			t.Fatal(err)
 		}
-		if revoked, err := c.Accused(ctx, "i1"); !revoked || err != nil {
+		if revoked, err := c.WasRevoked(ctx, "i1"); !revoked || err != nil {
 			t.Errorf("%v, %v", revoked, err)
 		}
 		_, err := c.Renew(ctx, m.Lease)

@@ -58,7 +58,7 @@ func onEachBackend(t *testing.T, test func(t *testing.T, connect func() *Client)
 		}
 		t.Cleanup(a.Close)
 		test(t, func() *Client {
-			c, err := Open(Config{Lone: a, Prefix: "/test/", Timing: patientTiming(), Log: quiet})
+			c, err := Open(Config{Local: a, Prefix: "/test/", Timing: patientTiming(), Log: quiet})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -76,7 +76,7 @@ func onEachBackend(t *testing.T, test func(t *testing.T, connect func() *Client)
 func patientTiming() ownership.Timing {
 	timing := ownership.DefaultTiming()
 	timing.RenewTimeout = testwait.Timeout
-	timing.Renew, timing.NoteLead, timing.TTL = 2*testwait.Timeout, 2*testwait.Timeout, 5*testwait.Timeout
+	timing.Renew, timing.HeartbeatLead, timing.TTL = 2*testwait.Timeout, 2*testwait.Timeout, 5*testwait.Timeout
 	return timing
 }
 
@@ -104,7 +104,7 @@ func patientClient(t *testing.T, endpoint string) *Client {
 // closedPort returns a loopback address that refuses connections until the test ends.
 func closedPort(t *testing.T) string {
 	t.Helper()
-	port, err := ports.Keep(ports.Loopback)
+	port, err := ports.Reserve(ports.Loopback)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +118,7 @@ func fastClient(t *testing.T, endpoint string, silence time.Duration, log *slog.
 	t.Helper()
 	timing := ownership.DefaultTiming()
 	timing.TTL, timing.Margin, timing.Exit, timing.Stop = silence, 1200*time.Millisecond, time.Second, 500*time.Millisecond
-	timing.Renew, timing.RenewTimeout, timing.NoteLead = 250*time.Millisecond, 240*time.Millisecond, 500*time.Millisecond
+	timing.Renew, timing.RenewTimeout, timing.HeartbeatLead = 250*time.Millisecond, 240*time.Millisecond, 500*time.Millisecond
 	return openClient(t, endpoint, timing, log)
 }
 

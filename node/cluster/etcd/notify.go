@@ -6,12 +6,12 @@ import "context"
 // the fact that it has changed matters.
 
 // Notify signals a change of topic to all nodes. Use a new version each time.
-func (c *Client) Tell(ctx context.Context, topic, version string) error {
+func (c *Client) Notify(ctx context.Context, topic, version string) error {
 	return c.putDirective(ctx, "told/"+topic, version)
 }
 
 // NotifiedVersion returns the version last passed to Notify for the topic, or "" if there is none.
-func (v *View) Told(topic string) string {
+func (v *View) NotifiedVersion(topic string) string {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
 	return v.directives.versions[topic]

@@ -44,9 +44,9 @@ func (k *call) failed(err error) error {
 		// A server error at this point comes from the preceding login, so etcd is reachable and the advice is more
 		// useful.
 		unsent := fmt.Errorf("%w: %w", ErrUnreachable, err)
-		var rejected *Refusal
+		var rejected *RejectedError
 		if errors.As(withAdvice(err), &rejected) {
-			return &Refusal{err: unsent, serverErr: err, Advice: rejected.Advice}
+			return &RejectedError{err: unsent, serverErr: err, Advice: rejected.Advice}
 		}
 		return unsent
 	}

@@ -76,7 +76,7 @@ func (c *Client) Owner(ctx context.Context, cliente ownership.Cliente) (Owner, b
 
 // OwnerRevision returns the create revision of owners/<cliente>, or 0 if it is absent, and whether the key is attached
 // to the lease.
-func (c *Client) Standing(ctx context.Context, cliente ownership.Cliente, lease int64) (revision int64, mine bool, err error) {
+func (c *Client) OwnerRevision(ctx context.Context, cliente ownership.Cliente, lease int64) (revision int64, mine bool, err error) {
 	owner, ok, err := c.Owner(ctx, cliente)
 	if err != nil || !ok {
 		return 0, false, err

@@ -16,7 +16,7 @@ func (c *Client) revocationKey(incarnation string) string { return c.prefix + "a
 // RevokePeerLease revokes the lease of a process that appears to have exited (rule 9). It first records the revocation,
 // so that a new owner that hasn't seen the exit itself waits for the process to stop. It does nothing if the member's
 // key is no longer attached to that lease.
-func (c *Client) Accuse(ctx context.Context, m Member, by string) error {
+func (c *Client) RevokePeerLease(ctx context.Context, m Member, by string) error {
 	lease, _, err := c.Grant(ctx, revocationTTL)
 	if err != nil {
 		return fmt.Errorf("revoke lease of %s: %w", m.Name, err)
@@ -38,7 +38,7 @@ func (c *Client) Accuse(ctx context.Context, m Member, by string) error {
 }
 
 // WasRevoked reports whether a peer revoked the lease of that process within the last revocationTTL.
-func (c *Client) Accused(ctx context.Context, incarnation string) (bool, error) {
+func (c *Client) WasRevoked(ctx context.Context, incarnation string) (bool, error) {
 	ctx, call, done := c.begin(ctx)
 	defer done()
 	r, err := c.kv.Get(ctx, c.revocationKey(incarnation), clientv3.WithCountOnly())

@@ -14,7 +14,7 @@ import (
 )
 
 // IdentityRegistry is the part of etcd that holds the cluster's identity.
-type Registry interface {
+type IdentityRegistry interface {
 	Cluster(ctx context.Context) (ownership.Identity, int64, error)
 	CreateCluster(ctx context.Context, id ownership.Identity) error
 	ReplaceCluster(ctx context.Context, old, id ownership.Identity) error
@@ -23,21 +23,21 @@ type Registry interface {
 }
 
 // IdentityStore is the part of the store that holds the cluster's identity.
-type Birthplace interface {
-	Birth(ctx context.Context) (fence.Birth, error)
-	PutBirth(ctx context.Context, id ownership.Identity) error
-	MarkBorn(ctx context.Context) error
-	SawRevision(ctx context.Context, revision int64) error
+type IdentityStore interface {
+	ReadIdentity(ctx context.Context) (fence.IdentityRecord, error)
+	PutIdentity(ctx context.Context, id ownership.Identity) error
+	MarkBootstrapped(ctx context.Context) error
+	RecordRevision(ctx context.Context, revision int64) error
 	PutLineage(ctx context.Context, was ownership.Lineage) error
-	Count(ctx context.Context) (int64, error)
+	AdvanceCounter(ctx context.Context) (int64, error)
 	BindBackup(ctx context.Context, generation, counter int64) error
 }
 
 // Binding checks that etcd and the store belong to the same cluster, and binds them to each other if they are new (rule
 // 1).
 type Binding struct {
-	Etcd    Registry
-	Store   Birthplace
+	Etcd    IdentityRegistry
+	Store   IdentityStore
 	Log     *slog.Logger
 	Metrics *Metrics
 
@@ -54,11 +54,11 @@ func (b *Binding) Bind(ctx context.Context) (ownership.Identity, error) {
 	}
 	b.mu.Lock()
 	previous := b.seen
-	b.seen = record.Is
+	b.seen = record.Current
 	b.mu.Unlock()
-	if previous != (ownership.Lineage{}) && previous != record.Is {
+	if previous != (ownership.Lineage{}) && previous != record.Current {
 		b.Log.Error("credential store failed over; restarting all sessions",
-			"timeline", record.Is.Timeline, "was", previous.Timeline, "generation", record.Identity.Generation)
+			"timeline", record.Current.Timeline, "was", previous.Timeline, "generation", record.Identity.Generation)
 		b.Metrics.failovers.Inc()
 	}
 	return record.Identity, nil
@@ -66,58 +66,58 @@ func (b *Binding) Bind(ctx context.Context) (ownership.Identity, error) {
 
 // bind runs the steps of rule 1 until etcd and the store share an identity, and returns the store's record of it.
 // Several nodes may run it concurrently.
-func bind(ctx context.Context, etcd Registry, st Birthplace) (fence.Birth, error) {
+func bind(ctx context.Context, etcd IdentityRegistry, st IdentityStore) (fence.IdentityRecord, error) {
 	for {
 		// Read the counter before the store. Then the store can't be behind it because other nodes advanced both in between.
 		counter, err := etcd.StoreCounter(ctx)
 		if err != nil {
-			return fence.Birth{}, fmt.Errorf("read the store's counter in etcd: %w", err)
+			return fence.IdentityRecord{}, fmt.Errorf("read the store's counter in etcd: %w", err)
 		}
 		// Read etcd after the store. Then a revision that the store has seen can't be newer than etcd's, unless etcd was restored.
-		record, err := st.Birth(ctx)
+		record, err := st.ReadIdentity(ctx)
 		if err != nil {
-			return fence.Birth{}, fmt.Errorf("read the store's birth: %w", err)
+			return fence.IdentityRecord{}, fmt.Errorf("read the store's birth: %w", err)
 		}
 		id, revision, err := etcd.Cluster(ctx)
 		if err != nil {
-			return fence.Birth{}, fmt.Errorf("read etcd's cluster record: %w", err)
+			return fence.IdentityRecord{}, fmt.Errorf("read etcd's cluster record: %w", err)
 		}
-		next, err := ownership.Found{
-			Store: record.Identity, Was: record.Was, Is: record.Is, Born: record.Born, StoreRevision: record.Revision,
+		next, err := ownership.BootstrapState{
+			Store: record.Identity, Recorded: record.Recorded, Current: record.Current, Bootstrapped: record.Bootstrapped, StoreRevision: record.Revision,
 			Etcd: id, EtcdRevision: revision, Copy: record.Copy, EtcdCounter: counter,
 		}.Next()
 		if err != nil {
-			return fence.Birth{}, err
+			return fence.IdentityRecord{}, err
 		}
 		switch next {
-		case ownership.BirthWriteStore:
-			err = st.PutBirth(ctx, ownership.Identity{UUID: ulid.Make().String(), Generation: 1})
-		case ownership.BirthWriteEtcd:
+		case ownership.BootstrapWriteStore:
+			err = st.PutIdentity(ctx, ownership.Identity{UUID: ulid.Make().String(), Generation: 1})
+		case ownership.BootstrapWriteEtcd:
 			err = etcd.CreateCluster(ctx, record.Identity)
-		case ownership.BirthRenewEtcd:
+		case ownership.BootstrapReplaceEtcd:
 			err = etcd.ReplaceCluster(ctx, id, record.Identity)
-		case ownership.BirthLineage:
-			err = st.PutLineage(ctx, record.Was)
-		case ownership.BirthAccept:
+		case ownership.BootstrapRecordLineage:
+			err = st.PutLineage(ctx, record.Recorded)
+		case ownership.BootstrapAcceptBackup:
 			err = st.BindBackup(ctx, id.Generation, counter)
-		case ownership.BirthMark:
-			err = st.MarkBorn(ctx)
-		case ownership.BirthDone:
+		case ownership.BootstrapMarkStore:
+			err = st.MarkBootstrapped(ctx)
+		case ownership.BootstrapDone:
 			if revision > record.Revision {
-				err = st.SawRevision(ctx, revision)
+				err = st.RecordRevision(ctx, revision)
 			}
 			return record, errors.Join(err, advanceCounter(ctx, etcd, st, record.Copy.Counter, counter))
 		}
 		if err != nil {
-			return fence.Birth{}, fmt.Errorf("bind etcd and the store to each other: %w", err)
+			return fence.IdentityRecord{}, fmt.Errorf("bind etcd and the store to each other: %w", err)
 		}
 	}
 }
 
 // advanceCounter advances the store's counter if that is due, and then updates etcd's copy. Because of this order, a
 // store that is behind etcd must be an outdated copy.
-func advanceCounter(ctx context.Context, etcd Registry, st Birthplace, inStore, inEtcd int64) error {
-	counter, err := st.Count(ctx)
+func advanceCounter(ctx context.Context, etcd IdentityRegistry, st IdentityStore, inStore, inEtcd int64) error {
+	counter, err := st.AdvanceCounter(ctx)
 	if err != nil {
 		return fmt.Errorf("advance the store's counter: %w", err)
 	}

@@ -15,7 +15,7 @@ import (
 
 // identityFakes is an etcd and a store that hold only the cluster's identity.
 type identityFakes struct {
-	birth    fence.Birth
+	birth    fence.IdentityRecord
 	identity ownership.Identity
 	revision int64
 	counter  int64 // etcd's copy of the counter
@@ -25,37 +25,42 @@ type identityFakes struct {
 }
 
 // runBind runs bind and returns the shared identity.
-func runBind(etcd Registry, st Birthplace) (ownership.Identity, error) {
+func runBind(etcd IdentityRegistry, st IdentityStore) (ownership.Identity, error) {
 	birth, err := bind(context.Background(), etcd, st)
 	return birth.Identity, err
 }
 
 func (f *identityFakes) call() error {
 	if f.calls++; f.calls == f.failAt {
-		return fake.ErrGone
+		return fake.ErrInjected
 	}
 	return nil
 }
 
-func (f *identityFakes) Birth(context.Context) (fence.Birth, error) { return f.birth, f.call() }
-func (f *identityFakes) PutBirth(_ context.Context, id ownership.Identity) error {
+func (f *identityFakes) ReadIdentity(context.Context) (fence.IdentityRecord, error) {
+	return f.birth, f.call()
+}
+func (f *identityFakes) PutIdentity(_ context.Context, id ownership.Identity) error {
 	if f.birth.Identity == (ownership.Identity{}) {
 		f.birth.Identity = id
 	}
 	return f.call()
 }
 func (f *identityFakes) PutLineage(_ context.Context, was ownership.Lineage) error {
-	if f.birth.Was == was {
-		if was.Timeline != 0 && was.Timeline != f.birth.Is.Timeline {
+	if f.birth.Recorded == was {
+		if was.Timeline != 0 && was.Timeline != f.birth.Current.Timeline {
 			f.birth.Identity.Generation++
-			f.birth.Born = false
+			f.birth.Bootstrapped = false
 		}
-		f.birth.Was = f.birth.Is
+		f.birth.Recorded = f.birth.Current
 	}
 	return f.call()
 }
-func (f *identityFakes) MarkBorn(context.Context) error { f.birth.Born = true; return f.call() }
-func (f *identityFakes) SawRevision(_ context.Context, r int64) error {
+func (f *identityFakes) MarkBootstrapped(context.Context) error {
+	f.birth.Bootstrapped = true
+	return f.call()
+}
+func (f *identityFakes) RecordRevision(_ context.Context, r int64) error {
 	f.birth.Revision = max(f.birth.Revision, r)
 	return f.call()
 }
@@ -87,7 +92,7 @@ func (f *identityFakes) PutStoreCounter(_ context.Context, old, now int64) error
 	}
 	return nil
 }
-func (f *identityFakes) Count(context.Context) (int64, error) {
+func (f *identityFakes) AdvanceCounter(context.Context) (int64, error) {
 	if err := f.call(); err != nil || !f.due {
 		return 0, err
 	}
@@ -96,7 +101,7 @@ func (f *identityFakes) Count(context.Context) (int64, error) {
 }
 func (f *identityFakes) BindBackup(_ context.Context, generation, counter int64) error {
 	if f.birth.Copy.Backup == ownership.BackupAccepted {
-		f.birth.Copy.Backup, f.birth.Born = "", false
+		f.birth.Copy.Backup, f.birth.Bootstrapped = "", false
 		f.birth.Copy.Counter = max(f.birth.Copy.Counter, counter)
 		if f.birth.Identity.Generation <= generation {
 			f.birth.Identity.Generation = generation + 1
@@ -108,9 +113,9 @@ func (f *identityFakes) BindBackup(_ context.Context, generation, counter int64)
 // After an operator has started a new generation, the nodes bind etcd to it, whatever etcd contains.
 func TestBindInANewGeneration(t *testing.T) {
 	for name, left := range map[string]ownership.Identity{"wiped": {}, "restored": {UUID: "u", Generation: 1}} {
-		f := &identityFakes{revision: 3, identity: left, birth: fence.Birth{Identity: ownership.Identity{UUID: "u", Generation: 2}}}
+		f := &identityFakes{revision: 3, identity: left, birth: fence.IdentityRecord{Identity: ownership.Identity{UUID: "u", Generation: 2}}}
 		id, err := runBind(f, f)
-		if err != nil || id.Generation != 2 || f.identity != id || !f.birth.Born || f.birth.Revision != f.revision {
+		if err != nil || id.Generation != 2 || f.identity != id || !f.birth.Bootstrapped || f.birth.Revision != f.revision {
 			t.Errorf("%s: got %+v, %v; state %+v", name, id, err, f)
 		}
 	}
@@ -122,7 +127,7 @@ func TestBindNewCluster(t *testing.T) {
 	if err != nil || id.Generation != 1 || id.UUID == "" {
 		t.Fatalf("got %+v, %v", id, err)
 	}
-	if f.identity != id || f.birth.Identity != id || !f.birth.Born || f.birth.Revision != f.revision {
+	if f.identity != id || f.birth.Identity != id || !f.birth.Bootstrapped || f.birth.Revision != f.revision {
 		t.Errorf("state after bind: %+v", f)
 	}
 	again, err := runBind(f, f)
@@ -139,10 +144,10 @@ func TestRule1BootstrapResumesAfterAnyCrash(t *testing.T) {
 	}
 	for at := 1; at <= complete.calls; at++ {
 		f := &identityFakes{revision: 1, failAt: at}
-		if _, err := runBind(f, f); !errors.Is(err, fake.ErrGone) {
+		if _, err := runBind(f, f); !errors.Is(err, fake.ErrInjected) {
 			t.Fatalf("call %d failed: got %v, want the injected error", at, err)
 		}
-		if id, err := runBind(f, f); err != nil || f.identity != id || !f.birth.Born {
+		if id, err := runBind(f, f); err != nil || f.identity != id || !f.birth.Bootstrapped {
 			t.Errorf("after a crash at call %d: %+v, %v", at, f, err)
 		}
 	}
@@ -161,8 +166,8 @@ func TestBindRejectsMismatches(t *testing.T) {
 		"etcd wiped":    {identityFakes{birth: bound.birth, revision: 1}, ownership.ErrWiped},
 		"etcd restored": {identityFakes{birth: bound.birth, identity: id, revision: 3}, ownership.ErrRestored},
 		"another store": {identityFakes{identity: id, revision: 9}, ownership.ErrOtherStore},
-		"another database": {identityFakes{birth: fence.Birth{
-			Identity: id, Born: true, Was: ownership.Lineage{System: "d"}, Is: ownership.Lineage{System: "e"}},
+		"another database": {identityFakes{birth: fence.IdentityRecord{
+			Identity: id, Bootstrapped: true, Recorded: ownership.Lineage{System: "d"}, Current: ownership.Lineage{System: "e"}},
 			identity: id, revision: 9}, ownership.ErrOtherDatabase},
 		"a primary that was replaced": {identityFakes{
 			birth: bound.birth, identity: ownership.Identity{UUID: id.UUID, Generation: 2}, revision: 99}, ownership.ErrOldStore},
@@ -183,7 +188,7 @@ func TestRule1BootstrapRejectsOldCopy(t *testing.T) {
 		}
 		backup := f.birth
 		f.calls, f.failAt = 0, failAt
-		for range ownership.MaxMissing + 3 {
+		for range ownership.MaxCounterLag + 3 {
 			_, _ = runBind(f, f)
 		}
 		if f.counter != f.birth.Copy.Counter {
@@ -199,7 +204,7 @@ func TestRule1BootstrapRejectsOldCopy(t *testing.T) {
 			t.Errorf("an old copy of the same generation: %v", err)
 		}
 		f.birth.Identity.Generation++ // as after new-generation
-		f.birth.Born = false
+		f.birth.Bootstrapped = false
 		if _, err := runBind(f, f); !errors.Is(err, ownership.ErrOldStore) {
 			t.Errorf("an old copy after new-generation: %v", err)
 		}
@@ -214,9 +219,9 @@ func TestRule1BootstrapRejectsOldCopy(t *testing.T) {
 // slowReader is a node that is suspended after it has read the store, while others continue.
 type slowReader struct{ *identityFakes }
 
-func (r slowReader) Birth(ctx context.Context) (fence.Birth, error) {
-	birth, err := r.identityFakes.Birth(ctx)
-	for range ownership.MaxMissing + 3 {
+func (r slowReader) ReadIdentity(ctx context.Context) (fence.IdentityRecord, error) {
+	birth, err := r.identityFakes.ReadIdentity(ctx)
+	for range ownership.MaxCounterLag + 3 {
 		_, _ = runBind(r.identityFakes, r.identityFakes)
 	}
 	return birth, err
@@ -236,7 +241,7 @@ func TestConcurrentCounterAdvanceIsNotAnOldCopy(t *testing.T) {
 // Rule 13: whichever node notices the failover first, all nodes end up in a new generation of the same etcd, and each logs the
 // reason once.
 func TestRule13StoreFailover(t *testing.T) {
-	f := &identityFakes{revision: 1, birth: fence.Birth{Is: ownership.Lineage{System: "d", Timeline: 1}}}
+	f := &identityFakes{revision: 1, birth: fence.IdentityRecord{Current: ownership.Lineage{System: "d", Timeline: 1}}}
 	var nodes []*Binding
 	for range 3 {
 		nodes = append(nodes, &Binding{Etcd: f, Store: f, Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics(prometheus.NewRegistry())})
@@ -245,19 +250,19 @@ func TestRule13StoreFailover(t *testing.T) {
 		t.Helper()
 		for _, n := range nodes {
 			id, err := n.Bind(context.Background())
-			if err != nil || id.Generation != generation || f.identity != id || !f.birth.Born || f.birth.Was != f.birth.Is {
+			if err != nil || id.Generation != generation || f.identity != id || !f.birth.Bootstrapped || f.birth.Recorded != f.birth.Current {
 				t.Errorf("%s: got %+v, %v; state %+v", when, id, err, f)
 			}
-			if got := fake.Counted(t, n.Metrics.failovers); got != failovers {
+			if got := fake.CounterValue(t, n.Metrics.failovers); got != failovers {
 				t.Errorf("%s: %v failovers, want %v", when, got, failovers)
 			}
 		}
 	}
 	want("born", 1, 0)
-	f.birth.Is.Timeline = 2
-	f.counter = f.birth.Copy.Counter + ownership.MaxMissing // the standby was a moment behind
+	f.birth.Current.Timeline = 2
+	f.counter = f.birth.Copy.Counter + ownership.MaxCounterLag // the standby was a moment behind
 	want("promoted", 2, 1)
 	want("later", 2, 1)
-	f.birth.Was = ownership.Lineage{} // as written by a version without lineages
+	f.birth.Recorded = ownership.Lineage{} // as written by a version without lineages
 	want("upgraded", 2, 1)
 }

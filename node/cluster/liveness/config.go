@@ -23,7 +23,7 @@ type Leases interface {
 // Config holds the dependencies of a Leaser.
 type Config struct {
 	Timing  ownership.Timing
-	Beat    tick.Beat     // aligns renewals with other periodic work
+	Beat    tick.Schedule // aligns renewals with other periodic work
 	Record  etcd.Member   // this node's record for the others; the leaser sets Lease and State
 	PeerCAs func() string // returns the current value of Record.PeerCAs; may be nil
 	Etcd    Leases

@@ -44,10 +44,12 @@ func (r *reach) evaluate(now time.Time) {
 }
 
 // RecordStoreCheck records the result of this node's attempt, made at start, to write to the store.
-func (l *Leaser) TriedStore(start time.Time, err error) { l.recordCheck(&l.reach.store, start, err) }
+func (l *Leaser) RecordStoreCheck(start time.Time, err error) {
+	l.recordCheck(&l.reach.store, start, err)
+}
 
 // RecordWhatsAppCheck records the result of this node's attempt, made at start, to reach WhatsApp.
-func (l *Leaser) TriedWhatsApp(start time.Time, err error) {
+func (l *Leaser) RecordWhatsAppCheck(start time.Time, err error) {
 	l.recordCheck(&l.reach.whatsapp, start, err)
 }
 
@@ -73,7 +75,7 @@ func (l *Leaser) Lacking() etcd.Lack {
 
 // LackErrors returns a description for operators of what this node lacks, and the errors of the last attempts. Both are
 // nil if it lacks nothing.
-func (l *Leaser) Lacks() (description, cause error) {
+func (l *Leaser) LackErrors() (description, cause error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if !l.reach.lacks.Any() {
@@ -99,7 +101,7 @@ func (l *Leaser) compareReach(now time.Time) (changed bool) {
 	others := slices.DeleteFunc(slices.Clone(l.Members()), func(m etcd.Member) bool { return m.Name == l.Record.Name })
 	isAlone, targets := comparePeers(others)
 	lease := l.held.Load()
-	isVouchedFor := lease != nil && !lease.Riding(now)
+	isVouchedFor := lease != nil && !lease.OnHeartbeats(now)
 	l.mu.Lock()
 	r := &l.reach
 	lacked, wasCutOff := r.lacks, r.cutOff

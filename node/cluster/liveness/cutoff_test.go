@@ -17,8 +17,8 @@ var errUnreachable = errors.New("no route to host")
 // runChecks records a check of the store and of WhatsApp every second for the given duration, and lets the node decide.
 func runChecks(l *livenesstest.Node, duration time.Duration, store, whatsapp error) {
 	for end := time.Now().Add(duration); time.Now().Before(end); time.Sleep(time.Second) {
-		l.TriedStore(time.Now(), store)
-		l.TriedWhatsApp(time.Now(), whatsapp)
+		l.RecordStoreCheck(time.Now(), store)
+		l.RecordWhatsAppCheck(time.Now(), whatsapp)
 		l.CompareReach(context.Background())
 	}
 }
@@ -66,8 +66,8 @@ func TestRule8CutOff(t *testing.T) {
 			if m := published(t, l); m.State != c.state || m.Lacks != c.lacks {
 				t.Errorf("%s: published state %q, lacks %q", name, m.State, m.Lacks)
 			}
-			if l.Keeper.Takes() != (c.state == "ready") {
-				t.Errorf("%s: takes accounts: %v", name, l.Keeper.Takes())
+			if l.Keeper.Accepting() != (c.state == "ready") {
+				t.Errorf("%s: takes accounts: %v", name, l.Keeper.Accepting())
 			}
 		})
 	}
@@ -85,7 +85,7 @@ func TestRule8CutOffDoesNotFlap(t *testing.T) {
 			}
 		}
 		runChecks(l, 5*time.Second, nil, nil)
-		l.TriedStore(time.Now().Add(-time.Hour), errUnreachable) // the check started before a pause
+		l.RecordStoreCheck(time.Now().Add(-time.Hour), errUnreachable) // the check started before a pause
 		runChecks(l, time.Minute, nil, nil)
 		wantState("after one failure", "ready")
 		for range 5 {
@@ -98,7 +98,7 @@ func TestRule8CutOffDoesNotFlap(t *testing.T) {
 		if m := published(t, l); time.Since(time.Unix(m.LacksSince, 0)).Round(time.Second) != 50*time.Second {
 			t.Errorf("LacksSince = %v, want 50 s ago", time.Unix(m.LacksSince, 0))
 		}
-		description, why := l.Lacks()
+		description, why := l.LackErrors()
 		if description == nil || !strings.Contains(description.Error(), "no connection to the credential store since") ||
 			!errors.Is(why, errUnreachable) {
 			t.Errorf("description: %v (%v)", description, why)
@@ -168,7 +168,7 @@ func TestRule8CutOffFromTheStart(t *testing.T) {
 func TestStateIsPublishedAgain(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		l.Etcd.SetCut(true)
-		l.Order(context.Background(), true)
+		l.SetDrained(context.Background(), true)
 		l.Etcd.SetCut(false)
 		l.Publish(context.Background())
 		if m := published(t, l); m.State != liveness.StateDrained {

@@ -14,8 +14,8 @@ import (
 // Voucher is the store, which vouches for running sessions when etcd doesn't (rule 5).
 type Voucher interface {
 	Poll(ctx context.Context) (fence.PollResult, error)
-	EndNote(ctx context.Context) error
-	AllStopped(ctx context.Context, token ownership.Token) error
+	EndHeartbeat(ctx context.Context) error
+	MarkAllStopped(ctx context.Context, token ownership.Token) error
 }
 
 var errStoreMoved = errors.New("it has failed over, or is another database: all sessions stop")
@@ -45,12 +45,12 @@ func (l *Leaser) runHeartbeats(ctx context.Context, lease *ownership.Lease, gene
 		}
 		now := time.Now()
 		switch {
-		case ctx.Err() != nil, lease.Passed(now):
+		case ctx.Err() != nil, lease.Expired(now):
 			return
-		case lease.Lapsed() && l.held.Load() != lease && l.Keeper.Hangs(lease) == 0:
+		case lease.EndedAtEtcd() && l.held.Load() != lease && l.Keeper.EntriesOn(lease) == 0:
 			l.clearHeartbeat(ctx)
 			return
-		case !lease.Lapsed() && lease.RenewBy().Sub(now) > l.Timing.NoteLead:
+		case !lease.EndedAtEtcd() && lease.RenewBy().Sub(now) > l.Timing.HeartbeatLead:
 			if active {
 				l.clearHeartbeat(ctx)
 			}
@@ -59,7 +59,7 @@ func (l *Leaser) runHeartbeats(ctx context.Context, lease *ownership.Lease, gene
 			}
 			active, logged = false, false
 			continue
-		case lease.Riding(now) && !logged:
+		case lease.OnHeartbeats(now) && !logged:
 			l.Log.Error("etcd does not vouch for this node; running on store heartbeats and not acquiring accounts",
 				"lease", lease.ID())
 			logged = true
@@ -82,8 +82,8 @@ func (l *Leaser) runHeartbeats(ctx context.Context, lease *ownership.Lease, gene
 func (l *Leaser) waitUntilHeartbeatsNeeded(ctx context.Context, lease *ownership.Lease) {
 	for ctx.Err() == nil {
 		responded := l.responded.Wait()
-		left := time.Until(lease.RenewBy()) - l.Timing.NoteLead
-		if left <= 0 || lease.Lapsed() || lease.Passed(time.Now()) {
+		left := time.Until(lease.RenewBy()) - l.Timing.HeartbeatLead
+		if left <= 0 || lease.EndedAtEtcd() || lease.Expired(time.Now()) {
 			return
 		}
 		select {
@@ -112,15 +112,15 @@ func (l *Leaser) poll(ctx context.Context, lease *ownership.Lease, generation in
 	}
 	if err != nil {
 		l.Metrics.polls.WithLabelValues("failed").Inc()
-		if ctx.Err() == nil || lease.Riding(time.Now()) {
+		if ctx.Err() == nil || lease.OnHeartbeats(time.Now()) {
 			l.Log.Warn("heartbeat to the store failed", "left", time.Until(lease.Deadline()).Round(time.Millisecond).String(), "err", err)
 		}
 		return
 	}
-	if raised := l.Keeper.Vouched(claims, result.Clientes); raised > 0 {
+	if raised := l.Keeper.ApplyPoll(claims, result.Clientes); raised > 0 {
 		l.Log.Warn("other nodes took over accounts while this node ran on heartbeats", "clientes", raised)
 	}
-	lease.Vouched(sent, time.Now(), l.Timing.Vouch)
+	lease.RecordVouch(sent, time.Now(), l.Timing.Vouch)
 	l.Metrics.polls.WithLabelValues("ok").Inc()
 }
 
@@ -128,7 +128,7 @@ func (l *Leaser) poll(ctx context.Context, lease *ownership.Lease, generation in
 // revoked the lease. Our own deadline still holds: a node that has taken over an account meanwhile has raised its
 // fence, or will find our heartbeat.
 func (l *Leaser) pollAfterEarlyEnd(ctx context.Context, lease *ownership.Lease) {
-	if lease.Riding(time.Now()) {
+	if lease.OnHeartbeats(time.Now()) {
 		return // runHeartbeats has polled already
 	}
 	ctx, cancel := context.WithTimeout(ctx, min(l.Timing.RenewTimeout, time.Until(lease.RenewBy())))
@@ -171,7 +171,7 @@ func whileValid(ctx context.Context, lease *ownership.Lease) (context.Context, c
 	ctx, cancel := context.WithCancel(ctx)
 	go func() {
 		defer cancel()
-		for !lease.Passed(time.Now()) {
+		for !lease.Expired(time.Now()) {
 			select {
 			case <-ctx.Done():
 				return
@@ -188,9 +188,9 @@ func (l *Leaser) migrate(ctx context.Context, old *ownership.Lease) {
 	moved := make(chan struct{})
 	l.workers.Go(func() {
 		defer close(moved)
-		for ctx.Err() == nil && !old.Passed(time.Now()) && l.Keeper.Hangs(old) > 0 {
-			l.Keeper.Rehang(ctx, old)
-			if l.Keeper.Hangs(old) == 0 {
+		for ctx.Err() == nil && !old.Expired(time.Now()) && l.Keeper.EntriesOn(old) > 0 {
+			l.Keeper.Reattach(ctx, old)
+			if l.Keeper.EntriesOn(old) == 0 {
 				return
 			}
 			select {
@@ -204,15 +204,15 @@ func (l *Leaser) migrate(ctx context.Context, old *ownership.Lease) {
 		case <-ctx.Done():
 			return
 		case <-moved:
-			if !old.Passed(time.Now()) {
+			if !old.Expired(time.Now()) {
 				l.Log.Info("all sessions have moved to the new lease", "lease", old.ID())
 				return
 			}
 		case <-time.After(time.Until(old.Deadline())):
 		}
-		if old.Passed(time.Now()) {
+		if old.Expired(time.Now()) {
 			l.Log.Error("old lease expired before all sessions moved to the new one; stopping them",
-				"lease", old.ID(), "sessions", l.Keeper.Hangs(old))
+				"lease", old.ID(), "sessions", l.Keeper.EntriesOn(old))
 			l.stop(old)
 			return
 		}
@@ -222,7 +222,7 @@ func (l *Leaser) migrate(ctx context.Context, old *ownership.Lease) {
 func (l *Leaser) clearHeartbeat(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, l.Timing.RenewTimeout)
 	defer cancel()
-	if err := l.Store.EndNote(ctx); err != nil && ctx.Err() == nil {
+	if err := l.Store.EndHeartbeat(ctx); err != nil && ctx.Err() == nil {
 		l.Log.Warn("clearing heartbeat failed; a takeover may be delayed", "err", err)
 	}
 }

@@ -33,16 +33,16 @@ func TestRule5SessionsSurviveEtcdOutage(t *testing.T) {
 	withStore(t, func(t *testing.T, l *livenesstest.Node, five, _ *fake.Session) {
 		l.Etcd.SetCut(true)
 		time.Sleep(10 * time.Minute)
-		if !five.Runs() || !l.Keeper.Riding() || l.Reason.Get() != nil {
-			t.Fatalf("runs %v, on heartbeats %v, not ready: %v", five.Runs(), l.Keeper.Riding(), l.Reason.Get())
+		if !five.Runs() || !l.Keeper.OnHeartbeats() || l.Reason.Get() != nil {
+			t.Fatalf("runs %v, on heartbeats %v, not ready: %v", five.Runs(), l.Keeper.OnHeartbeats(), l.Reason.Get())
 		}
 		l.Etcd.SetCut(false)
 		time.Sleep(5 * time.Second)
-		if !five.Runs() || l.Keeper.Riding() || l.Etcd.Granted() != 1 {
-			t.Errorf("runs %v, on heartbeats %v, %d leases", five.Runs(), l.Keeper.Riding(), l.Etcd.Granted())
+		if !five.Runs() || l.Keeper.OnHeartbeats() || l.Etcd.Granted() != 1 {
+			t.Errorf("runs %v, on heartbeats %v, %d leases", five.Runs(), l.Keeper.OnHeartbeats(), l.Etcd.Granted())
 		}
 		l.Store.With(func() {
-			if l.Store.Noted {
+			if l.Store.HasHeartbeat {
 				t.Error("the heartbeat was not cleared")
 			}
 		})
@@ -65,8 +65,8 @@ func TestRule5SessionsMoveToNextLease(t *testing.T) {
 		if !five.Runs() || !six.Runs() || len(l.Sessions.Started) != 2 {
 			t.Fatalf("runs: %v and %v, %d sessions were started", five.Runs(), six.Runs(), len(l.Sessions.Started))
 		}
-		if l.Keeper.Riding() || l.Etcd.Granted() != 2 || !l.Keys.Stands(5) || !l.Keys.Stands(6) {
-			t.Errorf("on heartbeats %v, %d leases, keys %v", l.Keeper.Riding(), l.Etcd.Granted(), l.Keys.Keys)
+		if l.Keeper.OnHeartbeats() || l.Etcd.Granted() != 2 || !l.Keys.HasKey(5) || !l.Keys.HasKey(6) {
+			t.Errorf("on heartbeats %v, %d leases, keys %v", l.Keeper.OnHeartbeats(), l.Etcd.Granted(), l.Keys.Keys)
 		}
 		token, owned := l.Keeper.Owned(5)
 		if !owned || !before.Less(token) || five.Hold.Token() != token || l.Fences.Tokens[5] != token {
@@ -85,18 +85,18 @@ func TestRule5SessionsMoveToNextLease(t *testing.T) {
 // continue.
 func TestLeaseEndedTooEarly(t *testing.T) {
 	withStore(t, func(t *testing.T, l *livenesstest.Node, five, six *fake.Session) {
-		l.Store.With(func() { delete(l.Store.Standing, 5) })
+		l.Store.With(func() { delete(l.Store.Owned, 5) })
 		l.Etcd.End(1)
 		l.Keys.Mu.Lock()
 		clear(l.Keys.Keys)
 		l.Keys.Mu.Unlock()
-		time.Sleep(l.Timing.AccusedHoldBack() - l.Timing.Stop)
+		time.Sleep(l.Timing.RevokedTakeoverDelay() - l.Timing.Stop)
 		if five.Runs() || !six.Runs() {
 			t.Errorf("runs: %v and %v", five.Runs(), six.Runs())
 		}
 		time.Sleep(time.Minute)
-		if !six.Runs() || !l.Keys.Stands(6) || l.Keeper.Riding() || len(l.Sessions.Started) != 2 {
-			t.Errorf("runs %v, on heartbeats %v, keys %v", six.Runs(), l.Keeper.Riding(), l.Keys.Keys)
+		if !six.Runs() || !l.Keys.HasKey(6) || l.Keeper.OnHeartbeats() || len(l.Sessions.Started) != 2 {
+			t.Errorf("runs %v, on heartbeats %v, keys %v", six.Runs(), l.Keeper.OnHeartbeats(), l.Keys.Keys)
 		}
 	})
 }
@@ -108,7 +108,7 @@ func TestFailedSwapIsRetried(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		l.Etcd.End(1)
 		l.Fences.Mu.Lock()
-		l.Fences.SwapErr = fake.ErrGone
+		l.Fences.SwapErr = fake.ErrInjected
 		l.Fences.Mu.Unlock()
 		l.Keys.Mu.Lock()
 		l.Keys.Keys = map[ownership.Cliente]fake.Key{6: {Lease: 99, Revision: 98}} // another node has taken over 6
@@ -125,8 +125,8 @@ func TestFailedSwapIsRetried(t *testing.T) {
 		l.Fences.SwapErr = ownership.ErrFenced
 		l.Fences.Mu.Unlock()
 		time.Sleep(5 * time.Second)
-		if five.Runs() || l.Keys.Stands(5) {
-			t.Errorf("runs %v, key %v", five.Runs(), l.Keys.Stands(5))
+		if five.Runs() || l.Keys.HasKey(5) {
+			t.Errorf("runs %v, key %v", five.Runs(), l.Keys.HasKey(5))
 		}
 	})
 }
@@ -160,7 +160,7 @@ func TestRaisedFenceEndsOneSession(t *testing.T) {
 		l.Etcd.SetCut(true)
 		time.Sleep(time.Minute)
 		raisedAt := time.Now()
-		l.Store.With(func() { delete(l.Store.Standing, 5) })
+		l.Store.With(func() { delete(l.Store.Owned, 5) })
 		<-five.Done
 		if elapsed := time.Since(raisedAt); elapsed > l.Timing.Poll {
 			t.Errorf("noticed after %v", elapsed)

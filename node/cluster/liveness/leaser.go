@@ -28,7 +28,7 @@ const (
 
 var (
 	// ErrDrained means that an operator has drained this node.
-	ErrOrdered = errors.New("an operator wants this node to have no clientes: session-manager drain --undo takes it back")
+	ErrDrained = errors.New("an operator wants this node to have no clientes: session-manager drain --undo takes it back")
 	// ErrBarred means that etcd and the store don't belong together (rule 1), so that this node takes no accounts.
 	ErrBarred = errors.New("this node takes nothing")
 	// ErrFlapping means that this node has lost its lease too often and takes no accounts for a while (rule 8).
@@ -72,7 +72,7 @@ func (l *Leaser) Run(ctx context.Context) {
 			if ctx.Err() != nil {
 				return
 			}
-			if lease.Passed(time.Now()) {
+			if lease.Expired(time.Now()) {
 				l.handleLoss(lease)
 				break
 			}
@@ -115,7 +115,7 @@ func (l *Leaser) granted(ctx context.Context, lease *ownership.Lease, generation
 	l.mu.Unlock()
 	l.updateAdmission()
 	if drained {
-		l.Reason.Set(ErrOrdered)
+		l.Reason.Set(ErrDrained)
 	} else {
 		l.Reason.Set(nil)
 	}
@@ -170,7 +170,7 @@ func (l *Leaser) renewUntilEnd(ctx context.Context, lease *ownership.Lease) {
 		case <-ctx.Done():
 			return
 		case <-deadline.C:
-			if lease.Passed(time.Now()) {
+			if lease.Expired(time.Now()) {
 				l.Log.Error("neither etcd nor the store vouches for this node; stopping all sessions", "lease", lease.ID())
 				return
 			}
@@ -194,23 +194,23 @@ func (l *Leaser) renewUntilEnd(ctx context.Context, lease *ownership.Lease) {
 			switch {
 			case errors.Is(r.err, etcd.ErrLeaseGone):
 				l.pollAfterEarlyEnd(ctx, lease)
-				lease.Lapse()
-				l.Log.Error("lease expired or was revoked in etcd", "lease", lease.ID(), "store_vouches", !lease.Passed(time.Now()))
-				l.responded.Raise()
+				lease.MarkEndedAtEtcd()
+				l.Log.Error("lease expired or was revoked in etcd", "lease", lease.ID(), "store_vouches", !lease.Expired(time.Now()))
+				l.responded.Broadcast()
 				return
 			case r.err != nil:
 				l.Metrics.renewals.WithLabelValues("failed").Inc()
 				l.renewalErr.Set(r.err)
-				if !lease.Riding(time.Now()) { // otherwise runHeartbeats has already logged it
+				if !lease.OnHeartbeats(time.Now()) { // otherwise runHeartbeats has already logged it
 					l.Log.Warn("renewing lease failed", "lease", lease.ID(),
 						"left", time.Until(lease.RenewBy()).Round(time.Millisecond).String(), "err", r.err)
 				}
-			case !lease.Renewed(r.sent, time.Now(), r.granted):
+			case !lease.RecordRenewal(r.sent, time.Now(), r.granted):
 				return
 			default:
 				l.Metrics.renewals.WithLabelValues("ok").Inc()
 				l.renewalErr.Set(nil)
-				l.responded.Raise()
+				l.responded.Broadcast()
 				deadline.Reset(time.Until(lease.Deadline()))
 			}
 		}
@@ -218,7 +218,7 @@ func (l *Leaser) renewUntilEnd(ctx context.Context, lease *ownership.Lease) {
 }
 
 // VerifyLease makes the leaser check the lease with etcd immediately.
-func (l *Leaser) Doubt() {
+func (l *Leaser) VerifyLease() {
 	select {
 	case l.verify <- struct{}{}:
 	default:
@@ -226,10 +226,10 @@ func (l *Leaser) Doubt() {
 }
 
 // RenewalError returns why etcd doesn't vouch for this node, or nil if it does.
-func (l *Leaser) Doubted() error { return l.renewalErr.Get() }
+func (l *Leaser) RenewalError() error { return l.renewalErr.Get() }
 
 // NotAcceptingReason returns why this node can't acquire accounts from etcd. It never returns nil.
-func (l *Leaser) Trouble() error {
+func (l *Leaser) NotAcceptingReason() error {
 	if err := l.Reason.Get(); err != nil {
 		return err
 	}

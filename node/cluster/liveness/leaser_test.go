@@ -37,7 +37,7 @@ func TestRule1RecheckUnderALease(t *testing.T) {
 		"another database":   {livenesstest.Binding{Generation: 0, Err: ownership.ErrOtherDatabase}, false, false, 0},
 		"a replaced primary": {livenesstest.Binding{Generation: 0, Err: ownership.ErrOldStore}, false, false, 0},
 		"etcd restored":      {livenesstest.Binding{Generation: 0, Err: ownership.ErrRestored}, true, false, 1},
-		"store unavailable":  {livenesstest.Binding{Generation: 0, Err: fake.ErrGone}, true, true, 1},
+		"store unavailable":  {livenesstest.Binding{Generation: 0, Err: fake.ErrInjected}, true, true, 1},
 	} {
 		livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 			s := l.Own(t, 5)
@@ -45,8 +45,8 @@ func TestRule1RecheckUnderALease(t *testing.T) {
 			l.Recheck(context.Background())
 			l.Publish(context.Background()) // as each sweep does
 			time.Sleep(2 * l.Timing.Renew)
-			if s.Runs() != c.runs || l.Keeper.Takes() != c.takes {
-				t.Errorf("%s: runs %v, takes %v", name, s.Runs(), l.Keeper.Takes())
+			if s.Runs() != c.runs || l.Keeper.Accepting() != c.takes {
+				t.Errorf("%s: runs %v, takes %v", name, s.Runs(), l.Keeper.Accepting())
 			}
 			lease := l.Keeper.Lease()
 			if (lease != nil) != (c.generation != 0) || lease != nil && l.Keeper.Token(1).Generation != c.generation {
@@ -90,7 +90,7 @@ func TestLeaseEndedByEtcdStopsEverything(t *testing.T) {
 		l.Etcd.End(1)
 		start := time.Now()
 		<-s.Done
-		if elapsed := time.Since(start); elapsed > l.Timing.AccusedHoldBack()-l.Timing.Stop {
+		if elapsed := time.Since(start); elapsed > l.Timing.RevokedTakeoverDelay()-l.Timing.Stop {
 			t.Errorf("noticed after %v", elapsed)
 		}
 	})

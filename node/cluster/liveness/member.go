@@ -59,7 +59,7 @@ func (l *Leaser) Drain(ctx context.Context) {
 // started by an operator or by a failover of the store, or if the store no longer belongs to the cluster (rule 13).
 func (l *Leaser) Recheck(ctx context.Context) {
 	lease := l.held.Load()
-	if lease == nil || lease.Riding(time.Now()) {
+	if lease == nil || lease.OnHeartbeats(time.Now()) {
 		return // rule 1 is checked before the next lease
 	}
 	ctx, cancel := context.WithTimeout(ctx, l.Timing.TTL)
@@ -103,7 +103,7 @@ func (l *Leaser) Barred() error {
 
 // SetDrained sets whether an operator has drained this node. It reports whether that is a change or accounts remain to
 // be released.
-func (l *Leaser) Order(ctx context.Context, drain bool) (changed bool) {
+func (l *Leaser) SetDrained(ctx context.Context, drain bool) (changed bool) {
 	l.mu.Lock()
 	changed = l.drained != drain
 	l.drained = drain
@@ -115,8 +115,8 @@ func (l *Leaser) Order(ctx context.Context, drain bool) (changed bool) {
 	switch {
 	case leaving:
 	case drain:
-		l.Reason.Set(ErrOrdered)
-	case l.Reason.Get() == ErrOrdered:
+		l.Reason.Set(ErrDrained)
+	case l.Reason.Get() == ErrDrained:
 		l.Reason.Set(nil)
 		l.Log.Info("drain canceled by operator")
 	}
@@ -137,7 +137,7 @@ func (l *Leaser) endRestIfAlone() {
 	if l.flaps.MayTake(time.Now()) {
 		return
 	}
-	l.flaps.Forgive()
+	l.flaps.EndPause()
 	l.Log.Warn("lease lost repeatedly, but no other node is ready; accepting accounts anyway: " +
 		"check load, clock and network to etcd")
 }

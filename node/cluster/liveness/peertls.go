@@ -18,7 +18,7 @@ var ErrPeerTLS = errors.New("TLS between nodes (--peer-tls, --peer-tls-ca-file) 
 // TLSMismatches returns the nodes whose TLS settings are incompatible with the largest compatible group. If two groups
 // are equally large, the one with the oldest process wins, so that a joining node doesn't displace a running one. All
 // nodes with the same view of etcd agree on the result. A node with an unknown setting is compatible with all.
-func Misfits(members []etcd.Member) (mismatched []etcd.Member) {
+func TLSMismatches(members []etcd.Member) (mismatched []etcd.Member) {
 	members = slices.DeleteFunc(slices.Clone(members), func(m etcd.Member) bool {
 		return m.PeerTLS.Step() < 0 || m.State == StateDraining || m.State == StateDrained
 	})
@@ -59,7 +59,7 @@ func (l *Leaser) comparePeerTLS() {
 		self.PeerCAs = l.PeerCAs()
 	}
 	var mismatch error
-	if slices.Contains(Misfits(append(others, self)), self) {
+	if slices.Contains(TLSMismatches(append(others, self)), self) {
 		var settings []string
 		for _, m := range others {
 			settings = append(settings, fmt.Sprintf("%s: %s", m.Name, cmp.Or(m.PeerTLS, "unknown")))
@@ -80,7 +80,7 @@ func (l *Leaser) comparePeerTLS() {
 
 // HasTLSMismatch reports whether other nodes should take over the accounts of this one, because they can't forward
 // requests to it.
-func (l *Leaser) IsMisfit() bool {
+func (l *Leaser) HasTLSMismatch() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.tlsMismatch != nil

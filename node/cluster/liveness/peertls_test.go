@@ -38,7 +38,7 @@ func TestTLSMismatchesBySetting(t *testing.T) {
 			}
 			slices.Reverse(members)
 			var got []string
-			for _, m := range liveness.Misfits(members) {
+			for _, m := range liveness.TLSMismatches(members) {
 				got = append(got, m.Name)
 			}
 			if !slices.Equal(got, row.want) {
@@ -49,7 +49,7 @@ func TestTLSMismatchesBySetting(t *testing.T) {
 	leaving := []etcd.Member{
 		{Name: "a", PeerTLS: none, State: liveness.StateDraining}, {Name: "b", PeerTLS: none, State: liveness.StateDrained},
 		{Name: "c", PeerTLS: require, State: liveness.StateReady}}
-	if got := liveness.Misfits(leaving); len(got) > 0 {
+	if got := liveness.TLSMismatches(leaving); len(got) > 0 {
 		t.Errorf("draining nodes displace %v", got)
 	}
 }
@@ -72,7 +72,7 @@ func TestTLSMismatchesByAuthority(t *testing.T) {
 			members = append(members, etcd.Member{Name: at, Incarnation: at, PeerTLS: etcd.PeerTLSRequire, PeerCAs: cas})
 		}
 		got := ""
-		for _, m := range liveness.Misfits(members) {
+		for _, m := range liveness.TLSMismatches(members) {
 			got += m.Name
 		}
 		if got != row.want {
@@ -94,7 +94,7 @@ func TestNodeWithTLSMismatchTakesNothing(t *testing.T) {
 		if _, _, err := l.Keeper.Session(t.Context(), 5); !errors.Is(err, liveness.ErrPeerTLS) {
 			t.Errorf("got %v, want ErrPeerTLS", err)
 		}
-		if err := l.Barred(); !errors.Is(err, liveness.ErrPeerTLS) || !liveness.Unusable(err) || !l.IsMisfit() {
+		if err := l.Barred(); !errors.Is(err, liveness.ErrPeerTLS) || !liveness.Unusable(err) || !l.HasTLSMismatch() {
 			t.Errorf("Barred() = %v, want an ErrPeerTLS that makes the node unusable", err)
 		}
 		others = []etcd.Member{{Name: "n2", Incarnation: "a", PeerTLS: etcd.PeerTLSOffer, State: liveness.StateReady}}

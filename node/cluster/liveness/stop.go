@@ -20,7 +20,7 @@ func (l *Leaser) handleLoss(lease *ownership.Lease) {
 	l.Keeper.Refuse(claims.ErrNoLease)
 	l.stop(lease)
 	l.mu.Lock()
-	l.flaps.Lost(time.Now())
+	l.flaps.RecordLoss(time.Now())
 	l.mu.Unlock()
 }
 
@@ -97,7 +97,7 @@ func (l *Leaser) End() {
 func (l *Leaser) allStopped(token ownership.Token) {
 	ctx, cancel := context.WithTimeout(context.Background(), l.Timing.RenewTimeout)
 	defer cancel()
-	if err := l.Store.AllStopped(ctx, token); err != nil {
+	if err := l.Store.MarkAllStopped(ctx, token); err != nil {
 		l.Log.Warn("recording the stop of all sessions in the store failed", "err", err)
 	}
 }

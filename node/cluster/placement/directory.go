@@ -29,15 +29,15 @@ var errNoReadyNode = errors.New("no node of the cluster takes clientes now")
 // Directory finds an account's owner for the router, and returns its session if it runs here. Requests follow
 // ownership, which the view of etcd keeps in memory. Placement only decides which node tries first.
 type Directory struct {
-	Node      string
-	Keeper    *claims.Keeper
-	Placement *Placement
-	Records   Records
-	Grace     *takeover.Grace
-	Trouble   func() error  // returns why this node can't acquire accounts from etcd
-	Limit     time.Duration // how long waiting for an owner may help: the duration of a failover
-	Routes    *notify.Change
-	others    atomic.Pointer[others]
+	Node               string
+	Keeper             *claims.Keeper
+	Placement          *Placement
+	Records            Records
+	Grace              *takeover.Grace
+	NotAcceptingReason func() error  // returns why this node can't acquire accounts from etcd
+	Limit              time.Duration // how long waiting for an owner may help: the duration of a failover
+	Routes             *notify.Change
+	others             atomic.Pointer[others]
 }
 
 // others is the ring without this node. whole is the ring that it was derived from.
@@ -54,10 +54,10 @@ func (d *Directory) Locate(c ownership.Cliente) account.OwnerLocation {
 			return account.OwnerLocation{Owner: owner.Process.Node, Address: m.Address, Epoch: d.Keeper.Token(owner.Revision)}
 		}
 	}
-	if d.Keeper.Kept(c) && d.Keeper.Silence() == 0 {
+	if d.Keeper.Kept(c) && d.Keeper.EtcdDowntime() == 0 {
 		return account.OwnerLocation{Owner: d.Node, Mine: true} // being acquired or released: a request that waits here learns the outcome
 	}
-	if last, inGrace := d.Grace.Binds(c); inGrace {
+	if last, inGrace := d.Grace.Applies(c); inGrace {
 		return account.OwnerLocation{Owner: last.Name, Address: last.Address} // it keeps serving as long as the store vouches for it
 	}
 	return d.place(c)
@@ -66,7 +66,7 @@ func (d *Directory) Locate(c ownership.Cliente) account.OwnerLocation {
 // place returns the node that should try first for an account without an owner.
 func (d *Directory) place(c ownership.Cliente) account.OwnerLocation {
 	node, ok := d.Placement.Of(c)
-	if ok && node == d.Node && !d.Keeper.Takes() {
+	if ok && node == d.Node && !d.Keeper.Accepting() {
 		node, ok = d.placeElsewhere(c)
 	}
 	if !ok {
@@ -95,12 +95,12 @@ func (d *Directory) placeElsewhere(c ownership.Cliente) (node string, ok bool) {
 // FailFast returns an error if waiting for an owner can't help, or nil. Waiting can't help if this node's TLS settings
 // keep it from reaching the others. Nor can it if one of these has lasted longer than a failover takes: this node is
 // cut off from etcd, so that it can neither acquire accounts nor see who does, or no node accepts accounts.
-func (d *Directory) InVain() error {
+func (d *Directory) FailFast() error {
 	if errors.Is(d.Keeper.Refusal(), liveness.ErrPeerTLS) {
 		return liveness.ErrPeerTLS // without the other nodes' names: callers read it
 	}
-	if d.Keeper.Silence() >= d.Limit {
-		return d.Trouble()
+	if d.Keeper.EtcdDowntime() >= d.Limit {
+		return d.NotAcceptingReason()
 	}
 	if d.Placement.Vacant() < d.Limit {
 		return nil
@@ -126,7 +126,7 @@ func (d *Directory) Running(c ownership.Cliente) (account.Session, ownership.Tok
 // Session returns the account's session at this node, and starts it if necessary.
 func (d *Directory) Session(ctx context.Context, c ownership.Cliente) (account.Session, ownership.Token, error) {
 	s, token, err := d.Keeper.Session(ctx, c)
-	var backoff *claims.SetbackError
+	var backoff *claims.BackoffError
 	switch {
 	case err == nil:
 		return s, token, nil
@@ -134,10 +134,10 @@ func (d *Directory) Session(ctx context.Context, c ownership.Cliente) (account.S
 		return nil, ownership.Token{}, unavailableError(backoff)
 	case errors.Is(err, claims.ErrFull):
 		return nil, ownership.Token{}, fmt.Errorf("%w: %w", &account.UnavailableError{Code: codes.NodeFull, RetryAfter: fullRetry}, err)
-	case errors.Is(err, claims.ErrCrowded):
+	case errors.Is(err, claims.ErrTooManyUnpaired):
 		return nil, ownership.Token{}, &account.UnavailableError{Code: codes.TooManyUnpaired, RetryAfter: tooManyUnpairedRetry}
 	case errors.Is(err, claims.ErrNoLease), errors.Is(err, liveness.ErrFlapping),
-		errors.Is(err, liveness.ErrBarred), errors.Is(err, claims.ErrSilent):
+		errors.Is(err, liveness.ErrBarred), errors.Is(err, claims.ErrEtcdUnreachable):
 		return nil, ownership.Token{}, fmt.Errorf("%w: %w", ownership.ErrNotOwner, err)
 	case errors.Is(err, ownership.ErrFenced), errors.Is(err, ownership.ErrLeaseLost):
 		return nil, ownership.Token{}, fmt.Errorf("%w: %w", ownership.ErrNotOwner, err)
@@ -147,9 +147,9 @@ func (d *Directory) Session(ctx context.Context, c ownership.Cliente) (account.S
 
 // unavailableError converts a failed acquisition into the error for callers. Operators find the cause and its remedy at
 // /readyz.
-func unavailableError(backoff *claims.SetbackError) error {
+func unavailableError(backoff *claims.BackoffError) error {
 	code := codes.EtcdRefuses
-	if claims.Culprit(backoff) == "store" {
+	if claims.FailureSource(backoff) == "store" {
 		code = codes.StoreUnavailable
 	}
 	return fmt.Errorf("%w: %w", &account.UnavailableError{Code: code, RetryAfter: backoffRetry}, backoff)

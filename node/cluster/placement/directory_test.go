@@ -55,7 +55,7 @@ func (f *fakeMembers) Nudge()                                       {}
 func (f *fakeMembers) AnyFormer() bool                              { return false }
 
 func (f *fakeMembers) placement(changed *notify.Change) *Placement {
-	return New(Config{Gossip: f, Records: f, Orders: f, Changed: changed, Forsake: func(string) {}})
+	return New(Config{Gossip: f, Records: f, Targets: f, Changed: changed, Disconnect: func(string) {}})
 }
 
 func bothReady() map[string]string {
@@ -71,14 +71,14 @@ func directoryOf(l *livenesstest.Node, states map[string]string) *Directory {
 	f := &fakeMembers{states: states}
 	return &Directory{
 		Node: "n1", Keeper: l.Keeper, Placement: f.placement(l.Changed), Records: f,
-		Grace: &takeover.Grace{Records: f}, Trouble: l.Trouble, Limit: l.Timing.Failover(), Routes: l.Changed,
+		Grace: &takeover.Grace{Records: f}, NotAcceptingReason: l.NotAcceptingReason, Limit: l.Timing.Failover(), Routes: l.Changed,
 	}
 }
 
 // checkFailFast checks that FailFast returns an error containing reason, or nil if reason is "".
 func (d *Directory) checkFailFast(t *testing.T, when, reason string) {
 	t.Helper()
-	switch err := d.InVain(); {
+	switch err := d.FailFast(); {
 	case reason == "" && err != nil:
 		t.Errorf("%s: got %v, want nil", when, err)
 	case reason != "" && (err == nil || !strings.Contains(err.Error(), reason)):
@@ -160,14 +160,14 @@ func TestOnlyUnownedAccountsFailDuringEtcdOutage(t *testing.T) {
 		five := l.Own(t, 5)
 		l.CutEtcd(true)
 		start := time.Now()
-		if _, _, err := d.Session(context.Background(), 7); !errors.Is(err, claims.ErrSilent) {
+		if _, _, err := d.Session(context.Background(), 7); !errors.Is(err, claims.ErrEtcdUnreachable) {
 			t.Errorf("got %v", err)
 		}
 		if elapsed := time.Since(start); elapsed < l.Timing.Failover()-l.Timing.Renew || elapsed > l.Timing.Failover()+l.Timing.Poll {
 			t.Errorf("waited %v", elapsed)
 		}
 		start = time.Now()
-		if _, _, err := d.Session(context.Background(), 7); !errors.Is(err, claims.ErrSilent) || time.Since(start) > 0 {
+		if _, _, err := d.Session(context.Background(), 7); !errors.Is(err, claims.ErrEtcdUnreachable) || time.Since(start) > 0 {
 			t.Errorf("the next one: %v after %v", err, time.Since(start))
 		}
 		d.checkFailFast(t, "riding", "etcd does not vouch for this node")
@@ -180,8 +180,8 @@ func TestOnlyUnownedAccountsFailDuringEtcdOutage(t *testing.T) {
 		}
 		l.CutEtcd(false)
 		time.Sleep(2 * l.Timing.Renew)
-		if _, _, err := d.Session(context.Background(), 7); err != nil || d.InVain() != nil {
-			t.Errorf("after etcd is back: %v, fail fast %v", err, d.InVain())
+		if _, _, err := d.Session(context.Background(), 7); err != nil || d.FailFast() != nil {
+			t.Errorf("after etcd is back: %v, fail fast %v", err, d.FailFast())
 		}
 	})
 }
@@ -194,7 +194,7 @@ func TestTakeoverWhileEtcdIsUnreachable(t *testing.T) {
 		five := l.Own(t, 5)
 		l.CutEtcd(true)
 		time.Sleep(l.Timing.TTL)
-		l.Store.With(func() { delete(l.Store.Standing, 5) })
+		l.Store.With(func() { delete(l.Store.Owned, 5) })
 		<-five.Done
 		synctest.Wait()
 		if at := d.Locate(5); !l.Keeper.Kept(5) || at.Mine || at.Owner != "" || at.PlacementMine || at.Placement != "n2" {
@@ -202,7 +202,7 @@ func TestTakeoverWhileEtcdIsUnreachable(t *testing.T) {
 		}
 		l.CutEtcd(false)
 		time.Sleep(2 * l.Timing.Renew)
-		if l.Keeper.Kept(5) || l.Keys.Stands(5) {
+		if l.Keeper.Kept(5) || l.Keys.HasKey(5) {
 			t.Error("the key was not deleted")
 		}
 	})
@@ -228,7 +228,7 @@ func TestTLSMismatchFailsFast(t *testing.T) {
 	withDirectory(t, bothReady(), func(t *testing.T, l *livenesstest.Node, d *Directory) {
 		d.checkFailFast(t, "before", "")
 		l.Keeper.Refuse(fmt.Errorf("%w: %w (n1: require; n2: none)", liveness.ErrBarred, liveness.ErrPeerTLS))
-		if err := d.InVain(); !errors.Is(err, liveness.ErrPeerTLS) || strings.Contains(err.Error(), "n2") {
+		if err := d.FailFast(); !errors.Is(err, liveness.ErrPeerTLS) || strings.Contains(err.Error(), "n2") {
 			t.Errorf("got %v", err)
 		}
 	})
@@ -236,7 +236,7 @@ func TestTLSMismatchFailsFast(t *testing.T) {
 
 // A request that would exceed the limit of unpaired accounts fails immediately.
 func TestUnpairedLimitFailsRequestsImmediately(t *testing.T) {
-	livenesstest.WithRoom(t, 0, 1, func(t *testing.T, l *livenesstest.Node) {
+	livenesstest.WithLimits(t, 0, 1, func(t *testing.T, l *livenesstest.Node) {
 		d := directoryOf(l, bothReady())
 		l.Own(t, 1)
 		start := time.Now()
@@ -254,7 +254,7 @@ func TestFailedAcquisitionFailsRequestsImmediately(t *testing.T) {
 		codes.StoreUnavailable: fmt.Errorf("%w: read-only", account.ErrStoreUnavailable), codes.EtcdRefuses: ownership.ErrRefused,
 	} {
 		withDirectory(t, map[string]string{"n1": liveness.StateReady}, func(t *testing.T, l *livenesstest.Node, d *Directory) {
-			l.Keys.Refusing(cause)
+			l.Keys.SetCreateError(cause)
 			start := time.Now()
 			_, _, err := d.Session(t.Context(), 51)
 			var unavailable *account.UnavailableError

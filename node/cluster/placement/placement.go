@@ -32,7 +32,7 @@ type Records interface {
 }
 
 // Targets returns the nodes that an operator has chosen for accounts.
-type Orders interface {
+type Targets interface {
 	Target(c ownership.Cliente) (node string, ok bool)
 }
 
@@ -50,11 +50,11 @@ type Placement struct {
 
 // Config holds the dependencies of a Placement.
 type Config struct {
-	Gossip  Membership
-	Records Records
-	Orders  Orders
-	Changed *notify.Change    // raised when the ring members have changed
-	Forsake func(peer string) // drops connections and requests to a departed node, by peer address
+	Gossip     Membership
+	Records    Records
+	Targets    Targets
+	Changed    *notify.Change    // raised when the ring members have changed
+	Disconnect func(peer string) // drops connections and requests to a departed node, by peer address
 }
 
 // New returns a placement for the current state of gossip and etcd. Run keeps it up to date.
@@ -70,7 +70,7 @@ func (p *Placement) Run(ctx context.Context) {
 	for {
 		gossip, records := p.Gossip.Changed(), p.Records.Changed()
 		p.rebuild()
-		p.Changed.Raise() // routes depend on both
+		p.Changed.Broadcast() // routes depend on both
 		select {
 		case <-ctx.Done():
 			return
@@ -88,7 +88,7 @@ func (p *Placement) rebuild() {
 	var ready, full, members []string
 	for _, m := range p.Records.Members() {
 		if before := p.peers[m.Name]; before != "" && before != m.Address {
-			p.Forsake(before)
+			p.Disconnect(before)
 		}
 		p.peers[m.Name] = m.Address
 		members = append(members, m.Name+" "+m.Gossip)
@@ -104,7 +104,7 @@ func (p *Placement) rebuild() {
 		// A live node without a key may be running on the store's word, and still serves.
 		if _, exists := p.Records.Member(name); !exists && !alive[name] {
 			delete(p.peers, name)
-			p.Forsake(peer)
+			p.Disconnect(peer)
 		}
 	}
 	if !slices.Equal(members, p.members) {
@@ -140,7 +140,7 @@ func (p *Placement) Place(ready, full []string) {
 // Of returns the node that should try first for an account without an owner. If all nodes are full it returns one of
 // them, which will reject the request with an explanation. ok is false if there are no nodes.
 func (p *Placement) Of(c ownership.Cliente) (node string, ok bool) {
-	if node, ok := p.Ordered(c); ok {
+	if node, ok := p.Pinned(c); ok {
 		return node, true
 	}
 	if node, ok := p.ring.Load().Owner(uint64(c)); ok {
@@ -152,7 +152,7 @@ func (p *Placement) Of(c ownership.Cliente) (node string, ok bool) {
 // Home returns the node where the account belongs, even if that node is full.
 func (p *Placement) Home(c ownership.Cliente) (node string, ok bool) {
 	homes := p.homes.Load()
-	if node, ok := p.Orders.Target(c); ok && slices.Contains(homes.Members(), node) {
+	if node, ok := p.Targets.Target(c); ok && slices.Contains(homes.Members(), node) {
 		return node, true
 	}
 	return homes.Owner(uint64(c))
@@ -161,9 +161,9 @@ func (p *Placement) Home(c ownership.Cliente) (node string, ok bool) {
 // MoveTarget returns the node that should take over an account that runs on the node named here. ok is false if it
 // should stay. A full node keeps its accounts and gets no new ones. Nothing moves to a node that doesn't reach the
 // store or WhatsApp.
-func (p *Placement) Better(c ownership.Cliente, here string) (node string, ok bool) {
+func (p *Placement) MoveTarget(c ownership.Cliente, here string) (node string, ok bool) {
 	node, ok = p.Of(c)
-	if !ok || node == here || !slices.Contains(p.Takers(), node) {
+	if !ok || node == here || !slices.Contains(p.RingMembers(), node) {
 		return "", false
 	}
 	if home, _ := p.Home(c); home == here {
@@ -177,13 +177,13 @@ func (p *Placement) Better(c ownership.Cliente, here string) (node string, ok bo
 
 // Pinned returns the node that an operator chose for the account. ok is false if there is none or it isn't a ring
 // member.
-func (p *Placement) Ordered(c ownership.Cliente) (node string, ok bool) {
-	node, ok = p.Orders.Target(c)
-	return node, ok && slices.Contains(p.Takers(), node)
+func (p *Placement) Pinned(c ownership.Cliente) (node string, ok bool) {
+	node, ok = p.Targets.Target(c)
+	return node, ok && slices.Contains(p.RingMembers(), node)
 }
 
 // RingMembers returns the names of the nodes on the ring, sorted.
-func (p *Placement) Takers() []string { return p.ring.Load().Members() }
+func (p *Placement) RingMembers() []string { return p.ring.Load().Members() }
 
 // Vacant returns for how long there has been neither a ring member nor a full node, or 0 if there is one.
 func (p *Placement) Vacant() time.Duration {

@@ -38,18 +38,18 @@ func TestRule8RingMembers(t *testing.T) {
 	}}
 	p := New(Config{
 		Gossip:  onlyAlive{f, []string{"ready", "without a key", "full", "resting", "draining", "drained"}},
-		Records: f, Orders: f, Changed: &notify.Change{}, Forsake: func(string) {},
+		Records: f, Targets: f, Changed: &notify.Change{}, Disconnect: func(string) {},
 	})
-	if members := p.Takers(); !slices.Equal(members, []string{"ready"}) {
+	if members := p.RingMembers(); !slices.Equal(members, []string{"ready"}) {
 		t.Errorf("ring members = %q, want only the ready node", members)
 	}
 }
 
 // A request for another account at a full node fails immediately, and the node publishes that it is full.
 func TestFullNodeRejectsAndPublishesItsState(t *testing.T) {
-	livenesstest.WithRoom(t, 2, 0, func(t *testing.T, l *livenesstest.Node) {
+	livenesstest.WithLimits(t, 2, 0, func(t *testing.T, l *livenesstest.Node) {
 		d := directoryOf(l, map[string]string{"n1": liveness.StateReady})
-		changed := l.Keeper.Able()
+		changed := l.Keeper.CapacityChanged()
 		l.Own(t, 1)
 		l.Own(t, 2)
 		start := time.Now()
@@ -98,7 +98,7 @@ func TestFullNodeGetsNoNewAccounts(t *testing.T) {
 			t.Errorf("%d is placed at %q", c, at)
 		}
 		for _, runs := range []string{"n1", "n2"} {
-			if to, ok := p.Better(c, runs); ok {
+			if to, ok := p.MoveTarget(c, runs); ok {
 				t.Errorf("%d is handed over from %s to %s", c, runs, to)
 			}
 		}
@@ -108,12 +108,12 @@ func TestFullNodeGetsNoNewAccounts(t *testing.T) {
 	if at, _ := p.Of(here[0]); at != "n1" || p.Vacant() != 0 {
 		t.Errorf("all nodes full: placed at %q, want its home n1", at)
 	}
-	if to, ok := p.Better(here[0], "n2"); ok {
+	if to, ok := p.MoveTarget(here[0], "n2"); ok {
 		t.Errorf("handed over to %s, which is full", to)
 	}
 	f.states["n1"] = liveness.StateReady
 	p.rebuild()
-	if to, _ := p.Better(here[0], "n2"); to != "n1" {
+	if to, _ := p.MoveTarget(here[0], "n2"); to != "n1" {
 		t.Errorf("with room at its home: moves to %q, want n1", to)
 	}
 }
@@ -124,7 +124,7 @@ func TestRule8NothingMovesToDisconnectedNode(t *testing.T) {
 	p := f.placement(&notify.Change{})
 	moves := func() (n int) {
 		for c := range ownership.Cliente(50) {
-			if _, ok := p.Better(c, "n1"); ok {
+			if _, ok := p.MoveTarget(c, "n1"); ok {
 				n++
 			}
 		}

@@ -20,7 +20,7 @@ import (
 // watch reports the deleted key. A node that is cut off hands over all its accounts, like a drained one.
 type Rebalancer struct {
 	Timing    ownership.Timing
-	Beat      tick.Beat
+	Beat      tick.Schedule
 	Node      string
 	Rate      int // accounts moved per second; 0: none
 	DrainRate func() int
@@ -54,7 +54,7 @@ func (r *Rebalancer) Run(ctx context.Context) {
 		if r.handOverIfCutOff(ctx) {
 			since = time.Now() // the ring changes when this node is back
 		}
-		if time.Since(since) >= r.Timing.Quiet && !r.rebalance(ctx) {
+		if time.Since(since) >= r.Timing.RingSettle && !r.rebalance(ctx) {
 			since = time.Now() // no node took the account: wait before the next move
 		}
 		select {
@@ -69,17 +69,17 @@ func (r *Rebalancer) Run(ctx context.Context) {
 
 // applyDirectives applies the operator's drains and moves. It also drains a node with a TLS mismatch.
 func (r *Rebalancer) applyDirectives(ctx context.Context) {
-	if drain := r.Records.Drained(r.Node); r.Leaser.Order(ctx, drain) && drain {
+	if drain := r.Records.Drained(r.Node); r.Leaser.SetDrained(ctx, drain) && drain {
 		r.Log.Info("draining at operator's request", "node", r.Node)
 		r.Keeper.Drain(ctx, r.DrainRate())
 		return
 	}
-	if r.Leaser.IsMisfit() && r.Keeper.Count() > 0 {
+	if r.Leaser.HasTLSMismatch() && r.Keeper.Count() > 0 {
 		r.Keeper.Drain(ctx, r.DrainRate())
 		return
 	}
 	for c := range r.Records.Targets() {
-		to, ok := r.Placement.Ordered(c)
+		to, ok := r.Placement.Pinned(c)
 		if _, runs := r.Keeper.Owned(c); runs && ok && to != r.Node {
 			r.handOver(ctx, c, to)
 		}
@@ -95,7 +95,7 @@ func (r *Rebalancer) handOverIfCutOff(ctx context.Context) bool {
 	}
 	released := r.Keeper.HandOver(ctx, r.DrainRate(), func(s claims.Session) bool {
 		isCutOff, hasTarget := r.Leaser.CutOff() // may have changed since the last move
-		staysOnline := r.Leaser.Lacking() == etcd.LacksWhatsApp && s != nil && s.HasOwnWay() && s.Snapshot().State == account.Ready
+		staysOnline := r.Leaser.Lacking() == etcd.LacksWhatsApp && s != nil && s.HasOwnProxy() && s.Snapshot().State == account.Ready
 		return isCutOff && hasTarget && r.isVouchedFor() && !staysOnline
 	})
 	if released > 0 {
@@ -139,14 +139,14 @@ func (r *Rebalancer) isStable() bool {
 // isVouchedFor reports whether etcd vouches for this node, and the view of the others is current.
 func (r *Rebalancer) isVouchedFor() bool {
 	lease := r.Keeper.Lease()
-	return lease != nil && !lease.Riding(time.Now()) && r.Records.Synced()
+	return lease != nil && !lease.OnHeartbeats(time.Now()) && r.Records.Synced()
 }
 
 // misplaced returns the least recently used account that should run at another node. It skips accounts that are not READY, because
 // a user may be scanning their QR code.
 func (r *Rebalancer) misplaced() (c ownership.Cliente, to string, ok bool) {
 	for _, c := range r.Keeper.ByUse() {
-		to, ok := r.Placement.Better(c, r.Node)
+		to, ok := r.Placement.MoveTarget(c, r.Node)
 		if !ok {
 			continue
 		}

@@ -61,7 +61,7 @@ func (m *rebalancerTest) update(change func()) {
 	m.mu.Lock()
 	change()
 	m.mu.Unlock()
-	m.changed.Raise()
+	m.changed.Broadcast()
 }
 
 // Owner simulates etcd's view: n2 owns all accounts that n1 doesn't, if it takes any.
@@ -98,7 +98,7 @@ func withRebalancer(t *testing.T, test func(t *testing.T, m *rebalancerTest)) {
 		m := &rebalancerTest{Node: l, changed: &notify.Change{}, takes: true}
 		m.Rebalancer = &Rebalancer{
 			Timing: l.Timing, Node: "n1", Rate: 5, DrainRate: func() int { return 0 }, Keeper: l.Leaser.Keeper, Leaser: l.Leaser,
-			Placement: &placement.Placement{Config: placement.Config{Records: ownersOnly{nil, m}, Orders: m}}, Records: m,
+			Placement: &placement.Placement{Config: placement.Config{Records: ownersOnly{nil, m}, Targets: m}}, Records: m,
 			Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics(prometheus.NewRegistry()),
 		}
 		m.ring("n1")
@@ -144,7 +144,7 @@ func TestRebalance(t *testing.T) {
 		if share == 0 || share > 14 {
 			t.Fatalf("a ring that places %d of 20 at n1 proves nothing", share)
 		}
-		time.Sleep(m.Timing.Quiet - time.Second)
+		time.Sleep(m.Timing.RingSettle - time.Second)
 		if m.serving() != 20 {
 			t.Errorf("%d of 20 are left before the ring has settled", m.serving())
 		}
@@ -164,7 +164,7 @@ func TestRebalancePausesIfNoNodeTakesOver(t *testing.T) {
 	withRebalancer(t, func(t *testing.T, m *rebalancerTest) {
 		m.takes = false
 		m.ring("n2")
-		time.Sleep(m.Timing.Quiet + 2*m.Timing.Sweep)
+		time.Sleep(m.Timing.RingSettle + 2*m.Timing.Sweep)
 		if m.serving() != 19 {
 			t.Errorf("%d of 20 are left", m.serving())
 		}
@@ -196,7 +196,7 @@ func TestRebalanceLeavesPairingsAlone(t *testing.T) {
 func (m *rebalancerTest) cutOff(others etcd.Lack) {
 	m.Others.Store(&[]etcd.Member{{Name: "n2", State: liveness.StateReady, Lacks: others}})
 	for range 60 {
-		m.Node.TriedWhatsApp(time.Now(), errors.New("no route to host"))
+		m.Node.RecordWhatsAppCheck(time.Now(), errors.New("no route to host"))
 		time.Sleep(time.Second)
 	}
 }
@@ -205,8 +205,8 @@ func (m *rebalancerTest) cutOff(others etcd.Lack) {
 func TestRule8CutOffNodeHandsOver(t *testing.T) {
 	withRebalancer(t, func(t *testing.T, m *rebalancerTest) {
 		m.Sessions.Started[0].State.Store(account.Reconnecting)
-		m.Sessions.Started[1].OwnWay.Store(true)
-		m.Sessions.Started[2].OwnWay.Store(true)
+		m.Sessions.Started[1].OwnProxy.Store(true)
+		m.Sessions.Started[2].OwnProxy.Store(true)
 		m.Sessions.Started[2].State.Store(account.Reconnecting)
 		m.cutOff(etcd.LacksNothing)
 		if !m.Sessions.Started[1].Runs() || m.serving() != 1 {
@@ -245,7 +245,7 @@ func TestOperatorDrain(t *testing.T) {
 	withRebalancer(t, func(t *testing.T, m *rebalancerTest) {
 		m.update(func() { m.drained = true })
 		time.Sleep(time.Second)
-		if m.serving() != 0 || m.Reason.Get() != liveness.ErrOrdered {
+		if m.serving() != 0 || m.Reason.Get() != liveness.ErrDrained {
 			t.Errorf("%d are left; not ready: %v", m.serving(), m.Reason.Get())
 		}
 		if member, _, _ := m.Etcd.Member(context.Background(), "n1"); member.State != liveness.StateDrained {

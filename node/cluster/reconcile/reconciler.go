@@ -16,38 +16,38 @@ import (
 )
 
 // Store is the part of the store that the reconciler needs. Its method returns the accounts that should run.
-type Wanted interface {
-	Wanted(ctx context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error)
+type Store interface {
+	NeedingOwner(ctx context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error)
 }
 
 // Reconciler starts accounts that should run here and don't: every Timing.Sweep, and soon after an owner or a node has gone (rule
 // 10). It also cleans up (rule 6) this node's strays, which are keys without a session, and orphans, which are sessions without a
 // key.
 type Reconciler struct {
-	Timing    ownership.Timing
-	Beat      tick.Beat // of regular sweeps
-	Node      string
-	Keeper    *claims.Keeper
-	Placement *placement.Placement
-	Records   placement.Records
-	Events    <-chan etcd.Event
-	Store     Wanted
-	Grace     *takeover.Grace
-	Ends      interface{ Changed() <-chan struct{} } // signals exits of other processes, from the failure detector
-	Changed   *notify.Change                         // raised when routes may have changed
-	Synced    func() bool                            // reports whether Records is current
-	Doubt     func()                                 // makes the leaser check whether the lease has ended
-	Recheck   func(ctx context.Context)              // checks that etcd and the store belong together (rule 1)
-	Publish   func(ctx context.Context)              // publishes this node's state, which may change with time alone
+	Timing      ownership.Timing
+	Beat        tick.Schedule // of regular sweeps
+	Node        string
+	Keeper      *claims.Keeper
+	Placement   *placement.Placement
+	Records     placement.Records
+	Events      <-chan etcd.Event
+	Store       Store
+	Grace       *takeover.Grace
+	Ends        interface{ Changed() <-chan struct{} } // signals exits of other processes, from the failure detector
+	Changed     *notify.Change                         // raised when routes may have changed
+	Synced      func() bool                            // reports whether Records is current
+	VerifyLease func()                                 // makes the leaser check whether the lease has ended
+	Recheck     func(ctx context.Context)              // checks that etcd and the store belong together (rule 1)
+	Publish     func(ctx context.Context)              // publishes this node's state, which may change with time alone
 	// Backlog returns the unpaired accounts with undelivered events. MarkDeliveryOnly makes the account's next session
 	// only deliver them. Both may be nil.
-	Backlog func(ctx context.Context) ([]ownership.Cliente, error)
-	Errand  func(c ownership.Cliente)
+	Backlog          func(ctx context.Context) ([]ownership.Cliente, error)
+	MarkDeliveryOnly func(c ownership.Cliente)
 	// PendingDeletion returns the deleted accounts whose data isn't completely erased yet. It may be nil.
-	Doomed   func(ctx context.Context) ([]ownership.Cliente, error)
-	Metrics  *Metrics
-	Log      *slog.Logger
-	throttle lograte.Lines
+	PendingDeletion func(ctx context.Context) ([]ownership.Cliente, error)
+	Metrics         *Metrics
+	Log             *slog.Logger
+	throttle        lograte.Limiter
 
 	lastBacklog  time.Time                       // time of the last call of Backlog
 	maybeStrays  map[ownership.Cliente]int64     // keys without a session at the last check, by revision
@@ -59,10 +59,10 @@ type Reconciler struct {
 // and each may wait for the store. After a check for strays and orphans has found nothing, checks pause until a key or
 // an entry of the keeper changes, or until the next sweep.
 func (r *Reconciler) Run(ctx context.Context) {
-	sweep, check := time.Now(), time.Now().Add(r.Timing.Orphan) // when the next ones are due
-	soon := false                                               // the next sweep was triggered by an event
-	var settled <-chan struct{}                                 // not nil while checks are paused
-	ends, capacity := r.Ends.Changed(), r.Keeper.Able()
+	sweep, check := time.Now(), time.Now().Add(r.Timing.OrphanCheck) // when the next ones are due
+	soon := false                                                    // the next sweep was triggered by an event
+	var settled <-chan struct{}                                      // not nil while checks are paused
+	ends, capacity := r.Ends.Changed(), r.Keeper.CapacityChanged()
 	due := time.NewTimer(0)
 	defer due.Stop()
 	for ctx.Err() == nil {
@@ -70,23 +70,23 @@ func (r *Reconciler) Run(ctx context.Context) {
 		switch {
 		case isClosed(ends): // the owner that we waited for won't come back
 			ends = r.Ends.Changed()
-			r.Changed.Raise()
-			soon, sweep = true, now.Add(r.Timing.Gather)
+			r.Changed.Broadcast()
+			soon, sweep = true, now.Add(r.Timing.SweepDebounce)
 		case isClosed(capacity): // accounts may be waiting for capacity, and the other nodes must learn this node's new state
-			capacity = r.Keeper.Able()
-			soon, sweep = true, now.Add(r.Timing.Gather)
+			capacity = r.Keeper.CapacityChanged()
+			soon, sweep = true, now.Add(r.Timing.SweepDebounce)
 		case isClosed(settled):
 			settled = nil
 		case settled == nil && !now.Before(check):
-			check, settled = now.Add(r.Timing.Orphan), r.check()
+			check, settled = now.Add(r.Timing.OrphanCheck), r.check()
 		case !now.Before(sweep):
 			if !soon {
 				r.Recheck(ctx)
 			}
 			soon, settled = false, nil
 			r.Publish(ctx)
-			r.Keeper.EndUnasked(time.Now())
-			inGrace := r.Grace.Look(ctx)
+			r.Keeper.ReleaseIdleUnpaired(time.Now())
+			inGrace := r.Grace.Refresh(ctx)
 			r.sweep(ctx)
 			if inGrace {
 				sweep = time.Now().Add(r.Timing.Poll) // the former owner may return or exit
@@ -108,7 +108,7 @@ func (r *Reconciler) Run(ctx context.Context) {
 			case e := <-r.Events:
 				settled = nil
 				if r.handle(ctx, e) && !soon {
-					soon, sweep = true, time.Now().Add(r.Timing.Gather)
+					soon, sweep = true, time.Now().Add(r.Timing.SweepDebounce)
 				}
 			}
 		}
@@ -123,7 +123,7 @@ func (r *Reconciler) handle(ctx context.Context, e etcd.Event) (sweep bool) {
 		r.handedOver(ctx, e.Cliente)
 		return false
 	case e.Kind == etcd.MemberGone && e.Member.Name == r.Node:
-		r.Doubt() // the lease may be gone with all its keys; the leaser checks that
+		r.VerifyLease() // the lease may be gone with all its keys; the leaser checks that
 	}
 	return e.Kind != etcd.OwnerSet
 }
@@ -145,7 +145,7 @@ func (r *Reconciler) sweep(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, r.Timing.Sweep)
 	defer cancel()
 	r.restore(ctx)
-	if r.Doomed != nil {
+	if r.PendingDeletion != nil {
 		r.resumeDeletions(ctx, time.Now())
 	}
 	if r.Backlog != nil && time.Since(r.lastBacklog) >= backlogInterval {
@@ -158,7 +158,7 @@ func (r *Reconciler) sweep(ctx context.Context) {
 // account within moments, so resumeDeletions first waits for one sweep interval. Otherwise the next owner would find no
 // data and create the account again.
 func (r *Reconciler) resumeDeletions(ctx context.Context, now time.Time) {
-	clientes, err := r.Doomed(ctx)
+	clientes, err := r.PendingDeletion(ctx)
 	if err != nil {
 		r.throttle.Log(r.Log, slog.LevelWarn, "listing accounts pending deletion failed; retrying", err)
 		return
@@ -189,7 +189,7 @@ func (r *Reconciler) startDeliveryOnly(ctx context.Context) {
 	}
 	for _, c := range clientes {
 		if r.shouldStart(c) {
-			r.Errand(c)
+			r.MarkDeliveryOnly(c)
 			r.Keeper.Restore(c)
 		}
 	}
@@ -208,7 +208,7 @@ func (r *Reconciler) handedOver(ctx context.Context, c ownership.Cliente) {
 
 // restore starts accounts that should run, have no owner, and are placed here. Without arguments it considers all accounts.
 func (r *Reconciler) restore(ctx context.Context, of ...ownership.Cliente) {
-	clientes, err := r.Store.Wanted(ctx, of...)
+	clientes, err := r.Store.NeedingOwner(ctx, of...)
 	if err != nil {
 		r.throttle.Log(r.Log, slog.LevelWarn, "listing accounts that should run failed; retrying", err)
 		return
@@ -238,7 +238,7 @@ func (r *Reconciler) restore(ctx context.Context, of ...ownership.Cliente) {
 // next owner loads them again. It queries the store a second time, because an account may have been stopped after the
 // first query.
 func (r *Reconciler) restartHalted(ctx context.Context, halted []ownership.Cliente) {
-	clientes, err := r.Store.Wanted(ctx, halted...)
+	clientes, err := r.Store.NeedingOwner(ctx, halted...)
 	if err != nil {
 		return // the next sweep retries
 	}
@@ -255,6 +255,6 @@ func (r *Reconciler) shouldStart(c ownership.Cliente) bool {
 	if node, ok := r.Placement.Of(c); !ok || node != r.Node {
 		return false
 	}
-	_, inGrace := r.Grace.Binds(c)
+	_, inGrace := r.Grace.Applies(c)
 	return !inGrace
 }

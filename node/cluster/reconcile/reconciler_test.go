@@ -18,7 +18,7 @@ import (
 )
 
 // noFormers is a view of etcd without former owners.
-type noFormers struct{ takeover.Formers }
+type noFormers struct{ takeover.FormerOwners }
 
 func (noFormers) Former(ownership.Cliente) (etcd.Former, bool) { return etcd.Former{}, false }
 func (noFormers) AnyFormer() bool                              { return false }
@@ -26,7 +26,7 @@ func (noFormers) AnyFormer() bool                              { return false }
 // wanted is a store with the given paired accounts.
 type wanted []ownership.Cliente
 
-func (w wanted) Wanted(_ context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error) {
+func (w wanted) NeedingOwner(_ context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error) {
 	if len(of) == 0 {
 		return w, nil
 	}
@@ -39,14 +39,14 @@ func TestBacklogGetsDeliveryOnlyOwner(t *testing.T) {
 		queries, deliveryOnly := 0, []ownership.Cliente(nil)
 		r := &Reconciler{
 			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: wanted(nil), Grace: &takeover.Grace{Records: noFormers{}},
-			Placement: &placement.Placement{Config: placement.Config{Orders: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
+			Placement: &placement.Placement{Config: placement.Config{Targets: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
 			Records:   staticView{owners: map[ownership.Cliente]etcd.Owner{6: {Lease: 1, Revision: 42}}}, // another node delivers for 6
 			Metrics:   NewMetrics(prometheus.NewRegistry()),
 			Backlog: func(context.Context) ([]ownership.Cliente, error) {
 				queries++
 				return []ownership.Cliente{5, 6}, nil
 			},
-			Errand: func(c ownership.Cliente) {
+			MarkDeliveryOnly: func(c ownership.Cliente) {
 				if l.Keeper.Kept(c) {
 					t.Errorf("account %s was acquired before it was marked as delivery-only", c)
 				}
@@ -77,14 +77,14 @@ func TestImportedAccountRuns(t *testing.T) {
 		owned := staticView{owners: map[ownership.Cliente]etcd.Owner{}}
 		r := &Reconciler{
 			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: wanted{5, 6}, Grace: &takeover.Grace{Records: noFormers{}},
-			Placement: &placement.Placement{Config: placement.Config{Orders: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
+			Placement: &placement.Placement{Config: placement.Config{Targets: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
 			Records:   owned, Metrics: NewMetrics(prometheus.NewRegistry()),
 		}
 		r.Placement.Place([]string{"n1"}, nil)
 		r.sweep(t.Context())
 		time.Sleep(time.Second)
 		halted, running := l.Sessions.At(0), l.Sessions.At(1)
-		halted.Rests.Store(true)
+		halted.IsHalted.Store(true)
 		r.sweep(t.Context())
 		time.Sleep(time.Second)
 		r.sweep(t.Context())
@@ -101,7 +101,7 @@ func TestUnownedAreCounted(t *testing.T) {
 		registry := prometheus.NewRegistry()
 		r := &Reconciler{
 			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: wanted{5, 6, 7}, Metrics: NewMetrics(registry),
-			Placement: &placement.Placement{Config: placement.Config{Orders: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
+			Placement: &placement.Placement{Config: placement.Config{Targets: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
 			Records:   staticView{owners: map[ownership.Cliente]etcd.Owner{6: {Lease: 1, Revision: 42}}},
 		}
 		r.Placement.Place([]string{"n2"}, nil)
@@ -121,7 +121,7 @@ func TestUnownedAreCounted(t *testing.T) {
 // hanging is a store that lists all accounts that should run, but hangs on a query for specific ones.
 type hanging struct{ wanted }
 
-func (h hanging) Wanted(ctx context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error) {
+func (h hanging) NeedingOwner(ctx context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error) {
 	if len(of) == 0 {
 		return h.wanted, nil
 	}
@@ -137,7 +137,7 @@ func TestSweepsComeBeforeEvents(t *testing.T) {
 		events, last, longest, sweeps := make(chan etcd.Event), time.Now(), time.Duration(0), 0
 		r := &Reconciler{
 			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: hanging{}, Grace: &takeover.Grace{Records: noFormers{}},
-			Placement: &placement.Placement{Config: placement.Config{Orders: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
+			Placement: &placement.Placement{Config: placement.Config{Targets: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
 			Records:   staticView{}, Events: events, Ends: &rebalancerTest{changed: &notify.Change{}}, Changed: &notify.Change{},
 			Synced: func() bool { return false }, Recheck: func(context.Context) {},
 			Publish: func(context.Context) {

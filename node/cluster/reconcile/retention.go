@@ -53,19 +53,19 @@ type Retention struct {
 	Placement *placement.Placement
 	Owned     func(c ownership.Cliente) bool // reports whether any node owns the account
 	Store     interface {
-		ForgetTexts(ctx context.Context, age time.Duration, limit int) (int64, error)
-		ForgetSends(ctx context.Context, age time.Duration, limit int) (int64, error)
-		ForgetEvents(ctx context.Context, age time.Duration, limit int) (int64, error)
+		PruneTexts(ctx context.Context, age time.Duration, limit int) (int64, error)
+		PruneSends(ctx context.Context, age time.Duration, limit int) (int64, error)
+		PruneEvents(ctx context.Context, age time.Duration, limit int) (int64, error)
 		TrimEvents(ctx context.Context, maxEvents int64, limit int) (int64, error)
-		ForgetDevices(ctx context.Context, age time.Duration, limit int) (int64, error)
-		ForgetDeadLetters(ctx context.Context, age time.Duration, limit int) (int64, error)
-		ForgetFiles(ctx context.Context, age time.Duration, limit int) (int64, error)
-		ForgetQuestions(ctx context.Context, age time.Duration, limit int) (int64, error)
+		PruneDevices(ctx context.Context, age time.Duration, limit int) (int64, error)
+		PruneDeadLetters(ctx context.Context, age time.Duration, limit int) (int64, error)
+		PruneFiles(ctx context.Context, age time.Duration, limit int) (int64, error)
+		PruneQuestions(ctx context.Context, age time.Duration, limit int) (int64, error)
 		NeverPaired(ctx context.Context, age time.Duration, after ownership.Cliente, limit int) ([]purge.Unpaired, error)
-		Forsake(ctx context.Context, c ownership.Cliente, t ownership.Token) error
-		ForgetCrashes(ctx context.Context, age time.Duration) (int64, error)
-		ForgetNotes(ctx context.Context, age time.Duration) (int64, error)
-		Sweep(ctx context.Context, at *purge.Sweep, limit int) (purge.Swept, error)
+		DeleteUnpaired(ctx context.Context, c ownership.Cliente, t ownership.Token) error
+		PruneCrashes(ctx context.Context, age time.Duration) (int64, error)
+		PruneHeartbeats(ctx context.Context, age time.Duration) (int64, error)
+		Sweep(ctx context.Context, at *purge.Sweep, limit int) (purge.SweepResult, error)
 	}
 	Log     *slog.Logger
 	Metrics *Metrics
@@ -96,12 +96,12 @@ func (r *Retention) clean(ctx context.Context) error {
 	if !r.isCleaner() {
 		return nil
 	}
-	heartbeats, err := r.batch(ctx, func(ctx context.Context) (int64, error) { return r.Store.ForgetNotes(ctx, heartbeatMaxAge) })
+	heartbeats, err := r.batch(ctx, func(ctx context.Context) (int64, error) { return r.Store.PruneHeartbeats(ctx, heartbeatMaxAge) })
 	r.Metrics.cleaned.WithLabelValues("notes").Add(float64(heartbeats))
 	if err != nil {
 		return err
 	}
-	crashes, err := r.batch(ctx, func(ctx context.Context) (int64, error) { return r.Store.ForgetCrashes(ctx, crashMaxAge) })
+	crashes, err := r.batch(ctx, func(ctx context.Context) (int64, error) { return r.Store.PruneCrashes(ctx, crashMaxAge) })
 	r.Metrics.cleaned.WithLabelValues("crashes").Add(float64(crashes))
 	if err != nil {
 		return err
@@ -109,16 +109,16 @@ func (r *Retention) clean(ctx context.Context) error {
 	if err := r.deleteUnpaired(ctx); err != nil {
 		return err
 	}
-	if _, err := r.batches(ctx, "devices", 0, r.Store.ForgetDevices); err != nil {
+	if _, err := r.batches(ctx, "devices", 0, r.Store.PruneDevices); err != nil {
 		return err
 	}
 	if r.Events > 0 {
-		if _, err := r.batches(ctx, "events", r.Events, r.Store.ForgetEvents); err != nil {
+		if _, err := r.batches(ctx, "events", r.Events, r.Store.PruneEvents); err != nil {
 			return err
 		}
 	}
 	// Dead letters of deleted events can't be redelivered, nor those of deleted webhooks.
-	if _, err := r.batches(ctx, "dead_letters", r.Events, r.Store.ForgetDeadLetters); err != nil {
+	if _, err := r.batches(ctx, "dead_letters", r.Events, r.Store.PruneDeadLetters); err != nil {
 		return err
 	}
 	trim := func(ctx context.Context, _ time.Duration, limit int) (int64, error) {
@@ -127,16 +127,16 @@ func (r *Retention) clean(ctx context.Context) error {
 	if _, err := r.batches(ctx, "events", 0, trim); err != nil {
 		return err
 	}
-	if _, err := r.batches(ctx, "files", keepFiles, r.Store.ForgetFiles); err != nil {
+	if _, err := r.batches(ctx, "files", keepFiles, r.Store.PruneFiles); err != nil {
 		return err
 	}
-	if _, err := r.batches(ctx, "questions", eventlog.KeepQuestions, r.Store.ForgetQuestions); err != nil {
+	if _, err := r.batches(ctx, "questions", eventlog.QuestionTTL, r.Store.PruneQuestions); err != nil {
 		return err
 	}
-	if _, err := r.batches(ctx, "texts", KeepTexts, r.Store.ForgetTexts); err != nil || r.Keep == 0 {
+	if _, err := r.batches(ctx, "texts", KeepTexts, r.Store.PruneTexts); err != nil || r.Keep == 0 {
 		return err
 	}
-	total, err := r.batches(ctx, "sends", r.Keep, r.Store.ForgetSends)
+	total, err := r.batches(ctx, "sends", r.Keep, r.Store.PruneSends)
 	if total >= cleanLogRows {
 		r.Log.Info("deleted old idempotency keys", "rows", total, "older_than", r.Keep.String())
 	}
@@ -196,7 +196,7 @@ func (r *Retention) deleteUnpairedPage(ctx context.Context, last ownership.Clien
 		if r.Owned(u.Cliente) {
 			continue
 		}
-		if err := r.Store.Forsake(ctx, u.Cliente, u.Token); err != nil {
+		if err := r.Store.DeleteUnpaired(ctx, u.Cliente, u.Token); err != nil {
 			return nil, err
 		}
 		r.Metrics.cleaned.WithLabelValues("clientes").Inc()
@@ -213,5 +213,5 @@ func (r *Retention) batch(ctx context.Context, prune func(context.Context) (int6
 // isCleaner reports whether this node is the one that cleans.
 func (r *Retention) isCleaner() bool {
 	node, ok := r.Placement.Home(0)
-	return ok && node == r.Node && r.Keeper.Takes()
+	return ok && node == r.Node && r.Keeper.Accepting()
 }

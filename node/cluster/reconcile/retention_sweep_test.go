@@ -10,16 +10,16 @@ import (
 	"session-manager/node/store/purge"
 )
 
-func (f *fakeStore) Sweep(_ context.Context, at *purge.Sweep, limit int) (purge.Swept, error) {
+func (f *fakeStore) Sweep(_ context.Context, at *purge.Sweep, limit int) (purge.SweepResult, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if at.Done {
-		return purge.Swept{}, nil
+		return purge.SweepResult{}, nil
 	}
 	n := min(f.secrets, int64(limit))
 	f.secrets -= n
 	at.Done = f.secrets == 0
-	return purge.Swept{Secrets: n}, nil
+	return purge.SweepResult{Secrets: n}, nil
 }
 
 // A long pass is spread over several rounds, and the next pass follows a day later.
@@ -29,7 +29,7 @@ func TestSecretsAreSweptDaily(t *testing.T) {
 		after := func(wait time.Duration, want float64) {
 			t.Helper()
 			time.Sleep(wait)
-			if got := fake.Counted(t, c.Metrics.cleaned.WithLabelValues("message_secrets")); got != want {
+			if got := fake.CounterValue(t, c.Metrics.cleaned.WithLabelValues("message_secrets")); got != want {
 				t.Errorf("%v secrets were deleted, want %v", got, want)
 			}
 		}

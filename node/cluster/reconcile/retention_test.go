@@ -37,7 +37,7 @@ type fakeStore struct {
 	keep        time.Duration
 }
 
-func (f *fakeStore) ForgetSends(_ context.Context, age time.Duration, limit int) (int64, error) {
+func (f *fakeStore) PruneSends(_ context.Context, age time.Duration, limit int) (int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.calls++
@@ -47,7 +47,7 @@ func (f *fakeStore) ForgetSends(_ context.Context, age time.Duration, limit int)
 	return n, f.err
 }
 
-func (f *fakeStore) ForgetDevices(_ context.Context, _ time.Duration, limit int) (int64, error) {
+func (f *fakeStore) PruneDevices(_ context.Context, _ time.Duration, limit int) (int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	n := min(f.devices, int64(limit))
@@ -55,7 +55,7 @@ func (f *fakeStore) ForgetDevices(_ context.Context, _ time.Duration, limit int)
 	return n, f.err
 }
 
-func (f *fakeStore) ForgetTexts(_ context.Context, age time.Duration, limit int) (int64, error) {
+func (f *fakeStore) PruneTexts(_ context.Context, age time.Duration, limit int) (int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if age != KeepTexts {
@@ -66,7 +66,7 @@ func (f *fakeStore) ForgetTexts(_ context.Context, age time.Duration, limit int)
 	return n, nil
 }
 
-func (f *fakeStore) ForgetEvents(_ context.Context, age time.Duration, limit int) (int64, error) {
+func (f *fakeStore) PruneEvents(_ context.Context, age time.Duration, limit int) (int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if age != 7*24*time.Hour {
@@ -85,7 +85,7 @@ func (f *fakeStore) TrimEvents(_ context.Context, maxEvents int64, limit int) (i
 	return n, nil
 }
 
-func (f *fakeStore) ForgetDeadLetters(_ context.Context, age time.Duration, limit int) (int64, error) {
+func (f *fakeStore) PruneDeadLetters(_ context.Context, age time.Duration, limit int) (int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if age != 7*24*time.Hour {
@@ -96,7 +96,7 @@ func (f *fakeStore) ForgetDeadLetters(_ context.Context, age time.Duration, limi
 	return n, nil
 }
 
-func (f *fakeStore) ForgetFiles(_ context.Context, age time.Duration, limit int) (int64, error) {
+func (f *fakeStore) PruneFiles(_ context.Context, age time.Duration, limit int) (int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if age != 35*24*time.Hour {
@@ -107,7 +107,7 @@ func (f *fakeStore) ForgetFiles(_ context.Context, age time.Duration, limit int)
 	return n, nil
 }
 
-func (f *fakeStore) ForgetQuestions(context.Context, time.Duration, int) (int64, error) {
+func (f *fakeStore) PruneQuestions(context.Context, time.Duration, int) (int64, error) {
 	return 0, nil
 }
 
@@ -120,16 +120,16 @@ func (f *fakeStore) NeverPaired(_ context.Context, _ time.Duration, after owners
 		{Cliente: 8, Token: ownership.Token{Generation: 1, Revision: 8}}}, nil
 }
 
-func (f *fakeStore) Forsake(_ context.Context, c ownership.Cliente, t ownership.Token) error {
+func (f *fakeStore) DeleteUnpaired(_ context.Context, c ownership.Cliente, t ownership.Token) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.deleted = append(f.deleted, c)
 	return nil
 }
 
-func (f *fakeStore) ForgetCrashes(context.Context, time.Duration) (int64, error) { return 0, nil }
+func (f *fakeStore) PruneCrashes(context.Context, time.Duration) (int64, error) { return 0, nil }
 
-func (f *fakeStore) ForgetNotes(context.Context, time.Duration) (int64, error) {
+func (f *fakeStore) PruneHeartbeats(context.Context, time.Duration) (int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	n := f.heartbeats
@@ -152,7 +152,7 @@ func withRetention(
 		f := &fakeStore{sends: cleanLogRows, texts: cleanBatch + 1, heartbeats: 3}
 		m := &rebalancerTest{Node: l, changed: &notify.Change{}}
 		c := &Retention{Node: "n1", Keep: keep, Events: 7 * 24 * time.Hour,
-			Keeper: l.Keeper, Placement: &placement.Placement{Config: placement.Config{Orders: m}}, Store: f,
+			Keeper: l.Keeper, Placement: &placement.Placement{Config: placement.Config{Targets: m}}, Store: f,
 			Owned: func(c ownership.Cliente) bool { return c == 7 },
 			Log:   slog.New(slog.NewTextHandler(&lines, nil)), Metrics: NewMetrics(prometheus.NewRegistry())}
 		c.Placement.Place([]string{"n1"}, nil)
@@ -181,7 +181,7 @@ func TestCleaning(t *testing.T) {
 				t.Errorf("%d sends left", f.sends)
 			}
 		})
-		if got := fake.Counted(t, c.Metrics.cleaned.WithLabelValues("sends")); got != cleanLogRows {
+		if got := fake.CounterValue(t, c.Metrics.cleaned.WithLabelValues("sends")); got != cleanLogRows {
 			t.Errorf("metric counts %v rows", got)
 		}
 		if n := strings.Count(log(), "rows=10000"); n != 1 {
@@ -199,7 +199,7 @@ func TestTextsAreDeletedAfterAWeek(t *testing.T) {
 				t.Errorf("%d texts and %d sends left", f.texts, f.sends)
 			}
 		})
-		if got := fake.Counted(t, c.Metrics.cleaned.WithLabelValues("texts")); got != cleanBatch+1 {
+		if got := fake.CounterValue(t, c.Metrics.cleaned.WithLabelValues("texts")); got != cleanBatch+1 {
 			t.Errorf("metric counts %v rows", got)
 		}
 	})
@@ -215,7 +215,7 @@ func TestOldEventsAreDeleted(t *testing.T) {
 				t.Errorf("%d old events, %d too many and %d dead letters left", f.events, f.excess, f.deadLetters)
 			}
 		})
-		if got := fake.Counted(t, c.Metrics.cleaned.WithLabelValues("events")); got != 3*cleanBatch+1 {
+		if got := fake.CounterValue(t, c.Metrics.cleaned.WithLabelValues("events")); got != 3*cleanBatch+1 {
 			t.Errorf("metric counts %v rows", got)
 		}
 	})
@@ -261,9 +261,9 @@ func TestOnlyOneNodeCleans(t *testing.T) {
 
 func TestFailedCleanupIsRetried(t *testing.T) {
 	withRetention(t, time.Hour, func(t *testing.T, _ *livenesstest.Node, _ *Retention, f *fakeStore, log func() string) {
-		f.with(func() { f.err = fake.ErrGone })
+		f.with(func() { f.err = fake.ErrInjected })
 		time.Sleep(2*cleanInterval + time.Second)
-		if n := strings.Count(log(), fake.ErrGone.Error()); n != 2 {
+		if n := strings.Count(log(), fake.ErrInjected.Error()); n != 2 {
 			t.Errorf("%d errors logged, want 2: %s", n, log())
 		}
 		f.with(func() { f.err = nil })

@@ -43,7 +43,7 @@ func (r *Reconciler) deleteStrays() {
 // endOrphans returns false if it couldn't check because the view isn't current.
 func (r *Reconciler) endOrphans() bool {
 	lease := r.Keeper.Lease()
-	if lease == nil || lease.Lapsed() || lease.Riding(time.Now()) || !r.Synced() {
+	if lease == nil || lease.EndedAtEtcd() || lease.OnHeartbeats(time.Now()) || !r.Synced() {
 		r.maybeOrphans = nil
 		return false
 	}

@@ -41,7 +41,7 @@ func TestRule6StrayKeyIsDeleted(t *testing.T) {
 		for check, exists := range []bool{true, false} {
 			r.deleteStrays()
 			synctest.Wait()
-			if l.Keys.Stands(5) != exists {
+			if l.Keys.HasKey(5) != exists {
 				t.Errorf("after check %d the key exists: %v", check+1, !exists)
 			}
 		}
@@ -59,8 +59,8 @@ func TestRule6OrphanSessionIsStopped(t *testing.T) {
 		for range 3 {
 			r.endOrphans()
 		}
-		if !five.Runs() || !l.Keeper.Riding() {
-			t.Errorf("during the outage: runs %v, on heartbeats %v", five.Runs(), l.Keeper.Riding())
+		if !five.Runs() || !l.Keeper.OnHeartbeats() {
+			t.Errorf("during the outage: runs %v, on heartbeats %v", five.Runs(), l.Keeper.OnHeartbeats())
 		}
 		l.CutEtcd(false)
 		time.Sleep(2 * l.Timing.Renew)
@@ -105,25 +105,25 @@ func TestChecksPauseUntilAChange(t *testing.T) {
 		loop.Go(func() { r.Run(ctx) })
 		defer loop.Wait()
 		defer cancel()
-		time.Sleep(10*r.Timing.Sweep + r.Timing.Orphan)
+		time.Sleep(10*r.Timing.Sweep + r.Timing.OrphanCheck)
 		synctest.Wait()
 		if n := view.searches.Load(); n != 11 {
 			t.Errorf("%d searches with 11 sweeps", n)
 		}
 
 		lease := l.Keeper.Lease().ID()
-		for _, change := range []func(){func() { events <- etcd.Event{Kind: etcd.OwnerSet, Cliente: 5} }, r.Changed.Raise} {
+		for _, change := range []func(){func() { events <- etcd.Event{Kind: etcd.OwnerSet, Cliente: 5} }, r.Changed.Broadcast} {
 			l.Keys.Keys[5] = fake.Key{Lease: lease, Revision: 42}
 			view.five.Store(&etcd.Owner{Lease: lease, Revision: 42})
 			change()
 			for _, exists := range []bool{true, false} {
-				time.Sleep(r.Timing.Orphan * 3 / 4)
-				if synctest.Wait(); l.Keys.Stands(5) != exists {
+				time.Sleep(r.Timing.OrphanCheck * 3 / 4)
+				if synctest.Wait(); l.Keys.HasKey(5) != exists {
 					t.Errorf("the stray key exists: %v", !exists)
 				}
 			}
 			view.five.Store(nil)
-			time.Sleep(2*r.Timing.Sweep - r.Timing.Orphan*3/2)
+			time.Sleep(2*r.Timing.Sweep - r.Timing.OrphanCheck*3/2)
 			synctest.Wait()
 		}
 	})

@@ -15,8 +15,8 @@ type Fences interface {
 	Settle(ctx context.Context, c ownership.Cliente, t ownership.Token, certain bool, fresh time.Duration) (bool, error)
 	HasStopped(ctx context.Context, c ownership.Cliente) (bool, error)
 	Swap(ctx context.Context, c ownership.Cliente, old, t ownership.Token) error
-	Stopped(ctx context.Context, c ownership.Cliente, t ownership.Token) error
-	Forsake(ctx context.Context, c ownership.Cliente, t ownership.Token) error
+	MarkStopped(ctx context.Context, c ownership.Cliente, t ownership.Token) error
+	DeleteUnpaired(ctx context.Context, c ownership.Cliente, t ownership.Token) error
 	Erase(ctx context.Context, c ownership.Cliente, t ownership.Token) error
 }
 
@@ -30,21 +30,21 @@ type Fences interface {
 //     deadline.
 //
 // A former owner that was seen to exit, or that has reported its stop, causes no wait.
-type HoldBack struct {
+type Delay struct {
 	Fences
-	Accused func(ctx context.Context, incarnation string) (bool, error)
-	Ends    interface {
+	WasRevoked func(ctx context.Context, incarnation string) (bool, error)
+	Ends       interface {
 		Ended() []string
 		Changed() <-chan struct{}
 	}
-	Past    func() []string // earlier incarnations of this node, which have ended
-	Process ownership.Process
-	Timing  ownership.Timing
+	PastIncarnations func() []string // earlier incarnations of this node, which have ended
+	Process          ownership.Process
+	Timing           ownership.Timing
 }
 
 // Raise raises the fence to the token and waits until no former owner can run. It returns ownership.ErrFenced if the fence is not
 // smaller than the token.
-func (h HoldBack) Raise(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
+func (h Delay) Raise(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
 	former, settled, err := h.Fences.Raise(ctx, c, t, h.ended())
 	if err != nil || settled {
 		return err
@@ -52,7 +52,7 @@ func (h HoldBack) Raise(ctx context.Context, c ownership.Cliente, t ownership.To
 	raised := time.Now()
 	notBefore := raised // a former owner whose lease was revoked may run until this time
 	if h.wasRevoked(ctx, former.Process) {
-		notBefore = raised.Add(h.Timing.AccusedHoldBack())
+		notBefore = raised.Add(h.Timing.RevokedTakeoverDelay())
 	}
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -60,7 +60,7 @@ func (h HoldBack) Raise(ctx context.Context, c ownership.Cliente, t ownership.To
 	for {
 		changed := h.Ends.Changed()
 		early := time.Now().Before(notBefore)
-		certain := slices.Contains(h.ended(), former.Process.Incarnation) || !early && time.Since(raised) >= h.Timing.HoldBack
+		certain := slices.Contains(h.ended(), former.Process.Incarnation) || !early && time.Since(raised) >= h.Timing.TakeoverDelay
 		if !certain && early {
 			// The store knows about stops, but not about revocations.
 			certain, err = h.HasStopped(ctx, c)
@@ -75,7 +75,7 @@ func (h HoldBack) Raise(ctx context.Context, c ownership.Cliente, t ownership.To
 		if err != nil {
 			return err
 		}
-		timer.Reset(h.Timing.Look)
+		timer.Reset(h.Timing.TakeoverCheck)
 		select {
 		case <-changed:
 		case <-timer.C:
@@ -86,14 +86,14 @@ func (h HoldBack) Raise(ctx context.Context, c ownership.Cliente, t ownership.To
 }
 
 // ended returns the incarnations known to have ended. It includes "", which stands for no previous owner.
-func (h HoldBack) ended() []string {
-	return slices.Concat([]string{"", h.Process.Incarnation}, h.Past(), h.Ends.Ended())
+func (h Delay) ended() []string {
+	return slices.Concat([]string{"", h.Process.Incarnation}, h.PastIncarnations(), h.Ends.Ended())
 }
 
 // wasRevoked reports whether a peer revoked the process's lease. If etcd doesn't respond, it assumes so.
-func (h HoldBack) wasRevoked(ctx context.Context, p ownership.Process) bool {
+func (h Delay) wasRevoked(ctx context.Context, p ownership.Process) bool {
 	ctx, cancel := context.WithTimeout(ctx, h.Timing.RenewTimeout)
 	defer cancel()
-	revoked, err := h.Accused(ctx, p.Incarnation)
+	revoked, err := h.WasRevoked(ctx, p.Incarnation)
 	return revoked || err != nil
 }

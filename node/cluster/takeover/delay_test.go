@@ -33,7 +33,7 @@ func (f *fakeEnds) Changed() <-chan struct{} { return f.changed.Wait() }
 
 // takeoverTest is n2 about to take over account 5 from n1, whose session may still be running.
 type takeoverTest struct {
-	HoldBack
+	Delay
 	n1     *store.Store
 	ends   *fakeEnds
 	former ownership.Token
@@ -51,15 +51,15 @@ func newTakeoverTest(t *testing.T, revoked bool) *takeoverTest {
 		return s
 	}
 	timing := ownership.DefaultTiming()
-	timing.Look, timing.Vouch, timing.Stop, timing.HoldBack =
+	timing.TakeoverCheck, timing.Vouch, timing.Stop, timing.TakeoverDelay =
 		10*time.Millisecond, 400*time.Millisecond, 100*time.Millisecond, 600*time.Millisecond
 	timing.Renew, timing.RenewTimeout, timing.TTL, timing.Margin =
 		150*time.Millisecond, 50*time.Millisecond, 900*time.Millisecond, 100*time.Millisecond
 	s := &takeoverTest{n1: open("n1"), ends: &fakeEnds{changed: &notify.Change{}}, former: ownership.Token{Generation: 1, Revision: 10}}
-	s.HoldBack = HoldBack{
+	s.Delay = Delay{
 		Fences: fencesOf(open("n2")), Ends: s.ends, Timing: timing, Process: ownership.Process{Node: "n2", Incarnation: "of-n2"},
-		Accused: func(context.Context, string) (bool, error) { return revoked, nil },
-		Past:    func() []string { return nil },
+		WasRevoked:       func(context.Context, string) (bool, error) { return revoked, nil },
+		PastIncarnations: func() []string { return nil },
 	}
 	if _, _, err := s.n1.Fences.Raise(context.Background(), 5, s.former, nil); err != nil {
 		t.Fatal(err)
@@ -85,7 +85,7 @@ func (s *takeoverTest) timeRaise(t *testing.T, start time.Time) time.Duration {
 func TestRule3cNoDelayWithoutHeartbeat(t *testing.T) {
 	t.Parallel()
 	s := newTakeoverTest(t, false)
-	s.Timing.Vouch, s.Timing.HoldBack = time.Hour, time.Hour // too long to wait out
+	s.Timing.Vouch, s.Timing.TakeoverDelay = time.Hour, time.Hour // too long to wait out
 	s.timeRaise(t, time.Now())
 }
 
@@ -93,7 +93,7 @@ func TestRule3cNoDelayWithoutHeartbeat(t *testing.T) {
 func TestRule3cDelayUntilHeartbeatIsStale(t *testing.T) {
 	t.Parallel()
 	s := newTakeoverTest(t, false)
-	s.Timing.HoldBack = time.Hour // too long to wait out
+	s.Timing.TakeoverDelay = time.Hour // too long to wait out
 	start := time.Now()
 	if _, err := s.n1.Heartbeats.Poll(context.Background()); err != nil {
 		t.Fatal(err)
@@ -122,7 +122,7 @@ func TestRule3cDelayIsBounded(t *testing.T) {
 	elapsed := s.timeRaise(t, time.Now())
 	cancel()
 	<-done
-	if elapsed < s.Timing.HoldBack {
+	if elapsed < s.Timing.TakeoverDelay {
 		t.Errorf("waited %v, want the full takeover delay", elapsed)
 	}
 }
@@ -130,13 +130,13 @@ func TestRule3cDelayIsBounded(t *testing.T) {
 func TestRule3cDelayEndsWhenSessionStops(t *testing.T) {
 	t.Parallel()
 	for name, stop := range map[string]func(s *takeoverTest) error{
-		"this session": func(s *takeoverTest) error { return s.n1.Fences.Stopped(context.Background(), 5, s.former) },
-		"all sessions": func(s *takeoverTest) error { return s.n1.Heartbeats.AllStopped(context.Background(), s.former) },
-		"seen to exit": func(s *takeoverTest) error { s.ends.ended.Store(true); s.ends.changed.Raise(); return nil },
+		"this session": func(s *takeoverTest) error { return s.n1.Fences.MarkStopped(context.Background(), 5, s.former) },
+		"all sessions": func(s *takeoverTest) error { return s.n1.Heartbeats.MarkAllStopped(context.Background(), s.former) },
+		"seen to exit": func(s *takeoverTest) error { s.ends.ended.Store(true); s.ends.changed.Broadcast(); return nil },
 	} {
 		for _, revoked := range []bool{false, true} {
 			s := newTakeoverTest(t, revoked)
-			s.Timing.Vouch, s.Timing.HoldBack, s.Timing.TTL = time.Hour, time.Hour, time.Hour // too long to wait out
+			s.Timing.Vouch, s.Timing.TakeoverDelay, s.Timing.TTL = time.Hour, time.Hour, time.Hour // too long to wait out
 			if _, err := s.n1.Heartbeats.Poll(context.Background()); err != nil {
 				t.Fatal(err)
 			}
@@ -155,20 +155,20 @@ func TestRule3cDelayEndsWhenSessionStops(t *testing.T) {
 func TestRule3cDelayAfterRevocation(t *testing.T) {
 	t.Parallel()
 	s := newTakeoverTest(t, true)
-	if elapsed := s.timeRaise(t, time.Now()); elapsed < s.Timing.AccusedHoldBack() {
-		t.Errorf("waited %v, want at least %v", elapsed, s.Timing.AccusedHoldBack())
+	if elapsed := s.timeRaise(t, time.Now()); elapsed < s.Timing.RevokedTakeoverDelay() {
+		t.Errorf("waited %v, want at least %v", elapsed, s.Timing.RevokedTakeoverDelay())
 	}
 	s = newTakeoverTest(t, true)
-	s.Accused = func(context.Context, string) (bool, error) { return false, errUnavailable }
-	if elapsed := s.timeRaise(t, time.Now()); elapsed < s.Timing.AccusedHoldBack() {
-		t.Errorf("etcd unavailable: waited %v, want at least %v", elapsed, s.Timing.AccusedHoldBack())
+	s.WasRevoked = func(context.Context, string) (bool, error) { return false, errUnavailable }
+	if elapsed := s.timeRaise(t, time.Now()); elapsed < s.Timing.RevokedTakeoverDelay() {
+		t.Errorf("etcd unavailable: waited %v, want at least %v", elapsed, s.Timing.RevokedTakeoverDelay())
 	}
 }
 
 func TestDelayFailsIfFenceIsRaisedAgain(t *testing.T) {
 	t.Parallel()
 	s := newTakeoverTest(t, false)
-	s.Timing.HoldBack, s.Timing.Vouch = time.Hour, time.Hour
+	s.Timing.TakeoverDelay, s.Timing.Vouch = time.Hour, time.Hour
 	if _, err := s.n1.Heartbeats.Poll(context.Background()); err != nil {
 		t.Fatal(err)
 	}

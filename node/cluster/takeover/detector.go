@@ -31,11 +31,11 @@ type nodes interface {
 type Detector struct {
 	Node string
 	// Dial opens a keep-alive connection to the member. It fails if a different process responds at the address.
-	Dial    func(ctx context.Context, m etcd.Member) (net.Conn, error)
-	Timing  ownership.Timing
-	Records nodes
-	Accuse  func(ctx context.Context, m etcd.Member, by string) error
-	Log     *slog.Logger
+	Dial            func(ctx context.Context, m etcd.Member) (net.Conn, error)
+	Timing          ownership.Timing
+	Records         nodes
+	RevokePeerLease func(ctx context.Context, m etcd.Member, by string) error
+	Log             *slog.Logger
 
 	changed notify.Change
 
@@ -151,14 +151,14 @@ func (d *Detector) report(ctx context.Context, m etcd.Member) {
 	d.seen = append(d.seen, m.Incarnation)
 	d.seen = d.seen[max(0, len(d.seen)-maxEnds):]
 	d.mu.Unlock()
-	d.changed.Raise()
+	d.changed.Broadcast()
 	d.Log.Warn("peer process exited: connection reset and port refuses", "node", m.Name, "address", m.Address)
 	if current, ok := d.Records.Member(m.Name); ok && current.Incarnation == m.Incarnation {
 		m = current // it may have a new lease by now
 	}
 	ctx, cancel := context.WithTimeout(ctx, d.Timing.TTL)
 	defer cancel()
-	if err := d.Accuse(ctx, m, d.Node); err != nil && ctx.Err() == nil {
+	if err := d.RevokePeerLease(ctx, m, d.Node); err != nil && ctx.Err() == nil {
 		d.Log.Warn("revoking peer's lease failed; waiting for it to expire", "node", m.Name, "err", err)
 	}
 }

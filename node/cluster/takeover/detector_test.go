@@ -125,11 +125,11 @@ func startDetectorTLS(t *testing.T, address string, secure *tls.Config) (*Detect
 	w := &Detector{
 		Node: "n1", Timing: timing, Log: slog.New(slog.DiscardHandler),
 		Dial: func(ctx context.Context, m etcd.Member) (net.Conn, error) {
-			return peer.Watcher{TLS: secure}.Open(ctx, peer.Other{Name: m.Name, Address: m.Address}, m.Incarnation)
+			return peer.Watcher{TLS: secure}.Open(ctx, peer.Node{Name: m.Name, Address: m.Address}, m.Incarnation)
 		},
 		Records: &fakeRecords{changed: &notify.Change{}, members: []etcd.Member{
 			{Name: "n1", Incarnation: "me"}, {Name: "n2", Incarnation: "i2", Address: address, Lease: 7}}},
-		Accuse: func(_ context.Context, m etcd.Member, _ string) error { revoked <- m; return nil },
+		RevokePeerLease: func(_ context.Context, m etcd.Member, _ string) error { revoked <- m; return nil },
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
@@ -239,7 +239,7 @@ func TestRule9OnlyRefusedDialsProveExit(t *testing.T) {
 		}
 	})
 	t.Run("never connected", func(t *testing.T) {
-		port, err := ports.Keep(ports.Loopback)
+		port, err := ports.Reserve(ports.Loopback)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -22,19 +22,19 @@ type Grace struct {
 	Node    string
 	Timing  ownership.Timing
 	Gossip  interface{ Alive() []gossip.Member }
-	Records Formers
+	Records FormerOwners
 	Ends    interface{ SawEnd(incarnation string) bool }
 	Store   interface {
-		Riders(ctx context.Context, fresh time.Duration) (map[string]bool, error)
+		RunningOnHeartbeats(ctx context.Context, fresh time.Duration) (map[string]bool, error)
 	}
 	Log      *slog.Logger
-	throttle lograte.Lines
+	throttle lograte.Limiter
 
 	heartbeats atomic.Pointer[map[string]bool] // incarnations with a fresh heartbeat at the last Refresh
 }
 
 // FormerOwners is the part of etcd's view that Grace needs.
-type Formers interface {
+type FormerOwners interface {
 	Former(c ownership.Cliente) (etcd.Former, bool)
 	AnyFormer() bool
 	Member(name string) (etcd.Member, bool)
@@ -42,7 +42,7 @@ type Formers interface {
 
 // Applies reports whether the account's last owner is in its grace period. If so, it returns that node, to which
 // requests are still forwarded.
-func (g *Grace) Binds(c ownership.Cliente) (etcd.Member, bool) {
+func (g *Grace) Applies(c ownership.Cliente) (etcd.Member, bool) {
 	f, ok := g.Records.Former(c)
 	last := f.Member
 	if !ok || last.Name == g.Node || last.Incarnation != f.Owner.Process.Incarnation {
@@ -76,14 +76,14 @@ func (g *Grace) alive(name string) bool {
 
 // Refresh reads from the store which nodes run on heartbeats. It reports whether any account has a former owner, and
 // skips the read if none does.
-func (g *Grace) Look(ctx context.Context) bool {
+func (g *Grace) Refresh(ctx context.Context) bool {
 	if !g.Records.AnyFormer() {
 		g.heartbeats.Store(nil)
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, g.Timing.PollTimeout)
 	defer cancel()
-	heartbeats, err := g.Store.Riders(ctx, g.Timing.Vouch)
+	heartbeats, err := g.Store.RunningOnHeartbeats(ctx, g.Timing.Vouch)
 	if err != nil {
 		g.throttle.Log(g.Log, slog.LevelWarn, "reading heartbeats from the store failed", err)
 		heartbeats = nil // a node that the store doesn't vouch for stops its own sessions

@@ -29,7 +29,7 @@ func (f *fakeCluster) AnyFormer() bool                                { return f
 func (f *fakeCluster) Member(name string) (etcd.Member, bool)         { m, ok := f.members[name]; return m, ok }
 func (f *fakeCluster) Alive() []gossip.Member                         { return f.alive }
 func (f *fakeCluster) SawEnd(string) bool                             { return f.ended }
-func (f *fakeCluster) Riders(context.Context, time.Duration) (map[string]bool, error) {
+func (f *fakeCluster) RunningOnHeartbeats(context.Context, time.Duration) (map[string]bool, error) {
 	return f.heartbeats, f.err
 }
 
@@ -67,18 +67,18 @@ func TestRule7Grace(t *testing.T) {
 		}
 		c.change(f)
 		g := &Grace{Node: "n1", Timing: timing, Gossip: f, Records: f, Ends: f, Store: f, Log: slog.New(slog.DiscardHandler)}
-		if !g.Look(context.Background()) {
+		if !g.Refresh(context.Background()) {
 			t.Errorf("%s: no former owner was found", name)
 		}
-		m, applies := g.Binds(5)
+		m, applies := g.Applies(5)
 		if applies != c.applies || applies && m != last {
 			t.Errorf("%s: applies %v to %+v, want %v", name, applies, m, c.applies)
 		}
-		if _, applies := g.Binds(6); applies {
+		if _, applies := g.Applies(6); applies {
 			t.Errorf("%s: grace applies to an account without a former owner", name)
 		}
 	}
-	if (&Grace{Records: &fakeCluster{}}).Look(context.Background()) {
+	if (&Grace{Records: &fakeCluster{}}).Refresh(context.Background()) {
 		t.Error("a former owner was found in an empty view")
 	}
 }

@@ -34,11 +34,11 @@ func (l *fakeLog) skip(n int) {
 	l.rows = append(l.rows, make([]account.Event, n)...)
 }
 
-func (l *fakeLog) Numbers(context.Context, ownership.Cliente) (first, last int64, err error) {
+func (l *fakeLog) SequenceRange(context.Context, ownership.Cliente) (first, last int64, err error) {
 	return min(1, int64(len(l.rows))), int64(len(l.rows)), nil
 }
 
-func (l *fakeLog) Back(
+func (l *fakeLog) ScanBackward(
 	_ context.Context, _ ownership.Cliente, first, before int64, words []string,
 ) (list []account.Event, end int64, err error) {
 	if l.maxScan > 0 {
@@ -54,7 +54,7 @@ func (l *fakeLog) Back(
 	return list, first, nil
 }
 
-func (l *fakeLog) Pick(_ context.Context, _ ownership.Cliente, sequences []int64) (list []account.Event, err error) {
+func (l *fakeLog) EventsAt(_ context.Context, _ ownership.Cliente, sequences []int64) (list []account.Event, err error) {
 	for _, e := range slices.Backward(l.rows) {
 		if slices.Contains(sequences, e.Sequence) {
 			list = append(list, e)

@@ -12,13 +12,13 @@ import (
 // Log holds the events of all accounts.
 type Log interface {
 	// SequenceRange returns the lowest and the highest sequence number in an account's log, or 0 and 0 if it is empty.
-	Numbers(ctx context.Context, c ownership.Cliente) (first, last int64, err error)
+	SequenceRange(ctx context.Context, c ownership.Cliente) (first, last int64, err error)
 	// ScanBackward returns the chat events with sequence numbers in [first, before), newest first. If words (at most
 	// three) isn't empty, it returns only events whose payload contains one of them. It may stop early if events are
 	// large; end is the lowest number that it covered.
-	Back(ctx context.Context, c ownership.Cliente, first, before int64, words []string) (list []account.Event, end int64, err error)
-	// Pick returns the events with these sequence numbers that still exist, newest first.
-	Pick(ctx context.Context, c ownership.Cliente, sequences []int64) ([]account.Event, error)
+	ScanBackward(ctx context.Context, c ownership.Cliente, first, before int64, words []string) (list []account.Event, end int64, err error)
+	// EventsAt returns the events with these sequence numbers that still exist, newest first.
+	EventsAt(ctx context.Context, c ownership.Cliente, sequences []int64) ([]account.Event, error)
 	// Acks returns the delivery status of those outgoing messages that have receipts.
 	Acks(ctx context.Context, c ownership.Cliente, messageIDs []string) (map[string]account.Ack, error)
 	// People returns what the account knows about each of the given phone numbers (digits) and LIDs (JIDs), in that
@@ -50,7 +50,7 @@ type scan struct {
 }
 
 func (r Reader) scan(ctx context.Context, c ownership.Cliente, from int64, words []string, numbers int64) (*scan, error) {
-	first, last, err := r.Log.Numbers(ctx, c)
+	first, last, err := r.Log.SequenceRange(ctx, c)
 	return &scan{log: r.Log, cliente: c, words: words, first: max(first, 1), before: min(from, last+1), left: numbers, bytes: maxBytes,
 		deadline: time.Now().Add(scanTimeout)}, err
 }
@@ -64,7 +64,7 @@ func (s *scan) exhausted(reserve int64) bool {
 }
 
 func (s *scan) next(ctx context.Context) ([]entry, error) {
-	events, end, err := s.log.Back(ctx, s.cliente, max(s.first, s.before-min(scanBatch, s.left)), s.before, s.words)
+	events, end, err := s.log.ScanBackward(ctx, s.cliente, max(s.first, s.before-min(scanBatch, s.left)), s.before, s.words)
 	s.left -= s.before - end
 	s.before = end
 	for _, e := range events {
@@ -76,7 +76,7 @@ func (s *scan) next(ctx context.Context) ([]entry, error) {
 // pick returns the events that a cursor has kept, without their payloads.
 func (r Reader) pick(ctx context.Context, c ownership.Cliente, kept []int64) (list []entry, err error) {
 	for batch := range slices.Chunk(kept, pickBatch) {
-		events, err := r.Log.Pick(ctx, c, batch)
+		events, err := r.Log.EventsAt(ctx, c, batch)
 		if err != nil {
 			return nil, err
 		}

@@ -42,7 +42,7 @@ type laneKey struct {
 // worker; later ones are only in the log.
 type backlog struct {
 	laneKey
-	owner     *Post
+	owner     *AccountQueue
 	hook      *hook // nil: delivery has stopped
 	endpoint  *endpoint
 	after     int64 // sequence of the last event that was delivered, skipped, deferred or dead-lettered

@@ -43,7 +43,7 @@ func deliverBacklog(tb testing.TB, accounts int, each int64) (took time.Duration
 	s := newFakeStore()
 	s.webhooks["wh_1"] = account.Webhook{ID: "wh_1", URL: server.URL, Events: []string{"*"}, Secret: newSecret(), Enabled: true}
 	dispatcher := New(Config{
-		Ledger: s, Registry: NewRegistry(s, s, s.publish, slog.New(slog.DiscardHandler)), Metrics: prometheus.NewRegistry(),
+		Deliveries: s, Registry: NewRegistry(s, s, s.publish, slog.New(slog.DiscardHandler)), Metrics: prometheus.NewRegistry(),
 		Log: slog.New(slog.DiscardHandler),
 	})
 	var before, now runtime.MemStats

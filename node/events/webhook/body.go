@@ -77,7 +77,7 @@ func hubText(e *account.Event) (body hubBody, ok bool) {
 		IsGroup bool    `json:"is_group"`
 		History bool    `json:"history"`
 	}
-	if json.Unmarshal(e.Payload, &q) != nil || !payload.StandsAsText(q.Type) || q.IsGroup || q.History {
+	if json.Unmarshal(e.Payload, &q) != nil || !payload.HasTextFallback(q.Type) || q.IsGroup || q.History {
 		return hubBody{}, false
 	}
 	if q.Type == "product" { // a question about a product comes with the product's picture

@@ -34,7 +34,7 @@ const (
 // newTransport returns the HTTP client transport for webhooks. It uses no proxy, because a proxy would resolve names
 // without the guard's check. All calls to an endpoint share an HTTP/2 connection, so a silent connection is pinged
 // before all of them time out. idle limits the idle connections.
-func newTransport(g netguard.Gate, idle int) *http.Transport {
+func newTransport(g netguard.Guard, idle int) *http.Transport {
 	return &http.Transport{
 		DialContext: g.Dialer(net.Dialer{Timeout: dialTimeout}), TLSHandshakeTimeout: dialTimeout,
 		ForceAttemptHTTP2: true, HTTP2: &http.HTTP2Config{SendPingTimeout: dialTimeout, PingTimeout: dialTimeout},
@@ -90,7 +90,7 @@ func (res callResult) reason() string {
 	case errors.As(res.err, &netErr) && netErr.Timeout():
 		return "no answer in time"
 	case res.err != nil:
-		return strings.ReplaceAll(strings.ToValidUTF8(netguard.Text(res.err), "?"), "\x00", "?")
+		return strings.ReplaceAll(strings.ToValidUTF8(netguard.SafeMessage(res.err), "?"), "\x00", "?")
 	case res.status/100 == 3:
 		return "it answered " + strconv.Itoa(res.status) + ", and redirects are not followed: give the webhook the new url"
 	case res.status/100 != 2:
@@ -108,7 +108,7 @@ func (h *hook) timeout(t Timing) time.Duration {
 }
 
 // post sends an event once. tries is the number of earlier attempts.
-func (d *Courier) post(ctx context.Context, h *hook, id ownership.Cliente, e *account.Event, tries int) callResult {
+func (d *Dispatcher) post(ctx context.Context, h *hook, id ownership.Cliente, e *account.Event, tries int) callResult {
 	body, err := encodeBody(h, id, e)
 	if err != nil {
 		return callResult{err: err, unsent: true}
@@ -151,7 +151,7 @@ func (h *hook) newRequest(ctx context.Context, method string, body io.Reader) (*
 }
 
 // send sends a request. It returns as soon as the status arrives, without waiting for the body.
-func (d *Courier) send(ctx context.Context, request *http.Request, timeout time.Duration) callResult {
+func (d *Dispatcher) send(ctx context.Context, request *http.Request, timeout time.Duration) callResult {
 	callCtx, cancel := context.WithTimeout(d.ctx, timeout) // draining the body may outlast ctx
 	defer context.AfterFunc(ctx, cancel)()
 	var connected atomic.Bool
@@ -169,7 +169,7 @@ func (d *Courier) send(ctx context.Context, request *http.Request, timeout time.
 }
 
 // drain reads a body in the background, so that its connection can be reused, and closes it. Then it calls done.
-func (d *Courier) drain(body io.ReadCloser, done func()) {
+func (d *Dispatcher) drain(body io.ReadCloser, done func()) {
 	select {
 	case d.drains <- struct{}{}:
 	default:

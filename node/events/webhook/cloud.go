@@ -57,19 +57,19 @@ func validateCloud(w, old *account.Webhook) error {
 
 // verify makes the endpoint echo a challenge if the webhook has a verify token and either the token or the URL is new.
 // The error wraps account.ErrUnverified.
-func (s *Desk) verify(ctx context.Context, w, old *account.Webhook) error {
+func (s *Service) verify(ctx context.Context, w, old *account.Webhook) error {
 	if w.VerifyToken == "" || w.VerifyToken == old.VerifyToken && w.URL == old.URL {
 		return nil
 	}
 	challenge := strconv.Itoa(minChallenge + rand.IntN(maxChallenge-minChallenge))
-	if reason := s.Courier.challenge(ctx, &hook{Webhook: *w}, challenge); reason != "" {
+	if reason := s.Dispatcher.challenge(ctx, &hook{Webhook: *w}, challenge); reason != "" {
 		return fmt.Errorf("%w: %s", account.ErrUnverified, reason)
 	}
 	return nil
 }
 
 // challenge asks the endpoint to echo text, as the Cloud API does. It returns the reason for a failure, or "".
-func (d *Courier) challenge(ctx context.Context, h *hook, text string) (reason string) {
+func (d *Dispatcher) challenge(ctx context.Context, h *hook, text string) (reason string) {
 	ctx, cancel := context.WithTimeout(ctx, min(h.timeout(d.timing), challengeTimeout))
 	defer cancel()
 	request, err := h.newRequest(ctx, http.MethodGet, nil)
@@ -98,7 +98,7 @@ func (d *Courier) challenge(ctx context.Context, h *hook, text string) (reason s
 
 // retireSecret keeps the previous secret of a webhook valid for secretOverlap.
 func retireSecret(w *account.Webhook, previous string) {
-	w.Former, w.FormerEnds = previous, time.Now().UTC().Add(secretOverlap).Truncate(time.Millisecond)
+	w.PreviousSecret, w.PreviousSecretExpires = previous, time.Now().UTC().Add(secretOverlap).Truncate(time.Millisecond)
 }
 
 // cloudTestPayload returns the payload of a test message that Cloud API receivers accept. id makes each test a distinct

@@ -29,7 +29,7 @@ func cloudWebhook(url string) account.Webhook {
 }
 
 func TestCloudFormatValidation(t *testing.T) {
-	service := &Desk{Gate: netguard.New(true)}
+	service := &Service{Guard: netguard.New(true)}
 	for wantErr, change := range map[string]func(w, old *account.Webhook){
 		"":                          func(w, _ *account.Webhook) { w.Events = []string{"*", "message.sent"} },
 		"group.joined has no form":  func(w, _ *account.Webhook) { w.Events = []string{"message", "group.joined"} },
@@ -84,7 +84,7 @@ func TestCloudEndpointMustEchoChallenge(t *testing.T) {
 	rt := newTransport(guard, 1)
 	defer rt.CloseIdleConnections()
 	dispatcher := New(Config{Registry: registry, Transport: rt, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
-	service := &Desk{Registry: registry, Letters: store, Courier: dispatcher, Gate: guard}
+	service := &Service{Registry: registry, DeadLetterStore: store, Dispatcher: dispatcher, Guard: guard}
 
 	var created account.Webhook
 	for path, wantErr := range map[string]string{
@@ -93,7 +93,7 @@ func TestCloudEndpointMustEchoChallenge(t *testing.T) {
 	} {
 		w := cloudWebhook(server.URL + path)
 		w.VerifyToken, w.Headers = "my token&", map[string]string{"X-Own": "1"}
-		w, err := service.Create(t.Context(), w, account.From{})
+		w, err := service.Create(t.Context(), w, account.StartPoint{})
 		if _, stored := store.webhooks[w.ID]; stored != (wantErr == "") {
 			t.Errorf("%s: stored = %t", path, stored)
 		}
@@ -116,7 +116,7 @@ func TestCloudEndpointMustEchoChallenge(t *testing.T) {
 	server.Close() // other changes must not contact the endpoint
 	const customSecret = "a secret of its own"
 	changed, err := service.Change(t.Context(), 51, created.ID, func(w *account.Webhook) { w.Secret = customSecret })
-	if err != nil || changed.Secret != customSecret || changed.Former != created.Secret || !changed.FormerEnds.After(time.Now()) {
+	if err != nil || changed.Secret != customSecret || changed.PreviousSecret != created.Secret || !changed.PreviousSecretExpires.After(time.Now()) {
 		t.Errorf("changing the secret: got %+v, %v", changed, err)
 	}
 }
@@ -125,8 +125,8 @@ func TestCloudEndpointMustEchoChallenge(t *testing.T) {
 // Webhooks signature.
 func TestCloudFormatSignature(t *testing.T) {
 	w, now, body := cloudWebhook(""), time.Now(), []byte(`{"object":"whatsapp_business_account"}`)
-	w.Secret, w.Former, w.FormerEnds = "whsec_not base64", "the former secret", now.Add(time.Hour)
-	for tries, secret := range []string{w.Secret, w.Former, w.Secret} {
+	w.Secret, w.PreviousSecret, w.PreviousSecretExpires = "whsec_not base64", "the former secret", now.Add(time.Hour)
+	for tries, secret := range []string{w.Secret, w.PreviousSecret, w.Secret} {
 		header := make(http.Header)
 		if err := sign(header, &w, "evt_1", now, body, tries); err != nil {
 			t.Fatal(err)
@@ -147,7 +147,7 @@ func TestCloudFormatTestEvent(t *testing.T) {
 	store.webhooks["wh_1"] = cloudWebhook("http://127.0.0.1/")
 	registry := NewRegistry(store, store, store.publish, slog.New(slog.DiscardHandler))
 	dispatcher := New(Config{Registry: registry, Transport: r, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
-	service := &Desk{Registry: registry, Courier: dispatcher}
+	service := &Service{Registry: registry, Dispatcher: dispatcher}
 	if status, reason, err := service.Test(t.Context(), 51, "wh_1", "5491100000051"); status != 200 || err != nil {
 		t.Fatal(status, reason, err)
 	}

@@ -19,7 +19,7 @@ const (
 )
 
 // setWebhooks replaces the set of webhooks and updates the backlogs that it affects.
-func (d *Courier) setWebhooks(webhooks []account.Webhook) {
+func (d *Dispatcher) setWebhooks(webhooks []account.Webhook) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	before := d.hooks
@@ -32,7 +32,7 @@ func (d *Courier) setWebhooks(webhooks []account.Webhook) {
 			unchanged[id] = true
 		}
 		if !h.FailingSince.IsZero() {
-			d.failing[id] = failure{h.FailingSince, h.LastAnswer}
+			d.failing[id] = failure{h.FailingSince, h.LastError}
 		} else if !wasFailing[id].since.IsZero() { // another node has seen the endpoint recover
 			d.resume(id, false)
 		}
@@ -68,7 +68,7 @@ func sameWebhook(res, b *account.Webhook) bool {
 }
 
 // updateBacklog points a backlog at the current version of its webhook. h is nil if the webhook was deleted.
-func (q *Post) updateBacklog(b *backlog, h *hook) {
+func (q *AccountQueue) updateBacklog(b *backlog, h *hook) {
 	if h == nil || !h.active() {
 		b.hook = nil
 		if !b.busy {
@@ -82,7 +82,7 @@ func (q *Post) updateBacklog(b *backlog, h *hook) {
 }
 
 // readCursors reads the delivery positions of newly acquired accounts and newly activated webhooks, until ctx ends.
-func (d *Courier) readCursors(ctx context.Context) {
+func (d *Dispatcher) readCursors(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -103,7 +103,7 @@ func (d *Courier) readCursors(ctx context.Context) {
 
 // missingCursors returns the queues whose cursors must be read, and the version of the webhook set that needs them. It
 // omits queues that don't know the end of their log yet.
-func (d *Courier) missingCursors() (queues []*Post, version int) {
+func (d *Dispatcher) missingCursors() (queues []*AccountQueue, version int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for q := range d.queues {
@@ -124,8 +124,8 @@ func (d *Courier) missingCursors() (queues []*Post, version int) {
 }
 
 // readCursorBatch reads the cursors and marked dead letters of the given queues, and opens their backlogs.
-func (d *Courier) readCursorBatch(ctx context.Context, queues []*Post, version int) error {
-	accounts, unsaved := make([]ownership.Cliente, len(queues)), make(map[*Post][]string)
+func (d *Dispatcher) readCursorBatch(ctx context.Context, queues []*AccountQueue, version int) error {
+	accounts, unsaved := make([]ownership.Cliente, len(queues)), make(map[*AccountQueue][]string)
 	d.mu.Lock() // collect unsaved letters before reading the store, since they may be saved in between
 	for i, q := range queues {
 		accounts[i] = q.hold.Cliente()
@@ -156,7 +156,7 @@ func (d *Courier) readCursorBatch(ctx context.Context, queues []*Post, version i
 
 // openBacklogs opens a backlog for each webhook that was activated up to version and still has events to receive.
 // marked lists the webhooks that have events marked for redelivery.
-func (q *Post) openBacklogs(cursors []account.Cursor, marked []string, version int) {
+func (q *AccountQueue) openBacklogs(cursors []account.Cursor, marked []string, version int) {
 	after := make(map[string]int64, len(cursors))
 	for _, cursor := range cursors {
 		after[cursor.Webhook] = cursor.Sequence

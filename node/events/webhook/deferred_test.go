@@ -215,8 +215,8 @@ func TestEventDeferredDuringShutdownIsSaved(t *testing.T) {
 				paused.Paused = true
 				n.setWebhooks([]account.Webhook{paused})
 				time.Sleep(time.Second)
-				n.Courier.mu.Lock()
-				defer n.Courier.mu.Unlock()
+				n.Dispatcher.mu.Lock()
+				defer n.Dispatcher.mu.Unlock()
 				if len(o.backlogs) > 0 {
 					t.Error("a paused webhook has a backlog")
 				}

@@ -22,25 +22,25 @@ const maxReads = 4
 
 // Config holds the dependencies and settings of a Dispatcher.
 type Config struct {
-	Ledger    Ledger
-	Registry  *Registry
-	Transport http.RoundTripper // nil: HTTP connections that Gate allows
-	Gate      netguard.Gate
-	Files     int // limit of open connections: half for calls, half idle; 0: 1024
-	Timing    Timing
-	Metrics   prometheus.Registerer
-	Log       *slog.Logger
+	Deliveries DeliveryStore
+	Registry   *Registry
+	Transport  http.RoundTripper // nil: HTTP connections that Gate allows
+	Guard      netguard.Guard
+	MaxConns   int // limit of open connections: half for calls, half idle; 0: 1024
+	Timing     Timing
+	Metrics    prometheus.Registerer
+	Log        *slog.Logger
 }
 
 // Dispatcher delivers the events of all accounts that this node owns.
-type Courier struct {
-	deliveries Ledger
+type Dispatcher struct {
+	deliveries DeliveryStore
 	registry   *Registry
 	transport  http.RoundTripper
 	timing     Timing
 	metrics    *metrics
 	log        *slog.Logger
-	throttle   lograte.Lines
+	throttle   lograte.Limiter
 
 	maxCalls     int             // concurrent calls per webhook and per URL: an eighth of the total, in case the endpoint hangs
 	ctx          context.Context // parent of all calls
@@ -53,7 +53,7 @@ type Courier struct {
 
 	mu          sync.Mutex // guards the fields below, and all queues, backlogs and endpoints
 	closed      bool
-	queues      map[*Post]struct{}
+	queues      map[*AccountQueue]struct{}
 	endpoints   map[laneKey]*endpoint // only those with waiting events or a pause
 	failing     map[string]failure    // the stored failure state, by webhook ID
 	hooks       *hookIndex
@@ -63,18 +63,18 @@ type Courier struct {
 }
 
 // New returns a Dispatcher. Call Run to start delivery.
-func New(cfg Config) *Courier {
-	conns := cmp.Or(cfg.Files, 1024)
+func New(cfg Config) *Dispatcher {
+	conns := cmp.Or(cfg.MaxConns, 1024)
 	calls := max(conns/2, 1)
-	d := &Courier{
-		deliveries: cfg.Ledger, registry: cfg.Registry, transport: cfg.Transport, timing: cfg.Timing.withDefaults(), log: cfg.Log,
+	d := &Dispatcher{
+		deliveries: cfg.Deliveries, registry: cfg.Registry, transport: cfg.Transport, timing: cfg.Timing.withDefaults(), log: cfg.Log,
 		slots: make(chan struct{}, calls), readSlots: make(chan struct{}, maxReads), staleCursors: make(chan struct{}, 1),
-		queues: make(map[*Post]struct{}), endpoints: make(map[laneKey]*endpoint), hooks: new(hookIndex), unsaved: newUnsavedState(),
+		queues: make(map[*AccountQueue]struct{}), endpoints: make(map[laneKey]*endpoint), hooks: new(hookIndex), unsaved: newUnsavedState(),
 		failing:  make(map[string]failure),
 		maxCalls: max(calls/8, 1), drains: make(chan struct{}, maxDrains),
 	}
 	if d.transport == nil {
-		d.transport = newTransport(cfg.Gate, conns-calls)
+		d.transport = newTransport(cfg.Guard, conns-calls)
 	}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
 	d.metrics = newMetrics(cfg.Metrics, d)
@@ -82,7 +82,7 @@ func New(cfg Config) *Courier {
 }
 
 // Run delivers events until ctx ends. It returns when no call is in flight.
-func (d *Courier) Run(ctx context.Context) {
+func (d *Dispatcher) Run(ctx context.Context) {
 	var loops sync.WaitGroup
 	loops.Go(func() { d.registry.watch(ctx, d.setWebhooks) })
 	loops.Go(func() { d.readCursors(ctx) })
@@ -107,7 +107,7 @@ func (d *Courier) Run(ctx context.Context) {
 
 // spawn runs f in the background and reports whether it started. It returns false once the dispatcher has stopped. Run
 // waits for f.
-func (d *Courier) spawn(f func(context.Context)) bool {
+func (d *Dispatcher) spawn(f func(context.Context)) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if !d.closed {
@@ -118,10 +118,12 @@ func (d *Courier) spawn(f func(context.Context)) bool {
 
 // Own returns the queue for an account that this node has acquired. Delivery starts with Attach and ends with Finish or
 // with the hold.
-func (d *Courier) Own(hold *ownership.Hold) *Post { return &Post{dispatcher: d, hold: hold} }
+func (d *Dispatcher) Own(hold *ownership.Hold) *AccountQueue {
+	return &AccountQueue{dispatcher: d, hold: hold}
+}
 
 // endpointFor returns the endpoint for a lane of a webhook and creates it if needed. The caller must hold mu.
-func (d *Courier) endpointFor(k laneKey) *endpoint {
+func (d *Dispatcher) endpointFor(k laneKey) *endpoint {
 	e := d.endpoints[k]
 	if e == nil {
 		e = &endpoint{laneKey: k, dispatcher: d, limit: max(d.maxCalls/8, 1)}
@@ -134,7 +136,7 @@ func (d *Courier) endpointFor(k laneKey) *endpoint {
 }
 
 // lag returns the age of the oldest undelivered event, as far as it is known, or 0 if there is none.
-func (d *Courier) lag() time.Duration {
+func (d *Dispatcher) lag() time.Duration {
 	now := time.Now()
 	d.mu.Lock()
 	defer d.mu.Unlock()

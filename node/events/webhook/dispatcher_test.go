@@ -231,12 +231,12 @@ func TestIdleAccountsUseNoResources(t *testing.T) {
 		if len(c.received()) != len(accounts) {
 			t.Errorf("got %d calls, want one per account", len(c.received()))
 		}
-		n.Courier.mu.Lock()
+		n.Dispatcher.mu.Lock()
 		backlogs, endpoints, queued := 0, len(n.endpoints), n.queuedBytes
 		for p := range n.queues {
 			backlogs += len(p.backlogs)
 		}
-		n.Courier.mu.Unlock()
+		n.Dispatcher.mu.Unlock()
 		if backlogs != 0 || endpoints != 0 || queued != 0 {
 			t.Errorf("%d backlogs, %d endpoints and %d queued bytes remain, want none", backlogs, endpoints, queued)
 		}

@@ -20,7 +20,7 @@ import (
 // limit is constant.
 type endpoint struct {
 	laneKey
-	dispatcher       *Courier
+	dispatcher       *Dispatcher
 	waiting          dueHeap[*backlog] // ordered by due time
 	busy             int               // workers running
 	limit            int               // maximum number of concurrent calls
@@ -31,7 +31,7 @@ type endpoint struct {
 	pauses           int               // pauses since the last success
 	down             bool
 	pauseEnd         time.Time             // no calls before this time
-	throttled        *Post                 // account whose event last got a Retry-After
+	throttled        *AccountQueue         // account whose event last got a Retry-After
 	limitsPerAccount bool                  // another account's event was accepted after that, so pauses apply per account
 	rejected         int                   // events whose first attempt has failed since the last success
 	stalled          map[*backlog]struct{} // deferred lane: backlogs with events that Dispatcher.resume retries early
@@ -129,7 +129,7 @@ func (e *endpoint) remove(b *backlog) {
 
 // recordSuccess records a successful call for an account, and reports whether the endpoint was down. The endpoint's
 // pause ends, but pauses of individual accounts don't.
-func (e *endpoint) recordSuccess(q *Post) (wasDown bool) {
+func (e *endpoint) recordSuccess(q *AccountQueue) (wasDown bool) {
 	e.limitsPerAccount = e.limitsPerAccount || e.throttled != nil && e.throttled != q
 	wasDown, wasPaused := e.down, !e.pauseEnd.IsZero()
 	e.failures, e.multipleEvents, e.pauses, e.down, e.pauseEnd = 0, false, 0, false, time.Time{}
@@ -156,7 +156,7 @@ func (e *endpoint) recordRejection(res callResult) {
 
 // recordFailure records a failed call for an account, and reports whether the endpoint has just gone down. wait is the
 // requested pause, or 0.
-func (e *endpoint) recordFailure(now time.Time, q *Post, event string, wait time.Duration, t Timing) (wentDown bool) {
+func (e *endpoint) recordFailure(now time.Time, q *AccountQueue, event string, wait time.Duration, t Timing) (wentDown bool) {
 	if wait > 0 {
 		e.throttled = q
 	}

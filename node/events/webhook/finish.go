@@ -24,7 +24,7 @@ type deliveryKey struct {
 const maxSkips = 64
 
 // saveIdleCursors schedules a write of the cursors of all webhooks that have no backlog.
-func (q *Post) saveIdleCursors() {
+func (q *AccountQueue) saveIdleCursors() {
 	q.skips = 0
 	for _, h := range q.dispatcher.hooks.forAccount(q.hold.Cliente()) {
 		if h.active() && h.activeVersion <= q.readVersion && q.backlogs[laneKey{h.ID, ordered}] == nil {
@@ -34,7 +34,7 @@ func (q *Post) saveIdleCursors() {
 }
 
 // saveCursor schedules a write of a cursor.
-func (q *Post) saveCursor(webhook string, sequence int64) {
+func (q *AccountQueue) saveCursor(webhook string, sequence int64) {
 	if q.cursors == nil {
 		q.cursors = make(map[string]int64)
 	}
@@ -44,7 +44,7 @@ func (q *Post) saveCursor(webhook string, sequence int64) {
 
 // saveDeadLetter schedules a write of a dead letter. It replaces an earlier one for the same event, because a statement takes only
 // one.
-func (q *Post) saveDeadLetter(l deadLetter) {
+func (q *AccountQueue) saveDeadLetter(l deadLetter) {
 	if q.deadLetters == nil {
 		q.deadLetters = make(map[deliveryKey]deadLetter)
 	}
@@ -57,7 +57,7 @@ func (q *Post) saveDeadLetter(l deadLetter) {
 // Finish ends delivery for an account that is being released. No new call starts, calls in flight get finishTimeout to
 // end, and their results are stored. If the ownership is already lost or the dispatcher has stopped, Finish doesn't
 // wait.
-func (q *Post) Finish() {
+func (q *AccountQueue) Finish() {
 	cause := context.Cause(q.hold.Context())
 	d := q.dispatcher
 	d.mu.Lock()
@@ -96,7 +96,7 @@ func (q *Post) Finish() {
 }
 
 // finishIfIdle ends a closing queue once it has no calls in flight and its state is stored.
-func (q *Post) finishIfIdle() {
+func (q *AccountQueue) finishIfIdle() {
 	switch {
 	case !q.closing || q.done || len(q.backlogs) > 0:
 	case len(q.cursors) > 0 || len(q.deadLetters) > 0:
@@ -107,7 +107,7 @@ func (q *Post) finishIfIdle() {
 }
 
 // end cancels the remaining calls and runs the AfterDone callbacks.
-func (q *Post) end() {
+func (q *AccountQueue) end() {
 	if q.done {
 		return
 	}
@@ -123,7 +123,7 @@ func (q *Post) end() {
 }
 
 // AfterDone calls f in a new goroutine once the queue has ended.
-func (q *Post) AfterDone(f func()) {
+func (q *AccountQueue) AfterDone(f func()) {
 	q.dispatcher.mu.Lock()
 	defer q.dispatcher.mu.Unlock()
 	if q.done {

@@ -125,8 +125,8 @@ type cluster struct {
 // node is a cluster node that runs a dispatcher.
 type node struct {
 	*cluster
-	*Courier
-	service *Desk
+	*Dispatcher
+	service *Service
 	stop    func() // simulates a crash: nothing more is stored
 }
 
@@ -139,11 +139,11 @@ func (c *cluster) start(timing Timing) *node {
 	// The fake notifier reports every change, so only the periodic refresh needs the poll. Polling every second would be most of the
 	// work in tests that simulate hours.
 	registry.poll = refreshInterval + pollInterval
-	n := &node{cluster: c, Courier: New(Config{
-		Ledger: c.fakeStore, Registry: registry, Transport: c.receiver, Timing: timing, Metrics: prometheus.NewRegistry(),
+	n := &node{cluster: c, Dispatcher: New(Config{
+		Deliveries: c.fakeStore, Registry: registry, Transport: c.receiver, Timing: timing, Metrics: prometheus.NewRegistry(),
 		Log: slog.New(slog.DiscardHandler),
 	})}
-	n.service = &Desk{Registry: registry, Letters: c.fakeStore, Courier: n.Courier}
+	n.service = &Service{Registry: registry, DeadLetterStore: c.fakeStore, Dispatcher: n.Dispatcher}
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() {
@@ -156,7 +156,7 @@ func (c *cluster) start(timing Timing) *node {
 
 // ownedAccount is an account that a node owns.
 type ownedAccount struct {
-	*Post
+	*AccountQueue
 	fakeStore *fakeStore
 	id        ownership.Cliente
 }
@@ -212,7 +212,7 @@ func (n *node) addWebhook(c ownership.Cliente, url string, change func(*account.
 	if change != nil {
 		change(&w)
 	}
-	w, err := n.service.Create(n.Context(), w, account.From{})
+	w, err := n.service.Create(n.Context(), w, account.StartPoint{})
 	if err != nil {
 		n.Fatal(err)
 	}

@@ -100,8 +100,8 @@ func TestFailureStatusIsReported(t *testing.T) {
 		want := func(what string, since time.Time, response string) {
 			t.Helper()
 			now, err := n.service.Get(t.Context(), 51, w.ID)
-			if err != nil || !now.FailingSince.Equal(since) || now.LastAnswer != response {
-				t.Errorf("%s: since %v: %q, %v", what, now.FailingSince, now.LastAnswer, err)
+			if err != nil || !now.FailingSince.Equal(since) || now.LastError != response {
+				t.Errorf("%s: since %v: %q, %v", what, now.FailingSince, now.LastError, err)
 			}
 		}
 		c.setHandler(func(*call, context.Context) (int, []string) { return 404, nil })

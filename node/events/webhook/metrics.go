@@ -10,7 +10,7 @@ type metrics struct {
 	dead             prometheus.Counter
 }
 
-func newMetrics(r prometheus.Registerer, d *Courier) *metrics {
+func newMetrics(r prometheus.Registerer, d *Dispatcher) *metrics {
 	failures := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "session_manager_webhook_failures_total",
 		Help: "Calls of webhooks that failed: in the queue, of an event that was set aside, or of one that is sent once.",
@@ -35,7 +35,7 @@ func newMetrics(r prometheus.Registerer, d *Courier) *metrics {
 }
 
 // countDisabled returns how many webhooks were disabled because their endpoint is gone.
-func (d *Courier) countDisabled() (n int) {
+func (d *Dispatcher) countDisabled() (n int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, h := range d.hooks.byID {

@@ -20,18 +20,18 @@ const (
 
 // unsavedState tracks the queues whose delivery state isn't stored yet. Dispatcher.mu guards queues and deadLetters.
 type unsavedState struct {
-	queues      map[*Post]struct{} // queues with cursors or dead letters to write
-	deadLetters int                // total number of their dead letters
-	wake        chan struct{}      // capacity 1: signals that queues isn't empty
-	flush       chan struct{}      // capacity 1: requests an immediate write, because an account's next owner is waiting
+	queues      map[*AccountQueue]struct{} // queues with cursors or dead letters to write
+	deadLetters int                        // total number of their dead letters
+	wake        chan struct{}              // capacity 1: signals that queues isn't empty
+	flush       chan struct{}              // capacity 1: requests an immediate write, because an account's next owner is waiting
 }
 
 func newUnsavedState() unsavedState {
-	return unsavedState{queues: make(map[*Post]struct{}), wake: make(chan struct{}, 1), flush: make(chan struct{}, 1)}
+	return unsavedState{queues: make(map[*AccountQueue]struct{}), wake: make(chan struct{}, 1), flush: make(chan struct{}, 1)}
 }
 
 // add schedules a write of the queue's delivery state.
-func (u *unsavedState) add(q *Post) {
+func (u *unsavedState) add(q *AccountQueue) {
 	u.queues[q] = struct{}{}
 	notify(u.wake)
 }
@@ -48,7 +48,7 @@ func notify(signal chan<- struct{}) {
 }
 
 // writeLoop stores delivery state in batches until ctx ends.
-func (d *Courier) writeLoop(ctx context.Context) {
+func (d *Dispatcher) writeLoop(ctx context.Context) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -79,7 +79,7 @@ type snapshot struct {
 }
 
 // writeAll stores all delivery state, in several statements if necessary.
-func (d *Courier) writeAll(ctx context.Context) error {
+func (d *Dispatcher) writeAll(ctx context.Context) error {
 	for {
 		if done, err := d.writeBatch(ctx); done || err != nil {
 			return err
@@ -88,8 +88,8 @@ func (d *Courier) writeAll(ctx context.Context) error {
 }
 
 // writeBatch stores the delivery state of some queues, and reports whether it covered all of them.
-func (d *Courier) writeBatch(ctx context.Context) (done bool, err error) {
-	snapshots, cursors := make(map[*Post]snapshot), make(map[*ownership.Hold][]account.Cursor)
+func (d *Dispatcher) writeBatch(ctx context.Context) (done bool, err error) {
+	snapshots, cursors := make(map[*AccountQueue]snapshot), make(map[*ownership.Hold][]account.Cursor)
 	dead, dropped := make(map[*ownership.Hold][]account.DeadLetter), make(map[*ownership.Hold][]account.DeadLetter)
 	d.mu.Lock()
 	writes := 0
@@ -140,7 +140,7 @@ func (d *Courier) writeBatch(ctx context.Context) (done bool, err error) {
 }
 
 // commit writes dead letters before the cursors that skip them. In the other order a crash in between would lose the events.
-func (d *Courier) commit(
+func (d *Dispatcher) commit(
 	ctx context.Context, cursors map[*ownership.Hold][]account.Cursor, dead, dropped map[*ownership.Hold][]account.DeadLetter,
 ) error {
 	if len(dead) > 0 {
@@ -149,12 +149,12 @@ func (d *Courier) commit(
 		}
 	}
 	if len(dropped) > 0 {
-		if err := d.deliveries.DropDeadLetters(ctx, dropped); err != nil {
+		if err := d.deliveries.DeleteDeadLetters(ctx, dropped); err != nil {
 			return err
 		}
 	}
 	if len(cursors) == 0 {
 		return nil
 	}
-	return d.deliveries.Delivered(ctx, cursors)
+	return d.deliveries.AdvanceCursors(ctx, cursors)
 }

@@ -14,8 +14,8 @@ import (
 //
 // Invariant: an active webhook without a backlog has received every event up to last, unless its cursor still has to be
 // read.
-type Post struct {
-	dispatcher *Courier
+type AccountQueue struct {
+	dispatcher *Dispatcher
 	hold       *ownership.Hold
 	log        events.Log
 
@@ -34,7 +34,7 @@ type Post struct {
 }
 
 // Attach sets the account's log and starts delivery. Call it before the first event is published.
-func (q *Post) Attach(log events.Log) {
+func (q *AccountQueue) Attach(log events.Log) {
 	q.log = log
 	q.dispatcher.mu.Lock()
 	q.dispatcher.queues[q] = struct{}{}
@@ -43,13 +43,13 @@ func (q *Post) Attach(log events.Log) {
 }
 
 // Publish accepts a stored event, in sequence order, or a transient one. It doesn't block.
-func (q *Post) Publish(e account.Event) {
+func (q *AccountQueue) Publish(e account.Event) {
 	d := q.dispatcher
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	switch {
 	case q.closing || q.done:
-	case e.Passes():
+	case e.IsTransient():
 		q.publishTransient(e)
 	default:
 		q.advance(e.Sequence, &e)
@@ -57,7 +57,7 @@ func (q *Post) Publish(e account.Event) {
 }
 
 // Advance records that the log has reached sequence last. Events up to there may not have been published.
-func (q *Post) Advance(last int64) {
+func (q *AccountQueue) Advance(last int64) {
 	d := q.dispatcher
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -68,7 +68,7 @@ func (q *Post) Advance(last int64) {
 
 // advance records that the log has reached sequence last. e is the last event, or nil if it must be read from the log.
 // The caller must hold dispatcher.mu.
-func (q *Post) advance(last int64, e *account.Event) {
+func (q *AccountQueue) advance(last int64, e *account.Event) {
 	if !q.lastKnown {
 		q.lastKnown = true
 		notify(q.dispatcher.staleCursors) // cursors can be compared with the end of the log now
@@ -82,7 +82,7 @@ func (q *Post) advance(last int64, e *account.Event) {
 
 // offer passes an event to the webhooks that want it. before is the sequence of the previous event. If e is nil, the webhooks read
 // the log.
-func (q *Post) offer(before int64, e *account.Event) {
+func (q *AccountQueue) offer(before int64, e *account.Event) {
 	skipped := false
 	for _, h := range q.dispatcher.hooks.forAccount(q.hold.Cliente()) {
 		b := q.backlogs[laneKey{h.ID, ordered}]
@@ -113,7 +113,7 @@ func (q *Post) offer(before int64, e *account.Event) {
 
 // publishTransient passes a transient event to the webhooks that subscribe to it by name, or keeps it until their cursors are
 // known.
-func (q *Post) publishTransient(e account.Event) {
+func (q *AccountQueue) publishTransient(e account.Event) {
 	var named []*hook
 	for _, h := range q.dispatcher.hooks.forAccount(q.hold.Cliente()) {
 		switch {
@@ -138,7 +138,7 @@ func (q *Post) publishTransient(e account.Event) {
 
 // backlogFor returns the backlog of a lane. It creates one if needed, for a webhook that has received every event up to
 // after.
-func (q *Post) backlogFor(h *hook, ln lane, after int64) *backlog {
+func (q *AccountQueue) backlogFor(h *hook, ln lane, after int64) *backlog {
 	k := laneKey{h.ID, ln}
 	b := q.backlogs[k]
 	if b == nil {

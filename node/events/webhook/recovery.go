@@ -19,7 +19,7 @@ func (b *backlog) stall() {
 
 // resume retries the deferred events of a webhook ahead of their schedule. accepted is true if the endpoint has just
 // accepted an event, which puts the blame on the events that began to fail shortly before. The caller must hold mu.
-func (d *Courier) resume(webhook string, accepted bool) {
+func (d *Dispatcher) resume(webhook string, accepted bool) {
 	e := d.endpoints[laneKey{webhook, deferred}]
 	if e == nil || len(e.stalled) == 0 {
 		return

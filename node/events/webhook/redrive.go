@@ -24,7 +24,7 @@ const (
 // redrive marks the dead letters of a webhook for redelivery, in batches. It may continue after its caller has
 // returned.
 type redrive struct {
-	*Desk
+	*Service
 	cliente ownership.Cliente
 	webhook string
 	done    chan struct{}
@@ -41,12 +41,12 @@ type redrive struct {
 // Redrive schedules the dead letters of a webhook for redelivery by the owners of their accounts. It returns how many
 // were marked within redriveWait. If there are more, this node continues in the background. If the node dies, the next
 // call marks the rest.
-func (s *Desk) Redrive(ctx context.Context, c ownership.Cliente, id string) (int, error) {
+func (s *Service) Redrive(ctx context.Context, c ownership.Cliente, id string) (int, error) {
 	if _, err := s.find(ctx, c, id); err != nil {
 		return 0, err
 	}
-	r := &redrive{Desk: s, cliente: c, webhook: id, done: make(chan struct{})}
-	if !s.Courier.spawn(r.run) {
+	r := &redrive{Service: s, cliente: c, webhook: id, done: make(chan struct{})}
+	if !s.Dispatcher.spawn(r.run) {
 		return 0, context.Canceled
 	}
 	wait := time.NewTimer(redriveWait)
@@ -89,7 +89,7 @@ func (r *redrive) run(ctx context.Context) {
 		if failures++; noProgress || ctx.Err() != nil {
 			return
 		}
-		r.Courier.throttle.Log(r.Courier.log, slog.LevelWarn, "redriving dead letters failed; retrying", err, "webhook", r.webhook)
+		r.Dispatcher.throttle.Log(r.Dispatcher.log, slog.LevelWarn, "redriving dead letters failed; retrying", err, "webhook", r.webhook)
 		sleep(ctx, storeRetry)
 	}
 }
@@ -97,11 +97,11 @@ func (r *redrive) run(ctx context.Context) {
 // markBatch marks the next batch, and reports whether the redrive is complete.
 func (r *redrive) markBatch(ctx context.Context) (complete bool, err error) {
 	if r.upTo == 0 { // exclude later dead letters, which may arrive faster than they are marked
-		if r.upTo, err = r.Letters.LastDeadLetter(ctx, r.webhook); err != nil || r.upTo == 0 {
+		if r.upTo, err = r.DeadLetterStore.LastDeadLetter(ctx, r.webhook); err != nil || r.upTo == 0 {
 			return err == nil, err
 		}
 	}
-	n, last, err := r.Letters.Redrive(ctx, r.webhook, int64(r.cliente), r.after, r.upTo)
+	n, last, err := r.DeadLetterStore.Redrive(ctx, r.webhook, int64(r.cliente), r.after, r.upTo)
 	if err != nil {
 		return false, err
 	}

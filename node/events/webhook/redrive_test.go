@@ -73,7 +73,7 @@ func TestRedriveClearsFailureStatus(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		now, err := n.service.Get(t.Context(), 51, w.ID)
 		if err != nil || !now.FailingSince.IsZero() {
-			t.Errorf("failing since %v: %q, %v", now.FailingSince, now.LastAnswer, err)
+			t.Errorf("failing since %v: %q, %v", now.FailingSince, now.LastError, err)
 		}
 	})
 }
@@ -85,8 +85,8 @@ func TestLoadManyDeadLetters(t *testing.T) {
 		defer n.stop()
 		o := n.own(51)
 		w := n.addWebhook(51, hubURL, nil)
-		n.Courier.mu.Lock()
-		defer n.Courier.mu.Unlock()
+		n.Dispatcher.mu.Lock()
+		defer n.Dispatcher.mu.Unlock()
 		l := o.backlogFor(n.hooks.byID[w.ID], deferred, 0)
 		l.busy = true // no worker starts
 		for i := range 100_000 {
@@ -123,7 +123,7 @@ func TestRedriveSurvivesStoreFailures(t *testing.T) {
 		for i := range int64(all) {
 			c.letters = append(c.letters, account.DeadLetter{Number: i + 1, Webhook: w.ID, Cliente: 99, Sequence: i + 1})
 		}
-		n.service.Letters = &flakyStore{fakeStore: c.fakeStore}
+		n.service.DeadLetterStore = &flakyStore{fakeStore: c.fakeStore}
 		got, err := n.service.Redrive(t.Context(), 51, w.ID)
 		if err != nil || got == 0 || got == all {
 			t.Errorf("Redrive = %d, %v, want a partial count", got, err)
@@ -143,7 +143,7 @@ func TestRedriveFails(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n, w := startRedriven(t, c, 1, nil)
 		defer n.stop()
-		n.service.Letters = &flakyStore{fakeStore: c.fakeStore, calls: 2}
+		n.service.DeadLetterStore = &flakyStore{fakeStore: c.fakeStore, calls: 2}
 		if got, err := n.service.Redrive(t.Context(), 51, w.ID); err == nil || got != 0 {
 			t.Errorf("Redrive = %d, %v, want 0 and an error", got, err)
 		}
@@ -244,7 +244,7 @@ func TestRedriveDuringAFlood(t *testing.T) {
 		}
 		c.number = batches * redriveBatch
 		store := &floodedStore{fakeStore: c.fakeStore}
-		n.service.Letters = store
+		n.service.DeadLetterStore = store
 		if _, err := n.service.Redrive(t.Context(), 51, w.ID); err != nil {
 			t.Fatal(err)
 		}

@@ -27,10 +27,10 @@ const (
 )
 
 // Notifier reports changes to webhooks made by any node. It is this node's view of etcd.
-type Board interface {
-	Told(topic string) string // the topic's current version; a new version signals a change
-	Changed() <-chan struct{} // closed at the next change of any topic
-	Synced() bool             // whether etcd is reachable
+type Notifier interface {
+	NotifiedVersion(topic string) string // the topic's current version; a new version signals a change
+	Changed() <-chan struct{}            // closed at the next change of any topic
+	Synced() bool                        // whether etcd is reachable
 }
 
 // topic is the Notifier topic for webhooks.
@@ -39,23 +39,23 @@ const topic = "webhooks"
 // Registry keeps every node's copy of the webhooks current. All changes to webhooks go through it.
 type Registry struct {
 	poll     time.Duration // pollInterval, except in tests
-	store    Records
-	notifier Board
+	store    Store
+	notifier Notifier
 	publish  func(ctx context.Context, topic, version string) error // sets a topic's version for all nodes
 	log      *slog.Logger
-	throttle lograte.Lines
+	throttle lograte.Limiter
 	changed  chan struct{} // capacity 1: signals a local change that must be published
 }
 
 // NewRegistry returns a Registry. publish sets a topic's version, which every node then sees through its Notifier.
 func NewRegistry(
-	store Records, notifier Board, publish func(ctx context.Context, topic, version string) error, log *slog.Logger,
+	store Store, notifier Notifier, publish func(ctx context.Context, topic, version string) error, log *slog.Logger,
 ) *Registry {
 	return &Registry{poll: pollInterval, store: store, notifier: notifier, publish: publish, log: log, changed: make(chan struct{}, 1)}
 }
 
 // Put stores a new webhook.
-func (r *Registry) Put(ctx context.Context, w account.Webhook, from account.From) error {
+func (r *Registry) Put(ctx context.Context, w account.Webhook, from account.StartPoint) error {
 	defer notify(r.changed) // even after an error, because the webhook may have been stored
 	return r.store.PutWebhook(ctx, w, from)
 }
@@ -68,7 +68,7 @@ func (r *Registry) Change(ctx context.Context, id string, change func(*account.W
 		old := hook{Webhook: *w}
 		err := change(w)
 		if now := (&hook{Webhook: *w}); now.active() && !old.active() || now.URL != old.URL {
-			w.FailingSince, w.LastAnswer = time.Time{}, ""
+			w.FailingSince, w.LastError = time.Time{}, ""
 		}
 		return err
 	})
@@ -81,7 +81,7 @@ func (r *Registry) Delete(ctx context.Context, id string) error {
 }
 
 // Invalidate tells the registry that webhooks were deleted directly in the store, along with their account.
-func (r *Registry) Gone() { notify(r.changed) }
+func (r *Registry) Invalidate() { notify(r.changed) }
 
 // watch calls update with all webhooks after each change, until ctx ends.
 func (r *Registry) watch(ctx context.Context, update func([]account.Webhook)) {
@@ -90,9 +90,9 @@ func (r *Registry) watch(ctx context.Context, update func([]account.Webhook)) {
 	published, reads := true, rate.NewLimiter(rate.Every(readInterval), readBurst)
 	for ctx.Err() == nil {
 		changed := r.notifier.Changed()
-		if r.notifier.Told(topic) != version || !r.notifier.Synced() || time.Since(lastRead) > refreshInterval {
+		if r.notifier.NotifiedVersion(topic) != version || !r.notifier.Synced() || time.Since(lastRead) > refreshInterval {
 			sleep(ctx, reads.Reserve().Delay())
-			now := r.notifier.Told(topic)
+			now := r.notifier.NotifiedVersion(topic)
 			webhooks, err := r.store.Webhooks(ctx)
 			if err == nil {
 				version, lastRead = now, time.Now()

@@ -28,7 +28,7 @@ func TestRegistryFollowsChanges(t *testing.T) {
 		created := int64(0)
 		put := func() {
 			created++
-			if err := registries[0].Put(t.Context(), account.Webhook{ID: fmt.Sprint(created)}, account.From{}); err != nil {
+			if err := registries[0].Put(t.Context(), account.Webhook{ID: fmt.Sprint(created)}, account.StartPoint{}); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -15,15 +15,15 @@ import (
 
 // Service implements the webhook API, on any node. Its methods take the account whose webhooks the caller may access,
 // or 0 for all. For any other webhook they return account.ErrNoWebhook.
-type Desk struct {
-	Registry *Registry
-	Letters  Letters
-	Courier  *Courier
-	Gate     netguard.Gate
+type Service struct {
+	Registry        *Registry
+	DeadLetterStore DeadLetterStore
+	Dispatcher      *Dispatcher
+	Guard           netguard.Guard
 }
 
 // List returns the webhooks of an account, or with 0 the webhooks that receive the events of every account.
-func (s *Desk) List(ctx context.Context, c ownership.Cliente) ([]account.Webhook, error) {
+func (s *Service) List(ctx context.Context, c ownership.Cliente) ([]account.Webhook, error) {
 	all, err := s.Registry.store.Webhooks(ctx)
 	var own []account.Webhook
 	for _, w := range all {
@@ -38,7 +38,7 @@ func (s *Desk) List(ctx context.Context, c ownership.Cliente) ([]account.Webhook
 }
 
 // find returns one webhook without its counts, which may take long to read.
-func (s *Desk) find(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
+func (s *Service) find(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
 	w, err := s.Registry.store.Webhook(ctx, id)
 	if err == nil {
 		err = checkOwner(c, &w)
@@ -47,7 +47,7 @@ func (s *Desk) find(ctx context.Context, c ownership.Cliente, id string) (accoun
 }
 
 // Get returns one webhook.
-func (s *Desk) Get(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
+func (s *Service) Get(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
 	w, err := s.find(ctx, c, id)
 	if err != nil {
 		return w, err
@@ -67,7 +67,7 @@ func checkOwner(c ownership.Cliente, w *account.Webhook) error {
 
 // Create stores a new webhook, and generates its ID and secret if they are empty. If a setting is invalid, the error
 // wraps account.ErrInvalidWebhook.
-func (s *Desk) Create(ctx context.Context, w account.Webhook, from account.From) (account.Webhook, error) {
+func (s *Service) Create(ctx context.Context, w account.Webhook, from account.StartPoint) (account.Webhook, error) {
 	if err := s.validate(&w, new(account.Webhook)); err != nil {
 		return w, err
 	}
@@ -81,7 +81,7 @@ func (s *Desk) Create(ctx context.Context, w account.Webhook, from account.From)
 
 // Change updates a webhook. It checks the URL's destination only if the URL changes. If the secret changes, calls are
 // also signed with the previous one for a while, as after Rotate.
-func (s *Desk) Change(
+func (s *Service) Change(
 	ctx context.Context, c ownership.Cliente, id string, change func(*account.Webhook),
 ) (account.Webhook, error) {
 	w, err := s.Get(ctx, c, id)
@@ -112,7 +112,7 @@ func (s *Desk) Change(
 }
 
 // Delete deletes a webhook and drops its undelivered events.
-func (s *Desk) Delete(ctx context.Context, c ownership.Cliente, id string) error {
+func (s *Service) Delete(ctx context.Context, c ownership.Cliente, id string) error {
 	if _, err := s.find(ctx, c, id); err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func (s *Desk) Delete(ctx context.Context, c ownership.Cliente, id string) error
 }
 
 // Rotate gives a webhook a new secret. Calls are signed with both secrets for secretOverlap.
-func (s *Desk) Rotate(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
+func (s *Service) Rotate(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {
 	old, err := s.Get(ctx, c, id)
 	if err != nil {
 		return old, err
@@ -137,16 +137,16 @@ func (s *Desk) Rotate(ctx context.Context, c ownership.Cliente, id string) (acco
 
 // DeadLetters returns the dead letters of a webhook, latest first. before is the Number of the last one on the previous page, or 0
 // to start with the latest.
-func (s *Desk) DeadLetters(ctx context.Context, c ownership.Cliente, id string, before int64, limit int) ([]account.DeadLetter, error) {
+func (s *Service) DeadLetters(ctx context.Context, c ownership.Cliente, id string, before int64, limit int) ([]account.DeadLetter, error) {
 	if _, err := s.find(ctx, c, id); err != nil {
 		return nil, err
 	}
-	return s.Letters.DeadLetters(ctx, id, int64(c), before, limit)
+	return s.DeadLetterStore.DeadLetters(ctx, id, int64(c), before, limit)
 }
 
 // Test posts a webhook.test event once, from this node. phone is the account's number, or ""; some receivers use it to
 // select an inbox. Test returns the HTTP status, or 0 without a response, and the reason for a failure.
-func (s *Desk) Test(ctx context.Context, c ownership.Cliente, id, phone string) (status int, reason string, err error) {
+func (s *Service) Test(ctx context.Context, c ownership.Cliente, id, phone string) (status int, reason string, err error) {
 	w, err := s.find(ctx, c, id)
 	if err != nil {
 		return 0, "", err
@@ -159,6 +159,6 @@ func (s *Desk) Test(ctx context.Context, c ownership.Cliente, id, phone string) 
 	case account.FormatCloud:
 		e.Name, e.Payload = "message", cloudTestPayload(e.ID, phone)
 	}
-	res := s.Courier.post(ctx, &hook{Webhook: w}, ownership.Cliente(w.Cliente), &e, 0)
+	res := s.Dispatcher.post(ctx, &hook{Webhook: w}, ownership.Cliente(w.Cliente), &e, 0)
 	return res.status, res.reason(), nil
 }

@@ -24,8 +24,8 @@ func TestRedriveAndDeleteDoNotCountBacklog(t *testing.T) {
 	s.webhooks["wh_1"] = account.Webhook{ID: "wh_1", Cliente: 51}
 	log := slog.New(slog.DiscardHandler)
 	registry := NewRegistry(countTimeoutStore{s}, s, s.publish, log)
-	dispatcher := New(Config{Ledger: s, Registry: registry, Metrics: prometheus.NewRegistry(), Log: log})
-	d := &Desk{Registry: registry, Letters: s, Courier: dispatcher}
+	dispatcher := New(Config{Deliveries: s, Registry: registry, Metrics: prometheus.NewRegistry(), Log: log})
+	d := &Service{Registry: registry, DeadLetterStore: s, Dispatcher: dispatcher}
 	if _, err := d.Redrive(t.Context(), 51, "wh_1"); err != nil {
 		t.Errorf("redrive: %v", err)
 	}

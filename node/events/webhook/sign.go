@@ -36,8 +36,8 @@ func sign(header http.Header, w *account.Webhook, id string, now time.Time, body
 		return nil
 	}
 	secrets := []string{w.Secret}
-	if w.Former != "" && now.Before(w.FormerEnds) {
-		secrets = append(secrets, w.Former)
+	if w.PreviousSecret != "" && now.Before(w.PreviousSecretExpires) {
+		secrets = append(secrets, w.PreviousSecret)
 	}
 	if w.Format != account.FormatCloud { // a cloud secret needn't be valid for Standard Webhooks
 		signatures := make([]string, len(secrets))

@@ -9,7 +9,7 @@ import (
 )
 
 // Store stores the webhooks.
-type Records interface {
+type Store interface {
 	// Webhooks returns all webhooks, including disabled and paused ones.
 	Webhooks(ctx context.Context) ([]account.Webhook, error)
 	// Webhook returns one webhook, or account.ErrNoWebhook.
@@ -17,7 +17,7 @@ type Records interface {
 	// PutWebhook stores a new webhook. Delivery starts after the current end of each account's log, or at the position
 	// given by from; the cursors are created in the same transaction. An account without a cursor hasn't delivered
 	// anything to the webhook yet.
-	PutWebhook(ctx context.Context, w account.Webhook, from account.From) error
+	PutWebhook(ctx context.Context, w account.Webhook, from account.StartPoint) error
 	// ChangeWebhook applies change to the stored webhook under a lock and returns the result. If change fails, nothing is stored
 	// and its error is returned. A missing webhook is account.ErrNoWebhook.
 	ChangeWebhook(ctx context.Context, id string, change func(*account.Webhook) error) (account.Webhook, error)
@@ -31,7 +31,7 @@ type Records interface {
 }
 
 // DeadLetterStore gives API callers access to the stored dead letters.
-type Letters interface {
+type DeadLetterStore interface {
 	// DeadLetters returns up to limit dead letters of a webhook that aren't marked, latest first. cliente 0 means all accounts. before is
 	// the Number of the last one on the previous page, or 0 to start with the latest.
 	DeadLetters(ctx context.Context, webhook string, cliente, before int64, limit int) ([]account.DeadLetter, error)
@@ -46,18 +46,18 @@ type Letters interface {
 // DeliveryStore stores the delivery state that owners report. Each write is one statement for many accounts. An entry
 // takes effect only if the account's fence holds the token of its Hold (Hold.PinToken), even if the Hold has already
 // ended: the last write of an ownership comes after the session has ended and before the ownership key is deleted.
-type Ledger interface {
+type DeliveryStore interface {
 	// Cursors returns the delivery positions of all webhooks for the given accounts. Events stored by an earlier release count as
 	// delivered.
 	Cursors(ctx context.Context, accounts []ownership.Cliente) (map[ownership.Cliente][]account.Cursor, error)
-	// Delivered advances cursors, and creates missing ones. It never moves one back, and ignores deleted webhooks.
-	Delivered(ctx context.Context, cursors map[*ownership.Hold][]account.Cursor) error
+	// AdvanceCursors advances cursors, and creates missing ones. It never moves one back, and ignores deleted webhooks.
+	AdvanceCursors(ctx context.Context, cursors map[*ownership.Hold][]account.Cursor) error
 	// PutDeadLetters stores dead letters, with their marks. One with the same webhook and event is replaced.
 	PutDeadLetters(ctx context.Context, letters map[*ownership.Hold][]account.DeadLetter) error
 	// Marked returns the webhooks with events of the accounts to be redelivered: deferred ones, and dead letters that Redrive has marked.
 	Marked(ctx context.Context, accounts []ownership.Cliente) (map[ownership.Cliente][]string, error)
 	// NextMarked returns up to limit of these events for one webhook and account, in order, after a sequence.
 	NextMarked(ctx context.Context, c ownership.Cliente, webhook string, after int64, limit int) ([]account.DeadLetter, error)
-	// DropDeadLetters deletes dead letters that have since been delivered.
-	DropDeadLetters(ctx context.Context, letters map[*ownership.Hold][]account.DeadLetter) error
+	// DeleteDeadLetters deletes dead letters that have since been delivered.
+	DeleteDeadLetters(ctx context.Context, letters map[*ownership.Hold][]account.DeadLetter) error
 }

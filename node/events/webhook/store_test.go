@@ -71,7 +71,7 @@ func (s *fakeStore) Webhook(_ context.Context, id string) (account.Webhook, erro
 	return w, s.err
 }
 
-func (s *fakeStore) PutWebhook(_ context.Context, w account.Webhook, from account.From) error {
+func (s *fakeStore) PutWebhook(_ context.Context, w account.Webhook, from account.StartPoint) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.webhooks[w.ID] = w
@@ -126,7 +126,7 @@ func (s *fakeStore) ReportWebhook(_ context.Context, id string, since time.Time,
 	if w.FailingSince.IsZero() || since.IsZero() {
 		w.FailingSince = since
 	}
-	w.LastAnswer = response
+	w.LastError = response
 	s.webhooks[id] = w
 	return s.err
 }
@@ -145,7 +145,7 @@ func (s *fakeStore) Cursors(_ context.Context, accounts []ownership.Cliente) (ma
 	return found, s.err
 }
 
-func (s *fakeStore) Delivered(_ context.Context, cursors map[*ownership.Hold][]account.Cursor) error {
+func (s *fakeStore) AdvanceCursors(_ context.Context, cursors map[*ownership.Hold][]account.Cursor) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.writes++
@@ -189,7 +189,7 @@ func (s *fakeStore) drop(l account.DeadLetter) {
 	})
 }
 
-func (s *fakeStore) DropDeadLetters(_ context.Context, letters map[*ownership.Hold][]account.DeadLetter) error {
+func (s *fakeStore) DeleteDeadLetters(_ context.Context, letters map[*ownership.Hold][]account.DeadLetter) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, batch := range letters {
@@ -268,7 +268,7 @@ func (s *fakeStore) Redrive(_ context.Context, webhook string, _, after, upTo in
 }
 
 // The next three methods implement Notifier.
-func (s *fakeStore) Told(string) string {
+func (s *fakeStore) NotifiedVersion(string) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.version

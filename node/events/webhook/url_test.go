@@ -28,7 +28,7 @@ func TestEndpointsWithOddURLs(t *testing.T) {
 	if res := c.post(t.Context(), &hook{Webhook: w}, 51, e, 0); res.status != 200 || got != "my hub" {
 		t.Errorf("%+v, %q", res, got)
 	}
-	service := &Desk{Gate: netguard.New(true)}
+	service := &Service{Guard: netguard.New(true)}
 	if err := service.validate(&w, new(account.Webhook)); err != nil {
 		t.Error(err)
 	}
@@ -45,7 +45,7 @@ func TestEndpointsWithOddURLs(t *testing.T) {
 func TestErrorsDoNotRevealInternalNames(t *testing.T) {
 	private := netguard.New(false)
 	c := New(Config{Transport: newTransport(private, 0), Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
-	service := &Desk{Gate: private}
+	service := &Service{Guard: private}
 	server := httptest.NewServer(http.NotFoundHandler())
 	defer server.Close()
 	var reasons []string

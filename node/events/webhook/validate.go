@@ -29,7 +29,7 @@ var reservedHeaders = []string{"host", "content-length", "content-type", "transf
 
 // validate checks a webhook's settings and returns an error that wraps account.ErrInvalidWebhook. old is the stored
 // version, or the zero value for a new webhook. An unchanged URL is always accepted.
-func (s *Desk) validate(w, old *account.Webhook) error {
+func (s *Service) validate(w, old *account.Webhook) error {
 	oldURL := old.URL
 	u, err := account.ParseURL(w.URL)
 	switch {
@@ -80,7 +80,7 @@ func (s *Desk) validate(w, old *account.Webhook) error {
 	if w.URL == oldURL {
 		return nil
 	}
-	if err := s.Gate.Check(u); err != nil {
+	if err := s.Guard.Check(u); err != nil {
 		return invalid("url: %w - name another one, or start the nodes with --webhook-allow-private", err)
 	}
 	return nil

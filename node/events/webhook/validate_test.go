@@ -10,7 +10,7 @@ import (
 )
 
 func TestInvalidWebhooks(t *testing.T) {
-	service := &Desk{Gate: netguard.New(false)}
+	service := &Service{Guard: netguard.New(false)}
 	good := account.Webhook{URL: "https://1.1.1.1/x", Events: []string{"*"}, Signature: "standard", Format: "event", Media: "link"}
 	if err := service.validate(&good, new(account.Webhook)); err != nil {
 		t.Error(err)
@@ -40,7 +40,7 @@ func TestInvalidWebhooks(t *testing.T) {
 // Pausing a webhook doesn't resolve its URL again.
 func TestUnchangedURLIsNotChecked(t *testing.T) {
 	w := account.Webhook{URL: "http://127.0.0.1/", Events: []string{"*"}, Signature: "standard", Format: "event", Media: "link"}
-	if err := (&Desk{Gate: netguard.New(false)}).validate(&w, &w); err != nil {
+	if err := (&Service{Guard: netguard.New(false)}).validate(&w, &w); err != nil {
 		t.Error(err)
 	}
 }

@@ -11,7 +11,7 @@ import (
 
 // worker delivers one batch of a backlog, event by event, in its own goroutine.
 type worker struct {
-	*Courier
+	*Dispatcher
 	backlog  *backlog
 	endpoint *endpoint
 	mayCall  bool // false while the endpoint is paused; the worker then only turns expired events into dead letters
@@ -20,7 +20,7 @@ type worker struct {
 }
 
 // work delivers a batch of a backlog, and queues the backlog again if there is more.
-func (d *Courier) work(b *backlog, e *endpoint, mayCall bool) {
+func (d *Dispatcher) work(b *backlog, e *endpoint, mayCall bool) {
 	ctx, cancel := context.WithCancel(d.ctx)
 	defer cancel()
 	d.mu.Lock()
@@ -28,7 +28,7 @@ func (d *Courier) work(b *backlog, e *endpoint, mayCall bool) {
 	b.due = time.Time{}
 	h := b.hook
 	d.mu.Unlock()
-	w := &worker{Courier: d, backlog: b, endpoint: e, mayCall: mayCall, ctx: ctx}
+	w := &worker{Dispatcher: d, backlog: b, endpoint: e, mayCall: mayCall, ctx: ctx}
 	if h != nil {
 		w.runWithSlots(h.slots[b.lane], d.slots)
 	}
@@ -64,7 +64,7 @@ func (w *worker) runWithSlots(slots ...chan struct{}) {
 }
 
 // requeue queues a backlog for its next batch, or drops it if it is empty. The caller must hold mu.
-func (d *Courier) requeue(b *backlog, complete bool) {
+func (d *Dispatcher) requeue(b *backlog, complete bool) {
 	q := b.owner
 	if q.closing || q.done || b.hook == nil || b.isEmpty() {
 		b.dropQueue()
@@ -194,7 +194,7 @@ func (w *worker) retryIn(pause time.Duration) {
 }
 
 // disable disables a webhook whose endpoint responded with 410 Gone.
-func (d *Courier) disable(ctx context.Context, h *hook) {
+func (d *Dispatcher) disable(ctx context.Context, h *hook) {
 	disabled := false
 	_, err := d.registry.Change(ctx, h.ID, func(w *account.Webhook) error {
 		disabled = w.Enabled && w.URL == h.URL

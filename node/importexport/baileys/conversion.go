@@ -78,7 +78,7 @@ func (c *conversion) putDevice() error { return c.row("device", c.creds.device()
 
 // row adds a row to the current batch. It flushes the batch first if that is full or belongs to another table.
 func (c *conversion) row(table string, values ...any) error {
-	if c.pending.Table != table || len(c.pending.Values) == importexport.MostRows {
+	if c.pending.Table != table || len(c.pending.Values) == importexport.MaxBatchRows {
 		if err := c.flush(); err != nil {
 			return err
 		}

@@ -52,7 +52,7 @@ func open(t *testing.T, url string) (*sqlstore.Container, *sql.DB) {
 }
 
 // manyPreKeys is enough pre-keys for two batches of rows.
-const manyPreKeys = importexport.MostRows + 100
+const manyPreKeys = importexport.MaxBatchRows + 100
 
 // defaultPreKeys returns how many pre-keys fill stores. Generating and copying them dominates the time of a test, so there are many only
 // with TEST_ALL=1.
@@ -125,7 +125,7 @@ func rowsOf(t *testing.T, s importexport.Source, jid types.JID) map[string][][]a
 		if len(all) == 0 && r.Table != "device" {
 			t.Errorf("the first table is %s", r.Table)
 		}
-		if len(r.Values) == 0 || len(r.Values) > importexport.MostRows {
+		if len(r.Values) == 0 || len(r.Values) > importexport.MaxBatchRows {
 			t.Errorf("%s: %d rows at a time", r.Table, len(r.Values))
 		}
 		all[r.Table] = append(all[r.Table], r.Values...)

@@ -46,7 +46,7 @@ func readTable(
 			seen[key] = true
 		}
 		batch.Values = append(batch.Values, values)
-		if len(batch.Values) == importexport.MostRows {
+		if len(batch.Values) == importexport.MaxBatchRows {
 			if err := put(batch); err != nil {
 				return err
 			}

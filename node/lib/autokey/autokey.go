@@ -17,7 +17,7 @@ const (
 	prefix = "minted "
 
 	// RetryWindow is how long after an unknown outcome the same body counts as the same message.
-	Open = 10 * time.Minute
+	RetryWindow = 10 * time.Minute
 
 	// maxClockSkew is the largest expected difference between the clocks of two nodes.
 	maxClockSkew = 30 * time.Minute

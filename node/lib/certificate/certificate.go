@@ -42,7 +42,7 @@ func (c *Certificate) Expires() time.Time { return c.current.Load().pair.Leaf.No
 // Watch reloads the files at the given interval until ctx ends. If they are unusable, it keeps the current certificate
 // and logs the error once. That includes a new certificate whose key hasn't been written yet; a later reload finds
 // both.
-func (c *Certificate) Follow(ctx context.Context, interval time.Duration, log *slog.Logger) {
+func (c *Certificate) Watch(ctx context.Context, interval time.Duration, log *slog.Logger) {
 	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 	for {

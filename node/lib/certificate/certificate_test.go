@@ -289,7 +289,7 @@ func TestWatchReloadsRenewedCertificate(t *testing.T) {
 	c, _ := issue(t, a, "")
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
-	go func() { c.Follow(ctx, time.Millisecond, slog.New(slog.DiscardHandler)); close(done) }()
+	go func() { c.Watch(ctx, time.Millisecond, slog.New(slog.DiscardHandler)); close(done) }()
 	defer func() { cancel(); <-done }()
 	a.Issue(c.files.Cert, c.files.Key, 3*time.Hour)
 	testwait.Eventually(t, "the renewed certificate", func() bool { return time.Until(c.Expires()) >= 2*time.Hour })

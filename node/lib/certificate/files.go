@@ -18,7 +18,7 @@ var (
 	// ErrNoAuthority means that the CA file contains no certificate.
 	ErrNoAuthority = errors.New("no certificate in the authority's file")
 	// ErrNoPeerCertificate means that the peer presented no certificate.
-	ErrNotShown = errors.New("peer presented no certificate")
+	ErrNoPeerCertificate = errors.New("peer presented no certificate")
 )
 
 // Files holds the paths of PEM files.
@@ -86,7 +86,7 @@ func load(f Files) (*bundle, error) {
 // check verifies that the first certificate of the chain was issued by a trusted CA for the given usage.
 func (c *bundle) check(chain []*x509.Certificate, usage x509.ExtKeyUsage) error {
 	if len(chain) == 0 {
-		return ErrNotShown
+		return ErrNoPeerCertificate
 	}
 	intermediates := x509.NewCertPool()
 	for _, intermediate := range chain[1:] {

@@ -12,7 +12,7 @@ import (
 
 // DefaultInterval is the default time between two equal lines. It keeps a lasting problem visible without flooding the
 // log.
-const Every = 10 * time.Minute
+const DefaultInterval = 10 * time.Minute
 
 // maxTexts limits how many distinct lines a Limiter tracks. When the limit is reached, it starts over.
 const maxTexts = 16
@@ -21,8 +21,8 @@ const maxTexts = 16
 var variable = regexp.MustCompile(`[0-9a-fA-F]{8,}|[0-9]{4,}`)
 
 // Limiter suppresses lines that were logged recently. The zero value is ready to use.
-type Lines struct {
-	Every time.Duration // 0 means DefaultInterval
+type Limiter struct {
+	Interval time.Duration // 0 means DefaultInterval
 
 	mu     sync.Mutex // guards logged
 	logged map[string]*line
@@ -35,10 +35,10 @@ type line struct {
 }
 
 // Allow reports whether text should be logged at the given time, and how often it was skipped since it was last logged.
-func (l *Lines) Worth(text string, at time.Time) (ok bool, skipped int) {
-	interval := l.Every
+func (l *Limiter) Allow(text string, at time.Time) (ok bool, skipped int) {
+	interval := l.Interval
 	if interval == 0 {
-		interval = Every
+		interval = DefaultInterval
 	}
 	text = variable.ReplaceAllString(text, "#")
 	l.mu.Lock()
@@ -57,7 +57,7 @@ func (l *Lines) Worth(text string, at time.Time) (ok bool, skipped int) {
 }
 
 // Reset clears the history, so that the next problem is logged immediately. Call it after a recovery.
-func (l *Lines) Forget() {
+func (l *Limiter) Reset() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.logged = nil
@@ -65,13 +65,13 @@ func (l *Lines) Forget() {
 
 // Log logs a message with its error, unless the same pair was logged recently. Attributes are not compared: if a thousand accounts
 // fail for one reason, only one of them is logged.
-func (l *Lines) Log(log *slog.Logger, level slog.Level, message string, err error, attributes ...any) {
+func (l *Limiter) Log(log *slog.Logger, level slog.Level, message string, err error, attributes ...any) {
 	text := message
 	if err != nil {
 		text += " " + err.Error()
 		attributes = append(attributes, "err", err)
 	}
-	ok, skipped := l.Worth(text, time.Now())
+	ok, skipped := l.Allow(text, time.Now())
 	if !ok {
 		return
 	}

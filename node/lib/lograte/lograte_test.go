@@ -12,7 +12,7 @@ import (
 
 // Lines that differ only in ports or IDs count as equal. Lines with different status codes don't.
 func TestSimilarLinesAreSuppressed(t *testing.T) {
-	var l Lines
+	var l Limiter
 	at := time.Unix(1_000_000, 0)
 	for i, c := range []struct {
 		text    string
@@ -21,22 +21,22 @@ func TestSimilarLinesAreSuppressed(t *testing.T) {
 	}{
 		{"dial tcp 127.0.0.1:40001: refused", 0, true}, {"dial tcp 127.0.0.1:40002: refused", time.Second, false},
 		{"409: refused", time.Second, true}, {"415: refused", time.Second, true}, {"409: refused", time.Second, false},
-		{"dial tcp 127.0.0.1:40003: refused", Every, true},
+		{"dial tcp 127.0.0.1:40003: refused", DefaultInterval, true},
 	} {
 		at = at.Add(c.later)
-		if allowed, _ := l.Worth(c.text, at); allowed != c.allowed {
+		if allowed, _ := l.Allow(c.text, at); allowed != c.allowed {
 			t.Errorf("line %d: got %v", i, allowed)
 		}
 	}
-	if allowed, _ := l.Worth("409: refused", at); !allowed {
+	if allowed, _ := l.Allow("409: refused", at); !allowed {
 		t.Error("a line was suppressed after the interval")
 	}
-	l.Forget()
-	if allowed, _ := l.Worth("409: refused", at); !allowed {
+	l.Reset()
+	if allowed, _ := l.Allow("409: refused", at); !allowed {
 		t.Error("a line was suppressed after Reset")
 	}
 	for i := range 3 * maxTexts {
-		l.Worth(strings.Repeat("x", i), at)
+		l.Allow(strings.Repeat("x", i), at)
 	}
 	if len(l.logged) > maxTexts {
 		t.Errorf("the limiter tracks %d lines, want at most maxTexts", len(l.logged))
@@ -47,7 +47,7 @@ func TestSimilarLinesAreSuppressed(t *testing.T) {
 func TestLogReportsSkippedCount(t *testing.T) {
 	var text bytes.Buffer
 	log := slog.New(slog.NewTextHandler(&text, nil))
-	l := Lines{Every: time.Hour}
+	l := Limiter{Interval: time.Hour}
 	for i := range 5 {
 		l.Log(log, slog.LevelWarn, "no way", errors.New("refused"), "cliente", i)
 	}

@@ -67,7 +67,7 @@ func TestEachConnectionIsChecked(t *testing.T) {
 	_, port, _ := net.SplitHostPort(public.Listener.Addr().String())
 
 	// In this test, 127.0.0.1 counts as a public address.
-	g := Gate{guardian: ssrf.New(ssrf.WithAnyPort(), ssrf.WithAllowedV4Prefixes(netip.MustParsePrefix("127.0.0.1/32")))}
+	g := Guard{guardian: ssrf.New(ssrf.WithAnyPort(), ssrf.WithAllowedV4Prefixes(netip.MustParsePrefix("127.0.0.1/32")))}
 	var current atomic.Value
 	current.Store(netip.MustParseAddr("127.0.0.1"))
 	dial := g.Dialer(net.Dialer{Resolver: resolver(&current)})

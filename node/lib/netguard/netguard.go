@@ -29,36 +29,36 @@ var ErrPrivate = errors.New("it leads to no public address")
 var errLookupTimeout = errors.New("the DNS lookup timed out")
 
 // Guard decides which addresses nodes may connect to on a caller's behalf. The zero Guard allows all.
-type Gate struct {
+type Guard struct {
 	guardian *ssrf.Guardian
 	loopback bool         // allow loopback addresses as well as public ones
 	log      *slog.Logger // may be nil
-	throttle *lograte.Lines
+	throttle *lograte.Limiter
 }
 
 // New returns a guard that allows only public addresses, or all of them if allowPrivate is set.
-func New(allowPrivate bool) Gate {
+func New(allowPrivate bool) Guard {
 	if allowPrivate {
-		return Gate{}
+		return Guard{}
 	}
-	return Gate{guardian: ssrf.New(ssrf.WithAnyPort())}
+	return Guard{guardian: ssrf.New(ssrf.WithAnyPort())}
 }
 
 // NewLocal returns a guard that allows public and loopback addresses. It is for nodes whose callers are all on the same
 // machine, and could connect to its loopback addresses themselves.
-func NewLocal() Gate {
-	return Gate{loopback: true, guardian: ssrf.New(ssrf.WithAnyPort())}
+func NewLocal() Guard {
+	return Guard{loopback: true, guardian: ssrf.New(ssrf.WithAnyPort())}
 }
 
 // WithLogger returns a copy of the guard that logs the cause of each rejection.
-func (g Gate) Logged(log *slog.Logger) Gate {
-	g.log, g.throttle = log, new(lograte.Lines)
+func (g Guard) WithLogger(log *slog.Logger) Guard {
+	g.log, g.throttle = log, new(lograte.Limiter)
 	return g
 }
 
 // Check returns ErrPrivate if the text of the URL shows that its host isn't public. It doesn't resolve names, because
 // the result would tell callers which names exist in the nodes' network. Dialer enforces the rule for each connection.
-func (g Gate) Check(u *url.URL) error {
+func (g Guard) Check(u *url.URL) error {
 	if g.guardian == nil {
 		return nil
 	}
@@ -80,7 +80,7 @@ func (g Gate) Check(u *url.URL) error {
 }
 
 // allowsLoopback reports whether a is a loopback address and the guard allows those.
-func (g Gate) allowsLoopback(a netip.Addr) bool { return g.loopback && a.Unmap().IsLoopback() }
+func (g Guard) allowsLoopback(a netip.Addr) bool { return g.loopback && a.Unmap().IsLoopback() }
 
 // target returns the IPv4 address embedded in a NAT64 (RFC 6052) or IPv4-mapped address, or else the address itself.
 func target(a netip.Addr) netip.Addr {
@@ -96,7 +96,7 @@ func target(a netip.Addr) netip.Addr {
 var localDomains = []string{"localhost", "local", "internal", "lan", "home", "corp", "localdomain", "intranet", "private"}
 
 // reject logs why a host is rejected, and returns ErrPrivate.
-func (g Gate) reject(host string, cause error) error {
+func (g Guard) reject(host string, cause error) error {
 	if g.log != nil {
 		g.throttle.Log(g.log, slog.LevelWarn, "a URL of a caller leads to no public address", cause, "host", host)
 	}
@@ -105,7 +105,7 @@ func (g Gate) reject(host string, cause error) error {
 
 // Dialer returns the dialer's DialContext, restricted to the addresses that the guard allows. For others, and for names
 // that don't resolve, the error wraps ErrPrivate, unless the lookup timed out.
-func (g Gate) Dialer(d net.Dialer) func(ctx context.Context, network, address string) (net.Conn, error) {
+func (g Guard) Dialer(d net.Dialer) func(ctx context.Context, network, address string) (net.Conn, error) {
 	if g.guardian == nil {
 		return d.DialContext
 	}
@@ -124,7 +124,7 @@ func (g Gate) Dialer(d net.Dialer) func(ctx context.Context, network, address st
 }
 
 // control implements net.Dialer.Control, which is called with each address before it is dialed.
-func (g Gate) control(network, address string, c syscall.RawConn) error {
+func (g Guard) control(network, address string, c syscall.RawConn) error {
 	if a, err := netip.ParseAddrPort(address); err == nil {
 		if g.allowsLoopback(a.Addr()) {
 			return nil
@@ -139,7 +139,7 @@ func (g Gate) control(network, address string, c syscall.RawConn) error {
 
 // SafeMessage returns the text of a request error in a form that the API caller may see. It omits the URL, which may
 // contain a secret, and the addresses of both ends and of the name server.
-func Text(err error) string {
+func SafeMessage(err error) string {
 	if name, ok := errors.AsType[*net.DNSError](err); ok {
 		return "the name " + name.Name + " does not resolve"
 	}

@@ -61,9 +61,9 @@ func TestRejectionsAreIndistinguishable(t *testing.T) {
 	_, port, _ := net.SplitHostPort(server.Listener.Addr().String())
 	for host, cause := range map[string]string{"localhost": "prohibited IP address", "no..name": "no such host"} {
 		var log bytes.Buffer
-		g := New(false).Logged(slog.New(slog.NewTextHandler(&log, nil)))
+		g := New(false).WithLogger(slog.New(slog.NewTextHandler(&log, nil)))
 		_, err := g.Dialer(net.Dialer{})(t.Context(), "tcp", net.JoinHostPort(host, port))
-		if !errors.Is(err, ErrPrivate) || Text(err) != ErrPrivate.Error() || !strings.Contains(log.String(), cause) {
+		if !errors.Is(err, ErrPrivate) || SafeMessage(err) != ErrPrivate.Error() || !strings.Contains(log.String(), cause) {
 			t.Errorf("%s: %v, log: %s", host, err, &log)
 		}
 	}

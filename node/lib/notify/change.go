@@ -21,7 +21,7 @@ func (s *Change) Wait() <-chan struct{} {
 }
 
 // Broadcast wakes all current waiters.
-func (s *Change) Raise() {
+func (s *Change) Broadcast() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.next != nil {

@@ -5,18 +5,18 @@ package tick
 import "time"
 
 // Schedule is a series of ticks, Every apart on the wall clock. The zero Schedule leaves waits unchanged.
-type Beat struct {
+type Schedule struct {
 	Every time.Duration
 	Phase time.Duration // offset of the ticks from the multiples of Every since the Unix epoch
 }
 
 // Second returns the schedule of a node's loops. Nodes whose clocks agree share it, so they also wake etcd and the
 // store together.
-func Second() Beat { return Beat{Every: time.Second} }
+func Second() Schedule { return Schedule{Every: time.Second} }
 
 // Within returns the longest wait from now that ends on a tick and doesn't exceed d. If d is less than Every, it is
 // used as the interval instead, which still hits every tick if d divides Every. The result is positive if d is.
-func (s Beat) Within(d time.Duration) time.Duration {
+func (s Schedule) Within(d time.Duration) time.Duration {
 	step := min(s.Every, d)
 	if step <= 0 {
 		return d

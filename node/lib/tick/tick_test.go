@@ -10,10 +10,10 @@ import (
 func TestWithin(t *testing.T) {
 	const ms = time.Millisecond
 	for _, test := range []struct {
-		schedule    Beat
+		schedule    Schedule
 		at, d, want time.Duration // at is the offset from a whole second
 	}{
-		{Beat{}, 3 * ms, time.Second, time.Second},
+		{Schedule{}, 3 * ms, time.Second, time.Second},
 		{Second(), 0, time.Second, time.Second},
 		{Second(), 3 * ms, time.Second, 997 * ms},
 		{Second(), 999 * ms, time.Second, ms},
@@ -22,8 +22,8 @@ func TestWithin(t *testing.T) {
 		{Second(), 3 * ms, 500 * ms, 497 * ms},
 		{Second(), 503 * ms, 500 * ms, 497 * ms},
 		{Second(), 3 * ms, 0, 0},
-		{Beat{Every: time.Second, Phase: 200 * ms}, 100 * ms, 3 * time.Second, 2100 * ms},
-		{Beat{Every: 250 * ms, Phase: 900 * ms}, 0, time.Second, 900 * ms},
+		{Schedule{Every: time.Second, Phase: 200 * ms}, 100 * ms, 3 * time.Second, 2100 * ms},
+		{Schedule{Every: 250 * ms, Phase: 900 * ms}, 0, time.Second, 900 * ms},
 	} {
 		bubble.Test(t, func(t *testing.T) {
 			time.Sleep(test.at)

@@ -109,13 +109,13 @@ func (c content) checkType(t Type, size int64) error {
 	case t == Document:
 		return nil
 	case supportedMimetypes[t] == nil:
-		return Refusal(fmt.Sprintf("type %q is not known: image, video, document, sticker, audio and voice are", t))
+		return RejectedError(fmt.Sprintf("type %q is not known: image, video, document, sticker, audio and voice are", t))
 	case c.mimetype == "text/html" || c.mimetype == "application/json":
-		return Refusal(fmt.Sprintf("the file is %s, probably a login page or an error message; %s", c.mimetype, formatHints[t]))
+		return RejectedError(fmt.Sprintf("the file is %s, probably a login page or an error message; %s", c.mimetype, formatHints[t]))
 	case !slices.Contains(supportedMimetypes[t], c.mimetype):
-		return Refusal(fmt.Sprintf("the file is %s; %s. Any file can be sent as a document", c.mimetype, formatHints[t]))
+		return RejectedError(fmt.Sprintf("the file is %s; %s. Any file can be sent as a document", c.mimetype, formatHints[t]))
 	case t == Sticker && !c.isSticker(size):
-		return Refusal(fmt.Sprintf("the file has %dx%d pixels and %d bytes; %s", c.width, c.height, size, formatHints[t]))
+		return RejectedError(fmt.Sprintf("the file has %dx%d pixels and %d bytes; %s", c.width, c.height, size, formatHints[t]))
 	}
 	return nil
 }

@@ -34,7 +34,7 @@ func (c content) checkIntact(in *io.SectionReader) error {
 	if problem == "" {
 		return nil
 	}
-	return Refusal(problem + ". Create or download the file again")
+	return RejectedError(problem + ". Create or download the file again")
 }
 
 // JPEG markers.

@@ -25,18 +25,18 @@ func TestTruncatedMediaIsRejected(t *testing.T) {
 		"MP4 with its index first": {made.MP4(640, 360, 2500), Video},
 	} {
 		for size := 32; size < len(c.file)-8; size += 1 + len(c.file)/64 {
-			if why := rejection(t, c.file[:size], Asked{Type: c.as}); !strings.Contains(why, "truncated") {
+			if why := rejection(t, c.file[:size], Options{Type: c.as}); !strings.Contains(why, "truncated") {
 				t.Fatalf("%s, %d of %d bytes: %s", name, size, len(c.file), why)
 			}
 		}
 		for _, as := range []Type{Document, ""} {
-			if got := inspect(t, c.file[:len(c.file)/2], Asked{Type: as}); got.Type != Document || got.Filename == "" {
+			if got := inspect(t, c.file[:len(c.file)/2], Options{Type: as}); got.Type != Document || got.Filename == "" {
 				t.Errorf("half of a %s with type %q: %+v", name, as, got)
 			}
 		}
-		inspect(t, append(c.file, "data that a camera appends"...), Asked{Type: c.as})
+		inspect(t, append(c.file, "data that a camera appends"...), Options{Type: c.as})
 	}
-	if info := inspect(t, photo[:len(photo)-2], Asked{Type: Image}); info.Thumbnail == nil {
+	if info := inspect(t, photo[:len(photo)-2], Options{Type: Image}); info.Thumbnail == nil {
 		t.Error("a JPEG that lacks only its end marker has no thumbnail")
 	}
 }
@@ -56,7 +56,7 @@ func TestMediaWithoutUsableContentIsRejected(t *testing.T) {
 		"recording cut in tags": {made.OggOpus(50, 312)[:60], Voice, "no audio"},
 		"MP3 cut in its cover":  {append([]byte("ID3\x04\x00\x00\x00\x00\x02\x01"), make([]byte, 100)...), Audio, "truncated"},
 	} {
-		if why := rejection(t, c.file, Asked{Type: c.as}); !strings.Contains(why, c.want) {
+		if why := rejection(t, c.file, Options{Type: c.as}); !strings.Contains(why, c.want) {
 			t.Errorf("%s: %s", name, why)
 		}
 	}
@@ -64,7 +64,7 @@ func TestMediaWithoutUsableContentIsRejected(t *testing.T) {
 
 func TestPagesSentAsMediaAreExplained(t *testing.T) {
 	for _, file := range [][]byte{loginPage, []byte(`{"error":"token expired"}`)} {
-		if why := rejection(t, file, Asked{Type: Image}); !strings.Contains(why, "login page") || strings.Contains(why, "as a document") {
+		if why := rejection(t, file, Options{Type: Image}); !strings.Contains(why, "login page") || strings.Contains(why, "as a document") {
 			t.Errorf("%s: %s", file, why)
 		}
 	}

@@ -19,7 +19,7 @@ type claims struct {
 	formats    []format          // all claimed formats, the most credible first
 }
 
-func claimsOf(opts Asked) claims {
+func claimsOf(opts Options) claims {
 	declared, parameters := parseType(opts.Mimetype)
 	source := CleanName(cmp.Or(opts.SourceName, parameters["name"], parameters["filename"])) // some data: URLs have these parameters
 	delete(parameters, "name")
@@ -91,7 +91,7 @@ func (c claims) label(f format, found family) (filename, mimetype string) {
 
 // labelDocument returns the file name and the media type with which a phone can open a document. The error is a
 // RejectedError.
-func labelDocument(in *io.SectionReader, found format, opts Asked) (filename, mimetype string, err error) {
+func labelDocument(in *io.SectionReader, found format, opts Options) (filename, mimetype string, err error) {
 	c := claimsOf(opts)
 	if err := c.checkNotPage(in, found); err != nil {
 		return "", "", err
@@ -102,7 +102,7 @@ func labelDocument(in *io.SectionReader, found format, opts Asked) (filename, mi
 
 // Label returns the file name and the media type of a document without reading it, for a file that WhatsApp already has. If the names and
 // types are missing or contradict each other, isCertain is false, and File gives a better result.
-func Label(opts Asked) (filename, mimetype string, isCertain bool) {
+func Label(opts Options) (filename, mimetype string, isCertain bool) {
 	c := claimsOf(opts)
 	stored, _ := parseType(opts.SourceType)
 	found, ok := formatOfType(stored)
@@ -134,7 +134,7 @@ func (c claims) checkNotPage(in *io.SectionReader, found format) error {
 	if len(claimed) == 0 || claimed[0].family == textFamily || actual != "JSON" && isOfficeExport(in, claimed[0]) {
 		return nil
 	}
-	return Refusal(fmt.Sprintf("the file should be %s, but it is %s, probably a login page or an error message. "+
+	return RejectedError(fmt.Sprintf("the file should be %s, but it is %s, probably a login page or an error message. "+
 		"Check how the file is downloaded", strings.ToUpper(claimed[0].extension()[1:]), actual))
 }
 

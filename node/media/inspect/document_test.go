@@ -31,7 +31,7 @@ func TestDefaultTypesCountAsNoType(t *testing.T) {
 			{xlsxFile, "a.xlsx", xlsxType}, {xlsxFile, "", xlsxType}, {pdfFile, "a.pdf", "application/pdf"}, {pdfFile, "", "application/pdf"},
 			{oleFile, "A.XLS", xlsType}, {rawFile, "a.dwg", "image/vnd.dwg"}, {rawFile, "", binaryType},
 		} {
-			if got := inspect(t, c.file, Asked{Type: Document, Mimetype: mimetype, Filename: c.name}).Mimetype; got != c.want {
+			if got := inspect(t, c.file, Options{Type: Document, Mimetype: mimetype, Filename: c.name}).Mimetype; got != c.want {
 				t.Errorf("%q as %q: got %s, want %s", c.name, mimetype, got, c.want)
 			}
 		}
@@ -46,38 +46,38 @@ func TestDocumentsGetMatchingNamesAndTypes(t *testing.T) {
 	archive := made.ZIP([2]string{"a.txt", "a"})
 	for _, c := range []struct {
 		file           []byte
-		opts           Asked
+		opts           Options
 		name, mimetype string
 	}{
-		{pdfFile, Asked{SourceName: "blob"}, "file.pdf", pdf},
-		{pdfFile, Asked{Filename: "Invoice"}, "Invoice.pdf", pdf},
-		{pdfFile, Asked{Filename: "Invoice.PDF"}, "Invoice.PDF", pdf},
-		{pdfFile, Asked{Filename: "Acme S.A."}, "Acme S.A.pdf", pdf},
-		{pdfFile, Asked{Filename: "download.php"}, "download.pdf", pdf},
-		{pdfFile, Asked{Filename: "a.docx", Mimetype: docxType}, "a.pdf", pdf},
-		{pdfFile, Asked{Filename: "logo.ai"}, "logo.ai", pdf},
-		{pdfFile, Asked{Mimetype: "application/x-pdf;charset=UTF-8"}, "file.pdf", pdf},
-		{pdfFile, Asked{Mimetype: "application/pdf;filename=generated.pdf"}, "generated.pdf", pdf},
-		{pdfFile, Asked{Filename: "a.acme", Mimetype: "application/vnd.acme; v=2"}, "a.acme", "application/vnd.acme; v=2"},
-		{pdfFile, Asked{Filename: strings.Repeat("ñ", 200) + ".pdf"}, strings.Repeat("ñ", 125) + ".pdf", pdf},
-		{[]byte("A PDF starts with %PDF-1.4"), Asked{Filename: "notes.txt"}, "notes.txt", textType},
-		{xlsxFile, Asked{Filename: "a.xlsx", Mimetype: xlsType}, "a.xlsx", xlsxType},
-		{xlsxFile, Asked{Mimetype: "application/x-excel"}, "file.xlsx", xlsxType},
-		{xlsxFile, Asked{Filename: "a.xls"}, "a.xlsx", xlsxType},
-		{xlsxFile, Asked{Filename: "a.xlsm"}, "a.xlsm", "application/vnd.ms-excel.sheet.macroenabled.12"},
-		{oleFile, Asked{Filename: "encrypted.xlsx"}, "encrypted.xlsx", xlsxType},
-		{unusualOrder, Asked{Filename: "Contract"}, "Contract.docx", docxType},
-		{archive, Asked{Filename: "a.sketch"}, "a.sketch", zipType},
-		{archive, Asked{Filename: "a.csv"}, "a.csv.zip", zipType},
-		{csvFile, Asked{Filename: "a.csv", Mimetype: xlsType}, "a.csv", "text/csv"},
-		{csvFile, Asked{Filename: "a.csv", Mimetype: textType}, "a.csv", "text/csv"},
-		{csvFile, Asked{Filename: "Sales 2026.01", SourceName: "export.csv"}, "Sales 2026.01.csv", "text/csv"},
-		{csvFile, Asked{SourceName: "export", SourceType: "text/csv; charset=utf-8"}, "export.csv", "text/csv"},
-		{csvFile, Asked{SourceName: "export", SourceType: "text/html"}, "export.txt", textType},
-		{csvFile, Asked{Filename: "a.txt", Mimetype: "text/plain; charset=utf-8"}, "a.txt", "text/plain; charset=utf-8"},
-		{csvFile, Asked{Filename: ".gitignore"}, ".gitignore", textType},
-		{rawFile, Asked{Filename: "firmware.bin"}, "firmware.bin", binaryType},
-		{made.OggOpus(10, 0), Asked{Filename: "a.opus"}, "a.opus", opusType},
+		{pdfFile, Options{SourceName: "blob"}, "file.pdf", pdf},
+		{pdfFile, Options{Filename: "Invoice"}, "Invoice.pdf", pdf},
+		{pdfFile, Options{Filename: "Invoice.PDF"}, "Invoice.PDF", pdf},
+		{pdfFile, Options{Filename: "Acme S.A."}, "Acme S.A.pdf", pdf},
+		{pdfFile, Options{Filename: "download.php"}, "download.pdf", pdf},
+		{pdfFile, Options{Filename: "a.docx", Mimetype: docxType}, "a.pdf", pdf},
+		{pdfFile, Options{Filename: "logo.ai"}, "logo.ai", pdf},
+		{pdfFile, Options{Mimetype: "application/x-pdf;charset=UTF-8"}, "file.pdf", pdf},
+		{pdfFile, Options{Mimetype: "application/pdf;filename=generated.pdf"}, "generated.pdf", pdf},
+		{pdfFile, Options{Filename: "a.acme", Mimetype: "application/vnd.acme; v=2"}, "a.acme", "application/vnd.acme; v=2"},
+		{pdfFile, Options{Filename: strings.Repeat("ñ", 200) + ".pdf"}, strings.Repeat("ñ", 125) + ".pdf", pdf},
+		{[]byte("A PDF starts with %PDF-1.4"), Options{Filename: "notes.txt"}, "notes.txt", textType},
+		{xlsxFile, Options{Filename: "a.xlsx", Mimetype: xlsType}, "a.xlsx", xlsxType},
+		{xlsxFile, Options{Mimetype: "application/x-excel"}, "file.xlsx", xlsxType},
+		{xlsxFile, Options{Filename: "a.xls"}, "a.xlsx", xlsxType},
+		{xlsxFile, Options{Filename: "a.xlsm"}, "a.xlsm", "application/vnd.ms-excel.sheet.macroenabled.12"},
+		{oleFile, Options{Filename: "encrypted.xlsx"}, "encrypted.xlsx", xlsxType},
+		{unusualOrder, Options{Filename: "Contract"}, "Contract.docx", docxType},
+		{archive, Options{Filename: "a.sketch"}, "a.sketch", zipType},
+		{archive, Options{Filename: "a.csv"}, "a.csv.zip", zipType},
+		{csvFile, Options{Filename: "a.csv", Mimetype: xlsType}, "a.csv", "text/csv"},
+		{csvFile, Options{Filename: "a.csv", Mimetype: textType}, "a.csv", "text/csv"},
+		{csvFile, Options{Filename: "Sales 2026.01", SourceName: "export.csv"}, "Sales 2026.01.csv", "text/csv"},
+		{csvFile, Options{SourceName: "export", SourceType: "text/csv; charset=utf-8"}, "export.csv", "text/csv"},
+		{csvFile, Options{SourceName: "export", SourceType: "text/html"}, "export.txt", textType},
+		{csvFile, Options{Filename: "a.txt", Mimetype: "text/plain; charset=utf-8"}, "a.txt", "text/plain; charset=utf-8"},
+		{csvFile, Options{Filename: ".gitignore"}, ".gitignore", textType},
+		{rawFile, Options{Filename: "firmware.bin"}, "firmware.bin", binaryType},
+		{made.OggOpus(10, 0), Options{Filename: "a.opus"}, "a.opus", opusType},
 	} {
 		c.opts.Type = Document
 		if got := inspect(t, c.file, c.opts); got.Filename != c.name || got.Mimetype != c.mimetype {
@@ -141,7 +141,7 @@ func TestNameInURLs(t *testing.T) {
 
 func TestPagesUnderBinaryTypesAreRejected(t *testing.T) {
 	failure := []byte(`{"error":"token expired"}`)
-	for _, opts := range []Asked{
+	for _, opts := range []Options{
 		{Filename: "invoice.pdf"}, {Mimetype: "application/pdf"}, {Filename: "invoice.pdf", Mimetype: "text/html"}, {Mimetype: zipType},
 		{Filename: "Invoice", SourceName: "7.pdf", SourceType: "text/html"}, {SourceType: "application/pdf"}, {Filename: "a.xlsx"},
 		{Filename: "a.xls"}, {Filename: "a.doc"}, {Filename: "a.mp3"},
@@ -157,7 +157,7 @@ func TestPagesUnderBinaryTypesAreRejected(t *testing.T) {
 		"text.pdf": csvFile, "export.xls": []byte("<html><body><table><tr><td>1</td></tr></table></body></html>"),
 		"letter.doc": []byte("<html><body><p>Dear Ana</p></body></html>"), "warning.pdf": append([]byte("<br /><b>Notice</b>\n"), pdfFile...),
 	} {
-		if got := inspect(t, file, Asked{Type: Document, Filename: name}).Filename; got != name {
+		if got := inspect(t, file, Options{Type: Document, Filename: name}).Filename; got != name {
 			t.Errorf("%s was renamed to %s", name, got)
 		}
 	}

@@ -48,7 +48,7 @@ func TestFragmentedMP4Duration(t *testing.T) {
 		"unknown track":    {video(fragment(box("tfhd", 0, 3), box("tfdt", 0, 9), box("trun", 0, 9))), 0},
 		"none":             {video(), 0},
 	} {
-		if got := inspect(t, c.file, Asked{Type: Video}).Duration; got != c.want {
+		if got := inspect(t, c.file, Options{Type: Video}).Duration; got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

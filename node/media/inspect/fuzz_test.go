@@ -25,8 +25,8 @@ func FuzzFile(f *testing.F) {
 	f.Add(slices.Concat(mp4File(f, 64, 36, 0, true, "vide"), fragment))
 	f.Fuzz(func(t *testing.T, file []byte) {
 		for _, as := range []Type{"", Document, Image, Video, Sticker, Audio, Voice} {
-			info, err := File(t.Context(), bytes.NewReader(file), int64(len(file)), Asked{Type: as})
-			var why Refusal
+			info, err := File(t.Context(), bytes.NewReader(file), int64(len(file)), Options{Type: as})
+			var why RejectedError
 			if err != nil && (!errors.As(err, &why) || as == Document && len(file) > 0) {
 				t.Fatalf("as %q: %v", as, err)
 			}

@@ -30,7 +30,7 @@ const (
 )
 
 // Options holds what the caller has declared about a file.
-type Asked struct {
+type Options struct {
 	Type     Type   // "" selects the type by content
 	Mimetype string // used only for documents; other types are detected from the content
 	Filename string // used only for documents
@@ -53,17 +53,17 @@ type Info struct {
 
 // RejectedError explains why a file can't be sent as the requested type, and which formats are accepted. Its text is
 // meant for API callers.
-type Refusal string
+type RejectedError string
 
-func (r Refusal) Error() string { return string(r) }
+func (r RejectedError) Error() string { return string(r) }
 
 // maxInlineSize is the size in bytes above which WhatsApp's own clients send any file as a document.
 const maxInlineSize = 16 << 20
 
 // File inspects size bytes of f. The error is a RejectedError, the context's error, or a read error of f.
-func File(ctx context.Context, f io.ReaderAt, size int64, opts Asked) (Info, error) {
+func File(ctx context.Context, f io.ReaderAt, size int64, opts Options) (Info, error) {
 	if size <= 0 {
-		return Info{}, Refusal("the file is empty")
+		return Info{}, RejectedError("the file is empty")
 	}
 	in := io.NewSectionReader(contextReaderAt{ctx, f}, 0, size)
 	head := make([]byte, min(size, 3072)) // the most that package mimetype examines

@@ -17,7 +17,7 @@ import (
 	made "session-manager/bench/testkit/samples"
 )
 
-func inspect(t *testing.T, file []byte, opts Asked) Info {
+func inspect(t *testing.T, file []byte, opts Options) Info {
 	t.Helper()
 	info, err := File(t.Context(), bytes.NewReader(file), int64(len(file)), opts)
 	if err != nil {
@@ -27,10 +27,10 @@ func inspect(t *testing.T, file []byte, opts Asked) Info {
 }
 
 // rejection returns the message with which a file is rejected, and fails the test if it is accepted.
-func rejection(t *testing.T, file []byte, opts Asked) string {
+func rejection(t *testing.T, file []byte, opts Options) string {
 	t.Helper()
 	info, err := File(t.Context(), bytes.NewReader(file), int64(len(file)), opts)
-	var why Refusal
+	var why RejectedError
 	if !errors.As(err, &why) {
 		t.Fatalf("%+v: got %+v, %v, want a rejection", opts, info, err)
 	}
@@ -89,36 +89,36 @@ func TestTypeIsChosenByContent(t *testing.T) {
 	picture := halves(90, 60)
 	for name, c := range map[string]struct {
 		file     []byte
-		opts     Asked
+		opts     Options
 		want     Type
 		mimetype string
 	}{
-		"jpeg":                   {asJPEG(t, picture), Asked{Mimetype: "application/pdf"}, Image, "image/jpeg"},
-		"png":                    {asPNG(t, picture), Asked{Filename: "x.txt"}, Image, "image/png"},
-		"animated png":           {asAPNG(t, picture), Asked{}, Image, "image/png"},
-		"gif":                    {asGIF(t, picture), Asked{}, Document, "image/gif"},
-		"png as document":        {asPNG(t, picture), Asked{Type: Document}, Document, "image/png"},
-		"ogg":                    {made.OggOpus(100, 312), Asked{}, Audio, opusType},
-		"voice":                  {made.OggOpus(100, 312), Asked{Type: Voice}, Voice, opusType},
-		"mp4":                    {mp4File(t, 640, 360, 2500, false, "vide", "soun"), Asked{}, Video, "video/mp4"},
-		"mp4 without a picture":  {mp4File(t, 0, 0, 2500, false, "soun"), Asked{}, Audio, "audio/mp4"},
-		"sticker":                {made.WebP(512, 512, false, 90_000), Asked{}, Sticker, "image/webp"},
-		"animated sticker":       {made.WebP(512, 512, true, 490_000), Asked{Type: Sticker}, Sticker, "image/webp"},
-		"webp of another size":   {made.WebP(500, 512, false, 1000), Asked{}, Document, "image/webp"},
-		"text":                   {[]byte("hola"), Asked{}, Document, "text/plain"},
-		"text by name":           {[]byte("a;b\nc;d"), Asked{Filename: "a.csv"}, Document, "text/csv"},
-		"declared mimetype":      {[]byte("hola"), Asked{Mimetype: "Text/Markdown; charset=utf-8"}, Document, "text/markdown; charset=utf-8"},
-		"a header in a mimetype": {[]byte("hola"), Asked{Mimetype: "text/html\r\nSet-Cookie: a=b"}, Document, "text/plain"},
+		"jpeg":                   {asJPEG(t, picture), Options{Mimetype: "application/pdf"}, Image, "image/jpeg"},
+		"png":                    {asPNG(t, picture), Options{Filename: "x.txt"}, Image, "image/png"},
+		"animated png":           {asAPNG(t, picture), Options{}, Image, "image/png"},
+		"gif":                    {asGIF(t, picture), Options{}, Document, "image/gif"},
+		"png as document":        {asPNG(t, picture), Options{Type: Document}, Document, "image/png"},
+		"ogg":                    {made.OggOpus(100, 312), Options{}, Audio, opusType},
+		"voice":                  {made.OggOpus(100, 312), Options{Type: Voice}, Voice, opusType},
+		"mp4":                    {mp4File(t, 640, 360, 2500, false, "vide", "soun"), Options{}, Video, "video/mp4"},
+		"mp4 without a picture":  {mp4File(t, 0, 0, 2500, false, "soun"), Options{}, Audio, "audio/mp4"},
+		"sticker":                {made.WebP(512, 512, false, 90_000), Options{}, Sticker, "image/webp"},
+		"animated sticker":       {made.WebP(512, 512, true, 490_000), Options{Type: Sticker}, Sticker, "image/webp"},
+		"webp of another size":   {made.WebP(500, 512, false, 1000), Options{}, Document, "image/webp"},
+		"text":                   {[]byte("hola"), Options{}, Document, "text/plain"},
+		"text by name":           {[]byte("a;b\nc;d"), Options{Filename: "a.csv"}, Document, "text/csv"},
+		"declared mimetype":      {[]byte("hola"), Options{Mimetype: "Text/Markdown; charset=utf-8"}, Document, "text/markdown; charset=utf-8"},
+		"a header in a mimetype": {[]byte("hola"), Options{Mimetype: "text/html\r\nSet-Cookie: a=b"}, Document, "text/plain"},
 	} {
 		if info := inspect(t, c.file, c.opts); info.Type != c.want || info.Mimetype != c.mimetype {
 			t.Errorf("%s: %s, %s", name, info.Type, info.Mimetype)
 		}
 	}
 	large := append(asJPEG(t, picture), make([]byte, maxInlineSize)...)
-	if info := inspect(t, large, Asked{}); info.Type != Document || info.Thumbnail == nil {
+	if info := inspect(t, large, Options{}); info.Type != Document || info.Thumbnail == nil {
 		t.Errorf("an image over 16 MB has type %s, want document", info.Type)
 	}
-	if info := inspect(t, large, Asked{Type: Image}); info.Type != Image {
+	if info := inspect(t, large, Options{Type: Image}); info.Type != Image {
 		t.Errorf("an image over 16 MB that was requested as an image has type %s", info.Type)
 	}
 }
@@ -145,7 +145,7 @@ func TestRejectionsNameAcceptedFormats(t *testing.T) {
 		"nothing":           {nil, Document, "empty"},
 		"unknown type":      {[]byte("hola"), "hologram", "not known"},
 	} {
-		if why := rejection(t, c.file, Asked{Type: c.as}); !strings.Contains(why, c.wantErr) {
+		if why := rejection(t, c.file, Options{Type: c.as}); !strings.Contains(why, c.wantErr) {
 			t.Errorf("%s: %s", name, why)
 		}
 	}
@@ -156,7 +156,7 @@ func TestFilenames(t *testing.T) {
 		"informe.pdf": "informe.png", "": "file.png", "..": "file.png", `C:\fotos\yo.png`: "yo.png", "../../etc/passwd": "passwd.png",
 		"a\"b\r\nSet-Cookie: c.png": "a\"bSet-Cookie: c.png", "año 2026.png": "año 2026.png", "/": "file.png",
 	} {
-		if info := inspect(t, asPNG(t, halves(9, 9)), Asked{Type: Document, Filename: opts}); info.Filename != want {
+		if info := inspect(t, asPNG(t, halves(9, 9)), Options{Type: Document, Filename: opts}); info.Filename != want {
 			t.Errorf("%q became %q", opts, info.Filename)
 		}
 	}
@@ -166,21 +166,21 @@ func TestContextEndsInspection(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	file := asPNG(t, halves(9, 9))
-	if _, err := File(ctx, bytes.NewReader(file), int64(len(file)), Asked{}); !errors.Is(err, context.Canceled) {
+	if _, err := File(ctx, bytes.NewReader(file), int64(len(file)), Options{}); !errors.Is(err, context.Canceled) {
 		t.Fatal(err)
 	}
 }
 
 func TestMovies(t *testing.T) {
 	file := mp4File(t, 640, 360, 2500, false, "vide", "soun")
-	if info := inspect(t, file, Asked{Type: Video}); info.Width != 640 || info.Height != 360 || info.Duration != 2500*time.Millisecond {
+	if info := inspect(t, file, Options{Type: Video}); info.Width != 640 || info.Height != 360 || info.Duration != 2500*time.Millisecond {
 		t.Errorf("%+v", info)
 	}
-	if info := inspect(t, mp4File(t, 640, 360, 2500, true, "vide"), Asked{}); info.Width != 360 || info.Height != 640 {
+	if info := inspect(t, mp4File(t, 640, 360, 2500, true, "vide"), Options{}); info.Width != 360 || info.Height != 640 {
 		t.Errorf("portrait video: got %dx%d", info.Width, info.Height)
 	}
 	for n := range file { // a truncated video can still be sent as a document
-		if _, err := File(t.Context(), bytes.NewReader(file[:n]), int64(n), Asked{Type: Document}); err != nil && n > 0 {
+		if _, err := File(t.Context(), bytes.NewReader(file[:n]), int64(n), Options{Type: Document}); err != nil && n > 0 {
 			t.Fatalf("cut at %d: %v", n, err)
 		}
 	}

@@ -46,7 +46,7 @@ func TestDurationOfOpusIsExact(t *testing.T) {
 		"lies":                 {badGranule, 51 * 960},
 		"beside another":       {others, 50 * 960},
 	} {
-		if info := inspect(t, c.file, Asked{Type: Voice}); info.Duration != time.Duration(c.want)*time.Second/48000 {
+		if info := inspect(t, c.file, Options{Type: Voice}); info.Duration != time.Duration(c.want)*time.Second/48000 {
 			t.Errorf("%s: got %v, want %d samples", name, info.Duration, c.want)
 		}
 	}
@@ -66,7 +66,7 @@ func TestOpusWithLongTags(t *testing.T) {
 	}
 	file = append(file, made.AppendPage(nil, 7, 4, 1, 0, []byte("the end"))...)
 	file = append(file, plain[len(head)+len(made.AppendPage(nil, 7, 1, 0, 0, made.OpusTags)):]...)
-	if info := inspect(t, file, Asked{Type: Voice}); info.Duration != time.Second || info.Mimetype != opusType {
+	if info := inspect(t, file, Options{Type: Voice}); info.Duration != time.Second || info.Mimetype != opusType {
 		t.Errorf("%v, %s", info.Duration, info.Mimetype)
 	}
 }
@@ -89,7 +89,7 @@ func TestPacketLengths(t *testing.T) {
 // A waveform has 64 bars, even for a long recording that is only sampled.
 func TestWaveform(t *testing.T) {
 	for _, n := range []int{20, 500, 6000} {
-		levels := inspect(t, made.OggOpus(n, 312), Asked{Type: Voice}).Waveform
+		levels := inspect(t, made.OggOpus(n, 312), Options{Type: Voice}).Waveform
 		if len(levels) != 64 {
 			t.Fatalf("%d packets: %d bars", n, len(levels))
 		}

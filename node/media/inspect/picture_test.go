@@ -51,7 +51,7 @@ func TestThumbnails(t *testing.T) {
 		"small": {asPNG(t, halves(20, 10)), 20, 10},
 		"strip": {asPNG(t, halves(5000, 2)), 72, 1},
 	} {
-		m := thumb(t, inspect(t, c.file, Asked{Type: Image}))
+		m := thumb(t, inspect(t, c.file, Options{Type: Image}))
 		if m.Bounds().Dx() != c.w || m.Bounds().Dy() != c.h {
 			t.Errorf("%s: %v", name, m.Bounds())
 		}
@@ -59,13 +59,13 @@ func TestThumbnails(t *testing.T) {
 			t.Errorf("%s: %s and %s", name, l, r)
 		}
 	}
-	if m := thumb(t, inspect(t, asPNG(t, image.NewNRGBA(image.Rect(0, 0, 80, 80))), Asked{})); colorName(m.At(9, 9)) != "white" {
+	if m := thumb(t, inspect(t, asPNG(t, image.NewNRGBA(image.Rect(0, 0, 80, 80))), Options{})); colorName(m.At(9, 9)) != "white" {
 		t.Errorf("a transparent pixel became %v, want white", m.At(9, 9))
 	}
 	noise := image.NewRGBA(image.Rect(0, 0, 72, 72))
 	random := rand.NewChaCha8([32]byte{})
 	_, _ = random.Read(noise.Pix)
-	thumb(t, inspect(t, asPNG(t, noise), Asked{})) // even noise stays below the size limit
+	thumb(t, inspect(t, asPNG(t, noise), Options{})) // even noise stays below the size limit
 }
 
 // withOrientation adds an EXIF orientation tag to a JPEG.
@@ -93,7 +93,7 @@ func TestThumbnailAppliesOrientation(t *testing.T) {
 	for value, red := range map[uint16]string{1: "left", 2: "right", 3: "right", 4: "left",
 		5: "top", 6: "top", 7: "bottom", 8: "bottom", 9: "left"} {
 		for _, order := range []binary.AppendByteOrder{binary.BigEndian, binary.LittleEndian} {
-			info := inspect(t, withOrientation(file, value, order), Asked{})
+			info := inspect(t, withOrientation(file, value, order), Options{})
 			m := thumb(t, info)
 			w, h := m.Bounds().Dx(), m.Bounds().Dy()
 			at := map[string]image.Point{"left": {1, h / 2}, "right": {w - 2, h / 2}, "top": {w / 2, 1}, "bottom": {w / 2, h - 2}}
@@ -161,7 +161,7 @@ func TestPicturesWithoutThumbnail(t *testing.T) {
 	} {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		info := inspect(t, c.file, Asked{Type: Image})
+		info := inspect(t, c.file, Options{Type: Image})
 		runtime.ReadMemStats(&after)
 		if info.Thumbnail != nil || info.Width != c.w {
 			t.Errorf("%s: width %d, a thumbnail of %d bytes", name, info.Width, len(info.Thumbnail))

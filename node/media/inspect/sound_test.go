@@ -28,7 +28,7 @@ func TestAudioDuration(t *testing.T) {
 		"amr":             {append([]byte("#!AMR\n"), frames(500, 32, 7<<3|4)...), 10 * time.Second, "audio/amr"},
 		"wideband amr":    {append([]byte("#!AMR-WB\n"), frames(500, 61, 8<<3|4)...), 10 * time.Second, "audio/amr"},
 	} {
-		info := inspect(t, c.file, Asked{Type: Audio})
+		info := inspect(t, c.file, Options{Type: Audio})
 		if diff := info.Duration - c.want; diff < -time.Millisecond || diff > time.Millisecond || info.Mimetype != c.kind {
 			t.Errorf("%s: %v, %s, want %v", name, info.Duration, info.Mimetype, c.want)
 		}

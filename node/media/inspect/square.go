@@ -25,11 +25,11 @@ func Square(ctx context.Context, f io.ReaderAt, size int64, side int) ([]byte, e
 	}
 	kind := mimetype.Detect(head).String()
 	if kind != "image/jpeg" && kind != "image/png" {
-		return nil, Refusal("the picture must be a JPEG or PNG, and this file is " + kind)
+		return nil, RejectedError("the picture must be a JPEG or PNG, and this file is " + kind)
 	}
 	p, err := readPicture(in, kind)
 	if err == nil && p.tooLarge() {
-		return nil, Refusal(fmt.Sprintf("a picture of %d x %d pixels is too large, want %d at most", p.width, p.height, maxPixels))
+		return nil, RejectedError(fmt.Sprintf("a picture of %d x %d pixels is too large, want %d at most", p.width, p.height, maxPixels))
 	}
 	var square *image.RGBA
 	if err == nil {
@@ -39,7 +39,7 @@ func Square(ctx context.Context, f io.ReaderAt, size int64, side int) ([]byte, e
 		return nil, err
 	}
 	if err != nil {
-		return nil, Refusal("the picture does not open: " + err.Error())
+		return nil, RejectedError("the picture does not open: " + err.Error())
 	}
 	var b bytes.Buffer
 	err = jpeg.Encode(&b, square, &jpeg.Options{Quality: squareQuality})

@@ -52,7 +52,7 @@ func TestSquareRejectsInvalidImages(t *testing.T) {
 		"a picture cut short": {asPNG(t, halves(400, 300))[:200], "does not open"},
 	} {
 		_, err := Square(t.Context(), bytes.NewReader(c.file), int64(len(c.file)), 64)
-		if rejected, ok := errors.AsType[Refusal](err); !ok || !strings.Contains(rejected.Error(), c.wantErr) {
+		if rejected, ok := errors.AsType[RejectedError](err); !ok || !strings.Contains(rejected.Error(), c.wantErr) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

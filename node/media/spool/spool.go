@@ -50,7 +50,7 @@ func (s *Spool) release(owner string, n int64) {
 }
 
 // Reserved returns how many bytes are reserved for files.
-func (s *Spool) Taken() int64 {
+func (s *Spool) Reserved() int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.reserved

@@ -27,12 +27,12 @@ func TestCloseReleasesSpace(t *testing.T) {
 	if err := f.Truncate(0); err != nil || f.Size() != 0 {
 		t.Errorf("%d bytes are left: %v", f.Size(), err)
 	}
-	if entries, _ := os.ReadDir(dir); len(entries) > 0 || s.Taken() != reserveStep {
-		t.Errorf("directory has %v, %d bytes reserved", entries, s.Taken())
+	if entries, _ := os.ReadDir(dir); len(entries) > 0 || s.Reserved() != reserveStep {
+		t.Errorf("directory has %v, %d bytes reserved", entries, s.Reserved())
 	}
 	_, _ = f.Close(), f.Close()
-	if s.Taken() != 0 {
-		t.Errorf("%d bytes still reserved after Close", s.Taken())
+	if s.Reserved() != 0 {
+		t.Errorf("%d bytes still reserved after Close", s.Reserved())
 	}
 }
 

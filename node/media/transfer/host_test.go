@@ -121,7 +121,7 @@ func (h *host) download(w http.ResponseWriter, r *http.Request) {
 func hangUp(http.ResponseWriter, *http.Request) bool { panic(http.ErrAbortHandler) }
 
 // addFile stores a file on the host as if it had been uploaded.
-func (h *host) addFile(s *Sealed, damaged bool) File {
+func (h *host) addFile(s *EncryptedFile, damaged bool) File {
 	content := make([]byte, s.size)
 	_, _ = s.content.ReadAt(content, 0)
 	if damaged {
@@ -189,7 +189,7 @@ func noise(size int) []byte {
 	return b
 }
 
-func encrypt(t testing.TB, content []byte) *Sealed {
+func encrypt(t testing.TB, content []byte) *EncryptedFile {
 	t.Helper()
 	f := tempFile(t, content)
 	s, err := Encrypt(t.Context(), Document, f, f)

@@ -15,7 +15,7 @@ import (
 )
 
 // EncryptedFile is an encrypted file that is ready for upload.
-type Sealed struct {
+type EncryptedFile struct {
 	file    File // without a path
 	content io.ReaderAt
 	size    int64
@@ -28,7 +28,7 @@ type Storage interface {
 }
 
 // Encrypt encrypts a file in the format of the media hosts. to must stay open as long as the result is used.
-func Encrypt(ctx context.Context, kind Kind, plain io.Reader, to Storage) (*Sealed, error) {
+func Encrypt(ctx context.Context, kind Kind, plain io.Reader, to Storage) (*EncryptedFile, error) {
 	key := make([]byte, 32)
 	_, _ = rand.Read(key)
 	k, err := deriveKeys(key, kind)
@@ -39,7 +39,7 @@ func Encrypt(ctx context.Context, kind Kind, plain io.Reader, to Storage) (*Seal
 	if err != nil {
 		return nil, fmt.Errorf("encrypting a file: %w", err)
 	}
-	return &Sealed{File{Kind: kind, Key: key, SHA256: sum, EncSHA256: encSum, Length: int64(length)}, to, int64(size)}, nil
+	return &EncryptedFile{File{Kind: kind, Key: key, SHA256: sum, EncSHA256: encSum, Length: int64(length)}, to, int64(size)}, nil
 }
 
 // contextReader is a reader that fails once its context ends.
@@ -70,7 +70,7 @@ const resumeThreshold = 5 << 20
 
 // Upload sends a file to one of the hosts. The error is ErrTooLarge, *Unavailable, or an error of the context or of
 // connect.
-func (c *Client) Upload(ctx context.Context, connect Connect, s *Sealed) (File, error) {
+func (c *Client) Upload(ctx context.Context, connect Connect, s *EncryptedFile) (File, error) {
 	conn, err := connect(ctx, false)
 	if err != nil {
 		return File{}, fmt.Errorf("asking for media hosts: %w", err)
@@ -107,7 +107,7 @@ func (c *Client) Upload(ctx context.Context, connect Connect, s *Sealed) (File, 
 type upload struct {
 	*Client
 	host, auth string
-	*Sealed
+	*EncryptedFile
 }
 
 // uploadResponse is a host's response to an upload or a resume query.

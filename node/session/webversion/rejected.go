@@ -10,7 +10,7 @@ const logInterval = time.Hour
 
 // Rejected reports that WhatsApp has rejected a login with v. It returns a channel that is closed after the next
 // lookup, which all sessions share. Call Retry after that.
-func (k *Keeper) Refused(v Version) <-chan struct{} {
+func (k *Keeper) Rejected(v Version) <-chan struct{} {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if v == k.accepted {
@@ -58,7 +58,7 @@ func (k *Keeper) Changed(v Version) <-chan struct{} {
 }
 
 // AddWaiting adds delta to the number of accounts that are waiting for another version.
-func (k *Keeper) Count(delta int) {
+func (k *Keeper) AddWaiting(delta int) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.waiting += delta; k.waiting == 0 {
@@ -75,7 +75,7 @@ func (k *Keeper) Waiting() int {
 
 // Err returns an error that says what an operator can do about rejected logins, or nil if no account is waiting for
 // another version.
-func (k *Keeper) Trouble() error {
+func (k *Keeper) Err() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.waiting == 0 || k.rejected != k.current { // after a change, the new version is being tried
@@ -86,7 +86,7 @@ func (k *Keeper) Trouble() error {
 
 func (k *Keeper) adviceLocked() error {
 	switch {
-	case k.cfg.Set.IsZero():
+	case k.cfg.Override.IsZero():
 		return fmt.Errorf("WhatsApp refuses WhatsApp Web %s (405), and no newer version is known: install a newer release, "+
 			"or set a newer version with --whatsapp-version", k.current)
 	case k.current.LessThan(k.page):

@@ -40,7 +40,7 @@ func (k *Keeper) Load(ctx context.Context) {
 		return
 	}
 	k.accepted, k.unsaved = stored, false
-	if k.cfg.Set.IsZero() && k.current.LessThan(stored) {
+	if k.cfg.Override.IsZero() && k.current.LessThan(stored) {
 		k.useLocked(stored)
 		k.cfg.Log.Info("using the stored version of WhatsApp Web", "version", stored.String())
 	}
@@ -48,7 +48,7 @@ func (k *Keeper) Load(ctx context.Context) {
 
 // Accepted reports that WhatsApp has accepted a login with v. If no newer version is known to work, Run stores v.
 // Accepted doesn't block.
-func (k *Keeper) Worked(v Version) {
+func (k *Keeper) Accepted(v Version) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.cfg.Store != nil && k.accepted.LessThan(v) {

@@ -32,7 +32,7 @@ func newLoadedKeeper(t *testing.T, store Store, set Version, page uint32) *Keepe
 		}
 		return revision(page), nil
 	}
-	k := New(Config{BuiltIn: revision(100), Set: set, Store: store, Look: lookup, Log: slog.New(slog.DiscardHandler)})
+	k := New(Config{BuiltIn: revision(100), Override: set, Store: store, Lookup: lookup, Log: slog.New(slog.DiscardHandler)})
 	k.Load(t.Context())
 	return k
 }
@@ -51,10 +51,10 @@ func TestNodeStartsWithTheStoredVersionIfItIsNewer(t *testing.T) {
 		{stored: "nonsense", start: 100, later: 100},
 	} {
 		k := newLoadedKeeper(t, &fakeStore{version: c.stored}, c.set, c.page)
-		start := k.Now()
+		start := k.Current()
 		k.lookUp(t.Context())
-		if start != revision(c.start) || k.Now() != revision(c.later) {
-			t.Errorf("%+v: got %v at the start and %v after the lookup", c, start, k.Now())
+		if start != revision(c.start) || k.Current() != revision(c.later) {
+			t.Errorf("%+v: got %v at the start and %v after the lookup", c, start, k.Current())
 		}
 	}
 }
@@ -62,26 +62,26 @@ func TestNodeStartsWithTheStoredVersionIfItIsNewer(t *testing.T) {
 func TestNewestWorkingVersionIsStored(t *testing.T) {
 	store := &fakeStore{}
 	one, other := newLoadedKeeper(t, store, Version{}, 0), newLoadedKeeper(t, store, Version{}, 0)
-	one.Worked(revision(300))
+	one.Accepted(revision(300))
 	store.err = errors.New("away")
 	one.save(t.Context())
 	store.err = nil
 	one.save(t.Context())
-	other.Worked(revision(200))
+	other.Accepted(revision(200))
 	other.save(t.Context())
-	if store.version != "2.3000.300" || other.Now() != revision(300) {
-		t.Errorf("the store has %q, and the other node uses %v", store.version, other.Now())
+	if store.version != "2.3000.300" || other.Current() != revision(300) {
+		t.Errorf("the store has %q, and the other node uses %v", store.version, other.Current())
 	}
 }
 
 func TestRejectedStoredVersionIsReplaced(t *testing.T) {
 	store := &fakeStore{version: "2.3000.999"}
 	k := newLoadedKeeper(t, store, Version{}, 200)
-	k.Refused(k.Now())
+	k.Rejected(k.Current())
 	k.lookUp(t.Context())
-	k.Worked(k.Now())
+	k.Accepted(k.Current())
 	k.save(t.Context())
-	if k.Now() != revision(200) || store.version != "2.3000.200" {
-		t.Errorf("the node uses %v, and the store has %q", k.Now(), store.version)
+	if k.Current() != revision(200) || store.version != "2.3000.200" {
+		t.Errorf("the node uses %v, and the store has %q", k.Current(), store.version)
 	}
 }

@@ -37,12 +37,12 @@ const (
 
 // Config configures a Keeper.
 type Config struct {
-	BuiltIn Version // the version built into whatsmeow
-	Set     Version // set by an operator; zero to look the version up
+	BuiltIn  Version // the version built into whatsmeow
+	Override Version // set by an operator; zero to look the version up
 	// Lookup reads the version from WhatsApp's page. It is never called concurrently.
-	Look func(context.Context) (Version, error)
-	Rate int // accounts per second that try a new version after a rejection; 0 for no limit
-	Log  *slog.Logger
+	Lookup func(context.Context) (Version, error)
+	Rate   int // accounts per second that try a new version after a rejection; 0 for no limit
+	Log    *slog.Logger
 	// Store shares the version among nodes and across restarts. It may be nil.
 	Store Store
 }
@@ -71,8 +71,8 @@ type Keeper struct {
 // New returns a Keeper. It looks nothing up before Run.
 func New(cfg Config) *Keeper {
 	k := &Keeper{cfg: cfg, current: cfg.BuiltIn, wake: make(chan struct{}, 1), changed: make(chan struct{}), lookupDone: make(chan struct{})}
-	if !cfg.Set.IsZero() {
-		k.current = cfg.Set
+	if !cfg.Override.IsZero() {
+		k.current = cfg.Override
 	}
 	return k
 }
@@ -130,7 +130,7 @@ func (k *Keeper) lookUp(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
 	k.Load(ctx) // another node's lookup may have succeeded where this one fails
-	page, err := k.cfg.Look(ctx)
+	page, err := k.cfg.Lookup(ctx)
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	close(k.lookupDone)
@@ -140,7 +140,7 @@ func (k *Keeper) lookUp(ctx context.Context) {
 	}
 	isNew := page != k.page
 	k.page, k.lastSuccess = page, k.lastAttempt
-	if !k.cfg.Set.IsZero() {
+	if !k.cfg.Override.IsZero() {
 		if isNew && k.current.LessThan(page) {
 			k.cfg.Log.Warn("--whatsapp-version is older than WhatsApp Web: phones may be unable to link new devices",
 				"version", k.current.String(), "newest", page.String())
@@ -168,7 +168,7 @@ func (k *Keeper) useLocked(v Version) {
 }
 
 // Current returns the version to log in with.
-func (k *Keeper) Now() Version {
+func (k *Keeper) Current() Version {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.current
@@ -209,7 +209,7 @@ func (k *Keeper) wakeRun() {
 func (k *Keeper) Fresh() <-chan struct{} {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if !k.cfg.Set.IsZero() || k.isFreshLocked() || k.lookupDone == nil && time.Since(k.lastAttempt) < minRetry {
+	if !k.cfg.Override.IsZero() || k.isFreshLocked() || k.lookupDone == nil && time.Since(k.lastAttempt) < minRetry {
 		return closedChan
 	}
 	return k.requestLookupLocked()

@@ -41,7 +41,7 @@ func run(t *testing.T, revision uint32, cfg Config) (*Keeper, *page, *bytes.Buff
 	t.Helper()
 	p, log := new(page), new(bytes.Buffer)
 	p.revision.Store(revision)
-	cfg.BuiltIn, cfg.Look, cfg.Log = builtIn, p.lookup, slog.New(slog.NewTextHandler(log, nil))
+	cfg.BuiltIn, cfg.Lookup, cfg.Log = builtIn, p.lookup, slog.New(slog.NewTextHandler(log, nil))
 	k := New(cfg)
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
@@ -78,11 +78,11 @@ func TestHigherVersionWins(t *testing.T) {
 		bubble.Test(t, func(t *testing.T) {
 			var cfg Config
 			if c.set != 0 {
-				cfg.Set = Version{2, 3000, c.set}
+				cfg.Override = Version{2, 3000, c.set}
 			}
 			k, _, log := run(t, c.page, cfg)
 			sleep(2 * time.Second)
-			if got := k.Now()[2]; got != c.want {
+			if got := k.Current()[2]; got != c.want {
 				t.Errorf("%+v: %d", c, got)
 			}
 			if warned := strings.Contains(log.String(), "unable to link"); warned != (c.set == 7) {
@@ -99,7 +99,7 @@ func TestTheVersionIsLookedUpDaily(t *testing.T) {
 		for day := range uint32(30) {
 			p.revision.Store(102 + day)
 			sleep(maxAge + retryInterval)
-			if got := k.Now()[2]; got != 102+day {
+			if got := k.Current()[2]; got != 102+day {
 				t.Fatalf("day %d: version %d", day, got)
 			}
 		}
@@ -115,7 +115,7 @@ func TestAPairingWaitsForAFreshVersion(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		k, p, _ := run(t, 101, Config{})
 		<-k.Fresh()
-		if k.Now()[2] != 101 {
+		if k.Current()[2] != 101 {
 			t.Error("Fresh didn't wait for the first lookup")
 		}
 		p.revision.Store(0)
@@ -125,7 +125,7 @@ func TestAPairingWaitsForAFreshVersion(t *testing.T) {
 		for range 100 {
 			<-k.Fresh()
 		}
-		if got := k.Now()[2]; got != 102 || p.reads.Load() != before+1 {
+		if got := k.Current()[2]; got != 102 || p.reads.Load() != before+1 {
 			t.Errorf("got version %d after %d lookups, want 102 after 1", got, p.reads.Load()-before)
 		}
 		p.revision.Store(0)
@@ -149,9 +149,9 @@ func TestRejectedAccountsWaitForAnotherVersion(t *testing.T) {
 		before := p.reads.Load()
 		var tried atomic.Int32
 		for range accounts {
-			k.Count(1)
+			k.AddWaiting(1)
 			go func() {
-				<-k.Refused(builtIn)
+				<-k.Rejected(builtIn)
 				if _, err := k.Retry(builtIn); err == nil {
 					t.Error("Retry succeeded without a newer version")
 				}
@@ -162,7 +162,7 @@ func TestRejectedAccountsWaitForAnotherVersion(t *testing.T) {
 				}
 				time.Sleep(in)
 				tried.Add(1)
-				k.Count(-1)
+				k.AddWaiting(-1)
 			}()
 		}
 		sleep(30*time.Minute + 2*time.Second)
@@ -172,7 +172,7 @@ func TestRejectedAccountsWaitForAnotherVersion(t *testing.T) {
 		if lines := strings.Count(log.String(), "--whatsapp-version"); lines != 1 {
 			t.Errorf("got %d log lines, want 1:\n%s", lines, log)
 		}
-		if err := fmt.Sprint(k.Trouble()); !strings.Contains(err, "10000 accounts") || !strings.Contains(err, "--whatsapp-version") {
+		if err := fmt.Sprint(k.Err()); !strings.Contains(err, "10000 accounts") || !strings.Contains(err, "--whatsapp-version") {
 			t.Errorf("error lacks the count or the flag: %s", err)
 		}
 		p.revision.Store(101)
@@ -183,8 +183,8 @@ func TestRejectedAccountsWaitForAnotherVersion(t *testing.T) {
 			t.Errorf("%d accounts tried within 10 s", n)
 		}
 		sleep(accounts / rate * time.Second)
-		if tried.Load() != accounts || k.Waiting() != 0 || k.Trouble() != nil {
-			t.Errorf("%d tried, %d wait, %v", tried.Load(), k.Waiting(), k.Trouble())
+		if tried.Load() != accounts || k.Waiting() != 0 || k.Err() != nil {
+			t.Errorf("%d tried, %d wait, %v", tried.Load(), k.Waiting(), k.Err())
 		}
 	})
 }
@@ -193,9 +193,9 @@ func TestRejectedAccountsWaitForAnotherVersion(t *testing.T) {
 func TestRejectedOverrideErrorNamesTheFlag(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		set := Version{2, 3000, 50}
-		k, _, log := run(t, 101, Config{Set: set})
-		k.Count(1)
-		<-k.Refused(set)
+		k, _, log := run(t, 101, Config{Override: set})
+		k.AddWaiting(1)
+		<-k.Rejected(set)
 		_, err := k.Retry(set)
 		if err == nil || !strings.Contains(err.Error(), "--whatsapp-version 2.3000.50") || !strings.Contains(err.Error(), "2.3000.101") {
 			t.Errorf("%v", err)

@@ -40,22 +40,22 @@ func NewAccounts(db *database.Client, hooks *webhooks.Store) *Accounts {
 func (a *Accounts) Close() { a.snapshots.Close() }
 
 // Accounts returns up to limit accounts whose ID is greater than after, in order.
-func (a *Accounts) Accounts(ctx context.Context, after ownership.Cliente, limit int) ([]account.Entry, error) {
+func (a *Accounts) Accounts(ctx context.Context, after ownership.Cliente, limit int) ([]account.Record, error) {
 	return a.queryEntries(ctx, int64(after), 0, limit)
 }
 
 // Entry returns one account, or false if it doesn't exist.
-func (a *Accounts) Entry(ctx context.Context, c ownership.Cliente) (account.Entry, bool, error) {
+func (a *Accounts) Entry(ctx context.Context, c ownership.Cliente) (account.Record, bool, error) {
 	all, err := a.queryEntries(ctx, int64(c)-1, int64(c), 1)
 	if err != nil || len(all) == 0 {
-		return account.Entry{}, false, err
+		return account.Record{}, false, err
 	}
 	return all[0], true, nil
 }
 
-func (a *Accounts) queryEntries(ctx context.Context, after, only int64, limit int) ([]account.Entry, error) {
+func (a *Accounts) queryEntries(ctx context.Context, after, only int64, limit int) ([]account.Record, error) {
 	rows, err := a.db.Query(ctx, accountsSQL, after, only, limit)
-	all, err := dbutil.ConvertRowFn[account.Entry](func(row dbutil.Scannable) (e account.Entry, err error) {
+	all, err := dbutil.ConvertRowFn[account.Record](func(row dbutil.Scannable) (e account.Record, err error) {
 		var jid, snapshot string
 		var since int64
 		err = row.Scan(&e.Cliente, &jid, &e.Restriction.Code, &e.Restriction.Reason, &since, &e.Desired, &e.Incarnation, &snapshot)
@@ -87,7 +87,7 @@ const needsOwner = "(jid IS NOT NULL AND desired = 'running')"
 
 // NeedingOwner returns the accounts that need an owner: those that are paired and neither stopped nor deleted. If only
 // isn't empty, it considers just those accounts.
-func (a *Accounts) Wanted(ctx context.Context, only ...ownership.Cliente) ([]ownership.Cliente, error) {
+func (a *Accounts) NeedingOwner(ctx context.Context, only ...ownership.Cliente) ([]ownership.Cliente, error) {
 	var rows dbutil.Rows
 	var err error
 	if len(only) == 0 {
@@ -105,7 +105,7 @@ func (a *Accounts) Wanted(ctx context.Context, only ...ownership.Cliente) ([]own
 }
 
 // PendingDeletion returns the accounts that an operator has deleted and whose data hasn't been completely erased.
-func (a *Accounts) Doomed(ctx context.Context) ([]ownership.Cliente, error) {
+func (a *Accounts) PendingDeletion(ctx context.Context) ([]ownership.Cliente, error) {
 	rows, err := a.db.Query(ctx, "SELECT cliente FROM clientes WHERE desired = 'deleted'")
 	all, err := dbutil.ConvertRowFn[ownership.Cliente](dbutil.ScanSingleColumn[ownership.Cliente]).NewRowIter(rows, err).AsList()
 	return all, a.db.WrapError(err)
@@ -113,7 +113,7 @@ func (a *Accounts) Doomed(ctx context.Context) ([]ownership.Cliente, error) {
 
 // WithBacklog returns the accounts that are unpaired or stopped but have undelivered events for a webhook. They need an
 // owner, too. If only isn't 0, it considers just that account.
-func (a *Accounts) Backlog(ctx context.Context, only ownership.Cliente) ([]ownership.Cliente, error) {
+func (a *Accounts) WithBacklog(ctx context.Context, only ownership.Cliente) ([]ownership.Cliente, error) {
 	rows, err := a.db.Query(ctx, backlogSQL, int64(only))
 	all, err := dbutil.ConvertRowFn[ownership.Cliente](dbutil.ScanSingleColumn[ownership.Cliente]).NewRowIter(rows, err).AsList()
 	return all, a.db.WrapError(err)
@@ -125,6 +125,6 @@ func (a *Accounts) Paired(ctx context.Context, c ownership.Cliente) (bool, error
 }
 
 // Exists reports whether the account exists.
-func (a *Accounts) Known(ctx context.Context, c ownership.Cliente) (bool, error) {
+func (a *Accounts) Exists(ctx context.Context, c ownership.Cliente) (bool, error) {
 	return a.db.Exists(ctx, "SELECT 1 FROM clientes WHERE cliente = $1 AND desired <> 'deleted'", c)
 }

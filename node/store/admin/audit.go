@@ -23,7 +23,7 @@ func NewAuditLog(db *database.Client) *AuditLog { return &AuditLog{db: db} }
 const AuditRetention = purge.ExpiredKeyRetention
 
 // PutAuditEntry stores an audit entry, and deletes expired ones.
-func (l *AuditLog) PutAct(ctx context.Context, entry account.Act) error {
+func (l *AuditLog) PutAuditEntry(ctx context.Context, entry account.AuditEntry) error {
 	entry.ID = ulid.MustNew(ulid.Timestamp(entry.At), ulid.DefaultEntropy()).String()
 	text, err := json.Marshal(entry)
 	if err != nil {
@@ -42,12 +42,12 @@ func (l *AuditLog) PutAct(ctx context.Context, entry account.Act) error {
 
 // AuditEntries returns up to limit audit entries, latest first. If before is not "", it returns only entries older than the one
 // with that ID.
-func (l *AuditLog) Acts(ctx context.Context, before string, limit int) ([]account.Act, error) {
+func (l *AuditLog) AuditEntries(ctx context.Context, before string, limit int) ([]account.AuditEntry, error) {
 	if before == "" {
 		before = strings.Repeat("Z", ulid.EncodedSize)
 	}
 	rows, err := l.db.Query(ctx, "SELECT act FROM acts WHERE id < $1 ORDER BY id DESC LIMIT $2", before, limit)
-	all, err := dbutil.ConvertRowFn[account.Act](func(row dbutil.Scannable) (a account.Act, err error) {
+	all, err := dbutil.ConvertRowFn[account.AuditEntry](func(row dbutil.Scannable) (a account.AuditEntry, err error) {
 		var text string
 		if err := row.Scan(&text); err != nil {
 			return a, err

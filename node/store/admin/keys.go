@@ -32,7 +32,7 @@ func (s *Keys) Keys(ctx context.Context) ([]account.Key, error) {
 // KeysVersion returns a value that changes whenever the keys do: their number, and the sum of their creation times. It
 // is a sum because the clocks of the nodes that create keys differ, so the latest time need not change. Only the last
 // 32 bits of each time count, to keep the sum from overflowing.
-func (s *Keys) KeysMark(ctx context.Context) (version [2]int64, err error) {
+func (s *Keys) KeysVersion(ctx context.Context) (version [2]int64, err error) {
 	const sum = "SELECT count(*), CAST(COALESCE(SUM(created_at % 4294967296), 0) AS BIGINT) FROM api_keys"
 	err = s.db.QueryRow(ctx, sum).Scan(&version[0], &version[1])
 	return version, s.db.WrapError(err)
@@ -58,7 +58,7 @@ func (s *Keys) DeleteKey(ctx context.Context, name string) (bool, error) {
 }
 
 // MarkKeysUsed records when keys were last used.
-func (s *Keys) KeysUsed(ctx context.Context, names []string, at time.Time) error {
+func (s *Keys) MarkKeysUsed(ctx context.Context, names []string, at time.Time) error {
 	_, err := s.db.Exec(database.Typed(ctx),
 		"UPDATE api_keys SET used_at = $2 WHERE name = ANY ($1::text[]) AND used_at < $2", names, database.Micros(at))
 	return s.db.WrapError(err)

@@ -63,8 +63,8 @@ func (s *QuarantineStore) Close() error { return s.db.Close() }
 
 // Quarantine records a crash and returns the remaining time of the account's quarantine. It returns 0 if the quarantine
 // is already over, or the crash was recorded before.
-func (s *QuarantineStore) Convict(ctx context.Context, crash Crash) (time.Duration, error) {
-	ctx, cancel := context.WithTimeout(ctx, database.AnswerTime)
+func (s *QuarantineStore) Quarantine(ctx context.Context, crash Crash) (time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, database.StatementTimeout)
 	defer cancel()
 	var remaining int64
 	err := s.db.QueryRowContext(ctx, quarantineSQL,

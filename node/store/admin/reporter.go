@@ -49,7 +49,7 @@ func startSnapshotBatcher(db *database.Client) *snapshotBatcher {
 
 // SaveSnapshot schedules a write of the state that the account's session reports. It doesn't block. Pairing secrets (QR
 // code, pairing code) are not stored.
-func (r *Reporter) Tell(snapshot account.Snapshot) {
+func (r *Reporter) SaveSnapshot(snapshot account.Snapshot) {
 	snapshot.QR, snapshot.Pairing.Code, snapshot.Pairing.Request = "", "", ""
 	b := r.snapshots
 	b.mu.Lock()
@@ -59,7 +59,7 @@ func (r *Reporter) Tell(snapshot account.Snapshot) {
 }
 
 // FlushSnapshots waits until all states passed to SaveSnapshot are stored, or ctx ends.
-func (r *Reporter) Written(ctx context.Context) { r.snapshots.Flush(ctx) }
+func (r *Reporter) FlushSnapshots(ctx context.Context) { r.snapshots.Flush(ctx) }
 
 // write stores the pending states. It retries those that fail, unless a newer one has arrived.
 func (b *snapshotBatcher) write() {

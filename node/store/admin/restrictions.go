@@ -29,13 +29,13 @@ func NewRestrictions(guard *fence.Guard) *Restrictions { return &Restrictions{gu
 
 // LiftRestriction deletes the account's restriction and what is left of the restricted device. Without a restriction it does
 // nothing.
-func (r *Restrictions) Lift(ctx context.Context) error {
+func (r *Restrictions) LiftRestriction(ctx context.Context) error {
 	_, err := r.guard.ExecChecked(ctx, liftRestrictionSQL)
 	return err
 }
 
 // EndQuarantine ends the account's quarantine early. The next crash still doubles the duration.
-func (r *Restrictions) EndRest(ctx context.Context) error {
+func (r *Restrictions) EndQuarantine(ctx context.Context) error {
 	_, err := r.guard.ExecChecked(ctx, endQuarantineSQL)
 	return err
 }

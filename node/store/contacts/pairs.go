@@ -41,7 +41,7 @@ const (
 // otherwise the previous result's next. next is "" after the last page.
 func (d *Directory) Pairs(
 	ctx context.Context, c ownership.Cliente, from string, limit int,
-) (list []account.Someone, next string, err error) {
+) (list []account.PersonID, next string, err error) {
 	after, inLegacy := strings.CutPrefix(from, afterPhone)
 	if !inLegacy {
 		list, err = d.people(ctx, disclosedPairsSQL, int64(c), strings.TrimPrefix(from, afterLID), limit)
@@ -64,7 +64,7 @@ func (d *Directory) Pairs(
 	return list, next, err
 }
 
-func lastOf(list []account.Someone) (last account.Someone) {
+func lastOf(list []account.PersonID) (last account.PersonID) {
 	if len(list) > 0 {
 		last = list[len(list)-1]
 	}
@@ -74,7 +74,7 @@ func lastOf(list []account.Someone) (last account.Someone) {
 
 // Pair returns the pair of phone number and LID for the first of these JIDs whose pair the account knows. ok is false
 // if there is none.
-func (d *Directory) Pair(ctx context.Context, c ownership.Cliente, jids []string) (p account.Someone, ok bool, err error) {
+func (d *Directory) Pair(ctx context.Context, c ownership.Cliente, jids []string) (p account.PersonID, ok bool, err error) {
 	device, err := d.DeviceJID(ctx, c)
 	if err != nil {
 		return p, false, d.db.WrapError(err)
@@ -102,11 +102,11 @@ func (d *Directory) Pair(ctx context.Context, c ownership.Cliente, jids []string
 }
 
 // people runs a query whose rows are a LID and a phone number.
-func (d *Directory) people(ctx context.Context, query string, args ...any) ([]account.Someone, error) {
+func (d *Directory) people(ctx context.Context, query string, args ...any) ([]account.PersonID, error) {
 	rows, err := d.queryPairs(ctx, query, args...)
-	list := make([]account.Someone, len(rows))
+	list := make([]account.PersonID, len(rows))
 	for i, row := range rows {
-		list[i] = account.Someone{LID: row[0] + "@" + types.HiddenUserServer, Phone: row[1]}
+		list[i] = account.PersonID{LID: row[0] + "@" + types.HiddenUserServer, Phone: row[1]}
 	}
 	return list, err
 }
@@ -114,7 +114,7 @@ func (d *Directory) people(ctx context.Context, query string, args ...any) ([]ac
 // ScanPairs calls visit with all pairs that an account knows, at most limit at a time. device is the JID of the account's
 // device, which need not be assigned to the account any more. A page may be empty.
 func (d *Directory) ScanPairs(
-	ctx context.Context, c ownership.Cliente, device string, limit int, visit func([]account.Someone) error,
+	ctx context.Context, c ownership.Cliente, device string, limit int, visit func([]account.PersonID) error,
 ) error {
 	for after := ""; ; {
 		disclosed, err := d.people(ctx, disclosedPairsSQL, int64(c), after, limit)

@@ -41,7 +41,7 @@ func (b *Breaker) End(err error, trial bool) {
 			b.failingSince.Store(0)
 		}
 	case errors.Is(err, context.Canceled): // the caller gave up
-	case FaultOf(err) == Away:
+	case Classify(err) == Unavailable:
 		b.failingSince.CompareAndSwap(0, time.Now().UnixNano())
 	}
 }

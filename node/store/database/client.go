@@ -45,12 +45,12 @@ func NewClient(pool *DB, process ownership.Process, log *slog.Logger) (*Client, 
 	if err != nil {
 		return nil, err
 	}
-	polls, err := pool.Polls()
+	polls, err := pool.OpenPolls()
 	if err != nil {
 		return nil, err
 	}
 	return &Client{
-		Database: wrapped, Pool: pool, Polls: polls, Process: process, Logger: log, Timeout: AnswerTime,
+		Database: wrapped, Pool: pool, Polls: polls, Process: process, Logger: log, Timeout: StatementTimeout,
 		failureLog: rate.Sometimes{Interval: failureLogInterval}, rejectionLog: rate.Sometimes{First: 1, Interval: failureLogInterval},
 	}, nil
 }
@@ -75,8 +75,8 @@ func (db *Client) HasWritableCTEs() bool { return db.group == nil }
 func (db *Client) RunJob(ctx context.Context, j *Job) error { return db.group.submit(ctx, j) }
 
 // OtherNodes returns the names of the other nodes that use the database.
-func (db *Client) Others(ctx context.Context) ([]string, error) {
-	others, err := db.Pool.Others(ctx)
+func (db *Client) OtherNodes(ctx context.Context) ([]string, error) {
+	others, err := db.Pool.OtherNodes(ctx)
 	return others, db.WrapError(err)
 }
 

@@ -17,7 +17,7 @@ var ErrMisconfigured = errors.New("credential store cannot be used")
 
 // StatementTimeout is the time limit of one statement, including the wait for a connection. After that, the database counts
 // as unreachable. A longer limit would let a hanging server hold up a send until its caller gives up, after 30 s.
-const AnswerTime = 8 * time.Second
+const StatementTimeout = 8 * time.Second
 
 // Config says where the database is and how to connect to it.
 type Config struct {
@@ -81,16 +81,16 @@ func (d *DB) Close() error {
 }
 
 // OpenPolls opens a separate pool that is reserved for heartbeats. The caller must close it.
-func (d *DB) Polls() (*sql.DB, error) { return d.openPolls() }
+func (d *DB) OpenPolls() (*sql.DB, error) { return d.openPolls() }
 
 // OtherNodes returns the names of the other nodes that use the database.
-func (d *DB) Others(ctx context.Context) ([]string, error) { return d.otherNodes(ctx) }
+func (d *DB) OtherNodes(ctx context.Context) ([]string, error) { return d.otherNodes(ctx) }
 
 // TrimWAL keeps the write-ahead log of a SQLite file short. Call it after commits, one call at a time.
-func (d *DB) Tidy(ctx context.Context) { d.trimWAL(ctx) }
+func (d *DB) TrimWAL(ctx context.Context) { d.trimWAL(ctx) }
 
 // WithMigrationLock runs fn under the migration lock, so that only one process migrates at a time.
-func (d *DB) Migrating(ctx context.Context, fn func() error) error { return d.lock(ctx, fn) }
+func (d *DB) WithMigrationLock(ctx context.Context, fn func() error) error { return d.lock(ctx, fn) }
 
 func withoutPassword(text string) string {
 	u, err := url.Parse(text)

@@ -17,22 +17,22 @@ import (
 )
 
 // ErrorClass is the class of a database error. It decides how the error is handled.
-type Fault uint8
+type ErrorClass uint8
 
 const (
 	// Unexpected is any error that fits no other class.
-	Unforeseen Fault = iota
+	Unexpected ErrorClass = iota
 	// Unavailable means that the database is unreachable or cannot execute statements, for example because its disk is
 	// full or it is read-only.
-	Away
+	Unavailable
 	// BadValue means that the database rejects a value: SQLSTATE classes 21, 22, 23 and 54, or a value that is too big.
-	Value
+	BadValue
 	// Conflict means that a transaction was aborted in favour of others and may be retried: SQLSTATE class 40.
 	Conflict
 )
 
 // Classify returns the class of an error.
-func FaultOf(err error) Fault {
+func Classify(err error) ErrorClass {
 	var pg *pgconn.PgError
 	var lite *sqlite.Error
 	switch {
@@ -41,17 +41,17 @@ func FaultOf(err error) Fault {
 	case errors.As(err, &lite):
 		return classifySQLite(lite.Code())
 	case isEncodingError(err):
-		return Value
+		return BadValue
 	case isConnectionError(err):
-		return Away
+		return Unavailable
 	}
-	return Unforeseen
+	return Unexpected
 }
 
 // classifyPostgres classifies a SQLSTATE (https://www.postgresql.org/docs/current/errcodes-appendix.html).
-func classifyPostgres(code string) Fault {
+func classifyPostgres(code string) ErrorClass {
 	if len(code) != 5 {
-		return Unforeseen
+		return Unexpected
 	}
 	switch code[:2] {
 	case "08", // connection
@@ -62,35 +62,35 @@ func classifyPostgres(code string) Fault {
 		"55", // locked
 		"57", // shutdown, cancelled
 		"58": // I/O error
-		return Away
+		return Unavailable
 	case "21", // the same row twice in one statement
 		"22", // data
 		"23", // constraints
 		"54": // too long for an index
-		return Value
+		return BadValue
 	case "40":
 		return Conflict
 	}
 	if code == "42501" { // insufficient_privilege
-		return Away
+		return Unavailable
 	}
-	return Unforeseen
+	return Unexpected
 }
 
 // classifySQLite classifies a result code (https://www.sqlite.org/rescode.html).
-func classifySQLite(code int) Fault {
+func classifySQLite(code int) ErrorClass {
 	if code == sqlite3.SQLITE_CONSTRAINT_TRIGGER { // raised by a trigger that someone added
-		return Unforeseen
+		return Unexpected
 	}
 	switch code & 0xff {
 	case sqlite3.SQLITE_TOOBIG, sqlite3.SQLITE_CONSTRAINT, sqlite3.SQLITE_MISMATCH:
-		return Value
+		return BadValue
 	case sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED, sqlite3.SQLITE_READONLY, sqlite3.SQLITE_IOERR, sqlite3.SQLITE_FULL,
 		sqlite3.SQLITE_CANTOPEN, sqlite3.SQLITE_PROTOCOL, sqlite3.SQLITE_NOMEM, sqlite3.SQLITE_PERM,
 		sqlite3.SQLITE_AUTH, sqlite3.SQLITE_INTERRUPT:
-		return Away
+		return Unavailable
 	}
-	return Unforeseen
+	return Unexpected
 }
 
 // isConnectionError reports whether an error that didn't come from the database server is due to the connection.
@@ -115,7 +115,7 @@ func isConnectionError(err error) bool {
 }
 
 // IsConnectError reports whether a statement never ran because no connection could be made.
-func Unconnected(err error) bool {
+func IsConnectError(err error) bool {
 	var connect *pgconn.ConnectError
 	return errors.As(err, &connect)
 }
@@ -133,7 +133,7 @@ const (
 
 // WaitBeforeRetry waits for a random delay that grows with attempt. It returns false if the retries are used up or ctx
 // has ended.
-func PauseBefore(ctx context.Context, attempt int) bool {
+func WaitBeforeRetry(ctx context.Context, attempt int) bool {
 	if attempt > maxRetries {
 		return false
 	}
@@ -148,7 +148,7 @@ func PauseBefore(ctx context.Context, attempt int) bool {
 }
 
 // IsConflict reports whether err is a conflict, after which the transaction may be retried.
-func LostRace(err error) bool { return err != nil && FaultOf(err) == Conflict }
+func IsConflict(err error) bool { return err != nil && Classify(err) == Conflict }
 
 // IsCode reports whether err is a Postgres error with this SQLSTATE.
 func IsCode(err error, code string) bool {
@@ -157,7 +157,7 @@ func IsCode(err error, code string) bool {
 }
 
 // IsUnusable reports whether an error at startup means that the file is damaged or isn't a database, or that Postgres is too old.
-func Unusable(err error) bool {
+func IsUnusable(err error) bool {
 	if errors.Is(err, errOldPostgres) {
 		return true
 	}

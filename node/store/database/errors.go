@@ -25,7 +25,7 @@ func (db *Client) LogFailure(c ownership.Cliente, err error) {
 // WrapError adds the sentinel for the class of a database error:
 //
 //   - Unavailable, such as no connection or a full disk: account.ErrStoreUnavailable. The connection to WhatsApp ends.
-//   - BadValue, such as a text too long for an index: account.ErrValueRefused. The value is skipped, and the account
+//   - BadValue, such as a text too long for an index: account.ErrValueRejected. The value is skipped, and the account
 //     continues.
 //   - Conflict, such as a deadlock: account.ErrStoreUnavailable, once the retries are used up.
 //   - Unexpected: account.ErrStoreFailed, which is handled like an unavailable database but reported differently.
@@ -33,7 +33,7 @@ func (db *Client) LogFailure(c ownership.Cliente, err error) {
 // It returns the errors of package ownership unchanged, and also sql.ErrNoRows, because a contact may refer to a
 // message that was never sent.
 func (db *Client) WrapError(err error) error {
-	for _, known := range []error{nil, sql.ErrNoRows, account.ErrStoreUnavailable, account.ErrValueRefused, account.ErrCorrupt,
+	for _, known := range []error{nil, sql.ErrNoRows, account.ErrStoreUnavailable, account.ErrValueRejected, account.ErrCorrupt,
 		account.ErrDeleted,
 		ownership.ErrFenced, ownership.ErrLeaseLost, ownership.ErrReleased, ownership.ErrHandedOver, ownership.ErrNotOwner,
 		ownership.ErrDraining, context.Canceled} {
@@ -47,19 +47,19 @@ func (db *Client) WrapError(err error) error {
 // wrapByClass adds the sentinel for the error's class.
 func (db *Client) wrapByClass(err error) error {
 	sentinel := account.ErrStoreFailed
-	switch FaultOf(err) {
-	case Away, Conflict:
+	switch Classify(err) {
+	case Unavailable, Conflict:
 		sentinel = account.ErrStoreUnavailable
-	case Value:
-		sentinel = account.ErrValueRefused
+	case BadValue:
+		sentinel = account.ErrValueRejected
 	}
 	return fmt.Errorf("%w: %w", sentinel, Explain(err))
 }
 
-// IgnoreRejected returns nil for account.ErrValueRefused, and err otherwise. It is for values that an account can do
+// IgnoreRejected returns nil for account.ErrValueRejected, and err otherwise. It is for values that an account can do
 // without.
 func IgnoreRejected(err error) error {
-	if errors.Is(err, account.ErrValueRefused) {
+	if errors.Is(err, account.ErrValueRejected) {
 		return nil
 	}
 	return err
@@ -69,7 +69,7 @@ func IgnoreRejected(err error) error {
 // values from other people, which must not block the rest.
 func PutSkippingRejected[T any](list []T, put func([]T) error) error {
 	err := put(list)
-	if len(list) < 2 || !errors.Is(err, account.ErrValueRefused) {
+	if len(list) < 2 || !errors.Is(err, account.ErrValueRejected) {
 		return IgnoreRejected(err)
 	}
 	half := len(list) / 2

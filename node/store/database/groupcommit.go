@@ -69,7 +69,7 @@ func (c *groupCommit) loop() {
 				}
 			}
 			c.commit(jobs)
-			c.db.Pool.Tidy(context.Background())
+			c.db.Pool.TrimWAL(context.Background())
 		}
 	}
 }
@@ -147,7 +147,7 @@ func (c *groupCommit) runIsolated(ctx context.Context, j *Job, alone bool) (inta
 // It does so after an interruption, and when the disk or the memory fails.
 func abortsTransaction(err error) bool {
 	var p *panicError
-	return errors.As(err, &p) || FaultOf(err) == Away
+	return errors.As(err, &p) || Classify(err) == Unavailable
 }
 
 // start marks the job as started, and reports whether it should run. It shouldn't if its caller has given up.

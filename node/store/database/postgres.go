@@ -39,7 +39,7 @@ func openPostgres(cfg Config) (*DB, error) {
 	}
 	// A server that gets connection requests from many nodes at once accepts them slowly. Giving up earlier than the
 	// waiting statement would fail that statement, and make the server start over.
-	c.ConnConfig.ConnectTimeout = AnswerTime
+	c.ConnConfig.ConnectTimeout = StatementTimeout
 	conns := cfg.MaxConns
 	if conns == 0 {
 		conns = defaultConns

@@ -135,7 +135,7 @@ const (
 func (c connection) retryOnConflict(ctx context.Context, run func() error) error {
 	for attempt := 1; ; attempt++ {
 		err := run()
-		if err == nil || !LostRace(err) || c.Conn.Conn().PgConn().TxStatus() != 'I' || !PauseBefore(ctx, attempt) {
+		if err == nil || !IsConflict(err) || c.Conn.Conn().PgConn().TxStatus() != 'I' || !WaitBeforeRetry(ctx, attempt) {
 			return err
 		}
 	}

@@ -33,7 +33,7 @@ func assertCommits(t *testing.T, db *DB) {
 	if _, err := db.Exec("INSERT INTO parents (id) VALUES (1)"); err != nil {
 		t.Fatal(err)
 	}
-	others, err := db.Polls()
+	others, err := db.OpenPolls()
 	if err != nil {
 		t.Fatal(err)
 	}

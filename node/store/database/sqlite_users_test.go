@@ -26,7 +26,7 @@ func TestFilesBesideTheDatabaseHaveItsOwner(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer db.Close()
-	if err := db.Migrating(t.Context(), func() error { _, err := db.Exec("CREATE TABLE a (b INTEGER)"); return err }); err != nil {
+	if err := db.WithMigrationLock(t.Context(), func() error { _, err := db.Exec("CREATE TABLE a (b INTEGER)"); return err }); err != nil {
 		t.Fatal(err)
 	}
 	files, err := filepath.Glob(file + "*")

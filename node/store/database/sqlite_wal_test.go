@@ -55,7 +55,7 @@ func TestWALIsTruncatedUnderConstantReads(t *testing.T) {
 		if _, err := db.Exec("REPLACE INTO payloads (id, payload) VALUES (1, zeroblob(1 << 20))"); err != nil {
 			t.Fatal(err)
 		}
-		db.Tidy(ctx)
+		db.TrimWAL(ctx)
 		if now := length(); now < before {
 			return
 		} else {

@@ -65,9 +65,9 @@ func (h *History) HasAddressBook(ctx context.Context) (bool, error) {
 const chunkPrefix = "history of chats"
 
 // chunkKey returns the key of an announcement.
-func chunkKey(p account.Piece) []byte {
+func chunkKey(p account.HistoryChunk) []byte {
 	sum := sha256.Sum256([]byte(p.ID))
-	key := append([]byte(chunkPrefix), p.Turn)
+	key := append([]byte(chunkPrefix), p.Priority)
 	return append(key, sum[:sha256.Size-len(key)]...)
 }
 
@@ -78,7 +78,7 @@ func chunkKeyRange() (first, last []byte) {
 }
 
 // PutChunk stores the announcement of a history chunk for at most bufferTTL. Storing it again has no effect.
-func (h *History) PutPiece(ctx context.Context, p account.Piece) error {
+func (h *History) PutChunk(ctx context.Context, p account.HistoryChunk) error {
 	s, err := h.container.currentStores()
 	if err != nil {
 		return err
@@ -89,7 +89,7 @@ func (h *History) PutPiece(ctx context.Context, p account.Piece) error {
 
 // NextChunk returns the announcement that follows the key after, and its own key. If after is nil, it returns the
 // first. If there is none, it returns nil.
-func (h *History) NextPiece(ctx context.Context, after []byte) (key, announcement []byte, err error) {
+func (h *History) NextChunk(ctx context.Context, after []byte) (key, announcement []byte, err error) {
 	s, err := h.container.currentStores()
 	if err != nil {
 		return nil, nil, err
@@ -111,7 +111,7 @@ func (h *History) NextPiece(ctx context.Context, after []byte) (key, announcemen
 }
 
 // MarkChunkDone deletes the announcement with that key, but keeps its row, so that a repeated announcement is ignored.
-func (h *History) TookPiece(ctx context.Context, key []byte) error {
+func (h *History) MarkChunkDone(ctx context.Context, key []byte) error {
 	s, err := h.container.currentStores()
 	if err != nil {
 		return err
@@ -124,4 +124,4 @@ func (h *History) TookPiece(ctx context.Context, key []byte) error {
 }
 
 // HasChunks reports whether chunks remained to be downloaded when the device was last loaded.
-func (h *History) HasPieces() bool { return h.pending.Load() }
+func (h *History) HasChunks() bool { return h.pending.Load() }

@@ -52,7 +52,7 @@ func (ib *Inbox) PutIncoming(ctx context.Context, in account.Incoming) error {
 			return 0, err
 		}
 		return ib.guard.ExecRaw(ctx, putEventSQL, lid, pn, other, database.SafeKey(in.MessageID), e.Sequence, e.ID, e.Name, database.Micros(e.At),
-			string(e.Payload), in.Payload, e.Node, e.Name == account.Undecryptable || in.Provisional)
+			string(e.Payload), in.Payload, e.Node, e.Name == account.EventUndecryptable || in.Provisional)
 	})
 	if err != nil {
 		ib.secrets.add(secrets...)

@@ -93,7 +93,7 @@ func (c *Container) loadWithoutRow(ctx context.Context) (*wastore.Device, error)
 	} else if err := c.parts.Settings.Restore(settings); err != nil {
 		return nil, fmt.Errorf("settings of cliente %s: %w", c.guard.Hold.Cliente(), err)
 	}
-	stopped := account.StoppedError{Phone: contacts.PhoneOf(jid.String), Unconfirmed: c.Last().Unconfirmed}
+	stopped := account.StoppedError{Phone: contacts.PhoneOf(jid.String), Unconfirmed: c.LastSnapshot().Unconfirmed}
 	if err := c.checkDesired(desired, stopped); err != nil {
 		return nil, err
 	}

@@ -47,7 +47,7 @@ func (s *preKeyStore) withPreKeys(ctx context.Context, fn func() ([]*keys.PreKey
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	list, err := fn()
-	if err != nil && database.FaultOf(err) == database.Value {
+	if err != nil && database.Classify(err) == database.BadValue {
 		list, err = fn()
 	}
 	return list, s.guard.Fail(ctx, err)

@@ -165,7 +165,7 @@ func (d *batchReader) serve(batch []*deviceRequest) {
 	err := database.CatchPanic(func() error { return d.query(ctx, batch) })
 	for _, r := range batch {
 		if err != nil {
-			r.device, r.err, r.retryAlone = nil, err, !database.Unconnected(err)
+			r.device, r.err, r.retryAlone = nil, err, !database.IsConnectError(err)
 		}
 		close(r.done)
 	}

@@ -51,7 +51,7 @@ func sendingOf(ctx context.Context) *sending {
 // ratchets were stored. If there are none, either no frame was sent or only one that nobody can read. duplicate is true
 // if a send was already stored under the key; then this message has failed. A message to a person also fails if it
 // could not be encrypted for any device.
-func (*Container) Sending(
+func (*Container) BeginSend(
 	ctx context.Context, send account.Send, reserve bool,
 ) (_ context.Context, end func() (addresses []string, duplicate bool)) {
 	s := &sending{send: send, reserve: reserve}

@@ -51,14 +51,14 @@ func (c *Container) setLoggedIn(uploaded bool) {
 }
 
 // NeverLoggedIn reports whether the device returned by Device is linked but has never logged in, as far as we know.
-func (c *Container) Unproven() bool {
+func (c *Container) NeverLoggedIn() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.neverLoggedIn
 }
 
 // LastSnapshot returns the last state that the previous session reported. Device reads it only if no device is linked.
-func (c *Container) Last() account.Snapshot {
+func (c *Container) LastSnapshot() account.Snapshot {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.last == nil {
@@ -68,7 +68,7 @@ func (c *Container) Last() account.Snapshot {
 }
 
 // SetDesired stores the state that an operator wants for the account.
-func (c *Container) Desire(ctx context.Context, desired account.Desired) error {
+func (c *Container) SetDesired(ctx context.Context, desired account.Desired) error {
 	err := c.guard.Transact(ctx, func(ctx context.Context) error {
 		// If the account was never paired, its row may have been deleted since the raise: see
 		// purge.Eraser.DeleteUnpaired.
@@ -84,7 +84,7 @@ func (c *Container) Desire(ctx context.Context, desired account.Desired) error {
 }
 
 // SetLoggingOut sets whether Device returns the device of a stopped account, which must connect once more to log out.
-func (c *Container) Leave(loggingOut bool) { c.loggingOut.Store(loggingOut) }
+func (c *Container) SetLoggingOut(loggingOut bool) { c.loggingOut.Store(loggingOut) }
 
 // checkDesired returns an error if the account must not be started. stopped is the error for a stopped account.
 func (c *Container) checkDesired(desired account.Desired, stopped account.StoppedError) error {
@@ -119,7 +119,7 @@ func (r quarantine) err() error {
 	if !r.left.Valid {
 		return nil
 	}
-	return &account.RestError{Left: time.Duration(r.left.Int64) * time.Microsecond, Cause: r.cause.String}
+	return &account.QuarantinedError{Remaining: time.Duration(r.left.Int64) * time.Microsecond, Cause: r.cause.String}
 }
 
 // SharedUntil returns the time until which another gateway may also have the account's keys, as of the last call of

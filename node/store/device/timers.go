@@ -21,8 +21,8 @@ var putTimerSQL string
 type Timers struct {
 	guard *fence.Guard
 
-	mu     sync.Mutex               // guards timers
-	timers map[string]account.Timer // by chat
+	mu     sync.Mutex                   // guards timers
+	timers map[string]account.ChatTimer // by chat
 }
 
 // NewTimers returns the timers of guard's account. The cache is empty until the device is loaded.
@@ -50,7 +50,7 @@ const MaxTimers = 2000
 
 // Timer returns the timer of a chat, given all of the chat's addresses. If several addresses have one, the latest wins.
 // It returns the zero Timer if none is known.
-func (ts *Timers) Timer(chat ...string) (latest account.Timer) {
+func (ts *Timers) Timer(chat ...string) (latest account.ChatTimer) {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
 	for _, address := range chat {
@@ -63,7 +63,7 @@ func (ts *Timers) Timer(chat ...string) (latest account.Timer) {
 
 // PutTimer stores the timer of a chat, unless a later one is stored. It fails with ErrValueRefused or
 // ErrStoreUnavailable.
-func (ts *Timers) PutTimer(ctx context.Context, chat string, t account.Timer) error {
+func (ts *Timers) PutTimer(ctx context.Context, chat string, t account.ChatTimer) error {
 	if _, err := ts.guard.ExecChecked(ctx, putTimerSQL, chat, int64(t.Seconds), database.Micros(t.SetAt)); err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func (ts *Timers) PutTimer(ctx context.Context, chat string, t account.Timer) er
 		return nil
 	}
 	if ts.timers == nil {
-		ts.timers = make(map[string]account.Timer)
+		ts.timers = make(map[string]account.ChatTimer)
 	}
 	ts.timers[chat] = t
 	if len(ts.timers) > MaxTimers {
@@ -96,15 +96,15 @@ func (ts *Timers) restore(data []byte) error {
 			return err
 		}
 	}
-	var timers map[string]account.Timer
+	var timers map[string]account.ChatTimer
 	if len(rows) > 0 {
-		timers = make(map[string]account.Timer, len(rows))
+		timers = make(map[string]account.ChatTimer, len(rows))
 	}
 	for _, row := range rows {
 		chat, _ := row[0].(string)
 		seconds, _ := row[1].(float64)
 		at, _ := row[2].(float64) // exact up to the year 2255
-		timers[chat] = account.Timer{Seconds: uint32(seconds), SetAt: database.FromMicros(int64(at))}
+		timers[chat] = account.ChatTimer{Seconds: uint32(seconds), SetAt: database.FromMicros(int64(at))}
 	}
 	ts.mu.Lock()
 	defer ts.mu.Unlock()

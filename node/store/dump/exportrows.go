@@ -34,7 +34,7 @@ func (ex *Exporter) readTable(ctx context.Context, m importexport.Move, t import
 	columns := strings.Join(t.Columns, ", ")
 	key := t.Key[1:] // the first column is the owner
 	page := fmt.Sprintf("SELECT %s FROM whatsmeow_%s WHERE %s = $1", columns, t.Name, t.Owner)
-	order := fmt.Sprintf(" ORDER BY %s LIMIT %d", strings.Join(t.Key, ", "), importexport.MostRows)
+	order := fmt.Sprintf(" ORDER BY %s LIMIT %d", strings.Join(t.Key, ", "), importexport.MaxBatchRows)
 	var last []any
 	for {
 		query := page
@@ -51,7 +51,7 @@ func (ex *Exporter) readTable(ctx context.Context, m importexport.Move, t import
 		if err := put(rows); err != nil {
 			return err
 		}
-		if len(rows.Values) < importexport.MostRows || len(key) == 0 {
+		if len(rows.Values) < importexport.MaxBatchRows || len(key) == 0 {
 			return nil
 		}
 		last = rows.Values[len(rows.Values)-1][1:len(t.Key)]
@@ -96,7 +96,7 @@ func (ex *Exporter) readPage(ctx context.Context, t importexport.Table, query st
 // readPairs reads the pairs of LID and phone number that the account knows. The whole shared table would disclose other
 // accounts' contacts.
 func (ex *Exporter) readPairs(ctx context.Context, m importexport.Move, t importexport.Table, put func(importexport.Rows) error) error {
-	putPeople := func(people []account.Someone) error {
+	putPeople := func(people []account.PersonID) error {
 		rows := importexport.Rows{Table: t.Name, Columns: t.Columns}
 		for _, person := range people {
 			rows.Values = append(rows.Values, []any{strings.TrimSuffix(person.LID, "@"+types.HiddenUserServer), person.Phone})
@@ -106,5 +106,5 @@ func (ex *Exporter) readPairs(ctx context.Context, m importexport.Move, t import
 		}
 		return put(rows)
 	}
-	return ex.contacts.ScanPairs(ctx, m.Cliente, m.JID.String(), importexport.MostRows, putPeople)
+	return ex.contacts.ScanPairs(ctx, m.Cliente, m.JID.String(), importexport.MaxBatchRows, putPeople)
 }

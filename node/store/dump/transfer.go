@@ -51,10 +51,10 @@ func (t *transfer) transact(ctx context.Context, m importexport.Move, fn func(ct
 			}
 			return fn(ctx, state)
 		})
-		if _, rejected := errors.AsType[*importexport.Refusal](err); rejected {
+		if _, rejected := errors.AsType[*importexport.RejectedError](err); rejected {
 			return err
 		}
-		if !database.LostRace(err) || !database.PauseBefore(ctx, n) {
+		if !database.IsConflict(err) || !database.WaitBeforeRetry(ctx, n) {
 			return t.db.WrapError(err)
 		}
 	}
@@ -149,5 +149,5 @@ func (t *transfer) advance(ctx context.Context, m importexport.Move, statement s
 }
 
 func errTakenOver(m importexport.Move) error {
-	return importexport.Refuse("another command is moving %s: wait for it, and repeat this one", m.JID)
+	return importexport.Rejectf("another command is moving %s: wait for it, and repeat this one", m.JID)
 }

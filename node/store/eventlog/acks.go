@@ -120,7 +120,7 @@ func (b *ackBatcher) writeBatch(ids []sendID) error {
 		token, ok := tokens[hold]
 		if !ok { // only once per hold: a second PinToken would wait for a swap that waits for the first
 			var release func()
-			token, release = hold.Steady()
+			token, release = hold.PinToken()
 			defer release()
 			tokens[hold] = token
 		}

@@ -32,8 +32,8 @@ func sentBy(c ownership.Cliente, messageID string) sentMessage {
 }
 
 // readAnnotations returns the annotations of messages. A message that is no longer in the log has none.
-func readAnnotations(ctx context.Context, db *database.Client, messages ...sentMessage) (map[sentMessage]account.Remarks, error) {
-	found := make(map[sentMessage]account.Remarks, len(messages))
+func readAnnotations(ctx context.Context, db *database.Client, messages ...sentMessage) (map[sentMessage]account.Annotations, error) {
+	found := make(map[sentMessage]account.Annotations, len(messages))
 	if db.HasWritableCTEs() {
 		clientes, identities := make([]int64, len(messages)), make([]string, len(messages))
 		for i, m := range messages {
@@ -50,12 +50,12 @@ func readAnnotations(ctx context.Context, db *database.Client, messages ...sentM
 }
 
 // queryAnnotations runs annotationsSQL and adds its rows to found.
-func queryAnnotations(ctx context.Context, db *database.Client, found map[sentMessage]account.Remarks, args ...any) error {
+func queryAnnotations(ctx context.Context, db *database.Client, found map[sentMessage]account.Annotations, args ...any) error {
 	rows, err := db.Query(ctx, annotationsSQL, args...)
 	_, err = dbutil.ConvertRowFn[struct{}](func(row dbutil.Scannable) (_ struct{}, err error) {
 		var m sentMessage
 		var payload []byte
-		var r account.Remarks
+		var r account.Annotations
 		err = row.Scan(&m.cliente, &m.identity, &payload)
 		_ = json.Unmarshal(payload, &r) // a missing or invalid payload has no annotations
 		found[m] = r

@@ -97,7 +97,7 @@ func (l *Log) Append(
 			}
 			return true, nil
 		case !isSequenceTaken(err):
-			if database.FaultOf(err) != database.Value {
+			if database.Classify(err) != database.BadValue {
 				l.markUncertain()
 			}
 			return false, l.guard.Fail(ctx, err)
@@ -128,7 +128,7 @@ func (l *Log) refresh(ctx context.Context) error {
 		return nil
 	}
 	err := l.moveOutbox(ctx)
-	if errors.Is(err, account.ErrValueRefused) { // the rejected value is in the outbox, not in the caller's event
+	if errors.Is(err, account.ErrValueRejected) { // the rejected value is in the outbox, not in the caller's event
 		return fmt.Errorf("%w: move the outbox of cliente %s: %v", account.ErrStoreFailed, l.guard.Hold.Cliente(), err)
 	}
 	return err

@@ -15,11 +15,11 @@ import (
 
 // ResolveMediaID returns the message whose file a media ID refers to. It returns account.ErrNoFile if the event isn't
 // in the log.
-func (s *Store) FileOf(ctx context.Context, m cloudapi.MediaID) (ref account.FileOf, err error) {
+func (s *Store) ResolveMediaID(ctx context.Context, m cloudapi.MediaID) (ref account.FileRef, err error) {
 	if m.IsUpload {
-		return account.FileOf{MessageID: m.String(), Upload: true}, nil
+		return account.FileRef{MessageID: m.String(), Upload: true}, nil
 	}
-	list, err := s.Pick(ctx, m.Cliente, []int64{m.Number})
+	list, err := s.EventsAt(ctx, m.Cliente, []int64{m.Number})
 	if err != nil {
 		return ref, err
 	}
@@ -32,15 +32,15 @@ func (s *Store) FileOf(ctx context.Context, m cloudapi.MediaID) (ref account.Fil
 	if len(list) == 0 || json.Unmarshal(list[0].Payload, &p) != nil || p.ID == "" || len(p.Media) == 0 || string(p.Media) == "null" {
 		return ref, account.ErrNoFile
 	}
-	return account.FileOf{MessageID: p.ID, Sender: p.From, Chat: p.Chat}, nil
+	return account.FileRef{MessageID: p.ID, Sender: p.From, Chat: p.Chat}, nil
 }
 
 // ResolveMediaID is like Store.ResolveMediaID, for the owner.
-func (fs *Files) FileOf(ctx context.Context, m cloudapi.MediaID) (account.FileOf, error) {
-	var ref account.FileOf
+func (fs *Files) ResolveMediaID(ctx context.Context, m cloudapi.MediaID) (account.FileRef, error) {
+	var ref account.FileRef
 	found, err := fence.Read(ctx, fs.guard, func(ctx context.Context) (bool, error) {
 		var err error
-		if ref, err = fs.store.FileOf(ctx, m); errors.Is(err, account.ErrNoFile) {
+		if ref, err = fs.store.ResolveMediaID(ctx, m); errors.Is(err, account.ErrNoFile) {
 			return false, nil
 		}
 		return true, err
@@ -52,7 +52,7 @@ func (fs *Files) FileOf(ctx context.Context, m cloudapi.MediaID) (account.FileOf
 }
 
 // DeleteUpload deletes the keys of an upload. The owner isn't notified, because nothing else refers to them.
-func (s *Store) DropUpload(ctx context.Context, m cloudapi.MediaID) error {
+func (s *Store) DeleteUpload(ctx context.Context, m cloudapi.MediaID) error {
 	_, err := s.db.Exec(ctx, "DELETE FROM files WHERE cliente = $1 AND id = $2 AND mine", int64(m.Cliente), m.String())
 	return s.db.WrapError(err)
 }

@@ -40,7 +40,7 @@ func (r *MessageReader) Choices(ctx context.Context, messageID string) (*account
 		return nil, nil
 	}
 	m := sentBy(r.guard.Hold.Cliente(), messageID)
-	found, err := fence.Read(ctx, r.guard, func(ctx context.Context) (map[sentMessage]account.Remarks, error) {
+	found, err := fence.Read(ctx, r.guard, func(ctx context.Context) (map[sentMessage]account.Annotations, error) {
 		return readAnnotations(ctx, r.guard.DB, m)
 	})
 	return found[m].Choices, err

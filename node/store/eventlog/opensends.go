@@ -19,8 +19,8 @@ const maxOpenSends = 1000
 
 // OpenSendParams returns the parameters of device.sql that select open sends. Generated keys sort by time.
 func OpenSendParams(now time.Time) []any {
-	from, to := autokey.Since(now.Add(-autokey.Open))
-	return []any{from, to, database.Micros(now.Add(-autokey.Open)), maxOpenSends}
+	from, to := autokey.Since(now.Add(-autokey.RetryWindow))
+	return []any{from, to, database.Micros(now.Add(-autokey.RetryWindow)), maxOpenSends}
 }
 
 // Restore loads the open sends from the JSON that was read with the device.
@@ -44,7 +44,7 @@ func (s *Sends) Restore(data []byte) error {
 		if !autokey.Is(key) { // depending on its collation, the database may sort callers' keys in between
 			continue
 		}
-		send := account.Send{Key: key, MessageID: id, Begun: database.FromMicros(int64(at))}
+		send := account.Send{Key: key, MessageID: id, StartedAt: database.FromMicros(int64(at))}
 		copy(send.BodyHash[:], hash)
 		list = append(list, send)
 	}

@@ -54,7 +54,7 @@ func (qs *Questions) Clear() {
 const MaxQuestions = 10_000
 
 // QuestionTTL is how long a question accepts an answer that doesn't quote it.
-const KeepQuestions = 7 * 24 * time.Hour
+const QuestionTTL = 7 * 24 * time.Hour
 
 // Question returns the open question in a chat, given all of the chat's addresses. If several addresses have one, the
 // latest wins. It returns the zero Question if there is none.
@@ -66,7 +66,7 @@ func (qs *Questions) Question(chat ...string) (latest account.Question) {
 			latest = q
 		}
 	}
-	if time.Since(latest.AskedAt) > KeepQuestions {
+	if time.Since(latest.AskedAt) > QuestionTTL {
 		return account.Question{}
 	}
 	return latest
@@ -107,7 +107,7 @@ func (qs *Questions) RecordSend(ctx context.Context, send *account.Send) error {
 	if send.Chat[0] == "" || send.EventName != account.EventSent {
 		return nil
 	}
-	if err := qs.EndQuestion(ctx, send.Chat[:]...); err != nil || send.Remarks.Choices == nil {
+	if err := qs.EndQuestion(ctx, send.Chat[:]...); err != nil || send.Annotations.Choices == nil {
 		return err
 	}
 	q := account.Question{MessageID: send.MessageID, AskedAt: time.Now()}

@@ -36,13 +36,13 @@ func (b *receiptBatcher) insertAcks(list []*ackEvent) bool {
 	switch {
 	case err == nil:
 		return true
-	case database.FaultOf(err) == database.Value && len(list) > 1:
+	case database.Classify(err) == database.BadValue && len(list) > 1:
 		half := len(list) / 2
 		if b.insertAcks(list[:half]) {
 			return b.insertAcks(list[half:])
 		}
 		list = list[half:] // a lower number may still be in progress
-	case database.FaultOf(err) == database.Value && !isSequenceTaken(err):
+	case database.Classify(err) == database.BadValue && !isSequenceTaken(err):
 		b.db.LogRejected(list[0].log.guard.Hold.Cliente(), err)
 		return true
 	default:

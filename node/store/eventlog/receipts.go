@@ -65,7 +65,7 @@ func startReceiptBatcher(db *database.Client) *receiptBatcher {
 }
 
 // RecordReceipt schedules an event for each message that has reached a new level.
-func (l *Log) Receipt(r account.Receipt) {
+func (l *Log) RecordReceipt(r account.Receipt) {
 	if l.guard.Hold.Context().Err() != nil {
 		return
 	}

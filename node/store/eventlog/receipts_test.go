@@ -10,7 +10,7 @@ import (
 
 func TestAckOfRejectedNewChatIncludesEndOfLimit(t *testing.T) {
 	stamp := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
-	n := pendingReceipt{Receipt: account.Receipt{Ack: account.AckError, Code: account.RefusedReachout, At: stamp}}
+	n := pendingReceipt{Receipt: account.Receipt{Ack: account.AckError, Code: account.RejectedReachout, At: stamp}}
 	if payload := string(n.event("ID").Payload); strings.Contains(payload, "until") {
 		t.Errorf("without a limit: %s", payload)
 	}

@@ -29,7 +29,7 @@ const (
 )
 
 // SequenceRange returns the lowest and highest sequence numbers in an account's log, or 0 and 0 if it is empty.
-func (s *Store) Numbers(ctx context.Context, c ownership.Cliente) (first, last int64, err error) {
+func (s *Store) SequenceRange(ctx context.Context, c ownership.Cliente) (first, last int64, err error) {
 	err = s.db.QueryRow(ctx, sequenceRangeSQL, int64(c)).Scan(&first, &last)
 	return first, last, s.db.WrapError(err)
 }
@@ -42,7 +42,7 @@ const MaxScanBytes = 1 << 20
 // wildcards. Only the Sequence, Name and Payload of the events are set.
 //
 // The scan stops early at MaxScanBytes. end is the lowest sequence number that it has covered.
-func (s *Store) Back(
+func (s *Store) ScanBackward(
 	ctx context.Context, c ownership.Cliente, first, before int64, words []string,
 ) (list []account.Event, end int64, err error) {
 	patterns := [3]string{"%"}
@@ -61,7 +61,7 @@ func (s *Store) Back(
 }
 
 // EventsAt returns the events with the given sequence numbers, in the same form and order as ScanBackward.
-func (s *Store) Pick(ctx context.Context, c ownership.Cliente, sequences []int64) ([]account.Event, error) {
+func (s *Store) EventsAt(ctx context.Context, c ownership.Cliente, sequences []int64) ([]account.Event, error) {
 	return s.queryPayloads(database.Typed(ctx), eventsAtSQL, int64(c), sequences)
 }
 

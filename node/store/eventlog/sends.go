@@ -40,11 +40,11 @@ func (s *Sends) Reserve(ctx context.Context, send *account.Send) (int64, error) 
 }
 
 // MarkAcked records that WhatsApp has acknowledged the send stored under key. The write follows shortly.
-func (s *Sends) Finish(key string, at time.Time) { s.acks.add(s.guard, key, at, false) }
+func (s *Sends) MarkAcked(key string, at time.Time) { s.acks.add(s.guard, key, at, false) }
 
 // MarkResponseDelivered records that the caller has received the response to a send without an idempotency key. The write follows
 // shortly.
-func (s *Sends) Told(key string) { s.acks.add(s.guard, key, time.Time{}, true) }
+func (s *Sends) MarkResponseDelivered(key string) { s.acks.add(s.guard, key, time.Time{}, true) }
 
 // PutRequest stores a request before it is sent to WhatsApp. It leaves an existing entry under the same key unchanged.
 // It fails with ErrStoreUnavailable.

@@ -47,17 +47,17 @@ func (s *Sends) StoredSend(ctx context.Context, key string) (account.Send, bool,
 	case !id.Valid:
 		return account.Send{}, false, nil
 	}
-	send := account.Send{Key: key, MessageID: id.String, Done: done.Bool, Timestamp: database.FromMicros(at.Int64)}
+	send := account.Send{Key: key, MessageID: id.String, Acked: done.Bool, Timestamp: database.FromMicros(at.Int64)}
 	copy(send.BodyHash[:], hash)
 	if at, ok := s.acks.pending(s.guard, key); ok {
-		send.Done, send.Timestamp = true, at
+		send.Acked, send.Timestamp = true, at
 	}
 	return send, true, nil
 }
 
 // DeliveryState returns the level that a sent message has reached, and since when. The level is AckPending until
 // WhatsApp has accepted the message. ok is false if the message isn't in the account's log.
-func (s *Store) Sent(ctx context.Context, c ownership.Cliente, messageID string) (ack account.Ack, at time.Time, ok bool, err error) {
+func (s *Store) DeliveryState(ctx context.Context, c ownership.Cliente, messageID string) (ack account.Ack, at time.Time, ok bool, err error) {
 	type step struct {
 		ack account.Ack
 		at  time.Time

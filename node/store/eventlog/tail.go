@@ -21,9 +21,9 @@ var tailSQL string
 //
 // An event may become visible some time after its storage time, for as long as its statement took. So a reader that
 // follows the log must restart slightly before its last event and drop duplicates by Event.ID.
-func (s *Store) Tail(ctx context.Context, after account.Position, limit int) ([]account.Placed, error) {
+func (s *Store) Tail(ctx context.Context, after account.Position, limit int) ([]account.PositionedEvent, error) {
 	rows, err := s.db.Query(ctx, tailSQL, database.Micros(after.Time), after.Cliente, after.Sequence, limit)
-	list, err := dbutil.ConvertRowFn[account.Placed](func(row dbutil.Scannable) (p account.Placed, err error) {
+	list, err := dbutil.ConvertRowFn[account.PositionedEvent](func(row dbutil.Scannable) (p account.PositionedEvent, err error) {
 		p.Event, err = scanEvent(row, &p.Cliente)
 		p.Position.Sequence, p.Time = p.Event.Sequence, p.StoredAt
 		return p, err

@@ -98,7 +98,7 @@ func PinTokens[T any](byHold map[*ownership.Hold]T) (owners []Owner, release fun
 	holds := slices.SortedFunc(maps.Keys(byHold), func(x, y *ownership.Hold) int { return cmp.Compare(x.Cliente(), y.Cliente()) })
 	var releases []func()
 	for _, h := range holds {
-		token, release := h.Steady()
+		token, release := h.PinToken()
 		owners, releases = append(owners, Owner{h, token}), append(releases, release)
 	}
 	return owners, func() {

@@ -113,7 +113,7 @@ func (fs *Fences) previousRaise(ctx context.Context, q querier, c ownership.Clie
 
 // MarkStopped records that this process's session of the account under token has completely ended, so its successor can
 // skip the takeover delay.
-func (fs *Fences) Stopped(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
+func (fs *Fences) MarkStopped(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
 	_, err := fs.db.Polls.ExecContext(ctx, `UPDATE fences SET stopped_generation = $2, stopped_revision = $3
 		WHERE cliente = $1 AND (stopped_generation < $2 OR stopped_generation = $2 AND stopped_revision < $3)`,
 		int64(c), token.Generation, token.Revision)

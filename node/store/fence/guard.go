@@ -98,12 +98,12 @@ func (g *Guard) Fail(ctx context.Context, err error) error {
 			return err // the transaction will be retried
 		}
 	}
-	if errors.Is(err, account.ErrValueRefused) {
+	if errors.Is(err, account.ErrValueRejected) {
 		return err // already logged
 	}
 	err = g.DB.WrapError(err)
 	switch {
-	case errors.Is(err, account.ErrValueRefused):
+	case errors.Is(err, account.ErrValueRejected):
 		g.DB.LogRejected(g.Hold.Cliente(), err)
 	case errors.Is(err, account.ErrStoreUnavailable):
 		g.DB.LogFailure(g.Hold.Cliente(), err)
@@ -130,7 +130,7 @@ func (g *Guard) PinToken(ctx context.Context) (t ownership.Token, release func()
 	if g.currentAttempt(ctx) != nil {
 		return g.Hold.Token(), func() {}
 	}
-	return g.Hold.Steady()
+	return g.Hold.PinToken()
 }
 
 // Read runs a read with the store's time limit and translates its error.

@@ -70,7 +70,7 @@ func (h *Heartbeats) Poll(ctx context.Context) (PollResult, error) {
 }
 
 // EndHeartbeat records that this process no longer runs on heartbeats.
-func (h *Heartbeats) EndNote(ctx context.Context) error {
+func (h *Heartbeats) EndHeartbeat(ctx context.Context) error {
 	_, err := h.db.Polls.ExecContext(ctx,
 		`UPDATE notes SET noted_at = 0, touched_at = (extract(epoch FROM clock_timestamp()) * 1000000)::bigint
 		WHERE incarnation = $1`, h.db.Process.Incarnation)
@@ -78,7 +78,7 @@ func (h *Heartbeats) EndNote(ctx context.Context) error {
 }
 
 // MarkAllStopped records that this process runs no session under token or a smaller one.
-func (h *Heartbeats) AllStopped(ctx context.Context, token ownership.Token) error {
+func (h *Heartbeats) MarkAllStopped(ctx context.Context, token ownership.Token) error {
 	_, err := h.db.Polls.ExecContext(ctx, `INSERT INTO notes (incarnation, node, noted_at, touched_at, stopped_generation, stopped_revision)
 		VALUES ($1, $2, 0, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint, $3, $4)
 		ON CONFLICT (incarnation) DO UPDATE SET noted_at = 0, touched_at = excluded.touched_at,
@@ -88,7 +88,7 @@ func (h *Heartbeats) AllStopped(ctx context.Context, token ownership.Token) erro
 }
 
 // RunningOnHeartbeats returns the incarnations whose last heartbeat is more recent than maxAge.
-func (h *Heartbeats) Riders(ctx context.Context, maxAge time.Duration) (map[string]bool, error) {
+func (h *Heartbeats) RunningOnHeartbeats(ctx context.Context, maxAge time.Duration) (map[string]bool, error) {
 	rows, err := h.db.Query(ctx, `SELECT incarnation FROM notes
 		WHERE noted_at > (extract(epoch FROM clock_timestamp()) * 1000000)::bigint - $1::bigint`, maxAge.Microseconds())
 	list, err := dbutil.ConvertRowFn[string](dbutil.ScanSingleColumn[string]).NewRowIter(rows, err).AsList()

@@ -36,44 +36,44 @@ func OpenIdentityStore(ctx context.Context, db *database.Client) (*IdentityStore
 }
 
 // IdentityRecord is the identity row. It names the etcd cluster that the database belongs to (protocol rule 1).
-type Birth struct {
-	Identity ownership.Identity
-	Born     bool  // etcd has confirmed the identity once
-	Revision int64 // highest etcd revision seen
+type IdentityRecord struct {
+	Identity     ownership.Identity
+	Bootstrapped bool  // etcd has confirmed the identity once
+	Revision     int64 // highest etcd revision seen
 
-	Was, Is ownership.Lineage // the recorded and the actual identity of the database
-	Copy    ownership.Copy
+	Recorded, Current ownership.Lineage // the recorded and the actual identity of the database
+	Copy              ownership.Copy
 }
 
 // ReadIdentity reads the identity row. It returns the zero IdentityRecord if there is none.
-func (s *IdentityStore) Birth(ctx context.Context) (Birth, error) {
-	var b Birth
+func (s *IdentityStore) ReadIdentity(ctx context.Context) (IdentityRecord, error) {
+	var b IdentityRecord
 	var countedAt int64
-	err := s.db.QueryRow(ctx, s.lineage.identity).Scan(&b.Identity.UUID, &b.Identity.Generation, &b.Born, &b.Revision,
-		&b.Was.System, &b.Was.Timeline, &b.Is.System, &b.Is.Timeline,
+	err := s.db.QueryRow(ctx, s.lineage.identity).Scan(&b.Identity.UUID, &b.Identity.Generation, &b.Bootstrapped, &b.Revision,
+		&b.Recorded.System, &b.Recorded.Timeline, &b.Current.System, &b.Current.Timeline,
 		&b.Copy.Counter, &countedAt, &b.Copy.Backup)
 	b.Copy.At = database.FromMicros(countedAt)
 	if errors.Is(err, sql.ErrNoRows) {
-		return Birth{}, nil
+		return IdentityRecord{}, nil
 	}
 	return b, s.db.WrapError(err)
 }
 
 // PutIdentity stores an unconfirmed identity, unless the database already has an identity.
-func (s *IdentityStore) PutBirth(ctx context.Context, id ownership.Identity) error {
+func (s *IdentityStore) PutIdentity(ctx context.Context, id ownership.Identity) error {
 	_, err := s.db.Exec(ctx, `INSERT INTO birth (id, uuid, generation, born, revision) VALUES (1, $1, $2, false, 0)
 		ON CONFLICT (id) DO NOTHING`, id.UUID, id.Generation)
 	return s.db.WrapError(err)
 }
 
 // MarkBootstrapped records that etcd has confirmed the identity.
-func (s *IdentityStore) MarkBorn(ctx context.Context) error {
+func (s *IdentityStore) MarkBootstrapped(ctx context.Context) error {
 	_, err := s.db.Exec(ctx, "UPDATE birth SET born = true WHERE id = 1")
 	return s.db.WrapError(err)
 }
 
 // RecordRevision records a revision of etcd, if it is higher than the recorded one.
-func (s *IdentityStore) SawRevision(ctx context.Context, revision int64) error {
+func (s *IdentityStore) RecordRevision(ctx context.Context, revision int64) error {
 	_, err := s.db.Exec(ctx, "UPDATE birth SET revision = $1 WHERE id = 1 AND revision < $1", revision)
 	return s.db.WrapError(err)
 }
@@ -96,7 +96,7 @@ const counterInterval = 10 * time.Second
 
 // AdvanceCounter increments the counter, by which an outdated copy of the database is detected, and returns its new
 // value. It returns 0 if the last increment was less than counterInterval ago.
-func (s *IdentityStore) Count(ctx context.Context) (counter int64, err error) {
+func (s *IdentityStore) AdvanceCounter(ctx context.Context) (counter int64, err error) {
 	err = s.db.QueryRow(ctx, advanceCounterSQL, counterInterval.Microseconds()).Scan(&counter)
 	if errors.Is(err, sql.ErrNoRows) {
 		return 0, nil

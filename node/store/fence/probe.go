@@ -63,20 +63,20 @@ func (p *Probe) recordFailure(err error) {
 }
 
 // Recovered returns a channel that is closed when the database accepts writes again after a failure.
-func (g *Guard) Returned() <-chan struct{} { return g.probe.recovered.Wait() }
+func (g *Guard) Recovered() <-chan struct{} { return g.probe.recovered.Wait() }
 
 // CheckWritable returns nil if the store accepts writes of this ownership and has room for more data.
-func (g *Guard) Answers(ctx context.Context) error {
+func (g *Guard) CheckWritable(ctx context.Context) error {
 	if _, err := g.ExecChecked(ctx, tryWriteSQL); err != nil {
 		g.probe.recordFailure(err)
 		return err
 	}
-	return g.Fail(ctx, g.probe.Room(ctx))
+	return g.Fail(ctx, g.probe.CheckSpace(ctx))
 }
 
 // CheckSpace returns nil if the database has room for a new row of probeSize bytes. A smaller write proves little: updates in
 // place and small rows succeed long after a full database rejects messages.
-func (p *Probe) Room(ctx context.Context) error {
+func (p *Probe) CheckSpace(ctx context.Context) error {
 	select {
 	case p.lock <- struct{}{}:
 		defer func() { <-p.lock }()
@@ -92,7 +92,7 @@ func (p *Probe) Room(ctx context.Context) error {
 		p.recordFailure(err)
 	}
 	if err == nil && p.unavailable.Swap(false) {
-		p.recovered.Raise()
+		p.recovered.Broadcast()
 	}
 	return err
 }

@@ -33,7 +33,7 @@ func (g *Guard) runJob(ctx context.Context, j *database.Job) error {
 	ctx, cancel := context.WithTimeout(ctx, g.DB.Timeout)
 	defer cancel()
 	g.BeginWrite()
-	_, release := g.Hold.Steady()
+	_, release := g.Hold.PinToken()
 	run := j.Run
 	j.Run = func(ctx context.Context) error { return run(context.WithValue(ctx, txnKey{g}, new(attempt))) }
 	j.OnDone = func() { release(); g.EndWrite() }
@@ -70,7 +70,7 @@ func (g *Guard) TransactRaw(ctx context.Context, fn func(ctx context.Context) er
 		if errors.Is(err, pgx.ErrTxCommitRollback) && try.firstErr != nil {
 			err = try.firstErr // fn continued after this error, so the commit failed
 		}
-		if !try.conflict && !database.LostRace(err) || !database.PauseBefore(ctx, n) {
+		if !try.conflict && !database.IsConflict(err) || !database.WaitBeforeRetry(ctx, n) {
 			return err
 		}
 	}
@@ -111,7 +111,7 @@ func (a *attempt) record(err error) error {
 	} else if database.IsCode(err, "25P02") { // in_failed_sql_transaction
 		err = a.firstErr
 	}
-	a.conflict = a.conflict || database.LostRace(err)
+	a.conflict = a.conflict || database.IsConflict(err)
 	return err
 }
 

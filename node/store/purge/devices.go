@@ -51,7 +51,7 @@ func DeleteDeviceBriefly(ctx context.Context, db *database.Client, device sql.Nu
 }
 
 // PruneDevices deletes at most limit rows of logged-out devices, whatever their age, and returns how many.
-func (e *Eraser) ForgetDevices(ctx context.Context, _ time.Duration, limit int) (total int64, err error) {
+func (e *Eraser) PruneDevices(ctx context.Context, _ time.Duration, limit int) (total int64, err error) {
 	for total < int64(limit) {
 		var device string
 		err := e.db.QueryRow(ctx, "SELECT jid FROM forgotten_devices LIMIT 1").Scan(&device)

@@ -124,7 +124,7 @@ func (e *Eraser) eraseInBatches(ctx context.Context, c ownership.Cliente, token 
 //
 // A concurrent raise may find the row in the table clientes just before it is deleted. That is harmless: owners don't
 // rely on the row, and pairing writes it.
-func (e *Eraser) Forsake(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
+func (e *Eraser) DeleteUnpaired(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
 	return e.db.WrapError(e.db.DoTxn(ctx, nil, func(ctx context.Context) error {
 		n, err := database.RowsAffected(e.db.Exec(ctx, deleteUnpairedSQL, int64(c), token.Generation, token.Revision))
 		if err == nil && n > 0 {

@@ -43,7 +43,7 @@ type person struct{ lid, pn types.JID }
 //
 // Each transaction deletes one batch, so a long log doesn't block other writers. After an interruption, another call
 // deletes the rest.
-func (a *Account) ForgetPerson(ctx context.Context, jids []string, onFile func(message []byte)) error {
+func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(message []byte)) error {
 	p, err := fence.Read(ctx, a.guard, func(ctx context.Context) (person, error) {
 		return a.eraser.identify(ctx, a.guard.Hold.Cliente(), jids)
 	})
@@ -56,7 +56,7 @@ func (a *Account) ForgetPerson(ctx context.Context, jids []string, onFile func(m
 	if err != nil {
 		return err
 	}
-	if err := a.eraseEventsOf(ctx, redact.Of(p.pn.User, p.lid.User), onFile); err != nil {
+	if err := a.eraseEventsOf(ctx, redact.NewPerson(p.pn.User, p.lid.User), onFile); err != nil {
 		return err
 	}
 	if err := a.eraseFilesOf(ctx, p, onFile); err != nil {

@@ -32,7 +32,7 @@ const (
 
 // eraseEventsOf deletes the events about a person, with their dead letters, and removes the person from others.
 func (a *Account) eraseEventsOf(ctx context.Context, p redact.Person, onFile func(message []byte)) error {
-	first, last, err := a.eraser.events.Numbers(ctx, a.guard.Hold.Cliente())
+	first, last, err := a.eraser.events.SequenceRange(ctx, a.guard.Hold.Cliente())
 	if err != nil {
 		return a.guard.Fail(ctx, err)
 	}
@@ -69,10 +69,10 @@ func (a *Account) redactEvents(ctx context.Context, p redact.Person, found []acc
 	var toDelete []int64
 	changed := make(map[int64]account.Event)
 	for _, e := range found {
-		if !p.In(e.Payload) { // only a longer number that contains the same digits
+		if !p.AppearsIn(e.Payload) { // only a longer number that contains the same digits
 			continue
 		}
-		redacted, about := p.Event(e.Payload)
+		redacted, about := p.RedactEvent(e.Payload)
 		if about {
 			toDelete = append(toDelete, e.Sequence)
 			if e.Message != nil {
@@ -81,7 +81,7 @@ func (a *Account) redactEvents(ctx context.Context, p redact.Person, found []acc
 			continue
 		}
 		if e.Payload = redacted; e.Message != nil {
-			e.Message = p.Message(e.Message)
+			e.Message = p.RedactMessage(e.Message)
 		}
 		changed[e.Sequence] = e
 	}

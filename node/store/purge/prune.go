@@ -45,7 +45,7 @@ func DeleteDeadLetters(ctx context.Context, db *database.Client, webhook string,
 }
 
 // PruneQuestions deletes at most limit questions that were asked longer ago than age, and returns how many.
-func (p *Pruner) ForgetQuestions(ctx context.Context, age time.Duration, limit int) (int64, error) {
+func (p *Pruner) PruneQuestions(ctx context.Context, age time.Duration, limit int) (int64, error) {
 	n, err := database.RowsAffected(p.db.Exec(ctx, `DELETE FROM questions WHERE (cliente, chat) IN (
 		SELECT cliente, chat FROM questions WHERE asked_at < $1::bigint ORDER BY asked_at LIMIT $2)`,
 		database.Micros(time.Now().Add(-age)), limit))
@@ -53,7 +53,7 @@ func (p *Pruner) ForgetQuestions(ctx context.Context, age time.Duration, limit i
 }
 
 // PruneFiles deletes at most limit files that were stored longer ago than age, by the database's clock, and returns how many.
-func (p *Pruner) ForgetFiles(ctx context.Context, age time.Duration, limit int) (int64, error) {
+func (p *Pruner) PruneFiles(ctx context.Context, age time.Duration, limit int) (int64, error) {
 	now, err := p.db.Now(ctx)
 	if err != nil {
 		return 0, err
@@ -67,7 +67,7 @@ const maxDevicesPerBatch = 100
 
 // PruneTexts deletes at most limit texts that are older than age by the database's clock. The rows in sends stay, with
 // their hashes.
-func (p *Pruner) ForgetTexts(ctx context.Context, age time.Duration, limit int) (deleted int64, err error) {
+func (p *Pruner) PruneTexts(ctx context.Context, age time.Duration, limit int) (deleted int64, err error) {
 	now, err := p.db.Now(ctx)
 	if err != nil {
 		return 0, err
@@ -105,7 +105,7 @@ func (p *Pruner) devicesWithOldTexts(ctx context.Context, before int64) (devices
 
 // PruneSends deletes at most limit sends, and returns how many. It selects sends that were stored, and acknowledged if
 // at all, longer ago than age, by the database's clock. Sends with an unknown outcome are kept just as long.
-func (p *Pruner) ForgetSends(ctx context.Context, age time.Duration, limit int) (int64, error) {
+func (p *Pruner) PruneSends(ctx context.Context, age time.Duration, limit int) (int64, error) {
 	result, err := p.db.Exec(ctx, pruneSendsSQL, age.Microseconds(), limit)
 	if err != nil {
 		return 0, p.db.WrapError(err)
@@ -115,7 +115,7 @@ func (p *Pruner) ForgetSends(ctx context.Context, age time.Duration, limit int) 
 }
 
 // PruneHeartbeats deletes the heartbeats of processes that have been silent for longer than age, and returns how many.
-func (p *Pruner) ForgetNotes(ctx context.Context, age time.Duration) (int64, error) {
+func (p *Pruner) PruneHeartbeats(ctx context.Context, age time.Duration) (int64, error) {
 	result, err := p.db.Exec(ctx, `DELETE FROM notes
 		WHERE noted_at < (extract(epoch FROM clock_timestamp()) * 1000000)::bigint - $1::bigint
 			AND touched_at < (extract(epoch FROM clock_timestamp()) * 1000000)::bigint - $1::bigint`, age.Microseconds())
@@ -128,7 +128,7 @@ func (p *Pruner) ForgetNotes(ctx context.Context, age time.Duration) (int64, err
 
 // PruneEvents deletes at most limit events that were stored longer ago than age, by the database's clock, whether they
 // were delivered or not. Sequence numbers aren't reused.
-func (p *Pruner) ForgetEvents(ctx context.Context, age time.Duration, limit int) (int64, error) {
+func (p *Pruner) PruneEvents(ctx context.Context, age time.Duration, limit int) (int64, error) {
 	now, err := p.db.Now(ctx)
 	if err != nil {
 		return 0, err
@@ -144,7 +144,7 @@ func (p *Pruner) TrimEvents(ctx context.Context, maxLength int64, limit int) (in
 }
 
 // PruneDeadLetters deletes at most limit dead letters: those older than age, if that is set, and those of deleted webhooks.
-func (p *Pruner) ForgetDeadLetters(ctx context.Context, age time.Duration, limit int) (n int64, err error) {
+func (p *Pruner) PruneDeadLetters(ctx context.Context, age time.Duration, limit int) (n int64, err error) {
 	if age != 0 {
 		n, err = database.RowsAffected(p.db.Exec(ctx, pruneDeadLettersSQL, time.Now().Add(-age).UnixNano(), limit))
 	}
@@ -177,7 +177,7 @@ func (p *Pruner) pruneOrphanedDeadLetters(ctx context.Context, limit int64) (tot
 
 // PruneCrashes deletes the records of crashes whose quarantine ended longer ago than age. They no longer have any
 // effect.
-func (p *Pruner) ForgetCrashes(ctx context.Context, age time.Duration) (int64, error) {
+func (p *Pruner) PruneCrashes(ctx context.Context, age time.Duration) (int64, error) {
 	r, err := p.db.Exec(ctx, "DELETE FROM crashes WHERE rests_until < (extract(epoch FROM clock_timestamp()) * 1000000)::bigint - $1::bigint",
 		age.Microseconds())
 	if err != nil {

@@ -34,10 +34,10 @@ type Sweep struct {
 }
 
 // SweepResult counts the rows that one step of a sweep has deleted.
-type Swept struct{ Secrets, PreKeys int64 }
+type SweepResult struct{ Secrets, PreKeys int64 }
 
 // Sweep advances a pass by one step, which deletes at most about limit rows of each table. After an error, the step can be repeated.
-func (p *Pruner) Sweep(ctx context.Context, pos *Sweep, limit int) (result Swept, err error) {
+func (p *Pruner) Sweep(ctx context.Context, pos *Sweep, limit int) (result SweepResult, err error) {
 	switch {
 	case !pos.started:
 		err = p.startSweep(ctx, pos)

@@ -19,7 +19,7 @@ import (
 // reports its restriction. It also keeps a node of release 5496dd9 from pairing the account again: that node sees
 // missing credentials instead. For this, the device must be deleted in the transaction that stores the restriction, so
 // Unlink deletes the largest data beforehand.
-func (a *Account) Forget(ctx context.Context, restriction account.Restriction) error {
+func (a *Account) Unlink(ctx context.Context, restriction account.Restriction) error {
 	c := a.guard.Hold.Cliente()
 	var jid sql.NullString
 	err := a.guard.DB.QueryRow(ctx, "SELECT jid FROM clientes WHERE cliente = $1", int64(c)).Scan(&jid)

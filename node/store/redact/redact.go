@@ -22,7 +22,7 @@ type Person struct {
 }
 
 // NewPerson returns the person with a phone number and a LID, both as digits. One of them may be "".
-func Of(phone, lid string) Person {
+func NewPerson(phone, lid string) Person {
 	p := Person{names: make(map[string]bool)}
 	if phone != "" {
 		p.names[phone], p.names[phone+"@"+types.DefaultUserServer] = true, true
@@ -40,14 +40,14 @@ func Of(phone, lid string) Person {
 func (p *Person) Digits() []string { return p.digits }
 
 // AppearsIn reports whether a payload mentions the person.
-func (p *Person) In(payload []byte) bool { return p.pattern.Match(payload) }
+func (p *Person) AppearsIn(payload []byte) bool { return p.pattern.Match(payload) }
 
 // placeholder replaces the person's numbers in a text.
 const placeholder = "…"
 
 // RedactEvent returns the payload of an event without the person. about is true if the event is about the person, and
 // must be deleted instead.
-func (p *Person) Event(payload []byte) (redacted []byte, about bool) {
+func (p *Person) RedactEvent(payload []byte) (redacted []byte, about bool) {
 	d := json.NewDecoder(bytes.NewReader(payload))
 	d.UseNumber()
 	var event map[string]any
@@ -112,7 +112,7 @@ func (p *Person) redactValue(value any) (redacted any, ok bool) {
 
 // RedactMessage returns a protobuf message without the person's quoted messages, mentions and numbers. It returns nil
 // if the message cannot be parsed.
-func (p *Person) Message(message []byte) []byte {
+func (p *Person) RedactMessage(message []byte) []byte {
 	var m waE2E.Message
 	if proto.Unmarshal(message, &m) != nil {
 		return nil

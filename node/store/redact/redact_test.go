@@ -15,7 +15,7 @@ const (
 )
 
 func TestRedactEvent(t *testing.T) {
-	eva := Of(phone, lid)
+	eva := NewPerson(phone, lid)
 	const about = ""
 	for _, c := range []struct{ name, payload, want string }{
 		{"a message from the person",
@@ -43,19 +43,19 @@ func TestRedactEvent(t *testing.T) {
 			`{"buttons":[{"phone":"+…"}],"form":{"response_json":"{\"tel\":…}"},"referral":{"body":"wa.me/…"}}`},
 		{"a longer number", `{"n":12345678901234567890,"text":"54911555500012"}`, `{"n":12345678901234567890,"text":"54911555500012"}`},
 	} {
-		got, isAbout := eva.Event([]byte(c.payload))
+		got, isAbout := eva.RedactEvent([]byte(c.payload))
 		if isAbout != (c.want == about) || string(got) != c.want {
 			t.Errorf("%s: got %s, about the person: %v", c.name, got, isAbout)
 		}
 	}
-	if eva.In([]byte(`{"text":"54911555500012"}`)) || !eva.In([]byte(`{"lid":"900000000000007@lid"}`)) {
+	if eva.AppearsIn([]byte(`{"text":"54911555500012"}`)) || !eva.AppearsIn([]byte(`{"lid":"900000000000007@lid"}`)) {
 		t.Error("want a match for the exact number only, not for a longer one")
 	}
 }
 
 // Another person's message keeps its text, but loses its quote of the redacted person.
 func TestRedactMessage(t *testing.T) {
-	eva := Of(phone, "")
+	eva := NewPerson(phone, "")
 	message, err := proto.Marshal(&waE2E.Message{ImageMessage: &waE2E.ImageMessage{
 		Caption: proto.String("see +5491155550001"), MediaKey: []byte("key"),
 		ContextInfo: &waE2E.ContextInfo{
@@ -68,7 +68,7 @@ func TestRedactMessage(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got waE2E.Message
-	if err := proto.Unmarshal(eva.Message(message), &got); err != nil {
+	if err := proto.Unmarshal(eva.RedactMessage(message), &got); err != nil {
 		t.Fatal(err)
 	}
 	image := got.GetImageMessage()

@@ -120,7 +120,7 @@ func (d *Deliveries) PutDeadLetters(ctx context.Context, letters map[*ownership.
 }
 
 // DeleteDeadLetters deletes dead letters that have since been delivered.
-func (d *Deliveries) DropDeadLetters(ctx context.Context, letters map[*ownership.Hold][]account.DeadLetter) error {
+func (d *Deliveries) DeleteDeadLetters(ctx context.Context, letters map[*ownership.Hold][]account.DeadLetter) error {
 	owners, release := fence.PinTokens(letters)
 	defer release()
 	var e entries

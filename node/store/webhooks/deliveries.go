@@ -43,7 +43,7 @@ func (d *Deliveries) Cursors(ctx context.Context, clientes []ownership.Cliente) 
 }
 
 // AdvanceCursors moves cursors forward. It never moves one back.
-func (d *Deliveries) Delivered(ctx context.Context, cursors map[*ownership.Hold][]account.Cursor) error {
+func (d *Deliveries) AdvanceCursors(ctx context.Context, cursors map[*ownership.Hold][]account.Cursor) error {
 	owners, release := fence.PinTokens(cursors)
 	defer release()
 	var e entries

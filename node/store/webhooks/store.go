@@ -58,7 +58,7 @@ func (s *Store) Webhook(ctx context.Context, id string) (account.Webhook, error)
 func scanWebhook(row dbutil.Scannable) (w account.Webhook, err error) {
 	var config string
 	var since int64
-	if err := row.Scan(&config, &since, &w.LastAnswer, &w.MaxAttempts, &w.UserIDInFrom); err != nil {
+	if err := row.Scan(&config, &since, &w.LastError, &w.MaxAttempts, &w.UserIDInFrom); err != nil {
 		return w, err
 	}
 	stored := storedWebhook{Webhook: w}
@@ -86,7 +86,7 @@ func encodeWebhook(w account.Webhook) (string, error) {
 
 // PutWebhook stores a new webhook and its cursors. Delivery starts at from. It fails with account.ErrDeleted while the
 // data of its account is being deleted.
-func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.From) error {
+func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.StartPoint) error {
 	config, err := encodeWebhook(w)
 	if err != nil {
 		return err
@@ -167,7 +167,7 @@ func (s *Store) ChangeWebhook(ctx context.Context, id string, change func(*accou
 		}
 		_, err = s.db.Exec(ctx, `UPDATE webhooks SET active = $2, config = $3, failing_since = $4, last_answer = $5, max_attempts = $6,
 			user_id_in_from = $7 WHERE id = $1`,
-			id, w.Enabled && !w.Paused, config, database.Micros(w.FailingSince), w.LastAnswer, w.MaxAttempts, w.UserIDInFrom)
+			id, w.Enabled && !w.Paused, config, database.Micros(w.FailingSince), w.LastError, w.MaxAttempts, w.UserIDInFrom)
 		return err
 	})
 	if err != nil {

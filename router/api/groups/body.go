@@ -37,7 +37,7 @@ func groupBodyOf(g account.Group) groupBody {
 		Locked: g.Locked, JoinApproval: g.JoinApproval, MembersAdd: g.MembersAdd, Disappearing: g.Disappearing,
 		Community: rest.OrNull(g.Community), CreatedAt: rest.TimeOrNull(g.CreatedAt), Suspended: g.Suspended,
 	}
-	if g.Owner != (account.Someone{}) {
+	if g.Owner != (account.PersonID{}) {
 		owner := api.PersonOf(g.Owner)
 		b.Owner = &owner
 	}
@@ -45,7 +45,7 @@ func groupBodyOf(g account.Group) groupBody {
 		b.Members = make([]memberBody, len(g.Members))
 	}
 	for i, m := range g.Members {
-		b.Members[i] = memberBody{api.PersonOf(m.Someone), m.Role}
+		b.Members[i] = memberBody{api.PersonOf(m.PersonID), m.Role}
 	}
 	return b
 }

@@ -11,15 +11,15 @@ import (
 )
 
 // GroupPicture handles GET /groups/{id}/picture.
-func (h *handler) GroupPicture(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *handler) GroupPicture(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	if !api.IsGroupJID(q.Arg("id")) {
-		return q.Refuse(codes.InvalidRecipient, "This is no group: want its JID, such as 120363000000000001@g.us")
+		return q.Reject(codes.InvalidRecipient, "This is no group: want its JID, such as 120363000000000001@g.us")
 	}
 	return h.api.ProfilePicture(ctx, q, s, q.Arg("id"))
 }
 
 // SetGroupPicture handles PUT /groups/{id}/picture.
-func (h *handler) SetGroupPicture(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *handler) SetGroupPicture(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	r := api.ReadFields(q, "file", "mimetype", "filename")
 	var m account.Message
 	if r.Problem == "" {
@@ -29,7 +29,7 @@ func (h *handler) SetGroupPicture(ctx context.Context, q *call.Call, s account.S
 		r.Fail("file: want either url or data")
 	}
 	if r.Problem != "" {
-		return q.Refuse(codes.InvalidRequest, r.Problem)
+		return q.Reject(codes.InvalidRequest, r.Problem)
 	}
 	set := account.SetPicture{ID: q.Arg("id"), File: m.File}
 	if a, ok := h.api.Do(ctx, q, s, &set); !ok {
@@ -41,6 +41,6 @@ func (h *handler) SetGroupPicture(ctx context.Context, q *call.Call, s account.S
 }
 
 // RemoveGroupPicture handles DELETE /groups/{id}/picture.
-func (h *handler) RemoveGroupPicture(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *handler) RemoveGroupPicture(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	return h.api.Run(ctx, q, s, &account.SetPicture{ID: q.Arg("id")})
 }

@@ -24,10 +24,10 @@ const (
 )
 
 // Groups handles GET /groups.
-func (h *handler) Groups(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *handler) Groups(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	list, problem := parseList(q)
 	if problem != "" {
-		return q.Refuse(codes.InvalidRequest, problem)
+		return q.Reject(codes.InvalidRequest, problem)
 	}
 	if a, ok := h.api.Do(ctx, q, s, &list); !ok {
 		return a
@@ -61,7 +61,7 @@ func (h *handler) Groups(ctx context.Context, q *call.Call, s account.Session) c
 var groupCursor = regexp.MustCompile(`^[0-9]{1,20}(-[0-9]{1,20})?$`)
 
 // parseList parses the parameters of GET /groups. If one is invalid, problem describes it.
-func parseList(q *call.Call) (list account.ListGroups, problem string) {
+func parseList(q *call.Request) (list account.ListGroups, problem string) {
 	list = account.ListGroups{Limit: 50, WithMembers: true}
 	for _, a := range q.Args {
 		var err error
@@ -93,7 +93,7 @@ func parseList(q *call.Call) (list account.ListGroups, problem string) {
 }
 
 // Group handles GET /groups/{id}.
-func (h *handler) Group(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *handler) Group(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	read := account.ReadGroup{ID: q.Arg("id")}
 	if a, ok := h.api.Do(ctx, q, s, &read); !ok {
 		return a
@@ -102,7 +102,7 @@ func (h *handler) Group(ctx context.Context, q *call.Call, s account.Session) ca
 }
 
 // GroupLink handles GET /groups/{id}/invite.
-func (h *handler) GroupLink(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *handler) GroupLink(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	read := account.ReadLink{ID: q.Arg("id")}
 	if a, ok := h.api.Do(ctx, q, s, &read); !ok {
 		return a
@@ -117,10 +117,10 @@ type linkBody struct {
 }
 
 // PreviewGroup handles GET /groups/invite/{code}.
-func (h *handler) PreviewGroup(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *handler) PreviewGroup(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	read := account.PreviewGroup{Code: inviteCode(q.Arg("code"))}
 	if read.Code == "" {
-		return q.Refuse(codes.InvalidRequest, "This is no link to a group: want https://chat.whatsapp.com/CODE, or its code")
+		return q.Reject(codes.InvalidRequest, "This is no link to a group: want https://chat.whatsapp.com/CODE, or its code")
 	}
 	if a, ok := h.api.Do(ctx, q, s, &read); !ok {
 		return a
@@ -129,14 +129,14 @@ func (h *handler) PreviewGroup(ctx context.Context, q *call.Call, s account.Sess
 }
 
 // JoinRequests handles GET /groups/{id}/requests.
-func (h *handler) JoinRequests(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *handler) JoinRequests(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	read := account.ListRequests{ID: q.Arg("id")}
 	if a, ok := h.api.Do(ctx, q, s, &read); !ok {
 		return a
 	}
 	requests := make([]requestBody, len(read.Requests))
 	for i, r := range read.Requests {
-		requests[i] = requestBody{api.PersonOf(r.Someone), rest.TimeOrNull(r.At)}
+		requests[i] = requestBody{api.PersonOf(r.PersonID), rest.TimeOrNull(r.At)}
 	}
 	return call.JSON(http.StatusOK, struct {
 		Requests []requestBody `json:"requests"`

@@ -37,35 +37,35 @@ const (
 // Routes returns the rows of the route table for files.
 func (h *Handler) Routes() []call.Action {
 	return []call.Action{
-		{Name: "media", Route: "GET /messages/{id}/media", Scope: keys.Read, Is: call.Slow, Query: "sender chat thumbnail download",
-			Any: h.Media},
-		{Name: "upload", Number: uploadNumber, Is: call.Slow | call.Known | call.Attached, Owner: h.upload},
-		{Name: "reupload", Number: reuploadNumber, Is: call.Slow | call.Known, Owner: h.reupload},
+		{Name: "media", Route: "GET /messages/{id}/media", Scope: keys.Read, Flags: call.Slow, Query: "sender chat thumbnail download",
+			Local: h.Media},
+		{Name: "upload", Number: uploadNumber, Flags: call.Slow | call.MustExist | call.AcceptsFile, Owner: h.upload},
+		{Name: "reupload", Number: reuploadNumber, Flags: call.Slow | call.MustExist, Owner: h.reupload},
 	}
 }
 
 // Files reads the files of messages. Its errors are account.ErrNoFile, ErrFileTooLarge, ErrFetchFailed, ErrMediaBusy,
 // ErrFileGone, *account.GoneError, and errors of the store.
 type Files interface {
-	File(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error)
-	Thumbnail(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error)
+	File(ctx context.Context, c ownership.Cliente, of account.FileRef) (*account.ReceivedFile, error)
+	Thumbnail(ctx context.Context, c ownership.Cliente, of account.FileRef) (*account.ReceivedFile, error)
 	// FileOf resolves a media ID to its message.
-	FileOf(ctx context.Context, id cloudapi.MediaID) (account.FileOf, error)
+	FileOf(ctx context.Context, id cloudapi.MediaID) (account.FileRef, error)
 	// Describe returns a file's metadata without its content.
-	Describe(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error)
+	Describe(ctx context.Context, c ownership.Cliente, of account.FileRef) (*account.ReceivedFile, error)
 	// Drop removes a file from this node's cache. For an upload, it also deletes the keys.
 	Drop(ctx context.Context, id cloudapi.MediaID) error
 }
 
 // Media handles GET /messages/{id}/media, which returns a message's file or thumbnail.
-func (h *Handler) Media(ctx context.Context, q *call.Call) call.Answer {
-	of := account.FileOf{MessageID: q.Arg("id")}
+func (h *Handler) Media(ctx context.Context, q *call.Request) call.Response {
+	of := account.FileRef{MessageID: q.Arg("id")}
 	if !account.IsMessageID(of.MessageID) {
-		return q.Refuse(codes.MediaUnknown)
+		return q.Reject(codes.MediaUnknown)
 	}
 	for _, name := range []string{"thumbnail", "download"} {
 		if value := q.Arg(name); value != "" && value != "1" {
-			return q.Refuse(codes.InvalidRequest, name+" must be 1")
+			return q.Reject(codes.InvalidRequest, name+" must be 1")
 		}
 	}
 	senders, chats := []string{""}, []string{""} // a number can have several national forms
@@ -79,9 +79,9 @@ func (h *Handler) Media(ctx context.Context, q *call.Call) call.Answer {
 		chats, err = h.api.Chat(chat)
 	}
 	if err != nil {
-		return q.Refuse(codes.InvalidRecipient, err.Error())
+		return q.Reject(codes.InvalidRecipient, err.Error())
 	}
-	var f *account.Received
+	var f *account.ReceivedFile
 search:
 	for _, of.Sender = range senders {
 		for _, of.Chat = range chats {
@@ -94,12 +94,12 @@ search:
 		return h.rejectFile(q, err)
 	}
 	f.Mimetype = mediaType(f.Mimetype)
-	f.Shown = q.Arg("download") == "" && isInlineSafe(f.Mimetype)
-	return call.Answer{Status: http.StatusOK, Type: f.Mimetype, File: f}
+	f.Inline = q.Arg("download") == "" && isInlineSafe(f.Mimetype)
+	return call.Response{Status: http.StatusOK, Type: f.Mimetype, File: f}
 }
 
 // file returns a file, or its thumbnail.
-func (h *Handler) file(ctx context.Context, q *call.Call, of account.FileOf) (*account.Received, error) {
+func (h *Handler) file(ctx context.Context, q *call.Request, of account.FileRef) (*account.ReceivedFile, error) {
 	if q.Arg("thumbnail") != "" {
 		return h.files.Thumbnail(ctx, q.Cliente, of)
 	}
@@ -107,13 +107,13 @@ func (h *Handler) file(ctx context.Context, q *call.Call, of account.FileOf) (*a
 }
 
 // fetch returns a file. If WhatsApp has deleted it, the account's owner asks the phone for it.
-func (h *Handler) fetch(ctx context.Context, q *call.Call, of account.FileOf) (*account.Received, error) {
+func (h *Handler) fetch(ctx context.Context, q *call.Request, of account.FileRef) (*account.ReceivedFile, error) {
 	f, err := h.files.File(ctx, q.Cliente, of)
 	gone, ok := errors.AsType[*account.GoneError](err)
 	if !ok {
 		return f, err
 	}
-	switch h.requestReupload(q, &gone.Ask).Status {
+	switch h.requestReupload(q, &gone.Command).Status {
 	case http.StatusNoContent:
 		f, err = h.files.File(ctx, q.Cliente, of)
 		if _, again := errors.AsType[*account.GoneError](err); !again {
@@ -126,22 +126,22 @@ func (h *Handler) fetch(ctx context.Context, q *call.Call, of account.FileOf) (*
 }
 
 // rejectFile maps the error of a file request to a response.
-func (h *Handler) rejectFile(q *call.Call, err error) call.Answer {
+func (h *Handler) rejectFile(q *call.Request, err error) call.Response {
 	switch {
 	case errors.Is(err, account.ErrNoFile):
-		return q.Refuse(codes.MediaUnknown)
+		return q.Reject(codes.MediaUnknown)
 	case errors.Is(err, account.ErrFileGone):
-		return q.Refuse(codes.MediaGone)
+		return q.Reject(codes.MediaGone)
 	case errors.Is(err, account.ErrPhoneAway):
-		return q.Refuse(codes.PhoneAway)
+		return q.Reject(codes.PhoneAway)
 	case errors.Is(err, account.ErrFileTooLarge):
-		return q.Refuse(codes.MediaTooLarge)
+		return q.Reject(codes.MediaTooLarge)
 	case errors.Is(err, account.ErrMediaBusy):
-		return q.Refuse(codes.MediaBusy)
+		return q.Reject(codes.MediaBusy)
 	case errors.Is(err, account.ErrFetchFailed):
-		return q.Refuse(codes.WhatsAppAway, "WhatsApp's media hosts do not answer with the file - retry: "+err.Error())
+		return q.Reject(codes.WhatsAppAway, "WhatsApp's media hosts do not answer with the file - retry: "+err.Error())
 	}
-	return rest.RefuseError(h.api.Log, q, err)
+	return rest.RejectError(h.api.Log, q, err)
 }
 
 // mediaType returns the type that the sender declared if it is valid in a header, and application/octet-stream

@@ -12,7 +12,7 @@ import (
 // These methods address a file by its media ID. Their errors are those of GET /messages/{id}/media.
 
 // DescribeMedia returns a file's metadata. A response with a nonzero status rejects the request.
-func (h *Handler) DescribeMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) (f *account.Received, rejected call.Answer) {
+func (h *Handler) DescribeMedia(ctx context.Context, q *call.Request, id cloudapi.MediaID) (f *account.ReceivedFile, rejected call.Response) {
 	of, err := h.files.FileOf(ctx, id)
 	if err == nil {
 		f, err = h.files.Describe(ctx, id.Cliente, of)
@@ -25,9 +25,9 @@ func (h *Handler) DescribeMedia(ctx context.Context, q *call.Call, id cloudapi.M
 }
 
 // ReadMedia responds with a file's content.
-func (h *Handler) ReadMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) call.Answer {
+func (h *Handler) ReadMedia(ctx context.Context, q *call.Request, id cloudapi.MediaID) call.Response {
 	of, err := h.files.FileOf(ctx, id)
-	var f *account.Received
+	var f *account.ReceivedFile
 	switch {
 	case err != nil:
 	case id.IsUpload: // the phone has no copy
@@ -39,12 +39,12 @@ func (h *Handler) ReadMedia(ctx context.Context, q *call.Call, id cloudapi.Media
 		return h.rejectFile(q, err)
 	}
 	f.Mimetype = mediaType(f.Mimetype)
-	f.Shown = isInlineSafe(f.Mimetype)
-	return call.Answer{Status: http.StatusOK, Type: f.Mimetype, File: f}
+	f.Inline = isInlineSafe(f.Mimetype)
+	return call.Response{Status: http.StatusOK, Type: f.Mimetype, File: f}
 }
 
 // DropMedia deletes an upload, or removes a received file from this node's cache.
-func (h *Handler) DropMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) call.Answer {
+func (h *Handler) DropMedia(ctx context.Context, q *call.Request, id cloudapi.MediaID) call.Response {
 	if err := h.files.Drop(ctx, id); err != nil {
 		return h.rejectFile(q, err)
 	}

@@ -12,10 +12,10 @@ import (
 )
 
 // reupload runs on the owner and asks the account's phone to upload a file again.
-func (h *Handler) reupload(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) reupload(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	var c account.Reupload
 	if err := json.Unmarshal(q.Body, &c); err != nil {
-		return q.Refuse(codes.InvalidRequest, err.Error())
+		return q.Reject(codes.InvalidRequest, err.Error())
 	}
 	if a, ok := h.api.AwaitReady(ctx, q, s); !ok {
 		now := s.Snapshot()
@@ -23,29 +23,29 @@ func (h *Handler) reupload(ctx context.Context, q *call.Call, s account.Session)
 		case a.NotStarted != "":
 			return a
 		case now.Phone == "": // no phone is linked
-			return q.Refuse(codes.MediaGone)
+			return q.Reject(codes.MediaGone)
 		}
-		return q.Refuse(codes.PhoneAway)
+		return q.Reject(codes.PhoneAway)
 	}
 	switch err := s.Do(ctx, &c); {
 	case err == nil:
 		return call.NoContent
 	case errors.Is(err, account.ErrFileGone), errors.Is(err, account.ErrNoFile):
-		return q.Refuse(codes.MediaGone)
+		return q.Reject(codes.MediaGone)
 	case api.OwnerMoved(err):
-		return api.RefuseError(q, err)
+		return api.RejectError(q, err)
 	}
-	return q.Refuse(codes.PhoneAway)
+	return q.Reject(codes.PhoneAway)
 }
 
 // requestReupload forwards a reupload to the account's owner. The response is 204, or 410 if the phone doesn't have the
 // file.
-func (h *Handler) requestReupload(q *call.Call, reupload *account.Reupload) call.Answer {
+func (h *Handler) requestReupload(q *call.Request, reupload *account.Reupload) call.Response {
 	body, err := json.Marshal(reupload)
 	if err != nil {
-		return q.Refuse(codes.InternalError, err.Error())
+		return q.Reject(codes.InternalError, err.Error())
 	}
 	forwarded := *q
-	forwarded.Action, forwarded.Body, forwarded.Args = h.api.Numbered(reuploadNumber), body, nil
-	return h.api.Ask(&forwarded)
+	forwarded.Action, forwarded.Body, forwarded.Args = h.api.ActionByNumber(reuploadNumber), body, nil
+	return h.api.Forward(&forwarded)
 }

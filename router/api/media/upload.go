@@ -16,9 +16,9 @@ type Uploaded struct {
 }
 
 // upload runs on the owner and uploads the request's file to WhatsApp.
-func (h *Handler) upload(ctx context.Context, q *call.Call, s account.Session) call.Answer {
+func (h *Handler) upload(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	if q.File == nil {
-		return q.Refuse(codes.InvalidRequest, "The file is missing")
+		return q.Reject(codes.InvalidRequest, "The file is missing")
 	}
 	c := account.Upload{ID: cloudapi.NewUpload(q.Cliente).String(), File: *q.File}
 	if a, ok := h.api.Do(ctx, q, s, &c); !ok {
@@ -28,8 +28,8 @@ func (h *Handler) upload(ctx context.Context, q *call.Call, s account.Session) c
 }
 
 // Upload uploads the request's file, which can then be sent and read for a few weeks. The response body is an Uploaded.
-func (h *Handler) Upload(q *call.Call) call.Answer {
+func (h *Handler) Upload(q *call.Request) call.Response {
 	forwarded := *q
-	forwarded.Action, forwarded.Body, forwarded.Args, forwarded.Key = h.api.Numbered(uploadNumber), nil, nil, ""
-	return h.api.Ask(&forwarded)
+	forwarded.Action, forwarded.Body, forwarded.Args, forwarded.Key = h.api.ActionByNumber(uploadNumber), nil, nil, ""
+	return h.api.Forward(&forwarded)
 }

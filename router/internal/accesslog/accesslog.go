@@ -41,8 +41,8 @@ func New(log *slog.Logger, enabled bool) *Log {
 }
 
 // Record logs a completed request. method may be nil if the request used the method of its route.
-func (l *Log) Record(q *call.Call, from Source, method []byte, status int, took time.Duration) {
-	if l == nil || !l.enabled && (q.Action == nil || q.Action.Is&(call.Keyed|call.Cloud) == 0) {
+func (l *Log) Record(q *call.Request, from Source, method []byte, status int, took time.Duration) {
+	if l == nil || !l.enabled && (q.Action == nil || q.Action.Flags&(call.Idempotent|call.Cloud) == 0) {
 		return
 	}
 	level := slog.LevelInfo

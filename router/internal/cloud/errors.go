@@ -121,12 +121,12 @@ type errorData struct {
 }
 
 // reject returns an error response. details describes the problem with this request.
-func reject(q *call.Call, f metaError, details string) call.Answer {
+func reject(q *call.Request, f metaError, details string) call.Response {
 	return rejectWith(q, f, errorData{Details: details}, f.status >= http.StatusServiceUnavailable)
 }
 
 // rejectWith is like reject with explicit values for error_data and is_transient.
-func rejectWith(q *call.Call, f metaError, data errorData, isTransient bool) call.Answer {
+func rejectWith(q *call.Request, f metaError, data errorData, isTransient bool) call.Response {
 	data.Product = product
 	return call.JSON(f.status, errorResponse{errorBody{
 		Message: fmt.Sprintf("(#%d) %s", f.code, cmp.Or(f.title, data.Details)), Type: "OAuthException", Code: f.code, Subcode: f.subcode,
@@ -136,7 +136,7 @@ func rejectWith(q *call.Call, f metaError, data errorData, isTransient bool) cal
 
 // TranslateError converts a native error response to the Cloud API's format, and returns other responses unchanged.
 // q.Action may be nil.
-func Refusal(q *call.Call, a call.Answer) call.Answer {
+func TranslateError(q *call.Request, a call.Response) call.Response {
 	if a.Status < http.StatusBadRequest || a.File != nil {
 		return a
 	}
@@ -157,19 +157,19 @@ func Refusal(q *call.Call, a call.Answer) call.Answer {
 	if b.Reason = a.Reason; f.status == http.StatusServiceUnavailable || f.status == http.StatusTooManyRequests {
 		b.RetryAfter = max(1, a.RetryAfter)
 	}
-	b.Owner, b.Epoch, b.Report, b.Lacks = a.Owner, a.Epoch, a.Report, a.Lacks
+	b.Owner, b.Epoch, b.Report, b.MissingScopes = a.Owner, a.Epoch, a.Report, a.MissingScopes
 	return b
 }
 
 // nativeError returns the native error in a response. Its Code is empty if there is none.
-func nativeError(a *call.Answer) (f call.Failure) {
+func nativeError(a *call.Response) (f call.ErrorBody) {
 	if a.Status < http.StatusBadRequest || json.Unmarshal(a.Body, &f) != nil {
-		return call.Failure{}
+		return call.ErrorBody{}
 	}
 	return f
 }
 
 // hasCode reports whether a response is a native error with the given code.
-func hasCode(a *call.Answer, code *codes.Code) bool {
+func hasCode(a *call.Response, code *codes.Code) bool {
 	return a.Status == code.Status && nativeError(a).Code == code.Name
 }

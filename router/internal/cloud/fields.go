@@ -26,7 +26,7 @@ type requestError struct {
 }
 
 // parseBody parses a request's body.
-func parseBody(q *call.Call) object {
+func parseBody(q *call.Request) object {
 	in, err := jsonbody.Object(q.Body)
 	o := object{in: in, err: new(requestError), used: &usage{make(map[string]map[string]json.RawMessage), make(map[string]bool)}}
 	if err != nil {

@@ -21,8 +21,8 @@ func FuzzMessages(f *testing.F) {
 		f.Add(body)
 	}
 	f.Fuzz(func(t *testing.T, body string) {
-		n := fakeAPI{responses: map[string][]call.Answer{"POST /send": {sentTo("A", chat, ana, "")}}}
-		a := n.handler().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(body)})
+		n := fakeAPI{responses: map[string][]call.Response{"POST /send": {sentTo("A", chat, ana, "")}}}
+		a := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(body)})
 		for _, requested := range n.calls {
 			if _, text, _ := strings.Cut(requested, " {"); !json.Valid([]byte("{" + text)) {
 				t.Errorf("%q becomes %q", body, requested)

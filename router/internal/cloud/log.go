@@ -19,7 +19,7 @@ type Log interface {
 	Message(ctx context.Context, c ownership.Cliente, id, sender string) (e account.Event, ok bool, err error)
 	// ScanBackward returns, newest first, the chat events with first <= sequence < before whose payload contains one of
 	// up to three words.
-	Back(ctx context.Context, c ownership.Cliente, first, before int64, words []string) (list []account.Event, end int64, err error)
+	ScanBackward(ctx context.Context, c ownership.Cliente, first, before int64, words []string) (list []account.Event, end int64, err error)
 	// People returns the stored contacts with the given phone numbers (digits) or LIDs (JIDs).
 	People(ctx context.Context, c ownership.Cliente, phones, lids []string) ([]account.Person, error)
 }
@@ -27,7 +27,7 @@ type Log interface {
 const phoneSuffix = "@s.whatsapp.net" // JID suffix of a phone number
 
 // find returns a message of a chat by its ID.
-func (h *Desk) find(ctx context.Context, c ownership.Cliente, id, chat string) (e account.Event, ok bool, err error) {
+func (h *Handler) find(ctx context.Context, c ownership.Cliente, id, chat string) (e account.Event, ok bool, err error) {
 	log := h.cfg.Log()
 	if log == nil {
 		return e, false, errStarting
@@ -77,7 +77,7 @@ const (
 )
 
 // markRead marks a message and its sender's earlier ones as read, and optionally shows a typing indicator.
-func (h *Desk) markRead(ctx context.Context, q *call.Call, in object) call.Answer {
+func (h *Handler) markRead(ctx context.Context, q *call.Request, in object) call.Response {
 	id := cloudapi.ParseMessageID(in.require("message_id"))
 	typing := in.object("typing_indicator").text("type")
 	if in.failed() {
@@ -89,7 +89,7 @@ func (h *Desk) markRead(ctx context.Context, q *call.Call, in object) call.Answe
 		ids := []string{m.ID}
 		var before []account.Event
 		sender, _, _ := strings.Cut(m.From, "@")
-		before, _, err = h.cfg.Log().Back(ctx, q.Cliente, max(1, e.Sequence-markScanLimit), e.Sequence, []string{sender})
+		before, _, err = h.cfg.Log().ScanBackward(ctx, q.Cliente, max(1, e.Sequence-markScanLimit), e.Sequence, []string{sender})
 		for _, one := range before {
 			var b messagePayload
 			if one.Name == account.EventMessage && json.Unmarshal(one.Payload, &b) == nil && b.From == m.From && b.Chat == m.Chat &&
@@ -102,16 +102,16 @@ func (h *Desk) markRead(ctx context.Context, q *call.Call, in object) call.Answe
 		}
 	}
 	if err != nil {
-		return q.Refuse(codes.StoreUnavailable)
+		return q.Reject(codes.StoreUnavailable)
 	}
 	return reject(q, metaInvalidParam, "The log has no received message with this message_id, or not any more")
 }
 
-func (h *Desk) mark(q *call.Call, m messagePayload, ids []string, typing bool) call.Answer {
+func (h *Handler) mark(q *call.Request, m messagePayload, ids []string, typing bool) call.Response {
 	chat := call.Arg{Name: "chat", Value: m.Chat}
 	a := h.native(q, "POST /chats/{chat}/read", map[string]any{"message_ids": ids, "sender": m.From}, chat)
 	if a.Status == 204 && typing { // phones hide the indicator automatically
-		a = h.native(q, "POST /chats/{chat}/typing", map[string]any{"state": account.IsTyping}, chat)
+		a = h.native(q, "POST /chats/{chat}/typing", map[string]any{"state": account.TypingText}, chat)
 	}
 	if a.Status != 204 {
 		return a

@@ -16,17 +16,17 @@ import (
 // DescribeMedia is an error.
 type Files interface {
 	// Upload uploads the request's file, and responds with {"id"}.
-	Upload(q *call.Call) call.Answer
-	DescribeMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) (f *account.Received, rejected call.Answer)
-	ReadMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) call.Answer
-	DropMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) call.Answer
+	Upload(q *call.Request) call.Response
+	DescribeMedia(ctx context.Context, q *call.Request, id cloudapi.MediaID) (f *account.ReceivedFile, rejected call.Response)
+	ReadMedia(ctx context.Context, q *call.Request, id cloudapi.MediaID) call.Response
+	DropMedia(ctx context.Context, q *call.Request, id cloudapi.MediaID) call.Response
 }
 
 // unknownType is the media type that clients send when they don't know it.
 const unknownType = "application/octet-stream"
 
 // Upload handles POST /{id}/media.
-func (h *Desk) Upload(_ context.Context, q *call.Call) call.Answer {
+func (h *Handler) Upload(_ context.Context, q *call.Request) call.Response {
 	if q.File == nil {
 		return reject(q, metaMissingParam, "file is missing: the part of a form that has the file")
 	}
@@ -56,37 +56,37 @@ type fileBody struct {
 }
 
 // Get handles GET /{id}, where id is a media ID or an account.
-func (h *Desk) Get(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) Get(ctx context.Context, q *call.Request) call.Response {
 	id, isFile := cloudapi.ParseMediaID(q.Arg("id"))
 	if !isFile {
-		return h.Of((*Desk).Number)(ctx, q)
+		return h.ForAccount((*Handler).Number)(ctx, q)
 	}
 	f, rejected := h.cfg.Files.DescribeMedia(ctx, q, id)
 	if rejected.Status != 0 {
 		return rejected
 	}
-	return call.JSON(http.StatusOK, fileBody{product, id.String(), q.Site + "/" + id.String() + "/content", f.Mimetype, f.SHA256, f.Size})
+	return call.JSON(http.StatusOK, fileBody{product, id.String(), q.BaseURL + "/" + id.String() + "/content", f.Mimetype, f.SHA256, f.Size})
 }
 
 // Content handles GET /{id}/content, which downloads a file.
-func (h *Desk) Content(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) Content(ctx context.Context, q *call.Request) call.Response {
 	return h.file(ctx, q, h.cfg.Files.ReadMedia)
 }
 
 // Delete handles DELETE /{id}, where id is a media ID.
-func (h *Desk) Delete(ctx context.Context, q *call.Call) call.Answer {
-	if id, isFile := cloudapi.ParseMediaID(q.Arg("id")); isFile && !id.IsUpload && !q.MayRead() {
-		return q.RefuseReceivedFile()
+func (h *Handler) Delete(ctx context.Context, q *call.Request) call.Response {
+	if id, isFile := cloudapi.ParseMediaID(q.Arg("id")); isFile && !id.IsUpload && !q.CanRead() {
+		return q.RejectReceivedFile()
 	}
 	return succeeded(h.file(ctx, q, h.cfg.Files.DropMedia))
 }
 
-func (h *Desk) file(
-	ctx context.Context, q *call.Call, serve func(context.Context, *call.Call, cloudapi.MediaID) call.Answer,
-) call.Answer {
+func (h *Handler) file(
+	ctx context.Context, q *call.Request, serve func(context.Context, *call.Request, cloudapi.MediaID) call.Response,
+) call.Response {
 	id, isFile := cloudapi.ParseMediaID(q.Arg("id"))
 	if !isFile {
-		return q.Refuse(codes.MediaUnknown)
+		return q.Reject(codes.MediaUnknown)
 	}
 	return serve(ctx, q, id)
 }

@@ -17,30 +17,30 @@ type fakeFiles struct {
 	rejected *codes.Code // error for uploads; nil accepts them
 }
 
-func (s *fakeFiles) Upload(q *call.Call) call.Answer {
+func (s *fakeFiles) Upload(q *call.Request) call.Response {
 	if s.rejected != nil {
-		return q.Refuse(s.rejected, "Current state: X")
+		return q.Reject(s.rejected, "Current state: X")
 	}
 	s.mimetype = q.File.Mimetype
 	return call.JSON(200, map[string]string{"id": "51900000000000000007"})
 }
 
-func (s *fakeFiles) DescribeMedia(_ context.Context, q *call.Call, id cloudapi.MediaID) (f *account.Received, rejected call.Answer) {
+func (s *fakeFiles) DescribeMedia(_ context.Context, q *call.Request, id cloudapi.MediaID) (f *account.ReceivedFile, rejected call.Response) {
 	if id.Number != 7 {
-		return nil, q.Refuse(codes.MediaUnknown)
+		return nil, q.Reject(codes.MediaUnknown)
 	}
-	return &account.Received{Size: 10, SHA256: "ab", Mimetype: "image/png"}, rejected
+	return &account.ReceivedFile{Size: 10, SHA256: "ab", Mimetype: "image/png"}, rejected
 }
 
-func (s *fakeFiles) ReadMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) call.Answer {
+func (s *fakeFiles) ReadMedia(ctx context.Context, q *call.Request, id cloudapi.MediaID) call.Response {
 	f, rejected := s.DescribeMedia(ctx, q, id)
 	if f == nil {
 		return rejected
 	}
-	return call.Answer{Status: 200, File: f}
+	return call.Response{Status: 200, File: f}
 }
 
-func (s *fakeFiles) DropMedia(ctx context.Context, q *call.Call, id cloudapi.MediaID) call.Answer {
+func (s *fakeFiles) DropMedia(ctx context.Context, q *call.Request, id cloudapi.MediaID) call.Response {
 	if a := s.ReadMedia(ctx, q, id); a.Status != 200 {
 		return a
 	}
@@ -56,12 +56,12 @@ func TestUploadMediaType(t *testing.T) {
 		{`{}`, "application/octet-stream", ""},
 	} {
 		s := new(fakeFiles)
-		q := &call.Call{Cliente: 51, Body: []byte(row.fields), File: &account.File{Mimetype: row.part}}
+		q := &call.Request{Cliente: 51, Body: []byte(row.fields), File: &account.File{Mimetype: row.part}}
 		if a := New(Config{Files: s}).Upload(t.Context(), q); a.Status != 200 || s.mimetype != row.want {
 			t.Errorf("%s with a part of %s: %q, want %q", row.fields, row.part, s.mimetype, row.want)
 		}
 	}
-	if a := New(Config{}).Upload(t.Context(), &call.Call{Body: []byte(`{}`)}); codeOf(a) != 131008 {
+	if a := New(Config{}).Upload(t.Context(), &call.Request{Body: []byte(`{}`)}); codeOf(a) != 131008 {
 		t.Errorf("without a file: %s", a.Body)
 	}
 }
@@ -69,11 +69,11 @@ func TestUploadMediaType(t *testing.T) {
 // An account that isn't ready rejects uploads with the same errors as messages.
 func TestUploadRejectedWhenNotReady(t *testing.T) {
 	for state, want := range map[string]int{"QR_REQUIRED": 133010, "DISCONNECTED_BANNED": 131031, "RECONNECTING": 131016} {
-		n := fakeAPI{responses: map[string][]call.Answer{"GET /session": {{Status: 200, Body: []byte(`{"state":"` + state + `"}`)}}}}
+		n := fakeAPI{responses: map[string][]call.Response{"GET /session": {{Status: 200, Body: []byte(`{"state":"` + state + `"}`)}}}}
 		h := n.handler()
 		h.cfg.Files = &fakeFiles{rejected: codes.SessionNotReady}
-		q := &call.Call{Cliente: 51, Body: []byte(`{}`), File: new(account.File)}
-		if a := Refusal(q, h.Upload(t.Context(), q)); codeOf(a) != want {
+		q := &call.Request{Cliente: 51, Body: []byte(`{}`), File: new(account.File)}
+		if a := TranslateError(q, h.Upload(t.Context(), q)); codeOf(a) != want {
 			t.Errorf("%s: %d %s, want %d", state, a.Status, a.Body, want)
 		}
 	}
@@ -82,9 +82,9 @@ func TestUploadRejectedWhenNotReady(t *testing.T) {
 // A file's URL uses the base URL of the request.
 func TestFilesByID(t *testing.T) {
 	h := New(Config{Files: new(fakeFiles)})
-	get := func(serve func(context.Context, *call.Call) call.Answer, id string) call.Answer {
-		q := &call.Call{Cliente: 51, Site: "https://sm.example:8443", Args: []call.Arg{{Name: "id", Value: id}}}
-		return Refusal(q, serve(t.Context(), q))
+	get := func(serve func(context.Context, *call.Request) call.Response, id string) call.Response {
+		q := &call.Request{Cliente: 51, BaseURL: "https://sm.example:8443", Args: []call.Arg{{Name: "id", Value: id}}}
+		return TranslateError(q, serve(t.Context(), q))
 	}
 	const mine, another = "51900000000000000007", "51900000000000000008"
 	if a := get(h.Get, mine); string(a.Body) != `{"messaging_product":"whatsapp","id":"`+mine+`","url":"https://sm.example:8443/`+mine+
@@ -97,7 +97,7 @@ func TestFilesByID(t *testing.T) {
 	if a := get(h.Delete, mine); string(a.Body) != `{"success":true}` {
 		t.Errorf("%d %s", a.Status, a.Body)
 	}
-	for _, serve := range []func(context.Context, *call.Call) call.Answer{h.Get, h.Content, h.Delete} {
+	for _, serve := range []func(context.Context, *call.Request) call.Response{h.Get, h.Content, h.Delete} {
 		if a := get(serve, another); !strings.Contains(string(a.Body), `"code":100,"error_subcode":33`) {
 			t.Errorf("unknown file: %d %s", a.Status, a.Body)
 		}
@@ -109,15 +109,15 @@ func TestFilesByID(t *testing.T) {
 
 // Sending a missing file returns the error that makes clients upload it again.
 func TestSendByMediaID(t *testing.T) {
-	q := &call.Call{Cliente: 51}
+	q := &call.Request{Cliente: 51}
 	for id, row := range map[string]struct {
-		native call.Answer
+		native call.Response
 		want   int
 	}{
 		"51900000000000000007": {sentTo("A", chat, ana, ""), 0}, "52900000000000000007": {want: 131053}, "abc": {want: 131053},
-		"51900000000000000008": {q.Refuse(codes.MediaUnknown), 131053}, "51900000000000000009": {q.Refuse(codes.MediaGone), 131053},
+		"51900000000000000008": {q.Reject(codes.MediaUnknown), 131053}, "51900000000000000009": {q.Reject(codes.MediaGone), 131053},
 	} {
-		n := fakeAPI{responses: map[string][]call.Answer{"POST /send": {row.native}}}
+		n := fakeAPI{responses: map[string][]call.Response{"POST /send": {row.native}}}
 		q.Body = []byte(`{"to":"1","type":"image","image":{"id":"` + id + `"}}`)
 		if a := n.handler().Messages(t.Context(), q); codeOf(a) != row.want {
 			t.Errorf("%s: %d %s, want %d", id, a.Status, a.Body, row.want)

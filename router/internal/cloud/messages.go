@@ -22,7 +22,7 @@ const (
 )
 
 // Messages handles POST /{id}/messages, which sends a message or marks one as read.
-func (h *Desk) Messages(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) Messages(ctx context.Context, q *call.Request) call.Response {
 	in := parseBody(q)
 	if in.text("status") == "read" {
 		return in.reportUnread(h.markRead(ctx, q, in))
@@ -43,7 +43,7 @@ func (h *Desk) Messages(ctx context.Context, q *call.Call) call.Answer {
 	if quoted := cloudapi.ParseMessageID(in.object("context").text("message_id")); quoted != "" && m["to"] != nil {
 		_, ok, err := h.find(ctx, q.Cliente, quoted, recipient(input))
 		if err != nil {
-			return q.Refuse(codes.StoreUnavailable)
+			return q.Reject(codes.StoreUnavailable)
 		}
 		if ok { // otherwise send it without the quote
 			m["reply_to"] = quoted
@@ -93,9 +93,9 @@ func recipient(input string) string {
 }
 
 // send sends a message. Audio without a type is sent as a voice note if its format allows that.
-func (h *Desk) send(q *call.Call, route string, m message, args []call.Arg) call.Answer {
+func (h *Handler) send(q *call.Request, route string, m message, args []call.Arg) call.Response {
 	if m["file"] != nil {
-		q.Deadline = time.Now().Add(h.cfg.FileTime)
+		q.Deadline = time.Now().Add(h.cfg.FileTimeout)
 	}
 	args = append(args, call.Arg{Name: call.Wait, Value: paceWait})
 	if c, ok := m["choices"].(account.Choices); ok && c.Kind == account.ButtonChoices {
@@ -135,7 +135,7 @@ type messageRef struct {
 }
 
 // sentResponse translates the native response to a send.
-func sentResponse(input string, a call.Answer) call.Answer {
+func sentResponse(input string, a call.Response) call.Response {
 	var sent struct {
 		ID    string `json:"message_id"`
 		Chat  string `json:"chat"`

@@ -18,12 +18,12 @@ import (
 // fakeAPI stands in for the native API. It records requests and returns canned responses.
 type fakeAPI struct {
 	calls     []string
-	responses map[string][]call.Answer // by route; the last one repeats
+	responses map[string][]call.Response // by route; the last one repeats
 	known     error
 	log       fakeLog
 }
 
-func (n *fakeAPI) serve(q *call.Call) call.Answer {
+func (n *fakeAPI) serve(q *call.Request) call.Response {
 	text := q.Action.Route
 	for _, a := range q.Args {
 		if a.Name != call.Wait && a.Name != call.SharedNumbering {
@@ -41,17 +41,17 @@ func (n *fakeAPI) serve(q *call.Call) call.Answer {
 	return responses[0]
 }
 
-func (n *fakeAPI) handler() *Desk {
+func (n *fakeAPI) handler() *Handler {
 	return New(Config{
 		Find: func(route string) *call.Action { return &call.Action{Route: route} }, Serve: n.serve,
-		Known: func(_ context.Context, c ownership.Cliente) (bool, error) { return c == 51, n.known },
+		Exists: func(_ context.Context, c ownership.Cliente) (bool, error) { return c == 51, n.known },
 		Chat: func(text string) ([]string, error) {
 			if strings.Contains(text, "@") {
 				return []string{text}, nil
 			}
 			return []string{text + phoneSuffix}, nil
 		},
-		Log: func() Log { return n.log }, FileTime: time.Minute,
+		Log: func() Log { return n.log }, FileTimeout: time.Minute,
 	})
 }
 
@@ -73,7 +73,7 @@ func (l fakeLog) Message(_ context.Context, _ ownership.Cliente, id, sender stri
 	return account.Event{}, false, nil
 }
 
-func (l fakeLog) Back(
+func (l fakeLog) ScanBackward(
 	_ context.Context, _ ownership.Cliente, first, before int64, _ []string,
 ) (list []account.Event, end int64, err error) {
 	for _, e := range l {
@@ -97,7 +97,7 @@ const (
 	group = "120363000000000001@g.us"
 )
 
-func sentTo(id, chat, phone, lid string) call.Answer {
+func sentTo(id, chat, phone, lid string) call.Response {
 	return call.JSON(200, map[string]any{"ok": true, "message_id": id, "chat": chat, "phone": orNull(phone), "lid": orNull(lid)})
 }
 
@@ -169,9 +169,9 @@ func TestMessages(t *testing.T) {
 			`"action":{"name":"cta_url","parameters":{"display_text":"Ver","url":"https://a.example"}}}}`,
 			`{"message":"Mira\n\nVer: https://a.example","to":"5491100000001","type":"text"}`},
 	} {
-		n := fakeAPI{responses: map[string][]call.Answer{"POST /send": {sentTo("3EB0C4", chat, ana, "778743264239923@lid")}},
+		n := fakeAPI{responses: map[string][]call.Response{"POST /send": {sentTo("3EB0C4", chat, ana, "778743264239923@lid")}},
 			log: fakeLog{}.put(1000, "3EB0A", chat, chat, false).put(7, "3EB0OLD", chat, "7@lid", false)}
-		a := n.handler().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(row.body)})
+		a := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(row.body)})
 		if want := "POST /send " + row.want; len(n.calls) != 1 || n.calls[0] != want {
 			t.Errorf("%s: %d %s\n%s, want\n%s", name, a.Status, a.Body, strings.Join(n.calls, "\n"), want)
 		}
@@ -186,7 +186,7 @@ func TestMessages(t *testing.T) {
 func TestSendResponse(t *testing.T) {
 	for _, row := range []struct {
 		body string
-		sent call.Answer
+		sent call.Response
 		want string
 	}{
 		{`{"to":"+54 9 11","text":{"body":"a"}}`, sentTo("A", chat, ana, ""),
@@ -194,8 +194,8 @@ func TestSendResponse(t *testing.T) {
 		{`{"recipient":"ZZ.7","text":{"body":"a"}}`, sentTo("A", "7@lid", "", "7@lid"), `{"input":"ZZ.7","user_id":"ZZ.7"}`},
 		{`{"to":"` + group + `","text":{"body":"a"}}`, sentTo("A", group, "", ""), `{"input":"` + group + `","wa_id":"` + group + `"}`},
 	} {
-		n := fakeAPI{responses: map[string][]call.Answer{"POST /send": {row.sent}}}
-		a := n.handler().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(row.body)})
+		n := fakeAPI{responses: map[string][]call.Response{"POST /send": {row.sent}}}
+		a := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(row.body)})
 		if want := `{"messaging_product":"whatsapp","contacts":[` + row.want + `],"messages":[{"id":"wamid.QQ=="}]}`; string(a.Body) != want {
 			t.Errorf("%s: %s, want %s", row.body, a.Body, want)
 		}
@@ -205,9 +205,9 @@ func TestSendResponse(t *testing.T) {
 // Audio is tried as a voice note first. It falls back to audio if the format is unsupported or an earlier attempt was
 // sent as audio.
 func TestAudioWithoutAType(t *testing.T) {
-	q := &call.Call{Cliente: 51, Body: []byte(`{"to":"1","type":"audio","audio":{"link":"https://a.example/a.mp3"}}`)}
+	q := &call.Request{Cliente: 51, Body: []byte(`{"to":"1","type":"audio","audio":{"link":"https://a.example/a.mp3"}}`)}
 	for _, first := range []*codes.Code{codes.MediaUnsupported, codes.KeyReused} {
-		n := fakeAPI{responses: map[string][]call.Answer{"POST /send": {q.Refuse(first), sentTo("A", chat, ana, "")}}}
+		n := fakeAPI{responses: map[string][]call.Response{"POST /send": {q.Reject(first), sentTo("A", chat, ana, "")}}}
 		a := n.handler().Messages(t.Context(), q)
 		if a.Status != 200 || len(n.calls) != 2 || !strings.Contains(n.calls[0], `"voice"`) || !strings.Contains(n.calls[1], `"audio"`) {
 			t.Errorf("%s: %d %s, %q", first.Name, a.Status, a.Body, n.calls)
@@ -221,8 +221,8 @@ func TestReactions(t *testing.T) {
 		`{"to":"1","type":"reaction","reaction":{"message_id":"3EB0A","emoji":""}}`:           `{"chat":"1","emoji":""}`,
 		`{"to":"1","type":"reaction","reaction":{"message_id":"3EB0A"}}`:                      `{"chat":"1","emoji":""}`,
 	} {
-		n := fakeAPI{responses: map[string][]call.Answer{"POST /messages/{id}/reaction": {sentTo("B", chat, ana, "")}}}
-		a := n.handler().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(body)})
+		n := fakeAPI{responses: map[string][]call.Response{"POST /messages/{id}/reaction": {sentTo("B", chat, ana, "")}}}
+		a := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(body)})
 		if want = "POST /messages/{id}/reaction id=3EB0A " + want; len(n.calls) != 1 || n.calls[0] != want || a.Status != 200 {
 			t.Errorf("%s: %d %s, %q", body, a.Status, a.Body, n.calls)
 		}
@@ -243,7 +243,7 @@ func TestReadMarks(t *testing.T) {
 		`{"status":"read"}`:                     ` 131008`,
 	} {
 		n := fakeAPI{log: log}
-		a := n.handler().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(body)})
+		a := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(body)})
 		got := strings.Join(n.calls, "\n")
 		if a.Status != 200 {
 			got = fmt.Sprint(" ", codeOf(a))
@@ -254,7 +254,7 @@ func TestReadMarks(t *testing.T) {
 	}
 }
 
-func codeOf(a call.Answer) int {
+func codeOf(a call.Response) int {
 	var r errorResponse
 	_ = json.Unmarshal(a.Body, &r)
 	return r.Error.Code
@@ -280,7 +280,7 @@ func TestInvalidMessagesAreRejected(t *testing.T) {
 		`{"to":"1","text":{"body":"a"},"biz_opaque_callback_data":"` + strings.Repeat("ñ", maxCallbackData+1) + `"}`: 131009,
 	} {
 		n := fakeAPI{}
-		a := n.handler().Messages(t.Context(), &call.Call{Cliente: 51, Body: []byte(body)})
+		a := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(body)})
 		if got := codeOf(a); got != want || a.Status != 400 || len(n.calls) > 0 {
 			t.Errorf("%.100s: %d %s, want %d; %q", body, a.Status, a.Body, want, n.calls)
 		}
@@ -289,15 +289,15 @@ func TestInvalidMessagesAreRejected(t *testing.T) {
 
 // Clients treat a banned account differently from one that is connecting, so the errors differ.
 func TestSendRejectedWhenNotReady(t *testing.T) {
-	q := &call.Call{Cliente: 51, Body: []byte(`{"to":"1","text":{"body":"a"}}`)}
+	q := &call.Request{Cliente: 51, Body: []byte(`{"to":"1","text":{"body":"a"}}`)}
 	for session, want := range map[string]string{
 		`{"state":"QR_REQUIRED"}`: "400 133010", `{"state":"DISCONNECTED_BANNED"}`: "403 131031", `{"state":"RECONNECTING"}`: "503 131016",
 		`{"state":"AUTH_FAILURE","restriction":{"reason":"x"}}`: "403 131031",
 	} {
-		n := fakeAPI{responses: map[string][]call.Answer{
-			"POST /send": {q.Refuse(codes.SessionNotReady, "Current state: X")}, "GET /session": {{Status: 200, Body: []byte(session)}},
+		n := fakeAPI{responses: map[string][]call.Response{
+			"POST /send": {q.Reject(codes.SessionNotReady, "Current state: X")}, "GET /session": {{Status: 200, Body: []byte(session)}},
 		}}
-		a := Refusal(q, n.handler().Messages(t.Context(), q))
+		a := TranslateError(q, n.handler().Messages(t.Context(), q))
 		if got := fmt.Sprint(a.Status, " ", codeOf(a)); got != want || (a.Status == 503) != (a.RetryAfter > 0) {
 			t.Errorf("%s: %s, want %s", session, got, want)
 		}
@@ -309,18 +309,18 @@ func TestUnknownAccount(t *testing.T) {
 	n := fakeAPI{}
 	h := n.handler()
 	for id, want := range map[ownership.Cliente]int{51: 131008, 52: 100} {
-		a := h.Of((*Desk).Messages)(t.Context(), &call.Call{Cliente: id, Body: []byte(`{}`), Args: []call.Arg{{Name: "id", Value: id.String()}}})
+		a := h.ForAccount((*Handler).Messages)(t.Context(), &call.Request{Cliente: id, Body: []byte(`{}`), Args: []call.Arg{{Name: "id", Value: id.String()}}})
 		if codeOf(a) != want {
 			t.Errorf("%s: %s", id, a.Body)
 		}
 	}
-	q := &call.Call{Cliente: 51, Args: []call.Arg{{Name: "id", Value: "51900000000000000007"}}}
-	if a := h.Of((*Desk).Templates)(t.Context(), q); a.Status != 404 {
+	q := &call.Request{Cliente: 51, Args: []call.Arg{{Name: "id", Value: "51900000000000000007"}}}
+	if a := h.ForAccount((*Handler).Templates)(t.Context(), q); a.Status != 404 {
 		t.Errorf("a file's templates: %d %s", a.Status, a.Body)
 	}
 	n.known = errors.New("away")
 	q.Args = nil
-	if a := h.Of((*Desk).Templates)(t.Context(), q); a.Status != 503 {
+	if a := h.ForAccount((*Handler).Templates)(t.Context(), q); a.Status != 503 {
 		t.Errorf("without the store: %d %s", a.Status, a.Body)
 	}
 }

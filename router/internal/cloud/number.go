@@ -52,7 +52,7 @@ type session struct {
 }
 
 // session returns the account's state, or an error response with a nonzero status.
-func (h *Desk) session(q *call.Call) (s session, rejected call.Answer) {
+func (h *Handler) session(q *call.Request) (s session, rejected call.Response) {
 	a := h.native(q, "GET /session", nil)
 	if a.Status != http.StatusOK || json.Unmarshal(a.Body, &s) != nil {
 		return s, a
@@ -65,7 +65,7 @@ func (s *session) isBanned() bool {
 }
 
 // number describes the account, or returns an error response with a nonzero status.
-func (h *Desk) number(ctx context.Context, q *call.Call) (b numberBody, rejected call.Answer) {
+func (h *Handler) number(ctx context.Context, q *call.Request) (b numberBody, rejected call.Response) {
 	s, rejected := h.session(q)
 	if rejected.Status != 0 {
 		return b, rejected
@@ -84,12 +84,12 @@ func (h *Desk) number(ctx context.Context, q *call.Call) (b numberBody, rejected
 	case s.State == account.Ready:
 		b.Status = "CONNECTED"
 	}
-	if !q.May(keys.Webhooks) { // the URL may contain a password
+	if !q.HasScope(keys.Webhooks) { // the URL may contain a password
 		return b, rejected
 	}
 	url, err := h.cfg.Webhooks.Callback(ctx, q)
 	if err != nil {
-		return b, q.Refuse(codes.StoreUnavailable)
+		return b, q.Reject(codes.StoreUnavailable)
 	}
 	if url != "" {
 		b.Webhooks = &callbackBody{url}
@@ -98,7 +98,7 @@ func (h *Desk) number(ctx context.Context, q *call.Call) (b numberBody, rejected
 }
 
 // Number handles GET /{id} for an account.
-func (h *Desk) Number(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) Number(ctx context.Context, q *call.Request) call.Response {
 	b, rejected := h.number(ctx, q)
 	if rejected.Status != 0 {
 		return rejected
@@ -107,7 +107,7 @@ func (h *Desk) Number(ctx context.Context, q *call.Call) call.Answer {
 }
 
 // Numbers handles GET /{id}/phone_numbers.
-func (h *Desk) Numbers(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) Numbers(ctx context.Context, q *call.Request) call.Response {
 	b, rejected := h.number(ctx, q)
 	if rejected.Status != 0 {
 		return rejected
@@ -116,19 +116,19 @@ func (h *Desk) Numbers(ctx context.Context, q *call.Call) call.Answer {
 }
 
 // list responds with a list of a single page.
-func list(all ...any) call.Answer {
+func list(all ...any) call.Response {
 	return call.JSON(http.StatusOK, struct {
 		Data []any `json:"data"`
 	}{all})
 }
 
 // SetUp handles POST /{id}, which sets the account's webhook.
-func (h *Desk) SetUp(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) SetUp(ctx context.Context, q *call.Request) call.Response {
 	return h.setCallback(ctx, q, parseBody(q).object("webhook_configuration"))
 }
 
 // Subscribe handles POST /{id}/subscribed_apps. Without a callback URL it does nothing, because there are no apps.
-func (h *Desk) Subscribe(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) Subscribe(ctx context.Context, q *call.Request) call.Response {
 	if len(q.Body) == 0 {
 		return success()
 	}
@@ -136,11 +136,11 @@ func (h *Desk) Subscribe(ctx context.Context, q *call.Call) call.Answer {
 }
 
 // Unsubscribe handles DELETE /{id}/subscribed_apps.
-func (h *Desk) Unsubscribe(ctx context.Context, q *call.Call) call.Answer {
+func (h *Handler) Unsubscribe(ctx context.Context, q *call.Request) call.Response {
 	return succeeded(h.cfg.Webhooks.SetCallback(ctx, q, "", "", ""))
 }
 
-func (h *Desk) setCallback(ctx context.Context, q *call.Call, in object) call.Answer {
+func (h *Handler) setCallback(ctx context.Context, q *call.Request, in object) call.Response {
 	url, token := in.text("override_callback_uri"), in.text("verify_token")
 	switch {
 	case in.failed():
@@ -151,7 +151,7 @@ func (h *Desk) setCallback(ctx context.Context, q *call.Call, in object) call.An
 	return in.reportUnread(succeeded(h.cfg.Webhooks.SetCallback(ctx, q, url, token, q.AppSecret)))
 }
 
-func succeeded(a call.Answer) call.Answer {
+func succeeded(a call.Response) call.Response {
 	if a.Status >= http.StatusMultipleChoices {
 		return a
 	}
@@ -159,7 +159,7 @@ func succeeded(a call.Answer) call.Answer {
 }
 
 // Apps handles GET /{id}/subscribed_apps.
-func (h *Desk) Apps(context.Context, *call.Call) call.Answer {
+func (h *Handler) Apps(context.Context, *call.Request) call.Response {
 	type app struct {
 		ID   string `json:"id"`
 		Name string `json:"name"`
@@ -176,7 +176,7 @@ const (
 )
 
 // Token handles GET /debug_token. It reports only the caller's own key as valid.
-func (h *Desk) Token(_ context.Context, q *call.Call) call.Answer {
+func (h *Handler) Token(_ context.Context, q *call.Request) call.Response {
 	type token struct {
 		App     string   `json:"app_id"`
 		Name    string   `json:"application"`

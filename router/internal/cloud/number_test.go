@@ -12,15 +12,15 @@ import (
 // fakeWebhooks returns itself as the callback URL.
 type fakeWebhooks string
 
-func (c fakeWebhooks) Callback(context.Context, *call.Call) (string, error) { return string(c), nil }
+func (c fakeWebhooks) Callback(context.Context, *call.Request) (string, error) { return string(c), nil }
 
-func (fakeWebhooks) SetCallback(context.Context, *call.Call, string, string, string) call.Answer {
+func (fakeWebhooks) SetCallback(context.Context, *call.Request, string, string, string) call.Response {
 	return call.NoContent
 }
 
 // A callback URL may contain a password, so only a key with the webhooks scope sees it.
 func TestCallbackURLNeedsWebhooksScope(t *testing.T) {
-	n := fakeAPI{responses: map[string][]call.Answer{
+	n := fakeAPI{responses: map[string][]call.Response{
 		"GET /session": {{Status: 200, Body: []byte(`{"state":"READY","phone":"5491100000051"}`)}},
 	}}
 	h := n.handler()
@@ -29,7 +29,7 @@ func TestCallbackURLNeedsWebhooksScope(t *testing.T) {
 		grant *keys.Grant
 		shown bool
 	}{{nil, true}, {&keys.Grant{Scopes: keys.Read | keys.Webhooks}, true}, {&keys.Grant{Scopes: keys.Read | keys.Send}, false}} {
-		a := h.Number(t.Context(), &call.Call{Cliente: 51, Grant: row.grant})
+		a := h.Number(t.Context(), &call.Request{Cliente: 51, Grant: row.grant})
 		if a.Status != 200 || strings.Contains(string(a.Body), "secret") != row.shown {
 			t.Errorf("%+v: %d %s", row.grant, a.Status, a.Body)
 		}

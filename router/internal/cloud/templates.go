@@ -33,17 +33,17 @@ type example struct {
 type summary struct {
 	All      int  `json:"total_count"`
 	Counted  int  `json:"message_template_count"`
-	Most     int  `json:"message_template_limit"`
+	Limit    int  `json:"message_template_limit"`
 	Complete bool `json:"are_translations_complete"`
 }
 
 // Templates handles GET /{id}/message_templates, which lists textTemplate.
-func (h *Desk) Templates(_ context.Context, q *call.Call) call.Answer {
+func (h *Handler) Templates(_ context.Context, q *call.Request) call.Response {
 	return call.JSON(http.StatusOK, struct {
 		Data    []templateBody `json:"data"`
 		Summary summary        `json:"summary"`
 	}{[]templateBody{{
 		ID: q.Cliente.String() + "1", Name: textTemplate, Language: "en", Status: "APPROVED", Category: "UTILITY", Format: "POSITIONAL",
 		Components: []component{{Type: "BODY", Text: "{{1}}", Example: example{[][]string{{"hola"}}}}},
-	}}, summary{All: 1, Counted: 1, Most: 1, Complete: true}})
+	}}, summary{All: 1, Counted: 1, Limit: 1, Complete: true}})
 }

@@ -49,7 +49,7 @@ func (u *usage) unread() (paths []string) {
 }
 
 // reportUnread names the request's unread fields in its response.
-func (o object) reportUnread(a call.Answer) call.Answer {
+func (o object) reportUnread(a call.Response) call.Response {
 	a.Ignore(o.used.unread())
 	return a
 }

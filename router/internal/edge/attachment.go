@@ -23,29 +23,29 @@ var errFileTooLarge = errors.New("the file is too large")
 // maxBodySize returns the size limit of a request body. For an action that accepts a file, it fits the largest file as
 // base64 plus the other fields.
 func (s *Server) maxBodySize(a *call.Action) int {
-	if a != nil && a.Is&call.Attached != 0 {
-		return int(s.cfg.Largest)*3/2 + s.cfg.Body // base64 with line breaks
+	if a != nil && a.Flags&call.AcceptsFile != 0 {
+		return int(s.cfg.MaxFile)*3/2 + s.cfg.MaxBody // base64 with line breaks
 	}
-	return s.cfg.Body
+	return s.cfg.MaxBody
 }
 
 // tooLargeError returns the error for a body that exceeds maxBodySize.
 func tooLargeError(a *call.Action) error {
-	if a != nil && a.Is&call.Attached != 0 {
+	if a != nil && a.Flags&call.AcceptsFile != 0 {
 		return errFileTooLarge
 	}
 	return fasthttp.ErrBodyTooLarge
 }
 
 // readAttached reads a body with a file.
-func (b *bodyBuffer) readAttached(ctx *fasthttp.RequestCtx, q *call.Call) error {
+func (b *bodyBuffer) readAttached(ctx *fasthttp.RequestCtx, q *call.Request) error {
 	if ctx.Request.Header.ContentLength() > b.server.maxBodySize(q.Action) {
 		return tooLargeError(q.Action)
 	}
-	f := form.Form{Said: fieldWriter{b}, Room: fieldWriter{b}.reserve, Open: func() (form.Storage, error) {
+	f := form.Form{Fields: fieldWriter{b}, Reserve: fieldWriter{b}.reserve, Open: func() (form.Storage, error) {
 		var err error
 		b.file, err = b.server.cfg.Spool.Open(b.keyName)
-		return limitedFile{b.file, b.server.cfg.Largest}, err
+		return limitedFile{b.file, b.server.cfg.MaxFile}, err
 	}}
 	from := &rateChecker{body: trailerlessReader{ctx.RequestBodyStream()}, conn: ctx.Conn()}
 	if err := f.Read(string(ctx.Request.Header.ContentType()), from); err != nil {
@@ -62,7 +62,7 @@ func (s fieldWriter) Write(b []byte) (int, error) {
 	if err := s.reserve(len(s.bytes) + len(b)); err != nil {
 		return 0, err
 	}
-	if s.bytes = append(s.bytes, b...); len(s.bytes) > s.server.cfg.Body {
+	if s.bytes = append(s.bytes, b...); len(s.bytes) > s.server.cfg.MaxBody {
 		return 0, fasthttp.ErrBodyTooLarge
 	}
 	return len(b), nil
@@ -71,10 +71,10 @@ func (s fieldWriter) Write(b []byte) (int, error) {
 // reserve grows the buffer to hold n bytes in total.
 func (s fieldWriter) reserve(n int) error {
 	for n > cap(s.bytes) {
-		if cap(s.bytes) > s.server.cfg.Body {
+		if cap(s.bytes) > s.server.cfg.MaxBody {
 			return fasthttp.ErrBodyTooLarge
 		}
-		if err := s.grow(s.server.cfg.Body + 1); err != nil {
+		if err := s.grow(s.server.cfg.MaxBody + 1); err != nil {
 			return err
 		}
 	}

@@ -47,7 +47,7 @@ var (
 func (b *bodyBuffer) grow(limit int) error {
 	size := max(min(2*cap(b.bytes), limit), freeBodySize)
 	if more := int64(size) - freeBodySize - b.taken; more > 0 {
-		if limit := b.server.cfg.BodyBytes; !b.server.cfg.Bodies.Take(b.keyName, more, limit, quota.Most(limit)) {
+		if limit := b.server.cfg.BodyMemory; !b.server.cfg.Bodies.Take(b.keyName, more, limit, quota.MaxShare(limit)) {
 			return errBodiesFull
 		}
 		b.taken += more
@@ -61,7 +61,7 @@ func (b *bodyBuffer) grow(limit int) error {
 // release returns the buffer to the pool and closes its file. Neither may be used afterwards.
 func (b *bodyBuffer) release() {
 	if b.taken > 0 {
-		b.server.cfg.Bodies.GiveBack(b.keyName, b.taken)
+		b.server.cfg.Bodies.Release(b.keyName, b.taken)
 	}
 	if b.file != nil {
 		_ = b.file.Close()
@@ -122,9 +122,9 @@ func (u trailerlessReader) Read(b []byte) (int, error) {
 
 // body reads the request body into q, where it is valid until b.release. If b is nil, the caller must return the
 // response.
-func (s *Server) body(ctx *fasthttp.RequestCtx, q *call.Call) (b *bodyBuffer, rejected call.Answer) {
+func (s *Server) body(ctx *fasthttp.RequestCtx, q *call.Request) (b *bodyBuffer, rejected call.Response) {
 	if encoding := ctx.Request.Header.ContentEncoding(); len(encoding) > 0 && !strings.EqualFold(string(encoding), "identity") {
-		return nil, q.Refuse(codes.Encoding)
+		return nil, q.Reject(codes.Encoding)
 	}
 	b = s.bodyBuffers.Get().(*bodyBuffer)
 	b.keyName = q.KeyName()
@@ -134,49 +134,49 @@ func (s *Server) body(ctx *fasthttp.RequestCtx, q *call.Call) (b *bodyBuffer, re
 	}
 	var err error
 	length, isForm := ctx.Request.Header.ContentLength(), bytes.HasPrefix(ctx.Request.Header.ContentType(), multipart)
-	if q.Action.Is&call.Attached != 0 && (length < 0 || length > maxInlineBody || isForm) {
+	if q.Action.Flags&call.AcceptsFile != 0 && (length < 0 || length > maxInlineBody || isForm) {
 		err = b.readAttached(ctx, q)
 	} else if length >= 0 {
-		err = b.read(from, length, s.cfg.Body)
+		err = b.read(from, length, s.cfg.MaxBody)
 	} else {
-		err = b.read(trailerlessReader{from}, chunked, s.cfg.Body)
+		err = b.read(trailerlessReader{from}, chunked, s.cfg.MaxBody)
 	}
 	if err != nil {
 		b.release()
 		return nil, rejectUnread(q, err)
 	}
 	ctx.Request.SetBodyRaw(nil) // marks the stream as consumed
-	q.Body = form.TrimMark(b.bytes)
+	q.Body = form.TrimBOM(b.bytes)
 	// cannot match inside a string, where quotes are escaped
-	if q.Action.Is&call.Attached != 0 && (q.File != nil || bytes.Contains(q.Body, []byte(`"file"`))) {
-		q.Deadline = time.Now().Add(s.cfg.FileTime)
+	if q.Action.Flags&call.AcceptsFile != 0 && (q.File != nil || bytes.Contains(q.Body, []byte(`"file"`))) {
+		q.Deadline = time.Now().Add(s.cfg.FileTimeout)
 	}
 	return b, rejected
 }
 
 // rejectUnread maps an error from reading a request to a response.
-func rejectUnread(q *call.Call, err error) call.Answer {
+func rejectUnread(q *call.Request, err error) call.Response {
 	var small *fasthttp.ErrSmallBuffer
 	var network net.Error
-	var invalid form.Invalid
+	var invalid form.InvalidError
 	switch {
 	case errors.As(err, &small):
-		return q.Refuse(codes.HeaderTooLarge)
+		return q.Reject(codes.HeaderTooLarge)
 	case errors.Is(err, fasthttp.ErrBodyTooLarge):
-		return q.Refuse(codes.BodyTooLarge)
+		return q.Reject(codes.BodyTooLarge)
 	case errors.Is(err, errFileTooLarge):
-		return q.Refuse(codes.MediaTooLarge)
+		return q.Reject(codes.MediaTooLarge)
 	case errors.Is(err, spool.ErrFull):
-		return q.Refuse(codes.MediaBusy)
+		return q.Reject(codes.MediaBusy)
 	case errors.As(err, &invalid):
-		return q.Refuse(codes.InvalidRequest, invalid.Error())
+		return q.Reject(codes.InvalidRequest, invalid.Error())
 	case errors.Is(err, errBodiesFull):
-		return q.Refuse(codes.ServerBusy, "Too many large requests at once - retry")
+		return q.Reject(codes.ServerBusy, "Too many large requests at once - retry")
 	case errors.Is(err, errUploadTooSlow):
-		return q.Refuse(codes.RequestTimeout, fmt.Sprintf("The upload is too slow: send at least %d bytes per second, and pause for less than %v",
+		return q.Reject(codes.RequestTimeout, fmt.Sprintf("The upload is too slow: send at least %d bytes per second, and pause for less than %v",
 			minUploadRate, uploadSlack))
 	case errors.As(err, &network) && network.Timeout(), errors.Is(err, fasthttp.ErrTimeout):
-		return q.Refuse(codes.RequestTimeout)
+		return q.Reject(codes.RequestTimeout)
 	}
-	return q.Refuse(codes.BadRequest)
+	return q.Reject(codes.BadRequest)
 }

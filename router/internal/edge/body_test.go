@@ -9,7 +9,7 @@ import (
 
 // One key can use at most three quarters of the memory for bodies.
 func TestOneKeyCannotUseAllBodyMemory(t *testing.T) {
-	all := &Server{cfg: Config{BodyBytes: 1 << 20, Bodies: new(quota.Shares)}}
+	all := &Server{cfg: Config{BodyMemory: 1 << 20, Bodies: new(quota.Shares)}}
 	read := func(by string) error {
 		b := &bodyBuffer{server: all, keyName: by}
 		return b.read(strings.NewReader(strings.Repeat("a", 200<<10)), 200<<10, 1<<20)

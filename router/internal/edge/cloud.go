@@ -15,18 +15,18 @@ func (h *headers) readToken(ctx *fasthttp.RequestCtx) {
 }
 
 // addCallerInfo sets the app secret and the base URL, for the actions that need them.
-func (s *Server) addCallerInfo(ctx *fasthttp.RequestCtx, q *call.Call, h *headers) {
-	if q.Action.Is&call.Signs != 0 && len(h.presentedKey()) > 0 {
+func (s *Server) addCallerInfo(ctx *fasthttp.RequestCtx, q *call.Request, h *headers) {
+	if q.Action.Flags&call.NeedsAppSecret != 0 && len(h.presentedKey()) > 0 {
 		q.AppSecret = cloudapi.AppSecret(string(h.presentedKey()))
 	}
-	if q.Action.Is&call.Links == 0 {
+	if q.Action.Flags&call.NeedsBaseURL == 0 {
 		return
 	}
-	if q.Site = s.cfg.Site; q.Site == "" {
+	if q.BaseURL = s.cfg.BaseURL; q.BaseURL == "" {
 		scheme := "http://"
 		if ctx.IsTLS() {
 			scheme = "https://"
 		}
-		q.Site = scheme + string(ctx.Request.Header.Host())
+		q.BaseURL = scheme + string(ctx.Request.Header.Host())
 	}
 }

@@ -32,38 +32,38 @@ import (
 // Config configures a Server.
 type Config struct {
 	Actions *call.Table
-	Cloud   *call.Table                        // actions of the Cloud API
-	Serve   func(q *call.Call) call.Answer     // runs an authorized request, whose body is valid until it returns
-	Limit   func(a *call.Action) time.Duration // returns an action's timeout
+	Cloud   *call.Table                         // actions of the Cloud API
+	Serve   func(q *call.Request) call.Response // runs an authorized request, whose body is valid until it returns
+	Timeout func(a *call.Action) time.Duration  // returns an action's timeout
 	// OnDelivered is called once a response with a Report has been written to the caller. epoch is that of the owner.
 	// It must not block.
-	Written  func(q *call.Call, report, epoch string)
-	Audit    func(start time.Time, e account.Act) // called after an audited request
-	Observe  func(a *call.Action, status int, took time.Duration)
-	Panicked func(q *call.Call, p any) call.Answer // returns the response for a request that panicked
+	OnDelivered func(q *call.Request, report, epoch string)
+	Audit       func(start time.Time, e account.AuditEntry) // called after an audited request
+	Observe     func(a *call.Action, status int, took time.Duration)
+	OnPanic     func(q *call.Request, p any) call.Response // returns the response for a request that panicked
 
-	Keys           *keys.File // API keys of the public port; nil if none are required
-	DefaultCliente ownership.Cliente
-	Site           string // public URL of this service, https://host/path; if empty, derived from each request
-	Origins        Origins
-	RequestIDs     string // prefix of generated request IDs
+	Keys            *keys.File // API keys of the public port; nil if none are required
+	DefaultCliente  ownership.Cliente
+	BaseURL         string // public URL of this service, https://host/path; if empty, derived from each request
+	Origins         Origins
+	RequestIDPrefix string // prefix of generated request IDs
 
-	Read, Idle   time.Duration // for reading a whole request, and for an idle connection
-	Header, Body int           // size limits of a request's headers and body
-	BodyBytes    int64         // memory limit for all bodies together, not counting small ones
-	Largest      int64         // size limit of an attached file
-	Spool        *spool.Spool  // holds attached files
-	FileTime     time.Duration // timeout for a request with a file
-	Few          int64         // concurrency limit for expensive requests and those that span all accounts
-	StreamsOfKey int64
-	Bodies       *quota.Shares // tracks BodyMemory
-	Operators    *quota.Shares // tracks MaxExpensive for operator routes
-	Tenants      *quota.Shares // tracks MaxExpensive for tenant routes
-	InFlight     *quota.InFlight
-	Rates        *quota.Rates
-	Receivers    *sse.Receivers
-	Log          *slog.Logger
-	AccessLog    *accesslog.Log
+	ReadTimeout, IdleTimeout time.Duration // for reading a whole request, and for an idle connection
+	MaxHeader, MaxBody       int           // size limits of a request's headers and body
+	BodyMemory               int64         // memory limit for all bodies together, not counting small ones
+	MaxFile                  int64         // size limit of an attached file
+	Spool                    *spool.Spool  // holds attached files
+	FileTimeout              time.Duration // timeout for a request with a file
+	MaxExpensive             int64         // concurrency limit for expensive requests and those that span all accounts
+	MaxStreams               int64
+	Bodies                   *quota.Shares // tracks BodyMemory
+	Operators                *quota.Shares // tracks MaxExpensive for operator routes
+	Tenants                  *quota.Shares // tracks MaxExpensive for tenant routes
+	InFlight                 *quota.InFlight
+	Rates                    *quota.Rates
+	Receivers                *sse.Receivers
+	Log                      *slog.Logger
+	AccessLog                *accesslog.Log
 }
 
 // Server serves the public port and the trusted port.
@@ -82,7 +82,7 @@ type Server struct {
 // New returns a server that isn't listening yet. baseCtx must last until the process shuts down.
 func New(baseCtx context.Context, cfg Config) *Server {
 	s := &Server{cfg: cfg, rejections: rejectionLog{log: cfg.Log}}
-	s.requests.New = func() any { return new(call.Call) }
+	s.requests.New = func() any { return new(call.Request) }
 	s.bodyBuffers.New = func() any { return &bodyBuffer{server: s} }
 	s.public, s.trusted = s.port(baseCtx, cfg.Keys == nil), s.port(baseCtx, true)
 	if cfg.Keys != nil {
@@ -99,12 +99,12 @@ func (s *Server) port(baseCtx context.Context, trusted bool) *fasthttp.Server {
 		ExpectHandler:                func(ctx *fasthttp.RequestCtx) int { return s.handleExpect(baseCtx, ctx, trusted) },
 		ErrorHandler:                 s.malformed,
 		Name:                         serverName,
-		ReadTimeout:                  s.cfg.Read,
-		WriteTimeout:                 s.cfg.Read,
-		IdleTimeout:                  s.cfg.Idle,
+		ReadTimeout:                  s.cfg.ReadTimeout,
+		WriteTimeout:                 s.cfg.ReadTimeout,
+		IdleTimeout:                  s.cfg.IdleTimeout,
 		StreamRequestBody:            true,
 		MaxRequestBodySize:           prefetchSize,
-		ReadBufferSize:               s.cfg.Header,
+		ReadBufferSize:               s.cfg.MaxHeader,
 		CloseOnShutdown:              true,
 		NoDefaultServerHeader:        true,
 		Logger:                       discardLogger{},
@@ -144,11 +144,11 @@ func ignoreClosed(err error) error {
 
 // DisableKeepAlive makes every response close its connection, so that a load balancer sends the next request to another
 // node.
-func (s *Server) Leave() { s.noKeepAlive.Store(true) }
+func (s *Server) DisableKeepAlive() { s.noKeepAlive.Store(true) }
 
 // Shutdown closes both ports and waits for requests in flight, or until ctx is done.
 func (s *Server) Shutdown(ctx context.Context) error {
-	s.Leave()
+	s.DisableKeepAlive()
 	return errors.Join(s.public.ShutdownWithContext(ctx), s.trusted.ShutdownWithContext(ctx))
 }
 
@@ -161,7 +161,7 @@ func (s *Server) requestID(id []byte) string {
 		return string(id)
 	}
 	var space [64]byte
-	return string(strconv.AppendUint(append(space[:0], s.cfg.RequestIDs...), s.lastID.Add(1), 10))
+	return string(strconv.AppendUint(append(space[:0], s.cfg.RequestIDPrefix...), s.lastID.Add(1), 10))
 }
 
 // handleExpect handles "Expect: 100-continue", so that a request can be rejected before its body is sent.
@@ -169,7 +169,7 @@ func (s *Server) handleExpect(baseCtx context.Context, ctx *fasthttp.RequestCtx,
 	s.allowWrite(ctx)
 	var h headers
 	h.read(&ctx.Request.Header)
-	q := &call.Call{RequestID: s.requestID(h.requestID)}
+	q := &call.Request{RequestID: s.requestID(h.requestID)}
 	a, ok := s.admit(ctx, q, &h, trusted)
 	if ok && !trusted {
 		a, ok = s.authenticate(baseCtx, ctx, q, &h)
@@ -182,7 +182,7 @@ func (s *Server) handleExpect(baseCtx context.Context, ctx *fasthttp.RequestCtx,
 		a = rejectUnread(q, tooLargeError(action))
 	}
 	if h.isCloud {
-		a = cloud.Refusal(q, a)
+		a = cloud.TranslateError(q, a)
 	}
 	s.write(ctx, q, &h, &a)
 	s.cfg.Observe(Malformed, a.Status, 0)
@@ -195,7 +195,7 @@ func (s *Server) handleExpect(baseCtx context.Context, ctx *fasthttp.RequestCtx,
 func (s *Server) malformed(ctx *fasthttp.RequestCtx, err error) {
 	s.allowWrite(ctx)
 	linger(ctx.Conn())
-	q := &call.Call{RequestID: s.requestID(nil)}
+	q := &call.Request{RequestID: s.requestID(nil)}
 	a := rejectUnread(q, err)
 	s.write(ctx, q, &headers{}, &a)
 	ctx.Response.Header.SetConnectionClose()
@@ -206,5 +206,5 @@ func (s *Server) malformed(ctx *fasthttp.RequestCtx, err error) {
 // allowWrite extends the write deadline for a response sent outside the handler. fasthttp leaves the previous
 // response's deadline in place, which has expired on an idle connection.
 func (s *Server) allowWrite(ctx *fasthttp.RequestCtx) {
-	_ = ctx.Conn().SetWriteDeadline(time.Now().Add(s.cfg.Read)) // if this fails, so does the write
+	_ = ctx.Conn().SetWriteDeadline(time.Now().Add(s.cfg.ReadTimeout)) // if this fails, so does the write
 }

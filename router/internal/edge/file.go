@@ -14,14 +14,14 @@ import (
 
 // file responds with a file or a byte range of it. The content is untrusted, so it is an attachment unless its type is
 // safe to display.
-func (s *Server) file(ctx *fasthttp.RequestCtx, f *account.Received) {
+func (s *Server) file(ctx *fasthttp.RequestCtx, f *account.ReceivedFile) {
 	head := &ctx.Response.Header
 	tag := `"` + f.SHA256 + `"`
 	head.Set(fasthttp.HeaderETag, tag)
 	head.Set(fasthttp.HeaderAcceptRanges, "bytes")
 	head.Set(fasthttp.HeaderXContentTypeOptions, "nosniff")
 	disposition := "attachment"
-	if f.Shown {
+	if f.Inline {
 		disposition = "inline"
 	}
 	head.Set(fasthttp.HeaderContentDisposition, contentDisposition(disposition, f.Filename))
@@ -47,7 +47,7 @@ func (s *Server) file(ctx *fasthttp.RequestCtx, f *account.Received) {
 		ctx.SetStatusCode(fasthttp.StatusPartialContent)
 		head.SetContentRange(begin, end, int(f.Size))
 	}
-	ctx.Response.SetBodyStream(&fileStream{io.NewSectionReader(f, first, size), f, ctx.Conn(), s.cfg.Read}, int(size))
+	ctx.Response.SetBodyStream(&fileStream{io.NewSectionReader(f, first, size), f, ctx.Conn(), s.cfg.ReadTimeout}, int(size))
 }
 
 // fileStream is a response body whose write timeout applies to each chunk instead of the whole.

@@ -86,11 +86,11 @@ func (h *headers) read(from *fasthttp.RequestHeader) {
 }
 
 // rejectConflict returns the response to a header with conflicting values.
-func (h *headers) rejectConflict(q *call.Call) call.Answer {
+func (h *headers) rejectConflict(q *call.Request) call.Response {
 	if h.conflict == headerCliente {
-		return q.Refuse(codes.InvalidHeader)
+		return q.Reject(codes.InvalidHeader)
 	}
-	return q.Refuse(codes.InvalidRequest, h.conflict+" has two different values")
+	return q.Reject(codes.InvalidRequest, h.conflict+" has two different values")
 }
 
 // isVisibleASCII reports whether text has only printable ASCII characters other than space.

@@ -12,19 +12,19 @@ import (
 )
 
 // authenticate sets q.Grant from the caller's key. If ok is false, the caller must return the response a.
-func (s *Server) authenticate(baseCtx context.Context, ctx *fasthttp.RequestCtx, q *call.Call, h *headers) (a call.Answer, ok bool) {
+func (s *Server) authenticate(baseCtx context.Context, ctx *fasthttp.RequestCtx, q *call.Request, h *headers) (a call.Response, ok bool) {
 	key := h.presentedKey()
 	if len(key) > 0 {
 		if q.Grant = s.cfg.Keys.Check(key); q.Grant == nil {
-			q.Grant = s.cfg.Keys.Learn(baseCtx, key) // the key may have just been created
+			q.Grant = s.cfg.Keys.Lookup(baseCtx, key) // the key may have just been created
 		}
 	}
 	switch {
 	case q.Grant != nil:
 		return a, true
 	case len(key) > 0 && !s.cfg.Keys.IsComplete():
-		return q.Refuse(codes.NotReady, "This node does not know all API keys yet - retry"), false
-	case len(key) == 0 && q.Action != nil && q.Action.Is&call.Page != 0 && wantsPage(h.accept):
+		return q.Reject(codes.NotReady, "This node does not know all API keys yet - retry"), false
+	case len(key) == 0 && q.Action != nil && q.Action.Flags&call.Page != 0 && wantsPage(h.accept):
 		a = s.cfg.Serve(q) // the page prompts for the key
 		a.Status = fasthttp.StatusUnauthorized
 		return a, false
@@ -33,19 +33,19 @@ func (s *Server) authenticate(baseCtx context.Context, ctx *fasthttp.RequestCtx,
 	default:
 		s.rejections.add(ctx, q, "unknown API key")
 	}
-	return q.Refuse(codes.Unauthorized), false
+	return q.Reject(codes.Unauthorized), false
 }
 
 // recheckKey checks the caller's key again after the body has arrived, because the key may have expired, been revoked or lost a scope
 // during a long upload. If it returns false, it also returns the response.
-func (s *Server) recheckKey(ctx *fasthttp.RequestCtx, q *call.Call) (a call.Answer, ok bool) {
+func (s *Server) recheckKey(ctx *fasthttp.RequestCtx, q *call.Request) (a call.Response, ok bool) {
 	if q.Grant == nil {
 		return a, true
 	}
-	current := s.cfg.Keys.Now(q.Grant)
+	current := s.cfg.Keys.Current(q.Grant)
 	if current == nil {
 		s.rejections.add(ctx, q, "API key was revoked or expired during the upload")
-		return q.Refuse(codes.Unauthorized), false
+		return q.Reject(codes.Unauthorized), false
 	}
 	q.Grant = current
 	return s.authorize(ctx, q)
@@ -70,16 +70,16 @@ func (h *headers) presentedKey() []byte {
 func wantsPage(accept []byte) bool { return bytes.Contains(accept, []byte("text/html")) }
 
 // isAllowed reports whether the caller's key is valid for the account and has the scope.
-func isAllowed(q *call.Call) bool {
+func isAllowed(q *call.Request) bool {
 	scope := q.Action.Scope
-	if q.Action.Is&call.AnyKey != 0 && q.Grant.Scopes&^keys.Metrics != 0 {
+	if q.Action.Flags&call.AnyKey != 0 && q.Grant.Scopes&^keys.Metrics != 0 {
 		return true
 	}
-	return q.Grant.May(scope) && (q.Grant.All || scope == keys.Metrics || q.Cliente != 0 && q.Grant.Allows(q.Cliente))
+	return q.Grant.HasScope(scope) && (q.Grant.All || scope == keys.Metrics || q.Cliente != 0 && q.Grant.Allows(q.Cliente))
 }
 
 // authorize reports whether the caller's key allows the request. If not, it also returns the response.
-func (s *Server) authorize(ctx *fasthttp.RequestCtx, q *call.Call) (a call.Answer, ok bool) {
+func (s *Server) authorize(ctx *fasthttp.RequestCtx, q *call.Request) (a call.Response, ok bool) {
 	if isAllowed(q) {
 		return a, true
 	}
@@ -96,5 +96,5 @@ func (s *Server) authorize(ctx *fasthttp.RequestCtx, q *call.Call) (a call.Answe
 		reason = "API key is not valid for this cliente"
 	}
 	s.rejections.add(ctx, q, "API key lacks permission", "cliente", q.Cliente, "scope", scope.String())
-	return q.Refuse(codes.Forbidden, reason), false
+	return q.Reject(codes.Forbidden, reason), false
 }

@@ -22,7 +22,7 @@ type Origins struct {
 }
 
 // Check returns the error code for a request to a port without keys, or nil if its Host and Origin headers are allowed.
-func (o Origins) Refuses(host, origin string) *codes.Code {
+func (o Origins) Check(host, origin string) *codes.Code {
 	if host != "" && !o.allowsHost(host) { // browsers always send a Host
 		return codes.HostNotAllowed
 	}
@@ -75,17 +75,17 @@ const (
 
 // admit runs the checks that precede authentication: host, origin, preflight and conflicting headers. If ok is false,
 // the caller must return the response a. trusted means that the port requires no key.
-func (s *Server) admit(ctx *fasthttp.RequestCtx, q *call.Call, h *headers, trusted bool) (a call.Answer, ok bool) {
+func (s *Server) admit(ctx *fasthttp.RequestCtx, q *call.Request, h *headers, trusted bool) (a call.Response, ok bool) {
 	if trusted {
 		host := ctx.Request.Header.Host()
 		last := s.lastHost.Load() // nearly all requests use the same host
 		if len(h.origin) > 0 || last == nil || string(host) != *last || !bytes.Equal(ctx.URI().Host(), host) {
-			code := s.cfg.Origins.Refuses(string(host), string(h.origin))
+			code := s.cfg.Origins.Check(string(host), string(h.origin))
 			if code == nil && !bytes.Equal(ctx.URI().Host(), host) { // an absolute request URI has its own host
-				code = s.cfg.Origins.Refuses(string(ctx.URI().Host()), "")
+				code = s.cfg.Origins.Check(string(ctx.URI().Host()), "")
 			}
 			if code != nil {
-				return q.Refuse(code), false
+				return q.Reject(code), false
 			}
 			if len(h.origin) == 0 {
 				s.lastHost.Store(new(string(host)))
@@ -93,7 +93,7 @@ func (s *Server) admit(ctx *fasthttp.RequestCtx, q *call.Call, h *headers, trust
 		}
 		// Cross-site images and scripts are requested without an Origin. Links from other sites are allowed.
 		if string(h.fetchSite) == "cross-site" && len(h.origin) == 0 && string(h.fetchMode) != "navigate" {
-			return q.Refuse(codes.OriginNotAllowed), false
+			return q.Reject(codes.OriginNotAllowed), false
 		}
 	}
 	if h.preflightMethod != nil && ctx.IsOptions() && slices.Contains(s.cfg.Origins.Pages, string(h.origin)) {

@@ -27,7 +27,7 @@ const (
 )
 
 // add logs a rejected request, unless the limit is reached.
-func (r *rejectionLog) add(ctx *fasthttp.RequestCtx, q *call.Call, reason string, args ...any) {
+func (r *rejectionLog) add(ctx *fasthttp.RequestCtx, q *call.Request, reason string, args ...any) {
 	dropped, ok := r.mayLog(time.Now())
 	if !ok {
 		return

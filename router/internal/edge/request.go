@@ -23,12 +23,12 @@ func (s *Server) serve(baseCtx context.Context, ctx *fasthttp.RequestCtx, truste
 	var h headers
 	h.read(&ctx.Request.Header)
 	start := ctx.Time()
-	q := s.requests.Get().(*call.Call)
-	*q = call.Call{RequestID: s.requestID(h.requestID)}
+	q := s.requests.Get().(*call.Request)
+	*q = call.Request{RequestID: s.requestID(h.requestID)}
 	isHead := ctx.IsHead()
 	a := s.handle(baseCtx, ctx, q, &h, trusted)
 	if h.isCloud {
-		a = cloud.Refusal(q, a)
+		a = cloud.TranslateError(q, a)
 	}
 	if ctx.Request.IsBodyStream() {
 		linger(ctx.Conn())
@@ -45,10 +45,10 @@ func (s *Server) serve(baseCtx context.Context, ctx *fasthttp.RequestCtx, truste
 
 // handle routes, authorizes and runs a request. The order of the checks matters: a caller without a key learns nothing,
 // and no body is read before authorization.
-func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, q *call.Call, h *headers, trusted bool) (a call.Answer) {
+func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, q *call.Request, h *headers, trusted bool) (a call.Response) {
 	defer func() {
 		if p := recover(); p != nil {
-			a = s.cfg.Panicked(q, p)
+			a = s.cfg.OnPanic(q, p)
 			ctx.SetConnectionClose()
 		}
 	}()
@@ -63,9 +63,9 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, q *ca
 	q.Action = action
 	start := ctx.Time()
 	if action != nil {
-		q.Deadline = start.Add(s.cfg.Limit(action))
+		q.Deadline = start.Add(s.cfg.Timeout(action))
 		if action.Scope == 0 {
-			q.Part(part)
+			q.AddPathArg(part)
 			return s.cfg.Serve(q)
 		}
 	}
@@ -80,9 +80,9 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, q *ca
 	if action == nil {
 		return s.notFound(q, string(trimmed(path)))
 	}
-	forOwner := action.Owner != nil || action.Is&call.Cloud != 0
+	forOwner := action.Owner != nil || action.Flags&call.Cloud != 0
 	if q.Key = string(h.key); forOwner && (len(h.key) > maxKey || !isVisibleASCII(h.key)) {
-		return q.Refuse(codes.InvalidRequest, "Idempotency-Key must be 1 to 255 visible ASCII characters")
+		return q.Reject(codes.InvalidRequest, "Idempotency-Key must be 1 to 255 visible ASCII characters")
 	}
 	if a, ok := s.parameters(ctx, q, h, part); !ok {
 		return a
@@ -96,32 +96,32 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, q *ca
 	}
 	if s.cfg.Rates != nil {
 		if wait := s.cfg.Rates.Wait(q.KeyName(), q.Cliente); wait > 0 {
-			return q.RefuseFor(wait, codes.RateLimited, "Too many requests a second (--rate-limit) - retry after Retry-After")
+			return q.RejectFor(wait, codes.RateLimited, "Too many requests a second (--rate-limit) - retry after Retry-After")
 		}
 	}
 	isOperators := action.Scope&(keys.Operator|keys.Metrics) != 0
-	if isOperators || action.Scope == keys.Webhooks || action.Account == call.NoAccount || action.Is&call.Large != 0 {
-		pool, share := s.cfg.Operators, s.cfg.Few // operators have their own quota, which tenants can't exhaust
+	if isOperators || action.Scope == keys.Webhooks || action.Account == call.NoAccount || action.Flags&call.Expensive != 0 {
+		pool, share := s.cfg.Operators, s.cfg.MaxExpensive // operators have their own quota, which tenants can't exhaust
 		if !isOperators {
-			pool, share = s.cfg.Tenants, s.cfg.Few/4
+			pool, share = s.cfg.Tenants, s.cfg.MaxExpensive/4
 		}
-		if !pool.Take(q.KeyName(), 1, s.cfg.Few, share) {
-			return q.Refuse(codes.ServerBusy)
+		if !pool.Take(q.KeyName(), 1, s.cfg.MaxExpensive, share) {
+			return q.Reject(codes.ServerBusy)
 		}
-		defer pool.GiveBack(q.KeyName(), 1)
+		defer pool.Release(q.KeyName(), 1)
 	}
 	if forOwner && q.Cliente != 0 {
 		counter := s.cfg.InFlight.Begin(q.Cliente)
 		if counter == nil {
-			return q.Refuse(codes.SessionBusy)
+			return q.Reject(codes.SessionBusy)
 		}
 		defer counter.End()
 	}
-	if action.Is&call.Long != 0 && q.Grant != nil && int64(s.cfg.Receivers.Of(q.KeyName())) >= quota.Most(s.cfg.StreamsOfKey) {
-		return q.Refuse(codes.ServerBusy,
+	if action.Flags&call.Streaming != 0 && q.Grant != nil && int64(s.cfg.Receivers.CountFor(q.KeyName())) >= quota.MaxShare(s.cfg.MaxStreams) {
+		return q.Reject(codes.ServerBusy,
 			"This key has too many streams of events at this node - one for all clientes, without X-Cliente-Id, takes the place of many")
 	}
-	if action.Is&call.Body != 0 {
+	if action.Flags&call.HasBody != 0 {
 		b, rejected := s.body(ctx, q)
 		if b == nil {
 			return rejected
@@ -133,10 +133,10 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, q *ca
 	} else if ctx.Request.IsBodyStream() {
 		ctx.Request.ResetBody() // fasthttp discards it
 	}
-	if a = s.cfg.Serve(q); a.Status == codes.Forbidden.Status && a.Lacks != 0 {
-		s.rejections.add(ctx, q, "API key lacks permission", "cliente", q.Cliente, "scope", a.Lacks.String())
+	if a = s.cfg.Serve(q); a.Status == codes.Forbidden.Status && a.MissingScopes != 0 {
+		s.rejections.add(ctx, q, "API key lacks permission", "cliente", q.Cliente, "scope", a.MissingScopes.String())
 	}
-	if action.Is&call.Audited != 0 || a.Started {
+	if action.Flags&call.Audited != 0 || a.Started {
 		s.audit(ctx, q, &a, start)
 	}
 	return a
@@ -160,35 +160,35 @@ func trimmed(path []byte) []byte {
 }
 
 // notFound returns 404, or 405 if the path exists with another method.
-func (s *Server) notFound(q *call.Call, path string) call.Answer {
+func (s *Server) notFound(q *call.Request, path string) call.Response {
 	methods := s.cfg.Actions.Methods(path)
 	if len(methods) == 0 {
-		return q.Refuse(codes.NotFound)
+		return q.Reject(codes.NotFound)
 	}
 	allow := strings.Join(methods, ", ")
-	a := q.Refuse(codes.MethodNotAllowed, "This route takes "+allow)
+	a := q.Reject(codes.MethodNotAllowed, "This route takes "+allow)
 	a.Allow = allow
 	return a
 }
 
 // parameters sets the account and the arguments of q. If ok is false, the caller must return the response a.
-func (s *Server) parameters(ctx *fasthttp.RequestCtx, q *call.Call, h *headers, part call.Arg) (a call.Answer, ok bool) {
+func (s *Server) parameters(ctx *fasthttp.RequestCtx, q *call.Request, h *headers, part call.Arg) (a call.Response, ok bool) {
 	cliente, hasCliente := string(h.cliente), h.cliente != nil
-	if !hasCliente && s.cfg.DefaultCliente != 0 && (q.Action.Account == call.ByHeader || q.Action.Is&call.Long != 0) {
+	if !hasCliente && s.cfg.DefaultCliente != 0 && (q.Action.Account == call.ByHeader || q.Action.Flags&call.Streaming != 0) {
 		cliente, hasCliente = s.cfg.DefaultCliente.String(), true
 	}
 	c, code := q.Action.Cliente(cliente, hasCliente, part.Value)
 	if code == codes.InvalidClientID {
 		return invalidClientID, false
 	} else if code != nil {
-		return q.Refuse(code), false
+		return q.Reject(code), false
 	}
 	q.Cliente = c
-	q.Part(part)
+	q.AddPathArg(part)
 	if query := ctx.URI().QueryString(); len(query) > 0 {
 		for name, value := range ctx.QueryArgs().All() {
-			if !q.Action.Takes(string(name)) {
-				if q.Action.Is&(call.Contract|call.Cloud) != 0 {
+			if !q.Action.HasParam(string(name)) {
+				if q.Action.Flags&(call.Contract|call.Cloud) != 0 {
 					continue // these routes ignore unknown parameters
 				}
 				return q.UnknownParameter(string(name)), false
@@ -196,13 +196,13 @@ func (s *Server) parameters(ctx *fasthttp.RequestCtx, q *call.Call, h *headers, 
 			q.Args = append(q.Args, call.Arg{Name: string(name), Value: string(value)})
 		}
 	}
-	if len(h.prefer) > 0 && q.Action.Is&call.Keyed != 0 {
+	if len(h.prefer) > 0 && q.Action.Flags&call.Idempotent != 0 {
 		q.Args = append(q.Args, call.Arg{Name: call.Wait, Value: strconv.Itoa(call.ParsePrefer(string(h.prefer)))})
 	}
-	if len(h.lastEvent) > 0 && q.Action.Is&call.Long != 0 {
+	if len(h.lastEvent) > 0 && q.Action.Flags&call.Streaming != 0 {
 		q.Args = append(q.Args, call.Arg{Name: call.LastEvent, Value: string(h.lastEvent)})
 	}
-	if len(h.accept) > 0 && q.Action.Is&call.Picture != 0 {
+	if len(h.accept) > 0 && q.Action.Flags&call.Negotiated != 0 {
 		q.Args = append(q.Args, call.Arg{Name: call.Accept, Value: string(h.accept)})
 	}
 	return a, true
@@ -216,12 +216,12 @@ var invalidClientID = call.JSON(codes.InvalidClientID.Status, struct {
 }{false, codes.InvalidClientID.Name, codes.InvalidClientID.Text})
 
 // audit records a command and its result.
-func (s *Server) audit(ctx *fasthttp.RequestCtx, q *call.Call, a *call.Answer, start time.Time) {
+func (s *Server) audit(ctx *fasthttp.RequestCtx, q *call.Request, a *call.Response, start time.Time) {
 	path := string(ctx.Path())
 	if a.Location != "" {
 		path = a.Location
 	}
-	s.cfg.Audit(start, account.Act{
+	s.cfg.Audit(start, account.AuditEntry{
 		At: time.Now().UTC(), Key: q.KeyName(), From: ctx.RemoteAddr().String(), Method: string(ctx.Method()), Path: path,
 		Cliente: int64(q.Cliente), Status: a.Status, RequestID: q.RequestID,
 	})

@@ -29,7 +29,7 @@ import (
 // testServer is a Server that gives every request the response in state.
 type testServer struct {
 	*Server
-	state    atomic.Pointer[call.Answer]
+	state    atomic.Pointer[call.Response]
 	observed atomic.Int64
 	inFlight *quota.InFlight
 	address  string // of a port that requires keys
@@ -39,20 +39,23 @@ type testServer struct {
 func startServer(t *testing.T, file *keys.File, log *accesslog.Log) *testServer {
 	t.Helper()
 	r := &testServer{inFlight: quota.NewInFlight(1)}
-	r.state.Store(&call.Answer{Status: http.StatusOK, Body: []byte(`{"state":"READY"}`), Owner: "n1", Epoch: "1.7"})
-	serve := func(q *call.Call) call.Answer { return *r.state.Load() }
-	owner := func(context.Context, *call.Call, account.Session) call.Answer { return call.Answer{} }
+	r.state.Store(&call.Response{Status: http.StatusOK, Body: []byte(`{"state":"READY"}`), Owner: "n1", Epoch: "1.7"})
+	serve := func(q *call.Request) call.Response { return *r.state.Load() }
+	owner := func(context.Context, *call.Request, account.Session) call.Response { return call.Response{} }
 	ctx, end := context.WithCancel(t.Context())
 	r.Server = New(ctx, Config{
 		Actions: call.NewTable([]call.Action{
-			{Name: "status", Route: "GET /status", Scope: keys.Read, Is: call.Contract | call.Brief, Owner: owner},
-			{Name: "send", Route: "POST /send", Scope: keys.Send, Number: 1, Is: call.Contract | call.Body, Owner: owner},
+			{Name: "status", Route: "GET /status", Scope: keys.Read, Flags: call.Contract | call.Quick, Owner: owner},
+			{Name: "send", Route: "POST /send", Scope: keys.Send, Number: 1, Flags: call.Contract | call.HasBody, Owner: owner},
 		}),
 		Cloud: call.NewTable(nil), Serve: serve,
-		Limit:    func(*call.Action) time.Duration { return time.Minute },
-		Observe:  func(*call.Action, int, time.Duration) { r.observed.Add(1) },
-		Panicked: func(q *call.Call, p any) call.Answer { t.Errorf("panic: %v", p); return call.Answer{Status: 500} },
-		Keys:     file, RequestIDs: "n1-", Read: time.Minute, Idle: time.Minute, Header: 4096, Body: 4096, BodyBytes: 1 << 20, Few: 8,
+		Timeout: func(*call.Action) time.Duration { return time.Minute },
+		Observe: func(*call.Action, int, time.Duration) { r.observed.Add(1) },
+		OnPanic: func(q *call.Request, p any) call.Response {
+			t.Errorf("panic: %v", p)
+			return call.Response{Status: 500}
+		},
+		Keys: file, RequestIDPrefix: "n1-", ReadTimeout: time.Minute, IdleTimeout: time.Minute, MaxHeader: 4096, MaxBody: 4096, BodyMemory: 1 << 20, MaxExpensive: 8,
 		Bodies: new(quota.Shares), Operators: new(quota.Shares), Tenants: new(quota.Shares), InFlight: r.inFlight,
 		Receivers: sse.NewReceivers(func(any) {}), Log: slog.New(slog.DiscardHandler), AccessLog: log,
 	})
@@ -132,11 +135,11 @@ func statusRequest(key string) string {
 // Every request on a kept connection is checked against its key and the limits, and is counted once.
 func TestEachRequestOnAConnectionIsCheckedAndCounted(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "keys")
-	mine, err := keys.MakeFor(path, keys.Grant{Name: "mine", Clientes: []ownership.Cliente{51}, Scopes: keys.Read})
+	mine, err := keys.CreateWith(path, keys.Grant{Name: "mine", Clientes: []ownership.Cliente{51}, Scopes: keys.Read})
 	if err != nil {
 		t.Fatal(err)
 	}
-	other, err := keys.MakeFor(path, keys.Grant{Name: "other", Clientes: []ownership.Cliente{52}, Scopes: keys.Read})
+	other, err := keys.CreateWith(path, keys.Grant{Name: "other", Clientes: []ownership.Cliente{52}, Scopes: keys.Read})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -216,7 +219,7 @@ func TestResponsesCloseTheConnectionAfterLeave(t *testing.T) {
 	c := dial(t, s.address)
 	c.send(statusRequest(""))
 	c.receive()
-	s.Leave()
+	s.DisableKeepAlive()
 	c.send(statusRequest(""))
 	if got := c.receive(); !strings.Contains(got, "Connection: close\r\n") {
 		t.Error(got)

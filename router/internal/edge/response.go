@@ -15,7 +15,7 @@ import (
 )
 
 // write writes a response. All responses go through it.
-func (s *Server) write(ctx *fasthttp.RequestCtx, q *call.Call, h *headers, a *call.Answer) {
+func (s *Server) write(ctx *fasthttp.RequestCtx, q *call.Request, h *headers, a *call.Response) {
 	to := &ctx.Response.Header
 	to.SetStatusCode(a.Status)
 	a.Headers(false, func(name, value string) { to.SetCanonical([]byte(name), []byte(value)) })
@@ -54,12 +54,12 @@ func (s *Server) write(ctx *fasthttp.RequestCtx, q *call.Call, h *headers, a *ca
 	ctx.Response.SetBodyRaw(a.Body)
 	if conn, ok := ctx.Conn().(interface{ onceWritten(func()) }); ok && a.Report != "" {
 		to, epoch := a.Report, a.Epoch
-		conn.onceWritten(func() { s.cfg.Written(q, to, epoch) })
+		conn.onceWritten(func() { s.cfg.OnDelivered(q, to, epoch) })
 	}
 }
 
 // stream hijacks the connection and streams the response body.
-func (s *Server) stream(ctx *fasthttp.RequestCtx, q *call.Call, source sse.Source) {
+func (s *Server) stream(ctx *fasthttp.RequestCtx, q *call.Request, source sse.Source) {
 	head := &ctx.Response.Header
 	head.Set(fasthttp.HeaderCacheControl, "no-store")
 	head.Set("X-Accel-Buffering", "no") // otherwise nginx buffers events
@@ -71,9 +71,9 @@ func (s *Server) stream(ctx *fasthttp.RequestCtx, q *call.Call, source sse.Sourc
 			source = func(context.Context, io.Writer) error { return nil }
 		}
 		if conn, ok := ctx.Conn().(interface{ setStallTimeout(time.Duration) error }); ok {
-			_ = conn.setStallTimeout(sse.Stalled) // if this fails, so does the next write
+			_ = conn.setStallTimeout(sse.StallTimeout) // if this fails, so does the next write
 		}
-		credential := sse.Right{Key: q.KeyName(), Stands: func() bool { return s.streamAllowed(q) }}
+		credential := sse.Credential{Key: q.KeyName(), Valid: func() bool { return s.streamAllowed(q) }}
 		if q.Grant != nil {
 			credential.Expires = q.Grant.Expires
 		}
@@ -82,13 +82,13 @@ func (s *Server) stream(ctx *fasthttp.RequestCtx, q *call.Call, source sse.Sourc
 }
 
 // streamAllowed reports whether the key that opened a stream still allows it.
-func (s *Server) streamAllowed(q *call.Call) bool {
+func (s *Server) streamAllowed(q *call.Request) bool {
 	if q.Grant == nil {
 		return true
 	}
-	current := s.cfg.Keys.Now(q.Grant)
-	if current != nil && q.May(keys.Control) && !current.May(keys.Control) { // the stream's event types were chosen with the control scope
+	current := s.cfg.Keys.Current(q.Grant)
+	if current != nil && q.HasScope(keys.Control) && !current.HasScope(keys.Control) { // the stream's event types were chosen with the control scope
 		return false
 	}
-	return current != nil && current.May(keys.Read) && (current.All || q.Cliente != 0 && current.Allows(q.Cliente))
+	return current != nil && current.HasScope(keys.Read) && (current.All || q.Cliente != 0 && current.Allows(q.Cliente))
 }

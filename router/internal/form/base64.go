@@ -28,7 +28,7 @@ func (f *Form) storeData(text io.Reader) error {
 
 const (
 	dataURL      = "data:"
-	errNotBase64 = Invalid("file: data is not base64")
+	errNotBase64 = InvalidError("file: data is not base64")
 )
 
 // DecodeData decodes base64 or a data: URL, and returns the file and its media type, if any.

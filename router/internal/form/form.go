@@ -21,9 +21,9 @@ import (
 )
 
 // InvalidError describes a malformed request. The caller sees its text.
-type Invalid string
+type InvalidError string
 
-func (i Invalid) Error() string { return string(i) }
+func (i InvalidError) Error() string { return string(i) }
 
 // Storage receives a file.
 type Storage interface {
@@ -33,10 +33,10 @@ type Storage interface {
 
 // Form reads one request with a file.
 type Form struct {
-	Said io.Writer               // receives everything but the file, as JSON
-	Room func(n int) error       // optional; reserves memory for n bytes of fields in total
-	Open func() (Storage, error) // called when a file is found
-	File *account.File           // set by Read; nil if the request has no file
+	Fields  io.Writer               // receives everything but the file, as JSON
+	Reserve func(n int) error       // optional; reserves memory for n bytes of fields in total
+	Open    func() (Storage, error) // called when a file is found
+	File    *account.File           // set by Read; nil if the request has no file
 
 	storage Storage // nil until the first file arrives
 	stored  int64   // bytes in storage; a file that replaces another one follows it
@@ -56,9 +56,9 @@ func boundaryOf(contentType string) (string, bool) {
 }
 
 // ErrEmpty means that a request's file has no bytes.
-const ErrEmpty = Invalid("The file is empty")
+const ErrEmpty = InvalidError("The file is empty")
 
-const errTwoFiles = Invalid("A request has one file at most")
+const errTwoFiles = InvalidError("A request has one file at most")
 
 // sink writes a file and computes its size and hash.
 type sink struct {
@@ -108,7 +108,7 @@ func (f *Form) readParts(parts *multipart.Reader) error {
 		if err == io.EOF {
 			text, err := json.Marshal(fields)
 			if err == nil {
-				_, err = f.Said.Write(text)
+				_, err = f.Fields.Write(text)
 			}
 			return err
 		} else if err != nil {
@@ -133,12 +133,12 @@ func (f *Form) readParts(parts *multipart.Reader) error {
 		case err != nil:
 			return malformed(err)
 		case name == "":
-			return Invalid("A part of the form has no name")
+			return InvalidError("A part of the form has no name")
 		case len(value) > maxField:
-			return Invalid(fmt.Sprintf(`The part %.64q is too long for a field. A file belongs in the part "file"`, name))
+			return InvalidError(fmt.Sprintf(`The part %.64q is too long for a field. A file belongs in the part "file"`, name))
 		}
-		if size += len(value); f.Room != nil {
-			if err := f.Room(size); err != nil {
+		if size += len(value); f.Reserve != nil {
+			if err := f.Reserve(size); err != nil {
 				return err
 			}
 		}
@@ -155,7 +155,7 @@ func (f *Form) readParts(parts *multipart.Reader) error {
 		}
 		fields[name] = field
 	}
-	return Invalid("The form has too many parts")
+	return InvalidError("The form has too many parts")
 }
 
 const (
@@ -172,7 +172,7 @@ func malformed(err error) error {
 	}
 	if text := err.Error(); strings.HasPrefix(text, "multipart: ") || strings.HasPrefix(text, "mime: ") ||
 		errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
-		return Invalid(fmt.Sprintf("The form is not valid multipart/form-data: %v", err))
+		return InvalidError(fmt.Sprintf("The form is not valid multipart/form-data: %v", err))
 	}
 	return err
 }
@@ -181,4 +181,4 @@ func malformed(err error) error {
 var utf8BOM = []byte("\uFEFF")
 
 // TrimBOM removes a leading byte order mark.
-func TrimMark(text []byte) []byte { return bytes.TrimPrefix(text, utf8BOM) }
+func TrimBOM(text []byte) []byte { return bytes.TrimPrefix(text, utf8BOM) }

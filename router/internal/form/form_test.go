@@ -25,7 +25,7 @@ type disk struct {
 func read(contentType string, body io.Reader) (fields string, file []byte, f Form, err error) {
 	var text bytes.Buffer
 	var to disk
-	f = Form{Said: &text, Open: func() (Storage, error) { return &to, nil }}
+	f = Form{Fields: &text, Open: func() (Storage, error) { return &to, nil }}
 	err = f.Read(contentType, body)
 	return text.String(), to.Bytes(), f, err
 }
@@ -108,7 +108,7 @@ func TestFileInAForm(t *testing.T) {
 		t.Errorf("%v, %s", err, fields)
 	}
 	for name, cut := range map[string]string{"in the file": whole[:len(whole)/2], "at its end": whole[:len(whole)-10], "wholly": ""} {
-		var invalid Invalid
+		var invalid InvalidError
 		if _, _, _, err := read(form.FormDataContentType(), strings.NewReader(cut)); !errors.As(err, &invalid) {
 			t.Errorf("cut off %s: %v", name, err)
 		}

@@ -19,7 +19,7 @@ func (f *Form) readJSON(body io.Reader) error {
 		}
 		part, _ := in.Peek(in.Buffered())
 		n, found := at.scan(part)
-		if _, err := f.Said.Write(part[:n]); err != nil {
+		if _, err := f.Fields.Write(part[:n]); err != nil {
 			return err
 		}
 		_, _ = in.Discard(n)
@@ -43,7 +43,7 @@ func (f *Form) readJSON(body io.Reader) error {
 				return err
 			}
 			_, _ = in.Discard(1) // the closing quote
-			if _, err := f.Said.Write([]byte{'"'}); err != nil {
+			if _, err := f.Fields.Write([]byte{'"'}); err != nil {
 				return err
 			}
 		}

@@ -45,7 +45,7 @@ func compareWithEncodingJSON(t *testing.T, body string) {
 	}
 	for _, from := range []io.Reader{strings.NewReader(body), iotest.OneByteReader(strings.NewReader(body))} {
 		var fields bytes.Buffer
-		f := Form{Said: &fields, Open: func() (Storage, error) { return new(memoryFile), nil }}
+		f := Form{Fields: &fields, Open: func() (Storage, error) { return new(memoryFile), nil }}
 		if err := f.Read("application/json", from); err != wantErr {
 			t.Fatalf("%.200q: got error %v, want %v", body, err, wantErr)
 		} else if err != nil {

@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	errNoEnd  = Invalid("Body is not valid JSON: it ends within file.data")
-	errEscape = Invalid("Body is not valid JSON: file.data has an invalid escape sequence")
+	errNoEnd  = InvalidError("Body is not valid JSON: it ends within file.data")
+	errEscape = InvalidError("Body is not valid JSON: file.data has an invalid escape sequence")
 )
 
 // quoted reads the content of a JSON string, and ends before the closing quote. Unlike encoding/json it accepts raw line breaks, which

@@ -38,7 +38,7 @@ func (s *Shares) Take(key string, n, limit, share int64) bool {
 }
 
 // Release returns units reserved by Take.
-func (s *Shares) GiveBack(key string, n int64) {
+func (s *Shares) Release(key string, n int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.taken -= n
@@ -55,7 +55,7 @@ func (s *Shares) Load() int64 {
 }
 
 // MaxShare returns a key's share of a limit: three quarters, which leaves room for others.
-func Most(all int64) int64 { return max(all*3/4, 1) }
+func MaxShare(all int64) int64 { return max(all*3/4, 1) }
 
 // InFlight limits the concurrent requests of each account. It is safe for concurrent use.
 type InFlight struct {
@@ -65,12 +65,12 @@ type InFlight struct {
 
 type shard struct {
 	mu       sync.Mutex // guards the fields below; a Counter is incremented with it, and decremented without
-	counters map[ownership.Cliente]*Tally
+	counters map[ownership.Cliente]*Counter
 	prune    int // number of counters at which idle ones are dropped
 }
 
 // Counter counts one account's requests in flight.
-type Tally struct{ inFlight atomic.Int64 }
+type Counter struct{ inFlight atomic.Int64 }
 
 // minPruneSize is the number of counters below which pruning isn't worthwhile.
 const minPruneSize = 64
@@ -79,13 +79,13 @@ const minPruneSize = 64
 func NewInFlight(limit int) *InFlight {
 	f := &InFlight{limit: int64(limit)}
 	for i := range f.shards {
-		f.shards[i] = shard{counters: make(map[ownership.Cliente]*Tally), prune: minPruneSize}
+		f.shards[i] = shard{counters: make(map[ownership.Cliente]*Counter), prune: minPruneSize}
 	}
 	return f
 }
 
 // Begin counts a request. It returns nil if the account is at its limit; otherwise the caller must call End once.
-func (f *InFlight) Begin(c ownership.Cliente) *Tally {
+func (f *InFlight) Begin(c ownership.Cliente) *Counter {
 	s := &f.shards[uint64(c)%uint64(len(f.shards))]
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -101,10 +101,10 @@ func (f *InFlight) Begin(c ownership.Cliente) *Tally {
 }
 
 // End marks a request as finished.
-func (t *Tally) End() { t.inFlight.Add(-1) }
+func (t *Counter) End() { t.inFlight.Add(-1) }
 
 // add creates an account's counter, first dropping idle ones if there are many. The caller holds mu.
-func (s *shard) add(c ownership.Cliente) *Tally {
+func (s *shard) add(c ownership.Cliente) *Counter {
 	if len(s.counters) >= s.prune {
 		for c, t := range s.counters {
 			if t.inFlight.Load() == 0 {
@@ -113,7 +113,7 @@ func (s *shard) add(c ownership.Cliente) *Tally {
 		}
 		s.prune = max(minPruneSize, 2*len(s.counters))
 	}
-	t := new(Tally)
+	t := new(Counter)
 	s.counters[c] = t
 	return t
 }

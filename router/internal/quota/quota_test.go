@@ -16,7 +16,7 @@ func TestKeyIsLimitedToItsShare(t *testing.T) {
 		!p.Take("", 1, 8, 2) || !p.Take("", 1, 8, 2) || !p.Take("", 1, 8, 2) || p.Take("", 1, 8, 2) {
 		t.Error("others could not take exactly the remainder")
 	}
-	p.GiveBack("a", 1)
+	p.Release("a", 1)
 	if !p.Take("a", 1, 8, 2) {
 		t.Error("a released unit could not be taken again")
 	}
@@ -34,8 +34,8 @@ func TestSharesLeaveRoomForOthers(t *testing.T) {
 			t.Errorf("Take(%q, %d) = %v", row.key, row.n, !row.ok)
 		}
 	}
-	p.GiveBack("greedy", 8)
-	p.GiveBack("modest", 2)
+	p.Release("greedy", 8)
+	p.Release("modest", 2)
 	if !p.Take("", 10, 10, 8) || p.Load() != 10 || len(p.byKey) != 1 {
 		t.Errorf("%d units in use, by key %v", p.Load(), p.byKey)
 	}

@@ -25,24 +25,24 @@ func (e InvalidError) Error() string { return string(e) }
 
 // RejectError returns the response to an error of the store or to an invalid request. It logs errors that it doesn't
 // know.
-func RefuseError(log *slog.Logger, q *call.Call, err error) call.Answer {
+func RejectError(log *slog.Logger, q *call.Request, err error) call.Response {
 	_, invalid := errors.AsType[InvalidError](err)
 	switch {
 	case errors.Is(err, ErrStarting):
-		return q.Refuse(codes.NotReady)
+		return q.Reject(codes.NotReady)
 	case invalid:
-		return q.Refuse(codes.InvalidRequest, err.Error())
+		return q.Reject(codes.InvalidRequest, err.Error())
 	case errors.Is(err, account.ErrInvalidSetting):
-		return q.Refuse(codes.InvalidSetting, err.Error())
+		return q.Reject(codes.InvalidSetting, err.Error())
 	case errors.Is(err, account.ErrDeleted):
-		return q.Refuse(codes.SessionBusy, "What is stored of the deleted account is still being deleted - retry")
+		return q.Reject(codes.SessionBusy, "What is stored of the deleted account is still being deleted - retry")
 	}
 	log.Warn("store request failed", "err", err, "request_id", q.RequestID)
-	return q.Refuse(codes.StoreUnavailable)
+	return q.Reject(codes.StoreUnavailable)
 }
 
 // Page parses the limit of a list request and, if numeric is true, its cursor.
-func Page(q *call.Call, numeric bool) (limit int, cursor int64, err error) {
+func Page(q *call.Request, numeric bool) (limit int, cursor int64, err error) {
 	limit = 50
 	if slices.ContainsFunc(q.Args, func(a call.Arg) bool { return a.Name == "limit" }) {
 		limit, err = strconv.Atoi(q.Arg("limit"))

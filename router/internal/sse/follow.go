@@ -54,7 +54,7 @@ func (m *Metrics) Follow(feed *events.Feed, after int64, types Types) Source {
 			items := make([]item, len(list))
 			for i := range list {
 				items[i] = item{cliente: feed.Hold().Cliente(), event: &list[i]}
-				if !list[i].Passes() {
+				if !list[i].IsTransient() {
 					items[i].id = ID(list[i].Sequence, list[i].Epoch)
 				}
 			}

@@ -32,11 +32,11 @@ func TestFollow(t *testing.T) {
 			t.Errorf("%q", got) // no id, because it isn't in the log
 		}
 		start := time.Now()
-		if got := block(t, in); got != ":\n" || time.Since(start) != Silence {
+		if got := block(t, in); got != ":\n" || time.Since(start) != KeepAliveInterval {
 			t.Errorf("%q after %s", got, time.Since(start))
 		}
 		hold.End(ownership.ErrReleased)
-		if got := block(t, in); got != "the end" || time.Since(start) != Silence {
+		if got := block(t, in); got != "the end" || time.Since(start) != KeepAliveInterval {
 			t.Errorf("%q after %s", got, time.Since(start))
 		}
 		r.Close()

@@ -29,7 +29,7 @@ func newTestMetrics() *Metrics {
 // fakeLog is an in-memory log of all accounts.
 type fakeLog struct {
 	mu     sync.Mutex // guards the fields below
-	rows   []account.Placed
+	rows   []account.PositionedEvent
 	broken bool
 }
 
@@ -37,19 +37,19 @@ func (m *fakeLog) put(c ownership.Cliente, sequence int64, name string, at time.
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	e := account.Event{ID: "evt_" + c.String() + "_" + string(rune('a'+sequence-1)), Sequence: sequence, Name: name, Payload: []byte(`{}`)}
-	m.rows = append(m.rows, account.Placed{Position: account.Position{Time: at, Cliente: int64(c), Sequence: sequence}, Event: e})
+	m.rows = append(m.rows, account.PositionedEvent{Position: account.Position{Time: at, Cliente: int64(c), Sequence: sequence}, Event: e})
 	return e
 }
 
-func (m *fakeLog) Tail(_ context.Context, after account.Position, limit int) ([]account.Placed, error) {
+func (m *fakeLog) Tail(_ context.Context, after account.Position, limit int) ([]account.PositionedEvent, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.broken {
 		return nil, errors.New("the database is away")
 	}
 	rows := slices.Clone(m.rows)
-	slices.SortStableFunc(rows, func(a, b account.Placed) int { return a.Time.Compare(b.Time) })
-	rows = slices.DeleteFunc(rows, func(p account.Placed) bool {
+	slices.SortStableFunc(rows, func(a, b account.PositionedEvent) int { return a.Time.Compare(b.Time) })
+	rows = slices.DeleteFunc(rows, func(p account.PositionedEvent) bool {
 		return !p.Time.After(after.Time) && p.Position != after || p.Position == after
 	})
 	return rows[:min(len(rows), limit)], nil
@@ -74,7 +74,7 @@ func connect(t *testing.T, r *Receivers, allowed func() bool, source Source) *bu
 	t.Helper()
 	here, there := net.Pipe()
 	t.Cleanup(func() { _ = here.Close() })
-	r.Serve(there, []byte("head\n\n"), Right{Stands: allowed}, source)
+	r.Serve(there, []byte("head\n\n"), Credential{Valid: allowed}, source)
 	in := bufio.NewReader(here)
 	if got := block(t, in); got != "head\n" {
 		t.Errorf("%q", got)

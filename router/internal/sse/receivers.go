@@ -12,7 +12,7 @@ import (
 
 const (
 	// StallTimeout is how long a write may block before the client is disconnected.
-	Stalled = 30 * time.Second
+	StallTimeout = 30 * time.Second
 	// finalWriteTimeout is how long the last write may take when a stream is being ended.
 	finalWriteTimeout = time.Second
 )
@@ -31,10 +31,10 @@ type Receivers struct {
 }
 
 // Credential is the API key that authorizes a stream.
-type Right struct {
+type Credential struct {
 	Key     string      // name of the key; "": no key is required
 	Expires time.Time   // expiry of the key; zero: never
-	Stands  func() bool // reports whether the key still allows the stream
+	Valid   func() bool // reports whether the key still allows the stream
 }
 
 // NewReceivers returns an empty set. onPanic is called with the value of a panic, which ends only the stream concerned.
@@ -45,7 +45,7 @@ func NewReceivers(onPanic func(any)) *Receivers {
 // receiver is a connection taken over from the HTTP server.
 type receiver struct {
 	conn       net.Conn
-	credential Right
+	credential Credential
 	end        context.CancelFunc
 
 	mu      sync.Mutex // guards stopped and the order of write deadlines
@@ -54,7 +54,7 @@ type receiver struct {
 
 // Serve takes over a connection and returns immediately. It writes the response header and then the source's stream,
 // until the source or the client ends it, the key expires, or Recheck finds that the key was revoked.
-func (r *Receivers) Serve(conn net.Conn, head []byte, credential Right, source Source) {
+func (r *Receivers) Serve(conn net.Conn, head []byte, credential Credential, source Source) {
 	ctx, end := context.WithCancel(context.Background())
 	to := &receiver{conn: conn, credential: credential, end: end}
 	if !r.add(to) {
@@ -62,7 +62,7 @@ func (r *Receivers) Serve(conn net.Conn, head []byte, credential Right, source S
 		_ = conn.Close()
 		return
 	}
-	if !credential.Stands() { // the key was revoked before Recheck could see this stream
+	if !credential.Valid() { // the key was revoked before Recheck could see this stream
 		to.stop()
 	}
 	go func() { // ends when the connection closes
@@ -112,7 +112,7 @@ func (r *Receivers) remove(to *receiver) {
 }
 
 // CountFor returns the number of streams of a key.
-func (r *Receivers) Of(key string) int {
+func (r *Receivers) CountFor(key string) int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.byKey[key]
@@ -128,7 +128,7 @@ func (r *Receivers) Len() int {
 // Recheck ends the streams whose keys no longer allow them.
 func (r *Receivers) Recheck() {
 	for _, to := range r.all() {
-		if !to.credential.Stands() {
+		if !to.credential.Valid() {
 			to.stop()
 		}
 	}
@@ -187,5 +187,5 @@ func (c *receiver) extendDeadline() error {
 	if c.stopped {
 		return errEnded
 	}
-	return c.conn.SetWriteDeadline(time.Now().Add(Stalled))
+	return c.conn.SetWriteDeadline(time.Now().Add(StallTimeout))
 }

@@ -36,7 +36,7 @@ func TestStreamsEnd(t *testing.T) {
 			r.Recheck()
 		}, finalWriteTimeout}, // the last write blocks, since the client doesn't read
 		"node shuts down":      {func(r *Receivers, _ *atomic.Bool, _ net.Conn) { r.Close() }, finalWriteTimeout},
-		"client stops reading": {func(*Receivers, *atomic.Bool, net.Conn) {}, Stalled},
+		"client stops reading": {func(*Receivers, *atomic.Bool, net.Conn) {}, StallTimeout},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bubble.Test(t, func(t *testing.T) {
@@ -45,7 +45,7 @@ func TestStreamsEnd(t *testing.T) {
 				defer here.Close()
 				var allowed atomic.Bool
 				allowed.Store(true)
-				r.Serve(there, nil, Right{Stands: allowed.Load}, tick)
+				r.Serve(there, nil, Credential{Valid: allowed.Load}, tick)
 				synctest.Wait()
 				r.Recheck() // has no effect
 				if r.Len() != 1 {
@@ -70,13 +70,13 @@ func TestStreamsEndWithTheirKeys(t *testing.T) {
 		defer here.Close()
 		go func() { _, _ = io.Copy(io.Discard, here) }()
 		start := time.Now()
-		r.Serve(there, nil, Right{Key: "shop", Expires: start.Add(time.Minute), Stands: always}, tick)
-		if r.Of("shop") != 1 || r.Of("other") != 0 {
-			t.Errorf("%d streams of the key, %d of another", r.Of("shop"), r.Of("other"))
+		r.Serve(there, nil, Credential{Key: "shop", Expires: start.Add(time.Minute), Valid: always}, tick)
+		if r.CountFor("shop") != 1 || r.CountFor("other") != 0 {
+			t.Errorf("%d streams of the key, %d of another", r.CountFor("shop"), r.CountFor("other"))
 		}
 		r.work.Wait()
-		if took := time.Since(start); took != time.Minute || r.Of("shop") != 0 {
-			t.Errorf("%s, %d streams left", took, r.Of("shop"))
+		if took := time.Since(start); took != time.Minute || r.CountFor("shop") != 0 {
+			t.Errorf("%s, %d streams left", took, r.CountFor("shop"))
 		}
 	})
 }
@@ -91,13 +91,13 @@ func TestPanicRevocationAndCloseEndStreams(t *testing.T) {
 			t.Errorf("%q, %v", got, recovered)
 		}
 		revoked, there := net.Pipe()
-		r.Serve(there, []byte("head"), Right{Stands: func() bool { return false }}, tick)
+		r.Serve(there, []byte("head"), Credential{Valid: func() bool { return false }}, tick)
 		if _, err := revoked.Read(make([]byte, 1)); err != io.EOF {
 			t.Errorf("stream with a revoked key: got %v, want EOF", err)
 		}
 		r.Close()
 		here, there := net.Pipe()
-		r.Serve(there, []byte("head"), Right{Stands: always}, tick)
+		r.Serve(there, []byte("head"), Credential{Valid: always}, tick)
 		if _, err := here.Read(make([]byte, 1)); err != io.EOF {
 			t.Errorf("stream after Close: got %v, want EOF", err)
 		}

@@ -14,7 +14,7 @@ import (
 // Log is the stored log of all accounts.
 type Log interface {
 	// Tail returns up to limit events after a position, in the order in which they were stored.
-	Tail(ctx context.Context, after account.Position, limit int) ([]account.Placed, error)
+	Tail(ctx context.Context, after account.Position, limit int) ([]account.PositionedEvent, error)
 }
 
 const (
@@ -109,7 +109,7 @@ func (t *tail) read(ctx context.Context, put func([]item)) error {
 }
 
 // unseen returns the events of a list that were not read before.
-func (t *tail) unseen(list []account.Placed) []item {
+func (t *tail) unseen(list []account.PositionedEvent) []item {
 	var fresh []item
 	for i := range list {
 		e := &list[i]

@@ -66,7 +66,7 @@ func TestTail(t *testing.T) {
 		in := connect(t, r, always, newTestMetrics().Tail(log, time.Time{}, false, nil)) // the log is empty
 		for time.Since(start) < 2*time.Hour {
 			_, id, _ := strings.Cut(strings.TrimSuffix(block(t, in), "\n"), "\nid: ")
-			if at, err := ParseCursor(id); err != nil || time.Since(at) > settledAge+Silence {
+			if at, err := ParseCursor(id); err != nil || time.Since(at) > settledAge+KeepAliveInterval {
 				t.Fatalf("after %s of silence the id is %q, of %s: %v", time.Since(start), id, at, err)
 			}
 		}

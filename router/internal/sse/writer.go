@@ -15,7 +15,7 @@ import (
 const (
 	// KeepAliveInterval is how long a stream may stay idle before it sends a comment. Proxies close idle connections
 	// after 30 s or more.
-	Silence = 15 * time.Second
+	KeepAliveInterval = 15 * time.Second
 	// reconnectDelay is the delay, in milliseconds, that clients are asked to wait before they reconnect. An account that moves has
 	// its next owner by then, or the request waits for it.
 	reconnectDelay = 250
@@ -110,7 +110,7 @@ func (w *writer) write(b []byte, events int) {
 		return
 	}
 	if _, w.err = w.to.Write(b); w.err == nil {
-		w.due = time.Now().Add(Silence)
+		w.due = time.Now().Add(KeepAliveInterval)
 		w.sent(events)
 	}
 }

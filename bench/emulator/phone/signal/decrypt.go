@@ -17,7 +17,7 @@ import (
 )
 
 // Decrypted is the plaintext of a pairwise message and its position in the session.
-type Opened struct {
+type Decrypted struct {
 	Plain   []byte
 	Session string   // distinguishes the sessions with one sender
 	Chain   [32]byte // the ratchet key
@@ -25,13 +25,13 @@ type Opened struct {
 
 // Decrypt decrypts a ciphertext of type pkmsg or msg. For a pkmsg, it calls trust to verify the sender's identity key.
 // If only the padding is invalid, Decrypt returns the position along with the error.
-func (p *Party) Decrypt(sender types.JID, enc *stanza.Node, trust func(key [32]byte) error) (Opened, error) {
+func (p *Party) Decrypt(sender types.JID, enc *stanza.Node, trust func(key [32]byte) error) (Decrypted, error) {
 	ctx := context.Background()
 	address := sender.SignalAddress()
 	builder := session.NewBuilderFromSignal(p, address, format)
 	known, err := p.LoadSession(ctx, address)
 	if err != nil {
-		return Opened{}, err
+		return Decrypted{}, err
 	}
 	var inner *protocol.SignalMessage
 	used := optional.NewEmptyUint32() // ID of the one-time key
@@ -39,43 +39,43 @@ func (p *Party) Decrypt(sender types.JID, enc *stanza.Node, trust func(key [32]b
 	case "pkmsg":
 		message, err := protocol.NewPreKeySignalMessageFromBytes(ciphertext, format.PreKeySignalMessage, format.SignalMessage)
 		if err != nil {
-			return Opened{}, err
+			return Decrypted{}, err
 		}
 		if err = trust(message.IdentityKey().PublicKey().PublicKey()); err != nil {
-			return Opened{}, err
+			return Decrypted{}, err
 		}
 		if used, err = builder.Process(ctx, known, message); err != nil {
-			return Opened{}, err
+			return Decrypted{}, err
 		}
 		inner = message.WhisperMessage()
 	case "msg":
 		if known.IsFresh() {
-			return Opened{}, fmt.Errorf("%w %s", signalerror.ErrNoSessionForUser, address)
+			return Decrypted{}, fmt.Errorf("%w %s", signalerror.ErrNoSessionForUser, address)
 		}
 		if inner, err = protocol.NewSignalMessageFromBytes(ciphertext, format.SignalMessage); err != nil {
-			return Opened{}, err
+			return Decrypted{}, err
 		}
 	default:
-		return Opened{}, fmt.Errorf("ciphertext of type %q", kind)
+		return Decrypted{}, fmt.Errorf("ciphertext of type %q", kind)
 	}
 	padded, updated, err := decryptWith(ctx, session.NewCipher(builder, address), known, inner)
 	if err != nil {
-		return Opened{}, err
+		return Decrypted{}, err
 	}
 	if err = p.Sessions.PutSession(ctx, address.String(), format.Session.Serialize(updated)); err != nil {
-		return Opened{}, err
+		return Decrypted{}, err
 	}
 	if !used.IsEmpty {
 		if err = p.RemovePreKey(ctx, used.Value); err != nil {
-			return Opened{}, err
+			return Decrypted{}, err
 		}
 	}
 	current, err := p.LoadSession(ctx, address)
 	if err != nil {
-		return Opened{}, err
+		return Decrypted{}, err
 	}
 	plain, err := unpad(padded)
-	return Opened{Plain: plain, Session: string(current.SessionState().SenderBaseKey()), Chain: inner.SenderRatchetKey().PublicKey()}, err
+	return Decrypted{Plain: plain, Session: string(current.SessionState().SenderBaseKey()), Chain: inner.SenderRatchetKey().PublicKey()}, err
 }
 
 // decryptWith decrypts a message with the session that it belongs to, makes that session current and returns the

@@ -46,8 +46,8 @@ func commands(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 	var retries atomic.Int64
 	command := func(method, path string, c ownership.Cliente) error {
 		return testkit.Await(ctx, method+" "+path, func(ctx context.Context) (bool, string, error) {
-			err := fx.Balancer.Client().Order(ctx, method, path, c)
-			var apiErr *cluster.Refusal
+			err := fx.Balancer.Client().Command(ctx, method, path, c)
+			var apiErr *cluster.APIError
 			switch {
 			case err == nil:
 				return true, "", nil
@@ -101,7 +101,7 @@ func checkStates(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 		last := ""
 		err := testkit.Await(waitCtx, "the requested state", func(ctx context.Context) (bool, string, error) {
 			a, err := fx.Balancer.Client().Account(ctx, c)
-			var apiErr *cluster.Refusal
+			var apiErr *cluster.APIError
 			isGone := errors.As(err, &apiErr) && apiErr.Status == http.StatusNotFound
 			last = fmt.Sprintf("cliente %s: %+v, %v", c, a, err)
 			switch i % 3 {

@@ -91,7 +91,7 @@ func createGroup(ctx context.Context, fx *harness.Fixture, c ownership.Cliente, 
 	defer cancel()
 	err = testkit.Await(ctx, "a group", func(ctx context.Context) (bool, string, error) {
 		group, err := fx.Balancer.Client().CreateGroup(ctx, c, key, key, harness.FriendOf(c))
-		var apiErr *cluster.Refusal
+		var apiErr *cluster.APIError
 		if errors.As(err, &apiErr) && apiErr.Status < 500 && apiErr.Status != 409 {
 			return false, "", err
 		}

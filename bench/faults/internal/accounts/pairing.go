@@ -140,7 +140,7 @@ func newAccountsOnOneNode(ctx context.Context, fx *harness.Fixture,
 // classify maps an error to errLinked if the account is already paired, and to errRestart if the client should start
 // over or retry. It returns other errors unchanged.
 func classify(err error) error {
-	var apiErr *cluster.Refusal
+	var apiErr *cluster.APIError
 	var phoneErr *control.ControlError
 	var urlErr *url.Error // the request went to the killed node, so a client would retry
 	switch {
@@ -210,10 +210,10 @@ func pairByPasskey(ctx context.Context, client *cluster.Client, phones *control.
 	}
 	signed, err := phones.SignPasskey(ctx, number, passkey.Request)
 	if err == nil {
-		_, err = client.AnswerPasskey(ctx, c, signed)
+		_, err = client.SubmitPasskey(ctx, c, signed)
 	}
 	if err == nil {
-		err = client.Order(ctx, "POST", "/passkey/confirm", c)
+		err = client.Command(ctx, "POST", "/passkey/confirm", c)
 	}
 	if err != nil {
 		return classify(err)

@@ -38,7 +38,7 @@ func rejectedEvents(ctx context.Context, fx *harness.Fixture, r *harness.Result)
 	lost, dead := 0, 0
 	for i, phase := range []string{"none refused", "every hundredth refused"} {
 		if i == 1 {
-			hook.Behave(receiver.Conduct{Refuse: rejectedSuffix})
+			hook.SetBehavior(receiver.Behavior{RejectSuffix: rejectedSuffix})
 		}
 		incoming, err := writeOnly(ctx, fx, l)
 		if err != nil {
@@ -87,7 +87,7 @@ func endpointDown(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 	var lost, outOfOrder []string
 	for _, status := range []int{http.StatusServiceUnavailable, http.StatusNotFound} {
 		before := hook.Count()
-		hook.Behave(receiver.Conduct{Status: status})
+		hook.SetBehavior(receiver.Behavior{Status: status})
 		incoming, err := writeOnly(ctx, fx, l)
 		if err != nil {
 			return err
@@ -95,13 +95,13 @@ func endpointDown(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 		if n := hook.Count() - before; n > 0 {
 			return fmt.Errorf("the endpoint accepted %d events while it was down", n)
 		}
-		hook.Behave(receiver.Conduct{})
+		hook.SetBehavior(receiver.Behavior{})
 		recovered := time.Now()
 		_, missing := awaitArrivals(ctx, hook, incoming)
 		lost = append(lost, missing...)
 		if status == http.StatusServiceUnavailable {
 			r.Record("from its return until all had arrived", harness.Millis(time.Since(recovered)), "ms")
-			outOfOrder = hook.Findings().Disordered
+			outOfOrder = hook.Findings().OutOfOrder
 		} else {
 			r.Record("the same after 404", harness.Millis(time.Since(recovered)), "ms")
 		}
@@ -116,7 +116,7 @@ func endpointDown(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 	}
 	r.RequireZero("dead letters", webhook.Dead)
 	f := hook.Findings()
-	f.Disordered = outOfOrder
+	f.OutOfOrder = outOfOrder
 	return checkOrder(ctx, fx, r, f, l)
 }
 
@@ -126,7 +126,7 @@ func startEndpoint(ctx context.Context, fx *harness.Fixture, c ownership.Cliente
 	if err != nil {
 		return nil, "", err
 	}
-	created, err := fx.Balancer.Client().Deliver(ctx, c, cluster.Webhook{Events: []string{"message"}}, hook)
+	created, err := fx.Balancer.Client().AddReceiver(ctx, c, cluster.Webhook{Events: []string{"message"}}, hook)
 	if err != nil {
 		hook.Close()
 		return nil, "", err
@@ -176,9 +176,9 @@ func awaitSettled(ctx context.Context, fx *harness.Fixture, c ownership.Cliente,
 
 // checkOrder records reordered and duplicated events, and runs the common checks.
 func checkOrder(ctx context.Context, fx *harness.Fixture, r *harness.Result, f receiver.Findings, l *workload.Load) error {
-	r.RequireZero("events out of order", len(f.Disordered))
-	r.NoteAll("out of order: %s", f.Disordered)
-	r.RequireZero("messages with two events", len(f.Doubled))
-	r.NoteAll("two events: %s", f.Doubled)
+	r.RequireZero("events out of order", len(f.OutOfOrder))
+	r.NoteAll("out of order: %s", f.OutOfOrder)
+	r.RequireZero("messages with two events", len(f.Duplicated))
+	r.NoteAll("two events: %s", f.Duplicated)
 	return fx.Check(ctx, r, l, 0)
 }

@@ -34,11 +34,11 @@ func events(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 		return err
 	}
 	defer hook.Close()
-	created, err := fx.Balancer.Client().Deliver(ctx, 0, cluster.Webhook{}, hook)
+	created, err := fx.Balancer.Client().AddReceiver(ctx, 0, cluster.Webhook{}, hook)
 	if err != nil {
 		return err
 	}
-	hook.Behave(receiver.Conduct{FailShare: deliveryFailRate})
+	hook.SetBehavior(receiver.Behavior{FailRate: deliveryFailRate})
 	config := fx.LoadConfig(max(fx.Opts.Rate/5, 1))
 	if fx.Opts.Rate > 0 {
 		config.IncomingEvery = workload.Every(fx.Opts.Rate)
@@ -174,10 +174,10 @@ func checkEvents(ctx context.Context, fx *harness.Fixture, r *harness.Result, l 
 	r.Record("messages with an event", float64(len(all)-len(lost)), "")
 	r.RequireZero("messages without an event", len(lost))
 	r.NoteAll("it has no event: %s", lost)
-	r.RequireZero("events out of order", len(f.Disordered))
-	r.NoteAll("out of order: %s", f.Disordered)
-	r.RequireZero("messages with two events", len(f.Doubled))
-	r.NoteAll("two events: %s", f.Doubled)
+	r.RequireZero("events out of order", len(f.OutOfOrder))
+	r.NoteAll("out of order: %s", f.OutOfOrder)
+	r.RequireZero("messages with two events", len(f.Duplicated))
+	r.NoteAll("two events: %s", f.Duplicated)
 	r.RequireZero("calls not signed as they must be", len(f.Forged))
 	r.NoteAll("not signed: %s", f.Forged)
 	r.RequireZero("kept for an absent account, and out of order", len(workload.Compare(queued, webhookArrivals(hook, queued)).Reordered))

@@ -24,8 +24,8 @@ const (
 type fileLoad struct {
 	fixture   *harness.Fixture
 	accounts  []ownership.Cliente
-	generator *upload.Maker
-	client    *upload.Caller
+	generator *upload.Generator
+	client    *upload.Client
 	stop      context.CancelFunc
 	done      sync.WaitGroup
 
@@ -50,7 +50,7 @@ func startFiles(ctx context.Context, fx *harness.Fixture, accounts []ownership.C
 		return nil, err
 	}
 	pace, stop := context.WithCancel(ctx)
-	f := &fileLoad{fixture: fx, accounts: accounts, generator: upload.NewMaker(fx.Opts.Size), client: upload.NewCaller(0), stop: stop}
+	f := &fileLoad{fixture: fx, accounts: accounts, generator: upload.NewGenerator(fx.Opts.Size), client: upload.NewClient(0), stop: stop}
 	f.done.Go(func() { f.generate(ctx, pace) })
 	return f, nil
 }
@@ -80,7 +80,7 @@ func (f *fileLoad) send(ctx context.Context, s *sentFile, c ownership.Cliente) {
 	var failed []upload.Failure
 	body, err := s.Body(f.fixture.Opts.Form, harness.FriendOf(c))
 	if err == nil {
-		_, failed, err = f.client.Insist(ctx, upload.Request{Cliente: c, Key: s.Name, Body: body}, f.fixture.Balancer.URLs)
+		_, failed, err = f.client.SendWithRetry(ctx, upload.Request{Cliente: c, Key: s.Name, Body: body}, f.fixture.Balancer.URLs)
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -163,15 +163,15 @@ func (f *fileLoad) finish(ctx context.Context, r *harness.Result, maxFailures in
 // checkFiles records the documents that are missing, duplicated or damaged on the phones.
 func checkFiles(ctx context.Context, fx *harness.Fixture, r *harness.Result, want []upload.Document) error {
 	for end := time.Now().Add(harness.ArrivalTimeout); ; {
-		a, err := upload.Look(ctx, fx.Emulator, harness.FriendNumbers(), want)
+		a, err := upload.Check(ctx, fx.Emulator, harness.FriendNumbers(), want)
 		if err != nil {
 			return err
 		}
 		if len(a.Missing) == 0 || time.Now().After(end) {
 			r.RequireZero("files lost", len(a.Missing))
 			r.NoteAll("not on the phone: %s", a.Missing)
-			r.RequireZero("files doubled", len(a.Doubled))
-			r.NoteAll("doubled: %s", a.Doubled)
+			r.RequireZero("files doubled", len(a.Duplicated))
+			r.NoteAll("doubled: %s", a.Duplicated)
 			r.RequireZero("files damaged", len(a.Damaged))
 			r.NoteAll("damaged: %s", a.Damaged)
 			return nil

@@ -21,7 +21,7 @@ func filesHosts(ctx context.Context, fx *harness.Fixture, r *harness.Result) err
 	dead := fault.Fault{Host: media.Primary, Status: http.StatusServiceUnavailable}
 	expired := fault.Fault{Effect: fault.Expire}
 	cut := fault.Fault{Effect: fault.Cut, Count: 1, Above: fx.Opts.Size / 2} // spares the resume queries, which have no body
-	client, generator := upload.NewCaller(0), upload.NewMaker(fx.Opts.Size)
+	client, generator := upload.NewClient(0), upload.NewGenerator(fx.Opts.Size)
 	defer client.Close()
 	var sent []upload.Document
 	for n, phase := range []struct {
@@ -49,7 +49,7 @@ func filesHosts(ctx context.Context, fx *harness.Fixture, r *harness.Result) err
 			return err
 		}
 		start := time.Now()
-		_, failed, err := client.Insist(ctx, upload.Request{Cliente: c, Key: d.Name, Body: body}, fx.Balancer.URLs)
+		_, failed, err := client.SendWithRetry(ctx, upload.Request{Cliente: c, Key: d.Name, Body: body}, fx.Balancer.URLs)
 		if err != nil {
 			r.Notes = append(r.Notes, fmt.Sprintf("%s: %v", phase.name, err))
 		}

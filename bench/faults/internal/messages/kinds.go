@@ -46,7 +46,7 @@ func kinds(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	if err != nil {
 		return err
 	}
-	client, c := upload.NewCaller(0), fx.Accounts[0]
+	client, c := upload.NewClient(0), fx.Accounts[0]
 	defer client.Close()
 	ids := make(map[string]string) // by type
 	for _, kind := range harness.SortedKeys(all) {

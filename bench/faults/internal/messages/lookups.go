@@ -108,7 +108,7 @@ func addPhones(ctx context.Context, fx *harness.Fixture, people []recipient) err
 
 // honorRetryAfter is a retry policy that waits as long as a 429 asks for, and gives up on other client errors except 409.
 func honorRetryAfter(err error) (delay time.Duration, retry bool) {
-	var rejection *cluster.Refusal
+	var rejection *cluster.APIError
 	switch {
 	case !errors.As(err, &rejection):
 		return harness.RetryDelay, true
@@ -134,7 +134,7 @@ func checkLookups(ctx context.Context, fx *harness.Fixture, r *harness.Result, p
 	var wrong404s, abandoned []string
 	unregistered, throttled := 0, 0
 	for _, m := range texts {
-		var rejection *cluster.Refusal
+		var rejection *cluster.APIError
 		for _, f := range m.Failures {
 			if errors.As(f.Err, &rejection) && rejection.Status == http.StatusTooManyRequests {
 				throttled++

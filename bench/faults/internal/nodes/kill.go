@@ -39,7 +39,7 @@ func kill(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 			if err != nil {
 				return fmt.Errorf("account %s has not logged in: %w", c, err)
 			}
-			_, err = survivors.WaitBack(waitCtx, c, victim.Name())
+			_, err = survivors.WaitFailover(waitCtx, c, victim.Name())
 			mu.Lock()
 			defer mu.Unlock()
 			logins, gaps = append(logins, at.Sub(killed)), append(gaps, time.Since(killed))

@@ -34,7 +34,7 @@ func peerTLS(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 	for _, step := range []string{"accept", "offer", "require"} {
 		fx.Opts.Logf("--peer-tls %s", step)
 		for _, n := range fx.Nodes() {
-			n.Add("--peer-tls-cert-file", cert, "--peer-tls-key-file", key, "--peer-tls-ca-file", authority.File, "--peer-tls", step)
+			n.SetExtraArgs("--peer-tls-cert-file", cert, "--peer-tls-key-file", key, "--peer-tls-ca-file", authority.File, "--peer-tls", step)
 		}
 		n, err := fx.RestartAll(ctx, r, func() {})
 		if err != nil {

@@ -124,7 +124,7 @@ func supervise(ctx context.Context, fx *harness.Fixture) *supervisor {
 					return
 				}
 				if err := n.Start(ctx); err != nil {
-					fx.ReportTrouble(err)
+					fx.ReportError(err)
 				}
 			}
 		})

@@ -34,7 +34,7 @@ func fewDescriptors(_ harness.Options, c *cluster.Options) error {
 		if name != "node1" {
 			return cluster.Place{}, nil
 		}
-		return cluster.Files(fileLimit), nil
+		return cluster.WithFileLimit(fileLimit), nil
 	}
 	return nil
 }
@@ -84,7 +84,7 @@ func descriptors(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 // memory opens many unauthenticated connections that each declare a 1 MB body and send one byte. It does so on each
 // port of a separate single node that requires API keys.
 func memory(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
-	trusted, err := ports.Keep(ports.Loopback)
+	trusted, err := ports.Reserve(ports.Loopback)
 	if err != nil {
 		return err
 	}

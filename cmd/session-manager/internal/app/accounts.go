@@ -93,7 +93,7 @@ func (a accountLister) Get(ctx context.Context, c ownership.Cliente) (api.Accoun
 
 // describe returns the current state of an account. The stored snapshot is valid only while the process that saved it
 // owns the account.
-func (a accountLister) describe(e *account.Entry) api.Account {
+func (a accountLister) describe(e *account.Record) api.Account {
 	c := ownership.Cliente(e.Cliente)
 	info := api.Account{Cliente: c, Snapshot: e.Last}
 	owner, owned := a.view.Owner(c)

@@ -18,8 +18,8 @@ func TestAbandonedPairingDoesNotHideAnUnlink(t *testing.T) {
 		{account.Snapshot{State: account.QRRequired, Unlinked: removed, Pairing: account.Pairing{Method: account.ByPhoneCode}}, removed},
 		{account.Snapshot{State: account.DisconnectedLogout, Unlinked: removed, LastPhone: "+549"}, removed},
 	} {
-		if got := withoutSession(&c.last); got.Trouble() != c.want || got.LastPhone != c.last.LastPhone {
-			t.Errorf("after %+v: error %+v, number %q", c.last, got.Trouble(), got.LastPhone)
+		if got := withoutSession(&c.last); got.Problem() != c.want || got.LastPhone != c.last.LastPhone {
+			t.Errorf("after %+v: error %+v, number %q", c.last, got.Problem(), got.LastPhone)
 		}
 	}
 }

@@ -36,7 +36,7 @@ type app struct {
 	reason     *liveness.Reason
 	changed    *notify.Change // signaled when routes may have changed
 	disconnect func(peer string)
-	peerAuth   *peer.Proof
+	peerAuth   *peer.Authenticator
 	secrets    peer.Secrets
 
 	store      *store.Store
@@ -58,8 +58,8 @@ type app struct {
 	directory  *placement.Directory
 
 	feeds        events.Feeds
-	dispatcher   *webhook.Courier
-	webhooks     *webhook.Desk
+	dispatcher   *webhook.Dispatcher
+	webhooks     *webhook.Service
 	deliveryOnly deliveryOnlySet
 
 	endpoints      []string          // etcd endpoints

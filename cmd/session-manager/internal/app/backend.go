@@ -74,7 +74,7 @@ func (b *backend) Owner(c ownership.Cliente) any {
 // Known reports whether the account has ever existed.
 func (b *backend) Known(ctx context.Context, c ownership.Cliente) (bool, error) {
 	if a := b.app.Load(); a != nil {
-		return a.store.Accounts.Known(ctx, c)
+		return a.store.Accounts.Exists(ctx, c)
 	}
 	return false, errStarting
 }

@@ -22,7 +22,7 @@ import (
 // join starts gossip, which announces this node to the others, and creates the session engine.
 func (a *app) join(ctx context.Context) (err error) {
 	o := a.opts
-	a.peerAuth.Know(otherNodes(a.view))
+	a.peerAuth.SetNodes(otherNodes(a.view))
 	err = o.retryStartup(ctx, func() (err error) {
 		a.gossip, err = gossip.Start(gossip.Config{
 			Name: o.Name, Bind: o.GossipListen, Advertise: o.GossipAdvertise, Secrets: a.gossipSecrets(), Seeds: a.seeds,
@@ -39,10 +39,10 @@ func (a *app) join(ctx context.Context) (err error) {
 	}
 	a.engine, err = session.NewEngine(session.Config{
 		DeviceName: o.DeviceName, Endpoint: o.WhatsAppEndpoint, RootKey: o.WhatsAppRootKey, Proxy: o.Proxy,
-		Gate: o.addressGuard(o.PrivateProxies), SendPace: o.SendPace,
-		PublicURL: o.PublicURL, Files: o.addressGuard(o.Media.AllowPrivate), Dir: o.Media.Dir, Spool: a.spool, Largest: o.Media.Largest,
-		Cache:  o.Media.Cache,
-		Timing: o.Timing, Log: o.Log, Registerer: a.registry, WebVersion: o.WebVersion, LoginRate: o.StartRate,
+		ProxyGuard: o.addressGuard(o.PrivateProxies), SendPace: o.SendPace,
+		PublicURL: o.PublicURL, FileGuard: o.addressGuard(o.Media.AllowPrivate), Dir: o.Media.Dir, Spool: a.spool, MaxFileSize: o.Media.MaxSize,
+		CacheSize: o.Media.Cache,
+		Timing:    o.Timing, Log: o.Log, Registerer: a.registry, WebVersion: o.WebVersion, LoginRate: o.StartRate,
 		Versions: a.store.WebVersions,
 	})
 	return err
@@ -65,9 +65,9 @@ func (a *app) buildOwnership(public, peerAddress string) {
 	o := a.opts
 	peerTLS := o.peerClientTLS()
 	a.detector = &takeover.Detector{
-		Node: o.Name, Timing: o.Timing, Records: a.view, Accuse: a.etcd.Accuse, Log: o.Log,
+		Node: o.Name, Timing: o.Timing, Records: a.view, RevokePeerLease: a.etcd.RevokePeerLease, Log: o.Log,
 		Dial: func(ctx context.Context, m etcd.Member) (net.Conn, error) {
-			return peer.Watcher{Proof: a.peerAuth, TLS: peerTLS}.Open(ctx, peer.Other{Name: m.Name, Address: m.Address}, m.Incarnation)
+			return peer.Watcher{Auth: a.peerAuth, TLS: peerTLS}.Open(ctx, peer.Node{Name: m.Name, Address: m.Address}, m.Incarnation)
 		},
 	}
 	a.grace = &takeover.Grace{
@@ -76,13 +76,13 @@ func (a *app) buildOwnership(public, peerAddress string) {
 	a.keeper = claims.New(a.rootCtx, claims.Config{
 		Timing: o.Timing, Process: a.process, StartRate: o.StartRate,
 		Authority: a.etcd,
-		Fences: takeover.HoldBack{
-			Fences:  fences{a.store.Fences, a.store.Eraser, a.webhooks},
-			Accused: a.etcd.Accused, Ends: a.detector, Past: a.data.Past, Process: a.process, Timing: o.Timing,
+		Fences: takeover.Delay{
+			Fences:     fences{a.store.Fences, a.store.Eraser, a.webhooks},
+			WasRevoked: a.etcd.WasRevoked, Ends: a.detector, PastIncarnations: a.data.PastIncarnations, Process: a.process, Timing: o.Timing,
 		},
-		Start: a.startSession,
-		Most:  a.fds.sessions, Full: a.fds.errFull(),
-		MostUnpaired: o.MaxUnpaired, IsPaired: a.store.Accounts.Paired,
+		Start:       a.startSession,
+		MaxAccounts: a.fds.sessions, Full: a.fds.errFull(),
+		MaxUnpaired: o.MaxUnpaired, IsPaired: a.store.Accounts.Paired,
 		Changed: a.changed, Registry: a.registry, Log: o.Log,
 	})
 	a.leaser = liveness.New(liveness.Config{
@@ -102,18 +102,18 @@ func (a *app) buildOwnership(public, peerAddress string) {
 func (a *app) buildPlacement() {
 	o, moves := a.opts, reconcile.NewMetrics(a.registry)
 	a.placement = placement.New(placement.Config{
-		Gossip: a.gossip, Records: a.view, Orders: a.view, Changed: a.changed, Forsake: a.disconnect,
+		Gossip: a.gossip, Records: a.view, Targets: a.view, Changed: a.changed, Disconnect: a.disconnect,
 	})
 	a.directory = &placement.Directory{
 		Node: o.Name, Keeper: a.keeper, Placement: a.placement, Records: a.view, Grace: a.grace,
-		Trouble: a.leaser.Trouble, Limit: o.Timing.Failover(), Routes: a.changed,
+		NotAcceptingReason: a.leaser.NotAcceptingReason, Limit: o.Timing.Failover(), Routes: a.changed,
 	}
 	a.reconciler = &reconcile.Reconciler{
 		Timing: o.Timing, Beat: tick.Second(), Node: o.Name, Keeper: a.keeper, Placement: a.placement, Records: a.view,
 		Events: a.view.Events(), Store: a.store.Accounts, Grace: a.grace, Ends: a.detector, Changed: a.changed, Synced: a.view.Synced,
-		Doubt: a.leaser.Doubt, Recheck: a.leaser.Recheck, Publish: a.leaser.Publish, Log: o.Log,
-		Backlog: func(ctx context.Context) ([]ownership.Cliente, error) { return a.store.Accounts.Backlog(ctx, 0) }, Errand: a.deliveryOnly.add,
-		Doomed: a.store.Accounts.Doomed, Metrics: moves,
+		VerifyLease: a.leaser.VerifyLease, Recheck: a.leaser.Recheck, Publish: a.leaser.Publish, Log: o.Log,
+		Backlog: func(ctx context.Context) ([]ownership.Cliente, error) { return a.store.Accounts.WithBacklog(ctx, 0) }, MarkDeliveryOnly: a.deliveryOnly.add,
+		PendingDeletion: a.store.Accounts.PendingDeletion, Metrics: moves,
 	}
 	a.rebalancer = &reconcile.Rebalancer{
 		Timing: o.Timing, Beat: tick.Second(), Node: o.Name, Rate: o.RebalanceRate, DrainRate: a.drainRate, Keeper: a.keeper,
@@ -126,9 +126,9 @@ func (a *app) buildPlacement() {
 	}
 	a.offline = newOfflineCounter(a.registry, a.accounts, func() bool {
 		node, ok := a.placement.Home(0)
-		return ok && node == o.Name && a.keeper.Takes()
+		return ok && node == o.Name && a.keeper.Accepting()
 	})
-	a.health = &health{store: a.store.Probe, log: o.Log, outdated: a.engine.Outdated, onCheck: a.leaser.TriedStore}
+	a.health = &health{store: a.store.Probe, log: o.Log, outdated: a.engine.Outdated, onCheck: a.leaser.RecordStoreCheck}
 	a.health.registerMetrics(a.registry)
 }
 

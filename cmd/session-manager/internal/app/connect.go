@@ -40,7 +40,7 @@ func (a *app) connect(ctx context.Context) error {
 func (a *app) openStore(ctx context.Context) (err error) {
 	a.store, err = store.Open(ctx, store.Config{
 		URL: a.opts.Store, PasswordFile: a.opts.StorePasswordFile, Process: a.process, Log: a.opts.Log,
-		MaxConns: a.fds.store, OnRefused: a.rejectedValues.Inc,
+		MaxConns: a.fds.store, OnRejected: a.rejectedValues.Inc,
 	})
 	if errors.Is(err, database.ErrMisconfigured) {
 		return configError(fmt.Errorf("--store: %w", err))
@@ -51,7 +51,7 @@ func (a *app) openStore(ctx context.Context) (err error) {
 // handleCrashReports quarantines the account that crashed this node's previous process, before this process can acquire
 // it.
 func (a *app) handleCrashReports(ctx context.Context) error {
-	return crash.JudgeAll(ctx, a.opts.Data, a.process, quarantineStore{a.store.Quarantine}, a.opts.Log)
+	return crash.HandleReports(ctx, a.opts.Data, a.process, quarantineStore{a.store.Quarantine}, a.opts.Log)
 }
 
 // openEtcd creates a client of etcd, or of a local.Authority if no etcd is configured. All of its errors concern the
@@ -66,7 +66,7 @@ func (a *app) openEtcd(ctx context.Context) (err error) {
 		a.endpoints = []string{dir}
 	}
 	a.etcd, err = etcd.Open(etcd.Config{
-		Lone: a.localEtcd, Endpoints: a.endpoints, Prefix: a.opts.Etcd.Prefix, TLS: a.opts.Etcd.TLS,
+		Local: a.localEtcd, Endpoints: a.endpoints, Prefix: a.opts.Etcd.Prefix, TLS: a.opts.Etcd.TLS,
 		Username: a.opts.Etcd.Username, PasswordFile: a.opts.Etcd.PasswordFile, Timing: a.opts.Timing, Log: a.opts.Log,
 	})
 	if err != nil {
@@ -90,7 +90,7 @@ func (a *app) checkEtcd(ctx context.Context) error {
 // establishSecrets determines the secrets with which nodes authenticate each other.
 func (a *app) establishSecrets(ctx context.Context) (err error) {
 	if a.secrets, err = a.agreeOnSecrets(ctx, a.secrets); err == nil {
-		a.peerAuth.Use(a.secrets)
+		a.peerAuth.SetSecrets(a.secrets)
 	}
 	return err
 }
@@ -99,7 +99,7 @@ func (a *app) establishSecrets(ctx context.Context) (err error) {
 func (a *app) bind(ctx context.Context) error {
 	if a.binding == nil {
 		a.binding = &liveness.Binding{Etcd: a.etcd, Store: a.store.Identity, Log: a.opts.Log, Metrics: a.leaseMetrics}
-		a.recovery = localRecovery{others: a.store.DB.Others, wait: a.opts.Timing.Failover(), newGeneration: func(ctx context.Context) error {
+		a.recovery = localRecovery{others: a.store.DB.OtherNodes, wait: a.opts.Timing.Failover(), newGeneration: func(ctx context.Context) error {
 			_, err := a.store.Identity.NewGeneration(ctx)
 			return err
 		}}

@@ -32,7 +32,7 @@ func (a *app) resetIfCopied(ctx context.Context) error {
 
 // markCleanShutdown records that this single node has stopped, so that its store can be moved without a reset.
 func (a *app) markCleanShutdown() error {
-	ctx, cancel := context.WithTimeout(context.Background(), database.AnswerTime)
+	ctx, cancel := context.WithTimeout(context.Background(), database.StatementTimeout)
 	defer cancel()
 	return a.store.Backups.MarkCleanShutdown(ctx)
 }

@@ -15,30 +15,30 @@ import (
 type quarantineStore struct{ *admin.QuarantineStore }
 
 // Quarantine records that an account caused a crash.
-func (c quarantineStore) Convict(ctx context.Context, incident crash.Conviction) (time.Duration, error) {
-	return c.QuarantineStore.Convict(ctx, admin.Crash(incident))
+func (c quarantineStore) Quarantine(ctx context.Context, incident crash.Incident) (time.Duration, error) {
+	return c.QuarantineStore.Quarantine(ctx, admin.Crash(incident))
 }
 
 // enableCrashReport directs this process's crash report to a file and returns its path. It does nothing without a crash
 // watcher.
 func (o Options) enableCrashReport(p ownership.Process) (file string, err error) {
-	if o.Judge == nil {
+	if o.CrashWatcher == nil {
 		return "", nil
 	}
-	return crash.Output(o.Data, p)
+	return crash.SetOutput(o.Data, p)
 }
 
 // startCrashWatcher keeps a crash watcher running until ctx is done.
 func (o Options) startCrashWatcher(ctx context.Context, wg *sync.WaitGroup, p ownership.Process, report string) {
-	if o.Judge == nil {
+	if o.CrashWatcher == nil {
 		return
 	}
-	c := crash.Case{Report: report, Process: p, Store: o.Store, StorePasswordFile: o.StorePasswordFile}
-	wg.Go(func() { crash.Watch(ctx, o.Judge, c, o.Log) })
+	c := crash.WatcherConfig{Report: report, Process: p, Store: o.Store, StorePasswordFile: o.StorePasswordFile}
+	wg.Go(func() { crash.Watch(ctx, o.CrashWatcher, c, o.Log) })
 }
 
 // OpenQuarantineStore connects the crash watcher to the store that c names.
-func OpenCourt(c crash.Case) (crash.Court, error) {
+func OpenQuarantineStore(c crash.WatcherConfig) (crash.QuarantineStore, error) {
 	s, err := admin.OpenQuarantineStore(database.Config{URL: c.Store, PasswordFile: c.StorePasswordFile, Process: c.Process})
 	if err != nil {
 		return nil, err

@@ -53,7 +53,7 @@ func openDataDir(path string) (*dataDir, error) {
 func (d *dataDir) file(name string) string { return filepath.Join(d.path, name) }
 
 // PastIncarnations returns the most recent incarnations that used this directory. All of them have exited.
-func (d *dataDir) Past() []string { return d.past }
+func (d *dataDir) PastIncarnations() []string { return d.past }
 
 // WasMine reports whether incarnation is one of the past incarnations.
 func (d *dataDir) WasMine(incarnation string) bool { return slices.Contains(d.past, incarnation) }

@@ -25,7 +25,7 @@ func (a *app) startSession(hold *ownership.Hold) claims.Session {
 		return sessionWithDelivery{a.engine.Start(hold, sessionStore(log)), queue}
 	}
 	return sessionWithDelivery{startDeliveryOnly(hold, guardedLog{log.Log, log.Guard}, func(ctx context.Context) (bool, error) {
-		backlog, err := a.store.Accounts.Backlog(ctx, hold.Cliente())
+		backlog, err := a.store.Accounts.WithBacklog(ctx, hold.Cliente())
 		return len(backlog) > 0, err
 	}), queue}
 }
@@ -35,7 +35,7 @@ func (a *app) startSession(hold *ownership.Hold) claims.Session {
 // 0.6 s after Stop even if an endpoint or the store hangs.
 type sessionWithDelivery struct {
 	claims.Session
-	queue *webhook.Post
+	queue *webhook.AccountQueue
 }
 
 // Stop ends the deliveries and the session concurrently, so that the account is without an owner only for the longer of
@@ -55,8 +55,8 @@ func (s sessionWithDelivery) AfterDone(f func()) {
 }
 
 // addressGuard returns a guard for addresses that callers supply.
-func (o *Options) addressGuard(allowPrivate bool) netguard.Gate {
-	return netguard.New(allowPrivate).Logged(o.Log)
+func (o *Options) addressGuard(allowPrivate bool) netguard.Guard {
+	return netguard.New(allowPrivate).WithLogger(o.Log)
 }
 
 // buildWebhooks builds the components that deliver events to webhooks.
@@ -64,14 +64,14 @@ func (a *app) buildWebhooks() {
 	o := a.opts
 	guard := o.addressGuard(o.Webhooks.AllowPrivate)
 	if o.Webhooks.AllowLoopback && !o.Webhooks.AllowPrivate {
-		guard = netguard.NewLocal().Logged(o.Log)
+		guard = netguard.NewLocal().WithLogger(o.Log)
 	}
-	registry := webhook.NewRegistry(a.store.Webhooks, a.view, a.etcd.Tell, o.Log)
+	registry := webhook.NewRegistry(a.store.Webhooks, a.view, a.etcd.Notify, o.Log)
 	a.dispatcher = webhook.New(webhook.Config{
-		Ledger: a.store.Deliveries, Registry: registry, Gate: guard, Files: a.fds.webhooks, Timing: o.Webhooks.Timing,
+		Deliveries: a.store.Deliveries, Registry: registry, Guard: guard, MaxConns: a.fds.webhooks, Timing: o.Webhooks.Timing,
 		Metrics: a.registry, Log: o.Log,
 	})
-	a.webhooks = &webhook.Desk{Registry: registry, Letters: a.store.Deliveries, Courier: a.dispatcher, Gate: guard}
+	a.webhooks = &webhook.Service{Registry: registry, DeadLetterStore: a.store.Deliveries, Dispatcher: a.dispatcher, Guard: guard}
 }
 
 // fences wraps the store's fences. Erasing an account also deletes its webhooks, and other nodes must be notified of
@@ -79,12 +79,12 @@ func (a *app) buildWebhooks() {
 type fences struct {
 	*fence.Fences
 	*purge.Eraser
-	webhooks *webhook.Desk
+	webhooks *webhook.Service
 }
 
 // Erase removes all stored data of a deleted account.
 func (f fences) Erase(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
-	defer f.webhooks.Registry.Gone() // some webhooks may be deleted even if Erase fails
+	defer f.webhooks.Registry.Invalidate() // some webhooks may be deleted even if Erase fails
 	return f.Eraser.Erase(ctx, c, t)
 }
 

@@ -84,8 +84,8 @@ func (s *deliveryOnlySession) Do(context.Context, account.Command) error {
 	return ownership.ErrReleased
 }
 
-func (s *deliveryOnlySession) Written(context.Context) {}
-func (s *deliveryOnlySession) Answered(string)         {}
+func (s *deliveryOnlySession) WaitSaved(context.Context) {}
+func (s *deliveryOnlySession) ResponseDelivered(string)  {}
 
 // Paired returns true, so the idle timeout and the cap on unpaired accounts don't apply.
 func (s *deliveryOnlySession) Paired() bool { return true }
@@ -94,8 +94,8 @@ func (s *deliveryOnlySession) Paired() bool { return true }
 func (s *deliveryOnlySession) Unpaired() bool { return false }
 func (s *deliveryOnlySession) Halted() bool   { return false }
 
-// HasOwnWay returns false, because the session doesn't connect to WhatsApp.
-func (s *deliveryOnlySession) HasOwnWay() bool { return false }
+// HasOwnProxy returns false, because the session doesn't connect to WhatsApp.
+func (s *deliveryOnlySession) HasOwnProxy() bool { return false }
 
 // Linking returns false, because there is no connection.
 func (s *deliveryOnlySession) Linking() bool { return false }

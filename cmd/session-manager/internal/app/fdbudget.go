@@ -101,10 +101,10 @@ func (d fdBudget) errFull() error {
 }
 
 // connLimits returns the connection limits of a caller-facing port.
-func (o Options) connLimits(total int, isTLS bool) listener.Bounds {
+func (o Options) connLimits(total int, isTLS bool) listener.Limits {
 	perSource := o.MaxConnectionsPerSource
 	if perSource == 0 {
 		perSource = max(total*7/8, 1) // generous, because all callers behind a load balancer share one source
 	}
-	return listener.Bounds{Most: total, PerSource: perSource, Secret: isTLS}
+	return listener.Limits{Max: total, PerSource: perSource, TLS: isTLS}
 }

@@ -74,8 +74,8 @@ func TestPortsEnforceTheirConnectionLimits(t *testing.T) {
 	if want := map[string]int{"public": d.public, "trusted": d.trusted, "peer": d.peers, "profile": d.profiles}; !maps.Equal(limits, want) {
 		t.Errorf("got limits %v, want %v", limits, want)
 	}
-	if b := o.connLimits(d.public, false); b.PerSource <= 0 || b.PerSource >= b.Most {
-		t.Errorf("one source may have %d of %d connections", b.PerSource, b.Most)
+	if b := o.connLimits(d.public, false); b.PerSource <= 0 || b.PerSource >= b.Max {
+		t.Errorf("one source may have %d of %d connections", b.PerSource, b.Max)
 	}
 }
 

@@ -35,7 +35,7 @@ var (
 // health tracks whether the store accepts writes, which every send requires.
 type health struct {
 	store interface {
-		Room(ctx context.Context) error
+		CheckSpace(ctx context.Context) error
 	}
 	log      *slog.Logger
 	onCheck  func(start time.Time, err error) // called with the outcome of each check; may be nil
@@ -90,7 +90,7 @@ func (h *health) Run(ctx context.Context) {
 func (h *health) check(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, liveness.CheckTimeout)
 	defer cancel()
-	err := h.store.Room(ctx)
+	err := h.store.CheckSpace(ctx)
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = fmt.Errorf("%w: a write was not answered within %v; "+
 			"on Postgres with synchronous_standby_names, see that the standby is there", err, liveness.CheckTimeout)
@@ -124,15 +124,15 @@ func (h *health) registerMetrics(r prometheus.Registerer) {
 // troubles returns the full description of each problem that impairs this node.
 func (a *app) troubles() []string {
 	all := []string{}
-	if lacks, why := a.leaser.Lacks(); lacks != nil {
+	if lacks, why := a.leaser.LackErrors(); lacks != nil {
 		all = append(all, fmt.Sprintf("%s: %s (%s)", a.opts.Name, lacks, why))
 	}
 	for _, t := range []struct {
 		what string
 		err  error
 	}{
-		{"credential store", a.health.state.Get()}, {"taking clientes", a.keeper.Setback()},
-		{"etcd", a.leaser.Doubted()}, {"taking clientes", a.leaser.Barred()},
+		{"credential store", a.health.state.Get()}, {"taking clientes", a.keeper.RecentFailure()},
+		{"etcd", a.leaser.RenewalError()}, {"taking clientes", a.leaser.Barred()},
 		{"this node", a.reason.Get()}, {"WhatsApp", a.health.versionError()},
 	} {
 		if t.err != nil {
@@ -148,20 +148,20 @@ func (b *backend) Note() string {
 	if a == nil {
 		return ""
 	}
-	if err := a.keeper.Setback(); err != nil {
-		if claims.Culprit(err) == "etcd" {
+	if err := a.keeper.RecentFailure(); err != nil {
+		if claims.FailureSource(err) == "etcd" {
 			return errEtcdRejectsClaims.Error()
 		}
 		return errStoreRejectsClaims.Error()
 	}
-	if err := a.leaser.Doubted(); err != nil && a.keeper.Riding() {
+	if err := a.leaser.RenewalError(); err != nil && a.keeper.OnHeartbeats() {
 		return "etcd does not vouch for this node: its sessions ride on the credential store's word, " +
 			"and nothing is taken over; /cluster and the log say why"
 	}
 	if err := a.leaser.Barred(); err != nil {
 		return err.Error()
 	}
-	if lacks, _ := a.leaser.Lacks(); lacks != nil {
+	if lacks, _ := a.leaser.LackErrors(); lacks != nil {
 		return lacks.Error()
 	}
 	if err := a.health.versionError(); err != nil {

@@ -33,7 +33,7 @@ func (f *fakeStore) set(err error, hangs bool) {
 	f.err, f.hangs = err, hangs
 }
 
-func (f *fakeStore) Room(ctx context.Context) error {
+func (f *fakeStore) CheckSpace(ctx context.Context) error {
 	f.mu.Lock()
 	err, hangs := f.err, f.hangs
 	f.mu.Unlock()

@@ -12,7 +12,7 @@ import (
 
 // File returns a message's media file. Any node can download it from WhatsApp, through the account's proxy. Errors come
 // from session.Fetch or the store.
-func (b *backend) File(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error) {
+func (b *backend) File(ctx context.Context, c ownership.Cliente, of account.FileRef) (*account.ReceivedFile, error) {
 	a, f, err := b.fileRecord(ctx, c, of)
 	if err != nil {
 		return nil, err
@@ -23,13 +23,13 @@ func (b *backend) File(ctx context.Context, c ownership.Cliente, of account.File
 	}
 	file, err := a.engine.Fetch(ctx, c, settings, f.Message)
 	if gone, ok := errors.AsType[*account.GoneError](err); ok {
-		return nil, &account.GoneError{Ask: account.Reupload{MessageID: f.MessageID, Sender: f.Sender, Path: gone.Ask.Path}}
+		return nil, &account.GoneError{Command: account.Reupload{MessageID: f.MessageID, Sender: f.Sender, Path: gone.Command.Path}}
 	}
 	return file, err
 }
 
 // Thumbnail returns the preview image of a message's media file, or account.ErrNoFile.
-func (b *backend) Thumbnail(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error) {
+func (b *backend) Thumbnail(ctx context.Context, c ownership.Cliente, of account.FileRef) (*account.ReceivedFile, error) {
 	_, f, err := b.fileRecord(ctx, c, of)
 	if err != nil {
 		return nil, err
@@ -38,7 +38,7 @@ func (b *backend) Thumbnail(ctx context.Context, c ownership.Cliente, of account
 }
 
 // Describe returns the metadata of a message's media file.
-func (b *backend) Describe(ctx context.Context, c ownership.Cliente, of account.FileOf) (*account.Received, error) {
+func (b *backend) Describe(ctx context.Context, c ownership.Cliente, of account.FileRef) (*account.ReceivedFile, error) {
 	_, f, err := b.fileRecord(ctx, c, of)
 	if err != nil {
 		return nil, err
@@ -47,12 +47,12 @@ func (b *backend) Describe(ctx context.Context, c ownership.Cliente, of account.
 }
 
 // FileOf returns the message that a media ID refers to, or account.ErrNoFile.
-func (b *backend) FileOf(ctx context.Context, id cloudapi.MediaID) (account.FileOf, error) {
+func (b *backend) FileOf(ctx context.Context, id cloudapi.MediaID) (account.FileRef, error) {
 	a := b.app.Load()
 	if a == nil {
-		return account.FileOf{}, errStarting
+		return account.FileRef{}, errStarting
 	}
-	return a.store.Events.FileOf(ctx, id)
+	return a.store.Events.ResolveMediaID(ctx, id)
 }
 
 // Drop removes a file from this node's cache. For an upload, it also deletes the keys.
@@ -67,14 +67,14 @@ func (b *backend) Drop(ctx context.Context, id cloudapi.MediaID) error {
 	}
 	a.engine.Drop(f.Message)
 	if id.IsUpload {
-		return a.store.Events.DropUpload(ctx, id)
+		return a.store.Events.DeleteUpload(ctx, id)
 	}
 	return nil
 }
 
 // fileRecord returns the record that locates a message's media file. Messages that predate file records are looked up
 // in the event log.
-func (b *backend) fileRecord(ctx context.Context, c ownership.Cliente, of account.FileOf) (*app, account.FileRecord, error) {
+func (b *backend) fileRecord(ctx context.Context, c ownership.Cliente, of account.FileRef) (*app, account.FileRecord, error) {
 	a := b.app.Load()
 	if a == nil {
 		return nil, account.FileRecord{}, errStarting

@@ -21,7 +21,7 @@ func TestOldStoreIsReported(t *testing.T) {
 		a := &app{keeper: l.Keeper, leaser: l.Leaser, health: &health{}, reason: l.Reason, view: &etcd.View{}}
 		b := &backend{reason: l.Reason}
 		b.app.Store(a)
-		entry := &account.Entry{Cliente: 5, Phone: "+5491100000001", Desired: account.Running}
+		entry := &account.Record{Cliente: 5, Phone: "+5491100000001", Desired: account.Running}
 		if info := a.accounts().(accountLister).describe(entry); info.LastError.Code != "" {
 			t.Errorf("before: %+v", info.LastError)
 		}

@@ -71,13 +71,13 @@ func (a *app) clusterInfo() clusterInfo {
 		alive[m.Name] = true
 	}
 	info := clusterInfo{
-		Nodes: []nodeInfo{}, Ring: ringInfo{Members: a.placement.Takers(), Revision: a.view.Revision()}, Troubles: a.troubles()}
+		Nodes: []nodeInfo{}, Ring: ringInfo{Members: a.placement.RingMembers(), Revision: a.view.Revision()}, Troubles: a.troubles()}
 	for _, m := range a.view.Members() {
 		if text := liveness.Describe(m); text != "" && m.Name != a.opts.Name {
 			info.Troubles = append(info.Troubles, text)
 		}
 	}
-	for _, m := range liveness.Misfits(a.view.Members()) {
+	for _, m := range liveness.TLSMismatches(a.view.Members()) {
 		if m.Name != a.opts.Name {
 			info.Troubles = append(info.Troubles, fmt.Sprintf("%s: its TLS between nodes (%s) or its authority differs from most others', "+
 				"so that it gets no clientes: see --peer-tls and --peer-tls-ca-file", m.Name, m.PeerTLS))
@@ -102,7 +102,7 @@ func (a *app) nodeInfo(m etcd.Member, owned int, alive bool) nodeInfo {
 
 // vouchedBy returns the authority that vouches for this node's sessions.
 func (a *app) vouchedBy() string {
-	if a.keeper.Riding() {
+	if a.keeper.OnHeartbeats() {
 		return vouchedByStore
 	}
 	return vouchedByEtcd
@@ -115,7 +115,7 @@ func (a *app) ownerInfo(c ownership.Cliente) ownerInfo {
 	if location.Epoch != (ownership.Token{}) {
 		info.Epoch = nonEmpty(location.Epoch.String())
 	}
-	switch _, bound := a.grace.Binds(c); {
+	switch _, bound := a.grace.Applies(c); {
 	case location.Owner == "":
 	case location.Mine:
 		info.VouchedBy = nonEmpty(a.vouchedBy())

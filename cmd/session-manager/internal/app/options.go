@@ -96,10 +96,10 @@ type Options struct {
 	// CrashWatcher is the command that handles this process's crash report right after it exits, before another node
 	// takes over its accounts (see package crash). If it is nil, crashes are not reported. Set it only in a process
 	// that runs a single node.
-	Judge []string
+	CrashWatcher []string
 
 	// StartupTimeout is how long startup retries a temporary error, such as a port in use. It defaults to one minute.
-	Patience time.Duration
+	StartupTimeout time.Duration
 
 	Listening func()          // called once when the ports serve requests, ready or not; optional
 	Ready     func(Addresses) // called once when the node holds a lease and is ready
@@ -110,7 +110,7 @@ type Options struct {
 	Exit func(code int) // ends the process if sessions don't stop; defaults to os.Exit
 	Log  *slog.Logger   // must not block; nil discards the log
 
-	Hangup      <-chan struct{}          // requests to reload files; optional
+	Reload      <-chan struct{}          // requests to reload files; optional
 	ReadSecrets func() ([][]byte, error) // returns the current Secrets on reload; optional
 
 	Collectors []prometheus.Collector // additional metrics for /metrics
@@ -119,7 +119,7 @@ type Options struct {
 // Media configures the handling of media files.
 type Media struct {
 	Dir          string // for temporary files; defaults to Options.Data
-	Largest      int64  // bytes per file; defaults to 100 MB
+	MaxSize      int64  // bytes per file; defaults to 100 MB
 	Space        int64  // total bytes of files in transit; defaults to 2 GB
 	Cache        int64  // bytes of cached downloads; 0 disables the cache
 	AllowPrivate bool   // allow callers to send files from non-public URLs
@@ -194,7 +194,7 @@ func (o *Options) complete() error {
 		o.Store = "sqlite:" + filepath.Join(o.Data, "store.db")
 	}
 	o.Media.Dir = cmp.Or(o.Media.Dir, o.Data)
-	o.Media.Largest, o.Media.Space = cmp.Or(o.Media.Largest, 100e6), cmp.Or(o.Media.Space, 2e9)
+	o.Media.MaxSize, o.Media.Space = cmp.Or(o.Media.MaxSize, 100e6), cmp.Or(o.Media.Space, 2e9)
 	if o.StoreConnections == 0 {
 		o.StoreConnections = 16
 	}

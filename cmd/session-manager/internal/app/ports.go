@@ -39,12 +39,12 @@ func listen(ctx context.Context, o Options, d fdBudget, m *listener.Metrics) (p 
 		name, flag, address string
 		on                  *net.Listener
 		cert                *certificate.Certificate
-		bounds              listener.Bounds
+		bounds              listener.Limits
 	}{
 		{"public", "listen", o.Listen, &p.public, o.TLS, o.connLimits(d.public, o.TLS != nil)},
 		{"trusted", "trusted-listen", o.TrustedListen, &p.trusted, nil, o.connLimits(d.trusted, false)},
-		{"peer", "peer-listen", o.PeerListen, &p.peer, o.PeerTLS, listener.Bounds{Most: d.peers, Secret: o.PeerTLS != nil}},
-		{"profile", "pprof-listen", o.ProfileListen, &p.profile, nil, listener.Bounds{Most: d.profiles}},
+		{"peer", "peer-listen", o.PeerListen, &p.peer, o.PeerTLS, listener.Limits{Max: d.peers, TLS: o.PeerTLS != nil}},
+		{"profile", "pprof-listen", o.ProfileListen, &p.profile, nil, listener.Limits{Max: d.profiles}},
 	} {
 		if port.address == "" {
 			continue
@@ -59,7 +59,7 @@ func listen(ctx context.Context, o Options, d fdBudget, m *listener.Metrics) (p 
 		if err != nil {
 			return p, err
 		}
-		l = listener.Bound(l, port.name, port.bounds, m, o.Log)
+		l = listener.New(l, port.name, port.bounds, m, o.Log)
 		switch {
 		case port.cert == nil:
 		case port.on == &p.peer && o.PeerTLSStep != etcd.PeerTLSRequire:
@@ -110,7 +110,7 @@ func (o Options) followCertificates(ctx context.Context, servers *sync.WaitGroup
 			Name: "session_manager_certificate_expires_seconds", Help: "When the port's certificate ends, in seconds since 1970.",
 			ConstLabels: prometheus.Labels{"port": port},
 		}, func() float64 { return float64(c.Expires().Unix()) }))
-		servers.Go(func() { c.Follow(ctx, certificatePollInterval, o.Log) })
+		servers.Go(func() { c.Watch(ctx, certificatePollInterval, o.Log) })
 	}
 }
 

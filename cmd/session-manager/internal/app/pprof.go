@@ -42,7 +42,7 @@ func rejectBodies(next http.Handler) http.Handler {
 // checkOrigin rejects requests from foreign web pages, because this port requires no API key.
 func checkOrigin(origins router.Origins, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if code := origins.Refuses(r.Host, r.Header.Get("Origin")); code != nil {
+		if code := origins.Check(r.Host, r.Header.Get("Origin")); code != nil {
 			http.Error(w, code.Name+": "+code.Text, code.Status)
 			return
 		}

@@ -28,12 +28,12 @@ func (a *app) monitorWhatsApp(ctx context.Context) {
 		start := time.Now()
 		err := a.engine.Reachable()
 		if isFirst || err != nil || a.leaser.Lacking().OfWhatsApp() || a.othersLackWhatsApp() {
-			err = a.engine.TryReach(ctx, liveness.CheckTimeout)
+			err = a.engine.Probe(ctx, liveness.CheckTimeout)
 		}
 		if ctx.Err() != nil {
 			return
 		}
-		a.leaser.TriedWhatsApp(start, err)
+		a.leaser.RecordWhatsAppCheck(start, err)
 		timer.Reset(tick.Second().Within(reachabilityInterval))
 	}
 }

@@ -13,11 +13,11 @@ func (a *app) handleReloads(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-a.opts.Hangup:
+		case <-a.opts.Reload:
 		}
 		a.opts.Log.Info("reloading: cluster secrets now, API keys and certificates within seconds, passwords at the next login")
 		a.engine.CheckVersion()
-		if a.opts.ReadSecrets == nil || a.secrets.Agreed || a.localEtcd != nil {
+		if a.opts.ReadSecrets == nil || a.secrets.Generated || a.localEtcd != nil {
 			continue
 		}
 		if err := a.reloadSecrets(ctx); err != nil {
@@ -40,7 +40,7 @@ func (a *app) reloadSecrets(ctx context.Context) error {
 	if err := a.gossip.Use(next.Keys); err != nil {
 		return err
 	}
-	a.peerAuth.Use(next)
+	a.peerAuth.SetSecrets(next)
 	a.secrets = next
 	fingerprints := make([]string, len(keys))
 	for i, key := range keys {

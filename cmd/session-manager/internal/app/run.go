@@ -84,8 +84,8 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return dataError(o.Data, err)
 	}
-	peerAuth := &peer.Proof{Node: o.Name, Address: peerAddress}
-	peerAuth.Use(secrets)
+	peerAuth := &peer.Authenticator{Node: o.Name, Address: peerAddress}
+	peerAuth.SetSecrets(secrets)
 
 	//  2. Start the router, which reports that the node is not ready yet.
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
@@ -99,15 +99,15 @@ func Run(ctx context.Context, o Options) (err error) {
 		if apiKeys, err = keys.Open(o.APIKeysFile); err != nil {
 			return err
 		}
-		apiKeys.Await()
+		apiKeys.ExpectShared()
 	}
 	r, err := router.New(router.Config{
-		Node: o.Name, Incarnation: process.Incarnation, Version: o.Version, Operator: b, Orders: b,
+		Node: o.Name, Incarnation: process.Incarnation, Version: o.Version, Operator: b, Placement: b,
 		Sessions: b.Sessions, Stores: b.Stores, Webhooks: b.Webhooks, Events: b.Events, Files: b,
-		Peers: peerAuth, PeerTLS: o.peerClientTLS(), Keys: apiKeys, Origins: o.origins(), Gate: o.addressGuard(o.PrivateProxies),
+		Peers: peerAuth, PeerTLS: o.peerClientTLS(), Keys: apiKeys, Origins: o.origins(), Guard: o.addressGuard(o.PrivateProxies),
 		Log: o.Log, AccessLog: o.AccessLog, Registry: registry,
 		Limits: router.Limits{
-			Peer: fds.peers, Start: o.Timing.Failover(), Rate: o.RateLimit, Largest: o.Media.Largest, Idle: o.IdleTimeout},
+			MaxPeerConns: fds.peers, StartWait: o.Timing.Failover(), Rate: o.RateLimit, MaxFile: o.Media.MaxSize, IdleTimeout: o.IdleTimeout},
 		Spool:            mediaSpool,
 		PublicURL:        o.PublicURL,
 		DefaultCliente:   o.DefaultCliente,
@@ -124,11 +124,11 @@ func Run(ctx context.Context, o Options) (err error) {
 	ports.serveProfiles(running, &servers, o.origins(), o.Log)
 	o.followCertificates(running, &servers, registry)
 	if apiKeys != nil {
-		servers.Go(func() { apiKeys.Follow(running, keysPollInterval, o.Log) })
+		servers.Go(func() { apiKeys.Watch(running, keysPollInterval, o.Log) })
 	}
 	o.Log.Info("listening", "page", o.consoleURL(publicAddress), "node", o.Name, "listen", ports.public.Addr().String(), "tls", o.TLS != nil,
 		"peer", ports.peer.Addr().String(), "peer_tls", o.PeerTLSStep, "version", o.Version)
-	if len(o.Etcd.Endpoints) == 0 && len(data.Past()) == 0 {
+	if len(o.Etcd.Endpoints) == 0 && len(data.PastIncarnations()) == 0 {
 		o.Log.Info("first start with this data directory; keep it across restarts (in a container, on a volume)", "data", o.Data)
 	}
 	if o.Listening != nil {
@@ -145,7 +145,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	//  3. Build the components, waiting for their dependencies as needed.
 	a := &app{
 		opts: o, process: process, data: data, spool: mediaSpool, fds: fds, registry: registry, reason: reason,
-		disconnect: r.Forsake, peerAuth: peerAuth, secrets: secrets}
+		disconnect: r.Disconnect, peerAuth: peerAuth, secrets: secrets}
 	err = a.assemble(running, publicAddress, peerAddress)
 	start := time.Now()
 	if err == nil {
@@ -160,7 +160,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		start = time.Now()
 		//  4. Shut down. The peer port closes only after all sessions have ended, because other nodes take its closing
 		//     as evidence of that.
-		r.Leave()
+		r.DisableKeepAlive()
 		a.drain()
 		a.stopLoops()
 	}
@@ -198,7 +198,7 @@ const keysPollInterval = 2 * time.Second
 func (a *app) announceReady(ctx context.Context, public, peer string) {
 	for {
 		changed := a.changed.Wait()
-		if a.keeper.Lease() != nil && slices.Contains(a.placement.Takers(), a.opts.Name) {
+		if a.keeper.Lease() != nil && slices.Contains(a.placement.RingMembers(), a.opts.Name) {
 			addrs := Addresses{Node: a.opts.Name, Public: public, Peer: peer, Gossip: a.gossip.Addr()}
 			a.opts.Log.Info("ready", "node", addrs.Node, "listen", addrs.Public, "peer", addrs.Peer, "gossip", addrs.Gossip)
 			a.opts.Ready(addrs)

@@ -46,7 +46,7 @@ func (a *app) agreeOnSecrets(ctx context.Context, secrets peer.Secrets) (peer.Se
 		if err != nil || len(key) != peer.SecretSize {
 			return secrets, errors.New("the cluster secret in etcd is none: stop all nodes and delete the keys secret/ under --etcd-prefix")
 		}
-		secrets = peer.Secrets{Keys: [][]byte{key}, Agreed: true}
+		secrets = peer.Secrets{Keys: [][]byte{key}, Generated: true}
 	}
 	fingerprints := make([]string, len(secrets.Keys))
 	for i, key := range secrets.Keys {
@@ -63,14 +63,14 @@ func (a *app) agreeOnSecrets(ctx context.Context, secrets peer.Secrets) (peer.Se
 }
 
 // peerOf converts a member record to the form that peer authentication uses.
-func peerOf(m etcd.Member) peer.Other {
-	return peer.Other{Name: m.Name, Address: m.Address}
+func peerOf(m etcd.Member) peer.Node {
+	return peer.Node{Name: m.Name, Address: m.Address}
 }
 
-func otherNodes(view *etcd.View) func() []peer.Other {
-	return func() []peer.Other {
+func otherNodes(view *etcd.View) func() []peer.Node {
+	return func() []peer.Node {
 		members := view.Reachable()
-		list := make([]peer.Other, len(members))
+		list := make([]peer.Node, len(members))
 		for i, m := range members {
 			list[i] = peerOf(m)
 		}
@@ -107,7 +107,7 @@ func (d *dataDir) Secret() ([]byte, error) {
 // gossipSecrets returns the keys that encrypt gossip. Nodes that agreed on a secret through etcd don't encrypt gossip,
 // and must stay compatible with running nodes. That is safe because gossip is only a hint and never grants ownership.
 func (a *app) gossipSecrets() [][]byte {
-	if a.secrets.Agreed {
+	if a.secrets.Generated {
 		return nil
 	}
 	return a.secrets.Keys

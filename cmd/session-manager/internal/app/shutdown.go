@@ -59,7 +59,7 @@ func (a *app) drain() {
 
 // othersOnRing reports whether other nodes accept accounts.
 func (a *app) othersOnRing() bool {
-	return slices.ContainsFunc(a.placement.Takers(), func(name string) bool { return name != a.opts.Name })
+	return slices.ContainsFunc(a.placement.RingMembers(), func(name string) bool { return name != a.opts.Name })
 }
 
 // soloStopRate is how many sessions stop per second if no other node can take them over.

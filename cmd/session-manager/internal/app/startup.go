@@ -43,7 +43,7 @@ func configError(err error) error {
 
 // retryStartup calls try until it succeeds, fails with an error that isn't temporary, or o.StartupTimeout has passed.
 func (o *Options) retryStartup(ctx context.Context, try func() error) error {
-	deadline := time.Now().Add(cmp.Or(o.Patience, defaultStartupTimeout))
+	deadline := time.Now().Add(cmp.Or(o.StartupTimeout, defaultStartupTimeout))
 	lastLogged := ""
 	for {
 		err := try()

@@ -30,7 +30,7 @@ func TestMain(m *testing.M) {
 	switch {
 	case os.Getenv(watcherEnv) != "":
 		store := &fileStore{os.Getenv(watcherEnv)}
-		if err := crash.Wait(os.Stdin, func(crash.Case) (crash.Court, error) { return store, nil }, slog.Default()); err != nil {
+		if err := crash.RunWatcher(os.Stdin, func(crash.WatcherConfig) (crash.QuarantineStore, error) { return store, nil }, slog.Default()); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
@@ -47,14 +47,14 @@ var process = ownership.Process{Node: "node1", Incarnation: "01DEAD"}
 func die(how string) {
 	_ = os.Setenv("GODEBUG", crash.Traceback)
 	dir := os.Getenv("CRASH_TEST_DIR")
-	report, err := crash.Output(dir, process)
+	report, err := crash.SetOutput(dir, process)
 	if err != nil {
 		panic(err)
 	}
 	_ = os.Unsetenv(dieEnv)
 	_ = os.Setenv(watcherEnv, filepath.Join(dir, "verdicts"))
 	self, _ := os.Executable()
-	go crash.Watch(context.Background(), []string{self}, crash.Case{Report: report, Process: process}, slog.Default())
+	go crash.Watch(context.Background(), []string{self}, crash.WatcherConfig{Report: report, Process: process}, slog.Default())
 	waitForWatcher()
 	pprof.Do(context.Background(), pprof.Labels(crash.Label, "51"), func(context.Context) {
 		go func() { go trigger(how) }() // labels are inherited, as by whatsmeow's goroutines
@@ -110,7 +110,7 @@ func trigger(how string) {
 // fileStore is a QuarantineStore that writes one file per crashed process.
 type fileStore struct{ dir string }
 
-func (w *fileStore) Convict(_ context.Context, v crash.Conviction) (time.Duration, error) {
+func (w *fileStore) Quarantine(_ context.Context, v crash.Incident) (time.Duration, error) {
 	if err := os.MkdirAll(w.dir, 0o700); err != nil {
 		return 0, err
 	}
@@ -142,7 +142,7 @@ func TestWatcherQuarantinesOnlyTheCrashingAccount(t *testing.T) {
 			// The restarted node must not handle the report a second time.
 			store := &memoryStore{}
 			next := ownership.Process{Node: "node1", Incarnation: "02NEXT"}
-			if err := crash.JudgeAll(t.Context(), dir, next, store, slog.New(slog.DiscardHandler)); err != nil {
+			if err := crash.HandleReports(t.Context(), dir, next, store, slog.New(slog.DiscardHandler)); err != nil {
 				t.Fatal(err)
 			}
 			if len(store.incidents()) != 0 {
@@ -174,7 +174,7 @@ func TestNextStartHandlesLeftoverReport(t *testing.T) {
 	store := &memoryStore{fail: errors.New("store is unavailable")}
 	next := ownership.Process{Node: "node1", Incarnation: "02NEXT"}
 	handle := func() error {
-		return crash.JudgeAll(t.Context(), dir, next, store, slog.New(slog.DiscardHandler))
+		return crash.HandleReports(t.Context(), dir, next, store, slog.New(slog.DiscardHandler))
 	}
 	if err := handle(); err == nil {
 		t.Fatal("got no error although the store is unavailable")
@@ -199,10 +199,10 @@ type memoryStore struct {
 	fail error
 
 	mu  sync.Mutex // guards all
-	all []crash.Conviction
+	all []crash.Incident
 }
 
-func (m *memoryStore) Convict(_ context.Context, v crash.Conviction) (time.Duration, error) {
+func (m *memoryStore) Quarantine(_ context.Context, v crash.Incident) (time.Duration, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.fail == nil {
@@ -211,7 +211,7 @@ func (m *memoryStore) Convict(_ context.Context, v crash.Conviction) (time.Durat
 	return time.Minute, m.fail
 }
 
-func (m *memoryStore) incidents() []crash.Conviction {
+func (m *memoryStore) incidents() []crash.Incident {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.all

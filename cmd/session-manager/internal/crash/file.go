@@ -30,7 +30,7 @@ const (
 )
 
 // Incident describes a crash and the account that caused it.
-type Conviction struct {
+type Incident struct {
 	Cliente ownership.Cliente
 	Process ownership.Process // the process that crashed
 	Ago     time.Duration     // time since the crash
@@ -38,14 +38,14 @@ type Conviction struct {
 }
 
 // QuarantineStore records incidents where all nodes can see them.
-type Court interface {
+type QuarantineStore interface {
 	// Quarantine records an incident and returns the account's remaining quarantine time, or 0 if it is already over.
 	// Repeated calls for the same process count once.
-	Convict(ctx context.Context, c Conviction) (remaining time.Duration, err error)
+	Quarantine(ctx context.Context, c Incident) (remaining time.Duration, err error)
 }
 
 // SetOutput directs this process's crash report to a file in the data directory, and returns the file's path.
-func Output(dir string, p ownership.Process) (file string, err error) {
+func SetOutput(dir string, p ownership.Process) (file string, err error) {
 	file = filepath.Join(dir, reportsDir, p.Incarnation)
 	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
 		return "", fmt.Errorf("crash reports: %w", err)
@@ -64,7 +64,7 @@ func Output(dir string, p ownership.Process) (file string, err error) {
 
 // HandleReport quarantines the account, if any, that is blamed by the report that process p left in file. An empty
 // report means that the process was killed or exited by itself.
-func Judge(ctx context.Context, file string, p ownership.Process, store Court, log *slog.Logger) error {
+func HandleReport(ctx context.Context, file string, p ownership.Process, store QuarantineStore, log *slog.Logger) error {
 	report, crashedAt, err := readReport(file)
 	if err != nil || report == "" {
 		return err
@@ -74,7 +74,7 @@ func Judge(ctx context.Context, file string, p ownership.Process, store Court, l
 		log.Error("node process crashed; the report blames no account", "incarnation", p.Incarnation, "report", file+handledSuffix)
 		return markHandled(file)
 	}
-	remaining, err := store.Convict(ctx, Conviction{Cliente: c, Process: p, Ago: time.Since(crashedAt), Cause: cause})
+	remaining, err := store.Quarantine(ctx, Incident{Cliente: c, Process: p, Ago: time.Since(crashedAt), Cause: cause})
 	if err != nil {
 		return fmt.Errorf("quarantining account %s for the crash of %s: %w", c, p.Incarnation, err)
 	}
@@ -85,7 +85,7 @@ func Judge(ctx context.Context, file string, p ownership.Process, store Court, l
 
 // HandleReports handles the reports that earlier processes left in the data directory, and deletes empty and old ones.
 // The current process p must have exclusive use of the directory.
-func JudgeAll(ctx context.Context, dir string, p ownership.Process, store Court, log *slog.Logger) error {
+func HandleReports(ctx context.Context, dir string, p ownership.Process, store QuarantineStore, log *slog.Logger) error {
 	entries, err := os.ReadDir(filepath.Join(dir, reportsDir))
 	if os.IsNotExist(err) {
 		return nil
@@ -101,7 +101,7 @@ func JudgeAll(ctx context.Context, dir string, p ownership.Process, store Court,
 		case strings.HasSuffix(entry.Name(), handledSuffix):
 			old = append(old, file)
 		default:
-			if err := Judge(ctx, file, ownership.Process{Node: p.Node, Incarnation: entry.Name()}, store, log); err != nil {
+			if err := HandleReport(ctx, file, ownership.Process{Node: p.Node, Incarnation: entry.Name()}, store, log); err != nil {
 				return err
 			}
 			if info, err := os.Stat(file); err == nil && info.Size() == 0 {

@@ -17,7 +17,7 @@ import (
 )
 
 // WatcherConfig is what the node sends to its watcher at startup.
-type Case struct {
+type WatcherConfig struct {
 	Report  string            `json:"report"` // path of the report file
 	Process ownership.Process `json:"process"`
 	Store   string            `json:"store"`
@@ -38,7 +38,7 @@ const (
 // Watch keeps a watcher process running until ctx is done. The watcher runs command, receives c on standard input, and
 // detects this process's exit by EOF. Watch does nothing in PID 1 of a container: the kernel kills all other processes
 // along with it, so only the next start can handle the report.
-func Watch(ctx context.Context, command []string, c Case, log *slog.Logger) {
+func Watch(ctx context.Context, command []string, c WatcherConfig, log *slog.Logger) {
 	if os.Getpid() == 1 {
 		return
 	}
@@ -74,7 +74,7 @@ func wrapInShell(command []string, report string) []string {
 	return append([]string{shell, "-c", waitScript, "judge", report}, command...)
 }
 
-func superviseWatcher(ctx context.Context, command []string, c Case) error {
+func superviseWatcher(ctx context.Context, command []string, c WatcherConfig) error {
 	command = wrapInShell(command, c.Report)
 	cmd := exec.Command(command[0], command[1:]...)
 	cmd.Stderr = os.Stderr
@@ -109,9 +109,9 @@ func superviseWatcher(ctx context.Context, command []string, c Case) error {
 
 // RunWatcher is the main function of the watcher process. It reads its configuration from in, waits for EOF, which
 // means that the node has exited, and handles the report. open connects to the store.
-func Wait(in io.Reader, open func(Case) (Court, error), log *slog.Logger) error {
+func RunWatcher(in io.Reader, open func(WatcherConfig) (QuarantineStore, error), log *slog.Logger) error {
 	signal.Ignore(syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGPIPE) // the watcher must outlive its parent
-	var c Case
+	var c WatcherConfig
 	decoder := json.NewDecoder(in)
 	if err := decoder.Decode(&c); err != nil {
 		return fmt.Errorf("reading the watcher configuration: %w", err)
@@ -134,7 +134,7 @@ func Wait(in io.Reader, open func(Case) (Court, error), log *slog.Logger) error 
 			if closer, ok := store.(io.Closer); ok {
 				defer closer.Close()
 			}
-			return Judge(ctx, c.Report, c.Process, store, log)
+			return HandleReport(ctx, c.Report, c.Process, store, log)
 		}()
 		if err == nil {
 			return nil

@@ -143,7 +143,7 @@ func (w *watcher) follow(ctx context.Context, m *changeSet, wanted func(key []by
 
 // RequestProgress makes each watch report the revision up to which it has sent everything.
 func (w *watcher) RequestProgress(context.Context) error {
-	w.progress.Raise()
+	w.progress.Broadcast()
 	return nil
 }
 

@@ -76,7 +76,7 @@ func (f *Etcd) CreateOwner(ctx context.Context, c ownership.Cliente, lease int64
 	return f.Revision, f.reply()
 }
 
-func (f *Etcd) Standing(ctx context.Context, c ownership.Cliente, lease int64) (int64, bool, error) {
+func (f *Etcd) OwnerRevision(ctx context.Context, c ownership.Cliente, lease int64) (int64, bool, error) {
 	if err := f.wait(ctx); err != nil {
 		return 0, false, err
 	}
@@ -99,14 +99,14 @@ func (f *Etcd) DeleteOwner(ctx context.Context, c ownership.Cliente, revision in
 }
 
 // SetCreateError makes CreateOwner fail with err, or work again if err is nil.
-func (f *Etcd) Refusing(err error) {
+func (f *Etcd) SetCreateError(err error) {
 	f.Mu.Lock()
 	defer f.Mu.Unlock()
 	f.createErr = err
 }
 
 // HasKey reports whether the account has an ownership key.
-func (f *Etcd) Stands(c ownership.Cliente) bool {
+func (f *Etcd) HasKey(c ownership.Cliente) bool {
 	f.Mu.Lock()
 	defer f.Mu.Unlock()
 	_, ok := f.Keys[c]
@@ -115,13 +115,13 @@ func (f *Etcd) Stands(c ownership.Cliente) bool {
 
 // Fences is an in-memory claims.Fences that records its calls.
 type Fences struct {
-	Err      error // returned by Raise
-	Mu       sync.Mutex
-	SwapErr  error                                 // returned by Swap; Mu guards it and the fields below
-	Tokens   map[ownership.Cliente]ownership.Token // as last swapped
-	Ended    map[ownership.Cliente]ownership.Token
-	Forsaken []ownership.Cliente
-	Erased   []ownership.Cliente
+	Err             error // returned by Raise
+	Mu              sync.Mutex
+	SwapErr         error                                 // returned by Swap; Mu guards it and the fields below
+	Tokens          map[ownership.Cliente]ownership.Token // as last swapped
+	Ended           map[ownership.Cliente]ownership.Token
+	DeletedUnpaired []ownership.Cliente
+	Erased          []ownership.Cliente
 }
 
 func (f *Fences) Raise(context.Context, ownership.Cliente, ownership.Token) error {
@@ -157,14 +157,14 @@ func (f *Fences) Erase(_ context.Context, c ownership.Cliente, _ ownership.Token
 	return nil
 }
 
-func (f *Fences) Forsake(_ context.Context, c ownership.Cliente, _ ownership.Token) error {
+func (f *Fences) DeleteUnpaired(_ context.Context, c ownership.Cliente, _ ownership.Token) error {
 	f.Mu.Lock()
 	defer f.Mu.Unlock()
-	f.Forsaken = append(f.Forsaken, c)
+	f.DeletedUnpaired = append(f.DeletedUnpaired, c)
 	return nil
 }
 
-func (f *Fences) Stopped(_ context.Context, c ownership.Cliente, t ownership.Token) error {
+func (f *Fences) MarkStopped(_ context.Context, c ownership.Cliente, t ownership.Token) error {
 	f.Mu.Lock()
 	defer f.Mu.Unlock()
 	if f.Ended == nil {
@@ -198,13 +198,13 @@ func (f *Sessions) Count() int {
 // Session is a claims.Session whose state the test sets.
 type Session struct {
 	account.Session
-	Hold   *ownership.Hold
-	stuck  bool
-	State  atomic.Value // account.State
-	Linked atomic.Bool
-	Busy   atomic.Bool // returned by Linking
-	Rests  atomic.Bool // returned by Halted
-	OwnWay atomic.Bool // returned by HasOwnProxy
+	Hold      *ownership.Hold
+	stuck     bool
+	State     atomic.Value // account.State
+	Linked    atomic.Bool
+	IsLinking atomic.Bool // returned by Linking
+	IsHalted  atomic.Bool // returned by Halted
+	OwnProxy  atomic.Bool // returned by HasOwnProxy
 
 	once sync.Once
 	Done chan struct{}
@@ -222,11 +222,11 @@ func (s *Session) Paired() bool { return s.Linked.Load() }
 // Unpaired reports whether the session shows a QR code.
 func (s *Session) Unpaired() bool { return s.Snapshot().State == account.QRRequired }
 
-func (s *Session) Linking() bool { return s.Busy.Load() }
-func (s *Session) Halted() bool  { return s.Rests.Load() }
+func (s *Session) Linking() bool { return s.IsLinking.Load() }
+func (s *Session) Halted() bool  { return s.IsHalted.Load() }
 
 // HasOwnProxy returns OwnProxy.
-func (s *Session) HasOwnWay() bool { return s.OwnWay.Load() }
+func (s *Session) HasOwnProxy() bool { return s.OwnProxy.Load() }
 func (s *Session) Stop(cause error) {
 	if !s.stuck {
 		s.End(cause)

@@ -13,7 +13,7 @@ import (
 )
 
 // ErrInjected is an arbitrary error for tests to inject.
-var ErrGone = errors.New("gone")
+var ErrInjected = errors.New("gone")
 
 // Leases is an in-memory liveness.Leases.
 type Leases struct {
@@ -117,7 +117,7 @@ func (f *Leases) Granted() int {
 }
 
 // CounterValue returns the value of a counter.
-func Counted(t *testing.T, c prometheus.Counter) float64 {
+func CounterValue(t *testing.T, c prometheus.Counter) float64 {
 	t.Helper()
 	r := prometheus.NewRegistry()
 	r.MustRegister(c)

@@ -12,19 +12,19 @@ import (
 
 // Voucher is an in-memory liveness.Voucher. It vouches unless Cut is set.
 type Voucher struct {
-	mu         sync.Mutex // guards the fields below
-	Cut        bool
-	Generation int64
-	Moved      bool
-	Standing   map[ownership.Cliente]bool
-	Polls      int
-	Noted      bool
-	Stopped    ownership.Token
+	mu           sync.Mutex // guards the fields below
+	Cut          bool
+	Generation   int64
+	Moved        bool
+	Owned        map[ownership.Cliente]bool
+	Polls        int
+	HasHeartbeat bool
+	Stopped      ownership.Token
 }
 
 // NewVoucher returns a Voucher that is cut off, because most tests want the leaser to depend on etcd alone.
 func NewVoucher() *Voucher {
-	return &Voucher{Cut: true, Generation: 1, Standing: map[ownership.Cliente]bool{5: true, 6: true}}
+	return &Voucher{Cut: true, Generation: 1, Owned: map[ownership.Cliente]bool{5: true, 6: true}}
 }
 
 func (f *Voucher) Poll(ctx context.Context) (fence.PollResult, error) {
@@ -37,18 +37,18 @@ func (f *Voucher) Poll(ctx context.Context) (fence.PollResult, error) {
 		f.mu.Lock()
 		return fence.PollResult{}, ctx.Err()
 	}
-	f.Noted = true
-	return fence.PollResult{Generation: f.Generation, Clientes: maps.Clone(f.Standing), Moved: f.Moved}, nil
+	f.HasHeartbeat = true
+	return fence.PollResult{Generation: f.Generation, Clientes: maps.Clone(f.Owned), Moved: f.Moved}, nil
 }
 
-func (f *Voucher) EndNote(context.Context) error {
+func (f *Voucher) EndHeartbeat(context.Context) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.Noted = false
+	f.HasHeartbeat = false
 	return nil
 }
 
-func (f *Voucher) AllStopped(_ context.Context, t ownership.Token) error {
+func (f *Voucher) MarkAllStopped(_ context.Context, t ownership.Token) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.Stopped = t

@@ -41,11 +41,11 @@ type Binding struct {
 }
 
 // With runs a test against a node named n1 that holds a lease.
-func With(t *testing.T, test func(t *testing.T, l *Node)) { WithRoom(t, 0, 0, test) }
+func With(t *testing.T, test func(t *testing.T, l *Node)) { WithLimits(t, 0, 0, test) }
 
 // WithLimits is like With, but limits the number of accounts and of unpaired accounts; 0 means no limit. No account
 // counts as paired.
-func WithRoom(t *testing.T, maxAccounts, maxUnpaired int, test func(t *testing.T, l *Node)) {
+func WithLimits(t *testing.T, maxAccounts, maxUnpaired int, test func(t *testing.T, l *Node)) {
 	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(context.Background())
 		l := &Node{
@@ -57,7 +57,7 @@ func WithRoom(t *testing.T, maxAccounts, maxUnpaired int, test func(t *testing.T
 		log := slog.New(slog.DiscardHandler)
 		k := claims.New(ctx, claims.Config{
 			Timing: timing, Process: ownership.Process{Node: "n1", Incarnation: "now"}, Authority: l.Keys, Fences: l.Fences,
-			Most: maxAccounts, Full: claims.ErrFull, MostUnpaired: maxUnpaired,
+			MaxAccounts: maxAccounts, Full: claims.ErrFull, MaxUnpaired: maxUnpaired,
 			IsPaired: func(context.Context, ownership.Cliente) (bool, error) { return false, nil },
 			Start:    func(hold *ownership.Hold) claims.Session { return l.Sessions.Start(hold) },
 			Changed:  l.Changed, Registry: prometheus.NewRegistry(), Log: log,

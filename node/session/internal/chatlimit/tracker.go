@@ -100,12 +100,12 @@ func (t *Tracker) putLimit(ctx context.Context, c limitChange, at time.Time) err
 // Explain returns err, but adds the end of the account's limits to the rejection of a new chat. If it can't tell
 // whether a limit applies, it returns a temporary error instead of a permanent rejection.
 func (t *Tracker) Explain(ctx context.Context, err error) error {
-	refusal, ok := errors.AsType[*account.Refusal](err)
-	if !ok || !refusal.Until.IsZero() || refusal.Code != account.RefusedReachout && refusal.Code != account.RefusedQuota {
+	refusal, ok := errors.AsType[*account.RejectedError](err)
+	if !ok || !refusal.Until.IsZero() || refusal.Code != account.RejectedReachout && refusal.Code != account.RejectedQuota {
 		return err
 	}
 	until, queryErr := t.limitsEnd(ctx, refusal.Code)
-	if until.IsZero() && refusal.Code == account.RefusedQuota {
+	if until.IsZero() && refusal.Code == account.RejectedQuota {
 		until = time.Now().Add(DefaultDuration)
 	}
 	if until.IsZero() && queryErr != nil {
@@ -133,7 +133,7 @@ func (t *Tracker) limitsEnd(ctx context.Context, code int) (time.Time, error) {
 	case result := <-t.queries.DoChan(fmt.Sprint(code), func() (any, error) { return t.refreshLimits(known, code) }):
 		return result.Val.(account.ChatLimits).End(time.Now()), cmp.Or(result.Err, storeErr)
 	case <-ctx.Done():
-		return end, account.ErrNoAnswer
+		return end, account.ErrNoResponse
 	}
 }
 
@@ -176,7 +176,7 @@ func (t *Tracker) queryLimits(code int) (changes []limitChange, err error) {
 		changes = append(changes, limitChange{account.ChatLock, true, lock.Until, lock.Type})
 	}
 	switch {
-	case quota.Exhausted() || code == account.RefusedQuota && !lock.Active:
+	case quota.Exhausted() || code == account.RejectedQuota && !lock.Active:
 		changes = append(changes, limitChange{account.ChatQuota, true, quota.CycleEnd, quota.Status})
 	case quotaErr == nil:
 		changes = append(changes, limitChange{kind: account.ChatQuota})
@@ -190,7 +190,7 @@ func (t *Tracker) queryLimits(code int) (changes []limitChange, err error) {
 	}
 	t.conn.LogLimiter.Log(t.conn.Log, slog.LevelWarn, "querying the limits on new chats failed", joined)
 	if ctx.Err() != nil || isTemporary(lockErr) || isTemporary(quotaErr) {
-		return changes, account.ErrNoAnswer
+		return changes, account.ErrNoResponse
 	}
 	return changes, nil
 }

@@ -21,10 +21,10 @@ import (
 
 // Node holds what the connections of all accounts of a node share. Its fields don't change once a Conn uses it.
 type Node struct {
-	HTTP       *http.Client  // HTTP client for accounts without a proxy of their own
-	Gate       netguard.Gate // restricts the addresses of tenants' proxies
-	Emulator   string        // address of an emulator; "" for the real WhatsApp
-	PublicURL  string        // base URL of the API, for links in events
+	HTTP       *http.Client   // HTTP client for accounts without a proxy of their own
+	Gate       netguard.Guard // restricts the addresses of tenants' proxies
+	Emulator   string         // address of an emulator; "" for the real WhatsApp
+	PublicURL  string         // base URL of the API, for links in events
 	KeepAlives *KeepAliveSchedule
 	Metrics    *metrics.Metrics
 	Work       sync.WaitGroup // background goroutines, which the engine waits for when it closes
@@ -44,7 +44,7 @@ type Conn struct {
 	Hold       *ownership.Hold
 	HTTP       *http.Client // follows the account's proxy setting
 	Log        *slog.Logger
-	LogLimiter lograte.Lines   // suppresses repeated log lines
+	LogLimiter lograte.Limiter // suppresses repeated log lines
 	Labels     context.Context // pprof labels for the goroutines that work for the account
 	Events     chan any        // events for the session's run loop
 	CatchingUp atomic.Bool     // WhatsApp is delivering what it queued while the account was offline

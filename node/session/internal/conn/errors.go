@@ -15,7 +15,7 @@ import (
 	"session-manager/node/session/internal/lookup"
 )
 
-// Refusal translates an error from whatsmeow into an *account.Refusal, ErrGroupUnknown, ErrNotInGroup or ErrNoAnswer.
+// Refusal translates an error from whatsmeow into an *account.RejectedError, ErrGroupUnknown, ErrNotInGroup or ErrNoAnswer.
 // It returns nil unless WhatsApp's server rejected the request or failed to respond.
 func (c *Conn) Refusal(err error) error {
 	var query *whatsmeow.IQError
@@ -27,9 +27,9 @@ func (c *Conn) Refusal(err error) error {
 	case errors.Is(err, whatsmeow.ErrNotInGroup):
 		return fmt.Errorf("%w: %w", account.ErrNotInGroup, err)
 	case errors.Is(err, whatsmeow.ErrIQTimedOut):
-		return fmt.Errorf("%w: %w", account.ErrNoAnswer, err)
+		return fmt.Errorf("%w: %w", account.ErrNoResponse, err)
 	case errors.As(err, &query) && query.Code >= 500:
-		return fmt.Errorf("%w: %w", account.ErrNoAnswer, err)
+		return fmt.Errorf("%w: %w", account.ErrNoResponse, err)
 	case errors.As(err, &query) && query.Code >= 400:
 		return c.newRefusal(query.Code)
 	}
@@ -47,9 +47,9 @@ func MessageErrorCode(err error) int {
 	return code
 }
 
-func (c *Conn) newRefusal(code int) *account.Refusal {
+func (c *Conn) newRefusal(code int) *account.RejectedError {
 	c.Node.Metrics.Refusals.WithLabelValues(strconv.Itoa(code)).Inc()
-	return &account.Refusal{Code: code}
+	return &account.RejectedError{Code: code}
 }
 
 // IsDisconnect reports whether a send failed because the connection was missing or broke.
@@ -105,8 +105,8 @@ func (c *Conn) CheckError(err error) error {
 // LookupError translates the error of a number lookup for callers of Send and Check.
 func (c *Conn) LookupError(err error) error {
 	var throttled *lookup.ThrottledError
-	var exhausted *lookup.SpentError
-	var rejected *lookup.Refusal
+	var exhausted *lookup.DailyLimitError
+	var rejected *lookup.RejectedError
 	switch {
 	case err == nil:
 		return nil
@@ -115,13 +115,13 @@ func (c *Conn) LookupError(err error) error {
 	case IsOwnershipError(err):
 		return err
 	case errors.As(err, &throttled):
-		return &account.ThrottledError{Left: throttled.Left}
+		return &account.ThrottledError{Remaining: throttled.Left}
 	case errors.As(err, &exhausted):
-		return &account.SpentError{Left: exhausted.Left}
+		return &account.DailyLimitError{Remaining: exhausted.Left}
 	case errors.As(err, &rejected) && rejected.Code >= 400 && rejected.Code < 500:
 		return c.newRefusal(rejected.Code)
 	case errors.As(err, &rejected), errors.Is(err, lookup.ErrNoAnswer), errors.Is(err, context.DeadlineExceeded):
-		return fmt.Errorf("%w: %w", account.ErrNoAnswer, err)
+		return fmt.Errorf("%w: %w", account.ErrNoResponse, err)
 	}
 	if refusal := c.Refusal(err); refusal != nil {
 		return refusal

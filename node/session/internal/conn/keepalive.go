@@ -49,7 +49,7 @@ func NewKeepAliveSchedule() *KeepAliveSchedule {
 
 // nextDelay returns the time until a connection's next keep-alive. With more connections, batches are closer together.
 func (k *KeepAliveSchedule) nextDelay() time.Duration {
-	b := tick.Beat{Every: min(time.Second, k.Max-k.Min), Phase: k.phase}
+	b := tick.Schedule{Every: min(time.Second, k.Max-k.Min), Phase: k.phase}
 	for b.Every*time.Duration(k.Connections.Load()) > keepAliveBatch*k.Min {
 		b.Every /= 2
 	}

@@ -16,7 +16,7 @@ import (
 // stanzas; the session logs its own state changes.
 type clientLog struct {
 	log     *slog.Logger
-	limiter *lograte.Lines
+	limiter *lograte.Limiter
 	module  string
 	metrics *metrics.Metrics
 }
@@ -29,7 +29,7 @@ func (l clientLog) Errorf(msg string, args ...any) {
 		return
 	}
 	text := fmt.Sprintf(msg, args...)
-	if allowed, _ := l.limiter.Worth(l.module+" "+text, time.Now()); allowed {
+	if allowed, _ := l.limiter.Allow(l.module+" "+text, time.Now()); allowed {
 		l.log.Warn("whatsmeow", "module", l.module, "text", text)
 	}
 }

@@ -11,7 +11,7 @@ import (
 
 func TestRepeatedWhatsmeowErrorsAreLoggedOnce(t *testing.T) {
 	var log syncbuffer.Buffer
-	client := clientLog{log: slog.New(slog.NewTextHandler(&log, nil)), limiter: new(lograte.Lines), module: "Client"}
+	client := clientLog{log: slog.New(slog.NewTextHandler(&log, nil)), limiter: new(lograte.Limiter), module: "Client"}
 	for port := range 5 {
 		client.Sub("Socket").Errorf("dial tcp 127.0.0.1:%d: connection refused", 40000+port)
 	}

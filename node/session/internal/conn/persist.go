@@ -16,7 +16,7 @@ func (c *Conn) Persist(put func() error) bool {
 	}
 	err := put()
 	switch {
-	case errors.Is(err, account.ErrValueRefused): // it would fail every time; the store has logged an ERROR
+	case errors.Is(err, account.ErrValueRejected): // it would fail every time; the store has logged an ERROR
 		c.Node.Metrics.Incoming.WithLabelValues("refused").Inc()
 		return true
 	case err != nil:

@@ -54,13 +54,13 @@ func (c *Conn) RunQuery(ctx context.Context, query func(context.Context, *whatsm
 
 // Mutate sends a query that changes something at WhatsApp. It never retries.
 //
-// After an *account.Refusal, ErrNotReady or ErrNoAnswer, nothing was changed. After ownership.ErrUnknownOutcome or
+// After an *account.RejectedError, ErrNotReady or ErrNoAnswer, nothing was changed. After ownership.ErrUnknownOutcome or
 // another ownership error, the change may have been applied; in the latter case the caller should retry at the next
 // owner.
 func (c *Conn) Mutate(ctx context.Context, query IQ) (*waBinary.Node, error) {
 	limit, ok := AttemptDeadline(ctx)
 	if !ok {
-		return nil, fmt.Errorf("%w: no time is left to ask", account.ErrNoAnswer)
+		return nil, fmt.Errorf("%w: no time is left to ask", account.ErrNoResponse)
 	}
 	ctx, cancel := context.WithDeadline(ctx, limit)
 	defer cancel()
@@ -112,7 +112,7 @@ func (c *Conn) mutationError(err error) error {
 
 // RefusedQuery returns the error for a query that WhatsApp rejected with code. For a rate limit, it reads the backoff
 // from node.
-func (c *Conn) RefusedQuery(what string, code int, node *waBinary.Node) *account.Refusal {
+func (c *Conn) RefusedQuery(what string, code int, node *waBinary.Node) *account.RejectedError {
 	refusal := c.newRefusal(code)
 	if refusal.What = what; code == CodeRateOverLimit {
 		refusal.Backoff = parseBackoff(node)

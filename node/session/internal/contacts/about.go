@@ -12,7 +12,7 @@ import (
 )
 
 // ReadAbout reads a person's about text. It returns the errors of resolvePerson, ErrLIDUnknown, ErrNoAnswer or an
-// *account.Refusal.
+// *account.RejectedError.
 func (s *Service) ReadAbout(ctx context.Context, c *account.ReadAbout) error {
 	p, err := s.resolvePerson(ctx, c.Of)
 	if err != nil {

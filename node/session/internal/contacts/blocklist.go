@@ -15,7 +15,7 @@ import (
 )
 
 // Block blocks or unblocks a person. Both are idempotent. It returns the errors of resolvePerson, ErrLIDUnknown,
-// ErrUnknownOutcome or an *account.Refusal.
+// ErrUnknownOutcome or an *account.RejectedError.
 //
 // Phones list a blocked person by the addresses in the request, so it omits a phone number that the account doesn't
 // know.
@@ -31,7 +31,7 @@ func (s *Service) Block(ctx context.Context, c *account.Block) error {
 	if p.lid.IsEmpty() {
 		item["jid"] = p.pn
 	}
-	if !c.End {
+	if !c.Unblock {
 		item["action"] = "block"
 		if p.pn.IsEmpty() {
 			item["unknown_identifier"] = "true"
@@ -42,7 +42,7 @@ func (s *Service) Block(ctx context.Context, c *account.Block) error {
 	_, err = s.conn.Mutate(ctx, conn.IQ{
 		Namespace: "blocklist", Type: "set", Content: []waBinary.Node{{Tag: "item", Attrs: item}},
 	})
-	var refusal *account.Refusal
+	var refusal *account.RejectedError
 	if errors.As(err, &refusal) && refusal.Code == 404 {
 		return p.notFoundError()
 	}
@@ -50,7 +50,7 @@ func (s *Service) Block(ctx context.Context, c *account.Block) error {
 }
 
 // ListBlocked lists the people whom the account has blocked. It fails with ErrNotReady, ErrNoAnswer or an
-// *account.Refusal.
+// *account.RejectedError.
 func (s *Service) ListBlocked(ctx context.Context, c *account.ListBlocked) error {
 	resp, err := s.conn.Query(ctx, conn.IQ{Namespace: "blocklist", Type: "get"})
 	if err != nil {

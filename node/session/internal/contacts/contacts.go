@@ -18,9 +18,9 @@ type AddressBookStore interface {
 
 // PurgeStore deletes a person's data.
 type PurgeStore interface {
-	// ForgetPerson deletes the stored data of a person, identified by the first of these JIDs that WhatsApp knows. It
+	// ErasePerson deletes the stored data of a person, identified by the first of these JIDs that WhatsApp knows. It
 	// calls file with the protobuf of each deleted message, or part of one, that may have a file.
-	ForgetPerson(ctx context.Context, names []string, file func(message []byte)) error
+	ErasePerson(ctx context.Context, names []string, file func(message []byte)) error
 }
 
 // Config holds the dependencies of a Service.

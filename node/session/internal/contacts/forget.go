@@ -16,7 +16,7 @@ import (
 // forgetTimeout is how long the caller waits for a deletion. Deleting 100,000 messages takes longer.
 const forgetTimeout = 15 * time.Second
 
-// ForgetPerson deletes the stored data of a person. Concurrent calls for one person share the deletion. After
+// ErasePerson deletes the stored data of a person. Concurrent calls for one person share the deletion. After
 // ownership.ErrUnknownOutcome the deletion continues until the session ends, and a repeated call reports whether it has
 // finished. The other errors are ErrInvalidRecipient and store and ownership errors.
 func (s *Service) ForgetPerson(ctx context.Context, person string) error {
@@ -47,7 +47,7 @@ func (s *Service) ForgetPerson(ctx context.Context, person string) error {
 }
 
 func (s *Service) forget(names []string) error {
-	err := s.purge.ForgetPerson(s.conn.Context(), names, s.dropFile)
+	err := s.purge.ErasePerson(s.conn.Context(), names, s.dropFile)
 	if err != nil {
 		return err
 	}

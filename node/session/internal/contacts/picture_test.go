@@ -20,7 +20,7 @@ func TestPicturesAreCachedUntilLinksExpire(t *testing.T) {
 		"no expiry":          {account.PictureLink{}, nil, 0},
 		"none":               {account.PictureLink{}, account.ErrNoPicture, missingTTL},
 		"hidden":             {account.PictureLink{}, account.ErrPictureHidden, missingTTL},
-		"no response":        {account.PictureLink{}, account.ErrNoAnswer, 0},
+		"no response":        {account.PictureLink{}, account.ErrNoResponse, 0},
 	} {
 		p := NewPictureCache()
 		p.put(pictureKey{}, c.link, c.err)

@@ -37,7 +37,7 @@ type person struct {
 	role       uint8  // index in roles
 }
 
-var roles = []account.Role{account.IsMember, account.IsAdmin, account.IsCreator}
+var roles = []account.Role{account.RoleMember, account.RoleAdmin, account.RoleCreator}
 
 // Read parses a <group> node. It skips participants with an error, which WhatsApp lists after failing to add them.
 func Read(n *waBinary.Node) Group {
@@ -142,8 +142,8 @@ func (g *Group) For(people payload.People) account.Group {
 	own := people.Someone(people.Own, people.OwnLID)
 	out.Members = make([]account.Member, len(g.members))
 	for i, p := range g.members {
-		out.Members[i] = account.Member{Someone: people.Someone(p.addresses()), Role: roles[p.role]}
-		if out.Members[i].Someone == own {
+		out.Members[i] = account.Member{PersonID: people.Someone(p.addresses()), Role: roles[p.role]}
+		if out.Members[i].PersonID == own {
 			out.Role = roles[p.role]
 		}
 	}
@@ -152,7 +152,7 @@ func (g *Group) For(people payload.People) account.Group {
 
 // MissingAddresses returns the members and creators for whom WhatsApp has sent only a LID, and those for whom it has
 // sent only a phone number.
-func Unnamed(groups []Group) (lids, pns []types.JID) {
+func MissingAddresses(groups []Group) (lids, pns []types.JID) {
 	seen := make(map[person]bool)
 	add := func(p person) {
 		p.role = 0

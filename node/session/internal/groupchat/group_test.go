@@ -37,8 +37,8 @@ func TestReadParsesAllFields(t *testing.T) {
 		{Tag: "linked_parent", Attrs: attrs{"jid": types.NewJID("11", types.GroupServer)}},
 	}})
 	got := g.For(self)
-	ana := account.Someone{Phone: "5492", LID: "92@lid"}
-	if len(got.Members) != 2 || got.Members[0] != (account.Member{Someone: ana, Role: account.IsCreator}) {
+	ana := account.PersonID{Phone: "5492", LID: "92@lid"}
+	if len(got.Members) != 2 || got.Members[0] != (account.Member{PersonID: ana, Role: account.RoleCreator}) {
 		t.Errorf("members: %+v", got.Members)
 	}
 	if at := got.CreatedAt.Unix(); at != 1700000000 {
@@ -46,12 +46,12 @@ func TestReadParsesAllFields(t *testing.T) {
 	}
 	type summary struct {
 		id, subject, description, community string
-		owner                               account.Someone
+		owner                               account.PersonID
 		role                                account.Role
 		size, timer                         int
 		flags                               [5]bool
 	}
-	want := summary{"12@g.us", "Orders", "of today", "11@g.us", ana, account.IsMember, 7, 86400, [5]bool{true, true, true, true, true}}
+	want := summary{"12@g.us", "Orders", "of today", "11@g.us", ana, account.RoleMember, 7, 86400, [5]bool{true, true, true, true, true}}
 	if read := (summary{got.ID, got.Subject, got.Description, got.Community, got.Owner, got.Role, got.Size, got.Disappearing,
 		[5]bool{got.Announce, got.Locked, got.Suspended, got.JoinApproval, got.MembersAdd}}); read != want {
 		t.Errorf("got  %+v\nwant %+v", read, want)
@@ -59,7 +59,7 @@ func TestReadParsesAllFields(t *testing.T) {
 	plain := Read(&node{Tag: "group", Attrs: attrs{"id": "11"}, Content: []node{{Tag: "parent"}, {Tag: "description"},
 		{Tag: "membership_approval_mode", Content: []node{{Tag: "group_join", Attrs: attrs{"state": "off"}}}},
 		{Tag: "member_add_mode", Content: []byte("admin_add")}}})
-	if g := plain.For(self); g.Community != "11@g.us" || g.JoinApproval || g.MembersAdd || g.Owner != (account.Someone{}) || g.Role != "" {
+	if g := plain.For(self); g.Community != "11@g.us" || g.JoinApproval || g.MembersAdd || g.Owner != (account.PersonID{}) || g.Role != "" {
 		t.Errorf("a community: %+v", g)
 	}
 }
@@ -67,16 +67,16 @@ func TestReadParsesAllFields(t *testing.T) {
 // People are found by either address: in a group that hides phone numbers, in one that is addressed by them, and if the
 // roster has only one address of a person whose other one is known.
 func TestMembersAreMatchedByEitherAddress(t *testing.T) {
-	ana, eva := account.Someone{Phone: "5492", LID: "92@lid"}, account.Someone{LID: "93@lid"}
-	me := account.Someone{Phone: "5491", LID: "91@lid"}
+	ana, eva := account.PersonID{Phone: "5492", LID: "92@lid"}, account.PersonID{LID: "93@lid"}
+	me := account.PersonID{Phone: "5491", LID: "91@lid"}
 	for name, c := range map[string]struct {
 		rows []attrs
-		want []account.Someone
+		want []account.PersonID
 	}{
 		"numbers hidden": {[]attrs{{"jid": lid("92"), "display_name": "+54∙∙92"}, {"jid": lid("91"), "type": "admin"},
-			{"jid": lid("93"), "display_name": "+54∙∙93"}}, []account.Someone{ana, me, eva}},
-		"by phone":      {[]attrs{{"jid": pn("5492"), "lid": lid("92")}, {"jid": pn("5491"), "type": "admin"}}, []account.Someone{ana, me}},
-		"by phone only": {[]attrs{{"jid": pn("5492")}, {"jid": pn("5491"), "type": "admin"}}, []account.Someone{ana, me}},
+			{"jid": lid("93"), "display_name": "+54∙∙93"}}, []account.PersonID{ana, me, eva}},
+		"by phone":      {[]attrs{{"jid": pn("5492"), "lid": lid("92")}, {"jid": pn("5491"), "type": "admin"}}, []account.PersonID{ana, me}},
+		"by phone only": {[]attrs{{"jid": pn("5492")}, {"jid": pn("5491"), "type": "admin"}}, []account.PersonID{ana, me}},
 	} {
 		rows := []node{}
 		for _, a := range c.rows {
@@ -84,11 +84,11 @@ func TestMembersAreMatchedByEitherAddress(t *testing.T) {
 		}
 		g := Read(&node{Tag: "group", Attrs: attrs{"id": "12"}, Content: rows})
 		got := g.For(self)
-		if got.Role != account.IsAdmin {
+		if got.Role != account.RoleAdmin {
 			t.Errorf("%s: own role %q", name, got.Role)
 		}
 		for i, want := range c.want {
-			if got.Members[i].Someone != want {
+			if got.Members[i].PersonID != want {
 				t.Errorf("%s: %+v, want %+v", name, got.Members[i], want)
 			}
 		}
@@ -101,7 +101,7 @@ func TestMissingAddresses(t *testing.T) {
 		{Tag: "participant", Attrs: attrs{"jid": lid("92"), "phone_number": pn("5492")}},
 		{Tag: "participant", Attrs: attrs{"jid": lid("93"), "type": "superadmin"}}, {Tag: "participant", Attrs: attrs{"jid": pn("5494")}},
 	}}
-	lids, pns := Unnamed([]Group{Read(roster), Read(roster)})
+	lids, pns := MissingAddresses([]Group{Read(roster), Read(roster)})
 	if len(lids) != 1 || lids[0] != lid("93") || len(pns) != 1 || pns[0] != pn("5494") {
 		t.Errorf("%v %v", lids, pns)
 	}

@@ -28,7 +28,7 @@ const (
 )
 
 // Source queries WhatsApp on behalf of an account.
-type Line interface {
+type Source interface {
 	// List returns all groups, without their members.
 	List(ctx context.Context) ([]Group, error)
 	// Describe returns groups with their members. It may truncate some, or leave them out, unless there is only one.
@@ -38,7 +38,7 @@ type Line interface {
 // Lister pages through the groups of an account. WhatsApp throttles accounts that list their groups repeatedly, so all
 // callers share one list, and the members from a query are kept for the following pages. It is safe for concurrent use.
 type Lister struct {
-	source Line
+	source Source
 	slots  chan struct{} // semaphore for the large queries of all accounts of a node
 	lock   chan struct{} // capacity 1: held while a page is read
 
@@ -58,7 +58,7 @@ type list struct {
 
 // NewLister returns a Lister that queries source. Large queries acquire the semaphore slots, which limits them per
 // node.
-func NewLister(source Line, slots chan struct{}) *Lister {
+func NewLister(source Source, slots chan struct{}) *Lister {
 	return &Lister{source: source, slots: slots, lock: make(chan struct{}, 1)}
 }
 
@@ -213,10 +213,10 @@ func (l *Lister) query(run func() ([]Group, error)) ([]Group, error) {
 	left := time.Until(l.backoffEnd)
 	l.mu.Unlock()
 	if left > 0 {
-		return nil, &account.Refusal{Code: 429, Backoff: left}
+		return nil, &account.RejectedError{Code: 429, Backoff: left}
 	}
 	groups, err := run()
-	if rejected := (*account.Refusal)(nil); errors.As(err, &rejected) && rejected.Backoff > 0 {
+	if rejected := (*account.RejectedError)(nil); errors.As(err, &rejected) && rejected.Backoff > 0 {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.backoffEnd = time.Now().Add(rejected.Backoff)
@@ -230,6 +230,6 @@ func acquire(ctx context.Context, slots chan struct{}) error {
 	case slots <- struct{}{}:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("%w: other questions about groups come first: %w", account.ErrNoAnswer, ctx.Err())
+		return fmt.Errorf("%w: other questions about groups come first: %w", account.ErrNoResponse, ctx.Err())
 	}
 }

@@ -243,7 +243,7 @@ func TestListerRespectsBackoff(t *testing.T) {
 		expect := func(left time.Duration, queries string) {
 			t.Helper()
 			_, err := l.Page(t.Context(), &account.ListGroups{Limit: 50})
-			refused := &account.Refusal{}
+			refused := &account.RejectedError{}
 			if err != nil && !errors.As(err, &refused) || refused.Backoff != left {
 				t.Errorf("got %v, want a backoff of %v", err, left)
 			}
@@ -251,7 +251,7 @@ func TestListerRespectsBackoff(t *testing.T) {
 				t.Errorf("got queries %q, want %q", got, queries)
 			}
 		}
-		src.err = &account.Refusal{Code: 429, Backoff: 30 * time.Second}
+		src.err = &account.RejectedError{Code: 429, Backoff: 30 * time.Second}
 		expect(30*time.Second, "list")
 		src.err = nil
 		time.Sleep(10 * time.Second)
@@ -293,7 +293,7 @@ func TestPageTimesOutWaitingForASlot(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 		defer cancel()
 		_, err := l.Page(ctx, &account.ListGroups{Limit: 50, WithMembers: true})
-		if !errors.Is(err, account.ErrNoAnswer) || src.takeQueries() != "list" {
+		if !errors.Is(err, account.ErrNoResponse) || src.takeQueries() != "list" {
 			t.Error(err)
 		}
 	})

@@ -52,7 +52,7 @@ func participants(people []Person, byNumber, isNew bool) []waBinary.Node {
 // and rows are the nodes of the response. someone describes a person as callers may see them, given the address that
 // the caller used and the other one, if WhatsApp has sent it.
 func Results(
-	action string, people []Person, rows []waBinary.Node, someone func(jid, other types.JID) account.Someone,
+	action string, people []Person, rows []waBinary.Node, someone func(jid, other types.JID) account.PersonID,
 ) []account.MemberResult {
 	// keyed by every address, because WhatsApp may use a different one than the query
 	byAddress := make(map[types.JID]*waBinary.Node, 2*len(rows))
@@ -75,7 +75,7 @@ func Results(
 				}
 			}
 		}
-		results[i].Someone = someone(p.JID, other)
+		results[i].PersonID = someone(p.JID, other)
 		switch {
 		case p.Missing:
 			results[i].Reason = notOnWhatsApp

@@ -23,9 +23,9 @@ func TestResultsFindPeopleByEitherAddress(t *testing.T) {
 		row(waBinary.Attrs{"jid": lid("12"), "phone_number": pn("2"), "error": "406"}), row(waBinary.Attrs{"jid": lid("11")}),
 	}
 	var shown []types.JID
-	results := Results("remove", people, rows, func(jid, other types.JID) account.Someone {
+	results := Results("remove", people, rows, func(jid, other types.JID) account.PersonID {
 		shown = append(shown, other)
-		return account.Someone{Phone: jid.User}
+		return account.PersonID{Phone: jid.User}
 	})
 	for i, want := range []struct {
 		reason string
@@ -47,7 +47,7 @@ func TestReasonDependsOnAction(t *testing.T) {
 		{"add", "500", "UNKNOWN"}, {"promote", "404", "NOT_MEMBER"}, {"approve", "404", "UNKNOWN"}, {"approve", "409", "ALREADY_MEMBER"},
 	} {
 		resp := row(waBinary.Attrs{"jid": pn("1"), "error": c.code})
-		anonymous := func(types.JID, types.JID) account.Someone { return account.Someone{} }
+		anonymous := func(types.JID, types.JID) account.PersonID { return account.PersonID{} }
 		results := Results(c.action, []Person{{JID: pn("1")}}, []waBinary.Node{resp}, anonymous)
 		if got := results[0].Reason; got != c.want {
 			t.Errorf("%s, %s: got %s, want %s", c.action, c.code, got, c.want)

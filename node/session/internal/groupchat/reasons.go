@@ -53,8 +53,8 @@ func setReason(r *account.MemberResult, action string, row *waBinary.Node) {
 // CurrentResults returns the results of an earlier change, judged by the group's current state. rows are the children
 // of its <group> node. People who aren't in the requested state get the reason Unknown: the change was rejected for
 // them, or has been undone.
-func Standing(
-	action string, people []Person, rows []waBinary.Node, someone func(jid, other types.JID) account.Someone,
+func CurrentResults(
+	action string, people []Person, rows []waBinary.Node, someone func(jid, other types.JID) account.PersonID,
 ) []account.MemberResult {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(row waBinary.Node) bool {
 		isAdmin := row.AttrGetter().OptionalString("type") != ""
@@ -75,7 +75,7 @@ func Standing(
 
 // IgnoreAlreadyApplied clears the errors of people who are already in the requested state, which an earlier attempt has
 // brought about.
-func Settle(action string, results []account.MemberResult) {
+func IgnoreAlreadyApplied(action string, results []account.MemberResult) {
 	alreadyApplied := map[string]string{"add": alreadyMember, "remove": notMember}[action]
 	for i := range results {
 		if r := &results[i]; r.Reason == alreadyApplied {

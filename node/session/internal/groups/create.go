@@ -37,7 +37,7 @@ func (s *Service) createGroup(ctx context.Context, c *account.CreateGroup, reque
 		return err
 	}
 	switch m.group, err = addr.ParseGroup(request.send.MessageID); {
-	case request.send.Done:
+	case request.send.Acked:
 		return s.replayCreation(ctx, c, m, request.send.Key)
 	case err == nil:
 		err = afterCreation(s.resumeCreation(ctx, c, m))
@@ -82,7 +82,7 @@ func (s *Service) create(ctx context.Context, c *account.CreateGroup, m *members
 
 // afterCreation turns errors that imply that nothing was done into ErrUnknownOutcome, because the group exists.
 func afterCreation(err error) error {
-	if errors.Is(err, account.ErrNoAnswer) || errors.Is(err, account.ErrStoreUnavailable) {
+	if errors.Is(err, account.ErrNoResponse) || errors.Is(err, account.ErrStoreUnavailable) {
 		return fmt.Errorf("%w: the group was created: %v", ownership.ErrUnknownOutcome, err)
 	}
 	return err
@@ -94,7 +94,7 @@ func (s *Service) resumeCreation(ctx context.Context, c *account.CreateGroup, m 
 	if c.Results, err = s.changeMembers(ctx, m, "add"); err != nil {
 		return err
 	}
-	groupchat.Settle("add", c.Results)
+	groupchat.IgnoreAlreadyApplied("add", c.Results)
 	c.Group, err = s.ReadGroup(ctx, m.group.String())
 	return err
 }

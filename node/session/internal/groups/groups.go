@@ -24,7 +24,7 @@ type Store interface {
 	// complete.
 	PutResult(ctx context.Context, key, result string) error
 	// MarkAcked queues the acknowledgement of a stored send.
-	Finish(key string, at time.Time)
+	MarkAcked(key string, at time.Time)
 }
 
 // Config holds the dependencies of a Service.

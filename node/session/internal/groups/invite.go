@@ -29,9 +29,9 @@ func (s *Service) invite(ctx context.Context, key string, group account.Group, r
 		sent, err := s.sender.Send(ctx, account.Message{
 			To:         addressOf(results[i]),
 			Invitation: &account.Invitation{Group: group.ID, Subject: group.Subject, Code: invite.Code, Expires: invite.Expires},
-			Key:        name + ", " + key, BodyHash: sha256.Sum256([]byte(name)), Patience: maxWait,
+			Key:        name + ", " + key, BodyHash: sha256.Sum256([]byte(name)), MaxPaceWait: maxWait,
 		})
-		var refusal *account.Refusal
+		var refusal *account.RejectedError
 		switch {
 		case err == nil:
 			invite.MessageID = sent.MessageID
@@ -58,7 +58,7 @@ func (s *Service) findInvitations(ctx context.Context, key, group string, result
 		if err != nil {
 			return err
 		}
-		if ok && sent.Done {
+		if ok && sent.Acked {
 			results[i].Reason, results[i].Invite = groupchat.Privacy, &account.Invite{MessageID: sent.MessageID}
 		}
 	}

@@ -17,7 +17,7 @@ import (
 // JoinGroup joins a group by the code of its link.
 func (s *Service) JoinGroup(ctx context.Context, c *account.JoinGroup) error {
 	resp, err := s.mutateGroups(ctx, types.GroupServerJID, groupchat.InviteQuery(c.Code))
-	var refusal *account.Refusal
+	var refusal *account.RejectedError
 	if errors.As(err, &refusal) {
 		switch refusal.Code {
 		case 404, 406, 410:

@@ -66,8 +66,8 @@ func (k *keyedRequest) store(ctx context.Context) error {
 
 // end finishes the request and releases the lock. err is the error that the caller gets.
 func (k *keyedRequest) end(err error) {
-	if err == nil && k.stored && !k.send.Done {
-		k.service.store.Finish(k.send.Key, time.Now())
+	if err == nil && k.stored && !k.send.Acked {
+		k.service.store.MarkAcked(k.send.Key, time.Now())
 	}
 	if k.body != nil {
 		k.service.sender.Unconfirmed.End(k.body, k.stored, err)

@@ -78,6 +78,6 @@ func (s *Service) visibleGroups(ctx context.Context, groups []groupchat.Group) (
 // peopleOf is like addr.People for the members of groups. It reads all addresses that WhatsApp has omitted from the
 // store in one batch.
 func peopleOf(ctx context.Context, client *whatsmeow.Client, groups []groupchat.Group) (payload.People, error) {
-	lids, pns := groupchat.Unnamed(groups)
+	lids, pns := groupchat.MissingAddresses(groups)
 	return addr.ManyPeople(ctx, client, lids, pns)
 }

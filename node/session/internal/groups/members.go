@@ -39,7 +39,7 @@ func (s *Service) changeAndInvite(ctx context.Context, c *account.ChangeMembers,
 	if err != nil {
 		return err
 	}
-	if request.send.Done {
+	if request.send.Acked {
 		return s.replayMembers(ctx, c, m, request.send.Key)
 	}
 	var group account.Group
@@ -55,7 +55,7 @@ func (s *Service) changeAndInvite(ctx context.Context, c *account.ChangeMembers,
 		return err
 	}
 	if request.duplicate {
-		groupchat.Settle(c.Action, c.Results)
+		groupchat.IgnoreAlreadyApplied(c.Action, c.Results)
 	}
 	if !c.Invite {
 		return nil
@@ -70,7 +70,7 @@ func (s *Service) replayMembers(ctx context.Context, c *account.ChangeMembers, m
 	if err != nil {
 		return err
 	}
-	c.Replayed, c.Results = true, groupchat.Standing(c.Action, m.people, row.GetChildren(), m.someone(ctx))
+	c.Replayed, c.Results = true, groupchat.CurrentResults(c.Action, m.people, row.GetChildren(), m.someone(ctx))
 	return s.findInvitations(ctx, key, m.group.String(), c.Results)
 }
 
@@ -126,8 +126,8 @@ func (m *members) anyExist() bool {
 }
 
 // someone returns a function that describes a person with the addresses that the account may see.
-func (m *members) someone(ctx context.Context) func(jid, other types.JID) account.Someone {
-	return func(jid, other types.JID) account.Someone { return addr.People(ctx, m.client).Someone(jid, other) }
+func (m *members) someone(ctx context.Context) func(jid, other types.JID) account.PersonID {
+	return func(jid, other types.JID) account.PersonID { return addr.People(ctx, m.client).Someone(jid, other) }
 }
 
 // findMembers resolves the people that a group request names. It returns the errors of queryGroups and findPeople.

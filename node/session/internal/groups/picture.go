@@ -13,7 +13,7 @@ import (
 )
 
 // SetPicture sets or removes the picture of a group. Both are idempotent. It fails with ErrNotAdmin, ErrNotInGroup,
-// ErrGroupUnknown, ErrUnknownOutcome, an *account.Refusal, or an error of media.Service.GroupPicture.
+// ErrGroupUnknown, ErrUnknownOutcome, an *account.RejectedError, or an error of media.Service.GroupPicture.
 func (s *Service) SetPicture(ctx context.Context, c *account.SetPicture) error {
 	group, err := addr.ParseGroup(c.ID)
 	if err != nil {
@@ -28,7 +28,7 @@ func (s *Service) SetPicture(ctx context.Context, c *account.SetPicture) error {
 		query.Content = []waBinary.Node{{Tag: "picture", Attrs: waBinary.Attrs{"type": "image"}, Content: square}}
 	}
 	resp, err := s.conn.Mutate(ctx, query)
-	var refusal *account.Refusal
+	var refusal *account.RejectedError
 	if errors.As(err, &refusal) && refusal.Code == 406 {
 		return fmt.Errorf("%w: WhatsApp does not take this picture", account.ErrFileUnsupported)
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // queryGroups sends a read-only group query. to is a group, or types.GroupServerJID. It fails with ErrNotReady,
-// ErrNotInGroup, ErrGroupUnknown, ErrNoAnswer, an *account.Refusal or an ownership error.
+// ErrNotInGroup, ErrGroupUnknown, ErrNoAnswer, an *account.RejectedError or an ownership error.
 func (s *Service) queryGroups(ctx context.Context, to types.JID, query waBinary.Node) (resp *waBinary.Node, err error) {
 	resp, err = s.conn.Query(ctx, conn.IQ{Namespace: "w:g2", Type: "get", To: to, Content: []waBinary.Node{query}})
 	return resp, s.groupsError(err)
@@ -49,7 +49,7 @@ func (s *Service) explainForbidden(ctx context.Context, group types.JID, err err
 // explainRejection replaces the rejection of a group change with a more specific error, if there is one that callers
 // can act on.
 func (s *Service) explainRejection(ctx context.Context, group types.JID, err error) error {
-	var refusal *account.Refusal
+	var refusal *account.RejectedError
 	if !errors.As(err, &refusal) {
 		return err
 	}
@@ -59,7 +59,7 @@ func (s *Service) explainRejection(ctx context.Context, group types.JID, err err
 		switch {
 		case errors.Is(readErr, account.ErrNotInGroup), errors.Is(readErr, account.ErrGroupUnknown):
 			return readErr
-		case readErr == nil && current.Role == account.IsMember:
+		case readErr == nil && current.Role == account.RoleMember:
 			return account.ErrNotAdmin
 		}
 	case 404:

@@ -41,7 +41,7 @@ func (s *Service) ChangeGroup(ctx context.Context, c *account.ChangeGroup) error
 	set(&current.JoinApproval, c.JoinApproval)
 	set(&current.MembersAdd, c.MembersAdd)
 	if set(&current.Disappearing, c.Disappearing); c.Disappearing != nil { // the next message may precede WhatsApp's notification
-		s.timers.Save(ctx, account.Timer{Seconds: uint32(current.Disappearing), SetAt: time.Now()}, group.String())
+		s.timers.Save(ctx, account.ChatTimer{Seconds: uint32(current.Disappearing), SetAt: time.Now()}, group.String())
 	}
 	c.Group = current
 	return nil

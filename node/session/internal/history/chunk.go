@@ -26,7 +26,7 @@ const (
 )
 
 // Visitor receives the content of a chunk, in order. If a function returns an error, Read returns it.
-type Taker struct {
+type Visitor struct {
 	Pair   func(wastore.LIDMapping) error
 	Name   func(jid types.JID, name string) error
 	Token  func(wastore.PrivacyToken) error
@@ -44,7 +44,7 @@ type Taker struct {
 var errTooLarge = fmt.Errorf("chunk exceeds %d bytes", int64(maxChunk))
 
 // Read reads a compressed chunk until ctx ends. The calls that were made before an error remain valid.
-func (v Taker) Read(ctx context.Context, in io.Reader) error {
+func (v Visitor) Read(ctx context.Context, in io.Reader) error {
 	return v.readUpTo(contextReader{ctx, in}, maxChunk)
 }
 
@@ -62,7 +62,7 @@ func (u contextReader) Read(p []byte) (int, error) {
 	return u.in.Read(p)
 }
 
-func (v Taker) readUpTo(in io.Reader, maxSize int64) error {
+func (v Visitor) readUpTo(in io.Reader, maxSize int64) error {
 	inflated, err := zlib.NewReader(in)
 	if err != nil {
 		return err
@@ -75,7 +75,7 @@ func (v Taker) readUpTo(in io.Reader, maxSize int64) error {
 	return err
 }
 
-func (v Taker) read(f *fields) error {
+func (v Visitor) read(f *fields) error {
 	return f.each(func(head field) error {
 		switch head.number { // field numbers of HistorySync
 		case 2:
@@ -105,7 +105,7 @@ func (f *fields) texts(targets map[int]*string) error {
 	})
 }
 
-func (v Taker) name(f *fields) error {
+func (v Visitor) name(f *fields) error {
 	var id, name string
 	if err := f.texts(map[int]*string{1: &id, 2: &name}); err != nil {
 		return err
@@ -117,7 +117,7 @@ func (v Taker) name(f *fields) error {
 	return v.Name(jid, name)
 }
 
-func (v Taker) pair(f *fields) error {
+func (v Visitor) pair(f *fields) error {
 	var phone, lid string
 	if err := f.texts(map[int]*string{1: &phone, 2: &lid}); err != nil {
 		return err
@@ -125,7 +125,7 @@ func (v Taker) pair(f *fields) error {
 	return v.mapping(phone, lid)
 }
 
-func (v Taker) mapping(phone, lid string) error {
+func (v Visitor) mapping(phone, lid string) error {
 	pn, isPerson := parsePerson(phone)
 	hidden, isHidden := parsePerson(lid)
 	if !isPerson || !isHidden || pn.Server != types.DefaultUserServer || hidden.Server != types.HiddenUserServer {
@@ -135,7 +135,7 @@ func (v Taker) mapping(phone, lid string) error {
 }
 
 // chat reads a Conversation. Its ID comes before its messages, and the other fields after them.
-func (v Taker) chat(f *fields) error {
+func (v Visitor) chat(f *fields) error {
 	var id, phone, lid string
 	var token wastore.PrivacyToken
 	var secrets int

@@ -35,9 +35,9 @@ func compress(t testing.TB, plain []byte) *bytes.Buffer {
 }
 
 // collector returns a Visitor that appends what it receives to all.
-func collector(all *[]string) Taker {
+func collector(all *[]string) Visitor {
 	record := func(format string, args ...any) error { *all = append(*all, fmt.Sprintf(format, args...)); return nil }
-	return Taker{
+	return Visitor{
 		Own:  types.NewJID("1", types.DefaultUserServer),
 		Pair: func(p wastore.LIDMapping) error { return record("pair %s %s", p.PN, p.LID) },
 		Name: func(jid types.JID, name string) error { return record("name %s %s", jid, name) },
@@ -136,7 +136,7 @@ func TestReadStopsWhenCanceled(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	visited := 0
-	visitor := Taker{Name: func(types.JID, string) error { cancel(); visited++; return nil }}
+	visitor := Visitor{Name: func(types.JID, string) error { cancel(); visited++; return nil }}
 	if err := visitor.Read(ctx, compress(t, plain)); !errors.Is(err, context.Canceled) || visited == len(chunk.Pushnames) {
 		t.Errorf("got %v after %d names, want an early context.Canceled", err, visited)
 	}

@@ -28,14 +28,14 @@ import (
 
 // Store stores the announcements of history chunks, and the names that the chunks contain.
 type Store interface {
-	// PutPiece stores the announcement of a chunk. Duplicates are ignored.
-	PutPiece(ctx context.Context, p account.Piece) error
-	// HasPieces reports whether there were stored announcements when the device was loaded.
-	HasPieces() bool
-	// NextPiece returns the first announcement after a key, and its own key. Both are nil if there is none.
-	NextPiece(ctx context.Context, after []byte) (key, announcement []byte, err error)
-	// TookPiece deletes the announcement with that key.
-	TookPiece(ctx context.Context, key []byte) error
+	// PutChunk stores the announcement of a chunk. Duplicates are ignored.
+	PutChunk(ctx context.Context, p account.HistoryChunk) error
+	// HasChunks reports whether there were stored announcements when the device was loaded.
+	HasChunks() bool
+	// NextChunk returns the first announcement after a key, and its own key. Both are nil if there is none.
+	NextChunk(ctx context.Context, after []byte) (key, announcement []byte, err error)
+	// MarkChunkDone deletes the announcement with that key.
+	MarkChunkDone(ctx context.Context, key []byte) error
 	// PutNames stores the names that people have chosen for themselves.
 	PutNames(ctx context.Context, names map[types.JID]string) error
 }
@@ -77,7 +77,7 @@ func NewImporter(c *conn.Conn, store Store, shared *Shared, timers *resolve.Time
 
 // Load checks whether a previous owner has left chunks to import. Call it after the device has been loaded.
 func (im *Importer) Load() {
-	found := im.store.HasPieces()
+	found := im.store.HasChunks()
 	im.mu.Lock()
 	defer im.mu.Unlock()
 	im.pending = im.pending || found
@@ -112,7 +112,7 @@ func (im *Importer) HandleNotification(connCtx context.Context, info *types.Mess
 		return true
 	}
 	if !im.conn.Persist(func() error {
-		return im.store.PutPiece(connCtx, account.Piece{ID: info.ID, Turn: order, Announcement: announcement})
+		return im.store.PutChunk(connCtx, account.HistoryChunk{ID: info.ID, Priority: order, Announcement: announcement})
 	}) {
 		return false
 	}
@@ -177,7 +177,7 @@ func (im *Importer) Close() {
 func (im *Importer) importAll(connCtx context.Context, client *whatsmeow.Client) bool {
 	complete := true
 	for last := []byte(nil); ; {
-		key, announcement, err := im.store.NextPiece(connCtx, last)
+		key, announcement, err := im.store.NextChunk(connCtx, last)
 		if err != nil {
 			return false // the store has logged it
 		}
@@ -202,7 +202,7 @@ func (im *Importer) importAll(connCtx context.Context, client *whatsmeow.Client)
 		if err != nil {
 			im.conn.Log.Warn("importing a history chunk failed; skipping the rest of it", "piece", kind, "err", err)
 		}
-		if err := im.store.TookPiece(connCtx, key); err != nil {
+		if err := im.store.MarkChunkDone(connCtx, key); err != nil {
 			return false
 		}
 	}

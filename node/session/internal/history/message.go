@@ -8,7 +8,7 @@ import (
 )
 
 // message reads a HistorySyncMsg, one entry of a chat. secrets counts the chat's secrets that were passed on so far.
-func (v Taker) message(f *fields, id string, secrets *int) error {
+func (v Visitor) message(f *fields, id string, secrets *int) error {
 	chat, err := types.ParseJID(id)
 	if err != nil || chat.User == "" { // the message could never be looked up
 		return nil
@@ -50,7 +50,7 @@ type messageSecret struct {
 }
 
 // secret reads only the secret of a message, not its content.
-func (v Taker) secret(f *fields, chat types.JID, secrets *int) error {
+func (v Visitor) secret(f *fields, chat types.JID, secrets *int) error {
 	var m messageSecret
 	if err := f.each(func(head field) (err error) {
 		switch head.number { // field numbers of WebMessageInfo
@@ -87,7 +87,7 @@ func (m *messageSecret) key(f *fields) error {
 }
 
 // emitSecret passes on a secret, with the sender that whatsmeow will look it up by.
-func (v Taker) emitSecret(chat types.JID, m messageSecret, secrets *int) error {
+func (v Visitor) emitSecret(chat types.JID, m messageSecret, secrets *int) error {
 	sender := chat
 	if m.fromMe {
 		sender = v.Own

@@ -35,7 +35,7 @@ const (
 func (im *Importer) readChunk(ctx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification, in io.Reader) error {
 	l := &batch{ctx: ctx, device: client.Store, account: im.store}
 	l.reset()
-	visitor := Taker{
+	visitor := Visitor{
 		Own:   client.Store.GetJID().ToNonAD(),
 		Pair:  func(pair wastore.LIDMapping) error { l.pairs = append(l.pairs, pair); return l.flushIfFull() },
 		Name:  func(jid types.JID, name string) error { l.names[jid] = name; return l.flushIfFull() },

@@ -40,11 +40,11 @@ func (m *Machine) connectionEvent(now time.Time, e Event) []Effect {
 		if m.phase == Showing && m.snapshot.Pairing.Method != account.ByPasskey {
 			m.startPairing(account.Pairing{Method: account.ByPhoneCode, Code: e.Code, Expires: now.Add(phoneCodeTTL)})
 		}
-	case PasskeyAsked:
+	case PasskeyRequested:
 		return m.awaitUser(now, account.Pairing{
 			Method: account.ByPasskey, Stage: account.StageChallenge, Request: e.Request, Expires: now.Add(passkeyTTL),
 		})
-	case PasskeyTaken:
+	case PasskeyAccepted:
 		stage := account.StageConfirm
 		if e.Code == "" {
 			stage = account.StageLinking
@@ -76,7 +76,7 @@ func (m *Machine) connectionEvent(now time.Time, e Event) []Effect {
 			m.snapshot.Phone = e.Phone
 		}
 		m.snapshot.LID, m.snapshot.Name, m.snapshot.LastPhone = e.LID, e.Name, ""
-	case Named:
+	case NameChanged:
 		m.snapshot.Name = e.Name
 	case Overdue:
 		switch {

@@ -93,7 +93,7 @@ func (w *walker) possible() []Event {
 			events = append(events, Found{Phone: phone, Unproven: true})
 		}
 		if w.m.snapshot.LastError.Code == "" && w.m.snapshot.State == account.Initializing { // left by a previous owner
-			events = append(events, Ended{Halted{Phone: phone}}, Ended{Crashed{&account.RestError{Left: time.Minute}}},
+			events = append(events, Ended{Halted{Phone: phone}}, Ended{Crashed{&account.QuarantinedError{Remaining: time.Minute}}},
 				Ended{Known{Restriction: account.Restriction{Code: 406}}})
 		}
 	case Connecting, Showing, Online:
@@ -124,7 +124,7 @@ func (w *walker) possible() []Event {
 			events = append(events, Refreshed{})
 		}
 		if w.m.phase == Pausing {
-			events = append(events, Returned{})
+			events = append(events, StoreRecovered{})
 		}
 	}
 	return events

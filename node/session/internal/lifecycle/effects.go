@@ -56,7 +56,7 @@ func (Finish) effect()   {}
 
 // Span is a range to pick a random duration from, so that many sessions don't reconnect at once. The zero Span never
 // ends.
-type Span struct{ Least, Most time.Duration }
+type Span struct{ Min, Max time.Duration }
 
 // Forever reports whether the span never ends.
 func (s Span) Forever() bool { return s == Span{} }
@@ -65,7 +65,7 @@ func (s Span) Forever() bool { return s == Span{} }
 func exactly(d time.Duration) Span { return Span{d, d} }
 
 // atMost caps both ends of the span.
-func (s Span) atMost(d time.Duration) Span { return Span{min(s.Least, d), min(s.Most, d)} }
+func (s Span) atMost(d time.Duration) Span { return Span{min(s.Min, d), min(s.Max, d)} }
 
 // atLeast raises both ends of the span.
-func (s Span) atLeast(d time.Duration) Span { return Span{max(s.Least, d), max(s.Most, d)} }
+func (s Span) atLeast(d time.Duration) Span { return Span{max(s.Min, d), max(s.Max, d)} }

@@ -51,7 +51,7 @@ type (
 		Phone string
 	}
 	// Crashed means that data from WhatsApp for this account crashed a node's process, and the account is quarantined.
-	Crashed struct{ *account.RestError }
+	Crashed struct{ *account.QuarantinedError }
 	// Halted means that the store marks the account as stopped by an operator. Phone, LID and Name are empty if it has
 	// no device.
 	Halted struct {
@@ -98,7 +98,7 @@ var (
 	CodePairing      = codes.PairingFailed.Name
 	CodeStreamError  = codes.StreamError.Name
 	CodeDisconnected = codes.Disconnected.Name
-	CodeDeaf         = codes.Deaf.Name // WhatsApp does not respond
+	CodeUnresponsive = codes.Deaf.Name // WhatsApp does not respond
 	// resending a message at its recipient's request failed; the request will be redelivered
 	CodeUnanswered = codes.RetryUnanswered.Name
 	CodeCorrupt    = codes.CorruptStore.Name

@@ -23,7 +23,7 @@ type (
 	}
 	// Restored reports what the previous session stored: when the account was last connected, why it was unlinked, and
 	// how often the QR code of a new account was fetched.
-	Recalled struct {
+	Restored struct {
 		OfflineSince time.Time
 		Unlinked     account.ErrorInfo
 		LastPhone    string
@@ -34,7 +34,7 @@ type (
 	// Elapsed reports that a Wait is over, or that Proceed ended it early.
 	Elapsed struct{}
 	// StoreRecovered reports that the store accepts writes again, during a Wait with Store set.
-	Returned struct{}
+	StoreRecovered struct{}
 	// Refreshed reports that there is a version of WhatsApp Web other than the rejected one. The account may try it
 	// after In. If Err is set, there is none.
 	Refreshed struct {
@@ -59,7 +59,7 @@ type (
 	Request struct{ WantsQR bool }
 	// Restart requests a new attempt, whatever the session is waiting for. SettingsChanged is set if the settings have
 	// changed since the current connection began.
-	Restart struct{ Anew bool }
+	Restart struct{ SettingsChanged bool }
 	// Halt stops the account until a Restart.
 	Halt struct{}
 	// Unlink logs the account out. Confirmed is set if WhatsApp has confirmed that the device is no longer linked.
@@ -78,10 +78,10 @@ type (
 	// PhoneCode holds a code for the user to type into the phone.
 	PhoneCode struct{ Code string }
 	// PasskeyRequested reports that WhatsApp asks the user for a passkey. Request is the challenge to sign, as JSON.
-	PasskeyAsked struct{ Request string }
+	PasskeyRequested struct{ Request string }
 	// PasskeyAccepted reports that WhatsApp accepted the passkey. The user must confirm that the phone shows Code. If
 	// Code is empty, the phone shows none, and the session confirms automatically.
-	PasskeyTaken struct{ Code string }
+	PasskeyAccepted struct{ Code string }
 	// Scanned reports that the phone has linked this device.
 	Scanned struct{}
 	// Renewal reports that WhatsApp asks for a new connection (515).
@@ -89,7 +89,7 @@ type (
 	// LoggedIn reports that the account is online.
 	LoggedIn struct{ Phone, LID, Name string }
 	// NameChanged reports that the account's name has changed.
-	Named struct{ Name string }
+	NameChanged struct{ Name string }
 	// Overdue reports that the last Deadline has passed.
 	Overdue struct{}
 	// Dropped reports that the socket closed without an error from WhatsApp.
@@ -103,31 +103,31 @@ type (
 	StreamFailed struct{ Code string }
 )
 
-func (Begin) event()        {}
-func (Found) event()        {}
-func (Recalled) event()     {}
-func (CodeFetched) event()  {}
-func (Elapsed) event()      {}
-func (Returned) event()     {}
-func (Refreshed) event()    {}
-func (Deleted) event()      {}
-func (DeleteFailed) event() {}
-func (Ended) event()        {}
-func (Request) event()      {}
-func (Restart) event()      {}
-func (Halt) event()         {}
-func (Unlink) event()       {}
-func (Stop) event()         {}
-func (Codes) event()        {}
-func (NewSecret) event()    {}
-func (PhoneCode) event()    {}
-func (PasskeyAsked) event() {}
-func (PasskeyTaken) event() {}
-func (Scanned) event()      {}
-func (Renewal) event()      {}
-func (LoggedIn) event()     {}
-func (Named) event()        {}
-func (Overdue) event()      {}
-func (Dropped) event()      {}
-func (LoginRefused) event() {}
-func (StreamFailed) event() {}
+func (Begin) event()            {}
+func (Found) event()            {}
+func (Restored) event()         {}
+func (CodeFetched) event()      {}
+func (Elapsed) event()          {}
+func (StoreRecovered) event()   {}
+func (Refreshed) event()        {}
+func (Deleted) event()          {}
+func (DeleteFailed) event()     {}
+func (Ended) event()            {}
+func (Request) event()          {}
+func (Restart) event()          {}
+func (Halt) event()             {}
+func (Unlink) event()           {}
+func (Stop) event()             {}
+func (Codes) event()            {}
+func (NewSecret) event()        {}
+func (PhoneCode) event()        {}
+func (PasskeyRequested) event() {}
+func (PasskeyAccepted) event()  {}
+func (Scanned) event()          {}
+func (Renewal) event()          {}
+func (LoggedIn) event()         {}
+func (NameChanged) event()      {}
+func (Overdue) event()          {}
+func (Dropped) event()          {}
+func (LoginRefused) event()     {}
+func (StreamFailed) event()     {}

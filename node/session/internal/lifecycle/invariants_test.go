@@ -90,7 +90,7 @@ func allowed(event Event, prev Phase, effects []Effect) bool {
 		}
 	}
 	switch event.(type) {
-	case Found, Elapsed, Returned, Refreshed, Deleted, DeleteFailed, Ended:
+	case Found, Elapsed, StoreRecovered, Refreshed, Deleted, DeleteFailed, Ended:
 		return len(effects) > 0 || prev == Over
 	}
 	return true

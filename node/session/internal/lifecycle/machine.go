@@ -93,7 +93,7 @@ func (m *Machine) Report() account.Snapshot {
 }
 
 // IsStable reports whether the connection has lasted long enough to reset the failure counters.
-func (m *Machine) Steady(now time.Time) bool { return m.uptime(now) >= stableAfter }
+func (m *Machine) IsStable(now time.Time) bool { return m.uptime(now) >= stableAfter }
 
 func (m *Machine) uptime(now time.Time) time.Duration {
 	if m.upSince.IsZero() {
@@ -111,7 +111,7 @@ func (m *Machine) Step(now time.Time, e Event) []Effect {
 	before := m.snapshot
 	effects := m.step(now, e)
 	m.trackOffline(now)
-	if m.snapshot.State.Passing() && !before.State.Passing() {
+	if m.snapshot.State.IsTransitional() && !before.State.IsTransitional() {
 		m.snapshot.Since = now
 	}
 	if m.snapshot.State != before.State || before.Pending {
@@ -125,18 +125,18 @@ func (m *Machine) step(now time.Time, e Event) []Effect {
 	case Stop:
 		m.snapshot.Ending = true
 		return nil
-	case Recalled:
+	case Restored:
 		m.restore(e)
 		return nil
 	case CodeFetched:
-		m.snapshot.Fetches = min(m.snapshot.Fetches+1, account.FewFetches)
+		m.snapshot.Fetches = min(m.snapshot.Fetches+1, account.ConfirmingFetches)
 		return nil
 	case Ended:
 		return m.ended(now, e.How)
 	case Request:
 		return m.request(now, e.WantsQR)
 	case Restart:
-		return m.restart(now, e.Anew)
+		return m.restart(now, e.SettingsChanged)
 	case Halt:
 		return m.halt()
 	case Unlink:
@@ -155,7 +155,7 @@ func (m *Machine) step(now time.Time, e Event) []Effect {
 		switch e := e.(type) {
 		case Elapsed:
 			return m.elapsed(now)
-		case Returned: // all sessions learn of it at the same moment, so add jitter
+		case StoreRecovered: // all sessions learn of it at the same moment, so add jitter
 			return []Effect{Wait{For: backoff(1)}}
 		case Refreshed:
 			return []Effect{Wait{For: versionDelay(e)}}

@@ -104,7 +104,7 @@ func parseEvent(t *testing.T, d *datadriven.TestData) Event {
 	case "elapsed":
 		return Elapsed{}
 	case "returned":
-		return Returned{}
+		return StoreRecovered{}
 	case "refreshed":
 		return Refreshed{In: duration(t, d, "in")}
 	case "refresh-failed":
@@ -116,7 +116,7 @@ func parseEvent(t *testing.T, d *datadriven.TestData) Event {
 	case "request":
 		return Request{WantsQR: d.HasArg("qr")}
 	case "restart":
-		return Restart{Anew: d.HasArg("anew")}
+		return Restart{SettingsChanged: d.HasArg("anew")}
 	case "halt":
 		return Halt{}
 	case "unlink":
@@ -130,12 +130,12 @@ func parseEvent(t *testing.T, d *datadriven.TestData) Event {
 	case "phone-code":
 		return PhoneCode{"ABCD-EFGH"}
 	case "passkey-asked":
-		return PasskeyAsked{"{}"}
+		return PasskeyRequested{"{}"}
 	case "passkey-taken":
 		if d.HasArg("handoff") {
-			return PasskeyTaken{}
+			return PasskeyAccepted{}
 		}
-		return PasskeyTaken{"ABCD-EFGH"}
+		return PasskeyAccepted{"ABCD-EFGH"}
 	case "scanned":
 		return Scanned{}
 	case "renewal":
@@ -143,7 +143,7 @@ func parseEvent(t *testing.T, d *datadriven.TestData) Event {
 	case "logged-in":
 		return LoggedIn{Phone: "+549", LID: "7", Name: "Ana"}
 	case "named":
-		return Named{Name: text("name")}
+		return NameChanged{Name: text("name")}
 	case "overdue":
 		return Overdue{}
 	case "dropped":
@@ -169,7 +169,7 @@ func parseEnding(t *testing.T, d *datadriven.TestData, how string, errTest error
 		"pairing-failed": Refused{account.AuthFailure, CodePairing, errTest},
 		"unlinked":       Refused{account.DisconnectedLogout, CodeLoggedOut, errTest},
 		"banned":         Banned{duration(t, d, "for"), errTest}, "known": Known{restriction, "+549"}, "halted": Halted{Phone: phone},
-		"crashed": Crashed{&account.RestError{Left: 10 * time.Minute, Cause: "panic"}}, "outdated": Outdated{}, "replaced": Replaced{},
+		"crashed": Crashed{&account.QuarantinedError{Remaining: 10 * time.Minute, Cause: "panic"}}, "outdated": Outdated{}, "replaced": Replaced{},
 		"contested": Contested{},
 	}[how]
 	if !ok {
@@ -205,10 +205,10 @@ func describe(e Effect) string {
 		switch {
 		case e.For.Forever():
 			return name
-		case e.For.Least == e.For.Most:
-			return fmt.Sprintf("%s for %v", name, e.For.Least)
+		case e.For.Min == e.For.Max:
+			return fmt.Sprintf("%s for %v", name, e.For.Min)
 		}
-		return fmt.Sprintf("%s for %v to %v", name, e.For.Least, e.For.Most)
+		return fmt.Sprintf("%s for %v to %v", name, e.For.Min, e.For.Max)
 	case Finish:
 		return fmt.Sprintf("%s: %v", name, e.Cause)
 	}

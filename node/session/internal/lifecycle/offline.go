@@ -20,7 +20,7 @@ func (m *Machine) trackOffline(now time.Time) {
 }
 
 // restore applies what the previous session stored. The event may arrive late if the store was unavailable.
-func (m *Machine) restore(e Recalled) {
+func (m *Machine) restore(e Restored) {
 	m.lastOnline = e.OfflineSince
 	if !e.OfflineSince.IsZero() && !m.snapshot.OfflineSince.IsZero() {
 		m.snapshot.OfflineSince = e.OfflineSince

@@ -23,7 +23,7 @@ func TestOfflineSince(t *testing.T) {
 		}
 	}
 	m = New(now, 3)
-	expect(longAgo, Begin{}, Recalled{OfflineSince: longAgo}, Ended{Halted{Phone: "+549"}})
+	expect(longAgo, Begin{}, Restored{OfflineSince: longAgo}, Ended{Halted{Phone: "+549"}})
 	expect(longAgo, Restart{}, Elapsed{}, Found{Phone: "+549"}, Dropped{}, Ended{Lost{CodeDisconnected, errors.New("lost")}})
 	expect(time.Time{}, Elapsed{}, Found{Phone: "+549"}, LoggedIn{Phone: "+549"})
 	lost := now.Add(time.Minute)
@@ -32,8 +32,8 @@ func TestOfflineSince(t *testing.T) {
 
 	m = New(now, 3) // the store is unavailable at first
 	expect(now.Add(2*time.Minute), Begin{}, Ended{Lost{account.CodeStoreUnavailable, errors.New("away")}})
-	expect(longAgo, Elapsed{}, Recalled{OfflineSince: longAgo}, Found{Phone: "+549"})
+	expect(longAgo, Elapsed{}, Restored{OfflineSince: longAgo}, Found{Phone: "+549"})
 
 	m = New(now, 3) // an unpaired account
-	expect(time.Time{}, Begin{}, Recalled{}, Found{}, Codes{[]string{"a"}})
+	expect(time.Time{}, Begin{}, Restored{}, Found{}, Codes{[]string{"a"}})
 }

@@ -141,7 +141,7 @@ func (m *failures) next(ending Ending, f connInfo) decision {
 		}
 		return d
 	case Crashed:
-		return decision{state: account.Error, code: CodeCrashed, err: end, resting: true, rest: end.Left, commandOnly: true}
+		return decision{state: account.Error, code: CodeCrashed, err: end, resting: true, rest: end.Remaining, commandOnly: true}
 	case Outdated:
 		return decision{state: account.DisconnectedRecoverable, code: CodeOutdated, err: errOutdated, refresh: true}
 	case Unrefreshed: // a request would only repeat the rejected login; WhatsApp may accept it after the rest
@@ -178,7 +178,7 @@ func (m *failures) lost(end Lost, f connInfo) decision {
 			d.pause, d.forStore = d.pause.atMost(maxStoreBackoff), true
 		}
 	case f.paired:
-	case f.showedQR, end.Code == CodeDeaf, end.Code == CodeLoginTimeout: // WhatsApp is reachable
+	case f.showedQR, end.Code == CodeUnresponsive, end.Code == CodeLoginTimeout: // WhatsApp is reachable
 		m.withoutQR = 0
 	default:
 		if m.withoutQR++; m.withoutQR >= f.maxAttempts {

@@ -43,11 +43,11 @@ func peakConnections(t *testing.T, m failures, ending Ending, f connInfo, reques
 		case restarts:
 			m = failures{}
 		case next.resting && requests && !next.commandOnly:
-			now = now.Add(next.ignoreFor + next.connectDelay.Least)
+			now = now.Add(next.ignoreFor + next.connectDelay.Min)
 		case next.resting:
 			return peak
 		default:
-			now = now.Add(next.pause.Least + next.connectDelay.Least)
+			now = now.Add(next.pause.Min + next.connectDelay.Min)
 		}
 		now = now.Add(f.uptime)
 	}
@@ -78,16 +78,16 @@ func TestLoginsArePaced(t *testing.T) {
 // READY alone resets nothing: pauses grow until a connection has been stable.
 func TestOnlyStableConnectionResetsFailures(t *testing.T) {
 	var m failures
-	if v := m.next(connLost, paired.after(time.Hour)); v.pause.Most > firstBackoff {
+	if v := m.next(connLost, paired.after(time.Hour)); v.pause.Max > firstBackoff {
 		t.Errorf("the first drop waits %v, want at most firstBackoff", v.pause)
 	}
 	for range 8 {
 		m.next(connLost, paired.after(stableAfter-time.Second))
 	}
-	if v := m.next(connLost, paired.after(stableAfter-time.Second)); v.pause.Least < maxBackoff {
+	if v := m.next(connLost, paired.after(stableAfter-time.Second)); v.pause.Min < maxBackoff {
 		t.Errorf("got a pause of %v after ten drops, want maxBackoff", v.pause)
 	}
-	if v := m.next(connLost, paired.after(stableAfter)); v.pause.Most > firstBackoff {
+	if v := m.next(connLost, paired.after(stableAfter)); v.pause.Max > firstBackoff {
 		t.Errorf("got a pause of %v after a stable connection, want at most firstBackoff", v.pause)
 	}
 	refused := Refused{account.AuthFailure, CodeLoginRefused, errors.New("409")}
@@ -111,7 +111,7 @@ func TestStoreFailureIsProbedOftenButLoginsBackOff(t *testing.T) {
 		probe = probes.next(unavailable, connInfo{paired: true})
 		login = logins.next(unavailable, paired.after(time.Second))
 	}
-	if probe.pause.Most > maxStoreBackoff || login.pause.Least < maxBackoff {
+	if probe.pause.Max > maxStoreBackoff || login.pause.Min < maxBackoff {
 		t.Errorf("got pauses of %v between store checks and %v between logins", probe.pause, login.pause)
 	}
 }
@@ -122,7 +122,7 @@ func TestDropsDuringPairingDoNotLeadToError(t *testing.T) {
 	var m failures
 	for range 20 {
 		for ending, f := range map[Lost]connInfo{
-			connLost: unpaired.after(time.Second), {CodeDeaf, errNoResponse}: unpaired.after(time.Second),
+			connLost: unpaired.after(time.Second), {CodeUnresponsive, errNoResponse}: unpaired.after(time.Second),
 			{CodeLoginTimeout, errNoResponse}: unpaired,
 		} {
 			if v := m.next(ending, f); v.state != account.Initializing || v.resting {

@@ -7,7 +7,7 @@ import (
 )
 
 // OfflineThreshold is how long an account may be offline before an event reports it. A deploy or a failover takes less.
-const Absence = 10 * time.Second
+const OfflineThreshold = 10 * time.Second
 
 // StatusEventDue reports whether a session.status event for s is due at now. last is the state in the previous event,
 // or "" if there was none. If no event is due, recheck is the time until one may be, provided the state doesn't change,
@@ -15,16 +15,16 @@ const Absence = 10 * time.Second
 //
 // An event is due immediately when the account is READY or in a state that needs intervention. A transitional state is
 // reported only after OfflineThreshold, and only once: the next event is of one of the other two kinds.
-func Notice(now time.Time, s account.Snapshot, last account.State) (due bool, recheck time.Duration) {
+func StatusEventDue(now time.Time, s account.Snapshot, last account.State) (due bool, recheck time.Duration) {
 	switch {
 	case s.Pending, s.Ending, s.State == last:
 		return false, 0
-	case !s.State.Passing():
+	case !s.State.IsTransitional():
 		return true, 0
 	case last != account.Ready && last != "":
 		return false, 0
 	}
-	if left := s.Since.Add(Absence).Sub(now); left > 0 {
+	if left := s.Since.Add(OfflineThreshold).Sub(now); left > 0 {
 		return false, left
 	}
 	return true, 0

@@ -20,7 +20,7 @@ func TestStatusEventDue(t *testing.T) {
 	}{
 		"a failover":               {account.Reconnecting, account.Ready, 2 * second, false, 8 * second},
 		"back after a failover":    {account.Ready, account.Ready, 3 * second, false, 0},
-		"long outage":              {account.DisconnectedRecoverable, account.Ready, Absence, true, 0},
+		"long outage":              {account.DisconnectedRecoverable, account.Ready, OfflineThreshold, true, 0},
 		"still offline":            {account.Reconnecting, account.DisconnectedRecoverable, time.Minute, false, 0},
 		"back after a long outage": {account.Ready, account.DisconnectedRecoverable, time.Minute, true, 0},
 		"logged out":               {account.DisconnectedLogout, account.Ready, 0, true, 0},
@@ -30,17 +30,17 @@ func TestStatusEventDue(t *testing.T) {
 		"scanned":                  {account.Reconnecting, account.QRRequired, time.Minute, false, 0},
 		"paired":                   {account.Ready, account.QRRequired, 0, true, 0},
 		"stopped":                  {account.NotInitialized, account.Ready, 0, true, 0},
-		"WhatsApp unreachable":     {account.Initializing, "", Absence, true, 0},
+		"WhatsApp unreachable":     {account.Initializing, "", OfflineThreshold, true, 0},
 		"a first connection":       {account.Initializing, "", 4 * second, false, 6 * second},
 		"retries exhausted":        {account.Error, account.DisconnectedRecoverable, time.Hour, true, 0},
 	} {
 		s := account.Snapshot{State: c.state, Since: since}
-		if due, recheck := Notice(since.Add(c.after), s, c.last); due != c.due || recheck != c.recheck {
+		if due, recheck := StatusEventDue(since.Add(c.after), s, c.last); due != c.due || recheck != c.recheck {
 			t.Errorf("%s: due %v, again in %v, want %v, %v", name, due, recheck, c.due, c.recheck)
 		}
 	}
 	for _, s := range []account.Snapshot{{State: account.Initializing, Pending: true}, {State: account.Ready, Ending: true}} {
-		if due, _ := Notice(since, s, ""); due {
+		if due, _ := StatusEventDue(since, s, ""); due {
 			t.Errorf("an event is due for %+v, want none", s)
 		}
 	}

@@ -84,7 +84,7 @@ func (m *Machine) apply(now time.Time, d decision) (effects []Effect) {
 	case d.resting:
 		m.phase, m.commandOnly, m.ignoreUntil, wait = Resting, d.commandOnly, now.Add(d.ignoreFor), exactly(d.rest)
 		if d.forVersion { // all accounts of the node were rejected at once, so add jitter
-			wait.Most += d.rest / 2
+			wait.Max += d.rest / 2
 		}
 	case d.pause != (Span{}):
 		m.phase = Pausing

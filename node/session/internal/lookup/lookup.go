@@ -41,25 +41,25 @@ func (e *ThrottledError) Error() string {
 }
 
 // DailyLimitError means that the daily limit of background lookups has been reached.
-type SpentError struct{ Left time.Duration }
+type DailyLimitError struct{ Left time.Duration }
 
-func (e *SpentError) Error() string {
+func (e *DailyLimitError) Error() string {
 	return "this account looks up no more numbers for " + e.Left.Round(time.Second).String()
 }
 
 // Source connects a Resolver to WhatsApp and to the account's store.
-type Line interface {
+type Source interface {
 	// Query asks WhatsApp for the numbers. It returns a *RejectedError if WhatsApp rejects the whole query.
-	Ask(ctx context.Context, numbers []string) (map[string]Answer, error)
+	Query(ctx context.Context, numbers []string) (map[string]Result, error)
 	// Save stores the accounts that were found, keyed by the requested number.
-	Keep(ctx context.Context, found map[string]Person) error
+	Save(ctx context.Context, found map[string]Person) error
 }
 
 // Resolver looks up numbers for one account, one query at a time. It is safe for concurrent use.
 type Resolver struct {
 	cache   *Cache
 	section atomic.Uint64 // this Resolver's section of the cache
-	source  Line
+	source  Source
 	lock    chan struct{} // capacity 1: held during a query
 
 	mu          sync.Mutex // guards the fields below
@@ -71,7 +71,7 @@ type Resolver struct {
 }
 
 // NewResolver returns a Resolver that queries source and keeps the results in cache.
-func NewResolver(cache *Cache, source Line) *Resolver {
+func NewResolver(cache *Cache, source Source) *Resolver {
 	r := &Resolver{cache: cache, source: source, lock: make(chan struct{}, 1)}
 	r.section.Store(cache.newSection())
 	return r
@@ -97,12 +97,12 @@ func (r *Resolver) Find(ctx context.Context, number string) (Person, error) {
 }
 
 // Check resolves numbers as background lookups. In addition to Find's errors, it may return a *DailyLimitError.
-func (r *Resolver) Check(ctx context.Context, numbers []string) ([]Answer, error) {
+func (r *Resolver) Check(ctx context.Context, numbers []string) ([]Result, error) {
 	return r.find(ctx, numbers, false)
 }
 
-func (r *Resolver) find(ctx context.Context, numbers []string, urgent bool) ([]Answer, error) {
-	results := make([]Answer, len(numbers))
+func (r *Resolver) find(ctx context.Context, numbers []string, urgent bool) ([]Result, error) {
+	results := make([]Result, len(numbers))
 	var missing []int
 	for i, n := range numbers {
 		p, ok := r.cached(n)

@@ -23,7 +23,7 @@ type fakeSource struct {
 	saved   map[string]Person
 }
 
-func (src *fakeSource) Ask(ctx context.Context, numbers []string) (map[string]Answer, error) {
+func (src *fakeSource) Query(ctx context.Context, numbers []string) (map[string]Result, error) {
 	src.mu.Lock()
 	src.queries, src.at = append(src.queries, numbers), append(src.at, time.Now())
 	nextErr, delay := src.nextErr, src.delay
@@ -37,14 +37,14 @@ func (src *fakeSource) Ask(ctx context.Context, numbers []string) (map[string]An
 	if nextErr != nil {
 		return nil, nextErr
 	}
-	found := make(map[string]Answer)
+	found := make(map[string]Result)
 	for _, n := range numbers {
-		found[n] = Answer{Person: src.people[n]}
+		found[n] = Result{Person: src.people[n]}
 	}
 	return found, nil
 }
 
-func (src *fakeSource) Keep(_ context.Context, found map[string]Person) error {
+func (src *fakeSource) Save(_ context.Context, found map[string]Person) error {
 	src.mu.Lock()
 	defer src.mu.Unlock()
 	for number, p := range found {
@@ -119,7 +119,7 @@ func TestLookupsRespectBackoff(t *testing.T) {
 		for _, c := range []struct{ named, left time.Duration }{
 			{7 * time.Second, 7 * time.Second}, {0, defaultBackoff}, {1000 * time.Hour, maxBackoff},
 		} {
-			src.nextErr = &Refusal{Code: 429, Backoff: c.named}
+			src.nextErr = &RejectedError{Code: 429, Backoff: c.named}
 			before := len(src.queries)
 			var wg sync.WaitGroup
 			for i := range 70 {
@@ -195,7 +195,7 @@ func TestDailyLimitAppliesToBackgroundLookups(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		var limitErr *SpentError
+		var limitErr *DailyLimitError
 		_, err := r.Check(t.Context(), []string{"4900000"})
 		if !errors.As(err, &limitErr) || limitErr.Left > 24*time.Hour || limitErr.Left < 23*time.Hour {
 			t.Error(err)

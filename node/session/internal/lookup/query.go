@@ -13,19 +13,19 @@ import (
 )
 
 // Result is WhatsApp's result for one number.
-type Answer struct {
+type Result struct {
 	Person
 	Err error // a *RejectedError if WhatsApp didn't look this number up
 }
 
 // RejectedError is an error inside the response to a lookup.
-type Refusal struct {
+type RejectedError struct {
 	Code    int
 	Text    string
 	Backoff time.Duration // how long WhatsApp rejects further lookups; 0 if unknown
 }
 
-func (r *Refusal) Error() string {
+func (r *RejectedError) Error() string {
 	return fmt.Sprintf("look-up refused with code %d %s", r.Code, r.Text)
 }
 
@@ -55,7 +55,7 @@ func Query(id string, numbers []string) []waBinary.Node {
 
 // Read parses the response to Query and returns the result for each number. A number without a row has no account. Read
 // returns a *RejectedError if WhatsApp rejected the whole lookup, which it reports in an otherwise empty result.
-func Read(resp *waBinary.Node, numbers []string) (map[string]Answer, error) {
+func Read(resp *waBinary.Node, numbers []string) (map[string]Result, error) {
 	usync, ok := resp.GetOptionalChildByTag("usync")
 	if !ok {
 		return nil, fmt.Errorf("look-up answered without usync")
@@ -67,8 +67,8 @@ func Read(resp *waBinary.Node, numbers []string) (map[string]Answer, error) {
 	if !ok {
 		return nil, fmt.Errorf("look-up answered without a list")
 	}
-	rows := make(map[string]Answer, len(numbers))
-	var unlisted Answer // for numbers without a row: they have no account, unless a row has failed
+	rows := make(map[string]Result, len(numbers))
+	var unlisted Result // for numbers without a row: they have no account, unless a row has failed
 	for _, user := range list.GetChildren() {
 		contact, ok := user.GetOptionalChildByTag("contact")
 		if !ok {
@@ -81,13 +81,13 @@ func Read(resp *waBinary.Node, numbers []string) (map[string]Answer, error) {
 		}
 		// Rows come in any order, and may give another address than the query did.
 		requested, _, _ := strings.Cut(text(&contact), "@")
-		var a Answer
+		var a Result
 		if requested = strings.TrimPrefix(requested, "+"); contact.AttrGetter().OptionalString("type") == "in" {
 			a.Person = parsePerson(&user, requested)
 		}
 		rows[requested] = a
 	}
-	found := make(map[string]Answer, len(numbers))
+	found := make(map[string]Result, len(numbers))
 	for _, n := range numbers {
 		a, ok := rows[n]
 		if !ok {
@@ -124,11 +124,11 @@ func parsePerson(user *waBinary.Node, requested string) Person {
 	return p
 }
 
-func parseRejection(n *waBinary.Node) *Refusal {
+func parseRejection(n *waBinary.Node) *RejectedError {
 	attrs := n.AttrGetter()
 	code, _ := strconv.Atoi(attrs.OptionalString("code"))
 	backoff, _ := strconv.Atoi(attrs.OptionalString("backoff"))
-	return &Refusal{Code: code, Text: attrs.OptionalString("text"), Backoff: time.Duration(max(backoff, 0)) * time.Second}
+	return &RejectedError{Code: code, Text: attrs.OptionalString("text"), Backoff: time.Duration(max(backoff, 0)) * time.Second}
 }
 
 func text(n *waBinary.Node) string {

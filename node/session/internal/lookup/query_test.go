@@ -50,7 +50,7 @@ func TestReadMatchesRowsByRequestedNumber(t *testing.T) {
 func TestReadReportsErrors(t *testing.T) {
 	errNode := node{Tag: "error", Attrs: attrs{"code": "429", "text": "rate-overlimit", "backoff": "7"}}
 	_, err := Read(response([]node{{Tag: "contact", Content: []node{errNode}}}, nil), []string{"1"})
-	var r *Refusal
+	var r *RejectedError
 	if !errors.As(err, &r) || r.Code != 429 || r.Backoff != 7*time.Second {
 		t.Error(err)
 	}

@@ -14,7 +14,7 @@ type request struct {
 	urgent   bool   // a message is waiting for the result
 	canceled bool   // the caller has given up; guarded by Resolver.mu
 	done     chan struct{}
-	result   Answer // valid once done is closed
+	result   Result // valid once done is closed
 }
 
 // enqueue queues requests for the next query. It fails during WhatsApp's backoff, and when the daily limit has been
@@ -31,7 +31,7 @@ func (r *Resolver) enqueue(requests []*request, urgent bool) error {
 			r.windowStart, r.used = now, 0
 		}
 		if r.used+len(requests) > dailyLimit {
-			return &SpentError{r.windowStart.Add(24 * time.Hour).Sub(now)}
+			return &DailyLimitError{r.windowStart.Add(24 * time.Hour).Sub(now)}
 		}
 		r.used += len(requests)
 	}
@@ -92,7 +92,7 @@ func (r *Resolver) nextBatch() (requests []*request) {
 	r.pending = slices.DeleteFunc(r.pending, func(q *request) bool {
 		p, ok := r.cached(q.number)
 		if ok && !q.canceled {
-			q.complete(Answer{Person: p})
+			q.complete(Result{Person: p})
 		}
 		return ok || q.canceled
 	})
@@ -128,7 +128,7 @@ func (q *request) isDone() bool {
 	}
 }
 
-func (q *request) complete(a Answer) {
+func (q *request) complete(a Result) {
 	q.result = a
 	close(q.done)
 }
@@ -147,7 +147,7 @@ func (r *Resolver) runQuery(caller context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(caller, queryTimeout)
 	defer cancel()
-	results, err := r.source.Ask(ctx, forms)
+	results, err := r.source.Query(ctx, forms)
 	if err == nil {
 		err = r.save(ctx, requests, results)
 	}
@@ -167,7 +167,7 @@ func (r *Resolver) runQuery(caller context.Context) {
 	for _, q := range requests {
 		a := results[q.form]
 		if err != nil {
-			a = Answer{Err: &queryError{err}}
+			a = Result{Err: &queryError{err}}
 		}
 		a.Err = r.throttleLocked(a.Err)
 		other := Other(q.number)
@@ -187,7 +187,7 @@ func (r *Resolver) runQuery(caller context.Context) {
 }
 
 // save stores the accounts that were found.
-func (r *Resolver) save(ctx context.Context, requests []*request, results map[string]Answer) error {
+func (r *Resolver) save(ctx context.Context, requests []*request, results map[string]Result) error {
 	found := make(map[string]Person)
 	for _, q := range requests {
 		if a := results[q.form]; a.Exists() {
@@ -197,12 +197,12 @@ func (r *Resolver) save(ctx context.Context, requests []*request, results map[st
 	if len(found) == 0 {
 		return nil
 	}
-	return r.source.Keep(ctx, found)
+	return r.source.Save(ctx, found)
 }
 
 // throttleLocked starts a backoff if err is WhatsApp's throttling, and returns it as a *ThrottledError. Other errors stay as they are.
 func (r *Resolver) throttleLocked(err error) error {
-	var rejected *Refusal
+	var rejected *RejectedError
 	if !errors.As(err, &rejected) || rejected.Code != rateOverLimit && rejected.Backoff == 0 {
 		return err
 	}

@@ -38,7 +38,7 @@ var transferKinds = map[whatsmeow.MediaType]transfer.Kind{
 // Fetch returns the file of an account's message, which is given as protobuf. It needs no session, because the path in
 // the message is signed. It fails with ErrNoFile, a *GoneError, ErrFileGone, ErrFileTooLarge, ErrFetchFailed or
 // ErrMediaBusy.
-func (sh *Shared) Fetch(ctx context.Context, c ownership.Cliente, settings account.Settings, message []byte) (*account.Received, error) {
+func (sh *Shared) Fetch(ctx context.Context, c ownership.Cliente, settings account.Settings, message []byte) (*account.ReceivedFile, error) {
 	att := parseAttachment(message)
 	if att == nil || att.GetDirectPath() == "" {
 		return nil, account.ErrNoFile
@@ -63,12 +63,12 @@ func (sh *Shared) Fetch(ctx context.Context, c ownership.Cliente, settings accou
 }
 
 // Describe returns the metadata of the file of a message, which is given as protobuf, or ErrNoFile.
-func Describe(message []byte) (*account.Received, error) {
+func Describe(message []byte) (*account.ReceivedFile, error) {
 	att := parseAttachment(message)
 	if att == nil {
 		return nil, account.ErrNoFile
 	}
-	return &account.Received{
+	return &account.ReceivedFile{
 		Size: int64(att.GetFileLength()), SHA256: hex.EncodeToString(att.GetFileSHA256()), Mimetype: att.GetMimetype(),
 		Filename: downloadName(att),
 	}, nil
@@ -123,7 +123,7 @@ func (sh *Shared) download(ctx context.Context, c ownership.Cliente, settings ac
 	case errors.Is(err, spool.ErrFull):
 		return nil, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
 	case errors.Is(err, transfer.ErrGone), isHostError && errors.Is(unavailable, transfer.ErrDamaged): // the phone may have a good copy
-		return nil, &account.GoneError{Ask: account.Reupload{Path: att.GetDirectPath()}}
+		return nil, &account.GoneError{Command: account.Reupload{Path: att.GetDirectPath()}}
 	case errors.Is(err, transfer.ErrDamaged): // the sender uploaded a damaged file
 		return nil, account.ErrFileGone
 	case errors.Is(err, transfer.ErrTooLarge):
@@ -141,7 +141,7 @@ func parseAttachment(message []byte) attachment {
 	return attachmentOf(payload.FileOf(&m))
 }
 
-// attachmentOf returns the attachment of a message in the form that payload.FileOf returns and file records store, or
+// attachmentOf returns the attachment of a message in the form that payload.ResolveMediaID returns and file records store, or
 // nil.
 func attachmentOf(m *waE2E.Message) attachment {
 	switch {
@@ -163,14 +163,14 @@ func attachmentOf(m *waE2E.Message) attachment {
 }
 
 // Thumbnail returns the thumbnail of a message's file, or ErrNoFile.
-func Thumbnail(message []byte) (*account.Received, error) {
+func Thumbnail(message []byte) (*account.ReceivedFile, error) {
 	att, _ := parseAttachment(message).(interface{ GetJPEGThumbnail() []byte })
 	if att == nil || len(att.GetJPEGThumbnail()) == 0 {
 		return nil, account.ErrNoFile
 	}
 	picture := att.GetJPEGThumbnail()
 	sum := sha256.Sum256(picture)
-	return &account.Received{
+	return &account.ReceivedFile{
 		ReaderAt: bytes.NewReader(picture), Size: int64(len(picture)), SHA256: hex.EncodeToString(sum[:]), Mimetype: "image/jpeg",
 		Filename: generatedName("thumbnail", sum[:]) + ".jpg",
 	}, nil

@@ -55,7 +55,7 @@ func (sh *Shared) fetch(ctx context.Context, rawURL, owner string) (f fetchedFil
 	request.Header.Set("Accept", "*/*")
 	response, err := sh.Fetcher.Do(request)
 	if err != nil {
-		return f, &account.FetchError{Reason: netguard.Text(err), Permanent: isPermanentError(err)}
+		return f, &account.FetchError{Reason: netguard.SafeMessage(err), Permanent: isPermanentError(err)}
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
@@ -81,7 +81,7 @@ func (sh *Shared) fetch(ctx context.Context, rawURL, owner string) (f fetchedFil
 	case errors.Is(err, spool.ErrFull):
 		return f, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
 	case err != nil:
-		return f, &account.FetchError{Reason: netguard.Text(err)}
+		return f, &account.FetchError{Reason: netguard.SafeMessage(err)}
 	case size == 0:
 		return f, &account.FetchError{Reason: "its URL returns an empty file", Permanent: true}
 	}
@@ -109,7 +109,7 @@ func isPermanentError(err error) bool {
 }
 
 // NewFetcher returns the client for callers' URLs. The gate keeps it from reaching addresses that callers can't reach themselves.
-func NewFetcher(g netguard.Gate) *transfer.Client {
+func NewFetcher(g netguard.Guard) *transfer.Client {
 	return &transfer.Client{Stall: fetchStall, HTTP: &http.Client{
 		Transport: &http.Transport{
 			DialContext: g.Dialer(net.Dialer{Timeout: conn.DialTimeout}), TLSHandshakeTimeout: conn.DialTimeout, ResponseHeaderTimeout: fetchTimeout,

@@ -17,8 +17,8 @@ import (
 )
 
 // inspectOptions returns the type and the names that a request specifies for its file.
-func inspectOptions(f *account.File) inspect.Asked {
-	opts := inspect.Asked{
+func inspectOptions(f *account.File) inspect.Options {
+	opts := inspect.Options{
 		Type: inspect.Type(f.Type), Mimetype: f.Mimetype, Filename: f.Filename, SourceName: inspect.NameInDisposition(f.Disposition),
 	}
 	// Unless the caller named the file in a field, Filename is what mime/multipart left of the part's name. On its way from another node,
@@ -31,17 +31,17 @@ func inspectOptions(f *account.File) inspect.Asked {
 }
 
 // storedInspectOptions is like inspectOptions for the file of an earlier message, which supplies the defaults.
-func storedInspectOptions(f *account.File, stored attachment) inspect.Asked {
-	return inspect.Asked{
+func storedInspectOptions(f *account.File, stored attachment) inspect.Options {
+	return inspect.Options{
 		Type: inspect.Type(f.Type), Mimetype: cmp.Or(f.Mimetype, stored.GetMimetype()), Filename: f.Filename,
 		SourceName: nameOf(stored), SourceType: stored.GetMimetype(),
 	}
 }
 
 // inspectFile is inspect.File with the errors of package account.
-func inspectFile(ctx context.Context, content io.ReaderAt, size int64, opts inspect.Asked) (inspect.Info, error) {
+func inspectFile(ctx context.Context, content io.ReaderAt, size int64, opts inspect.Options) (inspect.Info, error) {
 	info, err := inspect.File(ctx, content, size, opts)
-	if refusal, ok := errors.AsType[inspect.Refusal](err); ok {
+	if refusal, ok := errors.AsType[inspect.RejectedError](err); ok {
 		return info, fmt.Errorf("%w: %s", account.ErrFileUnsupported, refusal)
 	} else if err != nil {
 		return info, fmt.Errorf("%w: %v", account.ErrUploadFailed, err)

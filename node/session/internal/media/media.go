@@ -16,11 +16,11 @@ import (
 
 // Config holds a node's settings for files.
 type Config struct {
-	Dir       string        // directory for downloads; "" for the system's temporary directory
-	Spool     *spool.Spool  // holds files in transit; nil for one in Dir
-	MaxSize   int64         // maximum size of a file in bytes; 0 for 100 MB
-	CacheSize int64         // bytes of received files that are kept in Dir; 0 for none
-	Gate      netguard.Gate // restricts the addresses of callers' URLs
+	Dir       string         // directory for downloads; "" for the system's temporary directory
+	Spool     *spool.Spool   // holds files in transit; nil for one in Dir
+	MaxSize   int64          // maximum size of a file in bytes; 0 for 100 MB
+	CacheSize int64          // bytes of received files that are kept in Dir; 0 for none
+	Gate      netguard.Guard // restricts the addresses of callers' URLs
 }
 
 // Shared holds what the transfers of all accounts of a node share. It is safe for concurrent use.
@@ -67,8 +67,8 @@ type Store interface {
 	// File returns the file of the message with an ID from one of these people, each a JID, or from any sender. The
 	// account's own message wins, otherwise the oldest. ok is false if there is none.
 	File(ctx context.Context, id string, people ...string) (f account.FileRecord, ok bool, err error)
-	// FileOf returns the message that a media ID refers to, or ErrNoFile.
-	FileOf(ctx context.Context, m cloudapi.MediaID) (account.FileOf, error)
+	// ResolveMediaID returns the message that a media ID refers to, or ErrNoFile.
+	ResolveMediaID(ctx context.Context, m cloudapi.MediaID) (account.FileRef, error)
 	// Messages returns the stored messages with an ID: the account's own first, then the oldest. Messages that were neither sent through
 	// the API nor by one of these people, each a JID, are found among the latest events only.
 	Messages(ctx context.Context, id string, people ...string) ([]account.Event, error)

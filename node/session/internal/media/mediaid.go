@@ -54,7 +54,7 @@ func (s *Service) buildFromMediaID(
 	if !ok || id.Cliente != s.conn.Hold.Cliente() {
 		return nil, account.ErrNoFile
 	}
-	source, err := s.store.FileOf(ctx, id)
+	source, err := s.store.ResolveMediaID(ctx, id)
 	if err != nil {
 		return nil, err
 	}
@@ -100,13 +100,13 @@ func (s *Service) buildFromMediaID(
 
 // fetchStored downloads a recorded file. If WhatsApp has deleted it, fetchStored requests it from the phone, unless it
 // came from Upload, in which case the phone never had it.
-func (s *Service) fetchStored(ctx context.Context, f account.FileRecord, isUpload bool) (*account.Received, error) {
+func (s *Service) fetchStored(ctx context.Context, f account.FileRecord, isUpload bool) (*account.ReceivedFile, error) {
 	content, err := s.shared.Fetch(ctx, s.conn.Hold.Cliente(), s.conn.Settings(), f.Message)
 	gone, ok := errors.AsType[*account.GoneError](err)
 	if !ok || isUpload {
 		return content, err
 	}
-	if err := s.Reupload(ctx, &account.Reupload{MessageID: f.MessageID, Sender: f.Sender, Path: gone.Ask.Path}); err != nil {
+	if err := s.Reupload(ctx, &account.Reupload{MessageID: f.MessageID, Sender: f.Sender, Path: gone.Command.Path}); err != nil {
 		return nil, err
 	}
 	if f, err = s.findRecord(ctx, f.MessageID, f.Sender); err != nil {

@@ -73,16 +73,16 @@ func (s *Service) withUploadSlot(ctx context.Context, run func(ctx context.Conte
 }
 
 // uploadOnce uploads a file, unless the cache has a recent upload of it.
-func (s *Service) uploadOnce(ctx context.Context, client *whatsmeow.Client, f *account.File, opts inspect.Asked) (upload, error) {
+func (s *Service) uploadOnce(ctx context.Context, client *whatsmeow.Client, f *account.File, opts inspect.Options) (upload, error) {
 	return s.shared.uploaded.do(ctx, s.uploadKey(f, opts), func() (upload, error) { return s.upload(ctx, client, f, opts) })
 }
 
-func (s *Service) uploadKey(f *account.File, opts inspect.Asked) uploadKey {
+func (s *Service) uploadKey(f *account.File, opts inspect.Options) uploadKey {
 	return uploadKey{s.conn.Hold.Cliente(), f.SHA256, opts}
 }
 
 // upload inspects and encrypts a file, and uploads it to WhatsApp's media hosts.
-func (s *Service) upload(ctx context.Context, client *whatsmeow.Client, f *account.File, opts inspect.Asked) (upload, error) {
+func (s *Service) upload(ctx context.Context, client *whatsmeow.Client, f *account.File, opts inspect.Options) (upload, error) {
 	info, err := inspectFile(ctx, f.Content, f.Size, opts)
 	if err != nil {
 		return upload{}, err
@@ -111,7 +111,7 @@ func (s *Service) upload(ctx context.Context, client *whatsmeow.Client, f *accou
 	return upload{info: info, file: sent}, nil
 }
 
-func encrypt(ctx context.Context, kind transfer.Kind, f *account.File, to transfer.Storage) (*transfer.Sealed, error) {
+func encrypt(ctx context.Context, kind transfer.Kind, f *account.File, to transfer.Storage) (*transfer.EncryptedFile, error) {
 	plain := cpulimit.Reader{R: io.NewSectionReader(f.Content, 0, f.Size)}
 	defer plain.Close()
 	return transfer.Encrypt(ctx, kind, &plain, to)

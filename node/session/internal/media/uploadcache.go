@@ -37,7 +37,7 @@ func newUploadCache() *uploadCache {
 type uploadKey struct {
 	cliente ownership.Cliente
 	sum     [32]byte
-	opts    inspect.Asked
+	opts    inspect.Options
 }
 
 type upload struct {

@@ -78,15 +78,15 @@ func (cs *Calls) autoReject(connCtx context.Context, client *whatsmeow.Client, c
 func (cs *Calls) Reply(c *payload.Call, text string) {
 	ctx, cancel := context.WithTimeout(cs.conn.Context(), replyTimeout)
 	defer cancel()
-	hour := c.Began().Unix() / int64(time.Hour/time.Second)
+	hour := c.StartTime().Unix() / int64(time.Hour/time.Second)
 	previous, found, err := cs.store.StoredSend(ctx, replyKey(c, hour-1))
-	if err == nil && found && (!previous.Done || c.Began().Sub(previous.Timestamp) < time.Hour) {
+	if err == nil && found && (!previous.Acked || c.StartTime().Sub(previous.Timestamp) < time.Hour) {
 		return
 	}
 	// Calls from the offline queue arrive before the session is READY.
 	for retry := err == nil; retry && cs.conn.WaitReady(ctx, true); retry = errors.Is(err, account.ErrNotReady) {
 		_, err = cs.sender.Send(ctx, account.Message{
-			To: c.From, Text: text, Key: replyKey(c, hour), BodyHash: sha256.Sum256([]byte(text)), Patience: replyTimeout,
+			To: c.From, Text: text, Key: replyKey(c, hour), BodyHash: sha256.Sum256([]byte(text)), MaxPaceWait: replyTimeout,
 		})
 	}
 	if err != nil && !errors.Is(err, account.ErrKeyReused) { // ErrKeyReused means that the text was changed within the hour

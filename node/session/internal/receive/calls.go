@@ -179,7 +179,7 @@ func (cs *Calls) incomingCall(ctx context.Context, id string) (callState, error)
 	if err != nil {
 		return callState{}, account.ErrNoCall
 	}
-	return cs.recent.add(c, c.Began(), func() { cs.recent.remove(id) }), nil
+	return cs.recent.add(c, c.StartTime(), func() { cs.recent.remove(id) }), nil
 }
 
 // endCall stores the end of a call, once. A call that this session rejected counts as rejected even if WhatsApp reports

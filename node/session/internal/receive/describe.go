@@ -23,7 +23,7 @@ func (rc *Receiver) describe(
 		inner.Message = c.Message
 		e = &inner
 	}
-	event = p.DescribeClassified(c, rc.ReadSealed(ctx, client, e, p))
+	event = p.DescribeClassified(c, rc.DecryptInner(ctx, client, e, p))
 	if event == account.EventVote && len(p.Votes) > 0 && p.RefersTo != nil {
 		return event, rc.nameVotes(ctx, people, p)
 	}

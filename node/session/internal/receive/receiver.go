@@ -26,8 +26,8 @@ type Store interface {
 	// PutIncoming stores an incoming event. Duplicates are ignored. It fails with ErrValueRefused or
 	// ErrStoreUnavailable.
 	PutIncoming(ctx context.Context, in account.Incoming) error
-	// Receipt queues a receipt for messages that the account has sent. It doesn't block.
-	Receipt(r account.Receipt)
+	// RecordReceipt queues a receipt for messages that the account has sent. It doesn't block.
+	RecordReceipt(r account.Receipt)
 	// Messages returns the stored messages with an ID: the account's own first, then the oldest. Messages that were neither sent through
 	// the API nor by one of these people, each a JID, are found among the latest events only.
 	Messages(ctx context.Context, id string, people ...string) ([]account.Event, error)
@@ -72,7 +72,7 @@ func (rc *Receiver) HandleMessage(connCtx context.Context, client *whatsmeow.Cli
 		return ok
 	case c.Edit && (event == account.EventMessage || event == account.EventSent): // an edit without a message key
 		event = account.EventEdited
-		p.Edits(cmp.Or(e.Info.MsgMetaInfo.TargetID, e.Info.ID))
+		p.MarkAsEditOf(cmp.Or(e.Info.MsgMetaInfo.TargetID, e.Info.ID))
 	}
 	switch foreign, err := rc.isForeignChange(connCtx, people, &e.Info, c.Message, event, &p); {
 	case err != nil:
@@ -112,7 +112,7 @@ func (rc *Receiver) StoreHistorical(ctx context.Context, client *whatsmeow.Clien
 
 // DecryptInner decrypts content that is encrypted with the secret of the message that it refers to, such as a vote. It
 // returns nil for any other message, and if the secret is unknown.
-func (rc *Receiver) ReadSealed(ctx context.Context, client *whatsmeow.Client, e *events.Message, p *payload.Message) *waE2E.Message {
+func (rc *Receiver) DecryptInner(ctx context.Context, client *whatsmeow.Client, e *events.Message, p *payload.Message) *waE2E.Message {
 	decrypted, err := decryptWithSecret(ctx, client, e, p)
 	if err != nil && !e.Info.SenderAlt.IsEmpty() { // it may be encrypted under the sender's other address
 		other := *e
@@ -169,7 +169,7 @@ func (rc *Receiver) HandleUndecryptable(connCtx context.Context, client *whatsme
 	if e.IsUnavailable {
 		p.Reason = strings.TrimSpace("it was not sent to this device " + string(e.UnavailableType))
 	}
-	return rc.put(connCtx, &e.Info, account.Undecryptable, &p, nil)
+	return rc.put(connCtx, &e.Info, account.EventUndecryptable, &p, nil)
 }
 
 // put stores the event of a message. It returns false if WhatsApp must deliver the message again.
@@ -208,7 +208,7 @@ func (rc *Receiver) HandleReceipt(connCtx context.Context, client *whatsmeow.Cli
 	}
 	people := addr.People(connCtx, client)
 	r.By, _ = people.Chat(e.Sender, e.SenderAlt)
-	rc.store.Receipt(addr.InReceipt(r, people, e.Chat, e.SenderAlt))
+	rc.store.RecordReceipt(addr.InReceipt(r, people, e.Chat, e.SenderAlt))
 }
 
 // markRead sends a read receipt for a message, if the account's settings ask for that.

@@ -18,7 +18,7 @@ import (
 type lookupSource struct{ recipients *Recipients }
 
 // Query asks WhatsApp for the accounts of numbers.
-func (l lookupSource) Ask(ctx context.Context, numbers []string) (results map[string]lookup.Answer, err error) {
+func (l lookupSource) Query(ctx context.Context, numbers []string) (results map[string]lookup.Result, err error) {
 	client, err := l.recipients.conn.CurrentClient()
 	if err != nil {
 		return nil, err
@@ -46,7 +46,7 @@ func translateRateLimit(err error) error {
 	if !errors.As(err, &query) || query.Code != conn.CodeRateOverLimit {
 		return err
 	}
-	r := &lookup.Refusal{Code: query.Code, Text: query.Text}
+	r := &lookup.RejectedError{Code: query.Code, Text: query.Text}
 	if query.ErrorNode != nil {
 		seconds, _ := strconv.Atoi(conn.BackoffAttr(query.ErrorNode))
 		r.Backoff = time.Duration(max(seconds, 0)) * time.Second
@@ -55,7 +55,7 @@ func translateRateLimit(err error) error {
 }
 
 // Save stores the LIDs of the accounts, so that messages to them need no query, and the forms of their numbers.
-func (l lookupSource) Keep(ctx context.Context, found map[string]lookup.Person) error {
+func (l lookupSource) Save(ctx context.Context, found map[string]lookup.Person) error {
 	client, err := l.recipients.conn.CurrentClient()
 	if err != nil {
 		return err

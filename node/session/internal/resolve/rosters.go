@@ -57,7 +57,7 @@ func (r *Rosters) Refresh(ctx context.Context, client *whatsmeow.Client, group t
 	case result := <-done:
 		return result.Err
 	case <-ctx.Done():
-		return fmt.Errorf("%w: %v", account.ErrNoAnswer, ctx.Err()) // only the query was sent, not the message
+		return fmt.Errorf("%w: %v", account.ErrNoResponse, ctx.Err()) // only the query was sent, not the message
 	}
 }
 
@@ -68,7 +68,7 @@ func (r *Rosters) fetchGroup(client *whatsmeow.Client, group types.JID) error {
 	if err != nil {
 		return GroupError(err)
 	}
-	t := account.Timer{SetAt: time.Now()}
+	t := account.ChatTimer{SetAt: time.Now()}
 	if info.IsEphemeral {
 		t.Seconds = info.DisappearingTimer
 	}
@@ -119,7 +119,7 @@ func (r *Rosters) Reset() {
 func GroupError(err error) error {
 	var query *whatsmeow.IQError
 	if errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("%w: %v", account.ErrNoAnswer, err)
+		return fmt.Errorf("%w: %v", account.ErrNoResponse, err)
 	}
 	if !errors.As(err, &query) {
 		return err
@@ -144,7 +144,7 @@ func (r *Rosters) HandleChange(connCtx context.Context, e *events.GroupInfo) boo
 	if e.Ephemeral == nil {
 		return true
 	}
-	return r.timers.Save(connCtx, account.Timer{Seconds: e.Ephemeral.DisappearingTimer, SetAt: e.Timestamp}, e.JID.String())
+	return r.timers.Save(connCtx, account.ChatTimer{Seconds: e.Ephemeral.DisappearingTimer, SetAt: e.Timestamp}, e.JID.String())
 }
 
 // includesSelf reports whether the account is one of these people.

@@ -22,9 +22,9 @@ import (
 type TimerStore interface {
 	// Timer returns the disappearing-message timer of a chat, which may have several addresses, or the zero Timer if
 	// none is known. It reads only from memory.
-	Timer(chat ...string) account.Timer
+	Timer(chat ...string) account.ChatTimer
 	// PutTimer stores the timer of a chat, unless a later one is stored. Its errors are those of PutIncoming.
-	PutTimer(ctx context.Context, chat string, t account.Timer) error
+	PutTimer(ctx context.Context, chat string, t account.ChatTimer) error
 }
 
 // Timers tracks the disappearing-message timers of an account's chats. It is safe for concurrent use.
@@ -39,11 +39,11 @@ func NewTimers(c *conn.Conn, store TimerStore) *Timers {
 }
 
 // Get returns the timer of a chat, which may have several addresses, or the zero Timer if none is known.
-func (ts *Timers) Get(chat ...string) account.Timer { return ts.store.Timer(chat...) }
+func (ts *Timers) Get(chat ...string) account.ChatTimer { return ts.store.Timer(chat...) }
 
 // SetExpiration sets a message's expiration to the chat's timer, unless it already has one. Messages that change another
 // message have no field for it.
-func SetExpiration(m *waE2E.Message, t account.Timer) {
+func SetExpiration(m *waE2E.Message, t account.ChatTimer) {
 	if t.Seconds == 0 {
 		return
 	}
@@ -66,7 +66,7 @@ func SetExpiration(m *waE2E.Message, t account.Timer) {
 }
 
 // timerOf returns the chat's timer as stated by a message. ok is false if the message states none.
-func timerOf(m *waE2E.Message, sent time.Time) (t account.Timer, ok bool) {
+func timerOf(m *waE2E.Message, sent time.Time) (t account.ChatTimer, ok bool) {
 	seconds, since := uint32(0), int64(0)
 	c := payload.Classify(m)
 	if setting := c.Message.GetProtocolMessage(); setting.GetType() == waE2E.ProtocolMessage_EPHEMERAL_SETTING {
@@ -79,7 +79,7 @@ func timerOf(m *waE2E.Message, sent time.Time) (t account.Timer, ok bool) {
 	} else {
 		return t, false
 	}
-	t = account.Timer{Seconds: seconds, SetAt: sent}
+	t = account.ChatTimer{Seconds: seconds, SetAt: sent}
 	if at := time.Unix(since, 0); since > 0 && at.Before(sent) { // ignore a time that is later than the message
 		t.SetAt = at
 	}
@@ -103,7 +103,7 @@ func (ts *Timers) SaveFromMessage(connCtx context.Context, people payload.People
 // SaveFromHistory stores the timer of a direct chat from a history chunk. A timer without a time counts as older than
 // any other.
 func (ts *Timers) SaveFromHistory(ctx context.Context, chat types.JID, seconds uint32, since int64) error {
-	t := account.Timer{Seconds: seconds, SetAt: time.Unix(min(max(since, 1), time.Now().Unix()), 0)}
+	t := account.ChatTimer{Seconds: seconds, SetAt: time.Unix(min(max(since, 1), time.Now().Unix()), 0)}
 	if !ts.Save(ctx, t, chat.String()) {
 		return account.ErrStoreUnavailable
 	}
@@ -111,7 +111,7 @@ func (ts *Timers) SaveFromHistory(ctx context.Context, chat types.JID, seconds u
 }
 
 // Save stores a chat's timer if it has changed. It returns false if the store failed.
-func (ts *Timers) Save(ctx context.Context, t account.Timer, chat ...string) bool {
+func (ts *Timers) Save(ctx context.Context, t account.ChatTimer, chat ...string) bool {
 	if known := ts.store.Timer(chat...); known.Seconds == t.Seconds || t.SetAt.Before(known.SetAt) {
 		return true
 	}

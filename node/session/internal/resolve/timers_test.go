@@ -14,7 +14,7 @@ import (
 // timer stays.
 func TestSetExpirationHandlesEachMessageType(t *testing.T) {
 	set := time.Unix(1_800_000_000, 0)
-	day := account.Timer{Seconds: 86_400, SetAt: set}
+	day := account.ChatTimer{Seconds: 86_400, SetAt: set}
 	own := &waE2E.ContextInfo{Expiration: proto.Uint32(5)}
 	document := &waE2E.Message{DocumentMessage: &waE2E.DocumentMessage{}}
 	for name, c := range map[string]struct {
@@ -34,7 +34,7 @@ func TestSetExpirationHandlesEachMessageType(t *testing.T) {
 		}
 	}
 	plain := &waE2E.Message{Conversation: proto.String("hola")}
-	if SetExpiration(plain, account.Timer{}); plain.GetConversation() != "hola" {
+	if SetExpiration(plain, account.ChatTimer{}); plain.GetConversation() != "hola" {
 		t.Error("a text to a chat without a timer was modified")
 	}
 	late := &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{ContextInfo: &waE2E.ContextInfo{

@@ -60,9 +60,9 @@ func (s *Sender) attempt(to types.JID, content *waE2E.Message, send account.Send
 		message := copyForAttempt(content)
 		copy(send.Chat[:], addr.OfChat(res.people, res.to, types.EmptyJID))
 		resolve.SetExpiration(message, s.timers.Get(send.Chat[:]...))
-		name, event := payload.Sent(send.MessageID, res.to, message, start, res.people, send.Remarks)
+		name, event := payload.Sent(send.MessageID, res.to, message, start, res.people, send.Annotations)
 		send.EventName, send.Event = name, string(event)
-		sending, finish := s.ratchets.Sending(ctx, send, reserve)
+		sending, finish := s.ratchets.BeginSend(ctx, send, reserve)
 		defer func() { addresses, res.duplicate = finish() }()
 		sending = conn.SetMessageSecret(sending, client, message, send.MessageID)
 		response, err = client.SendMessage(sending, res.to, message,
@@ -73,7 +73,7 @@ func (s *Sender) attempt(to types.JID, content *waE2E.Message, send account.Send
 	unsent := !res.stored && !res.duplicate && ctx.Err() == nil // nothing was transmitted, and neither a timeout nor the store is the cause
 	switch cause := context.Cause(ctx); {
 	case err == nil && !reachedSomeone(res.to, own, addresses) && !s.rosters.IsOnlyMember(ctx, client, res.to, own):
-		res.err = account.ErrReachedNobody
+		res.err = account.ErrNoRecipientDevice
 	case err == nil:
 		res.sent = account.Sent{MessageID: response.ID, Timestamp: response.Timestamp.UTC()}
 	case errors.Is(err, whatsmeow.ErrMessageTimedOut):
@@ -88,7 +88,7 @@ func (s *Sender) attempt(to types.JID, content *waE2E.Message, send account.Send
 	case unsent && !s.conn.SameConnection(client, start):
 		res.err = fmt.Errorf("%w: %w", whatsmeow.ErrNotConnected, err) // a query that precedes the message was lost with the connection
 	case unsent && errors.Is(err, context.Canceled):
-		res.err = account.ErrReachedNobody // detected before transmission
+		res.err = account.ErrNoRecipientDevice // detected before transmission
 	}
 	return res
 }

@@ -83,9 +83,9 @@ func (s *Sender) ShowTyping(ctx context.Context, chat string, state account.Typi
 func showTyping(ctx context.Context, client *whatsmeow.Client, chat types.JID, state account.Typing) error {
 	presence, media := types.ChatPresenceComposing, types.ChatPresenceMediaText
 	switch state {
-	case account.IsRecording:
+	case account.TypingRecording:
 		media = types.ChatPresenceMediaAudio
-	case account.HasPaused:
+	case account.TypingPaused:
 		presence = types.ChatPresencePaused
 	}
 	return client.SendChatPresence(ctx, chat, presence, media)
@@ -94,7 +94,7 @@ func showTyping(ctx context.Context, client *whatsmeow.Client, chat types.JID, s
 // showTypingFor shows the typing indicator and waits for d. It ignores errors, because the send that follows reports a
 // missing connection.
 func (b *builder) showTypingFor(ctx context.Context, client *whatsmeow.Client, chat types.JID, d time.Duration) {
-	if d == 0 || b.conn.SafeCall(func() error { return showTyping(ctx, client, chat, account.IsTyping) }) != nil {
+	if d == 0 || b.conn.SafeCall(func() error { return showTyping(ctx, client, chat, account.TypingText) }) != nil {
 		return
 	}
 	select {

@@ -29,10 +29,10 @@ const (
 // continueNumbering renumbers the options of a button message that continues a question. The caller holds the send
 // lock, so the previous part is already stored.
 func (d *delivery) continueNumbering(ctx context.Context) error {
-	if d.send.Remarks.Choices == nil || d.send.Remarks.Choices.SharedSince.IsZero() {
+	if d.send.Annotations.Choices == nil || d.send.Annotations.Choices.SharedSince.IsZero() {
 		return nil
 	}
-	choices, text := *d.send.Remarks.Choices, textOf(d.content)
+	choices, text := *d.send.Annotations.Choices, textOf(d.content)
 	if text == nil {
 		return nil
 	}
@@ -57,7 +57,7 @@ func (d *delivery) continueNumbering(ctx context.Context) error {
 		}
 	}
 	*text = (*text)[:at] + choices.Lines() + (*text)[at+len(lines):]
-	d.send.Remarks.Choices = &choices
+	d.send.Annotations.Choices = &choices
 	return nil
 }
 

@@ -26,10 +26,10 @@ var outcomes = []struct {
 	{account.ErrReceivedFile, "file"},
 	{account.ErrFetchFailed, "fetch_failed"}, {account.ErrUploadFailed, "upload_failed"}, {account.ErrMediaBusy, "busy"},
 	{account.ErrDeleteClosed, "invalid"}, {account.ErrMessageDeleted, "invalid"},
-	{account.ErrEditClosed, "edit_closed"}, {account.ErrNotAdmin, "not_admin"}, {account.ErrReachedNobody, "reached_nobody"},
+	{account.ErrEditClosed, "edit_closed"}, {account.ErrNotAdmin, "not_admin"}, {account.ErrNoRecipientDevice, "reached_nobody"},
 	{account.ErrNotOnWhatsApp, "not_on_whatsapp"}, {account.ErrLIDUnknown, "not_on_whatsapp"},
 	{account.ErrGroupUnknown, "group_unknown"}, {account.ErrNotInGroup, "not_in_group"}, {account.ErrAdminsOnly, "admins_only"},
-	{account.ErrNoAnswer, "no_answer"}, {account.ErrKeyReused, "key_reused"},
+	{account.ErrNoResponse, "no_answer"}, {account.ErrKeyReused, "key_reused"},
 	{account.ErrStoreFailed, "store_failed"}, {account.ErrStoreUnavailable, "store_unavailable"}, {account.ErrBusy, "busy"},
 }
 
@@ -43,7 +43,7 @@ const (
 
 // outcome returns the label under which a send is counted.
 func outcome(err error) string {
-	var refusal *account.Refusal
+	var refusal *account.RejectedError
 	var throttled *account.ThrottledError
 	var paced *account.PacedError
 	switch {
@@ -66,17 +66,17 @@ func outcome(err error) string {
 // unknown.
 func (s *Sender) recordAck(t attemptResult, id types.MessageID, err error) {
 	r := account.Receipt{MessageIDs: []string{id}, Ack: account.AckServer, At: t.sent.Timestamp, Group: t.to.Server == types.GroupServer}
-	var refusal *account.Refusal
+	var refusal *account.RejectedError
 	switch {
 	case err == nil:
 	case errors.As(err, &refusal):
 		r.Ack, r.Code, r.Until, r.At = account.AckError, refusal.Code, refusal.Until, time.Now()
-	case errors.Is(err, account.ErrReachedNobody):
+	case errors.Is(err, account.ErrNoRecipientDevice):
 		r.Ack, r.At = account.AckError, time.Now()
 	default:
 		return
 	}
-	s.store.Receipt(addr.InReceipt(r, t.people, t.to, types.EmptyJID))
+	s.store.RecordReceipt(addr.InReceipt(r, t.people, t.to, types.EmptyJID))
 }
 
 // OutcomeLabels returns every label under which a send can be counted.

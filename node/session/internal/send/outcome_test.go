@@ -19,7 +19,7 @@ func TestOutcomeLabelsErrors(t *testing.T) {
 		err  error
 		want string
 	}{
-		{errors.New("it broke"), "failed"}, {&account.PacedError{Left: time.Second}, "paced"},
+		{errors.New("it broke"), "failed"}, {&account.PacedError{Remaining: time.Second}, "paced"},
 		{account.ErrStopped, "not_ready"}, {account.ErrDeleted, "not_ready"},
 		{ownership.ErrReleased, "moved"}, {ownership.ErrHandedOver, "moved"}, {ownership.ErrNotOwner, "moved"},
 		{fmt.Errorf("%w: %w", ownership.ErrDraining, errors.New("cut off")), "moved"},

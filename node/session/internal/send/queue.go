@@ -16,14 +16,14 @@ func (s *Sender) waitInQueue(ctx context.Context, m *account.Message) error {
 	s.awaitName(ctx)
 	var slot time.Time
 	for {
-		if err := s.AcquireTurn(ctx); err != nil {
+		if err := s.Lock(ctx); err != nil {
 			return err
 		}
 		wait, err := s.pace(ctx, m, &slot)
 		if err == nil && wait <= 0 {
 			return nil
 		}
-		s.ReleaseTurn()
+		s.Unlock()
 		if err != nil {
 			return err
 		}
@@ -42,7 +42,7 @@ func (s *Sender) waitInQueue(ctx context.Context, m *account.Message) error {
 
 // Lock acquires the send lock, waiting for the account's other sends to finish. It returns ErrBusy when too little time
 // would be left for an attempt.
-func (s *Sender) AcquireTurn(ctx context.Context) error {
+func (s *Sender) Lock(ctx context.Context) error {
 	select {
 	case s.lock <- struct{}{}:
 		return nil
@@ -64,7 +64,7 @@ func (s *Sender) AcquireTurn(ctx context.Context) error {
 }
 
 // Unlock releases the send lock.
-func (s *Sender) ReleaseTurn() { <-s.lock }
+func (s *Sender) Unlock() { <-s.lock }
 
 // pace returns how long the message must still wait for the account's pace. The first call reserves a slot and stores
 // it in slot, so that messages are sent in order of arrival. pace returns a *PacedError if the slot is later than the
@@ -77,8 +77,8 @@ func (s *Sender) pace(ctx context.Context, m *account.Message, slot *time.Time) 
 		if retry, err := s.IsRetry(ctx, m); retry || err != nil {
 			return 0, err
 		}
-		if deadline, ok := ctx.Deadline(); wait > m.Patience || ok && next.Add(conn.MinAttempt+conn.ResponseTime).After(deadline) {
-			return 0, &account.PacedError{Left: wait}
+		if deadline, ok := ctx.Deadline(); wait > m.MaxPaceWait || ok && next.Add(conn.MinAttempt+conn.ResponseTime).After(deadline) {
+			return 0, &account.PacedError{Remaining: wait}
 		}
 		*slot = next
 	}
@@ -98,7 +98,7 @@ func (s *Sender) pace(ctx context.Context, m *account.Message, slot *time.Time) 
 }
 
 // LastSlot returns the latest slot that a message has reserved, or the zero time if none has.
-func (s *Sender) LastBooked() time.Time {
+func (s *Sender) LastSlot() time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.lastSlot
@@ -118,8 +118,8 @@ func (s *Sender) nextSlot(interval time.Duration) time.Time {
 // checkPace rejects a message that pace would reject, to avoid preparing it for nothing.
 func (s *Sender) checkPace(m *account.Message) error {
 	interval := s.minInterval()
-	if wait := time.Until(s.nextSlot(interval)); interval > 0 && wait > m.Patience {
-		return &account.PacedError{Left: wait}
+	if wait := time.Until(s.nextSlot(interval)); interval > 0 && wait > m.MaxPaceWait {
+		return &account.PacedError{Remaining: wait}
 	}
 	return nil
 }

@@ -21,7 +21,7 @@ func TestQueueWaitLeavesTimeForAnAttempt(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), limit)
 		defer cancel()
 		start := time.Now()
-		if err := s.AcquireTurn(ctx); !errors.Is(err, account.ErrBusy) || time.Since(start) != limit-conn.MinAttempt-conn.ResponseTime {
+		if err := s.Lock(ctx); !errors.Is(err, account.ErrBusy) || time.Since(start) != limit-conn.MinAttempt-conn.ResponseTime {
 			t.Errorf("got %v after %v, want ErrBusy when no time is left for an attempt", err, time.Since(start))
 		}
 	})

@@ -22,16 +22,16 @@ func (s *Sender) IsRetry(ctx context.Context, m *account.Message) (bool, error) 
 
 // ResponseDelivered records that a caller without an idempotency key has received its response. A previous owner may
 // have sent that response, so the call may come at any time, even before this session has read the store.
-func (s *Sender) Answered(key string) {
+func (s *Sender) ResponseDelivered(key string) {
 	if stored, ok := s.Unconfirmed.confirm(key); ok {
-		s.store.Told(stored)
+		s.store.MarkResponseDelivered(stored)
 	}
 }
 
 // LoadUnconfirmed takes over the sends whose callers got no response from a previous owner. Call it after the device has been loaded.
 func (s *Sender) LoadUnconfirmed() {
 	for _, key := range s.Unconfirmed.load(s.store.Open()) {
-		s.store.Told(key)
+		s.store.MarkResponseDelivered(key)
 	}
 }
 
@@ -41,10 +41,10 @@ func (s *Sender) replayOrReject(ctx context.Context, m *account.Message, cause e
 	if !autokey.Is(m.Key) || !s.Unconfirmed.isRetry(m.Key, m.BodyHash) {
 		return s.replayStored(ctx, m, cause)
 	}
-	if err := s.AcquireTurn(ctx); err != nil {
+	if err := s.Lock(ctx); err != nil {
 		return account.Sent{}, err
 	}
-	defer s.ReleaseTurn()
+	defer s.Unlock()
 	body, err := s.Unconfirmed.Begin(ctx, m.Key, m.BodyHash)
 	if err != nil {
 		return account.Sent{}, err
@@ -67,9 +67,9 @@ func (s *Sender) replayStored(ctx context.Context, m *account.Message, cause err
 		return account.Sent{}, cause
 	case existing.BodyHash != m.BodyHash:
 		return account.Sent{}, account.ErrKeyReused
-	case !existing.Done && cause == nil:
+	case !existing.Acked && cause == nil:
 		return account.Sent{}, nil
-	case !existing.Done:
+	case !existing.Acked:
 		return account.Sent{}, fmt.Errorf("%w: %v", ownership.ErrUnknownOutcome, cause)
 	}
 	return account.Sent{MessageID: existing.MessageID, Timestamp: existing.Timestamp, Replayed: true}, nil

@@ -41,7 +41,7 @@ func (d *delivery) run(ctx context.Context) (account.Sent, error) {
 		d.stored = d.stored || res.stored || res.duplicate
 		switch {
 		case res.err == nil:
-			d.sender.store.Finish(d.send.Key, res.sent.Timestamp)
+			d.sender.store.MarkAcked(d.send.Key, res.sent.Timestamp)
 			d.sender.recordAck(res, d.send.MessageID, nil)
 			return res.sent, nil
 		case res.duplicate:
@@ -81,11 +81,11 @@ func (d *delivery) loadExisting() (sent account.Sent, retry bool, err error) {
 		return account.Sent{}, true, nil
 	case existing.BodyHash != d.send.BodyHash:
 		return account.Sent{}, false, account.ErrKeyReused
-	case existing.Done:
+	case existing.Acked:
 		return account.Sent{MessageID: existing.MessageID, Timestamp: existing.Timestamp, Replayed: true}, false, nil
 	}
-	existing.Remarks = d.send.Remarks    // without its choices, the retry would close the question that it asks
-	d.send, d.maybeSent = existing, true // retry under the stored message ID
+	existing.Annotations = d.send.Annotations // without its choices, the retry would close the question that it asks
+	d.send, d.maybeSent = existing, true      // retry under the stored message ID
 	return account.Sent{}, true, nil
 }
 
@@ -96,7 +96,7 @@ func (d *delivery) finalError(res attemptResult) error {
 	case d.maybeSent && errors.Is(res.err, account.ErrStoreUnavailable): // an earlier attempt may have been sent
 		return fmt.Errorf("%w: %v", ownership.ErrUnknownOutcome, res.err)
 	case !d.maybeSent && !res.stored && errors.Is(res.err, context.DeadlineExceeded): // no ratchet was stored, so no frame left
-		return fmt.Errorf("%w: %v", account.ErrNoAnswer, res.err)
+		return fmt.Errorf("%w: %v", account.ErrNoResponse, res.err)
 	}
 	err := d.sender.conn.SendError(res.err)
 	if res.stored { // otherwise an earlier attempt may still have been delivered
@@ -111,7 +111,7 @@ func (d *delivery) finalError(res attemptResult) error {
 func (d *delivery) reportFailure(ctx context.Context, err error) error {
 	err = d.sender.limits.Explain(ctx, err)
 	if res := d.failure; res != nil {
-		if refusal, ok := errors.AsType[*account.Refusal](err); ok {
+		if refusal, ok := errors.AsType[*account.RejectedError](err); ok {
 			res.err = refusal
 		}
 		d.sender.recordAck(*res, d.send.MessageID, res.err)
@@ -127,7 +127,7 @@ const codeStaleGroup = 421
 // reveals it. The cached member list may be stale: the account may have been removed, or only admins may be allowed to
 // write.
 func (d *delivery) explainGroupError(ctx context.Context, err error) error {
-	var refusal *account.Refusal
+	var refusal *account.RejectedError
 	if d.to.Server != types.GroupServer || !errors.As(err, &refusal) || !slices.Contains([]int{401, 403, 404, 405, 410}, refusal.Code) {
 		return err
 	}

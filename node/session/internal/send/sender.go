@@ -80,7 +80,7 @@ func New(c *conn.Conn, cfg Config) *Sender {
 // Send sends a message and returns when WhatsApp's server has acknowledged it. If a message was already acknowledged
 // under the same key, Send returns that result.
 //
-// After most errors of package account, nothing was sent; after an *account.Refusal, nothing was delivered. After
+// After most errors of package account, nothing was sent; after an *account.RejectedError, nothing was delivered. After
 // ErrReachedNobody, the server may have accepted the message, but no device receives it. After
 // ownership.ErrUnknownOutcome, the message may have been sent, and it is safe to retry with the same key. The same is
 // true of the other ownership errors, but the retry must go to the next owner.
@@ -101,7 +101,7 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 	defer s.conn.Leave()
 	d := delivery{sender: s}
 	defer func() { err = d.reportFailure(ctx, err) }() // runs after the send lock is released, because it may query WhatsApp
-	if m.Named {
+	if m.IncludeChat {
 		defer func() {
 			if err == nil {
 				s.setChatAddresses(ctx, to, &sent)
@@ -113,7 +113,7 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 		return s.replayStored(ctx, &m, err)
 	}
 	defer func() {
-		if errors.Is(err, account.ErrReachedNobody) {
+		if errors.Is(err, account.ErrNoRecipientDevice) {
 			s.recipients.Invalidate(requested, to)
 		}
 	}()
@@ -144,7 +144,7 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 	if err := s.waitInQueue(ctx, &m); err != nil {
 		return account.Sent{}, err
 	}
-	defer s.ReleaseTurn()
+	defer s.Unlock()
 	d.to, d.content = to, content
 	if autokey.Is(m.Key) {
 		body, busy := s.Unconfirmed.Begin(ctx, m.Key, m.BodyHash)
@@ -154,8 +154,8 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 		m.Key = body.keys[0]
 		defer func() { s.Unconfirmed.End(body, d.stored, err) }() // err is the named result
 	}
-	d.send = account.Send{Key: m.Key, MessageID: MessageID(s.conn.Hold.Cliente(), m.Key, m.BodyHash), BodyHash: m.BodyHash, Remarks: m.Remarks}
-	if !m.Remarks.IsEmpty() {
+	d.send = account.Send{Key: m.Key, MessageID: MessageID(s.conn.Hold.Cliente(), m.Key, m.BodyHash), BodyHash: m.BodyHash, Annotations: m.Annotations}
+	if !m.Annotations.IsEmpty() {
 		d.send.MessageID = account.MarkedID(d.send.MessageID)
 	}
 	if err := d.continueNumbering(ctx); err != nil {

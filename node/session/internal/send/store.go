@@ -12,15 +12,15 @@ type Store interface {
 	// StoredSend returns the send that is stored under a key, and whether there is one.
 	StoredSend(ctx context.Context, key string) (account.Send, bool, error)
 	// MarkAcked queues the acknowledgement of a stored send.
-	Finish(key string, at time.Time)
+	MarkAcked(key string, at time.Time)
 	// MarkResponseDelivered queues a record that the caller of a send without an idempotency key has received the
 	// response.
-	Told(key string)
+	MarkResponseDelivered(key string)
 	// Open returns the sends without an idempotency key whose callers had received no response when the device was
 	// loaded.
 	Open() []account.Send
-	// Receipt queues a receipt for messages that the account has sent. It doesn't block.
-	Receipt(r account.Receipt)
+	// RecordReceipt queues a receipt for messages that the account has sent. It doesn't block.
+	RecordReceipt(r account.Receipt)
 	// Choices returns the choices that a sent message offers, or nil. It queries the database only if the ID marks the
 	// message as annotated.
 	Choices(ctx context.Context, messageID string) (*account.Choices, error)
@@ -30,11 +30,11 @@ type Store interface {
 
 // RatchetStore stores a send together with the Signal ratchets that it advances.
 type RatchetStore interface {
-	// Sending returns the context for whatsmeow's SendMessage. Before the frame is transmitted, the store saves the
+	// BeginSend returns the context for whatsmeow's SendMessage. Before the frame is transmitted, the store saves the
 	// ratchets that the message has advanced and, if reserve is set, s under its key. Call finish after whatsmeow has
 	// returned: addresses are the Signal addresses whose ratchets were stored. If the key was already taken, duplicate
 	// is true and the message was not sent.
-	Sending(ctx context.Context, s account.Send, reserve bool) (_ context.Context, finish func() (addresses []string, duplicate bool))
+	BeginSend(ctx context.Context, s account.Send, reserve bool) (_ context.Context, finish func() (addresses []string, duplicate bool))
 }
 
 // MessageStore reads the earlier messages that a new one refers to.

@@ -25,7 +25,7 @@ import (
 //   - retryable becomes inFlight when the same body arrives again.
 //
 // While an entry is completed, a request with the same body waits to learn whether it is a retry. The next owner loads
-// the unconfirmed sends from the store as retryable. Entries older than autokey.Open expire.
+// the unconfirmed sends from the store as retryable. Entries older than autokey.RetryWindow expire.
 type Unconfirmed struct {
 	mu        sync.Mutex // guards the fields below
 	bodies    map[[32]byte][]*UnconfirmedSend
@@ -81,7 +81,7 @@ func (u *Unconfirmed) load(sends []account.Send) (confirmed []string) {
 			confirmed = append(confirmed, s.Key)
 		} else if u.keys[s.Key] == nil {
 			u.put(&UnconfirmedSend{
-				hash: s.BodyHash, keys: []string{s.Key}, started: s.Begun, state: retryable, stored: true, confirmed: make(chan struct{}),
+				hash: s.BodyHash, keys: []string{s.Key}, started: s.StartedAt, state: retryable, stored: true, confirmed: make(chan struct{}),
 			})
 		}
 	}
@@ -135,7 +135,7 @@ func (u *Unconfirmed) claim(key string, hash [32]byte) (e, wait *UnconfirmedSend
 	}
 	for _, e := range u.bodies[hash] {
 		switch {
-		case time.Since(e.started) > autokey.Open:
+		case time.Since(e.started) > autokey.RetryWindow:
 		case e.state == retryable:
 			e.state = inFlight
 			e.keys = append(e.keys, key)
@@ -172,7 +172,7 @@ func (u *Unconfirmed) End(e *UnconfirmedSend, stored bool, err error) {
 // knownOutcome reports whether a response with this error tells the caller for certain whether the message was sent.
 func knownOutcome(err error) bool {
 	for _, unknown := range []error{
-		ownership.ErrUnknownOutcome, account.ErrNotReady, account.ErrStoreUnavailable, account.ErrBusy, account.ErrNoAnswer, context.Canceled,
+		ownership.ErrUnknownOutcome, account.ErrNotReady, account.ErrStoreUnavailable, account.ErrBusy, account.ErrNoResponse, context.Canceled,
 	} {
 		if errors.Is(err, unknown) {
 			return false
@@ -208,7 +208,7 @@ func (u *Unconfirmed) isRetry(key string, hash [32]byte) bool {
 		return true
 	}
 	return slices.ContainsFunc(u.bodies[hash], func(e *UnconfirmedSend) bool {
-		return e.state == retryable && time.Since(e.started) <= autokey.Open
+		return e.state == retryable && time.Since(e.started) <= autokey.RetryWindow
 	})
 }
 
@@ -236,7 +236,7 @@ func (u *Unconfirmed) sweep(now time.Time) {
 	u.lastSweep = now
 	for _, list := range u.bodies {
 		for _, e := range append([]*UnconfirmedSend(nil), list...) {
-			if e.state != inFlight && now.Sub(e.started) > autokey.Open {
+			if e.state != inFlight && now.Sub(e.started) > autokey.RetryWindow {
 				u.drop(e)
 			}
 		}

@@ -61,7 +61,7 @@ func TestUnconfirmedRecognizesRetriesByBody(t *testing.T) {
 		t.Error("a confirmed body was treated as a retry")
 	}
 	u.End(g, true, ownership.ErrUnknownOutcome)
-	g.started = time.Now().Add(-autokey.Open - time.Second)
+	g.started = time.Now().Add(-autokey.RetryWindow - time.Second)
 	if h := begin("h", hash); h.keys[0] != "h" {
 		t.Error("an expired body was treated as a retry")
 	}

@@ -22,5 +22,5 @@ CREATE TABLE api_keys (
 -- Who ordered what.
 CREATE TABLE acts (
 	id  TEXT PRIMARY KEY, -- a ULID, which sorts by time
-	act TEXT NOT NULL     -- JSON (account.Act)
+	act TEXT NOT NULL     -- JSON (account.AuditEntry)
 );

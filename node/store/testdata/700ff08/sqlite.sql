@@ -163,7 +163,7 @@ CREATE TABLE api_keys (
 INSERT INTO api_keys VALUES('shop','shop 5 send hash',0,1796126400000000,0);
 CREATE TABLE acts (
 	id  TEXT PRIMARY KEY, -- a ULID, which sorts by time
-	act TEXT NOT NULL     -- JSON (account.Act)
+	act TEXT NOT NULL     -- JSON (account.AuditEntry)
 );
 INSERT INTO acts VALUES('01M8RQKQG06K8K0D74S1Y3DQEN','{"id":"01M8RQKQG06K8K0D74S1Y3DQEN","at":"2026-12-01T12:00:00Z","key":"shop","from":"","method":"POST","path":"/session/stop","cliente_id":8,"status":200,"request_id":"","node":""}');
 CREATE TABLE settings (
