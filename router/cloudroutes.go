@@ -21,7 +21,8 @@ func (r *Router) cloudActions() []call.Action {
 	}
 	const changes = call.HasBody | call.Slow | call.Audited | call.NeedsAppSecret
 	return []call.Action{
-		{Name: "cloud", Route: "GET /debug_token", Scope: keys.Read, Account: call.NoAccount, Flags: call.Cloud | call.AnyKey | call.NeedsAppSecret,
+		{Name: "cloud", Route: "GET /debug_token", Scope: keys.Read, Account: call.NoAccount,
+			Flags: call.Cloud | call.AnyKey | call.NeedsAppSecret,
 			Query: "input_token", Local: d.Token},
 		row("cloud-message", "POST /{id}/messages", keys.Send, call.HasBody|call.Slow, d.ForAccount((*cloud.Handler).Messages)),
 		row("cloud", "GET /{id}/phone_numbers", keys.Read, 0, d.ForAccount((*cloud.Handler).Numbers)),

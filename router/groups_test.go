@@ -46,7 +46,8 @@ func TestListGroups(t *testing.T) {
 		}
 		c.Next, c.Complete, c.AsOf = "12-3@g.us", true, at
 		c.Groups = []account.Group{{ID: "12-3@g.us", Subject: "Orders", Owner: ana, Role: account.RoleAdmin, Size: 2, Locked: true, CreatedAt: at,
-			Members: []account.Member{{PersonID: ana, Role: account.RoleCreator}, {PersonID: account.PersonID{LID: "93@lid"}, Role: account.RoleMember}}}}
+			Members: []account.Member{{PersonID: ana, Role: account.RoleCreator},
+				{PersonID: account.PersonID{LID: "93@lid"}, Role: account.RoleMember}}}}
 		return nil
 	})
 	const first = `{"groups":[{"id":"12-3@g.us","subject":"Orders","description":null,` +

@@ -54,7 +54,8 @@ func TestWaitingRequestsAreLimitedPerKey(t *testing.T) {
 	set, all, some := withKeys(t)
 	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	r := start(t, w, func(c *Config) { c.Keys, c.Limits.MaxWaiting, c.Limits.RequestTimeout = set, 4, never }) // each key's share is one request
+	// each key's share is one request
+	r := start(t, w, func(c *Config) { c.Keys, c.Limits.MaxWaiting, c.Limits.RequestTimeout = set, 4, never })
 	status := func(key string) response {
 		return fetch(t, "GET", "http://"+r.public+"/status", "", "X-Cliente-Id: 52", "X-API-Key: "+key)
 	}

@@ -151,9 +151,11 @@ func TestPictureAboutAndBlockRoutes(t *testing.T) {
 		t.Errorf("multipart form: got %d %s with the commands %q", got.code, got.body, s.commandLog())
 	}
 	for err, want := range map[error]string{
-		account.ErrNoPicture: "404 PICTURE_NONE", account.ErrPictureHidden: "403 PICTURE_HIDDEN", account.ErrNoResponse: "503 WHATSAPP_UNAVAILABLE",
+		account.ErrNoPicture: "404 PICTURE_NONE", account.ErrPictureHidden: "403 PICTURE_HIDDEN",
+		account.ErrNoResponse:    "503 WHATSAPP_UNAVAILABLE",
 		account.ErrNotOnWhatsApp: "404 NOT_ON_WHATSAPP", ownership.ErrUnknownOutcome: "504 OUTCOME_UNKNOWN",
-		&account.RejectedError{Code: 429, Backoff: 42 * time.Second}: "429 WHATSAPP_RATE_LIMITED", account.ErrFileUnsupported: "415 MEDIA_UNSUPPORTED",
+		&account.RejectedError{Code: 429, Backoff: 42 * time.Second}: "429 WHATSAPP_RATE_LIMITED",
+		account.ErrFileUnsupported:                                   "415 MEDIA_UNSUPPORTED",
 	} {
 		s.err = err
 		got := fetch(t, "PUT", "http://"+r.public+"/contacts/549/block", "", cliente)

@@ -162,18 +162,21 @@ func New(cfg Config) (*Router, error) {
 	r.metrics.addActions(actions)
 	r.metrics.addActions(cloudActions)
 	r.peerClient = peer.NewClient(peer.ClientConfig{
-		Auth: cfg.Peers, TLS: cfg.PeerTLS, MaxConns: l.MaxPeerConns, MaxHeader: l.MaxHeader, MaxBody: max(l.MaxBody, maxPeerResponse), Reserve: l.Reserve,
-		Log: cfg.Log,
+		Auth: cfg.Peers, TLS: cfg.PeerTLS, MaxConns: l.MaxPeerConns, MaxHeader: l.MaxHeader, MaxBody: max(l.MaxBody, maxPeerResponse),
+		Reserve: l.Reserve,
+		Log:     cfg.Log,
 	})
 	r.peerServer = peer.NewServer(peer.ServerConfig{
 		Auth: cfg.Peers, Incarnation: cfg.Incarnation, Actions: r.table, Serve: r.serveNode, OnReport: r.onReport,
-		Exchange: http.HandlerFunc(r.serveExchange), OnRejected: r.metrics.peerAuthFailures.Inc, ReadTimeout: l.ReadTimeout, IdleTimeout: l.IdleTimeout, MaxHeader: l.MaxHeader,
+		Exchange: http.HandlerFunc(r.serveExchange), OnRejected: r.metrics.peerAuthFailures.Inc, ReadTimeout: l.ReadTimeout,
+		IdleTimeout: l.IdleTimeout, MaxHeader: l.MaxHeader,
 	})
 	r.edge = edge.New(r.ctx, edge.Config{
 		Actions: r.table, Cloud: r.cloud, Serve: r.serve, Timeout: l.timeout, OnDelivered: r.sendReport, Audit: r.admin.RecordAudit,
 		Observe: r.metrics.served, OnPanic: r.onPanic, Keys: cfg.Keys, DefaultCliente: cfg.DefaultCliente, Origins: cfg.Origins,
 		BaseURL: cfg.PublicURL, RequestIDPrefix: cfg.Incarnation[max(0, len(cfg.Incarnation)-10):] + "-", // the end of a ULID is random
-		ReadTimeout: l.ReadTimeout, IdleTimeout: l.IdleTimeout, MaxHeader: l.MaxHeader, MaxBody: l.MaxBody, BodyMemory: l.BodyMemory, MaxExpensive: l.MaxOperator, MaxStreams: r.maxPeerStreams(),
+		ReadTimeout: l.ReadTimeout, IdleTimeout: l.IdleTimeout, MaxHeader: l.MaxHeader, MaxBody: l.MaxBody, BodyMemory: l.BodyMemory,
+		MaxExpensive: l.MaxOperator, MaxStreams: r.maxPeerStreams(),
 		Bodies: &r.bodies, Operators: &r.operators, Tenants: &r.tenants, InFlight: r.inFlight, Rates: quota.NewRates(l.Rate),
 		MaxFile: l.MaxFile, Spool: cfg.Spool, FileTimeout: l.FileTimeout, Receivers: r.receivers, Log: cfg.Log, AccessLog: r.accessLog,
 	})

@@ -53,7 +53,8 @@ func TestCallsAreRejectedAndEnded(t *testing.T) {
 	if placed, err = ctl.Call(t.Context(), beto, phone.CallRequest{To: ana}); err != nil {
 		t.Fatal(err)
 	}
-	if placed, err = ctl.HangUp(t.Context(), beto, phone.CallRequest{ID: placed.ID, Reason: "timeout"}); err != nil || placed.State != "ended" {
+	if placed, err = ctl.HangUp(t.Context(), beto, phone.CallRequest{ID: placed.ID, Reason: "timeout"}); err != nil ||
+		placed.State != "ended" {
 		t.Fatal(placed, err)
 	}
 	c.connect()

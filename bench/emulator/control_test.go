@@ -113,7 +113,8 @@ func TestRequestFieldsAreDocumented(t *testing.T) {
 	}
 	for calls, body := range map[string]any{
 		"POST /phones/{n}/(messages|react|edit|revoke|vote)": phone.SendRequest{}, "POST /phones/{n}/(react|read)": phone.ReadRequest{},
-		"POST /phones/{n}/typing": phone.Typing{}, "POST /phones/{n}/media": phone.ReuploadPolicy{}, "POST /phones/{n}/timer": phone.TimerRequest{},
+		"POST /phones/{n}/typing": phone.Typing{}, "POST /phones/{n}/media": phone.ReuploadPolicy{},
+		"POST /phones/{n}/timer":         phone.TimerRequest{},
 		"POST /phones/{n}/(call|hangup)": phone.CallRequest{}, "PATCH /groups/{jid}": server.GroupChange{}, "POST /devices": server.LinkRequest{},
 		"POST /phones/{n}/profile": server.Profile{}, "POST /phones/{n}/contacts": phone.AddressBookEntry{},
 		"POST /stanza": server.RawStanza{}, "POST /versions": server.Versions{}, "POST /faults": fault.Fault{},

@@ -11,9 +11,10 @@ import (
 )
 
 // twoChoices offers two options.
-var twoChoices = account.Annotations{CallbackData: "order-7", Choices: &account.Choices{Kind: account.ButtonChoices, Options: []account.Option{
-	{ID: "today", Title: "Hoy"}, {ID: "tomorrow", Title: "Mañana", Description: "por la tarde"},
-}}}
+var twoChoices = account.Annotations{CallbackData: "order-7",
+	Choices: &account.Choices{Kind: account.ButtonChoices, Options: []account.Option{
+		{ID: "today", Title: "Hoy"}, {ID: "tomorrow", Title: "Mañana", Description: "por la tarde"},
+	}}}
 
 // choose makes the friend write a text, and returns the IDs of the option and the question in its event.
 func (fx *fixture) choose(acct *fakeAccount, text, quoted string) (option, question string) {

@@ -85,7 +85,8 @@ func TestTruncatedGroupsAreListedAndWritable(t *testing.T) {
 // be read.
 func TestGroupListIsIncompleteAboveWhatsAppLimit(t *testing.T) {
 	t.Parallel()
-	fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{FewPrekeys: true, Groups: server.GroupListLimits{MaxGroups: 500}})
+	fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler),
+		emulator.Options{FewPrekeys: true, Groups: server.GroupListLimits{MaxGroups: 500}})
 	for _, number := range []string{mine, friend} {
 		if _, err := fx.emu.AddPhone(number, "phone"); err != nil {
 			t.Fatal(err)

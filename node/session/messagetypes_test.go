@@ -104,7 +104,8 @@ func TestVotesNameTheirOptions(t *testing.T) {
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
 	fx.pair(acct)
-	poll := fx.friendWrites(phone.SendRequest{Type: "poll", Poll: &phone.Poll{Name: "When?", Options: []string{"Monday", "Tuesday", "Friday"}}})
+	poll := fx.friendWrites(phone.SendRequest{Type: "poll",
+		Poll: &phone.Poll{Name: "When?", Options: []string{"Monday", "Tuesday", "Friday"}}})
 	for _, chosen := range [][]string{{"Friday", "Monday"}, {}} {
 		id, err := fx.emu.Vote(friend, phone.SendRequest{ID: poll, Options: chosen})
 		if err != nil {

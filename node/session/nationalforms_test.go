@@ -43,7 +43,8 @@ func TestEveryFieldAcceptsOtherNationalForm(t *testing.T) {
 			t.Errorf("a mention of %s: %+v", n.written, mention.Content)
 		}
 
-		id, _ := ours.receive(n.known, phone.SendRequest{To: group, Type: "document", Caption: "mine", File: &phone.Attachment{Data: []byte("a")}})
+		id, _ := ours.receive(n.known, phone.SendRequest{To: group, Type: "document", Caption: "mine",
+			File: &phone.Attachment{Data: []byte("a")}})
 		theirs := account.Reference{ID: id, Sender: n.written}
 		reply := fx.waitShown(friend, fx.mustSend(s, "reply"+n.known, account.Message{To: group, Text: "sí", ReplyTo: &theirs}))
 		if reply.ReplyTo == nil || reply.ReplyTo.Sender != n.known || reply.ReplyTo.Text != "mine" {

@@ -94,7 +94,8 @@ func TestRedriveWorksInBatches(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
-		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Events: []string{"*"}, Enabled: true}, account.StartPoint{}); err != nil {
+		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Events: []string{"*"}, Enabled: true},
+			account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
 		fillLogs(t, s, volume(1, 5000), 250)

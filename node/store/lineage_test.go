@@ -38,7 +38,8 @@ func TestLineageIsRecorded(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s := openBootstrapped(t, url)
 		b := readIdentity(t, s)
-		if b.Recorded != b.Current || !b.Bootstrapped || b.Identity.Generation != 1 || (b.Current != ownership.Lineage{}) != (s.DB.Kind() == "postgres") {
+		if b.Recorded != b.Current || !b.Bootstrapped || b.Identity.Generation != 1 ||
+			(b.Current != ownership.Lineage{}) != (s.DB.Kind() == "postgres") {
 			t.Errorf("got %+v", b)
 		}
 		if st, err := s.Heartbeats.Poll(testContext(t)); err != nil || st.Moved || st.Generation != 1 {

@@ -82,7 +82,8 @@ func TestTimersInMemoryAreBounded(t *testing.T) {
 		t.Fatal(err)
 	}
 	a, _, _ := pairedAccount(t, s, 5, 11, "5491100000001")
-	if err := a.Timers.PutTimer(testContext(t), "new", account.ChatTimer{Seconds: 1, SetAt: time.Unix(devicestore.MaxTimers+10, 0)}); err != nil {
+	if err := a.Timers.PutTimer(testContext(t), "new",
+		account.ChatTimer{Seconds: 1, SetAt: time.Unix(devicestore.MaxTimers+10, 0)}); err != nil {
 		t.Fatal(err)
 	}
 	chats := queryColumn(t, s, "SELECT chat FROM timers")

@@ -63,7 +63,8 @@ func checkEntries(ctx context.Context, t *testing.T, s *Store) {
 			t.Errorf("account %+v, want %+v", got, want)
 		}
 	}
-	if wanted, err := s.Accounts.NeedingOwner(ctx); err != nil || !slices.Equal(slices.Sorted(slices.Values(wanted)), []ownership.Cliente{5, 7}) {
+	if wanted, err := s.Accounts.NeedingOwner(ctx); err != nil ||
+		!slices.Equal(slices.Sorted(slices.Values(wanted)), []ownership.Cliente{5, 7}) {
 		t.Errorf("wanted %v, %v", wanted, err)
 	}
 	if n := queryColumn(t, s, "SELECT cause FROM crashes WHERE cliente = 5 AND rest > 0"); !slices.Equal(n, []string{"panic: x"}) {

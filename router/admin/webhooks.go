@@ -12,7 +12,8 @@ import (
 
 func (h *Handler) webhookRoutes() []call.Action {
 	row := func(route, query string, flags call.Flags, serve handlerFunc) call.Action {
-		return call.Action{Name: "webhooks", Route: route, Scope: keys.Webhooks, Account: call.ByHeaderOrAll, Query: query, Flags: flags, Local: serve}
+		return call.Action{Name: "webhooks", Route: route, Scope: keys.Webhooks, Account: call.ByHeaderOrAll, Query: query, Flags: flags,
+			Local: serve}
 	}
 	return []call.Action{
 		row("GET /webhooks", "limit cursor", 0, h.Webhook((*WebhookRequest).List)),
@@ -61,7 +62,8 @@ type WebhookRequest struct {
 }
 
 // Webhook adapts a method of WebhookRequest to a route handler.
-func (h *Handler) Webhook(serve func(*WebhookRequest, context.Context) (call.Response, error)) func(context.Context, *call.Request) call.Response {
+func (h *Handler) Webhook(serve func(*WebhookRequest, context.Context) (call.Response, error)) func(context.Context,
+	*call.Request) call.Response {
 	return func(ctx context.Context, q *call.Request) call.Response {
 		w := &WebhookRequest{Request: q, id: q.Arg("id"), phone: h.cfg.Phone}
 		if w.webhooks, w.deliveries = h.cfg.Webhooks(); w.webhooks == nil {

@@ -10,7 +10,8 @@ import (
 
 func (h *Handler) callRoutes() []call.Action {
 	return []call.Action{
-		{Name: "reject-call", Route: "POST /calls/{id}/reject", Scope: keys.Send, Number: 50, Flags: call.Slow | call.Idempotent, Owner: h.RejectCall},
+		{Name: "reject-call", Route: "POST /calls/{id}/reject", Scope: keys.Send, Number: 50, Flags: call.Slow | call.Idempotent,
+			Owner: h.RejectCall},
 	}
 }
 

@@ -18,7 +18,8 @@ import (
 func (h *Handler) qrRoutes() []call.Action {
 	code := call.Action{Name: "code", Number: 15, Flags: call.Quick, Owner: ShowQR(h.Code)} // only nodes request the text of a QR code
 	return []call.Action{
-		{Name: "qr-code", Route: "GET /qr-code", Scope: keys.Read, Number: 1, Flags: call.Contract | call.Quick | call.Negotiated, Query: "format",
+		{Name: "qr-code", Route: "GET /qr-code", Scope: keys.Read, Number: 1, Flags: call.Contract | call.Quick | call.Negotiated,
+			Query: "format",
 			Owner: ShowQR(h.QRCode), Local: h.formatQR(&code, true)},
 		{Name: "qr", Route: "GET /qr", Scope: keys.Read, Number: 2, Flags: call.Contract | call.Quick | call.Negotiated, Query: "format",
 			Owner: ShowQR(h.QR), Local: h.formatQR(&code, false)},

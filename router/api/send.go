@@ -26,7 +26,8 @@ import (
 
 func (h *Handler) sendRoutes() []call.Action {
 	return []call.Action{
-		{Name: "send", Route: "POST /send", Scope: keys.Send, Number: 3, Flags: call.Contract | call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile,
+		{Name: "send", Route: "POST /send", Scope: keys.Send, Number: 3,
+			Flags: call.Contract | call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile,
 			Owner: h.Send},
 		{Name: "sends", Route: "GET /sends/{id}", Scope: keys.Read, Local: h.Sent},
 	}

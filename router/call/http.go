@@ -89,7 +89,8 @@ func (t *Table) FromRequest(r *http.Request, limit func(*Action) time.Duration) 
 	if ms, err := strconv.ParseUint(r.Header.Get(headerLeft), 10, 31); err == nil {
 		left = min(left, time.Duration(ms)*time.Millisecond)
 	}
-	q := &Request{Action: a, Cliente: c, Key: r.Header.Get(headerKey), RequestID: r.Header.Get(headerRequestID), Deadline: time.Now().Add(left)}
+	q := &Request{Action: a, Cliente: c, Key: r.Header.Get(headerKey), RequestID: r.Header.Get(headerRequestID),
+		Deadline: time.Now().Add(left)}
 	q.AddPathArg(part)
 	for name, values := range r.URL.Query() {
 		for _, value := range values {

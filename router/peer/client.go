@@ -54,8 +54,9 @@ func NewClient(c ClientConfig) *Client {
 	calls.MaxConnsPerHost = c.MaxConns
 	return &Client{
 		cfg: c, dialer: d, pool: newPool(d, c.MaxHeader+c.MaxBody),
-		exchanges: newTransport(d, c.MaxHeader, exchangeBuffer, c.StallTimeout), follows: newTransport(d, c.MaxHeader, followBuffer, c.StallTimeout),
-		calls: calls,
+		exchanges: newTransport(d, c.MaxHeader, exchangeBuffer, c.StallTimeout),
+		follows:   newTransport(d, c.MaxHeader, followBuffer, c.StallTimeout),
+		calls:     calls,
 	}
 }
 

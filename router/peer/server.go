@@ -56,8 +56,9 @@ func NewServer(c ServerConfig) *Server {
 	c.StallTimeout, c.ReadTimeout = cmp.Or(c.StallTimeout, defaultStallTimeout), cmp.Or(c.ReadTimeout, time.Minute)
 	s := &Server{cfg: c, exchange: newExchangeServer(c), received: sync.Pool{New: func() any { return new(incoming) }}}
 	s.port = &http.Server{
-		Handler: s, ReadTimeout: c.ReadTimeout, WriteTimeout: max(c.ReadTimeout, time.Minute), IdleTimeout: c.IdleTimeout, MaxHeaderBytes: c.MaxHeader,
-		ErrorLog: log.New(io.Discard, "", 0), // per-connection errors are noise
+		Handler: s, ReadTimeout: c.ReadTimeout, WriteTimeout: max(c.ReadTimeout, time.Minute), IdleTimeout: c.IdleTimeout,
+		MaxHeaderBytes: c.MaxHeader,
+		ErrorLog:       log.New(io.Discard, "", 0), // per-connection errors are noise
 		ConnContext: func(ctx context.Context, conn net.Conn) context.Context {
 			return context.WithValue(ctx, connKey{}, conn)
 		},

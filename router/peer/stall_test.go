@@ -111,10 +111,11 @@ func TestStalledSender(t *testing.T) {
 	silence, end := context.WithCancel(t.Context())
 	defer end()
 	ended := make(chan error, 100)
-	address := startServer(t, ServerConfig{StallTimeout: stallTimeout, Exchange: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-		_, err := io.Copy(io.Discard, r.Body)
-		ended <- err
-	})})
+	address := startServer(t, ServerConfig{StallTimeout: stallTimeout,
+		Exchange: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			_, err := io.Copy(io.Discard, r.Body)
+			ended <- err
+		})})
 	c := newTestClient(t, ClientConfig{StallTimeout: time.Minute})
 	for reached := false; !reached; {
 		request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, "/",

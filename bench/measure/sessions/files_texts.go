@@ -74,7 +74,8 @@ func (f *FilesTexts) Run(ctx context.Context, env measure.Env, into *report.Scen
 		}
 	}
 	into.AtMost(maxFilesTextsSlowdown, "texts beside uploads, against without: p99", "x", testbed.Ratios(loaded.P99, unloaded.P99)...)
-	into.Record("texts beside uploads, against without: p99 after the first second", "x", testbed.Ratios(loaded.LaterP99, unloaded.LaterP99)...)
+	into.Record("texts beside uploads, against without: p99 after the first second", "x",
+		testbed.Ratios(loaded.LaterP99, unloaded.LaterP99)...)
 	into.Record("texts beside uploads, against without: median", "x", testbed.Ratios(loaded.Median, unloaded.Median)...)
 	for i, side := range []string{"texts beside uploads", "texts without uploads"} {
 		p := []testbed.Latencies{loaded, unloaded}[i]

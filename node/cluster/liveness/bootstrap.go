@@ -83,8 +83,9 @@ func bind(ctx context.Context, etcd IdentityRegistry, st IdentityStore) (fence.I
 			return fence.IdentityRecord{}, fmt.Errorf("read etcd's cluster record: %w", err)
 		}
 		next, err := ownership.BootstrapState{
-			Store: record.Identity, Recorded: record.Recorded, Current: record.Current, Bootstrapped: record.Bootstrapped, StoreRevision: record.Revision,
-			Etcd: id, EtcdRevision: revision, Copy: record.Copy, EtcdCounter: counter,
+			Store: record.Identity, Recorded: record.Recorded, Current: record.Current, Bootstrapped: record.Bootstrapped,
+			StoreRevision: record.Revision,
+			Etcd:          id, EtcdRevision: revision, Copy: record.Copy, EtcdCounter: counter,
 		}.Next()
 		if err != nil {
 			return fence.IdentityRecord{}, err

@@ -116,7 +116,8 @@ func TestCloudEndpointMustEchoChallenge(t *testing.T) {
 	server.Close() // other changes must not contact the endpoint
 	const customSecret = "a secret of its own"
 	changed, err := service.Change(t.Context(), 51, created.ID, func(w *account.Webhook) { w.Secret = customSecret })
-	if err != nil || changed.Secret != customSecret || changed.PreviousSecret != created.Secret || !changed.PreviousSecretExpires.After(time.Now()) {
+	if err != nil || changed.Secret != customSecret || changed.PreviousSecret != created.Secret ||
+		!changed.PreviousSecretExpires.After(time.Now()) {
 		t.Errorf("changing the secret: got %+v, %v", changed, err)
 	}
 }

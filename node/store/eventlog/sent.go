@@ -57,7 +57,8 @@ func (s *Sends) StoredSend(ctx context.Context, key string) (account.Send, bool,
 
 // DeliveryState returns the level that a sent message has reached, and since when. The level is AckPending until
 // WhatsApp has accepted the message. ok is false if the message isn't in the account's log.
-func (s *Store) DeliveryState(ctx context.Context, c ownership.Cliente, messageID string) (ack account.Ack, at time.Time, ok bool, err error) {
+func (s *Store) DeliveryState(ctx context.Context, c ownership.Cliente, messageID string) (ack account.Ack, at time.Time, ok bool,
+	err error) {
 	type step struct {
 		ack account.Ack
 		at  time.Time

@@ -23,7 +23,8 @@ func Routes(base *api.Handler) []call.Action {
 			Owner: h.CreateGroup},
 		{Name: "change-group", Route: "PATCH /groups/{id}", Scope: keys.Send, Number: 36, Flags: call.Slow | call.Idempotent | call.HasBody,
 			Owner: h.ChangeGroup},
-		{Name: "change-group", Route: "POST /groups/{id}/participants", Scope: keys.Send, Number: 37, Flags: call.Slow | call.Idempotent | call.HasBody,
+		{Name: "change-group", Route: "POST /groups/{id}/participants", Scope: keys.Send, Number: 37,
+			Flags: call.Slow | call.Idempotent | call.HasBody,
 			Owner: h.ChangeMembers},
 		{Name: "change-group", Route: "PUT /groups/{id}/picture", Scope: keys.Send, Number: 38,
 			Flags: call.Slow | call.Idempotent | call.HasBody | call.AcceptsFile, Owner: h.SetGroupPicture},
@@ -33,9 +34,11 @@ func Routes(base *api.Handler) []call.Action {
 			Owner: h.RevokeGroupLink},
 		{Name: "join-group", Route: "POST /groups/join", Scope: keys.Send, Number: 41, Flags: call.Slow | call.Idempotent | call.HasBody,
 			Owner: h.JoinGroup},
-		{Name: "change-group", Route: "POST /groups/{id}/requests", Scope: keys.Send, Number: 42, Flags: call.Slow | call.Idempotent | call.HasBody,
+		{Name: "change-group", Route: "POST /groups/{id}/requests", Scope: keys.Send, Number: 42,
+			Flags: call.Slow | call.Idempotent | call.HasBody,
 			Owner: h.DecideRequests},
-		{Name: "leave-group", Route: "POST /groups/{id}/leave", Scope: keys.Send, Number: 43, Flags: call.Slow | call.Idempotent, Owner: h.LeaveGroup},
+		{Name: "leave-group", Route: "POST /groups/{id}/leave", Scope: keys.Send, Number: 43, Flags: call.Slow | call.Idempotent,
+			Owner: h.LeaveGroup},
 	}
 }
 

@@ -12,7 +12,8 @@ import (
 // These methods address a file by its media ID. Their errors are those of GET /messages/{id}/media.
 
 // DescribeMedia returns a file's metadata. A response with a nonzero status rejects the request.
-func (h *Handler) DescribeMedia(ctx context.Context, q *call.Request, id cloudapi.MediaID) (f *account.ReceivedFile, rejected call.Response) {
+func (h *Handler) DescribeMedia(ctx context.Context, q *call.Request, id cloudapi.MediaID) (f *account.ReceivedFile,
+	rejected call.Response) {
 	of, err := h.files.FileOf(ctx, id)
 	if err == nil {
 		f, err = h.files.Describe(ctx, id.Cliente, of)

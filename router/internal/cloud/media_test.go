@@ -25,7 +25,8 @@ func (s *fakeFiles) Upload(q *call.Request) call.Response {
 	return call.JSON(200, map[string]string{"id": "51900000000000000007"})
 }
 
-func (s *fakeFiles) DescribeMedia(_ context.Context, q *call.Request, id cloudapi.MediaID) (f *account.ReceivedFile, rejected call.Response) {
+func (s *fakeFiles) DescribeMedia(_ context.Context, q *call.Request, id cloudapi.MediaID) (f *account.ReceivedFile,
+	rejected call.Response) {
 	if id.Number != 7 {
 		return nil, q.Reject(codes.MediaUnknown)
 	}

@@ -309,7 +309,8 @@ func TestUnknownAccount(t *testing.T) {
 	n := fakeAPI{}
 	h := n.handler()
 	for id, want := range map[ownership.Cliente]int{51: 131008, 52: 100} {
-		a := h.ForAccount((*Handler).Messages)(t.Context(), &call.Request{Cliente: id, Body: []byte(`{}`), Args: []call.Arg{{Name: "id", Value: id.String()}}})
+		a := h.ForAccount((*Handler).Messages)(t.Context(),
+			&call.Request{Cliente: id, Body: []byte(`{}`), Args: []call.Arg{{Name: "id", Value: id.String()}}})
 		if codeOf(a) != want {
 			t.Errorf("%s: %s", id, a.Body)
 		}

@@ -55,7 +55,8 @@ func startServer(t *testing.T, file *keys.File, log *accesslog.Log) *testServer 
 			t.Errorf("panic: %v", p)
 			return call.Response{Status: 500}
 		},
-		Keys: file, RequestIDPrefix: "n1-", ReadTimeout: time.Minute, IdleTimeout: time.Minute, MaxHeader: 4096, MaxBody: 4096, BodyMemory: 1 << 20, MaxExpensive: 8,
+		Keys: file, RequestIDPrefix: "n1-", ReadTimeout: time.Minute, IdleTimeout: time.Minute, MaxHeader: 4096, MaxBody: 4096,
+		BodyMemory: 1 << 20, MaxExpensive: 8,
 		Bodies: new(quota.Shares), Operators: new(quota.Shares), Tenants: new(quota.Shares), InFlight: r.inFlight,
 		Receivers: sse.NewReceivers(func(any) {}), Log: slog.New(slog.DiscardHandler), AccessLog: log,
 	})

@@ -87,7 +87,8 @@ func (s *Server) streamAllowed(q *call.Request) bool {
 		return true
 	}
 	current := s.cfg.Keys.Current(q.Grant)
-	if current != nil && q.HasScope(keys.Control) && !current.HasScope(keys.Control) { // the stream's event types were chosen with the control scope
+	// the stream's event types were chosen with the control scope
+	if current != nil && q.HasScope(keys.Control) && !current.HasScope(keys.Control) {
 		return false
 	}
 	return current != nil && current.HasScope(keys.Read) && (current.All || q.Cliente != 0 && current.Allows(q.Cliente))

@@ -112,8 +112,9 @@ func (a *app) buildPlacement() {
 		Timing: o.Timing, Beat: tick.Second(), Node: o.Name, Keeper: a.keeper, Placement: a.placement, Records: a.view,
 		Events: a.view.Events(), Store: a.store.Accounts, Grace: a.grace, Ends: a.detector, Changed: a.changed, Synced: a.view.Synced,
 		VerifyLease: a.leaser.VerifyLease, Recheck: a.leaser.Recheck, Publish: a.leaser.Publish, Log: o.Log,
-		Backlog: func(ctx context.Context) ([]ownership.Cliente, error) { return a.store.Accounts.WithBacklog(ctx, 0) }, MarkDeliveryOnly: a.deliveryOnly.add,
-		PendingDeletion: a.store.Accounts.PendingDeletion, Metrics: moves,
+		Backlog:          func(ctx context.Context) ([]ownership.Cliente, error) { return a.store.Accounts.WithBacklog(ctx, 0) },
+		MarkDeliveryOnly: a.deliveryOnly.add,
+		PendingDeletion:  a.store.Accounts.PendingDeletion, Metrics: moves,
 	}
 	a.rebalancer = &reconcile.Rebalancer{
 		Timing: o.Timing, Beat: tick.Second(), Node: o.Name, Rate: o.RebalanceRate, DrainRate: a.drainRate, Keeper: a.keeper,

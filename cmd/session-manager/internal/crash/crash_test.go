@@ -30,7 +30,8 @@ func TestMain(m *testing.M) {
 	switch {
 	case os.Getenv(watcherEnv) != "":
 		store := &fileStore{os.Getenv(watcherEnv)}
-		if err := crash.RunWatcher(os.Stdin, func(crash.WatcherConfig) (crash.QuarantineStore, error) { return store, nil }, slog.Default()); err != nil {
+		if err := crash.RunWatcher(os.Stdin, func(crash.WatcherConfig) (crash.QuarantineStore, error) { return store, nil },
+			slog.Default()); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}

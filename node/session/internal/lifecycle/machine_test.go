@@ -169,7 +169,8 @@ func parseEnding(t *testing.T, d *datadriven.TestData, how string, errTest error
 		"pairing-failed": Refused{account.AuthFailure, CodePairing, errTest},
 		"unlinked":       Refused{account.DisconnectedLogout, CodeLoggedOut, errTest},
 		"banned":         Banned{duration(t, d, "for"), errTest}, "known": Known{restriction, "+549"}, "halted": Halted{Phone: phone},
-		"crashed": Crashed{&account.QuarantinedError{Remaining: 10 * time.Minute, Cause: "panic"}}, "outdated": Outdated{}, "replaced": Replaced{},
+		"crashed": Crashed{&account.QuarantinedError{Remaining: 10 * time.Minute, Cause: "panic"}}, "outdated": Outdated{},
+		"replaced":  Replaced{},
 		"contested": Contested{},
 	}[how]
 	if !ok {

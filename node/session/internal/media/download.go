@@ -38,7 +38,8 @@ var transferKinds = map[whatsmeow.MediaType]transfer.Kind{
 // Fetch returns the file of an account's message, which is given as protobuf. It needs no session, because the path in
 // the message is signed. It fails with ErrNoFile, a *GoneError, ErrFileGone, ErrFileTooLarge, ErrFetchFailed or
 // ErrMediaBusy.
-func (sh *Shared) Fetch(ctx context.Context, c ownership.Cliente, settings account.Settings, message []byte) (*account.ReceivedFile, error) {
+func (sh *Shared) Fetch(ctx context.Context, c ownership.Cliente, settings account.Settings, message []byte) (*account.ReceivedFile,
+	error) {
 	att := parseAttachment(message)
 	if att == nil || att.GetDirectPath() == "" {
 		return nil, account.ErrNoFile

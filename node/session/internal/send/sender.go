@@ -154,7 +154,8 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 		m.Key = body.keys[0]
 		defer func() { s.Unconfirmed.End(body, d.stored, err) }() // err is the named result
 	}
-	d.send = account.Send{Key: m.Key, MessageID: MessageID(s.conn.Hold.Cliente(), m.Key, m.BodyHash), BodyHash: m.BodyHash, Annotations: m.Annotations}
+	d.send = account.Send{Key: m.Key, MessageID: MessageID(s.conn.Hold.Cliente(), m.Key, m.BodyHash), BodyHash: m.BodyHash,
+		Annotations: m.Annotations}
 	if !m.Annotations.IsEmpty() {
 		d.send.MessageID = account.MarkedID(d.send.MessageID)
 	}
