@@ -10,17 +10,22 @@ import (
 // a tight timeout fails a correct one on a busy machine.
 const Timeout = time.Minute
 
-const pollInterval = 5 * time.Millisecond
+// The pause between polls grows with the time already waited, so that costly conditions don't starve the work that they wait for.
+const (
+	minPause = 5 * time.Millisecond
+	maxPause = 50 * time.Millisecond
+)
 
 // Eventually polls condition until it returns true, and fails the test after Timeout. The description completes the sentence
 // "timed out waiting for ...". Eventually works on the real clock and on the fake clock of a bubble.
 func Eventually(t testing.TB, description string, condition func() bool) {
 	t.Helper()
-	deadline := time.Now().Add(Timeout)
+	start := time.Now()
 	for !condition() {
-		if time.Now().After(deadline) {
+		waited := time.Since(start)
+		if waited > Timeout {
 			t.Fatalf("timed out waiting for %s", description)
 		}
-		time.Sleep(pollInterval)
+		time.Sleep(min(max(waited/2, minPause), maxPause))
 	}
 }

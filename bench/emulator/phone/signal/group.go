@@ -24,8 +24,8 @@ func (p *Party) SenderKey(group types.JID) (*waE2E.SenderKeyDistributionMessage,
 	}, nil
 }
 
-// StoreSenderKey stores another device's sender key for a group.
-func (p *Party) TakeSenderKey(key *waE2E.SenderKeyDistributionMessage, sender types.JID) error {
+// ImportSenderKey stores another device's sender key for a group.
+func (p *Party) ImportSenderKey(key *waE2E.SenderKeyDistributionMessage, sender types.JID) error {
 	raw := key.GetAxolotlSenderKeyDistributionMessage()
 	message, err := protocol.NewSenderKeyDistributionMessageFromBytes(raw, format.SenderKeyDistributionMessage)
 	if err != nil {
