@@ -28,7 +28,7 @@ const (
 	codeLength   = 8
 	codeRounds   = 2 << 16 // PBKDF2 iterations
 	// clientTimeout limits a pairing step that needs no user interaction.
-	clientTimeout = 10 * time.Second
+	clientTimeout = 30 * time.Second
 )
 
 // EnterCode enters a pairing code such as "ABCD-EFGH" on a phone. It returns the new device's JID once the client has
