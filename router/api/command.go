@@ -20,13 +20,13 @@ func (h *Handler) Do(ctx context.Context, q *call.Request, s account.Session, c 
 		case err == nil:
 			return a, true
 		case !errors.Is(err, account.ErrNotReady) || ctx.Err() != nil: // otherwise the connection dropped after the snapshot; wait again
-			return rejectCommand(q, err), false
+			return RejectCommand(q, err), false
 		}
 	}
 }
 
-// rejectCommand maps a command's error to a response.
-func rejectCommand(q *call.Request, err error) call.Response {
+// RejectCommand maps a command's error to a response.
+func RejectCommand(q *call.Request, err error) call.Response {
 	var spent *account.DailyLimitError
 	switch {
 	case errors.As(err, &spent):

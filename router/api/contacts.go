@@ -48,7 +48,7 @@ type contactBody struct {
 type checkedBody struct {
 	Input string `json:"input"`
 	contactBody
-	Error *errorBody `json:"error,omitempty"`
+	Error *ErrorSummary `json:"error,omitempty"`
 }
 
 func contactOf(c account.Contact) contactBody {
@@ -64,7 +64,7 @@ func (h *Handler) Contact(ctx context.Context, q *call.Request, s account.Sessio
 		return a
 	}
 	if c := check.Contacts[0]; c.Err != nil {
-		return rejectCommand(q, c.Err)
+		return RejectCommand(q, c.Err)
 	}
 	return call.JSON(http.StatusOK, contactOf(check.Contacts[0]))
 }
@@ -83,7 +83,7 @@ func (h *Handler) Contacts(ctx context.Context, q *call.Request, s account.Sessi
 	for i, c := range check.Contacts {
 		results[i] = checkedBody{Input: c.Input, contactBody: contactOf(c)}
 		if c.Err != nil {
-			results[i].Error = &errorBody{rowOf(c.Err).code.Name, account.Sanitize(c.Err.Error())}
+			results[i].Error = &ErrorSummary{rowOf(c.Err).code.Name, account.Sanitize(c.Err.Error())}
 		}
 	}
 	return call.JSON(http.StatusOK, struct {
@@ -101,7 +101,7 @@ func (r *Fields) numbers() []string {
 	numbers := make([]string, len(list))
 	for i, raw := range list {
 		ok := false
-		if numbers[i], ok = digitsOrText(raw); !ok {
+		if numbers[i], ok = DigitsOrText(raw); !ok {
 			r.Fail("numbers must hold texts: %.40s is none", raw)
 		}
 	}

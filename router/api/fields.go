@@ -52,7 +52,7 @@ func (r *Fields) digits(name string) string {
 	if !ok || string(raw) == "null" {
 		return ""
 	}
-	text, ok := digitsOrText(raw)
+	text, ok := DigitsOrText(raw)
 	if !ok {
 		r.Fail("%s must be a text", name)
 	}
@@ -61,14 +61,14 @@ func (r *Fields) digits(name string) string {
 
 // Texts reads a list of up to limit strings. A single string counts as a list of one.
 func (r *Fields) Texts(name string, limit int) []string {
-	if text, ok := digitsOrText(r.Raw[name]); ok {
+	if text, ok := DigitsOrText(r.Raw[name]); ok {
 		return []string{text}
 	}
 	list := Field[[]json.RawMessage](r, name, "a list of texts")
 	texts := make([]string, len(list))
 	for i, raw := range list {
 		ok := false
-		if texts[i], ok = digitsOrText(raw); !ok || texts[i] == "" {
+		if texts[i], ok = DigitsOrText(raw); !ok || texts[i] == "" {
 			r.Fail("%s must be a list of texts", name)
 		}
 	}

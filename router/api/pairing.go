@@ -41,7 +41,7 @@ func (h *Handler) PairingCode(ctx context.Context, q *call.Request, s account.Se
 	if err != nil { // callers expect this code for every invalid body
 		return q.Reject(codes.InvalidPhone, err.Error())
 	}
-	phone, ok := digitsOrText(in["phone"])
+	phone, ok := DigitsOrText(in["phone"])
 	if !ok {
 		return rejectPairing(q, account.ErrInvalidPhone)
 	}

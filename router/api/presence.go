@@ -34,7 +34,7 @@ func (h *Handler) SetPresence(ctx context.Context, q *call.Request) call.Respons
 	if body.State != "online" && body.State != "offline" {
 		return q.Reject(codes.InvalidRequest, `Body must be {"state":"online"} or {"state":"offline"}`)
 	}
-	a := h.updateSettings(ctx, q, func(set *account.Settings) error {
+	a := h.UpdateSettings(ctx, q, func(set *account.Settings) error {
 		set.Online = body.State == "online"
 		return nil
 	}, noContent)
@@ -57,5 +57,5 @@ func (h *Handler) watch(ctx context.Context, q *call.Request, follow bool) call.
 	if err != nil {
 		return q.Reject(codes.InvalidRecipient, err.Error())
 	}
-	return h.updateSettings(ctx, q, func(set *account.Settings) error { return set.Watch(jid, follow) }, noContent)
+	return h.UpdateSettings(ctx, q, func(set *account.Settings) error { return set.Watch(jid, follow) }, noContent)
 }

@@ -171,8 +171,8 @@ func parseSend(q *call.Request, in map[string]json.RawMessage) (m account.Messag
 		return len(in[name]) == 0 || string(in[name]) == "null" || string(in[name]) == `""`
 	}
 	var toOK, textOK bool
-	m.To, toOK = digitsOrText(in["to"])
-	m.Text, textOK = digitsOrText(in["message"])
+	m.To, toOK = DigitsOrText(in["to"])
+	m.Text, textOK = DigitsOrText(in["message"])
 	needsText := isTextType(in["type"])
 	switch {
 	case isMissing("to"), needsText && isMissing("message"), strings.TrimSpace(m.To) == "" && toOK,
@@ -209,8 +209,8 @@ func parseSend(q *call.Request, in map[string]json.RawMessage) (m account.Messag
 	return m, rejected
 }
 
-// digitsOrText returns the value of a JSON string, or the digits of an integer.
-func digitsOrText(raw json.RawMessage) (string, bool) {
+// DigitsOrText returns the value of a JSON string, or the digits of an integer.
+func DigitsOrText(raw json.RawMessage) (string, bool) {
 	var value any
 	if json.Unmarshal(raw, &value) != nil {
 		return "", false

@@ -46,7 +46,7 @@ type accountBody struct {
 	Owner       *string           `json:"owner"`
 	Epoch       *string           `json:"epoch"`
 	ConnectedAt *string           `json:"connected_at"`
-	LastError   *errorBody        `json:"last_error"`
+	LastError   *ErrorSummary     `json:"last_error"`
 	Restriction *restrictionBody  `json:"restriction"`
 	Desired     account.Desired   `json:"desired"`
 	// LastPhone is the number of an account that was unlinked, until it is linked again.
@@ -56,7 +56,8 @@ type accountBody struct {
 	LinkedUntil  *string `json:"linked_until,omitempty"` // when WhatsApp will unlink the device
 }
 
-type errorBody struct {
+// ErrorSummary is the JSON form of an error that is part of a successful response.
+type ErrorSummary struct {
 	Code    string `json:"code"`
 	Message string `json:"message"`
 }
@@ -92,7 +93,7 @@ func accountOf(a *Account) accountBody {
 		b.LID = &lid
 	}
 	if cause := snap.Problem(); cause.Code != "" {
-		b.LastError = &errorBody{cause.Code, account.Sanitize(cause.Message)}
+		b.LastError = &ErrorSummary{cause.Code, account.Sanitize(cause.Message)}
 	}
 	if snap.Restriction.Code != 0 {
 		b.Restriction = &restrictionBody{snap.Restriction.Code, snap.Restriction.Reason, rest.TimeOrNull(snap.Restriction.Since)}

@@ -143,11 +143,11 @@ func (h *Handler) ChangeSettings(ctx context.Context, q *call.Request) call.Resp
 	if err != nil {
 		return rest.RejectError(h.Log, q, err)
 	}
-	return h.updateSettings(ctx, q, change, Settings)
+	return h.UpdateSettings(ctx, q, change, Settings)
 }
 
-// updateSettings stores a change, makes the account's owner reload the settings, and renders them with show.
-func (h *Handler) updateSettings(
+// UpdateSettings stores a change, makes the account's owner reload the settings, and renders them with show.
+func (h *Handler) UpdateSettings(
 	ctx context.Context, q *call.Request, change func(*account.Settings) error, show func(account.Settings) call.Response,
 ) call.Response {
 	store := h.Stores().Settings
