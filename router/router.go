@@ -37,6 +37,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/router/admin"
 	"session-manager/router/api"
+	"session-manager/router/api/contacts"
 	"session-manager/router/api/media"
 	"session-manager/router/call"
 	"session-manager/router/internal/accesslog"
@@ -91,8 +92,8 @@ type Operator interface {
 // Stores are the parts of the store that routes use. Either all fields are set, or none.
 type Stores struct {
 	Settings api.SettingsStore
-	Contacts api.ContactStore
-	LIDs     api.LIDStore
+	Contacts contacts.ContactStore
+	LIDs     contacts.LIDStore
 	Keys     admin.KeyStore
 	Audit    admin.AuditStore
 }

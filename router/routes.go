@@ -8,6 +8,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/router/admin"
 	"session-manager/router/api"
+	"session-manager/router/api/contacts"
 	"session-manager/router/api/groups"
 	"session-manager/router/api/media"
 	"session-manager/router/call"
@@ -17,7 +18,8 @@ import (
 // actions assembles the route table. Each package lists its rows beside their handlers, and call.Action explains the columns. The two
 // routes here need the router itself. The Cloud API's routes have a table of their own, in cloudroutes.go.
 func (r *Router) actions() []call.Action {
-	return slices.Concat(r.api.Routes(), groups.Routes(r.api), r.media.Routes(), r.admin.Routes(), []call.Action{
+	people := contacts.Routes(r.api, r.contactStores)
+	return slices.Concat(r.api.Routes(), people, groups.Routes(r.api), r.media.Routes(), r.admin.Routes(), []call.Action{
 		{Name: "events", Route: "GET /events", Scope: keys.Read, Account: call.ByHeaderOrAll, Number: 9,
 			Flags: call.Slow | call.Streaming, Query: "types", Owner: r.openStream, Local: r.events},
 		{Name: "operator", Route: "GET /metrics", Scope: keys.Metrics, Account: call.NoAccount, Flags: call.Contract, Local: r.serveMetrics},
@@ -32,10 +34,7 @@ func (r *Router) newHandlers() {
 		Gate: cfg.Guard, Log: cfg.Log, Sessions: cfg.Sessions, Sends: r.sends, ChatLog: r.chats,
 		Exists: cfg.Operator.Known, IsOwned: r.isOwned, Person: cfg.Person, Chat: cfg.Chat, Forward: r.route,
 		ActionByNumber: func(n uint8) *call.Action { return r.table.ByNumber(n) },
-		Stores: func() api.Stores {
-			s := cfg.Stores()
-			return api.Stores{Settings: s.Settings, Contacts: s.Contacts, LIDs: s.LIDs}
-		},
+		Settings:       func() api.SettingsStore { return cfg.Stores().Settings },
 	}
 	r.media = media.New(r.api, cfg.Files)
 	r.admin = admin.New(admin.Config{
@@ -46,6 +45,11 @@ func (r *Router) newHandlers() {
 			return admin.Stores{Keys: s.Keys, Audit: s.Audit}
 		},
 	})
+}
+
+func (r *Router) contactStores() contacts.Stores {
+	s := r.cfg.Stores()
+	return contacts.Stores{Contacts: s.Contacts, LIDs: s.LIDs}
 }
 
 // phone returns an account's phone number as digits, or "" if it isn't known.

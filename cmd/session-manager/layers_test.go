@@ -64,7 +64,8 @@ var layers = [][]string{
 	{"router/call", "router/internal/form", "router/internal/quota", "router/internal/sse"},
 	{"router/peer", "router/internal/accesslog", "router/internal/cloud", "router/internal/rest"},
 	{"router/api", "router/admin", "router/internal/edge"},
-	{"router/api/groups", "router/api/media"},
+	{"router/api/contacts", "router/api/media"},
+	{"router/api/groups"},
 	{"router"},
 
 	// The program.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"strings"
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
@@ -25,7 +26,7 @@ func (h *Handler) chatRoutes() []call.Action {
 
 // Chats handles GET /chats, which lists the chats found in the account's event log.
 func (h *Handler) Chats(ctx context.Context, q *call.Request) call.Response {
-	store := h.Stores().Settings
+	store := h.Settings()
 	if store == nil {
 		return rest.RejectError(h.Log, q, rest.ErrStarting)
 	}
@@ -118,3 +119,6 @@ func (h *Handler) ShowTyping(ctx context.Context, q *call.Request, s account.Ses
 	}
 	return h.runIfValid(ctx, q, s, &r, &show)
 }
+
+// IsGroupJID reports whether text is a group's JID.
+func IsGroupJID(text string) bool { return strings.HasSuffix(text, "@g.us") }

@@ -185,5 +185,8 @@ func rejectFetch(q *call.Request, err *account.FetchError) call.Response {
 	return call.JSON(codes.MediaFetchFailed.Status, body)
 }
 
+// CodeOf returns the code that errorTable specifies for err, or nil if the request should go to the next owner.
+func CodeOf(err error) *codes.Code { return rowOf(err).code }
+
 // OwnerMoved reports whether err means that the session has ended here, so that the request should go to the next owner.
 func OwnerMoved(err error) bool { return rowOf(err).code == nil }

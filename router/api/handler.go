@@ -1,5 +1,5 @@
 // Package api serves the routes of tenants. Each resource has a file that starts with its rows of the route table;
-// groups and media have subpackages. The responses of the first release are fixed to the byte
+// contacts, groups and media have subpackages. The responses of the first release are fixed to the byte
 // (router/testdata/contract.txt).
 //
 // A row's Owner function runs on the node that owns the account, and gets its session. It returns call.NotStarted if it
@@ -13,18 +13,15 @@ package api
 import (
 	"context"
 	"log/slog"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/codes"
 	"session-manager/node/events/chats"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
-	"session-manager/router/internal/rest"
 )
 
 // Handler serves the routes of tenants. Functions that return a dependency return nil while the node is starting.
@@ -38,7 +35,7 @@ type Handler struct {
 	Log              *slog.Logger
 
 	Sessions func() Sessions
-	Stores   func() Stores
+	Settings func() SettingsStore
 	Sends    func() Sends
 	ChatLog  func() chats.Log
 
@@ -57,39 +54,12 @@ type Handler struct {
 	qrCache qrCache
 }
 
-// Stores are the parts of the store that tenant routes use. All fields are nil while the node is starting.
-type Stores struct {
-	Settings SettingsStore
-	Contacts ContactStore
-	LIDs     LIDStore
-}
-
 // Routes returns this package's rows of the route table.
 func (h *Handler) Routes() []call.Action {
 	return slices.Concat(
 		h.statusRoutes(), h.sessionRoutes(), h.settingsRoutes(), h.qrRoutes(), h.pairingRoutes(), h.hubRoutes(),
-		h.sendRoutes(), h.messageRoutes(), h.chatRoutes(), h.presenceRoutes(), h.contactRoutes(), h.lidRoutes(), h.callRoutes(),
+		h.sendRoutes(), h.messageRoutes(), h.chatRoutes(), h.callRoutes(),
 	)
-}
-
-// readStores responds with the result of read, or with 404 if the account doesn't exist.
-func (h *Handler) readStores(ctx context.Context, q *call.Request, read func(Stores) (any, error)) call.Response {
-	stores := h.Stores()
-	if stores.Contacts == nil {
-		return rest.RejectError(h.Log, q, rest.ErrStarting)
-	}
-	known, err := h.Exists(ctx, q.Cliente)
-	if err != nil {
-		return rest.RejectError(h.Log, q, err)
-	}
-	if !known {
-		return q.Reject(codes.SessionNotFound)
-	}
-	body, err := read(stores)
-	if err != nil {
-		return rest.RejectError(h.Log, q, err)
-	}
-	return call.JSON(http.StatusOK, body)
 }
 
 // Owner handles a request with the account's session.

@@ -313,7 +313,7 @@ func (h *Handler) deleteIfExists(ctx context.Context, q *call.Request) call.Resp
 	} else {
 		a = h.ForwardIfExists(ctx, q)
 	}
-	if store := h.Stores().Settings; a.Status == http.StatusNotFound && store != nil {
+	if store := h.Settings(); a.Status == http.StatusNotFound && store != nil {
 		if existed, err := store.DeleteSettings(ctx, q.Cliente); err == nil && existed {
 			return call.NoContent
 		}

@@ -126,7 +126,7 @@ type SettingsStore interface {
 
 // ShowSettings handles GET /session/settings. The account need not exist yet.
 func (h *Handler) ShowSettings(ctx context.Context, q *call.Request) call.Response {
-	store := h.Stores().Settings
+	store := h.Settings()
 	if store == nil {
 		return rest.RejectError(h.Log, q, rest.ErrStarting)
 	}
@@ -150,7 +150,7 @@ func (h *Handler) ChangeSettings(ctx context.Context, q *call.Request) call.Resp
 func (h *Handler) UpdateSettings(
 	ctx context.Context, q *call.Request, change func(*account.Settings) error, show func(account.Settings) call.Response,
 ) call.Response {
-	store := h.Stores().Settings
+	store := h.Settings()
 	if store == nil {
 		return rest.RejectError(h.Log, q, rest.ErrStarting)
 	}

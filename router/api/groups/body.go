@@ -2,31 +2,31 @@ package groups
 
 import (
 	"session-manager/node/account"
-	"session-manager/router/api"
+	"session-manager/router/api/contacts"
 	"session-manager/router/internal/rest"
 )
 
 // groupBody is the JSON form of a group.
 type groupBody struct {
-	ID           string       `json:"id"`
-	Subject      string       `json:"subject"`
-	Description  *string      `json:"description"`
-	Owner        *api.Person  `json:"owner"`
-	Role         *string      `json:"role"`
-	Size         int          `json:"size"`
-	Announce     bool         `json:"announce"`
-	Locked       bool         `json:"locked"`
-	JoinApproval bool         `json:"join_approval"`
-	MembersAdd   bool         `json:"members_can_add"`
-	Disappearing int          `json:"disappearing_seconds"`
-	Community    *string      `json:"community"`
-	CreatedAt    *string      `json:"created_at"`
-	Suspended    bool         `json:"suspended"`
-	Members      []memberBody `json:"participants,omitzero"`
+	ID           string           `json:"id"`
+	Subject      string           `json:"subject"`
+	Description  *string          `json:"description"`
+	Owner        *contacts.Person `json:"owner"`
+	Role         *string          `json:"role"`
+	Size         int              `json:"size"`
+	Announce     bool             `json:"announce"`
+	Locked       bool             `json:"locked"`
+	JoinApproval bool             `json:"join_approval"`
+	MembersAdd   bool             `json:"members_can_add"`
+	Disappearing int              `json:"disappearing_seconds"`
+	Community    *string          `json:"community"`
+	CreatedAt    *string          `json:"created_at"`
+	Suspended    bool             `json:"suspended"`
+	Members      []memberBody     `json:"participants,omitzero"`
 }
 
 type memberBody struct {
-	api.Person
+	contacts.Person
 	Role account.Role `json:"role"`
 }
 
@@ -38,14 +38,14 @@ func groupBodyOf(g account.Group) groupBody {
 		Community: rest.OrNull(g.Community), CreatedAt: rest.TimeOrNull(g.CreatedAt), Suspended: g.Suspended,
 	}
 	if g.Owner != (account.PersonID{}) {
-		owner := api.PersonOf(g.Owner)
+		owner := contacts.PersonOf(g.Owner)
 		b.Owner = &owner
 	}
 	if g.Members != nil {
 		b.Members = make([]memberBody, len(g.Members))
 	}
 	for i, m := range g.Members {
-		b.Members[i] = memberBody{api.PersonOf(m.PersonID), m.Role}
+		b.Members[i] = memberBody{contacts.PersonOf(m.PersonID), m.Role}
 	}
 	return b
 }

@@ -7,6 +7,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/router/api"
+	"session-manager/router/api/contacts"
 	"session-manager/router/call"
 )
 
@@ -15,7 +16,7 @@ func (h *handler) GroupPicture(ctx context.Context, q *call.Request, s account.S
 	if !api.IsGroupJID(q.Arg("id")) {
 		return q.Reject(codes.InvalidRecipient, "This is no group: want its JID, such as 120363000000000001@g.us")
 	}
-	return h.api.ProfilePicture(ctx, q, s, q.Arg("id"))
+	return contacts.ProfilePicture(ctx, h.api, q, s, q.Arg("id"))
 }
 
 // SetGroupPicture handles PUT /groups/{id}/picture.

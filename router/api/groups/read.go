@@ -9,7 +9,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
-	"session-manager/router/api"
+	"session-manager/router/api/contacts"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
 )
@@ -136,7 +136,7 @@ func (h *handler) JoinRequests(ctx context.Context, q *call.Request, s account.S
 	}
 	requests := make([]requestBody, len(read.Requests))
 	for i, r := range read.Requests {
-		requests[i] = requestBody{api.PersonOf(r.PersonID), rest.TimeOrNull(r.At)}
+		requests[i] = requestBody{contacts.PersonOf(r.PersonID), rest.TimeOrNull(r.At)}
 	}
 	return call.JSON(http.StatusOK, struct {
 		Requests []requestBody `json:"requests"`
@@ -145,6 +145,6 @@ func (h *handler) JoinRequests(ctx context.Context, q *call.Request, s account.S
 
 // requestBody is a pending request to join a group.
 type requestBody struct {
-	api.Person
+	contacts.Person
 	At *string `json:"requested_at"`
 }

@@ -1,27 +1,24 @@
-package api
+package contacts
 
 import (
 	"context"
 	"net/http"
-	"strings"
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
+	"session-manager/router/api"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
 )
 
-// IsGroupJID reports whether text is a group's JID.
-func IsGroupJID(text string) bool { return strings.HasSuffix(text, "@g.us") }
-
 // ProfilePicture responds with the link to the picture of a person or a group.
-func (h *Handler) ProfilePicture(ctx context.Context, q *call.Request, s account.Session, of string) call.Response {
+func ProfilePicture(ctx context.Context, base *api.Handler, q *call.Request, s account.Session, of string) call.Response {
 	size := q.Arg("size")
 	if size != "" && size != "preview" && size != "full" {
 		return q.Reject(codes.InvalidRequest, "size must be preview or full")
 	}
 	read := account.ReadPicture{Of: of, Full: size == "full"}
-	if a, ok := h.Do(ctx, q, s, &read); !ok {
+	if a, ok := base.Do(ctx, q, s, &read); !ok {
 		return a
 	}
 	return call.JSON(http.StatusOK, struct {

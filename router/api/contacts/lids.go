@@ -1,4 +1,4 @@
-package api
+package contacts
 
 import (
 	"context"
@@ -14,7 +14,7 @@ import (
 	"session-manager/router/keys"
 )
 
-func (h *Handler) lidRoutes() []call.Action {
+func (h *handler) lidRoutes() []call.Action {
 	return []call.Action{
 		{Name: "people", Route: "GET /lids", Scope: keys.Read, Query: "phone limit cursor", Local: h.LIDs},
 		{Name: "people", Route: "GET /lids/{lid}", Scope: keys.Read, Local: h.LID},
@@ -41,9 +41,9 @@ func pairOf(p account.PersonID) pairBody { return pairBody{rest.OrNull(p.LID), r
 var isPairCursor = regexp.MustCompile(`^([lp][0-9]{1,20})?$`)
 
 // LIDs handles GET /lids. With the phone parameter, it returns a single mapping.
-func (h *Handler) LIDs(ctx context.Context, q *call.Request) call.Response {
+func (h *handler) LIDs(ctx context.Context, q *call.Request) call.Response {
 	if slices.ContainsFunc(q.Args, func(a call.Arg) bool { return a.Name == "phone" }) {
-		names, err := h.Chat(q.Arg("phone"))
+		names, err := h.api.Chat(q.Arg("phone"))
 		if err != nil || !strings.HasSuffix(names[0], "@s.whatsapp.net") {
 			return q.Reject(codes.InvalidRecipient, "phone must be a number with its country code")
 		}
@@ -52,10 +52,10 @@ func (h *Handler) LIDs(ctx context.Context, q *call.Request) call.Response {
 	}
 	limit, _, err := rest.Page(q, false)
 	if err != nil {
-		return rest.RejectError(h.Log, q, err)
+		return rest.RejectError(h.api.Log, q, err)
 	}
 	if !isPairCursor.MatchString(q.Arg("cursor")) {
-		return rest.RejectError(h.Log, q, rest.InvalidError("cursor must be the next_cursor of an answer"))
+		return rest.RejectError(h.api.Log, q, rest.InvalidError("cursor must be the next_cursor of an answer"))
 	}
 	return h.readStores(ctx, q, func(stores Stores) (any, error) {
 		list, next, err := stores.LIDs.Pairs(ctx, q.Cliente, q.Arg("cursor"), limit)
@@ -71,12 +71,12 @@ func (h *Handler) LIDs(ctx context.Context, q *call.Request) call.Response {
 }
 
 // LID handles GET /lids/{lid}.
-func (h *Handler) LID(ctx context.Context, q *call.Request) call.Response {
+func (h *handler) LID(ctx context.Context, q *call.Request) call.Response {
 	lid := q.Arg("lid")
 	if !strings.Contains(lid, "@") {
 		lid += "@lid"
 	}
-	names, err := h.Chat(lid) // Chat ignores the case of the server part
+	names, err := h.api.Chat(lid) // Chat ignores the case of the server part
 	if err != nil || !strings.HasSuffix(names[0], "@lid") {
 		return q.Reject(codes.InvalidRecipient, "The path must end with a LID, such as /lids/123456789012345")
 	}
@@ -84,7 +84,7 @@ func (h *Handler) LID(ctx context.Context, q *call.Request) call.Response {
 }
 
 // pair responds with a person's mapping, or with fallback if the account doesn't know the other address.
-func (h *Handler) pair(ctx context.Context, q *call.Request, names []string, fallback account.PersonID) call.Response {
+func (h *handler) pair(ctx context.Context, q *call.Request, names []string, fallback account.PersonID) call.Response {
 	return h.readStores(ctx, q, func(stores Stores) (any, error) {
 		p, ok, err := stores.LIDs.Pair(ctx, q.Cliente, names)
 		if !ok {

@@ -1,4 +1,4 @@
-package api
+package contacts
 
 import (
 	"context"
@@ -10,12 +10,13 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
+	"session-manager/router/api"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
 	"session-manager/router/keys"
 )
 
-func (h *Handler) contactRoutes() []call.Action {
+func (h *handler) contactRoutes() []call.Action {
 	return []call.Action{
 		{Name: "people", Route: "GET /contacts", Scope: keys.Read, Query: "q limit cursor", Flags: call.Expensive, Local: h.ListContacts},
 		{Name: "contact", Route: "GET /contacts/{number}", Scope: keys.Read, Number: 21, Flags: call.Slow, Owner: h.Contact},
@@ -28,7 +29,7 @@ func (h *Handler) contactRoutes() []call.Action {
 			Owner: h.Unblock},
 		{Name: "person", Route: "GET /blocklist", Scope: keys.Read, Number: 48, Flags: call.Slow, Owner: h.Blocked},
 		{Name: "forget", Route: "DELETE /contacts/{number}/data", Scope: keys.Control, Number: 49,
-			Flags: call.Slow | call.Idempotent | call.Audited | call.MustExist, Owner: h.ForgetPerson, Local: h.ForwardIfExists},
+			Flags: call.Slow | call.Idempotent | call.Audited | call.MustExist, Owner: h.ForgetPerson, Local: h.api.ForwardIfExists},
 	}
 }
 
@@ -48,7 +49,7 @@ type contactBody struct {
 type checkedBody struct {
 	Input string `json:"input"`
 	contactBody
-	Error *ErrorSummary `json:"error,omitempty"`
+	Error *api.ErrorSummary `json:"error,omitempty"`
 }
 
 func contactOf(c account.Contact) contactBody {
@@ -58,32 +59,32 @@ func contactOf(c account.Contact) contactBody {
 }
 
 // Contact handles GET /contacts/{number}.
-func (h *Handler) Contact(ctx context.Context, q *call.Request, s account.Session) call.Response {
+func (h *handler) Contact(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	check := account.CheckNumbers{Numbers: []string{q.Arg("number")}}
-	if a, ok := h.Do(ctx, q, s, &check); !ok {
+	if a, ok := h.api.Do(ctx, q, s, &check); !ok {
 		return a
 	}
 	if c := check.Contacts[0]; c.Err != nil {
-		return RejectCommand(q, c.Err)
+		return api.RejectCommand(q, c.Err)
 	}
 	return call.JSON(http.StatusOK, contactOf(check.Contacts[0]))
 }
 
 // Contacts handles POST /contacts/check.
-func (h *Handler) Contacts(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	r := ReadFields(q, "numbers", "default_country")
-	check := account.CheckNumbers{Numbers: r.numbers(), Country: r.country()}
+func (h *handler) Contacts(ctx context.Context, q *call.Request, s account.Session) call.Response {
+	r := api.ReadFields(q, "numbers", "default_country")
+	check := account.CheckNumbers{Numbers: readNumbers(&r), Country: readCountry(&r)}
 	if r.Problem != "" {
 		return q.Reject(codes.InvalidRequest, r.Problem)
 	}
-	if a, ok := h.Do(ctx, q, s, &check); !ok {
+	if a, ok := h.api.Do(ctx, q, s, &check); !ok {
 		return a
 	}
 	results := make([]checkedBody, len(check.Contacts))
 	for i, c := range check.Contacts {
 		results[i] = checkedBody{Input: c.Input, contactBody: contactOf(c)}
 		if c.Err != nil {
-			results[i].Error = &ErrorSummary{rowOf(c.Err).code.Name, account.Sanitize(c.Err.Error())}
+			results[i].Error = &api.ErrorSummary{Code: api.CodeOf(c.Err).Name, Message: account.Sanitize(c.Err.Error())}
 		}
 	}
 	return call.JSON(http.StatusOK, struct {
@@ -91,8 +92,8 @@ func (h *Handler) Contacts(ctx context.Context, q *call.Request, s account.Sessi
 	}{results})
 }
 
-// numbers reads the numbers to check, each a JSON string or number.
-func (r *Fields) numbers() []string {
+// readNumbers reads the numbers to check, each a JSON string or number.
+func readNumbers(r *api.Fields) []string {
 	var list []json.RawMessage
 	if json.Unmarshal(r.Raw["numbers"], &list) != nil || len(list) == 0 || len(list) > MaxContacts {
 		r.Fail(`Body must be {"numbers":["5491100000001"]}, with 1 to %d numbers`, MaxContacts)
@@ -101,17 +102,17 @@ func (r *Fields) numbers() []string {
 	numbers := make([]string, len(list))
 	for i, raw := range list {
 		ok := false
-		if numbers[i], ok = DigitsOrText(raw); !ok {
+		if numbers[i], ok = api.DigitsOrText(raw); !ok {
 			r.Fail("numbers must hold texts: %.40s is none", raw)
 		}
 	}
 	return numbers
 }
 
-// country reads the default country for numbers without a country code. It returns "" if there is none.
-func (r *Fields) country() string {
+// readCountry reads the default country for numbers without a country code. It returns "" if there is none.
+func readCountry(r *api.Fields) string {
 	const want = `a country's two letters, such as "AR"`
-	country := Field[*string](r, "default_country", want)
+	country := api.Field[*string](r, "default_country", want)
 	if country == nil {
 		return ""
 	}
@@ -122,9 +123,9 @@ func (r *Fields) country() string {
 }
 
 // About handles GET /contacts/{number}/about.
-func (h *Handler) About(ctx context.Context, q *call.Request, s account.Session) call.Response {
+func (h *handler) About(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	about := account.ReadAbout{Of: q.Arg("number")}
-	if a, ok := h.Do(ctx, q, s, &about); !ok {
+	if a, ok := h.api.Do(ctx, q, s, &about); !ok {
 		return a
 	}
 	return call.JSON(http.StatusOK, struct {
@@ -135,19 +136,19 @@ func (h *Handler) About(ctx context.Context, q *call.Request, s account.Session)
 }
 
 // Block handles PUT /contacts/{number}/block.
-func (h *Handler) Block(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	return h.Run(ctx, q, s, &account.Block{Who: q.Arg("number")})
+func (h *handler) Block(ctx context.Context, q *call.Request, s account.Session) call.Response {
+	return h.api.Run(ctx, q, s, &account.Block{Who: q.Arg("number")})
 }
 
 // Unblock handles DELETE /contacts/{number}/block.
-func (h *Handler) Unblock(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	return h.Run(ctx, q, s, &account.Block{Who: q.Arg("number"), Unblock: true})
+func (h *handler) Unblock(ctx context.Context, q *call.Request, s account.Session) call.Response {
+	return h.api.Run(ctx, q, s, &account.Block{Who: q.Arg("number"), Unblock: true})
 }
 
 // Blocked handles GET /blocklist.
-func (h *Handler) Blocked(ctx context.Context, q *call.Request, s account.Session) call.Response {
+func (h *handler) Blocked(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	var blocked account.ListBlocked
-	if a, ok := h.Do(ctx, q, s, &blocked); !ok {
+	if a, ok := h.api.Do(ctx, q, s, &blocked); !ok {
 		return a
 	}
 	contacts := make([]Person, len(blocked.People))
@@ -160,7 +161,7 @@ func (h *Handler) Blocked(ctx context.Context, q *call.Request, s account.Sessio
 }
 
 // ForgetPerson handles DELETE /contacts/{number}/data. The session need not be connected.
-func (h *Handler) ForgetPerson(ctx context.Context, q *call.Request, s account.Session) call.Response {
+func (h *handler) ForgetPerson(ctx context.Context, q *call.Request, s account.Session) call.Response {
 	switch err := s.Do(ctx, &account.ForgetPerson{Who: q.Arg("number")}); {
 	case err == nil:
 		return call.NoContent
@@ -169,14 +170,14 @@ func (h *Handler) ForgetPerson(ctx context.Context, q *call.Request, s account.S
 	case errors.Is(err, account.ErrStoreUnavailable):
 		return q.Reject(codes.StoreUnavailable)
 	default:
-		return RejectError(q, err)
+		return api.RejectError(q, err)
 	}
 }
 
 // Picture handles GET /contacts/{number}/picture.
-func (h *Handler) Picture(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	if IsGroupJID(q.Arg("number")) {
+func (h *handler) Picture(ctx context.Context, q *call.Request, s account.Session) call.Response {
+	if api.IsGroupJID(q.Arg("number")) {
 		return q.Reject(codes.InvalidRecipient, "This is a group: its picture is at /groups/{id}/picture")
 	}
-	return h.ProfilePicture(ctx, q, s, q.Arg("number"))
+	return ProfilePicture(ctx, h.api, q, s, q.Arg("number"))
 }

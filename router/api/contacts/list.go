@@ -1,4 +1,4 @@
-package api
+package contacts
 
 import (
 	"context"
@@ -41,16 +41,16 @@ type knownContactBody struct {
 }
 
 // ListContacts handles GET /contacts, which lists the account's stored contacts.
-func (h *Handler) ListContacts(ctx context.Context, q *call.Request) call.Response {
+func (h *handler) ListContacts(ctx context.Context, q *call.Request) call.Response {
 	limit, _, err := rest.Page(q, false)
 	after := q.Arg("cursor")
 	switch {
 	case err != nil:
-		return rest.RejectError(h.Log, q, err)
+		return rest.RejectError(h.api.Log, q, err)
 	case !isAddress.MatchString(after):
-		return rest.RejectError(h.Log, q, rest.InvalidError("cursor must be the next_cursor of an answer"))
+		return rest.RejectError(h.api.Log, q, rest.InvalidError("cursor must be the next_cursor of an answer"))
 	case utf8.RuneCountInString(q.Arg("q")) > maxQuery:
-		return rest.RejectError(h.Log, q, rest.InvalidError("q has 100 characters at most"))
+		return rest.RejectError(h.api.Log, q, rest.InvalidError("q has 100 characters at most"))
 	}
 	return h.readStores(ctx, q, func(stores Stores) (any, error) {
 		list, next, err := stores.Contacts.Contacts(ctx, q.Cliente, after, limit, searchFor(q.Arg("q")))

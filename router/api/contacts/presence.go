@@ -1,4 +1,4 @@
-package api
+package contacts
 
 import (
 	"context"
@@ -10,7 +10,7 @@ import (
 	"session-manager/router/keys"
 )
 
-func (h *Handler) presenceRoutes() []call.Action {
+func (h *handler) presenceRoutes() []call.Action {
 	return []call.Action{
 		{Name: "settings", Route: "POST /presence", Scope: keys.Control, Flags: call.HasBody | call.Audited, Local: h.SetPresence},
 		{Name: "settings", Route: "PUT /chats/{chat}/presence", Scope: keys.Control, Flags: call.Audited, Local: h.WatchPresence},
@@ -23,7 +23,7 @@ func (h *Handler) presenceRoutes() []call.Action {
 func noContent(account.Settings) call.Response { return call.NoContent }
 
 // SetPresence handles POST /presence, which shows the account online or offline.
-func (h *Handler) SetPresence(ctx context.Context, q *call.Request) call.Response {
+func (h *handler) SetPresence(ctx context.Context, q *call.Request) call.Response {
 	var body struct {
 		State string `json:"state"`
 	}
@@ -34,7 +34,7 @@ func (h *Handler) SetPresence(ctx context.Context, q *call.Request) call.Respons
 	if body.State != "online" && body.State != "offline" {
 		return q.Reject(codes.InvalidRequest, `Body must be {"state":"online"} or {"state":"offline"}`)
 	}
-	a := h.UpdateSettings(ctx, q, func(set *account.Settings) error {
+	a := h.api.UpdateSettings(ctx, q, func(set *account.Settings) error {
 		set.Online = body.State == "online"
 		return nil
 	}, noContent)
@@ -43,19 +43,19 @@ func (h *Handler) SetPresence(ctx context.Context, q *call.Request) call.Respons
 }
 
 // WatchPresence handles PUT /chats/{chat}/presence, which subscribes to a person's presence.
-func (h *Handler) WatchPresence(ctx context.Context, q *call.Request) call.Response {
+func (h *handler) WatchPresence(ctx context.Context, q *call.Request) call.Response {
 	return h.watch(ctx, q, true)
 }
 
 // UnwatchPresence handles DELETE /chats/{chat}/presence.
-func (h *Handler) UnwatchPresence(ctx context.Context, q *call.Request) call.Response {
+func (h *handler) UnwatchPresence(ctx context.Context, q *call.Request) call.Response {
 	return h.watch(ctx, q, false)
 }
 
-func (h *Handler) watch(ctx context.Context, q *call.Request, follow bool) call.Response {
-	jid, err := h.Person(q.Arg("chat"))
+func (h *handler) watch(ctx context.Context, q *call.Request, follow bool) call.Response {
+	jid, err := h.api.Person(q.Arg("chat"))
 	if err != nil {
 		return q.Reject(codes.InvalidRecipient, err.Error())
 	}
-	return h.UpdateSettings(ctx, q, func(set *account.Settings) error { return set.Watch(jid, follow) }, noContent)
+	return h.api.UpdateSettings(ctx, q, func(set *account.Settings) error { return set.Watch(jid, follow) }, noContent)
 }
