@@ -19,6 +19,7 @@ type Limits struct {
 	Unreachable    time.Duration // how long a node may be unreachable before requests for its accounts fail fast
 	StartWait      time.Duration // how long after startup requests wait for the node; 0 means that they don't wait
 	FileTimeout    time.Duration // for a send with a file
+	UploadSlack    time.Duration // how far an upload may fall behind the minimum rate, and therefore also its longest pause
 	MaxFile        int64         // file size in bytes
 	MaxBody        int           // size of a body without a file, in bytes
 	MaxHeader      int           // size of a request's header in bytes
@@ -42,6 +43,7 @@ func (l Limits) withDefaults() Limits {
 		Unreachable:    cmp.Or(l.Unreachable, 8*time.Second), // longer than a failover
 		StartWait:      l.StartWait,
 		FileTimeout:    cmp.Or(l.FileTimeout, 5*time.Minute),
+		UploadSlack:    cmp.Or(l.UploadSlack, 30*time.Second),
 		MaxFile:        cmp.Or(l.MaxFile, 100e6),
 		MaxBody:        cmp.Or(l.MaxBody, 1<<20),
 		MaxHeader:      cmp.Or(l.MaxHeader, 16<<10),

@@ -177,7 +177,7 @@ func New(cfg Config) (*Router, error) {
 		Observe: r.metrics.served, OnPanic: r.onPanic, Keys: cfg.Keys, DefaultCliente: cfg.DefaultCliente, Origins: cfg.Origins,
 		BaseURL: cfg.PublicURL, RequestIDPrefix: cfg.Incarnation[max(0, len(cfg.Incarnation)-10):] + "-", // the end of a ULID is random
 		ReadTimeout: l.ReadTimeout, IdleTimeout: l.IdleTimeout, MaxHeader: l.MaxHeader, MaxBody: l.MaxBody, BodyMemory: l.BodyMemory,
-		MaxExpensive: l.MaxOperator, MaxStreams: r.maxPeerStreams(),
+		MaxExpensive: l.MaxOperator, MaxStreams: r.maxPeerStreams(), UploadSlack: l.UploadSlack,
 		Bodies: &r.bodies, Operators: &r.operators, Tenants: &r.tenants, InFlight: r.inFlight, Rates: quota.NewRates(l.Rate),
 		MaxFile: l.MaxFile, Spool: cfg.Spool, FileTimeout: l.FileTimeout, Receivers: r.receivers, Log: cfg.Log, AccessLog: r.accessLog,
 	})

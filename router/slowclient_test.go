@@ -22,11 +22,11 @@ func TestSlowClientsAreDisconnected(t *testing.T) {
 	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
-	quick := func(c *Config) { c.Limits.ReadTimeout, c.Limits.IdleTimeout = read, 2*read }
+	quick := func(c *Config) { c.Limits.ReadTimeout, c.Limits.IdleTimeout, c.Limits.UploadSlack = read, 2*read, read }
 	open := start(t, w, quick)
 	closed, _ := startWithAuth(t, quick)
 	post := "POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\n"
-	// The subtests only wait, a chunked upload for a fixed 30 s. They all start together instead of queueing for -parallel.
+	// The subtests mostly wait, so they all start together instead of queueing for -parallel.
 	var subtests sync.WaitGroup
 	defer subtests.Wait()
 	for port, address := range map[string]string{

@@ -159,6 +159,7 @@ func rejectUnread(q *call.Request, err error) call.Response {
 	var small *fasthttp.ErrSmallBuffer
 	var network net.Error
 	var invalid form.InvalidError
+	var slow slowUploadError
 	switch {
 	case errors.As(err, &small):
 		return q.Reject(codes.HeaderTooLarge)
@@ -172,9 +173,9 @@ func rejectUnread(q *call.Request, err error) call.Response {
 		return q.Reject(codes.InvalidRequest, invalid.Error())
 	case errors.Is(err, errBodiesFull):
 		return q.Reject(codes.ServerBusy, "Too many large requests at once - retry")
-	case errors.Is(err, errUploadTooSlow):
+	case errors.As(err, &slow):
 		return q.Reject(codes.RequestTimeout, fmt.Sprintf("The upload is too slow: send at least %d bytes per second, and pause for less than %v",
-			minUploadRate, uploadSlack))
+			minUploadRate, slow.slack))
 	case errors.As(err, &network) && network.Timeout(), errors.Is(err, fasthttp.ErrTimeout):
 		return q.Reject(codes.RequestTimeout)
 	}

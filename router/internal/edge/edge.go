@@ -54,6 +54,7 @@ type Config struct {
 	MaxFile                  int64         // size limit of an attached file
 	Spool                    *spool.Spool  // holds attached files
 	FileTimeout              time.Duration // timeout for a request with a file
+	UploadSlack              time.Duration // how far an upload may fall behind minUploadRate, and therefore also its longest pause
 	MaxExpensive             int64         // concurrency limit for expensive requests and those that span all accounts
 	MaxStreams               int64
 	Bodies                   *quota.Shares // tracks BodyMemory

@@ -48,7 +48,7 @@ func startServer(t *testing.T, file *keys.File, log *accesslog.Log) *testServer 
 			{Name: "status", Route: "GET /status", Scope: keys.Read, Flags: call.Contract | call.Quick, Owner: owner},
 			{Name: "send", Route: "POST /send", Scope: keys.Send, Number: 1, Flags: call.Contract | call.HasBody, Owner: owner},
 		}),
-		Cloud: call.NewTable(nil), Serve: serve,
+		Cloud: call.NewTable(nil), Serve: serve, UploadSlack: 30 * time.Second,
 		Timeout: func(*call.Action) time.Duration { return time.Minute },
 		Observe: func(*call.Action, int, time.Duration) { r.observed.Add(1) },
 		OnPanic: func(q *call.Request, p any) call.Response {

@@ -38,7 +38,7 @@ func TestUploadsNeedAMinimumRate(t *testing.T) {
 						_, err = caller.Write(make([]byte, row.piece))
 					}
 				}()
-				_, err := io.Copy(io.Discard, &rateChecker{body: server, conn: server})
+				_, err := io.Copy(io.Discard, &rateChecker{body: server, conn: server, slack: 30 * time.Second})
 				_ = server.Close()
 				<-done
 				if (err == nil) != row.accepted {
