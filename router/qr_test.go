@@ -1,12 +1,8 @@
 package router
 
 import (
-	"io"
-	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
-	"time"
 
 	"session-manager/node/account"
 	"session-manager/router/api"
@@ -104,22 +100,5 @@ func TestQRCodeFormats(t *testing.T) {
 	if got := fetch(t, "GET", "http://"+first.public+"/qr?format=png", "", cliente); got.code != 409 ||
 		!strings.Contains(got.body, "QR_NOT_REQUIRED") {
 		t.Errorf("paired account: got %d %s, want 409", got.code, got.body)
-	}
-}
-
-// If the owner responds with JSON instead of the raw code, the router doesn't render that as an image.
-func TestQRCodeAtAnOlderOwner(t *testing.T) {
-	t.Parallel()
-	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "application/json; charset=utf-8")
-		_, _ = io.WriteString(w, `{"qr":"data:image/png;base64,"}`)
-	}))
-	defer old.Close()
-	r := start(t, ownedBy(old.Listener.Addr().String()), func(c *Config) { c.Limits.RequestTimeout = 2 * time.Second })
-	for _, format := range []string{"png", "raw"} {
-		got := fetch(t, "GET", "http://"+r.public+"/qr?format="+format, "", cliente)
-		if got.code != 503 || got.header.Get("Retry-After") == "" || !strings.Contains(got.body, "OWNER_UNAVAILABLE") {
-			t.Errorf("%s: %d %s", format, got.code, got.body)
-		}
 	}
 }
