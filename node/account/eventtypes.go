@@ -2,7 +2,7 @@ package account
 
 import "slices"
 
-// The names of events. Each has a row in EventTypes.
+// The names of events. Each has a row in EventTypes. .github/CONTRIBUTING.md lists the steps for adding one.
 const (
 	EventMessage          = "message"
 	EventSent             = "message.sent"
@@ -30,9 +30,9 @@ const (
 type EventType struct {
 	Name        string
 	Transient   bool        // broadcast to current subscribers, and never stored
-	Wildcard    Subscribers // those for which "*" includes the event; others must name it
-	Hub         bool        // webhooks of FormatHub deliver it
-	FirstAck    bool        // in FormatCloud, the event of a message sent through the API becomes its status "sent"
+	Wildcard    Subscribers // subscribers whose "*" includes the event; others must subscribe to it by name
+	Hub         bool        // delivered to webhooks with FormatHub
+	FirstAck    bool        // for a message sent through the API, FormatCloud reports this event as the status "sent"
 	CloudForm   string      // what it becomes in FormatCloud; empty if that format can't express it
 	Description string      // when it is sent
 }

@@ -14,10 +14,11 @@
 //
 //	deadline = sent + TTL - Margin, with Stop < Exit < Margin
 //
-// Here sent is when the last successful renewal was sent. etcd counts the TTL from a later moment, so it keeps the key until at
-// least sent + TTL. At the deadline every Hold ends and its session has Stop to finish; after Exit the process exits. Because
-// Exit < Margin, nothing of the former owner runs by the time another node can create the key. A process that was paused wakes up
-// after its deadline, and Hold.Check stops it before it sends anything. Its writes in flight fail at the fence.
+// The capitalized durations are fields of Timing, and sent is when the last successful renewal was sent. etcd counts the TTL from a
+// later moment, so it keeps the key until at least sent + TTL. At the deadline every Hold ends. Sessions must finish by deadline +
+// Stop, and if one still runs at deadline + Exit, the process exits. Because Exit < Margin, nothing of the former owner runs by the
+// time another node can create the key. A process that was paused wakes up after its deadline, and Hold.Check stops it before it
+// sends anything. Its writes in flight fail at the fence.
 //
 // A node can't distinguish an outage of etcd from its own isolation, but the store can. A Lease therefore has a second deadline,
 // which heartbeats to the store extend, and expires when both have passed (rule 5):

@@ -37,7 +37,7 @@ type fakeAccount struct {
 	failAddressBook int           // number of upcoming HasAddressBook calls that fail
 	recovered       notify.Change // raised by the test when the store recovers
 	delivered       []string      // keys of sends whose responses were delivered
-	rejectValues    bool          // PutIncoming returns ErrValueRefused
+	rejectValues    bool          // PutIncoming returns ErrValueRejected
 	loadErr         error
 	readSendErr     error // returned by StoredSend
 	panics          int   // number of upcoming Device calls that panic
@@ -47,8 +47,8 @@ type fakeAccount struct {
 	status          account.State     // state in a previous owner's last session.status event
 	desired         account.Desired
 	leaving         bool
-	desires         []account.Desired // every value passed to Desire
-	failNextDesire  bool              // the next Desire call takes effect, but returns an error
+	desires         []account.Desired // every value passed to SetDesired
+	failNextDesire  bool              // the next SetDesired call takes effect, but returns an error
 	settings        account.Settings
 	unproven        bool              // set before the session starts
 	sharedUntil     time.Time         // set before the session starts
@@ -77,7 +77,7 @@ func newFakeAccount(t *testing.T) *fakeAccount {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if last, err := db.Conn(context.Background()); err == nil { // the only one: nobody writes any more, and the folder can go
+		if last, err := db.Conn(context.Background()); err == nil { // taking the only connection stops all writes before cleanup
 			defer last.Close()
 		}
 		_ = db.Close()

@@ -45,7 +45,7 @@ func phoneDigits(phone string) (string, error) {
 }
 
 // PairByCode requests a code for the user to type into the phone with the given number. It fails with ErrInvalidPhone,
-// ErrPasskeyAsked, ErrNotReady if the session isn't waiting to be linked, or WhatsApp's rejection.
+// ErrPasskeyPending, ErrNotReady if the session isn't waiting to be linked, or WhatsApp's rejection.
 func (p *pairer) PairByCode(ctx context.Context, phone string) (account.Pairing, error) {
 	number, err := phoneDigits(phone)
 	if err != nil {
@@ -132,7 +132,7 @@ func (p *pairer) pairingError(err error) error {
 }
 
 // AnswerPasskey sends the credential that the user has signed to WhatsApp. It fails with ErrInvalidPasskey,
-// ErrNoPasskeyAsked or ErrPairingInterrupted.
+// ErrNoPasskeyPending or ErrPairingInterrupted.
 func (p *pairer) AnswerPasskey(ctx context.Context, credential []byte) error {
 	client, err := p.clientAtStage(account.StageChallenge)
 	if err != nil {
@@ -157,7 +157,7 @@ func (p *pairer) AnswerPasskey(ctx context.Context, credential []byte) error {
 	return err
 }
 
-// ConfirmPasskey tells WhatsApp to link the device. It fails with ErrNoPasskeyAsked or ErrPairingInterrupted. It does
+// ConfirmPasskey tells WhatsApp to link the device. It fails with ErrNoPasskeyPending or ErrPairingInterrupted. It does
 // nothing if the session has already confirmed automatically.
 func (p *pairer) ConfirmPasskey(ctx context.Context) error {
 	client, err := p.clientAtStage(account.StageConfirm)

@@ -58,7 +58,7 @@ func TestPasskeyLinksDevice(t *testing.T) {
 			s := fx.start(newFakeAccount(t))
 			fx.waitState(s, account.QRRequired)
 			if err := s.pairer.ConfirmPasskey(t.Context()); !errors.Is(err, account.ErrNoPasskeyPending) {
-				t.Error("ConfirmPasskey before the pairing: want ErrNoPasskeyAsked, got", err)
+				t.Error("ConfirmPasskey before the pairing: want ErrNoPasskeyPending, got", err)
 			}
 			if err := startPairing(fx, s); err != nil {
 				t.Fatal(err)
@@ -82,7 +82,7 @@ func TestPasskeyLinksDevice(t *testing.T) {
 			}
 			fx.waitState(s, account.QRRequired)
 			if err := s.pairer.ConfirmPasskey(t.Context()); !errors.Is(err, account.ErrNoPasskeyPending) {
-				t.Error("ConfirmPasskey during the next pairing: want ErrNoPasskeyAsked, got", err)
+				t.Error("ConfirmPasskey during the next pairing: want ErrNoPasskeyPending, got", err)
 			}
 		})
 	}

@@ -224,7 +224,7 @@ func TestUnansweredBlockHasUnknownOutcome(t *testing.T) {
 	s := fx.pair(newFakeAccount(t))
 	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "blocklist"})
 	if err := s.Do(shortContext(t), &account.Block{Who: friend}); !errors.Is(err, account.ErrNoResponse) || errors.Is(err, errUnknown) {
-		t.Errorf("too little time: got %v, want ErrNoAnswer", err)
+		t.Errorf("too little time: got %v, want ErrNoResponse", err)
 	}
 	if err := s.Do(fx.cancelAfter(referee.KindUnheard), &account.Block{Who: friend}); !errors.Is(err, errUnknown) {
 		t.Errorf("%v", err)

@@ -94,7 +94,7 @@ var exemptWrites = map[string]int{
 	"purge.erasePersonOfAccount":          4,
 	"purge.erasePersonOfDevice":           4,
 
-	// This runs only if forsakeSQL, which locks the fence, has deleted a row in the same transaction.
+	// This runs only if deleteUnpairedSQL, which locks the fence, has deleted a row in the same transaction.
 	"purge.Eraser.DeleteUnpaired": 1,
 
 	// These are the ownership protocol itself.

@@ -116,7 +116,7 @@ func (e API) routePhones(mux *http.ServeMux) {
 	}
 	mux.HandleFunc("POST /phones/{number}/reinstall", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in struct{ Tell bool }
-		if r.ContentLength != 0 { // the body is optional, and tell defaults to false
+		if r.ContentLength != 0 { // the body is optional, and the field Tell defaults to false
 			if err := decode(r, &in); err != nil {
 				return nil, err
 			}

@@ -19,7 +19,7 @@ type identityFakes struct {
 	identity ownership.Identity
 	revision int64
 	counter  int64 // etcd's copy of the counter
-	due      bool  // the next Count advances the store's counter
+	due      bool  // the next AdvanceCounter call advances the store's counter
 	failAt   int   // number of the call that fails, counted from 1; 0: none
 	calls    int
 }

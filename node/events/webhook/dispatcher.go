@@ -24,7 +24,7 @@ const maxReads = 4
 type Config struct {
 	Deliveries DeliveryStore
 	Registry   *Registry
-	Transport  http.RoundTripper // nil: HTTP connections that Gate allows
+	Transport  http.RoundTripper // nil: HTTP connections that Guard allows
 	Guard      netguard.Guard
 	MaxConns   int // limit of open connections: half for calls, half idle; 0: 1024
 	Timing     Timing

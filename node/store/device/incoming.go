@@ -28,7 +28,7 @@ type Inbox struct {
 	secrets   pendingSecrets
 }
 
-// PutIncoming stores an incoming event. Storing it again has no effect. It returns ErrValueRefused if the database
+// PutIncoming stores an incoming event. Storing it again has no effect. It returns ErrValueRejected if the database
 // rejects the event.
 func (ib *Inbox) PutIncoming(ctx context.Context, in account.Incoming) error {
 	e := account.Event{Name: cmp.Or(in.Event, account.EventMessage), At: in.Timestamp, Payload: in.JSON}

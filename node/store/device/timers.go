@@ -61,7 +61,7 @@ func (ts *Timers) Timer(chat ...string) (latest account.ChatTimer) {
 	return latest
 }
 
-// PutTimer stores the timer of a chat, unless a later one is stored. It fails with ErrValueRefused or
+// PutTimer stores the timer of a chat, unless a later one is stored. It fails with ErrValueRejected or
 // ErrStoreUnavailable.
 func (ts *Timers) PutTimer(ctx context.Context, chat string, t account.ChatTimer) error {
 	if _, err := ts.guard.ExecChecked(ctx, putTimerSQL, chat, int64(t.Seconds), database.Micros(t.SetAt)); err != nil {

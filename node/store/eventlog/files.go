@@ -30,7 +30,7 @@ type Files struct {
 // NewFiles returns the files of guard's account.
 func NewFiles(guard *fence.Guard, store *Store) *Files { return &Files{guard: guard, store: store} }
 
-// PutFile stores or updates the location and keys of a message's file. It fails with ErrValueRefused or
+// PutFile stores or updates the location and keys of a message's file. It fails with ErrValueRejected or
 // ErrStoreUnavailable.
 func (fs *Files) PutFile(ctx context.Context, f account.FileRecord) error {
 	_, err := fs.guard.ExecChecked(ctx, putFileSQL, database.SafeKey(f.MessageID), contacts.PlainJID(f.Sender),

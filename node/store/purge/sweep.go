@@ -16,8 +16,8 @@ import (
 // A sweep deletes old rows that no index finds by age. It reads the rows of each device page by page, in the order of the primary key.
 // Like the other deletions by age, it doesn't check the fence.
 
-// MaxPreKeys is how many of a device's prekeys are kept. A prekey stays behind when somebody fetches it and never writes, or ignores the
-// retry receipt that contains it. WhatsApp holds at most 812 for a device.
+// MaxPreKeys is how many of a device's prekeys are kept. A prekey remains unused if a peer fetches it and never sends a
+// message, or ignores the retry receipt that contains it. WhatsApp holds at most 812 for a device.
 const MaxPreKeys = 10_000
 
 // ExpiredKeyRetention is how long an API key is kept after it has expired: as long as the audit entries that name it.

@@ -1,4 +1,4 @@
-// Package redact removes a person from stored events. Events about the person are to be deleted. In other events, such
+// Package redact removes a person from stored events. Events about the person must be deleted. In other events, such
 // as a group's roster or a reply to the person's message, only the references to the person are removed.
 package redact
 

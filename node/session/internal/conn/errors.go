@@ -15,7 +15,7 @@ import (
 	"session-manager/node/session/internal/lookup"
 )
 
-// Refusal translates an error from whatsmeow into an *account.RejectedError, ErrGroupUnknown, ErrNotInGroup or ErrNoAnswer.
+// Refusal translates an error from whatsmeow into an *account.RejectedError, ErrGroupUnknown, ErrNotInGroup or ErrNoResponse.
 // It returns nil unless WhatsApp's server rejected the request or failed to respond.
 func (c *Conn) Refusal(err error) error {
 	var query *whatsmeow.IQError

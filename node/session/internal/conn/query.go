@@ -54,7 +54,7 @@ func (c *Conn) RunQuery(ctx context.Context, query func(context.Context, *whatsm
 
 // Mutate sends a query that changes something at WhatsApp. It never retries.
 //
-// After an *account.RejectedError, ErrNotReady or ErrNoAnswer, nothing was changed. After ownership.ErrUnknownOutcome or
+// After an *account.RejectedError, ErrNotReady or ErrNoResponse, nothing was changed. After ownership.ErrUnknownOutcome or
 // another ownership error, the change may have been applied; in the latter case the caller should retry at the next
 // owner.
 func (c *Conn) Mutate(ctx context.Context, query IQ) (*waBinary.Node, error) {

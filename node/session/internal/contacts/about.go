@@ -11,7 +11,7 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// ReadAbout reads a person's about text. It returns the errors of resolvePerson, ErrLIDUnknown, ErrNoAnswer or an
+// ReadAbout reads a person's about text. It returns the errors of resolvePerson, ErrLIDUnknown, ErrNoResponse or an
 // *account.RejectedError.
 func (s *Service) ReadAbout(ctx context.Context, c *account.ReadAbout) error {
 	p, err := s.resolvePerson(ctx, c.Of)

@@ -49,7 +49,7 @@ func (s *Service) Block(ctx context.Context, c *account.Block) error {
 	return err
 }
 
-// ListBlocked lists the people whom the account has blocked. It fails with ErrNotReady, ErrNoAnswer or an
+// ListBlocked lists the people whom the account has blocked. It fails with ErrNotReady, ErrNoResponse or an
 // *account.RejectedError.
 func (s *Service) ListBlocked(ctx context.Context, c *account.ListBlocked) error {
 	resp, err := s.conn.Query(ctx, conn.IQ{Namespace: "blocklist", Type: "get"})

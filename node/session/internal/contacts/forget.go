@@ -16,7 +16,7 @@ import (
 // forgetTimeout is how long the caller waits for a deletion. Deleting 100,000 messages takes longer.
 const forgetTimeout = 15 * time.Second
 
-// ErasePerson deletes the stored data of a person. Concurrent calls for one person share the deletion. After
+// ForgetPerson deletes the stored data of a person. Concurrent calls for one person share the deletion. After
 // ownership.ErrUnknownOutcome the deletion continues until the session ends, and a repeated call reports whether it has
 // finished. The other errors are ErrInvalidRecipient and store and ownership errors.
 func (s *Service) ForgetPerson(ctx context.Context, person string) error {

@@ -30,7 +30,7 @@ const (
 )
 
 // ReadPicture finds the picture of a person or a group. It returns the errors of resolvePerson, ErrNoPicture,
-// ErrPictureHidden, ErrNotInGroup, ErrNoAnswer or an *account.RejectedError.
+// ErrPictureHidden, ErrNotInGroup, ErrNoResponse or an *account.RejectedError.
 func (s *Service) ReadPicture(ctx context.Context, c *account.ReadPicture) error {
 	subject, err := addr.ParseRecipient(c.Of)
 	if err != nil {

@@ -224,7 +224,7 @@ func (l *Lister) query(run func() ([]Group, error)) ([]Group, error) {
 	return groups, err
 }
 
-// acquire acquires a semaphore, or returns ErrNoAnswer if ctx ends first.
+// acquire acquires a semaphore, or returns ErrNoResponse if ctx ends first.
 func acquire(ctx context.Context, slots chan struct{}) error {
 	select {
 	case slots <- struct{}{}:

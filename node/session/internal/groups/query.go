@@ -14,7 +14,7 @@ import (
 )
 
 // queryGroups sends a read-only group query. to is a group, or types.GroupServerJID. It fails with ErrNotReady,
-// ErrNotInGroup, ErrGroupUnknown, ErrNoAnswer, an *account.RejectedError or an ownership error.
+// ErrNotInGroup, ErrGroupUnknown, ErrNoResponse, an *account.RejectedError or an ownership error.
 func (s *Service) queryGroups(ctx context.Context, to types.JID, query waBinary.Node) (resp *waBinary.Node, err error) {
 	resp, err = s.conn.Query(ctx, conn.IQ{Namespace: "w:g2", Type: "get", To: to, Content: []waBinary.Node{query}})
 	return resp, s.groupsError(err)

@@ -8,9 +8,9 @@
 //	Reading    --Found--> Connecting; Delaying after repeated rejections; Pacing after too many connections
 //	Delaying   --Elapsed--> Connecting, Pacing
 //	Pacing     --Elapsed--> Connecting
-//	Connecting --Codes--> Showing; --LoggedIn--> Online; --Ended--> what the Ending asks for
-//	Showing    --Scanned--> Connecting; --Ended--> likewise
-//	Online     --Ended--> likewise
+//	Connecting --Codes--> Showing; --LoggedIn--> Online; --Ended--> depends on the Ending
+//	Showing    --Scanned--> Connecting; --Ended--> depends on the Ending
+//	Online     --Ended--> depends on the Ending
 //	Deleting   --Deleted--> Resting; --DeleteFailed--> Pausing
 //	Refreshing --Refreshed--> Pausing, Resting
 //	Pausing    --Elapsed--> Reading; --StoreRecovered--> Pausing, for a moment

@@ -142,7 +142,7 @@ func parseAttachment(message []byte) attachment {
 	return attachmentOf(payload.FileOf(&m))
 }
 
-// attachmentOf returns the attachment of a message in the form that payload.ResolveMediaID returns and file records store, or
+// attachmentOf returns the attachment of a message in the form that payload.FileOf returns and file records store, or
 // nil.
 func attachmentOf(m *waE2E.Message) attachment {
 	switch {

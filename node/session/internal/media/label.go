@@ -21,8 +21,8 @@ func inspectOptions(f *account.File) inspect.Options {
 	opts := inspect.Options{
 		Type: inspect.Type(f.Type), Mimetype: f.Mimetype, Filename: f.Filename, SourceName: inspect.NameInDisposition(f.Disposition),
 	}
-	// Unless the caller named the file in a field, Filename is what mime/multipart left of the part's name. On its way from another node,
-	// invalid UTF-8 in it is replaced, which the conversion to runes does too.
+	// Unless the caller named the file in a field, Filename is the base name that mime/multipart took from the part.
+	// Forwarding between nodes replaces invalid UTF-8 in it, and so does the conversion to runes.
 	_, parameters, _ := mime.ParseMediaType(f.Disposition)
 	if string([]rune(f.Filename)) == string([]rune(path.Base(parameters["filename"]))) {
 		opts.Filename = ""

@@ -20,7 +20,7 @@ import (
 
 // CallStore stores incoming calls.
 type CallStore interface {
-	// PutIncoming stores an incoming event. Duplicates are ignored. It fails with ErrValueRefused or
+	// PutIncoming stores an incoming event. Duplicates are ignored. It fails with ErrValueRejected or
 	// ErrStoreUnavailable.
 	PutIncoming(ctx context.Context, in account.Incoming) error
 	// RingingCall returns the payload of a stored call.received, or ErrNoCall if there is none, or the call has ended.

@@ -23,7 +23,7 @@ import (
 
 // Store stores incoming messages and receipts, and reads the messages that they refer to.
 type Store interface {
-	// PutIncoming stores an incoming event. Duplicates are ignored. It fails with ErrValueRefused or
+	// PutIncoming stores an incoming event. Duplicates are ignored. It fails with ErrValueRejected or
 	// ErrStoreUnavailable.
 	PutIncoming(ctx context.Context, in account.Incoming) error
 	// RecordReceipt queues a receipt for messages that the account has sent. It doesn't block.

@@ -42,7 +42,7 @@ func (r *Recipients) Reset() { r.lookups.Reset() }
 func (r *Recipients) Forget(user string) { r.lookups.Forget(user) }
 
 // Resolve resolves the recipient of a message, and retries if the connection breaks. It returns ErrNotOnWhatsApp,
-// ErrLIDUnknown, a *ThrottledError, ErrNoAnswer, ErrNotReady, or a store or ownership error.
+// ErrLIDUnknown, a *ThrottledError, ErrNoResponse, ErrNotReady, or a store or ownership error.
 func (r *Recipients) Resolve(ctx context.Context, to types.JID) (types.JID, error) {
 	if to.Server == types.GroupServer {
 		return to, nil

@@ -9,13 +9,14 @@
 //
 // # Retries
 //
-// A send is retried in one place, the loop of delivery.run in retry.go. It sends the message again if the connection
-// broke, or once if a group's member list was stale. Every attempt has the same message ID (messageid.go), so phones
-// show the message once.
+// Within a session, a send is retried only by the loop of delivery.run in retry.go. It sends the message again if the
+// connection broke, or once if a group's member list was stale. Every attempt has the same message ID (messageid.go), so
+// phones show the message once.
 //
-// The caller may also repeat a request, possibly at another node, and that must not produce a second message. If the
-// request has an idempotency key, the send that is stored under the key decides whether its result is replayed or it is
-// sent again (replay.go). Without a key, unconfirmed.go recognizes the repetition by its body.
+// The router (router/route.go) or the caller may also repeat a request, possibly at another node, and that must not
+// produce a second message. If the request has an idempotency key, the send that is stored under the key decides whether
+// its result is replayed or it is sent again (replay.go). Without a key, unconfirmed.go recognizes the repetition by its
+// body.
 //
 // A recipient that can't decrypt a message asks for it again with a retry receipt. whatsmeow handles those, not this
 // package.

@@ -139,7 +139,7 @@ func (d *delivery) explainGroupError(ctx context.Context, err error) error {
 	cause := d.sender.rosters.Refresh(ctx, client, d.to)
 	for _, reason := range []error{account.ErrNotInGroup, account.ErrGroupUnknown, account.ErrAdminsOnly} {
 		if errors.Is(cause, reason) {
-			return fmt.Errorf("%w: %w", reason, errors.New(err.Error())) // hides the Refusal, whose code would take precedence
+			return fmt.Errorf("%w: %w", reason, errors.New(err.Error())) // hides the RejectedError, whose code would win
 		}
 	}
 	return err

@@ -81,7 +81,7 @@ func New(c *conn.Conn, cfg Config) *Sender {
 // under the same key, Send returns that result.
 //
 // After most errors of package account, nothing was sent; after an *account.RejectedError, nothing was delivered. After
-// ErrReachedNobody, the server may have accepted the message, but no device receives it. After
+// ErrNoRecipientDevice, the server may have accepted the message, but no device receives it. After
 // ownership.ErrUnknownOutcome, the message may have been sent, and it is safe to retry with the same key. The same is
 // true of the other ownership errors, but the retry must go to the next owner.
 func (s *Sender) Send(ctx context.Context, m account.Message) (account.Sent, error) {
