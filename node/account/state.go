@@ -120,7 +120,7 @@ var Interrupted = ErrorInfo{CodeInterrupted, "the pairing was interrupted before
 var LoggedOut = ErrorInfo{codes.LoggedOut.Name, "the account was logged out by an order"}
 
 // CodeInterrupted is the ErrorInfo code for a pairing of any method that must start over.
-var CodeInterrupted = codes.PairingStopped.Name
+var CodeInterrupted = codes.PairingInterrupted.Name
 
 // The methods and stages of a Pairing.
 const (

@@ -27,26 +27,26 @@ func (simClient) StoreCounter(context.Context) (int64, error) { return 0, nil }
 
 func (simClient) PutStoreCounter(context.Context, int64, int64) error { return nil }
 
-func (d simDB) ReadIdentity(ctx context.Context) (birth fence.IdentityRecord, err error) {
-	return birth, d.call(ctx, "Birth", func() error { birth = d.birth; return nil })
+func (d simDB) ReadIdentity(ctx context.Context) (record fence.IdentityRecord, err error) {
+	return record, d.call(ctx, "Birth", func() error { record = d.identity; return nil })
 }
 
 // PutIdentity writes a fixed UUID, because a random one would make runs differ.
 func (d simDB) PutIdentity(ctx context.Context, id ownership.Identity) error {
 	return d.call(ctx, "PutBirth", func() error {
-		if d.birth.Identity == (ownership.Identity{}) {
-			d.birth.Identity = ownership.Identity{UUID: "u", Generation: id.Generation}
+		if d.identity.Identity == (ownership.Identity{}) {
+			d.identity.Identity = ownership.Identity{UUID: "u", Generation: id.Generation}
 		}
 		return nil
 	})
 }
 
 func (d simDB) MarkBootstrapped(ctx context.Context) error {
-	return d.call(ctx, "MarkBorn", func() error { d.birth.Bootstrapped = true; return nil })
+	return d.call(ctx, "MarkBorn", func() error { d.identity.Bootstrapped = true; return nil })
 }
 
 func (d simDB) RecordRevision(ctx context.Context, revision int64) error {
-	return d.call(ctx, "SawRevision", func() error { d.birth.Revision = max(d.birth.Revision, revision); return nil })
+	return d.call(ctx, "SawRevision", func() error { d.identity.Revision = max(d.identity.Revision, revision); return nil })
 }
 
 // PutLineage does nothing, because the simulated database never fails over.

@@ -77,7 +77,7 @@ type simNode struct {
 	ends        *notify.Change
 }
 
-func (n *simNode) SawEnd(incarnation string) bool {
+func (n *simNode) SawExit(incarnation string) bool {
 	return slices.Contains(n.Ended(), incarnation)
 }
 
@@ -115,7 +115,7 @@ func (g simGossip) Alive() []gossip.Member {
 }
 
 func (g simGossip) Changed() <-chan struct{} { return g.changed }
-func (g simGossip) Nudge()                   {}
+func (g simGossip) SeedsChanged()            {}
 
 // boot starts a process of the node.
 func (n *simNode) boot(incarnation int) {
@@ -145,7 +145,7 @@ func (n *simNode) boot(incarnation int) {
 	}
 	n.keeper = claims.New(ctx, claims.Config{
 		Timing: timing, Process: n.process, Authority: client,
-		Fences: takeover.Delay{Fences: db, WasRevoked: wasRevoked, Ends: n, PastIncarnations: n.Ended, Process: n.process, Timing: timing},
+		Fences: takeover.Delay{Fences: db, WasRevoked: wasRevoked, Exits: n, PastIncarnations: n.Ended, Process: n.process, Timing: timing},
 		Start:  n.Start, UnpairedIdle: 300 * time.Millisecond,
 		Random:  func(c ownership.Cliente) uint64 { return uint64(n.sim.chance.of(1<<62, n.name, c.String())) },
 		Changed: changed, Registry: prometheus.NewRegistry(), Log: log,
@@ -159,8 +159,8 @@ func (n *simNode) boot(incarnation int) {
 		return b
 	}
 	n.leaser = liveness.New(liveness.Config{
-		Beat:   beatOf("leaser"),
-		Timing: timing, Record: etcd.Member{Name: n.name, Incarnation: n.process.Incarnation}, Etcd: client, Store: db, Keeper: n.keeper,
+		Schedule: beatOf("leaser"),
+		Timing:   timing, Record: etcd.Member{Name: n.name, Incarnation: n.process.Incarnation}, Etcd: client, Store: db, Keeper: n.keeper,
 		Bind:    (&liveness.Binding{Etcd: client, Store: db, Log: log, Metrics: liveness.NewMetrics(prometheus.NewRegistry())}).Bind,
 		WasMine: wasMine, Members: view.Members, Exit: func() { panic("a session outlived its lease") },
 		Reason: &liveness.Reason{}, Metrics: liveness.NewMetrics(prometheus.NewRegistry()), Log: log,
@@ -169,16 +169,16 @@ func (n *simNode) boot(incarnation int) {
 	place := placement.New(placement.Config{
 		Gossip: membership, Records: view, Targets: view, Changed: changed, Disconnect: func(string) {},
 	})
-	g := &takeover.Grace{Node: n.name, Timing: timing, Gossip: membership, Records: view, Ends: n, Store: db, Log: log}
+	g := &takeover.Grace{Node: n.name, Timing: timing, Gossip: membership, Records: view, Exits: n, Store: db, Log: log}
 	rebalancer := &reconcile.Rebalancer{
 		Timing: timing, Node: n.name, DrainRate: func() int { return 3 }, Keeper: n.keeper, Leaser: n.leaser, Placement: place, Records: view,
-		Beat: beatOf("rebalancer"), Log: log, Metrics: reconcile.NewMetrics(prometheus.NewRegistry()),
+		Schedule: beatOf("rebalancer"), Log: log, Metrics: reconcile.NewMetrics(prometheus.NewRegistry()),
 	}
 	reconciler := &reconcile.Reconciler{
 		Timing: timing, Node: n.name, Keeper: n.keeper, Placement: place, Records: view, Events: view.events, Store: db,
-		Grace: g, Ends: n, Changed: changed, Synced: view.Synced,
+		Grace: g, Exits: n, Changed: changed, Synced: view.Synced,
 		VerifyLease: n.leaser.VerifyLease, Recheck: n.leaser.Recheck, Publish: n.leaser.Publish, Log: log,
-		Beat: beatOf("reconciler"), Metrics: reconcile.NewMetrics(prometheus.NewRegistry()),
+		Schedule: beatOf("reconciler"), Metrics: reconcile.NewMetrics(prometheus.NewRegistry()),
 	}
 	done, k, l := n.done, n.keeper, n.leaser
 	go func() {

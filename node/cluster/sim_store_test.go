@@ -18,7 +18,7 @@ type simStore struct {
 	inFlight sync.WaitGroup // delayed requests
 
 	mu         sync.Mutex // guards the fields below
-	birth      fence.IdentityRecord
+	identity   fence.IdentityRecord
 	fences     map[ownership.Cliente]*simFence
 	latest     map[ownership.Cliente]ownership.Token // highest token that each fence has ever had
 	stale      []string                              // raises to a token below latest

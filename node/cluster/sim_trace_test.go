@@ -68,7 +68,7 @@ type simLog struct {
 }
 
 func (l simLog) Enabled(_ context.Context, level slog.Level) bool {
-	return l.node.sim.scripted && level >= slog.LevelInfo && !l.node.SawEnd(l.process) // a killed process logs nothing
+	return l.node.sim.scripted && level >= slog.LevelInfo && !l.node.SawExit(l.process) // a killed process logs nothing
 }
 
 func (l simLog) Handle(_ context.Context, r slog.Record) error {

@@ -31,8 +31,8 @@ func (f *Flaps) RecordLoss(now time.Time) {
 // EndPause ends the current pause. The losses still count, so another one starts the next pause.
 func (f *Flaps) EndPause() { f.until = time.Time{} }
 
-// MayTake reports whether the node may acquire accounts at now.
-func (f *Flaps) MayTake(now time.Time) bool { return !now.Before(f.until) }
+// CanAcquire reports whether the node may acquire accounts at now.
+func (f *Flaps) CanAcquire(now time.Time) bool { return !now.Before(f.until) }
 
 // Until returns the end of the last pause.
 func (f *Flaps) Until() time.Time { return f.until }

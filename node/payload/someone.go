@@ -6,8 +6,8 @@ import (
 	"session-manager/node/account"
 )
 
-// Someone returns both addresses of a person, as far as the account knows them. alt is the other address, if WhatsApp has sent it.
-func (p People) Someone(jid, alt types.JID) account.PersonID {
+// PersonID returns both addresses of a person, as far as the account knows them. alt is the other address, if WhatsApp has sent it.
+func (p People) PersonID(jid, alt types.JID) account.PersonID {
 	pn, lid := p.addresses(jid, alt)
 	return account.PersonID{Phone: pn.User, LID: lid.String()}
 }

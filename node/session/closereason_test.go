@@ -120,7 +120,7 @@ func TestLateCloseReasonPreventsNextLogin(t *testing.T) {
 		t.Fatal(err)
 	}
 	fx.waitState(s, account.DisconnectedRecoverable)
-	closing.Note(&waBinary.Node{Tag: "stream:error", Content: []waBinary.Node{{Tag: "conflict", Attrs: waBinary.Attrs{"type": "replaced"}}}})
+	closing.Record(&waBinary.Node{Tag: "stream:error", Content: []waBinary.Node{{Tag: "conflict", Attrs: waBinary.Attrs{"type": "replaced"}}}})
 	setUnavailable(false)
 	acct.recovered.Broadcast()
 	fx.eventually("the reason, or a login", func() bool {

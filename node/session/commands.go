@@ -68,7 +68,7 @@ var handlers = handlersByType(
 		return err
 	}),
 	on(plain, func(ctx context.Context, s *Session, c *account.SubmitPasskey) error {
-		return s.pairer.AnswerPasskey(ctx, c.Credential)
+		return s.pairer.SubmitPasskey(ctx, c.Credential)
 	}),
 	on(plain, func(ctx context.Context, s *Session, _ *account.ConfirmPasskey) error {
 		return s.pairer.ConfirmPasskey(ctx)

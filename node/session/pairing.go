@@ -122,7 +122,7 @@ func (p *pairer) pairingError(err error) error {
 	if err == nil {
 		return nil
 	}
-	if refusal := p.conn.Refusal(err); refusal != nil {
+	if refusal := p.conn.TranslateError(err); refusal != nil {
 		return refusal
 	}
 	if conn.IsDisconnect(err) || p.conn.Context().Err() != nil || errors.Is(err, whatsmeow.ErrIQDisconnected) {
@@ -131,9 +131,9 @@ func (p *pairer) pairingError(err error) error {
 	return fmt.Errorf("%w: %w", account.ErrNoResponse, err)
 }
 
-// AnswerPasskey sends the credential that the user has signed to WhatsApp. It fails with ErrInvalidPasskey,
+// SubmitPasskey sends the credential that the user has signed to WhatsApp. It fails with ErrInvalidPasskey,
 // ErrNoPasskeyPending or ErrPairingInterrupted.
-func (p *pairer) AnswerPasskey(ctx context.Context, credential []byte) error {
+func (p *pairer) SubmitPasskey(ctx context.Context, credential []byte) error {
 	client, err := p.clientAtStage(account.StageChallenge)
 	if err != nil {
 		return err

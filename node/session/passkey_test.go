@@ -67,7 +67,7 @@ func TestPasskeyLinksDevice(t *testing.T) {
 			if !s.Linking() {
 				t.Error("Linking() = false while the user signs, so the session could be evicted")
 			}
-			if err := s.pairer.AnswerPasskey(t.Context(), response); err != nil {
+			if err := s.pairer.SubmitPasskey(t.Context(), response); err != nil {
 				t.Fatal(err)
 			}
 			fx.waitState(s, account.Ready)

@@ -171,7 +171,7 @@ func TestErrorAckCodesAreReturnedAndCounted(t *testing.T) {
 		}
 	}
 	counts := prometheus.NewRegistry()
-	counts.MustRegister(fx.engine.metrics.Refusals)
+	counts.MustRegister(fx.engine.metrics.Rejections)
 	families, err := counts.Gather()
 	if err != nil || len(families) != 1 || len(families[0].GetMetric()) != 6 {
 		t.Errorf("got metrics %v, %v; want one series for each of six codes", families, err)

@@ -88,8 +88,8 @@ func (g *Gossip) keepJoined() {
 	}
 }
 
-// Nudge signals that the seeds have changed, so that they are joined without waiting for the next interval.
-func (g *Gossip) Nudge() {
+// SeedsChanged signals that the seeds have changed, so that they are joined without waiting for the next interval.
+func (g *Gossip) SeedsChanged() {
 	select {
 	case g.nudge <- struct{}{}:
 	default:
@@ -191,7 +191,7 @@ func (g *Gossip) update(n *memberlist.Node, alive bool) {
 	} else {
 		delete(g.members, m.Name)
 		// The node may have restarted at another address, which was rejected while the old one counted as alive.
-		g.Nudge()
+		g.SeedsChanged()
 	}
 	snapshot := make([]Member, 0, len(g.members))
 	for _, m := range g.members {

@@ -130,7 +130,7 @@ func TestRestartAtNewAddressIsLoggedOnce(t *testing.T) {
 	mu.Lock()
 	seeds = []string{again.Addr()} // as registered in etcd
 	mu.Unlock()
-	a.Nudge()
+	a.SeedsChanged()
 	moved := func() bool {
 		return slices.ContainsFunc(a.Alive(), func(m Member) bool { return m.Name == "b" && m.Address == again.Addr() })
 	}

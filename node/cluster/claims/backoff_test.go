@@ -69,7 +69,7 @@ func TestAcquisitionBacksOffDuringOutage(t *testing.T) {
 					t.Error("no failure is reported for /readyz")
 				}
 				h.set(k, false)
-				testwait.Eventually(t, "account 1 to be acquired", func() bool { k.Restore(1); return k.Kept(1) && k.RecentFailure() == nil })
+				testwait.Eventually(t, "account 1 to be acquired", func() bool { k.Restore(1); return k.Manages(1) && k.RecentFailure() == nil })
 				wait(t, "the recovery signal", recovered)
 				for c := ownership.Cliente(1); c <= 51; c++ {
 					if _, _, err := k.Session(k.ctx, c); err != nil {

@@ -25,7 +25,7 @@ func (k *Keeper) HandOver(ctx context.Context, rate int, match func(s Session) b
 func (k *Keeper) release(ctx context.Context, rate int, cause error, match func(s Session) bool) int {
 	var released []<-chan struct{}
 	start := time.Now()
-	for _, c := range k.ByUse() {
+	for _, c := range k.LeastRecentlyUsed() {
 		if s, _ := k.Peek(c); !match(s) {
 			continue
 		}
@@ -52,8 +52,8 @@ func (k *Keeper) release(ctx context.Context, rate int, cause error, match func(
 	return len(released)
 }
 
-// ByUse returns all accounts, the least recently used first.
-func (k *Keeper) ByUse() []ownership.Cliente {
+// LeastRecentlyUsed returns all accounts, the least recently used first.
+func (k *Keeper) LeastRecentlyUsed() []ownership.Cliente {
 	type use struct {
 		cliente ownership.Cliente
 		at      time.Time

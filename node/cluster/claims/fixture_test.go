@@ -60,7 +60,7 @@ func newKeeperTest(t *testing.T) *keeperTest {
 func (k *keeperTest) grant(id int64) {
 	k.lease = ownership.NewLease(id, time.Now(), time.Minute, time.Second)
 	k.LeaseGranted(k.lease, 1)
-	k.Refuse(nil)
+	k.SetRejection(nil)
 }
 
 func wait(t *testing.T, what string, ch <-chan struct{}) {

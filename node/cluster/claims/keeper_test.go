@@ -36,7 +36,7 @@ func TestAccountOwnedElsewhereIsNotAcquired(t *testing.T) {
 	if _, _, err := k.Session(k.ctx, 5); !errors.Is(err, ownership.ErrNotOwner) {
 		t.Errorf("got %v", err)
 	}
-	if k.Kept(5) || k.sessions.Count() != 0 {
+	if k.Manages(5) || k.sessions.Count() != 0 {
 		t.Error("an account owned by another node has an entry or a session")
 	}
 }
@@ -161,7 +161,7 @@ func TestLeaseLostEndsHoldsImmediately(t *testing.T) {
 func TestNothingIsTakenWithoutALease(t *testing.T) {
 	k := newKeeperTest(t)
 	k.LeaseLost(k.lease)
-	k.Refuse(ErrNoLease)
+	k.SetRejection(ErrNoLease)
 	if _, _, err := k.Session(k.ctx, 5); !errors.Is(err, ErrNoLease) {
 		t.Errorf("got %v", err)
 	}
@@ -192,9 +192,9 @@ func TestStrayIsDeleted(t *testing.T) {
 	k := newKeeperTest(t)
 	k.etcd.Keys[5] = fake.Key{Lease: 7, Revision: 42}
 	k.Stray(5, k.lease, 42)
-	for k.Kept(5) {
+	for k.Manages(5) {
 		changed := k.changed.Wait()
-		if k.Kept(5) {
+		if k.Manages(5) {
 			wait(t, "stray", changed)
 		}
 	}
@@ -213,10 +213,10 @@ func TestDrainIdleFirst(t *testing.T) {
 	if _, _, err := k.Session(k.ctx, 1); err != nil { // 1 is now the most recently used
 		t.Fatal(err)
 	}
-	if order := k.ByUse(); order[0] != 2 || order[1] != 3 || order[2] != 1 {
+	if order := k.LeastRecentlyUsed(); order[0] != 2 || order[1] != 3 || order[2] != 1 {
 		t.Errorf("order %v", order)
 	}
-	k.Refuse(ownership.ErrDraining)
+	k.SetRejection(ownership.ErrDraining)
 	if left := k.Drain(k.ctx, 0); left != 0 {
 		t.Errorf("%d left", left)
 	}

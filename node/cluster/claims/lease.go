@@ -15,8 +15,8 @@ func (k *Keeper) LeaseGranted(l *ownership.Lease, generation int64) {
 	k.wakeUp() // for entries queued while there was no lease
 }
 
-// Refuse makes the keeper reject new and queued accounts with err. A nil err makes it accept accounts again.
-func (k *Keeper) Refuse(err error) {
+// SetRejection makes the keeper reject new and queued accounts with err. A nil err makes it accept accounts again.
+func (k *Keeper) SetRejection(err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.refusal = err
@@ -146,11 +146,11 @@ func (k *Keeper) lastRenewed(l *ownership.Lease) time.Time {
 
 // Accepting reports whether this node is acquiring accounts.
 func (k *Keeper) Accepting() bool {
-	return k.Refusal() == nil && k.EtcdDowntime() == 0
+	return k.Rejection() == nil && k.EtcdDowntime() == 0
 }
 
-// Refusal returns the error set by Refuse, or nil.
-func (k *Keeper) Refusal() error {
+// Rejection returns the error set by SetRejection, or nil.
+func (k *Keeper) Rejection() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.refusal

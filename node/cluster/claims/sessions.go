@@ -172,8 +172,8 @@ func (k *Keeper) Peek(c ownership.Cliente) (Session, bool) {
 	return en.session, true
 }
 
-// Kept reports whether this node owns the account, is acquiring it, or is releasing it.
-func (k *Keeper) Kept(c ownership.Cliente) bool {
+// Manages reports whether this node owns the account, is acquiring it, or is releasing it.
+func (k *Keeper) Manages(c ownership.Cliente) bool {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	_, ok := k.entries[c]

@@ -15,7 +15,7 @@ import (
 
 // identityFakes is an etcd and a store that hold only the cluster's identity.
 type identityFakes struct {
-	birth    fence.IdentityRecord
+	stored   fence.IdentityRecord
 	identity ownership.Identity
 	revision int64
 	counter  int64 // etcd's copy of the counter
@@ -26,8 +26,8 @@ type identityFakes struct {
 
 // runBind runs bind and returns the shared identity.
 func runBind(etcd IdentityRegistry, st IdentityStore) (ownership.Identity, error) {
-	birth, err := bind(context.Background(), etcd, st)
-	return birth.Identity, err
+	stored, err := bind(context.Background(), etcd, st)
+	return stored.Identity, err
 }
 
 func (f *identityFakes) call() error {
@@ -38,30 +38,30 @@ func (f *identityFakes) call() error {
 }
 
 func (f *identityFakes) ReadIdentity(context.Context) (fence.IdentityRecord, error) {
-	return f.birth, f.call()
+	return f.stored, f.call()
 }
 func (f *identityFakes) PutIdentity(_ context.Context, id ownership.Identity) error {
-	if f.birth.Identity == (ownership.Identity{}) {
-		f.birth.Identity = id
+	if f.stored.Identity == (ownership.Identity{}) {
+		f.stored.Identity = id
 	}
 	return f.call()
 }
 func (f *identityFakes) PutLineage(_ context.Context, was ownership.Lineage) error {
-	if f.birth.Recorded == was {
-		if was.Timeline != 0 && was.Timeline != f.birth.Current.Timeline {
-			f.birth.Identity.Generation++
-			f.birth.Bootstrapped = false
+	if f.stored.Recorded == was {
+		if was.Timeline != 0 && was.Timeline != f.stored.Current.Timeline {
+			f.stored.Identity.Generation++
+			f.stored.Bootstrapped = false
 		}
-		f.birth.Recorded = f.birth.Current
+		f.stored.Recorded = f.stored.Current
 	}
 	return f.call()
 }
 func (f *identityFakes) MarkBootstrapped(context.Context) error {
-	f.birth.Bootstrapped = true
+	f.stored.Bootstrapped = true
 	return f.call()
 }
 func (f *identityFakes) RecordRevision(_ context.Context, r int64) error {
-	f.birth.Revision = max(f.birth.Revision, r)
+	f.stored.Revision = max(f.stored.Revision, r)
 	return f.call()
 }
 func (f *identityFakes) Cluster(context.Context) (ownership.Identity, int64, error) {
@@ -96,15 +96,15 @@ func (f *identityFakes) AdvanceCounter(context.Context) (int64, error) {
 	if err := f.call(); err != nil || !f.due {
 		return 0, err
 	}
-	f.birth.Copy.Counter++
-	return f.birth.Copy.Counter, nil
+	f.stored.Copy.Counter++
+	return f.stored.Copy.Counter, nil
 }
 func (f *identityFakes) BindBackup(_ context.Context, generation, counter int64) error {
-	if f.birth.Copy.Backup == ownership.BackupAccepted {
-		f.birth.Copy.Backup, f.birth.Bootstrapped = "", false
-		f.birth.Copy.Counter = max(f.birth.Copy.Counter, counter)
-		if f.birth.Identity.Generation <= generation {
-			f.birth.Identity.Generation = generation + 1
+	if f.stored.Copy.Backup == ownership.BackupAccepted {
+		f.stored.Copy.Backup, f.stored.Bootstrapped = "", false
+		f.stored.Copy.Counter = max(f.stored.Copy.Counter, counter)
+		if f.stored.Identity.Generation <= generation {
+			f.stored.Identity.Generation = generation + 1
 		}
 	}
 	return f.call()
@@ -113,9 +113,9 @@ func (f *identityFakes) BindBackup(_ context.Context, generation, counter int64)
 // After an operator has started a new generation, the nodes bind etcd to it, whatever etcd contains.
 func TestBindInANewGeneration(t *testing.T) {
 	for name, left := range map[string]ownership.Identity{"wiped": {}, "restored": {UUID: "u", Generation: 1}} {
-		f := &identityFakes{revision: 3, identity: left, birth: fence.IdentityRecord{Identity: ownership.Identity{UUID: "u", Generation: 2}}}
+		f := &identityFakes{revision: 3, identity: left, stored: fence.IdentityRecord{Identity: ownership.Identity{UUID: "u", Generation: 2}}}
 		id, err := runBind(f, f)
-		if err != nil || id.Generation != 2 || f.identity != id || !f.birth.Bootstrapped || f.birth.Revision != f.revision {
+		if err != nil || id.Generation != 2 || f.identity != id || !f.stored.Bootstrapped || f.stored.Revision != f.revision {
 			t.Errorf("%s: got %+v, %v; state %+v", name, id, err, f)
 		}
 	}
@@ -127,7 +127,7 @@ func TestBindNewCluster(t *testing.T) {
 	if err != nil || id.Generation != 1 || id.UUID == "" {
 		t.Fatalf("got %+v, %v", id, err)
 	}
-	if f.identity != id || f.birth.Identity != id || !f.birth.Bootstrapped || f.birth.Revision != f.revision {
+	if f.identity != id || f.stored.Identity != id || !f.stored.Bootstrapped || f.stored.Revision != f.revision {
 		t.Errorf("state after bind: %+v", f)
 	}
 	again, err := runBind(f, f)
@@ -147,7 +147,7 @@ func TestRule1BootstrapResumesAfterAnyCrash(t *testing.T) {
 		if _, err := runBind(f, f); !errors.Is(err, fake.ErrInjected) {
 			t.Fatalf("call %d failed: got %v, want the injected error", at, err)
 		}
-		if id, err := runBind(f, f); err != nil || f.identity != id || !f.birth.Bootstrapped {
+		if id, err := runBind(f, f); err != nil || f.identity != id || !f.stored.Bootstrapped {
 			t.Errorf("after a crash at call %d: %+v, %v", at, f, err)
 		}
 	}
@@ -163,14 +163,14 @@ func TestBindRejectsMismatches(t *testing.T) {
 		found identityFakes
 		want  error
 	}{
-		"etcd wiped":    {identityFakes{birth: bound.birth, revision: 1}, ownership.ErrWiped},
-		"etcd restored": {identityFakes{birth: bound.birth, identity: id, revision: 3}, ownership.ErrRestored},
+		"etcd wiped":    {identityFakes{stored: bound.stored, revision: 1}, ownership.ErrWiped},
+		"etcd restored": {identityFakes{stored: bound.stored, identity: id, revision: 3}, ownership.ErrRestored},
 		"another store": {identityFakes{identity: id, revision: 9}, ownership.ErrOtherStore},
-		"another database": {identityFakes{birth: fence.IdentityRecord{
+		"another database": {identityFakes{stored: fence.IdentityRecord{
 			Identity: id, Bootstrapped: true, Recorded: ownership.Lineage{System: "d"}, Current: ownership.Lineage{System: "e"}},
 			identity: id, revision: 9}, ownership.ErrOtherDatabase},
 		"a primary that was replaced": {identityFakes{
-			birth: bound.birth, identity: ownership.Identity{UUID: id.UUID, Generation: 2}, revision: 99}, ownership.ErrOldStore},
+			stored: bound.stored, identity: ownership.Identity{UUID: id.UUID, Generation: 2}, revision: 99}, ownership.ErrOldStore},
 	} {
 		if _, err := runBind(&c.found, &c.found); !errors.Is(err, c.want) {
 			t.Errorf("%s: %v", name, err)
@@ -186,16 +186,16 @@ func TestRule1BootstrapRejectsOldCopy(t *testing.T) {
 		if _, err := runBind(f, f); err != nil {
 			t.Fatal(err)
 		}
-		backup := f.birth
+		backup := f.stored
 		f.calls, f.failAt = 0, failAt
 		for range ownership.MaxCounterLag + 3 {
 			_, _ = runBind(f, f)
 		}
-		if f.counter != f.birth.Copy.Counter {
-			t.Errorf("a crash at call %d: etcd has %d, the store %d", failAt, f.counter, f.birth.Copy.Counter)
+		if f.counter != f.stored.Copy.Counter {
+			t.Errorf("a crash at call %d: etcd has %d, the store %d", failAt, f.counter, f.stored.Copy.Counter)
 		}
 		f.identity.Generation = 4 // a generation that the copy doesn't know
-		f.birth = backup
+		f.stored = backup
 		if _, err := runBind(f, f); !errors.Is(err, ownership.ErrOldStore) {
 			t.Errorf("an old copy: %v", err)
 		}
@@ -203,14 +203,14 @@ func TestRule1BootstrapRejectsOldCopy(t *testing.T) {
 		if _, err := runBind(f, f); !errors.Is(err, ownership.ErrOldStore) {
 			t.Errorf("an old copy of the same generation: %v", err)
 		}
-		f.birth.Identity.Generation++ // as after new-generation
-		f.birth.Bootstrapped = false
+		f.stored.Identity.Generation++ // as after new-generation
+		f.stored.Bootstrapped = false
 		if _, err := runBind(f, f); !errors.Is(err, ownership.ErrOldStore) {
 			t.Errorf("an old copy after new-generation: %v", err)
 		}
-		f.birth.Copy.Backup, f.identity.Generation = ownership.BackupAccepted, 4
+		f.stored.Copy.Backup, f.identity.Generation = ownership.BackupAccepted, 4
 		id, err := runBind(f, f)
-		if err != nil || id.Generation != 5 || f.identity != id || f.counter != f.birth.Copy.Counter {
+		if err != nil || id.Generation != 5 || f.identity != id || f.counter != f.stored.Copy.Counter {
 			t.Errorf("after accept-backup: got %+v, %v; state %+v", id, err, f)
 		}
 	}
@@ -220,11 +220,11 @@ func TestRule1BootstrapRejectsOldCopy(t *testing.T) {
 type slowReader struct{ *identityFakes }
 
 func (r slowReader) ReadIdentity(ctx context.Context) (fence.IdentityRecord, error) {
-	birth, err := r.identityFakes.ReadIdentity(ctx)
+	stored, err := r.identityFakes.ReadIdentity(ctx)
 	for range ownership.MaxCounterLag + 3 {
 		_, _ = runBind(r.identityFakes, r.identityFakes)
 	}
-	return birth, err
+	return stored, err
 }
 
 // A store isn't an old copy because other nodes advance its counter while this one checks it.
@@ -241,7 +241,7 @@ func TestConcurrentCounterAdvanceIsNotAnOldCopy(t *testing.T) {
 // Rule 13: whichever node notices the failover first, all nodes end up in a new generation of the same etcd, and each logs the
 // reason once.
 func TestRule13StoreFailover(t *testing.T) {
-	f := &identityFakes{revision: 1, birth: fence.IdentityRecord{Current: ownership.Lineage{System: "d", Timeline: 1}}}
+	f := &identityFakes{revision: 1, stored: fence.IdentityRecord{Current: ownership.Lineage{System: "d", Timeline: 1}}}
 	var nodes []*Binding
 	for range 3 {
 		nodes = append(nodes, &Binding{Etcd: f, Store: f, Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics(prometheus.NewRegistry())})
@@ -250,7 +250,7 @@ func TestRule13StoreFailover(t *testing.T) {
 		t.Helper()
 		for _, n := range nodes {
 			id, err := n.Bind(context.Background())
-			if err != nil || id.Generation != generation || f.identity != id || !f.birth.Bootstrapped || f.birth.Recorded != f.birth.Current {
+			if err != nil || id.Generation != generation || f.identity != id || !f.stored.Bootstrapped || f.stored.Recorded != f.stored.Current {
 				t.Errorf("%s: got %+v, %v; state %+v", when, id, err, f)
 			}
 			if got := fake.CounterValue(t, n.Metrics.failovers); got != failovers {
@@ -259,10 +259,10 @@ func TestRule13StoreFailover(t *testing.T) {
 		}
 	}
 	want("born", 1, 0)
-	f.birth.Current.Timeline = 2
-	f.counter = f.birth.Copy.Counter + ownership.MaxCounterLag // the standby was a moment behind
+	f.stored.Current.Timeline = 2
+	f.counter = f.stored.Copy.Counter + ownership.MaxCounterLag // the standby was a moment behind
 	want("promoted", 2, 1)
 	want("later", 2, 1)
-	f.birth.Recorded = ownership.Lineage{} // as written by a version without lineages
+	f.stored.Recorded = ownership.Lineage{} // as written by a version without lineages
 	want("upgraded", 2, 1)
 }

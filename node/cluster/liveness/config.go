@@ -22,20 +22,20 @@ type Leases interface {
 
 // Config holds the dependencies of a Leaser.
 type Config struct {
-	Timing  ownership.Timing
-	Beat    tick.Schedule // aligns renewals with other periodic work
-	Record  etcd.Member   // this node's record for the others; the leaser sets Lease and State
-	PeerCAs func() string // returns the current value of Record.PeerCAs; may be nil
-	Etcd    Leases
-	Store   Voucher
-	Keeper  *claims.Keeper
-	Bind    func(ctx context.Context) (ownership.Identity, error) // applies rule 1; called before each lease
-	WasMine func(incarnation string) bool                         // reports whether an incarnation is an earlier one of this node (rule 14)
-	Members func() []etcd.Member                                  // all nodes according to etcd
-	Exit    func()                                                // ends the process if sessions outlive their lease
-	Reason  *Reason                                               // why this node isn't ready
-	Metrics *Metrics
-	Log     *slog.Logger
+	Timing   ownership.Timing
+	Schedule tick.Schedule // aligns renewals with other periodic work
+	Record   etcd.Member   // this node's record for the others; the leaser sets Lease and State
+	PeerCAs  func() string // returns the current value of Record.PeerCAs; may be nil
+	Etcd     Leases
+	Store    Voucher
+	Keeper   *claims.Keeper
+	Bind     func(ctx context.Context) (ownership.Identity, error) // applies rule 1; called before each lease
+	WasMine  func(incarnation string) bool                         // reports whether an incarnation is an earlier one of this node (rule 14)
+	Members  func() []etcd.Member                                  // all nodes according to etcd
+	Exit     func()                                                // ends the process if sessions outlive their lease
+	Reason   *Reason                                               // why this node isn't ready
+	Metrics  *Metrics
+	Log      *slog.Logger
 }
 
 // New returns a Leaser. It has no lease until Run is called.

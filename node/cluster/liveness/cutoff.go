@@ -84,9 +84,9 @@ func (l *Leaser) LackErrors() (description, cause error) {
 	return errors.New(describeLack(l.reach.lacks, l.reach.since, l.reach.cutOff)), l.reach.err
 }
 
-// CompareReach decides whether this node alone is cut off, and publishes changes.
-func (l *Leaser) CompareReach(ctx context.Context) {
-	if l.compareReach(time.Now()) {
+// CompareConnectivity decides whether this node alone is cut off, and publishes changes.
+func (l *Leaser) CompareConnectivity(ctx context.Context) {
+	if l.compareConnectivity(time.Now()) {
 		l.Publish(ctx)
 	}
 }
@@ -95,9 +95,9 @@ func (l *Leaser) CompareReach(ctx context.Context) {
 // others notice by then: their next attempt is up to 10 s later, and they need lostAfter to be sure.
 const cutOffAfter = 30 * time.Second
 
-// compareReach updates l.reach and reports whether it has changed. While etcd doesn't vouch for this node, the node
+// compareConnectivity updates l.reach and reports whether it has changed. While etcd doesn't vouch for this node, the node
 // doesn't become cut off: its view of the others is stale, and no account could move.
-func (l *Leaser) compareReach(now time.Time) (changed bool) {
+func (l *Leaser) compareConnectivity(now time.Time) (changed bool) {
 	others := slices.DeleteFunc(slices.Clone(l.Members()), func(m etcd.Member) bool { return m.Name == l.Record.Name })
 	isAlone, targets := comparePeers(others)
 	lease := l.held.Load()

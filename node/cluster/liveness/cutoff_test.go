@@ -19,7 +19,7 @@ func runChecks(l *livenesstest.Node, duration time.Duration, store, whatsapp err
 	for end := time.Now().Add(duration); time.Now().Before(end); time.Sleep(time.Second) {
 		l.RecordStoreCheck(time.Now(), store)
 		l.RecordWhatsAppCheck(time.Now(), whatsapp)
-		l.CompareReach(context.Background())
+		l.CompareConnectivity(context.Background())
 	}
 }
 

@@ -160,7 +160,7 @@ func (l *Leaser) renewUntilEnd(ctx context.Context, lease *ownership.Lease) {
 	defer renewals.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel() // a running renewal must not delay what follows the deadline
-	next := time.NewTimer(l.Beat.Within(l.Timing.Renew))
+	next := time.NewTimer(l.Schedule.Within(l.Timing.Renew))
 	defer next.Stop()
 	deadline := time.NewTimer(time.Until(lease.Deadline()))
 	defer deadline.Stop()
@@ -190,7 +190,7 @@ func (l *Leaser) renewUntilEnd(ctx context.Context, lease *ownership.Lease) {
 			})
 		case r := <-done:
 			renewing = false
-			next.Reset(min(l.Timing.Renew-time.Since(r.sent), l.Beat.Within(l.Timing.Renew)))
+			next.Reset(min(l.Timing.Renew-time.Since(r.sent), l.Schedule.Within(l.Timing.Renew)))
 			switch {
 			case errors.Is(r.err, etcd.ErrLeaseGone):
 				l.pollAfterEarlyEnd(ctx, lease)

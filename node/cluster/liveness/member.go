@@ -17,7 +17,7 @@ import (
 func (l *Leaser) putMember(ctx context.Context, lease int64) error {
 	l.endRestIfAlone()
 	l.comparePeerTLS()
-	l.compareReach(time.Now())
+	l.compareConnectivity(time.Now())
 	l.mu.Lock()
 	l.member = l.currentRecord()
 	l.member.Lease = lease
@@ -134,7 +134,7 @@ func (l *Leaser) endRestIfAlone() {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.flaps.MayTake(time.Now()) {
+	if l.flaps.CanAcquire(time.Now()) {
 		return
 	}
 	l.flaps.EndPause()
@@ -146,7 +146,7 @@ func (l *Leaser) endRestIfAlone() {
 func (l *Leaser) Publish(ctx context.Context) {
 	l.endRestIfAlone()
 	l.comparePeerTLS()
-	l.compareReach(time.Now())
+	l.compareConnectivity(time.Now())
 	full := l.Keeper.Full()
 	l.mu.Lock()
 	l.full = full
@@ -179,17 +179,17 @@ func (l *Leaser) updateAdmission() {
 	l.mu.Unlock()
 	switch {
 	case state == StateDraining, state == StateDrained:
-		l.Keeper.Refuse(ownership.ErrDraining)
+		l.Keeper.SetRejection(ownership.ErrDraining)
 	case l.held.Load() == nil:
-		l.Keeper.Refuse(claims.ErrNoLease)
+		l.Keeper.SetRejection(claims.ErrNoLease)
 	case barred != nil:
-		l.Keeper.Refuse(fmt.Errorf("%w: %w", ErrBarred, barred))
+		l.Keeper.SetRejection(fmt.Errorf("%w: %w", ErrBarred, barred))
 	case state == StateResting:
-		l.Keeper.Refuse(ErrFlapping)
+		l.Keeper.SetRejection(ErrFlapping)
 	case state == StateCutOff:
-		l.Keeper.Refuse(fmt.Errorf("%w: %w", ErrBarred, errCutOff))
+		l.Keeper.SetRejection(fmt.Errorf("%w: %w", ErrBarred, errCutOff))
 	default:
-		l.Keeper.Refuse(nil)
+		l.Keeper.SetRejection(nil)
 	}
 }
 
@@ -207,7 +207,7 @@ func (l *Leaser) state() string {
 		return StateDraining
 	case l.drained:
 		return StateDrained
-	case l.barred != nil, l.tlsMismatch != nil, !l.flaps.MayTake(time.Now()):
+	case l.barred != nil, l.tlsMismatch != nil, !l.flaps.CanAcquire(time.Now()):
 		return StateResting
 	case l.reach.cutOff:
 		return StateCutOff

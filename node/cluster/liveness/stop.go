@@ -17,7 +17,7 @@ func (l *Leaser) handleLoss(lease *ownership.Lease) {
 	l.held.Store(nil)
 	l.Reason.Set(ownership.ErrLeaseLost)
 	l.Metrics.leasesLost.Inc()
-	l.Keeper.Refuse(claims.ErrNoLease)
+	l.Keeper.SetRejection(claims.ErrNoLease)
 	l.stop(lease)
 	l.mu.Lock()
 	l.flaps.RecordLoss(time.Now())

@@ -54,7 +54,7 @@ func (d *Directory) Locate(c ownership.Cliente) account.OwnerLocation {
 			return account.OwnerLocation{Owner: owner.Process.Node, Address: m.Address, Epoch: d.Keeper.Token(owner.Revision)}
 		}
 	}
-	if d.Keeper.Kept(c) && d.Keeper.EtcdDowntime() == 0 {
+	if d.Keeper.Manages(c) && d.Keeper.EtcdDowntime() == 0 {
 		return account.OwnerLocation{Owner: d.Node, Mine: true} // being acquired or released: a request that waits here learns the outcome
 	}
 	if last, inGrace := d.Grace.Applies(c); inGrace {
@@ -96,16 +96,16 @@ func (d *Directory) placeElsewhere(c ownership.Cliente) (node string, ok bool) {
 // keep it from reaching the others. Nor can it if one of these has lasted longer than a failover takes: this node is
 // cut off from etcd, so that it can neither acquire accounts nor see who does, or no node accepts accounts.
 func (d *Directory) FailFast() error {
-	if errors.Is(d.Keeper.Refusal(), liveness.ErrPeerTLS) {
+	if errors.Is(d.Keeper.Rejection(), liveness.ErrPeerTLS) {
 		return liveness.ErrPeerTLS // without the other nodes' names: callers read it
 	}
 	if d.Keeper.EtcdDowntime() >= d.Limit {
 		return d.NotAcceptingReason()
 	}
-	if d.Placement.Vacant() < d.Limit {
+	if d.Placement.EmptyFor() < d.Limit {
 		return nil
 	}
-	if err := d.Keeper.Refusal(); err != nil {
+	if err := d.Keeper.Rejection(); err != nil {
 		return err
 	}
 	return errNoReadyNode

@@ -51,7 +51,7 @@ func (f *fakeMembers) Owner(ownership.Cliente) (etcd.Owner, bool)   { return etc
 func (f *fakeMembers) Target(ownership.Cliente) (string, bool)      { return "", false }
 func (f *fakeMembers) Former(ownership.Cliente) (etcd.Former, bool) { return etcd.Former{}, false }
 func (f *fakeMembers) Changed() <-chan struct{}                     { return nil }
-func (f *fakeMembers) Nudge()                                       {}
+func (f *fakeMembers) SeedsChanged()                                {}
 func (f *fakeMembers) AnyFormer() bool                              { return false }
 
 func (f *fakeMembers) placement(changed *notify.Change) *Placement {
@@ -131,7 +131,7 @@ func (l oneFormer) Former(ownership.Cliente) (etcd.Former, bool) { return l.last
 // sawNoEnds is a failure detector that has seen no process end.
 type sawNoEnds struct{}
 
-func (sawNoEnds) SawEnd(string) bool { return false }
+func (sawNoEnds) SawExit(string) bool { return false }
 
 // Grace applies to requests, too: they go to the former owner first, and to the account's placement only afterwards.
 func TestRule7GraceAppliesToRequests(t *testing.T) {
@@ -142,7 +142,7 @@ func TestRule7GraceAppliesToRequests(t *testing.T) {
 			Owner: etcd.Owner{Process: n2}, Member: etcd.Member{Name: "n2", Incarnation: "i2", Address: "there"}, Gone: time.Now()}
 		d.Grace = &takeover.Grace{
 			Node: "n1", Timing: l.Timing, Gossip: onlyAlive{names: []string{"n1", "n2"}},
-			Records: oneFormer{&fakeMembers{states: states}, last}, Ends: sawNoEnds{}}
+			Records: oneFormer{&fakeMembers{states: states}, last}, Exits: sawNoEnds{}}
 		if at := d.Locate(5); at.Owner != "n2" || at.Address != "there" {
 			t.Errorf("in grace: %+v", at)
 		}
@@ -197,12 +197,12 @@ func TestTakeoverWhileEtcdIsUnreachable(t *testing.T) {
 		l.Store.With(func() { delete(l.Store.Owned, 5) })
 		<-five.Done
 		synctest.Wait()
-		if at := d.Locate(5); !l.Keeper.Kept(5) || at.Mine || at.Owner != "" || at.PlacementMine || at.Placement != "n2" {
-			t.Errorf("kept %v, %+v", l.Keeper.Kept(5), at)
+		if at := d.Locate(5); !l.Keeper.Manages(5) || at.Mine || at.Owner != "" || at.PlacementMine || at.Placement != "n2" {
+			t.Errorf("kept %v, %+v", l.Keeper.Manages(5), at)
 		}
 		l.CutEtcd(false)
 		time.Sleep(2 * l.Timing.Renew)
-		if l.Keeper.Kept(5) || l.Keys.HasKey(5) {
+		if l.Keeper.Manages(5) || l.Keys.HasKey(5) {
 			t.Error("the key was not deleted")
 		}
 	})
@@ -214,7 +214,7 @@ func TestRequestsFailFastIfNoNodeIsReady(t *testing.T) {
 		d.checkFailFast(t, "at first", "")
 		time.Sleep(l.Timing.Failover())
 		d.checkFailFast(t, "after the time of a failover", errNoReadyNode.Error())
-		l.Keeper.Refuse(liveness.ErrFlapping)
+		l.Keeper.SetRejection(liveness.ErrFlapping)
 		d.checkFailFast(t, "with a local reason", liveness.ErrFlapping.Error())
 		d.Records.(*fakeMembers).states["n2"] = liveness.StateReady
 		d.Placement.rebuild()
@@ -227,7 +227,7 @@ func TestRequestsFailFastIfNoNodeIsReady(t *testing.T) {
 func TestTLSMismatchFailsFast(t *testing.T) {
 	withDirectory(t, bothReady(), func(t *testing.T, l *livenesstest.Node, d *Directory) {
 		d.checkFailFast(t, "before", "")
-		l.Keeper.Refuse(fmt.Errorf("%w: %w (n1: require; n2: none)", liveness.ErrBarred, liveness.ErrPeerTLS))
+		l.Keeper.SetRejection(fmt.Errorf("%w: %w (n1: require; n2: none)", liveness.ErrBarred, liveness.ErrPeerTLS))
 		if err := d.FailFast(); !errors.Is(err, liveness.ErrPeerTLS) || strings.Contains(err.Error(), "n2") {
 			t.Errorf("got %v", err)
 		}

@@ -18,7 +18,7 @@ import (
 type Membership interface {
 	Alive() []gossip.Member
 	Changed() <-chan struct{}
-	Nudge() // called when the addresses to join have changed
+	SeedsChanged() // called when the addresses to join have changed
 }
 
 // Records is the view of nodes and owners in etcd, kept current by a watch.
@@ -41,11 +41,11 @@ type Targets interface {
 // node isn't a ring member, but the accounts that belong there stay.
 type Placement struct {
 	Config
-	peers   map[string]string         // peer addresses at the last rebuild, by node name; used only by Run
-	members []string                  // names and gossip addresses at the last rebuild; used only by Run
-	ring    atomic.Pointer[ring.Ring] // the ring members
-	homes   atomic.Pointer[ring.Ring] // ring members and full nodes; the same ring if none is full
-	vacant  atomic.Pointer[time.Time] // when homes became empty; nil: it isn't
+	peers      map[string]string         // peer addresses at the last rebuild, by node name; used only by Run
+	members    []string                  // names and gossip addresses at the last rebuild; used only by Run
+	ring       atomic.Pointer[ring.Ring] // the ring members
+	homes      atomic.Pointer[ring.Ring] // ring members and full nodes; the same ring if none is full
+	emptySince atomic.Pointer[time.Time] // when homes became empty; nil: it isn't
 }
 
 // Config holds the dependencies of a Placement.
@@ -109,13 +109,13 @@ func (p *Placement) rebuild() {
 	}
 	if !slices.Equal(members, p.members) {
 		p.members = members
-		p.Gossip.Nudge()
+		p.Gossip.SeedsChanged()
 	}
 	p.Place(ready, full)
 	if now := time.Now(); len(ready)+len(full) > 0 {
-		p.vacant.Store(nil)
+		p.emptySince.Store(nil)
 	} else {
-		p.vacant.CompareAndSwap(nil, &now)
+		p.emptySince.CompareAndSwap(nil, &now)
 	}
 }
 
@@ -185,9 +185,9 @@ func (p *Placement) Pinned(c ownership.Cliente) (node string, ok bool) {
 // RingMembers returns the names of the nodes on the ring, sorted.
 func (p *Placement) RingMembers() []string { return p.ring.Load().Members() }
 
-// Vacant returns for how long there has been neither a ring member nor a full node, or 0 if there is one.
-func (p *Placement) Vacant() time.Duration {
-	if since := p.vacant.Load(); since != nil {
+// EmptyFor returns for how long there has been neither a ring member nor a full node, or 0 if there is one.
+func (p *Placement) EmptyFor() time.Duration {
+	if since := p.emptySince.Load(); since != nil {
 		return time.Since(*since)
 	}
 	return 0

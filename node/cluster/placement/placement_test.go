@@ -105,7 +105,7 @@ func TestFullNodeGetsNoNewAccounts(t *testing.T) {
 	}
 	f.states["n2"] = liveness.StateFull
 	p.rebuild()
-	if at, _ := p.Of(here[0]); at != "n1" || p.Vacant() != 0 {
+	if at, _ := p.Of(here[0]); at != "n1" || p.EmptyFor() != 0 {
 		t.Errorf("all nodes full: placed at %q, want its home n1", at)
 	}
 	if to, ok := p.MoveTarget(here[0], "n2"); ok {

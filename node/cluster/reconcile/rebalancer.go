@@ -20,7 +20,7 @@ import (
 // watch reports the deleted key. A node that is cut off hands over all its accounts, like a drained one.
 type Rebalancer struct {
 	Timing    ownership.Timing
-	Beat      tick.Schedule
+	Schedule  tick.Schedule
 	Node      string
 	Rate      int // accounts moved per second; 0: none
 	DrainRate func() int
@@ -45,7 +45,7 @@ func (r *Rebalancer) Run(ctx context.Context) {
 	defer tick.Stop()
 	ring, since := r.Placement.Ring(), time.Now() // time of the last change of the ring
 	for {
-		tick.Reset(r.Beat.Within(r.Timing.Renew))
+		tick.Reset(r.Schedule.Within(r.Timing.Renew))
 		changed := r.Records.Changed()
 		r.applyDirectives(ctx)
 		if current := r.Placement.Ring(); current != ring {
@@ -89,7 +89,7 @@ func (r *Rebalancer) applyDirectives(ctx context.Context) {
 // handOverIfCutOff hands over this node's accounts if it is cut off and another node can take them. It reports whether
 // the node is cut off. An account that is READY through its own proxy stays if only WhatsApp is unreachable.
 func (r *Rebalancer) handOverIfCutOff(ctx context.Context) bool {
-	r.Leaser.CompareReach(ctx)
+	r.Leaser.CompareConnectivity(ctx)
 	if isCutOff, _ := r.Leaser.CutOff(); !isCutOff {
 		return false
 	}
@@ -145,7 +145,7 @@ func (r *Rebalancer) isVouchedFor() bool {
 // misplaced returns the least recently used account that should run at another node. It skips accounts that are not READY, because
 // a user may be scanning their QR code.
 func (r *Rebalancer) misplaced() (c ownership.Cliente, to string, ok bool) {
-	for _, c := range r.Keeper.ByUse() {
+	for _, c := range r.Keeper.LeastRecentlyUsed() {
 		to, ok := r.Placement.MoveTarget(c, r.Node)
 		if !ok {
 			continue

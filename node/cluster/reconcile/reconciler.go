@@ -25,7 +25,7 @@ type Store interface {
 // key.
 type Reconciler struct {
 	Timing      ownership.Timing
-	Beat        tick.Schedule // of regular sweeps
+	Schedule    tick.Schedule // of regular sweeps
 	Node        string
 	Keeper      *claims.Keeper
 	Placement   *placement.Placement
@@ -33,7 +33,7 @@ type Reconciler struct {
 	Events      <-chan etcd.Event
 	Store       Store
 	Grace       *takeover.Grace
-	Ends        interface{ Changed() <-chan struct{} } // signals exits of other processes, from the failure detector
+	Exits       interface{ Changed() <-chan struct{} } // signals exits of other processes, from the failure detector
 	Changed     *notify.Change                         // raised when routes may have changed
 	Synced      func() bool                            // reports whether Records is current
 	VerifyLease func()                                 // makes the leaser check whether the lease has ended
@@ -62,14 +62,14 @@ func (r *Reconciler) Run(ctx context.Context) {
 	sweep, check := time.Now(), time.Now().Add(r.Timing.OrphanCheck) // when the next ones are due
 	soon := false                                                    // the next sweep was triggered by an event
 	var settled <-chan struct{}                                      // not nil while checks are paused
-	ends, capacity := r.Ends.Changed(), r.Keeper.CapacityChanged()
+	ends, capacity := r.Exits.Changed(), r.Keeper.CapacityChanged()
 	due := time.NewTimer(0)
 	defer due.Stop()
 	for ctx.Err() == nil {
 		now := time.Now()
 		switch {
 		case isClosed(ends): // the owner that we waited for won't come back
-			ends = r.Ends.Changed()
+			ends = r.Exits.Changed()
 			r.Changed.Broadcast()
 			soon, sweep = true, now.Add(r.Timing.SweepDebounce)
 		case isClosed(capacity): // accounts may be waiting for capacity, and the other nodes must learn this node's new state
@@ -91,7 +91,7 @@ func (r *Reconciler) Run(ctx context.Context) {
 			if inGrace {
 				sweep = time.Now().Add(r.Timing.Poll) // the former owner may return or exit
 			} else {
-				sweep = time.Now().Add(r.Beat.Within(r.Timing.Sweep))
+				sweep = time.Now().Add(r.Schedule.Within(r.Timing.Sweep))
 			}
 		default:
 			wait := sweep.Sub(now)
@@ -169,7 +169,7 @@ func (r *Reconciler) resumeDeletions(ctx context.Context, now time.Time) {
 		if seen, ok := r.deletionSeen[c]; ok {
 			since[c] = seen
 		}
-		if now.Sub(since[c]) >= r.Timing.Sweep-r.Beat.Every && r.shouldStart(c) {
+		if now.Sub(since[c]) >= r.Timing.Sweep-r.Schedule.Every && r.shouldStart(c) {
 			r.Keeper.Restore(c)
 		}
 	}

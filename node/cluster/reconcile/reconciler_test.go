@@ -47,7 +47,7 @@ func TestBacklogGetsDeliveryOnlyOwner(t *testing.T) {
 				return []ownership.Cliente{5, 6}, nil
 			},
 			MarkDeliveryOnly: func(c ownership.Cliente) {
-				if l.Keeper.Kept(c) {
+				if l.Keeper.Manages(c) {
 					t.Errorf("account %s was acquired before it was marked as delivery-only", c)
 				}
 				deliveryOnly = append(deliveryOnly, c)
@@ -138,7 +138,7 @@ func TestSweepsComeBeforeEvents(t *testing.T) {
 		r := &Reconciler{
 			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: hanging{}, Grace: &takeover.Grace{Records: noFormers{}},
 			Placement: &placement.Placement{Config: placement.Config{Targets: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
-			Records:   staticView{}, Events: events, Ends: &rebalancerTest{changed: &notify.Change{}}, Changed: &notify.Change{},
+			Records:   staticView{}, Events: events, Exits: &rebalancerTest{changed: &notify.Change{}}, Changed: &notify.Change{},
 			Synced: func() bool { return false }, Recheck: func(context.Context) {},
 			Publish: func(context.Context) {
 				longest, last, sweeps = max(longest, time.Since(last)), time.Now(), sweeps+1

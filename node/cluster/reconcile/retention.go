@@ -28,9 +28,9 @@ const (
 	heartbeatMaxAge = 24 * time.Hour // age at which a heartbeat row is deleted; new owners need it only for seconds
 )
 
-// KeepTexts is how long sent texts are kept for retry receipts, which a phone sends when it comes back online. WhatsApp delivers
+// TextRetention is how long sent texts are kept for retry receipts, which a phone sends when it comes back online. WhatsApp delivers
 // for about 30 days, and whatsmeow keeps texts for 7.
-const KeepTexts = 7 * 24 * time.Hour
+const TextRetention = 7 * 24 * time.Hour
 
 // keepFiles is how long the keys of files are kept. WhatsApp keeps the files for about 30 days.
 const keepFiles = 35 * 24 * time.Hour
@@ -133,7 +133,7 @@ func (r *Retention) clean(ctx context.Context) error {
 	if _, err := r.batches(ctx, "questions", eventlog.QuestionTTL, r.Store.PruneQuestions); err != nil {
 		return err
 	}
-	if _, err := r.batches(ctx, "texts", KeepTexts, r.Store.PruneTexts); err != nil || r.Keep == 0 {
+	if _, err := r.batches(ctx, "texts", TextRetention, r.Store.PruneTexts); err != nil || r.Keep == 0 {
 		return err
 	}
 	total, err := r.batches(ctx, "sends", r.Keep, r.Store.PruneSends)

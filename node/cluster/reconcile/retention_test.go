@@ -58,7 +58,7 @@ func (f *fakeStore) PruneDevices(_ context.Context, _ time.Duration, limit int) 
 func (f *fakeStore) PruneTexts(_ context.Context, age time.Duration, limit int) (int64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if age != KeepTexts {
+	if age != TextRetention {
 		return 0, nil
 	}
 	n := min(f.texts, int64(limit))

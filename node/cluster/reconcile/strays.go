@@ -26,7 +26,7 @@ func (r *Reconciler) deleteStrays() {
 	}
 	found := make(map[ownership.Cliente]int64)
 	for c, owner := range r.Records.Owners() {
-		if owner.Lease != lease.ID() || r.Keeper.Kept(c) {
+		if owner.Lease != lease.ID() || r.Keeper.Manages(c) {
 			continue
 		}
 		if r.maybeStrays[c] == owner.Revision {

@@ -97,7 +97,7 @@ func TestChecksPauseUntilAChange(t *testing.T) {
 		events, view := make(chan etcd.Event), &countingView{}
 		r := &Reconciler{
 			Timing: l.Timing, Keeper: l.Keeper, Store: wanted(nil), Grace: &takeover.Grace{Records: noFormers{}}, Records: view,
-			Events: events, Ends: &rebalancerTest{changed: &notify.Change{}}, Changed: &notify.Change{},
+			Events: events, Exits: &rebalancerTest{changed: &notify.Change{}}, Changed: &notify.Change{},
 			Synced: func() bool { return true }, Recheck: func(context.Context) {}, Publish: func(context.Context) {},
 			Metrics: NewMetrics(prometheus.NewRegistry()),
 		}

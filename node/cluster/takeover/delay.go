@@ -33,7 +33,7 @@ type Fences interface {
 type Delay struct {
 	Fences
 	WasRevoked func(ctx context.Context, incarnation string) (bool, error)
-	Ends       interface {
+	Exits      interface {
 		Ended() []string
 		Changed() <-chan struct{}
 	}
@@ -58,7 +58,7 @@ func (h Delay) Raise(ctx context.Context, c ownership.Cliente, t ownership.Token
 	defer timer.Stop()
 	<-timer.C
 	for {
-		changed := h.Ends.Changed()
+		changed := h.Exits.Changed()
 		early := time.Now().Before(notBefore)
 		certain := slices.Contains(h.ended(), former.Process.Incarnation) || !early && time.Since(raised) >= h.Timing.TakeoverDelay
 		if !certain && early {
@@ -87,7 +87,7 @@ func (h Delay) Raise(ctx context.Context, c ownership.Cliente, t ownership.Token
 
 // ended returns the incarnations known to have ended. It includes "", which stands for no previous owner.
 func (h Delay) ended() []string {
-	return slices.Concat([]string{"", h.Process.Incarnation}, h.PastIncarnations(), h.Ends.Ended())
+	return slices.Concat([]string{"", h.Process.Incarnation}, h.PastIncarnations(), h.Exits.Ended())
 }
 
 // wasRevoked reports whether a peer revoked the process's lease. If etcd doesn't respond, it assumes so.

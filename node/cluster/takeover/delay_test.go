@@ -57,7 +57,7 @@ func newTakeoverTest(t *testing.T, revoked bool) *takeoverTest {
 		150*time.Millisecond, 50*time.Millisecond, 900*time.Millisecond, 100*time.Millisecond
 	s := &takeoverTest{n1: open("n1"), ends: &fakeEnds{changed: &notify.Change{}}, former: ownership.Token{Generation: 1, Revision: 10}}
 	s.Delay = Delay{
-		Fences: fencesOf(open("n2")), Ends: s.ends, Timing: timing, Process: ownership.Process{Node: "n2", Incarnation: "of-n2"},
+		Fences: fencesOf(open("n2")), Exits: s.ends, Timing: timing, Process: ownership.Process{Node: "n2", Incarnation: "of-n2"},
 		WasRevoked:       func(context.Context, string) (bool, error) { return revoked, nil },
 		PastIncarnations: func() []string { return nil },
 	}

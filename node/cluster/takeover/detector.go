@@ -86,8 +86,8 @@ const maxEnds = 64
 // Changed returns a channel that is closed when another exit is detected. Call it before Ended.
 func (d *Detector) Changed() <-chan struct{} { return d.changed.Wait() }
 
-// SawEnd reports whether this node has seen the process exit.
-func (d *Detector) SawEnd(incarnation string) bool {
+// SawExit reports whether this node has seen the process exit.
+func (d *Detector) SawExit(incarnation string) bool {
 	return slices.Contains(d.Ended(), incarnation)
 }
 

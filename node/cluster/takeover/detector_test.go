@@ -151,8 +151,8 @@ func TestRule9ExitIsDetected(t *testing.T) {
 	peer.end()
 	select {
 	case m := <-revoked:
-		if m.Lease != 8 || !w.SawEnd("i2") {
-			t.Errorf("revoked %+v, saw its exit: %v", m, w.SawEnd("i2"))
+		if m.Lease != 8 || !w.SawExit("i2") {
+			t.Errorf("revoked %+v, saw its exit: %v", m, w.SawExit("i2"))
 		}
 	case <-time.After(testwait.Timeout):
 		t.Fatal("the lease was not revoked")
@@ -174,7 +174,7 @@ func TestExitIsDetectedOverTLS(t *testing.T) {
 	case <-time.After(testwait.Timeout):
 		t.Fatal("the lease was not revoked")
 	}
-	if !w.SawEnd("i2") {
+	if !w.SawExit("i2") {
 		t.Error("the lease was revoked, but the exit was not recorded")
 	}
 	b := ca.New(t)
@@ -188,7 +188,7 @@ func TestExitIsDetectedOverTLS(t *testing.T) {
 			successor := newSecurePeer(t, address, "i3", secure)
 			peer.drop()
 			testwait.Eventually(t, "three dials", func() bool { return successor.accepted() >= 3 })
-			if len(revoked) != 0 || w.SawEnd("i2") {
+			if len(revoked) != 0 || w.SawExit("i2") {
 				t.Error("revoked although the port accepts connections")
 			}
 		})
@@ -219,7 +219,7 @@ func TestRule9OnlyRefusedDialsProveExit(t *testing.T) {
 			peer.drop()
 		}
 		<-peer.connected
-		if len(revoked) != 0 || w.SawEnd("i2") {
+		if len(revoked) != 0 || w.SawExit("i2") {
 			t.Error("revoked although the port accepts connections")
 		}
 	})
@@ -234,7 +234,7 @@ func TestRule9OnlyRefusedDialsProveExit(t *testing.T) {
 		for range 3 {
 			<-successor.connected
 		}
-		if len(revoked) != 0 || w.SawEnd("i2") {
+		if len(revoked) != 0 || w.SawExit("i2") {
 			t.Error("revoked although the port accepts connections")
 		}
 	})
@@ -246,7 +246,7 @@ func TestRule9OnlyRefusedDialsProveExit(t *testing.T) {
 		t.Cleanup(func() { port.Close() })
 		w, revoked := startDetector(t, port.Address())
 		time.Sleep(5 * w.Timing.Renew) // time for some dials, all refused
-		if len(revoked) != 0 || w.SawEnd("i2") {
+		if len(revoked) != 0 || w.SawExit("i2") {
 			t.Error("revoked without an earlier connection")
 		}
 	})

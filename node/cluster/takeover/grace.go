@@ -23,7 +23,7 @@ type Grace struct {
 	Timing  ownership.Timing
 	Gossip  interface{ Alive() []gossip.Member }
 	Records FormerOwners
-	Ends    interface{ SawEnd(incarnation string) bool }
+	Exits   interface{ SawExit(incarnation string) bool }
 	Store   interface {
 		RunningOnHeartbeats(ctx context.Context, fresh time.Duration) (map[string]bool, error)
 	}
@@ -51,7 +51,7 @@ func (g *Grace) Applies(c ownership.Cliente) (etcd.Member, bool) {
 	if time.Since(f.Gone) >= g.Timing.Grace && !g.hasHeartbeat(last.Incarnation) {
 		return etcd.Member{}, false
 	}
-	if !g.alive(last.Name) || g.Ends.SawEnd(last.Incarnation) {
+	if !g.alive(last.Name) || g.Exits.SawExit(last.Incarnation) {
 		return etcd.Member{}, false
 	}
 	if m, exists := g.Records.Member(last.Name); exists && m.Incarnation != last.Incarnation {

@@ -28,7 +28,7 @@ func (f *fakeCluster) Former(c ownership.Cliente) (etcd.Former, bool) { return f
 func (f *fakeCluster) AnyFormer() bool                                { return f.former.Gone != time.Time{} }
 func (f *fakeCluster) Member(name string) (etcd.Member, bool)         { m, ok := f.members[name]; return m, ok }
 func (f *fakeCluster) Alive() []gossip.Member                         { return f.alive }
-func (f *fakeCluster) SawEnd(string) bool                             { return f.ended }
+func (f *fakeCluster) SawExit(string) bool                            { return f.ended }
 func (f *fakeCluster) RunningOnHeartbeats(context.Context, time.Duration) (map[string]bool, error) {
 	return f.heartbeats, f.err
 }
@@ -66,7 +66,7 @@ func TestRule7Grace(t *testing.T) {
 			members: make(map[string]etcd.Member), alive: []gossip.Member{{Name: "n1"}, {Name: "n2"}}, heartbeats: make(map[string]bool),
 		}
 		c.change(f)
-		g := &Grace{Node: "n1", Timing: timing, Gossip: f, Records: f, Ends: f, Store: f, Log: slog.New(slog.DiscardHandler)}
+		g := &Grace{Node: "n1", Timing: timing, Gossip: f, Records: f, Exits: f, Store: f, Log: slog.New(slog.DiscardHandler)}
 		if !g.Refresh(context.Background()) {
 			t.Errorf("%s: no former owner was found", name)
 		}

@@ -107,7 +107,7 @@ func (a accountLister) describe(e *account.Record) api.Account {
 			info.LastError, info.OfflineSince = account.ErrorInfo{}, e.Last.LastOnline()
 			info.State = account.Reconnecting // no live owner has confirmed a connection
 			if a.storeIsOld && !owned {
-				info.LastError = account.ErrorInfo{Code: codes.StoreIsOld.Name, Message: ownership.ErrOldStore.Error()}
+				info.LastError = account.ErrorInfo{Code: codes.StoreOldCopy.Name, Message: ownership.ErrOldStore.Error()}
 			}
 		case owned: // the session just started and hasn't saved a snapshot yet
 			info.State = account.Initializing

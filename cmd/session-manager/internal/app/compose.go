@@ -71,14 +71,14 @@ func (a *app) buildOwnership(public, peerAddress string) {
 		},
 	}
 	a.grace = &takeover.Grace{
-		Node: o.Name, Timing: o.Timing, Gossip: a.gossip, Records: a.view, Ends: a.detector, Store: a.store.Heartbeats, Log: o.Log,
+		Node: o.Name, Timing: o.Timing, Gossip: a.gossip, Records: a.view, Exits: a.detector, Store: a.store.Heartbeats, Log: o.Log,
 	}
 	a.keeper = claims.New(a.rootCtx, claims.Config{
 		Timing: o.Timing, Process: a.process, StartRate: o.StartRate,
 		Authority: a.etcd,
 		Fences: takeover.Delay{
 			Fences:     fences{a.store.Fences, a.store.Eraser, a.webhooks},
-			WasRevoked: a.etcd.WasRevoked, Ends: a.detector, PastIncarnations: a.data.PastIncarnations, Process: a.process, Timing: o.Timing,
+			WasRevoked: a.etcd.WasRevoked, Exits: a.detector, PastIncarnations: a.data.PastIncarnations, Process: a.process, Timing: o.Timing,
 		},
 		Start:       a.startSession,
 		MaxAccounts: a.fds.sessions, Full: a.fds.errFull(),
@@ -86,7 +86,7 @@ func (a *app) buildOwnership(public, peerAddress string) {
 		Changed: a.changed, Registry: a.registry, Log: o.Log,
 	})
 	a.leaser = liveness.New(liveness.Config{
-		Timing: o.Timing, Beat: tick.Second(), Etcd: a.etcd, Store: a.store.Heartbeats, Keeper: a.keeper,
+		Timing: o.Timing, Schedule: tick.Second(), Etcd: a.etcd, Store: a.store.Heartbeats, Keeper: a.keeper,
 		Record: etcd.Member{
 			Name: o.Name, Incarnation: a.process.Incarnation, Address: peerAddress, Gossip: a.gossip.Addr(), Public: public, Wire: peer.Wire,
 			PeerTLS: o.PeerTLSStep,
@@ -109,15 +109,15 @@ func (a *app) buildPlacement() {
 		NotAcceptingReason: a.leaser.NotAcceptingReason, Limit: o.Timing.Failover(), Routes: a.changed,
 	}
 	a.reconciler = &reconcile.Reconciler{
-		Timing: o.Timing, Beat: tick.Second(), Node: o.Name, Keeper: a.keeper, Placement: a.placement, Records: a.view,
-		Events: a.view.Events(), Store: a.store.Accounts, Grace: a.grace, Ends: a.detector, Changed: a.changed, Synced: a.view.Synced,
+		Timing: o.Timing, Schedule: tick.Second(), Node: o.Name, Keeper: a.keeper, Placement: a.placement, Records: a.view,
+		Events: a.view.Events(), Store: a.store.Accounts, Grace: a.grace, Exits: a.detector, Changed: a.changed, Synced: a.view.Synced,
 		VerifyLease: a.leaser.VerifyLease, Recheck: a.leaser.Recheck, Publish: a.leaser.Publish, Log: o.Log,
 		Backlog:          func(ctx context.Context) ([]ownership.Cliente, error) { return a.store.Accounts.WithBacklog(ctx, 0) },
 		MarkDeliveryOnly: a.deliveryOnly.add,
 		PendingDeletion:  a.store.Accounts.PendingDeletion, Metrics: moves,
 	}
 	a.rebalancer = &reconcile.Rebalancer{
-		Timing: o.Timing, Beat: tick.Second(), Node: o.Name, Rate: o.RebalanceRate, DrainRate: a.drainRate, Keeper: a.keeper,
+		Timing: o.Timing, Schedule: tick.Second(), Node: o.Name, Rate: o.RebalanceRate, DrainRate: a.drainRate, Keeper: a.keeper,
 		Leaser: a.leaser, Placement: a.placement, Records: a.view, Log: o.Log, Metrics: moves,
 	}
 	a.retention = &reconcile.Retention{

@@ -29,7 +29,7 @@ func TestOldStoreIsReported(t *testing.T) {
 		l.Recheck(t.Context())
 		time.Sleep(2 * l.Timing.Renew)
 		info := a.accounts().(accountLister).describe(entry)
-		if s.Runs() || info.LastError.Code != codes.StoreIsOld.Name {
+		if s.Runs() || info.LastError.Code != codes.StoreOldCopy.Name {
 			t.Errorf("got running = %v and error %+v, want a stopped session and the old-store error", s.Runs(), info.LastError)
 		}
 		for route, text := range map[string]string{

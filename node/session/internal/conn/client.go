@@ -36,7 +36,7 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 	}
 	closing := make(CloseReason, 1)
 	client := whatsmeow.NewClient(device, stanzaLog{log, func(n *waBinary.Node) {
-		closing.Note(n)
+		closing.Record(n)
 		hooks.Stanza(n)
 		if isDirtyGroups(n) {
 			hooks.GroupsOutdated()

@@ -19,8 +19,8 @@ const closingWait = 20 * time.Millisecond
 // CloseReason holds the event for the last stanza of a client's connection. Its capacity is 1.
 type CloseReason chan any
 
-// Note keeps the event for a stanza that ends the connection, and ignores all other stanzas. It doesn't block.
-func (r CloseReason) Note(n *waBinary.Node) {
+// Record keeps the event for a stanza that ends the connection, and ignores all other stanzas. It doesn't block.
+func (r CloseReason) Record(n *waBinary.Node) {
 	var event any
 	switch n.Tag {
 	case "stream:error":

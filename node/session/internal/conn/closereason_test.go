@@ -32,7 +32,7 @@ func TestCloseReasonMatchesWhatsmeowEvents(t *testing.T) {
 			internals.HandleStreamError(t.Context(), &n)
 		}
 		closing := make(CloseReason, 1)
-		closing.Note(&n)
+		closing.Record(&n)
 		if got, want := closing.Take(), <-emitted; !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: got %#v, want %#v", n, got, want)
 		}

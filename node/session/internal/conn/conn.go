@@ -22,7 +22,7 @@ import (
 // Node holds what the connections of all accounts of a node share. Its fields don't change once a Conn uses it.
 type Node struct {
 	HTTP       *http.Client   // HTTP client for accounts without a proxy of their own
-	Gate       netguard.Guard // restricts the addresses of tenants' proxies
+	Guard      netguard.Guard // restricts the addresses of tenants' proxies
 	Emulator   string         // address of an emulator; "" for the real WhatsApp
 	PublicURL  string         // base URL of the API, for links in events
 	KeepAlives *KeepAliveSchedule

@@ -15,9 +15,9 @@ import (
 	"session-manager/node/session/internal/lookup"
 )
 
-// Refusal translates an error from whatsmeow into an *account.RejectedError, ErrGroupUnknown, ErrNotInGroup or ErrNoResponse.
+// TranslateError translates an error from whatsmeow into an *account.RejectedError, ErrGroupUnknown, ErrNotInGroup or ErrNoResponse.
 // It returns nil unless WhatsApp's server rejected the request or failed to respond.
-func (c *Conn) Refusal(err error) error {
+func (c *Conn) TranslateError(err error) error {
 	var query *whatsmeow.IQError
 	switch {
 	case MessageErrorCode(err) != 0:
@@ -48,7 +48,7 @@ func MessageErrorCode(err error) int {
 }
 
 func (c *Conn) newRefusal(code int) *account.RejectedError {
-	c.Node.Metrics.Refusals.WithLabelValues(strconv.Itoa(code)).Inc()
+	c.Node.Metrics.Rejections.WithLabelValues(strconv.Itoa(code)).Inc()
 	return &account.RejectedError{Code: code}
 }
 
@@ -67,7 +67,7 @@ func (c *Conn) SendError(err error) error {
 	case errors.Is(err, whatsmeow.ErrMessageTimedOut), errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("%w: %w", ownership.ErrUnknownOutcome, err)
 	}
-	if refusal := c.Refusal(err); refusal != nil {
+	if refusal := c.TranslateError(err); refusal != nil {
 		return refusal
 	}
 	return err
@@ -120,10 +120,10 @@ func (c *Conn) LookupError(err error) error {
 		return &account.DailyLimitError{Remaining: exhausted.Left}
 	case errors.As(err, &rejected) && rejected.Code >= 400 && rejected.Code < 500:
 		return c.newRefusal(rejected.Code)
-	case errors.As(err, &rejected), errors.Is(err, lookup.ErrNoAnswer), errors.Is(err, context.DeadlineExceeded):
+	case errors.As(err, &rejected), errors.Is(err, lookup.ErrNoResponse), errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("%w: %w", account.ErrNoResponse, err)
 	}
-	if refusal := c.Refusal(err); refusal != nil {
+	if refusal := c.TranslateError(err); refusal != nil {
 		return refusal
 	}
 	return err

@@ -89,7 +89,7 @@ func (c *Conn) QueryMex(ctx context.Context, queryID string, variables any) (dat
 func (c *Conn) QueryError(err error) error {
 	var rejected *whatsmeow.IQError
 	if errors.As(err, &rejected) && rejected.Code >= 400 && rejected.Code < 500 {
-		return c.RefusedQuery("query", rejected.Code, rejected.ErrorNode)
+		return c.QueryRejection("query", rejected.Code, rejected.ErrorNode)
 	}
 	return c.CheckError(err)
 }
@@ -101,7 +101,7 @@ func (c *Conn) mutationError(err error) error {
 	case err == nil || IsOwnershipError(err):
 		return err
 	case errors.As(err, &rejected) && rejected.Code >= 400 && rejected.Code < 500:
-		return c.RefusedQuery("change", rejected.Code, rejected.ErrorNode)
+		return c.QueryRejection("change", rejected.Code, rejected.ErrorNode)
 	case errors.Is(err, whatsmeow.ErrNotConnected), errors.Is(err, whatsmeow.ErrNotLoggedIn): // no frame was transmitted
 		return fmt.Errorf("%w: %w", account.ErrNotReady, err)
 	case c.ctx.Err() != nil:
@@ -110,9 +110,9 @@ func (c *Conn) mutationError(err error) error {
 	return fmt.Errorf("%w: %v", ownership.ErrUnknownOutcome, err)
 }
 
-// RefusedQuery returns the error for a query that WhatsApp rejected with code. For a rate limit, it reads the backoff
+// QueryRejection returns the error for a query that WhatsApp rejected with code. For a rate limit, it reads the backoff
 // from node.
-func (c *Conn) RefusedQuery(what string, code int, node *waBinary.Node) *account.RejectedError {
+func (c *Conn) QueryRejection(what string, code int, node *waBinary.Node) *account.RejectedError {
 	refusal := c.newRefusal(code)
 	if refusal.What = what; code == CodeRateOverLimit {
 		refusal.Backoff = parseBackoff(node)

@@ -27,7 +27,7 @@ func (n *Node) Transport(proxyURL string, isTrusted bool) (http.RoundTripper, er
 	dialer := net.Dialer{Timeout: DialTimeout, KeepAlive: 30 * time.Second}
 	dial := dialFunc(dialer.DialContext)
 	if !isTrusted {
-		dial = n.Gate.Dialer(dialer)
+		dial = n.Guard.Dialer(dialer)
 	}
 	if proxyURL != "" {
 		p, err := account.ParseProxy(proxyURL)

@@ -134,15 +134,15 @@ func (p person) addresses() (lid, pn types.JID) {
 func (g *Group) For(people payload.People) account.Group {
 	out := g.info
 	if g.creator != (person{}) {
-		out.Owner = people.Someone(g.creator.addresses())
+		out.Owner = people.PersonID(g.creator.addresses())
 	}
 	if g.members == nil {
 		return out
 	}
-	own := people.Someone(people.Own, people.OwnLID)
+	own := people.PersonID(people.Own, people.OwnLID)
 	out.Members = make([]account.Member, len(g.members))
 	for i, p := range g.members {
-		out.Members[i] = account.Member{PersonID: people.Someone(p.addresses()), Role: roles[p.role]}
+		out.Members[i] = account.Member{PersonID: people.PersonID(p.addresses()), Role: roles[p.role]}
 		if out.Members[i].PersonID == own {
 			out.Role = roles[p.role]
 		}

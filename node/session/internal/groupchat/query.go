@@ -87,7 +87,7 @@ func ReadRequests(resp *waBinary.Node, people payload.People) ([]account.JoinReq
 	for _, row := range rows.GetChildren() {
 		attrs := row.AttrGetter()
 		requests = append(requests, account.JoinRequest{
-			PersonID: people.Someone(attrs.OptionalJIDOrEmpty("jid"), attrs.OptionalJIDOrEmpty("phone_number")),
+			PersonID: people.PersonID(attrs.OptionalJIDOrEmpty("jid"), attrs.OptionalJIDOrEmpty("phone_number")),
 			At:       attrs.OptionalUnixTime("request_time"),
 		})
 	}

@@ -68,7 +68,7 @@ func (s *Service) LeaveGroup(ctx context.Context, id string) error {
 	case err != nil:
 		return err
 	}
-	return s.conn.RefusedQuery("change", code, &row)
+	return s.conn.QueryRejection("change", code, &row)
 }
 
 // RenewLink revokes the invite link of a group, and sets c.Code to the code of the new one.

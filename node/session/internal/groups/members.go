@@ -127,7 +127,7 @@ func (m *members) anyExist() bool {
 
 // someone returns a function that describes a person with the addresses that the account may see.
 func (m *members) someone(ctx context.Context) func(jid, other types.JID) account.PersonID {
-	return func(jid, other types.JID) account.PersonID { return addr.People(ctx, m.client).Someone(jid, other) }
+	return func(jid, other types.JID) account.PersonID { return addr.People(ctx, m.client).PersonID(jid, other) }
 }
 
 // findMembers resolves the people that a group request names. It returns the errors of queryGroups and findPeople.

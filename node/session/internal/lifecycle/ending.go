@@ -98,7 +98,7 @@ var (
 	CodePairing      = codes.PairingFailed.Name
 	CodeStreamError  = codes.StreamError.Name
 	CodeDisconnected = codes.Disconnected.Name
-	CodeUnresponsive = codes.Deaf.Name // WhatsApp does not respond
+	CodeUnresponsive = codes.Unresponsive.Name // WhatsApp does not respond
 	// resending a message at its recipient's request failed; the request will be redelivered
 	CodeUnanswered = codes.RetryUnanswered.Name
 	CodeCorrupt    = codes.CorruptStore.Name

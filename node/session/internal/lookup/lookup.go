@@ -30,8 +30,8 @@ const (
 	defaultBackoff, maxBackoff = time.Minute, 24 * time.Hour
 )
 
-// ErrNoAnswer means that WhatsApp did not respond in time.
-var ErrNoAnswer = errors.New("WhatsApp did not answer a look-up in time")
+// ErrNoResponse means that WhatsApp did not respond in time.
+var ErrNoResponse = errors.New("WhatsApp did not answer a look-up in time")
 
 // ThrottledError means that WhatsApp is throttling the account's lookups.
 type ThrottledError struct{ Left time.Duration }
@@ -87,7 +87,7 @@ func (r *Resolver) Reset() {
 }
 
 // Find resolves a number for a message, without pacing or the daily limit. It returns the zero Person if the number has
-// no account. It fails with a *ThrottledError, ErrNoAnswer, or an error of the Source or of ctx.
+// no account. It fails with a *ThrottledError, ErrNoResponse, or an error of the Source or of ctx.
 func (r *Resolver) Find(ctx context.Context, number string) (Person, error) {
 	results, err := r.find(ctx, []string{number}, true)
 	if err != nil {

@@ -173,7 +173,7 @@ func TestCanceledCallerDoesNotFailOthers(t *testing.T) {
 		})
 		wg.Wait()
 		src.delay = time.Hour
-		if _, err := r.Find(t.Context(), "4900002"); !errors.Is(err, ErrNoAnswer) {
+		if _, err := r.Find(t.Context(), "4900002"); !errors.Is(err, ErrNoResponse) {
 			t.Error(err)
 		}
 		if len(r.pending) != 0 {

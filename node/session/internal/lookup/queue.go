@@ -152,7 +152,7 @@ func (r *Resolver) runQuery(caller context.Context) {
 		err = r.save(ctx, requests, results)
 	}
 	if err != nil && caller.Err() == nil && ctx.Err() != nil {
-		err = ErrNoAnswer
+		err = ErrNoResponse
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -44,7 +44,7 @@ func (sh *Shared) fetch(ctx context.Context, rawURL, owner string) (f fetchedFil
 	if err != nil {
 		return f, fmt.Errorf("%w: file: url %v", account.ErrInvalidMessage, err)
 	}
-	if err := sh.Config.Gate.Check(u); err != nil {
+	if err := sh.Config.Guard.Check(u); err != nil {
 		return f, fmt.Errorf("%w: file: url: %w", account.ErrInvalidMessage, err)
 	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)

@@ -20,7 +20,7 @@ type Config struct {
 	Spool     *spool.Spool   // holds files in transit; nil for one in Dir
 	MaxSize   int64          // maximum size of a file in bytes; 0 for 100 MB
 	CacheSize int64          // bytes of received files that are kept in Dir; 0 for none
-	Gate      netguard.Guard // restricts the addresses of callers' URLs
+	Guard     netguard.Guard // restricts the addresses of callers' URLs
 }
 
 // Shared holds what the transfers of all accounts of a node share. It is safe for concurrent use.
@@ -49,7 +49,7 @@ func NewShared(node *conn.Node, cfg Config) (*Shared, error) {
 		return nil, err
 	}
 	return &Shared{
-		Config: cfg, Fetcher: NewFetcher(cfg.Gate), node: node, uploaded: newUploadCache(), cache: received,
+		Config: cfg, Fetcher: NewFetcher(cfg.Guard), node: node, uploaded: newUploadCache(), cache: received,
 		uploads: newLimiter(maxUploads, MaxUploadsPerAccount), downloads: newLimiter(maxDownloads, maxDownloadsPerAccount),
 	}, nil
 }

@@ -13,7 +13,7 @@ type Metrics struct {
 	States              *prometheus.GaugeVec
 	Logins              prometheus.Counter
 	Sends               *prometheus.CounterVec // by outcome
-	Refusals            *prometheus.CounterVec // by WhatsApp's code
+	Rejections          *prometheus.CounterVec // by WhatsApp's code
 	Incoming            *prometheus.CounterVec // by outcome
 	Retries, Unanswered prometheus.Counter
 	SlowStops           prometheus.Counter
@@ -32,7 +32,7 @@ func New(r prometheus.Registerer, sendOutcomes []string) *Metrics {
 			Name: "session_manager_logins_total", Help: "Successful logins to WhatsApp."}),
 		Sends: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "session_manager_sends_total", Help: "Messages that callers asked to send, by outcome."}, []string{"outcome"}),
-		Refusals: prometheus.NewCounterVec(prometheus.CounterOpts{
+		Rejections: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "session_manager_send_refusals_total", Help: "Messages that WhatsApp refused, by its code."}, []string{"code"}),
 		Incoming: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "session_manager_incoming_total",
@@ -59,7 +59,7 @@ func New(r prometheus.Registerer, sendOutcomes []string) *Metrics {
 	for _, label := range sendOutcomes { // increase() would miss the first send of a series that starts at 1
 		m.Sends.WithLabelValues(label)
 	}
-	r.MustRegister(m.States, m.Logins, m.Sends, m.Refusals, m.Incoming, m.Retries, m.Unanswered,
+	r.MustRegister(m.States, m.Logins, m.Sends, m.Rejections, m.Incoming, m.Retries, m.Unanswered,
 		m.SlowStops, m.Panics, m.Rests, m.Restrictions, m.Reachable)
 	return m
 }
