@@ -17,35 +17,35 @@ import (
 // owner. Package peer is the transport.
 
 // forward sends a request to another node. Its response is final unless it reports that nothing was started.
-func (r *Router) forward(q *call.Request, address string) (a call.Response, result outcome) {
-	q.ForwardScope()
+func (r *Router) forward(req *call.Request, address string) (resp call.Response, result outcome) {
+	req.ForwardScope()
 	var err error
 	switch {
-	case q.Action.Flags&call.Streaming != 0:
-		a, err = r.forwardStream(q, address)
-	case q.File != nil:
-		a, err = r.forwardFile(q, address)
+	case req.Action.Flags&call.Streaming != 0:
+		resp, err = r.forwardStream(req, address)
+	case req.File != nil:
+		resp, err = r.forwardFile(req, address)
 	default:
-		a, err = r.peerClient.Do(address, q)
+		resp, err = r.peerClient.Do(address, req)
 	}
 	switch {
 	case err != nil:
 		return call.NotStarted(fmt.Sprintf("node at %s: %v", address, err)), r.classify(address, err)
-	case a.Status == codes.NotOwner.Status, a.NotStarted != "":
+	case resp.Status == codes.NotOwner.Status, resp.NotStarted != "":
 		return call.NotStarted("node at " + address + ": it does not own the cliente, or not yet"), notStarted
-	case a.Owner != "": // a response from an owner is final, whatever its status
-		if a.Report != "" {
-			a.Report = address
+	case resp.Owner != "": // a response from an owner is final, whatever its status
+		if resp.Report != "" {
+			resp.Report = address
 		}
-		return a, responded
-	case a.Status == http.StatusForbidden:
+		return resp, responded
+	case resp.Status == http.StatusForbidden:
 		r.logLimit.Log(r.log, slog.LevelError, "peer rejected this node; check that all nodes have the same cluster secret",
 			fmt.Errorf("node at %s", address))
 		return call.NotStarted("node at " + address + ": it refuses this node"), notStarted
-	case a.Status == http.StatusNotFound:
-		return r.giveUp(q, false, "the node that has it runs a release that does not know this route: upgrade all nodes"), responded
+	case resp.Status == http.StatusNotFound:
+		return r.giveUp(req, false, "the node that has it runs a release that does not know this route: upgrade all nodes"), responded
 	}
-	return a, responded
+	return resp, responded
 }
 
 // classify returns the outcome of an attempt that failed with err, and logs errors that an operator must fix.
@@ -79,36 +79,36 @@ func (r *Router) Disconnect(address string) {
 
 // serveNode serves a forwarded request if this node owns the account or should acquire it. It never forwards the
 // request again.
-func (r *Router) serveNode(q *call.Request) (a call.Response) {
+func (r *Router) serveNode(req *call.Request) (resp call.Response) {
 	started := time.Now()
 	defer func() {
 		if p := recover(); p != nil {
-			a = r.onPanic(q, p)
+			resp = r.onPanic(req, p)
 		}
 		elapsed := time.Since(started)
-		r.metrics.observe(r.metrics.nodes[q.Action], a.Status, elapsed)
-		r.accessLog.Record(q, accesslog.Node, nil, a.Status, elapsed)
+		r.metrics.observe(r.metrics.nodes[req.Action], resp.Status, elapsed)
+		r.accessLog.Record(req, accesslog.Node, nil, resp.Status, elapsed)
 	}()
-	counter := r.inFlight.Begin(q.Cliente)
+	counter := r.inFlight.Begin(req.Cliente)
 	if counter == nil {
-		return q.Reject(codes.SessionBusy)
+		return req.Reject(codes.SessionBusy)
 	}
 	defer counter.End()
-	if s, epoch, ok := r.directory().Running(q.Cliente); ok {
-		if a = r.run(r.ctx, q, s, epoch); a.NotStarted == "" {
-			return a
+	if s, epoch, ok := r.directory().Running(req.Cliente); ok {
+		if resp = r.run(r.ctx, req, s, epoch); resp.NotStarted == "" {
+			return resp
 		}
 	}
-	at := r.directory().Locate(q.Cliente)
+	at := r.directory().Locate(req.Cliente)
 	if !at.Mine && (at.Owner != "" || !at.PlacementMine) {
-		a = q.Reject(codes.NotOwner)
-		a.Owner = at.Owner
-		return a
+		resp = req.Reject(codes.NotOwner)
+		resp.Owner = at.Owner
+		return resp
 	}
-	if a = r.startAndRun(q); a.NotStarted != "" {
-		why := a.NotStarted
-		a = r.giveUp(q, false, why)
-		a.NotStarted = why
+	if resp = r.startAndRun(req); resp.NotStarted != "" {
+		why := resp.NotStarted
+		resp = r.giveUp(req, false, why)
+		resp.NotStarted = why
 	}
-	return a
+	return resp
 }

@@ -32,9 +32,9 @@ func TestAccountInThePathIsNotAnArgument(t *testing.T) {
 	first := startOwner(t, nil)
 	for path, want := range map[string]string{"/api/session-manager/sessions/sender_51": "sender_51", "/api/whatsapp/51/status": "51"} {
 		a, part := first.table.Find([]byte("GET"), []byte(path))
-		q := &call.Request{Action: a, Cliente: 51}
-		if q.AddPathArg(part); len(q.Args) != 0 || !strings.Contains(q.HTTPRequest(time.Second).URL.Path, want) {
-			t.Errorf("%s: %v, %s", path, q.Args, q.HTTPRequest(time.Second).URL)
+		req := &call.Request{Action: a, Cliente: 51}
+		if req.AddPathArg(part); len(req.Args) != 0 || !strings.Contains(req.HTTPRequest(time.Second).URL.Path, want) {
+			t.Errorf("%s: %v, %s", path, req.Args, req.HTTPRequest(time.Second).URL)
 		}
 	}
 }

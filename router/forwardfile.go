@@ -17,11 +17,11 @@ import (
 // response, so that it can retry at the next owner.
 
 // forwardFile forwards a request with a file to another node.
-func (r *Router) forwardFile(q *call.Request, address string) (a call.Response, err error) {
-	ctx, cancel := context.WithDeadline(r.ctx, q.Deadline)
+func (r *Router) forwardFile(req *call.Request, address string) (a call.Response, err error) {
+	ctx, cancel := context.WithDeadline(r.ctx, req.Deadline)
 	defer cancel()
-	request := q.HTTPRequest(time.Until(q.Deadline) - r.cfg.Limits.Reserve).WithContext(ctx)
-	if err := q.Attach(request); err != nil {
+	request := req.HTTPRequest(time.Until(req.Deadline) - r.cfg.Limits.Reserve).WithContext(ctx)
+	if err := req.Attach(request); err != nil {
 		return a, err
 	}
 	resp, err := r.peerClient.Exchange(address, request)
@@ -37,30 +37,30 @@ func (r *Router) forwardFile(q *call.Request, address string) (a call.Response, 
 	return a, err
 }
 
-// readForwarded reads the body of a forwarded request into q. If a file is attached, it stays open until done is
+// readForwarded reads the body of a forwarded request into req. If a file is attached, it stays open until done is
 // called.
-func (r *Router) readForwarded(w http.ResponseWriter, request *http.Request, q *call.Request, attached bool) (done func(),
+func (r *Router) readForwarded(w http.ResponseWriter, request *http.Request, req *call.Request, attached bool) (done func(),
 	rejected *call.Response) {
 	done = func() {}
 	reject := func(code *codes.Code, why string) (func(), *call.Response) {
-		a := q.Reject(code)
-		a.Owner, a.NotStarted = r.cfg.Node, why
-		return done, &a
+		resp := req.Reject(code)
+		resp.Owner, resp.NotStarted = r.cfg.Node, why
+		return done, &resp
 	}
 	if !attached {
 		var err error
-		if q.Body, err = io.ReadAll(http.MaxBytesReader(w, request.Body, int64(r.cfg.Limits.MaxBody))); err != nil {
+		if req.Body, err = io.ReadAll(http.MaxBytesReader(w, request.Body, int64(r.cfg.Limits.MaxBody))); err != nil {
 			return reject(codes.BodyTooLarge, "")
 		}
 		return done, nil
 	}
-	if at := r.directory().Locate(q.Cliente); !at.Mine && (at.Owner != "" || !at.PlacementMine) { // reject before reading the whole file
+	if at := r.directory().Locate(req.Cliente); !at.Mine && (at.Owner != "" || !at.PlacementMine) { // reject before reading the whole file
 		return reject(codes.NotOwner, "it does not own the cliente")
 	}
-	f, err := r.cfg.Spool.Open(q.Cliente.String())
+	f, err := r.cfg.Spool.Open(req.Cliente.String())
 	if err == nil {
 		done = func() { _ = f.Close() }
-		err = q.ReadAttached(request.Body, r.cfg.Limits.MaxBody, f)
+		err = req.ReadAttached(request.Body, r.cfg.Limits.MaxBody, f)
 	}
 	switch {
 	case errors.Is(err, spool.ErrFull):

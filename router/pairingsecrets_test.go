@@ -76,15 +76,15 @@ func TestPairingSecretsNeedControl(t *testing.T) {
 	for query, want := range map[string]string{
 		"": "message", "types=*": "session.qr", "types=message&types=*": "session.qr", "types=message": "message",
 	} {
-		q := new(call.Request)
+		req := new(call.Request)
 		for _, parameter := range strings.Split(query, "&") {
 			_, value, _ := strings.Cut(parameter, "=")
-			q.Args = append(q.Args, call.Arg{Name: "types", Value: value})
+			req.Args = append(req.Args, call.Arg{Name: "types", Value: value})
 		}
-		if !withoutSecrets(q, typesOf(q)) {
+		if !withoutSecrets(req, typesOf(req)) {
 			t.Errorf("%q was rejected", query)
 		}
-		if types := typesOf(q); types.Has(account.EventPasskey) || !types.Has(want) || types.Has(account.EventPresence) {
+		if types := typesOf(req); types.Has(account.EventPasskey) || !types.Has(want) || types.Has(account.EventPresence) {
 			t.Errorf("%q becomes %v", query, types)
 		}
 	}

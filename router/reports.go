@@ -17,12 +17,12 @@ import (
 // before its lease expires.
 
 // sendReport reports to the owner that the caller has received the response. It doesn't block.
-func (r *Router) sendReport(q *call.Request, to, epoch string) {
+func (r *Router) sendReport(req *call.Request, to, epoch string) {
 	if to == call.Here {
-		r.onReport(q.Cliente, q.Key)
+		r.onReport(req.Cliente, req.Key)
 		return
 	}
-	sent := report{cliente: q.Cliente, key: q.Key, epoch: epoch, since: time.Now()}
+	sent := report{cliente: req.Cliente, key: req.Key, epoch: epoch, since: time.Now()}
 	r.reports.remember(to, sent)
 	r.peerClient.Report(to, sent.cliente, sent.key)
 }

@@ -56,83 +56,83 @@ const (
 )
 
 // route gets a request to the account's owner, following the account if it moves, and returns the response.
-func (r *Router) route(q *call.Request) call.Response {
-	flags := q.Action.Flags
-	if flags&call.Idempotent != 0 && q.Key == "" {
-		q.Key = autokey.NewKey()
+func (r *Router) route(req *call.Request) call.Response {
+	flags := req.Action.Flags
+	if flags&call.Idempotent != 0 && req.Key == "" {
+		req.Key = autokey.NewKey()
 	}
-	if a := r.tryLocal(q); a.NotStarted == "" { // the usual case on the owner
-		return a
+	if resp := r.tryLocal(req); resp.NotStarted == "" { // the usual case on the owner
+		return resp
 	}
 	started := time.Now()
 	// Don't start an attempt that can't finish in time, because an interrupted attempt has an unknown outcome.
-	lastAttempt := q.Deadline.Add(-min(r.cfg.Limits.Reserve+peer.DialTimeout, q.Deadline.Sub(started)/4))
+	lastAttempt := req.Deadline.Add(-min(r.cfg.Limits.Reserve+peer.DialTimeout, req.Deadline.Sub(started)/4))
 	pause := firstPause
 	waiting, broke := false, false
 	defer func() {
 		if waiting {
-			r.waiting.Release(q.KeyName(), 1)
+			r.waiting.Release(req.KeyName(), 1)
 		}
 	}()
 	for {
-		at := r.directory().Locate(q.Cliente)
-		a, result := r.attempt(q, at)
+		at := r.directory().Locate(req.Cliente)
+		resp, result := r.attempt(req, at)
 		// A send whose connection broke may have run. Its outcome stays unknown unless a later attempt gives a definite
 		// result.
 		lost := broke && flags&call.Idempotent != 0
 		switch result {
 		case responded:
 			switch {
-			case broke && flags&call.Deletes != 0 && a.Status == http.StatusNotFound: // the earlier attempt deleted it
+			case broke && flags&call.Deletes != 0 && resp.Status == http.StatusNotFound: // the earlier attempt deleted it
 				return call.NoContent
-			case lost && (a.Status == http.StatusServiceUnavailable || a.Status == http.StatusTooManyRequests ||
-				a.Status == http.StatusFailedDependency):
-				return r.giveUp(q, lost, "another attempt was refused")
+			case lost && (resp.Status == http.StatusServiceUnavailable || resp.Status == http.StatusTooManyRequests ||
+				resp.Status == http.StatusFailedDependency):
+				return r.giveUp(req, lost, "another attempt was refused")
 			}
-			return a
+			return resp
 		case timedOut:
 			switch {
 			case flags&call.Command != 0:
-				return q.Reject(codes.OutcomeUnknown, "The session's owner did not answer in time - repeat the order")
+				return req.Reject(codes.OutcomeUnknown, "The session's owner did not answer in time - repeat the order")
 			case flags&(call.Idempotent|call.NoRetry) != 0:
-				return q.Reject(codes.OutcomeUnknown, "The session's owner did not answer in time - outcome unknown")
+				return req.Reject(codes.OutcomeUnknown, "The session's owner did not answer in time - outcome unknown")
 			}
-			return r.giveUp(q, false, "the session's owner did not answer in time")
+			return r.giveUp(req, false, "the session's owner did not answer in time")
 		case broken:
 			if flags&call.NoRetry != 0 {
-				return q.Reject(codes.OutcomeUnknown, "The connection to the session's owner broke - outcome unknown")
+				return req.Reject(codes.OutcomeUnknown, "The connection to the session's owner broke - outcome unknown")
 			}
 			broke, lost = true, flags&call.Idempotent != 0
 		}
 		// Don't fail fast immediately: an attempt may reveal that the session has moved or is about to.
 		if err := r.failFast(at); err != nil && !lost && time.Since(started) >= maxPause {
-			return r.giveUp(q, false, err.Error())
+			return r.giveUp(req, false, err.Error())
 		}
 		if !waiting {
-			if waiting = r.waiting.Take(q.KeyName(), 1, r.cfg.Limits.MaxWaiting, r.cfg.Limits.MaxWaiting/4); !waiting {
-				return r.giveUp(q, lost, "too many requests wait for their owners")
+			if waiting = r.waiting.Take(req.KeyName(), 1, r.cfg.Limits.MaxWaiting, r.cfg.Limits.MaxWaiting/4); !waiting {
+				return r.giveUp(req, lost, "too many requests wait for their owners")
 			}
 		}
-		if r.pause(q.Cliente, at, min(pause, time.Until(lastAttempt))) {
+		if r.pause(req.Cliente, at, min(pause, time.Until(lastAttempt))) {
 			pause = min(2*pause, maxPause)
 		}
 		if r.ctx.Err() != nil || !time.Now().Before(lastAttempt) {
-			return r.giveUp(q, lost, a.NotStarted)
+			return r.giveUp(req, lost, resp.NotStarted)
 		}
 	}
 }
 
 // tryLocal serves a request if the account's session runs on this node.
-func (r *Router) tryLocal(q *call.Request) call.Response {
-	s, epoch, ok := r.directory().Running(q.Cliente)
+func (r *Router) tryLocal(req *call.Request) call.Response {
+	s, epoch, ok := r.directory().Running(req.Cliente)
 	if !ok {
 		return call.NotStarted(notHere)
 	}
-	a := r.run(r.ctx, q, s, epoch)
-	if a.NotStarted == "" {
+	resp := r.run(r.ctx, req, s, epoch)
+	if resp.NotStarted == "" {
 		r.metrics.attempts[here][responded].Inc()
 	}
-	return a
+	return resp
 }
 
 const notHere = "no session of the cliente runs here"
@@ -156,57 +156,57 @@ func (r *Router) pause(c ownership.Cliente, seen account.OwnerLocation, d time.D
 }
 
 // attempt makes one attempt at the given location. Unless the outcome is responded, NotStarted holds the reason.
-func (r *Router) attempt(q *call.Request, at account.OwnerLocation) (a call.Response, result outcome) {
+func (r *Router) attempt(req *call.Request, at account.OwnerLocation) (resp call.Response, result outcome) {
 	w := nowhere
 	switch {
 	case at.Mine, at.Owner == "" && at.PlacementMine:
-		if w, a = here, r.startAndRun(q); a.NotStarted != "" {
+		if w, resp = here, r.startAndRun(req); resp.NotStarted != "" {
 			result = notStarted
 		}
 	case at.Owner != "":
 		w = atOwner
-		a, result = r.forward(q, at.Address)
+		resp, result = r.forward(req, at.Address)
 	case at.PlacementAddress != "":
 		w = atPlacement
-		a, result = r.forward(q, at.PlacementAddress)
+		resp, result = r.forward(req, at.PlacementAddress)
 	default:
-		a, result = call.NotStarted("no node of the cluster takes clientes now"), notStarted
+		resp, result = call.NotStarted("no node of the cluster takes clientes now"), notStarted
 	}
 	r.metrics.attempts[w][result].Inc()
-	return a, result
+	return resp, result
 }
 
 // startAndRun serves a request on this node, and starts the session if necessary.
-func (r *Router) startAndRun(q *call.Request) call.Response {
-	ctx, cancel := context.WithDeadline(r.ctx, q.Deadline)
+func (r *Router) startAndRun(req *call.Request) call.Response {
+	ctx, cancel := context.WithDeadline(r.ctx, req.Deadline)
 	defer cancel()
-	if q.Action.Flags&call.MustExist != 0 { // another attempt may have deleted the account
-		known, err := r.cfg.Operator.Known(ctx, q.Cliente)
+	if req.Action.Flags&call.MustExist != 0 { // another attempt may have deleted the account
+		known, err := r.cfg.Operator.Known(ctx, req.Cliente)
 		if err != nil {
 			return call.NotStarted(err.Error())
 		}
 		if !known {
-			a := q.Reject(codes.SessionNotFound)
-			a.Owner, a.Epoch = r.cfg.Node, ownership.Token{}.String()
-			return a
+			resp := req.Reject(codes.SessionNotFound)
+			resp.Owner, resp.Epoch = r.cfg.Node, ownership.Token{}.String()
+			return resp
 		}
 	}
-	s, epoch, err := r.directory().Session(ctx, q.Cliente)
+	s, epoch, err := r.directory().Session(ctx, req.Cliente)
 	if err != nil {
 		if h, ok := errors.AsType[*account.UnavailableError](err); ok { // waiting won't help
-			return q.RejectFor(h.RetryAfter, h.Code)
+			return req.RejectFor(h.RetryAfter, h.Code)
 		}
 		return call.NotStarted(err.Error())
 	}
-	return r.run(ctx, q, s, epoch)
+	return r.run(ctx, req, s, epoch)
 }
 
 // run serves a request with a session that runs on this node.
-func (r *Router) run(ctx context.Context, q *call.Request, s account.Session, epoch ownership.Token) call.Response {
-	flags := q.Action.Flags
+func (r *Router) run(ctx context.Context, req *call.Request, s account.Session, epoch ownership.Token) call.Response {
+	flags := req.Action.Flags
 	if flags&call.Quick == 0 {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithDeadline(ctx, q.Deadline)
+		ctx, cancel = context.WithDeadline(ctx, req.Deadline)
 		defer cancel()
 	}
 	// Stop, logout and delete don't wake a session, since that would start a new pairing. But a delivery-only session
@@ -214,13 +214,13 @@ func (r *Router) run(ctx context.Context, q *call.Request, s account.Session, ep
 	if flags&call.MustExist == 0 || s.Snapshot().Ending {
 		s.Wake()
 	}
-	q.Epoch = epoch
-	a := q.Action.Owner(ctx, q, s)
-	if flags&call.Deletes != 0 && a.Status == http.StatusNoContent {
-		r.waitReleased(ctx, q.Cliente, epoch)
+	req.Epoch = epoch
+	resp := req.Action.Owner(ctx, req, s)
+	if flags&call.Deletes != 0 && resp.Status == http.StatusNoContent {
+		r.waitReleased(ctx, req.Cliente, epoch)
 	}
-	a.Owner, a.Epoch = r.cfg.Node, epoch.String()
-	return a
+	resp.Owner, resp.Epoch = r.cfg.Node, epoch.String()
+	return resp
 }
 
 // releaseWait is how long the response to a deletion waits for the stored data to be deleted. The deletion continues

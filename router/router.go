@@ -209,29 +209,29 @@ func (r *Router) onPeerAuthFailure(why error) {
 }
 
 // onPanic logs a panic that was recovered in a request, and returns the error response.
-func (r *Router) onPanic(q *call.Request, p any) call.Response {
+func (r *Router) onPanic(req *call.Request, p any) call.Response {
 	r.metrics.panics.Inc()
 	route := ""
-	if q.Action != nil {
-		route = q.Action.Route
+	if req.Action != nil {
+		route = req.Action.Route
 	}
-	r.log.Error("panic while serving a request", "panic", fmt.Sprint(p), "route", route, "request_id", q.RequestID,
+	r.log.Error("panic while serving a request", "panic", fmt.Sprint(p), "route", route, "request_id", req.RequestID,
 		"stack", string(debug.Stack()))
-	return q.Reject(codes.InternalError)
+	return req.Reject(codes.InternalError)
 }
 
 // serve serves an authorized request from a caller.
-func (r *Router) serve(q *call.Request) call.Response {
-	if q.Action.Local == nil {
-		return r.route(q)
+func (r *Router) serve(req *call.Request) call.Response {
+	if req.Action.Local == nil {
+		return r.route(req)
 	}
-	ctx, cancel := context.WithDeadline(r.ctx, q.Deadline)
+	ctx, cancel := context.WithDeadline(r.ctx, req.Deadline)
 	defer cancel()
-	return q.Action.Local(ctx, q)
+	return req.Action.Local(ctx, req)
 }
 
 // serveMetrics serves GET /metrics.
-func (r *Router) serveMetrics(_ context.Context, q *call.Request) call.Response {
+func (r *Router) serveMetrics(_ context.Context, req *call.Request) call.Response {
 	families, err := r.cfg.Registry.Gather()
 	var page bytes.Buffer
 	for _, f := range families {
@@ -240,7 +240,7 @@ func (r *Router) serveMetrics(_ context.Context, q *call.Request) call.Response 
 		}
 	}
 	if err != nil {
-		return q.Reject(codes.InternalError, err.Error())
+		return req.Reject(codes.InternalError, err.Error())
 	}
 	return call.Response{Status: http.StatusOK, Type: string(expfmt.NewFormat(expfmt.TypeTextPlain)), Body: page.Bytes()}
 }

@@ -69,9 +69,9 @@ func (r *Router) failFast(at account.OwnerLocation) error {
 
 // giveUp returns the response for a request that reached no owner. If lost is true, an attempt may have run. Otherwise
 // a retry is safe.
-func (r *Router) giveUp(q *call.Request, lost bool, reason string) call.Response {
+func (r *Router) giveUp(req *call.Request, lost bool, reason string) call.Response {
 	if lost {
-		return q.Reject(codes.OutcomeUnknown, "The session's owner was lost - outcome unknown: "+reason)
+		return req.Reject(codes.OutcomeUnknown, "The session's owner was lost - outcome unknown: "+reason)
 	}
-	return q.Reject(codes.OwnerUnavailable, "No owner for this session yet: "+reason)
+	return req.Reject(codes.OwnerUnavailable, "No owner for this session yet: "+reason)
 }

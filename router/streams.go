@@ -68,9 +68,9 @@ func (r *Router) chats() chats.Log {
 	return nil
 }
 
-func typesOf(q *call.Request) sse.Types {
+func typesOf(req *call.Request) sse.Types {
 	var names []string
-	for _, a := range q.Args {
+	for _, a := range req.Args {
 		if a.Name == "types" {
 			names = append(names, a.Value)
 		}
@@ -79,28 +79,28 @@ func typesOf(q *call.Request) sse.Types {
 }
 
 // events serves GET /events: the events of one account from its owner, or those of all accounts from the store.
-func (r *Router) events(ctx context.Context, q *call.Request) call.Response {
-	types := typesOf(q)
+func (r *Router) events(ctx context.Context, req *call.Request) call.Response {
+	types := typesOf(req)
 	if name := account.UnknownEvent(types); name != "" {
-		return q.Reject(codes.InvalidRequest, fmt.Sprintf(`types: there is no %q, only "*", %s`, name, strings.Join(account.EventNames, ", ")))
+		return req.Reject(codes.InvalidRequest, fmt.Sprintf(`types: there is no %q, only "*", %s`, name, strings.Join(account.EventNames, ", ")))
 	}
-	if !q.HasScope(keys.Control) && !withoutSecrets(q, types) {
-		return q.RejectScope(keys.Control, "API key lacks the scope control, for "+account.EventPasskey)
+	if !req.HasScope(keys.Control) && !withoutSecrets(req, types) {
+		return req.RejectScope(keys.Control, "API key lacks the scope control, for "+account.EventPasskey)
 	}
-	if q.Cliente == 0 {
-		return r.allEvents(ctx, q)
+	if req.Cliente == 0 {
+		return r.allEvents(ctx, req)
 	}
-	return r.route(q)
+	return r.route(req)
 }
 
 // withoutSecrets removes passkey events from the request of a caller who may not pair accounts, as GET /passkey would
 // reject that caller. It returns false if the request names them explicitly.
-func withoutSecrets(q *call.Request, types sse.Types) bool {
+func withoutSecrets(req *call.Request, types sse.Types) bool {
 	if slices.Contains(types, account.EventPasskey) {
 		return false
 	}
 	if types.Has(account.EventPasskey) {
-		q.Set("types", strings.Join(slices.DeleteFunc(slices.Clone(account.EventNames), func(name string) bool {
+		req.Set("types", strings.Join(slices.DeleteFunc(slices.Clone(account.EventNames), func(name string) bool {
 			return name == account.EventPasskey || !types.Has(name)
 		}), ","))
 	}
@@ -108,27 +108,27 @@ func withoutSecrets(q *call.Request, types sse.Types) bool {
 }
 
 // allEvents streams the events of all accounts from the store, starting after the client's last event.
-func (r *Router) allEvents(ctx context.Context, q *call.Request) call.Response {
+func (r *Router) allEvents(ctx context.Context, req *call.Request) call.Response {
 	log := r.cfg.Events()
 	if log == nil {
-		return q.Reject(codes.NotReady)
+		return req.Reject(codes.NotReady)
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Limits.RequestTimeout)
 	defer cancel()
 	since, now, err := log.Kept(ctx)
 	if err != nil {
-		return q.Reject(codes.StoreUnavailable)
+		return req.Reject(codes.StoreUnavailable)
 	}
-	id, latest := q.Arg(call.LastEvent), now
+	id, latest := req.Arg(call.LastEvent), now
 	if id != "" {
 		if latest, err = sse.ParseCursor(id); err != nil {
-			return q.Reject(codes.InvalidRequest, "Last-Event-ID is "+err.Error())
+			return req.Reject(codes.InvalidRequest, "Last-Event-ID is "+err.Error())
 		}
 		if latest.Before(since) || latest.Add(-sse.Overlap).After(now) { // a cursor in the future would skip events
-			return q.Reject(codes.EventsExpired)
+			return req.Reject(codes.EventsExpired)
 		}
 	}
-	return streamOf(r.streamMetrics.Tail(log, latest, id != "", typesOf(q)))
+	return streamOf(r.streamMetrics.Tail(log, latest, id != "", typesOf(req)))
 }
 
 func streamOf(source sse.Source) call.Response {
@@ -136,12 +136,12 @@ func streamOf(source sse.Source) call.Response {
 }
 
 // openStream streams the events of an account that this node owns, starting after the client's last event.
-func (r *Router) openStream(ctx context.Context, q *call.Request, _ account.Session) call.Response {
+func (r *Router) openStream(ctx context.Context, req *call.Request, _ account.Session) call.Response {
 	log := r.cfg.Events()
 	if log == nil {
 		return call.NotStarted(errStarting.Error())
 	}
-	feed, ok := log.Feed(q.Cliente)
+	feed, ok := log.Feed(req.Cliente)
 	if !ok {
 		return call.NotStarted("the session is only beginning")
 	}
@@ -150,12 +150,12 @@ func (r *Router) openStream(ctx context.Context, q *call.Request, _ account.Sess
 		return call.NotStarted(err.Error())
 	}
 	after := last
-	if id := q.Arg(call.LastEvent); id != "" {
+	if id := req.Arg(call.LastEvent); id != "" {
 		var epoch ownership.Token
 		if after, epoch, err = sse.ParseID(id); err != nil || after < 0 {
-			return q.Reject(codes.InvalidRequest, "Last-Event-ID is no id of a stream of this cliente")
+			return req.Reject(codes.InvalidRequest, "Last-Event-ID is no id of a stream of this cliente")
 		}
-		expired, err := log.Expired(ctx, q.Cliente)
+		expired, err := log.Expired(ctx, req.Cliente)
 		if err != nil {
 			return call.NotStarted(err.Error())
 		}
@@ -164,10 +164,10 @@ func (r *Router) openStream(ctx context.Context, q *call.Request, _ account.Sess
 			return call.NotStarted(err.Error())
 		}
 		if after < expired || !continues {
-			return q.Reject(codes.EventsExpired)
+			return req.Reject(codes.EventsExpired)
 		}
 	}
-	return streamOf(r.streamMetrics.Follow(feed, after, typesOf(q)))
+	return streamOf(r.streamMetrics.Follow(feed, after, typesOf(req)))
 }
 
 const eventStream = "text/event-stream"
@@ -179,7 +179,7 @@ func (r *Router) maxPeerStreams() int64 { return max(int64(r.cfg.Limits.MaxPeerC
 const tooManyStreams = "Too many streams of events between nodes - retry, or ask the owner's node"
 
 // forwardStream requests an event stream from another node.
-func (r *Router) forwardStream(q *call.Request, address string) (a call.Response, err error) {
+func (r *Router) forwardStream(req *call.Request, address string) (a call.Response, err error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	end := sync.OnceFunc(func() {
 		cancel()
@@ -187,12 +187,12 @@ func (r *Router) forwardStream(q *call.Request, address string) (a call.Response
 	})
 	if r.streamsIn.Add(1) > r.maxPeerStreams() {
 		end()
-		a = q.Reject(codes.ServerBusy, tooManyStreams)
+		a = req.Reject(codes.ServerBusy, tooManyStreams)
 		a.Owner = r.cfg.Node
 		return a, nil
 	}
-	timer := time.AfterFunc(time.Until(q.Deadline), end)
-	resp, err := r.peerClient.Follow(address, q.HTTPRequest(time.Until(q.Deadline)-r.cfg.Limits.Reserve).WithContext(ctx))
+	timer := time.AfterFunc(time.Until(req.Deadline), end)
+	resp, err := r.peerClient.Follow(address, req.HTTPRequest(time.Until(req.Deadline)-r.cfg.Limits.Reserve).WithContext(ctx))
 	if !timer.Stop() && !errors.Is(err, peer.ErrUnsent) {
 		if err == nil {
 			_ = resp.Body.Close()
@@ -252,40 +252,40 @@ func (r *Router) serveExchange(w http.ResponseWriter, request *http.Request) {
 	if attached {
 		limit = func(*call.Action) time.Duration { return r.cfg.Limits.FileTimeout }
 	}
-	q, ok := r.table.FromRequest(request, limit)
+	req, ok := r.table.FromRequest(request, limit)
 	if probe, _ := r.table.Find([]byte(request.Method), []byte(request.URL.Path)); !ok && probe != nil && probe.Scope == 0 {
-		a := r.serve(&call.Request{Action: probe, Deadline: time.Now().Add(r.cfg.Limits.timeout(probe))})
-		_ = a.WriteTo(w) // fails only if the peer has disconnected
+		resp := r.serve(&call.Request{Action: probe, Deadline: time.Now().Add(r.cfg.Limits.timeout(probe))})
+		_ = resp.WriteTo(w) // fails only if the peer has disconnected
 		return
 	}
 	if !ok {
 		http.NotFound(w, request)
 		return
 	}
-	isStream := q.Action.Flags&call.Streaming != 0
+	isStream := req.Action.Flags&call.Streaming != 0
 	if isStream {
 		r.streamsOut.Add(1)
 		defer r.streamsOut.Add(-1)
 	}
-	var a call.Response
-	done, rejected := r.readForwarded(w, request, q, attached)
+	var resp call.Response
+	done, rejected := r.readForwarded(w, request, req, attached)
 	defer done()
 	switch {
 	case rejected != nil:
-		a = *rejected
+		resp = *rejected
 	case isStream && r.streamsOut.Load() > r.maxPeerStreams():
-		a = q.Reject(codes.ServerBusy, tooManyStreams)
-		a.Owner = r.cfg.Node
+		resp = req.Reject(codes.ServerBusy, tooManyStreams)
+		resp.Owner = r.cfg.Node
 	default:
-		a = r.serveNode(q)
+		resp = r.serveNode(req)
 	}
-	if a.WriteTo(w) != nil || a.Stream == nil {
+	if resp.WriteTo(w) != nil || resp.Stream == nil {
 		return
 	}
 	ctx, end := context.WithCancel(request.Context())
 	defer end()
 	defer context.AfterFunc(r.streamCtx, end)()
-	_ = a.Stream(ctx, flushWriter{w, http.NewResponseController(w)}) // fails only if the connection does
+	_ = resp.Stream(ctx, flushWriter{w, http.NewResponseController(w)}) // fails only if the connection does
 }
 
 // flushWriter flushes after every write.

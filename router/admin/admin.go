@@ -57,25 +57,25 @@ func New(c Config) *Handler {
 func (h *Handler) Wait() { h.auditWrites.Wait() }
 
 // reject maps an error to a response.
-func (h *Handler) reject(q *call.Request, err error) call.Response {
+func (h *Handler) reject(req *call.Request, err error) call.Response {
 	if scope, ok := errors.AsType[scopeError](err); ok {
-		return q.RejectScope(scope.missing, scope.Error())
+		return req.RejectScope(scope.missing, scope.Error())
 	}
 	switch {
 	case errors.Is(err, account.ErrInvalidWebhook):
-		return q.Reject(codes.InvalidWebhook, err.Error())
+		return req.Reject(codes.InvalidWebhook, err.Error())
 	case errors.Is(err, errInvalidKey), errors.Is(err, keys.ErrInvalidName):
-		return q.Reject(codes.InvalidRequest, err.Error())
+		return req.Reject(codes.InvalidRequest, err.Error())
 	case errors.Is(err, account.ErrUnverified):
-		return q.Reject(codes.WebhookUnverified, err.Error())
+		return req.Reject(codes.WebhookUnverified, err.Error())
 	case errors.Is(err, account.ErrNoWebhook):
-		return q.Reject(codes.WebhookNotFound)
+		return req.Reject(codes.WebhookNotFound)
 	case errors.Is(err, errExpired):
-		return q.Reject(codes.AlreadyExpired)
+		return req.Reject(codes.AlreadyExpired)
 	case errors.Is(err, account.ErrNameTaken):
-		return q.Reject(codes.KeyExists)
+		return req.Reject(codes.KeyExists)
 	}
-	return rest.RejectError(h.cfg.Log, q, err)
+	return rest.RejectError(h.cfg.Log, req, err)
 }
 
 // Routes returns this package's rows of the route table.

@@ -40,25 +40,25 @@ const maxAuditScan = 10_000
 const auditBatchSize = 500
 
 // Audit handles GET /audit. It lists the newest entries first, and only those of one account if X-Cliente-Id is set.
-func (h *Handler) Audit(ctx context.Context, q *call.Request) call.Response {
+func (h *Handler) Audit(ctx context.Context, req *call.Request) call.Response {
 	store := h.cfg.Stores().Audit
 	if store == nil {
-		return h.reject(q, rest.ErrStarting)
+		return h.reject(req, rest.ErrStarting)
 	}
-	limit, _, err := rest.Page(q, false)
+	limit, _, err := rest.Page(req, false)
 	if err != nil {
-		return h.reject(q, err)
+		return h.reject(req, err)
 	}
-	c := q.Cliente
+	c := req.Cliente
 	batchSize := limit
 	if c != 0 { // few entries will match
 		batchSize = max(limit, auditBatchSize)
 	}
-	page, cursor, more := []auditEntryBody{}, q.Arg("cursor"), true
+	page, cursor, more := []auditEntryBody{}, req.Arg("cursor"), true
 	for read := 0; more && len(page) < limit && read < maxAuditScan; {
 		entries, err := store.AuditEntries(ctx, cursor, batchSize)
 		if err != nil {
-			return h.reject(q, err)
+			return h.reject(req, err)
 		}
 		for _, entry := range entries {
 			if cursor = entry.ID; c == 0 || entry.Cliente == int64(c) {

@@ -25,10 +25,10 @@ func callbackID(c ownership.Cliente) string { return "wh_cloud_" + c.String() }
 // SetCallback creates or replaces the account's Cloud API webhook and responds with 204. An empty url deletes it. If
 // verifyToken is set, the endpoint must first echo a challenge, or the response is codes.WebhookUnverified. A new
 // webhook gets a generated secret if none is given.
-func (h *Handler) SetCallback(ctx context.Context, q *call.Request, url, verifyToken, secret string) call.Response {
+func (h *Handler) SetCallback(ctx context.Context, req *call.Request, url, verifyToken, secret string) call.Response {
 	webhooks, _ := h.cfg.Webhooks()
 	if webhooks == nil {
-		return h.reject(q, rest.ErrStarting)
+		return h.reject(req, rest.ErrStarting)
 	}
 	set := func(w *account.Webhook) {
 		w.URL, w.VerifyToken, w.Enabled, w.Paused, w.Reason = url, verifyToken, true, false, ""
@@ -38,12 +38,12 @@ func (h *Handler) SetCallback(ctx context.Context, q *call.Request, url, verifyT
 	}
 	err := error(nil)
 	if url != "" {
-		err = putCallback(ctx, webhooks, q.Cliente, set)
-	} else if err = webhooks.Delete(ctx, q.Cliente, callbackID(q.Cliente)); errors.Is(err, account.ErrNoWebhook) {
+		err = putCallback(ctx, webhooks, req.Cliente, set)
+	} else if err = webhooks.Delete(ctx, req.Cliente, callbackID(req.Cliente)); errors.Is(err, account.ErrNoWebhook) {
 		err = nil
 	}
 	if err != nil {
-		return h.reject(q, err)
+		return h.reject(req, err)
 	}
 	return call.NoContent
 }
@@ -68,12 +68,12 @@ func putCallback(ctx context.Context, webhooks Webhooks, c ownership.Cliente, se
 }
 
 // Callback returns the URL set by SetCallback, or "" if there is none.
-func (h *Handler) Callback(ctx context.Context, q *call.Request) (url string, err error) {
+func (h *Handler) Callback(ctx context.Context, req *call.Request) (url string, err error) {
 	webhooks, _ := h.cfg.Webhooks()
 	if webhooks == nil {
 		return "", rest.ErrStarting
 	}
-	w, err := webhooks.Get(ctx, q.Cliente, callbackID(q.Cliente))
+	w, err := webhooks.Get(ctx, req.Cliente, callbackID(req.Cliente))
 	if errors.Is(err, account.ErrNoWebhook) {
 		return "", nil
 	}

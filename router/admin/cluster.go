@@ -59,9 +59,9 @@ func (h *Handler) Live(context.Context, *call.Request) call.Response {
 }
 
 // Ready handles GET /readyz.
-func (h *Handler) Ready(_ context.Context, q *call.Request) call.Response {
+func (h *Handler) Ready(_ context.Context, req *call.Request) call.Response {
 	if err := h.cfg.Operator.Ready(); err != nil {
-		return q.Reject(codes.NotReady, err.Error())
+		return req.Reject(codes.NotReady, err.Error())
 	}
 	return call.JSON(http.StatusOK, struct {
 		Status  string `json:"status"`
@@ -76,10 +76,10 @@ func (h *Handler) Cluster(context.Context, *call.Request) call.Response {
 }
 
 // Owner handles GET /owners/{cliente}.
-func (h *Handler) Owner(_ context.Context, q *call.Request) call.Response {
-	c, err := ownership.ParseCliente(q.Arg("cliente"))
+func (h *Handler) Owner(_ context.Context, req *call.Request) call.Response {
+	c, err := ownership.ParseCliente(req.Arg("cliente"))
 	if err != nil {
-		return q.Reject(codes.InvalidClientID)
+		return req.Reject(codes.InvalidClientID)
 	}
 	return call.JSON(http.StatusOK, h.cfg.Operator.Owner(c))
 }
@@ -100,53 +100,53 @@ type Placement interface {
 // matters on a port that requires no key.
 
 // Target handles PUT /owners/{cliente}/target, which moves an account to a node.
-func (h *Handler) Target(ctx context.Context, q *call.Request) call.Response {
+func (h *Handler) Target(ctx context.Context, req *call.Request) call.Response {
 	var body struct {
 		Node string `json:"node"`
 	}
-	unknown, err := jsonbody.DecodeKnown(q.Body, &body)
+	unknown, err := jsonbody.DecodeKnown(req.Body, &body)
 	if err != nil {
-		return q.Reject(codes.InvalidRequest, err.Error()+` - want {"node":"NAME"}`)
+		return req.Reject(codes.InvalidRequest, err.Error()+` - want {"node":"NAME"}`)
 	}
 	if body.Node == "" {
-		return q.Reject(codes.InvalidRequest, `Body must be {"node":"NAME"}`)
+		return req.Reject(codes.InvalidRequest, `Body must be {"node":"NAME"}`)
 	}
-	a := h.target(ctx, q, body.Node)
-	a.Ignore(unknown)
-	return a
+	resp := h.target(ctx, req, body.Node)
+	resp.Ignore(unknown)
+	return resp
 }
 
 // Untarget handles DELETE /owners/{cliente}/target.
-func (h *Handler) Untarget(ctx context.Context, q *call.Request) call.Response {
-	return h.target(ctx, q, "")
+func (h *Handler) Untarget(ctx context.Context, req *call.Request) call.Response {
+	return h.target(ctx, req, "")
 }
 
-func (h *Handler) target(ctx context.Context, q *call.Request, node string) call.Response {
-	c, err := ownership.ParseCliente(q.Arg("cliente"))
+func (h *Handler) target(ctx context.Context, req *call.Request, node string) call.Response {
+	c, err := ownership.ParseCliente(req.Arg("cliente"))
 	if err != nil {
-		return q.Reject(codes.InvalidClientID)
+		return req.Reject(codes.InvalidClientID)
 	}
-	return placementResponse(q, h.cfg.Placement.SetTarget(ctx, c, node))
+	return placementResponse(req, h.cfg.Placement.SetTarget(ctx, c, node))
 }
 
 // Drain handles PUT /drains/{node}, which moves all accounts away from a node.
-func (h *Handler) Drain(ctx context.Context, q *call.Request) call.Response {
-	return placementResponse(q, h.cfg.Placement.SetDrain(ctx, q.Arg("node"), true))
+func (h *Handler) Drain(ctx context.Context, req *call.Request) call.Response {
+	return placementResponse(req, h.cfg.Placement.SetDrain(ctx, req.Arg("node"), true))
 }
 
 // Undrain handles DELETE /drains/{node}.
-func (h *Handler) Undrain(ctx context.Context, q *call.Request) call.Response {
-	return placementResponse(q, h.cfg.Placement.SetDrain(ctx, q.Arg("node"), false))
+func (h *Handler) Undrain(ctx context.Context, req *call.Request) call.Response {
+	return placementResponse(req, h.cfg.Placement.SetDrain(ctx, req.Arg("node"), false))
 }
 
-func placementResponse(q *call.Request, err error) call.Response {
+func placementResponse(req *call.Request, err error) call.Response {
 	switch {
 	case err == nil:
 		return call.JSON(http.StatusOK, struct {
 			OK bool `json:"ok"`
 		}{true})
 	case errors.Is(err, ErrUnknownNode):
-		return q.Reject(codes.NodeNotFound, err.Error())
+		return req.Reject(codes.NodeNotFound, err.Error())
 	}
-	return q.Reject(codes.OrderNotTaken, "etcd did not take the order: "+err.Error())
+	return req.Reject(codes.OrderNotTaken, "etcd did not take the order: "+err.Error())
 }

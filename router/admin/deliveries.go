@@ -13,10 +13,10 @@ import (
 )
 
 // Rotate handles POST /webhooks/{id}/rotate-secret.
-func (q *WebhookRequest) Rotate(ctx context.Context) (a call.Response, err error) {
+func (q *WebhookRequest) Rotate(ctx context.Context) (resp call.Response, err error) {
 	w, err := q.deliveries.Rotate(ctx, q.Cliente, q.id)
 	if err != nil {
-		return a, err
+		return resp, err
 	}
 	b := webhookBodyOf(&w)
 	b.Secret = w.Secret
@@ -27,17 +27,17 @@ func (q *WebhookRequest) Rotate(ctx context.Context) (a call.Response, err error
 }
 
 // Test handles POST /webhooks/{id}/test.
-func (q *WebhookRequest) Test(ctx context.Context) (a call.Response, err error) {
+func (q *WebhookRequest) Test(ctx context.Context) (resp call.Response, err error) {
 	phone := ""
 	if q.Cliente != 0 {
 		if phone, err = q.phone(ctx, q.Cliente); err != nil {
-			return a, err
+			return resp, err
 		}
 	}
 	start := time.Now()
 	status, reason, err := q.deliveries.Test(ctx, q.Cliente, q.id, phone)
 	if err != nil {
-		return a, err
+		return resp, err
 	}
 	body := struct {
 		OK      bool    `json:"ok"`
@@ -55,7 +55,7 @@ func (q *WebhookRequest) Test(ctx context.Context) (a call.Response, err error) 
 }
 
 // Redrive handles POST /webhooks/{id}/redrive.
-func (q *WebhookRequest) Redrive(ctx context.Context) (a call.Response, err error) {
+func (q *WebhookRequest) Redrive(ctx context.Context) (resp call.Response, err error) {
 	n, err := q.deliveries.Redrive(ctx, q.Cliente, q.id)
 	return call.JSON(http.StatusOK, struct {
 		Redriven int `json:"redriven"`
@@ -75,17 +75,17 @@ type deliveryBody struct {
 }
 
 // Deliveries handles GET /webhooks/{id}/deliveries, which lists dead letters.
-func (q *WebhookRequest) Deliveries(ctx context.Context) (a call.Response, err error) {
+func (q *WebhookRequest) Deliveries(ctx context.Context) (resp call.Response, err error) {
 	if state := q.Arg("state"); state != "" && state != "dead" {
-		return a, fmt.Errorf("%w: state must be dead", account.ErrInvalidWebhook)
+		return resp, fmt.Errorf("%w: state must be dead", account.ErrInvalidWebhook)
 	}
 	limit, before, err := q.page()
 	if err != nil {
-		return a, err
+		return resp, err
 	}
 	letters, err := q.deliveries.DeadLetters(ctx, q.Cliente, q.id, before, limit)
 	if err != nil {
-		return a, err
+		return resp, err
 	}
 	page, next := make([]deliveryBody, len(letters)), (*string)(nil)
 	for i, l := range letters {

@@ -63,20 +63,20 @@ func keyBodyOf(k *account.Key, g *keys.Grant) keyBody {
 }
 
 // ListKeys handles GET /keys. Keys are sorted by name, and the cursor is the last name returned.
-func (h *Handler) ListKeys(ctx context.Context, q *call.Request) call.Response {
+func (h *Handler) ListKeys(ctx context.Context, req *call.Request) call.Response {
 	store := h.cfg.Stores().Keys
 	if store == nil {
-		return h.reject(q, rest.ErrStarting)
+		return h.reject(req, rest.ErrStarting)
 	}
-	limit, _, err := rest.Page(q, false)
+	limit, _, err := rest.Page(req, false)
 	if err != nil {
-		return h.reject(q, err)
+		return h.reject(req, err)
 	}
 	all, err := store.Keys(ctx)
 	if err != nil {
-		return h.reject(q, err)
+		return h.reject(req, err)
 	}
-	after := q.Arg("cursor")
+	after := req.Arg("cursor")
 	page, next := make([]keyBody, 0, min(limit, len(all))), (*string)(nil)
 	slices.SortFunc(all, func(a, b account.Key) int { return strings.Compare(a.Name, b.Name) }) // database collations differ
 	for i := range all {
@@ -101,17 +101,17 @@ var errInvalidKey = errors.New(`want {"name":"shop","clientes":"51,52","scopes":
 var errExpired = errors.New("it has expired already")
 
 // CreateKey handles POST /keys. The new key is valid on all nodes, and appears only in this response.
-func (h *Handler) CreateKey(ctx context.Context, q *call.Request) call.Response {
+func (h *Handler) CreateKey(ctx context.Context, req *call.Request) call.Response {
 	store := h.cfg.Stores().Keys
 	if store == nil {
-		return h.reject(q, rest.ErrStarting)
+		return h.reject(req, rest.ErrStarting)
 	}
-	k, g, key, err := h.newKey(q.Body)
+	k, g, key, err := h.newKey(req.Body)
 	if err == nil {
 		err = store.PutKey(ctx, k)
 	}
 	if err != nil {
-		return h.reject(q, err)
+		return h.reject(req, err)
 	}
 	body := keyBodyOf(&k, &g)
 	body.Key, body.Secret = key, cloudapi.AppSecret(key)
@@ -119,9 +119,9 @@ func (h *Handler) CreateKey(ctx context.Context, q *call.Request) call.Response 
 		body.Warning = "this node asks nobody for a key, so that anybody may do anything: start the nodes with --api-keys-file"
 		h.cfg.Log.Warn("a key was made, but "+body.Warning, "key", k.Name)
 	}
-	a := call.JSON(http.StatusCreated, body)
-	a.Location = "/keys/" + url.PathEscape(k.Name)
-	return a
+	resp := call.JSON(http.StatusCreated, body)
+	resp.Location = "/keys/" + url.PathEscape(k.Name)
+	return resp
 }
 
 // newKey generates the key that a request body describes.
@@ -168,30 +168,30 @@ func (h *Handler) newKey(body []byte) (k account.Key, g keys.Grant, key string, 
 }
 
 // RevokeKey handles DELETE /keys/{name}.
-func (h *Handler) RevokeKey(ctx context.Context, q *call.Request) call.Response {
+func (h *Handler) RevokeKey(ctx context.Context, req *call.Request) call.Response {
 	store := h.cfg.Stores().Keys
 	if store == nil {
-		return h.reject(q, rest.ErrStarting)
+		return h.reject(req, rest.ErrStarting)
 	}
-	known, err := store.DeleteKey(ctx, q.Arg("name"))
+	known, err := store.DeleteKey(ctx, req.Arg("name"))
 	switch {
 	case err != nil:
-		return h.reject(q, err)
+		return h.reject(req, err)
 	case !known:
-		return q.Reject(codes.KeyNotFound)
+		return req.Reject(codes.KeyNotFound)
 	}
 	return call.NoContent
 }
 
 // OwnKey handles GET /key, which returns the permissions of the caller's key. A port without keys allows everything.
-func (h *Handler) OwnKey(_ context.Context, q *call.Request) call.Response {
+func (h *Handler) OwnKey(_ context.Context, req *call.Request) call.Response {
 	body := struct {
 		Name     *string `json:"name"`
 		Clientes string  `json:"clientes"` // as in GET /keys
 		Scopes   string  `json:"scopes"`
 		Expires  *string `json:"expires_at"`
 	}{Clientes: "*", Scopes: (keys.TenantScopes | keys.Operator | keys.Metrics).String()}
-	if g := q.Grant; g != nil {
+	if g := req.Grant; g != nil {
 		body.Name, body.Clientes, body.Scopes = &g.Name, g.FormatClientes(), g.Scopes.String()
 		if !g.Expires.IsZero() {
 			body.Expires = new(rest.Time(g.Expires))

@@ -35,10 +35,10 @@ func File(kind string, content []byte) func(context.Context, *call.Request) call
 
 // Assets returns a handler that serves the files that a page loads, looking them up with find.
 func Assets(find func(name string) (console.File, bool)) func(context.Context, *call.Request) call.Response {
-	return func(_ context.Context, q *call.Request) call.Response {
-		f, ok := find(q.Arg("file"))
+	return func(_ context.Context, req *call.Request) call.Response {
+		f, ok := find(req.Arg("file"))
 		if !ok {
-			return q.Reject(codes.NotFound)
+			return req.Reject(codes.NotFound)
 		}
 		return call.Response{Status: http.StatusOK, Type: f.Type, Encoding: f.Encoding, Body: f.Body, Policy: console.Policy}
 	}

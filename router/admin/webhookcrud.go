@@ -190,14 +190,14 @@ func newWebhook(c ownership.Cliente) account.Webhook {
 }
 
 // Create handles POST /webhooks.
-func (q *WebhookRequest) Create(ctx context.Context) (a call.Response, err error) {
+func (q *WebhookRequest) Create(ctx context.Context) (resp call.Response, err error) {
 	o, err := q.params()
 	if err != nil {
-		return a, err
+		return resp, err
 	}
 	from, err := parseFrom(o.From)
 	if err != nil {
-		return a, err
+		return resp, err
 	}
 	w := newWebhook(q.Cliente)
 	if o.Format != nil && *o.Format == account.FormatCloud {
@@ -205,24 +205,24 @@ func (q *WebhookRequest) Create(ctx context.Context) (a call.Response, err error
 	}
 	o.apply(&w)
 	if w, err = q.webhooks.Create(ctx, w, from); err != nil {
-		return a, err
+		return resp, err
 	}
 	b := webhookBodyOf(&w)
 	b.Secret = w.Secret
-	a = call.JSON(http.StatusCreated, b)
-	a.Location = "/webhooks/" + w.ID
-	return a, nil
+	resp = call.JSON(http.StatusCreated, b)
+	resp.Location = "/webhooks/" + w.ID
+	return resp, nil
 }
 
 // List handles GET /webhooks.
-func (q *WebhookRequest) List(ctx context.Context) (a call.Response, err error) {
+func (q *WebhookRequest) List(ctx context.Context) (resp call.Response, err error) {
 	limit, after, err := q.page()
 	if err != nil {
-		return a, err
+		return resp, err
 	}
 	all, err := q.webhooks.List(ctx, q.Cliente)
 	if err != nil {
-		return a, err
+		return resp, err
 	}
 	page, next := []webhookBody{}, (*string)(nil)
 	for i := int(after); i < len(all); i++ {
@@ -258,13 +258,13 @@ func (q *WebhookRequest) Get(ctx context.Context) (call.Response, error) {
 }
 
 // Change handles PATCH /webhooks/{id}.
-func (q *WebhookRequest) Change(ctx context.Context) (a call.Response, err error) {
+func (q *WebhookRequest) Change(ctx context.Context) (resp call.Response, err error) {
 	o, err := q.params()
 	if err != nil {
-		return a, err
+		return resp, err
 	}
 	if o.From != nil {
-		return a, fmt.Errorf("%w: from is for new webhooks", account.ErrInvalidWebhook)
+		return resp, fmt.Errorf("%w: from is for new webhooks", account.ErrInvalidWebhook)
 	}
 	if !q.HasScope(keys.Control | keys.Read) {
 		w, err := q.webhooks.Get(ctx, q.Cliente, q.id)
@@ -272,17 +272,17 @@ func (q *WebhookRequest) Change(ctx context.Context) (a call.Response, err error
 			err = q.checkEventScopes(w.Events) // changing the URL would give the caller these events
 		}
 		if err != nil {
-			return a, err
+			return resp, err
 		}
 	}
 	return show(q.webhooks.Change(ctx, q.Cliente, q.id, o.apply))
 }
 
 // Pause handles POST /webhooks/{id}/pause. It holds back events, or resumes delivery for {"paused":false}.
-func (q *WebhookRequest) Pause(ctx context.Context) (a call.Response, err error) {
+func (q *WebhookRequest) Pause(ctx context.Context) (resp call.Response, err error) {
 	o, err := q.params()
 	if err != nil {
-		return a, err
+		return resp, err
 	}
 	paused := o.Paused == nil || *o.Paused
 	return show(q.webhooks.Change(ctx, q.Cliente, q.id, func(w *account.Webhook) { w.Paused = paused }))

@@ -64,15 +64,15 @@ type WebhookRequest struct {
 // Webhook adapts a method of WebhookRequest to a route handler.
 func (h *Handler) Webhook(serve func(*WebhookRequest, context.Context) (call.Response, error)) func(context.Context,
 	*call.Request) call.Response {
-	return func(ctx context.Context, q *call.Request) call.Response {
-		w := &WebhookRequest{Request: q, id: q.Arg("id"), phone: h.cfg.Phone}
+	return func(ctx context.Context, req *call.Request) call.Response {
+		w := &WebhookRequest{Request: req, id: req.Arg("id"), phone: h.cfg.Phone}
 		if w.webhooks, w.deliveries = h.cfg.Webhooks(); w.webhooks == nil {
-			return h.reject(q, rest.ErrStarting)
+			return h.reject(req, rest.ErrStarting)
 		}
-		a, err := serve(w, ctx)
+		resp, err := serve(w, ctx)
 		if err != nil {
-			return h.reject(q, err)
+			return h.reject(req, err)
 		}
-		return a
+		return resp
 	}
 }

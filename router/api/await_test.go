@@ -73,13 +73,13 @@ func serve(route string, s account.Session) result {
 
 func serveFor(ctx context.Context, route, body string, s account.Session) result {
 	h := &Handler{MaxReconnections: 3, ReadyWait: 15 * time.Second, QRWait: 4 * time.Second}
-	q := &call.Request{Action: &call.Action{Flags: call.Contract}, Cliente: 51, Body: []byte(body)}
+	req := &call.Request{Action: &call.Action{Flags: call.Contract}, Cliente: 51, Body: []byte(body)}
 	start := time.Now()
-	a := map[string]Owner{
+	resp := map[string]Owner{
 		"status": Show(h.Status), "qr-code": ShowQR(h.QRCode), "qr": ShowQR(h.QR), "hub-session": Show(h.HubSession),
 		"front-status": Show(h.FrontStatus), "hub-qr": h.HubQR, "send": h.Send,
-	}[route](ctx, q, s)
-	return result{a.Status, string(a.Body), a.NotStarted, time.Since(start)}
+	}[route](ctx, req, s)
+	return result{resp.Status, string(resp.Body), resp.NotStarted, time.Since(start)}
 }
 
 var reads = []string{"status", "qr-code", "qr", "hub-session", "front-status"}

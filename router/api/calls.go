@@ -16,6 +16,6 @@ func (h *Handler) callRoutes() []call.Action {
 }
 
 // RejectCall handles POST /calls/{id}/reject.
-func (h *Handler) RejectCall(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	return h.Run(ctx, q, s, &account.RejectCall{ID: q.Arg("id")})
+func (h *Handler) RejectCall(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	return h.Run(ctx, req, s, &account.RejectCall{ID: req.Arg("id")})
 }

@@ -25,17 +25,17 @@ func (h *Handler) chatRoutes() []call.Action {
 }
 
 // Chats handles GET /chats, which lists the chats found in the account's event log.
-func (h *Handler) Chats(ctx context.Context, q *call.Request) call.Response {
+func (h *Handler) Chats(ctx context.Context, req *call.Request) call.Response {
 	store := h.Settings()
 	if store == nil {
-		return rest.RejectError(h.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.Log, req, rest.ErrStarting)
 	}
-	return h.readChats(ctx, q, func(r chats.Reader, limit int) (any, error) {
-		list, next, err := r.Chats(ctx, q.Cliente, q.Arg("cursor"), limit)
+	return h.readChats(ctx, req, func(r chats.Reader, limit int) (any, error) {
+		list, next, err := r.Chats(ctx, req.Cliente, req.Arg("cursor"), limit)
 		if err != nil {
 			return nil, err
 		}
-		set, err := store.Settings(ctx, q.Cliente)
+		set, err := store.Settings(ctx, req.Cliente)
 		for i := range list {
 			if set.MarkRead { // automatic read receipts leave no event
 				list[i].Unread = 0
@@ -49,13 +49,13 @@ func (h *Handler) Chats(ctx context.Context, q *call.Request) call.Response {
 }
 
 // Messages handles GET /chats/{chat}/messages.
-func (h *Handler) Messages(ctx context.Context, q *call.Request) call.Response {
-	names, err := h.Chat(q.Arg("chat"))
+func (h *Handler) Messages(ctx context.Context, req *call.Request) call.Response {
+	names, err := h.Chat(req.Arg("chat"))
 	if err != nil {
-		return q.Reject(codes.InvalidRecipient, err.Error())
+		return req.Reject(codes.InvalidRecipient, err.Error())
 	}
-	return h.readChats(ctx, q, func(r chats.Reader, limit int) (any, error) {
-		list, next, err := r.Messages(ctx, q.Cliente, names, q.Arg("cursor"), limit)
+	return h.readChats(ctx, req, func(r chats.Reader, limit int) (any, error) {
+		list, next, err := r.Messages(ctx, req.Cliente, names, req.Arg("cursor"), limit)
 		return struct {
 			Messages []json.RawMessage `json:"messages"`
 			Next     *string           `json:"next_cursor"`
@@ -64,28 +64,28 @@ func (h *Handler) Messages(ctx context.Context, q *call.Request) call.Response {
 }
 
 // readChats responds with the page that read returns, or with 404 if the account doesn't exist.
-func (h *Handler) readChats(ctx context.Context, q *call.Request, read func(r chats.Reader, limit int) (any, error)) call.Response {
+func (h *Handler) readChats(ctx context.Context, req *call.Request, read func(r chats.Reader, limit int) (any, error)) call.Response {
 	log := h.ChatLog()
 	if log == nil {
-		return rest.RejectError(h.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.Log, req, rest.ErrStarting)
 	}
-	limit, _, err := rest.Page(q, false)
+	limit, _, err := rest.Page(req, false)
 	if err != nil {
-		return rest.RejectError(h.Log, q, err)
+		return rest.RejectError(h.Log, req, err)
 	}
-	known, err := h.Exists(ctx, q.Cliente)
+	known, err := h.Exists(ctx, req.Cliente)
 	if err != nil {
-		return rest.RejectError(h.Log, q, err)
+		return rest.RejectError(h.Log, req, err)
 	}
 	if !known {
-		return q.Reject(codes.SessionNotFound)
+		return req.Reject(codes.SessionNotFound)
 	}
 	body, err := read(chats.Reader{Log: log}, limit)
 	if errors.Is(err, chats.ErrCursor) {
 		err = rest.InvalidError("cursor must be the next_cursor of an answer")
 	}
 	if err != nil {
-		return rest.RejectError(h.Log, q, err)
+		return rest.RejectError(h.Log, req, err)
 	}
 	return call.JSON(http.StatusOK, body)
 }
@@ -94,9 +94,9 @@ func (h *Handler) readChats(ctx context.Context, q *call.Request, read func(r ch
 const maxRead = 256
 
 // MarkRead handles POST /chats/{chat}/read.
-func (h *Handler) MarkRead(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	r := ReadFields(q, "message_ids", "sender")
-	mark := account.MarkRead{Chat: q.Arg("chat"), Sender: r.digits("sender"), IDs: r.Texts("message_ids", maxRead)}
+func (h *Handler) MarkRead(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	r := ReadFields(req, "message_ids", "sender")
+	mark := account.MarkRead{Chat: req.Arg("chat"), Sender: r.digits("sender"), IDs: r.Texts("message_ids", maxRead)}
 	for _, id := range mark.IDs {
 		if !account.IsMessageID(id) {
 			r.Fail("message_ids must be IDs of messages")
@@ -105,19 +105,19 @@ func (h *Handler) MarkRead(ctx context.Context, q *call.Request, s account.Sessi
 	if len(mark.IDs) == 0 {
 		r.Fail("message_ids is missing")
 	}
-	return h.runIfValid(ctx, q, s, &r, &mark)
+	return h.runIfValid(ctx, req, s, &r, &mark)
 }
 
 // ShowTyping handles POST /chats/{chat}/typing.
-func (h *Handler) ShowTyping(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	r := ReadFields(q, "state")
-	show := account.ShowTyping{Chat: q.Arg("chat"), State: account.Typing(r.Text("state"))}
+func (h *Handler) ShowTyping(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	r := ReadFields(req, "state")
+	show := account.ShowTyping{Chat: req.Arg("chat"), State: account.Typing(r.Text("state"))}
 	switch show.State {
 	case account.TypingText, account.TypingRecording, account.TypingPaused:
 	default:
 		r.Fail("state must be typing, recording or paused")
 	}
-	return h.runIfValid(ctx, q, s, &r, &show)
+	return h.runIfValid(ctx, req, s, &r, &show)
 }
 
 // IsGroupJID reports whether text is a group's JID.

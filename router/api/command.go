@@ -10,50 +10,50 @@ import (
 	"session-manager/router/call"
 )
 
-// Do runs a command once the session is READY. If ok is false, the caller must return the response a.
-func (h *Handler) Do(ctx context.Context, q *call.Request, s account.Session, c account.Command) (a call.Response, ok bool) {
+// Do runs a command once the session is READY. If ok is false, the caller must return resp.
+func (h *Handler) Do(ctx context.Context, req *call.Request, s account.Session, c account.Command) (resp call.Response, ok bool) {
 	for {
-		if a, ok := h.AwaitReady(ctx, q, s); !ok {
-			return a, false
+		if resp, ok := h.AwaitReady(ctx, req, s); !ok {
+			return resp, false
 		}
 		switch err := s.Do(ctx, c); {
 		case err == nil:
-			return a, true
+			return resp, true
 		case !errors.Is(err, account.ErrNotReady) || ctx.Err() != nil: // otherwise the connection dropped after the snapshot; wait again
-			return RejectCommand(q, err), false
+			return RejectCommand(req, err), false
 		}
 	}
 }
 
 // RejectCommand maps a command's error to a response.
-func RejectCommand(q *call.Request, err error) call.Response {
+func RejectCommand(req *call.Request, err error) call.Response {
 	var spent *account.DailyLimitError
 	switch {
 	case errors.As(err, &spent):
-		return q.RejectFor(spent.Remaining, codes.RateLimited,
+		return req.RejectFor(spent.Remaining, codes.RateLimited,
 			"This account has checked as many new numbers as is safe in a day - retry after the time given, or send without a check")
 	case errors.Is(err, account.ErrInvalidCountry):
-		return q.Reject(codes.InvalidRequest, err.Error())
+		return req.Reject(codes.InvalidRequest, err.Error())
 	case errors.Is(err, account.ErrNoResponse):
-		return q.Reject(codes.WhatsAppAway)
+		return req.Reject(codes.WhatsAppAway)
 	case errors.Is(err, ownership.ErrUnknownOutcome):
-		return q.Reject(codes.OutcomeUnknown, "WhatsApp did not answer in time, so this may have been done - repeat it")
+		return req.Reject(codes.OutcomeUnknown, "WhatsApp did not answer in time, so this may have been done - repeat it")
 	}
-	return rejectSend(q, err)
+	return rejectSend(req, err)
 }
 
 // runIfValid is like Run, but first rejects the request if r has a problem.
-func (h *Handler) runIfValid(ctx context.Context, q *call.Request, s account.Session, r *Fields, c account.Command) call.Response {
+func (h *Handler) runIfValid(ctx context.Context, req *call.Request, s account.Session, r *Fields, c account.Command) call.Response {
 	if r.Problem != "" {
-		return q.Reject(codes.InvalidRequest, r.Problem)
+		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
-	return h.Run(ctx, q, s, c)
+	return h.Run(ctx, req, s, c)
 }
 
 // Run executes a command that has no results, and responds with 204.
-func (h *Handler) Run(ctx context.Context, q *call.Request, s account.Session, c account.Command) call.Response {
-	if a, ok := h.Do(ctx, q, s, c); !ok {
-		return a
+func (h *Handler) Run(ctx context.Context, req *call.Request, s account.Session, c account.Command) call.Response {
+	if resp, ok := h.Do(ctx, req, s, c); !ok {
+		return resp
 	}
 	return call.NoContent
 }

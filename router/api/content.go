@@ -54,7 +54,7 @@ func isEmpty(raw json.RawMessage) bool {
 }
 
 // parseContent parses everything beyond a plain text into m. A response with a nonzero status rejects the request.
-func parseContent(q *call.Request, in map[string]json.RawMessage, m *account.Message) (rejected call.Response) {
+func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.Message) (rejected call.Response) {
 	r := Fields{Raw: in}
 	kind := "text"
 	if !isTextType(in["type"]) {
@@ -65,8 +65,8 @@ func parseContent(q *call.Request, in map[string]json.RawMessage, m *account.Mes
 	switch {
 	case r.Problem != "":
 	case slices.Contains(unsupportedTypes, kind):
-		return q.Reject(codes.NotDelivered)
-	case kind == "text" && q.File != nil:
+		return req.Reject(codes.NotDelivered)
+	case kind == "text" && req.File != nil:
 		r.Problem = "type is missing: image, video, document, sticker, audio or voice, for a file"
 	case !ok:
 		r.Problem = "type must be text, image, video, document, sticker, audio, voice, location, contact or poll"
@@ -78,7 +78,7 @@ func parseContent(q *call.Request, in map[string]json.RawMessage, m *account.Mes
 		r.shared(m)
 	}
 	if m.ReplyTo != nil {
-		m.ReplyTo.OwnOnly = !q.CanRead()
+		m.ReplyTo.OwnOnly = !req.CanRead()
 	}
 	if r.Problem == "" {
 		switch kind {
@@ -90,18 +90,18 @@ func parseContent(q *call.Request, in map[string]json.RawMessage, m *account.Mes
 			r.poll(m)
 		case "text":
 		default:
-			r.File(q, m, kind)
+			r.File(req, m, kind)
 		}
 	}
 	if m.Choices != nil && m.Text == "" && m.File == nil { // a voice note can offer choices too
 		r.Fail("choices need a text or a file that offers them")
 	}
 	if r.Problem != "" {
-		return q.Reject(codes.InvalidRequest, r.Problem)
+		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
 	if m.File != nil && m.File.MediaID != "" {
-		if id, ok := cloudapi.ParseMediaID(m.File.MediaID); !ok || id.Cliente != q.Cliente {
-			return q.Reject(codes.MediaUnknown)
+		if id, ok := cloudapi.ParseMediaID(m.File.MediaID); !ok || id.Cliente != req.Cliente {
+			return req.Reject(codes.MediaUnknown)
 		}
 	}
 	return rejected
@@ -150,18 +150,18 @@ func (r *Fields) reference(name string) *account.Reference {
 }
 
 // File reads a message's file, either from the JSON or from the request's attachment.
-func (r *Fields) File(q *call.Request, m *account.Message, kind string) {
+func (r *Fields) File(req *call.Request, m *account.Message, kind string) {
 	const want = `{"url"}, {"message_id"}, {"media_id"} or {"data"}, with the file as base64, or the part of a form`
 	m.Text = r.Text("caption")
 	f := Fields{Raw: Field[map[string]json.RawMessage](r, "file", want)}
-	if f.Raw == nil && q.File == nil {
+	if f.Raw == nil && req.File == nil {
 		r.Fail("file must be %s", want)
 		return
 	}
 	f.only([]string{"url", "data", "message_id", "media_id", "chat", "sender", "mimetype", "filename"})
 	file := new(account.File)
-	if q.File != nil {
-		*file = *q.File
+	if req.File != nil {
+		*file = *req.File
 	}
 	sources := 0
 	if file.Content != nil {
@@ -200,7 +200,7 @@ func (r *Fields) File(q *call.Request, m *account.Message, kind string) {
 	} else if sources != 1 {
 		f.Fail("want either url, data, message_id or media_id")
 	}
-	file.Type, file.OwnOnly = kind, !q.CanRead() && (file.Of != nil || file.MediaID != "")
+	file.Type, file.OwnOnly = kind, !req.CanRead() && (file.Of != nil || file.MediaID != "")
 	file.Mimetype = cmp.Or(f.Text("mimetype"), r.Text("mimetype"), file.Mimetype)
 	file.Filename = cmp.Or(f.Text("filename"), r.Text("filename"), file.Filename)
 	if f.Problem != "" {

@@ -72,45 +72,45 @@ func rowOf(err error) errorRow {
 }
 
 // RejectError returns the response that errorTable specifies for err.
-func RejectError(q *call.Request, err error) call.Response {
+func RejectError(req *call.Request, err error) call.Response {
 	r := rowOf(err)
 	fetch, isFetch := errors.AsType[*account.FetchError](err)
 	switch {
 	case r.code == nil:
 		return call.NotStarted(reasonMoved + ": " + err.Error())
 	case r.code == codes.MediaFetchFailed && isFetch:
-		return rejectFetch(q, fetch)
+		return rejectFetch(req, fetch)
 	case r.message != "":
-		return q.Reject(r.code, r.message)
+		return req.Reject(r.code, r.message)
 	case r.code.Text != "":
-		return q.Reject(r.code)
+		return req.Reject(r.code)
 	}
-	return q.Reject(r.code, err.Error())
+	return req.Reject(r.code, err.Error())
 }
 
 // rejectSend maps the error of a send, or of a lookup that preceded it, to a response.
-func rejectSend(q *call.Request, err error) call.Response {
+func rejectSend(req *call.Request, err error) call.Response {
 	var refusal *account.RejectedError
 	var paced *account.PacedError
 	var throttled *account.ThrottledError
 	switch {
 	case errors.As(err, &refusal):
-		return rejectWhatsAppError(q, refusal)
+		return rejectWhatsAppError(req, refusal)
 	case errors.As(err, &throttled):
-		a := call.JSON(codes.WhatsAppLimited.Status, whatsAppErrorBody{
-			FullErrorBody: q.ErrorBody(codes.WhatsAppLimited,
+		resp := call.JSON(codes.WhatsAppLimited.Status, whatsAppErrorBody{
+			FullErrorBody: req.ErrorBody(codes.WhatsAppLimited,
 				"WhatsApp does not say for now who has which number, and nothing was sent - retry after the time given"),
 			WhatsAppCode: codeRateLimited,
 		})
-		a.RetryAfter = call.Seconds(throttled.Remaining)
-		return a
+		resp.RetryAfter = call.Seconds(throttled.Remaining)
+		return resp
 	case errors.Is(err, account.ErrReceivedFile):
-		return q.RejectReceivedFile()
+		return req.RejectReceivedFile()
 	case errors.As(err, &paced):
-		return q.RejectFor(paced.Remaining, codes.RateLimited,
+		return req.RejectFor(paced.Remaining, codes.RateLimited,
 			"This account sends its messages slowly, as it is set to: this one was not sent - retry, or send Prefer: wait=SECONDS")
 	}
-	return RejectError(q, err)
+	return RejectError(req, err)
 }
 
 // whatsAppErrorBody is the response to a request that WhatsApp rejected. A permanent rejection is never a 5xx, because
@@ -130,7 +130,7 @@ const (
 // rateLimitPause is the Retry-After, in seconds, for a WhatsApp rate limit that specifies no backoff.
 const rateLimitPause = 60
 
-func rejectWhatsAppError(q *call.Request, r *account.RejectedError) call.Response {
+func rejectWhatsAppError(req *call.Request, r *account.RejectedError) call.Response {
 	code, message, wait := codes.SendRefused, r.Error(), 0
 	var until *string
 	switch {
@@ -147,40 +147,40 @@ func rejectWhatsAppError(q *call.Request, r *account.RejectedError) call.Respons
 			wait, message = call.Seconds(r.Backoff), "WhatsApp limits the rate of this account - retry after the time given"
 		}
 	}
-	a := call.JSON(code.Status, whatsAppErrorBody{FullErrorBody: q.ErrorBody(code, message), WhatsAppCode: r.Code, Until: until})
-	a.RetryAfter = wait
-	return a
+	resp := call.JSON(code.Status, whatsAppErrorBody{FullErrorBody: req.ErrorBody(code, message), WhatsAppCode: r.Code, Until: until})
+	resp.RetryAfter = wait
+	return resp
 }
 
 // rejectNotReady explains why a request that needs a READY session can't run.
-func rejectNotReady(q *call.Request, snap account.Snapshot) call.Response {
+func rejectNotReady(req *call.Request, snap account.Snapshot) call.Response {
 	if snap.Stopped {
-		return q.Reject(codes.SessionStopped)
+		return req.Reject(codes.SessionStopped)
 	}
 	if snap.State.IsTransitional() {
 		switch snap.LastError.Code {
 		case codes.ProxyFailed.Name:
-			return q.Reject(codes.WhatsAppAway,
+			return req.Reject(codes.WhatsAppAway,
 				"This account's own proxy does not lead to WhatsApp, message not sent - see GET /session/settings: "+snap.LastError.Message)
 		case codes.ConnectFailed.Name:
-			return q.Reject(codes.WhatsAppAway, "The session's node cannot reach WhatsApp, message not sent - "+
+			return req.Reject(codes.WhatsAppAway, "The session's node cannot reach WhatsApp, message not sent - "+
 				"retry, and check its network, DNS and firewall: "+snap.LastError.Message)
 		case codes.StoreUnavailable.Name:
-			return RejectError(q, account.ErrStoreUnavailable)
+			return RejectError(req, account.ErrStoreUnavailable)
 		case codes.StoreFailed.Name:
-			return RejectError(q, account.ErrStoreFailed)
+			return RejectError(req, account.ErrStoreFailed)
 		}
 	}
-	return q.Reject(codes.SessionNotReady, "WhatsApp session not ready. Current state: "+string(snap.State))
+	return req.Reject(codes.SessionNotReady, "WhatsApp session not ready. Current state: "+string(snap.State))
 }
 
 // rejectFetch rejects a request whose file could not be downloaded. Only a temporary failure is retryable and has
 // Retry-After.
-func rejectFetch(q *call.Request, err *account.FetchError) call.Response {
+func rejectFetch(req *call.Request, err *account.FetchError) call.Response {
 	if !err.Permanent {
-		return q.Reject(codes.MediaFetchFailed, err.Error())
+		return req.Reject(codes.MediaFetchFailed, err.Error())
 	}
-	body := q.ErrorBody(codes.MediaFetchFailed, err.Error())
+	body := req.ErrorBody(codes.MediaFetchFailed, err.Error())
 	body.Retryable = false
 	return call.JSON(codes.MediaFetchFailed.Status, body)
 }

@@ -17,10 +17,10 @@ type Fields struct {
 }
 
 // ReadFields parses a request body that must be a JSON object with only the given fields.
-func ReadFields(q *call.Request, fields ...string) Fields {
-	in, err := jsonbody.Object(q.Body)
+func ReadFields(req *call.Request, fields ...string) Fields {
+	in, err := jsonbody.Object(req.Body)
 	if err != nil {
-		return Fields{Problem: q.DescribeBodyError(err)}
+		return Fields{Problem: req.DescribeBodyError(err)}
 	}
 	r := Fields{Raw: in}
 	r.only(fields)

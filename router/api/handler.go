@@ -47,7 +47,7 @@ type Handler struct {
 	// Chat is like Person, but accepts groups and returns all JIDs that the text may mean, the likeliest first.
 	Chat func(text string) (jids []string, err error)
 	// Forward sends a request to the account's owner and returns the response.
-	Forward func(q *call.Request) call.Response
+	Forward func(req *call.Request) call.Response
 	// ActionByNumber returns the action with the given wire number.
 	ActionByNumber func(n uint8) *call.Action
 
@@ -63,12 +63,12 @@ func (h *Handler) Routes() []call.Action {
 }
 
 // Owner handles a request with the account's session.
-type Owner = func(ctx context.Context, q *call.Request, s account.Session) call.Response
+type Owner = func(ctx context.Context, req *call.Request, s account.Session) call.Response
 
 // Show returns a handler that renders the session's snapshot with show. The snapshot is passed by value, because a
 // pointer would move it to the heap on every request.
-func Show(show func(q *call.Request, snap account.Snapshot) call.Response) Owner {
-	return func(ctx context.Context, q *call.Request, s account.Session) call.Response {
+func Show(show func(req *call.Request, snap account.Snapshot) call.Response) Owner {
+	return func(ctx context.Context, req *call.Request, s account.Session) call.Response {
 		snap := s.Snapshot()
 		if useOf(&snap) != useShow {
 			var reason string
@@ -76,10 +76,10 @@ func Show(show func(q *call.Request, snap account.Snapshot) call.Response) Owner
 				return call.NotStarted(reason)
 			}
 		}
-		a := show(q, snap)
-		a.Reason = reasonOf(&snap)
+		resp := show(req, snap)
+		resp.Reason = reasonOf(&snap)
 		recordQRFetch(ctx, s, &snap)
-		return a
+		return resp
 	}
 }
 
@@ -93,8 +93,8 @@ func recordQRFetch(ctx context.Context, s account.Session, snap *account.Snapsho
 
 // ShowQR is like Show for routes that return a QR code. It starts pairing if necessary, and waits briefly for the first
 // code.
-func ShowQR(show func(q *call.Request, snap account.Snapshot) call.Response) Owner {
-	return func(ctx context.Context, q *call.Request, s account.Session) call.Response {
+func ShowQR(show func(req *call.Request, snap account.Snapshot) call.Response) Owner {
+	return func(ctx context.Context, req *call.Request, s account.Session) call.Response {
 		renewQR(ctx, s)
 		snap, notStarted := readable(ctx, s)
 		if notStarted != "" {
@@ -102,10 +102,10 @@ func ShowQR(show func(q *call.Request, snap account.Snapshot) call.Response) Own
 		}
 		reason := reasonOf(&snap)
 		snap = firstQR(ctx, s)
-		a := show(q, snap)
-		a.Reason = reason
+		resp := show(req, snap)
+		resp.Reason = reason
 		recordQRFetch(ctx, s, &snap)
-		return a
+		return resp
 	}
 }
 

@@ -72,10 +72,10 @@ func hubQRStatus(snap *account.Snapshot) string {
 }
 
 // HubSession handles GET /api/session-manager/sessions/sender_N.
-func (h *Handler) HubSession(q *call.Request, snap account.Snapshot) call.Response {
+func (h *Handler) HubSession(req *call.Request, snap account.Snapshot) call.Response {
 	cause := notReadyReason(&snap)
 	return call.JSON(http.StatusOK, hubBody{
-		InstanceID: "sender_" + q.Cliente.String(), PhoneNumber: rest.OrNull(snap.Phone),
+		InstanceID: "sender_" + req.Cliente.String(), PhoneNumber: rest.OrNull(snap.Phone),
 		Status: hubStatus(snap.State), QRStatus: hubQRStatus(&snap),
 		QRString: h.qrImage(&snap), QRGeneratedAt: rfc3339OrNull(snap.QRGenerated), QRExpiresAt: rfc3339OrNull(snap.QRExpires),
 		ConnectedAt: rfc3339OrNull(snap.ConnectedAt), DisconnectedAt: rfc3339OrNull(snap.DisconnectedAt),
@@ -84,10 +84,10 @@ func (h *Handler) HubSession(q *call.Request, snap account.Snapshot) call.Respon
 }
 
 // HubQR responds with the current QR code, waiting up to QRWait for one.
-func (h *Handler) HubQR(ctx context.Context, q *call.Request, s account.Session) call.Response {
+func (h *Handler) HubQR(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	// the loop reports ErrAlreadyPaired from the state
 	if err := s.Do(ctx, &account.RenewQR{}); err != nil && !errors.Is(err, account.ErrAlreadyPaired) {
-		return q.Reject(codes.QRFailed, err.Error())
+		return req.Reject(codes.QRFailed, err.Error())
 	}
 	timer := time.NewTimer(h.QRWait)
 	defer timer.Stop()
@@ -105,11 +105,11 @@ func (h *Handler) HubQR(ctx context.Context, q *call.Request, s account.Session)
 			}
 			lastErr = err
 		case errors.Is(err, account.ErrStopped):
-			return rejectNotReady(q, snap)
+			return rejectNotReady(req, snap)
 		case errors.Is(err, account.ErrAlreadyPaired):
-			return q.Reject(codes.AlreadyConnected)
+			return req.Reject(codes.AlreadyConnected)
 		case err != nil:
-			return q.Reject(codes.QRFailed, err.Error())
+			return req.Reject(codes.QRFailed, err.Error())
 		case picture != nil:
 			recordQRFetch(ctx, s, &snap)
 			return call.JSON(http.StatusOK, struct {
@@ -122,7 +122,7 @@ func (h *Handler) HubQR(ctx context.Context, q *call.Request, s account.Session)
 			if lastErr == nil {
 				lastErr = errors.New("WhatsApp has not sent a QR code yet - try again")
 			}
-			return q.Reject(codes.QRFailed, lastErr.Error())
+			return req.Reject(codes.QRFailed, lastErr.Error())
 		}
 		select {
 		case <-changed:
@@ -175,10 +175,10 @@ type frontBody struct {
 }
 
 // FrontStatus handles GET /api/whatsapp/N/status.
-func (h *Handler) FrontStatus(q *call.Request, snap account.Snapshot) call.Response {
+func (h *Handler) FrontStatus(req *call.Request, snap account.Snapshot) call.Response {
 	t := stateInfoOf(&snap)
 	return call.JSON(http.StatusOK, frontBody{
-		OK: true, Cliente: q.Cliente, State: snap.State, Connected: t.connected,
+		OK: true, Cliente: req.Cliente, State: snap.State, Connected: t.connected,
 		Connecting: snap.State == account.Initializing || snap.State == account.Reconnecting,
 		NeedsQR:    t.needsQR, CanSend: t.canSend, Action: t.action, QRCodeBase64: h.qrImage(&snap),
 	})

@@ -22,8 +22,8 @@ func (h *Handler) messageRoutes() []call.Action {
 }
 
 // change sends a reaction, edit or revocation for the message in the path. It fills in m.Change.Of.ID.
-func (h *Handler) change(ctx context.Context, q *call.Request, s account.Session, r *Fields, m account.Message) call.Response {
-	m.IncludeChat, m.Change.Of.ID = true, q.Arg("id")
+func (h *Handler) change(ctx context.Context, req *call.Request, s account.Session, r *Fields, m account.Message) call.Response {
+	m.IncludeChat, m.Change.Of.ID = true, req.Arg("id")
 	if m.To == "" {
 		r.Fail("chat is missing: a phone number, or the JID of the message's event")
 	}
@@ -31,25 +31,25 @@ func (h *Handler) change(ctx context.Context, q *call.Request, s account.Session
 		r.Fail("The path has no message's ID")
 	}
 	if r.Problem != "" {
-		return q.Reject(codes.InvalidRequest, r.Problem)
+		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
-	return h.send(ctx, q, s, m, "")
+	return h.send(ctx, req, s, m, "")
 }
 
 // React handles POST /messages/{id}/reaction.
-func (h *Handler) React(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	r := ReadFields(q, "chat", "emoji", "sender")
+func (h *Handler) React(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	r := ReadFields(req, "chat", "emoji", "sender")
 	if _, ok := r.Raw["emoji"]; !ok {
 		r.Fail(`emoji is missing: "" takes a reaction back`)
 	}
-	return h.change(ctx, q, s, &r, account.Message{To: r.digits("chat"), Change: &account.Change{
+	return h.change(ctx, req, s, &r, account.Message{To: r.digits("chat"), Change: &account.Change{
 		Kind: account.React, Emoji: r.Text("emoji"), Of: account.Reference{Sender: r.digits("sender")},
 	}})
 }
 
 // Edit handles PUT /messages/{id}.
-func (h *Handler) Edit(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	r := ReadFields(q, "chat", "message", "caption", "mentions")
+func (h *Handler) Edit(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	r := ReadFields(req, "chat", "message", "caption", "mentions")
 	m := account.Message{To: r.digits("chat"), Text: r.digits("message"), Change: &account.Change{Kind: account.Edit}}
 	if !isEmpty(r.Raw["mentions"]) { // without the field, the message keeps its mentions
 		m.Mentions = r.Texts("mentions", maxMentions)
@@ -64,14 +64,14 @@ func (h *Handler) Edit(ctx context.Context, q *call.Request, s account.Session) 
 		r.Fail("message is missing: DELETE deletes the message")
 	}
 	if utf8.RuneCountInString(m.Text) > MaxText {
-		return q.Reject(codes.TextTooLong)
+		return req.Reject(codes.TextTooLong)
 	}
-	return h.change(ctx, q, s, &r, m)
+	return h.change(ctx, req, s, &r, m)
 }
 
 // Revoke handles DELETE /messages/{id}.
-func (h *Handler) Revoke(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	return h.change(ctx, q, s, new(Fields), account.Message{To: q.Arg("chat"), Change: &account.Change{
-		Kind: account.Revoke, Of: account.Reference{Sender: q.Arg("sender")},
+func (h *Handler) Revoke(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	return h.change(ctx, req, s, new(Fields), account.Message{To: req.Arg("chat"), Change: &account.Change{
+		Kind: account.Revoke, Of: account.Reference{Sender: req.Arg("sender")},
 	}})
 }

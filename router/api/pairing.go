@@ -33,60 +33,60 @@ func (h *Handler) pairingRoutes() []call.Action {
 // This file serves pairing by code, and the passkey steps that WhatsApp may require.
 
 // PairingCode handles POST /pairing-code, which returns a code to enter on the phone.
-func (h *Handler) PairingCode(ctx context.Context, q *call.Request, s account.Session) call.Response {
+func (h *Handler) PairingCode(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	if reason := awaitKnown(ctx, s); reason != "" { // the session may just have started here, after the previous owner died
 		return call.NotStarted(reason)
 	}
-	in, err := jsonbody.Object(q.Body)
+	in, err := jsonbody.Object(req.Body)
 	if err != nil { // callers expect this code for every invalid body
-		return q.Reject(codes.InvalidPhone, err.Error())
+		return req.Reject(codes.InvalidPhone, err.Error())
 	}
 	phone, ok := DigitsOrText(in["phone"])
 	if !ok {
-		return rejectPairing(q, account.ErrInvalidPhone)
+		return rejectPairing(req, account.ErrInvalidPhone)
 	}
 	if err := h.awaitUnlinked(ctx, s); err != nil {
-		return rejectPairing(q, err)
+		return rejectPairing(req, err)
 	}
 	pair := account.PairByCode{Phone: phone}
 	if err := s.Do(ctx, &pair); err != nil {
-		return rejectPairing(q, err)
+		return rejectPairing(req, err)
 	}
 	s.WaitSaved(ctx) // so that GET /session shows the same on every node
-	a := call.JSON(http.StatusOK, struct {
+	resp := call.JSON(http.StatusOK, struct {
 		Code    string  `json:"code"`
 		Expires *string `json:"expires_at"`
 	}{pair.Pairing.Code, rest.TimeOrNull(pair.Pairing.Expires)})
 	delete(in, "phone")
-	a.Ignore(slices.Collect(maps.Keys(in)))
-	return a
+	resp.Ignore(slices.Collect(maps.Keys(in)))
+	return resp
 }
 
 // AnswerPasskey handles POST /passkey.
-func (h *Handler) AnswerPasskey(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	if _, err := jsonbody.Object(q.Body); err != nil {
-		return q.Reject(codes.InvalidRequest, err.Error())
+func (h *Handler) AnswerPasskey(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	if _, err := jsonbody.Object(req.Body); err != nil {
+		return req.Reject(codes.InvalidRequest, err.Error())
 	}
-	return passkeyStep(ctx, q, s, &account.SubmitPasskey{Credential: q.Body}, false)
+	return passkeyStep(ctx, req, s, &account.SubmitPasskey{Credential: req.Body}, false)
 }
 
 // ConfirmPasskey handles POST /passkey/confirm.
-func (h *Handler) ConfirmPasskey(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	return passkeyStep(ctx, q, s, &account.ConfirmPasskey{}, true)
+func (h *Handler) ConfirmPasskey(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	return passkeyStep(ctx, req, s, &account.ConfirmPasskey{}, true)
 }
 
 // passkeyStep runs a step, and responds with the passkey state once WhatsApp has reacted or readWait has passed.
-func passkeyStep(ctx context.Context, q *call.Request, s account.Session, step account.Command, isLast bool) call.Response {
+func passkeyStep(ctx context.Context, req *call.Request, s account.Session, step account.Command, isLast bool) call.Response {
 	if reason := awaitKnown(ctx, s); reason != "" {
 		return call.NotStarted(reason)
 	}
 	if err := s.Do(ctx, step); err != nil {
-		return rejectPairing(q, err)
+		return rejectPairing(req, err)
 	}
 	snap := awaitState(ctx, s, readWait, func(snap *account.Snapshot) bool {
 		return !snap.Pairing.WantsPasskey() || snap.Pairing.Stage == account.StageConfirm && !isLast
 	})
-	return Passkey(q, snap)
+	return Passkey(req, snap)
 }
 
 // errNoPairing wraps the reason why pairing can't start.
@@ -133,7 +133,7 @@ func (h *Handler) awaitUnlinked(ctx context.Context, s account.Session) error {
 var errPending = errors.New(reasonPending)
 
 // rejectPairing maps the error of a pairing step to a response.
-func rejectPairing(q *call.Request, err error) call.Response {
+func rejectPairing(req *call.Request, err error) call.Response {
 	var refusal *account.RejectedError
 	limited := errors.As(err, &refusal) && refusal.Code == codeRateLimited
 	var restricted *account.RestrictedError
@@ -141,35 +141,35 @@ func rejectPairing(q *call.Request, err error) call.Response {
 	case errors.Is(err, errPending):
 		return call.NotStarted(reasonPending)
 	case errors.Is(err, account.ErrInvalidPhone) && refusal != nil && refusal.Code == http.StatusNotFound:
-		return RejectError(q, account.ErrNotOnWhatsApp)
+		return RejectError(req, account.ErrNotOnWhatsApp)
 	case errors.Is(err, account.ErrInvalidPhone) && refusal != nil:
-		return q.Reject(codes.InvalidPhone,
+		return req.Reject(codes.InvalidPhone,
 			"WhatsApp makes no code for this number ("+strconv.Itoa(refusal.Code)+") - check it, with its country code")
 	case errors.Is(err, account.ErrInvalidPhone):
-		return q.Reject(codes.InvalidPhone)
+		return req.Reject(codes.InvalidPhone)
 	case errors.Is(err, account.ErrAlreadyPaired):
-		return q.Reject(codes.AlreadyConnected, "The session is paired already - POST /session/logout ends that")
+		return req.Reject(codes.AlreadyConnected, "The session is paired already - POST /session/logout ends that")
 	case errors.Is(err, account.ErrStopped):
-		return q.Reject(codes.SessionStopped)
+		return req.Reject(codes.SessionStopped)
 	case errors.As(err, &restricted):
-		return q.Reject(codes.SessionNotReady, "WhatsApp has banned or locked this account - POST /session/restart pairs it again")
+		return req.Reject(codes.SessionNotReady, "WhatsApp has banned or locked this account - POST /session/restart pairs it again")
 	case errors.Is(err, account.ErrPasskeyPending):
-		return q.Reject(codes.PasskeyRequired)
+		return req.Reject(codes.PasskeyRequired)
 	case errors.Is(err, account.ErrNoPasskeyPending):
-		return q.Reject(codes.PasskeyNotExpected)
+		return req.Reject(codes.PasskeyNotExpected)
 	case errors.Is(err, account.ErrPairingInterrupted):
-		return q.Reject(codes.PairingExpired)
+		return req.Reject(codes.PairingExpired)
 	case errors.Is(err, account.ErrInvalidPasskey) && refusal != nil:
-		return q.Reject(codes.PasskeyRefused,
+		return req.Reject(codes.PasskeyRefused,
 			"WhatsApp refuses this answer ("+strconv.Itoa(refusal.Code)+") - sign the request of GET /passkey with the account's own passkey")
 	case errors.Is(err, account.ErrInvalidPasskey):
-		return q.Reject(codes.InvalidRequest, err.Error())
+		return req.Reject(codes.InvalidRequest, err.Error())
 	case limited:
-		return rejectWhatsAppError(q, refusal)
+		return rejectWhatsAppError(req, refusal)
 	case rowOf(err).code == nil:
-		return RejectError(q, err)
+		return RejectError(req, err)
 	}
-	return q.Reject(codes.WhatsAppAway, "The pairing did not go on - retry: "+err.Error())
+	return req.Reject(codes.WhatsAppAway, "The pairing did not go on - retry: "+err.Error())
 }
 
 // Passkey handles GET /passkey, which returns the step that WhatsApp is waiting for.

@@ -73,9 +73,9 @@ func (h *Handler) QRCode(_ *call.Request, snap account.Snapshot) call.Response {
 const PlainText = "text/plain; charset=utf-8"
 
 // Code responds with the QR code as text. Its errors are those of GET /qr-code.
-func (h *Handler) Code(q *call.Request, snap account.Snapshot) call.Response {
+func (h *Handler) Code(req *call.Request, snap account.Snapshot) call.Response {
 	if snap.State != account.QRRequired || snap.QR == "" {
-		return h.QRCode(q, snap)
+		return h.QRCode(req, snap)
 	}
 	return call.Response{Status: http.StatusOK, Type: PlainText, Body: []byte(snap.QR)}
 }

@@ -26,29 +26,29 @@ const qrRefresh = 2
 // formatQR returns a handler for GET /qr-code or GET /qr that responds with JSON, a PNG, text or, if hasPage is true,
 // an HTML page. The owner returns only JSON or text; the other formats are rendered here.
 func (h *Handler) formatQR(code *call.Action, hasPage bool) func(context.Context, *call.Request) call.Response {
-	return func(_ context.Context, q *call.Request) call.Response {
-		format, isPage := qrFormat(q)
+	return func(_ context.Context, req *call.Request) call.Response {
+		format, isPage := qrFormat(req)
 		if format != "" && format != "png" && format != "raw" {
-			return q.Reject(codes.InvalidRequest, "format must be png or raw")
+			return req.Reject(codes.InvalidRequest, "format must be png or raw")
 		}
-		forwarded := *q
+		forwarded := *req
 		if forwarded.Args = nil; format != "" {
 			forwarded.Action = code
 		}
-		a := h.Forward(&forwarded)
+		resp := h.Forward(&forwarded)
 		switch {
 		case isPage && hasPage:
-			return pageOf(a)
-		case format == "png" && a.Status == http.StatusOK:
-			return renderPNG(q, a)
+			return pageOf(resp)
+		case format == "png" && resp.Status == http.StatusOK:
+			return renderPNG(req, resp)
 		}
-		return a
+		return resp
 	}
 }
 
 // qrFormat returns the format that the caller asked for. An empty format means JSON, or the page if isPage is true.
-func qrFormat(q *call.Request) (format string, isPage bool) {
-	format, accept := q.Arg("format"), q.Arg(call.Accept)
+func qrFormat(req *call.Request) (format string, isPage bool) {
+	format, accept := req.Arg("format"), req.Arg(call.Accept)
 	switch {
 	case format != "":
 	case strings.Contains(accept, "text/html"):
@@ -62,30 +62,30 @@ func qrFormat(q *call.Request) (format string, isPage bool) {
 }
 
 // renderPNG converts a response with a code as text to an image.
-func renderPNG(q *call.Request, a call.Response) call.Response {
-	picture, err := PNG(string(a.Body))
+func renderPNG(req *call.Request, resp call.Response) call.Response {
+	picture, err := PNG(string(resp.Body))
 	if err != nil {
-		return q.Reject(codes.QRFailed, err.Error())
+		return req.Reject(codes.QRFailed, err.Error())
 	}
-	a.Type, a.Body = "image/png", picture
-	return a
+	resp.Type, resp.Body = "image/png", picture
+	return resp
 }
 
 // pageOf converts a response of GET /qr-code to a page that reloads itself. Errors that waiting won't fix are returned
 // unchanged.
-func pageOf(a call.Response) call.Response {
-	switch a.Status {
+func pageOf(resp call.Response) call.Response {
+	switch resp.Status {
 	case http.StatusOK, http.StatusNotFound, http.StatusConflict, http.StatusServiceUnavailable:
 	default:
-		return a
+		return resp
 	}
 	var body struct {
 		QR           template.URL  `json:"qr"` // a data URL that we generated, so it is safe
 		CurrentState account.State `json:"current_state"`
 		Message      string        `json:"message"`
 	}
-	if json.Unmarshal(a.Body, &body) != nil {
-		return a
+	if json.Unmarshal(resp.Body, &body) != nil {
+		return resp
 	}
 	view := struct { // qrpage.html refers to these fields by name
 		QR          template.URL
@@ -105,9 +105,9 @@ func pageOf(a call.Response) call.Response {
 	}
 	var page bytes.Buffer
 	if err := qrPage.Execute(&page, view); err != nil {
-		return a // fall back to JSON
+		return resp // fall back to JSON
 	}
-	a.Status, a.Type, a.Body = http.StatusOK, "text/html; charset=utf-8", page.Bytes()
-	a.Policy = "default-src 'none'; img-src data:; frame-ancestors 'none'"
-	return a
+	resp.Status, resp.Type, resp.Body = http.StatusOK, "text/html; charset=utf-8", page.Bytes()
+	resp.Policy = "default-src 'none'; img-src data:; frame-ancestors 'none'"
+	return resp
 }

@@ -34,62 +34,62 @@ func (h *Handler) sendRoutes() []call.Action {
 }
 
 // Send handles POST /send.
-func (h *Handler) Send(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	in, rejected := decodeSend(q)
+func (h *Handler) Send(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	in, rejected := decodeSend(req)
 	if rejected.Status != 0 {
 		return rejected
 	}
-	m, rejected := parseSend(q, in)
+	m, rejected := parseSend(req, in)
 	if rejected.Status != 0 {
 		return rejected
 	}
-	if m.Choices != nil && q.Arg(call.SharedNumbering) != "" {
+	if m.Choices != nil && req.Arg(call.SharedNumbering) != "" {
 		m.Choices.SharedSince = time.Now()
 	}
 	unused := findUnused(in, &m)
-	a := h.send(ctx, q, s, m, unused.rejection)
-	a.Ignore(unused.fields)
-	return a
+	resp := h.send(ctx, req, s, m, unused.rejection)
+	resp.Ignore(unused.fields)
+	return resp
 }
 
 // send sends a message and responds once WhatsApp has acknowledged it. If rejection is set, it accepts only a retry.
-func (h *Handler) send(ctx context.Context, q *call.Request, s account.Session, m account.Message, rejection string) call.Response {
-	wait, _ := strconv.Atoi(q.Arg(call.Wait)) // seconds; already validated
+func (h *Handler) send(ctx context.Context, req *call.Request, s account.Session, m account.Message, rejection string) call.Response {
+	wait, _ := strconv.Atoi(req.Arg(call.Wait)) // seconds; already validated
 	m.BodyHash = hashOf(&m)
-	m.Key, m.MaxPaceWait = q.Key, time.Duration(wait)*time.Second
-	if reason := cmp.Or(rejection, q.Arg(call.Rejection)); reason != "" {
-		if a, ok := rejectUnlessRetry(ctx, q, s, account.FindSend{Key: m.Key, BodyHash: m.BodyHash}, reason); !ok {
-			return a
+	m.Key, m.MaxPaceWait = req.Key, time.Duration(wait)*time.Second
+	if reason := cmp.Or(rejection, req.Arg(call.Rejection)); reason != "" {
+		if resp, ok := rejectUnlessRetry(ctx, req, s, account.FindSend{Key: m.Key, BodyHash: m.BodyHash}, reason); !ok {
+			return resp
 		}
 	}
 	send := account.SendMessage{Message: m}
 	for {
-		if a, ok := h.AwaitReady(ctx, q, s); !ok {
-			return a
+		if resp, ok := h.AwaitReady(ctx, req, s); !ok {
+			return resp
 		}
-		var a call.Response
+		var resp call.Response
 		switch err := s.Do(ctx, &send); {
 		case err == nil:
-			a = call.JSON(http.StatusOK, sentOf(&send))
-			a.Replayed = send.Sent.Replayed
+			resp = call.JSON(http.StatusOK, sentOf(&send))
+			resp.Replayed = send.Sent.Replayed
 		case errors.Is(err, account.ErrNotReady) && ctx.Err() == nil:
 			continue // the connection dropped after the snapshot was taken; nothing was sent
 		case errors.Is(err, account.ErrNotReady):
-			return rejectNotReady(q, s.Snapshot())
+			return rejectNotReady(req, s.Snapshot())
 		default:
-			a = rejectSend(q, err)
+			resp = rejectSend(req, err)
 		}
-		return WithReport(q, a)
+		return WithReport(req, resp)
 	}
 }
 
 // WithReport requests a delivery report for a definite response to a request with an automatic idempotency key. Once
 // the caller has the response, an identical body counts as a new request instead of a retry.
-func WithReport(q *call.Request, a call.Response) call.Response {
-	if known := a.NotStarted == "" && (a.Status < 502 || a.Status > 504); known && autokey.Is(q.Key) {
-		a.Report = call.Here
+func WithReport(req *call.Request, resp call.Response) call.Response {
+	if known := resp.NotStarted == "" && (resp.Status < 502 || resp.Status > 504); known && autokey.Is(req.Key) {
+		resp.Report = call.Here
 	}
-	return a
+	return resp
 }
 
 // sentBody is the response to an acknowledged message. A request that uses only the first release's fields gets only
@@ -144,26 +144,26 @@ const minNumberDigits = 5
 
 // decodeSend returns the fields of the body of POST /send. The legacy contract fixes the messages for invalid UTF-8 and for a body that
 // contains no object at all, so those two have no details.
-func decodeSend(q *call.Request) (in map[string]json.RawMessage, rejected call.Response) {
-	in, err := jsonbody.Object(q.Body)
+func decodeSend(req *call.Request) (in map[string]json.RawMessage, rejected call.Response) {
+	in, err := jsonbody.Object(req.Body)
 	switch {
-	case err == nil, string(bytes.TrimSpace(q.Body)) == "null":
+	case err == nil, string(bytes.TrimSpace(req.Body)) == "null":
 		return in, rejected
 	case errors.Is(err, jsonbody.ErrNotUTF8):
-		return nil, q.Reject(codes.InvalidRequest, jsonbody.ErrNotUTF8.Error())
-	case !bytes.Contains(q.Body, []byte("{")):
-		return nil, q.Reject(codes.InvalidRequest, "Body is not valid JSON")
+		return nil, req.Reject(codes.InvalidRequest, jsonbody.ErrNotUTF8.Error())
+	case !bytes.Contains(req.Body, []byte("{")):
+		return nil, req.Reject(codes.InvalidRequest, "Body is not valid JSON")
 	}
-	return nil, q.Reject(codes.InvalidRequest, q.DescribeBodyError(err))
+	return nil, req.Reject(codes.InvalidRequest, req.DescribeBodyError(err))
 }
 
 // parseSend parses the fields of POST /send. Field names are case-sensitive, and an integer is accepted in place of a
 // string.
-func parseSend(q *call.Request, in map[string]json.RawMessage) (m account.Message, rejected call.Response) {
+func parseSend(req *call.Request, in map[string]json.RawMessage) (m account.Message, rejected call.Response) {
 	invalid := func(message string) (account.Message, call.Response) {
-		return account.Message{}, q.Reject(codes.InvalidRequest, message)
+		return account.Message{}, req.Reject(codes.InvalidRequest, message)
 	}
-	m.IncludeChat = q.File != nil
+	m.IncludeChat = req.File != nil
 	for name := range in {
 		m.IncludeChat = m.IncludeChat || slices.Contains(contentFields, name)
 	}
@@ -183,7 +183,7 @@ func parseSend(q *call.Request, in map[string]json.RawMessage) (m account.Messag
 			}
 		}
 		reason := notAText(in)
-		if q.File != nil {
+		if req.File != nil {
 			reason = fileNeedsType
 		}
 		if reason != "" && needsText && !isMissing("to") {
@@ -195,16 +195,16 @@ func parseSend(q *call.Request, in map[string]json.RawMessage) (m account.Messag
 	case needsText && !textOK:
 		return invalid("message must be a text")
 	}
-	if named, ok := in["cliente_id"]; ok && !matchesCliente(named, q.Cliente) {
+	if named, ok := in["cliente_id"]; ok && !matchesCliente(named, req.Cliente) {
 		return invalid("cliente_id does not match X-Cliente-Id")
 	}
 	if m.IncludeChat {
-		if wrong := parseContent(q, in, &m); wrong.Status != 0 {
+		if wrong := parseContent(req, in, &m); wrong.Status != 0 {
 			return account.Message{}, wrong
 		}
 	}
 	if utf8.RuneCountInString(m.Text) > MaxText { // applies to captions too
-		return account.Message{}, q.Reject(codes.TextTooLong)
+		return account.Message{}, req.Reject(codes.TextTooLong)
 	}
 	return m, rejected
 }
@@ -243,11 +243,11 @@ func shouldFailFast(snap *account.Snapshot) bool {
 }
 
 // AwaitReady waits up to ReadyWait for a connecting session to become READY. If ok is false, the caller must return the
-// response a.
-func (h *Handler) AwaitReady(ctx context.Context, q *call.Request, s account.Session) (a call.Response, ok bool) {
+// response.
+func (h *Handler) AwaitReady(ctx context.Context, req *call.Request, s account.Session) (resp call.Response, ok bool) {
 	snap := s.Snapshot()
 	if snap.State == account.Ready && !snap.Pending && !snap.Ending { // fast path
-		return a, true
+		return resp, true
 	}
 	snap = awaitState(ctx, s, h.ReadyWait, func(snap *account.Snapshot) bool {
 		return snap.Ending || !snap.Pending && (snap.State == account.Ready || !snap.State.IsTransitional() || shouldFailFast(snap))
@@ -258,7 +258,7 @@ func (h *Handler) AwaitReady(ctx context.Context, q *call.Request, s account.Ses
 	case snap.Pending:
 		return call.NotStarted(reasonPending), false
 	case snap.State != account.Ready:
-		return rejectNotReady(q, snap), false
+		return rejectNotReady(req, snap), false
 	}
-	return a, true
+	return resp, true
 }

@@ -66,13 +66,13 @@ func parse(body string) (to, text string, rejected call.ErrorBody) {
 }
 
 func parseMessage(body string) (m account.Message, rejected call.ErrorBody) {
-	q := &call.Request{Cliente: 51, Body: []byte(body)}
-	in, a := decodeSend(q)
-	if a.Status == 0 {
-		m, a = parseSend(q, in)
+	req := &call.Request{Cliente: 51, Body: []byte(body)}
+	in, resp := decodeSend(req)
+	if resp.Status == 0 {
+		m, resp = parseSend(req, in)
 	}
-	if a.Status != 0 {
-		if err := json.Unmarshal(a.Body, &rejected); err != nil {
+	if resp.Status != 0 {
+		if err := json.Unmarshal(resp.Body, &rejected); err != nil {
 			panic(err)
 		}
 	}

@@ -24,15 +24,15 @@ var sentStates = map[account.Ack]string{
 }
 
 // Sent handles GET /sends/{id}, which returns a message's delivery state.
-func (h *Handler) Sent(ctx context.Context, q *call.Request) call.Response {
+func (h *Handler) Sent(ctx context.Context, req *call.Request) call.Response {
 	log := h.Sends()
 	if log == nil {
-		return rest.RejectError(h.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.Log, req, rest.ErrStarting)
 	}
-	id := q.Arg("id")
-	ack, at, known, err := log.DeliveryState(ctx, q.Cliente, id)
+	id := req.Arg("id")
+	ack, at, known, err := log.DeliveryState(ctx, req.Cliente, id)
 	if err != nil {
-		return rest.RejectError(h.Log, q, err)
+		return rest.RejectError(h.Log, req, err)
 	}
 	body := struct {
 		MessageID string  `json:"message_id"`

@@ -103,78 +103,79 @@ func accountOf(a *Account) accountBody {
 
 // Command returns a handler that runs a command and responds with the updated account.
 func (h *Handler) Command(command account.Command) Owner {
-	return func(ctx context.Context, q *call.Request, s account.Session) call.Response {
-		return h.runAndShow(ctx, q, s, command, h.show)
+	return func(ctx context.Context, req *call.Request, s account.Session) call.Response {
+		return h.runAndShow(ctx, req, s, command, h.show)
 	}
 }
 
 // Logout handles POST /session/logout.
-func (h *Handler) Logout(ctx context.Context, q *call.Request, s account.Session) call.Response {
+func (h *Handler) Logout(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	var logout account.Logout
-	return h.runAndShow(ctx, q, s, &logout, func(q *call.Request, snap account.Snapshot) call.Response {
+	return h.runAndShow(ctx, req, s, &logout, func(req *call.Request, snap account.Snapshot) call.Response {
 		if !logout.Confirmed {
-			return q.Reject(codes.LogoutNotSure, "The credentials are deleted, and WhatsApp has not confirmed it: "+unlinkHint)
+			return req.Reject(codes.LogoutNotSure, "The credentials are deleted, and WhatsApp has not confirmed it: "+unlinkHint)
 		}
-		return h.show(q, snap)
+		return h.show(req, snap)
 	})
 }
 
 const unlinkHint = "unlink the device on the phone if it is still listed there"
 
 // Delete handles DELETE /session.
-func (h *Handler) Delete(ctx context.Context, q *call.Request, s account.Session) call.Response {
+func (h *Handler) Delete(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	if reason := awaitKnown(ctx, s); reason != "" {
 		return call.NotStarted(reason)
 	}
 	var remove account.Delete
 	if err := s.Do(ctx, &remove); err != nil {
-		return rejectLifecycle(q, err)
+		return rejectLifecycle(req, err)
 	}
-	a := call.NoContent
+	resp := call.NoContent
 	if !remove.Confirmed { // without the credentials, only the phone can unlink the device
-		a.Reason = codes.LogoutNotSure.Name + ": " + unlinkHint
+		resp.Reason = codes.LogoutNotSure.Name + ": " + unlinkHint
 	}
-	return a
+	return resp
 }
 
 // runAndShow runs a command and renders the resulting snapshot with show.
 func (h *Handler) runAndShow(
-	ctx context.Context, q *call.Request, s account.Session, command account.Command, show func(*call.Request, account.Snapshot) call.Response,
+	ctx context.Context, req *call.Request, s account.Session, command account.Command,
+	show func(*call.Request, account.Snapshot) call.Response,
 ) call.Response {
 	if reason := awaitKnown(ctx, s); reason != "" { // a session that this request started may turn out to be stopped or quarantined
 		return call.NotStarted(reason)
 	}
 	if err := s.Do(ctx, command); err != nil {
-		return rejectLifecycle(q, err)
+		return rejectLifecycle(req, err)
 	}
 	snap, reason := readable(ctx, s)
 	if reason == reasonMoved {
 		return call.NotStarted(reason)
 	}
 	s.WaitSaved(ctx) // so that GET /session shows the same on every node
-	return show(q, snap)
+	return show(req, snap)
 }
 
 // show responds with the account.
-func (h *Handler) show(q *call.Request, snap account.Snapshot) call.Response {
-	return call.JSON(http.StatusOK, accountOf(&Account{Cliente: q.Cliente, Snapshot: snap, Owner: h.Node, Epoch: q.Epoch.String()}))
+func (h *Handler) show(req *call.Request, snap account.Snapshot) call.Response {
+	return call.JSON(http.StatusOK, accountOf(&Account{Cliente: req.Cliente, Snapshot: snap, Owner: h.Node, Epoch: req.Epoch.String()}))
 }
 
 // rejectLifecycle maps the error of a start, stop, restart, logout or delete to a response.
-func rejectLifecycle(q *call.Request, err error) call.Response {
+func rejectLifecycle(req *call.Request, err error) call.Response {
 	switch {
 	case rowOf(err).code == nil:
-		return RejectError(q, err)
+		return RejectError(req, err)
 	case errors.Is(err, account.ErrDeleted):
-		return q.Reject(codes.SessionNotFound)
+		return req.Reject(codes.SessionNotFound)
 	case errors.Is(err, context.DeadlineExceeded): // the command may have been stored
-		return q.Reject(codes.OutcomeUnknown, "The order was not confirmed in time - repeat it")
+		return req.Reject(codes.OutcomeUnknown, "The order was not confirmed in time - repeat it")
 	case errors.Is(err, account.ErrStoreUnavailable):
-		return q.Reject(codes.StoreUnavailable, "Credential store unavailable, order not carried out, or not to its end - retry")
+		return req.Reject(codes.StoreUnavailable, "Credential store unavailable, order not carried out, or not to its end - retry")
 	case errors.Is(err, account.ErrBusy):
-		return q.Reject(codes.SessionBusy, "Another order of this account is being carried out - retry")
+		return req.Reject(codes.SessionBusy, "Another order of this account is being carried out - retry")
 	}
-	return q.Reject(codes.OrderFailed, err.Error())
+	return req.Reject(codes.OrderFailed, err.Error())
 }
 
 // Account is the state of an account that is visible to every node.
@@ -249,24 +250,24 @@ type Sessions interface {
 }
 
 // ListSessions handles GET /sessions.
-func (h *Handler) ListSessions(ctx context.Context, q *call.Request) call.Response {
+func (h *Handler) ListSessions(ctx context.Context, req *call.Request) call.Response {
 	all := h.Sessions()
 	if all == nil {
-		return rest.RejectError(h.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.Log, req, rest.ErrStarting)
 	}
-	limit, cursor, err := rest.Page(q, true)
+	limit, cursor, err := rest.Page(req, true)
 	if err != nil {
-		return rest.RejectError(h.Log, q, err)
+		return rest.RejectError(h.Log, req, err)
 	}
-	state, owner := q.Arg("state"), q.Arg("owner")
+	state, owner := req.Arg("state"), req.Arg("owner")
 	if state != "" && !account.State(state).IsKnown() {
-		return q.Reject(codes.InvalidRequest, "state must be one that accounts have, as READY")
+		return req.Reject(codes.InvalidRequest, "state must be one that accounts have, as READY")
 	}
 	found, next, err := all.List(ctx, ownership.Cliente(cursor), limit, func(a *Account) bool {
 		return !a.IsTentative() && (state == "" || state == string(a.State)) && (owner == "" || owner == a.Owner)
 	})
 	if err != nil {
-		return rest.RejectError(h.Log, q, err)
+		return rest.RejectError(h.Log, req, err)
 	}
 	more := ""
 	if next != 0 {
@@ -276,47 +277,47 @@ func (h *Handler) ListSessions(ctx context.Context, q *call.Request) call.Respon
 }
 
 // ShowSession handles GET /session. It never starts a session.
-func (h *Handler) ShowSession(ctx context.Context, q *call.Request) call.Response {
+func (h *Handler) ShowSession(ctx context.Context, req *call.Request) call.Response {
 	all := h.Sessions()
 	if all == nil {
-		return rest.RejectError(h.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.Log, req, rest.ErrStarting)
 	}
-	one, queues, known, err := all.Get(ctx, q.Cliente)
+	one, queues, known, err := all.Get(ctx, req.Cliente)
 	switch {
 	case err != nil:
-		return rest.RejectError(h.Log, q, err)
+		return rest.RejectError(h.Log, req, err)
 	case !known:
-		return q.Reject(codes.SessionNotFound)
+		return req.Reject(codes.SessionNotFound)
 	}
 	return Detail(&one, queues)
 }
 
 // ForwardIfExists forwards a request to the account's owner, or responds with 404 instead of creating the account.
-func (h *Handler) ForwardIfExists(ctx context.Context, q *call.Request) call.Response {
+func (h *Handler) ForwardIfExists(ctx context.Context, req *call.Request) call.Response {
 	ctx, cancel := context.WithTimeout(ctx, h.StoreTimeout)
 	defer cancel()
-	known, err := h.Exists(ctx, q.Cliente)
+	known, err := h.Exists(ctx, req.Cliente)
 	switch {
 	case err != nil:
-		return q.Reject(codes.StoreUnavailable)
+		return req.Reject(codes.StoreUnavailable)
 	case !known:
-		return q.Reject(codes.SessionNotFound)
+		return req.Reject(codes.SessionNotFound)
 	}
-	return h.Forward(q)
+	return h.Forward(req)
 }
 
 // deleteIfExists handles DELETE /session. It also deletes settings that were stored before the account existed.
-func (h *Handler) deleteIfExists(ctx context.Context, q *call.Request) call.Response {
-	var a call.Response
-	if h.IsOwned(q.Cliente) { // the owner may not know yet that the account was deleted
-		a = h.Forward(q)
+func (h *Handler) deleteIfExists(ctx context.Context, req *call.Request) call.Response {
+	var resp call.Response
+	if h.IsOwned(req.Cliente) { // the owner may not know yet that the account was deleted
+		resp = h.Forward(req)
 	} else {
-		a = h.ForwardIfExists(ctx, q)
+		resp = h.ForwardIfExists(ctx, req)
 	}
-	if store := h.Settings(); a.Status == http.StatusNotFound && store != nil {
-		if existed, err := store.DeleteSettings(ctx, q.Cliente); err == nil && existed {
+	if store := h.Settings(); resp.Status == http.StatusNotFound && store != nil {
+		if existed, err := store.DeleteSettings(ctx, req.Cliente); err == nil && existed {
 			return call.NoContent
 		}
 	}
-	return a
+	return resp
 }

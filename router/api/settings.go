@@ -30,14 +30,14 @@ func (h *Handler) settingsRoutes() []call.Action {
 }
 
 // ReadSettings makes the session reload the settings that the receiving node has stored.
-func (h *Handler) ReadSettings(ctx context.Context, q *call.Request, s account.Session) call.Response {
+func (h *Handler) ReadSettings(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	switch err := s.Do(ctx, &account.ReloadSettings{}); {
 	case err == nil:
 		return call.NoContent
 	case rowOf(err).code == nil:
-		return RejectError(q, err)
+		return RejectError(req, err)
 	}
-	return q.Reject(codes.StoreUnavailable)
+	return req.Reject(codes.StoreUnavailable)
 }
 
 // Settings builds the response with an account's settings. The proxy password is masked.
@@ -125,45 +125,45 @@ type SettingsStore interface {
 }
 
 // ShowSettings handles GET /session/settings. The account need not exist yet.
-func (h *Handler) ShowSettings(ctx context.Context, q *call.Request) call.Response {
+func (h *Handler) ShowSettings(ctx context.Context, req *call.Request) call.Response {
 	store := h.Settings()
 	if store == nil {
-		return rest.RejectError(h.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.Log, req, rest.ErrStarting)
 	}
-	set, err := store.Settings(ctx, q.Cliente)
+	set, err := store.Settings(ctx, req.Cliente)
 	if err != nil {
-		return rest.RejectError(h.Log, q, err)
+		return rest.RejectError(h.Log, req, err)
 	}
 	return Settings(set)
 }
 
 // ChangeSettings handles PATCH /session/settings.
-func (h *Handler) ChangeSettings(ctx context.Context, q *call.Request) call.Response {
-	change, err := ParseSettings(q.Body)
+func (h *Handler) ChangeSettings(ctx context.Context, req *call.Request) call.Response {
+	change, err := ParseSettings(req.Body)
 	if err != nil {
-		return rest.RejectError(h.Log, q, err)
+		return rest.RejectError(h.Log, req, err)
 	}
-	return h.UpdateSettings(ctx, q, change, Settings)
+	return h.UpdateSettings(ctx, req, change, Settings)
 }
 
 // UpdateSettings stores a change, makes the account's owner reload the settings, and renders them with show.
 func (h *Handler) UpdateSettings(
-	ctx context.Context, q *call.Request, change func(*account.Settings) error, show func(account.Settings) call.Response,
+	ctx context.Context, req *call.Request, change func(*account.Settings) error, show func(account.Settings) call.Response,
 ) call.Response {
 	store := h.Settings()
 	if store == nil {
-		return rest.RejectError(h.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.Log, req, rest.ErrStarting)
 	}
-	change, err := h.checkProxy(ctx, store, q, change)
+	change, err := h.checkProxy(ctx, store, req, change)
 	if err != nil {
-		return rest.RejectError(h.Log, q, err)
+		return rest.RejectError(h.Log, req, err)
 	}
-	set, err := store.ChangeSettings(ctx, q.Cliente, change)
+	set, err := store.ChangeSettings(ctx, req.Cliente, change)
 	if err != nil {
-		return rest.RejectError(h.Log, q, err)
+		return rest.RejectError(h.Log, req, err)
 	}
-	if h.IsOwned(q.Cliente) && !h.applySettings(q) { // a future owner loads them when it starts
-		return q.Reject(codes.SettingsNotRead)
+	if h.IsOwned(req.Cliente) && !h.applySettings(req) { // a future owner loads them when it starts
+		return req.Reject(codes.SettingsNotRead)
 	}
 	return show(set)
 }
@@ -171,11 +171,11 @@ func (h *Handler) UpdateSettings(
 // checkProxy rejects a proxy at a private address unless the caller is an operator. It returns a change that also
 // records whether an operator set the proxy.
 func (h *Handler) checkProxy(
-	ctx context.Context, store SettingsStore, q *call.Request, change func(*account.Settings) error,
+	ctx context.Context, store SettingsStore, req *call.Request, change func(*account.Settings) error,
 ) (func(*account.Settings) error, error) {
-	isOperator := q.HasScope(keys.Operator)
+	isOperator := req.HasScope(keys.Operator)
 	if !isOperator {
-		before, err := store.Settings(ctx, q.Cliente)
+		before, err := store.Settings(ctx, req.Cliente)
 		if err != nil {
 			return nil, err
 		}
@@ -198,8 +198,8 @@ func (h *Handler) checkProxy(
 }
 
 // applySettings makes the account's owner reload its settings, and reports whether that succeeded.
-func (h *Handler) applySettings(q *call.Request) bool {
-	read := *q
+func (h *Handler) applySettings(req *call.Request) bool {
+	read := *req
 	read.Action, read.Body, read.Args = h.ActionByNumber(readSettings), nil, nil
 	return h.Forward(&read).Status == http.StatusNoContent
 }

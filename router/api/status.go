@@ -50,8 +50,8 @@ func statusOf(c ownership.Cliente, snap *account.Snapshot, maxAttempts int) stat
 }
 
 // Status handles GET /status.
-func (h *Handler) Status(q *call.Request, snap account.Snapshot) call.Response {
-	body := appendStatus(make([]byte, 0, statusBufferSize), q.Cliente, &snap, h.MaxReconnections, h.qrImage(&snap))
+func (h *Handler) Status(req *call.Request, snap account.Snapshot) call.Response {
+	body := appendStatus(make([]byte, 0, statusBufferSize), req.Cliente, &snap, h.MaxReconnections, h.qrImage(&snap))
 	return call.Response{Status: http.StatusOK, Body: body}
 }
 
@@ -111,7 +111,7 @@ func appendStatus(b []byte, c ownership.Cliente, snap *account.Snapshot, maxAtte
 
 // Connect handles POST /connect, which the newest hub uses to start a session. Unlike other requests, it also starts a
 // stopped account.
-func (h *Handler) Connect(ctx context.Context, q *call.Request, s account.Session) (a call.Response) {
+func (h *Handler) Connect(ctx context.Context, req *call.Request, s account.Session) (resp call.Response) {
 	renewQR(ctx, s)
 	snap, reason := readable(ctx, s)
 	if reason != "" {
@@ -120,15 +120,15 @@ func (h *Handler) Connect(ctx context.Context, q *call.Request, s account.Sessio
 	already, started := stateTable[snap.State].connected, snap.Stopped
 	if snap.Stopped {
 		if err := s.Do(ctx, &account.Start{}); err != nil {
-			return rejectLifecycle(q, err)
+			return rejectLifecycle(req, err)
 		}
 		if snap, reason = readable(ctx, s); reason != "" {
 			return call.NotStarted(reason)
 		}
 	}
-	a = connected(snap.State, already)
-	a.Reason, a.Started = reasonOf(&snap), started
-	return a
+	resp = connected(snap.State, already)
+	resp.Reason, resp.Started = reasonOf(&snap), started
+	return resp
 }
 
 func connected(state account.State, already bool) call.Response {
@@ -190,17 +190,17 @@ var stateTable = map[account.State]stateInfo{
 
 // disconnectIfExists handles POST /disconnect. It succeeds for unknown accounts, because hubs send it after every
 // abandoned pairing.
-func (h *Handler) disconnectIfExists(ctx context.Context, q *call.Request) call.Response {
-	a := h.ForwardIfExists(ctx, q)
-	if a.Status == http.StatusNotFound {
+func (h *Handler) disconnectIfExists(ctx context.Context, req *call.Request) call.Response {
+	resp := h.ForwardIfExists(ctx, req)
+	if resp.Status == http.StatusNotFound {
 		return Disconnected()
 	}
-	return a
+	return resp
 }
 
 // Disconnect handles POST /disconnect, which the newest hub uses to stop a session.
-func (h *Handler) Disconnect(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	return h.runAndShow(ctx, q, s, &account.Halt{}, func(_ *call.Request, snap account.Snapshot) call.Response {
+func (h *Handler) Disconnect(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	return h.runAndShow(ctx, req, s, &account.Halt{}, func(_ *call.Request, snap account.Snapshot) call.Response {
 		return connected(snap.State, stateTable[snap.State].connected)
 	})
 }

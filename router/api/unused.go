@@ -103,16 +103,16 @@ func isCoordinate(raw json.RawMessage) bool {
 // such requests, and a caller that got 400 for a delivered message would correct it and send it twice. If ok is true, the message takes
 // the usual path, which replays or completes the earlier attempt, or reports that the key was used for another body.
 func rejectUnlessRetry(
-	ctx context.Context, q *call.Request, s account.Session, find account.FindSend, reason string,
-) (a call.Response, ok bool) {
+	ctx context.Context, req *call.Request, s account.Session, find account.FindSend, reason string,
+) (resp call.Response, ok bool) {
 	if pending := awaitKnown(ctx, s); pending != "" {
 		return call.NotStarted(pending), false
 	}
 	if err := s.Do(ctx, &find); err != nil {
-		return rejectSend(q, err), false
+		return rejectSend(req, err), false
 	}
 	if !find.Found {
-		return q.Reject(codes.InvalidRequest, reason), false
+		return req.Reject(codes.InvalidRequest, reason), false
 	}
-	return a, true
+	return resp, true
 }

@@ -24,10 +24,10 @@ type Action struct {
 	Number  uint8  // wire number of an action with an Owner; never changed or reused
 
 	// Owner handles the request on the node that runs the account's session. It may return NotStarted.
-	Owner func(ctx context.Context, q *Request, s account.Session) Response
+	Owner func(ctx context.Context, req *Request, s account.Session) Response
 	// Local handles the request on the node that received it. If Local is nil, that node only forwards the request to
 	// the owner.
-	Local func(ctx context.Context, q *Request) Response
+	Local func(ctx context.Context, req *Request) Response
 }
 
 // Flags describe how the router treats an action.
@@ -112,12 +112,12 @@ func (a *Action) accountInPath() bool { return a.Account == ByHubName || a.Accou
 func (a *Action) HasParam(name string) bool { return slices.Contains(strings.Fields(a.Query), name) }
 
 // UnknownParameter rejects a request for a query parameter that its action doesn't accept.
-func (q *Request) UnknownParameter(name string) Response {
+func (req *Request) UnknownParameter(name string) Response {
 	known := "this route takes none"
-	if q.Action.Query != "" {
-		known = "want " + strings.Join(strings.Fields(q.Action.Query), ", ")
+	if req.Action.Query != "" {
+		known = "want " + strings.Join(strings.Fields(req.Action.Query), ", ")
 	}
-	return q.Reject(codes.InvalidRequest, "There is no parameter "+name+": "+known)
+	return req.Reject(codes.InvalidRequest, "There is no parameter "+name+": "+known)
 }
 
 // Table looks up actions by route or by wire number.

@@ -29,16 +29,17 @@ type attachmentHeader struct {
 // maxAttachmentHeader limits the length of the first line, in bytes.
 const maxAttachmentHeader = 64 << 10
 
-// Attach adds the body and the file of q to r, which must come from HTTPRequest.
-func (q *Request) Attach(r *http.Request) error {
-	head, err := json.Marshal(attachmentHeader{len(q.Body), *q.File, []byte(q.File.Disposition)})
+// Attach adds the body and the file of req to r, which must come from HTTPRequest.
+func (req *Request) Attach(r *http.Request) error {
+	head, err := json.Marshal(attachmentHeader{len(req.Body), *req.File, []byte(req.File.Disposition)})
 	if err != nil {
 		return err
 	}
 	head = append(head, '\n')
 	r.URL.Path = attachedPath + r.URL.Path
-	r.ContentLength = int64(len(head)+len(q.Body)) + q.File.Size
-	r.Body = io.NopCloser(io.MultiReader(bytes.NewReader(head), bytes.NewReader(q.Body), io.NewSectionReader(q.File.Content, 0, q.File.Size)))
+	r.ContentLength = int64(len(head)+len(req.Body)) + req.File.Size
+	r.Body = io.NopCloser(io.MultiReader(bytes.NewReader(head), bytes.NewReader(req.Body),
+		io.NewSectionReader(req.File.Content, 0, req.File.Size)))
 	return nil
 }
 
@@ -53,8 +54,8 @@ func IsAttached(r *http.Request) bool {
 
 var errTruncated = errors.New("the request is cut off")
 
-// ReadAttached reads a body written by Attach. It accepts up to limit bytes for q.Body, and copies the file to to.
-func (q *Request) ReadAttached(from io.Reader, limit int, to interface {
+// ReadAttached reads a body written by Attach. It accepts up to limit bytes for req.Body, and copies the file to to.
+func (req *Request) ReadAttached(from io.Reader, limit int, to interface {
 	io.Writer
 	io.ReaderAt
 }) error {
@@ -67,8 +68,8 @@ func (q *Request) ReadAttached(from io.Reader, limit int, to interface {
 	if err := json.Unmarshal(line, &head); err != nil || head.BodySize < 0 || head.BodySize > limit {
 		return fmt.Errorf("%w: its first line is %.100q", errTruncated, line)
 	}
-	q.Body = make([]byte, head.BodySize)
-	if _, err := io.ReadFull(in, q.Body); err != nil {
+	req.Body = make([]byte, head.BodySize)
+	if _, err := io.ReadFull(in, req.Body); err != nil {
 		return fmt.Errorf("%w: %v", errTruncated, err)
 	}
 	if _, err := io.CopyN(cpulimit.Writer(to), in, head.File.Size); errors.Is(err, io.EOF) {
@@ -76,7 +77,7 @@ func (q *Request) ReadAttached(from io.Reader, limit int, to interface {
 	} else if err != nil {
 		return err
 	}
-	q.File = &head.File
-	q.File.Content, q.File.Disposition = to, string(head.Disposition)
+	req.File = &head.File
+	req.File.Content, req.File.Disposition = to, string(head.Disposition)
 	return nil
 }

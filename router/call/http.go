@@ -22,15 +22,15 @@ const (
 	numberedPath = "/actions/" // path prefix for actions without a route
 )
 
-// HTTPRequest encodes q, without its body, for another node. left is the time until the deadline.
-func (q *Request) HTTPRequest(left time.Duration) *http.Request {
-	method, path, _ := strings.Cut(strings.Replace(q.Action.Route, "...}", "}", 1), " ")
-	if q.Action.Route == "" {
-		method, path = http.MethodPost, numberedPath+strconv.Itoa(int(q.Action.Number))
+// HTTPRequest encodes req, without its body, for another node. left is the time until the deadline.
+func (req *Request) HTTPRequest(left time.Duration) *http.Request {
+	method, path, _ := strings.Cut(strings.Replace(req.Action.Route, "...}", "}", 1), " ")
+	if req.Action.Route == "" {
+		method, path = http.MethodPost, numberedPath+strconv.Itoa(int(req.Action.Number))
 	}
-	if q.Action.accountInPath() {
-		name := q.Cliente.String()
-		if q.Action.Account == ByHubName {
+	if req.Action.accountInPath() {
+		name := req.Cliente.String()
+		if req.Action.Account == ByHubName {
 			name = hubPrefix + name
 		}
 		before, rest, _ := strings.Cut(path, "{")
@@ -40,16 +40,16 @@ func (q *Request) HTTPRequest(left time.Duration) *http.Request {
 	r := &http.Request{Method: method, URL: &url.URL{Path: path}, Header: http.Header{
 		headerLeft: {strconv.FormatInt(max(0, left.Milliseconds()), 10)},
 	}}
-	if q.Cliente != 0 {
-		r.Header[headerCliente] = []string{q.Cliente.String()}
+	if req.Cliente != 0 {
+		r.Header[headerCliente] = []string{req.Cliente.String()}
 	}
-	for name, value := range map[string]string{headerKey: q.Key, headerRequestID: q.RequestID} {
+	for name, value := range map[string]string{headerKey: req.Key, headerRequestID: req.RequestID} {
 		if value != "" {
 			r.Header[name] = []string{value}
 		}
 	}
 	query := url.Values{}
-	for _, a := range q.Args {
+	for _, a := range req.Args {
 		switch wildcard := "{" + a.Name + "}"; {
 		case a.Name == Wait:
 			r.Header[headerPrefer] = []string{"wait=" + a.Value}
@@ -89,24 +89,24 @@ func (t *Table) FromRequest(r *http.Request, limit func(*Action) time.Duration) 
 	if ms, err := strconv.ParseUint(r.Header.Get(headerLeft), 10, 31); err == nil {
 		left = min(left, time.Duration(ms)*time.Millisecond)
 	}
-	q := &Request{Action: a, Cliente: c, Key: r.Header.Get(headerKey), RequestID: r.Header.Get(headerRequestID),
+	req := &Request{Action: a, Cliente: c, Key: r.Header.Get(headerKey), RequestID: r.Header.Get(headerRequestID),
 		Deadline: time.Now().Add(left)}
-	q.AddPathArg(part)
+	req.AddPathArg(part)
 	for name, values := range r.URL.Query() {
 		for _, value := range values {
-			q.Args = append(q.Args, Arg{name, value})
+			req.Args = append(req.Args, Arg{name, value})
 		}
 	}
 	if id := r.Header.Get(LastEvent); id != "" {
-		q.Args = append(q.Args, Arg{LastEvent, id})
+		req.Args = append(req.Args, Arg{LastEvent, id})
 	}
 	if accept := r.Header.Get(Accept); accept != "" && a.Flags&Negotiated != 0 {
-		q.Args = append(q.Args, Arg{Accept, accept})
+		req.Args = append(req.Args, Arg{Accept, accept})
 	}
 	if wait := ParsePrefer(r.Header.Get(headerPrefer)); wait > 0 {
-		q.Args = append(q.Args, Arg{Wait, strconv.Itoa(wait)})
+		req.Args = append(req.Args, Arg{Wait, strconv.Itoa(wait)})
 	}
-	return q, true
+	return req, true
 }
 
 // maxWait caps "Prefer: wait", in seconds. Every request times out sooner.
@@ -124,18 +124,18 @@ func ParsePrefer(header string) int {
 }
 
 // WriteTo sends the response to another node. For a Stream, it writes only the headers.
-func (a *Response) WriteTo(w http.ResponseWriter) error {
-	a.Headers(true, func(name, value string) { w.Header()[name] = []string{value} })
-	w.WriteHeader(a.Status)
-	_, err := w.Write(a.Body)
+func (resp *Response) WriteTo(w http.ResponseWriter) error {
+	resp.Headers(true, func(name, value string) { w.Header()[name] = []string{value} })
+	w.WriteHeader(resp.Status)
+	_, err := w.Write(resp.Body)
 	return err
 }
 
 // FromResponse decodes the status and headers of another node's response.
 func FromResponse(r *http.Response) Response {
-	a := Response{Status: r.StatusCode}
+	resp := Response{Status: r.StatusCode}
 	for name, values := range r.Header {
-		a.SetHeader(name, values[0])
+		resp.SetHeader(name, values[0])
 	}
-	return a
+	return resp
 }

@@ -15,8 +15,8 @@ const (
 
 // Ignore names the fields of a successful request that had no effect, for the header X-Ignored-Fields. The names come from the caller,
 // so they are shortened, and unusual characters become underscores. "..." stands for the names that do not fit.
-func (a *Response) Ignore(fields []string) {
-	if len(fields) == 0 || a.Status < 200 || a.Status > 299 {
+func (resp *Response) Ignore(fields []string) {
+	if len(fields) == 0 || resp.Status < 200 || resp.Status > 299 {
 		return
 	}
 	names := make([]string, len(fields))
@@ -27,7 +27,7 @@ func (a *Response) Ignore(fields []string) {
 	if names = slices.Compact(names); len(names) > maxIgnoredFields {
 		names = append(names[:maxIgnoredFields], "...")
 	}
-	a.Ignored = strings.Join(names, ", ")
+	resp.Ignored = strings.Join(names, ", ")
 }
 
 func headerSafe(name string) string {

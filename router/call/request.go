@@ -49,63 +49,63 @@ const Rejection = "rejection"
 const SharedNumbering = "shared_numbering"
 
 // DescribeBodyError returns the message for an error of package jsonbody. A streamed file is no longer part of Body, which shifts columns.
-func (q *Request) DescribeBodyError(err error) string {
-	if q.File != nil {
+func (req *Request) DescribeBodyError(err error) string {
+	if req.File != nil {
 		return err.Error() + " (the position does not count the content of file.data)"
 	}
 	return err.Error()
 }
 
 // Arg returns the value of the first argument with the given name, or "" if there is none.
-func (q *Request) Arg(name string) string {
-	for i := range q.Args {
-		if q.Args[i].Name == name {
-			return q.Args[i].Value
+func (req *Request) Arg(name string) string {
+	for i := range req.Args {
+		if req.Args[i].Name == name {
+			return req.Args[i].Value
 		}
 	}
 	return ""
 }
 
 // AddPathArg adds the argument from the path, unless it identifies the account.
-func (q *Request) AddPathArg(part Arg) {
-	if part.Name != "" && !q.Action.accountInPath() {
-		q.Args = append(q.Args, part)
+func (req *Request) AddPathArg(part Arg) {
+	if part.Name != "" && !req.Action.accountInPath() {
+		req.Args = append(req.Args, part)
 	}
 }
 
 // Set sets an argument, replacing any existing values.
-func (q *Request) Set(name, value string) {
-	args := make([]Arg, 0, len(q.Args)+1)
-	for _, a := range q.Args {
+func (req *Request) Set(name, value string) {
+	args := make([]Arg, 0, len(req.Args)+1)
+	for _, a := range req.Args {
 		if a.Name != name {
 			args = append(args, a)
 		}
 	}
-	q.Args = append(args, Arg{name, value})
+	req.Args = append(args, Arg{name, value})
 }
 
 // HasScope reports whether the caller's key has the scope.
-func (q *Request) HasScope(s keys.Scopes) bool { return q.Grant == nil || q.Grant.HasScope(s) }
+func (req *Request) HasScope(s keys.Scopes) bool { return req.Grant == nil || req.Grant.HasScope(s) }
 
 // missingScopeArg is the argument that tells the owner that the caller's key lacks the read scope.
 const missingScopeArg = "lacks"
 
 // CanRead reports whether the caller's key has the read scope. Unlike HasScope, it also works on the owner, after
 // ForwardScope.
-func (q *Request) CanRead() bool { return q.HasScope(keys.Read) && q.Arg(missingScopeArg) == "" }
+func (req *Request) CanRead() bool { return req.HasScope(keys.Read) && req.Arg(missingScopeArg) == "" }
 
 // ForwardScope records a missing read scope in the arguments, because the Grant is not forwarded. Only actions that can
 // refer to a file need this.
-func (q *Request) ForwardScope() {
-	if q.Action.Flags&AcceptsFile != 0 && !q.HasScope(keys.Read) {
-		q.Set(missingScopeArg, keys.Read.String())
+func (req *Request) ForwardScope() {
+	if req.Action.Flags&AcceptsFile != 0 && !req.HasScope(keys.Read) {
+		req.Set(missingScopeArg, keys.Read.String())
 	}
 }
 
 // KeyName returns the name of the caller's key, or "" if no key was required.
-func (q *Request) KeyName() string {
-	if q.Grant == nil {
+func (req *Request) KeyName() string {
+	if req.Grant == nil {
 		return ""
 	}
-	return q.Grant.Name
+	return req.Grant.Name
 }

@@ -80,42 +80,42 @@ type FullErrorBody struct {
 const retryAfter = 1
 
 // Reject returns an error response. The message defaults to the code's text.
-func (q *Request) Reject(code *codes.Code, message ...string) Response {
-	body := q.ErrorBody(code, message...)
-	if short := q.Action == nil || q.Action.Flags&Contract != 0; short && contractCodes[code] {
+func (req *Request) Reject(code *codes.Code, message ...string) Response {
+	body := req.ErrorBody(code, message...)
+	if short := req.Action == nil || req.Action.Flags&Contract != 0; short && contractCodes[code] {
 		return JSON(code.Status, body.ErrorBody)
 	}
-	a := JSON(code.Status, body)
+	resp := JSON(code.Status, body)
 	if code.Retryable() {
-		a.RetryAfter = retryAfter
+		resp.RetryAfter = retryAfter
 	}
-	return a
+	return resp
 }
 
 // RejectScope rejects a request because its API key lacks a scope.
-func (q *Request) RejectScope(missing keys.Scopes, message string) Response {
-	a := q.Reject(codes.Forbidden, message)
-	a.MissingScopes = missing
-	return a
+func (req *Request) RejectScope(missing keys.Scopes, message string) Response {
+	resp := req.Reject(codes.Forbidden, message)
+	resp.MissingScopes = missing
+	return resp
 }
 
 // RejectReceivedFile rejects a request that uses a received file with a key that lacks the read scope.
-func (q *Request) RejectReceivedFile() Response {
-	return q.RejectScope(keys.Read, "API key lacks the scope read, which is required for files that the account received")
+func (req *Request) RejectReceivedFile() Response {
+	return req.RejectScope(keys.Read, "API key lacks the scope read, which is required for files that the account received")
 }
 
 // RejectFor returns an error response that tells the caller to retry after the given time.
-func (q *Request) RejectFor(left time.Duration, code *codes.Code, message ...string) Response {
-	a := q.Reject(code, message...)
-	a.RetryAfter = Seconds(left)
-	return a
+func (req *Request) RejectFor(left time.Duration, code *codes.Code, message ...string) Response {
+	resp := req.Reject(code, message...)
+	resp.RetryAfter = Seconds(left)
+	return resp
 }
 
 // Seconds converts a duration to a Retry-After value: whole seconds, rounded up, at least 1.
 func Seconds(left time.Duration) int { return max(1, int(math.Ceil(left.Seconds()))) }
 
 // ErrorBody returns the body of an error response. For a 5xx code, it removes internal details from the message.
-func (q *Request) ErrorBody(code *codes.Code, message ...string) FullErrorBody {
+func (req *Request) ErrorBody(code *codes.Code, message ...string) FullErrorBody {
 	text := code.Text
 	if len(message) > 0 {
 		text = message[0]
@@ -123,7 +123,7 @@ func (q *Request) ErrorBody(code *codes.Code, message ...string) FullErrorBody {
 	if code.Status >= http.StatusInternalServerError {
 		text = account.Sanitize(text)
 	}
-	return FullErrorBody{ErrorBody{Error: true, Code: code.Name, Message: text}, code.Retryable(), q.RequestID}
+	return FullErrorBody{ErrorBody{Error: true, Code: code.Name, Message: text}, code.Retryable(), req.RequestID}
 }
 
 // contractCodes are the codes whose responses must stay byte-identical on the routes of the first release.
@@ -134,70 +134,71 @@ var contractCodes = map[*codes.Code]bool{
 
 // Headers calls set for each response header, except the connection and length headers. If isPeer is true, it includes
 // the headers that only nodes use.
-func (a *Response) Headers(isPeer bool, set func(name, value string)) {
-	kind := a.Type
+func (resp *Response) Headers(isPeer bool, set func(name, value string)) {
+	kind := resp.Type
 	if kind == "" {
 		kind = jsonType
 	}
-	if a.Status != http.StatusNoContent {
+	if resp.Status != http.StatusNoContent {
 		set(headerType, kind)
 	}
-	if a.RetryAfter > 0 {
-		set(headerRetryAfter, strconv.Itoa(a.RetryAfter))
+	if resp.RetryAfter > 0 {
+		set(headerRetryAfter, strconv.Itoa(resp.RetryAfter))
 	}
 	for _, h := range [...]struct{ name, value string }{
-		{headerLocation, a.Location}, {headerReason, a.Reason}, {headerOwner, a.Owner}, {headerEpoch, a.Epoch}, {headerIgnored, a.Ignored},
+		{headerLocation, resp.Location}, {headerReason, resp.Reason}, {headerOwner, resp.Owner}, {headerEpoch, resp.Epoch},
+		{headerIgnored, resp.Ignored},
 	} {
 		if h.value != "" {
 			set(h.name, h.value)
 		}
 	}
-	if a.Replayed {
+	if resp.Replayed {
 		set(headerReplayed, "true")
 	}
-	if a.Started {
+	if resp.Started {
 		set(headerStarted, "true")
 	}
-	if isPeer && a.Report != "" {
-		set(headerReport, a.Report)
+	if isPeer && resp.Report != "" {
+		set(headerReport, resp.Report)
 	}
-	if isPeer && a.MissingScopes != 0 {
-		set(headerMissingScopes, a.MissingScopes.String())
+	if isPeer && resp.MissingScopes != 0 {
+		set(headerMissingScopes, resp.MissingScopes.String())
 	}
-	if isPeer && a.NotStarted != "" {
+	if isPeer && resp.NotStarted != "" {
 		set(headerNotStarted, "1")
 	}
 }
 
 // SetHeader sets the field that corresponds to a header received from another node.
-func (a *Response) SetHeader(name, value string) {
+func (resp *Response) SetHeader(name, value string) {
 	switch name {
 	case headerType:
-		if a.Type = value; value == jsonType {
-			a.Type = ""
+		if resp.Type = value; value == jsonType {
+			resp.Type = ""
 		}
 	case headerRetryAfter:
-		a.RetryAfter, _ = strconv.Atoi(value)
+		resp.RetryAfter, _ = strconv.Atoi(value)
 	case headerLocation:
-		a.Location = value
+		resp.Location = value
 	case headerReason:
-		a.Reason = value
+		resp.Reason = value
 	case headerOwner:
-		a.Owner = value
+		resp.Owner = value
 	case headerEpoch:
-		a.Epoch = value
+		resp.Epoch = value
 	case headerIgnored:
-		a.Ignored = value
+		resp.Ignored = value
 	case headerReplayed:
-		a.Replayed = true
+		resp.Replayed = true
 	case headerStarted:
-		a.Started = true
+		resp.Started = true
 	case headerMissingScopes:
-		a.MissingScopes, _ = keys.ParseScopes(value) // only the log uses it
+		resp.MissingScopes, _ = keys.ParseScopes(value) // only the log uses it
 	case headerReport:
-		a.Report = value
+		resp.Report = value
 	case headerNotStarted:
-		a.NotStarted = notOwner
+		resp.NotStarted = notOwner
 	}
 }
 

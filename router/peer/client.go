@@ -62,9 +62,9 @@ func NewClient(c ClientConfig) *Client {
 
 // Do sends a request to the node at address and waits for the response until the request's deadline. An error other
 // than ErrUnsent or ErrOverdue means that the connection was lost and the request may have run.
-func (c *Client) Do(address string, q *call.Request) (call.Response, error) {
-	if !fitsFrame(q) {
-		return c.doExchange(address, q)
+func (c *Client) Do(address string, req *call.Request) (call.Response, error) {
+	if !fitsFrame(req) {
+		return c.doExchange(address, req)
 	}
 	to, err := c.pool.stream(address)
 	if err != nil {
@@ -72,11 +72,11 @@ func (c *Client) Do(address string, q *call.Request) (call.Response, error) {
 	}
 	p := c.pool.calls.Get().(*pending)
 	defer c.pool.putBack(p)
-	switch err := to.roundTrip(p, q, time.Until(q.Deadline)-c.cfg.Reserve); err {
+	switch err := to.roundTrip(p, req, time.Until(req.Deadline)-c.cfg.Reserve); err {
 	case nil:
 		return parseResponse(p.response)
 	case errNoStream: // the stream is full or has just closed
-		return c.doExchange(address, q)
+		return c.doExchange(address, req)
 	case errUnsent:
 		return call.Response{}, &classifiedError{err, ErrUnsent}
 	case errOverdue:
@@ -92,36 +92,36 @@ var (
 )
 
 // doExchange sends a request as an exchange, because it is too long for a frame or the stream is full.
-func (c *Client) doExchange(address string, q *call.Request) (a call.Response, err error) {
-	if q.Action.Route == "" {
-		return a, &classifiedError{errNoStream, ErrUnsent}
+func (c *Client) doExchange(address string, req *call.Request) (resp call.Response, err error) {
+	if req.Action.Route == "" {
+		return resp, &classifiedError{errNoStream, ErrUnsent}
 	}
 	connected := false
-	ctx, cancel := context.WithDeadline(context.Background(), q.Deadline)
+	ctx, cancel := context.WithDeadline(context.Background(), req.Deadline)
 	defer cancel()
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected = true }})
-	request := q.HTTPRequest(time.Until(q.Deadline) - c.cfg.Reserve).WithContext(ctx)
-	if len(q.Body) > 0 {
-		request.Body, request.ContentLength = io.NopCloser(bytes.NewReader(q.Body)), int64(len(q.Body))
+	request := req.HTTPRequest(time.Until(req.Deadline) - c.cfg.Reserve).WithContext(ctx)
+	if len(req.Body) > 0 {
+		request.Body, request.ContentLength = io.NopCloser(bytes.NewReader(req.Body)), int64(len(req.Body))
 	}
 	response, err := c.exchange(c.calls, address, request)
 	switch {
 	case errors.Is(err, ErrUnsupported):
 		return call.Response{Status: http.StatusNotFound}, nil
 	case err != nil && !connected && !errors.Is(err, ErrUnsent): // the deadline passed while all connections were in use
-		return a, &classifiedError{errNoConnection, ErrUnsent}
+		return resp, &classifiedError{errNoConnection, ErrUnsent}
 	case err != nil:
-		return a, err
+		return resp, err
 	}
 	defer response.Body.Close()
-	a = call.FromResponse(response)
-	switch a.Body, err = io.ReadAll(io.LimitReader(response.Body, int64(c.cfg.MaxBody)+1)); {
+	resp = call.FromResponse(response)
+	switch resp.Body, err = io.ReadAll(io.LimitReader(response.Body, int64(c.cfg.MaxBody)+1)); {
 	case err != nil && ctx.Err() != nil:
 		err = &classifiedError{err, ErrOverdue}
-	case len(a.Body) > c.cfg.MaxBody:
+	case len(resp.Body) > c.cfg.MaxBody:
 		err = errResponseTooLong
 	}
-	return a, err
+	return resp, err
 }
 
 // classifiedError wraps an error and also matches a sentinel that says what happened to the request.

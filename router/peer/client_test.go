@@ -40,22 +40,22 @@ func TestReportArrivesByHTTPAndByStream(t *testing.T) {
 // The owner receives all fields of the request and the time remaining.
 func TestRequestRoundTripsOverStream(t *testing.T) {
 	args := []call.Arg{{Name: "number", Value: "+54 9"}, {Name: "wait", Value: "5"}}
-	address := startServer(t, ServerConfig{Serve: func(q *call.Request) call.Response {
-		left := time.Until(q.Deadline)
-		if q.Action != actions.ByNumber(3) || q.Cliente != 51 || q.Key+q.RequestID+string(q.Body) != "key id body" ||
-			!slices.Equal(q.Args, args) || left <= 0 || left > time.Minute {
-			t.Errorf("%+v", q)
+	address := startServer(t, ServerConfig{Serve: func(req *call.Request) call.Response {
+		left := time.Until(req.Deadline)
+		if req.Action != actions.ByNumber(3) || req.Cliente != 51 || req.Key+req.RequestID+string(req.Body) != "key id body" ||
+			!slices.Equal(req.Args, args) || left <= 0 || left > time.Minute {
+			t.Errorf("%+v", req)
 		}
-		a := okResponse("answer")
-		a.Status, a.Owner, a.RetryAfter = http.StatusConflict, "n2", 7
-		return a
+		resp := okResponse("answer")
+		resp.Status, resp.Owner, resp.RetryAfter = http.StatusConflict, "n2", 7
+		return resp
 	}})
 	c := clientWithStream(t, address)
-	q := newRequest(time.Minute)
-	q.Key, q.RequestID, q.Body, q.Args = "key", " id", []byte(" body"), args
-	a, err := c.Do(address, q)
-	if err != nil || a.Status != http.StatusConflict || string(a.Body) != "answer" || a.Owner != "n2" || a.RetryAfter != 7 {
-		t.Errorf("%v, %+v", err, a)
+	req := newRequest(time.Minute)
+	req.Key, req.RequestID, req.Body, req.Args = "key", " id", []byte(" body"), args
+	resp, err := c.Do(address, req)
+	if err != nil || resp.Status != http.StatusConflict || string(resp.Body) != "answer" || resp.Owner != "n2" || resp.RetryAfter != 7 {
+		t.Errorf("%v, %+v", err, resp)
 	}
 }
 
@@ -71,8 +71,8 @@ func TestDrain(t *testing.T) {
 	c := clientWithStream(t, address)
 	responded := make(chan string, 1)
 	go func() {
-		a, err := c.Do(address, newRequest(time.Minute))
-		responded <- string(a.Body) + errors.Join(err, errors.New("")).Error()
+		resp, err := c.Do(address, newRequest(time.Minute))
+		responded <- string(resp.Body) + errors.Join(err, errors.New("")).Error()
 	}()
 	<-started
 	short, cancel := context.WithTimeout(t.Context(), 10*time.Millisecond)

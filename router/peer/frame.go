@@ -39,31 +39,31 @@ const (
 var errFrame = errors.New("malformed frame")
 
 // fitsFrame reports whether a request can be sent as a frame. A long request would delay those behind it.
-func fitsFrame(q *call.Request) bool {
+func fitsFrame(req *call.Request) bool {
 	size := 0
-	for _, a := range q.Args {
+	for _, a := range req.Args {
 		size += 3 + len(a.Name) + len(a.Value)
 	}
-	return len(q.Body) <= maxBufferSize && len(q.Key) <= maxShortField && len(q.RequestID) <= maxShortField && size <= maxArgsSize
+	return len(req.Body) <= maxBufferSize && len(req.Key) <= maxShortField && len(req.RequestID) <= maxShortField && size <= maxArgsSize
 }
 
 // appendRequest appends the frame of a request, which must satisfy fitsFrame. left is the time until the deadline.
-func appendRequest(b []byte, number uint32, q *call.Request, left time.Duration) []byte {
+func appendRequest(b []byte, number uint32, req *call.Request, left time.Duration) []byte {
 	start := len(b)
 	b = binary.BigEndian.AppendUint32(append(b, 0, 0, 0, 0), number)
-	b = append(b, q.Action.Number)
-	b = binary.BigEndian.AppendUint64(b, uint64(q.Cliente))
+	b = append(b, req.Action.Number)
+	b = binary.BigEndian.AppendUint64(b, uint64(req.Cliente))
 	b = binary.BigEndian.AppendUint32(b, uint32(max(0, left.Milliseconds())))
-	b = append(b, byte(len(q.Key)), byte(len(q.RequestID)), 0, 0)
-	b = append(append(b, q.Key...), q.RequestID...)
-	if args := len(b); len(q.Args) > 0 {
-		for _, a := range q.Args {
+	b = append(b, byte(len(req.Key)), byte(len(req.RequestID)), 0, 0)
+	b = append(append(b, req.Key...), req.RequestID...)
+	if args := len(b); len(req.Args) > 0 {
+		for _, a := range req.Args {
 			b = append(append(b, byte(len(a.Name))), a.Name...)
 			b = append(binary.BigEndian.AppendUint16(b, uint16(len(a.Value))), a.Value...)
 		}
 		binary.BigEndian.PutUint16(b[start+frameHeaderSize+argsLengthAt:], uint16(len(b)-args))
 	}
-	b = append(b, q.Body...)
+	b = append(b, req.Body...)
 	binary.BigEndian.PutUint32(b[start:], uint32(len(b)-start-frameHeaderSize))
 	return b
 }
@@ -105,41 +105,41 @@ func parseRequest(b []byte) (q wireRequest, err error) {
 }
 
 // appendResponse appends the frame of a response.
-func appendResponse(b []byte, number uint32, a *call.Response) []byte {
+func appendResponse(b []byte, number uint32, resp *call.Response) []byte {
 	start := len(b)
 	b = append(b, make([]byte, frameHeaderSize)...)
-	b = binary.BigEndian.AppendUint16(b, uint16(a.Status))
+	b = binary.BigEndian.AppendUint16(b, uint16(resp.Status))
 	count := len(b)
 	b = append(b, 0)
-	a.Headers(true, func(name, value string) { // our header names and values always fit
+	resp.Headers(true, func(name, value string) { // our header names and values always fit
 		b = append(append(b, byte(len(name))), name...)
 		b = append(binary.BigEndian.AppendUint16(b, uint16(len(value))), value...)
 		b[count]++
 	})
-	b = append(b, a.Body...)
+	b = append(b, resp.Body...)
 	binary.BigEndian.PutUint32(b[start:], uint32(len(b)-start-frameHeaderSize))
 	binary.BigEndian.PutUint32(b[start+4:], number)
 	return b
 }
 
 // parseResponse decodes the payload of a response frame.
-func parseResponse(b []byte) (a call.Response, err error) {
+func parseResponse(b []byte) (resp call.Response, err error) {
 	if len(b) < responseHeaderSize {
-		return a, errFrame
+		return resp, errFrame
 	}
-	a.Status = int(binary.BigEndian.Uint16(b))
+	resp.Status = int(binary.BigEndian.Uint16(b))
 	text := string(b[responseHeaderSize:]) // one copy for all headers
 	for range b[2] {
 		name, rest, ok := cutFront(text, 1)
 		value, rest, valueOK := cutFront(rest, 2)
 		if !ok || !valueOK {
-			return a, errFrame
+			return resp, errFrame
 		}
-		a.SetHeader(name, value)
+		resp.SetHeader(name, value)
 		text = rest
 	}
-	a.Body = []byte(text)
-	return a, nil
+	resp.Body = []byte(text)
+	return resp, nil
 }
 
 // cutFront splits off a field that is prefixed with its length in size (1 or 2) bytes.

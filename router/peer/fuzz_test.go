@@ -74,9 +74,9 @@ func FuzzClientHandshake(f *testing.F) {
 
 // A frame is either rejected or has exactly one encoding.
 func FuzzFrames(f *testing.F) {
-	q := &call.Request{Action: &call.Action{Number: 1}, Cliente: 51, Key: "key", RequestID: "id", Body: []byte("{}"),
+	req := &call.Request{Action: &call.Action{Number: 1}, Cliente: 51, Key: "key", RequestID: "id", Body: []byte("{}"),
 		Args: []call.Arg{{Name: "number", Value: "1"}}}
-	f.Add(appendRequest(nil, 1, q, time.Second))
+	f.Add(appendRequest(nil, 1, req, time.Second))
 	f.Add(appendRequest(nil, 0, &call.Request{Action: reportAction, Cliente: 51, Key: "key"}, 0))
 	f.Add(appendResponse(nil, 1, &call.Response{Status: 200, Owner: "n2", Body: []byte("{}")}))
 	f.Add([]byte("\xff\xff\xff\xff\x00\x00\x00\x01"))

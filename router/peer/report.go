@@ -45,8 +45,8 @@ func (c *Client) Report(address string, cliente ownership.Cliente, key string) {
 	}
 	c.pool.mu.Unlock()
 	if s != nil {
-		q := &call.Request{Action: reportAction, Cliente: cliente, Key: key}
-		if _, ok := s.out.add(false, func(b []byte) []byte { return appendRequest(b, 0, q, 0) }); ok {
+		req := &call.Request{Action: reportAction, Cliente: cliente, Key: key}
+		if _, ok := s.out.add(false, func(b []byte) []byte { return appendRequest(b, 0, req, 0) }); ok {
 			return
 		}
 	}

@@ -28,7 +28,7 @@ type ServerConfig struct {
 	Actions     *call.Table
 	// Serve handles a request from a stream. It is called concurrently, and the request body is valid only until it
 	// returns.
-	Serve    func(q *call.Request) call.Response
+	Serve    func(req *call.Request) call.Response
 	OnReport func(c ownership.Cliente, key string) // receives Client.Report; must not block
 	// Exchange handles HTTP requests, such as those of Client.Exchange. A request's context is canceled when the other
 	// node disconnects. If Exchange is nil, the server responds with 404.
@@ -82,8 +82,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if s.cfg.OnRejected != nil {
 			s.cfg.OnRejected()
 		}
-		a := new(call.Request).Reject(codes.Forbidden, "Not a node of this cluster")
-		_ = a.WriteTo(w) // best effort
+		resp := new(call.Request).Reject(codes.Forbidden, "Not a node of this cluster")
+		_ = resp.WriteTo(w) // best effort
 		return
 	}
 	if conn, ok := r.Context().Value(connKey{}).(net.Conn); ok {
@@ -181,11 +181,11 @@ func (s *Server) serveFrames(c net.Conn) {
 		slots <- struct{}{}
 		serving.Go(func() {
 			q.Action, q.Deadline = s.cfg.Actions.ByNumber(q.wireRequest.number), time.Now().Add(q.left)
-			a := call.Response{Status: http.StatusNotFound} // no Owner header: this release doesn't know the action
+			resp := call.Response{Status: http.StatusNotFound} // no Owner header: this release doesn't know the action
 			if q.Action != nil {
-				a = s.cfg.Serve(&q.Request)
+				resp = s.cfg.Serve(&q.Request)
 			}
-			out.add(len(slots) == 1, func(b []byte) []byte { return appendResponse(b, q.number, &a) }) // on failure the response is dropped
+			out.add(len(slots) == 1, func(b []byte) []byte { return appendResponse(b, q.number, &resp) }) // on failure the response is dropped
 			s.received.Put(q)
 			<-slots
 		})

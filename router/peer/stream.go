@@ -62,12 +62,12 @@ func newStream(conn net.Conn, in *bufio.Reader, limit int) *stream {
 
 // roundTrip sends a request and waits for the response until the request's deadline. On success, p.response holds the
 // payload. left is the timeout that is passed to the other node.
-func (s *stream) roundTrip(p *pending, q *call.Request, left time.Duration) error {
-	number, alone, ok := s.register(p, q.Deadline)
+func (s *stream) roundTrip(p *pending, req *call.Request, left time.Duration) error {
+	number, alone, ok := s.register(p, req.Deadline)
 	if !ok {
 		return errNoStream
 	}
-	batch, ok := s.out.add(alone, func(b []byte) []byte { return appendRequest(b, number, q, left) })
+	batch, ok := s.out.add(alone, func(b []byte) []byte { return appendRequest(b, number, req, left) })
 	if !ok {
 		if s.take(number) == nil { // completed concurrently; drain done, because p will be reused
 			<-p.done

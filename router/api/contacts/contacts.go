@@ -59,26 +59,26 @@ func contactOf(c account.Contact) contactBody {
 }
 
 // Contact handles GET /contacts/{number}.
-func (h *handler) Contact(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	check := account.CheckNumbers{Numbers: []string{q.Arg("number")}}
-	if a, ok := h.api.Do(ctx, q, s, &check); !ok {
-		return a
+func (h *handler) Contact(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	check := account.CheckNumbers{Numbers: []string{req.Arg("number")}}
+	if resp, ok := h.api.Do(ctx, req, s, &check); !ok {
+		return resp
 	}
 	if c := check.Contacts[0]; c.Err != nil {
-		return api.RejectCommand(q, c.Err)
+		return api.RejectCommand(req, c.Err)
 	}
 	return call.JSON(http.StatusOK, contactOf(check.Contacts[0]))
 }
 
 // Contacts handles POST /contacts/check.
-func (h *handler) Contacts(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	r := api.ReadFields(q, "numbers", "default_country")
+func (h *handler) Contacts(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	r := api.ReadFields(req, "numbers", "default_country")
 	check := account.CheckNumbers{Numbers: readNumbers(&r), Country: readCountry(&r)}
 	if r.Problem != "" {
-		return q.Reject(codes.InvalidRequest, r.Problem)
+		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
-	if a, ok := h.api.Do(ctx, q, s, &check); !ok {
-		return a
+	if resp, ok := h.api.Do(ctx, req, s, &check); !ok {
+		return resp
 	}
 	results := make([]checkedBody, len(check.Contacts))
 	for i, c := range check.Contacts {
@@ -123,10 +123,10 @@ func readCountry(r *api.Fields) string {
 }
 
 // About handles GET /contacts/{number}/about.
-func (h *handler) About(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	about := account.ReadAbout{Of: q.Arg("number")}
-	if a, ok := h.api.Do(ctx, q, s, &about); !ok {
-		return a
+func (h *handler) About(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	about := account.ReadAbout{Of: req.Arg("number")}
+	if resp, ok := h.api.Do(ctx, req, s, &about); !ok {
+		return resp
 	}
 	return call.JSON(http.StatusOK, struct {
 		About     *string `json:"about"`
@@ -136,20 +136,20 @@ func (h *handler) About(ctx context.Context, q *call.Request, s account.Session)
 }
 
 // Block handles PUT /contacts/{number}/block.
-func (h *handler) Block(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	return h.api.Run(ctx, q, s, &account.Block{Who: q.Arg("number")})
+func (h *handler) Block(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	return h.api.Run(ctx, req, s, &account.Block{Who: req.Arg("number")})
 }
 
 // Unblock handles DELETE /contacts/{number}/block.
-func (h *handler) Unblock(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	return h.api.Run(ctx, q, s, &account.Block{Who: q.Arg("number"), Unblock: true})
+func (h *handler) Unblock(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	return h.api.Run(ctx, req, s, &account.Block{Who: req.Arg("number"), Unblock: true})
 }
 
 // Blocked handles GET /blocklist.
-func (h *handler) Blocked(ctx context.Context, q *call.Request, s account.Session) call.Response {
+func (h *handler) Blocked(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	var blocked account.ListBlocked
-	if a, ok := h.api.Do(ctx, q, s, &blocked); !ok {
-		return a
+	if resp, ok := h.api.Do(ctx, req, s, &blocked); !ok {
+		return resp
 	}
 	contacts := make([]Person, len(blocked.People))
 	for i, p := range blocked.People {
@@ -161,23 +161,23 @@ func (h *handler) Blocked(ctx context.Context, q *call.Request, s account.Sessio
 }
 
 // ForgetPerson handles DELETE /contacts/{number}/data. The session need not be connected.
-func (h *handler) ForgetPerson(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	switch err := s.Do(ctx, &account.ForgetPerson{Who: q.Arg("number")}); {
+func (h *handler) ForgetPerson(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	switch err := s.Do(ctx, &account.ForgetPerson{Who: req.Arg("number")}); {
 	case err == nil:
 		return call.NoContent
 	case errors.Is(err, ownership.ErrUnknownOutcome):
-		return q.Reject(codes.OutcomeUnknown, "There is much to delete, and it goes on - repeat this until it answers 204")
+		return req.Reject(codes.OutcomeUnknown, "There is much to delete, and it goes on - repeat this until it answers 204")
 	case errors.Is(err, account.ErrStoreUnavailable):
-		return q.Reject(codes.StoreUnavailable)
+		return req.Reject(codes.StoreUnavailable)
 	default:
-		return api.RejectError(q, err)
+		return api.RejectError(req, err)
 	}
 }
 
 // Picture handles GET /contacts/{number}/picture.
-func (h *handler) Picture(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	if api.IsGroupJID(q.Arg("number")) {
-		return q.Reject(codes.InvalidRecipient, "This is a group: its picture is at /groups/{id}/picture")
+func (h *handler) Picture(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	if api.IsGroupJID(req.Arg("number")) {
+		return req.Reject(codes.InvalidRecipient, "This is a group: its picture is at /groups/{id}/picture")
 	}
-	return ProfilePicture(ctx, h.api, q, s, q.Arg("number"))
+	return ProfilePicture(ctx, h.api, req, s, req.Arg("number"))
 }

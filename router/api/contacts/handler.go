@@ -32,21 +32,21 @@ func Routes(base *api.Handler, stores func() Stores) []call.Action {
 }
 
 // readStores responds with the result of read, or with 404 if the account doesn't exist.
-func (h *handler) readStores(ctx context.Context, q *call.Request, read func(Stores) (any, error)) call.Response {
+func (h *handler) readStores(ctx context.Context, req *call.Request, read func(Stores) (any, error)) call.Response {
 	stores := h.stores()
 	if stores.Contacts == nil {
-		return rest.RejectError(h.api.Log, q, rest.ErrStarting)
+		return rest.RejectError(h.api.Log, req, rest.ErrStarting)
 	}
-	known, err := h.api.Exists(ctx, q.Cliente)
+	known, err := h.api.Exists(ctx, req.Cliente)
 	if err != nil {
-		return rest.RejectError(h.api.Log, q, err)
+		return rest.RejectError(h.api.Log, req, err)
 	}
 	if !known {
-		return q.Reject(codes.SessionNotFound)
+		return req.Reject(codes.SessionNotFound)
 	}
 	body, err := read(stores)
 	if err != nil {
-		return rest.RejectError(h.api.Log, q, err)
+		return rest.RejectError(h.api.Log, req, err)
 	}
 	return call.JSON(http.StatusOK, body)
 }

@@ -41,24 +41,24 @@ func pairOf(p account.PersonID) pairBody { return pairBody{rest.OrNull(p.LID), r
 var isPairCursor = regexp.MustCompile(`^([lp][0-9]{1,20})?$`)
 
 // LIDs handles GET /lids. With the phone parameter, it returns a single mapping.
-func (h *handler) LIDs(ctx context.Context, q *call.Request) call.Response {
-	if slices.ContainsFunc(q.Args, func(a call.Arg) bool { return a.Name == "phone" }) {
-		names, err := h.api.Chat(q.Arg("phone"))
+func (h *handler) LIDs(ctx context.Context, req *call.Request) call.Response {
+	if slices.ContainsFunc(req.Args, func(a call.Arg) bool { return a.Name == "phone" }) {
+		names, err := h.api.Chat(req.Arg("phone"))
 		if err != nil || !strings.HasSuffix(names[0], "@s.whatsapp.net") {
-			return q.Reject(codes.InvalidRecipient, "phone must be a number with its country code")
+			return req.Reject(codes.InvalidRecipient, "phone must be a number with its country code")
 		}
 		phone, _, _ := strings.Cut(names[0], "@")
-		return h.pair(ctx, q, names, account.PersonID{Phone: phone})
+		return h.pair(ctx, req, names, account.PersonID{Phone: phone})
 	}
-	limit, _, err := rest.Page(q, false)
+	limit, _, err := rest.Page(req, false)
 	if err != nil {
-		return rest.RejectError(h.api.Log, q, err)
+		return rest.RejectError(h.api.Log, req, err)
 	}
-	if !isPairCursor.MatchString(q.Arg("cursor")) {
-		return rest.RejectError(h.api.Log, q, rest.InvalidError("cursor must be the next_cursor of an answer"))
+	if !isPairCursor.MatchString(req.Arg("cursor")) {
+		return rest.RejectError(h.api.Log, req, rest.InvalidError("cursor must be the next_cursor of an answer"))
 	}
-	return h.readStores(ctx, q, func(stores Stores) (any, error) {
-		list, next, err := stores.LIDs.Pairs(ctx, q.Cliente, q.Arg("cursor"), limit)
+	return h.readStores(ctx, req, func(stores Stores) (any, error) {
+		list, next, err := stores.LIDs.Pairs(ctx, req.Cliente, req.Arg("cursor"), limit)
 		body := struct {
 			LIDs []pairBody `json:"lids"`
 			Next *string    `json:"next_cursor"`
@@ -71,22 +71,22 @@ func (h *handler) LIDs(ctx context.Context, q *call.Request) call.Response {
 }
 
 // LID handles GET /lids/{lid}.
-func (h *handler) LID(ctx context.Context, q *call.Request) call.Response {
-	lid := q.Arg("lid")
+func (h *handler) LID(ctx context.Context, req *call.Request) call.Response {
+	lid := req.Arg("lid")
 	if !strings.Contains(lid, "@") {
 		lid += "@lid"
 	}
 	names, err := h.api.Chat(lid) // Chat ignores the case of the server part
 	if err != nil || !strings.HasSuffix(names[0], "@lid") {
-		return q.Reject(codes.InvalidRecipient, "The path must end with a LID, such as /lids/123456789012345")
+		return req.Reject(codes.InvalidRecipient, "The path must end with a LID, such as /lids/123456789012345")
 	}
-	return h.pair(ctx, q, names, account.PersonID{LID: names[0]})
+	return h.pair(ctx, req, names, account.PersonID{LID: names[0]})
 }
 
 // pair responds with a person's mapping, or with fallback if the account doesn't know the other address.
-func (h *handler) pair(ctx context.Context, q *call.Request, names []string, fallback account.PersonID) call.Response {
-	return h.readStores(ctx, q, func(stores Stores) (any, error) {
-		p, ok, err := stores.LIDs.Pair(ctx, q.Cliente, names)
+func (h *handler) pair(ctx context.Context, req *call.Request, names []string, fallback account.PersonID) call.Response {
+	return h.readStores(ctx, req, func(stores Stores) (any, error) {
+		p, ok, err := stores.LIDs.Pair(ctx, req.Cliente, names)
 		if !ok {
 			p = fallback
 		}

@@ -41,19 +41,19 @@ type knownContactBody struct {
 }
 
 // ListContacts handles GET /contacts, which lists the account's stored contacts.
-func (h *handler) ListContacts(ctx context.Context, q *call.Request) call.Response {
-	limit, _, err := rest.Page(q, false)
-	after := q.Arg("cursor")
+func (h *handler) ListContacts(ctx context.Context, req *call.Request) call.Response {
+	limit, _, err := rest.Page(req, false)
+	after := req.Arg("cursor")
 	switch {
 	case err != nil:
-		return rest.RejectError(h.api.Log, q, err)
+		return rest.RejectError(h.api.Log, req, err)
 	case !isAddress.MatchString(after):
-		return rest.RejectError(h.api.Log, q, rest.InvalidError("cursor must be the next_cursor of an answer"))
-	case utf8.RuneCountInString(q.Arg("q")) > maxQuery:
-		return rest.RejectError(h.api.Log, q, rest.InvalidError("q has 100 characters at most"))
+		return rest.RejectError(h.api.Log, req, rest.InvalidError("cursor must be the next_cursor of an answer"))
+	case utf8.RuneCountInString(req.Arg("q")) > maxQuery:
+		return rest.RejectError(h.api.Log, req, rest.InvalidError("q has 100 characters at most"))
 	}
-	return h.readStores(ctx, q, func(stores Stores) (any, error) {
-		list, next, err := stores.Contacts.Contacts(ctx, q.Cliente, after, limit, searchFor(q.Arg("q")))
+	return h.readStores(ctx, req, func(stores Stores) (any, error) {
+		list, next, err := stores.Contacts.Contacts(ctx, req.Cliente, after, limit, searchFor(req.Arg("q")))
 		contacts := make([]knownContactBody, len(list))
 		for i, c := range list {
 			contacts[i] = knownContactBody{

@@ -12,14 +12,14 @@ import (
 )
 
 // ProfilePicture responds with the link to the picture of a person or a group.
-func ProfilePicture(ctx context.Context, base *api.Handler, q *call.Request, s account.Session, of string) call.Response {
-	size := q.Arg("size")
+func ProfilePicture(ctx context.Context, base *api.Handler, req *call.Request, s account.Session, of string) call.Response {
+	size := req.Arg("size")
 	if size != "" && size != "preview" && size != "full" {
-		return q.Reject(codes.InvalidRequest, "size must be preview or full")
+		return req.Reject(codes.InvalidRequest, "size must be preview or full")
 	}
 	read := account.ReadPicture{Of: of, Full: size == "full"}
-	if a, ok := base.Do(ctx, q, s, &read); !ok {
-		return a
+	if resp, ok := base.Do(ctx, req, s, &read); !ok {
+		return resp
 	}
 	return call.JSON(http.StatusOK, struct {
 		URL       string  `json:"url"`

@@ -23,39 +23,39 @@ func (h *handler) presenceRoutes() []call.Action {
 func noContent(account.Settings) call.Response { return call.NoContent }
 
 // SetPresence handles POST /presence, which shows the account online or offline.
-func (h *handler) SetPresence(ctx context.Context, q *call.Request) call.Response {
+func (h *handler) SetPresence(ctx context.Context, req *call.Request) call.Response {
 	var body struct {
 		State string `json:"state"`
 	}
-	unknown, err := jsonbody.DecodeKnown(q.Body, &body)
+	unknown, err := jsonbody.DecodeKnown(req.Body, &body)
 	if err != nil {
-		return q.Reject(codes.InvalidRequest, err.Error())
+		return req.Reject(codes.InvalidRequest, err.Error())
 	}
 	if body.State != "online" && body.State != "offline" {
-		return q.Reject(codes.InvalidRequest, `Body must be {"state":"online"} or {"state":"offline"}`)
+		return req.Reject(codes.InvalidRequest, `Body must be {"state":"online"} or {"state":"offline"}`)
 	}
-	a := h.api.UpdateSettings(ctx, q, func(set *account.Settings) error {
+	resp := h.api.UpdateSettings(ctx, req, func(set *account.Settings) error {
 		set.Online = body.State == "online"
 		return nil
 	}, noContent)
-	a.Ignore(unknown)
-	return a
+	resp.Ignore(unknown)
+	return resp
 }
 
 // WatchPresence handles PUT /chats/{chat}/presence, which subscribes to a person's presence.
-func (h *handler) WatchPresence(ctx context.Context, q *call.Request) call.Response {
-	return h.watch(ctx, q, true)
+func (h *handler) WatchPresence(ctx context.Context, req *call.Request) call.Response {
+	return h.watch(ctx, req, true)
 }
 
 // UnwatchPresence handles DELETE /chats/{chat}/presence.
-func (h *handler) UnwatchPresence(ctx context.Context, q *call.Request) call.Response {
-	return h.watch(ctx, q, false)
+func (h *handler) UnwatchPresence(ctx context.Context, req *call.Request) call.Response {
+	return h.watch(ctx, req, false)
 }
 
-func (h *handler) watch(ctx context.Context, q *call.Request, follow bool) call.Response {
-	jid, err := h.api.Person(q.Arg("chat"))
+func (h *handler) watch(ctx context.Context, req *call.Request, follow bool) call.Response {
+	jid, err := h.api.Person(req.Arg("chat"))
 	if err != nil {
-		return q.Reject(codes.InvalidRecipient, err.Error())
+		return req.Reject(codes.InvalidRecipient, err.Error())
 	}
-	return h.api.UpdateSettings(ctx, q, func(set *account.Settings) error { return set.Watch(jid, follow) }, noContent)
+	return h.api.UpdateSettings(ctx, req, func(set *account.Settings) error { return set.Watch(jid, follow) }, noContent)
 }

@@ -13,57 +13,57 @@ import (
 )
 
 // CreateGroup handles POST /groups.
-func (h *handler) CreateGroup(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	r := api.ReadFields(q, slices.Concat(groupFields, []string{"participants", "invite"})...)
-	create := account.CreateGroup{Key: q.Key, GroupSettings: groupSettings(&r), People: people(&r), Invite: r.Bool("invite")}
+func (h *handler) CreateGroup(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	r := api.ReadFields(req, slices.Concat(groupFields, []string{"participants", "invite"})...)
+	create := account.CreateGroup{Key: req.Key, GroupSettings: groupSettings(&r), People: people(&r), Invite: r.Bool("invite")}
 	if create.Subject == nil {
 		r.Fail("subject is missing")
 	}
 	if r.Problem != "" {
-		return q.Reject(codes.InvalidRequest, r.Problem)
+		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
 	create.BodyHash = hashOfRequest([]any{"create", create.GroupSettings, create.People, create.Invite})
-	a, ok := h.api.Do(ctx, q, s, &create)
+	resp, ok := h.api.Do(ctx, req, s, &create)
 	if ok {
-		a = call.JSON(http.StatusCreated, struct {
+		resp = call.JSON(http.StatusCreated, struct {
 			groupBody
 			Results []resultBody `json:"results"`
 		}{groupBodyOf(create.Group), resultsOf(create.Results)})
-		a.Replayed = create.Replayed
+		resp.Replayed = create.Replayed
 	}
-	return api.WithReport(q, a)
+	return api.WithReport(req, resp)
 }
 
 // ChangeGroup handles PATCH /groups/{id}.
-func (h *handler) ChangeGroup(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	r := api.ReadFields(q, groupFields...)
-	change := account.ChangeGroup{ID: q.Arg("id"), GroupSettings: groupSettings(&r)}
+func (h *handler) ChangeGroup(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	r := api.ReadFields(req, groupFields...)
+	change := account.ChangeGroup{ID: req.Arg("id"), GroupSettings: groupSettings(&r)}
 	if change.GroupSettings == (account.GroupSettings{}) {
 		r.Fail("Body has nothing to change")
 	}
 	if r.Problem != "" {
-		return q.Reject(codes.InvalidRequest, r.Problem)
+		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
-	if a, ok := h.api.Do(ctx, q, s, &change); !ok {
-		return withApplied(a, change.Applied)
+	if resp, ok := h.api.Do(ctx, req, s, &change); !ok {
+		return withApplied(resp, change.Applied)
 	}
 	return call.JSON(http.StatusOK, groupBodyOf(change.Group))
 }
 
 // withApplied adds to an error response the fields that were changed before the error.
-func withApplied(a call.Response, applied []string) call.Response {
-	if len(applied) == 0 || a.NotStarted != "" {
-		return a
+func withApplied(resp call.Response, applied []string) call.Response {
+	if len(applied) == 0 || resp.NotStarted != "" {
+		return resp
 	}
 	list, _ := json.Marshal(applied) // strings can always be marshaled
-	a.Body = slices.Concat(a.Body[:len(a.Body)-1], []byte(`,"applied":`), list, []byte("}"))
-	return a
+	resp.Body = slices.Concat(resp.Body[:len(resp.Body)-1], []byte(`,"applied":`), list, []byte("}"))
+	return resp
 }
 
 // ChangeMembers handles POST /groups/{id}/participants.
-func (h *handler) ChangeMembers(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	r := api.ReadFields(q, "action", "participants", "invite")
-	change := account.ChangeMembers{ID: q.Arg("id"), Action: r.Text("action"), People: people(&r), Invite: r.Bool("invite"), Key: q.Key}
+func (h *handler) ChangeMembers(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	r := api.ReadFields(req, "action", "participants", "invite")
+	change := account.ChangeMembers{ID: req.Arg("id"), Action: r.Text("action"), People: people(&r), Invite: r.Bool("invite"), Key: req.Key}
 	if !slices.Contains([]string{"add", "remove", "promote", "demote"}, change.Action) {
 		r.Fail("action must be add, remove, promote or demote")
 	}
@@ -71,31 +71,31 @@ func (h *handler) ChangeMembers(ctx context.Context, q *call.Request, s account.
 		r.Fail("invite goes with the action add")
 	}
 	change.BodyHash = hashOfRequest([]any{change.Action, change.ID, change.People, change.Invite})
-	a := h.results(ctx, q, s, &r, &change, &change.Results)
-	a.Replayed = change.Replayed
-	return api.WithReport(q, a)
+	resp := h.results(ctx, req, s, &r, &change, &change.Results)
+	resp.Replayed = change.Replayed
+	return api.WithReport(req, resp)
 }
 
 // DecideRequests handles POST /groups/{id}/requests.
-func (h *handler) DecideRequests(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	r := api.ReadFields(q, "action", "participants")
+func (h *handler) DecideRequests(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	r := api.ReadFields(req, "action", "participants")
 	action := r.Text("action")
 	if action != "approve" && action != "reject" {
 		r.Fail("action must be approve or reject")
 	}
-	decide := account.DecideRequests{ID: q.Arg("id"), People: people(&r), Approve: action == "approve"}
-	return h.results(ctx, q, s, &r, &decide, &decide.Results)
+	decide := account.DecideRequests{ID: req.Arg("id"), People: people(&r), Approve: action == "approve"}
+	return h.results(ctx, req, s, &r, &decide, &decide.Results)
 }
 
 // results runs a command and responds with its result for each participant.
 func (h *handler) results(
-	ctx context.Context, q *call.Request, s account.Session, r *api.Fields, c account.Command, results *[]account.MemberResult,
+	ctx context.Context, req *call.Request, s account.Session, r *api.Fields, c account.Command, results *[]account.MemberResult,
 ) call.Response {
 	if r.Problem != "" {
-		return q.Reject(codes.InvalidRequest, r.Problem)
+		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
-	if a, ok := h.api.Do(ctx, q, s, c); !ok {
-		return a
+	if resp, ok := h.api.Do(ctx, req, s, c); !ok {
+		return resp
 	}
 	return call.JSON(http.StatusOK, struct {
 		Results []resultBody `json:"results"`
@@ -103,26 +103,26 @@ func (h *handler) results(
 }
 
 // RevokeGroupLink handles DELETE /groups/{id}/invite.
-func (h *handler) RevokeGroupLink(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	renew := account.RenewLink{ID: q.Arg("id")}
-	if a, ok := h.api.Do(ctx, q, s, &renew); !ok {
-		return a
+func (h *handler) RevokeGroupLink(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	renew := account.RenewLink{ID: req.Arg("id")}
+	if resp, ok := h.api.Do(ctx, req, s, &renew); !ok {
+		return resp
 	}
 	return call.JSON(http.StatusOK, linkBody{renew.Code, inviteURL + renew.Code})
 }
 
 // JoinGroup handles POST /groups/join.
-func (h *handler) JoinGroup(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	r := api.ReadFields(q, "code")
+func (h *handler) JoinGroup(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	r := api.ReadFields(req, "code")
 	join := account.JoinGroup{Code: inviteCode(r.Text("code"))}
 	if join.Code == "" {
 		r.Fail("code must be a link https://chat.whatsapp.com/CODE, or its code")
 	}
 	if r.Problem != "" {
-		return q.Reject(codes.InvalidRequest, r.Problem)
+		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
-	if a, ok := h.api.Do(ctx, q, s, &join); !ok {
-		return a
+	if resp, ok := h.api.Do(ctx, req, s, &join); !ok {
+		return resp
 	}
 	state := "joined"
 	if join.Waiting {
@@ -135,6 +135,6 @@ func (h *handler) JoinGroup(ctx context.Context, q *call.Request, s account.Sess
 }
 
 // LeaveGroup handles POST /groups/{id}/leave.
-func (h *handler) LeaveGroup(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	return h.api.Run(ctx, q, s, &account.LeaveGroup{ID: q.Arg("id")})
+func (h *handler) LeaveGroup(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	return h.api.Run(ctx, req, s, &account.LeaveGroup{ID: req.Arg("id")})
 }

@@ -12,29 +12,29 @@ import (
 )
 
 // GroupPicture handles GET /groups/{id}/picture.
-func (h *handler) GroupPicture(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	if !api.IsGroupJID(q.Arg("id")) {
-		return q.Reject(codes.InvalidRecipient, "This is no group: want its JID, such as 120363000000000001@g.us")
+func (h *handler) GroupPicture(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	if !api.IsGroupJID(req.Arg("id")) {
+		return req.Reject(codes.InvalidRecipient, "This is no group: want its JID, such as 120363000000000001@g.us")
 	}
-	return contacts.ProfilePicture(ctx, h.api, q, s, q.Arg("id"))
+	return contacts.ProfilePicture(ctx, h.api, req, s, req.Arg("id"))
 }
 
 // SetGroupPicture handles PUT /groups/{id}/picture.
-func (h *handler) SetGroupPicture(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	r := api.ReadFields(q, "file", "mimetype", "filename")
+func (h *handler) SetGroupPicture(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	r := api.ReadFields(req, "file", "mimetype", "filename")
 	var m account.Message
 	if r.Problem == "" {
-		r.File(q, &m, "image")
+		r.File(req, &m, "image")
 	}
 	if m.File != nil && (m.File.Of != nil || m.File.MediaID != "") {
 		r.Fail("file: want either url or data")
 	}
 	if r.Problem != "" {
-		return q.Reject(codes.InvalidRequest, r.Problem)
+		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
-	set := account.SetPicture{ID: q.Arg("id"), File: m.File}
-	if a, ok := h.api.Do(ctx, q, s, &set); !ok {
-		return a
+	set := account.SetPicture{ID: req.Arg("id"), File: m.File}
+	if resp, ok := h.api.Do(ctx, req, s, &set); !ok {
+		return resp
 	}
 	return call.JSON(http.StatusOK, struct {
 		ID string `json:"id"`
@@ -42,6 +42,6 @@ func (h *handler) SetGroupPicture(ctx context.Context, q *call.Request, s accoun
 }
 
 // RemoveGroupPicture handles DELETE /groups/{id}/picture.
-func (h *handler) RemoveGroupPicture(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	return h.api.Run(ctx, q, s, &account.SetPicture{ID: q.Arg("id")})
+func (h *handler) RemoveGroupPicture(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	return h.api.Run(ctx, req, s, &account.SetPicture{ID: req.Arg("id")})
 }

@@ -24,13 +24,13 @@ const (
 )
 
 // Groups handles GET /groups.
-func (h *handler) Groups(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	list, problem := parseList(q)
+func (h *handler) Groups(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	list, problem := parseList(req)
 	if problem != "" {
-		return q.Reject(codes.InvalidRequest, problem)
+		return req.Reject(codes.InvalidRequest, problem)
 	}
-	if a, ok := h.api.Do(ctx, q, s, &list); !ok {
-		return a
+	if resp, ok := h.api.Do(ctx, req, s, &list); !ok {
+		return resp
 	}
 	size := 0
 	for _, g := range list.Groups {
@@ -48,22 +48,22 @@ func (h *handler) Groups(ctx context.Context, q *call.Request, s account.Session
 		}
 		body = append(body, one...)
 	}
-	a := call.JSON(http.StatusOK, struct {
+	resp := call.JSON(http.StatusOK, struct {
 		Next     *string `json:"next_cursor"`
 		Complete bool    `json:"complete"`
 		AsOf     *string `json:"as_of"`
 	}{rest.OrNull(strings.TrimSuffix(list.Next, groupServer)), list.Complete, rest.TimeOrNull(list.AsOf)})
-	a.Body = append(append(body, "],"...), a.Body[1:]...)
-	return a
+	resp.Body = append(append(body, "],"...), resp.Body[1:]...)
+	return resp
 }
 
 // groupCursor matches the JID of a group without its server.
 var groupCursor = regexp.MustCompile(`^[0-9]{1,20}(-[0-9]{1,20})?$`)
 
 // parseList parses the parameters of GET /groups. If one is invalid, problem describes it.
-func parseList(q *call.Request) (list account.ListGroups, problem string) {
+func parseList(req *call.Request) (list account.ListGroups, problem string) {
 	list = account.ListGroups{Limit: 50, WithMembers: true}
-	for _, a := range q.Args {
+	for _, a := range req.Args {
 		var err error
 		switch a.Name {
 		case "limit":
@@ -93,19 +93,19 @@ func parseList(q *call.Request) (list account.ListGroups, problem string) {
 }
 
 // Group handles GET /groups/{id}.
-func (h *handler) Group(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	read := account.ReadGroup{ID: q.Arg("id")}
-	if a, ok := h.api.Do(ctx, q, s, &read); !ok {
-		return a
+func (h *handler) Group(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	read := account.ReadGroup{ID: req.Arg("id")}
+	if resp, ok := h.api.Do(ctx, req, s, &read); !ok {
+		return resp
 	}
 	return call.JSON(http.StatusOK, groupBodyOf(read.Group))
 }
 
 // GroupLink handles GET /groups/{id}/invite.
-func (h *handler) GroupLink(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	read := account.ReadLink{ID: q.Arg("id")}
-	if a, ok := h.api.Do(ctx, q, s, &read); !ok {
-		return a
+func (h *handler) GroupLink(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	read := account.ReadLink{ID: req.Arg("id")}
+	if resp, ok := h.api.Do(ctx, req, s, &read); !ok {
+		return resp
 	}
 	return call.JSON(http.StatusOK, linkBody{read.Code, inviteURL + read.Code})
 }
@@ -117,22 +117,22 @@ type linkBody struct {
 }
 
 // PreviewGroup handles GET /groups/invite/{code}.
-func (h *handler) PreviewGroup(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	read := account.PreviewGroup{Code: inviteCode(q.Arg("code"))}
+func (h *handler) PreviewGroup(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	read := account.PreviewGroup{Code: inviteCode(req.Arg("code"))}
 	if read.Code == "" {
-		return q.Reject(codes.InvalidRequest, "This is no link to a group: want https://chat.whatsapp.com/CODE, or its code")
+		return req.Reject(codes.InvalidRequest, "This is no link to a group: want https://chat.whatsapp.com/CODE, or its code")
 	}
-	if a, ok := h.api.Do(ctx, q, s, &read); !ok {
-		return a
+	if resp, ok := h.api.Do(ctx, req, s, &read); !ok {
+		return resp
 	}
 	return call.JSON(http.StatusOK, groupBodyOf(read.Group))
 }
 
 // JoinRequests handles GET /groups/{id}/requests.
-func (h *handler) JoinRequests(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	read := account.ListRequests{ID: q.Arg("id")}
-	if a, ok := h.api.Do(ctx, q, s, &read); !ok {
-		return a
+func (h *handler) JoinRequests(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	read := account.ListRequests{ID: req.Arg("id")}
+	if resp, ok := h.api.Do(ctx, req, s, &read); !ok {
+		return resp
 	}
 	requests := make([]requestBody, len(read.Requests))
 	for i, r := range read.Requests {

@@ -58,64 +58,64 @@ type Files interface {
 }
 
 // Media handles GET /messages/{id}/media, which returns a message's file or thumbnail.
-func (h *Handler) Media(ctx context.Context, q *call.Request) call.Response {
-	of := account.FileRef{MessageID: q.Arg("id")}
+func (h *Handler) Media(ctx context.Context, req *call.Request) call.Response {
+	of := account.FileRef{MessageID: req.Arg("id")}
 	if !account.IsMessageID(of.MessageID) {
-		return q.Reject(codes.MediaUnknown)
+		return req.Reject(codes.MediaUnknown)
 	}
 	for _, name := range []string{"thumbnail", "download"} {
-		if value := q.Arg(name); value != "" && value != "1" {
-			return q.Reject(codes.InvalidRequest, name+" must be 1")
+		if value := req.Arg(name); value != "" && value != "1" {
+			return req.Reject(codes.InvalidRequest, name+" must be 1")
 		}
 	}
 	senders, chats := []string{""}, []string{""} // a number can have several national forms
 	var err error
-	if sender := q.Arg("sender"); sender != "" {
+	if sender := req.Arg("sender"); sender != "" {
 		if _, err = h.api.Person(sender); err == nil {
 			senders, err = h.api.Chat(sender)
 		}
 	}
-	if chat := q.Arg("chat"); chat != "" && err == nil {
+	if chat := req.Arg("chat"); chat != "" && err == nil {
 		chats, err = h.api.Chat(chat)
 	}
 	if err != nil {
-		return q.Reject(codes.InvalidRecipient, err.Error())
+		return req.Reject(codes.InvalidRecipient, err.Error())
 	}
 	var f *account.ReceivedFile
 search:
 	for _, of.Sender = range senders {
 		for _, of.Chat = range chats {
-			if f, err = h.file(ctx, q, of); !errors.Is(err, account.ErrNoFile) {
+			if f, err = h.file(ctx, req, of); !errors.Is(err, account.ErrNoFile) {
 				break search
 			}
 		}
 	}
 	if err != nil {
-		return h.rejectFile(q, err)
+		return h.rejectFile(req, err)
 	}
 	f.Mimetype = mediaType(f.Mimetype)
-	f.Inline = q.Arg("download") == "" && isInlineSafe(f.Mimetype)
+	f.Inline = req.Arg("download") == "" && isInlineSafe(f.Mimetype)
 	return call.Response{Status: http.StatusOK, Type: f.Mimetype, File: f}
 }
 
 // file returns a file, or its thumbnail.
-func (h *Handler) file(ctx context.Context, q *call.Request, of account.FileRef) (*account.ReceivedFile, error) {
-	if q.Arg("thumbnail") != "" {
-		return h.files.Thumbnail(ctx, q.Cliente, of)
+func (h *Handler) file(ctx context.Context, req *call.Request, of account.FileRef) (*account.ReceivedFile, error) {
+	if req.Arg("thumbnail") != "" {
+		return h.files.Thumbnail(ctx, req.Cliente, of)
 	}
-	return h.fetch(ctx, q, of)
+	return h.fetch(ctx, req, of)
 }
 
 // fetch returns a file. If WhatsApp has deleted it, the account's owner asks the phone for it.
-func (h *Handler) fetch(ctx context.Context, q *call.Request, of account.FileRef) (*account.ReceivedFile, error) {
-	f, err := h.files.File(ctx, q.Cliente, of)
+func (h *Handler) fetch(ctx context.Context, req *call.Request, of account.FileRef) (*account.ReceivedFile, error) {
+	f, err := h.files.File(ctx, req.Cliente, of)
 	gone, ok := errors.AsType[*account.GoneError](err)
 	if !ok {
 		return f, err
 	}
-	switch h.requestReupload(q, &gone.Command).Status {
+	switch h.requestReupload(req, &gone.Command).Status {
 	case http.StatusNoContent:
-		f, err = h.files.File(ctx, q.Cliente, of)
+		f, err = h.files.File(ctx, req.Cliente, of)
 		if _, again := errors.AsType[*account.GoneError](err); !again {
 			return f, err
 		}
@@ -126,22 +126,22 @@ func (h *Handler) fetch(ctx context.Context, q *call.Request, of account.FileRef
 }
 
 // rejectFile maps the error of a file request to a response.
-func (h *Handler) rejectFile(q *call.Request, err error) call.Response {
+func (h *Handler) rejectFile(req *call.Request, err error) call.Response {
 	switch {
 	case errors.Is(err, account.ErrNoFile):
-		return q.Reject(codes.MediaUnknown)
+		return req.Reject(codes.MediaUnknown)
 	case errors.Is(err, account.ErrFileGone):
-		return q.Reject(codes.MediaGone)
+		return req.Reject(codes.MediaGone)
 	case errors.Is(err, account.ErrPhoneAway):
-		return q.Reject(codes.PhoneAway)
+		return req.Reject(codes.PhoneAway)
 	case errors.Is(err, account.ErrFileTooLarge):
-		return q.Reject(codes.MediaTooLarge)
+		return req.Reject(codes.MediaTooLarge)
 	case errors.Is(err, account.ErrMediaBusy):
-		return q.Reject(codes.MediaBusy)
+		return req.Reject(codes.MediaBusy)
 	case errors.Is(err, account.ErrFetchFailed):
-		return q.Reject(codes.WhatsAppAway, "WhatsApp's media hosts do not answer with the file - retry: "+err.Error())
+		return req.Reject(codes.WhatsAppAway, "WhatsApp's media hosts do not answer with the file - retry: "+err.Error())
 	}
-	return rest.RejectError(h.api.Log, q, err)
+	return rest.RejectError(h.api.Log, req, err)
 }
 
 // mediaType returns the type that the sender declared if it is valid in a header, and application/octet-stream

@@ -16,20 +16,20 @@ type Uploaded struct {
 }
 
 // upload runs on the owner and uploads the request's file to WhatsApp.
-func (h *Handler) upload(ctx context.Context, q *call.Request, s account.Session) call.Response {
-	if q.File == nil {
-		return q.Reject(codes.InvalidRequest, "The file is missing")
+func (h *Handler) upload(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	if req.File == nil {
+		return req.Reject(codes.InvalidRequest, "The file is missing")
 	}
-	c := account.Upload{ID: cloudapi.NewUpload(q.Cliente).String(), File: *q.File}
-	if a, ok := h.api.Do(ctx, q, s, &c); !ok {
-		return a
+	c := account.Upload{ID: cloudapi.NewUpload(req.Cliente).String(), File: *req.File}
+	if resp, ok := h.api.Do(ctx, req, s, &c); !ok {
+		return resp
 	}
 	return call.JSON(http.StatusOK, Uploaded{c.ID})
 }
 
 // Upload uploads the request's file, which can then be sent and read for a few weeks. The response body is an Uploaded.
-func (h *Handler) Upload(q *call.Request) call.Response {
-	forwarded := *q
+func (h *Handler) Upload(req *call.Request) call.Response {
+	forwarded := *req
 	forwarded.Action, forwarded.Body, forwarded.Args, forwarded.Key = h.api.ActionByNumber(uploadNumber), nil, nil, ""
 	return h.api.Forward(&forwarded)
 }

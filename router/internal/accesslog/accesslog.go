@@ -41,8 +41,8 @@ func New(log *slog.Logger, enabled bool) *Log {
 }
 
 // Record logs a completed request. method may be nil if the request used the method of its route.
-func (l *Log) Record(q *call.Request, from Source, method []byte, status int, took time.Duration) {
-	if l == nil || !l.enabled && (q.Action == nil || q.Action.Flags&(call.Idempotent|call.Cloud) == 0) {
+func (l *Log) Record(req *call.Request, from Source, method []byte, status int, took time.Duration) {
+	if l == nil || !l.enabled && (req.Action == nil || req.Action.Flags&(call.Idempotent|call.Cloud) == 0) {
 		return
 	}
 	level := slog.LevelInfo
@@ -54,17 +54,17 @@ func (l *Log) Record(q *call.Request, from Source, method []byte, status int, to
 		return
 	}
 	var verb, route string
-	if q.Action != nil {
-		if verb, route, _ = strings.Cut(q.Action.Route, " "); route == "" { // only nodes use this action
-			route = q.Action.Name
+	if req.Action != nil {
+		if verb, route, _ = strings.Cut(req.Action.Route, " "); route == "" { // only nodes use this action
+			route = req.Action.Name
 		}
 	}
 	if method != nil {
 		verb = knownMethod(method)
 	}
 	l.log.LogAttrs(context.Background(), level, "request",
-		slog.String("request_id", q.RequestID), slog.String("method", verb), slog.String("route", route),
-		slog.Int64("cliente", int64(q.Cliente)), slog.Int("status", status),
+		slog.String("request_id", req.RequestID), slog.String("method", verb), slog.String("route", route),
+		slog.Int64("cliente", int64(req.Cliente)), slog.Int("status", status),
 		slog.Float64("duration_ms", float64(took.Microseconds())/1000), slog.String("source", string(from)))
 }
 

@@ -17,7 +17,7 @@ type Config struct {
 	// Find returns the native action for a route such as "POST /send".
 	Find func(route string) *call.Action
 	// Serve runs a native request, forwarding it to the account's owner if necessary.
-	Serve func(q *call.Request) call.Response
+	Serve func(req *call.Request) call.Response
 	// Exists reports whether an account exists. A request for an unknown account must not start a pairing.
 	Exists func(ctx context.Context, c ownership.Cliente) (bool, error)
 	// Chat returns the JIDs that a number or JID may mean, the likeliest first, or account.ErrInvalidRecipient.
@@ -32,10 +32,10 @@ type Config struct {
 // Webhooks manages the single webhook per account that Cloud API requests can set.
 type Webhooks interface {
 	// Callback returns the webhook's URL, or "" if there is none.
-	Callback(ctx context.Context, q *call.Request) (url string, err error)
+	Callback(ctx context.Context, req *call.Request) (url string, err error)
 	// SetCallback replaces the webhook once its endpoint has echoed a challenge. An empty url deletes it. secret signs
 	// its deliveries.
-	SetCallback(ctx context.Context, q *call.Request, url, verifyToken, secret string) call.Response
+	SetCallback(ctx context.Context, req *call.Request, url, verifyToken, secret string) call.Response
 }
 
 // Handler serves Cloud API requests.
@@ -55,8 +55,8 @@ func success() call.Response {
 }
 
 // native runs a native action on behalf of the same caller. body is encoded as JSON unless it is nil.
-func (h *Handler) native(q *call.Request, route string, body any, args ...call.Arg) call.Response {
-	own := *q
+func (h *Handler) native(req *call.Request, route string, body any, args ...call.Arg) call.Response {
+	own := *req
 	own.Action, own.Args, own.Body, own.File = h.cfg.Find(route), args, nil, nil
 	if body != nil {
 		text, err := json.Marshal(body)
@@ -65,44 +65,44 @@ func (h *Handler) native(q *call.Request, route string, body any, args ...call.A
 		}
 		own.Body = text
 	}
-	a := h.cfg.Serve(&own)
-	q.Key = own.Key // keep an automatic key, which the delivery report needs
-	return h.explainNotReady(q, a)
+	resp := h.cfg.Serve(&own)
+	req.Key = own.Key // keep an automatic key, which the delivery report needs
+	return h.explainNotReady(req, resp)
 }
 
 // explainNotReady turns SESSION_NOT_READY into a more specific error if the account is banned or connecting. Other
 // responses are returned unchanged.
-func (h *Handler) explainNotReady(q *call.Request, a call.Response) call.Response {
-	if !hasCode(&a, codes.SessionNotReady) {
-		return a
+func (h *Handler) explainNotReady(req *call.Request, resp call.Response) call.Response {
+	if !hasCode(&resp, codes.SessionNotReady) {
+		return resp
 	}
-	s, rejected := h.session(q)
-	switch reason := nativeError(&a).Message; {
+	s, rejected := h.session(req)
+	switch reason := nativeError(&resp).Message; {
 	case rejected.Status != 0:
 	case s.isBanned():
-		return reject(q, metaBanned, reason)
+		return reject(req, metaBanned, reason)
 	case s.State.IsTransitional():
-		b := reject(q, metaUnavailable, reason)
+		b := reject(req, metaUnavailable, reason)
 		b.RetryAfter = 1
 		return b
 	}
-	return a
+	return resp
 }
 
 // ForAccount wraps a handler so that it runs only if the path identifies an existing account.
 func (h *Handler) ForAccount(
 	serve func(*Handler, context.Context, *call.Request) call.Response,
 ) func(context.Context, *call.Request) call.Response {
-	return func(ctx context.Context, q *call.Request) call.Response {
-		if _, isFile := cloudapi.ParseMediaID(q.Arg("id")); isFile {
-			return q.Reject(codes.NotFound)
+	return func(ctx context.Context, req *call.Request) call.Response {
+		if _, isFile := cloudapi.ParseMediaID(req.Arg("id")); isFile {
+			return req.Reject(codes.NotFound)
 		}
-		switch known, err := h.cfg.Exists(ctx, q.Cliente); {
+		switch known, err := h.cfg.Exists(ctx, req.Cliente); {
 		case err != nil:
-			return q.Reject(codes.StoreUnavailable)
+			return req.Reject(codes.StoreUnavailable)
 		case !known:
-			return reject(q, metaNotFound, "There is no cliente "+q.Cliente.String()+": it is linked first, by the product's own routes")
+			return reject(req, metaNotFound, "There is no cliente "+req.Cliente.String()+": it is linked first, by the product's own routes")
 		}
-		return serve(h, ctx, q)
+		return serve(h, ctx, req)
 	}
 }

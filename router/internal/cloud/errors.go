@@ -121,55 +121,55 @@ type errorData struct {
 }
 
 // reject returns an error response. details describes the problem with this request.
-func reject(q *call.Request, f metaError, details string) call.Response {
-	return rejectWith(q, f, errorData{Details: details}, f.status >= http.StatusServiceUnavailable)
+func reject(req *call.Request, f metaError, details string) call.Response {
+	return rejectWith(req, f, errorData{Details: details}, f.status >= http.StatusServiceUnavailable)
 }
 
 // rejectWith is like reject with explicit values for error_data and is_transient.
-func rejectWith(q *call.Request, f metaError, data errorData, isTransient bool) call.Response {
+func rejectWith(req *call.Request, f metaError, data errorData, isTransient bool) call.Response {
 	data.Product = product
 	return call.JSON(f.status, errorResponse{errorBody{
 		Message: fmt.Sprintf("(#%d) %s", f.code, cmp.Or(f.title, data.Details)), Type: "OAuthException", Code: f.code, Subcode: f.subcode,
-		Data: data, Transient: isTransient, Trace: q.RequestID,
+		Data: data, Transient: isTransient, Trace: req.RequestID,
 	}})
 }
 
 // TranslateError converts a native error response to the Cloud API's format, and returns other responses unchanged.
-// q.Action may be nil.
-func TranslateError(q *call.Request, a call.Response) call.Response {
-	if a.Status < http.StatusBadRequest || a.File != nil {
-		return a
+// req.Action may be nil.
+func TranslateError(req *call.Request, resp call.Response) call.Response {
+	if resp.Status < http.StatusBadRequest || resp.File != nil {
+		return resp
 	}
-	own := nativeError(&a)
+	own := nativeError(&resp)
 	f, ok := metaErrors[own.Code]
 	if !ok { // already in Meta's format
-		return a
+		return resp
 	}
-	b := reject(q, f, own.Message)
+	b := reject(req, f, own.Message)
 	switch own.Code {
 	case codes.MediaFetchFailed.Name: // the status is 400 whether or not the file's server may recover
-		b = rejectWith(q, f, errorData{Details: own.Message}, a.RetryAfter > 0)
+		b = rejectWith(req, f, errorData{Details: own.Message}, resp.RetryAfter > 0)
 	case codes.ReachoutLocked.Name:
 		data := errorData{Details: own.Message}
-		_ = json.Unmarshal(a.Body, &data) // copies until; nativeError has parsed the same body
-		b = rejectWith(q, f, data, false)
+		_ = json.Unmarshal(resp.Body, &data) // copies until; nativeError has parsed the same body
+		b = rejectWith(req, f, data, false)
 	}
-	if b.Reason = a.Reason; f.status == http.StatusServiceUnavailable || f.status == http.StatusTooManyRequests {
-		b.RetryAfter = max(1, a.RetryAfter)
+	if b.Reason = resp.Reason; f.status == http.StatusServiceUnavailable || f.status == http.StatusTooManyRequests {
+		b.RetryAfter = max(1, resp.RetryAfter)
 	}
-	b.Owner, b.Epoch, b.Report, b.MissingScopes = a.Owner, a.Epoch, a.Report, a.MissingScopes
+	b.Owner, b.Epoch, b.Report, b.MissingScopes = resp.Owner, resp.Epoch, resp.Report, resp.MissingScopes
 	return b
 }
 
 // nativeError returns the native error in a response. Its Code is empty if there is none.
-func nativeError(a *call.Response) (f call.ErrorBody) {
-	if a.Status < http.StatusBadRequest || json.Unmarshal(a.Body, &f) != nil {
+func nativeError(resp *call.Response) (f call.ErrorBody) {
+	if resp.Status < http.StatusBadRequest || json.Unmarshal(resp.Body, &f) != nil {
 		return call.ErrorBody{}
 	}
 	return f
 }
 
 // hasCode reports whether a response is a native error with the given code.
-func hasCode(a *call.Response, code *codes.Code) bool {
-	return a.Status == code.Status && nativeError(a).Code == code.Name
+func hasCode(resp *call.Response, code *codes.Code) bool {
+	return resp.Status == code.Status && nativeError(resp).Code == code.Name
 }

@@ -26,11 +26,11 @@ type requestError struct {
 }
 
 // parseBody parses a request's body.
-func parseBody(q *call.Request) object {
-	in, err := jsonbody.Object(q.Body)
+func parseBody(req *call.Request) object {
+	in, err := jsonbody.Object(req.Body)
 	o := object{in: in, err: new(requestError), used: &usage{make(map[string]map[string]json.RawMessage), make(map[string]bool)}}
 	if err != nil {
-		o.fail(metaInvalid, "%s", q.DescribeBodyError(err))
+		o.fail(metaInvalid, "%s", req.DescribeBodyError(err))
 	}
 	return o.track()
 }

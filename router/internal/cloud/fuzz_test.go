@@ -22,14 +22,14 @@ func FuzzMessages(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, body string) {
 		n := fakeAPI{responses: map[string][]call.Response{"POST /send": {sentTo("A", chat, ana, "")}}}
-		a := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(body)})
+		resp := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(body)})
 		for _, requested := range n.calls {
 			if _, text, _ := strings.Cut(requested, " {"); !json.Valid([]byte("{" + text)) {
 				t.Errorf("%q becomes %q", body, requested)
 			}
 		}
-		if a.Status >= 400 && codeOf(a) == 0 || a.Status == 200 && len(n.calls) == 0 {
-			t.Errorf("%q: %d %s after %q", body, a.Status, a.Body, n.calls)
+		if resp.Status >= 400 && codeOf(resp) == 0 || resp.Status == 200 && len(n.calls) == 0 {
+			t.Errorf("%q: %d %s after %q", body, resp.Status, resp.Body, n.calls)
 		}
 	})
 }

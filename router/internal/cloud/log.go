@@ -77,19 +77,19 @@ const (
 )
 
 // markRead marks a message and its sender's earlier ones as read, and optionally shows a typing indicator.
-func (h *Handler) markRead(ctx context.Context, q *call.Request, in object) call.Response {
+func (h *Handler) markRead(ctx context.Context, req *call.Request, in object) call.Response {
 	id := cloudapi.ParseMessageID(in.require("message_id"))
 	typing := in.object("typing_indicator").text("type")
 	if in.failed() {
-		return reject(q, in.err.metaError, in.err.details)
+		return reject(req, in.err.metaError, in.err.details)
 	}
-	e, ok, err := h.find(ctx, q.Cliente, id, "")
+	e, ok, err := h.find(ctx, req.Cliente, id, "")
 	var m messagePayload
 	if err == nil && ok && json.Unmarshal(e.Payload, &m) == nil && !m.FromMe {
 		ids := []string{m.ID}
 		var before []account.Event
 		sender, _, _ := strings.Cut(m.From, "@")
-		before, _, err = h.cfg.Log().ScanBackward(ctx, q.Cliente, max(1, e.Sequence-markScanLimit), e.Sequence, []string{sender})
+		before, _, err = h.cfg.Log().ScanBackward(ctx, req.Cliente, max(1, e.Sequence-markScanLimit), e.Sequence, []string{sender})
 		for _, one := range before {
 			var b messagePayload
 			if one.Name == account.EventMessage && json.Unmarshal(one.Payload, &b) == nil && b.From == m.From && b.Chat == m.Chat &&
@@ -98,23 +98,23 @@ func (h *Handler) markRead(ctx context.Context, q *call.Request, in object) call
 			}
 		}
 		if err == nil {
-			return h.mark(q, m, ids, typing != "")
+			return h.mark(req, m, ids, typing != "")
 		}
 	}
 	if err != nil {
-		return q.Reject(codes.StoreUnavailable)
+		return req.Reject(codes.StoreUnavailable)
 	}
-	return reject(q, metaInvalidParam, "The log has no received message with this message_id, or not any more")
+	return reject(req, metaInvalidParam, "The log has no received message with this message_id, or not any more")
 }
 
-func (h *Handler) mark(q *call.Request, m messagePayload, ids []string, typing bool) call.Response {
+func (h *Handler) mark(req *call.Request, m messagePayload, ids []string, typing bool) call.Response {
 	chat := call.Arg{Name: "chat", Value: m.Chat}
-	a := h.native(q, "POST /chats/{chat}/read", map[string]any{"message_ids": ids, "sender": m.From}, chat)
-	if a.Status == 204 && typing { // phones hide the indicator automatically
-		a = h.native(q, "POST /chats/{chat}/typing", map[string]any{"state": account.TypingText}, chat)
+	resp := h.native(req, "POST /chats/{chat}/read", map[string]any{"message_ids": ids, "sender": m.From}, chat)
+	if resp.Status == 204 && typing { // phones hide the indicator automatically
+		resp = h.native(req, "POST /chats/{chat}/typing", map[string]any{"state": account.TypingText}, chat)
 	}
-	if a.Status != 204 {
-		return a
+	if resp.Status != 204 {
+		return resp
 	}
 	return success()
 }

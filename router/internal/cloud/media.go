@@ -16,33 +16,33 @@ import (
 // DescribeMedia is an error.
 type Files interface {
 	// Upload uploads the request's file, and responds with {"id"}.
-	Upload(q *call.Request) call.Response
-	DescribeMedia(ctx context.Context, q *call.Request, id cloudapi.MediaID) (f *account.ReceivedFile, rejected call.Response)
-	ReadMedia(ctx context.Context, q *call.Request, id cloudapi.MediaID) call.Response
-	DropMedia(ctx context.Context, q *call.Request, id cloudapi.MediaID) call.Response
+	Upload(req *call.Request) call.Response
+	DescribeMedia(ctx context.Context, req *call.Request, id cloudapi.MediaID) (f *account.ReceivedFile, rejected call.Response)
+	ReadMedia(ctx context.Context, req *call.Request, id cloudapi.MediaID) call.Response
+	DropMedia(ctx context.Context, req *call.Request, id cloudapi.MediaID) call.Response
 }
 
 // unknownType is the media type that clients send when they don't know it.
 const unknownType = "application/octet-stream"
 
 // Upload handles POST /{id}/media.
-func (h *Handler) Upload(_ context.Context, q *call.Request) call.Response {
-	if q.File == nil {
-		return reject(q, metaMissingParam, "file is missing: the part of a form that has the file")
+func (h *Handler) Upload(_ context.Context, req *call.Request) call.Response {
+	if req.File == nil {
+		return reject(req, metaMissingParam, "file is missing: the part of a form that has the file")
 	}
-	in := parseBody(q)
+	in := parseBody(req)
 	if in.failed() {
-		return reject(q, in.err.metaError, in.err.details)
+		return reject(req, in.err.metaError, in.err.details)
 	}
-	f := *q.File
+	f := *req.File
 	if f.Mimetype == unknownType {
 		f.Mimetype = ""
 	}
 	if declared := cmp.Or(in.text("type"), in.text("typeFile")); strings.Contains(declared, "/") {
 		f.Mimetype = declared
 	}
-	q.File = &f
-	return in.reportUnread(h.explainNotReady(q, h.cfg.Files.Upload(q)))
+	req.File = &f
+	return in.reportUnread(h.explainNotReady(req, h.cfg.Files.Upload(req)))
 }
 
 // fileBody describes a file and where to download it.
@@ -56,37 +56,37 @@ type fileBody struct {
 }
 
 // Get handles GET /{id}, where id is a media ID or an account.
-func (h *Handler) Get(ctx context.Context, q *call.Request) call.Response {
-	id, isFile := cloudapi.ParseMediaID(q.Arg("id"))
+func (h *Handler) Get(ctx context.Context, req *call.Request) call.Response {
+	id, isFile := cloudapi.ParseMediaID(req.Arg("id"))
 	if !isFile {
-		return h.ForAccount((*Handler).Number)(ctx, q)
+		return h.ForAccount((*Handler).Number)(ctx, req)
 	}
-	f, rejected := h.cfg.Files.DescribeMedia(ctx, q, id)
+	f, rejected := h.cfg.Files.DescribeMedia(ctx, req, id)
 	if rejected.Status != 0 {
 		return rejected
 	}
-	return call.JSON(http.StatusOK, fileBody{product, id.String(), q.BaseURL + "/" + id.String() + "/content", f.Mimetype, f.SHA256, f.Size})
+	return call.JSON(http.StatusOK, fileBody{product, id.String(), req.BaseURL + "/" + id.String() + "/content", f.Mimetype, f.SHA256, f.Size})
 }
 
 // Content handles GET /{id}/content, which downloads a file.
-func (h *Handler) Content(ctx context.Context, q *call.Request) call.Response {
-	return h.file(ctx, q, h.cfg.Files.ReadMedia)
+func (h *Handler) Content(ctx context.Context, req *call.Request) call.Response {
+	return h.file(ctx, req, h.cfg.Files.ReadMedia)
 }
 
 // Delete handles DELETE /{id}, where id is a media ID.
-func (h *Handler) Delete(ctx context.Context, q *call.Request) call.Response {
-	if id, isFile := cloudapi.ParseMediaID(q.Arg("id")); isFile && !id.IsUpload && !q.CanRead() {
-		return q.RejectReceivedFile()
+func (h *Handler) Delete(ctx context.Context, req *call.Request) call.Response {
+	if id, isFile := cloudapi.ParseMediaID(req.Arg("id")); isFile && !id.IsUpload && !req.CanRead() {
+		return req.RejectReceivedFile()
 	}
-	return succeeded(h.file(ctx, q, h.cfg.Files.DropMedia))
+	return succeeded(h.file(ctx, req, h.cfg.Files.DropMedia))
 }
 
 func (h *Handler) file(
-	ctx context.Context, q *call.Request, serve func(context.Context, *call.Request, cloudapi.MediaID) call.Response,
+	ctx context.Context, req *call.Request, serve func(context.Context, *call.Request, cloudapi.MediaID) call.Response,
 ) call.Response {
-	id, isFile := cloudapi.ParseMediaID(q.Arg("id"))
+	id, isFile := cloudapi.ParseMediaID(req.Arg("id"))
 	if !isFile {
-		return q.Reject(codes.MediaUnknown)
+		return req.Reject(codes.MediaUnknown)
 	}
-	return serve(ctx, q, id)
+	return serve(ctx, req, id)
 }

@@ -22,10 +22,10 @@ const (
 )
 
 // Messages handles POST /{id}/messages, which sends a message or marks one as read.
-func (h *Handler) Messages(ctx context.Context, q *call.Request) call.Response {
-	in := parseBody(q)
+func (h *Handler) Messages(ctx context.Context, req *call.Request) call.Response {
+	in := parseBody(req)
 	if in.text("status") == "read" {
-		return in.reportUnread(h.markRead(ctx, q, in))
+		return in.reportUnread(h.markRead(ctx, req, in))
 	}
 	input := cmp.Or(in.text("to"), in.text("recipient"))
 	if input == "" {
@@ -33,17 +33,17 @@ func (h *Handler) Messages(ctx context.Context, q *call.Request) call.Response {
 	}
 	route, m, args := compose(in, input)
 	if file, _ := m["file"].(map[string]string); file["media_id"] != "" {
-		if id, ok := cloudapi.ParseMediaID(file["media_id"]); !ok || id.Cliente != q.Cliente {
+		if id, ok := cloudapi.ParseMediaID(file["media_id"]); !ok || id.Cliente != req.Cliente {
 			in.fail(metaUploadFailed, "This account has no file with the ID %q", file["media_id"])
 		}
 	}
 	if in.failed() {
-		return reject(q, in.err.metaError, in.err.details)
+		return reject(req, in.err.metaError, in.err.details)
 	}
 	if quoted := cloudapi.ParseMessageID(in.object("context").text("message_id")); quoted != "" && m["to"] != nil {
-		_, ok, err := h.find(ctx, q.Cliente, quoted, recipient(input))
+		_, ok, err := h.find(ctx, req.Cliente, quoted, recipient(input))
 		if err != nil {
-			return q.Reject(codes.StoreUnavailable)
+			return req.Reject(codes.StoreUnavailable)
 		}
 		if ok { // otherwise send it without the quote
 			m["reply_to"] = quoted
@@ -56,9 +56,9 @@ func (h *Handler) Messages(ctx context.Context, q *call.Request) call.Response {
 	if reason := rejection(in, ignored); reason != "" {
 		args = append(args, call.Arg{Name: call.Rejection, Value: reason})
 	}
-	a := sentResponse(input, h.send(q, route, m, args))
-	a.Ignore(ignored)
-	return a
+	resp := sentResponse(input, h.send(req, route, m, args))
+	resp.Ignore(ignored)
+	return resp
 }
 
 // compose translates a message to a native request.
@@ -93,9 +93,9 @@ func recipient(input string) string {
 }
 
 // send sends a message. Audio without a type is sent as a voice note if its format allows that.
-func (h *Handler) send(q *call.Request, route string, m message, args []call.Arg) call.Response {
+func (h *Handler) send(req *call.Request, route string, m message, args []call.Arg) call.Response {
 	if m["file"] != nil {
-		q.Deadline = time.Now().Add(h.cfg.FileTimeout)
+		req.Deadline = time.Now().Add(h.cfg.FileTimeout)
 	}
 	args = append(args, call.Arg{Name: call.Wait, Value: paceWait})
 	if c, ok := m["choices"].(account.Choices); ok && c.Kind == account.ButtonChoices {
@@ -105,16 +105,16 @@ func (h *Handler) send(q *call.Request, route string, m message, args []call.Arg
 	if autoType {
 		m["type"] = "voice"
 	}
-	a := h.native(q, route, m, args...)
+	resp := h.native(req, route, m, args...)
 	// nothing was sent, or an earlier attempt sent it as audio
-	if autoType && (hasCode(&a, codes.MediaUnsupported) || hasCode(&a, codes.KeyReused)) {
+	if autoType && (hasCode(&resp, codes.MediaUnsupported) || hasCode(&resp, codes.KeyReused)) {
 		m["type"] = "audio"
-		a = h.native(q, route, m, args...)
+		resp = h.native(req, route, m, args...)
 	}
-	if hasCode(&a, codes.MediaUnknown) || hasCode(&a, codes.MediaGone) { // makes the client upload the file again
-		return reject(q, metaUploadFailed, nativeError(&a).Message)
+	if hasCode(&resp, codes.MediaUnknown) || hasCode(&resp, codes.MediaGone) { // makes the client upload the file again
+		return reject(req, metaUploadFailed, nativeError(&resp).Message)
 	}
-	return a
+	return resp
 }
 
 // sentBody is the response to a message that WhatsApp has acknowledged.
@@ -135,15 +135,15 @@ type messageRef struct {
 }
 
 // sentResponse translates the native response to a send.
-func sentResponse(input string, a call.Response) call.Response {
+func sentResponse(input string, resp call.Response) call.Response {
 	var sent struct {
 		ID    string `json:"message_id"`
 		Chat  string `json:"chat"`
 		Phone string `json:"phone"`
 		LID   string `json:"lid"`
 	}
-	if a.Status != 200 || json.Unmarshal(a.Body, &sent) != nil {
-		return a
+	if resp.Status != 200 || json.Unmarshal(resp.Body, &sent) != nil {
+		return resp
 	}
 	to := contact{Input: input, Number: sent.Phone}
 	if sent.Phone+sent.LID != "" {
@@ -151,6 +151,6 @@ func sentResponse(input string, a call.Response) call.Response {
 	} else {
 		to.Number = sent.Chat // a group
 	}
-	a.Body = call.JSON(a.Status, sentBody{product, [1]contact{to}, [1]messageRef{{cloudapi.MessageID(sent.ID)}}}).Body
-	return a
+	resp.Body = call.JSON(resp.Status, sentBody{product, [1]contact{to}, [1]messageRef{{cloudapi.MessageID(sent.ID)}}}).Body
+	return resp
 }

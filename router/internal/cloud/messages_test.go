@@ -23,20 +23,20 @@ type fakeAPI struct {
 	log       fakeLog
 }
 
-func (n *fakeAPI) serve(q *call.Request) call.Response {
-	text := q.Action.Route
-	for _, a := range q.Args {
+func (n *fakeAPI) serve(req *call.Request) call.Response {
+	text := req.Action.Route
+	for _, a := range req.Args {
 		if a.Name != call.Wait && a.Name != call.SharedNumbering {
 			text += " " + a.Name + "=" + a.Value
 		}
 	}
-	n.calls = append(n.calls, strings.TrimSpace(text+" "+string(q.Body)))
-	responses := n.responses[q.Action.Route]
+	n.calls = append(n.calls, strings.TrimSpace(text+" "+string(req.Body)))
+	responses := n.responses[req.Action.Route]
 	if len(responses) == 0 {
 		return call.NoContent
 	}
 	if len(responses) > 1 {
-		n.responses[q.Action.Route] = responses[1:]
+		n.responses[req.Action.Route] = responses[1:]
 	}
 	return responses[0]
 }
@@ -171,13 +171,13 @@ func TestMessages(t *testing.T) {
 	} {
 		n := fakeAPI{responses: map[string][]call.Response{"POST /send": {sentTo("3EB0C4", chat, ana, "778743264239923@lid")}},
 			log: fakeLog{}.put(1000, "3EB0A", chat, chat, false).put(7, "3EB0OLD", chat, "7@lid", false)}
-		a := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(row.body)})
+		resp := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(row.body)})
 		if want := "POST /send " + row.want; len(n.calls) != 1 || n.calls[0] != want {
-			t.Errorf("%s: %d %s\n%s, want\n%s", name, a.Status, a.Body, strings.Join(n.calls, "\n"), want)
+			t.Errorf("%s: %d %s\n%s, want\n%s", name, resp.Status, resp.Body, strings.Join(n.calls, "\n"), want)
 		}
-		if got := string(a.Body); a.Status != 200 || !strings.Contains(got, `"wa_id":"5491100000001","user_id":"ZZ.778743264239923"}],`+
+		if got := string(resp.Body); resp.Status != 200 || !strings.Contains(got, `"wa_id":"5491100000001","user_id":"ZZ.778743264239923"}],`+
 			`"messages":[{"id":"wamid.M0VCMEM0"}]}`) {
-			t.Errorf("%s: %d %s", name, a.Status, got)
+			t.Errorf("%s: %d %s", name, resp.Status, got)
 		}
 	}
 }
@@ -195,9 +195,9 @@ func TestSendResponse(t *testing.T) {
 		{`{"to":"` + group + `","text":{"body":"a"}}`, sentTo("A", group, "", ""), `{"input":"` + group + `","wa_id":"` + group + `"}`},
 	} {
 		n := fakeAPI{responses: map[string][]call.Response{"POST /send": {row.sent}}}
-		a := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(row.body)})
-		if want := `{"messaging_product":"whatsapp","contacts":[` + row.want + `],"messages":[{"id":"wamid.QQ=="}]}`; string(a.Body) != want {
-			t.Errorf("%s: %s, want %s", row.body, a.Body, want)
+		resp := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(row.body)})
+		if want := `{"messaging_product":"whatsapp","contacts":[` + row.want + `],"messages":[{"id":"wamid.QQ=="}]}`; string(resp.Body) != want {
+			t.Errorf("%s: %s, want %s", row.body, resp.Body, want)
 		}
 	}
 }
@@ -205,12 +205,12 @@ func TestSendResponse(t *testing.T) {
 // Audio is tried as a voice note first. It falls back to audio if the format is unsupported or an earlier attempt was
 // sent as audio.
 func TestAudioWithoutAType(t *testing.T) {
-	q := &call.Request{Cliente: 51, Body: []byte(`{"to":"1","type":"audio","audio":{"link":"https://a.example/a.mp3"}}`)}
+	req := &call.Request{Cliente: 51, Body: []byte(`{"to":"1","type":"audio","audio":{"link":"https://a.example/a.mp3"}}`)}
 	for _, first := range []*codes.Code{codes.MediaUnsupported, codes.KeyReused} {
-		n := fakeAPI{responses: map[string][]call.Response{"POST /send": {q.Reject(first), sentTo("A", chat, ana, "")}}}
-		a := n.handler().Messages(t.Context(), q)
-		if a.Status != 200 || len(n.calls) != 2 || !strings.Contains(n.calls[0], `"voice"`) || !strings.Contains(n.calls[1], `"audio"`) {
-			t.Errorf("%s: %d %s, %q", first.Name, a.Status, a.Body, n.calls)
+		n := fakeAPI{responses: map[string][]call.Response{"POST /send": {req.Reject(first), sentTo("A", chat, ana, "")}}}
+		resp := n.handler().Messages(t.Context(), req)
+		if resp.Status != 200 || len(n.calls) != 2 || !strings.Contains(n.calls[0], `"voice"`) || !strings.Contains(n.calls[1], `"audio"`) {
+			t.Errorf("%s: %d %s, %q", first.Name, resp.Status, resp.Body, n.calls)
 		}
 	}
 }
@@ -222,9 +222,9 @@ func TestReactions(t *testing.T) {
 		`{"to":"1","type":"reaction","reaction":{"message_id":"3EB0A"}}`:                      `{"chat":"1","emoji":""}`,
 	} {
 		n := fakeAPI{responses: map[string][]call.Response{"POST /messages/{id}/reaction": {sentTo("B", chat, ana, "")}}}
-		a := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(body)})
-		if want = "POST /messages/{id}/reaction id=3EB0A " + want; len(n.calls) != 1 || n.calls[0] != want || a.Status != 200 {
-			t.Errorf("%s: %d %s, %q", body, a.Status, a.Body, n.calls)
+		resp := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(body)})
+		if want = "POST /messages/{id}/reaction id=3EB0A " + want; len(n.calls) != 1 || n.calls[0] != want || resp.Status != 200 {
+			t.Errorf("%s: %d %s, %q", body, resp.Status, resp.Body, n.calls)
 		}
 	}
 }
@@ -243,20 +243,20 @@ func TestReadMarks(t *testing.T) {
 		`{"status":"read"}`:                     ` 131008`,
 	} {
 		n := fakeAPI{log: log}
-		a := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(body)})
+		resp := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(body)})
 		got := strings.Join(n.calls, "\n")
-		if a.Status != 200 {
-			got = fmt.Sprint(" ", codeOf(a))
+		if resp.Status != 200 {
+			got = fmt.Sprint(" ", codeOf(resp))
 		}
-		if got != want || a.Status == 200 && string(a.Body) != `{"success":true}` {
-			t.Errorf("%s: %s, want %s; %d %s", body, got, want, a.Status, a.Body)
+		if got != want || resp.Status == 200 && string(resp.Body) != `{"success":true}` {
+			t.Errorf("%s: %s, want %s; %d %s", body, got, want, resp.Status, resp.Body)
 		}
 	}
 }
 
-func codeOf(a call.Response) int {
+func codeOf(resp call.Response) int {
 	var r errorResponse
-	_ = json.Unmarshal(a.Body, &r)
+	_ = json.Unmarshal(resp.Body, &r)
 	return r.Error.Code
 }
 
@@ -280,25 +280,25 @@ func TestInvalidMessagesAreRejected(t *testing.T) {
 		`{"to":"1","text":{"body":"a"},"biz_opaque_callback_data":"` + strings.Repeat("ñ", maxCallbackData+1) + `"}`: 131009,
 	} {
 		n := fakeAPI{}
-		a := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(body)})
-		if got := codeOf(a); got != want || a.Status != 400 || len(n.calls) > 0 {
-			t.Errorf("%.100s: %d %s, want %d; %q", body, a.Status, a.Body, want, n.calls)
+		resp := n.handler().Messages(t.Context(), &call.Request{Cliente: 51, Body: []byte(body)})
+		if got := codeOf(resp); got != want || resp.Status != 400 || len(n.calls) > 0 {
+			t.Errorf("%.100s: %d %s, want %d; %q", body, resp.Status, resp.Body, want, n.calls)
 		}
 	}
 }
 
 // Clients treat a banned account differently from one that is connecting, so the errors differ.
 func TestSendRejectedWhenNotReady(t *testing.T) {
-	q := &call.Request{Cliente: 51, Body: []byte(`{"to":"1","text":{"body":"a"}}`)}
+	req := &call.Request{Cliente: 51, Body: []byte(`{"to":"1","text":{"body":"a"}}`)}
 	for session, want := range map[string]string{
 		`{"state":"QR_REQUIRED"}`: "400 133010", `{"state":"DISCONNECTED_BANNED"}`: "403 131031", `{"state":"RECONNECTING"}`: "503 131016",
 		`{"state":"AUTH_FAILURE","restriction":{"reason":"x"}}`: "403 131031",
 	} {
 		n := fakeAPI{responses: map[string][]call.Response{
-			"POST /send": {q.Reject(codes.SessionNotReady, "Current state: X")}, "GET /session": {{Status: 200, Body: []byte(session)}},
+			"POST /send": {req.Reject(codes.SessionNotReady, "Current state: X")}, "GET /session": {{Status: 200, Body: []byte(session)}},
 		}}
-		a := TranslateError(q, n.handler().Messages(t.Context(), q))
-		if got := fmt.Sprint(a.Status, " ", codeOf(a)); got != want || (a.Status == 503) != (a.RetryAfter > 0) {
+		resp := TranslateError(req, n.handler().Messages(t.Context(), req))
+		if got := fmt.Sprint(resp.Status, " ", codeOf(resp)); got != want || (resp.Status == 503) != (resp.RetryAfter > 0) {
 			t.Errorf("%s: %s, want %s", session, got, want)
 		}
 	}
@@ -309,19 +309,19 @@ func TestUnknownAccount(t *testing.T) {
 	n := fakeAPI{}
 	h := n.handler()
 	for id, want := range map[ownership.Cliente]int{51: 131008, 52: 100} {
-		a := h.ForAccount((*Handler).Messages)(t.Context(),
+		resp := h.ForAccount((*Handler).Messages)(t.Context(),
 			&call.Request{Cliente: id, Body: []byte(`{}`), Args: []call.Arg{{Name: "id", Value: id.String()}}})
-		if codeOf(a) != want {
-			t.Errorf("%s: %s", id, a.Body)
+		if codeOf(resp) != want {
+			t.Errorf("%s: %s", id, resp.Body)
 		}
 	}
-	q := &call.Request{Cliente: 51, Args: []call.Arg{{Name: "id", Value: "51900000000000000007"}}}
-	if a := h.ForAccount((*Handler).Templates)(t.Context(), q); a.Status != 404 {
-		t.Errorf("a file's templates: %d %s", a.Status, a.Body)
+	req := &call.Request{Cliente: 51, Args: []call.Arg{{Name: "id", Value: "51900000000000000007"}}}
+	if resp := h.ForAccount((*Handler).Templates)(t.Context(), req); resp.Status != 404 {
+		t.Errorf("a file's templates: %d %s", resp.Status, resp.Body)
 	}
 	n.known = errors.New("away")
-	q.Args = nil
-	if a := h.ForAccount((*Handler).Templates)(t.Context(), q); a.Status != 503 {
-		t.Errorf("without the store: %d %s", a.Status, a.Body)
+	req.Args = nil
+	if resp := h.ForAccount((*Handler).Templates)(t.Context(), req); resp.Status != 503 {
+		t.Errorf("without the store: %d %s", resp.Status, resp.Body)
 	}
 }

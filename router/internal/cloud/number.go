@@ -52,10 +52,10 @@ type session struct {
 }
 
 // session returns the account's state, or an error response with a nonzero status.
-func (h *Handler) session(q *call.Request) (s session, rejected call.Response) {
-	a := h.native(q, "GET /session", nil)
-	if a.Status != http.StatusOK || json.Unmarshal(a.Body, &s) != nil {
-		return s, a
+func (h *Handler) session(req *call.Request) (s session, rejected call.Response) {
+	resp := h.native(req, "GET /session", nil)
+	if resp.Status != http.StatusOK || json.Unmarshal(resp.Body, &s) != nil {
+		return s, resp
 	}
 	return s, rejected
 }
@@ -65,17 +65,17 @@ func (s *session) isBanned() bool {
 }
 
 // number describes the account, or returns an error response with a nonzero status.
-func (h *Handler) number(ctx context.Context, q *call.Request) (b numberBody, rejected call.Response) {
-	s, rejected := h.session(q)
+func (h *Handler) number(ctx context.Context, req *call.Request) (b numberBody, rejected call.Response) {
+	s, rejected := h.session(req)
 	if rejected.Status != 0 {
 		return b, rejected
 	}
 	if s.Phone == "" {
-		return b, reject(q, metaNotRegistered, "The cliente isn't linked to a phone yet")
+		return b, reject(req, metaNotRegistered, "The cliente isn't linked to a phone yet")
 	}
 	name := cmp.Or(s.Name, s.Phone)
 	b = numberBody{
-		ID: q.Cliente.String(), Phone: "+" + s.Phone, Verified: name, Name: name, Status: codes.Disconnected.Name,
+		ID: req.Cliente.String(), Phone: "+" + s.Phone, Verified: name, Name: name, Status: codes.Disconnected.Name,
 		Quality: "UNKNOWN", Code: "VERIFIED", Platform: "CLOUD_API", Throughput: throughput{"STANDARD"}, Zone: "0",
 	}
 	switch {
@@ -84,12 +84,12 @@ func (h *Handler) number(ctx context.Context, q *call.Request) (b numberBody, re
 	case s.State == account.Ready:
 		b.Status = "CONNECTED"
 	}
-	if !q.HasScope(keys.Webhooks) { // the URL may contain a password
+	if !req.HasScope(keys.Webhooks) { // the URL may contain a password
 		return b, rejected
 	}
-	url, err := h.cfg.Webhooks.Callback(ctx, q)
+	url, err := h.cfg.Webhooks.Callback(ctx, req)
 	if err != nil {
-		return b, q.Reject(codes.StoreUnavailable)
+		return b, req.Reject(codes.StoreUnavailable)
 	}
 	if url != "" {
 		b.Webhooks = &callbackBody{url}
@@ -98,8 +98,8 @@ func (h *Handler) number(ctx context.Context, q *call.Request) (b numberBody, re
 }
 
 // Number handles GET /{id} for an account.
-func (h *Handler) Number(ctx context.Context, q *call.Request) call.Response {
-	b, rejected := h.number(ctx, q)
+func (h *Handler) Number(ctx context.Context, req *call.Request) call.Response {
+	b, rejected := h.number(ctx, req)
 	if rejected.Status != 0 {
 		return rejected
 	}
@@ -107,8 +107,8 @@ func (h *Handler) Number(ctx context.Context, q *call.Request) call.Response {
 }
 
 // Numbers handles GET /{id}/phone_numbers.
-func (h *Handler) Numbers(ctx context.Context, q *call.Request) call.Response {
-	b, rejected := h.number(ctx, q)
+func (h *Handler) Numbers(ctx context.Context, req *call.Request) call.Response {
+	b, rejected := h.number(ctx, req)
 	if rejected.Status != 0 {
 		return rejected
 	}
@@ -123,37 +123,37 @@ func list(all ...any) call.Response {
 }
 
 // SetUp handles POST /{id}, which sets the account's webhook.
-func (h *Handler) SetUp(ctx context.Context, q *call.Request) call.Response {
-	return h.setCallback(ctx, q, parseBody(q).object("webhook_configuration"))
+func (h *Handler) SetUp(ctx context.Context, req *call.Request) call.Response {
+	return h.setCallback(ctx, req, parseBody(req).object("webhook_configuration"))
 }
 
 // Subscribe handles POST /{id}/subscribed_apps. Without a callback URL it does nothing, because there are no apps.
-func (h *Handler) Subscribe(ctx context.Context, q *call.Request) call.Response {
-	if len(q.Body) == 0 {
+func (h *Handler) Subscribe(ctx context.Context, req *call.Request) call.Response {
+	if len(req.Body) == 0 {
 		return success()
 	}
-	return h.setCallback(ctx, q, parseBody(q))
+	return h.setCallback(ctx, req, parseBody(req))
 }
 
 // Unsubscribe handles DELETE /{id}/subscribed_apps.
-func (h *Handler) Unsubscribe(ctx context.Context, q *call.Request) call.Response {
-	return succeeded(h.cfg.Webhooks.SetCallback(ctx, q, "", "", ""))
+func (h *Handler) Unsubscribe(ctx context.Context, req *call.Request) call.Response {
+	return succeeded(h.cfg.Webhooks.SetCallback(ctx, req, "", "", ""))
 }
 
-func (h *Handler) setCallback(ctx context.Context, q *call.Request, in object) call.Response {
+func (h *Handler) setCallback(ctx context.Context, req *call.Request, in object) call.Response {
 	url, token := in.text("override_callback_uri"), in.text("verify_token")
 	switch {
 	case in.failed():
-		return reject(q, in.err.metaError, in.err.details)
+		return reject(req, in.err.metaError, in.err.details)
 	case !in.has("override_callback_uri"):
 		return in.reportUnread(success())
 	}
-	return in.reportUnread(succeeded(h.cfg.Webhooks.SetCallback(ctx, q, url, token, q.AppSecret)))
+	return in.reportUnread(succeeded(h.cfg.Webhooks.SetCallback(ctx, req, url, token, req.AppSecret)))
 }
 
-func succeeded(a call.Response) call.Response {
-	if a.Status >= http.StatusMultipleChoices {
-		return a
+func succeeded(resp call.Response) call.Response {
+	if resp.Status >= http.StatusMultipleChoices {
+		return resp
 	}
 	return success()
 }
@@ -176,7 +176,7 @@ const (
 )
 
 // Token handles GET /debug_token. It reports only the caller's own key as valid.
-func (h *Handler) Token(_ context.Context, q *call.Request) call.Response {
+func (h *Handler) Token(_ context.Context, req *call.Request) call.Response {
 	type token struct {
 		App     string   `json:"app_id"`
 		Name    string   `json:"application"`
@@ -185,10 +185,10 @@ func (h *Handler) Token(_ context.Context, q *call.Request) call.Response {
 		Scopes  []string `json:"scopes"`
 	}
 	t := token{App: appID, Name: appName, Valid: true, Scopes: []string{"whatsapp_business_management", "whatsapp_business_messaging"}}
-	if requested := q.Arg("input_token"); requested != "" && q.Grant != nil && cloudapi.AppSecret(requested) != q.AppSecret {
+	if requested := req.Arg("input_token"); requested != "" && req.Grant != nil && cloudapi.AppSecret(requested) != req.AppSecret {
 		t.Valid, t.Scopes = false, []string{}
-	} else if q.Grant != nil && !q.Grant.Expires.IsZero() {
-		t.Expires = q.Grant.Expires.Unix()
+	} else if req.Grant != nil && !req.Grant.Expires.IsZero() {
+		t.Expires = req.Grant.Expires.Unix()
 	}
 	return call.JSON(http.StatusOK, struct {
 		Data token `json:"data"`

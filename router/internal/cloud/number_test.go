@@ -29,9 +29,9 @@ func TestCallbackURLNeedsWebhooksScope(t *testing.T) {
 		grant *keys.Grant
 		shown bool
 	}{{nil, true}, {&keys.Grant{Scopes: keys.Read | keys.Webhooks}, true}, {&keys.Grant{Scopes: keys.Read | keys.Send}, false}} {
-		a := h.Number(t.Context(), &call.Request{Cliente: 51, Grant: row.grant})
-		if a.Status != 200 || strings.Contains(string(a.Body), "secret") != row.shown {
-			t.Errorf("%+v: %d %s", row.grant, a.Status, a.Body)
+		resp := h.Number(t.Context(), &call.Request{Cliente: 51, Grant: row.grant})
+		if resp.Status != 200 || strings.Contains(string(resp.Body), "secret") != row.shown {
+			t.Errorf("%+v: %d %s", row.grant, resp.Status, resp.Body)
 		}
 	}
 }

@@ -38,12 +38,12 @@ type summary struct {
 }
 
 // Templates handles GET /{id}/message_templates, which lists textTemplate.
-func (h *Handler) Templates(_ context.Context, q *call.Request) call.Response {
+func (h *Handler) Templates(_ context.Context, req *call.Request) call.Response {
 	return call.JSON(http.StatusOK, struct {
 		Data    []templateBody `json:"data"`
 		Summary summary        `json:"summary"`
 	}{[]templateBody{{
-		ID: q.Cliente.String() + "1", Name: textTemplate, Language: "en", Status: "APPROVED", Category: "UTILITY", Format: "POSITIONAL",
+		ID: req.Cliente.String() + "1", Name: textTemplate, Language: "en", Status: "APPROVED", Category: "UTILITY", Format: "POSITIONAL",
 		Components: []component{{Type: "BODY", Text: "{{1}}", Example: example{[][]string{{"hola"}}}}},
 	}}, summary{All: 1, Counted: 1, Limit: 1, Complete: true}})
 }

@@ -49,9 +49,9 @@ func (u *usage) unread() (paths []string) {
 }
 
 // reportUnread names the request's unread fields in its response.
-func (o object) reportUnread(a call.Response) call.Response {
-	a.Ignore(o.used.unread())
-	return a
+func (o object) reportUnread(resp call.Response) call.Response {
+	resp.Ignore(o.used.unread())
+	return resp
 }
 
 // rejection explains why a message would be wrong without one of its unread fields. It returns "" if the message can be sent.

@@ -38,9 +38,9 @@ func tooLargeError(a *call.Action) error {
 }
 
 // readAttached reads a body with a file.
-func (b *bodyBuffer) readAttached(ctx *fasthttp.RequestCtx, q *call.Request) error {
-	if ctx.Request.Header.ContentLength() > b.server.maxBodySize(q.Action) {
-		return tooLargeError(q.Action)
+func (b *bodyBuffer) readAttached(ctx *fasthttp.RequestCtx, req *call.Request) error {
+	if ctx.Request.Header.ContentLength() > b.server.maxBodySize(req.Action) {
+		return tooLargeError(req.Action)
 	}
 	f := form.Form{Fields: fieldWriter{b}, Reserve: fieldWriter{b}.reserve, Open: func() (form.Storage, error) {
 		var err error
@@ -51,7 +51,7 @@ func (b *bodyBuffer) readAttached(ctx *fasthttp.RequestCtx, q *call.Request) err
 	if err := f.Read(string(ctx.Request.Header.ContentType()), from); err != nil {
 		return err
 	}
-	q.File = f.File
+	req.File = f.File
 	return nil
 }
 

@@ -120,22 +120,22 @@ func (u trailerlessReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// body reads the request body into q, where it is valid until b.release. If b is nil, the caller must return the
+// body reads the request body into req, where it is valid until b.release. If b is nil, the caller must return the
 // response.
-func (s *Server) body(ctx *fasthttp.RequestCtx, q *call.Request) (b *bodyBuffer, rejected call.Response) {
+func (s *Server) body(ctx *fasthttp.RequestCtx, req *call.Request) (b *bodyBuffer, rejected call.Response) {
 	if encoding := ctx.Request.Header.ContentEncoding(); len(encoding) > 0 && !strings.EqualFold(string(encoding), "identity") {
-		return nil, q.Reject(codes.Encoding)
+		return nil, req.Reject(codes.Encoding)
 	}
 	b = s.bodyBuffers.Get().(*bodyBuffer)
-	b.keyName = q.KeyName()
+	b.keyName = req.KeyName()
 	from := ctx.RequestBodyStream()
 	if from == nil {
 		return b, rejected
 	}
 	var err error
 	length, isForm := ctx.Request.Header.ContentLength(), bytes.HasPrefix(ctx.Request.Header.ContentType(), multipart)
-	if q.Action.Flags&call.AcceptsFile != 0 && (length < 0 || length > maxInlineBody || isForm) {
-		err = b.readAttached(ctx, q)
+	if req.Action.Flags&call.AcceptsFile != 0 && (length < 0 || length > maxInlineBody || isForm) {
+		err = b.readAttached(ctx, req)
 	} else if length >= 0 {
 		err = b.read(from, length, s.cfg.MaxBody)
 	} else {
@@ -143,41 +143,42 @@ func (s *Server) body(ctx *fasthttp.RequestCtx, q *call.Request) (b *bodyBuffer,
 	}
 	if err != nil {
 		b.release()
-		return nil, rejectUnread(q, err)
+		return nil, rejectUnread(req, err)
 	}
 	ctx.Request.SetBodyRaw(nil) // marks the stream as consumed
-	q.Body = form.TrimBOM(b.bytes)
+	req.Body = form.TrimBOM(b.bytes)
 	// cannot match inside a string, where quotes are escaped
-	if q.Action.Flags&call.AcceptsFile != 0 && (q.File != nil || bytes.Contains(q.Body, []byte(`"file"`))) {
-		q.Deadline = time.Now().Add(s.cfg.FileTimeout)
+	if req.Action.Flags&call.AcceptsFile != 0 && (req.File != nil || bytes.Contains(req.Body, []byte(`"file"`))) {
+		req.Deadline = time.Now().Add(s.cfg.FileTimeout)
 	}
 	return b, rejected
 }
 
 // rejectUnread maps an error from reading a request to a response.
-func rejectUnread(q *call.Request, err error) call.Response {
+func rejectUnread(req *call.Request, err error) call.Response {
 	var small *fasthttp.ErrSmallBuffer
 	var network net.Error
 	var invalid form.InvalidError
 	var slow slowUploadError
 	switch {
 	case errors.As(err, &small):
-		return q.Reject(codes.HeaderTooLarge)
+		return req.Reject(codes.HeaderTooLarge)
 	case errors.Is(err, fasthttp.ErrBodyTooLarge):
-		return q.Reject(codes.BodyTooLarge)
+		return req.Reject(codes.BodyTooLarge)
 	case errors.Is(err, errFileTooLarge):
-		return q.Reject(codes.MediaTooLarge)
+		return req.Reject(codes.MediaTooLarge)
 	case errors.Is(err, spool.ErrFull):
-		return q.Reject(codes.MediaBusy)
+		return req.Reject(codes.MediaBusy)
 	case errors.As(err, &invalid):
-		return q.Reject(codes.InvalidRequest, invalid.Error())
+		return req.Reject(codes.InvalidRequest, invalid.Error())
 	case errors.Is(err, errBodiesFull):
-		return q.Reject(codes.ServerBusy, "Too many large requests at once - retry")
+		return req.Reject(codes.ServerBusy, "Too many large requests at once - retry")
 	case errors.As(err, &slow):
-		return q.Reject(codes.RequestTimeout, fmt.Sprintf("The upload is too slow: send at least %d bytes per second, and pause for less than %v",
-			minUploadRate, slow.slack))
+		return req.Reject(codes.RequestTimeout,
+			fmt.Sprintf("The upload is too slow: send at least %d bytes per second, and pause for less than %v",
+				minUploadRate, slow.slack))
 	case errors.As(err, &network) && network.Timeout(), errors.Is(err, fasthttp.ErrTimeout):
-		return q.Reject(codes.RequestTimeout)
+		return req.Reject(codes.RequestTimeout)
 	}
-	return q.Reject(codes.BadRequest)
+	return req.Reject(codes.BadRequest)
 }

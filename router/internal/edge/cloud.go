@@ -15,18 +15,18 @@ func (h *headers) readToken(ctx *fasthttp.RequestCtx) {
 }
 
 // addCallerInfo sets the app secret and the base URL, for the actions that need them.
-func (s *Server) addCallerInfo(ctx *fasthttp.RequestCtx, q *call.Request, h *headers) {
-	if q.Action.Flags&call.NeedsAppSecret != 0 && len(h.presentedKey()) > 0 {
-		q.AppSecret = cloudapi.AppSecret(string(h.presentedKey()))
+func (s *Server) addCallerInfo(ctx *fasthttp.RequestCtx, req *call.Request, h *headers) {
+	if req.Action.Flags&call.NeedsAppSecret != 0 && len(h.presentedKey()) > 0 {
+		req.AppSecret = cloudapi.AppSecret(string(h.presentedKey()))
 	}
-	if q.Action.Flags&call.NeedsBaseURL == 0 {
+	if req.Action.Flags&call.NeedsBaseURL == 0 {
 		return
 	}
-	if q.BaseURL = s.cfg.BaseURL; q.BaseURL == "" {
+	if req.BaseURL = s.cfg.BaseURL; req.BaseURL == "" {
 		scheme := "http://"
 		if ctx.IsTLS() {
 			scheme = "https://"
 		}
-		q.BaseURL = scheme + string(ctx.Request.Header.Host())
+		req.BaseURL = scheme + string(ctx.Request.Header.Host())
 	}
 }

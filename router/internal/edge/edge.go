@@ -32,15 +32,15 @@ import (
 // Config configures a Server.
 type Config struct {
 	Actions *call.Table
-	Cloud   *call.Table                         // actions of the Cloud API
-	Serve   func(q *call.Request) call.Response // runs an authorized request, whose body is valid until it returns
-	Timeout func(a *call.Action) time.Duration  // returns an action's timeout
+	Cloud   *call.Table                           // actions of the Cloud API
+	Serve   func(req *call.Request) call.Response // runs an authorized request, whose body is valid until it returns
+	Timeout func(a *call.Action) time.Duration    // returns an action's timeout
 	// OnDelivered is called once a response with a Report has been written to the caller. epoch is that of the owner.
 	// It must not block.
-	OnDelivered func(q *call.Request, report, epoch string)
+	OnDelivered func(req *call.Request, report, epoch string)
 	Audit       func(start time.Time, e account.AuditEntry) // called after an audited request
 	Observe     func(a *call.Action, status int, took time.Duration)
-	OnPanic     func(q *call.Request, p any) call.Response // returns the response for a request that panicked
+	OnPanic     func(req *call.Request, p any) call.Response // returns the response for a request that panicked
 
 	Keys            *keys.File // API keys of the public port; nil if none are required
 	DefaultCliente  ownership.Cliente
@@ -170,38 +170,38 @@ func (s *Server) handleExpect(baseCtx context.Context, ctx *fasthttp.RequestCtx,
 	s.allowWrite(ctx)
 	var h headers
 	h.read(&ctx.Request.Header)
-	q := &call.Request{RequestID: s.requestID(h.requestID)}
-	a, ok := s.admit(ctx, q, &h, trusted)
+	req := &call.Request{RequestID: s.requestID(h.requestID)}
+	resp, ok := s.admit(ctx, req, &h, trusted)
 	if ok && !trusted {
-		a, ok = s.authenticate(baseCtx, ctx, q, &h)
+		resp, ok = s.authenticate(baseCtx, ctx, req, &h)
 	}
 	action, _ := s.find(ctx.Method(), ctx.Path(), &h)
 	if ok && ctx.Request.Header.ContentLength() <= s.maxBodySize(action) {
 		return fasthttp.StatusContinue
 	}
 	if ok {
-		a = rejectUnread(q, tooLargeError(action))
+		resp = rejectUnread(req, tooLargeError(action))
 	}
 	if h.isCloud {
-		a = cloud.TranslateError(q, a)
+		resp = cloud.TranslateError(req, resp)
 	}
-	s.write(ctx, q, &h, &a)
-	s.cfg.Observe(Malformed, a.Status, 0)
-	q.Action = action
-	s.cfg.AccessLog.Record(q, accesslog.Caller, ctx.Method(), a.Status, 0)
-	return a.Status
+	s.write(ctx, req, &h, &resp)
+	s.cfg.Observe(Malformed, resp.Status, 0)
+	req.Action = action
+	s.cfg.AccessLog.Record(req, accesslog.Caller, ctx.Method(), resp.Status, 0)
+	return resp.Status
 }
 
 // malformed responds to input that can't be read as a request.
 func (s *Server) malformed(ctx *fasthttp.RequestCtx, err error) {
 	s.allowWrite(ctx)
 	linger(ctx.Conn())
-	q := &call.Request{RequestID: s.requestID(nil)}
-	a := rejectUnread(q, err)
-	s.write(ctx, q, &headers{}, &a)
+	req := &call.Request{RequestID: s.requestID(nil)}
+	resp := rejectUnread(req, err)
+	s.write(ctx, req, &headers{}, &resp)
 	ctx.Response.Header.SetConnectionClose()
-	s.cfg.Observe(Malformed, a.Status, 0)
-	s.cfg.AccessLog.Record(q, accesslog.Caller, nil, a.Status, 0)
+	s.cfg.Observe(Malformed, resp.Status, 0)
+	s.cfg.AccessLog.Record(req, accesslog.Caller, nil, resp.Status, 0)
 }
 
 // allowWrite extends the write deadline for a response sent outside the handler. fasthttp leaves the previous

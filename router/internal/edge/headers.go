@@ -86,11 +86,11 @@ func (h *headers) read(from *fasthttp.RequestHeader) {
 }
 
 // rejectConflict returns the response to a header with conflicting values.
-func (h *headers) rejectConflict(q *call.Request) call.Response {
+func (h *headers) rejectConflict(req *call.Request) call.Response {
 	if h.conflict == headerCliente {
-		return q.Reject(codes.InvalidHeader)
+		return req.Reject(codes.InvalidHeader)
 	}
-	return q.Reject(codes.InvalidRequest, h.conflict+" has two different values")
+	return req.Reject(codes.InvalidRequest, h.conflict+" has two different values")
 }
 
 // isVisibleASCII reports whether text has only printable ASCII characters other than space.

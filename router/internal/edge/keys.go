@@ -11,44 +11,45 @@ import (
 	"session-manager/router/keys"
 )
 
-// authenticate sets q.Grant from the caller's key. If ok is false, the caller must return the response a.
-func (s *Server) authenticate(baseCtx context.Context, ctx *fasthttp.RequestCtx, q *call.Request, h *headers) (a call.Response, ok bool) {
+// authenticate sets req.Grant from the caller's key. If ok is false, the caller must return resp.
+func (s *Server) authenticate(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *call.Request, h *headers) (resp call.Response,
+	ok bool) {
 	key := h.presentedKey()
 	if len(key) > 0 {
-		if q.Grant = s.cfg.Keys.Check(key); q.Grant == nil {
-			q.Grant = s.cfg.Keys.Lookup(baseCtx, key) // the key may have just been created
+		if req.Grant = s.cfg.Keys.Check(key); req.Grant == nil {
+			req.Grant = s.cfg.Keys.Lookup(baseCtx, key) // the key may have just been created
 		}
 	}
 	switch {
-	case q.Grant != nil:
-		return a, true
+	case req.Grant != nil:
+		return resp, true
 	case len(key) > 0 && !s.cfg.Keys.IsComplete():
-		return q.Reject(codes.NotReady, "This node does not know all API keys yet - retry"), false
-	case len(key) == 0 && q.Action != nil && q.Action.Flags&call.Page != 0 && wantsPage(h.accept):
-		a = s.cfg.Serve(q) // the page prompts for the key
-		a.Status = fasthttp.StatusUnauthorized
-		return a, false
+		return req.Reject(codes.NotReady, "This node does not know all API keys yet - retry"), false
+	case len(key) == 0 && req.Action != nil && req.Action.Flags&call.Page != 0 && wantsPage(h.accept):
+		resp = s.cfg.Serve(req) // the page prompts for the key
+		resp.Status = fasthttp.StatusUnauthorized
+		return resp, false
 	case len(key) == 0:
-		s.rejections.add(ctx, q, "missing API key")
+		s.rejections.add(ctx, req, "missing API key")
 	default:
-		s.rejections.add(ctx, q, "unknown API key")
+		s.rejections.add(ctx, req, "unknown API key")
 	}
-	return q.Reject(codes.Unauthorized), false
+	return req.Reject(codes.Unauthorized), false
 }
 
 // recheckKey checks the caller's key again after the body has arrived, because the key may have expired, been revoked or lost a scope
 // during a long upload. If it returns false, it also returns the response.
-func (s *Server) recheckKey(ctx *fasthttp.RequestCtx, q *call.Request) (a call.Response, ok bool) {
-	if q.Grant == nil {
-		return a, true
+func (s *Server) recheckKey(ctx *fasthttp.RequestCtx, req *call.Request) (resp call.Response, ok bool) {
+	if req.Grant == nil {
+		return resp, true
 	}
-	current := s.cfg.Keys.Current(q.Grant)
+	current := s.cfg.Keys.Current(req.Grant)
 	if current == nil {
-		s.rejections.add(ctx, q, "API key was revoked or expired during the upload")
-		return q.Reject(codes.Unauthorized), false
+		s.rejections.add(ctx, req, "API key was revoked or expired during the upload")
+		return req.Reject(codes.Unauthorized), false
 	}
-	q.Grant = current
-	return s.authorize(ctx, q)
+	req.Grant = current
+	return s.authorize(ctx, req)
 }
 
 // presentedKey returns the API key in the request, if any.
@@ -70,31 +71,31 @@ func (h *headers) presentedKey() []byte {
 func wantsPage(accept []byte) bool { return bytes.Contains(accept, []byte("text/html")) }
 
 // isAllowed reports whether the caller's key is valid for the account and has the scope.
-func isAllowed(q *call.Request) bool {
-	scope := q.Action.Scope
-	if q.Action.Flags&call.AnyKey != 0 && q.Grant.Scopes&^keys.Metrics != 0 {
+func isAllowed(req *call.Request) bool {
+	scope := req.Action.Scope
+	if req.Action.Flags&call.AnyKey != 0 && req.Grant.Scopes&^keys.Metrics != 0 {
 		return true
 	}
-	return q.Grant.HasScope(scope) && (q.Grant.All || scope == keys.Metrics || q.Cliente != 0 && q.Grant.Allows(q.Cliente))
+	return req.Grant.HasScope(scope) && (req.Grant.All || scope == keys.Metrics || req.Cliente != 0 && req.Grant.Allows(req.Cliente))
 }
 
 // authorize reports whether the caller's key allows the request. If not, it also returns the response.
-func (s *Server) authorize(ctx *fasthttp.RequestCtx, q *call.Request) (a call.Response, ok bool) {
-	if isAllowed(q) {
-		return a, true
+func (s *Server) authorize(ctx *fasthttp.RequestCtx, req *call.Request) (resp call.Response, ok bool) {
+	if isAllowed(req) {
+		return resp, true
 	}
-	scope := q.Action.Scope
+	scope := req.Action.Scope
 	reason := "API key lacks the scope " + scope.String() + " - use one made with --scopes " + scope.String()
 	switch {
 	case scope == keys.Operator:
 		reason = "API key is not valid for the operator's routes"
 	case scope == keys.Metrics:
 		reason = "API key is not valid for metrics - use one made with --scopes metrics"
-	case q.Cliente == 0 && !q.Grant.All:
+	case req.Cliente == 0 && !req.Grant.All:
 		reason = "API key is not valid for all clientes - name one in X-Cliente-Id; GET /session shows it"
-	case !q.Grant.All && !q.Grant.Allows(q.Cliente):
+	case !req.Grant.All && !req.Grant.Allows(req.Cliente):
 		reason = "API key is not valid for this cliente"
 	}
-	s.rejections.add(ctx, q, "API key lacks permission", "cliente", q.Cliente, "scope", scope.String())
-	return q.Reject(codes.Forbidden, reason), false
+	s.rejections.add(ctx, req, "API key lacks permission", "cliente", req.Cliente, "scope", scope.String())
+	return req.Reject(codes.Forbidden, reason), false
 }

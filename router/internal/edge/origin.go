@@ -74,8 +74,8 @@ const (
 )
 
 // admit runs the checks that precede authentication: host, origin, preflight and conflicting headers. If ok is false,
-// the caller must return the response a. trusted means that the port requires no key.
-func (s *Server) admit(ctx *fasthttp.RequestCtx, q *call.Request, h *headers, trusted bool) (a call.Response, ok bool) {
+// the caller must return resp. trusted means that the port requires no key.
+func (s *Server) admit(ctx *fasthttp.RequestCtx, req *call.Request, h *headers, trusted bool) (resp call.Response, ok bool) {
 	if trusted {
 		host := ctx.Request.Header.Host()
 		last := s.lastHost.Load() // nearly all requests use the same host
@@ -85,7 +85,7 @@ func (s *Server) admit(ctx *fasthttp.RequestCtx, q *call.Request, h *headers, tr
 				code = s.cfg.Origins.Check(string(ctx.URI().Host()), "")
 			}
 			if code != nil {
-				return q.Reject(code), false
+				return req.Reject(code), false
 			}
 			if len(h.origin) == 0 {
 				s.lastHost.Store(new(string(host)))
@@ -93,16 +93,16 @@ func (s *Server) admit(ctx *fasthttp.RequestCtx, q *call.Request, h *headers, tr
 		}
 		// Cross-site images and scripts are requested without an Origin. Links from other sites are allowed.
 		if string(h.fetchSite) == "cross-site" && len(h.origin) == 0 && string(h.fetchMode) != "navigate" {
-			return q.Reject(codes.OriginNotAllowed), false
+			return req.Reject(codes.OriginNotAllowed), false
 		}
 	}
 	if h.preflightMethod != nil && ctx.IsOptions() && slices.Contains(s.cfg.Origins.Pages, string(h.origin)) {
 		return call.NoContent, false
 	}
 	if h.conflict != "" {
-		return h.rejectConflict(q), false
+		return h.rejectConflict(req), false
 	}
-	return a, true
+	return resp, true
 }
 
 // setCORSHeaders adds the CORS headers for an allowed origin, including those for a preflight.

@@ -27,7 +27,7 @@ const (
 )
 
 // add logs a rejected request, unless the limit is reached.
-func (r *rejectionLog) add(ctx *fasthttp.RequestCtx, q *call.Request, reason string, args ...any) {
+func (r *rejectionLog) add(ctx *fasthttp.RequestCtx, req *call.Request, reason string, args ...any) {
 	dropped, ok := r.mayLog(time.Now())
 	if !ok {
 		return
@@ -35,13 +35,13 @@ func (r *rejectionLog) add(ctx *fasthttp.RequestCtx, q *call.Request, reason str
 	if dropped > 0 {
 		args = append(args, "more", dropped)
 	}
-	key, path := q.KeyName(), ctx.Path()
+	key, path := req.KeyName(), ctx.Path()
 	if key == "" {
 		key = "none"
 	}
 	r.log.Warn("request rejected: "+reason, append([]any{
 		"key", key, "method", string(ctx.Method()), "path", string(path[:min(len(path), maxLoggedPath)]),
-		"from", ctx.RemoteAddr().String(), "request_id", q.RequestID,
+		"from", ctx.RemoteAddr().String(), "request_id", req.RequestID,
 	}, args...)...)
 }
 

@@ -40,7 +40,7 @@ func startServer(t *testing.T, file *keys.File, log *accesslog.Log) *testServer 
 	t.Helper()
 	r := &testServer{inFlight: quota.NewInFlight(1)}
 	r.state.Store(&call.Response{Status: http.StatusOK, Body: []byte(`{"state":"READY"}`), Owner: "n1", Epoch: "1.7"})
-	serve := func(q *call.Request) call.Response { return *r.state.Load() }
+	serve := func(req *call.Request) call.Response { return *r.state.Load() }
 	owner := func(context.Context, *call.Request, account.Session) call.Response { return call.Response{} }
 	ctx, end := context.WithCancel(t.Context())
 	r.Server = New(ctx, Config{
@@ -51,7 +51,7 @@ func startServer(t *testing.T, file *keys.File, log *accesslog.Log) *testServer 
 		Cloud: call.NewTable(nil), Serve: serve, UploadSlack: 30 * time.Second,
 		Timeout: func(*call.Action) time.Duration { return time.Minute },
 		Observe: func(*call.Action, int, time.Duration) { r.observed.Add(1) },
-		OnPanic: func(q *call.Request, p any) call.Response {
+		OnPanic: func(req *call.Request, p any) call.Response {
 			t.Errorf("panic: %v", p)
 			return call.Response{Status: 500}
 		},

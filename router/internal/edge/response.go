@@ -15,25 +15,25 @@ import (
 )
 
 // write writes a response. All responses go through it.
-func (s *Server) write(ctx *fasthttp.RequestCtx, q *call.Request, h *headers, a *call.Response) {
+func (s *Server) write(ctx *fasthttp.RequestCtx, req *call.Request, h *headers, resp *call.Response) {
 	to := &ctx.Response.Header
-	to.SetStatusCode(a.Status)
-	a.Headers(false, func(name, value string) { to.SetCanonical([]byte(name), []byte(value)) })
-	to.SetCanonical([]byte(headerRequestID), []byte(q.RequestID))
+	to.SetStatusCode(resp.Status)
+	resp.Headers(false, func(name, value string) { to.SetCanonical([]byte(name), []byte(value)) })
+	to.SetCanonical([]byte(headerRequestID), []byte(req.RequestID))
 	if h.isPrivate {
 		to.SetCanonical([]byte(fasthttp.HeaderCacheControl), []byte("no-store")) // responses contain private data, and QR codes are secrets
 	}
-	switch a.Status {
+	switch resp.Status {
 	case fasthttp.StatusUnauthorized:
 		to.Set(fasthttp.HeaderWWWAuthenticate, "Bearer")
 	case fasthttp.StatusMethodNotAllowed:
-		to.Set(fasthttp.HeaderAllow, a.Allow)
+		to.Set(fasthttp.HeaderAllow, resp.Allow)
 	}
-	if a.Encoding != "" {
-		to.Set(fasthttp.HeaderContentEncoding, a.Encoding)
+	if resp.Encoding != "" {
+		to.Set(fasthttp.HeaderContentEncoding, resp.Encoding)
 	}
-	if a.Policy != "" {
-		to.Set("Content-Security-Policy", a.Policy)
+	if resp.Policy != "" {
+		to.Set("Content-Security-Policy", resp.Policy)
 		to.Set("X-Content-Type-Options", "nosniff")
 		to.Set(fasthttp.HeaderCacheControl, "no-store") // a page must not mix files of different releases
 	}
@@ -43,23 +43,23 @@ func (s *Server) write(ctx *fasthttp.RequestCtx, q *call.Request, h *headers, a 
 	if s.noKeepAlive.Load() {
 		ctx.SetConnectionClose()
 	}
-	if a.Stream != nil {
-		s.stream(ctx, q, sse.Source(a.Stream))
+	if resp.Stream != nil {
+		s.stream(ctx, req, sse.Source(resp.Stream))
 		return
 	}
-	if a.File != nil {
-		s.file(ctx, a.File)
+	if resp.File != nil {
+		s.file(ctx, resp.File)
 		return
 	}
-	ctx.Response.SetBodyRaw(a.Body)
-	if conn, ok := ctx.Conn().(interface{ onceWritten(func()) }); ok && a.Report != "" {
-		to, epoch := a.Report, a.Epoch
-		conn.onceWritten(func() { s.cfg.OnDelivered(q, to, epoch) })
+	ctx.Response.SetBodyRaw(resp.Body)
+	if conn, ok := ctx.Conn().(interface{ onceWritten(func()) }); ok && resp.Report != "" {
+		to, epoch := resp.Report, resp.Epoch
+		conn.onceWritten(func() { s.cfg.OnDelivered(req, to, epoch) })
 	}
 }
 
 // stream hijacks the connection and streams the response body.
-func (s *Server) stream(ctx *fasthttp.RequestCtx, q *call.Request, source sse.Source) {
+func (s *Server) stream(ctx *fasthttp.RequestCtx, req *call.Request, source sse.Source) {
 	head := &ctx.Response.Header
 	head.Set(fasthttp.HeaderCacheControl, "no-store")
 	head.Set("X-Accel-Buffering", "no") // otherwise nginx buffers events
@@ -73,23 +73,23 @@ func (s *Server) stream(ctx *fasthttp.RequestCtx, q *call.Request, source sse.So
 		if conn, ok := ctx.Conn().(interface{ setStallTimeout(time.Duration) error }); ok {
 			_ = conn.setStallTimeout(sse.StallTimeout) // if this fails, so does the next write
 		}
-		credential := sse.Credential{Key: q.KeyName(), Valid: func() bool { return s.streamAllowed(q) }}
-		if q.Grant != nil {
-			credential.Expires = q.Grant.Expires
+		credential := sse.Credential{Key: req.KeyName(), Valid: func() bool { return s.streamAllowed(req) }}
+		if req.Grant != nil {
+			credential.Expires = req.Grant.Expires
 		}
 		s.cfg.Receivers.Serve(ctx.Conn(), text, credential, source)
 	})
 }
 
 // streamAllowed reports whether the key that opened a stream still allows it.
-func (s *Server) streamAllowed(q *call.Request) bool {
-	if q.Grant == nil {
+func (s *Server) streamAllowed(req *call.Request) bool {
+	if req.Grant == nil {
 		return true
 	}
-	current := s.cfg.Keys.Current(q.Grant)
+	current := s.cfg.Keys.Current(req.Grant)
 	// the stream's event types were chosen with the control scope
-	if current != nil && q.HasScope(keys.Control) && !current.HasScope(keys.Control) {
+	if current != nil && req.HasScope(keys.Control) && !current.HasScope(keys.Control) {
 		return false
 	}
-	return current != nil && current.HasScope(keys.Read) && (current.All || q.Cliente != 0 && current.Allows(q.Cliente))
+	return current != nil && current.HasScope(keys.Read) && (current.All || req.Cliente != 0 && current.Allows(req.Cliente))
 }

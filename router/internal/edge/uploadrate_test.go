@@ -44,8 +44,9 @@ func TestUploadsNeedAMinimumRate(t *testing.T) {
 				if (err == nil) != row.accepted {
 					t.Fatalf("the upload ended with %v", err)
 				}
-				if a := rejectUnread(new(call.Request), err); err != nil && (a.Status != 408 || !strings.Contains(string(a.Body), "too slow")) {
-					t.Errorf("%d %s", a.Status, a.Body)
+				if resp := rejectUnread(new(call.Request), err); err != nil &&
+					(resp.Status != 408 || !strings.Contains(string(resp.Body), "too slow")) {
+					t.Errorf("%d %s", resp.Status, resp.Body)
 				}
 			})
 		})

@@ -25,27 +25,27 @@ func (e InvalidError) Error() string { return string(e) }
 
 // RejectError returns the response to an error of the store or to an invalid request. It logs errors that it doesn't
 // know.
-func RejectError(log *slog.Logger, q *call.Request, err error) call.Response {
+func RejectError(log *slog.Logger, req *call.Request, err error) call.Response {
 	_, invalid := errors.AsType[InvalidError](err)
 	switch {
 	case errors.Is(err, ErrStarting):
-		return q.Reject(codes.NotReady)
+		return req.Reject(codes.NotReady)
 	case invalid:
-		return q.Reject(codes.InvalidRequest, err.Error())
+		return req.Reject(codes.InvalidRequest, err.Error())
 	case errors.Is(err, account.ErrInvalidSetting):
-		return q.Reject(codes.InvalidSetting, err.Error())
+		return req.Reject(codes.InvalidSetting, err.Error())
 	case errors.Is(err, account.ErrDeleted):
-		return q.Reject(codes.SessionBusy, "What is stored of the deleted account is still being deleted - retry")
+		return req.Reject(codes.SessionBusy, "What is stored of the deleted account is still being deleted - retry")
 	}
-	log.Warn("store request failed", "err", err, "request_id", q.RequestID)
-	return q.Reject(codes.StoreUnavailable)
+	log.Warn("store request failed", "err", err, "request_id", req.RequestID)
+	return req.Reject(codes.StoreUnavailable)
 }
 
 // Page parses the limit of a list request and, if numeric is true, its cursor.
-func Page(q *call.Request, numeric bool) (limit int, cursor int64, err error) {
+func Page(req *call.Request, numeric bool) (limit int, cursor int64, err error) {
 	limit = 50
-	if slices.ContainsFunc(q.Args, func(a call.Arg) bool { return a.Name == "limit" }) {
-		limit, err = strconv.Atoi(q.Arg("limit"))
+	if slices.ContainsFunc(req.Args, func(a call.Arg) bool { return a.Name == "limit" }) {
+		limit, err = strconv.Atoi(req.Arg("limit"))
 	}
 	if err != nil || limit < 1 || limit > 500 {
 		return 0, 0, InvalidError("limit must be 1 to 500")
@@ -53,7 +53,7 @@ func Page(q *call.Request, numeric bool) (limit int, cursor int64, err error) {
 	if !numeric {
 		return limit, 0, nil
 	}
-	cursor, err = strconv.ParseInt(cmp.Or(q.Arg("cursor"), "0"), 10, 64)
+	cursor, err = strconv.ParseInt(cmp.Or(req.Arg("cursor"), "0"), 10, 64)
 	if err != nil || cursor < 0 {
 		return 0, 0, InvalidError("cursor must be the next_cursor of an answer")
 	}
