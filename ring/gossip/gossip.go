@@ -45,17 +45,17 @@ type Gossip struct {
 	others  map[string]nameConflict // conflicts of other nodes that were logged, by name
 	changed chan struct{}
 
-	nudge chan struct{} // capacity 1: the seeds have changed
-	stop  chan struct{}
-	once  sync.Once
-	loop  sync.WaitGroup
+	seedsChanged chan struct{} // capacity 1: the seeds have changed
+	stop         chan struct{}
+	once         sync.Once
+	loop         sync.WaitGroup
 }
 
 // Start starts gossiping. It joins the other nodes in the background.
 func Start(cfg Config) (*Gossip, error) {
 	g := &Gossip{
 		cfg: cfg, log: cfg.Log, members: make(map[string]Member),
-		changed: make(chan struct{}), nudge: make(chan struct{}, 1), stop: make(chan struct{}),
+		changed: make(chan struct{}), seedsChanged: make(chan struct{}, 1), stop: make(chan struct{}),
 	}
 	g.alive.Store(&[]Member{})
 	mc, err := cfg.memberlist()
@@ -82,7 +82,7 @@ func (g *Gossip) keepJoined() {
 		select {
 		case <-g.stop:
 			return
-		case <-g.nudge:
+		case <-g.seedsChanged:
 		case <-ticker.C:
 		}
 	}
@@ -91,7 +91,7 @@ func (g *Gossip) keepJoined() {
 // SeedsChanged signals that the seeds have changed, so that they are joined without waiting for the next interval.
 func (g *Gossip) SeedsChanged() {
 	select {
-	case g.nudge <- struct{}{}:
+	case g.seedsChanged <- struct{}{}:
 	default:
 	}
 }
