@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"database/sql"
 	"embed"
 	"fmt"
 	"io/fs"
@@ -26,8 +27,12 @@ func migrate(ctx context.Context, db *database.Client) error {
 	}
 	db.UpgradeTable = upgrades.Table
 	db.VersionTable = "whatsmeow_version"
+	var options []goose.ProviderOption
+	if db.Kind() == "postgres" {
+		options = append(options, goose.WithSessionLocker(lockTimeout{}))
+	}
 	return db.Pool.WithMigrationLock(ctx, func() error {
-		ours, err := goose.NewProvider(dialects[db.Kind()], db.Pool.DB, files)
+		ours, err := goose.NewProvider(dialects[db.Kind()], db.Pool.DB, files, options...)
 		if err != nil {
 			return err
 		}
@@ -42,4 +47,20 @@ func migrate(ctx context.Context, db *database.Client) error {
 		}
 		return nil
 	})
+}
+
+// lockTimeout makes a migration give up after waiting a second for a table, and the node tries again later. A backup may hold a
+// table for hours, and the queries of all running nodes would queue up behind a waiting ALTER TABLE.
+//
+// It uses goose's hooks for locking because they run on the connection of the migrations. It takes no lock.
+type lockTimeout struct{}
+
+func (lockTimeout) SessionLock(ctx context.Context, conn *sql.Conn) error {
+	_, err := conn.ExecContext(ctx, "SET lock_timeout = '1s'")
+	return err
+}
+
+func (lockTimeout) SessionUnlock(ctx context.Context, conn *sql.Conn) error {
+	_, err := conn.ExecContext(ctx, "RESET lock_timeout")
+	return err
 }

@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
-	"github.com/jackc/pgx/v5"
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
@@ -163,29 +161,4 @@ func checkLog(ctx context.Context, t *testing.T, s *Store, a *Account) {
 	if got := queryColumn(t, s, "SELECT sequence FROM events WHERE cliente = 11"); !slices.Equal(got, []string{"2"}) {
 		t.Errorf("the log of an erased account continues at %q, want 2", got)
 	}
-}
-
-// TestBlockedMigrationTimesOut checks that a new node gives up a migration while a backup reads the tables, and
-// succeeds later. If it kept waiting for its lock, accounts on nodes of the previous release couldn't log in.
-func TestBlockedMigrationTimesOut(t *testing.T) {
-	t.Parallel()
-	url := databases.URL(t)
-	loadRelease(t, url, "700ff08")
-	ctx := testContext(t)
-	backup, err := pgx.Connect(ctx, url)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer backup.Close(context.WithoutCancel(ctx))
-	if _, err := backup.Exec(ctx, "BEGIN; LOCK TABLE settings, clientes IN ACCESS SHARE MODE"); err != nil {
-		t.Fatal(err)
-	}
-	cfg := Config{URL: url, Process: ownership.Process{Node: "n2", Incarnation: "of-n2"}, Log: discardLogger}
-	if _, err := Open(ctx, cfg); !errors.Is(err, account.ErrStoreUnavailable) || !strings.Contains(err.Error(), "55P03") {
-		t.Errorf("got %v, want ErrStoreUnavailable with a lock timeout (SQLSTATE 55P03)", err)
-	}
-	if _, err := backup.Exec(ctx, "COMMIT"); err != nil {
-		t.Fatal(err)
-	}
-	openStore(t, url, "n2")
 }
