@@ -16,9 +16,8 @@ import (
 // means a logout: that only removes the device from the account, and Eraser.PruneDevices deletes the data later.
 //
 // Under a restriction, the JID stays in the table clientes. So the account is still started after a failover, and
-// reports its restriction. It also keeps a node of release 5496dd9 from pairing the account again: that node sees
-// missing credentials instead. For this, the device must be deleted in the transaction that stores the restriction, so
-// Unlink deletes the largest data beforehand.
+// reports its restriction. The device is deleted in the transaction that stores the restriction, so Unlink deletes the
+// largest data beforehand.
 func (a *Account) Unlink(ctx context.Context, restriction account.Restriction) error {
 	c := a.guard.Hold.Cliente()
 	var jid sql.NullString

@@ -67,9 +67,8 @@ func scanWebhook(row dbutil.Scannable) (w account.Webhook, err error) {
 	return stored.Webhook, err
 }
 
-// storedWebhook is a webhook's configuration as it is stored. Nodes of the previous release don't know the format
-// "cloud", and would post the wrong bodies. Such a webhook appears disabled to them, so its events wait for an upgraded
-// node.
+// storedWebhook is a webhook's configuration as it is stored. A webhook in the format "cloud" is stored as disabled, and
+// cloud_enabled has its real state. Release 03a8744c reads and writes this form, so it must stay.
 type storedWebhook struct {
 	account.Webhook
 	IsCloudEnabled bool `json:"cloud_enabled,omitempty"`

@@ -6,7 +6,7 @@
 -- of a quarantine; the desired state; the settings; the $6 latest chat timers; whether history chunks are pending (with
 -- keys between $7 and $8); until when another gateway may have the same keys; and the $9 latest questions.
 -- Open sends are those whose callers may not know the outcome: the newest $5 since $4, with generated keys between $2
--- and $3. Release 700ff08 leaves the column told NULL, so its sends are open until they are done.
+-- and $3. Release 5496dd9 left the column told NULL, so its sends are open until they are done.
 -- ORDER BY + makes SQLite compute all rows before it returns the first, because its driver cannot interrupt a statement
 -- after that.
 SELECT c.cliente, d.jid, d.lid, d.registration_id, d.noise_key, d.identity_key,
