@@ -17,11 +17,11 @@ import (
 // lifecycleWrites returns the writes that accountWrites omits, because they change state that the other writes need.
 func lifecycleWrites(a *Account) map[string]func(ctx context.Context) error {
 	return map[string]func(context.Context) error{
-		"Desire":  func(ctx context.Context) error { return a.Container.SetDesired(ctx, account.Stopped) },
-		"EndRest": a.Restrictions.EndQuarantine,
-		"Lift":    a.Restrictions.LiftRestriction,
-		"Answers": a.Guard.CheckWritable,
-		"Forget":  func(ctx context.Context) error { return a.Purge.Unlink(ctx, account.Restriction{}) },
+		"SetDesired":      func(ctx context.Context) error { return a.Container.SetDesired(ctx, account.Stopped) },
+		"EndQuarantine":   a.Restrictions.EndQuarantine,
+		"LiftRestriction": a.Restrictions.LiftRestriction,
+		"CheckWritable":   a.Guard.CheckWritable,
+		"Unlink":          func(ctx context.Context) error { return a.Purge.Unlink(ctx, account.Restriction{}) },
 		"Forget after a ban": func(ctx context.Context) error {
 			return a.Purge.Unlink(ctx, account.Restriction{Code: 403, Since: time.Now()})
 		},
@@ -73,18 +73,19 @@ var otherMethods = map[string][]string{
 	"NumberForms":  {"KnownForm"},
 	"Settings":     {"Settings", "ReadSettings", "ReadLocked", "BeginRead", "EndRead", "Restore"},
 	"Messages":     {"Messages", "EventsWithID", "Changes", "RecentMessages", "Acks", "Choices", "RingingCall"},
-	"Files":        {"File", "FileOf"},
+	"Files":        {"File", "ResolveMediaID"},
 	"Questions":    {"Question", "Restore", "Evict", "Clear"},
-	"History":      {"HasPieces", "NextPiece", "HasAddressBook"},
+	"History":      {"HasChunks", "NextChunk", "HasAddressBook"},
 	"Timers":       {"Timer"},
 	"Restrictions": {"ChatLimits"},
-	"Container":    {"Device", "Last", "LastStatus", "Unproven", "SharedUntil", "Leave", "EvictPerson", "Inbox", "History"},
+	"Container": {"Device", "LastSnapshot", "LastStatus", "NeverLoggedIn", "SharedUntil", "SetLoggingOut", "EvictPerson", "Inbox",
+		"History"},
 
 	// Snapshots, updates of sends and receipts are written in the background: see the test above. Append, AppendOnce, Insert and
 	// Reserve are steps of the listed writes. Restore and Listen may move the outbox, in a fenced transaction.
-	"Reporter": {"Tell", "Written"},
-	"Sends":    {"Finish", "Told", "Reserve", "Open", "Restore"},
-	"Log":      {"Receipt", "Append", "AppendOnce", "Insert", "Restore", "Listen", "Events", "Announce"},
+	"Reporter": {"SaveSnapshot", "FlushSnapshots"},
+	"Sends":    {"MarkAcked", "MarkResponseDelivered", "Reserve", "Open", "Restore"},
+	"Log":      {"RecordReceipt", "Append", "AppendOnce", "Insert", "Restore", "Listen", "Events", "Announce"},
 }
 
 // TestEveryMethodOfAnAccountIsListed checks that a new part of Account, or a new method of a part, is either tested as a

@@ -159,7 +159,7 @@ func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx conte
 		"PutLIDMapping": func(ctx context.Context) error { return device.LIDs.PutLIDMapping(ctx, lid, them) },
 		"PutDevice":     func(ctx context.Context) error { device.PushName = "late"; return device.Save(ctx) },
 		"DeleteDevice":  func(ctx context.Context) error { return device.Container.DeleteDevice(ctx, device) },
-		"Sending": func(ctx context.Context) error {
+		"BeginSend": func(ctx context.Context) error {
 			_, err := reserve(ctx, a, s, account.Send{Key: "late", MessageID: "M"})
 			return err
 		},
@@ -190,14 +190,14 @@ func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx conte
 		"PutFile": func(ctx context.Context) error {
 			return a.Files.PutFile(ctx, account.FileRecord{MessageID: "LATE", Message: []byte("p")})
 		},
-		"PutPiece": func(ctx context.Context) error {
+		"PutChunk": func(ctx context.Context) error {
 			return a.History.PutChunk(ctx, account.HistoryChunk{ID: "LATE", Priority: 1, Announcement: []byte("p")})
 		},
-		"TookPiece": func(ctx context.Context) error {
+		"MarkChunkDone": func(ctx context.Context) error {
 			key, _, err := a.History.NextChunk(ctx, nil)
 			return errors.Join(err, a.History.MarkChunkDone(ctx, key))
 		},
-		"ForgetPerson": func(ctx context.Context) error {
+		"ErasePerson": func(ctx context.Context) error {
 			return a.Purge.ErasePerson(ctx, []string{them.String()}, func([]byte) {})
 		},
 		"PutNames": func(ctx context.Context) error { return a.History.PutNames(ctx, map[types.JID]string{them: "late"}) },

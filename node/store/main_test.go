@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	signallog "go.mau.fi/libsignal/logger"
 	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/store/sqlstore"
 	"go.uber.org/goleak"
@@ -35,6 +36,7 @@ func TestMain(m *testing.M) {
 	if url := os.Getenv(staleOwnerEnv); url != "" {
 		os.Exit(runStaleOwner(url))
 	}
+	signallog.Configure("") // libsignal creates its logger on first use, which is a data race in parallel tests
 	limitParallelism()
 	code := databases.Run(m)
 	if code == 0 {

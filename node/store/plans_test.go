@@ -2,7 +2,6 @@ package store
 
 import (
 	"context"
-	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -172,7 +171,7 @@ func TestFrequentStatementsUseIndexes(t *testing.T) {
 			if plan := planOf(t, conn, mode, c); all.MatchString(plan) {
 				t.Errorf("%s, %s: the plan scans a whole table:\n%s", name, mode, plan)
 			} else if testing.Verbose() {
-				fmt.Println(name, mode, plan[:strings.IndexByte(plan+"\n", '\n')])
+				t.Log(name, mode, plan[:strings.IndexByte(plan+"\n", '\n')])
 			}
 		}
 	}
