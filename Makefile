@@ -79,24 +79,28 @@ check-api: build
 		$(GO) build -o $(CURDIR)/$(BIN)/api-client .
 	$(BIN)/bench openapi --bin-dir $(BIN) --python $(BIN)/schemathesis
 
-# The race detector watches the product and the emulator. The remaining packages test programs from the outside, where it would only
-# slow down the test's own code. The slowest packages come first, so that the others fill the gaps.
-RACE_TESTS    := ./node/session ./node/store ./router ./cmd/session-manager/internal/app ./bench/emulator \
-                 ./node/... ./router/... ./ring/... ./cmd/session-manager/... ./bench/emulator/...
-PROGRAM_TESTS  = ./bench/endtoend $(shell $(GO) list ./bench/... ./deploy/... | grep -v /bench/emulator)
+# The race detector makes tests several times slower, so make test uses it only where goroutines share state. These packages are
+# sequential, or they test programs from the outside. The emulator is raced through the session's tests.
+UNRACED := ./bench/... ./deploy/... ./cmd/session-manager ./ring ./node/cluster ./node/ownership ./node/payload ./node/cloudapi \
+           ./node/importexport/... ./node/media/inspect ./node/session/internal/lifecycle
+# make test-all races everything that runs the product in the test's own process.
+ifdef TEST_ALL
+UNRACED := ./bench/endtoend ./bench/faults/... ./bench/measure/... ./bench/readme ./deploy/...
+endif
+RACED = $(filter-out $(shell $(GO) list $(UNRACED)),$(shell $(GO) list ./...))
 
 # SQLite is C translated to Go. The race detector finds nothing in it and makes it three times slower. Don't exempt a package that uses
 # sync: other packages would share its uninstrumented copies of generic functions.
 RACE := -race -gcflags='modernc.org/sqlite/lib=-race=false -d=checkptr=0'
 
-# The test cache can't see the programs that tests run, hence -count=1. Most tests wait more than they compute, hence -p and -parallel.
-TEST := TEST_PROGRAMS=$(CURDIR)/$(BIN) $(GO) test -vet=off -count=1 -p 3 -parallel 8 -timeout 30m
+# The test cache can't see the programs that tests run, hence -count=1. Many tests wait more than they compute, hence -p and -parallel.
+TEST := TEST_PROGRAMS=$(CURDIR)/$(BIN) $(GO) test -vet=off -count=1 -p 3 -timeout 30m
 
-# The tests of the gate, with a real etcd and a real Postgres.
+# The tests of the gate, with a real etcd and a real Postgres. The slowest packages are named first, so that the others fill the gaps.
 test: build
 	deploy/install.sh gcc postgres network nginx haproxy pgbouncer openssl chromium promtool curl python
-	$(TEST) $(RACE) $(RACE_TESTS)
-	CGO_ENABLED=0 $(TEST) -trimpath $(PROGRAM_TESTS)
+	$(TEST) -parallel 4 $(RACE) ./node/store ./node/session ./router ./node/events/webhook $(RACED)
+	CGO_ENABLED=0 $(TEST) -parallel 6 -trimpath ./bench/endtoend $(UNRACED)
 	deploy/coverage.sh 95 ./ring ./node/ownership
 
 # Everything: make test with its slow tests, and the checks that need package downloads or Docker.

@@ -51,7 +51,8 @@ func TestPacingDoesNotApplyToRetries(t *testing.T) {
 
 func TestPacingRespectsCallersMaxWait(t *testing.T) {
 	t.Parallel()
-	const pace, maxWait = 200 * time.Millisecond, 700 * time.Millisecond
+	// The pace is far longer than a send takes, even on a busy machine. With jitter, the second slot is at most 1.5 paces away.
+	const pace, maxWait = 3 * time.Second, 5 * time.Second
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)

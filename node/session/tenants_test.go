@@ -1,6 +1,7 @@
 package session
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -90,11 +91,13 @@ func (a tenant) receive(from string, m phone.SendRequest) (id string, event map[
 	m.To = cmp.Or(m.To, mine)
 	id, err := a.w.emu.Write(from, m)
 	a.w.must(err)
+	var after int64
 	a.w.eventually("the event", func() bool {
-		list, _ := a.stored.Log.Events(a.w.t.Context(), 0, 1000)
+		list, _ := a.stored.Log.Events(a.w.t.Context(), after, 1000)
 		return slices.ContainsFunc(list, func(e account.Event) bool {
-			event = nil
-			return e.Name == account.EventMessage && json.Unmarshal(e.Payload, &event) == nil && event["id"] == id
+			event, after = nil, e.Sequence
+			return e.Name == account.EventMessage && bytes.Contains(e.Payload, []byte(id)) &&
+				json.Unmarshal(e.Payload, &event) == nil && event["id"] == id
 		})
 	})
 	return id, event
