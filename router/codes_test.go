@@ -19,15 +19,15 @@ func TestCodesAreDocumented(t *testing.T) {
 	var responses, others, list strings.Builder
 	for _, c := range codes.All {
 		if c.Status == 0 {
-			fmt.Fprintf(&others, "| `%s` | %s |\n", c.Name, c.Means)
+			fmt.Fprintf(&others, "| `%s` | %s |\n", c.Name, c.Description)
 			continue
 		}
 		repeat := ""
 		if c.Retryable() {
 			repeat = "yes"
 		}
-		fmt.Fprintf(&responses, "| %d | `%s` | %s | %s |\n", c.Status, c.Name, repeat, c.Means)
-		fmt.Fprintf(&list, "            - `%s` (%d): %s\n", c.Name, c.Status, c.Means)
+		fmt.Fprintf(&responses, "| %d | `%s` | %s | %s |\n", c.Status, c.Name, repeat, c.Description)
+		fmt.Fprintf(&list, "            - `%s` (%d): %s\n", c.Name, c.Status, c.Description)
 	}
 	manual := "| status | `code` | `retryable` | |\n|---|---|---|---|\n" + responses.String() +
 		"\nThe event `session.status` and `last_error` of an account also have these, which are no answers:\n\n| `code` | |\n|---|---|\n" +

@@ -137,7 +137,7 @@ func TestDeletedMediaIsReuploadedByThePhone(t *testing.T) {
 	}{
 		"the phone has it":          {account.Snapshot{State: account.Ready}, nil, 200, "0123456789"},
 		"the phone doesn't have it": {account.Snapshot{State: account.Ready}, account.ErrFileGone, 410, "MEDIA_GONE"},
-		"the phone is offline":      {account.Snapshot{State: account.Ready}, account.ErrPhoneAway, 503, "PHONE_AWAY"},
+		"the phone is offline":      {account.Snapshot{State: account.Ready}, account.ErrPhoneOffline, 503, "PHONE_AWAY"},
 		"the account is offline":    {account.Snapshot{State: account.Error, Phone: "+549"}, nil, 503, "PHONE_AWAY"},
 		"no phone is linked":        {account.Snapshot{State: account.QRRequired}, nil, 410, "MEDIA_GONE"},
 		"the store is unavailable":  {account.Snapshot{State: account.Ready}, account.ErrStoreUnavailable, 503, "PHONE_AWAY"},

@@ -40,9 +40,9 @@ type Events interface {
 	Feed(c ownership.Cliente) (feed *events.Feed, ok bool)
 	// Expired returns the highest sequence number that was pruned from an account's log, or 0 if none was.
 	Expired(ctx context.Context, c ownership.Cliente) (int64, error)
-	// Kept returns the time since which the logs of all accounts are complete, and the current time. All future events
+	// RetainedSince returns the time since which the logs of all accounts are complete, and the current time. All future events
 	// are stored after now.
-	Kept(ctx context.Context) (since, now time.Time, err error)
+	RetainedSince(ctx context.Context) (since, now time.Time, err error)
 }
 
 const (
@@ -115,7 +115,7 @@ func (r *Router) allEvents(ctx context.Context, req *call.Request) call.Response
 	}
 	ctx, cancel := context.WithTimeout(ctx, r.cfg.Limits.RequestTimeout)
 	defer cancel()
-	since, now, err := log.Kept(ctx)
+	since, now, err := log.RetainedSince(ctx)
 	if err != nil {
 		return req.Reject(codes.StoreUnavailable)
 	}

@@ -83,7 +83,7 @@ func (f *fakeEvents) Expired(context.Context, ownership.Cliente) (int64, error) 
 	return f.expired, nil
 }
 
-func (f *fakeEvents) Kept(context.Context) (since, latest time.Time, err error) {
+func (f *fakeEvents) RetainedSince(context.Context) (since, latest time.Time, err error) {
 	return time.Now().Add(-time.Hour), time.Now(), nil
 }
 

@@ -65,7 +65,7 @@ type (
 	// ReloadSettings makes the session read its settings from the store again.
 	ReloadSettings struct{}
 	// Reupload asks the account's phone to upload a file that WhatsApp's media hosts no longer have at Path. It fails
-	// with ErrPhoneAway, ErrNoFile, or ErrFileGone if the phone doesn't have the file either.
+	// with ErrPhoneOffline, ErrNoFile, or ErrFileGone if the phone doesn't have the file either.
 	Reupload struct {
 		MessageID string `json:"MessageID"`
 		Sender    string `json:"Sender"`

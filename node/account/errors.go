@@ -33,8 +33,8 @@ var (
 	ErrReceivedFile = errors.New("the file was received from another person")
 	// ErrFileGone means that WhatsApp's media hosts no longer have a file.
 	ErrFileGone = errors.New("WhatsApp doesn't have the file any more")
-	// ErrPhoneAway means that the account's phone didn't respond.
-	ErrPhoneAway = errors.New("the account's phone does not answer")
+	// ErrPhoneOffline means that the account's phone didn't respond.
+	ErrPhoneOffline = errors.New("the account's phone does not answer")
 	// ErrEditClosed means that a message is too old to be edited.
 	ErrEditClosed = errors.New("WhatsApp shows edits for 15 minutes after the message")
 	// ErrNotAdmin means that only admins of the group may do this.

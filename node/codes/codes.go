@@ -8,10 +8,10 @@ import "net/http"
 
 // Code describes one error code.
 type Code struct {
-	Name   string
-	Status int    // HTTP status; 0 if the code appears only in last_error and in events
-	Text   string // default message, used if the error has no details
-	Means  string // one-sentence description for the documentation
+	Name        string
+	Status      int    // HTTP status; 0 if the code appears only in last_error and in events
+	Text        string // default message, used if the error has no details
+	Description string // one-sentence description for the documentation
 }
 
 // Retryable reports whether the same request may succeed later. Nothing was done, so repeating it is safe.
@@ -95,11 +95,11 @@ var (
 	StoreFailed = add("STORE_FAILED", 503,
 		"Credential store failed a statement, message not sent - see the node's log, then retry",
 		"The database failed a statement; the log has it")
-	OrderFailed   = add("ORDER_FAILED", 500, "", "The order was not carried out")
-	LogoutNotSure = add("LOGOUT_NOT_CONFIRMED", 502,
+	CommandFailed      = add("ORDER_FAILED", 500, "", "The order was not carried out")
+	LogoutNotConfirmed = add("LOGOUT_NOT_CONFIRMED", 502,
 		"",
 		"The credentials are deleted, and WhatsApp hasn't confirmed the logout: see whether the phone lists the device")
-	SettingsNotRead = add("SETTINGS_NOT_HEEDED", 504,
+	SettingsNotApplied = add("SETTINGS_NOT_HEEDED", 504,
 		"The settings are stored, but the session's owner has not confirmed them yet - repeat this, or POST /session/restart",
 		"The settings are stored, and not yet applied")
 	InvalidSetting = add("INVALID_SETTING", 400, "", "A setting has no such value")
@@ -156,7 +156,7 @@ var (
 	MediaGone = add("MEDIA_GONE", 410,
 		"Neither WhatsApp nor the account's phone has this file any more",
 		"WhatsApp has deleted the file, after 30 days or less, and the phone doesn't have it, or isn't linked any more")
-	PhoneAway = add("PHONE_AWAY", 503,
+	PhoneOffline = add("PHONE_AWAY", 503,
 		"WhatsApp doesn't have this file any more, and the account's phone doesn't answer - retry when it is online",
 		"WhatsApp has deleted the file, and the account or its phone isn't online to upload it again")
 	EditClosed = add("EDIT_WINDOW_CLOSED", 409, "WhatsApp shows edits for 15 minutes after the message",
@@ -190,10 +190,10 @@ var (
 	ReachoutLocked   = add("REACHOUT_LOCKED", 429,
 		"WhatsApp lets this account begin no new chats for now - wait until the time given",
 		"The account may begin no chats before `until`")
-	WhatsAppLimited = add("WHATSAPP_RATE_LIMITED", 429, "", "WhatsApp takes no more for now")
-	SendRefused     = add("SEND_REFUSED", 422, "", "Any other refusal of WhatsApp's; `whatsapp_code` has its number")
-	SendFailed      = add("SEND_FAILED", 500, "", "The message was not sent, or reached nobody")
-	WhatsAppAway    = add("WHATSAPP_UNAVAILABLE", 503, "WhatsApp did not answer - retry", "WhatsApp doesn't answer, or can't be reached")
+	WhatsAppLimited     = add("WHATSAPP_RATE_LIMITED", 429, "", "WhatsApp takes no more for now")
+	SendRefused         = add("SEND_REFUSED", 422, "", "Any other refusal of WhatsApp's; `whatsapp_code` has its number")
+	SendFailed          = add("SEND_FAILED", 500, "", "The message was not sent, or reached nobody")
+	WhatsAppUnavailable = add("WHATSAPP_UNAVAILABLE", 503, "WhatsApp did not answer - retry", "WhatsApp doesn't answer, or can't be reached")
 )
 
 // Webhooks, API keys and operator commands.
@@ -211,8 +211,8 @@ var (
 	KeyNotFound    = add("KEY_NOT_FOUND", 404,
 		"There is no such key of the cluster - GET /keys lists them; others stand in a node's file",
 		"No such API key in the cluster")
-	NodeNotFound  = add("NODE_NOT_FOUND", 404, "", "No such node in the cluster")
-	OrderNotTaken = add("ORDER_NOT_TAKEN", 503, "", "etcd didn't take the order")
+	NodeNotFound       = add("NODE_NOT_FOUND", 404, "", "No such node in the cluster")
+	CommandNotAccepted = add("ORDER_NOT_TAKEN", 503, "", "etcd didn't take the order")
 )
 
 // Codes of last_error and of the session.status event, which explain why an account isn't READY.

@@ -95,6 +95,6 @@ func (m *Message) setMediaURL() {
 	if m.Media == nil || m.Media.path == "" || !account.IsMessageID(m.ID) {
 		return
 	}
-	at := m.people.Site + "/messages/" + m.ID + "/media?sender=" + url.QueryEscape(m.From)
+	at := m.people.BaseURL + "/messages/" + m.ID + "/media?sender=" + url.QueryEscape(m.From)
 	m.Media.URL = &at
 }

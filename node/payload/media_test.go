@@ -34,7 +34,7 @@ func TestMedia(t *testing.T) {
 // A media URL points to this product's API at its public address. Without a file there is no URL.
 func TestMediaURL(t *testing.T) {
 	at := testPeople
-	at.Site = "https://whatsapp.example/api"
+	at.BaseURL = "https://whatsapp.example/api"
 	for name, c := range map[string]struct {
 		id, path string
 		isEdit   bool

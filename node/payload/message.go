@@ -96,7 +96,7 @@ func encode(payload any) []byte {
 // People resolves the addresses of people.
 type People struct {
 	Own, OwnLID types.JID // the account's two addresses
-	Site        string    // base URL of the product's API, for links; "" makes them relative
+	BaseURL     string    // base URL of the product's API, for links; "" makes them relative
 	// Other returns a person's other address: the LID of a phone number, or the phone number of a LID. It returns the
 	// zero JID if that is unknown. If Other is nil, all are.
 	Other func(types.JID) types.JID

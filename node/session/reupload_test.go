@@ -139,7 +139,7 @@ func TestReuploadErrors(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var pending sync.WaitGroup
 	pending.Go(func() {
-		if err := s.Do(ctx, reupload); !errors.Is(err, account.ErrPhoneAway) {
+		if err := s.Do(ctx, reupload); !errors.Is(err, account.ErrPhoneOffline) {
 			t.Error(err)
 		}
 	})

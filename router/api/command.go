@@ -35,7 +35,7 @@ func RejectCommand(req *call.Request, err error) call.Response {
 	case errors.Is(err, account.ErrInvalidCountry):
 		return req.Reject(codes.InvalidRequest, err.Error())
 	case errors.Is(err, account.ErrNoResponse):
-		return req.Reject(codes.WhatsAppAway)
+		return req.Reject(codes.WhatsAppUnavailable)
 	case errors.Is(err, ownership.ErrUnknownOutcome):
 		return req.Reject(codes.OutcomeUnknown, "WhatsApp did not answer in time, so this may have been done - repeat it")
 	}

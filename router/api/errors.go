@@ -40,7 +40,7 @@ var errorTable = []errorRow{
 	{err: account.ErrUploadFailed, code: codes.UploadFailed},
 	{err: account.ErrMediaBusy, code: codes.MediaBusy},
 	{err: account.ErrNoFile, code: codes.MediaUnknown},
-	{err: account.ErrPhoneAway, code: codes.PhoneAway},
+	{err: account.ErrPhoneOffline, code: codes.PhoneOffline},
 	{account.ErrFileGone, codes.MediaGone, "WhatsApp will not have this file for much longer, or not any more: send the file itself"},
 	{err: account.ErrEditClosed, code: codes.EditClosed},
 	{err: account.ErrDeleteClosed, code: codes.DeleteClosed},
@@ -58,7 +58,7 @@ var errorTable = []errorRow{
 	{err: account.ErrNoCall, code: codes.CallUnknown},
 	{account.ErrNotInGroup, codes.RecipientRefused, "This account is not in the group"},
 	{account.ErrAdminsOnly, codes.RecipientRefused, "Only admins may write to this group"},
-	{account.ErrNoResponse, codes.WhatsAppAway, "WhatsApp did not answer, message not sent - retry"},
+	{account.ErrNoResponse, codes.WhatsAppUnavailable, "WhatsApp did not answer, message not sent - retry"},
 	{err: account.ErrKeyReused, code: codes.KeyReused},
 	{err: account.ErrStoreFailed, code: codes.StoreFailed},
 	{account.ErrStoreUnavailable, codes.StoreUnavailable, "Credential store unavailable, message not sent - retry"},
@@ -160,10 +160,10 @@ func rejectNotReady(req *call.Request, snap account.Snapshot) call.Response {
 	if snap.State.IsTransitional() {
 		switch snap.LastError.Code {
 		case codes.ProxyFailed.Name:
-			return req.Reject(codes.WhatsAppAway,
+			return req.Reject(codes.WhatsAppUnavailable,
 				"This account's own proxy does not lead to WhatsApp, message not sent - see GET /session/settings: "+snap.LastError.Message)
 		case codes.ConnectFailed.Name:
-			return req.Reject(codes.WhatsAppAway, "The session's node cannot reach WhatsApp, message not sent - "+
+			return req.Reject(codes.WhatsAppUnavailable, "The session's node cannot reach WhatsApp, message not sent - "+
 				"retry, and check its network, DNS and firewall: "+snap.LastError.Message)
 		case codes.StoreUnavailable.Name:
 			return RejectError(req, account.ErrStoreUnavailable)

@@ -169,7 +169,7 @@ func rejectPairing(req *call.Request, err error) call.Response {
 	case rowOf(err).code == nil:
 		return RejectError(req, err)
 	}
-	return req.Reject(codes.WhatsAppAway, "The pairing did not go on - retry: "+err.Error())
+	return req.Reject(codes.WhatsAppUnavailable, "The pairing did not go on - retry: "+err.Error())
 }
 
 // Passkey handles GET /passkey, which returns the step that WhatsApp is waiting for.

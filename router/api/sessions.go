@@ -113,7 +113,7 @@ func (h *Handler) Logout(ctx context.Context, req *call.Request, s account.Sessi
 	var logout account.Logout
 	return h.runAndShow(ctx, req, s, &logout, func(req *call.Request, snap account.Snapshot) call.Response {
 		if !logout.Confirmed {
-			return req.Reject(codes.LogoutNotSure, "The credentials are deleted, and WhatsApp has not confirmed it: "+unlinkHint)
+			return req.Reject(codes.LogoutNotConfirmed, "The credentials are deleted, and WhatsApp has not confirmed it: "+unlinkHint)
 		}
 		return h.show(req, snap)
 	})
@@ -132,7 +132,7 @@ func (h *Handler) Delete(ctx context.Context, req *call.Request, s account.Sessi
 	}
 	resp := call.NoContent
 	if !remove.Confirmed { // without the credentials, only the phone can unlink the device
-		resp.Reason = codes.LogoutNotSure.Name + ": " + unlinkHint
+		resp.Reason = codes.LogoutNotConfirmed.Name + ": " + unlinkHint
 	}
 	return resp
 }
@@ -175,7 +175,7 @@ func rejectLifecycle(req *call.Request, err error) call.Response {
 	case errors.Is(err, account.ErrBusy):
 		return req.Reject(codes.SessionBusy, "Another order of this account is being carried out - retry")
 	}
-	return req.Reject(codes.OrderFailed, err.Error())
+	return req.Reject(codes.CommandFailed, err.Error())
 }
 
 // Account is the state of an account that is visible to every node.

@@ -163,7 +163,7 @@ func (h *Handler) UpdateSettings(
 		return rest.RejectError(h.Log, req, err)
 	}
 	if h.IsOwned(req.Cliente) && !h.applySettings(req) { // a future owner loads them when it starts
-		return req.Reject(codes.SettingsNotRead)
+		return req.Reject(codes.SettingsNotApplied)
 	}
 	return show(set)
 }

@@ -122,7 +122,7 @@ func (h *Handler) fetch(ctx context.Context, req *call.Request, of account.FileR
 	case http.StatusGone:
 		return nil, err
 	}
-	return nil, account.ErrPhoneAway // or the owner's release doesn't support reuploads
+	return nil, account.ErrPhoneOffline // or the owner's release doesn't support reuploads
 }
 
 // rejectFile maps the error of a file request to a response.
@@ -132,14 +132,14 @@ func (h *Handler) rejectFile(req *call.Request, err error) call.Response {
 		return req.Reject(codes.MediaUnknown)
 	case errors.Is(err, account.ErrFileGone):
 		return req.Reject(codes.MediaGone)
-	case errors.Is(err, account.ErrPhoneAway):
-		return req.Reject(codes.PhoneAway)
+	case errors.Is(err, account.ErrPhoneOffline):
+		return req.Reject(codes.PhoneOffline)
 	case errors.Is(err, account.ErrFileTooLarge):
 		return req.Reject(codes.MediaTooLarge)
 	case errors.Is(err, account.ErrMediaBusy):
 		return req.Reject(codes.MediaBusy)
 	case errors.Is(err, account.ErrFetchFailed):
-		return req.Reject(codes.WhatsAppAway, "WhatsApp's media hosts do not answer with the file - retry: "+err.Error())
+		return req.Reject(codes.WhatsAppUnavailable, "WhatsApp's media hosts do not answer with the file - retry: "+err.Error())
 	}
 	return rest.RejectError(h.api.Log, req, err)
 }

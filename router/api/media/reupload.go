@@ -25,7 +25,7 @@ func (h *Handler) reupload(ctx context.Context, req *call.Request, s account.Ses
 		case now.Phone == "": // no phone is linked
 			return req.Reject(codes.MediaGone)
 		}
-		return req.Reject(codes.PhoneAway)
+		return req.Reject(codes.PhoneOffline)
 	}
 	switch err := s.Do(ctx, &c); {
 	case err == nil:
@@ -35,7 +35,7 @@ func (h *Handler) reupload(ctx context.Context, req *call.Request, s account.Ses
 	case api.OwnerMoved(err):
 		return api.RejectError(req, err)
 	}
-	return req.Reject(codes.PhoneAway)
+	return req.Reject(codes.PhoneOffline)
 }
 
 // requestReupload forwards a reupload to the account's owner. The response is 204, or 410 if the phone doesn't have the

@@ -71,10 +71,10 @@ var errorTable = []struct {
 	{metaSpamLimit, []*codes.Code{codes.ReachoutLocked}},
 	{metaRateLimit, []*codes.Code{codes.WhatsAppLimited, codes.RateLimited}},
 	{metaRejected, []*codes.Code{codes.SendRefused}},
-	{metaInternal, []*codes.Code{codes.InternalError, codes.OrderFailed, codes.SendFailed, codes.QRFailed}},
-	{metaUnknownOutcome, []*codes.Code{codes.OutcomeUnknown, codes.LogoutNotSure, codes.SettingsNotRead}},
+	{metaInternal, []*codes.Code{codes.InternalError, codes.CommandFailed, codes.SendFailed, codes.QRFailed}},
+	{metaUnknownOutcome, []*codes.Code{codes.OutcomeUnknown, codes.LogoutNotConfirmed, codes.SettingsNotApplied}},
 	{metaUploadFailed, []*codes.Code{codes.MediaFetchFailed, codes.MediaTooLarge, codes.MediaUnsupported}},
-	{metaUploadUnavailable, []*codes.Code{codes.UploadFailed, codes.MediaBusy, codes.PhoneAway}},
+	{metaUploadUnavailable, []*codes.Code{codes.UploadFailed, codes.MediaBusy, codes.PhoneOffline}},
 	{metaDownloadFailed, []*codes.Code{codes.MediaGone}},
 	{metaNotRegistered, []*codes.Code{
 		codes.SessionNotReady, codes.SessionStopped, codes.QRNotAvailable, codes.QRNotRequired, codes.AlreadyConnected, codes.PasskeyRequired,
@@ -84,7 +84,7 @@ var errorTable = []struct {
 	{metaUnverified, []*codes.Code{codes.WebhookUnverified}},
 	{metaUnavailable, []*codes.Code{
 		codes.TooManyConnections, codes.SessionBusy, codes.OwnerUnavailable, codes.NotOwner, codes.NotReady, codes.ServerBusy, codes.NodeFull,
-		codes.TooManyUnpaired, codes.EtcdRefuses, codes.StoreUnavailable, codes.StoreFailed, codes.WhatsAppAway, codes.OrderNotTaken,
+		codes.TooManyUnpaired, codes.EtcdRefuses, codes.StoreUnavailable, codes.StoreFailed, codes.WhatsAppUnavailable, codes.CommandNotAccepted,
 	}},
 }
 

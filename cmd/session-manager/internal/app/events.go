@@ -34,9 +34,9 @@ func (b *backend) Events() router.Events {
 // Feed returns the feed of an account that this node owns.
 func (s eventSource) Feed(c ownership.Cliente) (*events.Feed, bool) { return s.feeds.Of(c) }
 
-// Kept returns the time since which no event has been pruned for its age, and the store's current time. All future
+// RetainedSince returns the time since which no event has been pruned for its age, and the store's current time. All future
 // events are stored after that time.
-func (s eventSource) Kept(ctx context.Context) (since, now time.Time, err error) {
+func (s eventSource) RetainedSince(ctx context.Context) (since, now time.Time, err error) {
 	now, err = s.db.Now(ctx)
 	if s.retention > 0 {
 		since = now.Add(-s.retention)

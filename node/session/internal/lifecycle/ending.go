@@ -92,7 +92,7 @@ func (Contested) ending()   {}
 var (
 	CodeBanned       = codes.Banned.Name
 	CodeLoggedOut    = codes.LoggedOut.Name
-	CodeUnconfirmed  = codes.LogoutNotSure.Name // WhatsApp didn't confirm the logout, so the phone may still list this device
+	CodeUnconfirmed  = codes.LogoutNotConfirmed.Name // WhatsApp didn't confirm the logout, so the phone may still list this device
 	CodeLoginRefused = codes.LoginRefused.Name
 	CodeLoginTimeout = codes.LoginTimeout.Name
 	CodePairing      = codes.PairingFailed.Name

@@ -54,7 +54,7 @@ func (s *Service) Reupload(ctx context.Context, c *account.Reupload) error {
 	case a := <-done:
 		return a.Err
 	case <-ctx.Done():
-		return account.ErrPhoneAway
+		return account.ErrPhoneOffline
 	}
 }
 
@@ -117,7 +117,7 @@ func (s *Service) pathFromPhone(ctx context.Context, f account.FileRecord, key [
 	}
 	client, err := s.conn.CurrentClient()
 	if err != nil {
-		return "", fmt.Errorf("%w: %v", account.ErrPhoneAway, err)
+		return "", fmt.Errorf("%w: %v", account.ErrPhoneOffline, err)
 	}
 	people := addr.People(ctx, client)
 	response, unregister := s.reuploads.register(f.MessageID, f.Mine,
@@ -128,11 +128,11 @@ func (s *Service) pathFromPhone(ctx context.Context, f account.FileRecord, key [
 		Chat: chat, Sender: sender, IsFromMe: f.Mine, IsGroup: chat.Server == types.GroupServer,
 	}}
 	if err := s.conn.SafeCall(func() error { return client.SendMediaRetryReceipt(ctx, info, key) }); err != nil {
-		return "", fmt.Errorf("%w: %v", account.ErrPhoneAway, err)
+		return "", fmt.Errorf("%w: %v", account.ErrPhoneOffline, err)
 	}
 	select {
 	case <-ctx.Done():
-		return "", account.ErrPhoneAway
+		return "", account.ErrPhoneOffline
 	case e := <-response:
 		var notification *waMmsRetry.MediaRetryNotification
 		err := s.conn.SafeCall(func() (err error) { // whatsmeow panics on some responses

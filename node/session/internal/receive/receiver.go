@@ -63,7 +63,7 @@ func (rc *Receiver) HandleMessage(connCtx context.Context, client *whatsmeow.Cli
 	if !rc.timers.SaveFromMessage(connCtx, people, &e.Info, e.Message) {
 		return false
 	}
-	people.Site = rc.conn.Node.PublicURL
+	people.BaseURL = rc.conn.Node.PublicURL
 	p := payload.NewMessage(&e.Info, people, rc.conn.CatchingUp.Load())
 	c := payload.ClassifyEvent(e)
 	event, ok := rc.describe(connCtx, client, people, e, c, &p)
@@ -99,7 +99,7 @@ func (rc *Receiver) HandleMessage(connCtx context.Context, client *whatsmeow.Cli
 // StoreHistorical stores the event of a message from the account's history. It returns false if the store failed.
 func (rc *Receiver) StoreHistorical(ctx context.Context, client *whatsmeow.Client, m *events.Message) bool {
 	people := addr.People(ctx, client)
-	people.Site = rc.conn.Node.PublicURL
+	people.BaseURL = rc.conn.Node.PublicURL
 	p := payload.NewMessage(&m.Info, people, true)
 	p.History = true
 	event, ok := rc.describe(ctx, client, people, m, payload.ClassifyEvent(m), &p)

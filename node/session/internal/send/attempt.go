@@ -50,7 +50,7 @@ func (s *Sender) attempt(to types.JID, content *waE2E.Message, send account.Send
 	defer fail(nil)
 	ctx = s.fence.OnFailure(ctx, fail)
 	res := attemptResult{client: client, to: to, people: addr.People(ctx, client)}
-	res.people.Site = s.conn.Node.PublicURL
+	res.people.BaseURL = s.conn.Node.PublicURL
 	var response whatsmeow.SendResponse
 	var addresses []string
 	err := s.conn.SafeCall(func() (err error) {
