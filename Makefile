@@ -7,8 +7,8 @@ VERSION := $(shell deploy/version.sh)
 endif
 PREFIX  ?= /usr/local
 BIN     := bin
-# All of staticcheck except its rules for names and for the first word of a comment.
-CHECKS  := all,-ST1000,-ST1003,-ST1016,-ST1020,-ST1021,-ST1022
+# All of staticcheck except its rule for initialisms and underscores in names.
+CHECKS  := all,-ST1003
 LDFLAGS := -s -w -X main.version=$(VERSION)
 STATIC  := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "$(LDFLAGS)"
 

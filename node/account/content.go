@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// MentionAll, in Message.Mentions, mentions every member of the group.
+// MentionAll is the entry of Message.Mentions that mentions every member of the group.
 const MentionAll = "all"
 
 // File is a file to send. Its source is a URL, an earlier message, a media ID or Content.

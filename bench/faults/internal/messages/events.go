@@ -190,7 +190,7 @@ func checkEvents(ctx context.Context, fx *harness.Fixture, r *harness.Result, l 
 		if !ok {
 			continue
 		}
-		wait := harness.Span{m.Started, a.At}.Without(append(fx.Timeline.Offline(m.Account), outages...))
+		wait := harness.Span{From: m.Started, To: a.At}.Without(append(fx.Timeline.Offline(m.Account), outages...))
 		switch {
 		case sinceOffline(m):
 			after = append(after, wait)
