@@ -250,10 +250,10 @@ func TestReportIsRelayedOnlyOnce(t *testing.T) {
 	}
 }
 
-func (w *reports) isRelaying() bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.relaying
+func (r *reports) isRelaying() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.relaying
 }
 
 // busyDirectory changes constantly, and takes a millisecond per lookup.

@@ -102,6 +102,6 @@ func TestAccountCommandsWorkAtAnyNode(t *testing.T) {
 	if set := f.mustDo(other, "GET", "/session/settings", c, nil, 200, nil); !strings.Contains(set, `"mark_read":true`) {
 		t.Errorf("got settings %s, want those that were set after the deletion", set)
 	}
-	f.send(f.Client(owner), c, "paired anew")
+	f.send(f.Client(owner), c, "paired again")
 	f.wantNoViolations(0)
 }

@@ -129,7 +129,7 @@ func TestImportExportRoundTrip(t *testing.T) {
 }
 
 // After an import with --keep-source, the old gateway connects again. The node stops the account before both advance
-// the same ratchets, and resumes when it is told to start.
+// the same ratchets, and resumes after a start request.
 func TestAccountStopsWhenKeptSourceConnects(t *testing.T) {
 	t.Parallel()
 	f := startCluster(t, 0, cluster.Options{Nodes: 1, Store: cluster.SQLite})

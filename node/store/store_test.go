@@ -14,9 +14,9 @@ import (
 	"session-manager/node/store/fence"
 )
 
-func TestThreeNodesOpenConcurrently(t *testing.T) {
+func TestThreeNodesMigrateConcurrently(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
+	onEmpty(t, func(t *testing.T, url string) {
 		var all sync.WaitGroup
 		for _, node := range []string{"n1", "n2", "n3"} {
 			all.Go(func() {
