@@ -12,7 +12,6 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/lib/testwait"
-	"session-manager/node/ownership"
 	"session-manager/node/store/database"
 )
 
@@ -89,7 +88,7 @@ func TestOtherNodesAreListed(t *testing.T) {
 func testOtherNodesAreListed(t *testing.T, url string) {
 	openStore(t, newPostgres(t), "elsewhere")
 	s := openStore(t, url, "n1")
-	other, err := Open(testContext(t), Config{URL: url, Process: ownership.Process{Node: "n2", Incarnation: "of-n2"}, Log: discardLogger})
+	other, err := Open(testContext(t), Config{URL: url, Process: testProcess(url, "n2"), Log: discardLogger})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -57,7 +57,8 @@ func TestPollFindsARaisedFence(t *testing.T) {
 			t.Errorf("n2: %+v, %v", st, err)
 		}
 		running, err := n1.Heartbeats.RunningOnHeartbeats(testContext(t), heartbeatMaxAge)
-		if want := map[string]bool{"of-n1": true, "of-n2": true}; err != nil || !maps.Equal(running, want) {
+		want := map[string]bool{n1.DB.Process.Incarnation: true, n2.DB.Process.Incarnation: true}
+		if err != nil || !maps.Equal(running, want) {
 			t.Errorf("running on heartbeats: %v, %v; want both nodes", running, err)
 		}
 		if err := n2.Heartbeats.EndHeartbeat(testContext(t)); err != nil {

@@ -140,7 +140,7 @@ func TestServerThatHidesItsLineageIsUsable(t *testing.T) {
 	}
 	var log bytes.Buffer
 	s, err := Open(ctx, Config{URL: strings.Replace(url, "postgres@", guest+"@", 1),
-		Process: ownership.Process{Node: "n1", Incarnation: "of-n1"},
+		Process: testProcess(url, "n1"),
 		Log:     slog.New(slog.NewTextHandler(&log, nil))})
 	if err != nil {
 		t.Fatal(err)

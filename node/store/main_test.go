@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"path"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -165,10 +166,17 @@ func migrateURL(t *testing.T, url string) {
 	}
 }
 
+// testProcess returns the process of a node that uses the database at url. Its incarnation is unique on the shared Postgres server,
+// because a raise that times out terminates the former owner's transactions in all databases, including those of parallel tests.
+func testProcess(url, node string) ownership.Process {
+	address, _, _ := strings.Cut(url, "?")
+	return ownership.Process{Node: node, Incarnation: "of-" + node + "-" + path.Base(address)}
+}
+
 // openStore opens a store as the given node, and closes it when the test ends.
 func openStore(t *testing.T, url, node string) *Store {
 	t.Helper()
-	s, err := Open(testContext(t), Config{URL: url, Process: ownership.Process{Node: node, Incarnation: "of-" + node}, Log: discardLogger})
+	s, err := Open(testContext(t), Config{URL: url, Process: testProcess(url, node), Log: discardLogger})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"session-manager/node/account"
-	"session-manager/node/ownership"
 )
 
 // A new node gives up a migration while a backup reads the table, and succeeds later. If it kept waiting for its lock, the
@@ -33,7 +32,7 @@ func TestBlockedMigrationTimesOut(t *testing.T) {
 			if _, err := backup.Exec(ctx, "BEGIN; LOCK TABLE "+table+" IN ACCESS SHARE MODE"); err != nil {
 				t.Fatal(err)
 			}
-			cfg := Config{URL: url, Process: ownership.Process{Node: "n2", Incarnation: "of-n2"}, Log: discardLogger}
+			cfg := Config{URL: url, Process: testProcess(url, "n2"), Log: discardLogger}
 			if _, err := Open(ctx, cfg); !errors.Is(err, account.ErrStoreUnavailable) || !strings.Contains(err.Error(), "55P03") {
 				t.Errorf("got %v, want ErrStoreUnavailable with a lock timeout (SQLSTATE 55P03)", err)
 			}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -111,27 +112,42 @@ func TestOutage(t *testing.T) {
 // The benchmarks measure how long it takes.
 func TestRaiseTerminatesBlockingTransactions(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct {
-		writers  int
-		duration time.Duration
-	}{
-		"one hanging transaction":       {1, time.Hour},
-		"many overlapping transactions": {12, 40 * time.Millisecond},
-	} {
+	for name, count := range map[string]int{"one hanging transaction": 1, "many overlapping transactions": 12} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			url := newPostgres(t)
 			next := openStore(t, url, "n2")
-			former, err := Open(testContext(t), Config{URL: url, Log: discardLogger,
-				Process: ownership.Process{Node: "ñandú", Incarnation: "01J0000000"}}) // Postgres replaces characters in the node's name
+			process := testProcess(url, "n1")
+			process.Node = "ñandú" // Postgres replaces characters in the node's name
+			former, err := Open(testContext(t), Config{URL: url, Log: discardLogger, Process: process})
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer former.Close()
 			a, _ := acquire(t, former, 5, 10)
-			stop, started := make(chan struct{}), make(chan struct{}, 1000)
+			stop := make(chan struct{})
+			var started atomic.Int64
+			// A transaction ends only after a later one has locked the fence, and never by a timeout. The lock is therefore
+			// held until the raise terminates them.
+			holdFence := func(ctx context.Context) error {
+				if _, err := former.DB.Exec(ctx, "SET LOCAL idle_in_transaction_session_timeout = 0"); err != nil {
+					return err
+				}
+				for turn := started.Add(1); ; {
+					select {
+					case <-time.After(40 * time.Millisecond):
+					case <-stop:
+						return nil
+					}
+					if started.Load() > turn {
+						return nil
+					}
+				}
+			}
 			var writers sync.WaitGroup
-			for range c.writers {
+			defer writers.Wait()
+			defer close(stop)
+			for range count {
 				writers.Go(func() {
 					for {
 						select {
@@ -139,30 +155,16 @@ func TestRaiseTerminatesBlockingTransactions(t *testing.T) {
 							return
 						default:
 						}
-						_ = a.Guard.Transact(context.Background(), func(context.Context) error {
-							select {
-							case started <- struct{}{}:
-							default:
-							}
-							select {
-							case <-time.After(c.duration):
-							case <-stop:
-							}
-							return nil
-						})
+						_ = a.Guard.Transact(context.Background(), holdFence)
 					}
 				})
 			}
-			for range c.writers {
-				<-started
-			}
+			testwait.Eventually(t, "the transactions to start", func() bool { return started.Load() >= int64(count) })
 			ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 			defer cancel()
 			if _, _, err := next.Fences.Raise(ctx, 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
 				t.Error(err)
 			}
-			close(stop)
-			writers.Wait()
 		})
 	}
 }

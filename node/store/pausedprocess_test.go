@@ -26,7 +26,7 @@ const staleOwnerEnv = "SESSION_MANAGER_TEST_STALE_OWNER"
 // write, and prints those that weren't fenced.
 func runStaleOwner(url string) int {
 	ctx := context.Background()
-	s, err := Open(ctx, Config{URL: url, Process: ownership.Process{Node: "n1", Incarnation: "of-n1"}, Log: discardLogger})
+	s, err := Open(ctx, Config{URL: url, Process: testProcess(url, "n1"), Log: discardLogger})
 	if err != nil {
 		fmt.Println(err)
 		return 1

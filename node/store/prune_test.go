@@ -70,7 +70,7 @@ func TestOldHeartbeatsArePruned(t *testing.T) {
 			t.Errorf("pruned %d, %v; want 1", n, err)
 		}
 		if left := queryColumn(t, running, "SELECT incarnation FROM notes ORDER BY incarnation"); !slices.Equal(left,
-			[]string{"of-ended", "of-running", "of-stopped", "older version"}) {
+			[]string{ended.DB.Process.Incarnation, running.DB.Process.Incarnation, stopped.DB.Process.Incarnation, "older version"}) {
 			t.Errorf("left: %q", left)
 		}
 	})
