@@ -173,7 +173,7 @@ func TestRejectedFilesReleaseTheirSpace(t *testing.T) {
 // An oversized request is rejected before all of it has arrived.
 func TestOversizedRequestsAreRejectedEarly(t *testing.T) {
 	t.Parallel()
-	first := startOwner(t, nil)
+	first := startOwner(t, func(c *Config) { c.Limits.ReadTimeout, c.Limits.UploadSlack = never, never })
 	first.fixture.session = newFileSession()
 	fields := make([]string, 5)
 	for i := range fields {

@@ -141,8 +141,9 @@ func TestPicturesAndPrivacyTokens(t *testing.T) {
 	fx.setProfile(friend, server.Profile{Picture: grayJPEG(t, 200), For: "trusted"})
 	fx.setProfile(mine, server.Profile{Picture: grayJPEG(t, 200)})
 	fx.engine.node.QueryTimeout.Set(shortTimeout)
-	if _, err := s.readPicture(t, friend); !errors.Is(err, account.ErrNoResponse) {
-		t.Errorf("without a token: got %v, want %v", err, account.ErrNoResponse)
+	ctx := testContext(t) // ends before whatsmeow's own timeout, which gives the same error
+	if err := s.Do(ctx, &account.ReadPicture{Of: friend}); !errors.Is(err, account.ErrNoResponse) || ctx.Err() != nil {
+		t.Errorf("without a token: got %v, want %v before the request's deadline", err, account.ErrNoResponse)
 	}
 	fx.engine.node.QueryTimeout.Set(testwait.Timeout)
 	if _, err := fx.emu.SendMessage(friend, mine, "hola"); err != nil { // gives the account a token

@@ -97,6 +97,17 @@ func TestRestartTakesTheNameBack(t *testing.T) {
 	testwait.Eventually(t, "b to be at its new address", func() bool { return a.Alive()[1].Address == again.Addr() })
 }
 
+// The restart tests would also pass without reclaiming, only later, because memberlist forgets a dead node after 30 s.
+func TestNameOfDeadNodeCanBeReclaimedImmediately(t *testing.T) {
+	mc, err := Config{Name: "a", Bind: "127.0.0.1:0"}.memberlist()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := mc.DeadNodeReclaimTime; got <= 0 || got > mc.GossipInterval {
+		t.Errorf("DeadNodeReclaimTime = %v, want more than 0 (never) and at most %v", got, mc.GossipInterval)
+	}
+}
+
 // lines collects log lines.
 type lines struct {
 	mu  sync.Mutex // guards all

@@ -15,8 +15,9 @@ import (
 
 // Closing the response cancels the handler, whether or not it is writing at the time.
 func TestExchangeEndsWithItsCaller(t *testing.T) {
+	const never = time.Hour // a stall timeout would also cancel the handler
 	ended := make(chan error, 1)
-	address := startServer(t, ServerConfig{Exchange: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	address := startServer(t, ServerConfig{StallTimeout: never, Exchange: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		for r.Context().Err() == nil {
 			_, _ = io.WriteString(w, "data: 1\n\n")
 			_ = http.NewResponseController(w).Flush()
@@ -26,7 +27,7 @@ func TestExchangeEndsWithItsCaller(t *testing.T) {
 		}
 		ended <- r.Context().Err()
 	})})
-	c := newTestClient(t, ClientConfig{})
+	c := newTestClient(t, ClientConfig{StallTimeout: never})
 	for _, path := range []string{"/silent", "/busy"} {
 		response := exchange(t, c, address, path, nil)
 		first := make([]byte, 9)

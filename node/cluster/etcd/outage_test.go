@@ -89,9 +89,13 @@ func TestViewThroughACutWithCompaction(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	start := time.Now()
 	v := watch(t, c)
 	for range 4 {
 		next(t, v)
+	}
+	if v.Age() > time.Since(start) {
+		t.Error("the initial read did not confirm the view")
 	}
 	testwait.Eventually(t, "the view to sync", v.Synced)
 
@@ -118,6 +122,7 @@ func TestViewThroughACutWithCompaction(t *testing.T) {
 		t.Errorf("the disconnected view lost owner 2: %+v, %v", o, ok)
 	}
 
+	reconnected := time.Now()
 	relay.to(e.Endpoint())
 	var gone, set = map[ownership.Cliente]Event{}, map[ownership.Cliente]Event{}
 	memberGone := false
@@ -136,6 +141,9 @@ func TestViewThroughACutWithCompaction(t *testing.T) {
 	}
 	if _, ok := v.Owner(2); ok || v.Revision() < revision {
 		t.Errorf("owner 2 exists: %v, revision %d", ok, v.Revision())
+	}
+	if v.Age() > time.Since(reconnected) {
+		t.Error("reading all keys again did not confirm the view")
 	}
 	testwait.Eventually(t, "the view to sync again", v.Synced)
 }
