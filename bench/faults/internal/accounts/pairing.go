@@ -19,14 +19,14 @@ import (
 	"session-manager/node/ownership"
 )
 
-// errRestart means that the client was clearly told to restart the pairing.
+// errRestart means that a response clearly asked the client to restart the pairing.
 var errRestart = errors.New("pairing must be restarted")
 
 // errLinked means that an earlier attempt has already paired the account.
 var errLinked = errors.New("already paired")
 
 // pairings lists the pairing methods. Each function makes one attempt. It returns nil if the client sees the account as
-// paired, and errRestart if the client was told otherwise.
+// paired, and errRestart if the client must start again.
 var pairings = map[string]func(context.Context, *cluster.Client, *control.Client, ownership.Cliente, string) error{
 	"QR code":    pairByQR,
 	"phone code": pairByCode,
