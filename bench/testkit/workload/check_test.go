@@ -5,8 +5,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
+
+	"session-manager/node/lib/bubble"
 )
 
 // accepted returns a message from account 1 to phone "ana" that was in flight between two seconds.
@@ -68,7 +69,7 @@ func TestCompare(t *testing.T) {
 }
 
 func TestCheckPhonesWaitsForLateMessagesUntilTheTimeout(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		phones := &fakePhones{}
 		time.AfterFunc(10*time.Second, func() { phones.show("ana", "late") })
 		messages := []Message{accepted("late", 1, 2), accepted("never", 3, 4)}

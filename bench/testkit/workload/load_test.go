@@ -9,13 +9,13 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/bubble"
 	"session-manager/node/ownership"
 )
 
@@ -144,7 +144,7 @@ func TestSendGivesUpAfterTheTimeout(t *testing.T) {
 }
 
 func TestPaceCatchesUpAfterAStall(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), 10500*time.Millisecond)
 		defer cancel()
 		calls := 0

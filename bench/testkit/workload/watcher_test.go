@@ -2,15 +2,15 @@ package workload
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/bubble"
 )
 
 func TestAwaitReceiptsReturnsUnacknowledgedMessages(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		phones := &fakePhones{}
 		w := Watch(phones)
 		defer w.Close()
@@ -32,7 +32,7 @@ func TestAwaitReceiptsReturnsUnacknowledgedMessages(t *testing.T) {
 }
 
 func TestWatcherReportsViolationsAndGapsInTheLog(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		phones := &fakePhones{}
 		phones.log(referee.Event{N: 1, Kind: referee.KindLogin}, referee.Event{N: 5, Kind: referee.KindFork})
 		w := Watch(phones)
