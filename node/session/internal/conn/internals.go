@@ -52,29 +52,41 @@ func MediaHosts(ctx context.Context, client *whatsmeow.Client, renew bool) (tran
 	return result, nil
 }
 
-// CachedGroup returns the members of a group and whether it addresses them by phone number, as far as whatsmeow has them cached. The
-// caller must not change members.
-func CachedGroup(client *whatsmeow.Client, chat types.JID) (members []types.JID, byNumber bool) {
+// CachedMembers returns the members of a group if whatsmeow has cached them. The caller must not change the result. Like whatsmeow's
+// own sends, it reads the list without whatsmeow's lock, so it can overlap with a change of members.
+func CachedMembers(client *whatsmeow.Client, chat types.JID) []types.JID {
 	if chat.Server != types.GroupServer {
-		return nil, false
+		return nil
 	}
-	canceled, cancel := context.WithCancel(context.Background())
-	cancel()
-	//lint:ignore SA1019 with an ended ctx it returns only what is cached
-	group, err := client.DangerousInternals().GetCachedGroupData(canceled, chat)
+	//lint:ignore SA1019 with a canceled context it returns only what is cached
+	group, err := client.DangerousInternals().GetCachedGroupData(canceledContext(), chat)
 	if err != nil {
-		return nil, false
+		return nil
 	}
-	return group.Members, group.AddressingMode != types.AddressingModeLID
+	return group.Members
+}
+
+// GroupUsesPhoneNumbers reports whether whatsmeow has cached the group as one that addresses its members by phone number.
+func GroupUsesPhoneNumbers(client *whatsmeow.Client, chat types.JID) bool {
+	if chat.Server != types.GroupServer {
+		return false
+	}
+	//lint:ignore SA1019 with a canceled context it returns only what is cached
+	group, err := client.DangerousInternals().GetCachedGroupData(canceledContext(), chat)
+	return err == nil && group.AddressingMode != types.AddressingModeLID
+}
+
+func canceledContext() context.Context {
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	return ctx
 }
 
 // HasRoster reports whether whatsmeow has cached the members of a group. whatsmeow drops them when a send shows that
 // they are outdated.
 func HasRoster(client *whatsmeow.Client, group types.JID) bool {
-	canceled, cancel := context.WithCancel(context.Background())
-	cancel()
-	//lint:ignore SA1019 with an ended ctx it returns only what is cached
-	_, err := client.DangerousInternals().GetCachedGroupData(canceled, group)
+	//lint:ignore SA1019 with a canceled context it returns only what is cached
+	_, err := client.DangerousInternals().GetCachedGroupData(canceledContext(), group)
 	return err == nil
 }
 

@@ -3,6 +3,7 @@ package resolve
 import (
 	"context"
 	"slices"
+	"sync"
 
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/types"
@@ -31,9 +32,9 @@ func (r *Recipients) KnownForms(
 	if err != nil {
 		return nil, err
 	}
-	members, _ := conn.CachedGroup(client, chat)
+	members := sync.OnceValue(func() []types.JID { return conn.CachedMembers(client, chat) }) // only needed for a number without a LID
 	isKnown := func(number types.JID) bool {
-		return !lids[number].IsEmpty() || number == chat || number.User == client.Store.GetJID().User || slices.Contains(members, number)
+		return !lids[number].IsEmpty() || number == chat || number.User == client.Store.GetJID().User || slices.Contains(members(), number)
 	}
 	known, reads := make(map[types.JID]types.JID, len(people)), 0
 	for _, person := range people {

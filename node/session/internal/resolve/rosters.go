@@ -182,8 +182,7 @@ func (r *Rosters) HasAdmin(ctx context.Context, client *whatsmeow.Client, group 
 
 // UsesPhoneNumbers reports whether a chat addresses people by phone number instead of LID, as older groups do.
 func UsesPhoneNumbers(client *whatsmeow.Client, chat types.JID) bool {
-	_, byNumber := conn.CachedGroup(client, chat)
-	return byNumber
+	return conn.GroupUsesPhoneNumbers(client, chat)
 }
 
 // IsOnlyMember reports whether the account is the only member of a group.
