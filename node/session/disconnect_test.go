@@ -214,6 +214,7 @@ func TestPanicWhileLoadingIsContained(t *testing.T) {
 // The test measures the Stop budget on the real clock, so it doesn't run in parallel.
 func TestSessionEndsWithinStopBudget(t *testing.T) {
 	fx := newFixture(t)
+	fx.engine.cfg.Timing = ownership.DefaultTiming()
 	fastest := time.Hour // the fastest of several attempts counts, because the machine may stall
 	for range 10 {
 		s, hold := fx.startWithHold(newFakeAccount(t))

@@ -60,7 +60,7 @@ func newFixtureWithOptions(t *testing.T, log *slog.Logger, o emulator.Options) *
 	t.Cleanup(func() { _ = emu.Close() })
 	key := emu.RootKey()
 	registry := prometheus.NewRegistry()
-	engine, err := NewEngine(Config{Endpoint: emu.About().Endpoint, RootKey: key[:], Timing: ownership.DefaultTiming(),
+	engine, err := NewEngine(Config{Endpoint: emu.About().Endpoint, RootKey: key[:], Timing: testTiming(),
 		Log: log, Registerer: registry})
 	if err != nil {
 		t.Fatal(err)
@@ -199,4 +199,12 @@ func storeOf(acct fullStore) Store {
 		Calls:       acct,
 		History:     acct,
 	}
+}
+
+// testTiming returns the default timing with a generous stop budget. A session gives a handshake in progress an eighth of that
+// budget, and then closes the socket, which is a data race in whatsmeow. On a busy machine, the default leaves too little time.
+func testTiming() ownership.Timing {
+	timing := ownership.DefaultTiming()
+	timing.Stop = 16 * time.Second
+	return timing
 }

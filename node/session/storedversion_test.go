@@ -17,7 +17,6 @@ import (
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/node/account"
-	"session-manager/node/ownership"
 )
 
 // versionStore is a webversion.Store in memory.
@@ -41,7 +40,7 @@ func TestRestartedNodeLogsInWithTheStoredVersion(t *testing.T) {
 	restart := func(endpoint string) {
 		key := fx.emu.RootKey()
 		engine, err := NewEngine(Config{Endpoint: endpoint, RootKey: key[:], Versions: store,
-			Timing: ownership.DefaultTiming(), Log: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry()})
+			Timing: testTiming(), Log: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry()})
 		if err != nil {
 			t.Fatal(err)
 		}

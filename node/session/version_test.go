@@ -20,7 +20,6 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/lib/syncbuffer"
 	"session-manager/node/lib/testwait"
-	"session-manager/node/ownership"
 	"session-manager/node/session/internal/lifecycle"
 )
 
@@ -88,7 +87,7 @@ func TestPairingWaitsForVersionLookup(t *testing.T) {
 	t.Cleanup(slow.Close)
 	key := fx.emu.RootKey()
 	engine, err := NewEngine(Config{Endpoint: "ws" + strings.TrimPrefix(slow.URL, "http") + "/ws/chat", RootKey: key[:],
-		Timing: ownership.DefaultTiming(), Log: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry()})
+		Timing: testTiming(), Log: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,7 +105,7 @@ func TestConfiguredVersionTakesPrecedence(t *testing.T) {
 	set[2] = server.ClientRevision - 5
 	key := fx.emu.RootKey()
 	engine, err := NewEngine(Config{Endpoint: fx.emu.About().Endpoint, RootKey: key[:], WebVersion: set,
-		Timing: ownership.DefaultTiming(), Log: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry()})
+		Timing: testTiming(), Log: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry()})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -44,18 +44,15 @@ func TestViewSeesManyKeysDeleted(t *testing.T) {
 			t.Fatal(err)
 		}
 		for first := single; first < n; first += batch { // write the rest in batches, to save time
-			all.Go(func() {
-				var puts []clientv3.Op
-				for i := range batch {
-					key := c.ownerKey(ownership.Cliente(first + i + 1))
-					puts = append(puts, clientv3.OpPut(key, string(value), clientv3.WithLease(clientv3.LeaseID(lease))))
-				}
-				if _, err := c.kv.Txn(ctx).Then(puts...).Commit(); err != nil {
-					t.Error(err)
-				}
-			})
+			var puts []clientv3.Op
+			for i := range batch {
+				key := c.ownerKey(ownership.Cliente(first + i + 1))
+				puts = append(puts, clientv3.OpPut(key, string(value), clientv3.WithLease(clientv3.LeaseID(lease))))
+			}
+			if _, err := c.kv.Txn(ctx).Then(puts...).Commit(); err != nil { // concurrent batches would queue up and time out
+				t.Fatal(err)
+			}
 		}
-		all.Wait()
 		t.Logf("%d keys written in %v", n, time.Since(start))
 		seen := make(map[ownership.Cliente]bool)
 		next(t, v) // the node's own key
