@@ -39,17 +39,19 @@ func TestOutage(t *testing.T) {
 	s := openStore(t, url, "n1")
 	a, device, hold := pairedAccount(t, s, 5, 10, "5491100000001")
 	s.DB.Timeout = 300 * time.Millisecond
-	write := func() error {
+	write := func(ctx context.Context) error {
 		_, err := reserve(ctx, a, stores(device), account.Send{Key: "k", MessageID: "M"})
 		return errors.Join(err, device.Save(ctx), device.Sessions.PutSession(ctx, "them:1", []byte("x")))
 	}
 	expectUnavailable := func(what string) {
 		t.Helper()
-		if err := write(); !errors.Is(err, account.ErrStoreUnavailable) || errors.Is(err, ownership.ErrFenced) {
+		ctx, cancel := context.WithTimeout(ctx, database.StatementTimeout) // ends first if the store ignores DB.Timeout
+		defer cancel()
+		if err := write(ctx); !errors.Is(err, account.ErrStoreUnavailable) || errors.Is(err, ownership.ErrFenced) {
 			t.Errorf("%s: %v", what, err)
 		}
 		if ctx.Err() != nil {
-			t.Fatalf("%s: the writes did not time out by themselves", what)
+			t.Fatalf("%s: the writes did not end after DB.Timeout", what)
 		}
 	}
 	expectRecovered := func(what string) {
@@ -61,7 +63,7 @@ func TestOutage(t *testing.T) {
 		setTimeout(database.StatementTimeout)
 		defer setTimeout(300 * time.Millisecond)
 		// A broken connection fails once more, at its next use.
-		testwait.Eventually(t, "writes to succeed "+what, func() bool { return write() == nil })
+		testwait.Eventually(t, "writes to succeed "+what, func() bool { return write(ctx) == nil })
 	}
 	if err := server.Pause(); err != nil {
 		t.Fatal(err)

@@ -76,8 +76,8 @@ func TestStalledReceiver(t *testing.T) {
 			}
 			over = true
 		default:
-			if time.Since(started) > testwait.Timeout {
-				t.Fatal("the stalled write did not time out")
+			if time.Since(started) > defaultStallTimeout/2 {
+				t.Fatal("the stalled write did not end after the configured timeout")
 			}
 		}
 	}

@@ -114,16 +114,44 @@ func TestDownload(t *testing.T) {
 	}
 }
 
+// The chunk is decrypted and verified while it arrives, so canceling in the middle of the body stops all three.
 func TestDownloadStopsWhenCanceled(t *testing.T) {
-	text, chunk := encryptChunk(t, []byte("piece"))
-	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(text) }))
+	text, chunk := encryptChunk(t, bytes.Repeat([]byte("piece"), 50_000))
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = w.Write(text[:len(text)/2])
+		_ = http.NewResponseController(w).Flush()
+		<-r.Context().Done()
+	}))
 	defer server.Close()
-	canceled, cancel := context.WithCancel(t.Context())
-	cancel()
-	_, err := Download(canceled, server.Client(), []string{server.Listener.Addr().String()}, chunk, t.TempDir())
+	client := &http.Client{Transport: cancelOnRead{server.Client().Transport, cancel}}
+	_, err := Download(ctx, client, []string{server.Listener.Addr().String()}, chunk, t.TempDir())
 	if !errors.Is(err, context.Canceled) {
-		t.Error(err)
+		t.Errorf("got %v, want context.Canceled", err)
 	}
+}
+
+// cancelOnRead is a transport that calls cancel when the first bytes of a response body have been read.
+type cancelOnRead struct {
+	http.RoundTripper
+	cancel context.CancelFunc
+}
+
+func (c cancelOnRead) RoundTrip(r *http.Request) (*http.Response, error) {
+	resp, err := c.RoundTripper.RoundTrip(r)
+	if err == nil {
+		resp.Body = struct {
+			io.Reader
+			io.Closer
+		}{io.TeeReader(resp.Body, c), resp.Body}
+	}
+	return resp, err
+}
+
+func (c cancelOnRead) Write(b []byte) (int, error) {
+	c.cancel()
+	return len(b), nil
 }
 
 // A download leaves disk space for the store, whether or not the host sends a Content-Length. The error allows a retry.
