@@ -22,8 +22,8 @@ func (c *Code) Retryable() bool {
 // All lists the codes in the order of the documentation.
 var All []*Code
 
-func add(name string, status int, text, means string) *Code {
-	c := &Code{name, status, text, means}
+func add(name string, status int, text, description string) *Code {
+	c := &Code{name, status, text, description}
 	All = append(All, c)
 	return c
 }

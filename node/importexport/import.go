@@ -55,49 +55,49 @@ type Plan struct {
 }
 
 // Done reports whether an earlier command has moved the account.
-func (a Plan) Done() bool { return a.Gone && a.Stage != Stored }
+func (p Plan) Done() bool { return p.Gone && p.Stage != Stored }
 
 // Find looks up name, a phone number or a full JID, among the source's accounts, and checks that it can be imported as
 // account c.
-func (i *Import) Find(ctx context.Context, accounts []Account, name string, c ownership.Cliente) (a Plan, err error) {
+func (i *Import) Find(ctx context.Context, accounts []Account, name string, c ownership.Cliente) (plan Plan, err error) {
 	var found []string
 	for _, one := range accounts {
 		if one.JID.String() == name || one.JID.User == name {
-			a.Account, found = one, append(found, one.JID.String())
+			plan.Account, found = one, append(found, one.JID.String())
 		}
 	}
 	if len(found) > 1 {
-		return a, Rejectf("%s has several devices: name one of them, %s", name, strings.Join(found, " or "))
+		return plan, Rejectf("%s has several devices: name one of them, %s", name, strings.Join(found, " or "))
 	}
 	earlier, stage, err := i.Store.FindMove(ctx, name)
 	if err != nil {
-		return a, err
+		return plan, err
 	}
-	if a.Gone = len(found) == 0; a.Gone {
-		if a.Account.JID = earlier.JID; stage == None || earlier.Place != i.Place || stage == Copying || stage == Exporting || stage == Exported {
-			return a, i.unknown(name)
+	if plan.Gone = len(found) == 0; plan.Gone {
+		if plan.Account.JID = earlier.JID; stage == None || earlier.Place != i.Place || stage == Copying || stage == Exporting || stage == Exported {
+			return plan, i.unknown(name)
 		}
 	}
-	a.Move = Move{Cliente: c, JID: a.Account.JID, Place: i.Place, Run: i.Run}
-	if a.Stage, err = i.Store.CheckImport(ctx, a.Move); err != nil {
-		return a, err
+	plan.Move = Move{Cliente: c, JID: plan.Account.JID, Place: i.Place, Run: i.Run}
+	if plan.Stage, err = i.Store.CheckImport(ctx, plan.Move); err != nil {
+		return plan, err
 	}
 	switch {
-	case a.Gone && (a.Stage == Started || a.Stage == Here):
-		return a, nil
-	case a.Stage == Here:
-		return a, Rejectf("%s is already here, as cliente %s: a second import would set its keys back", a.JID, c)
-	case a.Gone && a.Stage != Stored:
-		return a, i.unknown(name)
-	case a.Account.Retired && a.Stage == None:
-		return a, Rejectf("%s was moved away from %s before: look for it in the store that it went to, or pair it again", a.JID, i.Place)
-	case len(a.Account.UnknownTables) > 0:
-		return a, Rejectf("%s has rows in %s, which this release can't import, and nothing was changed. Update session-manager, "+
-			"or delete these rows if the account doesn't need them", a.JID, strings.Join(a.Account.UnknownTables, ", "))
-	case !a.Gone && a.Account.PreKeys == 0:
-		return a, Rejectf("%s was never fully paired (it has no pre-keys): pair it again", a.JID)
+	case plan.Gone && (plan.Stage == Started || plan.Stage == Here):
+		return plan, nil
+	case plan.Stage == Here:
+		return plan, Rejectf("%s is already here, as cliente %s: a second import would set its keys back", plan.JID, c)
+	case plan.Gone && plan.Stage != Stored:
+		return plan, i.unknown(name)
+	case plan.Account.Retired && plan.Stage == None:
+		return plan, Rejectf("%s was moved away from %s before: look for it in the store that it went to, or pair it again", plan.JID, i.Place)
+	case len(plan.Account.UnknownTables) > 0:
+		return plan, Rejectf("%s has rows in %s, which this release can't import, and nothing was changed. Update session-manager, "+
+			"or delete these rows if the account doesn't need them", plan.JID, strings.Join(plan.Account.UnknownTables, ", "))
+	case !plan.Gone && plan.Account.PreKeys == 0:
+		return plan, Rejectf("%s was never fully paired (it has no pre-keys): pair it again", plan.JID)
 	}
-	return a, nil
+	return plan, nil
 }
 
 func (i *Import) unknown(name string) error {
@@ -116,23 +116,23 @@ func (i *Import) unknown(name string) error {
 //	StartImported | account removed | all rows, stopped  | starts the account
 //
 // With RetireFirst, Retire comes right after BeginImport, and the rows stay readable until the end.
-func (i *Import) Execute(ctx context.Context, a Plan) error {
-	if a.Done() {
+func (i *Import) Execute(ctx context.Context, plan Plan) error {
+	if plan.Done() {
 		return nil
 	}
-	if !a.Gone {
-		if err := i.copy(ctx, a.Move); err != nil {
+	if !plan.Gone {
+		if err := i.copy(ctx, plan.Move); err != nil {
 			return err
 		}
 	}
 	if !i.KeepSource {
-		if err := i.Source.Retire(ctx, a.JID); err != nil {
-			return fmt.Errorf("%s is stored here, but %s still has it, so it stays stopped: %w", a.JID, i.Place, err)
+		if err := i.Source.Retire(ctx, plan.JID); err != nil {
+			return fmt.Errorf("%s is stored here, but %s still has it, so it stays stopped: %w", plan.JID, i.Place, err)
 		}
 	}
 	// The other gateway no longer has the account, so it is too late to cancel.
-	if err := i.Store.StartImported(context.WithoutCancel(ctx), a.Move, i.shared()); err != nil {
-		return fmt.Errorf("%s is stored here, and stopped until this command succeeds: %w", a.JID, err)
+	if err := i.Store.StartImported(context.WithoutCancel(ctx), plan.Move, i.shared()); err != nil {
+		return fmt.Errorf("%s is stored here, and stopped until this command succeeds: %w", plan.JID, err)
 	}
 	return nil
 }

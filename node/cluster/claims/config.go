@@ -68,8 +68,8 @@ type Config struct {
 	Fences    Fences
 	Start     func(hold *ownership.Hold) Session // starts the session of an acquired account
 
-	// MaxAccounts limits the accounts kept at a time; 0 means no limit. Full is ErrFull wrapped with advice for the
-	// operator.
+	// MaxAccounts limits the accounts kept at a time; 0 means no limit. Full is the error for requests beyond that
+	// limit: ErrFull, wrapped with advice for the operator.
 	MaxAccounts int
 	Full        error
 
@@ -83,7 +83,7 @@ type Config struct {
 	// Random returns the jitter for an account's place in the queue and its pause after a failure. Nil means random values.
 	Random func(c ownership.Cliente) uint64
 
-	Changed  *notify.Change // raised whenever the set of owned accounts changes
+	Changed  *notify.Change // signaled whenever the set of owned accounts changes
 	Registry prometheus.Registerer
 	Log      *slog.Logger
 }

@@ -29,8 +29,8 @@ type Keeper struct {
 	fences          Fences
 	startSession    func(hold *ownership.Hold) Session
 	random          func(c ownership.Cliente) uint64
-	changed         *notify.Change // raised whenever the set of owned accounts changes
-	capacityChanged *notify.Change // raised when the node becomes able or unable to take accounts
+	changed         *notify.Change // signaled whenever the set of owned accounts changes
+	capacityChanged *notify.Change // signaled when the node becomes able or unable to take accounts
 	log             *slog.Logger
 	throttle        lograte.Limiter // for warnings that retries would repeat
 	metrics         *metrics
@@ -47,7 +47,7 @@ type Keeper struct {
 	lease            *ownership.Lease // current lease, or nil
 	generation       int64            // etcd generation that the lease belongs to
 	unreachableSince time.Time        // without a lease: last renewal of the previous one, or the keeper's start
-	refusal          error            // why no account is acquired; nil: accounts are acquired
+	rejection        error            // why no account is acquired; nil: accounts are acquired
 	capacity         capacity
 }
 
@@ -75,7 +75,7 @@ func New(ctx context.Context, c Config) *Keeper {
 		ctx: ctx, wake: make(chan struct{}, 1),
 		entries:          make(map[ownership.Cliente]*entry),
 		queue:            ownership.NewQueue(c.StartRate, time.Now()),
-		refusal:          ErrNoLease,
+		rejection:        ErrNoLease,
 		unreachableSince: time.Now(),
 		capacity:         capacity{limit: c.MaxAccounts, err: c.Full},
 		unpaired: unpaired{

@@ -19,7 +19,7 @@ func (k *Keeper) LeaseGranted(l *ownership.Lease, generation int64) {
 func (k *Keeper) SetRejection(err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.refusal = err
+	k.rejection = err
 	if err != nil {
 		k.flush(err)
 	}
@@ -153,5 +153,5 @@ func (k *Keeper) Accepting() bool {
 func (k *Keeper) Rejection() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return k.refusal
+	return k.rejection
 }

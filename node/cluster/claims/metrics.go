@@ -9,7 +9,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-// metrics counts acquired and released accounts, and refusals.
+// metrics counts the accounts that were acquired, released or rejected, and failed acquisitions.
 type metrics struct {
 	acquired         prometheus.Counter
 	released         *prometheus.CounterVec // by cause

@@ -31,7 +31,7 @@ func (k *Keeper) Session(ctx context.Context, c ownership.Cliente) (Session, own
 		if s, token, ok := k.session(en); ok {
 			return s, token, nil
 		}
-		// It is gone or being released. The next owner is known once it is gone.
+		// The account is free or being released. Its next owner is known once the release is complete.
 		if err := k.await(ctx, nil, en.gone); err != nil {
 			return nil, ownership.Token{}, waitError(before, err)
 		}
@@ -78,14 +78,14 @@ func (k *Keeper) request(c ownership.Cliente, p ownership.Priority) (*entry, err
 	return k.entryFor(c, p, false)
 }
 
-// entryFor is request for an account that may be known to be paired, in which case the limit on unpaired accounts doesn't apply.
+// entryFor is like request. If paired is true, the limit on unpaired accounts doesn't apply.
 func (k *Keeper) entryFor(c ownership.Cliente, p ownership.Priority, paired bool) (*entry, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	en, ok := k.entries[c]
 	if !ok {
-		if k.refusal != nil {
-			return nil, k.refusal
+		if k.rejection != nil {
+			return nil, k.rejection
 		}
 		if k.capacity.limit > 0 && len(k.entries) >= k.capacity.limit {
 			return nil, k.capacity.err

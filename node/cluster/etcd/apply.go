@@ -58,7 +58,7 @@ func (v *View) apply(revision int64, changes []*clientv3.Event) {
 		v.snapshot = nil
 	}
 	if len(events) > 0 || directiveChanged {
-		v.raise()
+		v.broadcast()
 	}
 	v.events.add(events)
 }

@@ -132,8 +132,8 @@ func (v *View) Synced() bool { return v.Age() < v.client.timing.Renew+v.client.t
 // Events returns the channel of changes, in order. Its queue is unbounded, so the caller must keep reading it.
 func (v *View) Events() <-chan Event { return v.events.out }
 
-// raise wakes the goroutines that wait for a change. The caller holds v.mu.
-func (v *View) raise() {
+// broadcast wakes the goroutines that wait for a change. The caller holds v.mu.
+func (v *View) broadcast() {
 	close(v.changed)
 	v.changed = make(chan struct{})
 }

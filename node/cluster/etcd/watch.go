@@ -160,7 +160,7 @@ func (v *View) list(ctx context.Context) error {
 	previous := v.revision
 	v.owners, v.snapshot, v.members, v.revision, v.confirmed = owners, nil, members, r.Header.Revision, time.Now()
 	if len(events) > 0 || !reflect.DeepEqual(directives, v.directives) {
-		v.raise()
+		v.broadcast()
 	}
 	v.directives = directives
 	v.events.add(events) // under mu, to keep events in order

@@ -57,7 +57,7 @@ type Leaser struct {
 	unrevoked   []int64 // old leases that still have to be revoked, because etcd didn't respond
 
 	held      atomic.Pointer[ownership.Lease]
-	responded notify.Change  // raised when etcd has renewed or ended the lease
+	responded notify.Change  // signaled when etcd has renewed or ended the lease
 	verify    chan struct{}  // capacity 1: signals that etcd may have ended the lease
 	workers   sync.WaitGroup // heartbeat loops, and moves to the next lease
 }

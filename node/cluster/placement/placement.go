@@ -53,7 +53,7 @@ type Config struct {
 	Gossip     Membership
 	Records    Records
 	Targets    Targets
-	Changed    *notify.Change    // raised when the ring members have changed
+	Changed    *notify.Change    // signaled when the ring members have changed
 	Disconnect func(peer string) // drops connections and requests to a departed node, by peer address
 }
 
@@ -101,7 +101,7 @@ func (p *Placement) rebuild() {
 		}
 	}
 	for name, peer := range p.peers {
-		// A live node without a key may be running on the store's word, and still serves.
+		// A live node without a key may be running on heartbeats, and still serves its accounts.
 		if _, exists := p.Records.Member(name); !exists && !alive[name] {
 			delete(p.peers, name)
 			p.Disconnect(peer)

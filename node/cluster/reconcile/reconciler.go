@@ -34,7 +34,7 @@ type Reconciler struct {
 	Store       Store
 	Grace       *takeover.Grace
 	Exits       interface{ Changed() <-chan struct{} } // signals exits of other processes, from the failure detector
-	Changed     *notify.Change                         // raised when routes may have changed
+	Changed     *notify.Change                         // signaled when routes may have changed
 	Synced      func() bool                            // reports whether Records is current
 	VerifyLease func()                                 // makes the leaser check whether the lease has ended
 	Recheck     func(ctx context.Context)              // checks that etcd and the store belong together (rule 1)
@@ -62,14 +62,14 @@ func (r *Reconciler) Run(ctx context.Context) {
 	sweep, check := time.Now(), time.Now().Add(r.Timing.OrphanCheck) // when the next ones are due
 	soon := false                                                    // the next sweep was triggered by an event
 	var settled <-chan struct{}                                      // not nil while checks are paused
-	ends, capacity := r.Exits.Changed(), r.Keeper.CapacityChanged()
+	exits, capacity := r.Exits.Changed(), r.Keeper.CapacityChanged()
 	due := time.NewTimer(0)
 	defer due.Stop()
 	for ctx.Err() == nil {
 		now := time.Now()
 		switch {
-		case isClosed(ends): // the owner that we waited for won't come back
-			ends = r.Exits.Changed()
+		case isClosed(exits): // the owner that we waited for won't come back
+			exits = r.Exits.Changed()
 			r.Changed.Broadcast()
 			soon, sweep = true, now.Add(r.Timing.SweepDebounce)
 		case isClosed(capacity): // accounts may be waiting for capacity, and the other nodes must learn this node's new state
@@ -101,7 +101,7 @@ func (r *Reconciler) Run(ctx context.Context) {
 			due.Reset(wait)
 			select {
 			case <-ctx.Done():
-			case <-ends:
+			case <-exits:
 			case <-capacity:
 			case <-settled:
 			case <-due.C:

@@ -32,8 +32,8 @@ const (
 // for about 30 days, and whatsmeow keeps texts for 7.
 const TextRetention = 7 * 24 * time.Hour
 
-// keepFiles is how long the keys of files are kept. WhatsApp keeps the files for about 30 days.
-const keepFiles = 35 * 24 * time.Hour
+// fileMaxAge is how long the keys of files are kept. WhatsApp keeps the files for about 30 days.
+const fileMaxAge = 35 * 24 * time.Hour
 
 // MinRetention is the shortest configurable retention of idempotency keys and events. Callers retry for minutes, and the clocks of
 // their nodes may be off by as much.
@@ -127,7 +127,7 @@ func (r *Retention) clean(ctx context.Context) error {
 	if _, err := r.batches(ctx, "events", 0, trim); err != nil {
 		return err
 	}
-	if _, err := r.batches(ctx, "files", keepFiles, r.Store.PruneFiles); err != nil {
+	if _, err := r.batches(ctx, "files", fileMaxAge, r.Store.PruneFiles); err != nil {
 		return err
 	}
 	if _, err := r.batches(ctx, "questions", eventlog.QuestionTTL, r.Store.PruneQuestions); err != nil {

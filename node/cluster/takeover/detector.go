@@ -40,7 +40,7 @@ type Detector struct {
 	changed notify.Change
 
 	mu    sync.Mutex // guards seen
-	seen  []string   // the last maxEnds incarnations that were seen to exit
+	seen  []string   // the last maxExits incarnations that were seen to exit
 	watch sync.WaitGroup
 }
 
@@ -79,9 +79,9 @@ func (d *Detector) Run(ctx context.Context) {
 	}
 }
 
-// maxEnds limits the remembered exits. Older ones no longer matter, because the accounts of an exited process soon have
-// other owners.
-const maxEnds = 64
+// maxExits limits the remembered exits. Older ones no longer matter, because the accounts of an exited process soon
+// have other owners.
+const maxExits = 64
 
 // Changed returns a channel that is closed when another exit is detected. Call it before Ended.
 func (d *Detector) Changed() <-chan struct{} { return d.changed.Wait() }
@@ -149,7 +149,7 @@ func (d *Detector) connect(ctx context.Context, m etcd.Member) (net.Conn, error)
 func (d *Detector) report(ctx context.Context, m etcd.Member) {
 	d.mu.Lock()
 	d.seen = append(d.seen, m.Incarnation)
-	d.seen = d.seen[max(0, len(d.seen)-maxEnds):]
+	d.seen = d.seen[max(0, len(d.seen)-maxExits):]
 	d.mu.Unlock()
 	d.changed.Broadcast()
 	d.Log.Warn("peer process exited: connection reset and port refuses", "node", m.Name, "address", m.Address)

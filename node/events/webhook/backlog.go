@@ -92,7 +92,7 @@ func (b *backlog) schedule() {
 	}
 }
 
-// expedite moves the backlog's due time forward to due, if that is earlier.
+// expedite makes the backlog due at the given time, unless it is due earlier already.
 func (b *backlog) expedite(due time.Time) {
 	switch {
 	case b.busy:

@@ -61,10 +61,10 @@ func (d *Dispatcher) setWebhooks(webhooks []account.Webhook) {
 }
 
 // sameWebhook reports whether two versions of a webhook are equal.
-func sameWebhook(res, b *account.Webhook) bool {
-	x, _ := json.Marshal(res) // neither can fail: they hold only strings and times
+func sameWebhook(a, b *account.Webhook) bool {
+	x, _ := json.Marshal(a) // neither can fail: they hold only strings and times
 	y, _ := json.Marshal(b)
-	return slices.Equal(x, y) && res.MaxAttempts == b.MaxAttempts && res.UserIDInFrom == b.UserIDInFrom
+	return slices.Equal(x, y) && a.MaxAttempts == b.MaxAttempts && a.UserIDInFrom == b.UserIDInFrom
 }
 
 // updateBacklog points a backlog at the current version of its webhook. h is nil if the webhook was deleted.

@@ -60,12 +60,12 @@ func (b *backlog) add(ev *deferredEvent) {
 
 // load adds a stored event to the deferred lane. The event keeps its schedule only while the webhook is known to fail.
 func (b *backlog) load(letter account.DeadLetter, h *hook) {
-	c, now := b.owner.dispatcher, time.Now()
+	d, now := b.owner.dispatcher, time.Now()
 	ev := &deferredEvent{DeadLetter: letter, added: now, due: now}
 	if ev.Attempts > 0 {
 		ev.due = later(ev.scheduled(b, h), now)
-		if c.failing[h.ID].since.IsZero() {
-			ev.retryEarly(now, c.timing)
+		if d.failing[h.ID].since.IsZero() {
+			ev.retryEarly(now, d.timing)
 		}
 	}
 	b.add(ev)

@@ -147,21 +147,21 @@ func (w *worker) probe(h *hook, e *account.Event, res callResult, rest []account
 // nextWanted returns the first n events that the webhook wants, from rest and then from the log after upTo. It returns
 // fewer if n batches of the log hold no more, and none only if there are none at all.
 func (w *worker) nextWanted(h *hook, rest []account.Event, upTo int64, n int) (found []account.Event, err error) {
-	l := w.backlog
-	if l.searchHook != h {
-		l.searchHook, l.searched = h, 0
+	b := w.backlog
+	if b.searchHook != h {
+		b.searchHook, b.searched = h, 0
 	}
 	for batch := 1; ; batch++ {
 		for i := range rest {
-			if e := &rest[i]; e.Sequence > l.searched && h.wants(e) {
+			if e := &rest[i]; e.Sequence > b.searched && h.wants(e) {
 				if found = append(found, *e); len(found) == n {
 					return found, nil
 				}
 			}
 		}
 		if len(found) == 0 {
-			upTo = max(upTo, l.searched)
-			l.searched = upTo
+			upTo = max(upTo, b.searched)
+			b.searched = upTo
 		} else if batch >= n {
 			return found, nil
 		}

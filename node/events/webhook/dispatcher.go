@@ -146,9 +146,9 @@ func (d *Dispatcher) lag() time.Duration {
 			if !b.oldest.IsZero() {
 				oldest = max(oldest, now.Sub(b.oldest))
 			}
-			for _, m := range b.deferred {
-				if m.blamed.IsZero() { // the event waits for the endpoint
-					oldest = max(oldest, now.Sub(m.firstFailure()))
+			for _, ev := range b.deferred {
+				if ev.blamed.IsZero() { // the event waits for the endpoint
+					oldest = max(oldest, now.Sub(ev.firstFailure()))
 				}
 			}
 		}

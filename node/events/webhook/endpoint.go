@@ -216,16 +216,16 @@ func (e *endpoint) reset() {
 	e.dispatch()
 }
 
-func earlier(res, b time.Time) time.Time {
-	if res.Before(b) {
-		return res
+func earlier(a, b time.Time) time.Time {
+	if a.Before(b) {
+		return a
 	}
 	return b
 }
 
-func later(res, b time.Time) time.Time {
-	if res.After(b) {
-		return res
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
 	}
 	return b
 }

@@ -42,8 +42,8 @@ func (q *AccountQueue) saveCursor(webhook string, sequence int64) {
 	q.dispatcher.unsaved.add(q)
 }
 
-// saveDeadLetter schedules a write of a dead letter. It replaces an earlier one for the same event, because a statement takes only
-// one.
+// saveDeadLetter schedules a write of a dead letter. It replaces a pending write for the same event, because one
+// statement can't change a row twice.
 func (q *AccountQueue) saveDeadLetter(l deadLetter) {
 	if q.deadLetters == nil {
 		q.deadLetters = make(map[deliveryKey]deadLetter)

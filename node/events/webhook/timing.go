@@ -25,7 +25,8 @@ const (
 	finishTimeout = 300 * time.Millisecond
 	// storeRetry is the pause before a failed store operation is retried.
 	storeRetry = time.Second
-	// quickTries is how often an event is tried before the next one is, and how many pauses in a row mark an endpoint as down.
+	// quickTries is how often an event is tried before a later one is sent as a probe. It is also the number of
+	// consecutive pauses that mark an endpoint as down.
 	quickTries = 8
 	// maxSharedPause is how long a Retry-After for one account may pause the others.
 	maxSharedPause = time.Minute

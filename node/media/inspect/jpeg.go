@@ -69,7 +69,7 @@ var errNoJPEG = errors.New("invalid JPEG segment")
 // samplesPerPixel returns the average number of samples per pixel: for example 3, or 1.5 with chroma subsampling.
 func samplesPerPixel(frame []byte) float64 {
 	total, largest := 0, 1
-	// after the precision, size and count, each component has an ID, sampling factors and a table
+	// After the precision, size and count, each component has an ID, sampling factors and a table.
 	for at := 7; at < len(frame); at += 3 {
 		n := int(frame[at]>>4) * int(frame[at]&15)
 		total, largest = total+n, max(largest, n)

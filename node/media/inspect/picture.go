@@ -65,7 +65,7 @@ func readPicture(in *io.SectionReader, kind string) (picture, error) {
 	switch {
 	case c.ColorModel == color.RGBA64Model || c.ColorModel == color.NRGBA64Model: // PNG with 16 bits per channel
 		memory = 12
-	// the decoder makes a converted copy
+	// The decoder makes a converted copy.
 	case kind == "image/jpeg" && (c.ColorModel == color.CMYKModel || c.ColorModel == color.RGBAModel):
 		memory += 4
 	}

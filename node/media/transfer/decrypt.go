@@ -35,72 +35,72 @@ func newDecrypter(f File, to Target) (*decrypter, error) {
 	if err != nil {
 		return nil, err
 	}
-	o := &decrypter{file: f, keys: k, to: to}
-	return o, o.reset()
+	d := &decrypter{file: f, keys: k, to: to}
+	return d, d.reset()
 }
 
 // reset discards everything received so far.
-func (o *decrypter) reset() error {
-	block, err := aes.NewCipher(o.keys.cipher)
+func (d *decrypter) reset() error {
+	block, err := aes.NewCipher(d.keys.cipher)
 	if err != nil {
 		return err
 	}
-	o.cbc, o.mac = cipher.NewCBCDecrypter(block, o.keys.iv), hmac.New(sha256.New, o.keys.mac)
-	_, _ = o.mac.Write(o.keys.iv)
-	o.sum, o.encSum = sha256.New(), sha256.New()
-	o.received, o.written, o.pending = 0, 0, o.pending[:0]
-	return o.to.Truncate(0)
+	d.cbc, d.mac = cipher.NewCBCDecrypter(block, d.keys.iv), hmac.New(sha256.New, d.keys.mac)
+	_, _ = d.mac.Write(d.keys.iv)
+	d.sum, d.encSum = sha256.New(), sha256.New()
+	d.received, d.written, d.pending = 0, 0, d.pending[:0]
+	return d.to.Truncate(0)
 }
 
 // Write decrypts more ciphertext. Its errors come from the target.
-func (o *decrypter) Write(b []byte) (int, error) {
-	_, _ = o.encSum.Write(b)
-	o.received += int64(len(b))
-	o.pending = append(o.pending, b...)
-	if ready := (len(o.pending) - aes.BlockSize - macSize) / aes.BlockSize * aes.BlockSize; ready > 0 {
-		if err := o.write(o.decrypt(o.pending[:ready])); err != nil {
+func (d *decrypter) Write(b []byte) (int, error) {
+	_, _ = d.encSum.Write(b)
+	d.received += int64(len(b))
+	d.pending = append(d.pending, b...)
+	if ready := (len(d.pending) - aes.BlockSize - macSize) / aes.BlockSize * aes.BlockSize; ready > 0 {
+		if err := d.write(d.decrypt(d.pending[:ready])); err != nil {
 			return 0, err
 		}
-		o.pending = o.pending[:copy(o.pending, o.pending[ready:])]
+		d.pending = d.pending[:copy(d.pending, d.pending[ready:])]
 	}
 	return len(b), nil
 }
 
-func (o *decrypter) decrypt(b []byte) []byte {
-	_, _ = o.mac.Write(b)
-	o.cbc.CryptBlocks(b, b)
+func (d *decrypter) decrypt(b []byte) []byte {
+	_, _ = d.mac.Write(b)
+	d.cbc.CryptBlocks(b, b)
 	return b
 }
 
-func (o *decrypter) write(b []byte) error {
-	_, _ = o.sum.Write(b)
-	n, err := o.to.WriteAt(b, o.written)
-	o.written += int64(n)
+func (d *decrypter) write(b []byte) error {
+	_, _ = d.sum.Write(b)
+	n, err := d.to.WriteAt(b, d.written)
+	d.written += int64(n)
 	return err
 }
 
 // isComplete reports whether the received data matches the hash of the sender's upload.
-func (o *decrypter) isComplete() bool { return bytes.Equal(o.encSum.Sum(nil), o.file.EncSHA256) }
+func (d *decrypter) isComplete() bool { return bytes.Equal(d.encSum.Sum(nil), d.file.EncSHA256) }
 
 // finish writes the last block and verifies the file. Its errors are caused by the sender or the disk, so no other host
 // has a better copy.
-func (o *decrypter) finish() error {
-	if len(o.pending) != aes.BlockSize+macSize {
-		return fmt.Errorf("%w: it has %d bytes, which is no length of an encrypted one", ErrDamaged, o.received)
+func (d *decrypter) finish() error {
+	if len(d.pending) != aes.BlockSize+macSize {
+		return fmt.Errorf("%w: it has %d bytes, which is no length of an encrypted one", ErrDamaged, d.received)
 	}
-	mac := o.pending[aes.BlockSize:]
-	last := o.decrypt(o.pending[:aes.BlockSize])
-	if !hmac.Equal(o.mac.Sum(nil)[:macSize], mac) {
+	mac := d.pending[aes.BlockSize:]
+	last := d.decrypt(d.pending[:aes.BlockSize])
+	if !hmac.Equal(d.mac.Sum(nil)[:macSize], mac) {
 		return fmt.Errorf("%w: its MAC is wrong, so it was encrypted by another key or as another kind", ErrDamaged)
 	}
 	padding := int(last[aes.BlockSize-1])
 	if padding < 1 || padding > aes.BlockSize {
 		return fmt.Errorf("%w: its padding is wrong", ErrDamaged)
 	}
-	if err := o.write(last[:aes.BlockSize-padding]); err != nil {
+	if err := d.write(last[:aes.BlockSize-padding]); err != nil {
 		return err
 	}
-	if !bytes.Equal(o.sum.Sum(nil), o.file.SHA256) {
+	if !bytes.Equal(d.sum.Sum(nil), d.file.SHA256) {
 		return fmt.Errorf("%w: its SHA-256 is not the message's", ErrDamaged)
 	}
 	return nil

@@ -29,17 +29,17 @@ type Target interface {
 // the path is signed. After an error, to is empty, and the error is ErrGone, ErrTooLarge, ErrDamaged, *Unavailable, or
 // an error of the context or the disk.
 func (c *Client) Download(ctx context.Context, hosts []string, f File, to Target) error {
-	o, err := newDecrypter(f, to)
+	d, err := newDecrypter(f, to)
 	if err != nil {
 		return err
 	}
-	if err := c.fetchFromAny(ctx, hosts, o); err != nil {
+	if err := c.fetchFromAny(ctx, hosts, d); err != nil {
 		return errors.Join(err, to.Truncate(0))
 	}
 	return nil
 }
 
-func (c *Client) fetchFromAny(ctx context.Context, hosts []string, o *decrypter) error {
+func (c *Client) fetchFromAny(ctx context.Context, hosts []string, d *decrypter) error {
 	var last error
 	damaged := make(map[string]bool) // hosts with a damaged copy
 	for round := range cmp.Or(c.Rounds, maxRounds) {
@@ -47,7 +47,7 @@ func (c *Client) fetchFromAny(ctx context.Context, hosts []string, o *decrypter)
 			return err
 		}
 		for _, host := range hosts {
-			err := c.fetch(ctx, host, o)
+			err := c.fetch(ctx, host, d)
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
@@ -66,21 +66,21 @@ func (c *Client) fetchFromAny(ctx context.Context, hosts []string, o *decrypter)
 
 // fetch downloads the rest of a file from one host, and resumes after a broken connection as long as each attempt makes
 // progress. Another host can help only if the error is an *Unavailable.
-func (c *Client) fetch(ctx context.Context, host string, o *decrypter) error {
+func (c *Client) fetch(ctx context.Context, host string, d *decrypter) error {
 	for restarted := false; ; {
-		offset := o.received
-		err := c.get(ctx, host, o)
+		offset := d.received
+		err := c.get(ctx, host, d)
 		if other := (*Unavailable)(nil); err != nil && !errors.As(err, &other) {
 			return err
 		}
-		if o.isComplete() {
-			return o.finish()
+		if d.isComplete() {
+			return d.finish()
 		}
-		if err != nil && o.received <= offset {
+		if err != nil && d.received <= offset {
 			return err
 		}
 		if err == nil { // the download is complete, but its hash is wrong
-			if err := o.reset(); err != nil {
+			if err := d.reset(); err != nil {
 				return err
 			}
 			if offset == 0 || restarted {
@@ -92,13 +92,13 @@ func (c *Client) fetch(ctx context.Context, host string, o *decrypter) error {
 }
 
 // get requests the remaining bytes from a host.
-func (c *Client) get(ctx context.Context, host string, o *decrypter) error {
-	r, err := newDownloadRequest(ctx, host, o.file)
+func (c *Client) get(ctx context.Context, host string, d *decrypter) error {
+	r, err := newDownloadRequest(ctx, host, d.file)
 	if err != nil {
 		return err
 	}
-	if o.received > 0 {
-		r.Header.Set("Range", fmt.Sprintf("bytes=%d-", o.received))
+	if d.received > 0 {
+		r.Header.Set("Range", fmt.Sprintf("bytes=%d-", d.received))
 	}
 	res, err := c.do(r, nil)
 	if err != nil {
@@ -108,34 +108,34 @@ func (c *Client) get(ctx context.Context, host string, o *decrypter) error {
 	switch status := res.StatusCode; {
 	case status == http.StatusForbidden, status == http.StatusNotFound, status == http.StatusGone:
 		return fmt.Errorf("media host %s answered %d: %w", host, status, ErrGone)
-	case status == http.StatusPartialContent && strings.HasPrefix(res.Header.Get("Content-Range"), fmt.Sprintf("bytes %d-", o.received)):
+	case status == http.StatusPartialContent && strings.HasPrefix(res.Header.Get("Content-Range"), fmt.Sprintf("bytes %d-", d.received)):
 	case status == http.StatusOK:
-		if err := o.reset(); err != nil {
+		if err := d.reset(); err != nil {
 			return err
 		}
 	case status == http.StatusPartialContent, status == http.StatusRequestedRangeNotSatisfiable: // this host has a different copy
-		if err := o.reset(); err != nil {
+		if err := d.reset(); err != nil {
 			return err
 		}
 		fallthrough
 	default:
 		return &Unavailable{Host: host, Status: status}
 	}
-	if c.Limit > 0 && res.ContentLength > c.Limit+Overhead-o.received {
+	if c.Limit > 0 && res.ContentLength > c.Limit+Overhead-d.received {
 		return fmt.Errorf("media host %s has more than %d bytes: %w", host, c.Limit, ErrTooLarge)
 	}
-	return c.readBody(host, res.Body, o)
+	return c.readBody(host, res.Body, d)
 }
 
 // readBody reads a response body to its end.
-func (c *Client) readBody(host string, body io.Reader, o *decrypter) error {
-	buffer, to := make([]byte, 64<<10), cpulimit.Writer(o)
+func (c *Client) readBody(host string, body io.Reader, d *decrypter) error {
+	buffer, to := make([]byte, 64<<10), cpulimit.Writer(d)
 	for {
 		n, err := body.Read(buffer)
 		if _, err := to.Write(buffer[:n]); err != nil {
 			return fmt.Errorf("writing a file from WhatsApp: %w", err)
 		}
-		if c.Limit > 0 && o.received > c.Limit+Overhead {
+		if c.Limit > 0 && d.received > c.Limit+Overhead {
 			return fmt.Errorf("more than %d bytes came: %w", c.Limit, ErrTooLarge)
 		}
 		if errors.Is(err, io.EOF) {

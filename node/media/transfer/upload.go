@@ -70,20 +70,20 @@ const resumeThreshold = 5 << 20
 
 // Upload sends a file to one of the hosts. The error is ErrTooLarge, *Unavailable, or an error of the context or of
 // connect.
-func (c *Client) Upload(ctx context.Context, connect Connect, s *EncryptedFile) (File, error) {
+func (c *Client) Upload(ctx context.Context, connect Connect, file *EncryptedFile) (File, error) {
 	conn, err := connect(ctx, false)
 	if err != nil {
 		return File{}, fmt.Errorf("asking for media hosts: %w", err)
 	}
 	var last error
-	queryFirst := s.size >= resumeThreshold
+	queryFirst := file.size >= resumeThreshold
 	for round := range maxRounds {
 		if err := c.wait(ctx, round, conn.Hosts); err != nil {
 			return File{}, err
 		}
 		renewed := false
 		for i := 0; i < len(conn.Hosts); i++ {
-			u := upload{c, conn.Hosts[i], conn.Auth, s}
+			u := upload{c, conn.Hosts[i], conn.Auth, file}
 			sent, final, err := u.send(ctx, queryFirst)
 			if err == nil || final {
 				return sent, err

@@ -33,7 +33,7 @@ func (k kv) Range(_ context.Context, r *pb.RangeRequest, _ ...grpc.CallOption) (
 }
 
 func (k kv) Txn(ctx context.Context, r *pb.TxnRequest, _ ...grpc.CallOption) (*pb.TxnResponse, error) {
-	var response *pb.TxnResponse // written by the writer's goroutine until change returns nil
+	var response *pb.TxnResponse // set by the writer's goroutine; safe to read only if change returns nil
 	err := k.a.change(ctx, func(d *draft) (err error) {
 		response, err = d.txn(r)
 		return err

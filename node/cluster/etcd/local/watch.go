@@ -82,7 +82,7 @@ func (a *Authority) NewWatcher() clientv3.Watcher {
 
 type watcher struct {
 	a        *Authority
-	progress *notify.Change // raised by RequestProgress
+	progress *notify.Change // signaled by RequestProgress
 	ctx      context.Context
 	cancel   context.CancelFunc
 	work     sync.WaitGroup

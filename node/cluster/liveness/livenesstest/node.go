@@ -31,7 +31,7 @@ type Node struct {
 	Exited   chan struct{}
 	Binding  atomic.Pointer[Binding] // nil: generation 1 and no error
 	Others   atomic.Pointer[[]etcd.Member]
-	Changed  *notify.Change // raised by the keeper
+	Changed  *notify.Change // signaled by the keeper
 }
 
 // Binding is the result of the check of rule 1.
