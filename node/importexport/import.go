@@ -59,45 +59,45 @@ func (p Plan) Done() bool { return p.Gone && p.Stage != Stored }
 
 // Find looks up name, a phone number or a full JID, among the source's accounts, and checks that it can be imported as
 // account c.
-func (i *Import) Find(ctx context.Context, accounts []Account, name string, c ownership.Cliente) (plan Plan, err error) {
+func (i *Import) Find(ctx context.Context, accounts []Account, name string, c ownership.Cliente) (p Plan, err error) {
 	var found []string
 	for _, one := range accounts {
 		if one.JID.String() == name || one.JID.User == name {
-			plan.Account, found = one, append(found, one.JID.String())
+			p.Account, found = one, append(found, one.JID.String())
 		}
 	}
 	if len(found) > 1 {
-		return plan, Rejectf("%s has several devices: name one of them, %s", name, strings.Join(found, " or "))
+		return p, Rejectf("%s has several devices: name one of them, %s", name, strings.Join(found, " or "))
 	}
 	earlier, stage, err := i.Store.FindMove(ctx, name)
 	if err != nil {
-		return plan, err
+		return p, err
 	}
-	if plan.Gone = len(found) == 0; plan.Gone {
-		if plan.Account.JID = earlier.JID; stage == None || earlier.Place != i.Place || stage == Copying || stage == Exporting || stage == Exported {
-			return plan, i.unknown(name)
+	if p.Gone = len(found) == 0; p.Gone {
+		if p.Account.JID = earlier.JID; stage == None || earlier.Place != i.Place || stage == Copying || stage == Exporting || stage == Exported {
+			return p, i.unknown(name)
 		}
 	}
-	plan.Move = Move{Cliente: c, JID: plan.Account.JID, Place: i.Place, Run: i.Run}
-	if plan.Stage, err = i.Store.CheckImport(ctx, plan.Move); err != nil {
-		return plan, err
+	p.Move = Move{Cliente: c, JID: p.Account.JID, Place: i.Place, Run: i.Run}
+	if p.Stage, err = i.Store.CheckImport(ctx, p.Move); err != nil {
+		return p, err
 	}
 	switch {
-	case plan.Gone && (plan.Stage == Started || plan.Stage == Here):
-		return plan, nil
-	case plan.Stage == Here:
-		return plan, Rejectf("%s is already here, as cliente %s: a second import would set its keys back", plan.JID, c)
-	case plan.Gone && plan.Stage != Stored:
-		return plan, i.unknown(name)
-	case plan.Account.Retired && plan.Stage == None:
-		return plan, Rejectf("%s was moved away from %s before: look for it in the store that it went to, or pair it again", plan.JID, i.Place)
-	case len(plan.Account.UnknownTables) > 0:
-		return plan, Rejectf("%s has rows in %s, which this release can't import, and nothing was changed. Update session-manager, "+
-			"or delete these rows if the account doesn't need them", plan.JID, strings.Join(plan.Account.UnknownTables, ", "))
-	case !plan.Gone && plan.Account.PreKeys == 0:
-		return plan, Rejectf("%s was never fully paired (it has no pre-keys): pair it again", plan.JID)
+	case p.Gone && (p.Stage == Started || p.Stage == Here):
+		return p, nil
+	case p.Stage == Here:
+		return p, Rejectf("%s is already here, as cliente %s: a second import would set its keys back", p.JID, c)
+	case p.Gone && p.Stage != Stored:
+		return p, i.unknown(name)
+	case p.Account.Retired && p.Stage == None:
+		return p, Rejectf("%s was moved away from %s before: look for it in the store that it went to, or pair it again", p.JID, i.Place)
+	case len(p.Account.UnknownTables) > 0:
+		return p, Rejectf("%s has rows in %s, which this release can't import, and nothing was changed. Update session-manager, "+
+			"or delete these rows if the account doesn't need them", p.JID, strings.Join(p.Account.UnknownTables, ", "))
+	case !p.Gone && p.Account.PreKeys == 0:
+		return p, Rejectf("%s was never fully paired (it has no pre-keys): pair it again", p.JID)
 	}
-	return plan, nil
+	return p, nil
 }
 
 func (i *Import) unknown(name string) error {
@@ -116,23 +116,23 @@ func (i *Import) unknown(name string) error {
 //	StartImported | account removed | all rows, stopped  | starts the account
 //
 // With RetireFirst, Retire comes right after BeginImport, and the rows stay readable until the end.
-func (i *Import) Execute(ctx context.Context, plan Plan) error {
-	if plan.Done() {
+func (i *Import) Execute(ctx context.Context, p Plan) error {
+	if p.Done() {
 		return nil
 	}
-	if !plan.Gone {
-		if err := i.copy(ctx, plan.Move); err != nil {
+	if !p.Gone {
+		if err := i.copy(ctx, p.Move); err != nil {
 			return err
 		}
 	}
 	if !i.KeepSource {
-		if err := i.Source.Retire(ctx, plan.JID); err != nil {
-			return fmt.Errorf("%s is stored here, but %s still has it, so it stays stopped: %w", plan.JID, i.Place, err)
+		if err := i.Source.Retire(ctx, p.JID); err != nil {
+			return fmt.Errorf("%s is stored here, but %s still has it, so it stays stopped: %w", p.JID, i.Place, err)
 		}
 	}
 	// The other gateway no longer has the account, so it is too late to cancel.
-	if err := i.Store.StartImported(context.WithoutCancel(ctx), plan.Move, i.shared()); err != nil {
-		return fmt.Errorf("%s is stored here, and stopped until this command succeeds: %w", plan.JID, err)
+	if err := i.Store.StartImported(context.WithoutCancel(ctx), p.Move, i.shared()); err != nil {
+		return fmt.Errorf("%s is stored here, and stopped until this command succeeds: %w", p.JID, err)
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ func (m *Message) Describe(message, decrypted *waE2E.Message) (event string) {
 	return m.DescribeClassified(Classify(message), decrypted)
 }
 
-// DescribeClassified is Describe for a message that is already classified.
+// DescribeClassified is like Describe, but takes a message that is already classified.
 func (m *Message) DescribeClassified(c Classified, decrypted *waE2E.Message) (event string) {
 	switch message := c.Message; {
 	case message.GetProtocolMessage() != nil:

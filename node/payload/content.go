@@ -80,7 +80,7 @@ func (c *Content) File() *waE2E.Message { return c.file }
 // read fills in the content of a message. Type stays "" if phones don't show it as a message.
 func (c *Content) read(m *waE2E.Message, people People) { c.fill(Classify(m), people) }
 
-// fill is read for a message that is already classified.
+// fill is like read, but takes a message that is already classified.
 func (c *Content) fill(m Classified, people People) {
 	c.readBody(m, 0)
 	c.Album = m.album()

@@ -98,7 +98,7 @@ type People struct {
 	Own, OwnLID types.JID // the account's two addresses
 	BaseURL     string    // base URL of the product's API, for links; "" makes them relative
 	// Other returns a person's other address: the LID of a phone number, or the phone number of a LID. It returns the
-	// zero JID if that is unknown. If Other is nil, all are.
+	// zero JID if that is unknown. Other may be nil.
 	Other func(types.JID) types.JID
 }
 
@@ -148,7 +148,7 @@ func (p People) address(jid, alt types.JID) string {
 	return cmp.Or(pn.String(), lid.String(), jid.ToNonAD().String())
 }
 
-// resolveText is address for a JID in text form. It returns any other text unchanged.
+// resolveText is like address, but takes a JID in text form. It returns any other text unchanged.
 func (p People) resolveText(text string) string {
 	jid, err := types.ParseJID(text)
 	if err != nil || jid.User == "" {

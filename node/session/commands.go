@@ -173,7 +173,8 @@ type handler struct {
 	run     func(context.Context, *Session, account.Command) error
 }
 
-// handlerFlags select what Do adds around a handler. Sends and uploads need none, because they do it themselves.
+// handlerFlags select what Do adds around a handler. Sends and uploads need no flags, because their packages handle
+// both concerns.
 type handlerFlags uint8
 
 const (

@@ -142,7 +142,7 @@ func (s *Session) prepare(isUnpaired bool) error {
 	if !isUnpaired {
 		return nil
 	}
-	// phones refuse to link outdated versions, and the client gets no error
+	// Phones refuse to link outdated versions, and the client gets no error.
 	return s.await(s.engine.version.Fresh(), s.engine.versionWait)
 }
 

@@ -124,7 +124,7 @@ func (o *operator) Halt(ctx context.Context) error {
 		return err
 	}
 	defer unlock()
-	// even if already stopped: a Start may have been stored although it returned an error
+	// Store it even if the account is already stopped: a Start may have been stored although it returned an error.
 	if err := o.store.SetDesired(ctx, account.Stopped); err != nil {
 		return err
 	}
@@ -225,8 +225,8 @@ func (o *operator) connectAndUnlink(ctx context.Context) error {
 // unlink asks WhatsApp to remove this device from the account, as the user can on the phone. whatsmeow's Logout would
 // also close the connection, which only the run loop may do.
 func (o *operator) unlink(ctx context.Context) error {
-	snapshot := o.conn.Current()
-	client, ready := snapshot.Client, snapshot.State == account.Ready
+	current := o.conn.Current()
+	client, ready := current.Client, current.State == account.Ready
 	if client == nil || !ready || client.Store.ID == nil {
 		return account.ErrNotReady
 	}

@@ -59,15 +59,15 @@ func (p *pairer) PairByCode(ctx context.Context, phone string) (account.Pairing,
 		return account.Pairing{}, err
 	}
 	code, err := p.requestCode(ctx, client, number)
-	var refusal *account.RejectedError
-	if other := lookup.Other(number); errors.As(err, &refusal) && refusal.Code != conn.CodeRateOverLimit && other != "" {
+	var rejection *account.RejectedError
+	if other := lookup.Other(number); errors.As(err, &rejection) && rejection.Code != conn.CodeRateOverLimit && other != "" {
 		// WhatsApp may know the account by the other national form, and only linked devices can look that up.
 		otherCode, otherErr := p.requestCode(ctx, client, other)
 		if second := (*account.RejectedError)(nil); !errors.As(otherErr, &second) || second.Code == conn.CodeRateOverLimit {
 			code, err = otherCode, otherErr
 		}
 	}
-	if errors.As(err, &refusal) && refusal.Code != conn.CodeRateOverLimit {
+	if errors.As(err, &rejection) && rejection.Code != conn.CodeRateOverLimit {
 		return account.Pairing{}, fmt.Errorf("%w: %w", account.ErrInvalidPhone, err)
 	}
 	if err != nil {
@@ -107,14 +107,14 @@ type phoneCode string
 
 // unpairedClient returns the client if the session is waiting to be linked.
 func (p *pairer) unpairedClient() (*whatsmeow.Client, error) {
-	snapshot := p.conn.Current()
+	current := p.conn.Current()
 	switch {
-	case snapshot.Stopping != nil:
-		return nil, snapshot.Stopping
-	case snapshot.State != account.QRRequired || snapshot.Client == nil:
-		return nil, fmt.Errorf("%w: %s", account.ErrNotReady, snapshot.State)
+	case current.Stopping != nil:
+		return nil, current.Stopping
+	case current.State != account.QRRequired || current.Client == nil:
+		return nil, fmt.Errorf("%w: %s", account.ErrNotReady, current.State)
 	}
-	return snapshot.Client, nil
+	return current.Client, nil
 }
 
 // pairingError translates a whatsmeow error into one of package account.
@@ -122,8 +122,8 @@ func (p *pairer) pairingError(err error) error {
 	if err == nil {
 		return nil
 	}
-	if refusal := p.conn.TranslateError(err); refusal != nil {
-		return refusal
+	if rejection := p.conn.TranslateError(err); rejection != nil {
+		return rejection
 	}
 	if conn.IsDisconnect(err) || p.conn.Context().Err() != nil || errors.Is(err, whatsmeow.ErrIQDisconnected) {
 		return fmt.Errorf("%w: %w", account.ErrNotReady, err)
@@ -150,8 +150,8 @@ func (p *pairer) SubmitPasskey(ctx context.Context, credential []byte) error {
 		return fmt.Errorf("%w: want id, rawId and response with clientDataJSON, authenticatorData and signature", account.ErrInvalidPasskey)
 	}
 	err = p.pairingError(p.conn.SafeCall(func() error { return client.SendPasskeyResponse(ctx, &response) }))
-	var refusal *account.RejectedError
-	if errors.As(err, &refusal) && refusal.Code != conn.CodeRateOverLimit {
+	var rejection *account.RejectedError
+	if errors.As(err, &rejection) && rejection.Code != conn.CodeRateOverLimit {
 		return fmt.Errorf("%w: %w", account.ErrInvalidPasskey, err)
 	}
 	return err

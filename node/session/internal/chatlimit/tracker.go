@@ -32,7 +32,7 @@ type Store interface {
 
 // EventStore stores the events that report a change of a limit.
 type EventStore interface {
-	// Put stores an event that doesn't belong to a message. Its errors are those of PutIncoming.
+	// Put stores an event that doesn't belong to a message.
 	Put(ctx context.Context, event string, at time.Time, payload []byte) error
 }
 
@@ -100,18 +100,18 @@ func (t *Tracker) putLimit(ctx context.Context, c limitChange, at time.Time) err
 // Explain returns err, but adds the end of the account's limits to the rejection of a new chat. If it can't tell
 // whether a limit applies, it returns a temporary error instead of a permanent rejection.
 func (t *Tracker) Explain(ctx context.Context, err error) error {
-	refusal, ok := errors.AsType[*account.RejectedError](err)
-	if !ok || !refusal.Until.IsZero() || refusal.Code != account.RejectedReachout && refusal.Code != account.RejectedQuota {
+	rejection, ok := errors.AsType[*account.RejectedError](err)
+	if !ok || !rejection.Until.IsZero() || rejection.Code != account.RejectedReachout && rejection.Code != account.RejectedQuota {
 		return err
 	}
-	until, queryErr := t.limitsEnd(ctx, refusal.Code)
-	if until.IsZero() && refusal.Code == account.RejectedQuota {
+	until, queryErr := t.limitsEnd(ctx, rejection.Code)
+	if until.IsZero() && rejection.Code == account.RejectedQuota {
 		until = time.Now().Add(DefaultDuration)
 	}
 	if until.IsZero() && queryErr != nil {
-		return fmt.Errorf("check the limits on new chats after code %d: %w", refusal.Code, queryErr)
+		return fmt.Errorf("check the limits on new chats after code %d: %w", rejection.Code, queryErr)
 	}
-	explained := *refusal
+	explained := *rejection
 	explained.Until = until
 	return &explained
 }

@@ -21,7 +21,7 @@ func (c *Conn) TranslateError(err error) error {
 	var query *whatsmeow.IQError
 	switch {
 	case MessageErrorCode(err) != 0:
-		return c.newRefusal(MessageErrorCode(err))
+		return c.newRejection(MessageErrorCode(err))
 	case errors.Is(err, whatsmeow.ErrGroupNotFound):
 		return fmt.Errorf("%w: %w", account.ErrGroupUnknown, err)
 	case errors.Is(err, whatsmeow.ErrNotInGroup):
@@ -31,7 +31,7 @@ func (c *Conn) TranslateError(err error) error {
 	case errors.As(err, &query) && query.Code >= 500:
 		return fmt.Errorf("%w: %w", account.ErrNoResponse, err)
 	case errors.As(err, &query) && query.Code >= 400:
-		return c.newRefusal(query.Code)
+		return c.newRejection(query.Code)
 	}
 	return nil
 }
@@ -47,7 +47,7 @@ func MessageErrorCode(err error) int {
 	return code
 }
 
-func (c *Conn) newRefusal(code int) *account.RejectedError {
+func (c *Conn) newRejection(code int) *account.RejectedError {
 	c.Node.Metrics.Rejections.WithLabelValues(strconv.Itoa(code)).Inc()
 	return &account.RejectedError{Code: code}
 }
@@ -67,8 +67,8 @@ func (c *Conn) SendError(err error) error {
 	case errors.Is(err, whatsmeow.ErrMessageTimedOut), errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("%w: %w", ownership.ErrUnknownOutcome, err)
 	}
-	if refusal := c.TranslateError(err); refusal != nil {
-		return refusal
+	if rejection := c.TranslateError(err); rejection != nil {
+		return rejection
 	}
 	return err
 }
@@ -119,12 +119,12 @@ func (c *Conn) LookupError(err error) error {
 	case errors.As(err, &exhausted):
 		return &account.DailyLimitError{Remaining: exhausted.Left}
 	case errors.As(err, &rejected) && rejected.Code >= 400 && rejected.Code < 500:
-		return c.newRefusal(rejected.Code)
+		return c.newRejection(rejected.Code)
 	case errors.As(err, &rejected), errors.Is(err, lookup.ErrNoResponse), errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("%w: %w", account.ErrNoResponse, err)
 	}
-	if refusal := c.TranslateError(err); refusal != nil {
-		return refusal
+	if rejection := c.TranslateError(err); rejection != nil {
+		return rejection
 	}
 	return err
 }

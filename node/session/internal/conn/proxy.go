@@ -71,7 +71,7 @@ func (d dialFunc) connect(ctx context.Context, p *url.URL, address string) (net.
 	}
 	var resp *http.Response
 	if err = req.Write(conn); err == nil {
-		// the client speaks first in the tunnel, so buffering loses no data
+		// The client speaks first in the tunnel, so buffering loses no data.
 		resp, err = http.ReadResponse(bufio.NewReader(io.LimitReader(conn, maxConnectResponse)), req)
 	}
 	switch {

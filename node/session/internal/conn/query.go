@@ -113,11 +113,11 @@ func (c *Conn) mutationError(err error) error {
 // QueryRejection returns the error for a query that WhatsApp rejected with code. For a rate limit, it reads the backoff
 // from node.
 func (c *Conn) QueryRejection(what string, code int, node *waBinary.Node) *account.RejectedError {
-	refusal := c.newRefusal(code)
-	if refusal.What = what; code == CodeRateOverLimit {
-		refusal.Backoff = parseBackoff(node)
+	rejection := c.newRejection(code)
+	if rejection.What = what; code == CodeRateOverLimit {
+		rejection.Backoff = parseBackoff(node)
 	}
-	return refusal
+	return rejection
 }
 
 // QueryErrorCode returns the code with which WhatsApp rejected a query, or 0 if err is not such a rejection.

@@ -42,8 +42,8 @@ func (s *Service) Block(ctx context.Context, c *account.Block) error {
 	_, err = s.conn.Mutate(ctx, conn.IQ{
 		Namespace: "blocklist", Type: "set", Content: []waBinary.Node{{Tag: "item", Attrs: item}},
 	})
-	var refusal *account.RejectedError
-	if errors.As(err, &refusal) && refusal.Code == 404 {
+	var rejection *account.RejectedError
+	if errors.As(err, &rejection) && rejection.Code == 404 {
 		return p.notFoundError()
 	}
 	return err

@@ -49,12 +49,12 @@ func participants(people []Person, byNumber, isNew bool) []waBinary.Node {
 }
 
 // Results returns the result of a change for each person, in order. action is that of MembersQuery or DecisionQuery,
-// and rows are the nodes of the response. someone describes a person as callers may see them, given the address that
+// and rows are the nodes of the response. personID describes a person as callers may see them, given the address that
 // the caller used and the other one, if WhatsApp has sent it.
 func Results(
-	action string, people []Person, rows []waBinary.Node, someone func(jid, other types.JID) account.PersonID,
+	action string, people []Person, rows []waBinary.Node, personID func(jid, other types.JID) account.PersonID,
 ) []account.MemberResult {
-	// keyed by every address, because WhatsApp may use a different one than the query
+	// Index the rows by every address, because WhatsApp may use a different one than the query.
 	byAddress := make(map[types.JID]*waBinary.Node, 2*len(rows))
 	for i := range rows {
 		if rows[i].Tag != "participant" {
@@ -75,7 +75,7 @@ func Results(
 				}
 			}
 		}
-		results[i].PersonID = someone(p.JID, other)
+		results[i].PersonID = personID(p.JID, other)
 		switch {
 		case p.Missing:
 			results[i].Reason = notOnWhatsApp

@@ -54,13 +54,13 @@ func setReason(r *account.MemberResult, action string, row *waBinary.Node) {
 // of its <group> node. People who aren't in the requested state get the reason Unknown: the change was rejected for
 // them, or has been undone.
 func CurrentResults(
-	action string, people []Person, rows []waBinary.Node, someone func(jid, other types.JID) account.PersonID,
+	action string, people []Person, rows []waBinary.Node, personID func(jid, other types.JID) account.PersonID,
 ) []account.MemberResult {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(row waBinary.Node) bool {
 		isAdmin := row.AttrGetter().OptionalString("type") != ""
 		return action == "promote" && !isAdmin || action == "demote" && isAdmin
 	})
-	results := Results(action, people, rows, someone)
+	results := Results(action, people, rows, personID)
 	for i := range results {
 		switch r := &results[i]; {
 		case action != "remove":

@@ -116,6 +116,6 @@ func (s *Service) replayCreation(ctx context.Context, c *account.CreateGroup, m 
 // fillCreation sets the results of c from a <group> node.
 func (s *Service) fillCreation(ctx context.Context, c *account.CreateGroup, m members, row *waBinary.Node) (err error) {
 	c.Group, err = s.parseGroup(ctx, row)
-	c.Results = groupchat.Results("add", m.people, row.GetChildren(), m.someone(ctx))
+	c.Results = groupchat.Results("add", m.people, row.GetChildren(), m.personIDFunc(ctx))
 	return err
 }

@@ -52,8 +52,8 @@ func (s *Service) parseGroup(ctx context.Context, row *waBinary.Node) (account.G
 // PreviewGroup reads the group of an invite code, without its members. It returns ErrInviteRevoked for an invalid code.
 func (s *Service) PreviewGroup(ctx context.Context, code string) (account.Group, error) {
 	resp, err := s.queryGroups(ctx, types.GroupServerJID, groupchat.InviteQuery(code))
-	var refusal *account.RejectedError
-	if errors.Is(err, account.ErrGroupUnknown) || errors.As(err, &refusal) && (refusal.Code == 400 || refusal.Code == 406) {
+	var rejection *account.RejectedError
+	if errors.Is(err, account.ErrGroupUnknown) || errors.As(err, &rejection) && (rejection.Code == 400 || rejection.Code == 406) {
 		return account.Group{}, fmt.Errorf("%w: %v", account.ErrInviteRevoked, err)
 	}
 	if err != nil {

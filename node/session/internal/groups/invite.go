@@ -31,7 +31,7 @@ func (s *Service) invite(ctx context.Context, key string, group account.Group, r
 			Invitation: &account.Invitation{Group: group.ID, Subject: group.Subject, Code: invite.Code, Expires: invite.Expires},
 			Key:        name + ", " + key, BodyHash: sha256.Sum256([]byte(name)), MaxPaceWait: maxWait,
 		})
-		var refusal *account.RejectedError
+		var rejection *account.RejectedError
 		switch {
 		case err == nil:
 			invite.MessageID = sent.MessageID
@@ -39,7 +39,7 @@ func (s *Service) invite(ctx context.Context, key string, group account.Group, r
 			return err
 		default:
 			s.conn.Log.Warn("sending a group invitation failed", "group", group.ID, "err", err)
-			if errors.As(err, &refusal) && refusal.Code == conn.CodeRateOverLimit {
+			if errors.As(err, &rejection) && rejection.Code == conn.CodeRateOverLimit {
 				return nil // WhatsApp would reject the others too
 			}
 		}

@@ -17,9 +17,9 @@ import (
 // JoinGroup joins a group by the code of its link.
 func (s *Service) JoinGroup(ctx context.Context, c *account.JoinGroup) error {
 	resp, err := s.mutateGroups(ctx, types.GroupServerJID, groupchat.InviteQuery(c.Code))
-	var refusal *account.RejectedError
-	if errors.As(err, &refusal) {
-		switch refusal.Code {
+	var rejection *account.RejectedError
+	if errors.As(err, &rejection) {
+		switch rejection.Code {
 		case 404, 406, 410:
 			return account.ErrInviteRevoked
 		case 409: // the account is already a member

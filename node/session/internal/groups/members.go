@@ -70,7 +70,7 @@ func (s *Service) replayMembers(ctx context.Context, c *account.ChangeMembers, m
 	if err != nil {
 		return err
 	}
-	c.Replayed, c.Results = true, groupchat.CurrentResults(c.Action, m.people, row.GetChildren(), m.someone(ctx))
+	c.Replayed, c.Results = true, groupchat.CurrentResults(c.Action, m.people, row.GetChildren(), m.personIDFunc(ctx))
 	return s.findInvitations(ctx, key, m.group.String(), c.Results)
 }
 
@@ -117,7 +117,7 @@ func (s *Service) mutateMembers(ctx context.Context, m members, action string, q
 		}
 		rows = groupchat.Rows(resp, action)
 	}
-	return groupchat.Results(action, m.people, rows, m.someone(ctx)), nil
+	return groupchat.Results(action, m.people, rows, m.personIDFunc(ctx)), nil
 }
 
 // anyExist reports whether any of the people is on WhatsApp.
@@ -125,8 +125,8 @@ func (m *members) anyExist() bool {
 	return slices.ContainsFunc(m.people, func(p groupchat.Person) bool { return !p.Missing })
 }
 
-// someone returns a function that describes a person with the addresses that the account may see.
-func (m *members) someone(ctx context.Context) func(jid, other types.JID) account.PersonID {
+// personIDFunc returns a function that describes a person with the addresses that the account may see.
+func (m *members) personIDFunc(ctx context.Context) func(jid, other types.JID) account.PersonID {
 	return func(jid, other types.JID) account.PersonID { return addr.People(ctx, m.client).PersonID(jid, other) }
 }
 

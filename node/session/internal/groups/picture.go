@@ -28,8 +28,8 @@ func (s *Service) SetPicture(ctx context.Context, c *account.SetPicture) error {
 		query.Content = []waBinary.Node{{Tag: "picture", Attrs: waBinary.Attrs{"type": "image"}, Content: square}}
 	}
 	resp, err := s.conn.Mutate(ctx, query)
-	var refusal *account.RejectedError
-	if errors.As(err, &refusal) && refusal.Code == 406 {
+	var rejection *account.RejectedError
+	if errors.As(err, &rejection) && rejection.Code == 406 {
 		return fmt.Errorf("%w: WhatsApp does not take this picture", account.ErrFileUnsupported)
 	}
 	if err != nil {

@@ -49,11 +49,11 @@ func (s *Service) explainForbidden(ctx context.Context, group types.JID, err err
 // explainRejection replaces the rejection of a group change with a more specific error, if there is one that callers
 // can act on.
 func (s *Service) explainRejection(ctx context.Context, group types.JID, err error) error {
-	var refusal *account.RejectedError
-	if !errors.As(err, &refusal) {
+	var rejection *account.RejectedError
+	if !errors.As(err, &rejection) {
 		return err
 	}
-	switch refusal.Code {
+	switch rejection.Code {
 	case 401, 403, 405: // returned both to ordinary members and to nonmembers
 		current, readErr := s.ReadGroup(ctx, group.String())
 		switch {

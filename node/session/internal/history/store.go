@@ -33,16 +33,16 @@ const (
 // salt from which whatsmeow derives missing tokens, the timers of chats, and message secrets. Messages become events
 // only if the account's settings ask for it.
 func (im *Importer) readChunk(ctx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification, in io.Reader) error {
-	l := &batch{ctx: ctx, device: client.Store, account: im.store}
-	l.reset()
+	b := &batch{ctx: ctx, device: client.Store, store: im.store}
+	b.reset()
 	visitor := Visitor{
 		Own:   client.Store.GetJID().ToNonAD(),
-		Pair:  func(pair wastore.LIDMapping) error { l.pairs = append(l.pairs, pair); return l.flushIfFull() },
-		Name:  func(jid types.JID, name string) error { l.names[jid] = name; return l.flushIfFull() },
-		Token: func(token wastore.PrivacyToken) error { l.tokens[token.User] = token; return l.flushIfFull() },
+		Pair:  func(pair wastore.LIDMapping) error { b.pairs = append(b.pairs, pair); return b.flushIfFull() },
+		Name:  func(jid types.JID, name string) error { b.names[jid] = name; return b.flushIfFull() },
+		Token: func(token wastore.PrivacyToken) error { b.tokens[token.User] = token; return b.flushIfFull() },
 		Secret: func(secret wastore.MessageSecretInsert) error {
-			l.secrets = append(l.secrets, secret)
-			return l.flushIfFull()
+			b.secrets = append(b.secrets, secret)
+			return b.flushIfFull()
 		},
 		Salt: func(salt []byte) error { return client.Store.NCTSalt.PutNCTSalt(ctx, salt) },
 		Timer: func(jid types.JID, seconds uint32, since int64) error {
@@ -61,7 +61,7 @@ func (im *Importer) readChunk(ctx context.Context, client *whatsmeow.Client, chu
 		}
 	}
 	readErr := visitor.Read(ctx, in)
-	if err := l.flush(); err != nil {
+	if err := b.flush(); err != nil {
 		return err
 	}
 	if err := im.storeOld(ctx, client, old); err != nil {
@@ -91,45 +91,45 @@ func (im *Importer) storeOld(ctx context.Context, client *whatsmeow.Client, old 
 type batch struct {
 	ctx     context.Context
 	device  *wastore.Device
-	account Store
+	store   Store
 	pairs   []wastore.LIDMapping
 	names   map[types.JID]string
 	tokens  map[types.JID]wastore.PrivacyToken
 	secrets []wastore.MessageSecretInsert
 }
 
-func (l *batch) reset() {
-	l.pairs, l.secrets = l.pairs[:0], l.secrets[:0]
-	l.names, l.tokens = make(map[types.JID]string), make(map[types.JID]wastore.PrivacyToken)
+func (b *batch) reset() {
+	b.pairs, b.secrets = b.pairs[:0], b.secrets[:0]
+	b.names, b.tokens = make(map[types.JID]string), make(map[types.JID]wastore.PrivacyToken)
 }
 
 // flushIfFull stores the batch once it has batchSize entries.
-func (l *batch) flushIfFull() error {
-	if len(l.pairs)+len(l.names)+len(l.tokens)+len(l.secrets) < batchSize {
+func (b *batch) flushIfFull() error {
+	if len(b.pairs)+len(b.names)+len(b.tokens)+len(b.secrets) < batchSize {
 		return nil
 	}
-	return l.flush()
+	return b.flush()
 }
 
-func (l *batch) flush() error {
-	defer l.reset()
-	if len(l.pairs) > 0 { // first, because tokens are looked up by both addresses
-		if err := l.device.LIDs.PutManyLIDMappings(l.ctx, l.pairs); err != nil {
+func (b *batch) flush() error {
+	defer b.reset()
+	if len(b.pairs) > 0 { // first, because tokens are looked up by both addresses
+		if err := b.device.LIDs.PutManyLIDMappings(b.ctx, b.pairs); err != nil {
 			return err
 		}
 	}
-	if len(l.names) > 0 {
-		if err := l.account.PutNames(l.ctx, l.names); err != nil {
+	if len(b.names) > 0 {
+		if err := b.store.PutNames(b.ctx, b.names); err != nil {
 			return err
 		}
 	}
-	if len(l.tokens) > 0 {
-		if err := l.device.PrivacyTokens.PutPrivacyTokens(l.ctx, slices.Collect(maps.Values(l.tokens))...); err != nil {
+	if len(b.tokens) > 0 {
+		if err := b.device.PrivacyTokens.PutPrivacyTokens(b.ctx, slices.Collect(maps.Values(b.tokens))...); err != nil {
 			return err
 		}
 	}
-	if len(l.secrets) > 0 {
-		return l.device.MsgSecrets.PutMessageSecrets(l.ctx, l.secrets)
+	if len(b.secrets) > 0 {
+		return b.device.MsgSecrets.PutMessageSecrets(b.ctx, b.secrets)
 	}
 	return nil
 }
@@ -146,28 +146,28 @@ type messageHeap struct {
 	added, bytes int
 }
 
-func (l *messageHeap) add(m *events.Message) {
-	l.added++
-	one := oldMessage{m, l.added, proto.Size(m.Message)}
-	l.bytes += one.size
-	heap.Push(l, one)
-	for len(l.all) > maxOldMessages || l.bytes > maxOldBytes {
-		l.bytes -= heap.Pop(l).(oldMessage).size
+func (h *messageHeap) add(m *events.Message) {
+	h.added++
+	one := oldMessage{m, h.added, proto.Size(m.Message)}
+	h.bytes += one.size
+	heap.Push(h, one)
+	for len(h.all) > maxOldMessages || h.bytes > maxOldBytes {
+		h.bytes -= heap.Pop(h).(oldMessage).size
 	}
 }
 
-func (l *messageHeap) Len() int { return len(l.all) }
+func (h *messageHeap) Len() int { return len(h.all) }
 
-func (l *messageHeap) Less(i, j int) bool {
-	return l.all[i].event.Info.Timestamp.Before(l.all[j].event.Info.Timestamp)
+func (h *messageHeap) Less(i, j int) bool {
+	return h.all[i].event.Info.Timestamp.Before(h.all[j].event.Info.Timestamp)
 }
 
-func (l *messageHeap) Swap(i, j int) { l.all[i], l.all[j] = l.all[j], l.all[i] }
+func (h *messageHeap) Swap(i, j int) { h.all[i], h.all[j] = h.all[j], h.all[i] }
 
-func (l *messageHeap) Push(m any) { l.all = append(l.all, m.(oldMessage)) }
+func (h *messageHeap) Push(m any) { h.all = append(h.all, m.(oldMessage)) }
 
-func (l *messageHeap) Pop() any {
-	last := l.all[len(l.all)-1]
-	l.all = l.all[:len(l.all)-1]
+func (h *messageHeap) Pop() any {
+	last := h.all[len(h.all)-1]
+	h.all = h.all[:len(h.all)-1]
 	return last
 }

@@ -99,7 +99,7 @@ var (
 	CodeStreamError  = codes.StreamError.Name
 	CodeDisconnected = codes.Disconnected.Name
 	CodeUnresponsive = codes.Unresponsive.Name // WhatsApp does not respond
-	// resending a message at its recipient's request failed; the request will be redelivered
+	// CodeUnanswered means that resending a message at its recipient's request failed. WhatsApp redelivers the request.
 	CodeUnanswered = codes.RetryUnanswered.Name
 	CodeCorrupt    = codes.CorruptStore.Name
 	CodePanic      = codes.Panicked.Name

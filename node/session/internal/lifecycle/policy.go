@@ -13,7 +13,7 @@ import (
 //
 // Invariants:
 //   - a command, or a connection that lasted for stableAfter, resets them; READY, a request or a panic doesn't;
-//   - every rest ends automatically, except one that only a command ends.
+//   - every rest in ERROR ends automatically.
 type failures struct {
 	attempts  int // connections that ended, or failed to open
 	withoutQR int // consecutive attempts of an unpaired account that got no QR code
@@ -86,31 +86,31 @@ var (
 )
 
 // next returns what follows the end of a connection.
-func (m *failures) next(ending Ending, f connInfo) decision {
-	if f.uptime >= stableAfter {
-		*m = failures{}
+func (f *failures) next(ending Ending, info connInfo) decision {
+	if info.uptime >= stableAfter {
+		*f = failures{}
 	}
 	switch end := ending.(type) {
 	case Renewed:
-		m.withoutQR = 0
+		f.withoutQR = 0
 		return decision{}
 	case Ordered:
-		*m = failures{}
+		*f = failures{}
 		return decision{dropClient: true}
 	case Expired:
 		return decision{end: account.ErrPairingExpired}
 	case Lost:
-		return m.lost(end, f)
+		return f.lost(end, info)
 	case Refused:
-		m.attempts++
+		f.attempts++
 		return decision{
-			state: end.State, code: end.Code, err: end.Err, delete: true, dropClient: true, resting: true, connectDelay: repeatBackoff(m.attempts),
+			state: end.State, code: end.Code, err: end.Err, delete: true, dropClient: true, resting: true, connectDelay: repeatBackoff(f.attempts),
 		}
 	case Unfinished:
-		m.attempts++
+		f.attempts++
 		return decision{
 			state: account.Initializing, code: account.Interrupted.Code, err: errUnfinished, delete: true, dropClient: true,
-			pause: backoff(m.attempts),
+			pause: backoff(f.attempts),
 		}
 	case Restricted:
 		d := restricted(end.Restriction)
@@ -119,24 +119,24 @@ func (m *failures) next(ending Ending, f connInfo) decision {
 	case Known:
 		return restricted(end.Restriction)
 	case Halted:
-		*m = failures{}
+		*f = failures{}
 		return decision{state: account.NotInitialized, dropClient: true, resting: true, commandOnly: true}
 	case Contested:
-		*m = failures{}
+		*f = failures{}
 		return decision{
 			state: account.NotInitialized, code: codeReplaced, err: errContested, dropClient: true, resting: true, commandOnly: true,
 		}
 	case Banned:
-		m.attempts++
+		f.attempts++
 		pause := banPause
 		if end.For > 0 {
 			pause = min(max(end.For, minBanPause), banPause)
 		}
-		return decision{state: account.DisconnectedBanned, code: CodeBanned, err: end.Err, pause: repeatBackoff(m.attempts).atLeast(pause)}
+		return decision{state: account.DisconnectedBanned, code: CodeBanned, err: end.Err, pause: repeatBackoff(f.attempts).atLeast(pause)}
 	case Broken:
-		d := m.errorRest(end.Code, end.Err)
+		d := f.errorRest(end.Code, end.Err)
 		d.dropClient = true
-		if end.Code == CodePanic && m.rests == 1 {
+		if end.Code == CodePanic && f.rests == 1 {
 			d.ignoreFor = 0 // a single request may have caused the panic
 		}
 		return d
@@ -145,14 +145,14 @@ func (m *failures) next(ending Ending, f connInfo) decision {
 	case Outdated:
 		return decision{state: account.DisconnectedRecoverable, code: CodeOutdated, err: errOutdated, refresh: true}
 	case Unrefreshed: // a request would only repeat the rejected login; WhatsApp may accept it after the rest
-		d := m.errorRest(CodeOutdated, end.Err)
+		d := f.errorRest(CodeOutdated, end.Err)
 		d.commandOnly, d.forVersion = true, true
 		return d
 	case Replaced:
-		if m.replaced++; m.replaced > maxReplaced {
-			return m.errorRest(codeReplaced, errReplaced)
+		if f.replaced++; f.replaced > maxReplaced {
+			return f.errorRest(codeReplaced, errReplaced)
 		}
-		pause := time.Duration(m.replaced) * replacedPause
+		pause := time.Duration(f.replaced) * replacedPause
 		return decision{state: account.DisconnectedRecoverable, code: codeReplaced, err: errReplaced, pause: exactly(pause)}
 	}
 	panic(fmt.Sprintf("lifecycle: unhandled ending %T", ending))
@@ -166,33 +166,33 @@ func restricted(why account.Restriction) decision {
 }
 
 // lost returns what follows a temporary failure.
-func (m *failures) lost(end Lost, f connInfo) decision {
-	m.attempts++
-	d := decision{state: account.DisconnectedRecoverable, code: end.Code, err: end.Err, pause: backoff(m.attempts)}
-	if !f.paired {
+func (f *failures) lost(end Lost, info connInfo) decision {
+	f.attempts++
+	d := decision{state: account.DisconnectedRecoverable, code: end.Code, err: end.Err, pause: backoff(f.attempts)}
+	if !info.paired {
 		d.state = account.Initializing // it was never connected, so it can't reconnect
 	}
 	switch {
 	case WaitsForStore(end.Code):
-		if !f.opened { // WhatsApp saw no connection, so retry sooner
+		if !info.opened { // WhatsApp saw no connection, so retry sooner
 			d.pause, d.forStore = d.pause.atMost(maxStoreBackoff), true
 		}
-	case f.paired:
-	case f.showedQR, end.Code == CodeUnresponsive, end.Code == CodeLoginTimeout: // WhatsApp is reachable
-		m.withoutQR = 0
+	case info.paired:
+	case info.showedQR, end.Code == CodeUnresponsive, end.Code == CodeLoginTimeout: // WhatsApp is reachable
+		f.withoutQR = 0
 	default:
-		if m.withoutQR++; m.withoutQR >= f.maxAttempts {
-			m.withoutQR = 0
-			return m.errorRest(end.Code, end.Err)
+		if f.withoutQR++; f.withoutQR >= info.maxAttempts {
+			f.withoutQR = 0
+			return f.errorRest(end.Code, end.Err)
 		}
 	}
 	return d
 }
 
 // errorRest returns a rest in ERROR.
-func (m *failures) errorRest(code string, err error) decision {
-	m.rests++
-	n := min(m.rests-1, 10)
+func (f *failures) errorRest(code string, err error) decision {
+	f.rests++
+	n := min(f.rests-1, 10)
 	return decision{
 		state: account.Error, code: code, err: err, resting: true,
 		rest: min(firstErrorRest<<n, maxErrorRest), ignoreFor: min(firstIgnore<<n, firstErrorRest),

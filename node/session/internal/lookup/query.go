@@ -81,19 +81,19 @@ func Read(resp *waBinary.Node, numbers []string) (map[string]Result, error) {
 		}
 		// Rows come in any order, and may give another address than the query did.
 		requested, _, _ := strings.Cut(text(&contact), "@")
-		var a Result
+		var res Result
 		if requested = strings.TrimPrefix(requested, "+"); contact.AttrGetter().OptionalString("type") == "in" {
-			a.Person = parsePerson(&user, requested)
+			res.Person = parsePerson(&user, requested)
 		}
-		rows[requested] = a
+		rows[requested] = res
 	}
 	found := make(map[string]Result, len(numbers))
 	for _, n := range numbers {
-		a, ok := rows[n]
+		res, ok := rows[n]
 		if !ok {
-			a = unlisted
+			res = unlisted
 		}
-		found[n] = a
+		found[n] = res
 	}
 	return found, nil
 }

@@ -96,11 +96,11 @@ func (r *Resolver) nextBatch() (requests []*request) {
 		}
 		return ok || q.canceled
 	})
-	slices.SortStableFunc(r.pending, func(a, b *request) int {
+	slices.SortStableFunc(r.pending, func(res, b *request) int {
 		switch {
-		case a.urgent == b.urgent:
+		case res.urgent == b.urgent:
 			return 0
-		case a.urgent:
+		case res.urgent:
 			return -1
 		}
 		return 1
@@ -128,8 +128,8 @@ func (q *request) isDone() bool {
 	}
 }
 
-func (q *request) complete(a Result) {
-	q.result = a
+func (q *request) complete(res Result) {
+	q.result = res
 	close(q.done)
 }
 
@@ -165,24 +165,24 @@ func (r *Resolver) runQuery(caller context.Context) {
 		requests, r.pending = append(requests, r.pending...), nil // all fail until the backoff is over
 	}
 	for _, q := range requests {
-		a := results[q.form]
+		res := results[q.form]
 		if err != nil {
-			a = Result{Err: &queryError{err}}
+			res = Result{Err: &queryError{err}}
 		}
-		a.Err = r.throttleLocked(a.Err)
+		res.Err = r.throttleLocked(res.Err)
 		other := Other(q.number)
-		if a.Err == nil && !a.Exists() && q.form == q.number && other != "" {
+		if res.Err == nil && !res.Exists() && q.form == q.number && other != "" {
 			q.form = other
 			r.pending = append(r.pending, q)
 			continue
 		}
-		if a.Err == nil {
-			r.cacheResult(q.number, a.Person)
+		if res.Err == nil {
+			r.cacheResult(q.number, res.Person)
 		}
-		if a.Exists() {
-			r.cacheResult(a.Phone, a.Person)
+		if res.Exists() {
+			r.cacheResult(res.Phone, res.Person)
 		}
-		q.complete(a)
+		q.complete(res)
 	}
 }
 
@@ -190,8 +190,8 @@ func (r *Resolver) runQuery(caller context.Context) {
 func (r *Resolver) save(ctx context.Context, requests []*request, results map[string]Result) error {
 	found := make(map[string]Person)
 	for _, q := range requests {
-		if a := results[q.form]; a.Exists() {
-			found[q.number] = a.Person
+		if res := results[q.form]; res.Exists() {
+			found[q.number] = res.Person
 		}
 	}
 	if len(found) == 0 {

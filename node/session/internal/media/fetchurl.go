@@ -108,7 +108,8 @@ func isPermanentError(err error) bool {
 		errors.Is(err, errRedirectLoop) || errors.Is(err, errRedirectTarget)
 }
 
-// NewFetcher returns the client for callers' URLs. The gate keeps it from reaching addresses that callers can't reach themselves.
+// NewFetcher returns the client for callers' URLs. The guard keeps it from reaching addresses that callers can't reach
+// themselves.
 func NewFetcher(g netguard.Guard) *transfer.Client {
 	return &transfer.Client{Stall: fetchStall, HTTP: &http.Client{
 		Transport: &http.Transport{

@@ -32,8 +32,8 @@ func (s *Service) GroupPicture(ctx context.Context, f *account.File) ([]byte, er
 		content, size = local, local.Size()
 	}
 	square, err := inspect.Square(ctx, content, size, GroupPictureSize)
-	if refusal, ok := errors.AsType[inspect.RejectedError](err); ok {
-		return nil, fmt.Errorf("%w: %s", account.ErrFileUnsupported, refusal)
+	if rejection, ok := errors.AsType[inspect.RejectedError](err); ok {
+		return nil, fmt.Errorf("%w: %s", account.ErrFileUnsupported, rejection)
 	} else if err != nil {
 		return nil, s.conn.OrStopped(ctx, fmt.Errorf("%w: %v", account.ErrMediaBusy, err))
 	}

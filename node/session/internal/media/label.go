@@ -41,8 +41,8 @@ func storedInspectOptions(f *account.File, stored attachment) inspect.Options {
 // inspectFile is inspect.File with the errors of package account.
 func inspectFile(ctx context.Context, content io.ReaderAt, size int64, opts inspect.Options) (inspect.Info, error) {
 	info, err := inspect.File(ctx, content, size, opts)
-	if refusal, ok := errors.AsType[inspect.RejectedError](err); ok {
-		return info, fmt.Errorf("%w: %s", account.ErrFileUnsupported, refusal)
+	if rejection, ok := errors.AsType[inspect.RejectedError](err); ok {
+		return info, fmt.Errorf("%w: %s", account.ErrFileUnsupported, rejection)
 	} else if err != nil {
 		return info, fmt.Errorf("%w: %v", account.ErrUploadFailed, err)
 	}

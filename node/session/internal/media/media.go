@@ -62,7 +62,7 @@ func (sh *Shared) Close() { sh.cache.Close() }
 
 // Store records the locations and keys of the files of messages.
 type Store interface {
-	// PutFile stores or updates the record of a message's file. Its errors are those of PutIncoming.
+	// PutFile stores or updates the record of a message's file. It fails with ErrValueRejected or ErrStoreUnavailable.
 	PutFile(ctx context.Context, f account.FileRecord) error
 	// File returns the file of the message with an ID from one of these people, each a JID, or from any sender. The
 	// account's own message wins, otherwise the oldest. ok is false if there is none.

@@ -42,17 +42,17 @@ type pendingReupload struct {
 }
 
 // matches reports whether a response concerns this author's message.
-func (a *pendingReupload) matches(e *events.MediaRetry) bool {
-	return a.mine == e.FromMe && (a.mine || slices.Contains(a.author, cmp.Or(e.SenderID.User, e.ChatID.User)))
+func (p *pendingReupload) matches(e *events.MediaRetry) bool {
+	return p.mine == e.FromMe && (p.mine || slices.Contains(p.author, cmp.Or(e.SenderID.User, e.ChatID.User)))
 }
 
 // Reupload asks the phone to upload a file again, and stores the new path. Concurrent calls share one request. It fails
-// with ErrPhoneAway, ErrFileGone, ErrNoFile or a store error.
+// with ErrPhoneOffline, ErrFileGone, ErrNoFile or a store error.
 func (s *Service) Reupload(ctx context.Context, c *account.Reupload) error {
 	done := s.reuploads.requests.DoChan(c.Sender+" "+c.MessageID, func() (any, error) { return nil, s.reupload(c) })
 	select {
-	case a := <-done:
-		return a.Err
+	case result := <-done:
+		return result.Err
 	case <-ctx.Done():
 		return account.ErrPhoneOffline
 	}
@@ -124,7 +124,7 @@ func (s *Service) pathFromPhone(ctx context.Context, f account.FileRecord, key [
 		addr.Convert(people, sender, true).User, addr.Convert(people, sender, false).User)
 	defer unregister()
 	info := &types.MessageInfo{ID: f.MessageID, MessageSource: types.MessageSource{
-		// without IsGroup, the receipt omits the sender
+		// Without IsGroup, the receipt omits the sender.
 		Chat: chat, Sender: sender, IsFromMe: f.Mine, IsGroup: chat.Server == types.GroupServer,
 	}}
 	if err := s.conn.SafeCall(func() error { return client.SendMediaRetryReceipt(ctx, info, key) }); err != nil {
@@ -148,36 +148,36 @@ func (s *Service) pathFromPhone(ctx context.Context, f account.FileRecord, key [
 
 // register returns a channel for the phone's response about a message. Call it before sending the request, and call
 // unregister afterwards.
-func (u *reuploads) register(id types.MessageID, mine bool, author ...string) (response <-chan *events.MediaRetry, unregister func()) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	if u.pending == nil {
-		u.pending = make(map[types.MessageID][]*pendingReupload)
+func (r *reuploads) register(id types.MessageID, mine bool, author ...string) (response <-chan *events.MediaRetry, unregister func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.pending == nil {
+		r.pending = make(map[types.MessageID][]*pendingReupload)
 	}
-	a := &pendingReupload{mine, author, make(chan *events.MediaRetry, 1)}
-	u.pending[id] = append(u.pending[id], a)
-	return a.response, func() {
-		u.mu.Lock()
-		defer u.mu.Unlock()
-		u.pending[id] = slices.DeleteFunc(u.pending[id], func(other *pendingReupload) bool { return other == a })
-		if len(u.pending[id]) == 0 {
-			delete(u.pending, id)
+	p := &pendingReupload{mine, author, make(chan *events.MediaRetry, 1)}
+	r.pending[id] = append(r.pending[id], p)
+	return p.response, func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.pending[id] = slices.DeleteFunc(r.pending[id], func(other *pendingReupload) bool { return other == p })
+		if len(r.pending[id]) == 0 {
+			delete(r.pending, id)
 		}
 	}
 }
 
 // deliver passes the phone's response to the request that waits for it. If several messages share the ID, the author
 // decides.
-func (u *reuploads) deliver(e *events.MediaRetry) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-	pending := u.pending[e.MessageID]
-	for _, a := range pending {
-		if len(pending) > 1 && !a.matches(e) {
+func (r *reuploads) deliver(e *events.MediaRetry) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	pending := r.pending[e.MessageID]
+	for _, p := range pending {
+		if len(pending) > 1 && !p.matches(e) {
 			continue
 		}
 		select {
-		case a.response <- e:
+		case p.response <- e:
 		default: // the phone has already responded
 		}
 	}

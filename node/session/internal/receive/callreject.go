@@ -34,7 +34,7 @@ func (cs *Calls) Reject(ctx context.Context, id string) error {
 	if err := cs.conn.SafeCall(func() error { return cs.reject(ctx, client, &c.Call) }); err != nil {
 		return cs.conn.CheckError(err)
 	}
-	// if this fails, the event is stored when WhatsApp ends the call
+	// If this fails, the event is stored when WhatsApp ends the call.
 	cs.endCall(cs.conn.Context(), &c.Call, payload.CallRejected, time.Now())
 	return nil
 }

@@ -53,9 +53,9 @@ func (rc *Receiver) nameVotes(ctx context.Context, people payload.People, p *pay
 	return true
 }
 
-// viewOnce stores the event of a view-once message, of which WhatsApp sends linked devices only a notice. No copy can be expected, so
-// the notice counts as the message. If the phone does supply a copy, that replaces it.
-func (rc *Receiver) viewOnce(connCtx context.Context, client *whatsmeow.Client, info *types.MessageInfo) bool {
+// storeViewOnce stores the event of a view-once message, of which WhatsApp sends linked devices only a notice. No copy
+// can be expected, so the notice counts as the message. If the phone does supply a copy, that replaces it.
+func (rc *Receiver) storeViewOnce(connCtx context.Context, client *whatsmeow.Client, info *types.MessageInfo) bool {
 	p := payload.NewMessage(info, addr.People(connCtx, client), rc.conn.CatchingUp.Load())
 	event := p.DescribeViewOnce()
 	in := newIncoming(info, event, &p, nil)

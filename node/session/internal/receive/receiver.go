@@ -158,7 +158,7 @@ func decryptWithSecret(
 // replace the event. If the event can't be stored, only the copy will be.
 func (rc *Receiver) HandleUndecryptable(connCtx context.Context, client *whatsmeow.Client, e *events.UndecryptableMessage) bool {
 	if e.UnavailableType == events.UnavailableTypeViewOnce {
-		return rc.viewOnce(connCtx, client, &e.Info)
+		return rc.storeViewOnce(connCtx, client, &e.Info)
 	}
 	rc.conn.Node.Metrics.Incoming.WithLabelValues("undecryptable").Inc()
 	if e.Info.IsFromMe || e.DecryptFailMode == events.DecryptFailHide {

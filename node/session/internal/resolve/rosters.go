@@ -136,7 +136,7 @@ func GroupError(err error) error {
 // HandleChange updates what sends to a group depend on: its timer, and whether the account may still write to it. It
 // returns false if WhatsApp must deliver the notification again.
 func (r *Rosters) HandleChange(connCtx context.Context, e *events.GroupInfo) bool {
-	// a member has changed their number
+	// A "modify" change means that a member has changed their number.
 	modified := slices.ContainsFunc(e.UnknownChanges, func(n *waBinary.Node) bool { return n.Tag == "modify" })
 	if e.Announce != nil || e.Delete != nil || r.includesSelf(e.Leave) || r.includesSelf(e.Demote) || modified {
 		r.Invalidate(e.JID)

@@ -20,10 +20,11 @@ import (
 
 // TimerStore stores the disappearing-message timers of chats.
 type TimerStore interface {
-	// Timer returns the disappearing-message timer of a chat, which may have several addresses, or the zero Timer if
-	// none is known. It reads only from memory.
+	// Timer returns the disappearing-message timer of a chat, which may have several addresses, or the zero ChatTimer
+	// if none is known. It reads only from memory.
 	Timer(chat ...string) account.ChatTimer
-	// PutTimer stores the timer of a chat, unless a later one is stored. Its errors are those of PutIncoming.
+	// PutTimer stores the timer of a chat, unless a later one is stored. It fails with ErrValueRejected or
+	// ErrStoreUnavailable.
 	PutTimer(ctx context.Context, chat string, t account.ChatTimer) error
 }
 
@@ -38,7 +39,7 @@ func NewTimers(c *conn.Conn, store TimerStore) *Timers {
 	return &Timers{conn: c, store: store}
 }
 
-// Get returns the timer of a chat, which may have several addresses, or the zero Timer if none is known.
+// Get returns the timer of a chat, which may have several addresses, or the zero ChatTimer if none is known.
 func (ts *Timers) Get(chat ...string) account.ChatTimer { return ts.store.Timer(chat...) }
 
 // SetExpiration sets a message's expiration to the chat's timer, unless it already has one. Messages that change another

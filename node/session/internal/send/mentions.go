@@ -38,8 +38,9 @@ func (b *builder) mention(
 	return applyMentions(m.Text, people, slices.Contains(m.Mentions, account.MentionAll), info), nil
 }
 
-// mentionInEdit returns the context and the text of an edit, which replaces the mentions of its message. If the request lists no mentions,
-// the edit keeps those of the former ones that the new text still names. The context is nil if there are none.
+// mentionInEdit returns the context and the text of an edit, which replaces the mentions of its message. If the request
+// lists no mentions, the edit keeps the previous ones that the new text still names. The context is nil if there are
+// none.
 func (b *builder) mentionInEdit(
 	ctx context.Context, client *whatsmeow.Client, chat types.JID, m *account.Message, previous []string,
 ) (*waE2E.ContextInfo, string, error) {

@@ -35,7 +35,7 @@ var outcomes = []struct {
 
 // Labels for errors that the outcomes table doesn't list.
 const (
-	outcomeRefused   = "refused"
+	outcomeRejected  = "refused"
 	outcomeThrottled = "throttled"
 	outcomePaced     = "paced"
 	outcomeFailed    = "failed"
@@ -43,12 +43,12 @@ const (
 
 // outcome returns the label under which a send is counted.
 func outcome(err error) string {
-	var refusal *account.RejectedError
+	var rejection *account.RejectedError
 	var throttled *account.ThrottledError
 	var paced *account.PacedError
 	switch {
-	case errors.As(err, &refusal):
-		return outcomeRefused
+	case errors.As(err, &rejection):
+		return outcomeRejected
 	case errors.As(err, &throttled):
 		return outcomeThrottled
 	case errors.As(err, &paced):
@@ -64,24 +64,24 @@ func outcome(err error) string {
 
 // recordAck queues a receipt with the server's verdict on a transmitted message. It does nothing if the outcome is
 // unknown.
-func (s *Sender) recordAck(t attemptResult, id types.MessageID, err error) {
-	r := account.Receipt{MessageIDs: []string{id}, Ack: account.AckServer, At: t.sent.Timestamp, Group: t.to.Server == types.GroupServer}
-	var refusal *account.RejectedError
+func (s *Sender) recordAck(res attemptResult, id types.MessageID, err error) {
+	r := account.Receipt{MessageIDs: []string{id}, Ack: account.AckServer, At: res.sent.Timestamp, Group: res.to.Server == types.GroupServer}
+	var rejection *account.RejectedError
 	switch {
 	case err == nil:
-	case errors.As(err, &refusal):
-		r.Ack, r.Code, r.Until, r.At = account.AckError, refusal.Code, refusal.Until, time.Now()
+	case errors.As(err, &rejection):
+		r.Ack, r.Code, r.Until, r.At = account.AckError, rejection.Code, rejection.Until, time.Now()
 	case errors.Is(err, account.ErrNoRecipientDevice):
 		r.Ack, r.At = account.AckError, time.Now()
 	default:
 		return
 	}
-	s.store.RecordReceipt(addr.InReceipt(r, t.people, t.to, types.EmptyJID))
+	s.store.RecordReceipt(addr.InReceipt(r, res.people, res.to, types.EmptyJID))
 }
 
 // OutcomeLabels returns every label under which a send can be counted.
 func OutcomeLabels() []string {
-	labels := []string{outcomeRefused, outcomeThrottled, outcomePaced, outcomeFailed}
+	labels := []string{outcomeRejected, outcomeThrottled, outcomePaced, outcomeFailed}
 	for _, o := range outcomes {
 		labels = append(labels, o.label)
 	}

@@ -111,8 +111,8 @@ func (d *delivery) finalError(res attemptResult) error {
 func (d *delivery) reportFailure(ctx context.Context, err error) error {
 	err = d.sender.limits.Explain(ctx, err)
 	if res := d.failure; res != nil {
-		if refusal, ok := errors.AsType[*account.RejectedError](err); ok {
-			res.err = refusal
+		if rejection, ok := errors.AsType[*account.RejectedError](err); ok {
+			res.err = rejection
 		}
 		d.sender.recordAck(*res, d.send.MessageID, res.err)
 	}
@@ -127,8 +127,8 @@ const codeStaleGroup = 421
 // reveals it. The cached member list may be stale: the account may have been removed, or only admins may be allowed to
 // write.
 func (d *delivery) explainGroupError(ctx context.Context, err error) error {
-	var refusal *account.RejectedError
-	if d.to.Server != types.GroupServer || !errors.As(err, &refusal) || !slices.Contains([]int{401, 403, 404, 405, 410}, refusal.Code) {
+	var rejection *account.RejectedError
+	if d.to.Server != types.GroupServer || !errors.As(err, &rejection) || !slices.Contains([]int{401, 403, 404, 405, 410}, rejection.Code) {
 		return err
 	}
 	d.sender.rosters.Invalidate(d.to)

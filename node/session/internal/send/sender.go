@@ -147,9 +147,9 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 	defer s.Unlock()
 	d.to, d.content = to, content
 	if autokey.Is(m.Key) {
-		body, busy := s.Unconfirmed.Begin(ctx, m.Key, m.BodyHash)
-		if busy != nil {
-			return account.Sent{}, busy
+		body, beginErr := s.Unconfirmed.Begin(ctx, m.Key, m.BodyHash)
+		if beginErr != nil {
+			return account.Sent{}, beginErr
 		}
 		m.Key = body.keys[0]
 		defer func() { s.Unconfirmed.End(body, d.stored, err) }() // err is the named result
