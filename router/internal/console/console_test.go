@@ -13,7 +13,7 @@ import (
 func TestAllTextsHaveSpanishTranslations(t *testing.T) {
 	textCall := regexp.MustCompile(`\bt\((?:[\w.]+ \? "([^"]+)" : )?"([^"]+)"|data-text="([^"]+)"`)
 	table := regexp.MustCompile(`"([A-Z][a-z][^"]*)"`)
-	tables := map[string]bool{"states.js": true, "guide.js": true, "messages.js": true, "cluster.js": true}
+	tables := map[string]bool{"states.js": true, "troubleshooting.js": true, "messages.js": true, "cluster.js": true}
 	translations, err := os.ReadFile("parts/es.js")
 	if err != nil {
 		t.Fatal(err)
@@ -60,7 +60,7 @@ var messageTypes = map[string]bool{"audio": true, "contact": true, "document": t
 
 // The console's troubleshooting advice quotes the deployment guide.
 func TestAdviceMatchesGuide(t *testing.T) {
-	page, err := os.ReadFile("parts/guide.js")
+	page, err := os.ReadFile("parts/troubleshooting.js")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,7 +1,7 @@
 // Entry point: signs the user in and routes the URL fragment to a view.
 import {ask, hasKey, pause, useKey} from "./console/api.js";
 import {at, el, field, form, show} from "./console/dom.js";
-import {language, t} from "./console/words.js";
+import {language, t} from "./console/i18n.js";
 import {accounts} from "./console/accounts.js";
 
 let me = null; // the key's permissions

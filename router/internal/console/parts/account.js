@@ -1,11 +1,11 @@
 // The account view: status, messages and commands.
 import {button, confirmed, el, say, show} from "./dom.js";
 import {ask, every} from "./api.js";
-import {moment, t} from "./words.js";
+import {moment, t} from "./i18n.js";
 import {needsPhone, since, stateOf} from "./states.js";
 import {messages} from "./messages.js";
 import {pairing} from "./pairing.js";
-import {sending} from "./sending.js";
+import {sending} from "./sendform.js";
 import {settings} from "./settings.js";
 import {webhooks} from "./webhooks.js";
 

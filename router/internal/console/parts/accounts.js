@@ -1,9 +1,9 @@
 // The account list. Only visible rows are in the DOM, so 10,000 accounts render as fast as 20.
 import {el, form, show} from "./dom.js";
 import {every} from "./api.js";
-import {count, t} from "./words.js";
+import {count, t} from "./i18n.js";
 import {kindNames, kinds, stateOf} from "./states.js";
-import {Roster} from "./roster.js";
+import {Roster} from "./accountcache.js";
 
 const spare = 6; // extra rows above and below the viewport
 const narrow = matchMedia("(max-width: 45rem)");

@@ -1,5 +1,5 @@
 // A client for the public API of the node that served the page.
-import {t} from "./words.js";
+import {t} from "./i18n.js";
 
 // The key is kept in session storage, so closing the tab discards it.
 const place = "session-manager.key";

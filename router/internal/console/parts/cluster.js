@@ -1,8 +1,8 @@
 // The cluster view: nodes, their share of accounts, problems, and a log of changes.
 import {button, confirmed, el, say, show} from "./dom.js";
 import {ask, every} from "./api.js";
-import {count, moment, t} from "./words.js";
-import {advice} from "./guide.js";
+import {count, moment, t} from "./i18n.js";
+import {advice} from "./troubleshooting.js";
 
 const states = {ready: "In service", resting: "Resting", draining: "Hands its accounts over", drained: "Drained", full: "Full"};
 const most = 100; // maximum log entries

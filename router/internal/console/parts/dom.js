@@ -1,5 +1,5 @@
 // DOM helpers. Strings are always inserted as text, never as HTML.
-import {t} from "./words.js";
+import {t} from "./i18n.js";
 
 export const at = id => document.getElementById(id);
 

@@ -1,7 +1,7 @@
 // An account's live message list, with a search by chat or message ID.
 import {button, busy, el, form, show} from "./dom.js";
 import {ask, fileOf, follow} from "./api.js";
-import {moment, t} from "./words.js";
+import {moment, t} from "./i18n.js";
 import {Feed} from "./feed.js";
 
 const types = "message,message.sent,message.ack,message.edited,message.revoked,message.reaction,session.status,session.restriction";

@@ -1,7 +1,7 @@
 // Links an account to a phone by QR code, by pairing code, or by passkey if WhatsApp requires one.
 import {el, field, form, show} from "./dom.js";
 import {ask, pause} from "./api.js";
-import {t} from "./words.js";
+import {t} from "./i18n.js";
 import {passkey} from "./passkey.js";
 
 export function pairing(me, signal, cliente, changed) {

@@ -1,7 +1,7 @@
 // Pairing with a passkey. Only web.whatsapp.com can request the passkey from a browser, so the owner signs the challenge there.
 import {button, el, field, form, say, show} from "./dom.js";
 import {ask} from "./api.js";
-import {t} from "./words.js";
+import {t} from "./i18n.js";
 
 // script returns the code that signs a challenge when run on web.whatsapp.com.
 const script = request => `copy(JSON.stringify((await navigator.credentials.get({publicKey: PublicKeyCredential` +

@@ -1,7 +1,7 @@
 // The settings form. It submits only changed fields, because the node redacts the proxy password.
 import {el, field, form, say} from "./dom.js";
 import {ask} from "./api.js";
-import {t} from "./words.js";
+import {t} from "./i18n.js";
 
 export function settings(cliente) {
   const proxy = el("input", {id: "proxy", placeholder: "socks5://user:password@host:1080"});

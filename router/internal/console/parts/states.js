@@ -1,5 +1,5 @@
 // Labels and advice for account states.
-import {language, t} from "./words.js";
+import {language, t} from "./i18n.js";
 
 // Each state has a kind, which selects its color and filter, a label, and optional advice.
 const states = {

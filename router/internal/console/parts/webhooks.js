@@ -1,7 +1,7 @@
 // An account's webhooks, with their backlog and dead letters.
 import {button, confirmed, el, field, form, say, show} from "./dom.js";
 import {ask, every} from "./api.js";
-import {count, moment, t} from "./words.js";
+import {count, moment, t} from "./i18n.js";
 
 export function webhooks(signal, cliente) {
   const list = el("ul", {class: "hooks", id: "webhooks"}), note = el("p", {class: "empty"}, t("Loading webhooks …"));

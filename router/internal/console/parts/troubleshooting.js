@@ -1,5 +1,5 @@
 // Troubleshooting advice for cluster problems. The texts quote deploy/README.md, which console_test.go checks.
-import {t} from "./words.js";
+import {t} from "./i18n.js";
 
 const nodes = {
   silent: "The process or its machine is down, or the network to it. Other nodes take its accounts within seconds.",

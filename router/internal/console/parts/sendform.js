@@ -1,7 +1,7 @@
 // The send form. After an unknown outcome, a retry reuses the idempotency key, so the message isn't delivered twice.
 import {el, field, form, say} from "./dom.js";
 import {ask} from "./api.js";
-import {t} from "./words.js";
+import {t} from "./i18n.js";
 
 const newKey = () => `page-${[...crypto.getRandomValues(new Uint32Array(4))].map(n => n.toString(36)).join("")}`;
 
