@@ -76,7 +76,7 @@ func TestConsoleIsAccessible(t *testing.T) {
 	b.waitText("state", "Ready")
 	b.run(chromedp.Click("summary"), chromedp.WaitVisible("#settings"))
 	check("account")
-	b.clickButton(`*[@id="orders"]`, "Delete")
+	b.clickButton(`*[@id="commands"]`, "Delete")
 	b.run(chromedp.WaitVisible("dialog"))
 	check("a question")
 	b.clickButton("dialog", "Cancel")

@@ -26,10 +26,10 @@ func TestConsoleManagesAccountsAndShowsFailover(t *testing.T) {
 	b.waitText("accounts", cluster.NumberOf(f.accounts[2]))
 	b.run(chromedp.Click(`//*[@id="accounts"]//a[.="` + c.String() + `"]`))
 	b.waitText("state", "Ready")
-	b.clickButton(`*[@id="orders"]`, "Stop")
+	b.clickButton(`*[@id="commands"]`, "Stop")
 	b.clickButton("dialog", "Stop")
 	b.waitText("state", "Stopped")
-	b.clickButton(`*[@id="orders"]`, "Start")
+	b.clickButton(`*[@id="commands"]`, "Start")
 	b.waitText("state", "Ready")
 
 	const scanned, typed = ownership.Cliente(90), ownership.Cliente(91)
@@ -145,10 +145,10 @@ func TestConsoleAsksForAKey(t *testing.T) {
 	signIn(tenant)
 	b.waitText("state", "Ready")
 	b.run(chromedp.WaitNotVisible("#to-accounts"), chromedp.WaitNotVisible("#to-cluster"))
-	if n := b.count("#orders button, #send, #settings, #webhooks"); n != 0 {
+	if n := b.count("#commands button, #send, #settings, #webhooks"); n != 0 {
 		t.Errorf("a read-only key is offered %d controls, want 0", n)
 	}
-	b.run(chromedp.Click("#leave"))
+	b.run(chromedp.Click("#sign-out"))
 	signIn(operator)
 	b.waitText("accounts", cluster.NumberOf(c))
 	b.run(chromedp.Reload())
@@ -177,8 +177,8 @@ func TestConsoleByKeyboard(t *testing.T) {
 	tabTo("#accounts a")
 	b.run(chromedp.KeyEvent(kb.ArrowDown), chromedp.KeyEvent(kb.Enter))
 	b.waitText("state", "Ready")
-	tabTo("#orders button")
-	tabTo("#orders button")
+	tabTo("#commands button")
+	tabTo("#commands button")
 	b.run(chromedp.KeyEvent(kb.Enter), chromedp.WaitVisible("dialog"), chromedp.KeyEvent(kb.Escape), chromedp.WaitNotPresent("dialog"))
 	tabTo("#to")
 	b.run(chromedp.KeyEvent("+" + f.ana))

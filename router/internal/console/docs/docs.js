@@ -5,8 +5,8 @@ const key = sessionStorage.getItem("session-manager.key");
 const api = document.getElementById("api");
 const headers = key ? {"X-API-Key": key} : {};
 
-fetch("key", {headers}).then(answer => {
-  if (answer.status === 401) {
+fetch("key", {headers}).then(response => {
+  if (response.status === 401) {
     document.getElementById("refused").hidden = false;
     return;
   }

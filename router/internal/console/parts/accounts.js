@@ -1,23 +1,23 @@
 // The account list. Only visible rows are in the DOM, so 10,000 accounts render as fast as 20.
-import {el, form, show} from "./dom.js";
-import {every} from "./api.js";
-import {count, t} from "./i18n.js";
+import {el, form, setText} from "./dom.js";
+import {poll} from "./api.js";
+import {formatCount, t} from "./i18n.js";
 import {kindNames, kinds, stateOf} from "./states.js";
-import {Roster} from "./accountcache.js";
+import {AccountCache} from "./accountcache.js";
 
-const spare = 6; // extra rows above and below the viewport
+const overscan = 6; // extra rows above and below the viewport
 const narrow = matchMedia("(max-width: 45rem)");
 
-export function accounts(me, signal, failed) {
-  const roster = new Roster(me);
-  let found = [], wanted = "", current = 0;
+export function accounts(me, signal, onError) {
+  const cache = new AccountCache(me);
+  let found = [], selectedKind = "", current = 0;
   const rows = new Map(); // by account
   const titles = [t("Account"), t("Name"), t("Phone"), t("State"), t("Node"), t("Reason")]
     .map(name => el("span", {role: "columnheader"}, name));
   const search = el("input", {type: "search", id: "search", "aria-label": t("Search accounts"), oninput: filter,
     placeholder: t("Search by number, name or account")});
   const chips = new Map(["", ...kinds].map(kind => [kind, chip(kind)]));
-  const body = el("div", {role: "rowgroup", id: "accounts", onkeydown: move});
+  const body = el("div", {role: "rowgroup", id: "accounts", onkeydown: onKeyDown});
   const table = el("div", {role: "table", "aria-label": t("Accounts"), class: "accounts"},
     el("div", {role: "rowgroup"}, el("div", {role: "row", class: "row head"}, titles)), body);
   const empty = el("p", {class: "empty", role: "status"}, t("Loading accounts …"));
@@ -28,8 +28,8 @@ export function accounts(me, signal, failed) {
 
   function chip(kind) {
     const b = el("button", {type: "button", "aria-pressed": String(kind === ""), class: `chip ${kind}`, onclick: () => {
-      wanted = kind;
-      for (const [k, c] of chips) c.ariaPressed = String(k === wanted);
+      selectedKind = kind;
+      for (const [k, c] of chips) c.ariaPressed = String(k === selectedKind);
       filter();
     }}, el("span", null, kind ? t(kindNames[kind]) : t("All")), el("b", null, "0"));
     return b;
@@ -40,15 +40,15 @@ export function accounts(me, signal, failed) {
   function filter() {
     const text = search.value.trim().toLowerCase(), digits = text.replace(/^\+|[\s()-]/g, "");
     const tally = Object.fromEntries(kinds.map(kind => [kind, 0]));
-    found = roster.list.filter(a => {
+    found = cache.list.filter(a => {
       const {kind} = stateOf(a);
       const number = a.phone ?? a.last_phone;
-      const fits = !text || String(a.cliente_id) === digits || number?.includes(digits || text) || a.name?.toLowerCase().includes(text);
-      if (fits) tally[kind]++;
-      return fits && (!wanted || wanted === kind);
+      const matches = !text || String(a.cliente_id) === digits || number?.includes(digits || text) || a.name?.toLowerCase().includes(text);
+      if (matches) tally[kind]++;
+      return matches && (!selectedKind || selectedKind === kind);
     });
-    for (const [kind, c] of chips) show(c.lastChild, count(kind ? tally[kind] : kinds.reduce((sum, k) => sum + tally[k], 0)));
-    show(empty, found.length ? "" : whyEmpty());
+    for (const [kind, c] of chips) setText(c.lastChild, formatCount(kind ? tally[kind] : kinds.reduce((sum, k) => sum + tally[k], 0)));
+    setText(empty, found.length ? "" : whyEmpty());
     table.hidden = !found.length;
     table.ariaRowCount = String(found.length + 1);
     body.style.height = `${found.length * height()}px`;
@@ -56,24 +56,24 @@ export function accounts(me, signal, failed) {
   }
 
   function whyEmpty() {
-    if (!roster.isWhole) return t("Loading accounts …");
-    if (roster.list.length) return t("No account fits. Change the search or the state.");
+    if (!cache.isComplete) return t("Loading accounts …");
+    if (cache.list.length) return t("No account fits. Change the search or the state.");
     return me.may("control") ? t("There are no accounts yet. Choose a number above, and link its phone.") : t("There are no accounts yet.");
   }
 
-  const firstSeen = () => Math.max(0, Math.floor(-body.getBoundingClientRect().top / height()));
+  const firstVisible = () => Math.max(0, Math.floor(-body.getBoundingClientRect().top / height()));
 
   function draw() {
-    const from = Math.max(0, firstSeen() - spare), to = firstSeen() + Math.ceil(innerHeight / height()) + spare;
-    const seen = found.slice(from, to);
-    const stay = new Set(seen.map(a => a.cliente_id));
+    const from = Math.max(0, firstVisible() - overscan), to = firstVisible() + Math.ceil(innerHeight / height()) + overscan;
+    const visible = found.slice(from, to);
+    const keep = new Set(visible.map(a => a.cliente_id));
     for (const [c, row] of rows) {
-      if (stay.has(c) || row.element.contains(document.activeElement) && found.some(a => a.cliente_id === c)) continue;
+      if (keep.has(c) || row.element.contains(document.activeElement) && found.some(a => a.cliente_id === c)) continue;
       row.element.remove();
       rows.delete(c);
     }
     if (!found.some(a => a.cliente_id === current)) current = 0;
-    seen.forEach((a, i) => {
+    visible.forEach((a, i) => {
       if (!rows.has(a.cliente_id)) rows.set(a.cliente_id, rowOf(a.cliente_id));
       const row = rows.get(a.cliente_id);
       row.fill(a, from + i);
@@ -90,24 +90,24 @@ export function accounts(me, signal, failed) {
       const s = stateOf(a);
       element.style.transform = `translateY(${index * height()}px)`;
       element.ariaRowIndex = String(index + 2);
-      show(name, a.name ?? "");
+      setText(name, a.name ?? "");
       const number = a.phone ?? a.last_phone;
-      show(phone, number ? `+${number}` : "");
-      show(state, s.name);
+      setText(phone, number ? `+${number}` : "");
+      setText(state, s.name);
       state.className = `state ${s.kind}`;
-      show(node, a.owner ?? "");
-      show(why, s.reason);
+      setText(node, a.owner ?? "");
+      setText(why, s.reason);
     }};
   }
 
-  // move handles the arrow, Home, End and page keys. It can move to rows that aren't rendered yet.
-  function move(e) {
+  // onKeyDown handles the arrow, Home, End and page keys. It can move to rows that aren't rendered yet.
+  function onKeyDown(e) {
     const page = Math.floor(innerHeight / height()) - 4;
     const steps = {ArrowDown: 1, ArrowUp: -1, PageDown: page, PageUp: -page, Home: -found.length, End: found.length};
     if (!(e.key in steps)) return;
     e.preventDefault();
-    const now = found.findIndex(a => a.cliente_id === current);
-    const to = Math.min(found.length - 1, Math.max(0, now + steps[e.key]));
+    const from = found.findIndex(a => a.cliente_id === current);
+    const to = Math.min(found.length - 1, Math.max(0, from + steps[e.key]));
     const top = body.getBoundingClientRect().top + to * height();
     if (top < 120 || top > innerHeight - 2 * height()) scrollBy(0, top - innerHeight / 2);
     current = found[to].cliente_id;
@@ -117,7 +117,7 @@ export function accounts(me, signal, failed) {
 
   addEventListener("scroll", draw, {signal, passive: true});
   addEventListener("resize", filter, {signal});
-  every(2000, signal, () => roster.refresh(found[firstSeen() - 1]?.cliente_id ?? 0, signal, filter), failed);
+  poll(2000, signal, () => cache.refresh(found[firstVisible() - 1]?.cliente_id ?? 0, signal, filter), onError);
   return view;
 }
 

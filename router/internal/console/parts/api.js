@@ -2,18 +2,18 @@
 import {t} from "./i18n.js";
 
 // The key is kept in session storage, so closing the tab discards it.
-const place = "session-manager.key";
-let key = sessionStorage.getItem(place) ?? "";
+const storageKey = "session-manager.key";
+let key = sessionStorage.getItem(storageKey) ?? "";
 
 export const hasKey = () => key !== "";
 
-export function useKey(text) {
+export function setKey(text) {
   key = text;
-  if (key) sessionStorage.setItem(place, key);
-  else sessionStorage.removeItem(place);
+  if (key) sessionStorage.setItem(storageKey, key);
+  else sessionStorage.removeItem(storageKey);
 }
 
-function request(method, path, {cliente, headers, signal, body} = {}) {
+function send(method, path, {cliente, headers, signal, body} = {}) {
   const all = {...headers};
   if (cliente) all["X-Cliente-Id"] = cliente;
   if (key) all["X-API-Key"] = key;
@@ -24,67 +24,67 @@ function request(method, path, {cliente, headers, signal, body} = {}) {
   });
 }
 
-async function refusal(answer) {
-  const said = await answer.json().catch(() => ({}));
-  if (answer.status === 401) dispatchEvent(new Event("keyrefused"));
-  return Object.assign(new Error(said.message || `${answer.status} ${answer.statusText}`), {status: answer.status, code: said.code});
+async function errorOf(response) {
+  const body = await response.json().catch(() => ({}));
+  if (response.status === 401) dispatchEvent(new Event("unauthorized"));
+  return Object.assign(new Error(body.message || `${response.status} ${response.statusText}`), {status: response.status, code: body.code});
 }
 
-// ask returns the response's JSON, or null if the body is empty. It throws the node's error on an error status.
-export async function ask(method, path, options) {
-  const answer = await request(method, path, options);
-  if (!answer.ok) throw await refusal(answer);
-  const text = await answer.text();
+// request returns the response's JSON, or null if the body is empty. It throws the node's error on an error status.
+export async function request(method, path, options) {
+  const response = await send(method, path, options);
+  if (!response.ok) throw await errorOf(response);
+  const text = await response.text();
   return text ? JSON.parse(text) : null;
 }
 
-// fileOf downloads a message's file.
-export async function fileOf(cliente, message) {
+// downloadFile downloads a message's file.
+export async function downloadFile(cliente, message) {
   const [id, chat] = [message.id, message.chat].map(encodeURIComponent);
-  const answer = await request("GET", `messages/${id}/media?chat=${chat}`, {cliente});
-  if (!answer.ok) throw await refusal(answer);
-  return answer.blob();
+  const response = await send("GET", `messages/${id}/media?chat=${chat}`, {cliente});
+  if (!response.ok) throw await errorOf(response);
+  return response.blob();
 }
 
-export const pause = (ms, signal) => new Promise(resolve => {
+export const sleep = (ms, signal) => new Promise(resolve => {
   const timer = setTimeout(resolve, ms);
   signal?.addEventListener("abort", () => { clearTimeout(timer); resolve(); }, {once: true});
 });
 
-// every repeats work until signal aborts, except while the page is hidden. It calls failed with each error, or null on success.
-export async function every(ms, signal, work, failed) {
+// poll repeats work until signal aborts, except while the page is hidden. It calls onError with each error, or null on success.
+export async function poll(ms, signal, work, onError) {
   while (!signal.aborted) {
     try {
       if (!document.hidden) {
         await work();
-        failed(null);
+        onError(null);
       }
     } catch (e) {
-      if (!signal.aborted) failed(e);
+      if (!signal.aborted) onError(e);
     }
-    await pause(ms, signal);
+    await sleep(ms, signal);
   }
 }
 
-const silence = 35000; // idle timeout; a node sends a keep-alive every 15 s
+const idleTimeout = 35000; // a node sends a keep-alive every 15 s
 
-// follow streams an account's events until signal aborts, and reconnects after failovers and restarts. It calls opened for each
+// streamEvents streams an account's events until signal aborts, and reconnects after failovers and restarts. It calls opened for each
 // connection, with true if the stream resumed without a gap.
-export async function follow(cliente, types, signal, {opened, event, closed}) {
+export async function streamEvents(cliente, types, signal, {opened, event, closed}) {
   let last = "", wait = 500;
   while (!signal.aborted) {
-    const turn = new AbortController();
-    const end = () => turn.abort();
+    const attempt = new AbortController();
+    const end = () => attempt.abort();
     signal.addEventListener("abort", end, {once: true});
-    let timer = setTimeout(end, silence);
+    let timer = setTimeout(end, idleTimeout);
     try {
       const headers = last ? {"Last-Event-ID": last} : {};
-      const answer = await request("GET", `events?types=${types}`, {cliente, headers, signal: turn.signal});
-      if (answer.status === 410) last = ""; // the events after this ID were pruned
-      if (!answer.ok) throw await refusal(answer);
+      const response = await send("GET", `events?types=${types}`, {cliente, headers, signal: attempt.signal});
+      if (response.status === 410) last = ""; // the events after this ID were pruned
+      if (!response.ok) throw await errorOf(response);
       opened(last !== "");
       wait = 500;
-      for await (const e of parsed(answer.body, () => { clearTimeout(timer); timer = setTimeout(end, silence); })) {
+      for await (const e of parseEvents(response.body, () => { clearTimeout(timer); timer = setTimeout(end, idleTimeout); })) {
         last = e.id || last;
         event(JSON.parse(e.data));
       }
@@ -93,19 +93,19 @@ export async function follow(cliente, types, signal, {opened, event, closed}) {
     signal.removeEventListener("abort", end);
     if (signal.aborted) return;
     closed();
-    await pause(wait, signal);
+    await sleep(wait, signal);
     wait = Math.min(2 * wait, 10000);
   }
 }
 
-// parsed yields the server-sent events in body. It calls heard whenever data arrives.
-async function* parsed(body, heard) {
+// parseEvents yields the server-sent events in body. It calls onData whenever data arrives.
+async function* parseEvents(body, onData) {
   const reader = body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "", e = {id: "", data: ""};
   for (;;) {
     const {done, value} = await reader.read();
     if (done) return;
-    heard();
+    onData();
     const lines = (rest + value).split("\n");
     rest = lines.pop();
     for (const line of lines) {

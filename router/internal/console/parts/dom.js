@@ -1,7 +1,7 @@
 // DOM helpers. Strings are always inserted as text, never as HTML.
 import {t} from "./i18n.js";
 
-export const at = id => document.getElementById(id);
+export const byId = id => document.getElementById(id);
 
 // el creates an element. It omits null and false attributes, and adds on… functions as listeners.
 export function el(tag, attributes, ...children) {
@@ -14,30 +14,31 @@ export function el(tag, attributes, ...children) {
   return e;
 }
 
-// show sets the text only if it changed, so that screen readers don't repeat it.
-export function show(e, text) {
+// setText sets the text only if it changed, so that screen readers don't repeat it.
+export function setText(e, text) {
   if (e.textContent !== text) e.textContent = text;
 }
 
-// say shows an action's result at the bottom of the page. Errors stay until the next action.
-let fading = 0;
-export function say(text, isError = false) {
-  clearTimeout(fading);
-  const [here, other] = isError ? [at("failed"), at("done")] : [at("done"), at("failed")];
+let hideTimer = 0;
+
+// notify shows an action's result at the bottom of the page. Errors stay until the next action.
+export function notify(text, isError = false) {
+  clearTimeout(hideTimer);
+  const [target, other] = isError ? [byId("failed"), byId("done")] : [byId("done"), byId("failed")];
   other.textContent = "";
-  here.textContent = text;
-  if (!isError) fading = setTimeout(() => { here.textContent = ""; }, 6000);
+  target.textContent = text;
+  if (!isError) hideTimer = setTimeout(() => { target.textContent = ""; }, 6000);
 }
 
-// busy runs work unless the button is already busy. It doesn't disable the button, which would lose the focus.
-export async function busy(b, work) {
+// runAction runs work unless the button is already busy. It doesn't disable the button, which would lose the focus.
+export async function runAction(b, work) {
   if (b.ariaBusy === "true") return;
   b.ariaBusy = "true";
-  at("failed").textContent = "";
+  byId("failed").textContent = "";
   try {
     await work();
   } catch (e) {
-    say(e.message, true);
+    notify(e.message, true);
   } finally {
     b.ariaBusy = "false";
   }
@@ -45,7 +46,7 @@ export async function busy(b, work) {
 
 export function button(label, work, attributes) {
   const b = el("button", {type: "button", ...attributes}, label);
-  b.addEventListener("click", () => busy(b, work));
+  b.addEventListener("click", () => runAction(b, work));
   return b;
 }
 
@@ -55,7 +56,7 @@ export function form(attributes, label, work, ...fields) {
   const f = el("form", attributes, fields, b);
   f.addEventListener("submit", e => {
     e.preventDefault();
-    busy(b, () => work(f.elements));
+    runAction(b, () => work(f.elements));
   });
   return f;
 }
@@ -64,8 +65,8 @@ export function field(label, input, hint) {
   return el("label", null, el("span", null, label), input, hint && el("small", null, hint));
 }
 
-// confirmed asks the user to confirm a destructive action, and resolves to true if they do.
-export function confirmed(question, consequence, verb) {
+// askConfirm asks the user to confirm a destructive action, and resolves to true if they do.
+export function askConfirm(question, consequence, verb) {
   return new Promise(resolve => {
     const close = yes => () => { resolve(yes); d.close(); d.remove(); };
     const d = el("dialog", {"aria-labelledby": "question"},

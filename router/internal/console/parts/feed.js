@@ -1,5 +1,5 @@
 // An account's recent messages and their delivery status. This module doesn't touch the DOM.
-const most = 300; // messages to keep
+const maxMessages = 300;
 
 export class Feed {
   #messages = new Map(); // by ID, chat and author, because senders choose the IDs
@@ -8,20 +8,20 @@ export class Feed {
   // add inserts or updates a message. Its delivery status never goes backward.
   add(m) {
     const key = keyOf(m), before = this.#messages.get(key);
-    const ack = m.from_me ? further(further(before?.ack, m.ack), this.#early.get(key)?.ack) : null;
+    const ack = m.from_me ? laterAck(laterAck(before?.ack, m.ack), this.#early.get(key)?.ack) : null;
     this.#messages.set(key, {...before, ...m, ack, whatsapp_code: this.#early.get(key)?.whatsapp_code ?? before?.whatsapp_code});
     this.#early.delete(key);
-    if (this.#messages.size > most + 50) this.#trim();
+    if (this.#messages.size > maxMessages + 50) this.#trim();
   }
 
-  // hear applies a stream event and reports whether the feed changed.
-  hear({event, payload: p}) {
+  // apply applies a stream event and reports whether the feed changed.
+  apply({event, payload: p}) {
     switch (event) {
     case "message": case "message.sent":
       this.add(p);
       return true;
     case "message.ack":
-      return this.#change({...p, from_me: true}, m => ({ack: further(m.ack, p.ack), whatsapp_code: p.whatsapp_code}), p);
+      return this.#change({...p, from_me: true}, m => ({ack: laterAck(m.ack, p.ack), whatsapp_code: p.whatsapp_code}), p);
     case "message.edited":
       return this.#change(ownTarget(p), () => ({edited: {text: p.text, caption: p.caption}}));
     case "message.revoked":
@@ -37,18 +37,18 @@ export class Feed {
     const key = keyOf(which), m = this.#messages.get(key);
     if (m) this.#messages.set(key, {...m, ...change(m)}); // a new object makes the view redraw the row
     else if (early) this.#early.set(key, early);
-    if (this.#early.size > most) this.#early.delete(this.#early.keys().next().value);
+    if (this.#early.size > maxMessages) this.#early.delete(this.#early.keys().next().value);
     return Boolean(m);
   }
 
   #trim() {
-    const kept = this.latest(() => true, most);
+    const kept = this.latest(() => true, maxMessages);
     this.#messages = new Map(kept.reverse().map(m => [keyOf(m), m]));
   }
 
   // latest returns up to limit matching messages, newest first.
-  latest(fits, limit) {
-    return [...this.#messages.values()].filter(fits).sort((a, b) => b.timestamp.localeCompare(a.timestamp)).slice(0, limit);
+  latest(matches, limit) {
+    return [...this.#messages.values()].filter(matches).sort((a, b) => b.timestamp.localeCompare(a.timestamp)).slice(0, limit);
   }
 }
 
@@ -58,8 +58,8 @@ const keyOf = m => `${m.id} ${m.chat} ${m.from_me ? "" : m.from}`;
 const target = p => ({...ownTarget(p), from: p.refers_to?.sender, from_me: p.refers_to?.sender === `${p.account_phone}@s.whatsapp.net`});
 const ownTarget = p => ({...p, id: p.refers_to?.id});
 
-// further returns the later of two ack levels. A rejection (-1) is final.
-function further(a, b) {
+// laterAck returns the later of two ack levels. A rejection (-1) is final.
+function laterAck(a, b) {
   if (a === -1 || b === -1) return -1;
   return Math.max(a ?? 0, b ?? 0);
 }

@@ -11,10 +11,10 @@ const clock = new Intl.DateTimeFormat(language, {timeStyle: "medium", hourCycle:
 const day = new Intl.DateTimeFormat(language, {dateStyle: "medium", timeStyle: "short", hourCycle: "h23"});
 const number = new Intl.NumberFormat(language);
 
-export const count = n => number.format(n);
+export const formatCount = n => number.format(n);
 
-// moment formats a time, with the date unless it is today.
-export function moment(text) {
+// formatTime formats a time, with the date unless it is today.
+export function formatTime(text) {
   const then = new Date(text);
   return then.toDateString() === new Date().toDateString() ? clock.format(then) : day.format(then);
 }

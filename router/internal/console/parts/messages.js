@@ -1,12 +1,12 @@
 // An account's live message list, with a search by chat or message ID.
-import {button, busy, el, form, show} from "./dom.js";
-import {ask, fileOf, follow} from "./api.js";
-import {moment, t} from "./i18n.js";
+import {button, runAction, el, form, setText} from "./dom.js";
+import {request, downloadFile, streamEvents} from "./api.js";
+import {formatTime, t} from "./i18n.js";
 import {Feed} from "./feed.js";
 
 const types = "message,message.sent,message.ack,message.edited,message.revoked,message.reaction,session.status,session.restriction";
-const few = matchMedia("(max-width: 45rem)").matches ? 8 : 25, more = 50; // rows shown initially, and added by "Show more"
-const chats = 6; // chats whose messages are loaded initially
+const initialRows = matchMedia("(max-width: 45rem)").matches ? 8 : 25, pageSize = 50; // rows shown initially, and added by "Show more"
+const initialChats = 6; // chats whose messages are loaded initially
 const businessTypes = new Set(["template", "highlyStructured", "interactive", "buttons", "list"]);
 const stages = ["Waiting", "Sent", "Delivered", "Read", "Played"];
 const results = {pending: "It waits for WhatsApp.", sent: "WhatsApp has it. The phone of the recipient doesn't, yet.",
@@ -16,68 +16,68 @@ const results = {pending: "It waits for WhatsApp.", sent: "WhatsApp has it. The 
 export function messages(me, signal, cliente, changed) {
   const feed = new Feed(), elements = new WeakMap();
   const names = new Map(); // chat names, which outgoing messages lack
-  let only = null, rows = few, drawing = 0; // only is the row filter, or null for all
+  let filter = null, rows = initialRows, drawTimer = 0; // a null filter shows all messages
   const live = el("span", {class: "live", role: "status"}, t("Connecting …"));
   const list = el("ol", {class: "feed", id: "feed", "aria-label": t("Messages, the newest first")});
   const empty = el("p", {class: "empty"}, t("Loading messages …"));
   const hint = t("Number or message ID");
-  const what = el("input", {type: "search", id: "where", required: true, "aria-label": hint, placeholder: hint});
-  const answer = el("p", {class: "answer", id: "answer", role: "status"});
-  const longer = button(t("Show more"), () => { rows += more; draw(); }, {hidden: true});
-  const all = button(t("Show all"), () => { look(null); what.value = ""; what.focus(); }, {hidden: true, class: "plain"});
+  const query = el("input", {type: "search", id: "where", required: true, "aria-label": hint, placeholder: hint});
+  const result = el("p", {class: "answer", id: "answer", role: "status"});
+  const showMore = button(t("Show more"), () => { rows += pageSize; draw(); }, {hidden: true});
+  const showAll = button(t("Show all"), () => { setFilter(null); query.value = ""; query.focus(); }, {hidden: true, class: "plain"});
   const element = el("section", {class: "card", "aria-labelledby": "messages-title"},
     el("div", {class: "title"}, el("h2", {id: "messages-title"}, t("Where is my message?")), live),
-    form({class: "inline", id: "find", role: "search"}, t("Find"), find, what),
-    el("div", {class: "found"}, answer, all), list, longer, empty);
+    form({class: "inline", id: "find", role: "search"}, t("Find"), find, query),
+    el("div", {class: "found"}, result, showAll), list, showMore, empty);
 
-  function look(chosen, text = "") {
-    only = chosen;
-    all.hidden = !chosen && !text;
-    show(answer, text);
+  function setFilter(chosen, text = "") {
+    filter = chosen;
+    showAll.hidden = !chosen && !text;
+    setText(result, text);
     draw();
   }
 
   async function find() {
-    const text = what.value.trim(), number = text.replace(/[\s()+-]/g, "");
+    const text = query.value.trim(), number = text.replace(/[\s()+-]/g, "");
     if (!/^[0-9]{7,15}$/.test(number) && !text.includes("@")) {
-      const {state, at} = await ask("GET", `sends/${encodeURIComponent(text)}`, {cliente});
-      look(m => m.id === text, [t(results[state]), at && moment(at)].filter(Boolean).join(" "));
+      const {state, at} = await request("GET", `sends/${encodeURIComponent(text)}`, {cliente});
+      setFilter(m => m.id === text, [t(results[state]), at && formatTime(at)].filter(Boolean).join(" "));
       return;
     }
     const chat = text.includes("@") ? text : number;
-    const page = await ask("GET", `chats/${encodeURIComponent(chat)}/messages?limit=${more}`, {cliente});
+    const page = await request("GET", `chats/${encodeURIComponent(chat)}/messages?limit=${pageSize}`, {cliente});
     page.messages.forEach(m => feed.add(m));
     const same = new Set([chat, ...page.messages.map(m => m.chat)]);
-    look(m => same.has(m.chat) || m.phone === number,
+    setFilter(m => same.has(m.chat) || m.phone === number,
       t(page.messages.length ? "Messages with {who}" : "There are no messages with {who}.", {who: text}));
   }
 
   // load fetches the history from before the stream started: the latest chats, then their messages.
   async function load() {
-    const page = await ask("GET", "chats?limit=30", {cliente, signal});
+    const page = await request("GET", "chats?limit=30", {cliente, signal});
     for (const c of page.chats) {
       if (c.name) names.set(c.chat, c.name);
       feed.add(c.last_message);
     }
     draw();
-    for (const c of page.chats.slice(0, chats)) {
-      (await ask("GET", `chats/${encodeURIComponent(c.chat)}/messages?limit=15`, {cliente, signal})).messages.forEach(m => feed.add(m));
+    for (const c of page.chats.slice(0, initialChats)) {
+      (await request("GET", `chats/${encodeURIComponent(c.chat)}/messages?limit=15`, {cliente, signal})).messages.forEach(m => feed.add(m));
     }
   }
 
   // draw schedules a redraw, at most five times per second.
   function draw() {
-    drawing ||= setTimeout(() => {
-      drawing = 0;
-      const shown = feed.latest(only ?? (() => true), rows + 1);
-      longer.hidden = shown.length <= rows;
+    drawTimer ||= setTimeout(() => {
+      drawTimer = 0;
+      const shown = feed.latest(filter ?? (() => true), rows + 1);
+      showMore.hidden = shown.length <= rows;
       shown.length = Math.min(shown.length, rows);
       shown.forEach((m, i) => {
         if (!elements.has(m)) elements.set(m, rowOf(m));
         if (list.children[i] !== elements.get(m)) list.insertBefore(elements.get(m), list.children[i] ?? null);
       });
       while (list.children.length > shown.length) list.lastChild.remove();
-      empty.hidden = shown.length > 0 || Boolean(only);
+      empty.hidden = shown.length > 0 || Boolean(filter);
     }, 200);
   }
 
@@ -85,16 +85,16 @@ export function messages(me, signal, cliente, changed) {
     const who = m.name || names.get(m.chat) || (m.phone ? `+${m.phone}` : m.chat);
     const text = m.revoked ? t("Deleted for everyone") : m.edited?.text ?? m.edited?.caption ?? m.text ?? m.caption ?? m.poll?.name ?? "";
     const open = m.media && !m.revoked && el("button", {type: "button", class: "plain"}, m.media.filename || t(m.media.type ?? m.type));
-    open && open.addEventListener("click", () => busy(open, async () => {
-      const url = URL.createObjectURL(await fileOf(cliente, m));
+    open && open.addEventListener("click", () => runAction(open, async () => {
+      const url = URL.createObjectURL(await downloadFile(cliente, m));
       el("a", {href: url, download: m.media.filename || m.id}).click();
       setTimeout(() => URL.revokeObjectURL(url), 60000);
     }));
     return el("li", {class: m.from_me ? "out" : "in", "data-id": m.id},
-      el("span", {class: "way", "aria-hidden": "true"}, m.from_me ? "↗" : "↙"),
+      el("span", {class: "direction", "aria-hidden": "true"}, m.from_me ? "↗" : "↙"),
       el("div", {class: "what"},
-        el("p", {class: "head"}, el("span", {class: "unseen"}, m.from_me ? t("To") : t("From")), " ", el("strong", null, who),
-          el("time", {datetime: m.timestamp}, moment(m.timestamp))),
+        el("p", {class: "head"}, el("span", {class: "sr-only"}, m.from_me ? t("To") : t("From")), " ", el("strong", null, who),
+          el("time", {datetime: m.timestamp}, formatTime(m.timestamp))),
         el("p", {class: m.revoked ? "text soft" : "text"},
           open || m.type && m.type !== "text" && !m.revoked && el("em", null, labelOf(m)), (open || m.type !== "text") && " ", text,
           m.edited && !m.revoked && el("small", null, ` (${t("edited")})`)),
@@ -102,22 +102,22 @@ export function messages(me, signal, cliente, changed) {
       m.from_me && track(m));
   }
 
-  follow(cliente, types, signal, {
-    opened(isWhole) {
-      show(live, t("Live"));
+  streamEvents(cliente, types, signal, {
+    opened(resumed) {
+      setText(live, t("Live"));
       live.className = "live on";
-      if (isWhole) return;
-      load().catch(e => show(answer, e.message)).finally(() => {
-        show(empty, t("No messages yet. They appear here as they come and go."));
+      if (resumed) return;
+      load().catch(e => setText(result, e.message)).finally(() => {
+        setText(empty, t("No messages yet. They appear here as they come and go."));
         draw();
       });
     },
     closed() {
-      show(live, t("Reconnecting …"));
+      setText(live, t("Reconnecting …"));
       live.className = "live";
     },
     event(e) {
-      if (feed.hear(e)) draw();
+      if (feed.apply(e)) draw();
       if (e.event.startsWith("session.")) changed().catch(() => {}); // the next poll reports any error
     },
   });

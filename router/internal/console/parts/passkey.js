@@ -1,11 +1,11 @@
 // Pairing with a passkey. Only web.whatsapp.com can request the passkey from a browser, so the owner signs the challenge there.
-import {button, el, field, form, say, show} from "./dom.js";
-import {ask} from "./api.js";
+import {button, el, field, form, notify, setText} from "./dom.js";
+import {request} from "./api.js";
 import {t} from "./i18n.js";
 
 // script returns the code that signs a challenge when run on web.whatsapp.com.
-const script = request => `copy(JSON.stringify((await navigator.credentials.get({publicKey: PublicKeyCredential` +
-  `.parseRequestOptionsFromJSON(${JSON.stringify(request)})})).toJSON()))`;
+const script = options => `copy(JSON.stringify((await navigator.credentials.get({publicKey: PublicKeyCredential` +
+  `.parseRequestOptionsFromJSON(${JSON.stringify(options)})})).toJSON()))`;
 
 export function passkey(signal, cliente) {
   let shown = "none";
@@ -24,13 +24,13 @@ export function passkey(signal, cliente) {
       } catch {
         throw new Error(t("This is not the answer that was copied. Run the text again."));
       }
-      await ask("POST", "passkey", {cliente, body});
+      await request("POST", "passkey", {cliente, body});
       signed.value = "";
     }, field(t("The answer"), signed)));
   const compare = el("div", {hidden: true}, el("p", null, t("The phone shows a code. Is it this one?")), code,
     el("p", null, button(t("Yes, it is the same"), async () => {
-      await ask("POST", "passkey/confirm", {cliente});
-      say(t("The phone is linked."));
+      await request("POST", "passkey/confirm", {cliente});
+      notify(t("The phone is linked."));
     }, {class: "main"})));
 
   return {element: el("div", {id: "passkey"}, sign, compare), async show(stage) {
@@ -39,8 +39,8 @@ export function passkey(signal, cliente) {
     sign.hidden = stage !== "challenge";
     compare.hidden = stage !== "confirm";
     if (stage === "none") return;
-    const now = await ask("GET", "passkey", {cliente, signal}).catch(() => { shown = "none"; }); // retry on the next call
-    if (now?.request) text.value = script(now.request);
-    show(code, now?.code ?? "");
+    const state = await request("GET", "passkey", {cliente, signal}).catch(() => { shown = "none"; }); // retry on the next call
+    if (state?.request) text.value = script(state.request);
+    setText(code, state?.code ?? "");
   }};
 }

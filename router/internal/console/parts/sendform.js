@@ -1,6 +1,6 @@
 // The send form. After an unknown outcome, a retry reuses the idempotency key, so the message isn't delivered twice.
-import {el, field, form, say} from "./dom.js";
-import {ask} from "./api.js";
+import {el, field, form, notify} from "./dom.js";
+import {request} from "./api.js";
 import {t} from "./i18n.js";
 
 const newKey = () => `page-${[...crypto.getRandomValues(new Uint32Array(4))].map(n => n.toString(36)).join("")}`;
@@ -11,7 +11,7 @@ function typeOf(file) {
   return file.type === "video/mp4" ? "video" : "document";
 }
 
-export function sending(cliente) {
+export function sendForm(cliente) {
   const to = el("input", {id: "to", required: true, autocomplete: "off", inputmode: "tel", placeholder: "+54 9 11 0000 0001"});
   const text = el("textarea", {id: "text", rows: 2});
   const file = el("input", {type: "file", id: "file"});
@@ -30,7 +30,7 @@ export function sending(cliente) {
       throw new Error(t("Write a text, or choose a file."));
     }
     try {
-      await ask("POST", "send", {cliente, body, headers: {"Idempotency-Key": key}});
+      await request("POST", "send", {cliente, body, headers: {"Idempotency-Key": key}});
     } catch (e) {
       if (![0, 502, 504].includes(e.status)) {
         key = newKey();
@@ -39,7 +39,7 @@ export function sending(cliente) {
       throw new Error(t("Nobody knows whether it was sent. Send it again: it arrives once."));
     }
     key = newKey();
-    say(t("WhatsApp has the message."));
+    notify(t("WhatsApp has the message."));
     text.value = file.value = "";
     text.focus();
   }

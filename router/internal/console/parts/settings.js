@@ -1,6 +1,6 @@
 // The settings form. It submits only changed fields, because the node redacts the proxy password.
-import {el, field, form, say} from "./dom.js";
-import {ask} from "./api.js";
+import {el, field, form, notify} from "./dom.js";
+import {request} from "./api.js";
 import {t} from "./i18n.js";
 
 export function settings(cliente) {
@@ -14,10 +14,10 @@ export function settings(cliente) {
   const valueOf = f => f.type === "checkbox" ? f.checked : f.type === "number" ? Number(f.value) : f.value || null;
   let before = {};
 
-  function fill(now) {
+  function fill(values) {
     for (const f of fields) {
-      if (f.type === "checkbox") f.checked = now[f.id];
-      else f.value = now[f.id] ?? "";
+      if (f.type === "checkbox") f.checked = values[f.id];
+      else f.value = values[f.id] ?? "";
     }
     before = Object.fromEntries(fields.map(f => [f.id, valueOf(f)]));
   }
@@ -25,15 +25,16 @@ export function settings(cliente) {
   const check = (label, input) => el("label", {class: "check"}, input, el("span", null, label));
   const f = form({id: "settings"}, t("Save"), async () => {
     const change = Object.fromEntries(fields.map(f => [f.id, valueOf(f)]).filter(([name, value]) => value !== before[name]));
-    fill(await ask("PATCH", "session/settings", {cliente, body: change}));
-    say(t("The settings are saved."));
+    fill(await request("PATCH", "session/settings", {cliente, body: change}));
+    notify(t("The settings are saved."));
   }, field(t("Proxy"), proxy, t("Its way to WhatsApp, from the next login on")),
   field(t("Name on the phone"), device, t("From the next pairing on")), field(t("Old chats"), history, t("From the next pairing on")),
   field(t("Least time between two messages, in ms"), pace), check(t("Mark messages as read"), read), check(t("Reject calls"), reject));
 
   const d = el("details", {class: "card"}, el("summary", null, el("h2", null, t("Settings"))), f);
   d.addEventListener("toggle", async () => {
-    if (d.open) fill(await ask("GET", "session/settings", {cliente}).catch(e => { say(e.message, true); d.open = false; return {}; }));
+    if (!d.open) return;
+    fill(await request("GET", "session/settings", {cliente}).catch(e => { notify(e.message, true); d.open = false; return {}; }));
   });
   return d;
 }

@@ -26,7 +26,7 @@ const troubles = [
 
 // advice returns the cluster's problems as [problem, advice] pairs.
 export function advice(cluster) {
-  const all = cluster.troubles.map(text => [text, troubles.find(([fits]) => fits.test(text))?.[1]]);
+  const all = cluster.troubles.map(text => [text, troubles.find(([pattern]) => pattern.test(text))?.[1]]);
   const {self} = cluster;
   if (self.whatsapp) all.push([t("{node} can't reach WhatsApp: {why}", {node: self.name, why: self.whatsapp}), nodes.whatsapp]);
   for (const n of cluster.nodes) {
@@ -35,5 +35,5 @@ export function advice(cluster) {
     if (n.state === "resting") all.push([t("{node} rests", {node: n.name}), nodes.resting]);
     if (n.state === "full") all.push([t("{node} is full", {node: n.name}), nodes.full]);
   }
-  return all.map(([what, help]) => [what, help ? t(help) : ""]);
+  return all.map(([problem, help]) => [problem, help ? t(help) : ""]);
 }
