@@ -13,8 +13,10 @@ disturb() {
     begun=$(date +%s)
     echo "$(date +%T) $1: $(name "$node"), owner of $(status | awk -v n="$node" '$1 == n {print $6}')"
 }
+# owned sets $node, and fails if no node owns an account. moved succeeds once $node owns none.
 owned() { node=$(busiest) && [ -n "$node" ]; }
 moved() { members=$(status) && ! echo "$members" | awk -v n="$node" '$1 == n && $6 > 0' | grep -q .; }
+# back [N] waits until the cluster has recovered with N nodes, three by default.
 back() { whole "${1:-3}"; echo "   recovered after $(($(date +%s) - begun)) s"; }
 
 # scale N scales to N nodes, and deletes the volumes that Compose leaves behind when it removes a container.
@@ -38,6 +40,7 @@ crash() {
     until_true 60 "$(name "$1") to restart" another "$1" "$pid"
 }
 process() { docker inspect -f '{{.State.Pid}}' "$1"; }
+# another CONTAINER PID succeeds once the container runs a process other than PID.
 another() { now=$(process "$1") && [ "$now" -gt 1 ] && [ "$now" != "$2" ]; }
 
 # cut_off disconnects $node from both networks, and put_back reconnects it.

@@ -30,7 +30,9 @@ alone() {
     # shellcheck disable=SC2016
     unshare --net --mount --pid --fork sh -ec 'ip link set lo up; mount -t proc proc "$0/proc"; exec chroot "$0" "$@"' "$@"
 }
+# inside runs a shell command in the Debian tree.
 inside() { alone "$debian" sh -ec "$1"; }
+# same WHAT GOT WANT fails unless GOT equals WANT.
 same() { [ "$2" = "$3" ] || fail "$1: \"$2\", want \"$3\""; }
 
 say "checksums and sizes"
@@ -60,6 +62,7 @@ inside 'systemd-analyze verify /usr/lib/systemd/system/session-manager.service' 
 
 say "send the first message as a non-root user"
 cp deploy/first-message.sh "$debian/tmp/"
+# first SCRIPT prints a command that runs SCRIPT and then shows the recipient's inbox.
 first() { echo "cd \$(mktemp -d); sh $1 || { tail -n 5 ./*.log; exit 1; }; curl -sf http://127.0.0.1:4000/phones/5491100000001/inbox"; }
 alone "$debian" su me -c "$(first /tmp/first-message.sh)" | tee "$work/first"
 grep -q hola "$work/first" || fail "the message was not delivered"

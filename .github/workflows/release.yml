@@ -1,5 +1,5 @@
 # Publishes a release. Write its date into the first heading of .github/CHANGELOG.md, "## 1.0.0 (2026-12-24)", and push that commit with
-# the tag v1.0.0. The next change begins a section "## 1.1.0 (unreleased)" above it.
+# the tag v1.0.0. The next change adds a section "## 1.1.0 (unreleased)" above it.
 name: release
 on:
   push:

@@ -1,4 +1,4 @@
-# For promtool test rules: no alert fires while all is well, and each one does where its metric goes wrong.
+# Input for promtool test rules: no alert fires in a healthy cluster, and each alert fires when its metric is bad.
 rule_files: [../alerts.yml]
 evaluation_interval: 1m
 

@@ -1,7 +1,7 @@
 #!/bin/sh
-# run.sh DIR PROGRAMS DEPLOY runs DIR/page, commands of an operator, in a network that has the machines 10.0.0.1 to 10.0.0.3 and an
-# emulated WhatsApp. A machine is a set of namespaces. It has the file system of this one, with its own changes on top. All of it ends with
-# the process that runs this, which has to be in namespaces of its own:
+# run.sh DIR PROGRAMS DEPLOY runs the operator commands in DIR/page on a network with the machines 10.0.0.1 to 10.0.0.3 and the WhatsApp
+# emulator. Each machine is a set of namespaces with an overlay on the host's file system. Run the script in its own namespaces, so that
+# everything ends when it exits:
 #   unshare --mount --net --pid --fork --kill-child --mount-proc run.sh ...
 set -eu
 dir=$1 programs=$2 deploy=$3
@@ -25,7 +25,7 @@ until key=$(grep -o 'root_key=.*' "$MACHINES/emulator"); do sleep 0.1; done
 printf 'SESSION_MANAGER_WHATSAPP_ENDPOINT=ws://10.0.0.100:4000/ws/chat\nSESSION_MANAGER_WHATSAPP_ROOT_KEY=%s\n' "${key#root_key=}" >"$MACHINES/default"
 for n in 1 2 3; do power on "10.0.0.$n"; done
 
-# The phone of account 51 scans the first code that there is; the other one gets texts.
+# The phone of account 51 scans the first QR code that appears. The other phone receives the messages.
 for number in 5491100000051 5491100000001; do curl -sf $whatsapp/phones -d "{\"number\":\"$number\"}" >/dev/null; done
 until [ -s "$HOME/cluster/admin_key" ] &&
     curl -sf -m 5 -H "X-API-Key: $(cat "$HOME/cluster/admin_key")" -H 'X-Cliente-Id: 51' http://10.0.0.2:3001/qr-code >"$MACHINES/code" &&
