@@ -12,29 +12,31 @@ import (
 // cloudActions returns the route table for requests in the format of Meta's Cloud API. The paths omit the version
 // prefix.
 func (r *Router) cloudActions() []call.Action {
-	d := cloud.New(cloud.Config{
+	h := cloud.New(cloud.Config{
 		Find: func(route string) *call.Action { return r.table.Route(route) }, Serve: r.serve, Exists: r.exists, Chat: r.cfg.Chat,
 		Log: r.cloudLog, Webhooks: r.admin, Files: r.media, FileTimeout: r.cfg.Limits.FileTimeout,
 	})
-	row := func(name, route string, scope keys.Scopes, is call.Flags, serve func(context.Context, *call.Request) call.Response) call.Action {
-		return call.Action{Name: name, Route: route, Scope: scope, Account: call.ByCloudID, Flags: is | call.Cloud, Local: serve}
+	row := func(
+		name, route string, scope keys.Scopes, flags call.Flags, serve func(context.Context, *call.Request) call.Response,
+	) call.Action {
+		return call.Action{Name: name, Route: route, Scope: scope, Account: call.ByCloudID, Flags: flags | call.Cloud, Local: serve}
 	}
 	const changes = call.HasBody | call.Slow | call.Audited | call.NeedsAppSecret
 	return []call.Action{
 		{Name: "cloud", Route: "GET /debug_token", Scope: keys.Read, Account: call.NoAccount,
 			Flags: call.Cloud | call.AnyKey | call.NeedsAppSecret,
-			Query: "input_token", Local: d.Token},
-		row("cloud-message", "POST /{id}/messages", keys.Send, call.HasBody|call.Slow, d.ForAccount((*cloud.Handler).Messages)),
-		row("cloud", "GET /{id}/phone_numbers", keys.Read, 0, d.ForAccount((*cloud.Handler).Numbers)),
-		row("cloud", "GET /{id}/message_templates", keys.Read, 0, d.ForAccount((*cloud.Handler).Templates)),
-		row("cloud", "GET /{id}/subscribed_apps", keys.Read, 0, d.ForAccount((*cloud.Handler).Apps)),
-		row("cloud-webhook", "POST /{id}/subscribed_apps", keys.Webhooks, changes, d.ForAccount((*cloud.Handler).Subscribe)),
-		row("cloud-webhook", "DELETE /{id}/subscribed_apps", keys.Webhooks, call.Audited, d.ForAccount((*cloud.Handler).Unsubscribe)),
-		row("cloud-webhook", "POST /{id}", keys.Webhooks, changes, d.ForAccount((*cloud.Handler).SetUp)),
-		row("cloud-file", "POST /{id}/media", keys.Send, call.HasBody|call.Slow|call.AcceptsFile, d.ForAccount((*cloud.Handler).Upload)),
-		row("cloud-file", "GET /{id}/content", keys.Read, call.Slow, d.Content),
-		row("cloud-file", "DELETE /{id}", keys.Send, call.Slow, d.Delete),
-		row("cloud", "GET /{id}", keys.Read, call.Slow|call.NeedsBaseURL, d.Get),
+			Query: "input_token", Local: h.Token},
+		row("cloud-message", "POST /{id}/messages", keys.Send, call.HasBody|call.Slow, h.ForAccount((*cloud.Handler).Messages)),
+		row("cloud", "GET /{id}/phone_numbers", keys.Read, 0, h.ForAccount((*cloud.Handler).Numbers)),
+		row("cloud", "GET /{id}/message_templates", keys.Read, 0, h.ForAccount((*cloud.Handler).Templates)),
+		row("cloud", "GET /{id}/subscribed_apps", keys.Read, 0, h.ForAccount((*cloud.Handler).Apps)),
+		row("cloud-webhook", "POST /{id}/subscribed_apps", keys.Webhooks, changes, h.ForAccount((*cloud.Handler).Subscribe)),
+		row("cloud-webhook", "DELETE /{id}/subscribed_apps", keys.Webhooks, call.Audited, h.ForAccount((*cloud.Handler).Unsubscribe)),
+		row("cloud-webhook", "POST /{id}", keys.Webhooks, changes, h.ForAccount((*cloud.Handler).SetUp)),
+		row("cloud-file", "POST /{id}/media", keys.Send, call.HasBody|call.Slow|call.AcceptsFile, h.ForAccount((*cloud.Handler).Upload)),
+		row("cloud-file", "GET /{id}/content", keys.Read, call.Slow, h.Content),
+		row("cloud-file", "DELETE /{id}", keys.Send, call.Slow, h.Delete),
+		row("cloud", "GET /{id}", keys.Read, call.Slow|call.NeedsBaseURL, h.Get),
 	}
 }
 

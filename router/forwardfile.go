@@ -17,24 +17,24 @@ import (
 // response, so that it can retry at the next owner.
 
 // forwardFile forwards a request with a file to another node.
-func (r *Router) forwardFile(req *call.Request, address string) (a call.Response, err error) {
+func (r *Router) forwardFile(req *call.Request, address string) (result call.Response, err error) {
 	ctx, cancel := context.WithDeadline(r.ctx, req.Deadline)
 	defer cancel()
 	request := req.HTTPRequest(time.Until(req.Deadline) - r.cfg.Limits.Reserve).WithContext(ctx)
 	if err := req.Attach(request); err != nil {
-		return a, err
+		return result, err
 	}
 	resp, err := r.peerClient.Exchange(address, request)
 	if errors.Is(err, peer.ErrUnsupported) {
 		return call.Response{Status: http.StatusNotFound}, nil
 	}
 	if err != nil {
-		return a, err
+		return result, err
 	}
 	defer resp.Body.Close()
-	a = call.FromResponse(resp)
-	a.Body, err = io.ReadAll(io.LimitReader(resp.Body, int64(r.cfg.Limits.MaxBody)))
-	return a, err
+	result = call.FromResponse(resp)
+	result.Body, err = io.ReadAll(io.LimitReader(resp.Body, int64(r.cfg.Limits.MaxBody)))
+	return result, err
 }
 
 // readForwarded reads the body of a forwarded request into req. If a file is attached, it stays open until done is

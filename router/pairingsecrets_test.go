@@ -81,7 +81,7 @@ func TestPairingSecretsNeedControl(t *testing.T) {
 			_, value, _ := strings.Cut(parameter, "=")
 			req.Args = append(req.Args, call.Arg{Name: "types", Value: value})
 		}
-		if !withoutSecrets(req, typesOf(req)) {
+		if !dropPasskeyEvents(req, typesOf(req)) {
 			t.Errorf("%q was rejected", query)
 		}
 		if types := typesOf(req); types.Has(account.EventPasskey) || !types.Has(want) || types.Has(account.EventPresence) {

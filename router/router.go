@@ -85,7 +85,7 @@ type Config struct {
 // Operator provides information about this node, its cluster and the accounts that exist.
 type Operator interface {
 	admin.Operator
-	// Known reports whether the account has ever existed.
+	// Known reports whether the account exists. A deleted account does not.
 	Known(ctx context.Context, c ownership.Cliente) (bool, error)
 }
 

@@ -84,7 +84,7 @@ func (r *Router) events(ctx context.Context, req *call.Request) call.Response {
 	if name := account.UnknownEvent(types); name != "" {
 		return req.Reject(codes.InvalidRequest, fmt.Sprintf(`types: there is no %q, only "*", %s`, name, strings.Join(account.EventNames, ", ")))
 	}
-	if !req.HasScope(keys.Control) && !withoutSecrets(req, types) {
+	if !req.HasScope(keys.Control) && !dropPasskeyEvents(req, types) {
 		return req.RejectScope(keys.Control, "API key lacks the scope control, for "+account.EventPasskey)
 	}
 	if req.Cliente == 0 {
@@ -93,9 +93,9 @@ func (r *Router) events(ctx context.Context, req *call.Request) call.Response {
 	return r.route(req)
 }
 
-// withoutSecrets removes passkey events from the request of a caller who may not pair accounts, as GET /passkey would
-// reject that caller. It returns false if the request names them explicitly.
-func withoutSecrets(req *call.Request, types sse.Types) bool {
+// dropPasskeyEvents removes passkey events from the request of a caller who may not pair accounts, as GET /passkey
+// would reject that caller. It returns false if the request names them explicitly.
+func dropPasskeyEvents(req *call.Request, types sse.Types) bool {
 	if slices.Contains(types, account.EventPasskey) {
 		return false
 	}
@@ -179,7 +179,7 @@ func (r *Router) maxPeerStreams() int64 { return max(int64(r.cfg.Limits.MaxPeerC
 const tooManyStreams = "Too many streams of events between nodes - retry, or ask the owner's node"
 
 // forwardStream requests an event stream from another node.
-func (r *Router) forwardStream(req *call.Request, address string) (a call.Response, err error) {
+func (r *Router) forwardStream(req *call.Request, address string) (result call.Response, err error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	end := sync.OnceFunc(func() {
 		cancel()
@@ -187,9 +187,9 @@ func (r *Router) forwardStream(req *call.Request, address string) (a call.Respon
 	})
 	if r.streamsIn.Add(1) > r.maxPeerStreams() {
 		end()
-		a = req.Reject(codes.ServerBusy, tooManyStreams)
-		a.Owner = r.cfg.Node
-		return a, nil
+		result = req.Reject(codes.ServerBusy, tooManyStreams)
+		result.Owner = r.cfg.Node
+		return result, nil
 	}
 	timer := time.AfterFunc(time.Until(req.Deadline), end)
 	resp, err := r.peerClient.Follow(address, req.HTTPRequest(time.Until(req.Deadline)-r.cfg.Limits.Reserve).WithContext(ctx))
@@ -204,16 +204,16 @@ func (r *Router) forwardStream(req *call.Request, address string) (a call.Respon
 		if errors.Is(err, peer.ErrUnsupported) {
 			return call.Response{Status: http.StatusNotFound}, nil
 		}
-		return a, err
+		return result, err
 	}
-	if a = call.FromResponse(resp); a.Status != http.StatusOK {
+	if result = call.FromResponse(resp); result.Status != http.StatusOK {
 		defer end()
 		defer resp.Body.Close()
-		a.Body, err = io.ReadAll(io.LimitReader(resp.Body, int64(r.cfg.Limits.MaxHeader)))
-		return a, err
+		result.Body, err = io.ReadAll(io.LimitReader(resp.Body, int64(r.cfg.Limits.MaxHeader)))
+		return result, err
 	}
-	a.Type, a.Stream = eventStream, relayStream(resp.Body, end)
-	return a, nil
+	result.Type, result.Stream = eventStream, relayStream(resp.Body, end)
+	return result, nil
 }
 
 // relayStream returns a Stream that copies another node's stream. If it isn't started within handoffTimeout, because

@@ -20,8 +20,8 @@ type clusterCommand struct {
 	Store    string `default:"sqlite" enum:"sqlite,postgres" help:"Credential store: ${enum}. postgres is a throw-away server."`
 }
 
-// friend is the number that README.md writes to.
-const friend = "5491100000001"
+// recipient is the phone number that the examples in README.md send to.
+const recipient = "5491100000001"
 
 // Run runs a cluster until ctx is done, and then removes its data.
 func (c *clusterCommand) Run(ctx context.Context, log *slog.Logger) error {
@@ -40,7 +40,7 @@ func (c *clusterCommand) Run(ctx context.Context, log *slog.Logger) error {
 		return err
 	}
 	if c.Emulator {
-		for _, phone := range []string{cluster.NumberOf(51), friend} {
+		for _, phone := range []string{cluster.NumberOf(51), recipient} {
 			if _, err := running.Emulator.AddPhone(ctx, phone, ""); err != nil {
 				return errors.Join(err, running.Close())
 			}
@@ -70,12 +70,12 @@ func (c *clusterCommand) printExamples(w io.Writer, url, emulator string) {
 	}
 	fmt.Fprintf(w, "pair the account, by an emulated phone that scans the code, and write to another phone:\n")
 	fmt.Fprintf(w, "    curl -s %s %s/qr-code | curl %s/phones/%s/scan -d @-\n", headersFor(51), url, emulator, first)
-	fmt.Fprintf(w, "    curl %s %s/send -d '{\"to\":%q,\"message\":\"hola\"}'\n", headersFor(51), url, friend)
-	fmt.Fprintf(w, "    curl %s/phones/%s/inbox\n", emulator, friend)
+	fmt.Fprintf(w, "    curl %s %s/send -d '{\"to\":%q,\"message\":\"hola\"}'\n", headersFor(51), url, recipient)
+	fmt.Fprintf(w, "    curl %s/phones/%s/inbox\n", emulator, recipient)
 	fmt.Fprintf(w, "have that phone write to the account, and the message posted to a program of yours, or shown by the node:\n")
 	fmt.Fprintf(w, "    curl %s %s/webhooks -d '{\"url\":\"http://127.0.0.1:8080/\",\"events\":[\"message\"]}'\n", headersFor(51), url)
-	fmt.Fprintf(w, "    curl %s/phones/%s/messages -d '{\"to\":%q,\"text\":\"hola\"}'\n", emulator, friend, first)
-	fmt.Fprintf(w, "    curl %s %s/chats/%s/messages\n", headersFor(51), url, friend)
+	fmt.Fprintf(w, "    curl %s/phones/%s/messages -d '{\"to\":%q,\"text\":\"hola\"}'\n", emulator, recipient, first)
+	fmt.Fprintf(w, "    curl %s %s/chats/%s/messages\n", headersFor(51), url, recipient)
 	fmt.Fprintf(w, "another account needs a phone of its own; this one is paired by a code that its user types in:\n")
 	fmt.Fprintf(w, "    curl %s/phones -d '{\"number\":%q}'\n", emulator, second)
 	fmt.Fprintf(w, "    curl -s %s %s/pairing-code -d '{\"phone\":%q}' | curl %s/phones/%s/code -d @-\n",

@@ -2,7 +2,7 @@ package main
 
 import "session-manager/bench/measure/rivals"
 
-// rivalCommand runs the rivals that are built into this program.
+// rivalCommand runs one of the alternative implementations that the benchmarks compare the product with.
 type rivalCommand struct {
 	rivals.Command
 }

@@ -117,7 +117,7 @@ func (c *serveCmd) Run(ctx context.Context, s streams, unknown unknownVariables)
 		tuneGC(ctx)
 		go releaseIdleMemory(ctx)
 	}
-	if self, err := os.Executable(); err == nil { // without a watcher, the next start handles the crash report
+	if self, err := os.Executable(); err == nil { // otherwise crashes are not reported
 		o.CrashWatcher = []string{self, "judge", "--log-format", c.LogFormat}
 	}
 	return runNode(ctx, o)

@@ -86,12 +86,12 @@ func (h *Handler) Routes() []call.Action {
 // handlerFunc serves a request at the node that received it.
 type handlerFunc = func(context.Context, *call.Request) call.Response
 
-// operatorRoute returns a row for a route that shows something to operators.
+// operatorRoute returns a row for a read-only operator route.
 func operatorRoute(route string, flags call.Flags, serve handlerFunc) call.Action {
 	return call.Action{Name: "operator", Route: route, Scope: keys.Operator, Account: call.NoAccount, Flags: flags, Local: serve}
 }
 
-// commandRoute returns a row for a route by which operators manage the cluster.
+// commandRoute returns a row for a route that operators use to manage the cluster.
 func commandRoute(route, query string, flags call.Flags, serve handlerFunc) call.Action {
 	return call.Action{Name: "order", Route: route, Scope: keys.Operator, Account: call.NoAccount, Query: query, Flags: flags, Local: serve}
 }

@@ -80,7 +80,7 @@ func (h *Handler) Audit(ctx context.Context, req *call.Request) call.Response {
 	}{page, next})
 }
 
-// minAuditWait is the least time that a command waits for a free audit slot, however long the command took.
+// minAuditWait is the minimum time that a command waits for a free audit slot, however long the command took.
 const minAuditWait = 500 * time.Millisecond
 
 // RecordAudit logs a command and, unless it was rejected, stores an audit entry in the background. It blocks only while

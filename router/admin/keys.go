@@ -51,12 +51,12 @@ type keyBody struct {
 
 func keyBodyOf(k *account.Key, g *keys.Grant) keyBody {
 	b := keyBody{Name: k.Name, Clientes: g.FormatClientes(), Scopes: g.Scopes.String()}
-	for _, time := range []struct {
+	for _, field := range []struct {
 		to *(*string)
 		at time.Time
 	}{{&b.Expires, k.Expires}, {&b.Created, k.Created}, {&b.Used, k.Used}} {
-		if !time.at.IsZero() {
-			*time.to = new(rest.Time(time.at))
+		if !field.at.IsZero() {
+			*field.to = new(rest.Time(field.at))
 		}
 	}
 	return b

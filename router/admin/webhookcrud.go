@@ -78,13 +78,13 @@ type webhookParams struct {
 }
 
 // apply copies the fields that are set to w.
-func (o *webhookParams) apply(w *account.Webhook) {
+func (p *webhookParams) apply(w *account.Webhook) {
 	oldURL := w.URL
 	for _, text := range []struct {
 		to   *string
 		from *string
-	}{{&w.URL, o.URL}, {&w.Signature, o.Signature}, {&w.Format, o.Format}, {&w.Media, o.Media}, {&w.VerifyToken, o.VerifyToken},
-		{&w.Secret, o.Secret}} {
+	}{{&w.URL, p.URL}, {&w.Signature, p.Signature}, {&w.Format, p.Format}, {&w.Media, p.Media}, {&w.VerifyToken, p.VerifyToken},
+		{&w.Secret, p.Secret}} {
 		if text.from != nil {
 			*text.to = *text.from
 		}
@@ -92,51 +92,51 @@ func (o *webhookParams) apply(w *account.Webhook) {
 	for _, list := range []struct {
 		to   *[]string
 		from []string
-	}{{&w.Events, o.Events}, {&w.Ignore, o.Ignore}} {
+	}{{&w.Events, p.Events}, {&w.Ignore, p.Ignore}} {
 		if list.from != nil {
 			*list.to = list.from
 		}
 	}
-	if o.Headers != nil {
-		w.Headers = o.Headers
+	if p.Headers != nil {
+		w.Headers = p.Headers
 	}
-	if o.Metadata != nil {
-		w.Metadata = o.Metadata
+	if p.Metadata != nil {
+		w.Metadata = p.Metadata
 	}
-	if o.Timeout != nil {
-		w.Timeout = *o.Timeout
+	if p.Timeout != nil {
+		w.Timeout = *p.Timeout
 	}
-	if o.MaxAttempts != nil {
-		w.MaxAttempts = *o.MaxAttempts
+	if p.MaxAttempts != nil {
+		w.MaxAttempts = *p.MaxAttempts
 	}
-	if o.UserIDInFrom != nil {
-		w.UserIDInFrom = *o.UserIDInFrom
+	if p.UserIDInFrom != nil {
+		w.UserIDInFrom = *p.UserIDInFrom
 	}
 	if w.Reason != "" && w.URL != oldURL { // a 410 disabled the webhook, and it applied to the former URL only
 		w.Enabled, w.Reason = true, ""
 	}
-	if o.Enabled != nil {
-		w.Enabled, w.Reason = *o.Enabled, ""
-		w.Paused = w.Paused && !*o.Enabled // enabling also unpauses
+	if p.Enabled != nil {
+		w.Enabled, w.Reason = *p.Enabled, ""
+		w.Paused = w.Paused && !*p.Enabled // enabling also unpauses
 	}
-	if o.Paused != nil {
-		w.Paused = *o.Paused
+	if p.Paused != nil {
+		w.Paused = *p.Paused
 	}
 }
 
 // params decodes and checks the request body.
 func (q *WebhookRequest) params() (*webhookParams, error) {
-	o := new(webhookParams)
+	p := new(webhookParams)
 	if len(bytes.TrimSpace(q.Body)) == 0 {
-		return o, nil
+		return p, nil
 	}
-	if err := jsonbody.Decode(q.Body, o); err != nil { // a misspelled field would create a webhook that does something else
+	if err := jsonbody.Decode(q.Body, p); err != nil { // a misspelled field would create a webhook that does something else
 		return nil, rest.InvalidError(err.Error())
 	}
-	if o.Cliente != nil && *o.Cliente != q.Cliente {
-		return nil, rest.InvalidError(fmt.Sprintf("The body cannot be used: cliente_id is %s, and X-Cliente-Id says otherwise", o.Cliente))
+	if p.Cliente != nil && *p.Cliente != q.Cliente {
+		return nil, rest.InvalidError(fmt.Sprintf("The body cannot be used: cliente_id is %s, and X-Cliente-Id says otherwise", p.Cliente))
 	}
-	return o, q.checkEventScopes(o.Events)
+	return p, q.checkEventScopes(p.Events)
 }
 
 // scopeError means that the caller's key lacks a scope that an event needs.
@@ -191,19 +191,19 @@ func newWebhook(c ownership.Cliente) account.Webhook {
 
 // Create handles POST /webhooks.
 func (q *WebhookRequest) Create(ctx context.Context) (resp call.Response, err error) {
-	o, err := q.params()
+	p, err := q.params()
 	if err != nil {
 		return resp, err
 	}
-	from, err := parseFrom(o.From)
+	from, err := parseFrom(p.From)
 	if err != nil {
 		return resp, err
 	}
 	w := newWebhook(q.Cliente)
-	if o.Format != nil && *o.Format == account.FormatCloud {
+	if p.Format != nil && *p.Format == account.FormatCloud {
 		w = newCallback(q.Cliente)
 	}
-	o.apply(&w)
+	p.apply(&w)
 	if w, err = q.webhooks.Create(ctx, w, from); err != nil {
 		return resp, err
 	}
@@ -259,11 +259,11 @@ func (q *WebhookRequest) Get(ctx context.Context) (call.Response, error) {
 
 // Change handles PATCH /webhooks/{id}.
 func (q *WebhookRequest) Change(ctx context.Context) (resp call.Response, err error) {
-	o, err := q.params()
+	p, err := q.params()
 	if err != nil {
 		return resp, err
 	}
-	if o.From != nil {
+	if p.From != nil {
 		return resp, fmt.Errorf("%w: from is for new webhooks", account.ErrInvalidWebhook)
 	}
 	if !q.HasScope(keys.Control | keys.Read) {
@@ -275,16 +275,16 @@ func (q *WebhookRequest) Change(ctx context.Context) (resp call.Response, err er
 			return resp, err
 		}
 	}
-	return show(q.webhooks.Change(ctx, q.Cliente, q.id, o.apply))
+	return show(q.webhooks.Change(ctx, q.Cliente, q.id, p.apply))
 }
 
 // Pause handles POST /webhooks/{id}/pause. It holds back events, or resumes delivery for {"paused":false}.
 func (q *WebhookRequest) Pause(ctx context.Context) (resp call.Response, err error) {
-	o, err := q.params()
+	p, err := q.params()
 	if err != nil {
 		return resp, err
 	}
-	paused := o.Paused == nil || *o.Paused
+	paused := p.Paused == nil || *p.Paused
 	return show(q.webhooks.Change(ctx, q.Cliente, q.id, func(w *account.Webhook) { w.Paused = paused }))
 }
 

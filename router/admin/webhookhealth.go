@@ -7,9 +7,9 @@ import (
 
 // webhookHealth shows how the deliveries of a webhook are going.
 type webhookHealth struct {
-	FailingSince *string `json:"failing_since"` // null: its endpoint accepted the last event
+	FailingSince *string `json:"failing_since"` // null if the endpoint accepted the last event
 	LastAnswer   *string `json:"last_answer"`   // description of the last failure
-	Waiting      int     `json:"waiting"`       // events that it hasn't received
+	Waiting      int     `json:"waiting"`       // undelivered events
 	Dead         int     `json:"dead"`          // dead letters
 }
 

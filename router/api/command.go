@@ -27,10 +27,10 @@ func (h *Handler) Do(ctx context.Context, req *call.Request, s account.Session, 
 
 // RejectCommand maps a command's error to a response.
 func RejectCommand(req *call.Request, err error) call.Response {
-	var spent *account.DailyLimitError
+	var limitErr *account.DailyLimitError
 	switch {
-	case errors.As(err, &spent):
-		return req.RejectFor(spent.Remaining, codes.RateLimited,
+	case errors.As(err, &limitErr):
+		return req.RejectFor(limitErr.Remaining, codes.RateLimited,
 			"This account has checked as many new numbers as is safe in a day - retry after the time given, or send without a check")
 	case errors.Is(err, account.ErrInvalidCountry):
 		return req.Reject(codes.InvalidRequest, err.Error())

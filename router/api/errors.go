@@ -90,12 +90,12 @@ func RejectError(req *call.Request, err error) call.Response {
 
 // rejectSend maps the error of a send, or of a lookup that preceded it, to a response.
 func rejectSend(req *call.Request, err error) call.Response {
-	var refusal *account.RejectedError
+	var rejected *account.RejectedError
 	var paced *account.PacedError
 	var throttled *account.ThrottledError
 	switch {
-	case errors.As(err, &refusal):
-		return rejectWhatsAppError(req, refusal)
+	case errors.As(err, &rejected):
+		return rejectWhatsAppError(req, rejected)
 	case errors.As(err, &throttled):
 		resp := call.JSON(codes.WhatsAppLimited.Status, whatsAppErrorBody{
 			FullErrorBody: req.ErrorBody(codes.WhatsAppLimited,
@@ -124,7 +124,7 @@ type whatsAppErrorBody struct {
 // WhatsApp error codes with a known meaning. Unknown codes become SEND_REFUSED.
 const (
 	codeRateLimited = 429
-	codeCalmDown    = 420
+	codeSlowDown    = 420
 )
 
 // rateLimitPause is the Retry-After, in seconds, for a WhatsApp rate limit that specifies no backoff.
@@ -140,7 +140,7 @@ func rejectWhatsAppError(req *call.Request, r *account.RejectedError) call.Respo
 	case r.Code == account.RejectedReachout:
 		code = codes.RecipientRefused
 		message = "WhatsApp does not let this account write to this recipient (463) - the recipient has to write first"
-	case r.Code == codeRateLimited, r.Code == codeCalmDown:
+	case r.Code == codeRateLimited, r.Code == codeSlowDown:
 		code, wait = codes.WhatsAppLimited, rateLimitPause
 		message = "WhatsApp limits the rate of this account (" + strconv.Itoa(r.Code) + ") - send more slowly"
 		if r.Backoff > 0 {

@@ -83,8 +83,8 @@ func Show(show func(req *call.Request, snap account.Snapshot) call.Response) Own
 	}
 }
 
-// recordQRFetch counts that a QR code was shown. A new account is listed only after the second time, because its ID may
-// be a typo.
+// recordQRFetch records that a QR code was shown. A new account is listed only after the second fetch, because its ID
+// may be a typo.
 func recordQRFetch(ctx context.Context, s account.Session, snap *account.Snapshot) {
 	if snap.State == account.QRRequired && snap.QR != "" && snap.Fetches < account.ConfirmingFetches {
 		_ = s.Do(ctx, &account.CodeFetched{}) // cannot fail

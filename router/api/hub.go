@@ -26,7 +26,8 @@ func (h *Handler) hubRoutes() []call.Action {
 	}
 }
 
-// This file serves the routes of the hub's typed client and its front end.
+// This file serves the routes of the hub (central-hub), the application that the first release was written for, and of
+// its front end.
 
 type hubBody struct {
 	InstanceID     string  `json:"instance_id"`

@@ -134,17 +134,17 @@ var errPending = errors.New(reasonPending)
 
 // rejectPairing maps the error of a pairing step to a response.
 func rejectPairing(req *call.Request, err error) call.Response {
-	var refusal *account.RejectedError
-	limited := errors.As(err, &refusal) && refusal.Code == codeRateLimited
+	var rejected *account.RejectedError
+	limited := errors.As(err, &rejected) && rejected.Code == codeRateLimited
 	var restricted *account.RestrictedError
 	switch {
 	case errors.Is(err, errPending):
 		return call.NotStarted(reasonPending)
-	case errors.Is(err, account.ErrInvalidPhone) && refusal != nil && refusal.Code == http.StatusNotFound:
+	case errors.Is(err, account.ErrInvalidPhone) && rejected != nil && rejected.Code == http.StatusNotFound:
 		return RejectError(req, account.ErrNotOnWhatsApp)
-	case errors.Is(err, account.ErrInvalidPhone) && refusal != nil:
+	case errors.Is(err, account.ErrInvalidPhone) && rejected != nil:
 		return req.Reject(codes.InvalidPhone,
-			"WhatsApp makes no code for this number ("+strconv.Itoa(refusal.Code)+") - check it, with its country code")
+			"WhatsApp makes no code for this number ("+strconv.Itoa(rejected.Code)+") - check it, with its country code")
 	case errors.Is(err, account.ErrInvalidPhone):
 		return req.Reject(codes.InvalidPhone)
 	case errors.Is(err, account.ErrAlreadyPaired):
@@ -159,13 +159,14 @@ func rejectPairing(req *call.Request, err error) call.Response {
 		return req.Reject(codes.PasskeyNotExpected)
 	case errors.Is(err, account.ErrPairingInterrupted):
 		return req.Reject(codes.PairingExpired)
-	case errors.Is(err, account.ErrInvalidPasskey) && refusal != nil:
+	case errors.Is(err, account.ErrInvalidPasskey) && rejected != nil:
 		return req.Reject(codes.PasskeyRefused,
-			"WhatsApp refuses this answer ("+strconv.Itoa(refusal.Code)+") - sign the request of GET /passkey with the account's own passkey")
+			"WhatsApp refuses this answer ("+strconv.Itoa(rejected.Code)+
+				") - sign the request of GET /passkey with the account's own passkey")
 	case errors.Is(err, account.ErrInvalidPasskey):
 		return req.Reject(codes.InvalidRequest, err.Error())
 	case limited:
-		return rejectWhatsAppError(req, refusal)
+		return rejectWhatsAppError(req, rejected)
 	case rowOf(err).code == nil:
 		return RejectError(req, err)
 	}

@@ -136,7 +136,7 @@ var plainFields = []string{"to", "message", "cliente_id"}
 
 const (
 	missingFields = "Missing required fields: to, message"
-	notANumber    = `to must be a text, such as "5491100000001"`
+	invalidTo     = `to must be a text, such as "5491100000001"`
 )
 
 // minNumberDigits is the minimum length of a recipient that is given as a JSON number.
@@ -182,7 +182,7 @@ func parseSend(req *call.Request, in map[string]json.RawMessage) (m account.Mess
 				return invalid(missingFields + " - there is no field " + name)
 			}
 		}
-		reason := notAText(in)
+		reason := wrongTypeHint(in)
 		if req.File != nil {
 			reason = fileNeedsType
 		}
@@ -191,7 +191,7 @@ func parseSend(req *call.Request, in map[string]json.RawMessage) (m account.Mess
 		}
 		return invalid(missingFields)
 	case !toOK:
-		return invalid(notANumber)
+		return invalid(invalidTo)
 	case needsText && !textOK:
 		return invalid("message must be a text")
 	}
@@ -199,8 +199,8 @@ func parseSend(req *call.Request, in map[string]json.RawMessage) (m account.Mess
 		return invalid("cliente_id does not match X-Cliente-Id")
 	}
 	if m.IncludeChat {
-		if wrong := parseContent(req, in, &m); wrong.Status != 0 {
-			return account.Message{}, wrong
+		if invalidContent := parseContent(req, in, &m); invalidContent.Status != 0 {
+			return account.Message{}, invalidContent
 		}
 	}
 	if utf8.RuneCountInString(m.Text) > MaxText { // applies to captions too

@@ -18,14 +18,14 @@ import (
 	"session-manager/router/keys"
 )
 
-// readSettings is the wire number of the action that makes an owner reload the settings.
-const readSettings = 20
+// reloadSettingsNumber is the wire number of the action that makes an owner reload the settings.
+const reloadSettingsNumber = 20
 
 func (h *Handler) settingsRoutes() []call.Action {
 	return []call.Action{
 		{Name: "sessions", Route: "GET /session/settings", Scope: keys.Control, Local: h.ShowSettings},
-		{Name: "settings", Route: "PATCH /session/settings", Scope: keys.Control, Number: readSettings, Flags: call.HasBody | call.Audited,
-			Owner: h.ReadSettings, Local: h.ChangeSettings},
+		{Name: "settings", Route: "PATCH /session/settings", Scope: keys.Control, Number: reloadSettingsNumber,
+			Flags: call.HasBody | call.Audited, Owner: h.ReadSettings, Local: h.ChangeSettings},
 	}
 }
 
@@ -200,6 +200,6 @@ func (h *Handler) checkProxy(
 // applySettings makes the account's owner reload its settings, and reports whether that succeeded.
 func (h *Handler) applySettings(req *call.Request) bool {
 	read := *req
-	read.Action, read.Body, read.Args = h.ActionByNumber(readSettings), nil, nil
+	read.Action, read.Body, read.Args = h.ActionByNumber(reloadSettingsNumber), nil, nil
 	return h.Forward(&read).Status == http.StatusNoContent
 }

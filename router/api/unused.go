@@ -36,7 +36,7 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 		if m.File.Of == nil {
 			add("file.", file, "chat", "sender")
 		}
-		if m.File.Type != "document" { // phones show no other file's name
+		if m.File.Type != "document" { // phones show a file name only for documents
 			names = []string{"filename"}
 			if m.File.Of != nil { // the file is sent as it is
 				names = append(names, "mimetype")
@@ -58,14 +58,14 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 		if poll := Field[map[string]json.RawMessage](&r, "poll", ""); m.Poll.Selectable == 0 && jsonbody.HasContent(poll["selectable"]) {
 			add("poll.", poll, "selectable") // multiple overrides it
 		}
-	case m.Location == nil: // a text, to which existing callers add fields of their own
+	case m.Location == nil: // a text message, to which existing callers add fields of their own
 		for name := range in {
 			if !slices.Contains(plainFields, name) && !slices.Contains(sharedFields, name) && !slices.Contains(annotationFields, name) {
 				add("", in, name)
 			}
 		}
 		if len(u.fields) > 0 {
-			u.rejection = notAText(in)
+			u.rejection = wrongTypeHint(in)
 		}
 	}
 	return u
@@ -76,9 +76,9 @@ var withoutCaption = []string{"audio", "voice", "sticker"}
 
 const fileNeedsType = "file needs the type image, video, document, sticker, audio or voice; put its text in caption instead of message"
 
-// notAText explains why a request of type text was probably meant as something else. It returns "" for an ordinary
-// text.
-func notAText(in map[string]json.RawMessage) string {
+// wrongTypeHint explains why a request of type text was probably meant as another type. It returns "" for an ordinary
+// text message.
+func wrongTypeHint(in map[string]json.RawMessage) string {
 	switch {
 	case jsonbody.HasContent(in["file"]):
 		return fileNeedsType

@@ -2,7 +2,7 @@
 // compared without HTTP.
 //
 // Start with [Request] and [Response]. An [Action] describes one operation, and a [Table] finds the action for a route
-// or wire number; package router holds the list of actions. Nodes fall back to the HTTP encoding in http.go for
+// or wire number; package router assembles the list of actions. Nodes fall back to the HTTP encoding in http.go for
 // requests that don't fit in a frame.
 package call
 

@@ -4,10 +4,9 @@
 // hash isn't needed, because a random key can't be guessed, and a request costs a single hash. Each line describes one key:
 //
 //	NAME SHA256HEX CLIENTES [SCOPES]     CLIENTES: "*", or numbers separated by commas
-//	                                     SCOPES: of read, send, control, webhooks, metrics; with "*", of operator too
+//	                                     SCOPES: any of read, send, control, webhooks, metrics and, with "*", operator
 //
-// Without SCOPES a key has all scopes, including operator if CLIENTES is "*". Release 5496dd9 can read only such lines, and those
-// with "*" and the first four scopes.
+// Without SCOPES a key has the first four scopes, and also operator if CLIENTES is "*".
 //
 // Blank lines and lines that start with # are ignored.
 package keys

@@ -32,7 +32,7 @@ const (
 	logEvery   = 10 * time.Second
 )
 
-// Listener accepts the connections of one port, within its bounds.
+// Listener accepts the connections of one port, within its limits.
 //
 // Invariants:
 //   - A Conn is in conns from its accept to its Close.
@@ -63,20 +63,20 @@ type Listener struct {
 }
 
 // New wraps a listener with limits. TCP connections that it accepts are of type *Conn. m may be nil.
-func New(l net.Listener, port string, b Limits, m *Metrics, log *slog.Logger) *Listener {
-	if b.PerSource == 0 || b.Max > 0 && b.PerSource > b.Max {
-		b.PerSource = b.Max
+func New(l net.Listener, port string, limits Limits, m *Metrics, log *slog.Logger) *Listener {
+	if limits.PerSource == 0 || limits.Max > 0 && limits.PerSource > limits.Max {
+		limits.PerSource = limits.Max
 	}
-	e := &Listener{
-		Listener: l, port: port, limits: b, log: log, metrics: m, closed: make(chan struct{}),
+	wrapped := &Listener{
+		Listener: l, port: port, limits: limits, log: log, metrics: m, closed: make(chan struct{}),
 		queued: make(chan struct{}, 1), freed: make(chan struct{}, 1),
 		conns: make(map[*Conn]bool), sources: make(map[netip.Addr]*source),
 	}
-	e.timer = time.AfterFunc(time.Hour, e.nextRound)
-	e.timer.Stop()
-	m.watch(e)
-	e.work.Go(e.run)
-	return e
+	wrapped.timer = time.AfterFunc(time.Hour, wrapped.nextRound)
+	wrapped.timer.Stop()
+	m.watch(wrapped)
+	wrapped.work.Go(wrapped.run)
+	return wrapped
 }
 
 // Accept returns the next admitted connection.

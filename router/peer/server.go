@@ -48,7 +48,7 @@ type Server struct {
 	streams   connSet
 	exchanges connSet
 	exchange  *http.Server
-	received  sync.Pool // of *received
+	received  sync.Pool // of *incoming
 }
 
 // NewServer returns a server for the given configuration.
@@ -109,7 +109,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		fallthrough
-	default: // nodes of 03a8744c send long calls as plain requests, without opening an exchange
+	default: // nodes of release 03a8744c send long requests as plain HTTP, without opening an exchange
 		if s.cfg.Exchange == nil {
 			http.NotFound(w, r)
 			return

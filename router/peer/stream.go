@@ -251,7 +251,7 @@ func (w *batcher) flush() {
 	w.queued, w.busy = w.spare[:0], true
 	w.batch++
 	w.mu.Unlock()
-	_ = w.conn.SetWriteDeadline(time.Now().Add(writeTimeout)) // where it fails, so does the write
+	_ = w.conn.SetWriteDeadline(time.Now().Add(writeTimeout)) // if this fails, so does the write
 	_, err := w.conn.Write(frames)
 	w.mu.Lock()
 	if w.spare = frames; cap(frames) > maxBufferSize {

@@ -140,17 +140,17 @@ func TranslateError(req *call.Request, resp call.Response) call.Response {
 	if resp.Status < http.StatusBadRequest || resp.File != nil {
 		return resp
 	}
-	own := nativeError(&resp)
-	f, ok := metaErrors[own.Code]
+	native := nativeError(&resp)
+	f, ok := metaErrors[native.Code]
 	if !ok { // already in Meta's format
 		return resp
 	}
-	b := reject(req, f, own.Message)
-	switch own.Code {
+	b := reject(req, f, native.Message)
+	switch native.Code {
 	case codes.MediaFetchFailed.Name: // the status is 400 whether or not the file's server may recover
-		b = rejectWith(req, f, errorData{Details: own.Message}, resp.RetryAfter > 0)
+		b = rejectWith(req, f, errorData{Details: native.Message}, resp.RetryAfter > 0)
 	case codes.ReachoutLocked.Name:
-		data := errorData{Details: own.Message}
+		data := errorData{Details: native.Message}
 		_ = json.Unmarshal(resp.Body, &data) // copies until; nativeError has parsed the same body
 		b = rejectWith(req, f, data, false)
 	}

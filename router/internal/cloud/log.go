@@ -14,8 +14,8 @@ import (
 
 // Log looks up messages in an account's event log. Cloud API requests identify a message by its ID alone.
 type Log interface {
-	// Message returns the message with the given ID and sender JID. Without a sender, the account's own message wins,
-	// otherwise the oldest among the latest events.
+	// Message returns the message with the given ID and sender JID. If sender is "", it prefers the account's own
+	// message, and otherwise returns the oldest match.
 	Message(ctx context.Context, c ownership.Cliente, id, sender string) (e account.Event, ok bool, err error)
 	// ScanBackward returns, newest first, the chat events with first <= sequence < before whose payload contains one of
 	// up to three words.

@@ -14,11 +14,10 @@ import (
 	"session-manager/router/keys"
 )
 
-// An account's ID serves as both its phone number ID and its business account ID.
-
 var errStarting = errors.New("this node is starting")
 
-// numberBody is an account in the form of a Cloud API phone number.
+// numberBody is an account in the form of a Cloud API phone number. The account's ID serves as both its phone number ID and its
+// business account ID.
 type numberBody struct {
 	ID         string        `json:"id"`
 	Phone      string        `json:"display_phone_number"`

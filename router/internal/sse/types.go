@@ -7,10 +7,11 @@ import (
 	"session-manager/node/account"
 )
 
-// Types lists the event names that a client asks for. If it is empty, the client gets all events except those that must be named.
+// Types lists the event names that a client asks for. An empty list means the same as "*".
 type Types []string
 
-// ParseTypes parses names separated by commas. "*" stands for all events that need not be named.
+// ParseTypes parses names separated by commas. "*" stands for all events except the opt-in ones (see
+// account.InStreamWildcard).
 func ParseTypes(text string) Types {
 	var t Types
 	for name := range strings.SplitSeq(text, ",") {

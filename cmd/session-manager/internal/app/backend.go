@@ -71,7 +71,7 @@ func (b *backend) Owner(c ownership.Cliente) any {
 	return ownerInfo{Cliente: c}
 }
 
-// Known reports whether the account has ever existed.
+// Known reports whether the account exists. A deleted account does not.
 func (b *backend) Known(ctx context.Context, c ownership.Cliente) (bool, error) {
 	if a := b.app.Load(); a != nil {
 		return a.store.Accounts.Exists(ctx, c)

@@ -115,11 +115,11 @@ func (a *app) ownerInfo(c ownership.Cliente) ownerInfo {
 	if location.Epoch != (ownership.Token{}) {
 		info.Epoch = nonEmpty(location.Epoch.String())
 	}
-	switch _, bound := a.grace.Applies(c); {
+	switch _, inGrace := a.grace.Applies(c); {
 	case location.Owner == "":
 	case location.Mine:
 		info.VouchedBy = nonEmpty(a.vouchedBy())
-	case bound:
+	case inGrace:
 		info.VouchedBy = nonEmpty(vouchedByStore)
 	default:
 		info.VouchedBy = nonEmpty(vouchedByEtcd)

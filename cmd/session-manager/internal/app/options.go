@@ -47,8 +47,9 @@ type Options struct {
 	IdleTimeout time.Duration // for callers' idle connections; defaults to 90 s
 
 	// Secrets holds the cluster secret, which encrypts gossip and authenticates peers, and optionally a second one that
-	// is also accepted. Each has 32 bytes. If it is empty, a node without Etcd.Endpoints generates a secret in Data.
-	// Other nodes agree on one through etcd, which is used only to authenticate peers.
+	// is also accepted. Each has 32 bytes. If Secrets is empty, a node without Etcd.Endpoints generates a secret in
+	// Data. Nodes with Etcd.Endpoints agree on one through etcd, and use it to authenticate peers but not to encrypt
+	// gossip.
 	Secrets [][]byte
 
 	// DefaultCliente is the account for requests that name none. If it is 0, such requests are rejected.

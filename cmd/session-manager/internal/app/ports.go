@@ -39,7 +39,7 @@ func listen(ctx context.Context, o Options, d fdBudget, m *listener.Metrics) (p 
 		name, flag, address string
 		on                  *net.Listener
 		cert                *certificate.Certificate
-		bounds              listener.Limits
+		limits              listener.Limits
 	}{
 		{"public", "listen", o.Listen, &p.public, o.TLS, o.connLimits(d.public, o.TLS != nil)},
 		{"trusted", "trusted-listen", o.TrustedListen, &p.trusted, nil, o.connLimits(d.trusted, false)},
@@ -59,7 +59,7 @@ func listen(ctx context.Context, o Options, d fdBudget, m *listener.Metrics) (p 
 		if err != nil {
 			return p, err
 		}
-		l = listener.New(l, port.name, port.bounds, m, o.Log)
+		l = listener.New(l, port.name, port.limits, m, o.Log)
 		switch {
 		case port.cert == nil:
 		case port.on == &p.peer && o.PeerTLSStep != etcd.PeerTLSRequire:

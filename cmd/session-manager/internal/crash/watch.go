@@ -59,11 +59,11 @@ func Watch(ctx context.Context, command []string, c WatcherConfig, log *slog.Log
 // waitScript waits for the node to exit, using a tenth of the memory that the Go watcher would. It starts the Go
 // watcher only if there is a report.
 const waitScript = `trap '' HUP INT PIPE TERM
-IFS= read -r case
+IFS= read -r config
 while read -r _; do :; done
 [ -s "$1" ] || exit 0
 shift
-printf '%s\n' "$case" | "$@"`
+printf '%s\n' "$config" | "$@"`
 
 // wrapInShell returns command wrapped in waitScript, or unchanged if there is no shell.
 func wrapInShell(command []string, report string) []string {
