@@ -47,8 +47,7 @@ func Watch(ctx context.Context, command []string, c WatcherConfig, log *slog.Log
 		if ctx.Err() != nil {
 			return
 		}
-		log.Warn("crash watcher exited; restarting it"+
-			"meanwhile", "err", err)
+		log.Warn("crash watcher exited; restarting it", "err", err)
 		select {
 		case <-ctx.Done():
 		case <-time.After(restartDelay):
