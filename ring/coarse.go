@@ -7,7 +7,7 @@ import (
 
 const (
 	coarse      = 4093 // number of partitions (a prime) in a small cluster
-	coarseNodes = 40   // largest cluster that uses only those
+	coarseNodes = 40   // largest cluster that uses only coarse partitions
 )
 
 type member string

@@ -13,7 +13,7 @@ type Annotations struct {
 }
 
 // IsEmpty reports whether no annotation is set.
-func (r *Annotations) IsEmpty() bool { return r.CallbackData == "" && r.Choices == nil }
+func (a *Annotations) IsEmpty() bool { return a.CallbackData == "" && a.Choices == nil }
 
 // checkDigits is the length of the checksum that ends the ID of an annotated message.
 const checkDigits = 4

@@ -99,41 +99,41 @@ var (
 //
 // The order (write the store, write etcd, mark the store) makes a crash between two steps harmless, because an empty
 // etcd is acceptable until the store is marked.
-func (f BootstrapState) Next() (BootstrapStep, error) {
+func (s BootstrapState) Next() (BootstrapStep, error) {
 	none := Identity{}
-	known := f.Store != none && f.Store.UUID == f.Etcd.UUID
+	known := s.Store != none && s.Store.UUID == s.Etcd.UUID
 	switch {
-	case f.Copy.Backup == BackupMade:
-		return 0, fmt.Errorf("%w (a backup; last used: %s)", ErrOldStore, f.Copy.lastUsed())
-	case f.Copy.Backup == BackupAccepted && (known || f.Etcd == none):
+	case s.Copy.Backup == BackupMade:
+		return 0, fmt.Errorf("%w (a backup; last used: %s)", ErrOldStore, s.Copy.lastUsed())
+	case s.Copy.Backup == BackupAccepted && (known || s.Etcd == none):
 		return BootstrapAcceptBackup, nil
-	case known && f.EtcdCounter > f.Copy.Counter+MaxCounterLag:
+	case known && s.EtcdCounter > s.Copy.Counter+MaxCounterLag:
 		return 0, fmt.Errorf("%w (last used: %s; its counter: %d; etcd's: %d)",
-			ErrOldStore, f.Copy.lastUsed(), f.Copy.Counter, f.EtcdCounter)
-	case f.Recorded.System != "" && f.Current.System != f.Recorded.System:
-		return 0, fmt.Errorf("%w (system identifier now: %s; written down: %s)", ErrOtherDatabase, f.Current.System, f.Recorded.System)
-	case f.Store == none && f.Etcd == none:
+			ErrOldStore, s.Copy.lastUsed(), s.Copy.Counter, s.EtcdCounter)
+	case s.Recorded.System != "" && s.Current.System != s.Recorded.System:
+		return 0, fmt.Errorf("%w (system identifier now: %s; written down: %s)", ErrOtherDatabase, s.Current.System, s.Recorded.System)
+	case s.Store == none && s.Etcd == none:
 		return BootstrapWriteStore, nil
-	case f.Store == none:
-		return 0, fmt.Errorf("%w (etcd: %s; the store is empty)", ErrOtherStore, f.Etcd.UUID)
-	case f.Etcd == none && f.Bootstrapped:
-		return 0, fmt.Errorf("%w (store: %s, generation %d)", ErrWiped, f.Store.UUID, f.Store.Generation)
-	case f.Etcd == none:
+	case s.Store == none:
+		return 0, fmt.Errorf("%w (etcd: %s; the store is empty)", ErrOtherStore, s.Etcd.UUID)
+	case s.Etcd == none && s.Bootstrapped:
+		return 0, fmt.Errorf("%w (store: %s, generation %d)", ErrWiped, s.Store.UUID, s.Store.Generation)
+	case s.Etcd == none:
 		return BootstrapWriteEtcd, nil
-	case !f.Bootstrapped && f.Etcd.UUID == f.Store.UUID && f.Etcd.Generation < f.Store.Generation:
+	case !s.Bootstrapped && s.Etcd.UUID == s.Store.UUID && s.Etcd.Generation < s.Store.Generation:
 		return BootstrapReplaceEtcd, nil // an operator has started a new generation
-	case f.Etcd.UUID == f.Store.UUID && f.Etcd.Generation < f.Store.Generation:
-		return 0, fmt.Errorf("%w (etcd: generation %d; store: %d)", ErrRestored, f.Etcd.Generation, f.Store.Generation)
-	case f.Etcd.UUID == f.Store.UUID && f.Etcd.Generation > f.Store.Generation:
-		return 0, fmt.Errorf("%w (etcd: generation %d; store: %d)", ErrOldStore, f.Etcd.Generation, f.Store.Generation)
-	case f.Etcd != f.Store:
+	case s.Etcd.UUID == s.Store.UUID && s.Etcd.Generation < s.Store.Generation:
+		return 0, fmt.Errorf("%w (etcd: generation %d; store: %d)", ErrRestored, s.Etcd.Generation, s.Store.Generation)
+	case s.Etcd.UUID == s.Store.UUID && s.Etcd.Generation > s.Store.Generation:
+		return 0, fmt.Errorf("%w (etcd: generation %d; store: %d)", ErrOldStore, s.Etcd.Generation, s.Store.Generation)
+	case s.Etcd != s.Store:
 		return 0, fmt.Errorf("%w (etcd: %s generation %d; store: %s generation %d)",
-			ErrOtherStore, f.Etcd.UUID, f.Etcd.Generation, f.Store.UUID, f.Store.Generation)
-	case f.EtcdRevision < f.StoreRevision:
-		return 0, fmt.Errorf("%w (etcd: %d, store has seen %d)", ErrRestored, f.EtcdRevision, f.StoreRevision)
-	case f.Current != f.Recorded:
+			ErrOtherStore, s.Etcd.UUID, s.Etcd.Generation, s.Store.UUID, s.Store.Generation)
+	case s.EtcdRevision < s.StoreRevision:
+		return 0, fmt.Errorf("%w (etcd: %d, store has seen %d)", ErrRestored, s.EtcdRevision, s.StoreRevision)
+	case s.Current != s.Recorded:
 		return BootstrapRecordLineage, nil
-	case !f.Bootstrapped:
+	case !s.Bootstrapped:
 		return BootstrapMarkStore, nil
 	}
 	return BootstrapDone, nil

@@ -68,7 +68,7 @@ func (t *stateTracker) step(event lifecycle.Event) []lifecycle.Effect {
 }
 
 func (t *stateTracker) stepAt(now time.Time, event lifecycle.Event) []lifecycle.Effect {
-	before, after, effects := t.stepLocked(now, event)
+	before, after, effects := t.stepMachine(now, event)
 	if after.State != before.State {
 		t.conn.Node.Metrics.StateChanged(before.State, after.State)
 		t.logState(after)
@@ -88,8 +88,8 @@ func (t *stateTracker) stepAt(now time.Time, event lifecycle.Event) []lifecycle.
 	return effects
 }
 
-// stepLocked is the part of stepAt that holds mu.
-func (t *stateTracker) stepLocked(now time.Time, event lifecycle.Event) (before, after account.Snapshot, effects []lifecycle.Effect) {
+// stepMachine is the part of stepAt that holds mu.
+func (t *stateTracker) stepMachine(now time.Time, event lifecycle.Event) (before, after account.Snapshot, effects []lifecycle.Effect) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	before = t.machine.Snapshot()

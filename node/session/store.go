@@ -73,7 +73,7 @@ type DeviceStore interface {
 	// to Device.
 	LastStatus() account.State
 	// SetLoggingOut sets whether Device returns the device of a stopped account, which must connect once more to log out.
-	SetLoggingOut(leaving bool)
+	SetLoggingOut(loggingOut bool)
 	// Unlink deletes the stored device with its keys. A non-zero restriction is stored in the same transaction.
 	Unlink(ctx context.Context, restriction account.Restriction) error
 }
@@ -102,7 +102,7 @@ type SettingsStore interface {
 
 // EventStore publishes events that don't belong to a message.
 type EventStore interface {
-	// Put stores an event that doesn't belong to a message. Its errors are those of PutIncoming.
+	// Put stores an event that doesn't belong to a message.
 	Put(ctx context.Context, event string, at time.Time, payload []byte) error
 	// Announce broadcasts an event to connected clients. It doesn't store the event, and doesn't block.
 	Announce(event string, payload []byte)

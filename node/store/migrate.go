@@ -49,10 +49,10 @@ func migrate(ctx context.Context, db *database.Client) error {
 	})
 }
 
-// lockTimeout makes a migration give up after waiting a second for a table, and the node tries again later. A backup may hold a
-// table for hours, and the queries of all running nodes would queue up behind a waiting ALTER TABLE.
+// lockTimeout makes a migration give up after waiting a second for a table, and the node tries again later. A backup
+// may hold a table for hours, and the queries of all running nodes would queue up behind a waiting ALTER TABLE.
 //
-// It uses goose's hooks for locking because they run on the connection of the migrations. It takes no lock.
+// It implements goose's SessionLocker only because those hooks run on the migrations' connection. It takes no lock.
 type lockTimeout struct{}
 
 func (lockTimeout) SessionLock(ctx context.Context, conn *sql.Conn) error {

@@ -65,7 +65,7 @@ func (c Config) memberlist() (*memberlist.Config, error) {
 	// s, including indirect probes) and the suspicion period (2 s). With the LAN defaults it takes 5.4-7.6 s, longer
 	// than the dead node's lease.
 	mc.ProbeInterval = time.Second
-	mc.ProbeTimeout = 250 * time.Millisecond // for the direct ping: 100 round trips within a data center
+	mc.ProbeTimeout = 250 * time.Millisecond // for the direct ping; about 100 times a round trip within a data center
 	mc.SuspicionMult = 2                     // suspect a node for 2 * max(1, log10(N)) * ProbeInterval
 	// A node that is slow itself stretches its probes to at most 2 s. The default would allow 8 s.
 	mc.AwarenessMaxMultiplier = 2

@@ -51,52 +51,52 @@ func (e *BackoffError) Error() string { return e.Cause.Error() }
 func (e *BackoffError) Unwrap() error { return e.Cause }
 
 // check returns the last error if the account must not be tried yet, else nil.
-func (s *backoff) check(c ownership.Cliente, now time.Time) error {
-	if now.Before(s.accounts[c].until) {
-		return s.last
+func (b *backoff) check(c ownership.Cliente, now time.Time) error {
+	if now.Before(b.accounts[c].until) {
+		return b.last
 	}
-	if s.streak < outageThreshold {
+	if b.streak < outageThreshold {
 		return nil
 	}
-	if now.Before(s.next) {
-		return s.last
+	if now.Before(b.next) {
+		return b.last
 	}
-	s.next = now.Add(s.delay(c, s.streak)) // this one is the probe
+	b.next = now.Add(b.delay(c, b.streak)) // this one is the probe
 	return nil
 }
 
 // failed records a failure. It reports whether to log it.
-func (s *backoff) failed(c ownership.Cliente, err *BackoffError, now time.Time) (shouldLog bool) {
-	if s.accounts == nil || len(s.accounts) >= maxBackoffEntries {
-		s.accounts = make(map[ownership.Cliente]accountBackoff)
+func (b *backoff) failed(c ownership.Cliente, err *BackoffError, now time.Time) (shouldLog bool) {
+	if b.accounts == nil || len(b.accounts) >= maxBackoffEntries {
+		b.accounts = make(map[ownership.Cliente]accountBackoff)
 	}
-	failures := s.accounts[c].failures + 1
-	s.accounts[c] = accountBackoff{failures, now.Add(s.delay(c, failures))}
-	s.streak++
-	shouldLog = s.streak == 1 || now.Sub(s.logged) >= outageLogInterval
-	s.next = now.Add(s.delay(c, s.streak))
-	s.last, s.at = err, now
+	failures := b.accounts[c].failures + 1
+	b.accounts[c] = accountBackoff{failures, now.Add(b.delay(c, failures))}
+	b.streak++
+	shouldLog = b.streak == 1 || now.Sub(b.logged) >= outageLogInterval
+	b.next = now.Add(b.delay(c, b.streak))
+	b.last, b.at = err, now
 	if shouldLog {
-		s.logged = now
+		b.logged = now
 	}
 	return shouldLog
 }
 
 // succeeded records that the account was acquired. It reports whether that ends an outage.
-func (s *backoff) succeeded(c ownership.Cliente) (recovered bool) {
-	delete(s.accounts, c)
-	recovered = s.streak >= outageThreshold
-	s.streak = 0
+func (b *backoff) succeeded(c ownership.Cliente) (recovered bool) {
+	delete(b.accounts, c)
+	recovered = b.streak >= outageThreshold
+	b.streak = 0
 	if recovered {
-		clear(s.accounts)
+		clear(b.accounts)
 	}
 	return recovered
 }
 
 // delay returns the delay after the nth failure. It adds up to 25% jitter so that accounts don't retry together.
-func (s *backoff) delay(c ownership.Cliente, n int) time.Duration {
+func (b *backoff) delay(c ownership.Cliente, n int) time.Duration {
 	d := min(minBackoff<<min(n-1, 10), maxBackoff)
-	return d + time.Duration(s.random(c)%uint64(d/4))
+	return d + time.Duration(b.random(c)%uint64(d/4))
 }
 
 // recordFailure records that an account couldn't be acquired and returns the error for waiting requests. It returns

@@ -49,13 +49,13 @@ type authInterceptor struct {
 	passwordFile string // "": none
 }
 
-func (d *authInterceptor) intercept(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker,
+func (a *authInterceptor) intercept(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker,
 	opts ...grpc.CallOption) error {
-	if method == authenticate && !d.open.Load() {
+	if method == authenticate && !a.open.Load() {
 		return rpctypes.ErrGRPCAuthNotEnabled
 	}
-	if login, ok := request.(*etcdserverpb.AuthenticateRequest); ok && d.passwordFile != "" {
-		text, err := textfile.Read(d.passwordFile)
+	if login, ok := request.(*etcdserverpb.AuthenticateRequest); ok && a.passwordFile != "" {
+		text, err := textfile.Read(a.passwordFile)
 		if err != nil {
 			return fmt.Errorf("password of etcd: %w", err)
 		}

@@ -54,29 +54,29 @@ func newDirectives() directives {
 
 // apply records a key's value, which is empty if the key was deleted. It reports whether the key is a directive or a
 // notification.
-func (o directives) apply(key, value string) bool {
+func (d directives) apply(key, value string) bool {
 	if number, ok := strings.CutPrefix(key, "moves/"); ok {
 		c, err := ownership.ParseCliente(number)
 		switch {
 		case err != nil:
 			return false
 		case value == "":
-			delete(o.targets, c)
+			delete(d.targets, c)
 		default:
-			o.targets[c] = value
+			d.targets[c] = value
 		}
 		return true
 	}
 	if node, ok := strings.CutPrefix(key, "drains/"); ok {
 		if value == "" {
-			delete(o.drains, node)
+			delete(d.drains, node)
 		} else {
-			o.drains[node] = true
+			d.drains[node] = true
 		}
 		return true
 	}
 	if topic, ok := strings.CutPrefix(key, "told/"); ok {
-		o.versions[topic] = value
+		d.versions[topic] = value
 		return true
 	}
 	return false

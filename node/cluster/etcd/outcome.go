@@ -34,13 +34,13 @@ func (c *Client) beginWithin(ctx context.Context, timeout time.Duration) (contex
 }
 
 // failed translates the error of a read or another request that is safe to repeat.
-func (k *call) failed(err error) error {
+func (c *call) failed(err error) error {
 	switch {
 	case err == nil:
 		return nil
 	case errors.Is(err, rpctypes.ErrLeaseNotFound):
 		return ErrLeaseGone
-	case !k.sent.Load():
+	case !c.sent.Load():
 		// A server error at this point comes from the preceding login, so etcd is reachable and the advice is more
 		// useful.
 		unsent := fmt.Errorf("%w: %w", ErrUnreachable, err)
@@ -63,8 +63,8 @@ func (k *call) failed(err error) error {
 // A timeout, a lost connection, "leader changed", "request timed out" and "server stopped" can all follow a proposal
 // that the members still commit. "database space exceeded" is also the response to the write that crossed the quota,
 // which is applied. Treating a rejection as unknown costs one read, whereas the reverse would lose track of a key.
-func (k *call) outcome(err error) error {
-	err = k.failed(err)
+func (c *call) outcome(err error) error {
+	err = c.failed(err)
 	if err == nil || errors.Is(err, ErrLeaseGone) || errors.Is(err, ErrUnreachable) || rejectedBeforeApply(err) {
 		return err
 	}

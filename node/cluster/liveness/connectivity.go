@@ -30,33 +30,33 @@ type connectivity struct {
 }
 
 // record records the result of a check.
-func (w *connectivity) record(start, now time.Time, err error) {
+func (c *connectivity) record(start, now time.Time, err error) {
 	switch {
 	case err == nil:
-		if w.failures > 0 || !w.reached {
-			w.healthySince = now
+		if c.failures > 0 || !c.reached {
+			c.healthySince = now
 		}
-		w.reached, w.failures = true, 0
+		c.reached, c.failures = true, 0
 		return
-	case w.failures == 0:
-		w.failingSince = start
+	case c.failures == 0:
+		c.failingSince = start
 	}
-	w.failures++
-	w.err = err
+	c.failures++
+	c.err = err
 }
 
 // evaluate decides whether the connection is lost. If accounts have moved because of the loss, the connection must be
 // stable before it counts as regained.
-func (w *connectivity) evaluate(now time.Time, moved bool) {
+func (c *connectivity) evaluate(now time.Time, moved bool) {
 	switch {
-	case w.lost:
-		if w.failures == 0 && (!moved || now.Sub(w.healthySince) >= w.stableFor) {
-			w.lost, w.regained = false, now
+	case c.lost:
+		if c.failures == 0 && (!moved || now.Sub(c.healthySince) >= c.stableFor) {
+			c.lost, c.regained = false, now
 		}
-	case w.failures >= minFailures && now.Sub(w.failingSince) >= lostAfter, w.failures > 0 && !w.reached:
-		w.lost, w.since = true, w.failingSince
-		if w.stableFor = min(2*w.stableFor, maxStable); w.stableFor == 0 || now.Sub(w.regained) >= relapseWindow {
-			w.stableFor = minStable
+	case c.failures >= minFailures && now.Sub(c.failingSince) >= lostAfter, c.failures > 0 && !c.reached:
+		c.lost, c.since = true, c.failingSince
+		if c.stableFor = min(2*c.stableFor, maxStable); c.stableFor == 0 || now.Sub(c.regained) >= relapseWindow {
+			c.stableFor = minStable
 		}
 	}
 }

@@ -44,30 +44,30 @@ type Delay struct {
 
 // Raise raises the fence to the token and waits until no former owner can run. It returns ownership.ErrFenced if the fence is not
 // smaller than the token.
-func (h Delay) Raise(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
-	former, settled, err := h.Fences.Raise(ctx, c, t, h.ended())
+func (d Delay) Raise(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
+	former, settled, err := d.Fences.Raise(ctx, c, t, d.ended())
 	if err != nil || settled {
 		return err
 	}
 	raised := time.Now()
 	notBefore := raised // a former owner whose lease was revoked may run until this time
-	if h.wasRevoked(ctx, former.Process) {
-		notBefore = raised.Add(h.Timing.RevokedTakeoverDelay())
+	if d.wasRevoked(ctx, former.Process) {
+		notBefore = raised.Add(d.Timing.RevokedTakeoverDelay())
 	}
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	<-timer.C
 	for {
-		changed := h.Exits.Changed()
+		changed := d.Exits.Changed()
 		early := time.Now().Before(notBefore)
-		certain := slices.Contains(h.ended(), former.Process.Incarnation) || !early && time.Since(raised) >= h.Timing.TakeoverDelay
+		certain := slices.Contains(d.ended(), former.Process.Incarnation) || !early && time.Since(raised) >= d.Timing.TakeoverDelay
 		if !certain && early {
 			// The store knows about stops, but not about revocations.
-			certain, err = h.HasStopped(ctx, c)
+			certain, err = d.HasStopped(ctx, c)
 		}
 		if err == nil && (certain || !early) {
 			var settled bool
-			settled, err = h.Settle(ctx, c, t, certain, h.Timing.Vouch+h.Timing.Stop)
+			settled, err = d.Settle(ctx, c, t, certain, d.Timing.Vouch+d.Timing.Stop)
 			if settled {
 				return nil
 			}
@@ -75,7 +75,7 @@ func (h Delay) Raise(ctx context.Context, c ownership.Cliente, t ownership.Token
 		if err != nil {
 			return err
 		}
-		timer.Reset(h.Timing.TakeoverCheck)
+		timer.Reset(d.Timing.TakeoverCheck)
 		select {
 		case <-changed:
 		case <-timer.C:
@@ -86,14 +86,14 @@ func (h Delay) Raise(ctx context.Context, c ownership.Cliente, t ownership.Token
 }
 
 // ended returns the incarnations known to have ended. It includes "", which stands for no previous owner.
-func (h Delay) ended() []string {
-	return slices.Concat([]string{"", h.Process.Incarnation}, h.PastIncarnations(), h.Exits.Ended())
+func (d Delay) ended() []string {
+	return slices.Concat([]string{"", d.Process.Incarnation}, d.PastIncarnations(), d.Exits.Ended())
 }
 
 // wasRevoked reports whether a peer revoked the process's lease. If etcd doesn't respond, it assumes so.
-func (h Delay) wasRevoked(ctx context.Context, p ownership.Process) bool {
-	ctx, cancel := context.WithTimeout(ctx, h.Timing.RenewTimeout)
+func (d Delay) wasRevoked(ctx context.Context, p ownership.Process) bool {
+	ctx, cancel := context.WithTimeout(ctx, d.Timing.RenewTimeout)
 	defer cancel()
-	revoked, err := h.WasRevoked(ctx, p.Incarnation)
+	revoked, err := d.WasRevoked(ctx, p.Incarnation)
 	return revoked || err != nil
 }

@@ -84,7 +84,7 @@ func load(f Files) (*bundle, error) {
 }
 
 // check verifies that the first certificate of the chain was issued by a trusted CA for the given usage.
-func (c *bundle) check(chain []*x509.Certificate, usage x509.ExtKeyUsage) error {
+func (b *bundle) check(chain []*x509.Certificate, usage x509.ExtKeyUsage) error {
 	if len(chain) == 0 {
 		return ErrNoPeerCertificate
 	}
@@ -92,6 +92,6 @@ func (c *bundle) check(chain []*x509.Certificate, usage x509.ExtKeyUsage) error 
 	for _, intermediate := range chain[1:] {
 		intermediates.AddCert(intermediate)
 	}
-	_, err := chain[0].Verify(x509.VerifyOptions{Roots: c.ca, Intermediates: intermediates, KeyUsages: []x509.ExtKeyUsage{usage}})
+	_, err := chain[0].Verify(x509.VerifyOptions{Roots: b.ca, Intermediates: intermediates, KeyUsages: []x509.ExtKeyUsage{usage}})
 	return err
 }

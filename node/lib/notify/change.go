@@ -11,21 +11,21 @@ type Change struct {
 }
 
 // Wait returns a channel that is closed at the next change.
-func (s *Change) Wait() <-chan struct{} {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.next == nil {
-		s.next = make(chan struct{})
+func (c *Change) Wait() <-chan struct{} {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.next == nil {
+		c.next = make(chan struct{})
 	}
-	return s.next
+	return c.next
 }
 
 // Broadcast wakes all current waiters.
-func (s *Change) Broadcast() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.next != nil {
-		close(s.next)
-		s.next = nil
+func (c *Change) Broadcast() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.next != nil {
+		close(c.next)
+		c.next = nil
 	}
 }

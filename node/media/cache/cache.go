@@ -251,7 +251,7 @@ type cachedFile struct {
 }
 
 // Size returns the size of the file in bytes.
-func (k cachedFile) Size() int64 { return k.size }
+func (f cachedFile) Size() int64 { return f.size }
 
 // reader is a reference to a fetched file. Closing the last one closes the file.
 type reader struct {

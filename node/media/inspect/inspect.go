@@ -110,9 +110,9 @@ type contextReaderAt struct {
 	io.ReaderAt
 }
 
-func (w contextReaderAt) ReadAt(b []byte, at int64) (int, error) {
-	if err := w.ctx.Err(); err != nil {
+func (r contextReaderAt) ReadAt(b []byte, at int64) (int, error) {
+	if err := r.ctx.Err(); err != nil {
 		return 0, err
 	}
-	return w.ReaderAt.ReadAt(b, at)
+	return r.ReaderAt.ReadAt(b, at)
 }

@@ -146,11 +146,11 @@ type contextReader struct {
 	io.Reader
 }
 
-func (p contextReader) Read(b []byte) (int, error) {
-	if err := p.ctx.Err(); err != nil {
+func (r contextReader) Read(b []byte) (int, error) {
+	if err := r.ctx.Err(); err != nil {
 		return 0, err
 	}
-	return p.Reader.Read(b)
+	return r.Reader.Read(b)
 }
 
 // recoverDecoder converts a decoder's panic to an error. An untrusted file must not end the process, and with it all

@@ -91,15 +91,15 @@ type progressReader struct {
 	close      func() error
 }
 
-func (w progressReader) Read(b []byte) (int, error) {
-	n, err := w.Reader.Read(b)
+func (r progressReader) Read(b []byte) (int, error) {
+	n, err := r.Reader.Read(b)
 	if n > 0 {
-		w.onProgress()
+		r.onProgress()
 	}
 	if err != nil && !errors.Is(err, io.EOF) {
-		err = causeOr(w.ctx, err)
+		err = causeOr(r.ctx, err)
 	}
 	return n, err
 }
 
-func (w progressReader) Close() error { return w.close() }
+func (r progressReader) Close() error { return r.close() }

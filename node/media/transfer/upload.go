@@ -48,11 +48,11 @@ type contextReader struct {
 	io.Reader
 }
 
-func (w contextReader) Read(b []byte) (int, error) {
-	if err := w.ctx.Err(); err != nil {
+func (r contextReader) Read(b []byte) (int, error) {
+	if err := r.ctx.Err(); err != nil {
 		return 0, err
 	}
-	return w.Reader.Read(b)
+	return r.Reader.Read(b)
 }
 
 // Connection holds the hosts and the authorization that WhatsApp has given an account for uploads.

@@ -67,8 +67,8 @@ type fifoConnector struct {
 }
 
 // Close closes the pool. sql.DB calls it when it is closed.
-func (q fifoConnector) Close() error {
-	q.pool.Close()
+func (c fifoConnector) Close() error {
+	c.pool.Close()
 	return nil
 }
 

@@ -84,8 +84,8 @@ func (f File) create() error {
 	return file.Close()
 }
 
-// copyOwner gives a file the owner of the path model if this process is root. An operator may run a command as root, and the node's
-// user must be able to open the files that the command creates.
+// copyOwner gives a file the owner of the reference path if this process is root. An operator may run a command as
+// root, and the node's user must be able to open the files that the command creates.
 func copyOwner(file *os.File, reference string) {
 	var st syscall.Stat_t
 	if os.Geteuid() == 0 && syscall.Stat(reference, &st) == nil {

@@ -35,45 +35,45 @@ func newStatementCache(conn driverConn) statementCache {
 	return statementCache{conn, lru}
 }
 
-func (p statementCache) close() { p.lru.Purge() }
+func (c statementCache) close() { c.lru.Purge() }
 
 // get returns the prepared statement with that text, or nil if its rows are being read.
-func (p statementCache) get(ctx context.Context, text string) (*preparedStatement, error) {
-	if s, ok := p.lru.Get(text); ok {
+func (c statementCache) get(ctx context.Context, text string) (*preparedStatement, error) {
+	if s, ok := c.lru.Get(text); ok {
 		if s.busy {
 			return nil, nil
 		}
 		return s, nil
 	}
-	stmt, err := p.conn.PrepareContext(ctx, text)
+	stmt, err := c.conn.PrepareContext(ctx, text)
 	if err != nil {
 		return nil, err
 	}
 	s := &preparedStatement{Stmt: stmt}
-	p.lru.Add(text, s)
+	c.lru.Add(text, s)
 	return s, nil
 }
 
 // exec executes a translated statement that returns no rows.
-func (p statementCache) exec(ctx context.Context, text string, args []driver.NamedValue) (driver.Result, error) {
-	s, err := p.get(ctx, text)
+func (c statementCache) exec(ctx context.Context, text string, args []driver.NamedValue) (driver.Result, error) {
+	s, err := c.get(ctx, text)
 	switch {
 	case err != nil:
 		return nil, err
 	case s == nil:
-		return p.conn.ExecContext(ctx, text, args)
+		return c.conn.ExecContext(ctx, text, args)
 	}
 	return s.Stmt.(driver.StmtExecContext).ExecContext(ctx, args)
 }
 
 // query executes a translated statement that returns rows.
-func (p statementCache) query(ctx context.Context, text string, args []driver.NamedValue) (driver.Rows, error) {
-	s, err := p.get(ctx, text)
+func (c statementCache) query(ctx context.Context, text string, args []driver.NamedValue) (driver.Rows, error) {
+	s, err := c.get(ctx, text)
 	switch {
 	case err != nil:
 		return nil, err
 	case s == nil:
-		return p.conn.QueryContext(ctx, text, args)
+		return c.conn.QueryContext(ctx, text, args)
 	}
 	rows, err := s.Stmt.(driver.StmtQueryContext).QueryContext(ctx, args)
 	if err != nil {

@@ -32,16 +32,16 @@ func newWAL(database string, db *sql.DB) *wal {
 
 // trim truncates the log if it has grown too large. If a read takes too long, the log may grow by another maxWALSize
 // before the next attempt.
-func (l *wal) trim(ctx context.Context) {
-	info, err := os.Stat(l.file)
-	if err != nil || info.Size() < l.next {
+func (w *wal) trim(ctx context.Context) {
+	info, err := os.Stat(w.file)
+	if err != nil || info.Size() < w.next {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, truncateTimeout)
 	defer cancel()
 	var busy, frames, copied int
-	err = l.db.QueryRowContext(ctx, "PRAGMA wal_checkpoint(TRUNCATE)").Scan(&busy, &frames, &copied)
-	if l.next = maxWALSize; err != nil || busy != 0 {
-		l.next += info.Size()
+	err = w.db.QueryRowContext(ctx, "PRAGMA wal_checkpoint(TRUNCATE)").Scan(&busy, &frames, &copied)
+	if w.next = maxWALSize; err != nil || busy != 0 {
+		w.next += info.Size()
 	}
 }

@@ -49,30 +49,30 @@ func newTranslator() *translator {
 }
 
 // translate returns the SQLite form of a statement.
-func (s *translator) translate(query string) statement {
+func (t *translator) translate(query string) statement {
 	if !strings.Contains(query, "::") && !strings.Contains(query, "FOR SHARE") {
 		return statement{text: query}
 	}
-	if cached, ok := s.cache.Load(query); ok {
+	if cached, ok := t.cache.Load(query); ok {
 		return cached.(statement)
 	}
-	text := s.words.Replace(s.comment.ReplaceAllString(query, ""))
-	text = s.member.ReplaceAllString(text, "IN (SELECT value FROM json_each($1))")
-	each := s.rows.MatchString(text)
-	text = s.rows.ReplaceAllStringFunc(text, func(rows string) string {
-		parts := s.rows.FindStringSubmatch(rows)
+	text := t.words.Replace(t.comment.ReplaceAllString(query, ""))
+	text = t.member.ReplaceAllString(text, "IN (SELECT value FROM json_each($1))")
+	each := t.rows.MatchString(text)
+	text = t.rows.ReplaceAllStringFunc(text, func(rows string) string {
+		parts := t.rows.FindStringSubmatch(rows)
 		columns := strings.Split(parts[3], ", ")
-		for i, parameter := range s.comma.Split(parts[1], -1) {
+		for i, parameter := range t.comma.Split(parts[1], -1) {
 			columns[i] = parameter + " AS " + columns[i]
 		}
 		return "(SELECT " + strings.Join(columns, ", ") + ") AS " + parts[2]
 	})
-	stmt := statement{text: s.cast.ReplaceAllString(text, ""), each: each}
-	if match := s.writes.FindStringSubmatchIndex(stmt.text); match != nil {
+	stmt := statement{text: t.cast.ReplaceAllString(text, ""), each: each}
+	if match := t.writes.FindStringSubmatchIndex(stmt.text); match != nil {
 		stmt.before = stmt.text[:match[0]] + "\n" + stmt.text[match[2]:match[3]]
 		stmt.text = stmt.text[:match[0]] + stmt.text[match[1]:]
 	}
-	s.cache.Store(query, stmt)
+	t.cache.Store(query, stmt)
 	return stmt
 }
 

@@ -53,7 +53,7 @@ func (s *preKeyStore) withPreKeys(ctx context.Context, fn func() ([]*keys.PreKey
 	return list, s.guard.Fail(ctx, err)
 }
 
-// fillPreKeys is GetOrGenPreKeys within withPreKeys. It returns errors untranslated.
+// fillPreKeys implements GetOrGenPreKeys. It runs within withPreKeys, and returns errors untranslated.
 func (s *preKeyStore) fillPreKeys(ctx context.Context, count uint32) ([]*keys.PreKey, error) {
 	rows, err := s.guard.DB.Query(ctx, `SELECT key_id, key FROM whatsmeow_pre_keys
 		WHERE jid = $1 AND uploaded = false ORDER BY key_id LIMIT $2`, s.inner.JID, count)

@@ -97,7 +97,7 @@ func (c *Container) checkDesired(desired account.Desired, stopped account.Stoppe
 	return nil
 }
 
-// checkStoredDesired is checkDesired for an account whose device cannot be read.
+// checkStoredDesired is like checkDesired, for an account whose device cannot be read.
 func (c *Container) checkStoredDesired(ctx context.Context) error {
 	var desired account.Desired
 	var jid string
@@ -115,11 +115,11 @@ type quarantine struct {
 	cause sql.NullString
 }
 
-func (r quarantine) err() error {
-	if !r.left.Valid {
+func (q quarantine) err() error {
+	if !q.left.Valid {
 		return nil
 	}
-	return &account.QuarantinedError{Remaining: time.Duration(r.left.Int64) * time.Microsecond, Cause: r.cause.String}
+	return &account.QuarantinedError{Remaining: time.Duration(q.left.Int64) * time.Microsecond, Cause: q.cause.String}
 }
 
 // SharedUntil returns the time until which another gateway may also have the account's keys, as of the last call of

@@ -44,8 +44,8 @@ func (r *MessageReader) Changes(ctx context.Context, id string, after int64) ([]
 	return r.readEvents(ctx, changesSQL, after, `%"`+id+`"%`)
 }
 
-// EventsWithID returns the events of any kind whose own message ID is id, and that were sent through the API or by one of these people,
-// each a JID. It uses only the index.
+// EventsWithID returns the events of any kind whose own message ID is id, and that were sent through the API or by one
+// of the JIDs in people. It uses only the index.
 func (r *MessageReader) EventsWithID(ctx context.Context, id string, people ...string) ([]account.Event, error) {
 	return r.readEvents(ctx, eventsByIdentitySQL, append(identitiesOf(id, people), SentIdentity(id)))
 }

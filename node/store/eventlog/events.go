@@ -33,7 +33,7 @@ func (l *Log) Events(ctx context.Context, after int64, limit int) ([]account.Eve
 	})
 }
 
-// scanEvent returns the event in a row. Columns that precede those of the event are scanned into first.
+// scanEvent returns the event in a row. first has the destinations of any columns that precede the event's.
 func scanEvent(row dbutil.Scannable, first ...any) (e account.Event, err error) {
 	var at, stored int64
 	var payload string

@@ -46,8 +46,8 @@ func (r *MessageReader) Choices(ctx context.Context, messageID string) (*account
 	return found[m].Choices, err
 }
 
-// Messages returns the stored messages with an ID: the account's own first, then the oldest. Messages that were neither sent through the
-// API nor by one of these people, each a JID, are found among the latest events only.
+// Messages returns the stored messages with an ID: the account's own first, then the oldest. people are the JIDs of
+// likely senders. An incoming message from anyone else is found only among the latest events.
 func (r *MessageReader) Messages(ctx context.Context, id string, people ...string) ([]account.Event, error) {
 	return fence.Read(ctx, r.guard, func(ctx context.Context) ([]account.Event, error) {
 		return r.store.messages(ctx, r.guard.Hold.Cliente(), id, people)

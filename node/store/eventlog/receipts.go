@@ -27,7 +27,7 @@ type receiptBatcher struct {
 
 	mu      sync.Mutex // guards the fields below
 	pending map[*Log]map[string]*pendingReceipt
-	known   *simplelru.LRU[messageKey, account.Ack] // the minimum level that the log has for a message
+	known   *simplelru.LRU[messageKey, account.Ack] // the log has at least this level for the message
 }
 
 // messageKey identifies a message under one ownership. Other ownerships don't share it, because a stale owner may be
@@ -138,22 +138,22 @@ func (b *receiptBatcher) write() {
 func (n *pendingReceipt) event(id string) account.Event {
 	const layout = "2006-01-02T15:04:05.000Z07:00"
 	payload := struct {
-		ID      string  `json:"id"`
-		Chat    string  `json:"chat"`
-		Own     string  `json:"account_phone"`
-		Phone   *string `json:"phone"`
-		LID     *string `json:"lid"`
-		Group   bool    `json:"is_group"`
-		Ack     int     `json:"ack"`
-		Name    string  `json:"ack_name"`
-		By      *string `json:"by"`              // null for WhatsApp itself, or for several people
-		Count   int     `json:"count,omitempty"` // how many members of a group, so far
-		Refusal int     `json:"whatsapp_code,omitempty"`
-		Until   string  `json:"until,omitempty"` // the end of the limit on new chats that caused the rejection
-		At      string  `json:"timestamp"`
-		Data    string  `json:"callback_data,omitempty"`
+		ID    string  `json:"id"`
+		Chat  string  `json:"chat"`
+		Own   string  `json:"account_phone"`
+		Phone *string `json:"phone"`
+		LID   *string `json:"lid"`
+		Group bool    `json:"is_group"`
+		Ack   int     `json:"ack"`
+		Name  string  `json:"ack_name"`
+		By    *string `json:"by"`              // null for WhatsApp itself, or for several people
+		Count int     `json:"count,omitempty"` // how many members of a group, so far
+		Code  int     `json:"whatsapp_code,omitempty"`
+		Until string  `json:"until,omitempty"` // the end of the limit on new chats that caused the rejection
+		At    string  `json:"timestamp"`
+		Data  string  `json:"callback_data,omitempty"`
 	}{ID: id, Chat: n.Chat, Own: n.Own, Phone: orNull(n.Phone), LID: orNull(n.LID), Group: n.Group, Ack: int(n.Ack), Name: n.Ack.String(),
-		Refusal: n.Code, At: n.At.UTC().Format(layout), Data: n.callbackData}
+		Code: n.Code, At: n.At.UTC().Format(layout), Data: n.callbackData}
 	if !n.Until.IsZero() {
 		payload.Until = n.Until.UTC().Format(layout)
 	}

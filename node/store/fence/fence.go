@@ -51,8 +51,8 @@ func Current(ctx context.Context, db *database.Client, c ownership.Cliente) (Fen
 // Raise raises the account's fence to token and returns the fence of the last owner that may have run (protocol rule
 // 3b). Once Raise has returned, no write under a smaller token commits.
 //
-// settled reports that the former owner certainly runs no more: its incarnation is in ended, the processes known to
-// have ended. Include "" in ended to accept that there was no former owner. If settled is false, Settle decides.
+// settled reports that the former owner has certainly stopped: its incarnation is in ended, the processes known to have
+// ended. Include "" in ended to accept that there was no former owner. If settled is false, Settle decides.
 //
 // Raise retries until ctx ends if the fence is locked or the database is slow. The same process may repeat it with the
 // same token. Any other token that isn't greater than the fence's is stale, and the error is ownership.ErrFenced.

@@ -78,8 +78,8 @@ func (postgresDialect) lineage(ctx context.Context, db *database.Client) (lineag
 	return newLineage(system, timeline), err
 }
 
-// isHidden reports whether the server rejected because this role lacks the privilege, or because it doesn't support the
-// function.
+// isHidden reports whether a query failed because this role lacks the privilege, or because the server doesn't support
+// the function.
 func isHidden(err error) bool {
 	var e *pgconn.PgError
 	return errors.As(err, &e) && slices.Contains([]string{

@@ -20,7 +20,7 @@ var (
 	awaitWritesSQL string
 )
 
-// RunInGroup runs fn in a transaction shared with other accounts. It returns errors untranslated.
+// RunInGroup runs fn in a transaction shared with other accounts (a group commit). It returns errors untranslated.
 func (g *Guard) RunInGroup(ctx context.Context, fn func(ctx context.Context) error) error {
 	return g.runJob(ctx, &database.Job{Run: fn})
 }

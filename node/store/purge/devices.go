@@ -13,8 +13,8 @@ import (
 const deletedDevice = "(SELECT f.jid FROM forgotten_devices f WHERE f.jid = $1 " +
 	"AND NOT EXISTS (SELECT 1 FROM clientes c WHERE c.jid = f.jid))"
 
-// eraseDeletedDevice deletes the large tables of a device that is marked as deleted. The small ones cascade from its
-// row in whatsmeow_device.
+// eraseDeletedDevice deletes the rows of a deleted device from the large tables. Those in the small tables cascade from
+// its row in whatsmeow_device.
 var eraseDeletedDevice = []string{
 	database.BatchDelete("whatsmeow_message_secrets", "our_jid = "+deletedDevice, "our_jid, chat_jid, sender_jid, message_id"),
 	database.BatchDelete("whatsmeow_event_buffer", "our_jid = "+deletedDevice, "our_jid, ciphertext_hash"),

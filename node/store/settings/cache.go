@@ -54,7 +54,7 @@ func (c *Cache) ReadSettings(ctx context.Context) (account.Settings, error) {
 	return c.ReadLocked(ctx)
 }
 
-// ReadLocked is ReadSettings for a caller that has called BeginRead.
+// ReadLocked is like ReadSettings, for a caller that has called BeginRead.
 func (c *Cache) ReadLocked(ctx context.Context) (account.Settings, error) {
 	set, err := fence.Read(ctx, c.guard, func(ctx context.Context) (account.Settings, error) {
 		return read(ctx, c.guard.DB, c.guard.Hold.Cliente())

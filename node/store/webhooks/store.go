@@ -118,8 +118,8 @@ func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.
 }
 
 // cursorsSince finds the position of a time in each log, and returns a function that stores these cursors. The search
-// runs outside of that transaction, because there may be very many logs. New events come after these positions. A log
-// that starts in the meantime gets no cursor, so it is read from its beginning.
+// runs before the caller's transaction, because there may be very many logs. New events come after these positions. A
+// log that starts in the meantime gets no cursor, so it is read from its beginning.
 func (s *Store) cursorsSince(
 	ctx context.Context, w account.Webhook, since time.Time,
 ) (putCursors func(ctx context.Context) error, err error) {

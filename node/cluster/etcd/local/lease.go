@@ -103,7 +103,7 @@ func (c *clock) update(leases map[int64]int64) {
 	}
 }
 
-func (t *leaseExpiry) renew() { t.end = time.Now().Add(time.Duration(t.ttl) * time.Second) }
+func (e *leaseExpiry) renew() { e.end = time.Now().Add(time.Duration(e.ttl) * time.Second) }
 
 var closed = func() chan struct{} {
 	c := make(chan struct{})

@@ -32,12 +32,12 @@ func wrapDevice(device *wastore.Device, saved func(*wastore.Device)) {
 }
 
 // PutDevice saves the device. The first save may replace the container and the stores, which are then wrapped again.
-func (k retainingContainer) PutDevice(ctx context.Context, device *wastore.Device) error {
+func (c retainingContainer) PutDevice(ctx context.Context, device *wastore.Device) error {
 	first := !device.Initialized
-	err := k.DeviceContainer.PutDevice(ctx, device)
-	k.saved(device)
+	err := c.DeviceContainer.PutDevice(ctx, device)
+	c.saved(device)
 	if first { // later saves keep the container, and other goroutines read it by then
-		wrapDevice(device, k.saved)
+		wrapDevice(device, c.saved)
 	}
 	return err
 }

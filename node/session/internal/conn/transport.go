@@ -58,19 +58,19 @@ type uncompressed struct {
 	uploads http.RoundTripper // for requests with a body
 }
 
-func (p uncompressed) RoundTrip(r *http.Request) (*http.Response, error) {
+func (u uncompressed) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Header.Get("Sec-WebSocket-Extensions") != "" {
 		r = r.Clone(r.Context())
 		r.Header.Del("Sec-WebSocket-Extensions")
 	}
 	if r.Method == http.MethodPost {
-		return p.uploads.RoundTrip(r)
+		return u.uploads.RoundTrip(r)
 	}
-	return p.next.RoundTrip(r)
+	return u.next.RoundTrip(r)
 }
 
-func (p uncompressed) CloseIdleConnections() {
-	for _, t := range []http.RoundTripper{p.next, p.uploads} {
+func (u uncompressed) CloseIdleConnections() {
+	for _, t := range []http.RoundTripper{u.next, u.uploads} {
 		if c, ok := t.(interface{ CloseIdleConnections() }); ok {
 			c.CloseIdleConnections()
 		}

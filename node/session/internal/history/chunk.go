@@ -55,11 +55,11 @@ type contextReader struct {
 	in  io.Reader
 }
 
-func (u contextReader) Read(p []byte) (int, error) {
-	if err := u.ctx.Err(); err != nil {
+func (r contextReader) Read(p []byte) (int, error) {
+	if err := r.ctx.Err(); err != nil {
 		return 0, err
 	}
-	return u.in.Read(p)
+	return r.in.Read(p)
 }
 
 func (v Visitor) readUpTo(in io.Reader, maxSize int64) error {

@@ -225,4 +225,4 @@ var errQueryFailed = errors.New("nobody was looked up")
 // queryError is the error of a whole query. It matches errQueryFailed.
 type queryError struct{ error }
 
-func (f *queryError) Unwrap() []error { return []error{errQueryFailed, f.error} }
+func (e *queryError) Unwrap() []error { return []error{errQueryFailed, e.error} }
