@@ -134,7 +134,7 @@ func (g *Gossip) Use(secrets [][]byte) error {
 	if err := ring.UseKey(secrets[0]); err != nil {
 		return fmt.Errorf("gossip: %w", err)
 	}
-	for _, old := range ring.GetKeys() {
+	for _, old := range slices.Clone(ring.GetKeys()) { // RemoveKey shifts the slice that GetKeys returns
 		if !slices.ContainsFunc(secrets, func(s []byte) bool { return bytes.Equal(s, old) }) {
 			if err := ring.RemoveKey(old); err != nil {
 				return fmt.Errorf("gossip: %w", err)

@@ -170,6 +170,19 @@ func TestWrongSecretStaysOut(t *testing.T) {
 	waitAlive(t, c, "c")
 }
 
+func TestUseRemovesEveryFormerSecret(t *testing.T) {
+	secret := func(b byte) []byte { return bytes.Repeat([]byte{b}, 32) }
+	g := start(t, "a", secret(1))
+	for _, want := range [][][]byte{{secret(1), secret(2)}, {secret(3), secret(4)}} {
+		if err := g.Use(want); err != nil {
+			t.Fatal(err)
+		}
+		if got := g.ring.GetKeys(); !slices.EqualFunc(got, want, bytes.Equal) {
+			t.Errorf("got the secrets %x, want %x", got, want)
+		}
+	}
+}
+
 func TestNameConflictIsNoticed(t *testing.T) {
 	a := start(t, "same", nil)
 	start(t, "same", nil, a.Addr())
