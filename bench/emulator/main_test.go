@@ -7,6 +7,8 @@ import (
 	"go.mau.fi/libsignal/logger"
 	"go.mau.fi/whatsmeow"
 	"go.uber.org/goleak"
+
+	"session-manager/bench/testkit/leaks"
 )
 
 // testSeed gives all tests the same root key, because whatsmeow keeps the trusted key in a global.
@@ -22,10 +24,7 @@ func TestMain(m *testing.M) {
 	whatsmeow.WACertPubKey = e.RootKey()
 	code := m.Run()
 	if code == 0 {
-		// whatsmeow's reader blocks forever if its client disconnects while a frame is unconsumed.
-		ignore := goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow/socket.(*FrameSocket).frameComplete")
-		old := goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow.(*Client).handleHistorySyncNotificationLoop") // exits after a minute
-		if err := goleak.Find(ignore, old); err != nil {
+		if err := goleak.Find(append(leaks.Whatsmeow(), leaks.WhatsmeowHistory())...); err != nil {
 			println(err.Error())
 			code = 1
 		}

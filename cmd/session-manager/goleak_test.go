@@ -9,6 +9,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"session-manager/bench/testkit/leaks"
 	"session-manager/cmd/session-manager/internal/app"
 )
 
@@ -37,11 +38,5 @@ func TestMain(m *testing.M) {
 	default:
 		main()
 	}
-	goleak.VerifyTestMain(m,
-		// fasthttp's clock and cleaners sleep for seconds before they notice that they should exit.
-		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.updateServerDate.func1"),
-		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*HostClient).connsCleaner"),
-		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*Client).mCleaner"),
-		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*TCPDialer).tcpAddrsClean"),
-		goleak.IgnoreAnyFunction("github.com/valyala/fasthttp.(*workerPool).Start.func2"))
+	goleak.VerifyTestMain(m, leaks.Fasthttp()...)
 }

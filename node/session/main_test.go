@@ -9,6 +9,7 @@ import (
 	"go.uber.org/goleak"
 
 	"session-manager/bench/emulator"
+	"session-manager/bench/testkit/leaks"
 	"session-manager/node/ownership"
 )
 
@@ -19,12 +20,7 @@ func TestMain(m *testing.M) {
 	if err := initGlobals(); err != nil {
 		log.Fatal(err)
 	}
-	goleak.VerifyTestMain(m,
-		// whatsmeow's reader blocks forever if its client disconnects between reading a frame and handling it.
-		goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow/socket.(*FrameSocket).frameComplete"),
-		// whatsmeow's handshake waits for 20 s even if the connection ends.
-		goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow.(*Client).doHandshake"),
-		goleak.IgnoreAnyFunction("session-manager/node/session.(*Engine).Close.func1"))
+	goleak.VerifyTestMain(m, append(leaks.Whatsmeow(), goleak.IgnoreAnyFunction("session-manager/node/session.(*Engine).Close.func1"))...)
 }
 
 // initGlobals creates the first emulator and the first engine, which write global variables of whatsmeow and libsignal. Later ones

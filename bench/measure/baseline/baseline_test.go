@@ -16,6 +16,7 @@ import (
 	"go.uber.org/goleak"
 
 	"session-manager/bench/emulator"
+	"session-manager/bench/testkit/leaks"
 	"session-manager/bench/testkit/postgres"
 	"session-manager/bench/testkit/testbin"
 )
@@ -23,9 +24,7 @@ import (
 func TestMain(m *testing.M) {
 	code := m.Run()
 	http.DefaultClient.CloseIdleConnections()
-	// whatsmeow's reader blocks forever if its client disconnects while a frame has been read but not yet consumed.
-	ignore := goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow/socket.(*FrameSocket).frameComplete")
-	if err := goleak.Find(ignore); code == 0 && err != nil {
+	if err := goleak.Find(leaks.Whatsmeow()...); code == 0 && err != nil {
 		println(err.Error())
 		code = 1
 	}

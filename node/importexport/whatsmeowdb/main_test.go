@@ -12,6 +12,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"session-manager/bench/testkit/leaks"
 	"session-manager/bench/testkit/postgres"
 )
 
@@ -39,9 +40,7 @@ func TestMain(m *testing.M) {
 	}
 	code := servers.Run(m)
 	if code == 0 {
-		if err := goleak.Find(
-			goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow/socket.(*FrameSocket).frameComplete"), // left by whatsmeow after a disconnect
-			goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow.(*Client).doHandshake")); err != nil {
+		if err := goleak.Find(leaks.Whatsmeow()...); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			code = 1
 		}

@@ -5,6 +5,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"session-manager/bench/testkit/leaks"
 	"session-manager/bench/testkit/postgres"
 )
 
@@ -17,6 +18,5 @@ type suite struct{ m *testing.M }
 func (s suite) Run() int { return databases.Run(s.m) }
 
 func TestMain(m *testing.M) {
-	// whatsmeow's reader blocks forever if its client disconnects between reading a frame and handing it over.
-	goleak.VerifyTestMain(suite{m}, goleak.IgnoreAnyFunction("go.mau.fi/whatsmeow/socket.(*FrameSocket).frameComplete"))
+	goleak.VerifyTestMain(suite{m}, leaks.Whatsmeow()...)
 }
