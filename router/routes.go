@@ -31,7 +31,7 @@ func (r *Router) newHandlers() {
 	cfg, l := &r.cfg, &r.cfg.Limits
 	r.api = &api.Handler{
 		Node: cfg.Node, MaxReconnections: cfg.MaxReconnections, ReadyWait: l.ReadyWait, QRWait: l.QRWait, StoreTimeout: l.RequestTimeout,
-		Gate: cfg.Guard, Log: cfg.Log, Sessions: cfg.Sessions, Sends: r.sends, ChatLog: r.chats,
+		Guard: cfg.Guard, Log: cfg.Log, Sessions: cfg.Sessions, Sends: r.sends, ChatLog: r.chats,
 		Exists: cfg.Operator.Known, IsOwned: r.isOwned, Person: cfg.Person, Chat: cfg.Chat, Forward: r.route,
 		ActionByNumber: func(n uint8) *call.Action { return r.table.ByNumber(n) },
 		Settings:       func() api.SettingsStore { return cfg.Stores().Settings },

@@ -31,7 +31,7 @@ type Handler struct {
 	ReadyWait        time.Duration  // how long a command waits for the session to become READY
 	QRWait           time.Duration  // how long POST .../qr waits for the first code
 	StoreTimeout     time.Duration  // limit for checking whether an account exists
-	Gate             netguard.Guard // addresses that a tenant's proxy may have
+	Guard            netguard.Guard // addresses that a tenant's proxy may have
 	Log              *slog.Logger
 
 	Sessions func() Sessions

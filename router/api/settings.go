@@ -183,7 +183,7 @@ func (h *Handler) checkProxy(
 		if err := change(&after); err != nil {
 			return nil, err
 		}
-		if u, err := account.ParseProxy(after.Proxy); err == nil && after.Proxy != before.Proxy && h.Gate.Check(u) != nil {
+		if u, err := account.ParseProxy(after.Proxy); err == nil && after.Proxy != before.Proxy && h.Guard.Check(u) != nil {
 			return nil, fmt.Errorf("%w: proxy: %w - an operator's key may set any", account.ErrInvalidSetting, netguard.ErrPrivate)
 		}
 	}
