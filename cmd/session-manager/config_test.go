@@ -19,8 +19,7 @@ func TestConfigErrorsNameTheirCause(t *testing.T) {
 		}
 		return path
 	}
-	node := []string{"--listen", "127.0.0.1:0", "--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key",
-		strings.Repeat("a", 64)}
+	node := append(noWhatsApp(t), "--listen", "127.0.0.1:0")
 	serve := func(args ...string) []string { return append([]string{"serve", "--data", t.TempDir()}, args...) }
 	config := func(text string) []string {
 		return serve("--config", write(fmt.Sprintf("%x.yaml", text), text))

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -52,12 +53,21 @@ func startNodeWith(t *testing.T, change func(*app.Options), args ...string) app.
 	return app.Addresses{}
 }
 
-// nodeArgs returns the flags of a test node, followed by args. The node's WhatsApp endpoint is a closed local port.
+// nodeArgs returns the flags of a test node that can't reach WhatsApp, followed by args.
 func nodeArgs(t *testing.T, args ...string) []string {
-	return append([]string{
-		"--listen", "127.0.0.1:0", "--data", t.TempDir(), "--node-name", "n1", "--drain-timeout", "5s",
-		"--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key", strings.Repeat("a", 64),
-	}, args...)
+	return slices.Concat(
+		[]string{"--listen", "127.0.0.1:0", "--data", t.TempDir(), "--node-name", "n1", "--drain-timeout", "5s"}, noWhatsApp(t), args)
+}
+
+// noWhatsApp returns flags that point a node at a port that the test has reserved, and that refuses connections.
+func noWhatsApp(t *testing.T) []string {
+	t.Helper()
+	port, err := ports.Reserve(ports.Loopback)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(port.Close)
+	return []string{"--whatsapp-endpoint", "ws://" + port.Address() + "/ws/chat", "--whatsapp-root-key", strings.Repeat("a", 64)}
 }
 
 // startNodeProcess is like startNode, but runs the node in a child process. Parallel tests must use it, because a node sets

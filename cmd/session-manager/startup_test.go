@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
+	"errors"
 	"io"
 	"log/slog"
 	"net"
@@ -16,6 +17,7 @@ import (
 
 	"session-manager/cmd/session-manager/internal/app"
 	"session-manager/node/lib/testwait"
+	"session-manager/router/keys"
 )
 
 // occupy takes the port or directory that the named flag configures. It returns the arguments that make a node need it,
@@ -77,6 +79,24 @@ func TestStartupWaitsForBusyResources(t *testing.T) {
 	}
 }
 
+// A start that fails must also stop the background work that has begun, such as watching the file of API keys.
+func TestFailedStartExitsWithItsError(t *testing.T) {
+	store := filepath.Join(t.TempDir(), "store.db")
+	if err := os.WriteFile(store, bytes.Repeat([]byte("no database "), 100), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	keyFile := filepath.Join(t.TempDir(), "keys")
+	if _, err := keys.Create(keyFile, "hub", true, nil); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
+	defer cancel()
+	err := app.Run(ctx, parseOptions(t, nodeArgs(t, "--store", "sqlite:"+store, "--api-keys-file", keyFile)...))
+	if _, ok := errors.AsType[app.ConfigError](err); !ok || ctx.Err() != nil {
+		t.Errorf("got %v, want a configuration error before the test's timeout (%v)", err, ctx.Err())
+	}
+}
+
 // A node without --etcd whose store is elsewhere recovers from the loss of its data directory without operator action.
 func TestLostDataDirectoryIsRecreated(t *testing.T) {
 	t.Parallel()
@@ -97,9 +117,7 @@ func TestFirstStartOnFullDiskFails(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			_ = os.WriteFile(filepath.Join(dir, "fill"), make([]byte, fill), 0o600) // writes as much as fits
 			var out, errOut bytes.Buffer
-			code := run([]string{"serve", "--listen", "127.0.0.1:0", "--data", filepath.Join(dir, "data"), "--whatsapp-endpoint",
-				"ws://127.0.0.1:1/ws/chat",
-				"--whatsapp-root-key", strings.Repeat("a", 64)}, &out, &errOut)
+			code := run(append([]string{"serve"}, nodeArgs(t, "--data", filepath.Join(dir, "data"))...), &out, &errOut)
 			text := errOut.String()
 			if code != 2 || strings.Count(text, "\n") != 1 || !strings.Contains(text, filepath.Join(dir, "data")) || !strings.Contains(text, "B") {
 				t.Errorf("exit %d, %q", code, text)

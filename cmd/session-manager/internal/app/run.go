@@ -170,6 +170,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		o.Log.Warn("requests were still in flight at shutdown", "err", err)
 	}
 	ports.close() // a Serve call that starts after Shutdown would otherwise keep serving
+	fail(nil)     // after a failed start, nothing else stops the servers
 	stopWatcher()
 	servers.Wait()
 	a.close()
