@@ -205,9 +205,15 @@ func TestConnectionPoolIsFair(t *testing.T) {
 		})
 	}
 	callers.Wait()
+	// A stalled server process or thread holds back the one caller that it serves, so a few may lag. A pool that picks
+	// a random waiter leaves most callers behind.
+	var lagging []int64
 	for i := range done {
-		if n := done[i].Load(); n < rounds/2 {
-			t.Errorf("one caller ran %d statements while another ran %d", n, rounds)
+		if n := done[i].Load(); n < rounds*3/4 {
+			lagging = append(lagging, n)
 		}
+	}
+	if len(lagging) > len(done)/10 {
+		t.Errorf("%d of %d callers ran only %v statements while another ran %d", len(lagging), len(done), lagging, rounds)
 	}
 }
