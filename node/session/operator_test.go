@@ -91,6 +91,12 @@ func TestLogoutUnlinksDevice(t *testing.T) {
 	}
 }
 
+// waitUnlinked waits until no device is linked. The emulator confirms a logout before it removes the device.
+func (fx *fixture) waitUnlinked() {
+	fx.t.Helper()
+	fx.eventually("the device to be unlinked", func() bool { return len(fx.emu.Devices()) == 0 })
+}
+
 // A stopped account connects once more for a logout or a deletion, so that WhatsApp unlinks the device.
 func TestStoppedAccountConnectsToUnlink(t *testing.T) {
 	t.Parallel()
@@ -111,9 +117,7 @@ func TestStoppedAccountConnectsToUnlink(t *testing.T) {
 			if confirmed, err := leave(s.operator, ctx); !confirmed || err != nil {
 				t.Errorf("%v, %v", confirmed, err)
 			}
-			if devices := fx.emu.Devices(); len(devices) != 0 {
-				t.Errorf("devices are still linked: %+v", devices)
-			}
+			fx.waitUnlinked()
 			if now := s.Snapshot(); name == "logout" && (!now.Stopped || now.State != account.NotInitialized) {
 				t.Errorf("got %+v, want a stopped account", now)
 			}
@@ -346,9 +350,7 @@ func TestOperatorCommandsAreSerialized(t *testing.T) {
 	s.state.step(lifecycle.Restart{SettingsChanged: true})
 	<-s.operator.busy
 	commands.Wait()
-	if devices := fx.emu.Devices(); len(devices) != 0 {
-		t.Errorf("devices are still linked: %+v", devices)
-	}
+	fx.waitUnlinked()
 	if _, err := s.operator.Delete(ctx); err != nil {
 		t.Fatal(err)
 	}

@@ -114,9 +114,19 @@ func TestPacedMessagesKeepOrderAndInterval(t *testing.T) {
 	sends.Wait()
 	fx.emu.ClearFaults()
 	inbox := fx.inbox(friend)
+	if len(inbox) != messages {
+		t.Fatalf("the phone shows %d messages, want %d", len(inbox), messages)
+	}
+	var previous time.Time
 	for i, got := range inbox {
-		if got.Text != strconv.Itoa(i) || i > 0 && got.At.Sub(inbox[i-1].At) < pace/2 {
-			t.Errorf("message %d is %q, %v after the previous one", i, got.Text, got.At.Sub(inbox[max(i-1, 0)].At))
+		// The phone reads each message after a varying delay, so compare the times at which the sends were stored.
+		events, _ := acct.Messages(ctx, got.ID)
+		if len(events) != 1 {
+			t.Fatalf("message %d has %d events, want 1", i, len(events))
 		}
+		if gap := events[0].At.Sub(previous); got.Text != strconv.Itoa(i) || gap < pace {
+			t.Errorf("message %d is %q, %v after the previous one", i, got.Text, gap)
+		}
+		previous = events[0].At
 	}
 }

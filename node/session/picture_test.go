@@ -223,6 +223,7 @@ func TestUnansweredBlockHasUnknownOutcome(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)
 	s := fx.pair(newFakeAccount(t))
+	fx.must(s.Do(t.Context(), &account.CheckNumbers{Numbers: []string{friend}})) // the short deadline must not interrupt a lookup
 	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "blocklist"})
 	if err := s.Do(shortContext(t), &account.Block{Who: friend}); !errors.Is(err, account.ErrNoResponse) || errors.Is(err, errUnknown) {
 		t.Errorf("too little time: got %v, want ErrNoResponse", err)

@@ -164,12 +164,14 @@ func TestRepeatedConnectionErrorIsLoggedOnce(t *testing.T) {
 	var log syncbuffer.Buffer
 	fx := newFixtureWithLog(t, slog.New(slog.NewTextHandler(&log, nil)))
 	s := fx.pair(newFakeAccount(t))
-	_ = fx.emu.Close()
+	// Closing the emulator would free its port for a parallel test.
+	fx.must(fx.emu.SetFault(fault.Fault{Kind: fault.Refuse, Number: fault.Everyone}))
+	fx.dropSockets()
 	fx.eventually("a few failures", func() bool {
 		now := s.Snapshot()
 		return now.Attempts >= MaxReconnections && now.State == account.DisconnectedRecoverable
 	})
-	if n := strings.Count(log.String(), "connect to WhatsApp"); n > 2 { // one per state
-		t.Errorf("got %d lines for one error, want at most 2:\n%s", n, log.String())
+	if n := strings.Count(log.String(), "connect to WhatsApp"); n == 0 || n > 2 { // one per state
+		t.Errorf("got %d lines for one error, want 1 or 2:\n%s", n, log.String())
 	}
 }

@@ -45,9 +45,10 @@ func TestUnansweredRetryReceiptIsCounted(t *testing.T) {
 	forgetSessions()
 	sendText("asked for")
 	waitText("asked for")
-	retries, unanswered := fx.counter("session_manager_retries_total"), fx.counter("session_manager_retries_unanswered_total")
-	if retries == 0 || unanswered != 0 {
-		t.Errorf("got %v retries and %v unanswered ones, want some and none", retries, unanswered)
+	// whatsmeow resends the message on another goroutine, possibly before it reports the receipt.
+	fx.eventually("the retry to be counted", func() bool { return fx.counter("session_manager_retries_total") > 0 })
+	if unanswered := fx.counter("session_manager_retries_unanswered_total"); unanswered != 0 {
+		t.Errorf("got %v unanswered retries, want 0", unanswered)
 	}
 
 	reply, err = fx.emu.SendMessage(friend, mine, "another answer")

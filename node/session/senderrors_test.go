@@ -57,6 +57,7 @@ func TestQueuedSendsRespectRequestDeadline(t *testing.T) {
 		t.Fatal(err)
 	}
 	retryIfStalled(t, func(try int) error {
+		fx.waitState(s, account.Ready) // an acknowledgement that timed out in the previous try ends the connection
 		shown := len(fx.inbox(friend))
 		ctx, cancel := context.WithTimeout(context.Background(), limit)
 		defer cancel()
@@ -115,6 +116,7 @@ func TestSendAttemptRespectsRequestDeadline(t *testing.T) {
 		t.Errorf("too little time: %v", err)
 	}
 	retryIfStalled(t, func(try int) error {
+		fx.waitState(s, account.Ready) // an acknowledgement that timed out in the previous try ends the connection
 		fx.setFault(fault.Fault{Kind: fault.LoseAck, Count: 1})
 		ctx, cancel := context.WithTimeout(context.Background(), 2*conn.MinAttempt)
 		defer cancel()

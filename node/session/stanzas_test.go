@@ -17,6 +17,7 @@ import (
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
 	"session-manager/node/session/internal/chatlimit"
+	"session-manager/node/session/internal/conn"
 )
 
 // Our hand-written stanzas are tested only against the emulator, while whatsmeow's are used against WhatsApp every day.
@@ -271,7 +272,14 @@ func (fx *stanzaFixture) accountCases() []stanzaCase {
 			return fx.s.ReadSettings(ctx)
 		}
 	}
-	show := func(state types.Presence) func() { return func() { _ = wa.SendPresence(ctx, state) } }
+	show := func(state types.Presence) func() {
+		return func() {
+			_ = wa.SendPresence(ctx, state)
+			// A presence has no response. Without a round trip, it could arrive during the next case and be captured there.
+			_, err := fx.s.conn.Query(ctx, conn.IQ{Namespace: "w:p", Type: "get"})
+			fx.must(err)
+		}
+	}
 	subscribe := func() { _ = wa.SubscribePresence(ctx, fx.pn) }
 	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "md", Code: 500}) // the device stays linked for the second attempt
 	return []stanzaCase{

@@ -17,6 +17,7 @@ import (
 
 	"session-manager/bench/emulator/fault"
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 )
 
 // versionStore is a webversion.Store in memory.
@@ -45,6 +46,7 @@ func TestRestartedNodeLogsInWithTheStoredVersion(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Cleanup(engine.Close)
+		engine.versionWait = testwait.Timeout
 		fx.engine = engine
 	}
 	restart(fx.emu.About().Endpoint)
