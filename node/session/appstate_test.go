@@ -45,11 +45,13 @@ func TestAddressBookSyncsAcrossOwners(t *testing.T) {
 	fx.waitState(s, account.Ready)
 	waitName("Ana Paz")
 
+	awaitFetches(t, s)
 	stopNow(t, s)
 	save("Ana María Paz")
 	s = fx.start(acct)
 	fx.waitState(s, account.Ready)
 	waitName("Ana María Paz")
+	awaitFetches(t, s)
 }
 
 // savedName returns the name that the stored address book has for a number.
@@ -83,16 +85,17 @@ func TestPartiallyStoredAddressBookIsFetchedAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	fx.eventually("the change", func() bool { return acct.savedName(t, friend) == "Ana Paz" })
+	awaitFetches(t, s)
 	stopNow(t, s)
 	// as if the owner had died before storing them
 	if _, err := acct.db.Exec("UPDATE whatsmeow_contacts SET first_name = NULL, full_name = NULL"); err != nil {
 		t.Fatal(err)
 	}
-	fx.waitState(fx.start(acct), account.Ready)
+	s = fx.start(acct)
+	fx.waitState(s, account.Ready)
 	fx.eventually("the names that were not stored", func() bool { return acct.savedName(t, friend) == "Ana Paz" })
-	if name := acct.savedName(t, mine); name != "" {
-		t.Errorf("deleted contact has the name %q", name)
-	}
+	fx.eventually("the deleted contact to lose its name", func() bool { return acct.savedName(t, mine) == "" })
+	awaitFetches(t, s)
 }
 
 // The sync waits for an unavailable store without dropping the connection.

@@ -29,7 +29,7 @@ func (acct *fakeAccount) RingingCall(_ context.Context, id string) ([]byte, erro
 	return nil, account.ErrNoCall
 }
 
-// ring makes a phone call the account, and waits for the event.
+// ring makes a phone call the account, and waits until the session has handled the offer.
 func (fx *fixture) ring(acct *fakeAccount, from string, c phone.CallRequest) (id string) {
 	fx.t.Helper()
 	before := acct.eventCount()
@@ -43,6 +43,7 @@ func (fx *fixture) ring(acct *fakeAccount, from string, c phone.CallRequest) (id
 	if received := fx.waitEvent(acct, before, account.EventCall); received["id"] != call.ID {
 		fx.t.Fatalf("got event %v, want call %s", received, call.ID)
 	}
+	fx.waitDrained() // the session stores the event before it starts to track the call
 	return call.ID
 }
 
@@ -95,6 +96,7 @@ func TestCallEndReasons(t *testing.T) {
 			end["chat"] != friend+"@s.whatsapp.net" || end["video"] != c.call.Video {
 			t.Errorf("%s: %v", c.name, end)
 		}
+		fx.waitDrained() // the session stores the event before it marks the call as ended
 		if err := reject(id); !errors.Is(err, account.ErrNoCall) {
 			t.Errorf("%s: rejecting the ended call: got %v, want ErrNoCall", c.name, err)
 		}
@@ -103,7 +105,7 @@ func TestCallEndReasons(t *testing.T) {
 	if err := hangUp(friend)(last); err != nil {
 		t.Fatal(err)
 	}
-	fx.waitDrained(s)
+	fx.waitDrained()
 	if got := acct.callEndReasons(); !slices.Equal(got, want) {
 		t.Errorf("end reasons: got %q, want %q", got, want)
 	}
@@ -113,7 +115,7 @@ func TestCallEndReasons(t *testing.T) {
 }
 
 // waitDrained waits until the session has acknowledged everything that WhatsApp has sent.
-func (fx *fixture) waitDrained(s *Session) {
+func (fx *fixture) waitDrained() {
 	fx.t.Helper()
 	fx.eventually("the queue to be empty", func() bool { return fx.emu.Devices()[0].Queued == 0 })
 }

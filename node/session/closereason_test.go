@@ -7,8 +7,10 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	waBinary "go.mau.fi/whatsmeow/binary"
+	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/bench/emulator"
 	"session-manager/bench/emulator/fault"
@@ -17,6 +19,8 @@ import (
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/emulator/stanza"
 	"session-manager/node/account"
+	"session-manager/node/lib/bubble"
+	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/lifecycle"
 )
 
@@ -78,14 +82,15 @@ func TestCloseReasonIsReadDespiteQueuedMessages(t *testing.T) {
 			if _, err := fx.emu.SendStanza(server.RawStanza{Number: mine, Node: node}); err != nil {
 				fx.t.Fatal(err)
 			}
-			fx.setFault(fault.Fault{Kind: fault.StreamError, Code: 503}) // closes the socket without causing an event
 		}
 	}
 	streamError := func(code fault.Code, tag string) func(*fixture) {
-		return func(fx *fixture) { fx.setFault(fault.Fault{Kind: fault.StreamError, Code: code, Tag: tag}) }
+		return func(fx *fixture) {
+			fx.setFault(fault.Fault{Kind: fault.StreamError, Code: code, Tag: tag, Close: new(false)})
+		}
 	}
 	for name, c := range map[string]struct {
-		end   func(*fixture)
+		send  func(*fixture)
 		state account.State
 		code  string
 	}{
@@ -98,13 +103,27 @@ func TestCloseReasonIsReadDespiteQueuedMessages(t *testing.T) {
 			t.Parallel()
 			fx, s, _ := startStalled(t)
 			logins := fx.loginAttempts()
-			c.end(fx)
+			c.send(fx)
+			// Close the socket only once the stanza is decoded, which can take longer than the session waits for it.
+			fx.eventually("the reason to be recorded", func() bool { return len(s.closeReason) > 0 })
+			fx.setFault(fault.Fault{Kind: fault.StreamError, Code: 503}) // closes the socket without causing an event
 			if now := fx.firstError(s); now.State != c.state || now.LastError.Code != c.code || fx.loginAttempts() != logins {
 				t.Errorf("got %s with %s after %d more logins, want %s with %s",
 					now.State, now.LastError.Code, fx.loginAttempts()-logins, c.state, c.code)
 			}
 		})
 	}
+}
+
+// whatsmeow may report that the socket closed while it is still decoding the last stanza.
+func TestCloseReasonIsAwaitedAfterSocketCloses(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		s := &Session{closeReason: make(conn.CloseReason, 1)}
+		time.AfterFunc(time.Millisecond, func() { s.closeReason <- &events.StreamReplaced{} })
+		if got := s.withCloseReason(lifecycle.Lost{Code: lifecycle.CodeDisconnected}); got != (lifecycle.Replaced{}) {
+			t.Errorf("got %#v, want Replaced", got)
+		}
+	})
 }
 
 // On a busy machine, whatsmeow may decode the last stanza long after it has reported that the socket closed.

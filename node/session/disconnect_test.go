@@ -170,6 +170,7 @@ func TestConflictWithPreviousGatewayStopsAccount(t *testing.T) {
 	if now := s.Snapshot(); now.State != account.NotInitialized || now.Pending {
 		t.Errorf("a request started the account: %+v", now)
 	}
+	fx.waitState(other, account.Ready) // canceling the queries of its login is a data race; see awaitFetches
 	hold.End(ownership.ErrReleased)
 	<-other.Done()
 	if err := s.operator.Start(t.Context()); err != nil {
@@ -235,7 +236,8 @@ func TestSessionEndsWithinStopBudget(t *testing.T) {
 func TestUnreachableWhatsAppIsReported(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)
-	_ = fx.emu.Close()
+	// Closing the emulator would free its port for the emulator of another test.
+	fx.must(fx.emu.SetFault(fault.Fault{Kind: fault.Refuse, Number: fault.Everyone}))
 	s := fx.start(newFakeAccount(t))
 	if now := fx.waitState(s, account.Error); now.LastError.Code != "CONNECT_FAILED" {
 		t.Errorf("%+v", now.LastError)

@@ -211,6 +211,7 @@ func TestRestrictionEvents(t *testing.T) {
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
+	fx.waitReadyEvent(acct)
 	before := acct.eventCount()
 	until := time.Now().Add(time.Hour).Truncate(time.Second).UTC()
 	fx.announceLock(true, until)
@@ -272,11 +273,16 @@ func TestStatusEvents(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
-	s := fx.pair(acct)
+	addPhone(t, fx, mine)
+	s := fx.start(acct)
+	// Scan only after the event, because a state that has already passed isn't published.
 	if got := fx.waitEvent(acct, 0, account.EventStatus); got["state"] != string(account.QRRequired) {
 		t.Errorf("first status: got %v, want QR_REQUIRED", got)
 	}
-	fx.eventually("the READY event", func() bool { return acct.lastStatus() == account.Ready })
+	if _, err := fx.emu.Scan(t.Context(), mine, fx.waitState(s, account.QRRequired).QR); err != nil {
+		t.Fatal(err)
+	}
+	fx.waitReadyEvent(acct)
 	stopNow(t, s)
 	before := acct.eventCount()
 	acct.mu.Lock()
@@ -307,6 +313,12 @@ func TestOfflineMessagesAreMarked(t *testing.T) {
 			t.Errorf("want offline %v: %v", offline, got)
 		}
 	}
+}
+
+// waitReadyEvent waits for the session.status event for READY, which is stored some time after the state has changed.
+func (fx *fixture) waitReadyEvent(acct *fakeAccount) {
+	fx.t.Helper()
+	fx.eventually("the READY event", func() bool { return acct.lastStatus() == account.Ready })
 }
 
 func (acct *fakeAccount) lastStatus() (state account.State) {

@@ -17,6 +17,7 @@ func TestOnlyReadersSendReceivedFiles(t *testing.T) {
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
+	fx.waitReadyEvent(acct) // so that the message is the last event
 	before := acct.eventCount()
 	received, err := fx.emu.Write(friend, phone.SendRequest{To: mine, Type: "image", File: &phone.Attachment{Data: grayPNG(t)}})
 	if err != nil {

@@ -68,6 +68,7 @@ func TestReceivedFilesAreSentByID(t *testing.T) {
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
 	s := fx.pair(acct)
+	fx.waitReadyEvent(acct) // so that the message is the last event
 	before := acct.eventCount()
 	voice := samples.OggOpus(100, 312)
 	if _, err := fx.emu.Write(friend, phone.SendRequest{To: mine, Type: "voice", File: &phone.Attachment{Data: voice}}); err != nil {
