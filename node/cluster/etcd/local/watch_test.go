@@ -33,12 +33,14 @@ func TestWatchFromTheHistory(t *testing.T) {
 			t.Fatalf("%d events at %d, want %d at %d", len(r.Events), r.Header.Revision, want, revision)
 		}
 	}
-	if err := w.RequestProgress(ctx); err != nil {
-		t.Fatal(err)
-	}
-	for r := range slow {
-		if r.Header.Revision == last && len(r.Events) == 0 {
-			break
+	// The watch may respond before it has passed the last revision, which has no events for it.
+	for reported := int64(0); reported != last; {
+		if err := w.RequestProgress(ctx); err != nil {
+			t.Fatal(err)
+		}
+		r, ok := <-slow
+		if reported = r.Header.GetRevision(); !ok || ctx.Err() != nil || len(r.Events) != 0 || reported < last-1 || reported > last {
+			t.Fatalf("got %d events at %d (watch open: %v), want progress up to %d", len(r.Events), reported, ok, last)
 		}
 	}
 	late := <-w.Watch(ctx, "a", clientv3.WithPrefix(), clientv3.WithRev(first))
