@@ -76,7 +76,7 @@ func TestJoinLeaveCrash(t *testing.T) {
 	for _, g := range []*Gossip{a, b, c} {
 		waitAlive(t, g, "a", "b", "c")
 	}
-	if err := c.Leave(time.Second); err != nil {
+	if err := c.Leave(testwait.Timeout); err != nil {
 		t.Fatal(err)
 	}
 	_ = c.Close()
@@ -94,7 +94,9 @@ func TestRestartTakesTheNameBack(t *testing.T) {
 	waitAlive(t, a, "a")
 	again := start(t, "b", nil, a.Addr()) // on another port
 	waitAlive(t, a, "a", "b")
-	testwait.Eventually(t, "b to be at its new address", func() bool { return a.Alive()[1].Address == again.Addr() })
+	testwait.Eventually(t, "b to be at its new address", func() bool {
+		return slices.Contains(a.Alive(), Member{Name: "b", Address: again.Addr()})
+	})
 }
 
 // The restart tests would also pass without reclaiming, only later, because memberlist forgets a dead node after 30 s.

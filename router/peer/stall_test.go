@@ -46,22 +46,28 @@ func TestExchangeEndsWithItsCaller(t *testing.T) {
 // A receiver that stops reading blocks only its own sender, which times out.
 func TestStalledReceiver(t *testing.T) {
 	const stallTimeout = 500 * time.Millisecond
-	ended := make(chan error, 1)
-	address := startServer(t, ServerConfig{
-		StallTimeout: stallTimeout,
-		Serve:        func(*call.Request) call.Response { return okResponse("small") },
-		Exchange: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if r.URL.Path == "/endless" {
-				_, err := io.Copy(w, noise(1<<40))
-				ended <- err
-				return
-			}
-			_, _ = io.Copy(w, noise(1<<20))
-		}),
-	})
 	c := newTestClient(t, ClientConfig{StallTimeout: time.Minute})
+	// startStalled starts a server with an exchange whose response is never read.
+	startStalled := func(timeout time.Duration) (address string, ended chan error) {
+		ended = make(chan error, 1)
+		address = startServer(t, ServerConfig{
+			StallTimeout: timeout,
+			Serve:        func(*call.Request) call.Response { return okResponse("small") },
+			Exchange: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if r.URL.Path == "/endless" {
+					_, err := io.Copy(w, noise(1<<40))
+					ended <- err
+					return
+				}
+				_, _ = io.Copy(w, noise(1<<20))
+			}),
+		})
+		_ = exchange(t, c, address, "/endless", nil)
+		return address, ended
+	}
+	address, _ := startStalled(time.Hour) // on a busy machine, a short timeout would also end the concurrent exchanges
 	started := time.Now()
-	_ = exchange(t, c, address, "/endless", nil) // the body is never read
+	_, ended := startStalled(stallTimeout)
 	for over := false; !over; {
 		if got, want := digest(t, exchange(t, c, address, "/", nil).Body), digest(t, noise(1<<20)); got != want {
 			t.Fatalf("concurrent exchange: got %s, want %s", got, want)

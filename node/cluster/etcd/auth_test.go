@@ -70,12 +70,12 @@ func TestUserAndPassword(t *testing.T) {
 	enableAuth(t, patientClient(t, e.Endpoint()).remote)
 	relay := newRelay(t, e.Endpoint())
 	ctx := testContext(t)
-	c := userClient(t, relay.address(), "/test/", "secret", ownership.DefaultTiming())
+	c := userClient(t, relay.address(), "/test/", "secret", patientTiming())
 	lease := grant(t, c)
 	if _, err := c.Renew(ctx, lease); err != nil {
 		t.Errorf("renew: %v", err)
 	}
-	v := watch(t, c)
+	v := watch(t, userClient(t, relay.address(), "/test/", "secret", ownership.DefaultTiming())) // it reloads at the interval Renew
 	if _, err := c.CreateOwner(ctx, 5, lease, me); err != nil {
 		t.Fatal(err)
 	}

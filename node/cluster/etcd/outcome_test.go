@@ -57,7 +57,8 @@ func TestOutcomeOfErrors(t *testing.T) {
 	}
 }
 
-// A write whose response is lost has an unknown outcome, and reading back shows that it was applied.
+// A write whose response is lost has an unknown outcome, and reading back shows that it was applied. The retries use the
+// patient client, because a busy machine may exceed the other one's timeout.
 func TestLostReplies(t *testing.T) {
 	t.Parallel()
 	e := embedded(t)
@@ -88,11 +89,11 @@ func TestLostReplies(t *testing.T) {
 	if err != nil || !ok || created.Process != me || created.Lease != lease {
 		t.Fatalf("the key doesn't exist: %+v, %v, %v", created, ok, err)
 	}
-	heal()
-	if revision, err := c.CreateOwner(ctx, 5, lease, me); err != nil || revision != created.Revision {
+	if revision, err := direct.CreateOwner(ctx, 5, lease, me); err != nil || revision != created.Revision {
 		t.Errorf("retried create: %d, %v; want %d", revision, err, created.Revision)
 	}
 
+	heal()
 	relay.loseReplies()
 	wantErr(t, "delete", c.DeleteOwner(ctx, 5, created.Revision), ownership.ErrUnknownOutcome)
 	testwait.Eventually(t, "the key to be deleted", func() bool { return !hasKey() })
@@ -101,21 +102,20 @@ func TestLostReplies(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	heal()
-	if err := c.DeleteOwner(ctx, 5, created.Revision); err != nil {
+	if err := direct.DeleteOwner(ctx, 5, created.Revision); err != nil {
 		t.Errorf("retried delete: %v", err)
 	}
 	if o, ok, err := direct.Owner(ctx, 5); err != nil || !ok || o.Revision != other {
 		t.Errorf("key of the other node: %+v, %v, %v", o, ok, err)
 	}
 
+	heal()
 	relay.loseReplies()
 	wantErr(t, "put member", c.PutMember(ctx, Member{Name: "n1", Incarnation: "i1", Lease: lease}), ownership.ErrUnknownOutcome)
 	heal()
 	relay.loseReplies()
 	wantErr(t, "create cluster", c.CreateCluster(ctx, ownership.Identity{UUID: "u", Generation: 1}), ownership.ErrUnknownOutcome)
-	heal()
-	if err := c.CreateCluster(ctx, ownership.Identity{UUID: "u", Generation: 1}); err != nil {
+	if err := direct.CreateCluster(ctx, ownership.Identity{UUID: "u", Generation: 1}); err != nil {
 		t.Errorf("retried create: %v", err)
 	}
 }

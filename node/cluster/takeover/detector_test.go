@@ -122,16 +122,19 @@ func startDetectorTLS(t *testing.T, address string, secure *tls.Config) (*Detect
 	revoked := make(chan etcd.Member, 10)
 	timing := ownership.DefaultTiming()
 	timing.Redial, timing.Renew = 20*time.Millisecond, 50*time.Millisecond
+	ctx, cancel := context.WithCancel(context.Background())
+	var firstDial sync.Once
 	w := &Detector{
 		Node: "n1", Timing: timing, Log: slog.New(slog.DiscardHandler),
-		Dial: func(ctx context.Context, m etcd.Member) (net.Conn, error) {
-			return peer.Watcher{TLS: secure}.Open(ctx, peer.Node{Name: m.Name, Address: m.Address}, m.Incarnation)
+		Dial: func(dialCtx context.Context, m etcd.Member) (net.Conn, error) {
+			// The first dial has no timeout: tests take the peer's response as proof that the detector has connected.
+			firstDial.Do(func() { dialCtx = ctx })
+			return peer.Watcher{TLS: secure}.Open(dialCtx, peer.Node{Name: m.Name, Address: m.Address}, m.Incarnation)
 		},
 		Records: &fakeRecords{changed: &notify.Change{}, members: []etcd.Member{
 			{Name: "n1", Incarnation: "me"}, {Name: "n2", Incarnation: "i2", Address: address, Lease: 7}}},
 		RevokePeerLease: func(_ context.Context, m etcd.Member, _ string) error { revoked <- m; return nil },
 	}
-	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
 	go func() { w.Run(ctx); close(done) }()
 	t.Cleanup(func() { cancel(); <-done })
