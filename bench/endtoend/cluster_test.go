@@ -147,10 +147,8 @@ func TestSingleNodeRestarts(t *testing.T) {
 		}
 		t.Logf("%s: all accounts connected %v after the start", stop.name, time.Since(start).Round(time.Millisecond))
 		for _, c := range f.accounts {
-			s, err := n.Client().Status(waitCtx(t), c)
-			if err != nil || s.State != "READY" {
-				t.Errorf("after %s: account %s: got %+v, %v; want READY", stop.name, c, s, err)
-			}
+			_, err := n.Client().WaitReady(waitCtx(t), c) // queued messages may be acknowledged before the session is READY
+			f.must(err)
 			f.send(n.Client(), c, "after "+stop.name)
 			f.waitShownOnce(c, "after "+stop.name)
 		}

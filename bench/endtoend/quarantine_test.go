@@ -12,6 +12,7 @@ import (
 	"session-manager/bench/emulator/stanza"
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -70,9 +71,11 @@ func TestCrashingStanzaQuarantinesItsAccount(t *testing.T) {
 	}
 	for _, name := range died {
 		n := f.Node(name)
-		if reports, err := filepath.Glob(filepath.Join(f.Dir(), name, "crashes", "*.judged")); err != nil || len(reports) != 1 {
-			t.Errorf("%s: got crash reports %v, %v; want one", name, reports, err)
-		}
+		testwait.Eventually(t, "one handled crash report at "+name, func() bool { // the watcher renames it after the quarantine
+			reports, err := filepath.Glob(filepath.Join(f.Dir(), name, "crashes", "*.judged"))
+			f.must(err)
+			return len(reports) == 1
+		})
 		f.must(n.Restart(waitCtx(t)))
 	}
 	// The quarantine also applies at the next owner.

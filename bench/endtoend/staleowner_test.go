@@ -2,8 +2,12 @@ package endtoend_test
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
+	"net/http"
+	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -32,8 +36,8 @@ func TestStaleOwnerChangesNothing(t *testing.T) {
 			}
 			logins := f.logins(owned)
 
-			f.waitStoreIdle() // a process that is paused in a write would lock SQLite for all others
-			f.must(victim.Pause())
+			f.waitStoreIdle()
+			f.pauseOutsideWrite(victim)
 			ids := make(map[ownership.Cliente]string)
 			for _, c := range owned {
 				ids[c] = f.sendInbound(c, "into the paused socket")
@@ -41,7 +45,8 @@ func TestStaleOwnerChangesNothing(t *testing.T) {
 			f.waitFailover(owned, victim)
 			for _, c := range owned {
 				f.waitAcked(c, ids[c])
-				f.send(f.Client(victim), c, "by the successor")
+				sent := f.send(f.Client(victim), c, "by the successor")
+				f.waitDeliveryStored(c, sent.MessageID, victim) // a late write by the successor would look like the stale owner's
 			}
 			stored := f.waitStoreIdle()
 			mark := f.lastEvent()
@@ -134,6 +139,31 @@ func TestStaleOwnerWithSendsInFlight(t *testing.T) {
 	f.waitShownOnce(c, texts...)
 	t.Logf("%d sends", len(texts))
 	f.wantNoViolations(int64(len(owned)))
+}
+
+// pauseOutsideWrite pauses a node while it isn't writing to SQLite, because it would lock out all other nodes. Even an
+// idle node writes periodically, so the test holds the write lock itself in the meantime.
+func (f *fixture) pauseOutsideWrite(n *cluster.Node) {
+	f.t.Helper()
+	if file, ok := strings.CutPrefix(f.Store.URL(), "sqlite:"); ok {
+		db, err := sql.Open("sqlite", fmt.Sprintf("file:%s?_txlock=immediate&_pragma=busy_timeout(%d)", file, testwait.Timeout.Milliseconds()))
+		f.must(err)
+		defer db.Close()
+		tx, err := db.BeginTx(waitCtx(f.t), nil)
+		f.must(err)
+		defer func() { f.must(tx.Rollback()) }()
+	}
+	f.must(n.Pause())
+}
+
+// waitDeliveryStored waits until the delivery receipt of a sent message is stored. It doesn't ask the paused node.
+func (f *fixture) waitDeliveryStored(c ownership.Cliente, id string, paused *cluster.Node) {
+	f.t.Helper()
+	nodes := slices.DeleteFunc(f.Nodes(), func(n *cluster.Node) bool { return n == paused })
+	testwait.Eventually(f.t, "the delivery receipt of "+id, func() bool {
+		_, body, err := f.do(nodes[0], http.MethodGet, "/sends/"+id, c)
+		return err == nil && strings.Contains(body, `"state":"delivered"`)
+	})
 }
 
 // sendImpatiently retries a message until it is acknowledged. It abandons each attempt after two seconds, so that the

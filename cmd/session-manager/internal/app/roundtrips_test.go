@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/bench/emulator"
+	"session-manager/bench/emulator/fault"
 	"session-manager/node/account"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
@@ -24,7 +25,7 @@ import (
 )
 
 // roundTripProxy is a database proxy that counts round trips. A round trip starts with the first request after a
-// response.
+// response. The pool's ping of a connection that has been idle for a second doesn't count, because it depends on timing.
 type roundTripProxy struct {
 	listener net.Listener
 	target   string
@@ -99,7 +100,7 @@ func (p *roundTripProxy) serve(c net.Conn) {
 		first := idle
 		idle = false
 		idleMu.Unlock()
-		if first {
+		if first && !bytes.Contains(buffer[:n], []byte("-- ping")) {
 			p.mu.Lock()
 			p.requests = append(p.requests, printable(buffer[:n]))
 			p.mu.Unlock()
@@ -163,6 +164,10 @@ func TestStartAndFirstSendNeedFewRoundTrips(t *testing.T) {
 		if _, err := emu.AddPhone(number, "phone"); err != nil {
 			t.Fatal(err)
 		}
+	}
+	// The recipient sends no receipts, whose handling would add round trips at arbitrary times.
+	if err := emu.SetFault(fault.Fault{Kind: fault.Away, Number: "5491100000002"}); err != nil {
+		t.Fatal(err)
 	}
 	revision := int64(0)
 	start := func() (*session.Session, func()) {
