@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/server"
 	"session-manager/bench/emulator/stanza"
 	"session-manager/bench/testkit"
@@ -30,9 +31,11 @@ func (f *fixture) poison(c ownership.Cliente) {
 // A stanza that crashes whatsmeow kills at most two nodes. Its account is quarantined on every node and across
 // restarts, and the other accounts fail over as usual.
 func TestCrashingStanzaQuarantinesItsAccount(t *testing.T) {
-	// Not parallel: the crash watcher races with the next owner's login, and loses if it gets no CPU for seconds.
 	f := startCluster(t, 9, cluster.Options{Nodes: 3, Store: cluster.Postgres})
 	const victim = ownership.Cliente(51)
+	// The crash watcher races with the logins of the next two owners. On a busy machine it needs over a second, which is more than
+	// they need on loopback. So the test isn't parallel, and slows down the account's connection.
+	f.must(f.Emulator.SetFault(waitCtx(t), fault.Fault{Kind: fault.Delay, Number: cluster.NumberOf(victim), DelayMS: 2000}))
 	f.poison(victim)
 	start := time.Now()
 	client := f.Client()
