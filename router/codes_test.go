@@ -1,7 +1,6 @@
 package router
 
 import (
-	"flag"
 	"fmt"
 	"io/fs"
 	"os"
@@ -9,10 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"session-manager/bench/testkit/docgen"
 	"session-manager/node/codes"
 )
-
-var update = flag.Bool("update", false, "write the error codes and events into README.md and openapi.yaml")
 
 // The README and the OpenAPI document list all error codes. `go test ./router -run Documented -update` writes them.
 func TestCodesAreDocumented(t *testing.T) {
@@ -32,33 +30,9 @@ func TestCodesAreDocumented(t *testing.T) {
 	manual := "| status | `code` | `retryable` | |\n|---|---|---|---|\n" + responses.String() +
 		"\nThe event `session.status` and `last_error` of an account also have these, which are no answers:\n\n| `code` | |\n|---|---|\n" +
 		others.String()
-	checkSection(t, "README.md", "<!-- codes, written by TestCodesAreDocumented -->\n", "<!-- end of codes -->\n", manual)
-	checkSection(t, "openapi.yaml", "            For programs. A code never changes; new ones are added.\n", "        message: {type: string",
+	docgen.Between(t, "README.md", "<!-- codes, written by TestCodesAreDocumented -->\n", "<!-- end of codes -->\n", manual)
+	docgen.Between(t, "openapi.yaml", "            For programs. A code never changes; new ones are added.\n", "        message: {type: string",
 		list.String())
-}
-
-// checkSection compares the text between two lines of a file with want. With -update, it replaces the text.
-func checkSection(t *testing.T, path, begin, end, want string) {
-	t.Helper()
-	b, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	before, rest, found := strings.Cut(string(b), begin)
-	got, after, closed := strings.Cut(rest, end)
-	if !found || !closed {
-		t.Fatalf("%s lacks the lines %q and %q", path, begin, end)
-	}
-	if got == want {
-		return
-	}
-	if !*update {
-		t.Errorf("%s is out of date; run: go test ./router -run Documented -update", path)
-		return
-	}
-	if err := os.WriteFile(path, []byte(before+begin+want+end+after), 0o644); err != nil {
-		t.Fatal(err)
-	}
 }
 
 func TestErrorCodeLiteralsAppearOnlyInPackageCodes(t *testing.T) {

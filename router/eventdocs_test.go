@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"session-manager/bench/testkit/docgen"
 	"session-manager/node/account"
 )
 
@@ -26,6 +27,6 @@ func TestEventsAreDocumented(t *testing.T) {
 			cloud += fmt.Sprintf("| `%s` | %s | %s |\n", e.Name, e.CloudForm, yesNo[e.Wildcard&account.CloudWebhooks != 0])
 		}
 	}
-	checkSection(t, "README.md", "<!-- events, written by TestEventsAreDocumented -->\n", "<!-- end of events -->\n", events)
-	checkSection(t, "README.md", "<!-- cloud events, written by TestEventsAreDocumented -->\n", "<!-- end of cloud events -->\n", cloud)
+	docgen.Between(t, "README.md", "<!-- events, written by TestEventsAreDocumented -->\n", "<!-- end of events -->\n", events)
+	docgen.Between(t, "README.md", "<!-- cloud events, written by TestEventsAreDocumented -->\n", "<!-- end of cloud events -->\n", cloud)
 }
