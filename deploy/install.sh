@@ -1,7 +1,7 @@
 #!/bin/sh
 # Installs missing dependencies of the tests and benchmarks. Needs Debian, and root or sudo.
 #   install.sh gcc postgres network docker nginx haproxy node-express npm python systemd openssl pgbouncer chromium promtool curl
-#              debootstrap rpm libdeflate
+#              jq debootstrap rpm libdeflate
 set -eu
 
 need=""
@@ -12,7 +12,7 @@ for what in "$@"; do
     network) { command -v ip && command -v nft && command -v unshare; } >/dev/null || need="$need iproute2 nftables util-linux" ;;
     docker) command -v docker >/dev/null && { docker compose version >/dev/null 2>&1 || command -v docker-compose >/dev/null; } ||
         need="$need docker.io docker-compose" ;;
-    openssl | pgbouncer | curl | debootstrap | rpm) command -v "$what" >/dev/null || [ -x "/usr/sbin/$what" ] || need="$need $what" ;;
+    openssl | pgbouncer | curl | jq | debootstrap | rpm) command -v "$what" >/dev/null || [ -x "/usr/sbin/$what" ] || need="$need $what" ;;
     chromium) command -v chromium >/dev/null || need="$need chromium" ;;
     promtool) command -v promtool >/dev/null || need="$need prometheus" ;;
     libdeflate) command -v libdeflate-gzip >/dev/null || need="$need libdeflate-tools" ;;

@@ -1,9 +1,9 @@
 package readme_test
 
 import (
+	"io/fs"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -20,52 +20,44 @@ func read(t *testing.T, file string) string {
 	return string(text)
 }
 
-var fenced = regexp.MustCompile("(?ms)^```(\\w+)\n(.*?)^```$")
+// TestPages runs the examples of each page, as the package comment describes.
+func TestPages(t *testing.T) {
+	files, err := fs.Glob(os.DirFS(repoRoot), "router/docs/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, file := range append(files, "README.md") {
+		p := parsePage(read(t, file))
+		if len(p.steps) == 0 {
+			continue
+		}
+		t.Run(strings.TrimPrefix(file, "router/docs/"), func(t *testing.T) {
+			t.Parallel()
+			f := newFixture(t)
+			if !p.ownServer {
+				f.startNode(p)
+			}
+			for _, s := range p.steps {
+				switch s.language {
+				case "sh":
+					f.shell(s)
+				case "js":
+					f.runReceiver("node", s.code)
+				case "python":
+					f.runReceiver("python3", s.code)
+				}
+			}
+		})
+	}
+}
 
-// TestReadme runs the code blocks of README.md in order, in one directory. It replaces the ports, because the usual
-// ones may be in use.
-func TestReadme(t *testing.T) {
+func TestReadmeHasFencedBlocksAndExistingImages(t *testing.T) {
 	text := read(t, "README.md")
-	if rest := regexp.MustCompile(`(?m)^(    |\t).+`).FindString(fenced.ReplaceAllString(text, "")); rest != "" {
+	if rest := regexp.MustCompile(`(?m)^(    |\t).+`).FindString(element.ReplaceAllString(text, "")); rest != "" {
 		t.Errorf("a code block has no fence, so its language is unknown: %q", rest)
 	}
 	for _, picture := range regexp.MustCompile(`<img src="(.+?)"`).FindAllStringSubmatch(text, -1) {
 		read(t, picture[1])
-	}
-	f := newFixture(t)
-	for _, block := range fenced.FindAllStringSubmatch(text, -1) {
-		switch language, code := block[1], block[2]; language {
-		case "sh":
-			f.shell(code)
-		case "js":
-			f.runReceiver("node", code)
-		case "python":
-			f.runReceiver("python3", code)
-		case "text":
-		default:
-			t.Errorf("the test can't run a block in the language %s", language)
-		}
-	}
-}
-
-// TestRouterReadmeCommands runs the commands of router/README.md. It skips those that need an operator key, an ID or a
-// live endpoint, that run until Ctrl-C, or that need an unpaired account.
-func TestRouterReadmeCommands(t *testing.T) {
-	f := newFixture(t)
-	f.must(os.WriteFile(filepath.Join(f.dir, "invoice.pdf"), []byte("%PDF-1.4\n%%EOF\n"), 0o600))
-	f.shell("make run\n")
-	f.shell("bin/session-manager pair 51\n")
-	skipped := regexp.MustCompile(`\$OPERATOR|/ID/|curl -N|/pairing-code|verify_token`)
-	commands := regexp.MustCompile(`(?m)^    (curl (?:.*\\\n)*.*)$`).FindAllStringSubmatch(read(t, "router/README.md"), -1)
-	ran := 0
-	for _, command := range commands {
-		if !skipped.MatchString(command[1]) {
-			f.run(command[1])
-			ran++
-		}
-	}
-	if ran < 8 {
-		t.Errorf("ran %d of %d commands, want at least 8", ran, len(commands))
 	}
 }
 
