@@ -1,5 +1,5 @@
-# Prometheus alerting rules. See "Alerts" in deploy/README.md for setup. The `row` annotation names the matching row in that page's
-# troubleshooting table. Severity is critical if messages are lost or delayed, and warning if the problem can wait until morning.
+# Prometheus alerting rules. See deploy/docs/monitoring.md for setup. The `row` annotation names the row of deploy/docs/troubleshooting.md
+# that explains the alert. Severity is critical if messages are lost or delayed, and warning if the problem can wait until morning.
 groups:
   - name: session-manager
     rules:
@@ -8,93 +8,93 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not answer"
-          row: it does not answer
+          summary: "{{ $labels.instance }} is down"
+          row: Node is down
       - alert: SessionManagerNotReady
         expr: session_manager_ready == 0
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} is not ready"
-          row: it is not ready
+          row: Node is not ready
       - alert: SessionManagerStoreReadOnly
         expr: session_manager_store_writable == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The database takes no writes of {{ $labels.instance }}: no message can be sent"
-          row: the credential store takes no writes
+          summary: "{{ $labels.instance }} cannot write to the database, so it cannot send messages"
+          row: Database rejects writes
       - alert: SessionManagerWithoutEtcd
         expr: session_manager_riding == 1
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} lives on without etcd: accounts of a node that dies now stay offline"
-          row: only the store vouches for it
+          summary: "{{ $labels.instance }} cannot reach etcd, so it cannot take over accounts from a failed node"
+          row: etcd is unreachable
       - alert: SessionManagerWhatsAppUnreachable
         expr: session_manager_whatsapp_reachable == 0
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot reach WhatsApp"
-          row: it cannot reach WhatsApp
+          row: WhatsApp is unreachable
       - alert: SessionManagerCutOff
         expr: session_manager_cut_off == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} cannot reach {{ $labels.from }}, and other nodes run its accounts"
-          row: "`cutoff`"
+          summary: "{{ $labels.instance }} cannot reach {{ $labels.from }}; other nodes have taken over its accounts"
+          row: Node state is `cutoff`
       - alert: SessionManagerDiskFills
         expr: session_manager_disk_free_bytes < 2e9
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B free for its {{ $labels.directory }} directory"
-          row: its disk fills
+          row: Disk is almost full
       - alert: SessionManagerCertificateEnds
         expr: session_manager_certificate_expires_seconds - time() < 14 * 86400
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "The {{ $labels.port }} certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
-          row: its certificate ends soon
+          summary: "The {{ $labels.port }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          row: Certificate expires soon
 
       - alert: SessionManagerAccountsWithoutOwner
         expr: max by (job) (session_manager_clientes_unowned) > 0
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "Accounts that should run, and that no node has: {{ $value }}"
-          row: no node has it
+          summary: "Linked accounts that no node is running: {{ $value }}"
+          row: Account has no owner
       - alert: SessionManagerAccountsUnlinked
         expr: sum by (job) (session_manager_accounts_to_pair{why="unlinked"}) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Accounts that were unlinked, and whose owners have to scan a code: {{ $value }}"
-          row: code `LOGGED_OUT`
+          summary: "Unlinked accounts that need a new QR scan: {{ $value }}"
+          row: Account is unlinked
       - alert: SessionManagerAccountsBanned
         expr: sum by (job) (session_manager_accounts_to_pair{why="banned"}) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Accounts that WhatsApp has banned or locked: {{ $value }}"
-          row: "`DISCONNECTED_BANNED`"
+          summary: "Accounts banned or locked by WhatsApp: {{ $value }}"
+          row: Account is banned
       - alert: SessionManagerAccountsOffline
         expr: sum by (job) (session_manager_offline_accounts{days="27"}) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Accounts away for 27 days, which WhatsApp unlinks after 30: {{ $value }}"
-          row: away for 27 days
+          summary: "Accounts offline for 27 days (WhatsApp unlinks them after 30): {{ $value }}"
+          row: Account has been offline for 27 days
       - alert: SessionManagerOutdated
         expr: sum by (job) (session_manager_sessions_outdated) > 0
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "Accounts that wait, as WhatsApp refuses the version of their node: {{ $value }}"
-          row: code `CLIENT_OUTDATED`
+          summary: "Accounts offline because the WhatsApp Web version is outdated: {{ $value }}"
+          row: WhatsApp Web version is outdated
 
       # Require at least three failures, because at low volume a single one exceeds 5 percent.
       - alert: SessionManagerSendsFail
@@ -106,8 +106,8 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of all messages fail"
-          row: messages fail
+          summary: "{{ $value | humanizePercentage }} of outgoing messages are failing"
+          row: Messages fail
       - alert: SessionManagerSendsRefused
         expr: >-
           sum by (job) (rate(session_manager_sends_total{outcome=~"refused|throttled"}[30m]))
@@ -116,19 +116,19 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "WhatsApp refuses {{ $value | humanizePercentage }} of all messages"
-          row: WhatsApp refuses messages
+          summary: "WhatsApp is rejecting {{ $value | humanizePercentage }} of outgoing messages"
+          row: WhatsApp rejects messages
 
       - alert: SessionManagerWebhooksLag
         expr: max by (job) (session_manager_webhook_lag_seconds) > 300
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Events have waited for a webhook for {{ $value | humanizeDuration }}"
-          row: the endpoint of a webhook is down
+          summary: "The oldest undelivered webhook event has been queued for {{ $value | humanizeDuration }}"
+          row: Webhook endpoint is down
       - alert: SessionManagerDeadLetters
         expr: sum by (job) (increase(session_manager_webhook_dead_total[1h])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "Events of the last hour that webhooks did not take, and that are given up: {{ $value | humanize }}"
-          row: dead letters
+          summary: "Webhook events that became dead letters in the last hour: {{ $value | humanize }}"
+          row: Dead letters

@@ -22,7 +22,7 @@ func TestAlerts(t *testing.T) {
 	}
 }
 
-// Every alert must name a row of the troubleshooting table in README.md, and have a promtool test.
+// Every alert must name a row of docs/troubleshooting.md, and have a promtool test.
 func TestAlertsAreDocumentedAndTested(t *testing.T) {
 	var file struct {
 		Groups []struct {
@@ -35,15 +35,14 @@ func TestAlertsAreDocumentedAndTested(t *testing.T) {
 	if err := yaml.Unmarshal([]byte(read(t, "alerts.yml")), &file); err != nil {
 		t.Fatal(err)
 	}
-	_, section, _ := strings.Cut(read(t, "README.md"), "\n## When something is wrong\n")
-	section, _, _ = strings.Cut(section, "\n## ")
+	page := read(t, "docs/troubleshooting.md")
 	tests, count := read(t, "testdata/alerts.yml"), 0
 	for _, g := range file.Groups {
 		for _, r := range g.Rules {
 			count++
 			row := regexp.MustCompile(`(?m)^\| [^|]*` + regexp.QuoteMeta(r.Annotations.Row) + `[^|]* \|`)
-			if r.Annotations.Row == "" || !row.MatchString(section) {
-				t.Errorf("%s: README.md has no row about %q", r.Alert, r.Annotations.Row)
+			if r.Annotations.Row == "" || !row.MatchString(page) {
+				t.Errorf("%s: troubleshooting.md has no row about %q", r.Alert, r.Annotations.Row)
 			}
 			if !strings.Contains(tests, "alertname: "+r.Alert+"\n") {
 				t.Errorf("%s has no test", r.Alert)

@@ -69,121 +69,121 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: session-manager, instance: n2}
             exp_annotations:
-              summary: "n2 does not answer"
-              row: "it does not answer"
+              summary: "n2 is down"
+              row: "Node is down"
       - alertname: SessionManagerNotReady
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: critical, job: session-manager, instance: n1}
             exp_annotations:
               summary: "n1 is not ready"
-              row: "it is not ready"
+              row: "Node is not ready"
       - alertname: SessionManagerStoreReadOnly
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: critical, job: session-manager, instance: n1}
             exp_annotations:
-              summary: "The database takes no writes of n1: no message can be sent"
-              row: "the credential store takes no writes"
+              summary: "n1 cannot write to the database, so it cannot send messages"
+              row: "Database rejects writes"
       - alertname: SessionManagerWithoutEtcd
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: critical, job: session-manager, instance: n1}
             exp_annotations:
-              summary: "n1 lives on without etcd: accounts of a node that dies now stay offline"
-              row: "only the store vouches for it"
+              summary: "n1 cannot reach etcd, so it cannot take over accounts from a failed node"
+              row: "etcd is unreachable"
       - alertname: SessionManagerWhatsAppUnreachable
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: critical, job: session-manager, instance: n1}
             exp_annotations:
               summary: "n1 cannot reach WhatsApp"
-              row: "it cannot reach WhatsApp"
+              row: "WhatsApp is unreachable"
       - alertname: SessionManagerCutOff
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: warning, job: session-manager, instance: n1, from: whatsapp}
             exp_annotations:
-              summary: "n1 cannot reach whatsapp, and other nodes run its accounts"
-              row: "`cutoff`"
+              summary: "n1 cannot reach whatsapp; other nodes have taken over its accounts"
+              row: "Node state is `cutoff`"
       - alertname: SessionManagerDiskFills
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: warning, job: session-manager, instance: n1, directory: data}
             exp_annotations:
               summary: "n1 has 1GiB free for its data directory"
-              row: "its disk fills"
+              row: "Disk is almost full"
           - exp_labels: {severity: warning, job: session-manager, instance: n1, directory: media}
             exp_annotations:
               summary: "n1 has 1GiB free for its media directory"
-              row: "its disk fills"
+              row: "Disk is almost full"
       - alertname: SessionManagerCertificateEnds
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: warning, job: session-manager, instance: n1, port: public}
             exp_annotations:
-              summary: "The public certificate of n1 ends in 1d 0h 0m 0s"
-              row: "its certificate ends soon"
+              summary: "The public certificate of n1 expires in 1d 0h 0m 0s"
+              row: "Certificate expires soon"
       - alertname: SessionManagerAccountsWithoutOwner
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: critical, job: session-manager}
             exp_annotations:
-              summary: "Accounts that should run, and that no node has: 7"
-              row: "no node has it"
+              summary: "Linked accounts that no node is running: 7"
+              row: "Account has no owner"
       - alertname: SessionManagerAccountsUnlinked
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: warning, job: session-manager}
             exp_annotations:
-              summary: "Accounts that were unlinked, and whose owners have to scan a code: 2"
-              row: "code `LOGGED_OUT`"
+              summary: "Unlinked accounts that need a new QR scan: 2"
+              row: "Account is unlinked"
       - alertname: SessionManagerAccountsBanned
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: warning, job: session-manager}
             exp_annotations:
-              summary: "Accounts that WhatsApp has banned or locked: 1"
-              row: "`DISCONNECTED_BANNED`"
+              summary: "Accounts banned or locked by WhatsApp: 1"
+              row: "Account is banned"
       - alertname: SessionManagerAccountsOffline
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: warning, job: session-manager}
             exp_annotations:
-              summary: "Accounts away for 27 days, which WhatsApp unlinks after 30: 4"
-              row: "away for 27 days"
+              summary: "Accounts offline for 27 days (WhatsApp unlinks them after 30): 4"
+              row: "Account has been offline for 27 days"
       - alertname: SessionManagerOutdated
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: critical, job: session-manager}
             exp_annotations:
-              summary: "Accounts that wait, as WhatsApp refuses the version of their node: 3"
-              row: "code `CLIENT_OUTDATED`"
+              summary: "Accounts offline because the WhatsApp Web version is outdated: 3"
+              row: "WhatsApp Web version is outdated"
       - alertname: SessionManagerSendsFail
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: critical, job: session-manager}
             exp_annotations:
-              summary: "30% of all messages fail"
-              row: "messages fail"
+              summary: "30% of outgoing messages are failing"
+              row: "Messages fail"
       - alertname: SessionManagerSendsRefused
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: warning, job: session-manager}
             exp_annotations:
-              summary: "WhatsApp refuses 10% of all messages"
-              row: "WhatsApp refuses messages"
+              summary: "WhatsApp is rejecting 10% of outgoing messages"
+              row: "WhatsApp rejects messages"
       - alertname: SessionManagerWebhooksLag
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: warning, job: session-manager}
             exp_annotations:
-              summary: "Events have waited for a webhook for 2h 0m 0s"
-              row: "the endpoint of a webhook is down"
+              summary: "The oldest undelivered webhook event has been queued for 2h 0m 0s"
+              row: "Webhook endpoint is down"
       - alertname: SessionManagerDeadLetters
         eval_time: 2h
         exp_alerts:
           - exp_labels: {severity: warning, job: session-manager}
             exp_annotations:
-              summary: "Events of the last hour that webhooks did not take, and that are given up: 60"
-              row: "dead letters"
+              summary: "Webhook events that became dead letters in the last hour: 60"
+              row: "Dead letters"
