@@ -37,7 +37,7 @@
 //
 // HTML comments at the start of a line add steps that the reader doesn't see:
 //
-//	<!-- test: curl $EMULATOR/phones/5491100000001/send -d '{"to":"5491100000051","text":"Hi"}' -->
+//	<!-- test: curl $EMULATOR/phones/5491100000001/messages -d '{"to":"5491100000051","text":"Hi"}' -->
 //	<!-- test-flags: --send-pace 1s -->
 //	<!-- test-keys -->
 //
