@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// The tables in deploy/moving-in map other gateways' routes to ours, which are in the last column.
+// The tables in docs/migrate map other gateways' routes to ours, which are in the last column.
 func TestMigrationGuidesNameExistingRoutes(t *testing.T) {
 	t.Parallel()
 	parameter := regexp.MustCompile(`\{\w+(\.\.\.)?\}`)
@@ -17,7 +17,7 @@ func TestMigrationGuidesNameExistingRoutes(t *testing.T) {
 		method, path, _ := strings.Cut(parameter.ReplaceAllString(a.Route, "*"), " ")
 		served[path], served[method+" "+path] = true, true
 	}
-	guides, err := filepath.Glob("../deploy/moving-in/*.md")
+	guides, err := filepath.Glob("docs/migrate/*.md")
 	if err != nil || len(guides) < 5 {
 		t.Fatalf("guides: %v, %v", guides, err)
 	}
