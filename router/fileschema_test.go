@@ -20,18 +20,16 @@ func TestSchemaOfFileDataMatchesTheDecoder(t *testing.T) {
 	var api struct {
 		Components struct {
 			Schemas struct {
-				File struct {
-					AnyOf []struct {
-						Properties struct{ Data struct{ Pattern string } }
-					} `yaml:"anyOf"`
-				}
+				FileData struct {
+					Properties struct{ Data struct{ Pattern string } }
+				} `yaml:"FileData"`
 			}
 		}
 	}
 	if err := yaml.Unmarshal(text, &api); err != nil {
 		t.Fatal(err)
 	}
-	pattern := regexp.MustCompile(api.Components.Schemas.File.AnyOf[1].Properties.Data.Pattern)
+	pattern := regexp.MustCompile(api.Components.Schemas.FileData.Properties.Data.Pattern)
 	for _, data := range []string{
 		"QUJD", "QUI=", "QQ==", "QQ", "+/+/", "-_-_", "QUJD\r\nQQ==\n", "data:text/csv;charset=utf-8;base64,QQ==",
 		"", "Q", "QUJDR", "QQ==QUJD", "data:text/csv,QUJD", "https://files.example/a",

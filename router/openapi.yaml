@@ -1,25 +1,31 @@
-openapi: 3.1.0
+openapi: "3.1.0"
 info:
   title: session-manager
   version: "1"
   license: {name: Apache-2.0, identifier: Apache-2.0}
   description: >-
-    Runs WhatsApp accounts. Any node takes any request. 503 with Retry-After means that nothing was done and the request may be
-    repeated; 502 and 504 that the outcome is unknown. A route that is not here is 404, and so is another method of one that is.
-    A request whose head or body does not come as a whole is refused with 400, 408, 413 or 431.
+    Runs WhatsApp accounts. Any node takes any request. 503 with Retry-After means that nothing was done and the request may be repeated;
+    502 and 504 that the outcome is unknown. A route that is not here is 404, and so is another method of one that is. A request whose head
+    or body does not come as a whole is refused with 400, 408, 413 or 431.
 servers: [{url: /}]
 security: [{bearer: []}, {key: []}]
 tags:
-  - {name: accounts, description: "List, stop, start and delete accounts, and set what they do"}
-  - {name: pairing, description: Link an account to its phone}
-  - {name: messages, description: Send}
-  - {name: groups, description: "Groups, their members and links"}
-  - {name: contacts, description: "People: numbers, names, pictures, blocks"}
-  - {name: events, description: "Get what happens, by webhooks or as a stream"}
-  - {name: cloud-api, description: "The shape of Meta's WhatsApp Cloud API, for software that was written for it; also under /v22.0 and any other version"}
-  - {name: contract, description: "What callers of the first release rely on, to the byte"}
-  - {name: operator, description: "For who runs the cluster, with a key of the scope operator"}
-  - {name: probes, description: "For load balancers, without a key"}
+  - {name: accounts, description: "List, start, stop, configure and delete accounts."}
+  - {name: linking, description: "Link an account to a phone with a QR code, a pairing code or a passkey."}
+  - {name: messages, description: "Send, edit and delete messages, and download their files."}
+  - {name: chats, description: "Read stored chats, and manage read receipts, typing, presence and calls."}
+  - {name: groups, description: "Manage groups, their members and their invite links."}
+  - {name: contacts, description: "Look up phone numbers, profiles and LIDs, and block people."}
+  - {name: events, description: Receive events as a stream.}
+  - {name: webhooks, description: Receive events as signed HTTP requests.}
+  - {name: authentication, description: Inspect your API key.}
+  - {name: operator, description: Manage API keys and the cluster. Applications don't need these routes.}
+  - {name: probes, description: Health checks for load balancers. They need no API key.}
+  - {name: console, description: The web console and this reference. Applications don't need these routes.}
+  - {name: legacy, description: Routes that existing central-hub installations rely on. Don't use them in new code.}
+  - name: cloud-api
+    description: >-
+      A subset of Meta's WhatsApp Cloud API, for software that was written for it. Paths also accept a version prefix such as `/v22.0`.
 paths:
   /sessions:
     get:
@@ -27,542 +33,553 @@ paths:
       tags: [accounts]
       summary: All accounts, by cliente; with a key of all clientes
       parameters:
-        - {name: state, in: query, description: Only those in this state, schema: {$ref: "#/components/schemas/state"}}
+        - {name: state, in: query, description: Only those in this state, schema: {$ref: "#/components/schemas/AccountState"}}
         - {name: owner, in: query, description: Only those of this node, schema: {type: string}}
-        - {$ref: "#/components/parameters/pageLimit"}
-        - {$ref: "#/components/parameters/pageCursor"}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - {$ref: "#/components/parameters/PageCursor"}
       responses:
         "200":
           description: Accounts, in the order of their clientes
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/sessions"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/AccountList"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /session:
     get:
       operationId: getSession
       tags: [accounts]
       summary: One account, with what of it waits; begins nothing
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
           description: The account
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/oneSession"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/AccountDetails"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     delete:
       operationId: deleteSession
       tags: [accounts]
       summary: Logs the account out, and deletes all that is stored of it but the number of its last event
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "204": {description: "It is being deleted. Where WhatsApp has not confirmed the logout, the header X-Session-Error says so"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /session/start:
     post:
       operationId: startSession
       tags: [accounts]
       summary: Starts an account that was stopped; any other one is left as it is, and one that there is not begins to be paired
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
           description: The account as it is then
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/session"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Account"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /session/stop:
     post:
       operationId: stopSession
       tags: [accounts]
       summary: Stops the account until an order starts it, over restarts and at any node; idempotent. WhatsApp unlinks it at linked_until
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
           description: The account as it is then
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/session"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Account"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /session/restart:
     post:
       operationId: restartSession
       tags: [accounts]
       summary: Begins the account's session anew, at once; ends a stop, a ban's and ERROR's rest; idempotent
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
           description: The account as it is then
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/session"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Account"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /session/logout:
     post:
       operationId: logoutSession
       tags: [accounts]
       summary: Unlinks the account at WhatsApp, and deletes its credentials; webhooks and settings stay
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
           description: The account as it is then
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/session"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "502": {$ref: "#/components/responses/unconfirmed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Account"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "502": {$ref: "#/components/responses/Unconfirmed"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /session/settings:
     get:
       operationId: getSettings
       tags: [accounts]
       summary: What is set for an account, which need not exist otherwise
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
           description: The settings
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/settings"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/AccountSettings"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     patch:
       operationId: changeSettings
       tags: [accounts]
       summary: Changes what is named, and leaves the rest; null stands for what the node does by itself
       description: The proxy counts from the next login on, and the device's name from the next pairing on.
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       requestBody:
         required: true
         content:
           application/json:
-            schema: {$ref: "#/components/schemas/settingsChange"}
+            schema: {$ref: "#/components/schemas/UpdateSettingsRequest"}
             example: {"proxy": "socks5://user:password@proxy.example:1080", "mark_read": true}
       responses:
         "200":
           description: The settings as they are then
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/settings"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/AccountSettings"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /presence:
     post:
       operationId: showPresence
-      tags: [accounts]
+      tags: [chats]
       summary: Shows the account online or offline, from now on and after each login
       description: An account is offline by default. While it is online, its phone does not notify its owner of messages.
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       requestBody:
         required: true
-        content:
-          application/json:
-            schema: {type: object, required: [state], properties: {state: {enum: [online, offline]}}}
-            example: {"state": "online"}
+        content: {application/json: {schema: {$ref: "#/components/schemas/PresenceRequest"}, example: {state: online}}}
       responses:
         "204": {description: It is shown so}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /chats/{chat}/presence:
     put:
       operationId: watchPresence
-      tags: [accounts]
+      tags: [chats]
       summary: Follows the presence of a person, 500 people at most, from now on and after each login
       description: The event chat.presence tells it while the account is online, and as far as that person's privacy settings let it.
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: chat, in: path, required: true, description: "A number with its country code, or a JID", schema: {$ref: "#/components/schemas/person"}}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: chat
+          in: path
+          required: true
+          description: A number with its country code, or a JID
+          schema: {$ref: "#/components/schemas/PersonAddress"}
       responses:
         "204": {description: It is followed}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
     delete:
       operationId: unwatchPresence
-      tags: [accounts]
+      tags: [chats]
       summary: Ends that
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: chat, in: path, required: true, description: "A number with its country code, or a JID", schema: {$ref: "#/components/schemas/person"}}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: chat
+          in: path
+          required: true
+          description: A number with its country code, or a JID
+          schema: {$ref: "#/components/schemas/PersonAddress"}
       responses:
         "204": {description: It is not followed any more}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /qr-code:
     get:
       operationId: getQRCode
-      tags: [pairing]
+      tags: [legacy]
       summary: The QR code to be scanned
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {$ref: "#/components/parameters/codeFormat"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/QRFormat"}
       responses:
         "200":
           description: The picture, in the form that was asked for
           content:
-            application/json: {schema: {type: object, required: [qr], properties: {qr: {$ref: "#/components/schemas/picture"}}}}
-            image/png: {schema: {type: string, contentMediaType: image/png}}
+            application/json: {schema: {$ref: "#/components/schemas/LegacyQRCode"}}
+            image/png: {schema: {type: string, format: binary}}
             text/plain: {schema: {type: string}}
             text/html: {schema: {type: string}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
+        "400": {$ref: "#/components/responses/LegacyBadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/LegacyNotFound"}
+        "409": {$ref: "#/components/responses/LegacyConflict"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /qr:
     get:
       operationId: getQR
-      tags: [pairing]
+      tags: [legacy]
       summary: The QR code with its state, and the seconds that it has left
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {$ref: "#/components/parameters/codeFormat"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/QRFormat"}
       responses:
         "200":
           description: The picture, in the form that was asked for
           content:
-            application/json: {schema: {$ref: "#/components/schemas/qr"}}
-            image/png: {schema: {type: string, contentMediaType: image/png}}
+            application/json: {schema: {$ref: "#/components/schemas/LegacyQRWithState"}}
+            image/png: {schema: {type: string, format: binary}}
             text/plain: {schema: {type: string}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
+        "400": {$ref: "#/components/responses/LegacyBadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/LegacyNotFound"}
+        "409": {$ref: "#/components/responses/LegacyConflict"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /session/qr:
+    get:
+      operationId: getSessionQR
+      tags: [linking]
+      summary: Get a QR code
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/QRFormat"}
+      responses:
+        "200":
+          description: The picture, in the form that was asked for
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/QRCode"}}
+            image/png: {schema: {type: string, format: binary}}
+            text/plain: {schema: {type: string}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /pairing-code:
     post:
       operationId: makePairingCode
-      tags: [pairing]
+      tags: [linking]
       summary: A code that the phone's user types in, in place of scanning a QR code
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       requestBody:
         required: true
-        content:
-          application/json:
-            schema: {type: object, required: [phone], properties: {phone: {$ref: "#/components/schemas/number"}}}
-            example: {"phone": "5491100000001"}
+        content: {application/json: {schema: {$ref: "#/components/schemas/PairingCodeRequest"}, example: {phone: "5491100000001"}}}
       responses:
         "200":
           description: The code, and until when it can be used
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content:
             application/json:
-              schema: {type: object, required: [code, expires_at], properties: {code: {type: string, pattern: "^[1-9A-Z]{4}-[1-9A-Z]{4}$"}, expires_at: {$ref: "#/components/schemas/time"}}}
+              schema: {$ref: "#/components/schemas/PairingCode"}
               example: {"code": "ABCD-EFGH", "expires_at": "2026-12-20T12:34:56.000Z"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /passkey:
     get:
       operationId: getPasskey
-      tags: [pairing]
+      tags: [linking]
       summary: What WhatsApp waits for, where it asks the account's owner for a passkey
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
           description: The stage of the pairing
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/passkey"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/PasskeyStatus"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     post:
       operationId: answerPasskey
-      tags: [pairing]
+      tags: [linking]
       summary: What the account's owner has signed on web.whatsapp.com
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       requestBody:
         required: true
-        content:
-          application/json:
-            schema: {$ref: "#/components/schemas/credential"}
+        content: {application/json: {schema: {$ref: "#/components/schemas/PasskeyCredential"}}}
       responses:
         "200":
           description: The stage of the pairing then
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/passkey"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "410": {$ref: "#/components/responses/gone"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/PasskeyStatus"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /passkey/confirm:
     post:
       operationId: confirmPasskey
-      tags: [pairing]
+      tags: [linking]
       summary: The phone shows the code of the pairing; the device is linked then
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
           description: The stage of the pairing then
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/passkey"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "410": {$ref: "#/components/responses/gone"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/PasskeyStatus"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /send:
     post:
       operationId: send
       tags: [messages]
       summary: Sends a message; answers once WhatsApp has acknowledged it
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {$ref: "#/components/parameters/idempotencyKey"}
-        - {name: Prefer, in: header, description: "wait=SECONDS: how long the message may wait for the account's pace", schema: {type: string}, example: wait=10}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+        - name: Prefer
+          in: header
+          description: "wait=SECONDS: how long the message may wait for the account's pace"
+          schema: {type: string}
+          example: wait=10
       requestBody:
         required: true
         content:
-          application/json:
-            schema:
-              anyOf:
-                - {$ref: "#/components/schemas/text"}
-                - {$ref: "#/components/schemas/fileMessage"}
-                - {$ref: "#/components/schemas/place"}
-                - {$ref: "#/components/schemas/cards"}
-                - {$ref: "#/components/schemas/poll"}
-            example: {"to": "5491100000001", "message": "hola"}
-          multipart/form-data:
-            schema: {$ref: "#/components/schemas/fileForm"}
+          application/json: {schema: {$ref: "#/components/schemas/SendRequest"}, example: {to: "5491100000001", message: hola}}
+          multipart/form-data: {schema: {$ref: "#/components/schemas/SendFileForm"}}
       responses:
         "200":
           description: Sent
           headers:
-            X-Request-Id: {$ref: "#/components/headers/requestId"}
-            Idempotent-Replayed: {$ref: "#/components/headers/replayed"}
-            X-Ignored-Fields: {$ref: "#/components/headers/ignoredFields"}
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+            X-Ignored-Fields: {$ref: "#/components/headers/IgnoredFields"}
           content:
-            application/json:
-              schema: {$ref: "#/components/schemas/sent"}
-              example: {"ok": true, "message_id": "3EB0C4D1E2F3A4B5C6D7E8"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "422": {$ref: "#/components/responses/refused"}
-        "424": {$ref: "#/components/responses/notFetched"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+            application/json: {schema: {$ref: "#/components/schemas/SendResult"}, example: {ok: true, message_id: "3EB0C4D1E2F3A4B5C6D7E8"}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "424": {$ref: "#/components/responses/DownloadFailed"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /messages/{id}/reaction:
     post:
       operationId: react
       tags: [messages]
       summary: Reacts to a message
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The message's ID", schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}, example: 3EB0C4D1E2F3A4B5C6D7E8}
-        - {$ref: "#/components/parameters/idempotencyKey"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The message's ID
+          schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
+          example: "3EB0C4D1E2F3A4B5C6D7E8"
+        - {$ref: "#/components/parameters/IdempotencyKey"}
       requestBody:
         required: true
-        content:
-          application/json:
-            schema: {$ref: "#/components/schemas/reaction"}
-            example: {"chat": "5491100000001", "emoji": "👍"}
+        content: {application/json: {schema: {$ref: "#/components/schemas/ReactionRequest"}, example: {chat: "5491100000001", emoji: "👍"}}}
       responses:
         "200":
           description: Sent
           headers:
-            X-Request-Id: {$ref: "#/components/headers/requestId"}
-            Idempotent-Replayed: {$ref: "#/components/headers/replayed"}
-          content:
-            application/json: {schema: {$ref: "#/components/schemas/sent"}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+          content: {application/json: {schema: {$ref: "#/components/schemas/SendResult"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /messages/{id}:
     put:
       operationId: editMessage
       tags: [messages]
       summary: Gives an own message another text or caption, for 15 minutes after it was sent
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The message's ID", schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}, example: 3EB0C4D1E2F3A4B5C6D7E8}
-        - {$ref: "#/components/parameters/idempotencyKey"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The message's ID
+          schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
+          example: "3EB0C4D1E2F3A4B5C6D7E8"
+        - {$ref: "#/components/parameters/IdempotencyKey"}
       requestBody:
         required: true
         content:
           application/json:
-            schema: {$ref: "#/components/schemas/edit"}
+            schema: {$ref: "#/components/schemas/EditMessageRequest"}
             example: {"chat": "5491100000001", "message": "hola, Ana"}
       responses:
         "200":
           description: Sent
           headers:
-            X-Request-Id: {$ref: "#/components/headers/requestId"}
-            Idempotent-Replayed: {$ref: "#/components/headers/replayed"}
-          content:
-            application/json: {schema: {$ref: "#/components/schemas/sent"}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+          content: {application/json: {schema: {$ref: "#/components/schemas/SendResult"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
     delete:
       operationId: revokeMessage
       tags: [messages]
       summary: Deletes a message for everyone, for 60 hours after it was sent
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The message's ID", schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}, example: 3EB0C4D1E2F3A4B5C6D7E8}
-        - {name: chat, in: query, required: true, description: "A number with its country code, or a JID", schema: {$ref: "#/components/schemas/recipient"}}
-        - {name: sender, in: query, description: "Who wrote it; by default the account itself", schema: {$ref: "#/components/schemas/person"}}
-        - {$ref: "#/components/parameters/idempotencyKey"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The message's ID
+          schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
+          example: "3EB0C4D1E2F3A4B5C6D7E8"
+        - name: chat
+          in: query
+          required: true
+          description: A number with its country code, or a JID
+          schema: {$ref: "#/components/schemas/Recipient"}
+        - name: sender
+          in: query
+          description: Who wrote it; by default the account itself
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+        - {$ref: "#/components/parameters/IdempotencyKey"}
       responses:
         "200":
           description: Sent
           headers:
-            X-Request-Id: {$ref: "#/components/headers/requestId"}
-            Idempotent-Replayed: {$ref: "#/components/headers/replayed"}
-          content:
-            application/json: {schema: {$ref: "#/components/schemas/sent"}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+          content: {application/json: {schema: {$ref: "#/components/schemas/SendResult"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /messages/{id}/media:
     get:
       operationId: getMedia
@@ -572,687 +589,755 @@ paths:
         WhatsApp keeps files for some 30 days. After that the account's phone is asked to upload the file again, for which it has to be
         online.
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The message's ID", schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}, example: 3EB0C4D1E2F3A4B5C6D7E8}
-        - {name: sender, in: query, description: "Who wrote it, as two people may choose the same ID", schema: {$ref: "#/components/schemas/person"}}
-        - {name: chat, in: query, description: "The chat that it is in", schema: {$ref: "#/components/schemas/person"}}
-        - {name: thumbnail, in: query, description: "The small JPEG that came with the message", schema: {const: "1"}}
-        - {name: download, in: query, description: "Browsers store the file. Without this they show pictures, videos and audio", schema: {const: "1"}}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The message's ID
+          schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
+          example: "3EB0C4D1E2F3A4B5C6D7E8"
+        - name: sender
+          in: query
+          description: Who wrote it, as two people may choose the same ID
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+        - {name: chat, in: query, description: The chat that it is in, schema: {$ref: "#/components/schemas/ChatAddress"}}
+        - {name: thumbnail, in: query, description: The small JPEG that came with the message, schema: {type: string, enum: ["1"]}}
+        - name: download
+          in: query
+          description: Browsers store the file. Without this they show pictures, videos and audio
+          schema: {type: string, enum: ["1"]}
       responses:
         "200":
           description: The file, of the type that its sender says
-          headers:
-            X-Request-Id: {$ref: "#/components/headers/requestId"}
-            ETag: {description: Its SHA-256, schema: {type: string}}
-          content:
-            "*/*": {schema: {type: string, contentMediaType: application/octet-stream}}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, ETag: {description: Its SHA-256, schema: {type: string}}}
+          content: {application/octet-stream: {schema: {type: string, format: binary}}, "*/*": {schema: {type: string, format: binary}}}
         "206": {description: The part of it that Range names}
         "304": {description: The caller has it}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "410": {$ref: "#/components/responses/gone"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "410": {$ref: "#/components/responses/Gone"}
         "416": {description: It has no such part}
-        "503": {$ref: "#/components/responses/unavailable"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /chats/{chat}/read:
     post:
       operationId: markRead
-      tags: [messages]
+      tags: [chats]
       summary: Marks messages of a chat as read
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: chat, in: path, required: true, description: "A number with its country code, or a JID", schema: {$ref: "#/components/schemas/person"}}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: chat
+          in: path
+          required: true
+          description: A number with its country code, or a JID
+          schema: {$ref: "#/components/schemas/ChatAddress"}
       requestBody:
         required: true
         content:
-          application/json:
-            schema: {$ref: "#/components/schemas/readMark"}
-            example: {"message_ids": ["3EB0C4D1E2F3A4B5C6D7E8"]}
+          application/json: {schema: {$ref: "#/components/schemas/MarkReadRequest"}, example: {message_ids: ["3EB0C4D1E2F3A4B5C6D7E8"]}}
       responses:
         "204": {description: WhatsApp was told}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /chats/{chat}/typing:
     post:
       operationId: showTyping
-      tags: [messages]
+      tags: [chats]
       summary: Shows the people of a chat that the account is typing
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: chat, in: path, required: true, description: "A number with its country code, or a JID", schema: {$ref: "#/components/schemas/person"}}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: chat
+          in: path
+          required: true
+          description: A number with its country code, or a JID
+          schema: {$ref: "#/components/schemas/ChatAddress"}
       requestBody:
         required: true
-        content:
-          application/json:
-            schema: {type: object, additionalProperties: false, required: [state], properties: {state: {enum: [typing, recording, paused]}}}
-            example: {"state": "typing"}
+        content: {application/json: {schema: {$ref: "#/components/schemas/TypingRequest"}, example: {state: typing}}}
       responses:
         "204": {description: WhatsApp was told}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /contacts/{number}:
     get:
       operationId: getContact
       tags: [contacts]
       summary: Whether somebody has a number on WhatsApp, and who
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: number, in: path, required: true, description: "A number as people write it, with its country code, or a JID", schema: {type: string, minLength: 1}, example: "5491100000001"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: number
+          in: path
+          required: true
+          description: A number as people write it, with its country code, or a JID
+          schema: {type: string, minLength: 1}
+          example: "5491100000001"
       responses:
         "200":
           description: Who has it
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content:
             application/json:
-              schema: {$ref: "#/components/schemas/contact"}
-              example: {"exists": true, "phone": "5491100000001", "lid": "123456789012345@lid", "jid": "5491100000001@s.whatsapp.net", "business_name": null, "username": null}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
+              schema: {$ref: "#/components/schemas/ContactLookup"}
+              example:
+                exists: true
+                phone: "5491100000001"
+                lid: "123456789012345@lid"
+                jid: "5491100000001@s.whatsapp.net"
+                business_name: null
+                username: null
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /contacts/check:
     post:
       operationId: checkContacts
       tags: [contacts]
       summary: The same for up to 50 numbers
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       requestBody:
         required: true
         content:
-          application/json:
-            schema:
-              type: object
-              additionalProperties: false
-              required: [numbers]
-              properties:
-                numbers: {type: array, minItems: 1, maxItems: 50, items: {anyOf: [{type: string}, {type: integer, minimum: 0, maximum: 999999999999999}]}, description: "Numbers as people write them, or JIDs"}
-                default_country:
-                  description: "Two letters: where numbers without a country code are from. Others need their + or 00 then"
-                  example: AR
-                  enum: [AC, AD, AE, AF, AG, AI, AL, AM, AO, AR, AS, AT, AU, AW, AX, AZ, BA, BB, BD, BE, BF, BG, BH, BI, BJ, BL, BM, BN,
-                    BO, BQ, BR, BS, BT, BW, BY, BZ, CA, CC, CD, CF, CG, CH, CI, CK, CL, CM, CN, CO, CR, CU, CV, CW, CX, CY, CZ, DE,
-                    DJ, DK, DM, DO, DZ, EC, EE, EG, EH, ER, ES, ET, FI, FJ, FK, FM, FO, FR, GA, GB, GD, GE, GF, GG, GH, GI, GL, GM,
-                    GN, GP, GQ, GR, GT, GU, GW, GY, HK, HN, HR, HT, HU, ID, IE, IL, IM, IN, IO, IQ, IR, IS, IT, JE, JM, JO, JP, KE,
-                    KG, KH, KI, KM, KN, KP, KR, KW, KY, KZ, LA, LB, LC, LI, LK, LR, LS, LT, LU, LV, LY, MA, MC, MD, ME, MF, MG, MH,
-                    MK, ML, MM, MN, MO, MP, MQ, MR, MS, MT, MU, MV, MW, MX, MY, MZ, NA, NC, NE, NF, NG, NI, NL, "NO", NP, NR, NU,
-                    NZ, OM, PA, PE, PF, PG, PH, PK, PL, PM, PR, PS, PT, PW, PY, QA, RE, RO, RS, RU, RW, SA, SB, SC, SD, SE, SG, SH,
-                    SI, SJ, SK, SL, SM, SN, SO, SR, SS, ST, SV, SX, SY, SZ, TA, TC, TD, TG, TH, TJ, TK, TL, TM, TN, TO, TR, TT, TV,
-                    TW, TZ, UA, UG, US, UY, UZ, VA, VC, VE, VG, VI, VN, VU, WF, WS, XK, YE, YT, ZA, ZM, ZW, null]
-            example: {"numbers": ["+54 9 11 0000-0001", "Eva"]}
+          application/json: {schema: {$ref: "#/components/schemas/CheckContactsRequest"}, example: {numbers: ["+54 9 11 0000-0001", Eva]}}
       responses:
         "200":
           description: Who has each, in the order of the request
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [results], properties: {results: {type: array, items: {$ref: "#/components/schemas/checkedContact"}}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ContactCheckResults"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /groups:
     get:
       operationId: listGroups
       tags: [groups]
-      summary: "The account's groups"
+      summary: The account's groups
       description: >-
         A page ends at limit groups or 5,000 members, whichever comes first, and may end before. All pages show the list as it was at as_of.
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {$ref: "#/components/parameters/pageLimit"}
-        - {name: cursor, in: query, description: next_cursor of the answer before, schema: {type: string, pattern: "^([0-9]{1,20}(-[0-9]{1,20})?)?$"}}
-        - {name: exclude, in: query, description: "participants: the list costs little, and role is null", schema: {enum: [participants]}}
-        - {name: refresh, in: query, description: "true: asks WhatsApp again, for a first page. Else a list without known changes may be 5 minutes old", schema: {enum: ["true", "false"]}}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - name: cursor
+          in: query
+          description: next_cursor of the answer before
+          schema: {type: string, pattern: "^([0-9]{1,20}(-[0-9]{1,20})?)?$"}
+        - name: exclude
+          in: query
+          description: "participants: the list costs little, and role is null"
+          schema: {type: string, enum: [participants]}
+        - name: refresh
+          in: query
+          description: "true: asks WhatsApp again, for a first page. Else a list without known changes may be 5 minutes old"
+          schema: {type: string, enum: ["true", "false"]}
       responses:
         "200":
-          description: "Groups, in the order of their JIDs"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [groups, next_cursor, complete, as_of], properties: {groups: {type: array, items: {$ref: "#/components/schemas/group"}}, next_cursor: {type: [string, "null"]}, complete: {type: boolean, description: "false: there may be more groups. WhatsApp names 500 to some accounts that are in more; each can be asked for by its id"}, as_of: {$ref: "#/components/schemas/time"}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          description: Groups, in the order of their JIDs
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/GroupList"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     post:
       operationId: createGroup
       tags: [groups]
-      summary: "Creates a group; repeated with its Idempotency-Key, it is created once"
+      summary: Creates a group; repeated with its Idempotency-Key, it is created once
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {$ref: "#/components/parameters/idempotencyKey"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/IdempotencyKey"}
       requestBody:
         required: true
         content:
           application/json:
-            schema: {$ref: "#/components/schemas/newGroup"}
+            schema: {$ref: "#/components/schemas/CreateGroupRequest"}
             example: {"subject": "Order 4711", "participants": ["5491100000001"]}
       responses:
         "201":
-          description: "The group, and what became of each person. Repeated under its key, it is the group as it is now"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}, Idempotent-Replayed: {$ref: "#/components/headers/replayed"}}
-          content:
-            application/json:
-              schema: {allOf: [{$ref: "#/components/schemas/group"}, {type: object, required: [results], properties: {results: {$ref: "#/components/schemas/memberResults"}}}]}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          description: The group, and what became of each person. Repeated under its key, it is the group as it is now
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CreatedGroup"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /groups/{id}:
     get:
       operationId: getGroup
       tags: [groups]
-      summary: "One group, with its members"
+      summary: One group, with its members
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The group's JID", schema: {$ref: "#/components/schemas/groupID"}, example: 120363000000000001@g.us}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The group's JID
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000001@g.us"
       responses:
         "200":
-          description: "The group"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/group"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          description: The group
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Group"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     patch:
       operationId: changeGroup
       tags: [groups]
-      summary: "Changes what is set for a group"
-      description: >-
-        Each field is a request to WhatsApp. If one is refused, applied names the fields that were changed before.
+      summary: Changes what is set for a group
+      description: Each field is a request to WhatsApp. If one is refused, applied names the fields that were changed before.
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The group's JID", schema: {$ref: "#/components/schemas/groupID"}, example: 120363000000000001@g.us}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The group's JID
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000001@g.us"
       requestBody:
         required: true
-        content:
-          application/json:
-            schema: {$ref: "#/components/schemas/groupChange"}
-            example: {"subject": "Order 4712"}
+        content: {application/json: {schema: {$ref: "#/components/schemas/UpdateGroupRequest"}, example: {subject: Order 4712}}}
       responses:
         "200":
-          description: "The group as it is then"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/group"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          description: The group as it is then
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Group"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /groups/{id}/participants:
     post:
       operationId: changeMembers
       tags: [groups]
-      summary: "Adds, removes, promotes or demotes people"
+      summary: Adds, removes, promotes or demotes people
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The group's JID", schema: {$ref: "#/components/schemas/groupID"}, example: 120363000000000001@g.us}
-        - {$ref: "#/components/parameters/idempotencyKey"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The group's JID
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000001@g.us"
+        - {$ref: "#/components/parameters/IdempotencyKey"}
       requestBody:
         required: true
         content:
           application/json:
-            schema: {$ref: "#/components/schemas/memberChange"}
+            schema: {$ref: "#/components/schemas/UpdateMembersRequest"}
             example: {"action": "add", "participants": ["5491100000001"], "invite": true}
       responses:
         "200":
           description: >-
             What became of each person, in the order of the request. Repeated under its key, nothing is changed again: whoever is not as it
             wanted them now is UNKNOWN
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}, Idempotent-Replayed: {$ref: "#/components/headers/replayed"}}
-          content:
-            application/json:
-              schema: {type: object, required: [results], properties: {results: {$ref: "#/components/schemas/memberResults"}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+          content: {application/json: {schema: {$ref: "#/components/schemas/MemberResults"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /groups/{id}/picture:
     get:
       operationId: getGroupPicture
       tags: [groups]
-      summary: "A group's picture"
+      summary: A group's picture
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The group's JID", schema: {$ref: "#/components/schemas/groupID"}, example: 120363000000000001@g.us}
-        - {name: size, in: query, description: "preview is small, full as large as WhatsApp has it", schema: {enum: [preview, full], default: preview}}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The group's JID
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000001@g.us"
+        - name: size
+          in: query
+          description: preview is small, full as large as WhatsApp has it
+          schema: {type: string, enum: [preview, full], default: preview}
       responses:
         "200":
-          description: "Where it is"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/pictureLink"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          description: Where it is
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ProfilePicture"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     put:
       operationId: setGroupPicture
       tags: [groups]
-      summary: "Gives a group a picture"
-      description: >-
-        A JPEG or PNG, which is cropped to a square and scaled to 640 pixels.
+      summary: Gives a group a picture
+      description: A JPEG or PNG, which is cropped to a square and scaled to 640 pixels.
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The group's JID", schema: {$ref: "#/components/schemas/groupID"}, example: 120363000000000001@g.us}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The group's JID
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000001@g.us"
       requestBody:
         required: true
         content:
           application/json:
-            schema: {$ref: "#/components/schemas/pictureFile"}
+            schema: {$ref: "#/components/schemas/SetGroupPictureRequest"}
             example: {"file": {"url": "https://hub.example/logo.png"}}
-          multipart/form-data:
-            schema: {type: object, required: [file], properties: {file: {type: string, format: binary}}}
+          multipart/form-data: {schema: {$ref: "#/components/schemas/SetGroupPictureForm"}}
       responses:
         "200":
-          description: "The picture's id"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [id], properties: {id: {type: string}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "422": {$ref: "#/components/responses/refused"}
-        "424": {$ref: "#/components/responses/notFetched"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          description: The picture's id
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/PictureID"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "424": {$ref: "#/components/responses/DownloadFailed"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
     delete:
       operationId: removeGroupPicture
       tags: [groups]
-      summary: "Removes a group's picture"
+      summary: Removes a group's picture
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The group's JID", schema: {$ref: "#/components/schemas/groupID"}, example: 120363000000000001@g.us}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The group's JID
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000001@g.us"
       responses:
         "204": {description: Done}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /groups/{id}/invite:
     get:
       operationId: getGroupInvite
       tags: [groups]
-      summary: "A group's link"
+      summary: A group's link
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The group's JID", schema: {$ref: "#/components/schemas/groupID"}, example: 120363000000000001@g.us}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The group's JID
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000001@g.us"
       responses:
         "200":
-          description: "The link"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/groupLink"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          description: The link
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/GroupInvite"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     delete:
       operationId: revokeGroupInvite
       tags: [groups]
-      summary: "Revokes a group's link, and makes another"
+      summary: Revokes a group's link, and makes another
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The group's JID", schema: {$ref: "#/components/schemas/groupID"}, example: 120363000000000001@g.us}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The group's JID
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000001@g.us"
       responses:
         "200":
-          description: "The new link"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/groupLink"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          description: The new link
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/GroupInvite"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /groups/{id}/requests:
     get:
       operationId: listJoinRequests
       tags: [groups]
-      summary: "Who asks to join a group"
+      summary: Who asks to join a group
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The group's JID", schema: {$ref: "#/components/schemas/groupID"}, example: 120363000000000001@g.us}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The group's JID
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000001@g.us"
       responses:
         "200":
-          description: "Who waits for an admin"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [requests], properties: {requests: {type: array, items: {$ref: "#/components/schemas/joinRequest"}}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          description: Who waits for an admin
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/PendingMemberList"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     post:
       operationId: decideJoinRequests
       tags: [groups]
-      summary: "Approves or rejects people who ask to join"
+      summary: Approves or rejects people who ask to join
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The group's JID", schema: {$ref: "#/components/schemas/groupID"}, example: 120363000000000001@g.us}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The group's JID
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000001@g.us"
       requestBody:
         required: true
         content:
           application/json:
-            schema: {$ref: "#/components/schemas/joinDecision"}
+            schema: {$ref: "#/components/schemas/DecideJoinRequestsRequest"}
             example: {"action": "approve", "participants": ["5491100000001"]}
       responses:
         "200":
-          description: "What became of each person, in the order of the request"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [results], properties: {results: {$ref: "#/components/schemas/memberResults"}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          description: What became of each person, in the order of the request
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/MemberResults"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /groups/{id}/leave:
     post:
       operationId: leaveGroup
       tags: [groups]
-      summary: "Leaves a group"
+      summary: Leaves a group
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The group's JID", schema: {$ref: "#/components/schemas/groupID"}, example: 120363000000000001@g.us}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The group's JID
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000001@g.us"
       responses:
         "204": {description: Done}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /groups/invite/{code}:
     get:
       operationId: previewGroup
       tags: [groups]
-      summary: "The group behind a link, without joining it"
+      summary: The group behind a link, without joining it
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: code, in: path, required: true, description: "Of a link https://chat.whatsapp.com/CODE, or the whole link, percent-encoded", schema: {type: string, pattern: "^(https://chat[.]whatsapp[.]com/)?[A-Za-z0-9]{8,40}$"}}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: code
+          in: path
+          required: true
+          description: "Of a link https://chat.whatsapp.com/CODE, or the whole link, percent-encoded"
+          schema: {type: string, pattern: "^(https://chat[.]whatsapp[.]com/)?[A-Za-z0-9]{8,40}$"}
       responses:
         "200":
-          description: "The group, without its members"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/group"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "410": {$ref: "#/components/responses/gone"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          description: The group, without its members
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Group"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /groups/join:
     post:
       operationId: joinGroup
       tags: [groups]
-      summary: "Joins a group by its link"
+      summary: Joins a group by its link
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       requestBody:
         required: true
         content:
           application/json:
-            schema: {$ref: "#/components/schemas/joinGroup"}
+            schema: {$ref: "#/components/schemas/JoinGroupRequest"}
             example: {"code": "https://chat.whatsapp.com/AbCdEfGhIjKlMnOpQrStUv"}
       responses:
         "200":
           description: "requested: an admin has to let the account in"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [id, state], properties: {id: {type: string}, state: {enum: [joined, requested]}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "410": {$ref: "#/components/responses/gone"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/JoinGroupResult"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /contacts:
     get:
       operationId: listContacts
       tags: [contacts]
       summary: "Who the account knows: its address book, and whoever has written"
       description: >-
-        In the order of their addresses. With q, a page may end early, even without a contact: there are more as long as next_cursor is not null.
+        In the order of their addresses. With q, a page may end early, even without a contact: there are more as long as next_cursor is not
+        null.
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: q, in: query, description: "Part of a name or a number; case and accents don't count", schema: {type: string, maxLength: 100}}
-        - {$ref: "#/components/parameters/pageLimit"}
-        - {name: cursor, in: query, description: next_cursor of the answer before, schema: {type: string, pattern: "^[0-9A-Za-z.:@_-]{0,200}$"}}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: q
+          in: query
+          description: Part of a name or a number; case and accents don't count
+          schema: {type: string, maxLength: 100}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - name: cursor
+          in: query
+          description: next_cursor of the answer before
+          schema: {type: string, pattern: "^[0-9A-Za-z.:@_-]{0,200}$"}
       responses:
         "200":
-          description: "Contacts"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [contacts, next_cursor], properties: {contacts: {type: array, items: {$ref: "#/components/schemas/knownContact"}}, next_cursor: {type: [string, "null"]}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          description: Contacts
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ContactList"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /contacts/{number}/picture:
     get:
       operationId: getPicture
       tags: [contacts]
-      summary: "Somebody's picture"
+      summary: Somebody's picture
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: number, in: path, required: true, description: "A number as people write it, with its country code, or a JID", schema: {$ref: "#/components/schemas/person"}, example: "5491100000001"}
-        - {name: size, in: query, description: "preview is small, full as large as WhatsApp has it", schema: {enum: [preview, full], default: preview}}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: number
+          in: path
+          required: true
+          description: A number as people write it, with its country code, or a JID
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+          example: "5491100000001"
+        - name: size
+          in: query
+          description: preview is small, full as large as WhatsApp has it
+          schema: {type: string, enum: [preview, full], default: preview}
       responses:
         "200":
-          description: "Where it is"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/pictureLink"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          description: Where it is
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ProfilePicture"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /contacts/{number}/about:
     get:
       operationId: getAbout
       tags: [contacts]
-      summary: "What somebody says about themselves"
+      summary: What somebody says about themselves
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: number, in: path, required: true, description: "A number as people write it, with its country code, or a JID", schema: {$ref: "#/components/schemas/person"}, example: "5491100000001"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: number
+          in: path
+          required: true
+          description: A number as people write it, with its country code, or a JID
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+          example: "5491100000001"
       responses:
         "200":
-          description: "The text"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [about, changed_at, hidden], properties: {about: {type: [string, "null"]}, changed_at: {$ref: "#/components/schemas/maybeTime"}, hidden: {type: boolean, description: "The person shows it to others only"}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          description: The text
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ContactAbout"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /contacts/{number}/block:
     put:
       operationId: block
       tags: [contacts]
-      summary: "Blocks somebody, who can no longer write to the account or call it"
+      summary: Blocks somebody, who can no longer write to the account or call it
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: number, in: path, required: true, description: "A number as people write it, with its country code, or a JID", schema: {$ref: "#/components/schemas/person"}, example: "5491100000001"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: number
+          in: path
+          required: true
+          description: A number as people write it, with its country code, or a JID
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+          example: "5491100000001"
       responses:
         "204": {description: Done}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
     delete:
       operationId: unblock
       tags: [contacts]
-      summary: "Ends the block"
+      summary: Ends the block
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: number, in: path, required: true, description: "A number as people write it, with its country code, or a JID", schema: {$ref: "#/components/schemas/person"}, example: "5491100000001"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: number
+          in: path
+          required: true
+          description: A number as people write it, with its country code, or a JID
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+          example: "5491100000001"
       responses:
         "204": {description: Done}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /contacts/{number}/data:
     delete:
       operationId: forgetPerson
@@ -1261,571 +1346,546 @@ paths:
       description: |
         It deletes the account's messages from and to the person, also those that the person wrote in groups, and what others' events say of
         the person. Encryption keys and WhatsApp's privacy tokens stay, as the person's next message could not be read without them. So do
-        the idempotency keys of messages, the audit's entries, which name the number for 90 days, and the account's own texts to groups, for 7
+        the idempotency keys of messages, the audit's entries, which name the number for 90 days, and the account's own texts to groups, for
+        7
         days. Nodes drop the person's files within a day. Where there is much, the answer is 504, and the deletion goes on: repeat it until
         the answer is 204.
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: number, in: path, required: true, description: "A number as people write it, with its country code, or a JID", schema: {$ref: "#/components/schemas/person"}, example: "5491100000001"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: number
+          in: path
+          required: true
+          description: A number as people write it, with its country code, or a JID
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+          example: "5491100000001"
       responses:
         "204": {description: Done}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /blocklist:
     get:
       operationId: listBlocked
       tags: [contacts]
-      summary: "Whom the account has blocked"
+      summary: Whom the account has blocked
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
-          description: "People"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [contacts], properties: {contacts: {type: array, items: {$ref: "#/components/schemas/someone"}}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          description: People
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Blocklist"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /lids:
     get:
       operationId: listLIDs
       tags: [contacts]
-      summary: "Numbers and LIDs that the account knows to belong together"
+      summary: Numbers and LIDs that the account knows to belong together
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: phone, in: query, description: "Answers with this number's LID alone", schema: {$ref: "#/components/schemas/number"}}
-        - {$ref: "#/components/parameters/pageLimit"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {name: phone, in: query, description: Answers with this number's LID alone, schema: {$ref: "#/components/schemas/PhoneNumber"}}
+        - {$ref: "#/components/parameters/PageLimit"}
         - {name: cursor, in: query, description: next_cursor of the answer before, schema: {type: string, pattern: "^([lp][0-9]{1,20})?$"}}
       responses:
         "200":
-          description: "Pairs; with phone, one"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
+          description: Pairs; with phone, one
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content:
-            application/json:
-              schema: {anyOf: [{$ref: "#/components/schemas/pair"}, {type: object, required: [lids, next_cursor], properties: {lids: {type: array, items: {$ref: "#/components/schemas/pair"}}, next_cursor: {type: [string, "null"]}}}]}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+            application/json: {schema: {anyOf: [{$ref: "#/components/schemas/LIDMappingList"}, {$ref: "#/components/schemas/LIDMapping"}]}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /lids/{lid}:
     get:
       operationId: getLID
       tags: [contacts]
-      summary: "The number behind a LID"
+      summary: The number behind a LID
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: lid, in: path, required: true, description: "A LID, with or without @lid", schema: {type: string, pattern: "^[0-9]{1,20}(@lid)?$"}, example: 123456789012345@lid}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: lid
+          in: path
+          required: true
+          description: A LID, with or without @lid
+          schema: {type: string, pattern: "^[0-9]{1,20}(@lid)?$"}
+          example: "123456789012345@lid"
       responses:
         "200":
-          description: "The pair; what the account does not know is null"
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/pair"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          description: The pair; what the account does not know is null
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/LIDMapping"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /calls/{id}/reject:
     post:
       operationId: rejectCall
-      tags: [messages]
-      summary: "Rejects a call that rings"
+      tags: [chats]
+      summary: Rejects a call that rings
       description: Callers on WhatsApp Web ignore that. Their calls ring on, for up to 90 seconds.
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: id, in: path, required: true, description: "The id of call.received", schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          required: true
+          description: The id of call.received
+          schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
       responses:
         "204": {description: Done}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "422": {$ref: "#/components/responses/refused"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /sends/{id}:
     get:
       operationId: getSend
       tags: [messages]
       summary: How far a message has got that was sent
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
         - {name: id, in: path, required: true, description: message_id of the answer to /send, schema: {type: string, minLength: 1}}
       responses:
         "200":
           description: Its state, and since when
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [message_id, state, at], properties: {message_id: {type: string}, state: {enum: [pending, sent, delivered, read, played, failed, unknown]}, at: {$ref: "#/components/schemas/maybeTime"}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/SendStatus"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /chats:
     get:
       operationId: listChats
-      tags: [messages]
-      summary: "The chats of an account, by their last message, the newest first"
+      tags: [chats]
+      summary: The chats of an account, by their last message, the newest first
       description: >-
-        As far back as events are kept. A page may have few chats, or none, while there is a next_cursor: a request reads a bounded part of the log.
+        As far back as events are kept. A page may have few chats, or none, while there is a next_cursor: a request reads a bounded part of
+        the log.
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {$ref: "#/components/parameters/pageLimit"}
-        - {$ref: "#/components/parameters/logCursor"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - {$ref: "#/components/parameters/LogCursor"}
       responses:
         "200":
           description: Chats
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [chats, next_cursor], properties: {chats: {type: array, items: {$ref: "#/components/schemas/chat"}}, next_cursor: {type: [string, "null"]}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ChatList"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /chats/{chat}/messages:
     get:
       operationId: listMessages
-      tags: [messages]
-      summary: "The messages of a chat, incoming and sent, the newest first"
+      tags: [chats]
+      summary: The messages of a chat, incoming and sent, the newest first
       description: >-
-        Each is the payload of its event, with what happened to it since. As far back as events are kept; a page may have few messages, or none, while there is a next_cursor.
+        Each is the payload of its event, with what happened to it since. As far back as events are kept; a page may have few messages, or
+        none, while there is a next_cursor.
       parameters:
-        - {$ref: "#/components/parameters/whose"}
-        - {name: chat, in: path, required: true, description: "A number with its country code, or a JID", schema: {$ref: "#/components/schemas/chatName"}}
-        - {$ref: "#/components/parameters/pageLimit"}
-        - {$ref: "#/components/parameters/logCursor"}
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: chat
+          in: path
+          required: true
+          description: A number with its country code, or a JID
+          schema: {$ref: "#/components/schemas/ChatAddress"}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - {$ref: "#/components/parameters/LogCursor"}
       responses:
         "200":
           description: Messages
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [messages, next_cursor], properties: {messages: {type: array, items: {$ref: "#/components/schemas/message"}}, next_cursor: {type: [string, "null"]}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ChatMessageList"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /events:
     get:
       operationId: streamEvents
       tags: [events]
       summary: Streams what happens to the cliente, or to all of them, as server-sent events
       parameters:
-        - {$ref: "#/components/parameters/whoseOrAll"}
-        - {name: Last-Event-ID, in: header, description: The last id that came; the stream goes on from there, schema: {type: string}}
-        - {name: types, in: query, description: 'Names of events, separated by commas; "*": all that come without being asked for', schema: {type: string, default: "*", pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*])(,(message|message[.](sent|ack|reaction|edited|revoked|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*]))*$"}}
+        - {$ref: "#/components/parameters/AccountOrAllHeader"}
+        - {name: Last-Event-ID, in: header, description: "The last id that came; the stream goes on from there", schema: {type: string}}
+        - name: types
+          in: query
+          description: "Names of events, separated by commas; \"*\": all that come without being asked for"
+          schema:
+            type: string
+            default: "*"
+            pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*])(,(message|message[.](sent|ack|reaction|edited|revoked|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*]))*$"
       responses:
         "200": {description: A stream without end, content: {text/event-stream: {schema: {type: string}}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "410": {$ref: "#/components/responses/gone"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /webhooks:
     get:
       operationId: listWebhooks
-      tags: [events]
+      tags: [webhooks]
       summary: The webhooks of a cliente, or those for every cliente
       parameters:
-        - {$ref: "#/components/parameters/whoseOrAll"}
-        - {$ref: "#/components/parameters/pageLimit"}
-        - {$ref: "#/components/parameters/pageCursor"}
+        - {$ref: "#/components/parameters/AccountOrAllHeader"}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - {$ref: "#/components/parameters/PageCursor"}
       responses:
         "200":
           description: Webhooks
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [webhooks, next_cursor], properties: {webhooks: {type: array, items: {$ref: "#/components/schemas/webhook"}}, next_cursor: {type: [string, "null"]}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/WebhookList"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     post:
       operationId: createWebhook
-      tags: [events]
+      tags: [webhooks]
       summary: Create a webhook that receives each event at least once; only this response shows its secret
       parameters:
-        - {$ref: "#/components/parameters/whoseOrAll"}
+        - {$ref: "#/components/parameters/AccountOrAllHeader"}
       requestBody:
         required: true
         content:
           application/json:
-            schema: {$ref: "#/components/schemas/newWebhook"}
+            schema: {$ref: "#/components/schemas/CreateWebhookRequest"}
             example: {"url": "https://hub.example/events", "events": ["message"]}
       responses:
         "201":
           description: The webhook, with its secret
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/webhook"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Webhook"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /webhooks/{id}:
     get:
       operationId: getWebhook
-      tags: [events]
+      tags: [webhooks]
       summary: A webhook, without its secret
       parameters:
-        - {$ref: "#/components/parameters/webhookID"}
-        - {$ref: "#/components/parameters/whoseOrAll"}
+        - {$ref: "#/components/parameters/WebhookID"}
+        - {$ref: "#/components/parameters/AccountOrAllHeader"}
       responses:
         "200":
           description: The webhook
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/webhook"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Webhook"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     patch:
       operationId: changeWebhook
-      tags: [events]
+      tags: [webhooks]
       summary: Changes what is named; known to all nodes within a second
       parameters:
-        - {$ref: "#/components/parameters/webhookID"}
-        - {$ref: "#/components/parameters/whoseOrAll"}
+        - {$ref: "#/components/parameters/WebhookID"}
+        - {$ref: "#/components/parameters/AccountOrAllHeader"}
       requestBody:
         required: true
-        content:
-          application/json:
-            schema: {$ref: "#/components/schemas/webhookChange"}
-            example: {"enabled": false}
+        content: {application/json: {schema: {$ref: "#/components/schemas/UpdateWebhookRequest"}, example: {enabled: false}}}
       responses:
         "200":
           description: The webhook as it is then
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/webhook"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Webhook"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     delete:
       operationId: deleteWebhook
-      tags: [events]
+      tags: [webhooks]
       summary: Deletes a webhook, and what waits for it
       parameters:
-        - {$ref: "#/components/parameters/webhookID"}
-        - {$ref: "#/components/parameters/whoseOrAll"}
+        - {$ref: "#/components/parameters/WebhookID"}
+        - {$ref: "#/components/parameters/AccountOrAllHeader"}
       responses:
         "204": {description: It is gone}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /webhooks/{id}/test:
     post:
       operationId: testWebhook
-      tags: [events]
+      tags: [webhooks]
       summary: Posts an event named webhook.test, once, and says what came of it within 24 s, also where timeout_seconds is more
       parameters:
-        - {$ref: "#/components/parameters/webhookID"}
-        - {$ref: "#/components/parameters/whoseOrAll"}
+        - {$ref: "#/components/parameters/WebhookID"}
+        - {$ref: "#/components/parameters/AccountOrAllHeader"}
       responses:
         "200":
           description: What came of it
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [ok, status, message, duration_ms], properties: {ok: {type: boolean}, status: {type: [integer, "null"]}, message: {type: [string, "null"]}, duration_ms: {type: integer}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/WebhookTestResult"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /webhooks/{id}/rotate-secret:
     post:
       operationId: rotateWebhookSecret
-      tags: [events]
+      tags: [webhooks]
       summary: Makes a new secret and shows it, once; calls are signed with the former one too for a day
       parameters:
-        - {$ref: "#/components/parameters/webhookID"}
-        - {$ref: "#/components/parameters/whoseOrAll"}
+        - {$ref: "#/components/parameters/WebhookID"}
+        - {$ref: "#/components/parameters/AccountOrAllHeader"}
       responses:
         "200":
           description: The webhook, with its new secret
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/webhook"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Webhook"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /webhooks/{id}/redrive:
     post:
       operationId: redriveWebhook
-      tags: [events]
+      tags: [webhooks]
       summary: Has the dead letters delivered once more
       parameters:
-        - {$ref: "#/components/parameters/webhookID"}
-        - {$ref: "#/components/parameters/whoseOrAll"}
+        - {$ref: "#/components/parameters/WebhookID"}
+        - {$ref: "#/components/parameters/AccountOrAllHeader"}
       responses:
         "200":
-          description: How many there are. If putting them back takes more than 3 s, it is the number so far, and the node goes on with the rest
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [redriven], properties: {redriven: {type: integer, minimum: 0}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          description: >-
+            How many there are. If putting them back takes more than 3 s, it is the number so far, and the node goes on with the rest
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/RedriveResult"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /webhooks/{id}/pause:
     post:
       operationId: pauseWebhook
-      tags: [events]
-      summary: 'Has events wait, until {"paused": false} is posted here or the webhook is enabled'
+      tags: [webhooks]
+      summary: "Has events wait, until {\"paused\": false} is posted here or the webhook is enabled"
       parameters:
-        - {$ref: "#/components/parameters/webhookID"}
-        - {$ref: "#/components/parameters/whoseOrAll"}
+        - {$ref: "#/components/parameters/WebhookID"}
+        - {$ref: "#/components/parameters/AccountOrAllHeader"}
       requestBody:
         required: false
-        content:
-          application/json:
-            schema: {type: object, additionalProperties: false, properties: {paused: {type: [boolean, "null"], default: true}}}
+        content: {application/json: {schema: {$ref: "#/components/schemas/PauseWebhookRequest"}}}
       responses:
         "200":
           description: The webhook as it is then
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/webhook"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Webhook"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /webhooks/{id}/deliveries:
     get:
       operationId: listDeadLetters
-      tags: [events]
+      tags: [webhooks]
       summary: Dead letters, which are events that are not tried any more, the latest first
       parameters:
-        - {$ref: "#/components/parameters/webhookID"}
-        - {$ref: "#/components/parameters/whoseOrAll"}
-        - {name: state, in: query, schema: {enum: [dead]}}
-        - {$ref: "#/components/parameters/pageLimit"}
-        - {$ref: "#/components/parameters/pageCursor"}
+        - {$ref: "#/components/parameters/WebhookID"}
+        - {$ref: "#/components/parameters/AccountOrAllHeader"}
+        - {name: state, in: query, schema: {type: string, enum: [dead]}}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - {$ref: "#/components/parameters/PageCursor"}
       responses:
         "200":
           description: Dead letters
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/deliveries"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/DeadLetterList"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /status:
     get:
       operationId: getStatus
-      tags: [contract]
+      tags: [legacy]
       summary: State of the cliente's session; starts it where it is not running
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
           description: The state
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/status"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/LegacyStatus"}}}
+        "400": {$ref: "#/components/responses/LegacyBadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /connect:
     post:
       operationId: connect
-      tags: [contract]
+      tags: [legacy]
       summary: Sees to it that the cliente's session is started, also after /disconnect
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
           description: The state then
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [success, state, alreadyConnected], properties: {success: {const: true}, state: {$ref: "#/components/schemas/state"}, alreadyConnected: {type: boolean}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/LegacyConnectResponse"}}}
+        "400": {$ref: "#/components/responses/LegacyBadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /disconnect:
     post:
       operationId: disconnect
-      tags: [contract]
+      tags: [legacy]
       summary: Stops the cliente's session, as /session/stop does
       parameters:
-        - {$ref: "#/components/parameters/whose"}
+        - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
           description: The state then
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [success, state, alreadyConnected], properties: {success: {const: true}, state: {$ref: "#/components/schemas/state"}, alreadyConnected: {type: boolean}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
-        "504": {$ref: "#/components/responses/undecided"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/LegacyConnectResponse"}}}
+        "400": {$ref: "#/components/responses/LegacyBadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /api/session-manager/sessions/{instance}:
     get:
       operationId: getHubSession
-      tags: [contract]
+      tags: [legacy]
       summary: The session in the hub's words; creates none
       parameters:
-        - {$ref: "#/components/parameters/hubInstance"}
+        - {$ref: "#/components/parameters/HubInstance"}
       responses:
         "200":
           description: The session
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/hubSession"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/LegacyHubSession"}}}
+        "400": {$ref: "#/components/responses/LegacyBadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/LegacyNotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /api/session-manager/sessions/{instance}/qr:
     post:
       operationId: getHubQR
-      tags: [contract]
+      tags: [legacy]
       summary: The valid QR code, or a new one
       parameters:
-        - {$ref: "#/components/parameters/hubInstance"}
+        - {$ref: "#/components/parameters/HubInstance"}
       responses:
         "200":
           description: The picture
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [qr_string, qr_expires_at], properties: {qr_string: {$ref: "#/components/schemas/picture"}, qr_expires_at: {$ref: "#/components/schemas/maybeTime"}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "429": {$ref: "#/components/responses/limited"}
-        "500": {$ref: "#/components/responses/failed"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/LegacyHubQR"}}}
+        "400": {$ref: "#/components/responses/LegacyBadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/LegacyNotFound"}
+        "409": {$ref: "#/components/responses/LegacyConflict"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /api/whatsapp/{cliente}/status:
     get:
       operationId: getFrontStatus
-      tags: [contract]
+      tags: [legacy]
       summary: The state in the front-end's words
       parameters:
-        - {name: cliente, in: path, required: true, schema: {$ref: "#/components/schemas/cliente"}}
+        - {name: cliente, in: path, required: true, schema: {$ref: "#/components/schemas/AccountID"}}
       responses:
         "200":
           description: The state
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/frontStatus"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/LegacyFrontendStatus"}}}
+        "400": {$ref: "#/components/responses/LegacyBadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /keys:
     get:
       operationId: listKeys
       tags: [operator]
       summary: API keys of the whole cluster by their names; those in a node's file are not listed
       parameters:
-        - {$ref: "#/components/parameters/pageLimit"}
+        - {$ref: "#/components/parameters/PageLimit"}
         - {name: cursor, in: query, description: next_cursor of the answer before, schema: {type: string}}
       responses:
         "200":
           description: The keys, without what they are
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema:
-                type: object
-                required: [keys, next_cursor]
-                properties:
-                  keys: {type: array, items: {$ref: "#/components/schemas/key"}}
-                  next_cursor: {$ref: "#/components/schemas/maybeText"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/APIKeyList"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     post:
       operationId: createKey
       tags: [operator]
@@ -1834,23 +1894,21 @@ paths:
         required: true
         content:
           application/json:
-            schema: {$ref: "#/components/schemas/newKey"}
+            schema: {$ref: "#/components/schemas/CreateKeyRequest"}
             example: {"name": "shop", "clientes": "51,52", "scopes": "read,send"}
       responses:
         "201":
           description: The key, once, and what it is for
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/key"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "409": {$ref: "#/components/responses/conflict"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/APIKey"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /keys/{name}:
     delete:
       operationId: deleteKey
@@ -1860,98 +1918,87 @@ paths:
         - {name: name, in: path, required: true, schema: {type: string, minLength: 1}}
       responses:
         "204": {description: It is revoked}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /audit:
     get:
       operationId: listActs
       tags: [operator]
       summary: Who has ordered what, the latest first; kept for 90 days
       parameters:
-        - {$ref: "#/components/parameters/pageLimit"}
+        - {$ref: "#/components/parameters/PageLimit"}
         - {name: cursor, in: query, description: next_cursor of the answer before, schema: {type: string}}
-        - {$ref: "#/components/parameters/whoseOrAll"}
+        - {$ref: "#/components/parameters/AccountOrAllHeader"}
       responses:
         "200":
           description: Acts
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/acts"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/AuditEntryList"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /owners/{cliente}:
     get:
       operationId: getOwner
       tags: [operator]
       summary: Who owns a cliente
       parameters:
-        - {name: cliente, in: path, required: true, schema: {$ref: "#/components/schemas/cliente"}}
+        - {name: cliente, in: path, required: true, schema: {$ref: "#/components/schemas/AccountID"}}
       responses:
         "200":
           description: The owner, or null
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/owner"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/AccountOwner"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /owners/{cliente}/target:
     put:
       operationId: moveCliente
       tags: [operator]
       summary: Moves the cliente to a node, above what the ring says, until it is taken back
       parameters:
-        - {name: cliente, in: path, required: true, schema: {$ref: "#/components/schemas/cliente"}}
+        - {name: cliente, in: path, required: true, schema: {$ref: "#/components/schemas/AccountID"}}
       requestBody:
         required: true
-        content:
-          application/json:
-            schema: {type: object, required: [node], properties: {node: {type: string, minLength: 1}}}
-            example: {"node": "node2"}
+        content: {application/json: {schema: {$ref: "#/components/schemas/MoveAccountRequest"}, example: {node: node2}}}
       responses:
         "200":
           description: The order is taken
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [ok], properties: {ok: {const: true}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "413": {$ref: "#/components/responses/tooLarge"}
-        "415": {$ref: "#/components/responses/encoded"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CommandAccepted"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     delete:
       operationId: leaveCliente
       tags: [operator]
       summary: Leaves the cliente to the ring again
       parameters:
-        - {name: cliente, in: path, required: true, schema: {$ref: "#/components/schemas/cliente"}}
+        - {name: cliente, in: path, required: true, schema: {$ref: "#/components/schemas/AccountID"}}
       responses:
         "200":
           description: The order is taken
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [ok], properties: {ok: {const: true}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CommandAccepted"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /drains/{node}:
     put:
       operationId: drainNode
@@ -1962,16 +2009,14 @@ paths:
       responses:
         "200":
           description: The order is taken
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [ok], properties: {ok: {const: true}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CommandAccepted"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     delete:
       operationId: undrainNode
       tags: [operator]
@@ -1981,16 +2026,14 @@ paths:
       responses:
         "200":
           description: The order is taken
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [ok], properties: {ok: {const: true}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CommandAccepted"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /cluster:
     get:
       operationId: getCluster
@@ -1999,15 +2042,13 @@ paths:
       responses:
         "200":
           description: The cluster
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/cluster"}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Cluster"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /metrics:
     get:
       operationId: getMetrics
@@ -2015,125 +2056,116 @@ paths:
       summary: For Prometheus, with a key of the scope metrics or operator
       responses:
         "200": {description: Metrics, content: {text/plain: {schema: {type: string}}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /:
     get:
       operationId: showConsole
-      tags: [operator]
+      tags: [console]
       summary: A page that shows the cluster and its accounts
       responses:
         "200": {description: The page, content: {text/html: {schema: {type: string}}}}
-        "400": {$ref: "#/components/responses/invalid"}
+        "400": {$ref: "#/components/responses/BadRequest"}
         "401":
-          description: "A valid API key is required. A browser gets the page, which asks for one"
-          content: {application/json: {schema: {$ref: "#/components/schemas/failure"}}, text/html: {schema: {type: string}}}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+          description: A valid API key is required. A browser gets the page, which asks for one
+          content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}, text/html: {schema: {type: string}}}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /console.js:
     get:
       operationId: getScript
-      tags: [operator]
+      tags: [console]
       summary: The script of that page
       security: []
       responses:
         "200": {description: It, content: {text/javascript: {schema: {type: string}}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "503": {$ref: "#/components/responses/unavailable"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /console.css:
     get:
       operationId: getStyle
-      tags: [operator]
+      tags: [console]
       summary: The style of that page
       security: []
       responses:
         "200": {description: It, content: {text/css: {schema: {type: string}}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "503": {$ref: "#/components/responses/unavailable"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /console/{file}:
     get:
       operationId: getScriptPart
-      tags: [operator]
+      tags: [console]
       summary: What the script of that page imports
       security: []
       parameters:
         - {name: file, in: path, required: true, schema: {type: string}, example: dom.js}
       responses:
         "200": {description: It, content: {text/javascript: {schema: {type: string}}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "503": {$ref: "#/components/responses/unavailable"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /docs:
     get:
       operationId: showDocs
-      tags: [operator]
+      tags: [console]
       summary: This document as a page, where the requests can be tried
       security: []
       responses:
         "200": {description: The page, content: {text/html: {schema: {type: string}}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "503": {$ref: "#/components/responses/unavailable"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /docs/{file}:
     get:
       operationId: getDocsPart
-      tags: [operator]
+      tags: [console]
       summary: What that page loads; compressed by gzip where it is large
       security: []
       parameters:
         - {name: file, in: path, required: true, schema: {type: string}, example: docs.js}
       responses:
-        "200":
-          description: It
-          content: {text/javascript: {schema: {type: string}}, text/css: {schema: {type: string}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "404": {$ref: "#/components/responses/unknown"}
-        "503": {$ref: "#/components/responses/unavailable"}
+        "200": {description: It, content: {text/javascript: {schema: {type: string}}, text/css: {schema: {type: string}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /key:
     get:
       operationId: getKey
-      tags: [operator]
+      tags: [authentication]
       summary: What the caller's own key allows, whichever scopes it has
       responses:
         "200":
           description: The key
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content:
             application/json:
-              schema:
-                type: object
-                required: [name, clientes, scopes, expires_at]
-                properties:
-                  name: {type: [string, "null"], description: "null: this port asks for no key, and allows everything"}
-                  clientes: {type: string, description: "Numbers separated by commas, or * for all accounts"}
-                  scopes: {type: string, description: Separated by commas}
-                  expires_at: {$ref: "#/components/schemas/maybeTime"}
+              schema: {$ref: "#/components/schemas/CurrentKey"}
               example: {"name": "shop", "clientes": "51", "scopes": "read,send", "expires_at": null}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /openapi.yaml:
     get:
       operationId: getOpenAPI
-      tags: [operator]
+      tags: [console]
       summary: This document
       responses:
         "200": {description: This document, content: {application/yaml: {schema: {type: object}}}}
-        "400": {$ref: "#/components/responses/invalid"}
-        "401": {$ref: "#/components/responses/unauthorized"}
-        "403": {$ref: "#/components/responses/forbidden"}
-        "429": {$ref: "#/components/responses/limited"}
-        "503": {$ref: "#/components/responses/unavailable"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /health:
     get:
       operationId: getHealth
@@ -2143,10 +2175,8 @@ paths:
       responses:
         "200":
           description: It does
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [status, service, node, version, whatsapp], properties: {status: {const: ok}, service: {const: session-manager}, node: {type: string}, version: {type: string}, whatsapp: {type: string}}}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Health"}}}
   /livez:
     get:
       operationId: getLivez
@@ -2156,10 +2186,8 @@ paths:
       responses:
         "200":
           description: It does
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [status], properties: {status: {const: ok}}}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Liveness"}}}
   /readyz:
     get:
       operationId: getReadyz
@@ -2169,479 +2197,507 @@ paths:
       responses:
         "200":
           description: It does
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [status, node], properties: {status: {const: ready}, node: {type: string}, message: {type: string}}}
-        "503": {$ref: "#/components/responses/unavailable"}
-  # The shape of the Cloud API.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Readiness"}}}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /{id}/messages:
     post:
       operationId: cloudMessages
       tags: [cloud-api]
-      summary: "Sends a message, or marks one as read"
+      summary: Sends a message, or marks one as read
       parameters:
-        - {$ref: "#/components/parameters/cloudID"}
-        - {$ref: "#/components/parameters/idempotencyKey"}
+        - {$ref: "#/components/parameters/CloudAccountID"}
+        - {$ref: "#/components/parameters/IdempotencyKey"}
       requestBody:
         required: true
         content:
           application/json:
-            schema: {$ref: "#/components/schemas/cloudMessage"}
+            schema: {$ref: "#/components/schemas/CloudMessageRequest"}
             example: {"messaging_product": "whatsapp", "to": "5491100000001", "type": "text", "text": {"body": "hola"}}
       responses:
         "200":
           description: Sent, or marked
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}, X-Ignored-Fields: {$ref: "#/components/headers/ignoredFields"}}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, X-Ignored-Fields: {$ref: "#/components/headers/IgnoredFields"}}
           content:
             application/json:
-              schema: {oneOf: [{$ref: "#/components/schemas/cloudSent"}, {$ref: "#/components/schemas/cloudDone"}]}
-        "400": {$ref: "#/components/responses/cloudRefused"}
-        "401": {$ref: "#/components/responses/cloudNoKey"}
-        "403": {$ref: "#/components/responses/cloudRefused"}
-        "404": {$ref: "#/components/responses/noCloudPath"}
-        "429": {$ref: "#/components/responses/cloudLater"}
-        "500": {$ref: "#/components/responses/cloudRefused"}
-        "503": {$ref: "#/components/responses/cloudLater"}
-        "504": {$ref: "#/components/responses/cloudRefused"}
+              schema: {oneOf: [{$ref: "#/components/schemas/CloudSendResponse"}, {$ref: "#/components/schemas/CloudSuccess"}]}
+        "400": {$ref: "#/components/responses/CloudRejected"}
+        "401": {$ref: "#/components/responses/CloudUnauthorized"}
+        "403": {$ref: "#/components/responses/CloudRejected"}
+        "404": {$ref: "#/components/responses/CloudPathNotFound"}
+        "429": {$ref: "#/components/responses/CloudRetryLater"}
+        "500": {$ref: "#/components/responses/CloudRejected"}
+        "503": {$ref: "#/components/responses/CloudRetryLater"}
+        "504": {$ref: "#/components/responses/CloudRejected"}
   /{id}/media:
     post:
       operationId: cloudUpload
       tags: [cloud-api]
-      summary: "Uploads a file, which messages then name by its ID for 30 days"
+      summary: Uploads a file, which messages then name by its ID for 30 days
       parameters:
-        - {$ref: "#/components/parameters/cloudID"}
+        - {$ref: "#/components/parameters/CloudAccountID"}
       requestBody:
         required: true
-        content:
-          multipart/form-data:
-            schema: {type: object, required: [file], properties: {file: {type: string, format: binary}, type: {type: string, description: "Its media type", example: image/png}, messaging_product: {description: whatsapp}}}
+        content: {multipart/form-data: {schema: {$ref: "#/components/schemas/CloudUploadForm"}}}
       responses:
         "200":
           description: Uploaded
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [id], properties: {id: {type: string, pattern: "^[0-9]{19,34}$"}}}
-        "400": {$ref: "#/components/responses/cloudRefused"}
-        "401": {$ref: "#/components/responses/cloudNoKey"}
-        "403": {$ref: "#/components/responses/cloudRefused"}
-        "404": {$ref: "#/components/responses/noCloudPath"}
-        "429": {$ref: "#/components/responses/cloudLater"}
-        "500": {$ref: "#/components/responses/cloudRefused"}
-        "503": {$ref: "#/components/responses/cloudLater"}
-        "504": {$ref: "#/components/responses/cloudRefused"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CloudUploadResult"}}}
+        "400": {$ref: "#/components/responses/CloudRejected"}
+        "401": {$ref: "#/components/responses/CloudUnauthorized"}
+        "403": {$ref: "#/components/responses/CloudRejected"}
+        "404": {$ref: "#/components/responses/CloudPathNotFound"}
+        "429": {$ref: "#/components/responses/CloudRetryLater"}
+        "500": {$ref: "#/components/responses/CloudRejected"}
+        "503": {$ref: "#/components/responses/CloudRetryLater"}
+        "504": {$ref: "#/components/responses/CloudRejected"}
   /{id}/phone_numbers:
     get:
       operationId: cloudNumbers
       tags: [cloud-api]
-      summary: "The account, as the only phone number of its business account"
+      summary: The account, as the only phone number of its business account
       parameters:
-        - {$ref: "#/components/parameters/cloudID"}
+        - {$ref: "#/components/parameters/CloudAccountID"}
       responses:
         "200":
           description: The number
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [data], properties: {data: {type: array, items: {$ref: "#/components/schemas/cloudNumber"}}}}
-        "400": {$ref: "#/components/responses/cloudRefused"}
-        "401": {$ref: "#/components/responses/cloudNoKey"}
-        "403": {$ref: "#/components/responses/cloudRefused"}
-        "404": {$ref: "#/components/responses/noCloudPath"}
-        "429": {$ref: "#/components/responses/cloudLater"}
-        "503": {$ref: "#/components/responses/cloudLater"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CloudPhoneNumberList"}}}
+        "400": {$ref: "#/components/responses/CloudRejected"}
+        "401": {$ref: "#/components/responses/CloudUnauthorized"}
+        "403": {$ref: "#/components/responses/CloudRejected"}
+        "404": {$ref: "#/components/responses/CloudPathNotFound"}
+        "429": {$ref: "#/components/responses/CloudRetryLater"}
+        "503": {$ref: "#/components/responses/CloudRetryLater"}
   /{id}/message_templates:
     get:
       operationId: cloudTemplates
       tags: [cloud-api]
       summary: "The only template: a text"
       parameters:
-        - {$ref: "#/components/parameters/cloudID"}
+        - {$ref: "#/components/parameters/CloudAccountID"}
       responses:
         "200":
           description: The template
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [data], properties: {data: {type: array, items: {type: object, required: [id, name, language, status, category, components], properties: {id: {type: string}, name: {const: text}, language: {type: string}, status: {const: APPROVED}, category: {type: string}, parameter_format: {type: string}, components: {type: array, items: {type: object}}}}}, summary: {type: object}}}
-        "400": {$ref: "#/components/responses/cloudRefused"}
-        "401": {$ref: "#/components/responses/cloudNoKey"}
-        "403": {$ref: "#/components/responses/cloudRefused"}
-        "404": {$ref: "#/components/responses/noCloudPath"}
-        "429": {$ref: "#/components/responses/cloudLater"}
-        "503": {$ref: "#/components/responses/cloudLater"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CloudTemplateList"}}}
+        "400": {$ref: "#/components/responses/CloudRejected"}
+        "401": {$ref: "#/components/responses/CloudUnauthorized"}
+        "403": {$ref: "#/components/responses/CloudRejected"}
+        "404": {$ref: "#/components/responses/CloudPathNotFound"}
+        "429": {$ref: "#/components/responses/CloudRetryLater"}
+        "503": {$ref: "#/components/responses/CloudRetryLater"}
   /{id}/subscribed_apps:
     get:
       operationId: cloudApps
       tags: [cloud-api]
-      summary: "The product, as the only app"
+      summary: The product, as the only app
       parameters:
-        - {$ref: "#/components/parameters/cloudID"}
+        - {$ref: "#/components/parameters/CloudAccountID"}
       responses:
         "200":
           description: The app
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [data], properties: {data: {type: array, items: {type: object, required: [whatsapp_business_api_data], properties: {whatsapp_business_api_data: {type: object, required: [id, name, link], properties: {id: {type: string}, name: {type: string}, link: {type: string}}}}}}}}
-        "400": {$ref: "#/components/responses/cloudRefused"}
-        "401": {$ref: "#/components/responses/cloudNoKey"}
-        "403": {$ref: "#/components/responses/cloudRefused"}
-        "404": {$ref: "#/components/responses/noCloudPath"}
-        "429": {$ref: "#/components/responses/cloudLater"}
-        "503": {$ref: "#/components/responses/cloudLater"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CloudAppList"}}}
+        "400": {$ref: "#/components/responses/CloudRejected"}
+        "401": {$ref: "#/components/responses/CloudUnauthorized"}
+        "403": {$ref: "#/components/responses/CloudRejected"}
+        "404": {$ref: "#/components/responses/CloudPathNotFound"}
+        "429": {$ref: "#/components/responses/CloudRetryLater"}
+        "503": {$ref: "#/components/responses/CloudRetryLater"}
     post:
       operationId: cloudSubscribe
       tags: [cloud-api]
-      summary: "Sets the account's callback, if the body names one"
+      summary: Sets the account's callback, if the body names one
       parameters:
-        - {$ref: "#/components/parameters/cloudID"}
+        - {$ref: "#/components/parameters/CloudAccountID"}
       requestBody:
-        content:
-          application/json:
-            schema: {$ref: "#/components/schemas/cloudCallback"}
+        content: {application/json: {schema: {$ref: "#/components/schemas/CloudCallback"}}}
       responses:
         "200":
           description: Done
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/cloudDone"}
-        "400": {$ref: "#/components/responses/cloudRefused"}
-        "401": {$ref: "#/components/responses/cloudNoKey"}
-        "403": {$ref: "#/components/responses/cloudRefused"}
-        "404": {$ref: "#/components/responses/noCloudPath"}
-        "429": {$ref: "#/components/responses/cloudLater"}
-        "503": {$ref: "#/components/responses/cloudLater"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CloudSuccess"}}}
+        "400": {$ref: "#/components/responses/CloudRejected"}
+        "401": {$ref: "#/components/responses/CloudUnauthorized"}
+        "403": {$ref: "#/components/responses/CloudRejected"}
+        "404": {$ref: "#/components/responses/CloudPathNotFound"}
+        "429": {$ref: "#/components/responses/CloudRetryLater"}
+        "503": {$ref: "#/components/responses/CloudRetryLater"}
     delete:
       operationId: cloudUnsubscribe
       tags: [cloud-api]
-      summary: "Removes the account's callback"
+      summary: Removes the account's callback
       parameters:
-        - {$ref: "#/components/parameters/cloudID"}
+        - {$ref: "#/components/parameters/CloudAccountID"}
       responses:
         "200":
           description: Done
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/cloudDone"}
-        "400": {$ref: "#/components/responses/cloudRefused"}
-        "401": {$ref: "#/components/responses/cloudNoKey"}
-        "403": {$ref: "#/components/responses/cloudRefused"}
-        "404": {$ref: "#/components/responses/noCloudPath"}
-        "429": {$ref: "#/components/responses/cloudLater"}
-        "503": {$ref: "#/components/responses/cloudLater"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CloudSuccess"}}}
+        "400": {$ref: "#/components/responses/CloudRejected"}
+        "401": {$ref: "#/components/responses/CloudUnauthorized"}
+        "403": {$ref: "#/components/responses/CloudRejected"}
+        "404": {$ref: "#/components/responses/CloudPathNotFound"}
+        "429": {$ref: "#/components/responses/CloudRetryLater"}
+        "503": {$ref: "#/components/responses/CloudRetryLater"}
   /{id}:
     get:
       operationId: cloudGet
       tags: [cloud-api]
-      summary: "The account as a phone number; by the ID of a file, where its bytes are"
+      summary: The account as a phone number; by the ID of a file, where its bytes are
       parameters:
-        - {$ref: "#/components/parameters/cloudObject"}
+        - {$ref: "#/components/parameters/CloudObjectID"}
       responses:
         "200":
           description: The number, or the file
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content:
-            application/json:
-              schema: {oneOf: [{$ref: "#/components/schemas/cloudNumber"}, {$ref: "#/components/schemas/cloudFile"}]}
-        "400": {$ref: "#/components/responses/cloudRefused"}
-        "401": {$ref: "#/components/responses/cloudNoKey"}
-        "403": {$ref: "#/components/responses/cloudRefused"}
-        "404": {$ref: "#/components/responses/noCloudPath"}
-        "429": {$ref: "#/components/responses/cloudLater"}
-        "500": {$ref: "#/components/responses/cloudRefused"}
-        "503": {$ref: "#/components/responses/cloudLater"}
-        "504": {$ref: "#/components/responses/cloudRefused"}
+            application/json: {schema: {oneOf: [{$ref: "#/components/schemas/CloudPhoneNumber"}, {$ref: "#/components/schemas/CloudFile"}]}}
+        "400": {$ref: "#/components/responses/CloudRejected"}
+        "401": {$ref: "#/components/responses/CloudUnauthorized"}
+        "403": {$ref: "#/components/responses/CloudRejected"}
+        "404": {$ref: "#/components/responses/CloudPathNotFound"}
+        "429": {$ref: "#/components/responses/CloudRetryLater"}
+        "500": {$ref: "#/components/responses/CloudRejected"}
+        "503": {$ref: "#/components/responses/CloudRetryLater"}
+        "504": {$ref: "#/components/responses/CloudRejected"}
     post:
       operationId: cloudSetUp
       tags: [cloud-api]
-      summary: "Sets the account's callback, if the body names one"
+      summary: Sets the account's callback, if the body names one
       parameters:
-        - {$ref: "#/components/parameters/cloudID"}
+        - {$ref: "#/components/parameters/CloudAccountID"}
       requestBody:
         required: true
-        content:
-          application/json:
-            schema: {type: object, properties: {webhook_configuration: {anyOf: [{$ref: "#/components/schemas/cloudCallback"}, {type: "null"}]}}}
+        content: {application/json: {schema: {$ref: "#/components/schemas/CloudSetUpRequest"}}}
       responses:
         "200":
           description: Done
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/cloudDone"}
-        "400": {$ref: "#/components/responses/cloudRefused"}
-        "401": {$ref: "#/components/responses/cloudNoKey"}
-        "403": {$ref: "#/components/responses/cloudRefused"}
-        "404": {$ref: "#/components/responses/noCloudPath"}
-        "429": {$ref: "#/components/responses/cloudLater"}
-        "503": {$ref: "#/components/responses/cloudLater"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CloudSuccess"}}}
+        "400": {$ref: "#/components/responses/CloudRejected"}
+        "401": {$ref: "#/components/responses/CloudUnauthorized"}
+        "403": {$ref: "#/components/responses/CloudRejected"}
+        "404": {$ref: "#/components/responses/CloudPathNotFound"}
+        "429": {$ref: "#/components/responses/CloudRetryLater"}
+        "503": {$ref: "#/components/responses/CloudRetryLater"}
     delete:
       operationId: cloudDeleteFile
       tags: [cloud-api]
-      summary: "Deletes an uploaded file, or what is cached of a received one"
+      summary: Deletes an uploaded file, or what is cached of a received one
       parameters:
-        - {$ref: "#/components/parameters/cloudFileID"}
+        - {$ref: "#/components/parameters/CloudFileID"}
       responses:
         "200":
           description: Done
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {$ref: "#/components/schemas/cloudDone"}
-        "400": {$ref: "#/components/responses/cloudRefused"}
-        "401": {$ref: "#/components/responses/cloudNoKey"}
-        "403": {$ref: "#/components/responses/cloudRefused"}
-        "404": {$ref: "#/components/responses/noCloudPath"}
-        "429": {$ref: "#/components/responses/cloudLater"}
-        "500": {$ref: "#/components/responses/cloudRefused"}
-        "503": {$ref: "#/components/responses/cloudLater"}
-        "504": {$ref: "#/components/responses/cloudRefused"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CloudSuccess"}}}
+        "400": {$ref: "#/components/responses/CloudRejected"}
+        "401": {$ref: "#/components/responses/CloudUnauthorized"}
+        "403": {$ref: "#/components/responses/CloudRejected"}
+        "404": {$ref: "#/components/responses/CloudPathNotFound"}
+        "429": {$ref: "#/components/responses/CloudRetryLater"}
+        "500": {$ref: "#/components/responses/CloudRejected"}
+        "503": {$ref: "#/components/responses/CloudRetryLater"}
+        "504": {$ref: "#/components/responses/CloudRejected"}
   /{id}/content:
     get:
       operationId: cloudContent
       tags: [cloud-api]
-      summary: "The bytes of a file"
+      summary: The bytes of a file
       parameters:
-        - {$ref: "#/components/parameters/cloudFileID"}
+        - {$ref: "#/components/parameters/CloudFileID"}
       responses:
         "200":
           description: The file
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content: {"*/*": {schema: {type: string, format: binary}}}
-        "400": {$ref: "#/components/responses/cloudRefused"}
-        "401": {$ref: "#/components/responses/cloudNoKey"}
-        "403": {$ref: "#/components/responses/cloudRefused"}
-        "404": {$ref: "#/components/responses/noCloudPath"}
-        "429": {$ref: "#/components/responses/cloudLater"}
-        "500": {$ref: "#/components/responses/cloudRefused"}
-        "503": {$ref: "#/components/responses/cloudLater"}
-        "504": {$ref: "#/components/responses/cloudRefused"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/octet-stream: {schema: {type: string, format: binary}}, "*/*": {schema: {type: string, format: binary}}}
+        "400": {$ref: "#/components/responses/CloudRejected"}
+        "401": {$ref: "#/components/responses/CloudUnauthorized"}
+        "403": {$ref: "#/components/responses/CloudRejected"}
+        "404": {$ref: "#/components/responses/CloudPathNotFound"}
+        "429": {$ref: "#/components/responses/CloudRetryLater"}
+        "500": {$ref: "#/components/responses/CloudRejected"}
+        "503": {$ref: "#/components/responses/CloudRetryLater"}
+        "504": {$ref: "#/components/responses/CloudRejected"}
   /debug_token:
     get:
       operationId: cloudToken
       tags: [cloud-api]
-      summary: "What the caller's key is good for"
+      summary: What the caller's key is good for
       parameters:
-        - {name: input_token, in: query, description: "The key to be judged: is_valid is false unless it is the caller's own", schema: {type: string}}
+        - name: input_token
+          in: query
+          description: "The key to be judged: is_valid is false unless it is the caller's own"
+          schema: {type: string}
       responses:
         "200":
           description: The key
-          headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-          content:
-            application/json:
-              schema: {type: object, required: [data], properties: {data: {type: object, required: [app_id, application, is_valid, expires_at, scopes], properties: {app_id: {type: string}, application: {type: string}, is_valid: {type: boolean}, expires_at: {type: integer, description: "Unix time; 0: never"}, scopes: {type: array, items: {type: string}}}}}}
-        "400": {$ref: "#/components/responses/cloudRefused"}
-        "401": {$ref: "#/components/responses/cloudNoKey"}
-        "403": {$ref: "#/components/responses/cloudRefused"}
-        "429": {$ref: "#/components/responses/cloudLater"}
-        "503": {$ref: "#/components/responses/cloudLater"}
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CloudTokenResult"}}}
+        "400": {$ref: "#/components/responses/CloudRejected"}
+        "401": {$ref: "#/components/responses/CloudUnauthorized"}
+        "403": {$ref: "#/components/responses/CloudRejected"}
+        "429": {$ref: "#/components/responses/CloudRetryLater"}
+        "503": {$ref: "#/components/responses/CloudRetryLater"}
 components:
-  securitySchemes:
-    bearer: {type: http, scheme: bearer}
-    key: {type: apiKey, in: header, name: X-API-Key}
+  securitySchemes: {bearer: {type: http, scheme: bearer}, key: {type: apiKey, in: header, name: X-API-Key}}
   headers:
-    ignoredFields: {description: "The fields of the request that had no effect, separated by commas; up to 16 names", schema: {type: string}}
-    replayed: {description: "The message was sent before, under the same key", schema: {const: "true"}}
-    requestId: {description: "Names the request in logs; the caller's own, where it sent one", required: true, schema: {type: string, pattern: "^[!-~]{1,128}$"}}
-    retryAfter: {description: Seconds to wait, required: true, schema: {type: integer, minimum: 1}}
-  parameters:
-    idempotencyKey: {name: Idempotency-Key, in: header, description: "The same key and body are sent once, however often they are asked for; an empty one is none", schema: {type: string, pattern: "^[!-~]{0,255}$"}}
-    whose:
-      name: X-Cliente-Id
-      in: header
+    IgnoredFields:
+      description: The fields of the request that had no effect, separated by commas; up to 16 names
+      schema: {type: string}
+    IdempotentReplayed: {description: "The message was sent before, under the same key", schema: {type: string, enum: ["true"]}}
+    RequestID:
+      description: Names the request in logs; the caller's own, where it sent one
       required: true
-      description: Whose account
-      schema: {$ref: "#/components/schemas/clienteText"}
-      example: "51"
-    whoseOrAll:
+      schema: {type: string, pattern: "^[!-~]{1,128}$"}
+    RetryAfter: {description: Seconds to wait, required: true, schema: {type: integer, minimum: 1}}
+  parameters:
+    IdempotencyKey:
+      name: Idempotency-Key
+      in: header
+      description: The same key and body are sent once, however often they are asked for; an empty one is none
+      schema: {type: string, pattern: "^[!-~]{0,255}$"}
+    AccountHeader:
       name: X-Cliente-Id
       in: header
-      description: "Whose; without it, and with a key of all clientes, all of them"
-      schema: {$ref: "#/components/schemas/clienteText"}
-    hubInstance: {name: instance, in: path, required: true, schema: {type: string, pattern: "^sender_[1-9][0-9]{0,14}$"}, example: sender_51}
-    webhookID: {name: id, in: path, required: true, schema: {type: string, minLength: 1}}
-    codeFormat: {name: format, in: query, description: "In place of Accept: the picture, or the code as text", schema: {enum: [png, raw]}}
-    cloudID: {name: id, in: path, required: true, description: "The cliente, for the phone number ID and the business account ID", schema: {$ref: "#/components/schemas/clienteText"}, example: "51"}
-    cloudFileID: {name: id, in: path, required: true, description: "The ID of a file", schema: {type: string, pattern: "^[1-9][0-9]{0,14}[09][0-9]{17}$"}, example: "51900000000000000007"}
-    cloudObject: {name: id, in: path, required: true, description: "The cliente, or the ID of a file", schema: {type: string, pattern: "^[1-9][0-9]{0,14}([09][0-9]{17})?$"}, example: "51"}
-    pageLimit: {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 500, default: 50}}
-    pageCursor: {name: cursor, in: query, description: next_cursor of the answer before, schema: {type: string, pattern: "^[0-9]{0,18}$"}}
-    logCursor: {name: cursor, in: query, description: next_cursor of the answer before, schema: {type: string, maxLength: 6000, pattern: "^[0-9A-Za-z_-]*$"}}
+      description: Whose account
+      schema: {$ref: "#/components/schemas/AccountIDString"}
+      example: "51"
+    AccountOrAllHeader:
+      name: X-Cliente-Id
+      in: header
+      description: Whose; without it, and with a key of all clientes, all of them
+      schema: {$ref: "#/components/schemas/AccountIDString"}
+    HubInstance:
+      name: instance
+      in: path
+      required: true
+      schema: {type: string, pattern: "^sender_[1-9][0-9]{0,14}$"}
+      example: sender_51
+    WebhookID:
+      name: id
+      in: path
+      required: true
+      schema: {type: string, minLength: 1}
+    QRFormat:
+      name: format
+      in: query
+      description: "In place of Accept: the picture, or the code as text"
+      schema: {type: string, enum: [png, raw]}
+    CloudAccountID:
+      name: id
+      in: path
+      required: true
+      description: The cliente, for the phone number ID and the business account ID
+      schema: {$ref: "#/components/schemas/AccountIDString"}
+      example: "51"
+    CloudFileID:
+      name: id
+      in: path
+      required: true
+      description: The ID of a file
+      schema: {type: string, pattern: "^[1-9][0-9]{0,14}[09][0-9]{17}$"}
+      example: "51900000000000000007"
+    CloudObjectID:
+      name: id
+      in: path
+      required: true
+      description: The cliente, or the ID of a file
+      schema: {type: string, pattern: "^[1-9][0-9]{0,14}([09][0-9]{17})?$"}
+      example: "51"
+    PageLimit:
+      name: limit
+      in: query
+      schema: {type: integer, minimum: 1, maximum: 500, default: 50}
+    PageCursor:
+      name: cursor
+      in: query
+      description: next_cursor of the answer before
+      schema: {type: string, pattern: "^[0-9]{0,18}$"}
+    LogCursor:
+      name: cursor
+      in: query
+      description: next_cursor of the answer before
+      schema: {type: string, maxLength: 6000, pattern: "^[0-9A-Za-z_-]*$"}
   schemas:
-    cliente: {type: integer, minimum: 1, maximum: 9007199254740991}
-    clienteText: {type: string, description: "The same in a header: digits, 9007199254740991 at most", pattern: "^0*[1-9][0-9]{0,14}$"}
-    time: {type: string, format: date-time}
-    maybeTime: {type: [string, "null"], format: date-time}
-    maybeText: {type: [string, "null"]}
-    picture: {type: string, description: A PNG as a data URL, pattern: "^data:image/png;base64,"}
-    maybePicture: {type: [string, "null"], pattern: "^data:image/png;base64,"}
-    contact:
+    Account:
       type: object
-      required: [exists, phone, lid, jid, business_name, username]
+      required: [cliente_id, state, phone, lid, name, owner, epoch, connected_at, last_error, restriction, desired]
       properties:
-        exists: {type: boolean}
-        phone: {type: [string, "null"], description: "Digits as WhatsApp has them, which may be another national form of the number"}
+        cliente_id: {$ref: "#/components/schemas/AccountID"}
+        state: {$ref: "#/components/schemas/AccountState"}
+        phone: {type: [string, "null"], description: Digits, pattern: "^[0-9]+$"}
         lid: {type: [string, "null"]}
-        jid: {type: [string, "null"], description: "What /send takes"}
-        business_name: {type: [string, "null"], description: "As WhatsApp has verified it"}
-        username: {type: [string, "null"]}
-    checkedContact:
+        name: {type: [string, "null"]}
+        owner: {type: [string, "null"], description: The node that has it}
+        epoch: {type: [string, "null"]}
+        connected_at: {type: [string, "null"], format: date-time}
+        last_error: {anyOf: [{$ref: "#/components/schemas/AccountError"}, {type: "null"}]}
+        restriction: {anyOf: [{$ref: "#/components/schemas/AccountRestriction"}, {type: "null"}]}
+        desired: {type: string, enum: [running, stopped]}
+        last_phone: {type: string, pattern: "^[0-9]+$", description: "The number of an account that was unlinked, until it is linked again"}
+        offline_since: {type: string, format: date-time, description: When an account that is linked and not connected was connected last}
+        linked_until:
+          type: string
+          format: date-time
+          description: WhatsApp unlinks the device then if it has not connected, and after 14 days in which the phone was offline
+        label: {type: [string, "null"]}
+    AccountDetails:
       allOf:
-        - {$ref: "#/components/schemas/contact"}
+        - {$ref: "#/components/schemas/Account"}
         - type: object
-          required: [input]
+          required: [pairing, queue, webhooks]
           properties:
-            input: {type: string, description: "The number as it was asked for"}
-            error: {type: object, required: [code, message], properties: {code: {type: string}, message: {type: string}}, description: "Why it was not looked up: INVALID_RECIPIENT is no number"}
-    person: {type: string, description: "A number as people write it, with its country code, or a JID", pattern: "^(\\+?[1-9]( ?[0-9]){6,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid)$"}
-    groupID: {type: string, description: "A group's JID", pattern: "^[0-9]{1,20}(-[0-9]{1,20})?@g[.]us$"}
-    someone:
+            pairing: {$ref: "#/components/schemas/LinkingProgress"}
+            queue: {$ref: "#/components/schemas/AccountQueue"}
+            webhooks: {$ref: "#/components/schemas/AccountWebhookHealth"}
+    AccountError:
       type: object
-      required: [phone, lid, jid]
+      required: [code, message]
       properties:
-        phone: {type: [string, "null"], description: "Digits; null where the account does not know the number"}
-        lid: {type: [string, "null"]}
-        jid: {type: string, description: "What /send takes"}
-    pair:
+        code: {type: string}
+        message: {type: string}
+    AccountID: {type: integer, minimum: 1, maximum: 9007199254740991}
+    AccountIDString: {type: string, description: "The same in a header: digits, 9007199254740991 at most", pattern: "^0*[1-9][0-9]{0,14}$"}
+    AccountList:
       type: object
-      required: [lid, phone]
-      properties: {lid: {type: [string, "null"]}, phone: {type: [string, "null"], description: Digits}}
-    knownContact:
-      allOf:
-        - {$ref: "#/components/schemas/someone"}
-        - type: object
-          required: [name, push_name, business_name]
-          properties:
-            name: {type: [string, "null"], description: "In the account's address book"}
-            push_name: {type: [string, "null"], description: "The person's own choice"}
-            business_name: {type: [string, "null"], description: "As WhatsApp has verified it"}
-    pictureLink:
-      type: object
-      required: [url, id, expires_at]
+      required: [sessions, next_cursor]
       properties:
-        url: {type: string, description: "At WhatsApp, without a key"}
-        id: {type: string, description: "Another picture has another id"}
-        expires_at: {$ref: "#/components/schemas/maybeTime"}
-    pictureFile:
+        sessions: {type: array, items: {$ref: "#/components/schemas/Account"}}
+        next_cursor: {type: [string, "null"]}
+    AccountOwner:
       type: object
-      additionalProperties: false
-      required: [file]
-      properties: {file: {$ref: "#/components/schemas/file"}}
-    groupLink:
-      type: object
-      required: [code, url]
-      properties: {code: {type: string}, url: {type: string}}
-    joinGroup:
-      type: object
-      additionalProperties: false
-      required: [code]
-      properties: {code: {type: string, description: "A code, or a whole link", pattern: "^(https://chat[.]whatsapp[.]com/(invite/)?)?[A-Za-z0-9]{8,40}([?].*)?$"}}
-    joinRequest:
-      allOf:
-        - {$ref: "#/components/schemas/someone"}
-        - {type: object, required: [requested_at], properties: {requested_at: {$ref: "#/components/schemas/maybeTime"}}}
-    joinDecision:
-      type: object
-      additionalProperties: false
-      required: [action, participants]
+      required: [cliente_id, owner, epoch, placement, vouched_by]
       properties:
-        action: {enum: [approve, reject]}
-        participants: {$ref: "#/components/schemas/people"}
-    people: {type: array, minItems: 1, maxItems: 1023, items: {$ref: "#/components/schemas/person"}}
-    group:
+        cliente_id: {$ref: "#/components/schemas/AccountID"}
+        owner: {type: [string, "null"]}
+        epoch: {type: [string, "null"]}
+        placement: {type: [string, "null"], description: Where the ring has it}
+        vouched_by: {type: [string, "null"], enum: [etcd, store, null]}
+    AccountQueue:
       type: object
-      required: [id, subject, description, owner, role, size, announce, locked, join_approval, members_can_add, disappearing_seconds, community, created_at, suspended]
+      description: Events that a webhook has not had, and sends that WhatsApp has not acknowledged; 10,000 stands for more, too
+      required: [events, sends]
       properties:
-        id: {$ref: "#/components/schemas/groupID"}
-        subject: {type: string}
-        description: {type: [string, "null"]}
-        owner: {description: Who has created it, oneOf: [{type: "null"}, {$ref: "#/components/schemas/someone"}]}
-        role: {description: "The account's own; null where it is in none, or WhatsApp has not said", enum: [member, admin, superadmin, null]}
-        size: {type: integer, minimum: 0, description: Members}
-        announce: {type: boolean, description: Only admins write}
-        locked: {type: boolean, description: Only admins change what is set here}
-        join_approval: {type: boolean, description: An admin lets in whoever comes by the link}
-        members_can_add: {type: boolean, description: "Members add people, too"}
-        disappearing_seconds: {type: integer, minimum: 0, description: "How long messages last; 0: for good"}
-        community: {type: [string, "null"], description: "The community's JID; the group's own id: it is a community"}
-        created_at: {$ref: "#/components/schemas/maybeTime"}
-        suspended: {type: boolean, description: WhatsApp has closed the group}
-        participants: {type: array, items: {$ref: "#/components/schemas/member"}}
-    member:
-      allOf:
-        - {$ref: "#/components/schemas/someone"}
-        - {type: object, required: [role], properties: {role: {enum: [member, admin, superadmin]}}}
-    groupChange:
+        events: {type: integer, minimum: 0}
+        sends: {type: integer, minimum: 0}
+    AccountRestriction:
       type: object
-      additionalProperties: false
-      minProperties: 1
+      description: A ban or a lock for good, as far as is known; POST /session/restart lifts it here. One for a while is in last_error
+      required: [code, reason, since]
       properties:
-        subject: {type: string, minLength: 1, maxLength: 100}
-        description: {type: [string, "null"], maxLength: 2048}
-        announce: {type: boolean}
-        locked: {type: boolean}
-        join_approval: {type: boolean}
-        members_can_add: {type: boolean}
-        disappearing_seconds: {enum: [0, 86400, 604800, 7776000]}
-    newGroup:
+        code: {type: integer}
+        reason: {type: string}
+        since: {type: [string, "null"], format: date-time}
+    AccountSettings:
       type: object
-      additionalProperties: false
-      required: [subject, participants]
+      required: [proxy, device_name, reject_calls, reject_calls_text, mark_read, send_pace_ms, history]
       properties:
-        subject: {type: string, minLength: 1, maxLength: 100}
-        participants: {$ref: "#/components/schemas/people"}
-        description: {type: [string, "null"], maxLength: 2048}
-        announce: {type: boolean}
-        locked: {type: boolean}
-        join_approval: {type: boolean}
-        members_can_add: {type: boolean}
-        disappearing_seconds: {enum: [0, 86400, 604800, 7776000]}
-        invite: {type: boolean, description: "Sends an invitation to whoever can only be invited"}
-    memberChange:
+        proxy: {type: [string, "null"], description: "The way to WhatsApp, without its password"}
+        device_name: {type: [string, "null"]}
+        reject_calls: {type: boolean}
+        reject_calls_text: {type: string, description: "Sent to a caller who was rejected, once an hour at most. Empty: nothing is"}
+        mark_read: {type: boolean}
+        send_pace_ms: {type: integer, minimum: 0, maximum: 3600000}
+        history: {type: string, enum: [none, recent]}
+        label: {type: [string, "null"]}
+    AccountState:
+      type: string
+      enum: [NOT_INITIALIZED, INITIALIZING, RECONNECTING, READY, QR_REQUIRED, AUTH_FAILURE, DISCONNECTED_RECOVERABLE, DISCONNECTED_LOGOUT,
+        DISCONNECTED_BANNED, ERROR]
+    AccountWebhookHealth:
       type: object
-      additionalProperties: false
-      required: [action, participants]
-      if: {required: [invite]}
-      then: {properties: {action: {const: add}}}
+      description: Webhooks of this account that are disabled, and events that one was not given in the end; 10,000 stands for more, too
+      required: [disabled, dead]
       properties:
-        action: {enum: [add, remove, promote, demote]}
-        participants: {$ref: "#/components/schemas/people"}
-        invite: {type: boolean, description: "With add: sends an invitation to whoever can only be invited"}
-    memberResults:
-      type: array
-      items:
-        type: object
-        required: [phone, lid, ok, code, reason, invite]
-        properties:
-          phone: {type: [string, "null"]}
-          lid: {type: [string, "null"]}
-          ok: {type: boolean}
-          code: {type: [integer, "null"], description: "WhatsApp's, for this person"}
-          reason: {type: [string, "null"], enum: [ALREADY_MEMBER, NOT_MEMBER, PRIVACY, LEFT_RECENTLY, NOT_ON_WHATSAPP, BANNED, FULL, REQUESTED, OWNER, UNKNOWN, null]}
-          invite:
-            type: [object, "null"]
-            description: "The person can only be invited. message_id: of the invitation that was sent"
-            required: [message_id, expires_at]
-            properties: {message_id: {type: [string, "null"]}, expires_at: {$ref: "#/components/schemas/maybeTime"}}
-    chatName: {type: string, description: "A number as people write it, with its country code, or the JID of a person or a group", pattern: "^(\\+?[1-9]( ?[0-9]){6,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid|[0-9]{1,40}@g[.]us)$"}
-    chat:
+        disabled: {type: integer, minimum: 0}
+        dead: {type: integer, minimum: 0}
+    AnyErrorResponse: {oneOf: [{$ref: "#/components/schemas/ErrorResponse"}, {$ref: "#/components/schemas/LegacyErrorResponse"}]}
+    APIKey:
+      type: object
+      required: [name, clientes, scopes, expires_at, created_at, last_used_at]
+      properties:
+        name: {type: string}
+        clientes: {type: string}
+        scopes: {type: string}
+        expires_at: {type: [string, "null"], format: date-time}
+        created_at: {type: [string, "null"], format: date-time}
+        last_used_at: {type: [string, "null"], format: date-time}
+        key: {type: string, description: "Shown once, when it is made"}
+        app_secret: {type: string, description: Likewise. It signs the webhooks that the key sets by the routes of the Cloud API}
+        warning: {type: string, description: Why the key restricts nobody yet}
+    APIKeyList:
+      type: object
+      required: [keys, next_cursor]
+      properties:
+        keys: {type: array, items: {$ref: "#/components/schemas/APIKey"}}
+        next_cursor: {type: [string, "null"]}
+    AppSecret:
+      type: [string, "null"]
+      minLength: 16
+      maxLength: 256
+      pattern: "^\\S(.*\\S)?$"
+      description: "For format cloud: the app secret that the software has already; by default a new one"
+    AuditEntry:
+      type: object
+      required: [id, at, key, from, method, path, status, request_id, node]
+      properties:
+        id: {type: string}
+        at: {type: string, format: date-time}
+        key: {type: string, description: Its name}
+        from: {type: string}
+        method: {type: string}
+        path: {type: string}
+        cliente_id: {type: integer}
+        status: {type: integer}
+        request_id: {type: string}
+        node: {type: string}
+    AuditEntryList:
+      type: object
+      required: [acts, next_cursor]
+      properties:
+        acts: {type: array, items: {$ref: "#/components/schemas/AuditEntry"}}
+        next_cursor: {type: [string, "null"]}
+    Base64URL: {type: string, pattern: "^([A-Za-z0-9_-]{4})*[A-Za-z0-9_-]{2,4}={0,2}$"}
+    Blocklist:
+      type: object
+      required: [contacts]
+      properties: {contacts: {type: array, items: {$ref: "#/components/schemas/Person"}}}
+    CallbackData: {description: Repeated in message.sent and in each message.ack of this message, type: [string, "null"], maxLength: 512}
+    Chat:
       type: object
       required: [chat, phone, lid, name, is_group, last_message, unread]
       properties:
-        chat: {type: string, description: "What /send takes"}
+        chat: {type: string, description: What /send takes}
         phone: {type: [string, "null"], description: "Digits; null for a group, and where the account does not know it"}
         lid: {type: [string, "null"]}
-        name: {type: [string, "null"], description: "From the address book, else the person's own choice; a group's subject, where recent events name it"}
+        name:
+          type: [string, "null"]
+          description: From the address book, else the person's own choice; a group's subject, where recent events name it
         is_group: {type: boolean}
-        last_message: {$ref: "#/components/schemas/message"}
-        unread: {type: integer, minimum: 0, description: "Incoming messages after the last one that the account has sent or reacted to; 0 with the setting mark_read. Counted in its last 2,000 events at least"}
-    message:
+        last_message: {$ref: "#/components/schemas/ChatMessage"}
+        unread:
+          type: integer
+          minimum: 0
+          description: >-
+            Incoming messages after the last one that the account has sent or reacted to; 0 with the setting mark_read. Counted in its last
+            2,000 events at least
+    ChatAddress:
+      type: string
+      description: A number as people write it, with its country code, or the JID of a person or a group
+      pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid|([0-9]{1,40}|[0-9]{1,20}-[0-9]{1,19})@g[.]us)$"
+    ChatList:
       type: object
-      description: "The payload of the event message or message.sent, with what happened to it since"
+      required: [chats, next_cursor]
+      properties:
+        chats: {type: array, items: {$ref: "#/components/schemas/Chat"}}
+        next_cursor: {type: [string, "null"]}
+    ChatMessage:
+      type: object
+      description: The payload of the event message or message.sent, with what happened to it since
       required: [id, chat, from, from_me, phone, lid, name, is_group, text, caption, timestamp, edited, revoked, reactions, ack, ack_name]
       properties:
         id: {type: string}
@@ -2655,522 +2711,322 @@ components:
         type: {type: string}
         text: {type: [string, "null"]}
         caption: {type: [string, "null"]}
-        media: {oneOf: [{type: "null"}, {$ref: "#/components/schemas/media"}]}
-        callback_data: {$ref: "#/components/schemas/callbackData"}
-        choices: {$ref: "#/components/schemas/choices"}
-        choice: {$ref: "#/components/schemas/choice"}
+        media: {oneOf: [{$ref: "#/components/schemas/MessageMedia"}, {type: "null"}]}
+        callback_data: {$ref: "#/components/schemas/CallbackData"}
+        choices: {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
+        choice: {$ref: "#/components/schemas/SelectedChoice"}
         buttons:
           type: array
           description: The buttons of a business message, and the rows of its list
-          items:
-            type: object
-            required: [type, title]
-            properties:
-              type: {type: string, description: "reply, url, call or copy, else WhatsApp's name"}
-              title: {type: string}
-              id: {type: string}
-              description: {type: string}
-              section: {type: string}
-              url: {type: string}
-              phone: {type: string}
-              code: {type: string}
-        form: {type: object, required: [name, response_json], properties: {name: {type: string}, response_json: {type: string}}}
-        order:
-          type: object
-          required: [id, title, item_count]
-          properties: {id: {type: string}, title: {type: string}, item_count: {type: integer}, amount: {type: number}, currency: {type: string}}
-        product:
-          type: object
-          description: The product that the message shows or asks about
-          required: [id, title]
-          properties: {id: {type: string}, title: {type: string}, description: {type: string}, retailer_id: {type: string}, url: {type: string}, amount: {type: number}, currency: {type: string}}
-        payment: {type: object, properties: {amount: {type: number}, currency: {type: string}}}
-        event:
-          type: object
-          required: [name]
-          properties: {name: {type: string}, description: {type: string}, starts_at: {$ref: "#/components/schemas/time"}, ends_at: {$ref: "#/components/schemas/time"}, link: {type: string}, canceled: {const: true}}
-        invite:
-          type: object
-          required: [chat, name]
-          properties: {chat: {type: string}, name: {type: string}, code: {type: string}, expires_at: {$ref: "#/components/schemas/time"}}
-        referral:
-          type: object
-          description: The ad that brought the customer. Any sender can forge it
-          properties: {ctwa_clid: {type: string}, source_id: {type: string}, source_type: {type: string}, source_url: {type: string}, title: {type: string}, body: {type: string}, thumbnail_url: {type: string}}
-        forwarded: {const: true}
+          items: {$ref: "#/components/schemas/ChatMessageButton"}
+        form: {$ref: "#/components/schemas/ChatMessageForm"}
+        order: {$ref: "#/components/schemas/ChatMessageOrder"}
+        product: {$ref: "#/components/schemas/ChatMessageProduct"}
+        payment: {$ref: "#/components/schemas/ChatMessagePayment"}
+        event: {$ref: "#/components/schemas/ChatMessageEvent"}
+        invite: {$ref: "#/components/schemas/ChatMessageInvite"}
+        referral: {$ref: "#/components/schemas/ChatMessageReferral"}
+        forwarded: {type: boolean}
         forwarding_score: {type: integer, minimum: 1}
         album: {type: string, description: The ID that the items of one album share}
-        view_once: {const: true}
+        view_once: {type: boolean}
         reason: {type: string, description: Why the content is missing}
-        timestamp: {$ref: "#/components/schemas/time"}
-        edited:
-          type: [object, "null"]
-          description: The latest version
-          required: [text, caption, timestamp]
-          properties: {text: {type: [string, "null"]}, caption: {type: [string, "null"]}, timestamp: {$ref: "#/components/schemas/time"}}
-        revoked:
-          type: [object, "null"]
-          description: Who has deleted it for everyone
-          required: [from, timestamp]
-          properties: {from: {type: string}, timestamp: {$ref: "#/components/schemas/time"}}
-        reactions:
-          type: array
-          description: The latest of each person
-          items:
-            type: object
-            required: [from, from_me, emoji, timestamp]
-            properties: {from: {type: string}, from_me: {type: boolean}, emoji: {type: string}, timestamp: {$ref: "#/components/schemas/time"}}
-        ack: {type: [integer, "null"], minimum: -1, maximum: 4, description: "How far an own message has got, as in message.ack; null for an incoming one"}
+        timestamp: {type: string, format: date-time}
+        edited: {anyOf: [{$ref: "#/components/schemas/ChatMessageEdit"}, {type: "null"}]}
+        revoked: {anyOf: [{$ref: "#/components/schemas/ChatMessageDeletion"}, {type: "null"}]}
+        reactions: {type: array, description: The latest of each person, items: {$ref: "#/components/schemas/ChatMessageReaction"}}
+        ack:
+          type: [integer, "null"]
+          minimum: -1
+          maximum: 4
+          description: How far an own message has got, as in message.ack; null for an incoming one
         ack_name: {type: [string, "null"], enum: [ERROR, PENDING, SERVER, DEVICE, READ, PLAYED, null]}
-    media:
+        reply_to: {anyOf: [{$ref: "#/components/schemas/ChatMessageReplyTo"}, {type: "null"}]}
+    ChatMessageButton:
       type: object
-      description: A file, as its sender describes it. What isn't there is 0, or false
-      required: [mimetype, filename, size, sha256, url]
+      required: [type, title]
       properties:
-        type: {enum: [image, video, audio, voice, document, sticker], description: "Only where it isn't the type of the message, as in a template"}
-        mimetype: {type: string}
-        filename: {type: [string, "null"]}
-        size: {type: integer, minimum: 0, description: Bytes}
-        sha256: {type: string, pattern: "^[0-9a-f]*$"}
-        url: {type: [string, "null"], description: "Of GET /messages/{id}/media: a path, or with --public-url a URL. null: there is no file to be had"}
-        seconds: {type: integer, minimum: 1}
-        width: {type: integer, minimum: 1}
-        height: {type: integer, minimum: 1}
-        animated: {const: true, description: "A GIF, which is a video, or a sticker that moves"}
-        voice: {const: true}
-        view_once: {const: true}
-        thumbnail: {const: true, description: There is a small picture at url with thumbnail=1}
-    number: {type: string, description: "A phone's number with its country code, as people write it", pattern: "^\\+?[1-9]( ?[0-9]){6,14}$"}
-    state:
-      enum: [NOT_INITIALIZED, INITIALIZING, RECONNECTING, READY, QR_REQUIRED, AUTH_FAILURE, DISCONNECTED_RECOVERABLE,
-        DISCONNECTED_LOGOUT, DISCONNECTED_BANNED, ERROR]
-    session:
+        type: {type: string, description: "reply, url, call or copy, else WhatsApp's name"}
+        title: {type: string}
+        id: {type: string}
+        description: {type: string}
+        section: {type: string}
+        url: {type: string}
+        phone: {type: string}
+        code: {type: string}
+    ChatMessageDeletion:
       type: object
-      required: [cliente_id, state, phone, lid, name, owner, epoch, connected_at, last_error, restriction, desired]
+      description: Who has deleted it for everyone
+      required: [from, timestamp]
       properties:
-        cliente_id: {$ref: "#/components/schemas/cliente"}
-        state: {$ref: "#/components/schemas/state"}
-        phone: {type: [string, "null"], description: Digits, pattern: "^[0-9]+$"}
-        lid: {$ref: "#/components/schemas/maybeText"}
-        name: {$ref: "#/components/schemas/maybeText"}
-        owner: {type: [string, "null"], description: The node that has it}
-        epoch: {$ref: "#/components/schemas/maybeText"}
-        connected_at: {$ref: "#/components/schemas/maybeTime"}
-        last_error: {type: [object, "null"], required: [code, message], properties: {code: {type: string}, message: {type: string}}}
-        restriction:
-          type: [object, "null"]
-          description: A ban or a lock for good, as far as is known; POST /session/restart lifts it here. One for a while is in last_error
-          required: [code, reason, since]
-          properties: {code: {type: integer}, reason: {type: string}, since: {$ref: "#/components/schemas/maybeTime"}}
-        desired: {enum: [running, stopped]}
-        last_phone: {type: string, pattern: "^[0-9]+$", description: "The number of an account that was unlinked, until it is linked again"}
-        offline_since: {type: string, format: date-time, description: When an account that is linked and not connected was connected last}
-        linked_until: {type: string, format: date-time, description: "WhatsApp unlinks the device then if it has not connected, and after 14 days in which the phone was offline"}
-    sessions:
+        from: {type: string}
+        timestamp: {type: string, format: date-time}
+    ChatMessageEdit:
       type: object
-      required: [sessions, next_cursor]
+      description: The latest version
+      required: [text, caption, timestamp]
       properties:
-        sessions: {type: array, items: {$ref: "#/components/schemas/session"}}
-        next_cursor: {$ref: "#/components/schemas/maybeText"}
-    oneSession:
-      allOf:
-        - {$ref: "#/components/schemas/session"}
-        - type: object
-          required: [pairing, queue, webhooks]
-          properties:
-            pairing:
-              type: object
-              required: [method, stage, expires_at]
-              properties:
-                method: {enum: [qr, code, passkey]}
-                stage: {enum: [none, waiting, code, challenge, confirm]}
-                expires_at: {$ref: "#/components/schemas/maybeTime"}
-            queue:
-              type: object
-              description: Events that a webhook has not had, and sends that WhatsApp has not acknowledged; 10,000 stands for more, too
-              required: [events, sends]
-              properties: {events: {type: integer, minimum: 0}, sends: {type: integer, minimum: 0}}
-            webhooks:
-              type: object
-              description: Webhooks of this account that are disabled, and events that one was not given in the end; 10,000 stands for more, too
-              required: [disabled, dead]
-              properties: {disabled: {type: integer, minimum: 0}, dead: {type: integer, minimum: 0}}
-    eventName: {type: string, description: 'An event, or "*": all that come without being asked for', pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*])$"}
-    settings:
-      type: object
-      required: [proxy, device_name, reject_calls, reject_calls_text, mark_read, send_pace_ms, history]
-      properties:
-        proxy: {type: [string, "null"], description: "The way to WhatsApp, without its password"}
-        device_name: {$ref: "#/components/schemas/maybeText"}
-        reject_calls: {type: boolean}
-        reject_calls_text: {type: string, description: "Sent to a caller who was rejected, once an hour at most. Empty: nothing is"}
-        mark_read: {type: boolean}
-        send_pace_ms: {type: integer, minimum: 0, maximum: 3600000}
-        history: {enum: [none, recent]}
-    settingsChange:
-      type: object
-      additionalProperties: false
-      properties:
-        proxy: {type: [string, "null"], description: "socks5:// or http://, with USER:PASSWORD@ if need be", pattern: "^((socks5|http)://([A-Za-z0-9._~-]+:[A-Za-z0-9._~-]+@)?[A-Za-z0-9]+([.-][A-Za-z0-9]+)*:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?$"}
-        device_name: {type: [string, "null"], pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]{0,50}$"}
-        reject_calls: {type: [boolean, "null"]}
-        reject_calls_text: {type: [string, "null"], maxLength: 4096}
-        mark_read: {type: [boolean, "null"]}
-        send_pace_ms: {type: [integer, "null"], minimum: 0, maximum: 3600000}
-        history: {enum: [none, recent, null]}
-    qr:
-      type: object
-      required: [state, expires_in, qr]
-      properties: {state: {$ref: "#/components/schemas/state"}, expires_in: {type: integer, minimum: 0}, qr: {$ref: "#/components/schemas/picture"}}
-    passkey:
-      type: object
-      required: [stage, request, code, expires_at]
-      properties:
-        stage: {enum: [none, challenge, confirm]}
-        request: {type: [object, "null"], description: "What is to be signed: WebAuthn's PublicKeyCredentialRequestOptions"}
-        code: {type: [string, "null"], description: What the phone must show too}
-        expires_at: {$ref: "#/components/schemas/maybeTime"}
-    credential:
-      type: object
-      description: WebAuthn's PublicKeyCredential, by its toJSON()
-      required: [id, rawId, response]
-      properties:
-        id: {type: string, minLength: 1}
-        rawId: {$ref: "#/components/schemas/base64url"}
-        type: {type: string}
-        response:
-          type: object
-          required: [clientDataJSON, authenticatorData, signature]
-          properties:
-            clientDataJSON: {$ref: "#/components/schemas/base64url"}
-            authenticatorData: {$ref: "#/components/schemas/base64url"}
-            signature: {$ref: "#/components/schemas/base64url"}
-    base64url: {type: string, pattern: "^([A-Za-z0-9_-]{4})*[A-Za-z0-9_-]{2,4}$"}
-    recipient:
-      description: "A number with its country code, as people write it, or a JID of a person or a group"
-      type: [string, integer]
-      pattern: "^(\\+?[1-9]( ?[0-9]){6,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{10,40}@g[.]us|[0-9]{1,20}@lid)$"
-      minimum: 10000
-      maximum: 999999999999999
-    text:
-      type: object
-      description: "A cliente_id may be there too, if it is that of X-Cliente-Id"
-      required: [to, message]
-      properties:
-        to: {$ref: "#/components/schemas/recipient"}
-        type: {enum: [text, null]}
-        message: {type: string, minLength: 1, maxLength: 65536}
-        reply_to: {$ref: "#/components/schemas/reference"}
-        mentions: {$ref: "#/components/schemas/mentions"}
-        typing_ms: {description: "For how long the recipient sees that it is being typed", type: [number, "null"], minimum: 0, maximum: 10000}
-        expires_in_seconds: {description: "After which it disappears; by default as the chat is set", enum: [0, 86400, 604800, 7776000, null]}
-        callback_data: {$ref: "#/components/schemas/callbackData"}
-        choices: {$ref: "#/components/schemas/choices"}
-    file:
-      anyOf:
-        - {type: object, additionalProperties: false, required: [url], properties: {url: {type: string, pattern: "^https?://"}, mimetype: {type: [string, "null"]}, filename: {type: [string, "null"]}}}
-        - {type: object, additionalProperties: false, required: [data], properties: {data: {description: "Base64 in either alphabet, or a data: URL with base64. Padding and line breaks are optional", type: string, pattern: "^(data:[A-Za-z0-9 ;=/.+_%-]{0,255};base64,)?([A-Za-z0-9+/_-]{4}[\\r\\n]*)*[A-Za-z0-9+/_-]{2,4}={0,2}[\\r\\n]*$"}, mimetype: {type: [string, "null"]}, filename: {type: [string, "null"]}}}
-    fileMessage:
-      type: object
-      additionalProperties: false
-      required: [to, type, file]
-      properties:
-        to: {$ref: "#/components/schemas/recipient"}
-        type: {enum: [image, video, document, sticker, audio, voice]}
-        file:
-          description: "url, data as base64, or message_id or media_id, whose file goes out once more; up to 100 MB (--media-max). A received file requires the scope read"
-          anyOf:
-            - {$ref: "#/components/schemas/file"}
-            - type: object
-              additionalProperties: false
-              required: [message_id]
-              properties:
-                message_id: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
-                chat: {description: "That it came with or went to", anyOf: [{$ref: "#/components/schemas/recipient"}, {type: "null"}]}
-                sender: {description: "Who wrote it; needed where others have used its ID too", anyOf: [{$ref: "#/components/schemas/person"}, {type: "null"}]}
-                mimetype: {type: [string, "null"]}
-                filename: {type: [string, "null"]}
-            - {type: object, additionalProperties: false, required: [media_id], properties: {media_id: {description: "Of a file that a route of the Cloud API's shape has named", type: string, pattern: "^[0-9]{19,34}$"}, mimetype: {type: [string, "null"]}, filename: {type: [string, "null"]}}}
+        text: {type: [string, "null"]}
         caption: {type: [string, "null"]}
-        mimetype: {description: "Of a document. Without it, or with a default such as application/octet-stream, the extension and the content decide", type: [string, "null"]}
-        filename: {description: "Of a document. A missing or wrong extension is corrected", type: [string, "null"]}
-        reply_to: {$ref: "#/components/schemas/reference"}
-        mentions: {$ref: "#/components/schemas/mentions"}
-        typing_ms: {type: [number, "null"], minimum: 0, maximum: 10000}
-        expires_in_seconds: {enum: [0, 86400, 604800, 7776000, null]}
-        callback_data: {$ref: "#/components/schemas/callbackData"}
-        choices: {$ref: "#/components/schemas/choices"}
-      if: {properties: {type: {enum: [sticker, audio, voice]}}}
-      then: {properties: {caption: {maxLength: 0}}}
-    fileForm:
-      description: "A file as a part of a form. The other fields are those of fileMessage; reply_to and mentions may be JSON"
+        timestamp: {type: string, format: date-time}
+    ChatMessageEvent:
       type: object
-      additionalProperties: false
-      required: [to, type, file]
+      required: [name]
       properties:
-        to: {type: string, pattern: "^[1-9][0-9]{6,14}$"}
-        type: {enum: [image, video, document, sticker, audio, voice]}
-        file: {type: string, format: binary, minLength: 1}
-        caption: {description: "Only for image, video and document", type: string}
-        mimetype: {type: string}
-        filename: {type: string}
-      anyOf:
-        - properties: {type: {enum: [image, video, document]}}
-        - properties: {caption: {maxLength: 0}}
-    place:
+        name: {type: string}
+        description: {type: string}
+        starts_at: {type: string, format: date-time}
+        ends_at: {type: string, format: date-time}
+        link: {type: string}
+        canceled: {type: boolean}
+    ChatMessageForm:
       type: object
-      additionalProperties: false
-      required: [to, type, latitude, longitude]
+      required: [name, response_json]
       properties:
-        to: {$ref: "#/components/schemas/recipient"}
-        type: {const: location}
-        latitude: {type: number, minimum: -90, maximum: 90}
-        longitude: {type: number, minimum: -180, maximum: 180}
-        name: {type: [string, "null"]}
-        address: {type: [string, "null"]}
-        reply_to: {$ref: "#/components/schemas/reference"}
-        mentions: {$ref: "#/components/schemas/mentions"}
-        typing_ms: {description: "For how long the recipient sees that it is being typed", type: [number, "null"], minimum: 0, maximum: 10000}
-        expires_in_seconds: {description: "After which it disappears; by default as the chat is set", enum: [0, 86400, 604800, 7776000, null]}
-        callback_data: {$ref: "#/components/schemas/callbackData"}
-    cards:
+        name: {type: string}
+        response_json: {type: string}
+    ChatMessageInvite:
       type: object
-      additionalProperties: false
-      required: [to, type, contacts]
+      required: [chat, name]
       properties:
-        to: {$ref: "#/components/schemas/recipient"}
-        type: {const: contact}
-        contacts:
-          type: array
-          minItems: 1
-          maxItems: 100
-          items:
-            anyOf:
-              - {type: object, additionalProperties: false, required: [name, phone], properties: {name: {type: string, minLength: 1}, phone: {$ref: "#/components/schemas/person"}, organization: {type: [string, "null"]}}}
-              - {type: object, additionalProperties: false, required: [vcard], properties: {vcard: {description: "A vCard file of version 2.1, 3.0 or 4.0, with one card or several", type: string, pattern: "^[\uFEFF \t\r\n]*BEGIN:VCARD"}, name: {type: [string, "null"]}}}
-        reply_to: {$ref: "#/components/schemas/reference"}
-        mentions: {$ref: "#/components/schemas/mentions"}
-        typing_ms: {description: "For how long the recipient sees that it is being typed", type: [number, "null"], minimum: 0, maximum: 10000}
-        expires_in_seconds: {description: "After which it disappears; by default as the chat is set", enum: [0, 86400, 604800, 7776000, null]}
-        callback_data: {$ref: "#/components/schemas/callbackData"}
-    poll:
+        chat: {type: string}
+        name: {type: string}
+        code: {type: string}
+        expires_at: {type: string, format: date-time}
+    ChatMessageList:
       type: object
-      additionalProperties: false
-      required: [to, type, poll]
+      required: [messages, next_cursor]
       properties:
-        to: {$ref: "#/components/schemas/recipient"}
-        type: {const: poll}
-        poll:
-          type: object
-          additionalProperties: false
-          required: [name, options]
-          properties:
-            name: {type: string, minLength: 1, maxLength: 255}
-            options: {type: array, minItems: 2, maxItems: 12, uniqueItems: true, items: {type: string, minLength: 1, maxLength: 100}}
-            selectable: {description: "Most options that one person may choose; 0 is any number", type: [integer, "null"], minimum: 0, maximum: 2}
-            multiple: {description: "The same as a selectable of 0", type: [boolean, "null"]}
-        reply_to: {$ref: "#/components/schemas/reference"}
-        mentions: {$ref: "#/components/schemas/mentions"}
-        typing_ms: {description: "For how long the recipient sees that it is being typed", type: [number, "null"], minimum: 0, maximum: 10000}
-        expires_in_seconds: {description: "After which it disappears; by default as the chat is set", enum: [0, 86400, 604800, 7776000, null]}
-        callback_data: {$ref: "#/components/schemas/callbackData"}
-    callbackData: {description: "Repeated in message.sent and in each message.ack of this message", type: [string, "null"], maxLength: 512}
-    choices:
-      description: "The answers that the text or the file offers. A text that names one by its number or title gets a choice in its event"
-      anyOf:
-        - {type: "null"}
-        - type: object
-          additionalProperties: false
-          required: [kind, options]
-          properties:
-            kind: {enum: [buttons, list]}
-            offset: {description: "Only in events: how many options of earlier button messages share this numbering", type: integer, readOnly: true}
-            follows: {description: "Only in events: the ID of the last of those messages", type: string, readOnly: true}
-            options:
-              type: array
-              minItems: 1
-              maxItems: 100
-              items:
-                type: object
-                additionalProperties: false
-                required: [id, title]
-                properties:
-                  id: {type: string, minLength: 1, maxLength: 256}
-                  title: {description: "A text that is the title chooses the option, unless another has the same", type: string, minLength: 1, maxLength: 256, pattern: "\\S"}
-                  description: {type: [string, "null"], maxLength: 256}
-    choice:
+        messages: {type: array, items: {$ref: "#/components/schemas/ChatMessage"}}
+        next_cursor: {type: [string, "null"]}
+    ChatMessageOrder:
       type: object
-      description: "The option that the sender tapped or typed, and the message that offered it"
-      required: [kind, id, title, description, message_id]
+      required: [id, title, item_count]
       properties:
-        kind: {enum: [buttons, list]}
+        id: {type: string}
+        title: {type: string}
+        item_count: {type: integer}
+        amount: {type: number}
+        currency: {type: string}
+    ChatMessagePayment:
+      type: object
+      properties:
+        amount: {type: number}
+        currency: {type: string}
+    ChatMessageProduct:
+      type: object
+      description: The product that the message shows or asks about
+      required: [id, title]
+      properties:
         id: {type: string}
         title: {type: string}
         description: {type: string}
-        message_id: {type: string}
-    reference:
-      description: "A message's ID, or what is known of the message"
-      anyOf:
-        - {type: "null"}
-        - {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
-        - type: object
-          additionalProperties: false
-          required: [id]
-          properties:
-            id: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
-            sender: {$ref: "#/components/schemas/person"}
-            text: {type: [string, "null"]}
-    mentions:
-      description: "Numbers or JIDs of people, or all, for everybody in the group"
-      anyOf:
-        - {type: "null"}
-        - {const: all}
-        - {type: array, maxItems: 1024, items: {anyOf: [{const: all}, {$ref: "#/components/schemas/person"}]}}
-    reaction:
+        retailer_id: {type: string}
+        url: {type: string}
+        amount: {type: number}
+        currency: {type: string}
+    ChatMessageReaction:
       type: object
-      additionalProperties: false
-      required: [chat, emoji]
+      required: [from, from_me, emoji, timestamp]
       properties:
-        chat: {$ref: "#/components/schemas/recipient"}
-        emoji: {description: "Empty takes a reaction back", type: string}
-        sender: {$ref: "#/components/schemas/person"}
-    edit:
-      type: object
-      additionalProperties: false
-      required: [chat]
-      properties:
-        chat: {$ref: "#/components/schemas/recipient"}
-        message: {description: "Of a text", type: string, minLength: 1, maxLength: 65536}
-        caption: {description: "Of a file", type: string, maxLength: 65536}
-        mentions:
-          $ref: "#/components/schemas/mentions"
-          description: "Replaces the mentions. Without it, the message keeps those that the new text still has"
-      oneOf:
-        - required: [message]
-        - required: [caption]
-    readMark:
-      type: object
-      additionalProperties: false
-      required: [message_ids]
-      properties:
-        message_ids: {type: array, minItems: 1, maxItems: 256, items: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}}
-        sender: {$ref: "#/components/schemas/person"}
-    sent:
-      description: "What the first release knew is answered with ok and message_id alone"
-      type: object
-      required: [ok, message_id]
-      properties:
-        ok: {const: true}
-        message_id: {type: string}
+        from: {type: string}
+        from_me: {type: boolean}
+        emoji: {type: string}
         timestamp: {type: string, format: date-time}
-        chat: {description: "A JID that a message can be sent to", type: [string, "null"]}
-        phone: {type: [string, "null"]}
-        lid: {type: [string, "null"]}
-    status:
+    ChatMessageReferral:
       type: object
-      required: [cliente_id, connected, state, status, reconnection_attempts, max_reconnection_attempts, can_send_messages, needs_qr, is_recoverable, recommended_action, qr_code_base64]
+      description: The ad that brought the customer. Any sender can forge it
       properties:
-        cliente_id: {$ref: "#/components/schemas/cliente"}
-        connected: {type: boolean}
-        state: {$ref: "#/components/schemas/state"}
-        status: {$ref: "#/components/schemas/state"}
-        reconnection_attempts: {type: integer, minimum: 0}
-        max_reconnection_attempts: {type: integer, minimum: 0}
-        can_send_messages: {type: boolean}
-        needs_qr: {type: boolean}
-        is_recoverable: {type: boolean}
-        recommended_action: {type: string}
-        qr_code_base64: {$ref: "#/components/schemas/maybePicture"}
-    hubSession:
+        ctwa_clid: {type: string}
+        source_id: {type: string}
+        source_type: {type: string}
+        source_url: {type: string}
+        title: {type: string}
+        body: {type: string}
+        thumbnail_url: {type: string}
+    ChatMessageReplyTo:
       type: object
-      required: [instance_id, phone_number, status, qr_status, qr_string, qr_generated_at, qr_expires_at, connected_at, disconnected_at, last_error_code, last_error_message]
-      properties:
-        instance_id: {type: string}
-        phone_number: {type: [string, "null"], pattern: "^[+][0-9]+$"}
-        status: {enum: [init, qr_required, connecting, connected, disconnected, error]}
-        qr_status: {enum: [none, generated, expired, used]}
-        qr_string: {$ref: "#/components/schemas/maybePicture"}
-        qr_generated_at: {$ref: "#/components/schemas/maybeTime"}
-        qr_expires_at: {$ref: "#/components/schemas/maybeTime"}
-        connected_at: {$ref: "#/components/schemas/maybeTime"}
-        disconnected_at: {$ref: "#/components/schemas/maybeTime"}
-        last_error_code: {$ref: "#/components/schemas/maybeText"}
-        last_error_message: {$ref: "#/components/schemas/maybeText"}
-    frontStatus:
-      type: object
-      required: [ok, cliente_id, state, connected, connecting, needs_qr, can_send_messages, recommended_action]
-      properties:
-        ok: {const: true}
-        cliente_id: {$ref: "#/components/schemas/cliente"}
-        state: {$ref: "#/components/schemas/state"}
-        connected: {type: boolean}
-        connecting: {type: boolean}
-        needs_qr: {type: boolean}
-        can_send_messages: {type: boolean}
-        recommended_action: {type: string}
-        qr_code_base64: {$ref: "#/components/schemas/picture"}
-    webhook:
-      type: object
-      required: [id, cliente_id, url, events, headers, metadata, ignore, signature, format, media, timeout_seconds, enabled, paused, reason, created_at, failing_since, last_answer, waiting, dead]
-      properties:
-        id: {type: string}
-        cliente_id: {type: [integer, "null"]}
-        url: {type: string, format: uri}
-        events: {type: array, items: {type: string}}
-        headers: {type: object, additionalProperties: {type: string}}
-        metadata: {type: object, additionalProperties: {type: string}}
-        ignore: {type: array, items: {type: string}}
-        signature: {enum: [standard, github, none]}
-        format: {enum: [event, hub, cloud]}
-        media: {enum: [link]}
-        timeout_seconds: {$ref: "#/components/schemas/webhookTimeout"}
-        max_attempts: {$ref: "#/components/schemas/webhookAttempts"}
-        user_id_in_from: {$ref: "#/components/schemas/userIDInFrom"}
-        enabled: {type: boolean}
-        paused: {type: boolean}
-        reason: {type: [string, "null"], description: "Why it is not enabled, where nobody has asked for that"}
-        created_at: {$ref: "#/components/schemas/time"}
-        failing_since: {description: "Since when the endpoint accepts nothing; null: it accepted the last event", oneOf: [{$ref: "#/components/schemas/time"}, {type: "null"}]}
-        last_answer: {type: [string, "null"], description: "Why it fails, such as: it answered 404"}
-        waiting: {type: integer, description: "Events that it has not received; beyond 10,000 an estimate"}
-        dead: {type: integer, description: "Dead letters; 10,000 stands for more, too"}
-        secret: {type: string, description: "Shown once, when it is made"}
-        former_secret_ends: {$ref: "#/components/schemas/time"}
-    webhookTimeout: {type: [integer, "null"], minimum: 0, maximum: 60, description: "How long the endpoint has to answer; 0: as long as the nodes allow, which is 15 s by default"}
-    webhookAttempts: {type: [integer, "null"], minimum: 0, maximum: 100, description: "The most calls for one event, not counting those that can't connect or get a 503; 0 or absent: 15"}
-    userIDInFrom: {type: [boolean, "null"], description: "For format cloud: put the user_id in from, wa_id and recipient_id when the phone number is hidden"}
-    webhookURL: {type: string, description: With a public address unless the nodes allow others, pattern: "^https?://[a-z0-9]+([.][a-z0-9]+)*(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?(/[A-Za-z0-9._/+-]*)?([?][A-Za-z0-9._=& -]*)?$"}
-    verifyToken: {type: [string, "null"], maxLength: 1024, description: "For format cloud: the endpoint gets a GET with it, and has to answer hub.challenge within 10 s, before the webhook is stored"}
-    appSecret: {type: [string, "null"], minLength: 16, maxLength: 256, pattern: "^\\S(.*\\S)?$", description: "For format cloud: the app secret that the software has already; by default a new one"}
-    webhookChange:
+      required: [id]
+      properties: {id: {type: string}}
+    CheckContactsRequest:
       type: object
       additionalProperties: false
+      required: [numbers]
       properties:
-        url: {$ref: "#/components/schemas/webhookURL"}
-        events: {type: [array, "null"], minItems: 1, maxItems: 50, items: {$ref: "#/components/schemas/eventName"}}
-        headers:
-          type: [object, "null"]
-          maxProperties: 50
-          propertyNames: {pattern: "^[!#$%&'*+.^_`|~0-9A-Za-z-]+$"}
-          additionalProperties: {type: [string, "null"], maxLength: 1024, pattern: "^[^\\x00-\\x08\\x0a-\\x1f\\x7f]*$"}
-        metadata:
-          type: [object, "null"]
-          description: Repeated in each event
-          maxProperties: 50
-          propertyNames: {maxLength: 256}
-          additionalProperties: {type: [string, "null"], maxLength: 1024}
-        ignore: {type: [array, "null"], maxItems: 50, items: {type: string, minLength: 1}, description: 'Chats, or endings of chats such as "@g.us"'}
-        signature: {enum: [standard, github, none, null]}
-        format: {enum: [event, hub, null], description: "A webhook of format cloud keeps it, and no other one gets it"}
-        verify_token: {$ref: "#/components/schemas/verifyToken"}
-        secret: {$ref: "#/components/schemas/appSecret"}
-        media: {enum: [link, null]}
-        timeout_seconds: {$ref: "#/components/schemas/webhookTimeout"}
-        max_attempts: {$ref: "#/components/schemas/webhookAttempts"}
-        user_id_in_from: {$ref: "#/components/schemas/userIDInFrom"}
-        enabled: {type: [boolean, "null"]}
-        paused: {type: [boolean, "null"]}
-    newWebhook:
+        numbers:
+          type: array
+          minItems: 1
+          maxItems: 50
+          items: {anyOf: [{type: string}, {type: integer, minimum: 0, maximum: 999999999999999}]}
+          description: Numbers as people write them, or JIDs
+        default_country:
+          type: [string, "null"]
+          description: "Two letters: where numbers without a country code are from. Others need their + or 00 then"
+          example: AR
+          enum: [AC, AD, AE, AF, AG, AI, AL, AM, AO, AR, AS, AT, AU, AW, AX, AZ, BA, BB, BD, BE, BF, BG, BH, BI, BJ, BL, BM, BN, BO, BQ, BR,
+            BS, BT, BW, BY, BZ, CA, CC, CD, CF, CG, CH, CI, CK, CL, CM, CN, CO, CR, CU, CV, CW, CX, CY, CZ, DE, DJ, DK, DM, DO, DZ, EC, EE,
+            EG, EH, ER, ES, ET, FI, FJ, FK, FM, FO, FR, GA, GB, GD, GE, GF, GG, GH, GI, GL, GM, GN, GP, GQ, GR, GT, GU, GW, GY, HK, HN, HR,
+            HT, HU, ID, IE, IL, IM, IN, IO, IQ, IR, IS, IT, JE, JM, JO, JP, KE, KG, KH, KI, KM, KN, KP, KR, KW, KY, KZ, LA, LB, LC, LI, LK,
+            LR, LS, LT, LU, LV, LY, MA, MC, MD, ME, MF, MG, MH, MK, ML, MM, MN, MO, MP, MQ, MR, MS, MT, MU, MV, MW, MX, MY, MZ, NA, NC, NE,
+            NF, NG, NI, NL, "NO", NP, NR, NU, NZ, OM, PA, PE, PF, PG, PH, PK, PL, PM, PR, PS, PT, PW, PY, QA, RE, RO, RS, RU, RW, SA, SB,
+            SC, SD, SE, SG, SH, SI, SJ, SK, SL, SM, SN, SO, SR, SS, ST, SV, SX, SY, SZ, TA, TC, TD, TG, TH, TJ, TK, TL, TM, TN, TO, TR, TT,
+            TV, TW, TZ, UA, UG, US, UY, UZ, VA, VC, VE, VG, VI, VN, VU, WF, WS, XK, YE, YT, ZA, ZM, ZW, null]
+    ChoiceOption:
+      type: object
+      additionalProperties: false
+      required: [id, title]
+      properties:
+        id: {type: string, minLength: 1, maxLength: 256}
+        title:
+          description: A text that is the title chooses the option, unless another has the same
+          type: string
+          minLength: 1
+          maxLength: 256
+          pattern: "\\S"
+        description: {type: [string, "null"], maxLength: 256}
+    Choices:
+      description: The answers that the text or the file offers. A text that names one by its number or title gets a choice in its event
+      type: object
+      additionalProperties: false
+      required: [kind, options]
+      properties:
+        kind: {type: string, enum: [buttons, list]}
+        offset:
+          description: "Only in events: how many options of earlier button messages share this numbering"
+          type: integer
+          readOnly: true
+        follows: {description: "Only in events: the ID of the last of those messages", type: string, readOnly: true}
+        options: {type: array, minItems: 1, maxItems: 100, items: {$ref: "#/components/schemas/ChoiceOption"}}
+    Cluster:
+      type: object
+      required: [nodes, ring]
+      properties:
+        nodes: {type: array, items: {$ref: "#/components/schemas/ClusterNode"}}
+        ring: {type: object}
+    ClusterNode:
+      type: object
+      required: [name, state, address, sessions, owned, vouched_by]
+      properties:
+        name: {type: string}
+        state: {type: string, enum: [ready, resting, draining, drained]}
+        address: {type: string}
+        sessions: {type: integer, minimum: 0}
+        owned: {type: integer, minimum: 0}
+        vouched_by: {type: string}
+    CommandAccepted:
+      type: object
+      required: [ok]
+      properties: {ok: {type: boolean, const: true}}
+    Contact:
+      allOf:
+        - {$ref: "#/components/schemas/Person"}
+        - type: object
+          required: [name, push_name, business_name]
+          properties:
+            name: {type: [string, "null"], description: In the account's address book}
+            push_name: {type: [string, "null"], description: The person's own choice}
+            business_name: {type: [string, "null"], description: As WhatsApp has verified it}
+    ContactAbout:
+      type: object
+      required: [about, changed_at, hidden]
+      properties:
+        about: {type: [string, "null"]}
+        changed_at: {type: [string, "null"], format: date-time}
+        hidden: {type: boolean, description: The person shows it to others only}
+    ContactCardFields:
+      type: object
+      additionalProperties: false
+      required: [name, phone]
+      properties:
+        name: {type: string, minLength: 1}
+        phone: {$ref: "#/components/schemas/PersonAddress"}
+        organization: {type: [string, "null"]}
+    ContactCardVCard:
+      type: object
+      additionalProperties: false
+      required: [vcard]
+      properties:
+        vcard:
+          description: A vCard file of version 2.1, 3.0 or 4.0, with one card or several
+          type: string
+          pattern: "^[\uFEFF \t\r\n]*BEGIN:VCARD"
+        name: {type: [string, "null"]}
+    ContactCheckError:
+      type: object
+      required: [code, message]
+      properties:
+        code: {type: string}
+        message: {type: string}
+      description: "Why it was not looked up: INVALID_RECIPIENT is no number"
+    ContactCheckResult:
+      allOf:
+        - {$ref: "#/components/schemas/ContactLookup"}
+        - type: object
+          required: [input]
+          properties:
+            input: {type: string, description: The number as it was asked for}
+            error: {$ref: "#/components/schemas/ContactCheckError"}
+    ContactCheckResults:
+      type: object
+      required: [results]
+      properties: {results: {type: array, items: {$ref: "#/components/schemas/ContactCheckResult"}}}
+    ContactList:
+      type: object
+      required: [contacts, next_cursor]
+      properties:
+        contacts: {type: array, items: {$ref: "#/components/schemas/Contact"}}
+        next_cursor: {type: [string, "null"]}
+    ContactLookup:
+      type: object
+      required: [exists, phone, lid, jid, business_name, username]
+      properties:
+        exists: {type: boolean}
+        phone: {type: [string, "null"], description: "Digits as WhatsApp has them, which may be another national form of the number"}
+        lid: {type: [string, "null"]}
+        jid: {type: [string, "null"], description: What /send takes}
+        business_name: {type: [string, "null"], description: As WhatsApp has verified it}
+        username: {type: [string, "null"]}
+    CreatedGroup:
+      allOf:
+        - {$ref: "#/components/schemas/Group"}
+        - {type: object, required: [results], properties: {results: {$ref: "#/components/schemas/MemberResultList"}}}
+    CreateGroupRequest:
+      type: object
+      additionalProperties: false
+      required: [subject, participants]
+      properties:
+        subject: {type: string, minLength: 1, maxLength: 100}
+        participants: {$ref: "#/components/schemas/ParticipantList"}
+        description: {type: [string, "null"], maxLength: 2048}
+        announce: {type: boolean}
+        locked: {type: boolean}
+        join_approval: {type: boolean}
+        members_can_add: {type: boolean}
+        disappearing_seconds: {type: integer, enum: [0, 86400, 604800, 7776000]}
+        invite: {type: boolean, description: Sends an invitation to whoever can only be invited}
+    CreateKeyRequest:
+      type: object
+      additionalProperties: false
+      required: [name, clientes]
+      if:
+        required: [scopes]
+        properties: {scopes: {anyOf: [{type: string, pattern: "operator"}, {type: array, items: {}, contains: {const: operator}}]}}
+      then: {properties: {clientes: {const: "*"}}}
+      properties:
+        name: {type: string, pattern: "^[A-Za-z0-9._-]{1,64}$"}
+        clientes:
+          description: Numbers separated by commas, or "*"
+          anyOf:
+            - {type: array, minItems: 1, items: {$ref: "#/components/schemas/AccountID"}}
+            - {type: string, pattern: "^([*]|[1-9][0-9]{0,14}(,[1-9][0-9]{0,14})*)$"}
+        scopes:
+          description: >-
+            read,send,control,webhooks where it is missing. metrics is for GET /metrics alone; operator is for keys of all clientes
+          anyOf:
+            - {type: array, minItems: 1, items: {$ref: "#/components/schemas/Scope"}}
+            - {type: string, pattern: "^(read|send|control|webhooks|operator|metrics)(,(read|send|control|webhooks|operator|metrics))*$"}
+        expires_at: {description: Later than now, type: [string, "null"], format: date-time}
+    CreateWebhookRequest:
       type: object
       additionalProperties: false
       required: [url]
@@ -3181,126 +3037,87 @@ components:
           signature: {enum: [github, none, null]}
       else: {properties: {verify_token: {type: "null"}, secret: {type: "null"}, user_id_in_from: {enum: [false, null]}}}
       properties:
-        url: {$ref: "#/components/schemas/webhookURL"}
-        events: {type: [array, "null"], minItems: 1, maxItems: 50, items: {$ref: "#/components/schemas/eventName"}}
-        headers:
-          type: [object, "null"]
-          maxProperties: 50
-          propertyNames: {pattern: "^[!#$%&'*+.^_`|~0-9A-Za-z-]+$"}
-          additionalProperties: {type: [string, "null"], maxLength: 1024, pattern: "^[^\\x00-\\x08\\x0a-\\x1f\\x7f]*$"}
-        metadata:
-          type: [object, "null"]
-          description: Repeated in each event
-          maxProperties: 50
-          propertyNames: {maxLength: 256}
-          additionalProperties: {type: [string, "null"], maxLength: 1024}
-        ignore: {type: [array, "null"], maxItems: 50, items: {type: string, minLength: 1}, description: 'Chats, or endings of chats such as "@g.us"'}
-        signature: {enum: [standard, github, none, null]}
-        format: {enum: [event, hub, cloud, null], description: "cloud: the bodies of Meta's WhatsApp Cloud API, for software that was written for it"}
-        verify_token: {$ref: "#/components/schemas/verifyToken"}
-        secret: {$ref: "#/components/schemas/appSecret"}
-        media: {enum: [link, null]}
-        timeout_seconds: {$ref: "#/components/schemas/webhookTimeout"}
-        max_attempts: {$ref: "#/components/schemas/webhookAttempts"}
-        user_id_in_from: {$ref: "#/components/schemas/userIDInFrom"}
+        url: {$ref: "#/components/schemas/WebhookURL"}
+        events: {type: [array, "null"], minItems: 1, maxItems: 50, items: {$ref: "#/components/schemas/EventName"}}
+        headers: {anyOf: [{$ref: "#/components/schemas/WebhookHeadersInput"}, {type: "null"}]}
+        metadata: {anyOf: [{$ref: "#/components/schemas/WebhookMetadataInput"}, {type: "null"}]}
+        ignore:
+          type: [array, "null"]
+          maxItems: 50
+          items: {type: string, minLength: 1}
+          description: Chats, or endings of chats such as "@g.us"
+        signature: {type: [string, "null"], enum: [standard, github, none, null]}
+        format:
+          type: [string, "null"]
+          enum: [event, hub, cloud, null]
+          description: "cloud: the bodies of Meta's WhatsApp Cloud API, for software that was written for it"
+        verify_token: {$ref: "#/components/schemas/VerifyToken"}
+        secret: {$ref: "#/components/schemas/AppSecret"}
+        media: {type: [string, "null"], enum: [link, null]}
+        timeout_seconds: {$ref: "#/components/schemas/WebhookTimeout"}
+        max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
+        user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
         enabled: {type: [boolean, "null"]}
         paused: {type: [boolean, "null"]}
-        from: {description: "The first event: now, a time, or its sequence", oneOf: [{type: "null"}, {const: now}, {type: string, format: date-time}, {type: integer, minimum: 1, maximum: 9007199254740991}]}
-    deliveries:
+        from:
+          description: "The first event: now, a time, or its sequence"
+          anyOf:
+            - {type: string, enum: [now]}
+            - {type: string, format: date-time}
+            - {type: integer, minimum: 1, maximum: 9007199254740991}
+            - {type: "null"}
+    CurrentKey:
+      type: object
+      required: [name, clientes, scopes, expires_at]
+      properties:
+        name: {type: [string, "null"], description: "null: this port asks for no key, and allows everything"}
+        clientes: {type: string, description: "Numbers separated by commas, or * for all accounts"}
+        scopes: {type: string, description: Separated by commas}
+        expires_at: {type: [string, "null"], format: date-time}
+    DeadLetter:
+      type: object
+      required: [event_id, cliente_id, sequence, state, tries, status, reason, at]
+      properties:
+        event_id: {type: string}
+        cliente_id: {$ref: "#/components/schemas/AccountID"}
+        sequence: {type: integer}
+        state: {type: string, const: dead}
+        tries: {type: integer}
+        status: {type: [integer, "null"]}
+        reason: {type: string}
+        at: {type: string, format: date-time}
+    DeadLetterList:
       type: object
       required: [deliveries, next_cursor]
       properties:
-        deliveries:
-          type: array
-          items:
-            type: object
-            required: [event_id, cliente_id, sequence, state, tries, status, reason, at]
-            properties:
-              event_id: {type: string}
-              cliente_id: {$ref: "#/components/schemas/cliente"}
-              sequence: {type: integer}
-              state: {const: dead}
-              tries: {type: integer}
-              status: {type: [integer, "null"]}
-              reason: {type: string}
-              at: {$ref: "#/components/schemas/time"}
-        next_cursor: {$ref: "#/components/schemas/maybeText"}
-    key:
-      type: object
-      required: [name, clientes, scopes, expires_at, created_at, last_used_at]
-      properties:
-        name: {type: string}
-        clientes: {type: string}
-        scopes: {type: string}
-        expires_at: {$ref: "#/components/schemas/maybeTime"}
-        created_at: {$ref: "#/components/schemas/maybeTime"}
-        last_used_at: {$ref: "#/components/schemas/maybeTime"}
-        key: {type: string, description: "Shown once, when it is made"}
-        app_secret: {type: string, description: "Likewise. It signs the webhooks that the key sets by the routes of the Cloud API"}
-        warning: {type: string, description: Why the key restricts nobody yet}
-    newKey:
+        deliveries: {type: array, items: {$ref: "#/components/schemas/DeadLetter"}}
+        next_cursor: {type: [string, "null"]}
+    DecideJoinRequestsRequest:
       type: object
       additionalProperties: false
-      required: [name, clientes]
-      if: {required: [scopes], properties: {scopes: {pattern: operator}}}
-      then: {properties: {clientes: {const: "*"}}}
+      required: [action, participants]
       properties:
-        name: {type: string, pattern: "^[A-Za-z0-9._-]{1,64}$"}
-        clientes: {type: string, description: 'Numbers separated by commas, or "*"', pattern: "^([*]|[1-9][0-9]{0,14}(,[1-9][0-9]{0,14}){0,9})$"}
-        scopes: {type: string, description: "read,send,control,webhooks where it is missing. metrics is for GET /metrics alone; operator is for keys of all clientes", pattern: "^(read|send|control|webhooks|operator|metrics)(,(read|send|control|webhooks|operator|metrics))*$"}
-        expires_at: {description: Later than now, type: [string, "null"], format: date-time}
-    acts:
+        action: {type: string, enum: [approve, reject]}
+        participants: {$ref: "#/components/schemas/ParticipantList"}
+    EditMessageRequest:
       type: object
-      required: [acts, next_cursor]
+      additionalProperties: false
+      required: [chat]
       properties:
-        acts:
-          type: array
-          items:
-            type: object
-            required: [id, at, key, from, method, path, status, request_id, node]
-            properties:
-              id: {type: string}
-              at: {$ref: "#/components/schemas/time"}
-              key: {type: string, description: Its name}
-              from: {type: string}
-              method: {type: string}
-              path: {type: string}
-              cliente_id: {type: integer}
-              status: {type: integer}
-              request_id: {type: string}
-              node: {type: string}
-        next_cursor: {$ref: "#/components/schemas/maybeText"}
-    owner:
-      type: object
-      required: [cliente_id, owner, epoch, placement, vouched_by]
-      properties:
-        cliente_id: {$ref: "#/components/schemas/cliente"}
-        owner: {$ref: "#/components/schemas/maybeText"}
-        epoch: {$ref: "#/components/schemas/maybeText"}
-        placement: {type: [string, "null"], description: Where the ring has it}
-        vouched_by: {enum: [etcd, store, null]}
-    cluster:
-      type: object
-      required: [nodes, ring]
-      properties:
-        nodes:
-          type: array
-          items:
-            type: object
-            required: [name, state, address, sessions, owned, vouched_by]
-            properties:
-              name: {type: string}
-              state: {enum: [ready, resting, draining, drained]}
-              address: {type: string}
-              sessions: {type: integer, minimum: 0}
-              owned: {type: integer, minimum: 0}
-              vouched_by: {type: string}
-        ring: {type: object}
-    failure:
+        chat: {$ref: "#/components/schemas/Recipient"}
+        message: {description: Of a text, type: string, minLength: 1, maxLength: 65536}
+        caption: {description: Of a file, type: string, maxLength: 65536}
+        mentions:
+          $ref: "#/components/schemas/Mentions"
+          description: Replaces the mentions. Without it, the message keeps those that the new text still has
+      if: {required: [message]}
+      then: {not: {required: [caption]}}
+      else: {required: [caption]}
+    ErrorResponse:
       type: object
       required: [error, code, message]
       properties:
-        error: {const: true}
+        error: {type: boolean, const: true}
         code:
           type: string
           pattern: "^[A-Z_]+$"
@@ -3392,155 +3209,922 @@ components:
             - `ORDER_NOT_TAKEN` (503): etcd didn't take the order
         message: {type: string, description: "For people: what is wrong, and what to do"}
         retryable:
-          description: Nothing was carried out, and the same may succeed in a moment. After a 504 nobody knows; its message says how to repeat
+          description: >-
+            Nothing was carried out, and the same may succeed in a moment. After a 504 nobody knows; its message says how to repeat
           type: boolean
         request_id: {type: string}
         whatsapp_code: {type: integer}
-        applied: {type: array, items: {type: string}, description: "Fields that were changed before the one that was refused"}
-        until: {$ref: "#/components/schemas/time"}
-    oldFailure:
+        applied: {type: array, items: {type: string}, description: Fields that were changed before the one that was refused}
+        until: {type: string, format: date-time}
+    EventName:
+      type: string
+      description: "An event, or \"*\": all that come without being asked for"
+      pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*])$"
+    FileData:
+      type: object
+      additionalProperties: false
+      required: [data]
+      properties:
+        data:
+          description: "Base64 in either alphabet, or a data: URL with base64. Padding and line breaks are optional"
+          type: string
+          pattern: "^(data:[A-Za-z0-9 ;=/.+_%-]{0,255};base64,)?([A-Za-z0-9+/_-]{4}[\\r\\n]*)*[A-Za-z0-9+/_-]{2,4}={0,2}[\\r\\n]*$"
+        mimetype: {type: [string, "null"]}
+        filename: {type: [string, "null"]}
+    FileFromMediaID:
+      type: object
+      additionalProperties: false
+      required: [media_id]
+      properties:
+        media_id: {description: Of a file that a route of the Cloud API's shape has named, type: string, pattern: "^[0-9]{19,34}$"}
+        mimetype: {type: [string, "null"]}
+        filename: {type: [string, "null"]}
+    FileFromMessage:
+      type: object
+      additionalProperties: false
+      required: [message_id]
+      properties:
+        message_id: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
+        chat: {description: That it came with or went to, anyOf: [{$ref: "#/components/schemas/Recipient"}, {type: "null"}]}
+        sender:
+          description: Who wrote it; needed where others have used its ID too
+          anyOf: [{$ref: "#/components/schemas/PersonAddress"}, {type: "null"}]
+        mimetype: {type: [string, "null"]}
+        filename: {type: [string, "null"]}
+    FileSource: {anyOf: [{$ref: "#/components/schemas/FileURL"}, {$ref: "#/components/schemas/FileData"}]}
+    FileURL:
+      type: object
+      additionalProperties: false
+      required: [url]
+      properties:
+        url: {type: string, pattern: "^https?://"}
+        mimetype: {type: [string, "null"]}
+        filename: {type: [string, "null"]}
+    Group:
+      type: object
+      required: [id, subject, description, owner, role, size, announce, locked, join_approval, members_can_add, disappearing_seconds,
+        community, created_at, suspended]
+      properties:
+        id: {$ref: "#/components/schemas/GroupID"}
+        subject: {type: string}
+        description: {type: [string, "null"]}
+        owner: {description: Who has created it, oneOf: [{$ref: "#/components/schemas/Person"}, {type: "null"}]}
+        role:
+          type: [string, "null"]
+          description: The account's own; null where it is in none, or WhatsApp has not said
+          enum: [member, admin, superadmin, null]
+        size: {type: integer, minimum: 0, description: Members}
+        announce: {type: boolean, description: Only admins write}
+        locked: {type: boolean, description: Only admins change what is set here}
+        join_approval: {type: boolean, description: An admin lets in whoever comes by the link}
+        members_can_add: {type: boolean, description: "Members add people, too"}
+        disappearing_seconds: {type: integer, minimum: 0, description: "How long messages last; 0: for good"}
+        community: {type: [string, "null"], description: "The community's JID; the group's own id: it is a community"}
+        created_at: {type: [string, "null"], format: date-time}
+        suspended: {type: boolean, description: WhatsApp has closed the group}
+        participants: {type: array, items: {$ref: "#/components/schemas/GroupMember"}}
+    GroupID: {type: string, description: A group's JID, pattern: "^[0-9]{1,20}(-[0-9]{1,20})?@g[.]us$"}
+    GroupInvite:
+      type: object
+      required: [code, url]
+      properties:
+        code: {type: string}
+        url: {type: string}
+    GroupList:
+      type: object
+      required: [groups, next_cursor, complete, as_of]
+      properties:
+        groups: {type: array, items: {$ref: "#/components/schemas/Group"}}
+        next_cursor: {type: [string, "null"]}
+        complete:
+          type: boolean
+          description: >-
+            false: there may be more groups. WhatsApp names 500 to some accounts that are in more; each can be asked for by its id
+        as_of: {type: string, format: date-time}
+    GroupMember:
+      allOf:
+        - {$ref: "#/components/schemas/Person"}
+        - {type: object, required: [role], properties: {role: {type: string, enum: [member, admin, superadmin]}}}
+    Health:
+      type: object
+      required: [status, service, node, version, whatsapp]
+      properties:
+        status: {type: string, const: ok}
+        service: {type: string, const: session-manager}
+        node: {type: string}
+        version: {type: string}
+        whatsapp: {type: string}
+    JoinGroupRequest:
+      type: object
+      additionalProperties: false
+      required: [code]
+      properties:
+        code:
+          type: string
+          description: A code, or a whole link
+          pattern: "^(https://chat[.]whatsapp[.]com/(invite/)?)?[A-Za-z0-9]{8,40}([?].*)?$"
+    JoinGroupResult:
+      type: object
+      required: [id, state]
+      properties:
+        id: {type: string}
+        state: {type: string, enum: [joined, requested]}
+    LIDMapping:
+      type: object
+      required: [lid, phone]
+      properties:
+        lid: {type: [string, "null"]}
+        phone: {type: [string, "null"], description: Digits}
+    LIDMappingList:
+      type: object
+      required: [lids, next_cursor]
+      properties:
+        lids: {type: array, items: {$ref: "#/components/schemas/LIDMapping"}}
+        next_cursor: {type: [string, "null"]}
+    LinkingProgress:
+      type: object
+      required: [method, stage, expires_at]
+      properties:
+        method: {type: string, enum: [qr, code, passkey]}
+        stage: {type: string, enum: [none, waiting, code, challenge, confirm]}
+        expires_at: {type: [string, "null"], format: date-time}
+    Liveness:
+      type: object
+      required: [status]
+      properties: {status: {type: string, const: ok}}
+    MarkReadRequest:
+      type: object
+      additionalProperties: false
+      required: [message_ids]
+      properties:
+        message_ids: {type: array, minItems: 1, maxItems: 256, items: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}}
+        sender: {$ref: "#/components/schemas/PersonAddress"}
+    MemberInvitation:
+      type: object
+      description: "The person can only be invited. message_id: of the invitation that was sent"
+      required: [message_id, expires_at]
+      properties:
+        message_id: {type: [string, "null"]}
+        expires_at: {type: [string, "null"], format: date-time}
+    MemberResult:
+      type: object
+      required: [phone, lid, ok, code, reason, invite]
+      properties:
+        phone: {type: [string, "null"]}
+        lid: {type: [string, "null"]}
+        ok: {type: boolean}
+        code: {type: [integer, "null"], description: "WhatsApp's, for this person"}
+        reason:
+          type: [string, "null"]
+          enum: [ALREADY_MEMBER, NOT_MEMBER, PRIVACY, LEFT_RECENTLY, NOT_ON_WHATSAPP, BANNED, FULL, REQUESTED, OWNER, UNKNOWN, null]
+        invite: {anyOf: [{$ref: "#/components/schemas/MemberInvitation"}, {type: "null"}]}
+    MemberResultList: {type: array, items: {$ref: "#/components/schemas/MemberResult"}}
+    MemberResults:
+      type: object
+      required: [results]
+      properties: {results: {$ref: "#/components/schemas/MemberResultList"}}
+    Mentions:
+      description: Numbers or JIDs of people, or all, for everybody in the group
+      anyOf:
+        - type: array
+          maxItems: 1024
+          items: {type: string, pattern: "^(all|(\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid)$"}
+        - {type: string, enum: [all]}
+        - {type: "null"}
+    MessageMedia:
+      type: object
+      description: A file, as its sender describes it. What isn't there is 0, or false
+      required: [mimetype, filename, size, sha256, url]
+      properties:
+        type:
+          type: string
+          enum: [image, video, audio, voice, document, sticker]
+          description: Only where it isn't the type of the message, as in a template
+        mimetype: {type: string}
+        filename: {type: [string, "null"]}
+        size: {type: integer, minimum: 0, description: Bytes}
+        sha256: {type: string, pattern: "^[0-9a-f]*$"}
+        url:
+          type: [string, "null"]
+          description: "Of GET /messages/{id}/media: a path, or with --public-url a URL. null: there is no file to be had"
+        seconds: {type: integer, minimum: 1}
+        width: {type: integer, minimum: 1}
+        height: {type: integer, minimum: 1}
+        animated: {type: boolean, description: "A GIF, which is a video, or a sticker that moves"}
+        voice: {type: boolean}
+        view_once: {type: boolean}
+        thumbnail: {type: boolean, description: There is a small picture at url with thumbnail=1}
+    MoveAccountRequest:
+      type: object
+      required: [node]
+      properties: {node: {type: string, minLength: 1}}
+    NewPoll:
+      type: object
+      additionalProperties: false
+      required: [name, options]
+      properties:
+        name: {type: string, minLength: 1, maxLength: 255}
+        options: {type: array, minItems: 2, maxItems: 12, uniqueItems: true, items: {type: string, minLength: 1, maxLength: 100}}
+        selectable:
+          description: Most options that one person may choose; 0 is any number
+          type: [integer, "null"]
+          minimum: 0
+          maximum: 12
+        multiple: {description: The same as a selectable of 0, type: [boolean, "null"]}
+    PairingCode:
+      type: object
+      required: [code, expires_at]
+      properties:
+        code: {type: string, pattern: "^[1-9A-Z]{4}-[1-9A-Z]{4}$"}
+        expires_at: {type: string, format: date-time}
+    PairingCodeRequest:
+      type: object
+      required: [phone]
+      properties: {phone: {$ref: "#/components/schemas/PhoneNumber"}}
+    ParticipantList: {type: array, minItems: 1, maxItems: 1023, items: {$ref: "#/components/schemas/PersonAddress"}}
+    PasskeyAssertion:
+      type: object
+      required: [clientDataJSON, authenticatorData, signature]
+      properties:
+        clientDataJSON: {$ref: "#/components/schemas/Base64URL"}
+        authenticatorData: {$ref: "#/components/schemas/Base64URL"}
+        signature: {$ref: "#/components/schemas/Base64URL"}
+    PasskeyCredential:
+      type: object
+      description: WebAuthn's PublicKeyCredential, by its toJSON()
+      required: [id, rawId, response]
+      properties:
+        id: {type: string, minLength: 1}
+        rawId: {$ref: "#/components/schemas/Base64URL"}
+        type: {type: string}
+        response: {$ref: "#/components/schemas/PasskeyAssertion"}
+    PasskeyStatus:
+      type: object
+      required: [stage, request, code, expires_at]
+      properties:
+        stage: {type: string, enum: [none, challenge, confirm]}
+        request: {type: [object, "null"], description: "What is to be signed: WebAuthn's PublicKeyCredentialRequestOptions"}
+        code: {type: [string, "null"], description: What the phone must show too}
+        expires_at: {type: [string, "null"], format: date-time}
+    PauseWebhookRequest:
+      type: object
+      additionalProperties: false
+      properties: {paused: {type: [boolean, "null"], default: true}}
+    PendingMember:
+      allOf:
+        - {$ref: "#/components/schemas/Person"}
+        - {type: object, required: [requested_at], properties: {requested_at: {type: [string, "null"], format: date-time}}}
+    PendingMemberList:
+      type: object
+      required: [requests]
+      properties: {requests: {type: array, items: {$ref: "#/components/schemas/PendingMember"}}}
+    Person:
+      type: object
+      required: [phone, lid, jid]
+      properties:
+        phone: {type: [string, "null"], description: "Digits; null where the account does not know the number"}
+        lid: {type: [string, "null"]}
+        jid: {type: string, description: What /send takes}
+    PersonAddress:
+      type: string
+      description: A number as people write it, with its country code, or a JID
+      pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid)$"
+    PhoneNumber:
+      type: string
+      description: A phone's number with its country code, as people write it
+      pattern: "^(\\+|00)?[1-9]([ ().-]{0,3}[0-9]){6,14}$"
+    PictureID:
+      type: object
+      required: [id]
+      properties: {id: {type: string}}
+    PresenceRequest:
+      type: object
+      required: [state]
+      properties: {state: {type: string, enum: [online, offline]}}
+    ProfilePicture:
+      type: object
+      required: [url, id, expires_at]
+      properties:
+        url: {type: string, description: "At WhatsApp, without a key"}
+        id: {type: string, description: Another picture has another id}
+        expires_at: {type: [string, "null"], format: date-time}
+    QRCode:
+      type: object
+      required: [qr, expires_at]
+      properties:
+        qr: {$ref: "#/components/schemas/QRImage"}
+        expires_at: {type: string, format: date-time}
+    QRImage: {type: string, description: A PNG as a data URL, pattern: "^data:image/png;base64,"}
+    QuotedMessage:
+      type: object
+      additionalProperties: false
+      required: [id]
+      properties:
+        id: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
+        sender: {$ref: "#/components/schemas/PersonAddress"}
+        text: {type: [string, "null"]}
+    ReactionRequest:
+      type: object
+      additionalProperties: false
+      required: [chat, emoji]
+      properties:
+        chat: {$ref: "#/components/schemas/Recipient"}
+        emoji: {description: Empty takes a reaction back, type: string}
+        sender: {$ref: "#/components/schemas/PersonAddress"}
+    Readiness:
+      type: object
+      required: [status, node]
+      properties:
+        status: {type: string, const: ready}
+        node: {type: string}
+        message: {type: string}
+    Recipient:
+      description: A number with its country code, as people write it, or a JID of a person or a group
+      type: [string, integer]
+      pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid|([0-9]{1,40}|[0-9]{1,20}-[0-9]{1,19})@g[.]us)$"
+      minimum: 10000
+      maximum: 999999999999999
+    RedriveResult:
+      type: object
+      required: [redriven]
+      properties: {redriven: {type: integer, minimum: 0}}
+    ReplyTarget:
+      description: A message's ID, or what is known of the message
+      anyOf: [{type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}, {$ref: "#/components/schemas/QuotedMessage"}, {type: "null"}]
+    Scope: {type: string, enum: [read, send, control, webhooks, operator, metrics]}
+    SelectedChoice:
+      type: object
+      description: The option that the sender tapped or typed, and the message that offered it
+      required: [kind, id, title, description, message_id]
+      properties:
+        kind: {type: string, enum: [buttons, list]}
+        id: {type: string}
+        title: {type: string}
+        description: {type: string}
+        message_id: {type: string}
+    SendContactsRequest:
+      type: object
+      additionalProperties: false
+      required: [to, type, contacts]
+      properties:
+        to: {$ref: "#/components/schemas/Recipient"}
+        type: {type: string, const: contact}
+        contacts:
+          type: array
+          minItems: 1
+          maxItems: 100
+          items: {anyOf: [{$ref: "#/components/schemas/ContactCardFields"}, {$ref: "#/components/schemas/ContactCardVCard"}]}
+        reply_to: {$ref: "#/components/schemas/ReplyTarget"}
+        mentions: {$ref: "#/components/schemas/Mentions"}
+        typing_ms: {description: For how long the recipient sees that it is being typed, type: [number, "null"], minimum: 0, maximum: 10000}
+        expires_in_seconds:
+          type: [integer, "null"]
+          description: After which it disappears; by default as the chat is set
+          enum: [0, 86400, 604800, 7776000, null]
+        callback_data: {$ref: "#/components/schemas/CallbackData"}
+    SendFileForm:
+      description: A file as a part of a form. The other fields are those of fileMessage; reply_to and mentions may be JSON
+      type: object
+      additionalProperties: false
+      required: [to, type, file]
+      properties:
+        to: {$ref: "#/components/schemas/ChatAddress"}
+        type: {type: string, enum: [image, video, document, sticker, audio, voice]}
+        file: {type: string, format: binary, minLength: 1}
+        caption: {description: "Only for image, video and document", type: string}
+        mimetype: {type: string}
+        filename: {type: string}
+        reply_to: {anyOf: [{type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}, {$ref: "#/components/schemas/QuotedMessage"}]}
+        mentions:
+          type: array
+          maxItems: 1024
+          items: {type: string, pattern: "^(all|(\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid)$"}
+        typing_ms: {type: integer, minimum: 0, maximum: 10000}
+        expires_in_seconds: {type: integer, enum: [0, 86400, 604800, 7776000]}
+        callback_data: {type: string, maxLength: 512}
+        choices: {$ref: "#/components/schemas/Choices"}
+      if: {properties: {type: {enum: [sticker, audio, voice]}}}
+      then: {properties: {caption: {maxLength: 0}}}
+    SendFileRequest:
+      type: object
+      additionalProperties: false
+      required: [to, type, file]
+      properties:
+        to: {$ref: "#/components/schemas/Recipient"}
+        type: {type: string, enum: [image, video, document, sticker, audio, voice]}
+        file:
+          description: >-
+            url, data as base64, or message_id or media_id, whose file goes out once more; up to 100 MB (--media-max). A received file
+            requires the scope read
+          anyOf:
+            - {$ref: "#/components/schemas/FileURL"}
+            - {$ref: "#/components/schemas/FileData"}
+            - {$ref: "#/components/schemas/FileFromMessage"}
+            - {$ref: "#/components/schemas/FileFromMediaID"}
+        caption: {type: [string, "null"]}
+        mimetype:
+          description: Of a document. Without it, or with a default such as application/octet-stream, the extension and the content decide
+          type: [string, "null"]
+        filename: {description: Of a document. A missing or wrong extension is corrected, type: [string, "null"]}
+        reply_to: {$ref: "#/components/schemas/ReplyTarget"}
+        mentions: {$ref: "#/components/schemas/Mentions"}
+        typing_ms: {type: [number, "null"], minimum: 0, maximum: 10000}
+        expires_in_seconds: {type: [integer, "null"], enum: [0, 86400, 604800, 7776000, null]}
+        callback_data: {$ref: "#/components/schemas/CallbackData"}
+        choices: {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
+      if: {properties: {type: {enum: [sticker, audio, voice]}}}
+      then: {properties: {caption: {maxLength: 0}}}
+    SendLocationRequest:
+      type: object
+      additionalProperties: false
+      required: [to, type, latitude, longitude]
+      properties:
+        to: {$ref: "#/components/schemas/Recipient"}
+        type: {type: string, const: location}
+        latitude: {type: number, minimum: -90, maximum: 90}
+        longitude: {type: number, minimum: -180, maximum: 180}
+        name: {type: [string, "null"]}
+        address: {type: [string, "null"]}
+        reply_to: {$ref: "#/components/schemas/ReplyTarget"}
+        mentions: {$ref: "#/components/schemas/Mentions"}
+        typing_ms: {description: For how long the recipient sees that it is being typed, type: [number, "null"], minimum: 0, maximum: 10000}
+        expires_in_seconds:
+          type: [integer, "null"]
+          description: After which it disappears; by default as the chat is set
+          enum: [0, 86400, 604800, 7776000, null]
+        callback_data: {$ref: "#/components/schemas/CallbackData"}
+    SendPollRequest:
+      type: object
+      additionalProperties: false
+      required: [to, type, poll]
+      properties:
+        to: {$ref: "#/components/schemas/Recipient"}
+        type: {type: string, const: poll}
+        poll: {$ref: "#/components/schemas/NewPoll"}
+        reply_to: {$ref: "#/components/schemas/ReplyTarget"}
+        mentions: {$ref: "#/components/schemas/Mentions"}
+        typing_ms: {description: For how long the recipient sees that it is being typed, type: [number, "null"], minimum: 0, maximum: 10000}
+        expires_in_seconds:
+          type: [integer, "null"]
+          description: After which it disappears; by default as the chat is set
+          enum: [0, 86400, 604800, 7776000, null]
+        callback_data: {$ref: "#/components/schemas/CallbackData"}
+    SendRequest:
+      anyOf:
+        - {$ref: "#/components/schemas/SendTextRequest"}
+        - {$ref: "#/components/schemas/SendFileRequest"}
+        - {$ref: "#/components/schemas/SendLocationRequest"}
+        - {$ref: "#/components/schemas/SendContactsRequest"}
+        - {$ref: "#/components/schemas/SendPollRequest"}
+    SendResult:
+      description: What the first release knew is answered with ok and message_id alone
+      type: object
+      required: [ok, message_id]
+      properties:
+        ok: {type: boolean, const: true}
+        message_id: {type: string}
+        timestamp: {type: string, format: date-time}
+        chat: {description: A JID that a message can be sent to, type: [string, "null"]}
+        phone: {type: [string, "null"]}
+        lid: {type: [string, "null"]}
+    SendStatus:
+      type: object
+      required: [message_id, state, at]
+      properties:
+        message_id: {type: string}
+        state: {type: string, enum: [pending, sent, delivered, read, played, failed, unknown]}
+        at: {type: [string, "null"], format: date-time}
+    SendTextRequest:
+      type: object
+      description: A cliente_id may be there too, if it is that of X-Cliente-Id
+      required: [to, message]
+      properties:
+        to: {$ref: "#/components/schemas/Recipient"}
+        type: {type: [string, "null"], enum: [text, null]}
+        message: {type: string, minLength: 1, maxLength: 65536}
+        reply_to: {$ref: "#/components/schemas/ReplyTarget"}
+        mentions: {$ref: "#/components/schemas/Mentions"}
+        typing_ms: {description: For how long the recipient sees that it is being typed, type: [number, "null"], minimum: 0, maximum: 10000}
+        expires_in_seconds:
+          type: [integer, "null"]
+          description: After which it disappears; by default as the chat is set
+          enum: [0, 86400, 604800, 7776000, null]
+        callback_data: {$ref: "#/components/schemas/CallbackData"}
+        choices: {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
+    SetGroupPictureForm:
+      type: object
+      required: [file]
+      properties: {file: {type: string, format: binary}}
+    SetGroupPictureRequest:
+      type: object
+      additionalProperties: false
+      required: [file]
+      properties: {file: {$ref: "#/components/schemas/FileSource"}}
+    TypingRequest:
+      type: object
+      additionalProperties: false
+      required: [state]
+      properties: {state: {type: string, enum: [typing, recording, paused]}}
+    UpdateGroupRequest:
+      type: object
+      additionalProperties: false
+      minProperties: 1
+      properties:
+        subject: {type: string, minLength: 1, maxLength: 100}
+        description: {type: [string, "null"], maxLength: 2048}
+        announce: {type: boolean}
+        locked: {type: boolean}
+        join_approval: {type: boolean}
+        members_can_add: {type: boolean}
+        disappearing_seconds: {type: integer, enum: [0, 86400, 604800, 7776000]}
+    UpdateMembersRequest:
+      type: object
+      additionalProperties: false
+      required: [action, participants]
+      if: {required: [invite]}
+      then: {properties: {action: {const: add}}}
+      properties:
+        action: {type: string, enum: [add, remove, promote, demote]}
+        participants: {$ref: "#/components/schemas/ParticipantList"}
+        invite: {type: boolean, description: "With add: sends an invitation to whoever can only be invited"}
+    UpdateSettingsRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        proxy:
+          type: [string, "null"]
+          description: "socks5:// or http://, with USER:PASSWORD@ if need be"
+          pattern: "^((socks5h?|http)://([^\\s/?#]+@)?([^\\s/?#@:\\[\\]]+|\\[[0-9A-Fa-f:.]+\\]):(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3})/?)?$"
+        device_name: {type: [string, "null"], pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]{0,50}$"}
+        reject_calls: {type: [boolean, "null"]}
+        reject_calls_text: {type: [string, "null"], maxLength: 4096}
+        mark_read: {type: [boolean, "null"]}
+        send_pace_ms: {type: [integer, "null"], minimum: 0, maximum: 3600000}
+        history: {type: [string, "null"], enum: [none, recent, null]}
+        label: {type: [string, "null"], pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]{0,100}$"}
+    UpdateWebhookRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        url: {$ref: "#/components/schemas/WebhookURL"}
+        events: {type: [array, "null"], minItems: 1, maxItems: 50, items: {$ref: "#/components/schemas/EventName"}}
+        headers: {anyOf: [{$ref: "#/components/schemas/WebhookHeadersInput"}, {type: "null"}]}
+        metadata: {anyOf: [{$ref: "#/components/schemas/WebhookMetadataInput"}, {type: "null"}]}
+        ignore:
+          type: [array, "null"]
+          maxItems: 50
+          items: {type: string, minLength: 1}
+          description: Chats, or endings of chats such as "@g.us"
+        signature: {type: [string, "null"], enum: [standard, github, none, null]}
+        format:
+          type: [string, "null"]
+          enum: [event, hub, null]
+          description: A webhook of format cloud keeps it, and no other one gets it
+        verify_token: {$ref: "#/components/schemas/VerifyToken"}
+        secret: {$ref: "#/components/schemas/AppSecret"}
+        media: {type: [string, "null"], enum: [link, null]}
+        timeout_seconds: {$ref: "#/components/schemas/WebhookTimeout"}
+        max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
+        user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
+        enabled: {type: [boolean, "null"]}
+        paused: {type: [boolean, "null"]}
+    UserIDInFrom:
+      type: [boolean, "null"]
+      description: "For format cloud: put the user_id in from, wa_id and recipient_id when the phone number is hidden"
+    VerifyToken:
+      type: [string, "null"]
+      maxLength: 1024
+      description: >-
+        For format cloud: the endpoint gets a GET with it, and has to answer hub.challenge within 10 s, before the webhook is stored
+    Webhook:
+      type: object
+      required: [id, cliente_id, url, events, headers, metadata, ignore, signature, format, media, timeout_seconds, enabled, paused, reason,
+        created_at, failing_since, last_answer, waiting, dead]
+      properties:
+        id: {type: string}
+        cliente_id: {type: [integer, "null"]}
+        url: {type: string, format: uri}
+        events: {type: array, items: {type: string}}
+        headers: {type: object, additionalProperties: {type: string}}
+        metadata: {type: object, additionalProperties: {type: string}}
+        ignore: {type: array, items: {type: string}}
+        signature: {type: string, enum: [standard, github, none]}
+        format: {type: string, enum: [event, hub, cloud]}
+        media: {type: string, enum: [link]}
+        timeout_seconds: {$ref: "#/components/schemas/WebhookTimeout"}
+        max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
+        user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
+        enabled: {type: boolean}
+        paused: {type: boolean}
+        reason: {type: [string, "null"], description: "Why it is not enabled, where nobody has asked for that"}
+        created_at: {type: string, format: date-time}
+        failing_since:
+          description: "Since when the endpoint accepts nothing; null: it accepted the last event"
+          oneOf: [{type: string, format: date-time}, {type: "null"}]
+        last_answer: {type: [string, "null"], description: "Why it fails, such as: it answered 404"}
+        waiting: {type: integer, description: "Events that it has not received; beyond 10,000 an estimate"}
+        dead: {type: integer, description: "Dead letters; 10,000 stands for more, too"}
+        secret: {type: string, description: "Shown once, when it is made"}
+        former_secret_ends: {type: string, format: date-time}
+    WebhookHeadersInput:
+      type: object
+      maxProperties: 50
+      propertyNames: {pattern: "^[!#$%&'*+.^_`|~0-9A-Za-z-]+$"}
+      additionalProperties: {type: [string, "null"], maxLength: 1024, pattern: "^[^\\x00-\\x08\\x0a-\\x1f\\x7f]*$"}
+    WebhookList:
+      type: object
+      required: [webhooks, next_cursor]
+      properties:
+        webhooks: {type: array, items: {$ref: "#/components/schemas/Webhook"}}
+        next_cursor: {type: [string, "null"]}
+    WebhookMaxAttempts:
+      type: [integer, "null"]
+      minimum: 0
+      maximum: 100
+      description: "The most calls for one event, not counting those that can't connect or get a 503; 0 or absent: 15"
+    WebhookMetadataInput:
+      type: object
+      description: Repeated in each event
+      maxProperties: 50
+      propertyNames: {maxLength: 256}
+      additionalProperties: {type: [string, "null"], maxLength: 1024}
+    WebhookTestResult:
+      type: object
+      required: [ok, status, message, duration_ms]
+      properties:
+        ok: {type: boolean}
+        status: {type: [integer, "null"]}
+        message: {type: [string, "null"]}
+        duration_ms: {type: integer}
+    WebhookTimeout:
+      type: [integer, "null"]
+      minimum: 0
+      maximum: 60
+      description: "How long the endpoint has to answer; 0: as long as the nodes allow, which is 15 s by default"
+    WebhookURL:
+      type: string
+      description: With a public address unless the nodes allow others
+      pattern: "^https?://([^\\s/?#]+@)?([^\\s/?#@:\\[\\]]+|\\[[0-9A-Fa-f:.]+\\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?([/?#].*)?$"
+    LegacyConnectResponse:
+      type: object
+      required: [success, state, alreadyConnected]
+      properties:
+        success: {type: boolean, const: true}
+        state: {$ref: "#/components/schemas/AccountState"}
+        alreadyConnected: {type: boolean}
+    LegacyErrorResponse:
       description: What the first release answered with on some of its routes
       type: object
       required: [error]
       properties:
-        ok: {const: false}
+        ok: {type: boolean}
         error: {type: string}
         message: {type: string}
-        state: {$ref: "#/components/schemas/state"}
-        current_state: {$ref: "#/components/schemas/state"}
+        state: {$ref: "#/components/schemas/AccountState"}
+        current_state: {$ref: "#/components/schemas/AccountState"}
         can_send_messages: {type: boolean}
-    anyFailure: {oneOf: [{$ref: "#/components/schemas/failure"}, {$ref: "#/components/schemas/oldFailure"}]}
-    # The shape of the Cloud API. Fields that are not here are ignored, and null is the same as absent.
-    cloudMessage:
-      anyOf:
-        - {$ref: "#/components/schemas/cloudText"}
-        - {$ref: "#/components/schemas/cloudImage"}
-        - {$ref: "#/components/schemas/cloudVideo"}
-        - {$ref: "#/components/schemas/cloudDocument"}
-        - {$ref: "#/components/schemas/cloudSticker"}
-        - {$ref: "#/components/schemas/cloudAudio"}
-        - {$ref: "#/components/schemas/cloudLocation"}
-        - {$ref: "#/components/schemas/cloudContacts"}
-        - {$ref: "#/components/schemas/cloudReaction"}
-        - {$ref: "#/components/schemas/cloudInteractive"}
-        - {$ref: "#/components/schemas/cloudTemplate"}
-        - {$ref: "#/components/schemas/cloudRead"}
-    cloudTo:
+    LegacyFrontendStatus:
       type: object
+      required: [ok, cliente_id, state, connected, connecting, needs_qr, can_send_messages, recommended_action]
       properties:
-        to: {type: [string, integer, "null"], description: "A number as people write it, with its country code, or a group's JID", example: "5491100000001"}
-        recipient: {type: [string, integer, "null"], description: "A user_id. It counts where to is missing"}
-        context: {description: "{message_id}: the message that is quoted, if the log has it"}
-        biz_opaque_callback_data: {type: [string, integer, "null"], maxLength: 512, description: "Is repeated in each status of the message"}
-    cloudText:
+        ok: {type: boolean, const: true}
+        cliente_id: {$ref: "#/components/schemas/AccountID"}
+        state: {$ref: "#/components/schemas/AccountState"}
+        connected: {type: boolean}
+        connecting: {type: boolean}
+        needs_qr: {type: boolean}
+        can_send_messages: {type: boolean}
+        recommended_action: {type: string}
+        qr_code_base64: {$ref: "#/components/schemas/QRImage"}
+    LegacyHubQR:
+      type: object
+      required: [qr_string, qr_expires_at]
+      properties:
+        qr_string: {$ref: "#/components/schemas/QRImage"}
+        qr_expires_at: {type: [string, "null"], format: date-time}
+    LegacyHubSession:
+      type: object
+      required: [instance_id, phone_number, status, qr_status, qr_string, qr_generated_at, qr_expires_at, connected_at, disconnected_at,
+        last_error_code, last_error_message]
+      properties:
+        instance_id: {type: string}
+        phone_number: {type: [string, "null"], pattern: "^[+][0-9]+$"}
+        status: {type: string, enum: [init, qr_required, connecting, connected, disconnected, error]}
+        qr_status: {type: string, enum: [none, generated, expired, used]}
+        qr_string: {type: [string, "null"], pattern: "^data:image/png;base64,"}
+        qr_generated_at: {type: [string, "null"], format: date-time}
+        qr_expires_at: {type: [string, "null"], format: date-time}
+        connected_at: {type: [string, "null"], format: date-time}
+        disconnected_at: {type: [string, "null"], format: date-time}
+        last_error_code: {type: [string, "null"]}
+        last_error_message: {type: [string, "null"]}
+    LegacyQRCode:
+      type: object
+      required: [qr]
+      properties: {qr: {$ref: "#/components/schemas/QRImage"}}
+    LegacyQRWithState:
+      type: object
+      required: [state, expires_in, qr]
+      properties:
+        state: {$ref: "#/components/schemas/AccountState"}
+        expires_in: {type: integer, minimum: 0}
+        qr: {$ref: "#/components/schemas/QRImage"}
+    LegacyStatus:
+      type: object
+      required: [cliente_id, connected, state, status, reconnection_attempts, max_reconnection_attempts, can_send_messages, needs_qr,
+        is_recoverable, recommended_action, qr_code_base64]
+      properties:
+        cliente_id: {$ref: "#/components/schemas/AccountID"}
+        connected: {type: boolean}
+        state: {$ref: "#/components/schemas/AccountState"}
+        status: {$ref: "#/components/schemas/AccountState"}
+        reconnection_attempts: {type: integer, minimum: 0}
+        max_reconnection_attempts: {type: integer, minimum: 0}
+        can_send_messages: {type: boolean}
+        needs_qr: {type: boolean}
+        is_recoverable: {type: boolean}
+        recommended_action: {type: string}
+        qr_code_base64: {type: [string, "null"], pattern: "^data:image/png;base64,"}
+    CloudApp:
+      type: object
+      required: [whatsapp_business_api_data]
+      properties: {whatsapp_business_api_data: {$ref: "#/components/schemas/CloudAppData"}}
+    CloudAppData:
+      type: object
+      required: [id, name, link]
+      properties:
+        id: {type: string}
+        name: {type: string}
+        link: {type: string}
+    CloudAppList:
+      type: object
+      required: [data]
+      properties: {data: {type: array, items: {$ref: "#/components/schemas/CloudApp"}}}
+    CloudAudio:
       allOf:
-        - {$ref: "#/components/schemas/cloudTo"}
-        - type: object
-          required: [text]
-          properties:
-            type: {enum: [text, "", null]}
-            text: {type: object, required: [body], properties: {body: {type: [string, integer], minLength: 1}}}
-    cloudImage:
-      allOf:
-        - {$ref: "#/components/schemas/cloudTo"}
-        - type: object
-          required: [type, image]
-          properties:
-            type: {const: image}
-            image: {type: object, description: "link or id", properties: {link: {type: [string, "null"], pattern: "^https?://"}, id: {type: [string, integer, "null"], description: "Of POST /{id}/media, or of a received file"}, caption: {type: [string, integer, "null"]}}}
-    cloudVideo:
-      allOf:
-        - {$ref: "#/components/schemas/cloudTo"}
-        - type: object
-          required: [type, video]
-          properties:
-            type: {const: video}
-            video: {type: object, description: "link or id", properties: {link: {type: [string, "null"], pattern: "^https?://"}, id: {type: [string, integer, "null"], description: "Of POST /{id}/media, or of a received file"}, caption: {type: [string, integer, "null"]}}}
-    cloudDocument:
-      allOf:
-        - {$ref: "#/components/schemas/cloudTo"}
-        - type: object
-          required: [type, document]
-          properties:
-            type: {const: document}
-            document: {type: object, description: "link or id", properties: {link: {type: [string, "null"], pattern: "^https?://"}, id: {type: [string, integer, "null"], description: "Of POST /{id}/media, or of a received file"}, caption: {type: [string, integer, "null"]}, filename: {type: [string, integer, "null"]}}}
-    cloudSticker:
-      allOf:
-        - {$ref: "#/components/schemas/cloudTo"}
-        - type: object
-          required: [type, sticker]
-          properties:
-            type: {const: sticker}
-            sticker: {type: object, description: "link or id", properties: {link: {type: [string, "null"], pattern: "^https?://"}, id: {type: [string, integer, "null"], description: "Of POST /{id}/media, or of a received file"}}}
-    cloudAudio:
-      allOf:
-        - {$ref: "#/components/schemas/cloudTo"}
+        - {$ref: "#/components/schemas/CloudEnvelope"}
         - type: object
           required: [type, audio]
           properties:
-            type: {const: audio}
-            audio: {type: object, description: "link or id", properties: {link: {type: [string, "null"], pattern: "^https?://"}, id: {type: [string, integer, "null"], description: "Of POST /{id}/media, or of a received file"}, voice: {type: [boolean, string, integer, "null"], description: "A voice note; without it, that is any recording in Ogg Opus"}}}
-    cloudLocation:
+            type: {type: string, const: audio}
+            audio: {$ref: "#/components/schemas/CloudAudioContent"}
+    CloudAudioContent:
+      type: object
+      description: link or id
+      properties:
+        link: {type: [string, "null"], pattern: "^https?://"}
+        id: {type: [string, integer, "null"], description: "Of POST /{id}/media, or of a received file"}
+        voice: {type: [boolean, string, integer, "null"], description: "A voice note; without it, that is any recording in Ogg Opus"}
+    CloudCallback:
+      type: object
+      properties:
+        override_callback_uri:
+          anyOf:
+            - {$ref: "#/components/schemas/WebhookURL"}
+            - {type: [string, "null"], enum: ["", null], description: "It is removed, or left as it is"}
+        verify_token: {type: [string, integer, "null"], description: Has the URL's server repeat a challenge first}
+    CloudContacts:
       allOf:
-        - {$ref: "#/components/schemas/cloudTo"}
-        - type: object
-          required: [type, location]
-          properties:
-            type: {const: location}
-            location: {type: object, required: [latitude, longitude], properties: {latitude: {type: [number, string]}, longitude: {type: [number, string]}, name: {type: [string, integer, "null"]}, address: {type: [string, integer, "null"]}}}
-    cloudContacts:
-      allOf:
-        - {$ref: "#/components/schemas/cloudTo"}
+        - {$ref: "#/components/schemas/CloudEnvelope"}
         - type: object
           required: [type, contacts]
           properties:
-            type: {const: contacts}
-            contacts: {type: array, minItems: 1, maxItems: 100, items: {type: object, description: "name, phones, emails, urls, addresses, org, birthday, as at Meta"}}
-    cloudReaction:
+            type: {type: string, const: contacts}
+            contacts:
+              type: array
+              minItems: 1
+              maxItems: 100
+              items: {type: object, description: "name, phones, emails, urls, addresses, org, birthday, as at Meta"}
+    CloudDocument:
       allOf:
-        - {$ref: "#/components/schemas/cloudTo"}
+        - {$ref: "#/components/schemas/CloudEnvelope"}
         - type: object
-          required: [type, reaction]
+          required: [type, document]
           properties:
-            type: {const: reaction}
-            reaction: {type: object, required: [message_id], properties: {message_id: {type: [string, integer], minLength: 1}, emoji: {type: [string, integer, "null"], description: "Empty, or none: it is taken back"}}}
-    cloudInteractive:
+            type: {type: string, const: document}
+            document: {$ref: "#/components/schemas/CloudDocumentContent"}
+    CloudDocumentContent:
+      type: object
+      description: link or id
+      properties:
+        link: {type: [string, "null"], pattern: "^https?://"}
+        id: {type: [string, integer, "null"], description: "Of POST /{id}/media, or of a received file"}
+        caption: {type: [string, integer, "null"]}
+        filename: {type: [string, integer, "null"]}
+    CloudEnvelope:
+      type: object
+      properties:
+        to:
+          type: [string, integer, "null"]
+          description: A number as people write it, with its country code, or a group's JID
+          example: "5491100000001"
+        recipient: {type: [string, integer, "null"], description: A user_id. It counts where to is missing}
+        context: {description: "{message_id}: the message that is quoted, if the log has it"}
+        biz_opaque_callback_data: {type: [string, integer, "null"], maxLength: 512, description: Is repeated in each status of the message}
+    CloudError:
+      type: object
+      required: [message, type, code, error_data, is_transient, fbtrace_id]
+      properties:
+        message: {type: string}
+        type: {type: string, const: OAuthException}
+        code: {type: integer, description: "As at Meta: router/README.md lists them"}
+        error_subcode: {type: integer}
+        error_data: {$ref: "#/components/schemas/CloudErrorData"}
+        is_transient: {type: boolean}
+        fbtrace_id: {type: string, description: X-Request-Id}
+    CloudErrorData:
+      type: object
+      required: [messaging_product, details]
+      properties:
+        messaging_product: {type: string, const: whatsapp}
+        details: {type: string}
+        until: {type: string, format: date-time, description: "With code 131048: when the account may start new chats again"}
+    CloudErrorResponse:
+      type: object
+      required: [error]
+      properties: {error: {$ref: "#/components/schemas/CloudError"}}
+    CloudFile:
+      type: object
+      required: [messaging_product, id, url, mime_type, sha256, file_size]
+      properties:
+        messaging_product: {type: string, const: whatsapp}
+        id: {type: string}
+        url: {type: string, description: Needs the same key}
+        mime_type: {type: string}
+        sha256: {type: string}
+        file_size: {type: integer}
+    CloudImage:
       allOf:
-        - {$ref: "#/components/schemas/cloudTo"}
+        - {$ref: "#/components/schemas/CloudEnvelope"}
+        - type: object
+          required: [type, image]
+          properties:
+            type: {type: string, const: image}
+            image: {$ref: "#/components/schemas/CloudImageContent"}
+    CloudImageContent:
+      type: object
+      description: link or id
+      properties:
+        link: {type: [string, "null"], pattern: "^https?://"}
+        id: {type: [string, integer, "null"], description: "Of POST /{id}/media, or of a received file"}
+        caption: {type: [string, integer, "null"]}
+    CloudInteractive:
+      allOf:
+        - {$ref: "#/components/schemas/CloudEnvelope"}
         - type: object
           required: [type, interactive]
           properties:
-            type: {const: interactive}
-            interactive: {type: object, required: [type, action], properties: {type: {enum: [button, list, cta_url]}, action: {type: [object, string]}}, description: "Goes out as a text that numbers the answers"}
-    cloudTemplate:
+            type: {type: string, const: interactive}
+            interactive: {$ref: "#/components/schemas/CloudInteractiveContent"}
+    CloudInteractiveContent:
+      type: object
+      required: [type, action]
+      properties:
+        type: {type: string, enum: [button, list, cta_url]}
+        action: {type: [object, string]}
+      description: Goes out as a text that numbers the answers
+    CloudLocation:
       allOf:
-        - {$ref: "#/components/schemas/cloudTo"}
+        - {$ref: "#/components/schemas/CloudEnvelope"}
         - type: object
-          required: [type, template]
+          required: [type, location]
           properties:
-            type: {const: template}
-            template: {type: object, required: [name, components], properties: {name: {const: text}, components: {type: [array, string]}}, description: "One text parameter, in the component body"}
-    cloudRead:
+            type: {type: string, const: location}
+            location: {$ref: "#/components/schemas/CloudLocationContent"}
+    CloudLocationContent:
       type: object
-      required: [status, message_id]
+      required: [latitude, longitude]
       properties:
-        status: {const: read}
-        message_id: {type: [string, integer], minLength: 1}
-        typing_indicator: {type: [object, string, "null"], description: "Shows that the account is typing, too"}
-    cloudCallback:
+        latitude: {type: [number, string]}
+        longitude: {type: [number, string]}
+        name: {type: [string, integer, "null"]}
+        address: {type: [string, integer, "null"]}
+    CloudMessageRequest:
+      anyOf:
+        - {$ref: "#/components/schemas/CloudText"}
+        - {$ref: "#/components/schemas/CloudImage"}
+        - {$ref: "#/components/schemas/CloudVideo"}
+        - {$ref: "#/components/schemas/CloudDocument"}
+        - {$ref: "#/components/schemas/CloudSticker"}
+        - {$ref: "#/components/schemas/CloudAudio"}
+        - {$ref: "#/components/schemas/CloudLocation"}
+        - {$ref: "#/components/schemas/CloudContacts"}
+        - {$ref: "#/components/schemas/CloudReaction"}
+        - {$ref: "#/components/schemas/CloudInteractive"}
+        - {$ref: "#/components/schemas/CloudTemplate"}
+        - {$ref: "#/components/schemas/CloudRead"}
+    CloudMessageTemplate:
       type: object
+      required: [id, name, language, status, category, components]
       properties:
-        override_callback_uri: {anyOf: [{$ref: "#/components/schemas/webhookURL"}, {enum: ["", null], description: "It is removed, or left as it is"}]}
-        verify_token: {type: [string, integer, "null"], description: "Has the URL's server repeat a challenge first"}
-    cloudSent:
-      type: object
-      required: [messaging_product, contacts, messages]
-      properties:
-        messaging_product: {const: whatsapp}
-        contacts: {type: array, items: {type: object, required: [input], properties: {input: {type: string, description: "The recipient as the request has it"}, wa_id: {type: string, description: "The number as WhatsApp has it; missing where it is not known"}, user_id: {type: string, pattern: "^[A-Z]{2}[.][0-9]+$"}}}}
-        messages: {type: array, items: {type: object, required: [id], properties: {id: {type: string, pattern: "^wamid[.]"}}}}
-    cloudDone: {type: object, required: [success], properties: {success: {const: true}}}
-    cloudNumber:
+        id: {type: string}
+        name: {type: string, const: text}
+        language: {type: string}
+        status: {type: string, const: APPROVED}
+        category: {type: string}
+        parameter_format: {type: string}
+        components: {type: array, items: {type: object}}
+    CloudPhoneNumber:
       type: object
       required: [id, display_phone_number, verified_name, name, status, quality_rating]
       properties:
@@ -3548,140 +4132,241 @@ components:
         display_phone_number: {type: string, pattern: "^[+][0-9]+$"}
         verified_name: {type: string}
         name: {type: string}
-        status: {enum: [CONNECTED, DISCONNECTED, BANNED]}
-        quality_rating: {const: UNKNOWN}
-        code_verification_status: {const: VERIFIED}
-        platform_type: {const: CLOUD_API}
+        status: {type: string, enum: [CONNECTED, DISCONNECTED, BANNED]}
+        quality_rating: {type: string, const: UNKNOWN}
+        code_verification_status: {type: string, enum: [VERIFIED]}
+        platform_type: {type: string, enum: [CLOUD_API]}
         throughput: {type: object}
         timezone_id: {type: string}
-        webhook_configuration:
-          type: object
-          description: The callback, for keys with the scope `webhooks`
-          properties: {phone_number: {type: string}}
-    cloudFile:
+        webhook_configuration: {$ref: "#/components/schemas/CloudPhoneNumberWebhookConfiguration"}
+    CloudPhoneNumberList:
       type: object
-      required: [messaging_product, id, url, mime_type, sha256, file_size]
-      properties:
-        messaging_product: {const: whatsapp}
-        id: {type: string}
-        url: {type: string, description: "Needs the same key"}
-        mime_type: {type: string}
-        sha256: {type: string}
-        file_size: {type: integer}
-    cloudFailure:
+      required: [data]
+      properties: {data: {type: array, items: {$ref: "#/components/schemas/CloudPhoneNumber"}}}
+    CloudPhoneNumberWebhookConfiguration:
       type: object
-      required: [error]
-      properties:
-        error:
-          type: object
-          required: [message, type, code, error_data, is_transient, fbtrace_id]
+      description: The callback, for keys with the scope `webhooks`
+      properties: {phone_number: {type: string}}
+    CloudReaction:
+      allOf:
+        - {$ref: "#/components/schemas/CloudEnvelope"}
+        - type: object
+          required: [type, reaction]
           properties:
-            message: {type: string}
-            type: {const: OAuthException}
-            code: {type: integer, description: "As at Meta: router/README.md lists them"}
-            error_subcode: {type: integer}
-            error_data:
-              type: object
-              required: [messaging_product, details]
-              properties:
-                messaging_product: {const: whatsapp}
-                details: {type: string}
-                until: {type: string, format: date-time, description: "With code 131048: when the account may start new chats again"}
-            is_transient: {type: boolean}
-            fbtrace_id: {type: string, description: "X-Request-Id"}
+            type: {type: string, const: reaction}
+            reaction: {$ref: "#/components/schemas/CloudReactionContent"}
+    CloudReactionContent:
+      type: object
+      required: [message_id]
+      properties:
+        message_id: {type: [string, integer], minLength: 1}
+        emoji: {type: [string, integer, "null"], description: "Empty, or none: it is taken back"}
+    CloudRead:
+      type: object
+      required: [status, message_id]
+      properties:
+        status: {type: string, const: read}
+        message_id: {type: [string, integer], minLength: 1}
+        typing_indicator: {type: [object, string, "null"], description: "Shows that the account is typing, too"}
+    CloudSendResponse:
+      type: object
+      required: [messaging_product, contacts, messages]
+      properties:
+        messaging_product: {type: string, const: whatsapp}
+        contacts: {type: array, items: {$ref: "#/components/schemas/CloudSentContact"}}
+        messages: {type: array, items: {$ref: "#/components/schemas/CloudSentMessage"}}
+    CloudSentContact:
+      type: object
+      required: [input]
+      properties:
+        input: {type: string, description: The recipient as the request has it}
+        wa_id: {type: string, description: "The number as WhatsApp has it; missing where it is not known"}
+        user_id: {type: string, pattern: "^[A-Z]{2}[.][0-9]+$"}
+    CloudSentMessage:
+      type: object
+      required: [id]
+      properties: {id: {type: string, pattern: "^wamid[.]"}}
+    CloudSetUpRequest:
+      type: object
+      properties: {webhook_configuration: {anyOf: [{$ref: "#/components/schemas/CloudCallback"}, {type: "null"}]}}
+    CloudSticker:
+      allOf:
+        - {$ref: "#/components/schemas/CloudEnvelope"}
+        - type: object
+          required: [type, sticker]
+          properties:
+            type: {type: string, const: sticker}
+            sticker: {$ref: "#/components/schemas/CloudStickerContent"}
+    CloudStickerContent:
+      type: object
+      description: link or id
+      properties:
+        link: {type: [string, "null"], pattern: "^https?://"}
+        id: {type: [string, integer, "null"], description: "Of POST /{id}/media, or of a received file"}
+    CloudSuccess:
+      type: object
+      required: [success]
+      properties: {success: {type: boolean, const: true}}
+    CloudTemplate:
+      allOf:
+        - {$ref: "#/components/schemas/CloudEnvelope"}
+        - type: object
+          required: [type, template]
+          properties:
+            type: {type: string, const: template}
+            template: {$ref: "#/components/schemas/CloudTemplateContent"}
+    CloudTemplateContent:
+      type: object
+      required: [name, components]
+      properties:
+        name: {type: string, const: text}
+        components: {type: [array, string], items: {}}
+      description: One text parameter, in the component body
+    CloudTemplateList:
+      type: object
+      required: [data]
+      properties:
+        data: {type: array, items: {$ref: "#/components/schemas/CloudMessageTemplate"}}
+        summary: {type: object}
+    CloudText:
+      allOf:
+        - {$ref: "#/components/schemas/CloudEnvelope"}
+        - type: object
+          required: [text]
+          properties:
+            type: {type: [string, "null"], enum: [text, "", null]}
+            text: {$ref: "#/components/schemas/CloudTextContent"}
+    CloudTextContent:
+      type: object
+      required: [body]
+      properties: {body: {type: [string, integer], minLength: 1}}
+    CloudToken:
+      type: object
+      required: [app_id, application, is_valid, expires_at, scopes]
+      properties:
+        app_id: {type: string}
+        application: {type: string}
+        is_valid: {type: boolean}
+        expires_at: {type: integer, description: "Unix time; 0: never"}
+        scopes: {type: array, items: {type: string}}
+    CloudTokenResult:
+      type: object
+      required: [data]
+      properties: {data: {$ref: "#/components/schemas/CloudToken"}}
+    CloudUploadForm:
+      type: object
+      required: [file]
+      properties:
+        file: {type: string, format: binary}
+        type: {type: string, description: Its media type, example: image/png}
+        messaging_product: {description: whatsapp}
+    CloudUploadResult:
+      type: object
+      required: [id]
+      properties: {id: {type: string, pattern: "^[0-9]{19,34}$"}}
+    CloudVideo:
+      allOf:
+        - {$ref: "#/components/schemas/CloudEnvelope"}
+        - type: object
+          required: [type, video]
+          properties:
+            type: {type: string, const: video}
+            video: {$ref: "#/components/schemas/CloudVideoContent"}
+    CloudVideoContent:
+      type: object
+      description: link or id
+      properties:
+        link: {type: [string, "null"], pattern: "^https?://"}
+        id: {type: [string, integer, "null"], description: "Of POST /{id}/media, or of a received file"}
+        caption: {type: [string, integer, "null"]}
   responses:
-    invalid:
-      description: "The request is wrong, and why"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/anyFailure"}}}
-    unauthorized:
-      description: "A valid API key is required"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/failure"}}}
-    forbidden:
-      description: "The API key is not for this cliente, or lacks a scope; or the recipient does not want the message"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/failure"}}}
-    unknown:
-      description: "There is no such thing"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/anyFailure"}}}
-    conflict:
-      description: "Not in this state"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/anyFailure"}}}
-    gone:
+    BadRequest:
+      description: The request is wrong, and why
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    Unauthorized:
+      description: A valid API key is required
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    Forbidden:
+      description: The API key is not for this cliente, or lacks a scope; or the recipient does not want the message
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    NotFound:
+      description: There is no such thing
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    Conflict:
+      description: Not in this state
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    Gone:
       description: "What it is about is over: begin again"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/failure"}}}
-    notFetched:
-      description: "The file could not be downloaded from its URL; retryable says whether the cause is temporary"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/failure"}}}
-    tooLarge:
-      description: "The body is too large"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/failure"}}}
-    encoded:
-      description: "The body is compressed"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/failure"}}}
-    refused:
-      description: "WhatsApp refuses it, or the key stands for another body"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/failure"}}}
-    limited:
-      description: "Too much at once"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-        Retry-After: {$ref: "#/components/headers/retryAfter"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/failure"}}}
-    failed:
-      description: "It was not carried out, and a repetition will probably not help"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/failure"}}}
-    unconfirmed:
-      description: "It was carried out here, and WhatsApp has not confirmed it"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/failure"}}}
-    unavailable:
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    DownloadFailed:
+      description: The file could not be downloaded from its URL; retryable says whether the cause is temporary
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    TooLarge:
+      description: The body is too large
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    UnsupportedMedia:
+      description: The body is compressed
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    Rejected:
+      description: WhatsApp refuses it, or the key stands for another body
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    RateLimited:
+      description: Too much at once
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, Retry-After: {$ref: "#/components/headers/RetryAfter"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    InternalError:
+      description: It was not carried out, and a repetition will probably not help
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    Unconfirmed:
+      description: It was carried out here, and WhatsApp has not confirmed it
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    Unavailable:
       description: "Nothing was carried out: repeat it after Retry-After"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-        Retry-After: {$ref: "#/components/headers/retryAfter"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/failure"}}}
-    undecided:
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, Retry-After: {$ref: "#/components/headers/RetryAfter"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    OutcomeUnknown:
       description: "Nobody knows whether it was carried out: repeat it, a send with the same Idempotency-Key"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/failure"}}}
-    cloudRefused:
-      description: "Refused, as Meta does it"
-      headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-      content: {application/json: {schema: {$ref: "#/components/schemas/cloudFailure"}}}
-    cloudLater:
-      description: "Refused, and may succeed after Retry-After"
-      headers:
-        X-Request-Id: {$ref: "#/components/headers/requestId"}
-        Retry-After: {$ref: "#/components/headers/retryAfter"}
-      content: {application/json: {schema: {$ref: "#/components/schemas/cloudFailure"}}}
-    noCloudPath:
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    CloudRejected:
+      description: Refused, as Meta does it
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/CloudErrorResponse"}}}
+    CloudRetryLater:
+      description: Refused, and may succeed after Retry-After
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, Retry-After: {$ref: "#/components/headers/RetryAfter"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/CloudErrorResponse"}}}
+    CloudPathNotFound:
       description: "The path does not begin with a number: it is none of these"
-      headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-      content: {application/json: {schema: {$ref: "#/components/schemas/failure"}}}
-    cloudNoKey:
-      description: "No valid API key; in the product's own form if the path does not begin with a number"
-      headers: {X-Request-Id: {$ref: "#/components/headers/requestId"}}
-      content: {application/json: {schema: {anyOf: [{$ref: "#/components/schemas/cloudFailure"}, {$ref: "#/components/schemas/failure"}]}}}
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    CloudUnauthorized:
+      description: No valid API key; in the product's own form if the path does not begin with a number
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content:
+        application/json:
+          schema: {anyOf: [{$ref: "#/components/schemas/CloudErrorResponse"}, {$ref: "#/components/schemas/ErrorResponse"}]}
+    LegacyBadRequest:
+      description: The request is wrong, and why
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/AnyErrorResponse"}}}
+    LegacyNotFound:
+      description: There is no such thing
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/AnyErrorResponse"}}}
+    LegacyConflict:
+      description: Not in this state
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/AnyErrorResponse"}}}

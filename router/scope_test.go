@@ -1,12 +1,13 @@
 package router
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+
+	"gopkg.in/yaml.v3"
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
@@ -102,13 +103,27 @@ func TestMetricsHaveAScope(t *testing.T) {
 // The OpenAPI document allows every scope for a new key.
 func TestScopesAreDescribed(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("openapi.yaml")
-	if err != nil {
+	type schema struct {
+		Enum       []any
+		Pattern    string
+		AnyOf      []schema `yaml:"anyOf"`
+		Properties map[string]schema
+	}
+	var document struct {
+		Components struct{ Schemas map[string]schema }
+	}
+	if err := yaml.Unmarshal(openAPI, &document); err != nil {
 		t.Fatal(err)
 	}
-	_, newKey, _ := strings.Cut(string(text), "\n    newKey:\n")
-	pattern := regexp.MustCompile(`(?m)^        scopes: .* pattern: "(.*)"}$`).FindStringSubmatch(newKey)
-	if all := (keys.TenantScopes | keys.Operator | keys.Metrics).String(); pattern == nil || !regexp.MustCompile(pattern[1]).MatchString(all) {
-		t.Errorf("%s is not in %q", all, pattern)
+	schemas := document.Components.Schemas
+	all := (keys.TenantScopes | keys.Operator | keys.Metrics).String()
+	pattern := schemas["CreateKeyRequest"].Properties["scopes"].AnyOf[1].Pattern
+	if pattern == "" || !regexp.MustCompile(pattern).MatchString(all) {
+		t.Errorf("%s doesn't match %q", all, pattern)
+	}
+	for scope := range strings.SplitSeq(all, ",") {
+		if !slices.Contains(schemas["Scope"].Enum, any(scope)) {
+			t.Errorf("the schema Scope lacks %s", scope)
+		}
 	}
 }

@@ -96,7 +96,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err := generated.Run(); err != nil {
 		return fmt.Errorf("generated client: %w", err)
 	}
-	document, stop, err := withLocalURLs(o.Document, dir)
+	document, stop, err := narrowDocument(o.Document, dir)
 	if err != nil {
 		return err
 	}
@@ -117,15 +117,18 @@ func Run(ctx context.Context, o Options) (err error) {
 	return nil
 }
 
-// These match the document's patterns for URLs that nodes call, and for proxies.
+// These match the parts of the document that a run narrows.
 var (
-	urlPattern   = regexp.MustCompile(`pattern: "\^https\?://[^"]*"`)
-	proxyPattern = regexp.MustCompile(`pattern: "\^\(\(socks5\|http\)://[^"]*"`)
+	urlPattern    = regexp.MustCompile(`pattern: "\^https\?://[^"]*"`)
+	proxyPattern  = regexp.MustCompile(`pattern: "\^\(\(socks5h\?\|http\)://[^"]*"`)
+	accountHeader = regexp.MustCompile(`(?m)^    AccountHeader:$`)
+	selectable    = regexp.MustCompile(`maximum: 12\b`)
 )
 
-// withLocalURLs writes a copy of the document to dir in which URLs and proxies point to a server in this process, so
-// that requests containing them can succeed. Calling stop shuts that server down.
-func withLocalURLs(document, dir string) (copied string, stop func(), err error) {
+// narrowDocument writes a copy of the document to dir in which URLs and proxies point to a server in this process, so
+// that requests containing them can succeed. The copy also narrows two rules that a schema can't express. Calling stop
+// shuts the server down.
+func narrowDocument(document, dir string) (copied string, stop func(), err error) {
 	text, err := os.ReadFile(document)
 	if err != nil {
 		return "", nil, err
@@ -138,8 +141,18 @@ func withLocalURLs(document, dir string) (copied string, stop func(), err error)
 		_, _ = io.WriteString(w, cmp.Or(r.URL.Query().Get("hub.challenge"), "a file")) // echoing the challenge verifies a webhook
 	}))
 	serverPattern := strings.ReplaceAll(server.URL, ".", "[.]")
-	text = urlPattern.ReplaceAllLiteral(text, []byte(`pattern: "^`+serverPattern+`/[a-z]{0,9}$"`))
-	text = proxyPattern.ReplaceAllLiteral(text, []byte(`pattern: "^(`+serverPattern+`)?$"`))
+	for pattern, replacement := range map[*regexp.Regexp]string{
+		urlPattern:    `pattern: "^` + serverPattern + `/[a-z]{0,9}$"`,
+		proxyPattern:  `pattern: "^(` + serverPattern + `)?$"`,
+		accountHeader: "    AccountHeader:\n      required: true", // the run's key covers all accounts
+		selectable:    "maximum: 2",                               // the limit is the poll's number of options, at least 2
+	} {
+		if !pattern.Match(text) {
+			server.Close()
+			return "", nil, fmt.Errorf("nothing in %s matches %s", document, pattern)
+		}
+		text = pattern.ReplaceAllLiteral(text, []byte(replacement))
+	}
 	examples := strings.NewReplacer("https://hub.example", server.URL, "socks5://user:password@proxy.example:1080", server.URL)
 	copied = filepath.Join(dir, "openapi.yaml")
 	return copied, server.Close, os.WriteFile(copied, []byte(examples.Replace(string(text))), 0o600)

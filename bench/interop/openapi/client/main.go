@@ -1,4 +1,4 @@
-// Command client pairs an account by pairing code and sends a text. It uses only the API client that oapi-codegen generated from the
+// Command client links an account by pairing code and sends a text. It uses only the API client that oapi-codegen generated from the
 // OpenAPI document, which shows that the document alone is sufficient. It is a separate module, to keep its dependencies out of
 // session-manager.
 //
@@ -34,13 +34,13 @@ func run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	code, err := api.MakePairingCodeWithResponse(ctx, &generated.MakePairingCodeParams{XClienteId: account},
+	code, err := api.MakePairingCodeWithResponse(ctx, &generated.MakePairingCodeParams{XClienteId: &account},
 		generated.MakePairingCodeJSONRequestBody{Phone: phone})
 	if err != nil {
 		return err
 	}
 	if code.JSON200 == nil {
-		return fmt.Errorf("pair: %s", code.Body)
+		return fmt.Errorf("link: %s", code.Body)
 	}
 	entered, err := http.Post(emulator+"/phones/"+phone+"/code", "application/json", strings.NewReader(`{"code":"`+code.JSON200.Code+`"}`))
 	if err != nil {
@@ -48,26 +48,26 @@ func run(ctx context.Context, args []string) error {
 	}
 	entered.Body.Close()
 	for {
-		status, err := api.GetStatusWithResponse(ctx, &generated.GetStatusParams{XClienteId: account})
+		status, err := api.GetSessionWithResponse(ctx, &generated.GetSessionParams{XClienteId: &account})
 		if err != nil {
 			return err
 		}
-		if status.JSON200 != nil && status.JSON200.CanSendMessages {
+		if status.JSON200 != nil && status.JSON200.State == "READY" {
 			break
 		}
 		time.Sleep(50 * time.Millisecond)
 	}
-	var text generated.SendJSONBody
-	if err := text.FromText(generated.Text{To: "5491100000001", Message: "made by a generator"}); err != nil {
+	var text generated.SendRequest
+	if err := text.FromSendTextRequest(generated.SendTextRequest{To: "5491100000001", Message: "made by a generator"}); err != nil {
 		return err
 	}
-	sent, err := api.SendWithResponse(ctx, &generated.SendParams{XClienteId: account}, generated.SendJSONRequestBody(text))
+	sent, err := api.SendWithResponse(ctx, &generated.SendParams{XClienteId: &account}, text)
 	if err != nil {
 		return err
 	}
 	if sent.JSON200 == nil {
 		return fmt.Errorf("send: %s", sent.Body)
 	}
-	fmt.Println("ok      a client made of the document has paired an account and sent", sent.JSON200.MessageId)
+	fmt.Println("ok      the generated Go client linked an account and sent", sent.JSON200.MessageId)
 	return nil
 }
