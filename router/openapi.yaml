@@ -1547,7 +1547,7 @@ paths:
             default: "*"
             pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*])(,(message|message[.](sent|ack|reaction|edited|revoked|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*]))*$"
       responses:
-        "200": {description: A stream without end, content: {text/event-stream: {schema: {type: string}}}}
+        "200": {description: A stream without end, content: {text/event-stream: {schema: {$ref: "#/components/schemas/Event"}}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -2442,6 +2442,43 @@ paths:
         "403": {$ref: "#/components/responses/CloudRejected"}
         "429": {$ref: "#/components/responses/CloudRetryLater"}
         "503": {$ref: "#/components/responses/CloudRetryLater"}
+webhooks:
+  event:
+    post:
+      operationId: receiveEvent
+      tags: [events]
+      summary: Receive an event
+      description: >-
+        A node sends this request to the `url` of a webhook whose `format` is `event`. Verify the signature against the raw body, store the
+        event, and respond with a 2xx status. An event can arrive more than once.
+      security: []
+      parameters:
+        - name: webhook-id
+          in: header
+          required: true
+          description: The event's `id`. It is the same for every attempt, so use it to drop duplicates.
+          schema: {type: string}
+        - name: webhook-timestamp
+          in: header
+          required: true
+          description: When this attempt was signed, in Unix seconds.
+          schema: {type: string}
+        - name: webhook-signature
+          in: header
+          description: Standard Webhooks signatures, separated by spaces. Absent if the webhook's `signature` is `none`.
+          schema: {type: string}
+        - name: X-Hub-Signature-256
+          in: header
+          description: "`sha256=` and the hexadecimal HMAC-SHA256 of the body. Present if the webhook's `signature` is `github`."
+          schema: {type: string}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/Event"}}}
+      responses:
+        "2XX": {description: The event is delivered. The response body is ignored.}
+        "410": {description: "The webhook is disabled, and its events queue until you enable it."}
+        "503": {description: "The event wasn't processed. It is retried quickly, and the request doesn't count as an attempt."}
+        default: {description: The attempt failed. The event is retried with backoff.}
 components:
   securitySchemes: {bearer: {type: http, scheme: bearer}, key: {type: apiKey, in: header, name: X-API-Key}}
   headers:
@@ -2700,38 +2737,62 @@ components:
       description: The payload of the event message or message.sent, with what happened to it since
       required: [id, chat, from, from_me, phone, lid, name, is_group, text, caption, timestamp, edited, revoked, reactions, ack, ack_name]
       properties:
-        id: {type: string}
-        chat: {type: string}
-        from: {type: string}
-        from_me: {type: boolean}
-        phone: {type: [string, "null"]}
-        lid: {type: [string, "null"]}
-        name: {type: [string, "null"]}
-        is_group: {type: boolean}
-        type: {type: string}
-        text: {type: [string, "null"]}
-        caption: {type: [string, "null"]}
-        media: {oneOf: [{$ref: "#/components/schemas/MessageMedia"}, {type: "null"}]}
-        callback_data: {$ref: "#/components/schemas/CallbackData"}
-        choices: {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
-        choice: {$ref: "#/components/schemas/SelectedChoice"}
+        id: {type: string, description: The message's ID.}
+        chat: {type: string, description: "The chat's JID: the other person, or the group."}
+        from: {type: string, description: The sender's JID.}
+        from_me: {type: boolean, description: Whether the account sent the message.}
+        account_phone: {type: string, description: "The account's own phone number, in digits."}
+        phone:
+          type: [string, "null"]
+          description: The sender's number, or the recipient's if `from_me` is true. `null` if it is hidden, or if the recipient is a group.
+        lid: {type: [string, "null"], description: "The same person's LID, or `null` if it is unknown."}
+        name: {type: [string, "null"], description: "The sender's profile name, which the sender chooses."}
+        is_group: {type: boolean, description: Whether the chat is a group.}
+        timestamp: {type: string, format: date-time, description: When the message was sent.}
+        offline: {type: boolean, description: Whether the message arrived late because the account was offline.}
+        history: {type: boolean, description: "`true` if the message was imported from the phone's chat history during linking."}
+        source:
+          $ref: "#/components/schemas/MessageSource"
+          description: Where the account's own message came from. Reactions, edits, deletions and votes made on the phone can lack it.
+        callback_data: {type: string, description: "The `callback_data` of the request that sent the message."}
+        reason: {type: string, description: "Why the content is missing, in words."}
+        text: {type: [string, "null"], description: "The text. `null` if the message has a file, in which case the text is in `caption`."}
+        caption: {type: [string, "null"], description: The text that accompanies a file or a location.}
+        reply_to:
+          oneOf: [{$ref: "#/components/schemas/QuotedMessage"}, {type: "null"}]
+          description: The message that this one replies to.
+        mentions:
+          type: array
+          items: {type: string}
+          description: The JIDs of the people mentioned, or `all` for a whole group. The text has `@` followed by the same digits.
+        media: {oneOf: [{$ref: "#/components/schemas/MessageMedia"}, {type: "null"}], description: The attached file.}
+        location: {$ref: "#/components/schemas/MessageLocation", description: A place on the map.}
+        contacts: {type: array, items: {$ref: "#/components/schemas/MessageContact"}, description: Contact cards.}
+        poll: {$ref: "#/components/schemas/MessagePoll", description: A poll.}
+        choice:
+          $ref: "#/components/schemas/SelectedChoice"
+          description: The option that the sender tapped, or named in a text reply to your `choices`.
         buttons:
           type: array
-          description: The buttons of a business message, and the rows of its list
-          items: {$ref: "#/components/schemas/ChatMessageButton"}
-        form: {$ref: "#/components/schemas/ChatMessageForm"}
-        order: {$ref: "#/components/schemas/ChatMessageOrder"}
-        product: {$ref: "#/components/schemas/ChatMessageProduct"}
-        payment: {$ref: "#/components/schemas/ChatMessagePayment"}
-        event: {$ref: "#/components/schemas/ChatMessageEvent"}
-        invite: {$ref: "#/components/schemas/ChatMessageInvite"}
-        referral: {$ref: "#/components/schemas/ChatMessageReferral"}
-        forwarded: {type: boolean}
-        forwarding_score: {type: integer, minimum: 1}
-        album: {type: string, description: The ID that the items of one album share}
-        view_once: {type: boolean}
-        reason: {type: string, description: Why the content is missing}
-        timestamp: {type: string, format: date-time}
+          items: {$ref: "#/components/schemas/MessageButton"}
+          description: The buttons of a business message, or the rows of its list.
+        form: {$ref: "#/components/schemas/MessageForm", description: A form that the sender filled in.}
+        order: {$ref: "#/components/schemas/MessageOrder", description: A cart that a customer sent.}
+        product: {$ref: "#/components/schemas/MessageProduct", description: The product that the message shows or asks about.}
+        payment: {$ref: "#/components/schemas/MessagePayment", description: The amount of a payment request.}
+        event: {$ref: "#/components/schemas/MessageMeeting", description: A calendar event or a scheduled call.}
+        invite: {$ref: "#/components/schemas/MessageInvite", description: An invitation to a group or a channel.}
+        referral: {$ref: "#/components/schemas/MessageReferral", description: The ad or post from which the sender opened the chat.}
+        album: {type: string, description: An ID that the items of one album share.}
+        view_once: {type: boolean, description: "`true` for a view-once message."}
+        forwarded: {type: boolean, description: "`true` if the message was forwarded."}
+        forwarding_score: {type: integer, description: How many times the message has been forwarded.}
+        type:
+          type: string
+          description: >-
+            `text`, `image`, `video`, `audio`, `voice`, `document`, `sticker`, `location`, `contact`, `poll`, `unknown`, or WhatsApp's name
+            for a less common type.
+        choices: {$ref: "#/components/schemas/OfferedChoices", description: "The `choices` of the request that sent the message."}
         edited: {anyOf: [{$ref: "#/components/schemas/ChatMessageEdit"}, {type: "null"}]}
         revoked: {anyOf: [{$ref: "#/components/schemas/ChatMessageDeletion"}, {type: "null"}]}
         reactions: {type: array, description: The latest of each person, items: {$ref: "#/components/schemas/ChatMessageReaction"}}
@@ -2741,19 +2802,6 @@ components:
           maximum: 4
           description: How far an own message has got, as in message.ack; null for an incoming one
         ack_name: {type: [string, "null"], enum: [ERROR, PENDING, SERVER, DEVICE, READ, PLAYED, null]}
-        reply_to: {anyOf: [{$ref: "#/components/schemas/ChatMessageReplyTo"}, {type: "null"}]}
-    ChatMessageButton:
-      type: object
-      required: [type, title]
-      properties:
-        type: {type: string, description: "reply, url, call or copy, else WhatsApp's name"}
-        title: {type: string}
-        id: {type: string}
-        description: {type: string}
-        section: {type: string}
-        url: {type: string}
-        phone: {type: string}
-        code: {type: string}
     ChatMessageDeletion:
       type: object
       description: Who has deleted it for everyone
@@ -2769,62 +2817,12 @@ components:
         text: {type: [string, "null"]}
         caption: {type: [string, "null"]}
         timestamp: {type: string, format: date-time}
-    ChatMessageEvent:
-      type: object
-      required: [name]
-      properties:
-        name: {type: string}
-        description: {type: string}
-        starts_at: {type: string, format: date-time}
-        ends_at: {type: string, format: date-time}
-        link: {type: string}
-        canceled: {type: boolean}
-    ChatMessageForm:
-      type: object
-      required: [name, response_json]
-      properties:
-        name: {type: string}
-        response_json: {type: string}
-    ChatMessageInvite:
-      type: object
-      required: [chat, name]
-      properties:
-        chat: {type: string}
-        name: {type: string}
-        code: {type: string}
-        expires_at: {type: string, format: date-time}
     ChatMessageList:
       type: object
       required: [messages, next_cursor]
       properties:
         messages: {type: array, items: {$ref: "#/components/schemas/ChatMessage"}}
         next_cursor: {type: [string, "null"]}
-    ChatMessageOrder:
-      type: object
-      required: [id, title, item_count]
-      properties:
-        id: {type: string}
-        title: {type: string}
-        item_count: {type: integer}
-        amount: {type: number}
-        currency: {type: string}
-    ChatMessagePayment:
-      type: object
-      properties:
-        amount: {type: number}
-        currency: {type: string}
-    ChatMessageProduct:
-      type: object
-      description: The product that the message shows or asks about
-      required: [id, title]
-      properties:
-        id: {type: string}
-        title: {type: string}
-        description: {type: string}
-        retailer_id: {type: string}
-        url: {type: string}
-        amount: {type: number}
-        currency: {type: string}
     ChatMessageReaction:
       type: object
       required: [from, from_me, emoji, timestamp]
@@ -2833,21 +2831,6 @@ components:
         from_me: {type: boolean}
         emoji: {type: string}
         timestamp: {type: string, format: date-time}
-    ChatMessageReferral:
-      type: object
-      description: The ad that brought the customer. Any sender can forge it
-      properties:
-        ctwa_clid: {type: string}
-        source_id: {type: string}
-        source_type: {type: string}
-        source_url: {type: string}
-        title: {type: string}
-        body: {type: string}
-        thumbnail_url: {type: string}
-    ChatMessageReplyTo:
-      type: object
-      required: [id]
-      properties: {id: {type: string}}
     CheckContactsRequest:
       type: object
       additionalProperties: false
@@ -2891,11 +2874,6 @@ components:
       required: [kind, options]
       properties:
         kind: {type: string, enum: [buttons, list]}
-        offset:
-          description: "Only in events: how many options of earlier button messages share this numbering"
-          type: integer
-          readOnly: true
-        follows: {description: "Only in events: the ID of the last of those messages", type: string, readOnly: true}
         options: {type: array, minItems: 1, maxItems: 100, items: {$ref: "#/components/schemas/ChoiceOption"}}
     Cluster:
       type: object
@@ -3391,29 +3369,6 @@ components:
           items: {type: string, pattern: "^(all|(\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid)$"}
         - {type: string, enum: [all]}
         - {type: "null"}
-    MessageMedia:
-      type: object
-      description: A file, as its sender describes it. What isn't there is 0, or false
-      required: [mimetype, filename, size, sha256, url]
-      properties:
-        type:
-          type: string
-          enum: [image, video, audio, voice, document, sticker]
-          description: Only where it isn't the type of the message, as in a template
-        mimetype: {type: string}
-        filename: {type: [string, "null"]}
-        size: {type: integer, minimum: 0, description: Bytes}
-        sha256: {type: string, pattern: "^[0-9a-f]*$"}
-        url:
-          type: [string, "null"]
-          description: "Of GET /messages/{id}/media: a path, or with --public-url a URL. null: there is no file to be had"
-        seconds: {type: integer, minimum: 1}
-        width: {type: integer, minimum: 1}
-        height: {type: integer, minimum: 1}
-        animated: {type: boolean, description: "A GIF, which is a video, or a sticker that moves"}
-        voice: {type: boolean}
-        view_once: {type: boolean}
-        thumbnail: {type: boolean, description: There is a small picture at url with thumbnail=1}
     MoveAccountRequest:
       type: object
       required: [node]
@@ -3515,14 +3470,6 @@ components:
         qr: {$ref: "#/components/schemas/QRImage"}
         expires_at: {type: string, format: date-time}
     QRImage: {type: string, description: A PNG as a data URL, pattern: "^data:image/png;base64,"}
-    QuotedMessage:
-      type: object
-      additionalProperties: false
-      required: [id]
-      properties:
-        id: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
-        sender: {$ref: "#/components/schemas/PersonAddress"}
-        text: {type: [string, "null"]}
     ReactionRequest:
       type: object
       additionalProperties: false
@@ -3550,18 +3497,16 @@ components:
       properties: {redriven: {type: integer, minimum: 0}}
     ReplyTarget:
       description: A message's ID, or what is known of the message
-      anyOf: [{type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}, {$ref: "#/components/schemas/QuotedMessage"}, {type: "null"}]
-    Scope: {type: string, enum: [read, send, control, webhooks, operator, metrics]}
-    SelectedChoice:
+      anyOf: [{type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}, {$ref: "#/components/schemas/ReplyToMessage"}, {type: "null"}]
+    ReplyToMessage:
       type: object
-      description: The option that the sender tapped or typed, and the message that offered it
-      required: [kind, id, title, description, message_id]
+      additionalProperties: false
+      required: [id]
       properties:
-        kind: {type: string, enum: [buttons, list]}
-        id: {type: string}
-        title: {type: string}
-        description: {type: string}
-        message_id: {type: string}
+        id: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
+        sender: {$ref: "#/components/schemas/PersonAddress"}
+        text: {type: [string, "null"]}
+    Scope: {type: string, enum: [read, send, control, webhooks, operator, metrics]}
     SendContactsRequest:
       type: object
       additionalProperties: false
@@ -3594,7 +3539,7 @@ components:
         caption: {description: "Only for image, video and document", type: string}
         mimetype: {type: string}
         filename: {type: string}
-        reply_to: {anyOf: [{type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}, {$ref: "#/components/schemas/QuotedMessage"}]}
+        reply_to: {anyOf: [{type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}, {$ref: "#/components/schemas/ReplyToMessage"}]}
         mentions:
           type: array
           maxItems: 1024
@@ -3865,6 +3810,1244 @@ components:
       type: string
       description: With a public address unless the nodes allow others
       pattern: "^https?://([^\\s/?#]+@)?([^\\s/?#@:\\[\\]]+|\\[[0-9A-Fa-f:.]+\\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?([/?#].*)?$"
+    Event:
+      description: >-
+        An event, as a webhook or a stream delivers it. Check `event` to find the type of `payload`. Later releases add event names and
+        fields, so ignore those that you don't know.
+      oneOf:
+        - {$ref: "#/components/schemas/IncomingMessageEvent"}
+        - {$ref: "#/components/schemas/MessageSentEvent"}
+        - {$ref: "#/components/schemas/MessageAckEvent"}
+        - {$ref: "#/components/schemas/MessageReactionEvent"}
+        - {$ref: "#/components/schemas/MessageEditedEvent"}
+        - {$ref: "#/components/schemas/MessageRevokedEvent"}
+        - {$ref: "#/components/schemas/MessageUndecryptableEvent"}
+        - {$ref: "#/components/schemas/PollVoteEvent"}
+        - {$ref: "#/components/schemas/SessionStatusEvent"}
+        - {$ref: "#/components/schemas/SessionQrEvent"}
+        - {$ref: "#/components/schemas/SessionPasskeyEvent"}
+        - {$ref: "#/components/schemas/SessionRestrictionEvent"}
+        - {$ref: "#/components/schemas/GroupJoinedEvent"}
+        - {$ref: "#/components/schemas/GroupLeftEvent"}
+        - {$ref: "#/components/schemas/GroupParticipantsEvent"}
+        - {$ref: "#/components/schemas/GroupUpdateEvent"}
+        - {$ref: "#/components/schemas/GroupJoinRequestEvent"}
+        - {$ref: "#/components/schemas/CallReceivedEvent"}
+        - {$ref: "#/components/schemas/CallEndedEvent"}
+        - {$ref: "#/components/schemas/ChatPresenceEvent"}
+        - {$ref: "#/components/schemas/WebhookTestEvent"}
+        - {$ref: "#/components/schemas/UnknownEvent"}
+      discriminator:
+        propertyName: event
+        mapping:
+          message: "#/components/schemas/IncomingMessageEvent"
+          message.sent: "#/components/schemas/MessageSentEvent"
+          message.ack: "#/components/schemas/MessageAckEvent"
+          message.reaction: "#/components/schemas/MessageReactionEvent"
+          message.edited: "#/components/schemas/MessageEditedEvent"
+          message.revoked: "#/components/schemas/MessageRevokedEvent"
+          message.undecryptable: "#/components/schemas/MessageUndecryptableEvent"
+          poll.vote: "#/components/schemas/PollVoteEvent"
+          session.status: "#/components/schemas/SessionStatusEvent"
+          session.qr: "#/components/schemas/SessionQrEvent"
+          session.passkey: "#/components/schemas/SessionPasskeyEvent"
+          session.restriction: "#/components/schemas/SessionRestrictionEvent"
+          group.joined: "#/components/schemas/GroupJoinedEvent"
+          group.left: "#/components/schemas/GroupLeftEvent"
+          group.participants: "#/components/schemas/GroupParticipantsEvent"
+          group.update: "#/components/schemas/GroupUpdateEvent"
+          group.join_request: "#/components/schemas/GroupJoinRequestEvent"
+          call.received: "#/components/schemas/CallReceivedEvent"
+          call.ended: "#/components/schemas/CallEndedEvent"
+          chat.presence: "#/components/schemas/ChatPresenceEvent"
+          webhook.test: "#/components/schemas/WebhookTestEvent"
+          unknown: "#/components/schemas/UnknownEvent"
+    EventFrame:
+      description: One frame of `GET /events`. In generated clients that parse only objects, such as Python's, use it to decode an `Event`.
+      type: object
+      required: [data]
+      properties:
+        id: {type: string, description: "The position in the stream. Send the last one as `Last-Event-ID` when you reconnect."}
+        event: {type: string, description: The event's name.}
+        data: {$ref: "#/components/schemas/Event", description: The event.}
+    EventEnvelope:
+      description: The fields that all events share.
+      type: object
+      required: [id, timestamp, cliente_id, sequence, node, epoch, metadata]
+      properties:
+        id: {type: string, description: The event's unique ID. Use it to drop duplicates.}
+        timestamp: {type: string, format: date-time, description: "When the event happened. For a message, this is when it was sent."}
+        cliente_id: {type: integer, format: int64, description: The account's ID.}
+        sequence:
+          type: [integer, "null"]
+          description: The event's position among the account's events. It increases, with gaps. `null` for an event that isn't stored.
+        node: {type: string, description: The node that recorded the event.}
+        epoch: {type: string, description: The ownership period in which the event was recorded. Treat it as opaque.}
+        metadata: {$ref: "#/components/schemas/EventMetadata", description: "The webhook's `metadata`. Empty in a stream."}
+        type: {type: string, description: "Webhooks only: a copy of `event`, for Standard Webhooks tools."}
+        data:
+          $ref: "#/components/schemas/EventData"
+          description: "Webhooks only: a copy of `payload` without strings and arrays over 16 KiB. Prefer `payload`."
+    EventMetadata: {description: "The strings that you set as a webhook's `metadata`.", type: object, additionalProperties: {type: string}}
+    EventData: {description: A payload of any event., type: object, additionalProperties: true}
+    IncomingMessageEvent:
+      description: >-
+        Someone sent a message to the account or to one of its groups. To reply, pass `chat` as `to` in `POST /send`. Status updates and
+        channel posts produce no event.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: message}
+            payload: {$ref: "#/components/schemas/IncomingMessagePayload"}
+      examples:
+        - id: "evt_01mas2qe2zm2st1511qqrsj7ze"
+          event: "message"
+          timestamp: "2026-12-26T11:45:39.000Z"
+          cliente_id: 51
+          sequence: 3
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "3AF3D3AFB5CFA1D122CF"
+            chat: "5491100000001@s.whatsapp.net"
+            from: "5491100000001@s.whatsapp.net"
+            from_me: false
+            account_phone: "5491100000051"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            name: "Ana"
+            is_group: false
+            type: "text"
+            text: "Is my order ready?"
+            caption: null
+            reply_to: null
+            mentions: []
+            media: null
+            timestamp: "2026-12-26T11:45:39.000Z"
+            offline: false
+    MessageSentEvent:
+      description: >-
+        The account sent a message, through the API or from its phone. For a message sent through the API, this event also means that
+        WhatsApp has accepted it.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: message.sent}
+            payload: {$ref: "#/components/schemas/MessageSentPayload"}
+      examples:
+        - id: "evt_01mas2qeancp9ms8daw3sdzhtv"
+          event: "message.sent"
+          timestamp: "2026-12-26T11:45:39.669Z"
+          cliente_id: 51
+          sequence: 4
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "3EB04057E348A45B65FE3B"
+            chat: "5491100000001@s.whatsapp.net"
+            from: "5491100000051@s.whatsapp.net"
+            from_me: true
+            source: "api"
+            account_phone: "5491100000051"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            name: null
+            is_group: false
+            type: "text"
+            text: "Yes, you can pick it up today."
+            caption: null
+            reply_to: null
+            mentions: []
+            media: null
+            timestamp: "2026-12-26T11:45:39.664Z"
+            offline: false
+            callback_data: "order-4711"
+    MessageAckEvent:
+      description: >-
+        A message that the account sent was delivered, read, played or rejected. Receipts are merged: a message gets an event only when it
+        reaches a higher level, so levels can be skipped, and a group message gets one event per level, not one per member. Receipts that
+        arrive just before a node crashes can be lost.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: message.ack}
+            payload: {$ref: "#/components/schemas/MessageAckPayload"}
+      examples:
+        - id: "evt_01mas2qf4749qsdjd8djj47cmf"
+          event: "message.ack"
+          timestamp: "2026-12-26T11:45:40.000Z"
+          cliente_id: 51
+          sequence: 6
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "3EB04057E348A45B65FE3B"
+            chat: "5491100000001@s.whatsapp.net"
+            account_phone: "5491100000051"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            is_group: false
+            ack: 3
+            ack_name: "READ"
+            by: "5491100000001@s.whatsapp.net"
+            timestamp: "2026-12-26T11:45:40.000Z"
+            callback_data: "order-4711"
+    MessageReactionEvent:
+      description: A reaction was added, changed or removed. `id` identifies the reaction itself, and `refers_to.id` the message.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: message.reaction}
+            payload: {$ref: "#/components/schemas/MessageReactionPayload"}
+      examples:
+        - id: "evt_01mas2qfapj6b0vrjpxcz2jfra"
+          event: "message.reaction"
+          timestamp: "2026-12-26T11:45:40.000Z"
+          cliente_id: 51
+          sequence: 7
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "3A4375290C735A224B8F"
+            chat: "5491100000001@s.whatsapp.net"
+            from: "5491100000001@s.whatsapp.net"
+            from_me: false
+            account_phone: "5491100000051"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            name: "Ana"
+            is_group: false
+            text: null
+            caption: null
+            reply_to: null
+            mentions: []
+            media: null
+            refers_to: {"id": "3EB04057E348A45B65FE3B", "sender": "5491100000051@s.whatsapp.net", "text": null}
+            emoji: "👍"
+            timestamp: "2026-12-26T11:45:40.000Z"
+            offline: false
+    MessageEditedEvent:
+      description: >-
+        A message was edited. The payload has the new content, and `refers_to.id` identifies the original. Like a phone, the node ignores an
+        edit if its stored events show that someone else wrote the message.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: message.edited}
+            payload: {$ref: "#/components/schemas/MessageEditedPayload"}
+      examples:
+        - id: "evt_01mas2qfk23ep6fwkcwyaxdwjt"
+          event: "message.edited"
+          timestamp: "2026-12-26T11:45:40.000Z"
+          cliente_id: 51
+          sequence: 8
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "3ABDB20326B7C08B0C91"
+            chat: "5491100000001@s.whatsapp.net"
+            from: "5491100000001@s.whatsapp.net"
+            from_me: false
+            account_phone: "5491100000051"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            name: "Ana"
+            is_group: false
+            type: "text"
+            text: "Is order 4711 ready?"
+            caption: null
+            reply_to: null
+            mentions: []
+            media: null
+            refers_to: {"id": "3AF3D3AFB5CFA1D122CF", "sender": "5491100000001@s.whatsapp.net", "text": null}
+            timestamp: "2026-12-26T11:45:40.000Z"
+            offline: false
+    MessageRevokedEvent:
+      description: >-
+        A message was deleted for everyone. The node ignores a deletion if its stored events show that someone else wrote the message,
+        unless a group admin deleted it.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: message.revoked}
+            payload: {$ref: "#/components/schemas/MessageRevokedPayload"}
+      examples:
+        - id: "evt_01mas2qftnhk1w6n1rvk70556z"
+          event: "message.revoked"
+          timestamp: "2026-12-26T11:45:41.000Z"
+          cliente_id: 51
+          sequence: 9
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "3A6CF8D183B0A536CB0A"
+            chat: "5491100000001@s.whatsapp.net"
+            from: "5491100000001@s.whatsapp.net"
+            from_me: false
+            account_phone: "5491100000051"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            name: "Ana"
+            is_group: false
+            text: null
+            caption: null
+            reply_to: null
+            mentions: []
+            media: null
+            refers_to: {"id": "3AF3D3AFB5CFA1D122CF", "sender": "5491100000001@s.whatsapp.net", "text": null}
+            timestamp: "2026-12-26T11:45:41.000Z"
+            offline: false
+    MessageUndecryptableEvent:
+      description: >-
+        A message arrived that can't be decrypted. The node asks the sender's phone to resend it. If that succeeds, a `message` event with
+        the same `id` follows.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: message.undecryptable}
+            payload: {$ref: "#/components/schemas/MessageUndecryptablePayload"}
+      examples:
+        - id: "evt_01mas2qhanv53nzs19rh7kxtj6"
+          event: "message.undecryptable"
+          timestamp: "2026-12-26T11:45:42.000Z"
+          cliente_id: 51
+          sequence: 14
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "3A5C1F0E7B92D4468A13"
+            chat: "5491100000001@s.whatsapp.net"
+            from: "5491100000001@s.whatsapp.net"
+            from_me: false
+            account_phone: "5491100000051"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            name: "Ana"
+            is_group: false
+            text: null
+            caption: null
+            reply_to: null
+            mentions: []
+            media: null
+            reason: "it cannot be decrypted"
+            timestamp: "2026-12-26T11:45:42.000Z"
+            offline: false
+    PollVoteEvent:
+      description: Someone voted in a poll, or changed or withdrew a vote. Each event has that person's complete current selection.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: poll.vote}
+            payload: {$ref: "#/components/schemas/PollVotePayload"}
+      examples:
+        - id: "evt_01mas2qh2pra72tyzdy8phbkws"
+          event: "poll.vote"
+          timestamp: "2026-12-26T11:45:42.000Z"
+          cliente_id: 51
+          sequence: 13
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "3A48E4BDC48546B8DFCF"
+            chat: "5491100000001@s.whatsapp.net"
+            from: "5491100000001@s.whatsapp.net"
+            from_me: false
+            account_phone: "5491100000051"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            name: "Ana"
+            is_group: false
+            text: null
+            caption: null
+            reply_to: null
+            mentions: []
+            media: null
+            refers_to: {"id": "3EB069960E339113918C40", "sender": "5491100000051@s.whatsapp.net", "text": null}
+            votes: ["e9376a281aac57bb78e2c769584e5eda9bb93699d299c3a42adc46b7b8e1ccd6"]
+            options: ["Morning"]
+            timestamp: "2026-12-26T11:45:42.000Z"
+            offline: false
+    SessionStatusEvent:
+      description: >-
+        The account's state changed. A disconnection is reported only after 10 seconds, so a quick reconnection or failover produces no
+        event.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: session.status}
+            payload: {$ref: "#/components/schemas/SessionStatusPayload"}
+      examples:
+        - id: "evt_01mas2qcv39wp09rc80hkv7ped"
+          event: "session.status"
+          timestamp: "2026-12-26T11:45:38.147Z"
+          cliente_id: 51
+          sequence: 2
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload: {"state": "READY", "previous": "QR_REQUIRED", "reason": null, "message": null}
+    SessionQrEvent:
+      description: A new QR code is ready to be scanned. Each code replaces the previous one.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: session.qr}
+            payload: {$ref: "#/components/schemas/SessionQrPayload"}
+      examples:
+        - id: "evt_01mas2qc70ra392awc4dhfwmbd"
+          event: "session.qr"
+          timestamp: "2026-12-26T11:45:37.504Z"
+          cliente_id: 51
+          sequence: null
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            qr: "https://wa.me/settings/linked_devices#2@zhecY7WEn39h4906/nvd+PgXNKNtpZV3ClNg1iIDD7vrTG9qQy0Fl1rbqTtz4NF6,zsmCl1NvN4GPTw/BWxW2umuJFTSOD26aMZy7AwmtrXw=,Lx5v4AS+cNjIm6rlFzdPt0ve9cXGA7axWT7a/O2RGls=,5xT4nLNTrcPTx6XmBtpiiaKWDm+bp4L+NyHKAPnR7VU=,9"
+            expires_at: "2026-12-26T11:46:37.503Z"
+    SessionPasskeyEvent:
+      description: Linking requires a step with the passkey of the phone's owner.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: session.passkey}
+            payload: {$ref: "#/components/schemas/SessionPasskeyPayload"}
+      examples:
+        - id: "evt_01mas2qqby3cge59hvcdnt65hr"
+          event: "session.passkey"
+          timestamp: "2026-12-26T11:45:48.926Z"
+          cliente_id: 52
+          sequence: null
+          node: "node1"
+          epoch: "1.19"
+          metadata: {}
+          payload:
+            stage: "challenge"
+            request:
+              challenge: "usfftV1h5QK8MA7hy_UiuKxxMIupaLaQUSWxAlsk7yk"
+              timeout: 300000
+              rpId: "web.whatsapp.com"
+              allowCredentials: []
+              userVerification: "required"
+              extensions: {}
+            code: null
+    SessionRestrictionEvent:
+      description: >-
+        WhatsApp banned or locked the account, or a limit on new chats began or ended. The end of a ban or lock shows only as a
+        `session.status` event.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: session.restriction}
+            payload: {$ref: "#/components/schemas/SessionRestrictionPayload"}
+      examples:
+        - id: "evt_01mas2qs9japq886a4gw2djdrf"
+          event: "session.restriction"
+          timestamp: "2026-12-26T11:45:50.898Z"
+          cliente_id: 51
+          sequence: 25
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            kind: "locked"
+            active: true
+            code: 403
+            reason: "403: WhatsApp has locked this account: see what the phone says; once that is over, POST /session/restart pairs it again"
+            until: null
+    GroupJoinedEvent:
+      description: The account created a group, joined one or was added to one.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: group.joined}
+            payload: {$ref: "#/components/schemas/GroupJoinedPayload"}
+      examples:
+        - id: "evt_01mas2qk1p07f05fyja9v4q5sk"
+          event: "group.joined"
+          timestamp: "2026-12-26T11:45:44.000Z"
+          cliente_id: 51
+          sequence: 17
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            chat: "120363000000000007@g.us"
+            by: {"phone": "5491100000001", "lid": "585720288172606@lid"}
+            timestamp: "2026-12-26T11:45:44.000Z"
+            reason: "new"
+            subject: "Book club"
+            description: null
+            owner: {"phone": "5491100000001", "lid": "585720288172606@lid"}
+            announce: false
+            locked: false
+            participants:
+              - {"phone": "5491100000001", "lid": "585720288172606@lid", "role": "superadmin"}
+              - {"phone": "5491100000051", "lid": "328013404697567@lid", "role": "member"}
+    GroupLeftEvent:
+      description: The account left a group or was removed from it, or the group was deleted.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: group.left}
+            payload: {$ref: "#/components/schemas/GroupLeftPayload"}
+      examples:
+        - id: "evt_01mas2qmsypetw9fxg51fkfehw"
+          event: "group.left"
+          timestamp: "2026-12-26T11:45:46.000Z"
+          cliente_id: 51
+          sequence: 24
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            chat: "120363000000000007@g.us"
+            by: {"phone": "5491100000001", "lid": "585720288172606@lid"}
+            timestamp: "2026-12-26T11:45:46.000Z"
+            reason: "removed"
+    GroupParticipantsEvent:
+      description: Members of a group were added, removed, promoted or demoted.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: group.participants}
+            payload: {$ref: "#/components/schemas/GroupParticipantsPayload"}
+      examples:
+        - id: "evt_01mas2qkj944576n2kw7mffaj0"
+          event: "group.participants"
+          timestamp: "2026-12-26T11:45:45.000Z"
+          cliente_id: 51
+          sequence: 19
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            chat: "120363000000000007@g.us"
+            by: {"phone": "5491100000001", "lid": "585720288172606@lid"}
+            timestamp: "2026-12-26T11:45:45.000Z"
+            action: "add"
+            participants: [{"phone": "5491100000002", "lid": "584620776544395@lid"}]
+    GroupUpdateEvent:
+      description: A group's subject, description or settings changed. Only the fields that changed are present.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: group.update}
+            payload: {$ref: "#/components/schemas/GroupUpdatePayload"}
+      examples:
+        - id: "evt_01mas2qk9pfppdht8f8te3230q"
+          event: "group.update"
+          timestamp: "2026-12-26T11:45:44.000Z"
+          cliente_id: 51
+          sequence: 18
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            chat: "120363000000000007@g.us"
+            by: {"phone": "5491100000001", "lid": "585720288172606@lid"}
+            timestamp: "2026-12-26T11:45:44.000Z"
+            subject: "Sunday book club"
+    GroupJoinRequestEvent:
+      description: Someone asked to join a group that requires approval, or a request was withdrawn or rejected.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: group.join_request}
+            payload: {$ref: "#/components/schemas/GroupJoinRequestPayload"}
+      examples:
+        - id: "evt_01mas2qmhxssbvh2fdxab29z86"
+          event: "group.join_request"
+          timestamp: "2026-12-26T11:45:46.000Z"
+          cliente_id: 51
+          sequence: 22
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            chat: "120363000000000007@g.us"
+            by: {"phone": "5491100000002", "lid": "584620776544395@lid"}
+            timestamp: "2026-12-26T11:45:46.000Z"
+            action: "created"
+            participants: [{"phone": "5491100000002", "lid": "584620776544395@lid"}]
+            method: "invite_link"
+    CallReceivedEvent:
+      description: Someone is calling the account. You can reject the call with `POST /calls/{id}/reject`, but you can't answer it.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: call.received}
+            payload: {$ref: "#/components/schemas/CallReceivedPayload"}
+      examples:
+        - id: "evt_01mas2qhje0mmvgpncp1pan07t"
+          event: "call.received"
+          timestamp: "2026-12-26T11:45:42.000Z"
+          cliente_id: 51
+          sequence: 15
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "00000000000000000000000000000004"
+            chat: "5491100000001@s.whatsapp.net"
+            from: "5491100000001@s.whatsapp.net"
+            is_group: false
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            video: false
+            timestamp: "2026-12-26T11:45:42.000Z"
+            offline: false
+    CallEndedEvent:
+      description: >-
+        An incoming call stopped ringing. If the account was offline during the call, this event can arrive without a `call.received`.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: call.ended}
+            payload: {$ref: "#/components/schemas/CallEndedPayload"}
+      examples:
+        - id: "evt_01mas2qjsr336q50hj4e59t6dp"
+          event: "call.ended"
+          timestamp: "2026-12-26T11:45:44.000Z"
+          cliente_id: 51
+          sequence: 16
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "00000000000000000000000000000004"
+            chat: "5491100000001@s.whatsapp.net"
+            from: "5491100000001@s.whatsapp.net"
+            is_group: false
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            video: false
+            timestamp: "2026-12-26T11:45:44.000Z"
+            missed: true
+            reason: "missed"
+    ChatPresenceEvent:
+      description: >-
+        Someone started or stopped typing or recording, or went online or offline. WhatsApp sends these only while the account is online
+        (`POST /presence`). For `online` and `offline`, also subscribe with `PUT /chats/{chat}/presence`.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: chat.presence}
+            payload: {$ref: "#/components/schemas/ChatPresencePayload"}
+      examples:
+        - id: "evt_01mas2qnhrvm5we7r2qg807vbx"
+          event: "chat.presence"
+          timestamp: "2026-12-26T11:45:47.064Z"
+          cliente_id: 51
+          sequence: null
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            chat: "5491100000001@s.whatsapp.net"
+            from: "5491100000001@s.whatsapp.net"
+            is_group: false
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            state: "typing"
+            last_seen: null
+    WebhookTestEvent:
+      description: >-
+        You called `POST /webhooks/{id}/test`. Only that webhook receives the event, whatever its `events` are. `node` and `epoch` are
+        empty, and `cliente_id` is 0 if the webhook covers all accounts.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: webhook.test}
+            payload: {$ref: "#/components/schemas/WebhookTestPayload"}
+      examples:
+        - id: "evt_01MAS2QP267W179H32VSA66J6H"
+          event: "webhook.test"
+          timestamp: "2026-12-26T11:45:47.590Z"
+          cliente_id: 51
+          sequence: null
+          node: ""
+          epoch: ""
+          metadata: {}
+          payload: {}
+    UnknownEvent:
+      description: >-
+        An event that a later release added. Generated TypeScript types call its name `unknown` so that the other events narrow. At run
+        time, `event` has the real name.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event:
+              type: string
+              not:
+                enum: [message, message.sent, message.ack, message.reaction, message.edited, message.revoked, message.undecryptable,
+                  poll.vote, session.status, session.qr, session.passkey, session.restriction, group.joined, group.left, group.participants,
+                  group.update, group.join_request, call.received, call.ended, chat.presence, webhook.test]
+            payload: {$ref: "#/components/schemas/EventData"}
+    MessageHeader:
+      description: The fields of every event about a message, except `message.ack`.
+      type: object
+      required: [id, chat, from, from_me, account_phone, phone, lid, name, is_group, timestamp, offline]
+      properties:
+        id: {type: string, description: The message's ID.}
+        chat: {type: string, description: "The chat's JID: the other person, or the group."}
+        from: {type: string, description: The sender's JID.}
+        from_me: {type: boolean, description: Whether the account is the sender.}
+        account_phone: {type: string, description: "The account's own phone number, in digits."}
+        phone:
+          type: [string, "null"]
+          description: The sender's number, or the recipient's if `from_me` is true. `null` if it is hidden, or if the recipient is a group.
+        lid: {type: [string, "null"], description: "The same person's LID, or `null` if it is unknown."}
+        name: {type: [string, "null"], description: "The sender's profile name, which the sender chooses."}
+        is_group: {type: boolean, description: Whether the chat is a group.}
+        timestamp: {type: string, format: date-time, description: When the message was sent.}
+        offline: {type: boolean, description: Whether the message arrived late because the account was offline.}
+        history: {type: boolean, description: "`true` if the message was imported from the phone's chat history during linking."}
+        source:
+          $ref: "#/components/schemas/MessageSource"
+          description: Where the account's own message came from. Reactions, edits, deletions and votes made on the phone can lack it.
+        callback_data: {type: string, description: "The `callback_data` of the request that sent the message."}
+        reason: {type: string, description: "Why the content is missing, in words."}
+    MessageSource:
+      description: "`api` for a request to this API, and `phone` for the phone or another linked device."
+      type: string
+      enum: [api, phone]
+    MessageContent:
+      description: The content of a message.
+      type: object
+      required: [text, caption, reply_to, mentions, media]
+      properties:
+        text: {type: [string, "null"], description: "The text. `null` if the message has a file, in which case the text is in `caption`."}
+        caption: {type: [string, "null"], description: The text that accompanies a file or a location.}
+        reply_to:
+          oneOf: [{$ref: "#/components/schemas/QuotedMessage"}, {type: "null"}]
+          description: The message that this one replies to.
+        mentions:
+          type: array
+          items: {type: string}
+          description: The JIDs of the people mentioned, or `all` for a whole group. The text has `@` followed by the same digits.
+        media: {oneOf: [{$ref: "#/components/schemas/MessageMedia"}, {type: "null"}], description: The attached file.}
+        location: {$ref: "#/components/schemas/MessageLocation", description: A place on the map.}
+        contacts: {type: array, items: {$ref: "#/components/schemas/MessageContact"}, description: Contact cards.}
+        poll: {$ref: "#/components/schemas/MessagePoll", description: A poll.}
+        choice:
+          $ref: "#/components/schemas/SelectedChoice"
+          description: The option that the sender tapped, or named in a text reply to your `choices`.
+        buttons:
+          type: array
+          items: {$ref: "#/components/schemas/MessageButton"}
+          description: The buttons of a business message, or the rows of its list.
+        form: {$ref: "#/components/schemas/MessageForm", description: A form that the sender filled in.}
+        order: {$ref: "#/components/schemas/MessageOrder", description: A cart that a customer sent.}
+        product: {$ref: "#/components/schemas/MessageProduct", description: The product that the message shows or asks about.}
+        payment: {$ref: "#/components/schemas/MessagePayment", description: The amount of a payment request.}
+        event: {$ref: "#/components/schemas/MessageMeeting", description: A calendar event or a scheduled call.}
+        invite: {$ref: "#/components/schemas/MessageInvite", description: An invitation to a group or a channel.}
+        referral: {$ref: "#/components/schemas/MessageReferral", description: The ad or post from which the sender opened the chat.}
+        album: {type: string, description: An ID that the items of one album share.}
+        view_once: {type: boolean, description: "`true` for a view-once message."}
+        forwarded: {type: boolean, description: "`true` if the message was forwarded."}
+        forwarding_score: {type: integer, description: How many times the message has been forwarded.}
+    EmptyMessageContent:
+      description: Content fields that are present but empty in events without content.
+      type: object
+      required: [text, caption, reply_to, mentions, media]
+      properties:
+        text: {type: "null", description: "Always `null`."}
+        caption: {type: "null", description: "Always `null`."}
+        reply_to: {type: "null", description: "Always `null`."}
+        mentions: {type: array, items: {type: string}, description: Always empty.}
+        media: {type: "null", description: "Always `null`."}
+    IncomingMessagePayload:
+      description: An incoming message.
+      allOf:
+        - {$ref: "#/components/schemas/MessageHeader"}
+        - {$ref: "#/components/schemas/MessageContent"}
+        - type: object
+          required: [type]
+          properties:
+            type:
+              type: string
+              description: >-
+                `text`, `image`, `video`, `audio`, `voice`, `document`, `sticker`, `location`, `contact`, `poll`, `unknown`, or WhatsApp's
+                name for a less common type.
+    MessageSentPayload:
+      description: A message that the account sent.
+      allOf:
+        - {$ref: "#/components/schemas/MessageHeader"}
+        - {$ref: "#/components/schemas/MessageContent"}
+        - type: object
+          required: [type]
+          properties:
+            type: {type: string, description: "The message's type, as in the `message` event."}
+            choices: {$ref: "#/components/schemas/OfferedChoices", description: "The `choices` of the request that sent the message."}
+    MessageAckPayload:
+      description: The delivery status of a message that the account sent.
+      type: object
+      required: [id, chat, account_phone, phone, lid, is_group, ack, ack_name, by, timestamp]
+      properties:
+        id: {type: string, description: "The message's ID, as `POST /send` returned it."}
+        chat: {type: string, description: The chat's JID.}
+        account_phone: {type: string, description: "The account's own phone number, in digits."}
+        phone: {type: [string, "null"], description: "The recipient's number. `null` if it is hidden, or for a group."}
+        lid: {type: [string, "null"], description: "The recipient's LID. `null` if it is unknown, or for a group."}
+        is_group: {type: boolean, description: Whether the chat is a group.}
+        ack: {type: integer, description: "The level: -1 rejected, 1 accepted by WhatsApp, 2 delivered, 3 read, 4 played."}
+        ack_name: {$ref: "#/components/schemas/AckName", description: "The level's name, in the same order. `PENDING` (0) is reserved."}
+        by:
+          type: [string, "null"]
+          description: The JID of the person who sent the receipt. `null` for WhatsApp itself, or for several people.
+        count: {type: integer, description: "In a group, how many members' receipts were merged into this event. It isn't updated later."}
+        whatsapp_code: {type: integer, description: WhatsApp's error code for a rejected message.}
+        until: {type: string, format: date-time, description: When the limit on new chats that caused the rejection ends.}
+        timestamp: {type: string, format: date-time, description: When the message reached this level.}
+        callback_data:
+          type: string
+          description: The `callback_data` of the request that sent the message, while its `message.sent` event is stored.
+    AckName:
+      description: The name of a delivery level, from -1 to 4.
+      type: string
+      enum: [ERROR, PENDING, SERVER, DEVICE, READ, PLAYED]
+    MessageReactionPayload:
+      description: A reaction to a message.
+      allOf:
+        - {$ref: "#/components/schemas/MessageHeader"}
+        - {$ref: "#/components/schemas/EmptyMessageContent"}
+        - type: object
+          properties:
+            refers_to: {$ref: "#/components/schemas/QuotedMessage", description: The message that was reacted to.}
+            emoji: {type: string, description: "The reaction. Empty if it was removed, and absent if it can't be decrypted."}
+    MessageEditedPayload:
+      description: The new content of a message.
+      allOf:
+        - {$ref: "#/components/schemas/MessageHeader"}
+        - {$ref: "#/components/schemas/MessageContent"}
+        - type: object
+          properties:
+            refers_to: {$ref: "#/components/schemas/QuotedMessage", description: The message that was edited.}
+            type: {type: string, description: The type of the new content. Absent if the edit can't be decrypted.}
+    MessageRevokedPayload:
+      description: The deletion of a message.
+      allOf:
+        - {$ref: "#/components/schemas/MessageHeader"}
+        - {$ref: "#/components/schemas/EmptyMessageContent"}
+        - type: object
+          required: [refers_to]
+          properties: {refers_to: {$ref: "#/components/schemas/QuotedMessage", description: The message that was deleted.}}
+    MessageUndecryptablePayload:
+      description: A message that can't be decrypted. `reason` says why.
+      allOf: [{$ref: "#/components/schemas/MessageHeader"}, {$ref: "#/components/schemas/EmptyMessageContent"}]
+    PollVotePayload:
+      description: A vote in a poll.
+      allOf:
+        - {$ref: "#/components/schemas/MessageHeader"}
+        - {$ref: "#/components/schemas/EmptyMessageContent"}
+        - type: object
+          properties:
+            refers_to: {$ref: "#/components/schemas/QuotedMessage", description: The poll.}
+            votes:
+              type: array
+              items: {type: string}
+              description: >-
+                The hexadecimal SHA-256 of each chosen option. Empty if the vote was withdrawn, and absent if it can't be decrypted.
+            options:
+              type: array
+              items: {type: string}
+              description: The chosen options, in the order of `votes`. Absent if the poll's event is no longer stored.
+    SessionStatusPayload:
+      description: A change of an account's state.
+      type: object
+      required: [state, previous, reason, message]
+      properties:
+        state: {type: string, description: "The new state, such as `READY`, `QR_REQUIRED` or `DISCONNECTED_LOGOUT`."}
+        previous: {type: [string, "null"], description: "The state in the previous `session.status` event, or `null` for the first one."}
+        reason: {type: [string, "null"], description: "The code of the account's `last_error`, such as `BANNED`."}
+        message: {type: [string, "null"], description: The same error in words.}
+    SessionQrPayload:
+      description: A QR code for linking.
+      type: object
+      required: [qr, expires_at]
+      properties:
+        qr: {type: string, description: The text to render as a QR code. It isn't an image.}
+        expires_at: {type: string, format: date-time, description: When the code expires.}
+    SessionPasskeyPayload:
+      description: A passkey step during linking.
+      type: object
+      required: [stage, request, code]
+      properties:
+        stage:
+          $ref: "#/components/schemas/PasskeyStep"
+          description: "`challenge`: sign `request` with the passkey. `confirm`: compare `code` with the one on the phone."
+        request:
+          oneOf: [{$ref: "#/components/schemas/PasskeyOptions"}, {type: "null"}]
+          description: The WebAuthn request options. `null` in the `confirm` stage.
+        code: {type: [string, "null"], description: "The code that the phone also shows. `null` in the `challenge` stage."}
+    PasskeyStep: {description: A step of linking with a passkey., type: string, enum: [challenge, confirm]}
+    PasskeyOptions: {description: "WebAuthn request options in JSON form, as WhatsApp sent them.", type: object, additionalProperties: true}
+    SessionRestrictionPayload:
+      description: A restriction that WhatsApp imposed or lifted.
+      type: object
+      required: [kind, active, code, reason, until]
+      properties:
+        kind:
+          type: string
+          description: "`banned`, `locked`, `reachout` (new chats are temporarily blocked) or `quota` (the quota of new chats is used up)."
+        active: {type: boolean, description: "`true` when the restriction begins, and `false` when it ends."}
+        code: {type: [integer, "null"], description: "WhatsApp's code for a ban or lock, such as 402 for a temporary ban."}
+        reason: {type: [string, "null"], description: "The reason in words, or WhatsApp's name for the limit."}
+        until: {type: [string, "null"], format: date-time, description: "When the restriction ends, if WhatsApp says so."}
+    GroupEventHeader:
+      description: The fields of every group event.
+      type: object
+      required: [chat, by, timestamp]
+      properties:
+        chat: {type: string, description: The group's JID.}
+        by:
+          oneOf: [{$ref: "#/components/schemas/EventPerson"}, {type: "null"}]
+          description: Who made the change, or `null` if WhatsApp doesn't say.
+        timestamp: {type: string, format: date-time, description: When the change was made.}
+    EventPerson:
+      description: A person in a group event.
+      type: object
+      required: [phone, lid]
+      properties:
+        phone: {type: [string, "null"], description: "The phone number in digits, or `null` if it is hidden."}
+        lid: {type: [string, "null"], description: "The LID, or `null` if it is unknown."}
+    EventGroupMember:
+      description: A member of a group.
+      allOf:
+        - {$ref: "#/components/schemas/EventPerson"}
+        - type: object
+          required: [role]
+          properties: {role: {$ref: "#/components/schemas/EventGroupRole", description: "The member's role. The creator is `superadmin`."}}
+    EventGroupRole: {description: A role in a group., type: string, enum: [superadmin, admin, member]}
+    GroupJoinedPayload:
+      description: A group that the account is now a member of.
+      allOf:
+        - {$ref: "#/components/schemas/GroupEventHeader"}
+        - type: object
+          required: [reason, subject, description, owner, announce, locked, participants]
+          properties:
+            reason:
+              $ref: "#/components/schemas/GroupJoinedReason"
+              description: "`new` if the group was created with the account in it, `invite` if it joined by a link, and otherwise `added`."
+            subject: {type: [string, "null"], description: The group's name.}
+            description: {type: [string, "null"], description: The group's description.}
+            owner: {oneOf: [{$ref: "#/components/schemas/EventPerson"}, {type: "null"}], description: The group's creator.}
+            announce: {type: boolean, description: Whether only admins can send messages.}
+            locked: {type: boolean, description: Whether only admins can edit the group's details.}
+            participants: {type: array, items: {$ref: "#/components/schemas/EventGroupMember"}, description: The members.}
+    GroupJoinedReason: {description: How the account became a member., type: string, enum: [new, invite, added]}
+    GroupLeftPayload:
+      description: A group that the account is no longer a member of.
+      allOf:
+        - {$ref: "#/components/schemas/GroupEventHeader"}
+        - type: object
+          required: [reason]
+          properties: {reason: {$ref: "#/components/schemas/GroupLeftReason", description: Why the membership ended.}}
+    GroupLeftReason: {description: Why a membership ended., type: string, enum: [left, removed, deleted]}
+    GroupParticipantsPayload:
+      description: A change to a group's members.
+      allOf:
+        - {$ref: "#/components/schemas/GroupEventHeader"}
+        - type: object
+          required: [action, participants]
+          properties:
+            action: {$ref: "#/components/schemas/GroupParticipantsAction", description: What happened.}
+            participants: {type: array, items: {$ref: "#/components/schemas/EventPerson"}, description: The people affected.}
+    GroupParticipantsAction: {description: A change to a group's members., type: string, enum: [add, remove, promote, demote]}
+    GroupUpdatePayload:
+      description: The details of a group that changed.
+      allOf:
+        - {$ref: "#/components/schemas/GroupEventHeader"}
+        - type: object
+          properties:
+            subject: {type: string, description: The new name.}
+            description: {type: string, description: The new description. Empty if it was removed.}
+            announce: {type: boolean, description: Whether only admins can send messages.}
+            locked: {type: boolean, description: Whether only admins can edit the group's details.}
+            ephemeral_seconds: {type: integer, description: How long messages last before they disappear. 0 turns this off.}
+            invite: {type: string, description: The new invite link.}
+            suspended: {type: boolean, description: Whether WhatsApp has suspended the group.}
+    GroupJoinRequestPayload:
+      description: A request to join a group.
+      allOf:
+        - {$ref: "#/components/schemas/GroupEventHeader"}
+        - type: object
+          required: [action, participants]
+          properties:
+            action:
+              $ref: "#/components/schemas/GroupJoinRequestAction"
+              description: "`revoked` means that the person withdrew the request or an admin rejected it."
+            participants: {type: array, items: {$ref: "#/components/schemas/EventPerson"}, description: The people who asked to join.}
+            method: {type: string, description: "WhatsApp's name for how they asked, such as `invite_link`."}
+    GroupJoinRequestAction: {description: A change to a request to join., type: string, enum: [created, revoked]}
+    CallHeader:
+      description: The fields of both call events.
+      type: object
+      required: [id, chat, from, is_group, phone, lid, video, timestamp]
+      properties:
+        id: {type: string, description: The call's ID.}
+        chat: {type: string, description: "The JID of the caller, or of the group for a group call."}
+        from: {type: string, description: The caller's JID.}
+        is_group: {type: boolean, description: Whether it is a group call.}
+        phone: {type: [string, "null"], description: "The caller's number, or `null` if it is hidden."}
+        lid: {type: [string, "null"], description: "The caller's LID, or `null` if it is unknown."}
+        video: {type: boolean, description: Whether it is a video call.}
+        timestamp: {type: string, format: date-time, description: "When the call started ringing or, in `call.ended`, when it stopped."}
+    CallReceivedPayload:
+      description: An incoming call.
+      allOf:
+        - {$ref: "#/components/schemas/CallHeader"}
+        - type: object
+          required: [offline]
+          properties:
+            offline: {type: boolean, description: "Whether the call came while the account was offline. If so, it may already be over."}
+    CallEndedPayload:
+      description: The end of an incoming call.
+      allOf:
+        - {$ref: "#/components/schemas/CallHeader"}
+        - type: object
+          required: [missed, reason]
+          properties:
+            missed: {type: boolean, description: "Whether `reason` is `missed`."}
+            reason:
+              $ref: "#/components/schemas/CallEndedReason"
+              description: "`answered` means on the phone or another device. `rejected` includes rejections through the API."
+    CallEndedReason: {description: Why a call stopped ringing., type: string, enum: [missed, answered, rejected]}
+    ChatPresencePayload:
+      description: What a person is doing.
+      type: object
+      required: [chat, from, is_group, phone, lid, state, last_seen]
+      properties:
+        chat: {type: string, description: The chat's JID.}
+        from: {type: string, description: The person's JID.}
+        is_group: {type: boolean, description: Whether the chat is a group.}
+        phone: {type: [string, "null"], description: "The person's number, or `null` if it is hidden."}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
+        state:
+          $ref: "#/components/schemas/ChatPresenceState"
+          description: What the person is doing. `paused` means that they stopped typing or recording.
+        last_seen:
+          type: [string, "null"]
+          format: date-time
+          description: When an offline person was last online. `null` if they hide it, and in other states.
+    ChatPresenceState: {description: What a person is doing., type: string, enum: [typing, recording, paused, online, offline]}
+    WebhookTestPayload: {description: An empty object., type: object}
+    QuotedMessage:
+      description: A message that another one refers to.
+      type: object
+      required: [id, sender, text]
+      properties:
+        id: {type: string, description: The message's ID.}
+        sender: {type: [string, "null"], description: "The JID of its sender, if known."}
+        text: {type: [string, "null"], description: "Its text or caption, as the reply quotes it. Always `null` in `refers_to`."}
+        status: {type: boolean, description: "`true` if it is a status update and not a message in the chat."}
+    MessageMedia:
+      description: A file, as its sender describes it. Optional fields are absent if the sender left them out.
+      type: object
+      required: [mimetype, filename, size, sha256, url]
+      properties:
+        type:
+          type: string
+          description: The kind of file, such as `document`. Present only if it differs from the message's `type`, as in a template.
+        mimetype: {type: string, description: The MIME type.}
+        filename: {type: [string, "null"], description: The file name of a document.}
+        size: {type: integer, format: int64, description: "The size in bytes, or 0 if the message doesn't give it."}
+        sha256: {type: string, description: The hexadecimal SHA-256 of the file.}
+        url:
+          type: [string, "null"]
+          description: Where to download the file, or `null` if you can't. It is a path unless the nodes run with `--public-url`.
+        seconds: {type: integer, description: The duration of audio or video.}
+        width: {type: integer, description: The width in pixels.}
+        height: {type: integer, description: The height in pixels.}
+        animated: {type: boolean, description: "`true` for a GIF, which WhatsApp sends as a video, or an animated sticker."}
+        voice: {type: boolean, description: "`true` for a voice note."}
+        view_once: {type: boolean, description: "`true` for a view-once file."}
+        thumbnail: {type: boolean, description: "`true` if you can get a JPEG preview by adding `thumbnail=1` to the query of `url`."}
+    MessageLocation:
+      description: A place on the map. For a live location, only the first position is reported.
+      type: object
+      required: [latitude, longitude, name, address]
+      properties:
+        latitude: {type: number, description: The latitude in degrees.}
+        longitude: {type: number, description: The longitude in degrees.}
+        name: {type: [string, "null"], description: The name of the place.}
+        address: {type: [string, "null"], description: The address of the place.}
+    MessageContact:
+      description: A contact card.
+      type: object
+      required: [name, phone, vcard]
+      properties:
+        name: {type: string, description: The display name.}
+        phone: {type: [string, "null"], description: "The card's WhatsApp number, or else its first number, in digits."}
+        vcard: {type: string, description: The complete vCard.}
+    MessagePoll:
+      description: A poll.
+      type: object
+      required: [name, options, selectable]
+      properties:
+        name: {type: string, description: The question.}
+        options: {type: array, items: {type: string}, description: The possible answers.}
+        selectable: {type: integer, description: How many options one person can choose. 0 means any number.}
+    SelectedChoice:
+      description: The option that a person chose.
+      type: object
+      required: [kind, id, title, description, message_id]
+      properties:
+        kind: {type: string, description: "`buttons` or `list`."}
+        id: {type: string, description: The option's ID.}
+        title: {type: string, description: The option's title.}
+        description: {type: string, description: "The option's description, or an empty string."}
+        message_id: {type: string, description: The ID of the message that offered the option.}
+    OfferedChoices:
+      description: The options that a sent message offers.
+      type: object
+      required: [kind, options]
+      properties:
+        kind: {type: string, description: "`buttons` or `list`."}
+        options: {type: array, items: {$ref: "#/components/schemas/OfferedOption"}, description: The options.}
+        offset: {type: integer, description: How many options in earlier messages share this numbering.}
+        follows: {type: string, description: The ID of the last of those messages.}
+    OfferedOption:
+      description: One option that a sent message offers.
+      type: object
+      required: [id, title, description]
+      properties:
+        id: {type: string, description: The option's ID.}
+        title: {type: string, description: The option's title.}
+        description: {type: string, description: "The option's description, or an empty string."}
+    MessageButton:
+      description: A button, or a row of a list.
+      type: object
+      required: [type, title]
+      properties:
+        type: {type: string, description: "`reply`, `url`, `call`, `copy`, or WhatsApp's name for another type."}
+        title: {type: string, description: The label.}
+        id: {type: string, description: The ID that a tap sends back.}
+        description: {type: string, description: The description of a row.}
+        section: {type: string, description: "The title of the list's section or the carousel's card, cut to 100 bytes."}
+        url: {type: string, description: "The address that a `url` button opens."}
+        phone: {type: string, description: "The number that a `call` button dials."}
+        code: {type: string, description: "The text that a `copy` button copies."}
+    MessageForm:
+      description: A completed form.
+      type: object
+      required: [name, response_json]
+      properties:
+        name: {type: string, description: WhatsApp's name for the kind of form.}
+        response_json: {type: string, description: "The answers, exactly as sent. They may not be valid JSON."}
+    MessageOrder:
+      description: A cart. WhatsApp doesn't include the items in the message.
+      type: object
+      required: [id, title, item_count]
+      properties:
+        id: {type: string, description: The order's ID.}
+        title: {type: string, description: The order's title.}
+        item_count: {type: integer, description: The number of items.}
+        amount: {type: number, description: "The amount in whole currency units, such as 12.99."}
+        currency: {type: string, description: The ISO 4217 currency code.}
+    MessageProduct:
+      description: An item in a catalog.
+      type: object
+      required: [id, title]
+      properties:
+        id: {type: string, description: WhatsApp's ID for the product.}
+        title: {type: string, description: The product's name.}
+        description: {type: string, description: The product's description.}
+        retailer_id: {type: string, description: The seller's own ID for the product.}
+        url: {type: string, description: The product's web page.}
+        amount: {type: number, description: "The amount in whole currency units, such as 12.99."}
+        currency: {type: string, description: The ISO 4217 currency code.}
+    MessagePayment:
+      description: An amount of money.
+      type: object
+      properties:
+        amount: {type: number, description: "The amount in whole currency units, such as 12.99."}
+        currency: {type: string, description: The ISO 4217 currency code.}
+    MessageMeeting:
+      description: A calendar event or a scheduled call.
+      type: object
+      required: [name]
+      properties:
+        name: {type: string, description: The title.}
+        description: {type: string, description: The description.}
+        starts_at: {type: string, format: date-time, description: When it starts.}
+        ends_at: {type: string, format: date-time, description: When it ends.}
+        link: {type: string, description: The URL for joining the call.}
+        canceled: {type: boolean, description: "`true` if it was canceled."}
+    MessageInvite:
+      description: An invitation to a group or a channel.
+      type: object
+      required: [chat, name]
+      properties:
+        chat: {type: string, description: The JID of the group or channel.}
+        name: {type: string, description: Its name.}
+        code: {type: string, description: The code of a group invitation.}
+        expires_at: {type: string, format: date-time, description: When the invitation expires.}
+    MessageReferral:
+      description: The ad or post from which the sender opened the chat. Any sender can forge these fields.
+      type: object
+      properties:
+        ctwa_clid: {type: string, description: The click ID of a click-to-WhatsApp ad.}
+        source_id: {type: string, description: The ID of the ad or post.}
+        source_type: {type: string, description: "`ad` or `post`."}
+        source_url: {type: string, description: The URL of the ad or post.}
+        title: {type: string, description: The headline.}
+        body: {type: string, description: The body text.}
+        thumbnail_url: {type: string, description: The URL of the picture.}
     LegacyConnectResponse:
       type: object
       required: [success, state, alreadyConnected]
