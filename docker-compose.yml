@@ -1,4 +1,4 @@
-# The local cluster: a load balancer on 127.0.0.1:3001, three nodes, three etcd members, Postgres.
+# Runs a cluster on one machine: HAProxy on 127.0.0.1:3001, three nodes, three etcd members and Postgres. See deploy/docs/docker.md.
 #   docker compose run --rm secrets                        run once to generate deploy/secrets
 #   docker compose up                                      connect to the real WhatsApp
 #   docker compose --env-file deploy/emulator.env up       connect to the emulator

@@ -24,7 +24,7 @@ ENTRYPOINT ["/whatsapp-emulator"]
 
 FROM scratch
 LABEL org.opencontainers.image.licenses="GPL-3.0-or-later AND MPL-2.0 AND Apache-2.0 AND MIT AND BSD-3-Clause" \
-      org.opencontainers.image.description="Runs many WhatsApp accounts on many machines; sources Apache-2.0, the binary as a whole GPL-3.0: session-manager licenses"
+      org.opencontainers.image.description="Self-hosted WhatsApp gateway; sources Apache-2.0, the binary as a whole GPL-3.0: session-manager licenses"
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/ca-certificates.crt
 COPY --from=build /out/session-manager /
 COPY --from=build --chown=65532:65532 /out/data /data

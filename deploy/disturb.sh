@@ -56,7 +56,7 @@ trap 'exit 130' INT TERM
 disturb "SIGKILL"
 docker kill "$node" >/dev/null
 until_true 30 "its accounts to move" moved
-echo "   its accounts moved within $(($(date +%s) - begun)) s"
+echo "   accounts moved within $(($(date +%s) - begun)) s"
 docker start "$node" >/dev/null
 back
 

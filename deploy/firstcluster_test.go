@@ -14,7 +14,7 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-// The commands in first-cluster.md must build a cluster that sends messages, both before and after the Postgres
+// The commands in docs/cluster.md must build a cluster that sends messages, both before and after the Postgres
 // primary's machine fails. They run unmodified, with Linux namespaces as machines and with fake ssh, scp, sudo and
 // systemctl (testdata/machines).
 func TestFirstCluster(t *testing.T) {
@@ -25,10 +25,10 @@ func TestFirstCluster(t *testing.T) {
 	if _, err := exec.LookPath("curl"); err != nil {
 		t.Skip("curl is not installed: deploy/install.sh curl")
 	}
-	before, after, found := strings.Cut(read(t, "first-cluster.md"), "\n## When a machine fails\n")
+	before, after, found := strings.Cut(read(t, "docs/cluster.md"), "\n## When a machine fails\n")
 	failover := shellBlocks(after)
 	if !found || len(shellBlocks(before)) < 9 || len(failover) != 2 {
-		t.Fatal("first-cluster.md does not have the expected shell blocks")
+		t.Fatal("docs/cluster.md does not have the expected shell blocks")
 	}
 	// Retry until the nodes have reconnected to the new primary.
 	const send = `

@@ -21,13 +21,13 @@ for what in "$@"; do
     npm) { command -v node && command -v npm; } >/dev/null || need="$need npm" ;;
     systemd) command -v systemd-analyze >/dev/null || need="$need systemd" ;;
     python) python3 -c 'import ensurepip, venv' 2>/dev/null || need="$need python3-venv" ;;
-    *) echo "install.sh: unknown: $what" >&2; exit 2 ;;
+    *) echo "install.sh: unknown dependency: $what" >&2; exit 2 ;;
     esac
 done
 [ -n "$need" ] || exit 0
 
 if ! command -v apt-get >/dev/null; then
-    echo "missing:$need; this is not Debian, so install them by hand" >&2
+    echo "install.sh: apt-get is not available; install these packages manually:$need" >&2
     exit 1
 fi
 sudo=""

@@ -7,9 +7,9 @@ section: net
 priority: optional
 maintainer: session-manager maintainers <root@localhost>
 description: |-
-  Runs many WhatsApp accounts, reliably, on many machines.
-  Each account has one owner at a time among identical nodes, any node takes any HTTP request, and when a node dies its accounts
-  are back on another one within seconds. whatsapp-emulator stands in for WhatsApp, to try things out without a phone.
+  Self-hosted WhatsApp gateway for many accounts.
+  Sends and receives messages through an HTTP API. Runs as a single node, or as a cluster that moves accounts off a failed node
+  within seconds. Includes whatsapp-emulator, for development without a phone.
 # The same as the image's label: the sources are Apache-2.0, but the binaries link libsignal, which is under the GPL.
 license: GPL-3.0-or-later AND MPL-2.0 AND Apache-2.0 AND MIT AND BSD-3-Clause
 
@@ -65,5 +65,5 @@ deb:
   compression: zstd:19
 rpm:
   compression: zstd:19
-  summary: Runs many WhatsApp accounts, reliably, on many machines
+  summary: Self-hosted WhatsApp gateway for many accounts
   buildhost: localhost # fixed, to make the package reproducible

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Sets up Postgres on node1, node2 and node3 for first-cluster.md: one primary and two standbys, with each commit waiting for one standby.
+# Sets up Postgres on node1, node2 and node3 for docs/cluster.md: one primary and two standbys, with each commit waiting for one standby.
 # Run it as root on those Debian machines:
 #   ssh root@node1 sh -s primary < deploy/postgres.sh    sets up the primary, with the nodes' role and database
 #   ssh root@node2 sh -s standby < deploy/postgres.sh    deletes the local Postgres data and clones the current primary
@@ -64,7 +64,7 @@ ELSE 'primary, standbys: ' || coalesce((SELECT string_agg(application_name, ', '
 END
         ;;
     *)
-        echo "postgres.sh: want primary, standby, promote or status" >&2
+        echo "usage: postgres.sh primary|standby|promote|status" >&2
         exit 2
         ;;
     esac

@@ -49,4 +49,4 @@ cd - >/dev/null
 chmod 0444 "$dir/cluster" "$dir/postgres_password" "$dir/pgpass" "$dir/api_keys"
 # In a container this script runs as root, so give the files to the owner of the repository.
 [ "$(id -u)" != 0 ] || chown -R --reference="$(dirname "$0")" "$dir"
-echo "secrets are in $dir; the admin's API key is in $dir/admin_key"
+echo "Secrets are in $dir. The operator's API key is in $dir/admin_key."

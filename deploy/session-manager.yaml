@@ -14,7 +14,7 @@ listen: 127.0.0.1:3001
 #gossip-listen: 10.0.0.1:7946
 #cluster-secret-file: /run/credentials/session-manager.service/secrets_cluster
 
-# TLS between nodes. Enable it on all nodes or on none.
+# TLS between nodes. Enable it on all nodes or on none. For a running cluster, follow the steps in deploy/docs/security.md.
 #peer-tls-ca-file: /run/credentials/session-manager.service/secrets_peer_ca
 #peer-tls-cert-file: /run/credentials/session-manager.service/secrets_peer_cert
 #peer-tls-key-file: /run/credentials/session-manager.service/secrets_peer_key

@@ -91,7 +91,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// The chown command in backup.md must work even if DIR is a symlink, which /var/lib/NAME is under DynamicUser=.
+// The chown command in docs/backups.md must work even if DIR is a symlink, which /var/lib/NAME is under DynamicUser=.
 func TestRestoredFilesBelongToTheService(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("chown requires root")
@@ -101,7 +101,7 @@ func TestRestoredFilesBelongToTheService(t *testing.T) {
 	must(t, os.Chown(dir+"/private", serviceUser, serviceUser))
 	write(t, dir+"/private/store.db", "")
 	must(t, os.Symlink("private", dir+"/state"))
-	for line := range strings.Lines(read(t, "backup.md")) {
+	for line := range strings.Lines(read(t, "docs/backups.md")) {
 		if command := strings.TrimSpace(line); strings.HasPrefix(command, "chown ") {
 			must(t, exec.Command("sh", "-c", strings.ReplaceAll(command, "DIR", dir+"/state")).Run())
 		}

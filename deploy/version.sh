@@ -6,7 +6,7 @@ cd "$(dirname "$0")/.."
 changelog=.github/CHANGELOG.md
 heading=$(grep -m1 '^## ' $changelog)
 number=$(echo "$heading" | sed -nE 's/^## ([0-9]+\.[0-9]+\.[0-9]+)( .*)?$/\1/p')
-[ -n "$number" ] || { echo "$changelog: \"$heading\" has no number such as 1.0.0" >&2; exit 1; }
+[ -n "$number" ] || { echo "$changelog: the heading \"$heading\" must start with a version such as 1.0.0" >&2; exit 1; }
 case $heading in *unreleased*) next=-dev ;; *) next= ;; esac
 
 # A source archive has no git history.

@@ -44,27 +44,27 @@ const (
 func newMetrics(r prometheus.Registerer, waiting *quota.Shares) *metrics {
 	m := &metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "session_manager_http_requests_total", Help: "Requests served, by route and status."}, []string{"route", "status"}),
+			Name: "session_manager_http_requests_total", Help: "HTTP requests, by route and status."}, []string{"route", "status"}),
 		duration: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "session_manager_http_request_seconds", Help: "Time from a request to its answer, by route.",
+			Name: "session_manager_http_request_seconds", Help: "HTTP request duration, by route.",
 			Buckets: []float64{.0005, .002, .01, .05, .2, 1, 5, 25}}, []string{"route"}),
 		panics: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "session_manager_http_panics_total", Help: "Panics that were kept within one request."}),
+			Name: "session_manager_http_panics_total", Help: "Panics that were recovered and affected only one request."}),
 		peerAuthFailures: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "session_manager_peers_refused_total",
-			Help: "Requests at the peer port, or to another node's, whose other side did not prove to be a node of this cluster."}),
+			Help: "Requests between nodes that failed authentication, usually because the cluster secrets differ."}),
 		callers: make(map[*call.Action]series), nodes: make(map[*call.Action]series),
 	}
 	attempts := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "session_manager_route_attempts_total",
-		Help: "Attempts at requests of clientes, by where and outcome."}, []string{"where", "outcome"})
+		Help: "Attempts to route a request to an account's owner, by destination and outcome."}, []string{"where", "outcome"})
 	for w, name := range [numTargets]string{"nowhere", "here", "owner", "placement"} {
 		for o, outcomeName := range [numOutcomes]string{"answered", "not_started", "broken", "timed_out"} {
 			m.attempts[w][o] = attempts.WithLabelValues(name, outcomeName)
 		}
 	}
 	r.MustRegister(m.requests, m.duration, attempts, m.panics, m.peerAuthFailures, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "session_manager_requests_waiting", Help: "Requests that wait for a cliente's owner.",
+		Name: "session_manager_requests_waiting", Help: "Requests waiting for their account to get an owner.",
 	}, func() float64 { return float64(waiting.Load()) }))
 	return m
 }

@@ -65,7 +65,7 @@ func startProgram(t *testing.T, environment []string, program string, args ...st
 }
 
 // A node can replace a single Node.js process behind NGINX without changes to PORT, the NGINX configuration or the
-// callers, as deploy/README.md promises.
+// callers, as deploy/docs/systemd.md promises.
 func TestNodeReplacesSingleProcessBehindNGINX(t *testing.T) {
 	t.Parallel()
 	emu, err := emulator.New(emulator.Options{FewPrekeys: true})

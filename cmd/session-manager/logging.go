@@ -53,7 +53,7 @@ func (o *output) Close() {
 func (o *output) metric() prometheus.Collector {
 	return prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "session_manager_log_lines_dropped_total",
-		Help: "Lines of this node's output that nobody read in time, or that could not be written.",
+		Help: "Log lines dropped because the reader was too slow or the write failed.",
 	}, func() float64 { return float64(o.err.Dropped() + o.out.Dropped()) })
 }
 

@@ -66,7 +66,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 3
-          resources: # see sizes.md for sizing
+          resources: # see deploy/docs/sizing.md
             requests: {cpu: 250m, memory: 512Mi}
             limits: {memory: 2Gi}
           securityContext:

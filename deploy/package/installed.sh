@@ -10,5 +10,5 @@ getent passwd session-manager >/dev/null ||
 # Restart a running node, which hands over its accounts first. After a fresh installation, the operator starts the node.
 if [ -d /run/systemd/system ]; then
     systemctl daemon-reload
-    systemctl try-restart session-manager || echo "session-manager: not started: systemctl status session-manager says why" >&2
+    systemctl try-restart session-manager || echo "session-manager: restart failed; see 'systemctl status session-manager'" >&2
 fi

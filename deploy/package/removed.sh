@@ -6,5 +6,5 @@ if [ -d /run/systemd/system ]; then
     systemctl daemon-reload
 fi
 [ "$1" != remove ] || exit 0
-echo "session-manager: left are the accounts in /var/lib/session-manager (with systemd: /var/lib/private/session-manager), the secrets in"
-echo "/etc/session-manager, and the user session-manager. Without the accounts' keys each phone has to be linked anew."
+echo "session-manager: kept the account data in /var/lib/session-manager (with systemd: /var/lib/private/session-manager), the secrets in"
+echo "/etc/session-manager, and the session-manager user. If you delete the account data, every account must be linked again."

@@ -16,7 +16,7 @@ debian=session-manager-standin:debian
 
 present() { docker image inspect "$1" >/dev/null 2>&1; }
 have() { present "$1" || timeout 120 docker pull -q "$1" >/dev/null 2>&1; }
-build() { docker build -q --label session-manager.standin="${4:-1}" -t "$1" -f "$2.Dockerfile" "$3" >/dev/null && echo "stand-in for $1: built"; }
+build() { docker build -q --label session-manager.standin="${4:-1}" -t "$1" -f "$2.Dockerfile" "$3" >/dev/null && echo "built a stand-in for $1"; }
 label() { docker image inspect -f '{{index .Config.Labels "session-manager.standin"}}' "$1" 2>/dev/null || true; }
 
 # need_debian builds the base image that the haproxy, postgres and Go images share.

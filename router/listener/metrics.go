@@ -17,9 +17,9 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 	}
 	m := &Metrics{
 		registry:   r,
-		failures:   counter("accept_failures_total", "Accepts of connections that failed, of which most mean too few file descriptors."),
-		rejections: counter("connections_refused_total", "Connections that were refused since their source had all that it may."),
-		evictions:  counter("connections_made_room_total", "Quiet connections that were closed for others."),
+		failures:   counter("accept_failures_total", "Failures to accept a connection, usually for lack of file descriptors."),
+		rejections: counter("connections_refused_total", "Connections rejected because their source address had reached its limit."),
+		evictions:  counter("connections_made_room_total", "Idle connections closed to make room for new ones."),
 	}
 	r.MustRegister(m.failures, m.rejections, m.evictions)
 	return m
@@ -32,14 +32,14 @@ func (m *Metrics) watch(l *Listener) {
 	labels := prometheus.Labels{"port": l.port}
 	m.registry.MustRegister(
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "session_manager_connections", Help: "Connections of the port.", ConstLabels: labels,
+			Name: "session_manager_connections", Help: "Open connections, by port.", ConstLabels: labels,
 		}, func() float64 {
 			l.mu.Lock()
 			defer l.mu.Unlock()
 			return float64(len(l.conns))
 		}),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "session_manager_connections_most", Help: "Connections that the port may have; 0: any number.", ConstLabels: labels,
+			Name: "session_manager_connections_most", Help: "Maximum number of connections, by port. 0 means unlimited.", ConstLabels: labels,
 		}, func() float64 { return float64(l.limits.Max) }))
 }
 

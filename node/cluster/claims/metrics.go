@@ -20,15 +20,15 @@ type metrics struct {
 func newMetrics(r prometheus.Registerer, k *Keeper) *metrics {
 	m := &metrics{
 		acquired: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "session_manager_clientes_acquired_total", Help: "Clientes that this node became the owner of."}),
+			Name: "session_manager_clientes_acquired_total", Help: "Accounts that this node acquired."}),
 		released: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "session_manager_clientes_released_total", Help: "Clientes that this node gave up, by cause."}, []string{"cause"}),
+			Name: "session_manager_clientes_released_total", Help: "Accounts that this node released, by cause."}, []string{"cause"}),
 		unpairedRejected: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "session_manager_unpaired_refused_total",
-			Help: "Requests for a cliente that is not paired which were refused, as this node has as many of them as it may."}),
+			Help: "Requests for unlinked accounts that were rejected because of --max-unpaired."}),
 		failures: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "session_manager_takes_refused_total",
-			Help: "Clientes that this node tried to take and could not, by what kept it from it: store or etcd. /readyz says why.",
+			Help: "Failed attempts to acquire an account, by the service that failed: store or etcd. /readyz has the cause.",
 		}, []string{"by"}),
 	}
 	r.MustRegister(m.acquired, m.released, m.unpairedRejected, m.failures)
@@ -36,11 +36,11 @@ func newMetrics(r prometheus.Registerer, k *Keeper) *metrics {
 		name, help string
 		value      func() int
 	}{
-		{"clientes_kept", "Clientes that this node owns, is about to own or is giving up.", k.Count},
-		{"clientes_most", "Clientes that this node may keep, by its limit of open files; 0: any number.", k.MaxAccounts},
-		{"start_queue", "Clientes that wait to be started here.", k.Queued},
-		{"clientes_unpaired", "Clientes here that are not known to be paired; --max-unpaired bounds them.", k.countUnpaired},
-		{"riding", "1 while only the store vouches for this node's sessions.", func() int {
+		{"clientes_kept", "Accounts that this node owns, is acquiring or is releasing.", k.Count},
+		{"clientes_most", "Maximum number of accounts on this node. 0 means unlimited.", k.MaxAccounts},
+		{"start_queue", "Accounts waiting to start on this node.", k.Queued},
+		{"clientes_unpaired", "Accounts on this node that are not known to be linked. Limited by --max-unpaired.", k.countUnpaired},
+		{"riding", "1 if etcd is unreachable and this node relies on the database to keep its accounts, otherwise 0.", func() int {
 			if k.OnHeartbeats() {
 				return 1
 			}

@@ -21,17 +21,17 @@ type Metrics struct {
 func NewMetrics(r prometheus.Registerer) *Metrics {
 	m := &Metrics{
 		renewals: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "session_manager_lease_renewals_total", Help: "Renewals of this node's lease, by outcome."}, []string{"outcome"}),
+			Name: "session_manager_lease_renewals_total", Help: "Attempts to renew this node's etcd lease, by outcome."}, []string{"outcome"}),
 		leasesLost: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "session_manager_leases_lost_total", Help: "Leases that ended before this node gave them back."}),
+			Name: "session_manager_leases_lost_total", Help: "Leases that this node lost unexpectedly."}),
 		polls: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "session_manager_store_polls_total",
-			Help: "Polls of the store for its word while etcd's was about to end, by outcome."}, []string{"outcome"}),
+			Help: "Attempts to extend the lease through the database because etcd did not renew it in time, by outcome."}, []string{"outcome"}),
 		failovers: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "session_manager_store_failovers_total", Help: "Failovers of the credential store that ended this node's sessions."}),
+			Name: "session_manager_store_failovers_total", Help: "Database failovers that disconnected this node's accounts."}),
 		cutOff: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "session_manager_cut_off",
-			Help: "1 while this node doesn't reach the store or WhatsApp, and other nodes run its accounts, as they do."}, []string{"from"}),
+			Help: "1 if this node cannot reach the database or WhatsApp and has left its accounts to other nodes, otherwise 0."}, []string{"from"}),
 	}
 	r.MustRegister(m.renewals, m.leasesLost, m.polls, m.failovers, m.cutOff)
 	m.setCutOff(etcd.LacksNothing, false)

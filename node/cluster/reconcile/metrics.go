@@ -13,13 +13,13 @@ type Metrics struct {
 func NewMetrics(r prometheus.Registerer) *Metrics {
 	m := &Metrics{
 		moved: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "session_manager_clientes_moved_total", Help: "Clientes that this node handed over to where they should be."}),
+			Name: "session_manager_clientes_moved_total", Help: "Accounts that this node handed over to their assigned node."}),
 		unowned: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "session_manager_clientes_unowned",
-			Help: "Clientes that should run and have no owner. Each node counts those of the whole cluster, so take the maximum."}),
+			Help: "Accounts that should be running but have no owner. Every node reports the cluster total, so use max()."}),
 		cleaned: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "session_manager_cleaned_rows_total",
-			Help: "Rows that this node deleted from the store since nobody needs them any more, by table."}, []string{"table"}),
+			Help: "Expired or unused database rows that this node deleted, by table."}, []string{"table"}),
 	}
 	r.MustRegister(m.moved, m.unowned, m.cleaned)
 	return m

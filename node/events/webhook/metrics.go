@@ -13,23 +13,23 @@ type metrics struct {
 func newMetrics(r prometheus.Registerer, d *Dispatcher) *metrics {
 	failures := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "session_manager_webhook_failures_total",
-		Help: "Calls of webhooks that failed: in the queue, of an event that was set aside, or of one that is sent once.",
+		Help: "Failed webhook requests, by kind: endpoint (in-order delivery), event (deferred retry) or passing (live event).",
 	}, []string{"kind"})
 	m := &metrics{
 		delivered: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "session_manager_webhook_delivered_total", Help: "Events that webhooks took."}),
+			Name: "session_manager_webhook_delivered_total", Help: "Events delivered to webhooks."}),
 		dead: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "session_manager_webhook_dead_total", Help: "Events that became dead letters."}),
+			Name: "session_manager_webhook_dead_total", Help: "Webhook events that became dead letters."}),
 		deferredFailures: failures.WithLabelValues("event"),
 		orderedFailures:  failures.WithLabelValues("endpoint"),
 		transientDrops:   failures.WithLabelValues("passing"),
 	}
 	r.MustRegister(failures, m.delivered, m.dead,
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "session_manager_webhook_lag_seconds", Help: "Age of the oldest event that waits for a webhook at this node.",
+			Name: "session_manager_webhook_lag_seconds", Help: "Age of the oldest undelivered webhook event on this node.",
 		}, func() float64 { return d.lag().Seconds() }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "session_manager_webhooks_disabled", Help: "Webhooks of the whole cluster that were disabled because their endpoint is gone.",
+			Name: "session_manager_webhooks_disabled", Help: "Webhooks in the cluster that were disabled because their endpoint returned 410.",
 		}, func() float64 { return float64(d.countDisabled()) }))
 	return m
 }

@@ -19,12 +19,12 @@ type Metrics struct {
 // NewMetrics registers the metrics with r. open returns the number of connections with a stream.
 func NewMetrics(r prometheus.Registerer, open func() int) *Metrics {
 	m := &Metrics{readers: make(map[*events.Reader]struct{}), events: prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "session_manager_streamed_events_total", Help: "Events that were written to streams of clientes of this node, and of all."})}
+		Name: "session_manager_streamed_events_total", Help: "Events written to event streams."})}
 	r.MustRegister(m.events, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "session_manager_event_streams", Help: "Open streams of events to callers of this node.",
+		Name: "session_manager_event_streams", Help: "Open event streams to clients of this node.",
 	}, func() float64 { return float64(open()) }), prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "session_manager_event_streams_behind",
-		Help: "Streams of this node's clientes that read the log, as their receivers are slower than the events, or were away.",
+		Help: "Event streams that are catching up from the database, because the client is slow or has reconnected.",
 	}, func() float64 { return float64(m.behind()) }))
 	return m
 }

@@ -25,7 +25,7 @@ func (a *app) connect(ctx context.Context) error {
 	a.leaseMetrics = liveness.NewMetrics(a.registry)
 	a.rejectedValues = prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "session_manager_store_refused_values_total",
-		Help: "Values that came from WhatsApp and that the credential store does not take: set aside, see the log."})
+		Help: "Values from WhatsApp, such as names or messages, that the database rejected. Each is skipped and logged."})
 	a.registry.MustRegister(a.rejectedValues)
 	for _, step := range []func(context.Context) error{
 		a.openStore, a.handleCrashReports, a.openEtcd, a.checkEtcd, a.establishSecrets, a.bind, a.watchEtcd,

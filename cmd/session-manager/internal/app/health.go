@@ -112,7 +112,7 @@ func (h *health) Ready() error {
 // registerMetrics registers the gauge for the store's state.
 func (h *health) registerMetrics(r prometheus.Registerer) {
 	r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "session_manager_store_writable", Help: "1 while the credential store takes writes, as this node sees it.",
+		Name: "session_manager_store_writable", Help: "1 if this node can write to the database, otherwise 0.",
 	}, func() float64 {
 		if h.state.Get() == nil {
 			return 1

@@ -9,7 +9,7 @@ import (
 // registerMetrics registers the gauges that are available from startup on: readiness and free disk space.
 func (b *backend) registerMetrics(r prometheus.Registerer, data, media string) {
 	r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "session_manager_ready", Help: "1 while /readyz answers 200.",
+		Name: "session_manager_ready", Help: "1 if /readyz returns 200, otherwise 0.",
 	}, func() float64 {
 		if b.Ready() == nil {
 			return 1
@@ -18,7 +18,8 @@ func (b *backend) registerMetrics(r prometheus.Registerer, data, media string) {
 	}))
 	for directory, path := range map[string]string{"data": data, "media": media} {
 		r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "session_manager_disk_free_bytes", Help: "What the disk of a directory has free: that of --data, or of files on their way.",
+			Name:        "session_manager_disk_free_bytes",
+			Help:        "Free disk space for the data directory (--data) or the media directory (--media-dir).",
 			ConstLabels: prometheus.Labels{"directory": directory},
 		}, func() float64 {
 			free, err := freeBytes(path)

@@ -47,10 +47,10 @@ type offlineCounter struct {
 func newOfflineCounter(r prometheus.Registerer, accounts func() api.Sessions, isResponsible func() bool) *offlineCounter {
 	o := &offlineCounter{accounts: accounts, isResponsible: isResponsible, count: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "session_manager_offline_accounts",
-		Help: "Paired accounts that have not been connected to WhatsApp for so many days. It unlinks them after 30. One node reports them.",
+		Help: "Linked accounts offline for at least 1, 7, 12, 20 or 27 days. One node counts for the cluster, every 10 minutes.",
 	}, []string{"days"}), toPair: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "session_manager_accounts_to_pair",
-		Help: "Accounts that must be paired again, as they were unlinked, or banned or locked. One node reports them.",
+		Help: "Unlinked or banned accounts that must be linked again. One node counts for the cluster, every 10 minutes.",
 	}, []string{"why"})}
 	o.set(make([]int, len(offlineDays)), 0, 0)
 	r.MustRegister(o.count, o.toPair)

@@ -115,6 +115,7 @@ type Options struct {
 	ReadSecrets func() ([][]byte, error) // returns the current Secrets on reload; optional
 
 	Collectors []prometheus.Collector // additional metrics for /metrics
+	Registry   *prometheus.Registry   // receives all metrics; nil creates a new one
 }
 
 // Media configures the handling of media files.

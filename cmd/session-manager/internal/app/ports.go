@@ -107,7 +107,7 @@ func (o Options) followCertificates(ctx context.Context, servers *sync.WaitGroup
 			continue
 		}
 		registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "session_manager_certificate_expires_seconds", Help: "When the port's certificate ends, in seconds since 1970.",
+			Name: "session_manager_certificate_expires_seconds", Help: "Expiry of the public or peer TLS certificate, as a Unix timestamp.",
 			ConstLabels: prometheus.Labels{"port": port},
 		}, func() float64 { return float64(c.Expires().Unix()) }))
 		servers.Go(func() { c.Watch(ctx, certificatePollInterval, o.Log) })

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -61,7 +62,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	registry := prometheus.NewRegistry()
+	registry := cmp.Or(o.Registry, prometheus.NewRegistry())
 	fds := newFDBudget(openFileLimit(), o)
 	fds.warnIfLow(o.Log)
 	ports, err := listen(ctx, o, fds, listener.NewMetrics(registry))

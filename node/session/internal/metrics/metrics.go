@@ -27,33 +27,33 @@ type Metrics struct {
 func New(r prometheus.Registerer, sendOutcomes []string) *Metrics {
 	m := &Metrics{
 		States: prometheus.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "session_manager_sessions", Help: "Sessions at this node, by state."}, []string{"state"}),
+			Name: "session_manager_sessions", Help: "Accounts running on this node, by state."}, []string{"state"}),
 		Logins: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "session_manager_logins_total", Help: "Successful logins to WhatsApp."}),
 		Sends: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "session_manager_sends_total", Help: "Messages that callers asked to send, by outcome."}, []string{"outcome"}),
+			Name: "session_manager_sends_total", Help: "Attempts to send a message, by outcome."}, []string{"outcome"}),
 		Rejections: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "session_manager_send_refusals_total", Help: "Messages that WhatsApp refused, by its code."}, []string{"code"}),
+			Name: "session_manager_send_refusals_total", Help: "Messages that WhatsApp rejected, by WhatsApp's error code."}, []string{"code"}),
 		Incoming: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "session_manager_incoming_total",
-			Help: "Messages, calls and other news that WhatsApp delivered, by outcome."}, []string{"outcome"}),
+			Help: "Messages, calls and other notifications received from WhatsApp, by outcome."}, []string{"outcome"}),
 		Retries: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "session_manager_retries_total", Help: "Requests of recipients to send a message again that they could not decrypt."}),
+			Name: "session_manager_retries_total", Help: "Requests from recipients to resend a message that they could not decrypt."}),
 		Unanswered: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "session_manager_retries_unanswered_total",
-			Help: "Of these, requests that could not be answered: the recipient does not see the message unless the request comes again."}),
+			Help: "Resend requests that could not be fulfilled. The message stays unreadable unless the recipient asks again."}),
 		SlowStops: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "session_manager_slow_stops_total", Help: "Sessions that took longer to end than their budget."}),
+			Name: "session_manager_slow_stops_total", Help: "Sessions that exceeded their shutdown deadline."}),
 		Panics: prometheus.NewCounter(prometheus.CounterOpts{
-			Name: "session_manager_session_panics_total", Help: "Panics that were kept within one session."}),
+			Name: "session_manager_session_panics_total", Help: "Panics that were recovered and affected only one account."}),
 		Rests: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "session_manager_crash_rests_total",
-			Help: "Sessions that were left alone here, as a node's process had died of what WhatsApp sent to them."}),
+			Help: "Accounts that were paused because data sent to them had crashed a node."}),
 		Restrictions: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "session_manager_restrictions_total",
-			Help: "Accounts that WhatsApp has banned or locked for good, by its code."}, []string{"code"}),
+			Help: "Permanent bans and locks of accounts, by WhatsApp's error code."}, []string{"code"}),
 		Reachable: prometheus.NewGauge(prometheus.GaugeOpts{
-			Name: "session_manager_whatsapp_reachable", Help: "0 when the last attempt to reach WhatsApp failed."}),
+			Name: "session_manager_whatsapp_reachable", Help: "0 if the last attempt to connect to WhatsApp failed, otherwise 1."}),
 	}
 	m.Reachable.Set(1)
 	for _, label := range sendOutcomes { // increase() would miss the first send of a series that starts at 1
@@ -68,7 +68,7 @@ func New(r prometheus.Registerer, sendOutcomes []string) *Metrics {
 func (m *Metrics) WatchOutdated(r prometheus.Registerer, v *webversion.Keeper) {
 	r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "session_manager_sessions_outdated",
-		Help: "Sessions that wait because WhatsApp refuses this node's version of WhatsApp Web (405).",
+		Help: "Accounts that cannot log in because WhatsApp rejects this node's WhatsApp Web version (405).",
 	}, func() float64 { return float64(v.Waiting()) }))
 }
 
