@@ -1,4 +1,4 @@
-# README.md and .github/CONTRIBUTING.md describe the targets.
+# .github/CONTRIBUTING.md describes the targets.
 
 GO      ?= go
 # The version comes from the changelog. It is 1.0.0-dev.… until 1.0.0 is released.

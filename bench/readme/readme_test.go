@@ -61,6 +61,21 @@ func TestReadmeHasFencedBlocksAndExistingImages(t *testing.T) {
 	}
 }
 
+func TestReadmeLinksToEveryPage(t *testing.T) {
+	text := read(t, "README.md")
+	for _, pattern := range []string{"router/docs/*.md", "deploy/docs/*.md"} {
+		files, err := fs.Glob(os.DirFS(repoRoot), pattern)
+		if err != nil || len(files) == 0 {
+			t.Fatalf("%s: got %q, %v", pattern, files, err)
+		}
+		for _, file := range files {
+			if !strings.Contains(text, "]("+file+")") {
+				t.Errorf("README.md doesn't link to %s: add it to the table under Documentation", file)
+			}
+		}
+	}
+}
+
 func TestMakeRunPassesFlags(t *testing.T) {
 	command := regexp.MustCompile("`make (run ARGS=\"(.+?)\")`").FindStringSubmatch(read(t, "README.md"))
 	if command == nil {
@@ -74,7 +89,7 @@ func TestMakeRunPassesFlags(t *testing.T) {
 }
 
 func TestReadmeFiguresMatchBenchReadme(t *testing.T) {
-	_, table, _ := strings.Cut(read(t, "README.md"), "\n## What it does\n")
+	_, table, _ := strings.Cut(read(t, "README.md"), "\n## Performance\n")
 	table, _, _ = strings.Cut(table, "\n## ")
 	figures := regexp.MustCompile(`[\d.,]*\d (ms|×|GB|cores)`).FindAllString(table, -1)
 	if len(figures) < 6 {
