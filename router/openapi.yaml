@@ -3,10 +3,21 @@ info:
   title: session-manager
   version: "1"
   license: {name: Apache-2.0, identifier: Apache-2.0}
-  description: >-
-    Runs WhatsApp accounts. Any node takes any request. 503 with Retry-After means that nothing was done and the request may be repeated;
-    502 and 504 that the outcome is unknown. A route that is not here is 404, and so is another method of one that is. A request whose head
-    or body does not come as a whole is refused with 400, 408, 413 or 431.
+  description: |
+    A self-hosted gateway that links WhatsApp accounts, and sends and receives their messages. Any node accepts any request.
+
+    **Authentication.** Send an API key as `Authorization: Bearer KEY` or `X-API-Key: KEY`. Each operation names the scope that it requires.
+
+    **Accounts.** `X-Cliente-Id` selects the account. You choose its ID, which can be any positive integer. Headers and fields call an
+    account a *cliente*.
+
+    **Errors.** Handle errors by their `code`. A 503 means that the request had no effect, so retry it after `Retry-After`. A 502 or 504
+    means that the outcome is unknown, so retry a message with the same `Idempotency-Key`. Any route can reject a malformed, slow or
+    oversized request with 400, 408, 413 or 431. An unknown path returns 404. An unsupported method returns 405, or 404 on legacy routes.
+
+    **Compatibility.** Later releases add fields, error codes and event names. Ignore those that you don't know.
+
+    **Generating a client.** Applications can leave out the tags `operator`, `probes`, `console`, `legacy` and `cloud-api`.
 servers: [{url: /}]
 security: [{bearer: []}, {key: []}]
 tags:
@@ -31,17 +42,42 @@ paths:
     get:
       operationId: listSessions
       tags: [accounts]
-      summary: All accounts, by cliente; with a key of all clientes
+      summary: List accounts
+      description: |-
+        Returns accounts in order of ID. An account that was never linked appears after the second request for its QR code. The key must
+        cover all accounts.
+
+        Required scope: `read`.
       parameters:
-        - {name: state, in: query, description: Only those in this state, schema: {$ref: "#/components/schemas/AccountState"}}
-        - {name: owner, in: query, description: Only those of this node, schema: {type: string}}
+        - name: state
+          in: query
+          description: Return only the accounts in this state.
+          schema: {$ref: "#/components/schemas/AccountState"}
+        - {name: owner, in: query, description: Return only the accounts that this node runs., schema: {type: string}}
         - {$ref: "#/components/parameters/PageLimit"}
         - {$ref: "#/components/parameters/PageCursor"}
       responses:
         "200":
-          description: Accounts, in the order of their clientes
+          description: A page of accounts.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/AccountList"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AccountList"}
+              example:
+                sessions:
+                  - cliente_id: 51
+                    state: "READY"
+                    phone: "5491100000051"
+                    lid: "328013404697567@lid"
+                    name: "Acme"
+                    label: "Support"
+                    owner: "node1"
+                    epoch: "1.39"
+                    connected_at: "2026-12-26T11:51:19.265Z"
+                    last_error: null
+                    restriction: null
+                    desired: "running"
+                next_cursor: "51"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -51,14 +87,37 @@ paths:
     get:
       operationId: getSession
       tags: [accounts]
-      summary: One account, with what of it waits; begins nothing
+      summary: Get an account
+      description: |-
+        Returns an account's state, linking progress, queue lengths and webhook health. This request doesn't start the account, and its data
+        can be up to 0.25 seconds old.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
-          description: The account
+          description: The account.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/AccountDetails"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AccountDetails"}
+              example:
+                cliente_id: 51
+                state: "READY"
+                phone: "5491100000051"
+                lid: "328013404697567@lid"
+                name: "Acme"
+                label: "Support"
+                owner: "node1"
+                epoch: "1.39"
+                connected_at: "2026-12-26T11:51:19.265Z"
+                last_error: null
+                restriction: null
+                desired: "running"
+                pairing: {"method": "qr", "stage": "none", "expires_at": null}
+                queue: {"events": 0, "sends": 0}
+                webhooks: {"disabled": 0, "dead": 0}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -68,11 +127,16 @@ paths:
     delete:
       operationId: deleteSession
       tags: [accounts]
-      summary: Logs the account out, and deletes all that is stored of it but the number of its last event
+      summary: Delete an account
+      description: |-
+        Logs the account out and deletes its stored data, except for the sequence number of its last event. Deletion can continue briefly
+        after the response.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       responses:
-        "204": {description: "It is being deleted. Where WhatsApp has not confirmed the logout, the header X-Session-Error says so"}
+        "204": {description: "The account is being deleted. If WhatsApp didn't confirm the logout, the `X-Session-Error` header says so."}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -85,14 +149,33 @@ paths:
     post:
       operationId: startSession
       tags: [accounts]
-      summary: Starts an account that was stopped; any other one is left as it is, and one that there is not begins to be paired
+      summary: Start an account
+      description: |-
+        Starts a stopped account. If the account doesn't exist, it is created and starts linking. A running account is left unchanged.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
-          description: The account as it is then
+          description: The updated account.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Account"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Account"}
+              example:
+                cliente_id: 51
+                state: "READY"
+                phone: "5491100000051"
+                lid: "328013404697567@lid"
+                name: "Acme"
+                label: "Support"
+                owner: "node1"
+                epoch: "1.39"
+                connected_at: "2026-12-26T11:51:30.192Z"
+                last_error: null
+                restriction: null
+                desired: "running"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -104,14 +187,36 @@ paths:
     post:
       operationId: stopSession
       tags: [accounts]
-      summary: Stops the account until an order starts it, over restarts and at any node; idempotent. WhatsApp unlinks it at linked_until
+      summary: Stop an account
+      description: |-
+        Disconnects the account until you start it again, even if nodes restart. WhatsApp holds incoming messages in the meantime, and
+        unlinks the device at `linked_until`. This request is safe to repeat.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
-          description: The account as it is then
+          description: The updated account.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Account"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Account"}
+              example:
+                cliente_id: 51
+                state: "NOT_INITIALIZED"
+                phone: "5491100000051"
+                lid: "328013404697567@lid"
+                name: "Acme"
+                label: "Support"
+                owner: "node1"
+                epoch: "1.39"
+                connected_at: "2026-12-26T11:51:19.265Z"
+                last_error: null
+                restriction: null
+                desired: "stopped"
+                offline_since: "2026-12-26T11:51:30.136Z"
+                linked_until: "2027-01-25T11:51:30.136Z"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -124,14 +229,34 @@ paths:
     post:
       operationId: restartSession
       tags: [accounts]
-      summary: Begins the account's session anew, at once; ends a stop, a ban's and ERROR's rest; idempotent
+      summary: Restart an account
+      description: |-
+        Reconnects the account immediately, even if it is stopped, marked as banned or waiting to retry after an error. Has no effect while
+        the account shows a QR code, or if it connected with its current settings in the last 10 seconds.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
-          description: The account as it is then
+          description: The updated account.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Account"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Account"}
+              example:
+                cliente_id: 51
+                state: "READY"
+                phone: "5491100000051"
+                lid: "328013404697567@lid"
+                name: "Acme"
+                label: "Support"
+                owner: "node1"
+                epoch: "1.39"
+                connected_at: "2026-12-26T11:51:19.265Z"
+                last_error: null
+                restriction: null
+                desired: "running"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -143,14 +268,34 @@ paths:
     post:
       operationId: logoutSession
       tags: [accounts]
-      summary: Unlinks the account at WhatsApp, and deletes its credentials; webhooks and settings stay
+      summary: Log out an account
+      description: |-
+        Unlinks the device from WhatsApp and deletes its credentials. Webhooks and settings are kept, so you can link the account again.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
-          description: The account as it is then
+          description: The updated account.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Account"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Account"}
+              example:
+                cliente_id: 51
+                state: "DISCONNECTED_LOGOUT"
+                phone: null
+                lid: null
+                name: "Acme"
+                label: "Support"
+                owner: "node1"
+                epoch: "1.39"
+                connected_at: "2026-12-26T11:51:30.192Z"
+                last_error: {"code": "LOGGED_OUT", "message": "the account was logged out by an order"}
+                restriction: null
+                desired: "running"
+                last_phone: "5491100000051"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -164,14 +309,29 @@ paths:
     get:
       operationId: getSettings
       tags: [accounts]
-      summary: What is set for an account, which need not exist otherwise
+      summary: Get settings
+      description: |-
+        Returns an account's settings. The account doesn't have to exist yet.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
-          description: The settings
+          description: The settings.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/AccountSettings"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AccountSettings"}
+              example:
+                label: "Support"
+                proxy: null
+                device_name: null
+                reject_calls: false
+                reject_calls_text: ""
+                mark_read: false
+                send_pace_ms: 0
+                history: "none"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -180,8 +340,11 @@ paths:
     patch:
       operationId: changeSettings
       tags: [accounts]
-      summary: Changes what is named, and leaves the rest; null stands for what the node does by itself
-      description: The proxy counts from the next login on, and the device's name from the next pairing on.
+      summary: Update settings
+      description: |-
+        Updates the settings that you pass. Pass `null` to restore a default. You can configure an account before you link it.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       requestBody:
@@ -189,12 +352,23 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/UpdateSettingsRequest"}
-            example: {"proxy": "socks5://user:password@proxy.example:1080", "mark_read": true}
+            example: {"label": "Support", "device_name": "Acme Support", "reject_calls": true}
       responses:
         "200":
-          description: The settings as they are then
+          description: The updated settings.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/AccountSettings"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AccountSettings"}
+              example:
+                label: "Support"
+                proxy: null
+                device_name: "Acme Support"
+                reject_calls: true
+                reject_calls_text: ""
+                mark_read: false
+                send_pace_ms: 0
+                history: "none"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -207,15 +381,19 @@ paths:
     post:
       operationId: showPresence
       tags: [chats]
-      summary: Shows the account online or offline, from now on and after each login
-      description: An account is offline by default. While it is online, its phone does not notify its owner of messages.
+      summary: Set the account's presence
+      description: |-
+        Shows the account as online or offline. The choice persists across reconnections, and the default is offline. While an account is
+        online, its phone shows no notifications for new messages.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/PresenceRequest"}, example: {state: online}}}
       responses:
-        "204": {description: It is shown so}
+        "204": {description: The presence is set.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -228,17 +406,21 @@ paths:
     put:
       operationId: watchPresence
       tags: [chats]
-      summary: Follows the presence of a person, 500 people at most, from now on and after each login
-      description: The event chat.presence tells it while the account is online, and as far as that person's privacy settings let it.
+      summary: Subscribe to a person's presence
+      description: |-
+        Produces `chat.presence` events when the person goes online or offline, if their privacy settings allow it. Events arrive only while
+        the account itself is online. An account can have 500 subscriptions, which persist across reconnections.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: chat
           in: path
+          description: A phone number with its country code, or a JID.
           required: true
-          description: A number with its country code, or a JID
           schema: {$ref: "#/components/schemas/PersonAddress"}
       responses:
-        "204": {description: It is followed}
+        "204": {description: The account is subscribed.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -248,16 +430,20 @@ paths:
     delete:
       operationId: unwatchPresence
       tags: [chats]
-      summary: Ends that
+      summary: Unsubscribe from a person's presence
+      description: |-
+        Removes the person from the account's presence subscriptions.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: chat
           in: path
+          description: A phone number with its country code, or a JID.
           required: true
-          description: A number with its country code, or a JID
           schema: {$ref: "#/components/schemas/PersonAddress"}
       responses:
-        "204": {description: It is not followed any more}
+        "204": {description: The account is unsubscribed.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -268,13 +454,17 @@ paths:
     get:
       operationId: getQRCode
       tags: [legacy]
-      summary: The QR code to be scanned
+      summary: Get a QR code (legacy)
+      description: |-
+        Returns the QR code for linking, as JSON or, in a browser, as a page. Errors have a legacy shape. Use `GET /session/qr` in new code.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - {$ref: "#/components/parameters/QRFormat"}
       responses:
         "200":
-          description: The picture, in the form that was asked for
+          description: The QR code, in the requested format.
           content:
             application/json: {schema: {$ref: "#/components/schemas/LegacyQRCode"}}
             image/png: {schema: {type: string, format: binary}}
@@ -292,13 +482,18 @@ paths:
     get:
       operationId: getQR
       tags: [legacy]
-      summary: The QR code with its state, and the seconds that it has left
+      summary: Get a QR code and state (legacy)
+      description: |-
+        Returns the QR code, the account's state and the seconds until the code expires. Errors have a legacy shape. Use `GET /session/qr`
+        in new code.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - {$ref: "#/components/parameters/QRFormat"}
       responses:
         "200":
-          description: The picture, in the form that was asked for
+          description: The QR code, in the requested format.
           content:
             application/json: {schema: {$ref: "#/components/schemas/LegacyQRWithState"}}
             image/png: {schema: {type: string, format: binary}}
@@ -316,15 +511,22 @@ paths:
       operationId: getSessionQR
       tags: [linking]
       summary: Get a QR code
+      description: |-
+        Returns the QR code to scan in WhatsApp under **Settings > Linked devices**, and creates the account if necessary. Request a new
+        code when this one expires. Retry after 404 `QR_NOT_AVAILABLE`; 409 `QR_NOT_REQUIRED` means that the account is already linked.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - {$ref: "#/components/parameters/QRFormat"}
       responses:
         "200":
-          description: The picture, in the form that was asked for
+          description: The QR code, in the requested format.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content:
-            application/json: {schema: {$ref: "#/components/schemas/QRCode"}}
+            application/json:
+              schema: {$ref: "#/components/schemas/QRCode"}
+              example: {"qr": "data:image/png;base64,iVBORw0KGgo…", "expires_at": "2026-12-26T11:52:18.000Z"}
             image/png: {schema: {type: string, format: binary}}
             text/plain: {schema: {type: string}}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -339,20 +541,25 @@ paths:
     post:
       operationId: makePairingCode
       tags: [linking]
-      summary: A code that the phone's user types in, in place of scanning a QR code
+      summary: Create a pairing code
+      description: |-
+        Returns a code that the phone's owner can type into WhatsApp instead of scanning a QR code. A new pairing code invalidates the
+        previous one. The QR code stays valid.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       requestBody:
         required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/PairingCodeRequest"}, example: {phone: "5491100000001"}}}
+        content: {application/json: {schema: {$ref: "#/components/schemas/PairingCodeRequest"}, example: {phone: "5491100000052"}}}
       responses:
         "200":
-          description: The code, and until when it can be used
+          description: The pairing code.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/PairingCode"}
-              example: {"code": "ABCD-EFGH", "expires_at": "2026-12-20T12:34:56.000Z"}
+              example: {"code": "DPDT-KF44", "expires_at": "2026-12-26T11:54:23.189Z"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -366,14 +573,22 @@ paths:
     get:
       operationId: getPasskey
       tags: [linking]
-      summary: What WhatsApp waits for, where it asks the account's owner for a passkey
+      summary: Get the passkey step
+      description: |-
+        WhatsApp asks some accounts for a passkey during linking. If `stage` is `challenge`, have the phone's owner sign `request` on
+        web.whatsapp.com with `navigator.credentials.get`. Each step must be completed within 5 minutes.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
-          description: The stage of the pairing
+          description: The current step.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/PasskeyStatus"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PasskeyStatus"}
+              example: {"stage": "none", "request": null, "code": null, "expires_at": null}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -382,17 +597,34 @@ paths:
     post:
       operationId: answerPasskey
       tags: [linking]
-      summary: What the account's owner has signed on web.whatsapp.com
+      summary: Submit a passkey credential
+      description: |-
+        Submits the signed challenge. This links the account, unless the response's `stage` is `confirm`.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       requestBody:
         required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/PasskeyCredential"}}}
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/PasskeyCredential"}
+            example:
+              id: "Y3JlZGVudGlhbA"
+              rawId: "Y3JlZGVudGlhbA"
+              type: "public-key"
+              response:
+                clientDataJSON: "eyJ0eXBlIjoid2ViYXV0aG4uZ2V0In0"
+                authenticatorData: "YXV0aGVudGljYXRvcg"
+                signature: "c2lnbmF0dXJl"
       responses:
         "200":
-          description: The stage of the pairing then
+          description: The next step.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/PasskeyStatus"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PasskeyStatus"}
+              example: {"stage": "none", "request": null, "code": null, "expires_at": null}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -408,14 +640,21 @@ paths:
     post:
       operationId: confirmPasskey
       tags: [linking]
-      summary: The phone shows the code of the pairing; the device is linked then
+      summary: Confirm a passkey code
+      description: |-
+        Confirms that the phone shows the same `code` as `GET /passkey`, and completes linking.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
-          description: The stage of the pairing then
+          description: The next step.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/PasskeyStatus"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PasskeyStatus"}
+              example: {"stage": "none", "request": null, "code": null, "expires_at": null}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -430,29 +669,54 @@ paths:
     post:
       operationId: send
       tags: [messages]
-      summary: Sends a message; answers once WhatsApp has acknowledged it
+      summary: Send a message
+      description: |-
+        Sends a text, file, location, contact card or poll, and responds once WhatsApp has accepted it. To upload a file, use
+        `multipart/form-data`. Set `Idempotency-Key` so that a retry can't send the message twice.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - {$ref: "#/components/parameters/IdempotencyKey"}
         - name: Prefer
           in: header
-          description: "wait=SECONDS: how long the message may wait for the account's pace"
+          description: "`wait=SECONDS` lets a message wait for its turn under `send_pace_ms` instead of failing with 429."
           schema: {type: string}
           example: wait=10
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/SendRequest"}, example: {to: "5491100000001", message: hola}}
+          application/json:
+            schema: {$ref: "#/components/schemas/SendRequest"}
+            examples:
+              text: {summary: Text, value: {to: "5491100000001", message: Your order is ready.}}
+              file:
+                summary: File from a URL
+                value:
+                  to: "5491100000001"
+                  type: "document"
+                  file: {"url": "https://app.example/invoice.pdf"}
+                  caption: "Your invoice"
+              location:
+                summary: Location
+                value: {"to": "5491100000001", "type": "location", "latitude": -34.6037, "longitude": -58.3816, "name": "Acme store"}
+              contact: {summary: Contact card, value: {to: "5491100000001", type: contact, contacts: [{name: Ben, phone: "5491100000002"}]}}
+              poll:
+                summary: Poll
+                value:
+                  to: "5491100000001"
+                  type: "poll"
+                  poll: {"name": "When should we deliver?", "options": ["Morning", "Afternoon"]}
           multipart/form-data: {schema: {$ref: "#/components/schemas/SendFileForm"}}
       responses:
         "200":
-          description: Sent
+          description: WhatsApp accepted the message.
           headers:
             X-Request-Id: {$ref: "#/components/headers/RequestID"}
             Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
             X-Ignored-Fields: {$ref: "#/components/headers/IgnoredFields"}
           content:
-            application/json: {schema: {$ref: "#/components/schemas/SendResult"}, example: {ok: true, message_id: "3EB0C4D1E2F3A4B5C6D7E8"}}
+            application/json: {schema: {$ref: "#/components/schemas/SendResult"}, example: {ok: true, message_id: "3EB09540FEE38DA13CD458"}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -470,13 +734,17 @@ paths:
     post:
       operationId: react
       tags: [messages]
-      summary: Reacts to a message
+      summary: React to a message
+      description: |-
+        Adds or replaces the account's reaction to a message. An empty `emoji` removes the reaction.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The message's ID.
           required: true
-          description: The message's ID
           schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
           example: "3EB0C4D1E2F3A4B5C6D7E8"
         - {$ref: "#/components/parameters/IdempotencyKey"}
@@ -485,11 +753,20 @@ paths:
         content: {application/json: {schema: {$ref: "#/components/schemas/ReactionRequest"}, example: {chat: "5491100000001", emoji: "👍"}}}
       responses:
         "200":
-          description: Sent
+          description: WhatsApp accepted the reaction. `message_id` identifies the reaction itself.
           headers:
             X-Request-Id: {$ref: "#/components/headers/RequestID"}
             Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
-          content: {application/json: {schema: {$ref: "#/components/schemas/SendResult"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SendResult"}
+              example:
+                ok: true
+                message_id: "3EB035AA106C2F1BCB5A77"
+                timestamp: "2026-12-26T11:51:24.000Z"
+                chat: "5491100000001@s.whatsapp.net"
+                phone: "5491100000001"
+                lid: "585720288172606@lid"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -506,13 +783,17 @@ paths:
     put:
       operationId: editMessage
       tags: [messages]
-      summary: Gives an own message another text or caption, for 15 minutes after it was sent
+      summary: Edit a message
+      description: |-
+        Replaces the text or caption of a message that the account sent in the last 15 minutes.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The message's ID.
           required: true
-          description: The message's ID
           schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
           example: "3EB0C4D1E2F3A4B5C6D7E8"
         - {$ref: "#/components/parameters/IdempotencyKey"}
@@ -521,14 +802,23 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/EditMessageRequest"}
-            example: {"chat": "5491100000001", "message": "hola, Ana"}
+            example: {"chat": "5491100000001", "message": "Your order is ready for pickup."}
       responses:
         "200":
-          description: Sent
+          description: WhatsApp accepted the edit. `message_id` identifies the edit itself.
           headers:
             X-Request-Id: {$ref: "#/components/headers/RequestID"}
             Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
-          content: {application/json: {schema: {$ref: "#/components/schemas/SendResult"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SendResult"}
+              example:
+                ok: true
+                message_id: "3EB0788BCA3ECA3E6582B7"
+                timestamp: "2026-12-26T11:51:24.000Z"
+                chat: "5491100000001@s.whatsapp.net"
+                phone: "5491100000001"
+                lid: "585720288172606@lid"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -544,32 +834,46 @@ paths:
     delete:
       operationId: revokeMessage
       tags: [messages]
-      summary: Deletes a message for everyone, for 60 hours after it was sent
+      summary: Delete a message for everyone
+      description: |-
+        Deletes a message that was sent in the last 60 hours. An account can delete its own messages, and any message in a group where it is
+        an admin.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The message's ID.
           required: true
-          description: The message's ID
           schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
           example: "3EB0C4D1E2F3A4B5C6D7E8"
         - name: chat
           in: query
+          description: A phone number with its country code, or a JID.
           required: true
-          description: A number with its country code, or a JID
           schema: {$ref: "#/components/schemas/Recipient"}
         - name: sender
           in: query
-          description: Who wrote it; by default the account itself
+          description: The message's sender. Defaults to the account itself.
           schema: {$ref: "#/components/schemas/PersonAddress"}
         - {$ref: "#/components/parameters/IdempotencyKey"}
       responses:
         "200":
-          description: Sent
+          description: WhatsApp accepted the deletion. `message_id` identifies the deletion itself.
           headers:
             X-Request-Id: {$ref: "#/components/headers/RequestID"}
             Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
-          content: {application/json: {schema: {$ref: "#/components/schemas/SendResult"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SendResult"}
+              example:
+                ok: true
+                message_id: "3EB054A961DEB3D18FAE1D"
+                timestamp: "2026-12-26T11:51:24.000Z"
+                chat: "5491100000001@s.whatsapp.net"
+                phone: "5491100000001"
+                lid: "585720288172606@lid"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -584,60 +888,76 @@ paths:
     get:
       operationId: getMedia
       tags: [messages]
-      summary: The file of a message
-      description: >-
-        WhatsApp keeps files for some 30 days. After that the account's phone is asked to upload the file again, for which it has to be
-        online.
+      summary: Download a message's file
+      description: |-
+        Returns the file attached to a message. Supports `Range` and `If-None-Match`. WhatsApp keeps files for about 30 days. After that,
+        the node asks the account's phone to upload the file again, which requires the phone to be online.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The message's ID.
           required: true
-          description: The message's ID
           schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
           example: "3EB0C4D1E2F3A4B5C6D7E8"
         - name: sender
           in: query
-          description: Who wrote it, as two people may choose the same ID
+          description: The message's sender, in case two messages have the same ID.
           schema: {$ref: "#/components/schemas/PersonAddress"}
-        - {name: chat, in: query, description: The chat that it is in, schema: {$ref: "#/components/schemas/ChatAddress"}}
-        - {name: thumbnail, in: query, description: The small JPEG that came with the message, schema: {type: string, enum: ["1"]}}
+        - name: chat
+          in: query
+          description: The message's chat, in case two messages have the same ID.
+          schema: {$ref: "#/components/schemas/ChatAddress"}
+        - name: thumbnail
+          in: query
+          description: "`1` returns the small JPEG preview that came with the message."
+          schema: {type: string, enum: ["1"]}
         - name: download
           in: query
-          description: Browsers store the file. Without this they show pictures, videos and audio
+          description: "`1` makes browsers save images, video and audio instead of displaying them."
           schema: {type: string, enum: ["1"]}
       responses:
         "200":
-          description: The file, of the type that its sender says
-          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, ETag: {description: Its SHA-256, schema: {type: string}}}
+          description: The file, with the content type that its sender declared.
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            ETag: {description: The file's SHA-256 hash., schema: {type: string}}
           content: {application/octet-stream: {schema: {type: string, format: binary}}, "*/*": {schema: {type: string, format: binary}}}
-        "206": {description: The part of it that Range names}
-        "304": {description: The caller has it}
+        "206": {description: "The part of the file that `Range` requested."}
+        "304": {description: "The file matches `If-None-Match`."}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "410": {$ref: "#/components/responses/Gone"}
-        "416": {description: It has no such part}
+        "416":
+          description: The requested range is outside the file.
+          content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
         "503": {$ref: "#/components/responses/Unavailable"}
   /chats/{chat}/read:
     post:
       operationId: markRead
       tags: [chats]
-      summary: Marks messages of a chat as read
+      summary: Mark messages as read
+      description: |-
+        Sends read receipts for incoming messages in a chat.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: chat
           in: path
+          description: A phone number with its country code, or a JID.
           required: true
-          description: A number with its country code, or a JID
           schema: {$ref: "#/components/schemas/ChatAddress"}
       requestBody:
         required: true
         content:
           application/json: {schema: {$ref: "#/components/schemas/MarkReadRequest"}, example: {message_ids: ["3EB0C4D1E2F3A4B5C6D7E8"]}}
       responses:
-        "204": {description: WhatsApp was told}
+        "204": {description: The read receipts were sent.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -654,19 +974,23 @@ paths:
     post:
       operationId: showTyping
       tags: [chats]
-      summary: Shows the people of a chat that the account is typing
+      summary: Show a typing indicator
+      description: |-
+        Shows the account as typing or recording in a chat. `paused` clears the indicator.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: chat
           in: path
+          description: A phone number with its country code, or a JID.
           required: true
-          description: A number with its country code, or a JID
           schema: {$ref: "#/components/schemas/ChatAddress"}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/TypingRequest"}, example: {state: typing}}}
       responses:
-        "204": {description: WhatsApp was told}
+        "204": {description: The indicator was sent.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -683,18 +1007,23 @@ paths:
     get:
       operationId: getContact
       tags: [contacts]
-      summary: Whether somebody has a number on WhatsApp, and who
+      summary: Look up a number
+      description: |-
+        Checks whether a phone number is on WhatsApp. Lookups of new numbers count toward a daily limit, because WhatsApp bans accounts that
+        check many strangers.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: number
           in: path
+          description: A phone number with its country code, or a JID.
           required: true
-          description: A number as people write it, with its country code, or a JID
           schema: {type: string, minLength: 1}
           example: "5491100000001"
       responses:
         "200":
-          description: Who has it
+          description: The result of the lookup.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content:
             application/json:
@@ -702,7 +1031,7 @@ paths:
               example:
                 exists: true
                 phone: "5491100000001"
-                lid: "123456789012345@lid"
+                lid: "585720288172606@lid"
                 jid: "5491100000001@s.whatsapp.net"
                 business_name: null
                 username: null
@@ -718,18 +1047,43 @@ paths:
     post:
       operationId: checkContacts
       tags: [contacts]
-      summary: The same for up to 50 numbers
+      summary: Look up several numbers
+      description: |-
+        Checks whether up to 50 phone numbers are on WhatsApp. An invalid number gets an `error` in its result and doesn't fail the request.
+        Lookups of new numbers count toward a daily limit.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       requestBody:
         required: true
         content:
-          application/json: {schema: {$ref: "#/components/schemas/CheckContactsRequest"}, example: {numbers: ["+54 9 11 0000-0001", Eva]}}
+          application/json:
+            schema: {$ref: "#/components/schemas/CheckContactsRequest"}
+            example: {"numbers": ["+54 9 11 0000-0001", "+54 9 11 0000-0099"]}
       responses:
         "200":
-          description: Who has each, in the order of the request
+          description: One result per number, in request order.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/ContactCheckResults"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ContactCheckResults"}
+              example:
+                results:
+                  - input: "+54 9 11 0000-0001"
+                    exists: true
+                    phone: "5491100000001"
+                    lid: "585720288172606@lid"
+                    jid: "5491100000001@s.whatsapp.net"
+                    business_name: null
+                    username: null
+                  - input: "+54 9 11 0000-0099"
+                    exists: false
+                    phone: null
+                    lid: null
+                    jid: null
+                    business_name: null
+                    username: null
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -744,29 +1098,59 @@ paths:
     get:
       operationId: listGroups
       tags: [groups]
-      summary: The account's groups
-      description: >-
-        A page ends at limit groups or 5,000 members, whichever comes first, and may end before. All pages show the list as it was at as_of.
+      summary: List groups
+      description: |-
+        Returns the account's groups in order of ID. A page holds at most `limit` groups or 5,000 members and can be shorter, so continue
+        until `next_cursor` is `null`. All pages reflect the list as of `as_of`.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - {$ref: "#/components/parameters/PageLimit"}
         - name: cursor
           in: query
-          description: next_cursor of the answer before
+          description: The `next_cursor` of the previous page.
           schema: {type: string, pattern: "^([0-9]{1,20}(-[0-9]{1,20})?)?$"}
         - name: exclude
           in: query
-          description: "participants: the list costs little, and role is null"
+          description: "`participants` omits members, which is much cheaper. `role` is then `null`."
           schema: {type: string, enum: [participants]}
         - name: refresh
           in: query
-          description: "true: asks WhatsApp again, for a first page. Else a list without known changes may be 5 minutes old"
+          description: "`true` fetches the list from WhatsApp again, for the first page. Otherwise, it can be up to 5 minutes old."
           schema: {type: string, enum: ["true", "false"]}
       responses:
         "200":
-          description: Groups, in the order of their JIDs
+          description: A page of groups.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/GroupList"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/GroupList"}
+              example:
+                groups:
+                  - id: "120363000000000006@g.us"
+                    subject: "Order 4711"
+                    description: null
+                    owner: {"phone": "5491100000051", "lid": "328013404697567@lid", "jid": "5491100000051@s.whatsapp.net"}
+                    role: "superadmin"
+                    size: 2
+                    announce: false
+                    locked: false
+                    join_approval: false
+                    members_can_add: true
+                    disappearing_seconds: 0
+                    community: null
+                    created_at: "2026-12-26T11:51:27.000Z"
+                    suspended: false
+                    participants:
+                      - phone: "5491100000051"
+                        lid: "328013404697567@lid"
+                        jid: "5491100000051@s.whatsapp.net"
+                        role: "superadmin"
+                      - {"phone": "5491100000001", "lid": "585720288172606@lid", "jid": "5491100000001@s.whatsapp.net", "role": "member"}
+                next_cursor: null
+                complete: true
+                as_of: "2026-12-26T11:51:27.522Z"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -779,7 +1163,12 @@ paths:
     post:
       operationId: createGroup
       tags: [groups]
-      summary: Creates a group; repeated with its Idempotency-Key, it is created once
+      summary: Create a group
+      description: |-
+        Creates a group and adds its first members. Check `results` for people who couldn't be added. A retry with the same
+        `Idempotency-Key` returns the existing group in its current state.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - {$ref: "#/components/parameters/IdempotencyKey"}
@@ -791,11 +1180,33 @@ paths:
             example: {"subject": "Order 4711", "participants": ["5491100000001"]}
       responses:
         "201":
-          description: The group, and what became of each person. Repeated under its key, it is the group as it is now
+          description: The group, with one result per participant.
           headers:
             X-Request-Id: {$ref: "#/components/headers/RequestID"}
             Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
-          content: {application/json: {schema: {$ref: "#/components/schemas/CreatedGroup"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/CreatedGroup"}
+              example:
+                id: "120363000000000006@g.us"
+                subject: "Order 4711"
+                description: null
+                owner: {"phone": "5491100000051", "lid": "328013404697567@lid", "jid": "5491100000051@s.whatsapp.net"}
+                role: "superadmin"
+                size: 2
+                announce: false
+                locked: false
+                join_approval: false
+                members_can_add: true
+                disappearing_seconds: 0
+                community: null
+                created_at: "2026-12-26T11:51:27.000Z"
+                suspended: false
+                participants:
+                  - {"phone": "5491100000051", "lid": "328013404697567@lid", "jid": "5491100000051@s.whatsapp.net", "role": "superadmin"}
+                  - {"phone": "5491100000001", "lid": "585720288172606@lid", "jid": "5491100000001@s.whatsapp.net", "role": "member"}
+                results:
+                  - {"phone": "5491100000001", "lid": "585720288172606@lid", "ok": true, "code": null, "reason": null, "invite": null}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -812,20 +1223,44 @@ paths:
     get:
       operationId: getGroup
       tags: [groups]
-      summary: One group, with its members
+      summary: Get a group
+      description: |-
+        Returns a group's settings and members.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The group's JID.
           required: true
-          description: The group's JID
           schema: {$ref: "#/components/schemas/GroupID"}
           example: "120363000000000001@g.us"
       responses:
         "200":
-          description: The group
+          description: The group.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Group"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Group"}
+              example:
+                id: "120363000000000006@g.us"
+                subject: "Order 4711"
+                description: null
+                owner: {"phone": "5491100000051", "lid": "328013404697567@lid", "jid": "5491100000051@s.whatsapp.net"}
+                role: "superadmin"
+                size: 2
+                announce: false
+                locked: false
+                join_approval: false
+                members_can_add: true
+                disappearing_seconds: 0
+                community: null
+                created_at: "2026-12-26T11:51:27.000Z"
+                suspended: false
+                participants:
+                  - {"phone": "5491100000051", "lid": "328013404697567@lid", "jid": "5491100000051@s.whatsapp.net", "role": "superadmin"}
+                  - {"phone": "5491100000001", "lid": "585720288172606@lid", "jid": "5491100000001@s.whatsapp.net", "role": "member"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -838,24 +1273,49 @@ paths:
     patch:
       operationId: changeGroup
       tags: [groups]
-      summary: Changes what is set for a group
-      description: Each field is a request to WhatsApp. If one is refused, applied names the fields that were changed before.
+      summary: Update a group
+      description: |-
+        Updates the fields that you pass. Each field is a separate request to WhatsApp. If one fails, the error's `applied` lists the fields
+        that were already changed.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The group's JID.
           required: true
-          description: The group's JID
           schema: {$ref: "#/components/schemas/GroupID"}
           example: "120363000000000001@g.us"
       requestBody:
         required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/UpdateGroupRequest"}, example: {subject: Order 4712}}}
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/UpdateGroupRequest"}, example: {subject: Order 4712, join_approval: true}}
       responses:
         "200":
-          description: The group as it is then
+          description: The updated group.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Group"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Group"}
+              example:
+                id: "120363000000000006@g.us"
+                subject: "Order 4712"
+                description: null
+                owner: {"phone": "5491100000051", "lid": "328013404697567@lid", "jid": "5491100000051@s.whatsapp.net"}
+                role: "superadmin"
+                size: 2
+                announce: false
+                locked: false
+                join_approval: true
+                members_can_add: true
+                disappearing_seconds: 0
+                community: null
+                created_at: "2026-12-26T11:51:27.000Z"
+                suspended: false
+                participants:
+                  - {"phone": "5491100000051", "lid": "328013404697567@lid", "jid": "5491100000051@s.whatsapp.net", "role": "superadmin"}
+                  - {"phone": "5491100000001", "lid": "585720288172606@lid", "jid": "5491100000001@s.whatsapp.net", "role": "member"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -872,13 +1332,18 @@ paths:
     post:
       operationId: changeMembers
       tags: [groups]
-      summary: Adds, removes, promotes or demotes people
+      summary: Update a group's members
+      description: |-
+        Adds, removes, promotes or demotes people. Check `results`, because the action can fail for some of them. A retry with the same
+        `Idempotency-Key` changes nothing, and reports `UNKNOWN` for anyone who isn't in the requested state.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The group's JID.
           required: true
-          description: The group's JID
           schema: {$ref: "#/components/schemas/GroupID"}
           example: "120363000000000001@g.us"
         - {$ref: "#/components/parameters/IdempotencyKey"}
@@ -887,16 +1352,19 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/UpdateMembersRequest"}
-            example: {"action": "add", "participants": ["5491100000001"], "invite": true}
+            example: {"action": "add", "participants": ["5491100000002"], "invite": true}
       responses:
         "200":
-          description: >-
-            What became of each person, in the order of the request. Repeated under its key, nothing is changed again: whoever is not as it
-            wanted them now is UNKNOWN
+          description: One result per participant, in request order.
           headers:
             X-Request-Id: {$ref: "#/components/headers/RequestID"}
             Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
-          content: {application/json: {schema: {$ref: "#/components/schemas/MemberResults"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/MemberResults"}
+              example:
+                results:
+                  - {"phone": "5491100000002", "lid": "584620776544395@lid", "ok": true, "code": null, "reason": null, "invite": null}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -913,24 +1381,31 @@ paths:
     get:
       operationId: getGroupPicture
       tags: [groups]
-      summary: A group's picture
+      summary: Get a group's picture
+      description: |-
+        Returns a temporary URL for the picture, or 404 `PICTURE_NONE` if the group has none.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The group's JID.
           required: true
-          description: The group's JID
           schema: {$ref: "#/components/schemas/GroupID"}
           example: "120363000000000001@g.us"
         - name: size
           in: query
-          description: preview is small, full as large as WhatsApp has it
+          description: "`preview` is a thumbnail, and `full` is the largest size available."
           schema: {type: string, enum: [preview, full], default: preview}
       responses:
         "200":
-          description: Where it is
+          description: The picture's URL.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/ProfilePicture"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ProfilePicture"}
+              example: {"url": "https://pps.whatsapp.net/v/t61.24694-24/…", "id": "1798285887", "expires_at": "2027-01-25T11:51:27.000Z"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -943,14 +1418,17 @@ paths:
     put:
       operationId: setGroupPicture
       tags: [groups]
-      summary: Gives a group a picture
-      description: A JPEG or PNG, which is cropped to a square and scaled to 640 pixels.
+      summary: Set a group's picture
+      description: |-
+        Accepts a JPEG or PNG, crops it to a square and scales it to 640 pixels.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The group's JID.
           required: true
-          description: The group's JID
           schema: {$ref: "#/components/schemas/GroupID"}
           example: "120363000000000001@g.us"
       requestBody:
@@ -958,13 +1436,13 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/SetGroupPictureRequest"}
-            example: {"file": {"url": "https://hub.example/logo.png"}}
+            example: {"file": {"url": "https://app.example/logo.png"}}
           multipart/form-data: {schema: {$ref: "#/components/schemas/SetGroupPictureForm"}}
       responses:
         "200":
-          description: The picture's id
+          description: The new picture's ID.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/PictureID"}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/PictureID"}, example: {id: "1798285887"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -981,17 +1459,21 @@ paths:
     delete:
       operationId: removeGroupPicture
       tags: [groups]
-      summary: Removes a group's picture
+      summary: Remove a group's picture
+      description: |-
+        Removes the picture for all members.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The group's JID.
           required: true
-          description: The group's JID
           schema: {$ref: "#/components/schemas/GroupID"}
           example: "120363000000000001@g.us"
       responses:
-        "204": {description: Done}
+        "204": {description: The picture is removed.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1006,20 +1488,27 @@ paths:
     get:
       operationId: getGroupInvite
       tags: [groups]
-      summary: A group's link
+      summary: Get a group's invite link
+      description: |-
+        Returns the link with which people can join the group.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The group's JID.
           required: true
-          description: The group's JID
           schema: {$ref: "#/components/schemas/GroupID"}
           example: "120363000000000001@g.us"
       responses:
         "200":
-          description: The link
+          description: The invite link.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/GroupInvite"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/GroupInvite"}
+              example: {"code": "SFEBREYYHBBDBKV3BYPC3I36TG", "url": "https://chat.whatsapp.com/SFEBREYYHBBDBKV3BYPC3I36TG"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1032,20 +1521,27 @@ paths:
     delete:
       operationId: revokeGroupInvite
       tags: [groups]
-      summary: Revokes a group's link, and makes another
+      summary: Reset a group's invite link
+      description: |-
+        Revokes the current invite link and returns a new one.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The group's JID.
           required: true
-          description: The group's JID
           schema: {$ref: "#/components/schemas/GroupID"}
           example: "120363000000000001@g.us"
       responses:
         "200":
-          description: The new link
+          description: The new invite link.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/GroupInvite"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/GroupInvite"}
+              example: {"code": "DPWWU5I53ODDBI3NJP25Z6NVAY", "url": "https://chat.whatsapp.com/DPWWU5I53ODDBI3NJP25Z6NVAY"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1060,20 +1556,32 @@ paths:
     get:
       operationId: listJoinRequests
       tags: [groups]
-      summary: Who asks to join a group
+      summary: List join requests
+      description: |-
+        Returns the people who are waiting for an admin's approval to join the group.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The group's JID.
           required: true
-          description: The group's JID
           schema: {$ref: "#/components/schemas/GroupID"}
           example: "120363000000000001@g.us"
       responses:
         "200":
-          description: Who waits for an admin
+          description: The pending requests.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/PendingMemberList"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PendingMemberList"}
+              example:
+                requests:
+                  - phone: "5491100000003"
+                    lid: "583521264916184@lid"
+                    jid: "5491100000003@s.whatsapp.net"
+                    requested_at: "2026-12-26T11:51:27.000Z"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1086,13 +1594,17 @@ paths:
     post:
       operationId: decideJoinRequests
       tags: [groups]
-      summary: Approves or rejects people who ask to join
+      summary: Approve or reject join requests
+      description: |-
+        Applies one decision to all the people that you list. The account must be an admin of the group.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The group's JID.
           required: true
-          description: The group's JID
           schema: {$ref: "#/components/schemas/GroupID"}
           example: "120363000000000001@g.us"
       requestBody:
@@ -1100,12 +1612,17 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/DecideJoinRequestsRequest"}
-            example: {"action": "approve", "participants": ["5491100000001"]}
+            example: {"action": "approve", "participants": ["5491100000003"]}
       responses:
         "200":
-          description: What became of each person, in the order of the request
+          description: One result per participant, in request order.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/MemberResults"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/MemberResults"}
+              example:
+                results:
+                  - {"phone": "5491100000003", "lid": "583521264916184@lid", "ok": true, "code": null, "reason": null, "invite": null}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1122,17 +1639,21 @@ paths:
     post:
       operationId: leaveGroup
       tags: [groups]
-      summary: Leaves a group
+      summary: Leave a group
+      description: |-
+        Removes the account from the group.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The group's JID.
           required: true
-          description: The group's JID
           schema: {$ref: "#/components/schemas/GroupID"}
           example: "120363000000000001@g.us"
       responses:
-        "204": {description: Done}
+        "204": {description: The account left the group.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1147,19 +1668,40 @@ paths:
     get:
       operationId: previewGroup
       tags: [groups]
-      summary: The group behind a link, without joining it
+      summary: Preview a group
+      description: |-
+        Returns the group that an invite link belongs to, without joining it.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: code
           in: path
+          description: The code at the end of an invite link, or the whole link, percent-encoded.
           required: true
-          description: "Of a link https://chat.whatsapp.com/CODE, or the whole link, percent-encoded"
           schema: {type: string, pattern: "^(https://chat[.]whatsapp[.]com/)?[A-Za-z0-9]{8,40}$"}
       responses:
         "200":
-          description: The group, without its members
+          description: The group, without its members.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Group"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Group"}
+              example:
+                id: "120363000000000006@g.us"
+                subject: "Order 4712"
+                description: null
+                owner: {"phone": "5491100000051", "lid": "328013404697567@lid", "jid": "5491100000051@s.whatsapp.net"}
+                role: "superadmin"
+                size: 3
+                announce: false
+                locked: false
+                join_approval: true
+                members_can_add: true
+                disappearing_seconds: 0
+                community: null
+                created_at: "2026-12-26T11:51:27.000Z"
+                suspended: false
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1174,7 +1716,11 @@ paths:
     post:
       operationId: joinGroup
       tags: [groups]
-      summary: Joins a group by its link
+      summary: Join a group
+      description: |-
+        Joins a group with an invite link. If the group requires approval, this creates a join request.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       requestBody:
@@ -1182,12 +1728,15 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/JoinGroupRequest"}
-            example: {"code": "https://chat.whatsapp.com/AbCdEfGhIjKlMnOpQrStUv"}
+            example: {"code": "https://chat.whatsapp.com/DPWWU5I53ODDBI3NJP25Z6NVAY"}
       responses:
         "200":
-          description: "requested: an admin has to let the account in"
+          description: The account joined, or asked to join.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/JoinGroupResult"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/JoinGroupResult"}
+              example: {"id": "120363000000000006@g.us", "state": "requested"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1205,26 +1754,36 @@ paths:
     get:
       operationId: listContacts
       tags: [contacts]
-      summary: "Who the account knows: its address book, and whoever has written"
-      description: >-
-        In the order of their addresses. With q, a page may end early, even without a contact: there are more as long as next_cursor is not
-        null.
+      summary: List contacts
+      description: |-
+        Returns the account's address book and everyone who has written to it, in order of address. With `q`, a page can be short or empty,
+        so continue until `next_cursor` is `null`.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
-        - name: q
-          in: query
-          description: Part of a name or a number; case and accents don't count
-          schema: {type: string, maxLength: 100}
+        - {name: q, in: query, description: Part of a name or number. Case and accents are ignored., schema: {type: string, maxLength: 100}}
         - {$ref: "#/components/parameters/PageLimit"}
         - name: cursor
           in: query
-          description: next_cursor of the answer before
+          description: The `next_cursor` of the previous page.
           schema: {type: string, pattern: "^[0-9A-Za-z.:@_-]{0,200}$"}
       responses:
         "200":
-          description: Contacts
+          description: A page of contacts.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/ContactList"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ContactList"}
+              example:
+                contacts:
+                  - phone: "5491100000001"
+                    lid: "585720288172606@lid"
+                    jid: "5491100000001@s.whatsapp.net"
+                    name: null
+                    push_name: "Ana"
+                    business_name: null
+                next_cursor: null
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1235,24 +1794,32 @@ paths:
     get:
       operationId: getPicture
       tags: [contacts]
-      summary: Somebody's picture
+      summary: Get a profile picture
+      description: |-
+        Returns a temporary URL for a person's picture. Fails with 404 `PICTURE_NONE` if there is none, and with 403 `PICTURE_HIDDEN` if the
+        person hides it from this account.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: number
           in: path
+          description: A phone number with its country code, or a JID.
           required: true
-          description: A number as people write it, with its country code, or a JID
           schema: {$ref: "#/components/schemas/PersonAddress"}
           example: "5491100000001"
         - name: size
           in: query
-          description: preview is small, full as large as WhatsApp has it
+          description: "`preview` is a thumbnail, and `full` is the largest size available."
           schema: {type: string, enum: [preview, full], default: preview}
       responses:
         "200":
-          description: Where it is
+          description: The picture's URL.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/ProfilePicture"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ProfilePicture"}
+              example: {"url": "https://pps.whatsapp.net/v/t61.24694-24/…", "id": "1798285887", "expires_at": "2027-01-25T11:51:27.000Z"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1266,20 +1833,25 @@ paths:
     get:
       operationId: getAbout
       tags: [contacts]
-      summary: What somebody says about themselves
+      summary: Get a person's About text
+      description: |-
+        Returns the About text of a person's profile, if their privacy settings allow it.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: number
           in: path
+          description: A phone number with its country code, or a JID.
           required: true
-          description: A number as people write it, with its country code, or a JID
           schema: {$ref: "#/components/schemas/PersonAddress"}
           example: "5491100000001"
       responses:
         "200":
-          description: The text
+          description: The About text.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/ContactAbout"}}}
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/ContactAbout"}, example: {about: null, changed_at: null, hidden: false}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1293,17 +1865,21 @@ paths:
     put:
       operationId: block
       tags: [contacts]
-      summary: Blocks somebody, who can no longer write to the account or call it
+      summary: Block a person
+      description: |-
+        Prevents a person from messaging or calling the account. This request is safe to repeat.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: number
           in: path
+          description: A phone number with its country code, or a JID.
           required: true
-          description: A number as people write it, with its country code, or a JID
           schema: {$ref: "#/components/schemas/PersonAddress"}
           example: "5491100000001"
       responses:
-        "204": {description: Done}
+        "204": {description: The person is blocked.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1317,17 +1893,21 @@ paths:
     delete:
       operationId: unblock
       tags: [contacts]
-      summary: Ends the block
+      summary: Unblock a person
+      description: |-
+        Allows a blocked person to message and call the account again. This request is safe to repeat.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: number
           in: path
+          description: A phone number with its country code, or a JID.
           required: true
-          description: A number as people write it, with its country code, or a JID
           schema: {$ref: "#/components/schemas/PersonAddress"}
           example: "5491100000001"
       responses:
-        "204": {description: Done}
+        "204": {description: The person is unblocked.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1342,24 +1922,27 @@ paths:
     delete:
       operationId: forgetPerson
       tags: [contacts]
-      summary: "Deletes what is stored of somebody: messages, files, names, and calls of webhooks"
-      description: |
-        It deletes the account's messages from and to the person, also those that the person wrote in groups, and what others' events say of
-        the person. Encryption keys and WhatsApp's privacy tokens stay, as the person's next message could not be read without them. So do
-        the idempotency keys of messages, the audit's entries, which name the number for 90 days, and the account's own texts to groups, for
-        7
-        days. Nodes drop the person's files within a day. Where there is much, the answer is 504, and the deletion goes on: repeat it until
-        the answer is 204.
+      summary: Delete a person's data
+      description: |-
+        Deletes what the account has stored about a person: messages to and from them, their messages in groups, references to them in other
+        events, files, names and undelivered webhook events. Cached files are removed within a day.
+
+        These are kept: the encryption keys and privacy tokens needed to read the person's next message, idempotency keys, audit entries
+        that contain the number (for 90 days), and the account's own group messages (for 7 days).
+
+        A 504 means that deletion is still running. Repeat the request until it returns 204.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: number
           in: path
+          description: A phone number with its country code, or a JID.
           required: true
-          description: A number as people write it, with its country code, or a JID
           schema: {$ref: "#/components/schemas/PersonAddress"}
           example: "5491100000001"
       responses:
-        "204": {description: Done}
+        "204": {description: The data is deleted.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1374,14 +1957,21 @@ paths:
     get:
       operationId: listBlocked
       tags: [contacts]
-      summary: Whom the account has blocked
+      summary: List blocked people
+      description: |-
+        Returns everyone the account has blocked.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
-          description: People
+          description: The blocked people.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Blocklist"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Blocklist"}
+              example: {"contacts": [{"phone": "5491100000002", "lid": "584620776544395@lid", "jid": "5491100000002@s.whatsapp.net"}]}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1395,18 +1985,33 @@ paths:
     get:
       operationId: listLIDs
       tags: [contacts]
-      summary: Numbers and LIDs that the account knows to belong together
+      summary: List LID mappings
+      description: |-
+        Returns the pairs of phone number and LID that the account knows. A LID is the ID by which WhatsApp identifies a person without
+        revealing their number.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
-        - {name: phone, in: query, description: Answers with this number's LID alone, schema: {$ref: "#/components/schemas/PhoneNumber"}}
+        - name: phone
+          in: query
+          description: Return only the mapping for this number.
+          schema: {$ref: "#/components/schemas/PhoneNumber"}
         - {$ref: "#/components/parameters/PageLimit"}
-        - {name: cursor, in: query, description: next_cursor of the answer before, schema: {type: string, pattern: "^([lp][0-9]{1,20})?$"}}
+        - name: cursor
+          in: query
+          description: The `next_cursor` of the previous page.
+          schema: {type: string, pattern: "^([lp][0-9]{1,20})?$"}
       responses:
         "200":
-          description: Pairs; with phone, one
+          description: A page of mappings, or a single mapping if you pass `phone`.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content:
-            application/json: {schema: {anyOf: [{$ref: "#/components/schemas/LIDMappingList"}, {$ref: "#/components/schemas/LIDMapping"}]}}
+            application/json:
+              schema: {anyOf: [{$ref: "#/components/schemas/LIDMappingList"}, {$ref: "#/components/schemas/LIDMapping"}]}
+              example:
+                lids: [{"lid": "328013404697567@lid", "phone": "5491100000051"}, {"lid": "584620776544395@lid", "phone": "5491100000002"}]
+                next_cursor: "l584620776544395"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1417,20 +2022,27 @@ paths:
     get:
       operationId: getLID
       tags: [contacts]
-      summary: The number behind a LID
+      summary: Resolve a LID
+      description: |-
+        Returns the phone number for a LID. `phone` is `null` if this account doesn't know the number, even if another account does.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: lid
           in: path
+          description: A LID, with or without `@lid`.
           required: true
-          description: A LID, with or without @lid
           schema: {type: string, pattern: "^[0-9]{1,20}(@lid)?$"}
           example: "123456789012345@lid"
       responses:
         "200":
-          description: The pair; what the account does not know is null
+          description: The mapping.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/LIDMapping"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/LIDMapping"}
+              example: {"lid": "585720288172606@lid", "phone": "5491100000001"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1441,17 +2053,20 @@ paths:
     post:
       operationId: rejectCall
       tags: [chats]
-      summary: Rejects a call that rings
-      description: Callers on WhatsApp Web ignore that. Their calls ring on, for up to 90 seconds.
+      summary: Reject a call
+      description: |-
+        Rejects a ringing call. Callers on WhatsApp Web aren't notified, and hear it ring for up to 90 seconds.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: id
           in: path
+          description: The `id` from the `call.received` payload.
           required: true
-          description: The id of call.received
           schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
       responses:
-        "204": {description: Done}
+        "204": {description: The call is rejected.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1466,15 +2081,26 @@ paths:
     get:
       operationId: getSend
       tags: [messages]
-      summary: How far a message has got that was sent
+      summary: Get a message's delivery status
+      description: |-
+        Returns the latest status of a message that the account sent.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
-        - {name: id, in: path, required: true, description: message_id of the answer to /send, schema: {type: string, minLength: 1}}
+        - name: id
+          in: path
+          description: The `message_id` that `POST /send` returned.
+          required: true
+          schema: {type: string, minLength: 1}
       responses:
         "200":
-          description: Its state, and since when
+          description: The delivery status.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/SendStatus"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SendStatus"}
+              example: {"message_id": "3EB09540FEE38DA13CD458", "state": "delivered", "at": "2026-12-26T11:51:24.000Z"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1484,19 +2110,55 @@ paths:
     get:
       operationId: listChats
       tags: [chats]
-      summary: The chats of an account, by their last message, the newest first
-      description: >-
-        As far back as events are kept. A page may have few chats, or none, while there is a next_cursor: a request reads a bounded part of
-        the log.
+      summary: List chats
+      description: |-
+        Returns the chats found in the account's stored events, most recently active first. A page can be short or empty, so continue until
+        `next_cursor` is `null`.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - {$ref: "#/components/parameters/PageLimit"}
         - {$ref: "#/components/parameters/LogCursor"}
       responses:
         "200":
-          description: Chats
+          description: A page of chats.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/ChatList"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ChatList"}
+              example:
+                chats:
+                  - chat: "5491100000001@s.whatsapp.net"
+                    phone: "5491100000001"
+                    lid: "585720288172606@lid"
+                    name: "Ana"
+                    is_group: false
+                    last_message:
+                      id: "3A08F2EDE9CDFC8277C6"
+                      chat: "5491100000001@s.whatsapp.net"
+                      from: "5491100000001@s.whatsapp.net"
+                      from_me: false
+                      account_phone: "5491100000051"
+                      phone: "5491100000001"
+                      lid: "585720288172606@lid"
+                      name: "Ana"
+                      is_group: false
+                      type: "text"
+                      text: "Is my order ready?"
+                      caption: null
+                      reply_to: null
+                      mentions: []
+                      media: null
+                      timestamp: "2026-12-26T11:51:23.000Z"
+                      offline: false
+                      edited: null
+                      revoked: null
+                      reactions: []
+                      ack: null
+                      ack_name: null
+                    unread: 1
+                next_cursor: null
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1507,24 +2169,53 @@ paths:
     get:
       operationId: listMessages
       tags: [chats]
-      summary: The messages of a chat, incoming and sent, the newest first
-      description: >-
-        Each is the payload of its event, with what happened to it since. As far back as events are kept; a page may have few messages, or
-        none, while there is a next_cursor.
+      summary: List a chat's messages
+      description: |-
+        Returns the sent and received messages found in the account's stored events, newest first, with their edits, reactions and delivery
+        status. A page can be short or empty, so continue until `next_cursor` is `null`.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
         - name: chat
           in: path
+          description: A phone number with its country code, or a JID.
           required: true
-          description: A number with its country code, or a JID
           schema: {$ref: "#/components/schemas/ChatAddress"}
         - {$ref: "#/components/parameters/PageLimit"}
         - {$ref: "#/components/parameters/LogCursor"}
       responses:
         "200":
-          description: Messages
+          description: A page of messages.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/ChatMessageList"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ChatMessageList"}
+              example:
+                messages:
+                  - id: "3A08F2EDE9CDFC8277C6"
+                    chat: "5491100000001@s.whatsapp.net"
+                    from: "5491100000001@s.whatsapp.net"
+                    from_me: false
+                    account_phone: "5491100000051"
+                    phone: "5491100000001"
+                    lid: "585720288172606@lid"
+                    name: "Ana"
+                    is_group: false
+                    type: "text"
+                    text: "Is my order ready?"
+                    caption: null
+                    reply_to: null
+                    mentions: []
+                    media: null
+                    timestamp: "2026-12-26T11:51:23.000Z"
+                    offline: false
+                    edited: null
+                    revoked: null
+                    reactions: []
+                    ack: null
+                    ack_name: null
+                next_cursor: null
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1535,19 +2226,30 @@ paths:
     get:
       operationId: streamEvents
       tags: [events]
-      summary: Streams what happens to the cliente, or to all of them, as server-sent events
+      summary: Stream events
+      description: |-
+        Streams an account's events as server-sent events. The stream ends when the account moves to another node or the node stops.
+        Reconnect with `Last-Event-ID` to continue without missing a stored event. A comment is sent every 15 seconds to keep the connection
+        alive.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
-        - {name: Last-Event-ID, in: header, description: "The last id that came; the stream goes on from there", schema: {type: string}}
+        - name: Last-Event-ID
+          in: header
+          description: The `id` of the last frame that you received. The stream resumes after it.
+          schema: {type: string}
         - name: types
           in: query
-          description: "Names of events, separated by commas; \"*\": all that come without being asked for"
+          description: The event names to stream, separated by commas. `*` includes all events except `chat.presence`.
           schema:
             type: string
             default: "*"
             pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*])(,(message|message[.](sent|ack|reaction|edited|revoked|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*]))*$"
       responses:
-        "200": {description: A stream without end, content: {text/event-stream: {schema: {$ref: "#/components/schemas/Event"}}}}
+        "200":
+          description: An open stream. The `data` of each frame is one event, as JSON.
+          content: {text/event-stream: {schema: {$ref: "#/components/schemas/Event"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1558,16 +2260,44 @@ paths:
     get:
       operationId: listWebhooks
       tags: [webhooks]
-      summary: The webhooks of a cliente, or those for every cliente
+      summary: List webhooks
+      description: |-
+        Returns an account's webhooks and their health. Without an account, returns only the webhooks that cover all accounts.
+
+        Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
         - {$ref: "#/components/parameters/PageLimit"}
         - {$ref: "#/components/parameters/PageCursor"}
       responses:
         "200":
-          description: Webhooks
+          description: A page of webhooks.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/WebhookList"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/WebhookList"}
+              example:
+                webhooks:
+                  - id: "wh_01MAS322AXYD3NG2EZXQ68YZ71"
+                    cliente_id: 51
+                    url: "https://app.example/whatsapp"
+                    events: ["message", "message.ack"]
+                    headers: {}
+                    metadata: {}
+                    ignore: []
+                    signature: "standard"
+                    format: "event"
+                    media: "link"
+                    timeout_seconds: 0
+                    enabled: true
+                    paused: false
+                    reason: null
+                    created_at: "2026-12-26T11:51:27.837Z"
+                    failing_since: null
+                    last_answer: null
+                    waiting: 0
+                    dead: 0
+                next_cursor: null
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1576,7 +2306,12 @@ paths:
     post:
       operationId: createWebhook
       tags: [webhooks]
-      summary: Create a webhook that receives each event at least once; only this response shows its secret
+      summary: Create a webhook
+      description: |-
+        Registers an endpoint that receives events as signed `POST` requests. Each stored event is delivered at least once. Save `secret`
+        from the response, because it isn't shown again.
+
+        Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
       requestBody:
@@ -1584,12 +2319,35 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/CreateWebhookRequest"}
-            example: {"url": "https://hub.example/events", "events": ["message"]}
+            example: {"url": "https://app.example/whatsapp", "events": ["message", "message.ack"]}
       responses:
         "201":
-          description: The webhook, with its secret
+          description: The webhook, with its secret.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Webhook"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Webhook"}
+              example:
+                id: "wh_01MAS322AXYD3NG2EZXQ68YZ71"
+                cliente_id: 51
+                url: "https://app.example/whatsapp"
+                events: ["message", "message.ack"]
+                headers: {}
+                metadata: {}
+                ignore: []
+                signature: "standard"
+                format: "event"
+                media: "link"
+                timeout_seconds: 0
+                enabled: true
+                paused: false
+                reason: null
+                created_at: "2026-12-26T11:51:27.837Z"
+                failing_since: null
+                last_answer: null
+                waiting: 0
+                dead: 0
+                secret: "whsec_…"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1601,15 +2359,41 @@ paths:
     get:
       operationId: getWebhook
       tags: [webhooks]
-      summary: A webhook, without its secret
+      summary: Get a webhook
+      description: |-
+        Returns a webhook's configuration and health, without its secret.
+
+        Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/WebhookID"}
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
       responses:
         "200":
-          description: The webhook
+          description: The webhook.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Webhook"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Webhook"}
+              example:
+                id: "wh_01MAS322AXYD3NG2EZXQ68YZ71"
+                cliente_id: 51
+                url: "https://app.example/whatsapp"
+                events: ["message", "message.ack"]
+                headers: {}
+                metadata: {}
+                ignore: []
+                signature: "standard"
+                format: "event"
+                media: "link"
+                timeout_seconds: 0
+                enabled: true
+                paused: false
+                reason: null
+                created_at: "2026-12-26T11:51:27.837Z"
+                failing_since: null
+                last_answer: null
+                waiting: 0
+                dead: 0
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1619,18 +2403,44 @@ paths:
     patch:
       operationId: changeWebhook
       tags: [webhooks]
-      summary: Changes what is named; known to all nodes within a second
+      summary: Update a webhook
+      description: |-
+        Updates the fields that you pass. Changes normally reach all nodes within a second.
+
+        Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/WebhookID"}
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
       requestBody:
         required: true
-        content: {application/json: {schema: {$ref: "#/components/schemas/UpdateWebhookRequest"}, example: {enabled: false}}}
+        content: {application/json: {schema: {$ref: "#/components/schemas/UpdateWebhookRequest"}, example: {events: [message]}}}
       responses:
         "200":
-          description: The webhook as it is then
+          description: The updated webhook.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Webhook"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Webhook"}
+              example:
+                id: "wh_01MAS322AXYD3NG2EZXQ68YZ71"
+                cliente_id: 51
+                url: "https://app.example/whatsapp"
+                events: ["message"]
+                headers: {}
+                metadata: {}
+                ignore: []
+                signature: "standard"
+                format: "event"
+                media: "link"
+                timeout_seconds: 0
+                enabled: true
+                paused: false
+                reason: null
+                created_at: "2026-12-26T11:51:27.837Z"
+                failing_since: null
+                last_answer: null
+                waiting: 0
+                dead: 0
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1642,12 +2452,16 @@ paths:
     delete:
       operationId: deleteWebhook
       tags: [webhooks]
-      summary: Deletes a webhook, and what waits for it
+      summary: Delete a webhook
+      description: |-
+        Deletes a webhook and discards its undelivered events.
+
+        Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/WebhookID"}
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
       responses:
-        "204": {description: It is gone}
+        "204": {description: The webhook is deleted.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1658,15 +2472,23 @@ paths:
     post:
       operationId: testWebhook
       tags: [webhooks]
-      summary: Posts an event named webhook.test, once, and says what came of it within 24 s, also where timeout_seconds is more
+      summary: Test a webhook
+      description: |-
+        Sends one `webhook.test` event, without retries, and reports the result. The request waits at most 24 seconds, even if
+        `timeout_seconds` is higher.
+
+        Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/WebhookID"}
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
       responses:
         "200":
-          description: What came of it
+          description: The result of the delivery.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/WebhookTestResult"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/WebhookTestResult"}
+              example: {"ok": true, "status": 204, "message": null, "duration_ms": 4}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1677,15 +2499,43 @@ paths:
     post:
       operationId: rotateWebhookSecret
       tags: [webhooks]
-      summary: Makes a new secret and shows it, once; calls are signed with the former one too for a day
+      summary: Rotate a webhook's secret
+      description: |-
+        Returns a new signing secret, which isn't shown again. For 24 hours, requests are signed with both the old and the new secret.
+
+        Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/WebhookID"}
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
       responses:
         "200":
-          description: The webhook, with its new secret
+          description: The webhook, with its new secret.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Webhook"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Webhook"}
+              example:
+                id: "wh_01MAS322AXYD3NG2EZXQ68YZ71"
+                cliente_id: 51
+                url: "https://app.example/whatsapp"
+                events: ["message"]
+                headers: {}
+                metadata: {}
+                ignore: []
+                signature: "standard"
+                format: "event"
+                media: "link"
+                timeout_seconds: 0
+                enabled: true
+                paused: false
+                reason: null
+                created_at: "2026-12-26T11:51:27.837Z"
+                failing_since: null
+                last_answer: null
+                waiting: 0
+                dead: 0
+                secret: "whsec_…"
+                former_secret_ends: "2026-12-27T11:51:27.948Z"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1696,16 +2546,19 @@ paths:
     post:
       operationId: redriveWebhook
       tags: [webhooks]
-      summary: Has the dead letters delivered once more
+      summary: Retry dead letters
+      description: |-
+        Queues the webhook's dead letters for delivery, each with a new set of attempts.
+
+        Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/WebhookID"}
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
       responses:
         "200":
-          description: >-
-            How many there are. If putting them back takes more than 3 s, it is the number so far, and the node goes on with the rest
+          description: The number of events queued.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/RedriveResult"}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/RedriveResult"}, example: {redriven: 0}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1716,18 +2569,44 @@ paths:
     post:
       operationId: pauseWebhook
       tags: [webhooks]
-      summary: "Has events wait, until {\"paused\": false} is posted here or the webhook is enabled"
+      summary: Pause or resume a webhook
+      description: |-
+        Pauses delivery while events continue to queue. To resume, send `{"paused":false}` or enable the webhook.
+
+        Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/WebhookID"}
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
       requestBody:
         required: false
-        content: {application/json: {schema: {$ref: "#/components/schemas/PauseWebhookRequest"}}}
+        content: {application/json: {schema: {$ref: "#/components/schemas/PauseWebhookRequest"}, example: {paused: true}}}
       responses:
         "200":
-          description: The webhook as it is then
+          description: The updated webhook.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Webhook"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Webhook"}
+              example:
+                id: "wh_01MAS322AXYD3NG2EZXQ68YZ71"
+                cliente_id: 51
+                url: "https://app.example/whatsapp"
+                events: ["message"]
+                headers: {}
+                metadata: {}
+                ignore: []
+                signature: "standard"
+                format: "event"
+                media: "link"
+                timeout_seconds: 0
+                enabled: true
+                paused: true
+                reason: null
+                created_at: "2026-12-26T11:51:27.837Z"
+                failing_since: null
+                last_answer: null
+                waiting: 0
+                dead: 0
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1740,18 +2619,22 @@ paths:
     get:
       operationId: listDeadLetters
       tags: [webhooks]
-      summary: Dead letters, which are events that are not tried any more, the latest first
+      summary: List dead letters
+      description: |-
+        Returns the events that couldn't be delivered and are no longer retried, newest first.
+
+        Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/WebhookID"}
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
-        - {name: state, in: query, schema: {type: string, enum: [dead]}}
+        - {name: state, in: query, description: "`dead` is the only state.", schema: {type: string, enum: [dead]}}
         - {$ref: "#/components/parameters/PageLimit"}
         - {$ref: "#/components/parameters/PageCursor"}
       responses:
         "200":
-          description: Dead letters
+          description: A page of dead letters.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/DeadLetterList"}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/DeadLetterList"}, example: {deliveries: [], next_cursor: null}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1762,14 +2645,32 @@ paths:
     get:
       operationId: getStatus
       tags: [legacy]
-      summary: State of the cliente's session; starts it where it is not running
+      summary: Get an account's status (legacy)
+      description: |-
+        Returns the account's state and a recommended action, and starts the account if necessary. Use `GET /session` in new code.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
-          description: The state
+          description: The status.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/LegacyStatus"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/LegacyStatus"}
+              example:
+                cliente_id: 51
+                connected: true
+                state: "READY"
+                status: "READY"
+                reconnection_attempts: 0
+                max_reconnection_attempts: 3
+                can_send_messages: true
+                needs_qr: false
+                is_recoverable: false
+                recommended_action: "Session operational - can send messages"
+                qr_code_base64: null
         "400": {$ref: "#/components/responses/LegacyBadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1779,12 +2680,16 @@ paths:
     post:
       operationId: connect
       tags: [legacy]
-      summary: Sees to it that the cliente's session is started, also after /disconnect
+      summary: Connect an account (legacy)
+      description: |-
+        Starts the account, even if it was stopped. Use `POST /session/start` in new code.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
-          description: The state then
+          description: The resulting state.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/LegacyConnectResponse"}}}
         "400": {$ref: "#/components/responses/LegacyBadRequest"}
@@ -1798,12 +2703,16 @@ paths:
     post:
       operationId: disconnect
       tags: [legacy]
-      summary: Stops the cliente's session, as /session/stop does
+      summary: Disconnect an account (legacy)
+      description: |-
+        Stops the account. Use `POST /session/stop` in new code.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       responses:
         "200":
-          description: The state then
+          description: The resulting state.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/LegacyConnectResponse"}}}
         "400": {$ref: "#/components/responses/LegacyBadRequest"}
@@ -1817,12 +2726,16 @@ paths:
     get:
       operationId: getHubSession
       tags: [legacy]
-      summary: The session in the hub's words; creates none
+      summary: Get a central-hub session (legacy)
+      description: |-
+        Returns an account in the format of central-hub's client. This request doesn't create the account.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/HubInstance"}
       responses:
         "200":
-          description: The session
+          description: The session.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/LegacyHubSession"}}}
         "400": {$ref: "#/components/responses/LegacyBadRequest"}
@@ -1835,12 +2748,16 @@ paths:
     post:
       operationId: getHubQR
       tags: [legacy]
-      summary: The valid QR code, or a new one
+      summary: Get a central-hub QR code (legacy)
+      description: |-
+        Returns the current QR code, or a new one if it has expired.
+
+        Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/HubInstance"}
       responses:
         "200":
-          description: The picture
+          description: The QR code.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/LegacyHubQR"}}}
         "400": {$ref: "#/components/responses/LegacyBadRequest"}
@@ -1855,12 +2772,16 @@ paths:
     get:
       operationId: getFrontStatus
       tags: [legacy]
-      summary: The state in the front-end's words
+      summary: Get a front-end status (legacy)
+      description: |-
+        Returns an account's state in the format of central-hub's web front-end.
+
+        Required scope: `read`.
       parameters:
-        - {name: cliente, in: path, required: true, schema: {$ref: "#/components/schemas/AccountID"}}
+        - {name: cliente, in: path, description: The account's ID., required: true, schema: {$ref: "#/components/schemas/AccountID"}}
       responses:
         "200":
-          description: The state
+          description: The status.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/LegacyFrontendStatus"}}}
         "400": {$ref: "#/components/responses/LegacyBadRequest"}
@@ -1872,15 +2793,30 @@ paths:
     get:
       operationId: listKeys
       tags: [operator]
-      summary: API keys of the whole cluster by their names; those in a node's file are not listed
+      summary: List API keys
+      description: |-
+        Returns the keys created through the API, in order of name. Keys in a node's key file aren't included.
+
+        Required scope: `operator`.
       parameters:
         - {$ref: "#/components/parameters/PageLimit"}
-        - {name: cursor, in: query, description: next_cursor of the answer before, schema: {type: string}}
+        - {name: cursor, in: query, description: "The `next_cursor` of the previous page.", schema: {type: string}}
       responses:
         "200":
-          description: The keys, without what they are
+          description: A page of keys, without their secrets.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/APIKeyList"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/APIKeyList"}
+              example:
+                keys:
+                  - name: "shop"
+                    clientes: "51,52"
+                    scopes: "read,send"
+                    expires_at: null
+                    created_at: "2026-12-26T11:51:28.043Z"
+                    last_used_at: null
+                next_cursor: null
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1889,18 +2825,33 @@ paths:
     post:
       operationId: createKey
       tags: [operator]
-      summary: Makes an API key, which all nodes take at once; it is shown once
+      summary: Create an API key
+      description: |-
+        Creates a key that all nodes accept immediately. Save `key` from the response, because it isn't shown again.
+
+        Required scope: `operator`.
       requestBody:
         required: true
         content:
           application/json:
             schema: {$ref: "#/components/schemas/CreateKeyRequest"}
-            example: {"name": "shop", "clientes": "51,52", "scopes": "read,send"}
+            example: {"name": "shop", "clientes": [51, 52], "scopes": ["read", "send"]}
       responses:
         "201":
-          description: The key, once, and what it is for
+          description: The key, with its secret.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/APIKey"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/APIKey"}
+              example:
+                name: "shop"
+                clientes: "51,52"
+                scopes: "read,send"
+                expires_at: null
+                created_at: "2026-12-26T11:51:28.043Z"
+                last_used_at: null
+                key: "smk_…"
+                app_secret: "85616c70…"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1913,11 +2864,15 @@ paths:
     delete:
       operationId: deleteKey
       tags: [operator]
-      summary: Revokes an API key of the cluster, at all nodes within a second
+      summary: Revoke an API key
+      description: |-
+        Revokes a key on all nodes within a second and ends its event streams. Webhooks created with the key are kept.
+
+        Required scope: `operator`.
       parameters:
-        - {name: name, in: path, required: true, schema: {type: string, minLength: 1}}
+        - {name: name, in: path, description: The key's name., required: true, schema: {type: string, minLength: 1}}
       responses:
-        "204": {description: It is revoked}
+        "204": {description: The key is revoked.}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1928,16 +2883,35 @@ paths:
     get:
       operationId: listActs
       tags: [operator]
-      summary: Who has ordered what, the latest first; kept for 90 days
+      summary: List audit entries
+      description: |-
+        Returns changes to accounts, webhooks, keys and the cluster from the last 90 days, newest first.
+
+        Required scope: `operator`.
       parameters:
         - {$ref: "#/components/parameters/PageLimit"}
-        - {name: cursor, in: query, description: next_cursor of the answer before, schema: {type: string}}
+        - {name: cursor, in: query, description: "The `next_cursor` of the previous page.", schema: {type: string}}
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
       responses:
         "200":
-          description: Acts
+          description: A page of audit entries.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/AuditEntryList"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AuditEntryList"}
+              example:
+                acts:
+                  - id: "01MAS322H8T524JFQEK8VWXCNV"
+                    key: "shop"
+                    from: "127.0.0.1"
+                    method: "DELETE"
+                    path: "/webhooks/wh_01MAS322AXYD3NG2EZXQ68YZ71"
+                    cliente_id: 51
+                    status: 204
+                    request_id: "P3WPA6SQRX-52"
+                    node: "node1"
+                    at: "2026-12-26T11:51:28.040Z"
+                next_cursor: "01MAS322H8T524JFQEK8VWXCNV"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1947,14 +2921,21 @@ paths:
     get:
       operationId: getOwner
       tags: [operator]
-      summary: Who owns a cliente
+      summary: Get an account's owner
+      description: |-
+        Returns the node that runs the account, and the node that the hash ring assigns it to.
+
+        Required scope: `operator`.
       parameters:
-        - {name: cliente, in: path, required: true, schema: {$ref: "#/components/schemas/AccountID"}}
+        - {name: cliente, in: path, description: The account's ID., required: true, schema: {$ref: "#/components/schemas/AccountID"}}
       responses:
         "200":
-          description: The owner, or null
+          description: The account's owner.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/AccountOwner"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AccountOwner"}
+              example: {"cliente_id": 51, "owner": "node1", "epoch": "1.39", "placement": "node1", "vouched_by": "etcd"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1964,15 +2945,19 @@ paths:
     put:
       operationId: moveCliente
       tags: [operator]
-      summary: Moves the cliente to a node, above what the ring says, until it is taken back
+      summary: Pin an account to a node
+      description: |-
+        Moves an account to a node and keeps it there, overriding the hash ring, until you remove the pin.
+
+        Required scope: `operator`.
       parameters:
-        - {name: cliente, in: path, required: true, schema: {$ref: "#/components/schemas/AccountID"}}
+        - {name: cliente, in: path, description: The account's ID., required: true, schema: {$ref: "#/components/schemas/AccountID"}}
       requestBody:
         required: true
         content: {application/json: {schema: {$ref: "#/components/schemas/MoveAccountRequest"}, example: {node: node2}}}
       responses:
         "200":
-          description: The order is taken
+          description: The command was accepted.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/CommandAccepted"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -1986,12 +2971,16 @@ paths:
     delete:
       operationId: leaveCliente
       tags: [operator]
-      summary: Leaves the cliente to the ring again
+      summary: Unpin an account
+      description: |-
+        Lets the hash ring place the account again.
+
+        Required scope: `operator`.
       parameters:
-        - {name: cliente, in: path, required: true, schema: {$ref: "#/components/schemas/AccountID"}}
+        - {name: cliente, in: path, description: The account's ID., required: true, schema: {$ref: "#/components/schemas/AccountID"}}
       responses:
         "200":
-          description: The order is taken
+          description: The command was accepted.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/CommandAccepted"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -2003,12 +2992,16 @@ paths:
     put:
       operationId: drainNode
       tags: [operator]
-      summary: The node gives its clientes to others and takes none
+      summary: Drain a node
+      description: |-
+        Moves a node's accounts to other nodes, and stops it from taking new ones.
+
+        Required scope: `operator`.
       parameters:
-        - {name: node, in: path, required: true, schema: {type: string, minLength: 1}}
+        - {name: node, in: path, description: The node's name., required: true, schema: {type: string, minLength: 1}}
       responses:
         "200":
-          description: The order is taken
+          description: The command was accepted.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/CommandAccepted"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -2020,12 +3013,16 @@ paths:
     delete:
       operationId: undrainNode
       tags: [operator]
-      summary: The node may have clientes again
+      summary: Undrain a node
+      description: |-
+        Allows a drained node to run accounts again.
+
+        Required scope: `operator`.
       parameters:
-        - {name: node, in: path, required: true, schema: {type: string, minLength: 1}}
+        - {name: node, in: path, description: The node's name., required: true, schema: {type: string, minLength: 1}}
       responses:
         "200":
-          description: The order is taken
+          description: The command was accepted.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/CommandAccepted"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -2038,10 +3035,14 @@ paths:
     get:
       operationId: getCluster
       tags: [operator]
-      summary: Nodes, and what they own
+      summary: Get the cluster's status
+      description: |-
+        Returns every node with its state and number of accounts.
+
+        Required scope: `operator`.
       responses:
         "200":
-          description: The cluster
+          description: The cluster's status.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/Cluster"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -2053,9 +3054,13 @@ paths:
     get:
       operationId: getMetrics
       tags: [operator]
-      summary: For Prometheus, with a key of the scope metrics or operator
+      summary: Get metrics
+      description: |-
+        Returns this node's metrics for Prometheus.
+
+        Required scope: `metrics` or `operator`.
       responses:
-        "200": {description: Metrics, content: {text/plain: {schema: {type: string}}}}
+        "200": {description: Metrics in the Prometheus text format., content: {text/plain: {schema: {type: string}}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -2065,12 +3070,13 @@ paths:
     get:
       operationId: showConsole
       tags: [console]
-      summary: A page that shows the cluster and its accounts
+      summary: Open the console
+      description: Returns the web console, which shows the cluster and its accounts.
       responses:
-        "200": {description: The page, content: {text/html: {schema: {type: string}}}}
+        "200": {description: The page., content: {text/html: {schema: {type: string}}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401":
-          description: A valid API key is required. A browser gets the page, which asks for one
+          description: The API key is missing or invalid. Browsers get the console, which asks for a key.
           content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}, text/html: {schema: {type: string}}}
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
@@ -2079,10 +3085,11 @@ paths:
     get:
       operationId: getScript
       tags: [console]
-      summary: The script of that page
+      summary: Get the console's script
+      description: Returns the console's main JavaScript file.
       security: []
       responses:
-        "200": {description: It, content: {text/javascript: {schema: {type: string}}}}
+        "200": {description: The script., content: {text/javascript: {schema: {type: string}}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -2090,10 +3097,11 @@ paths:
     get:
       operationId: getStyle
       tags: [console]
-      summary: The style of that page
+      summary: Get the console's style sheet
+      description: Returns the console's CSS.
       security: []
       responses:
-        "200": {description: It, content: {text/css: {schema: {type: string}}}}
+        "200": {description: The style sheet., content: {text/css: {schema: {type: string}}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -2101,12 +3109,13 @@ paths:
     get:
       operationId: getScriptPart
       tags: [console]
-      summary: What the script of that page imports
+      summary: Get a console module
+      description: Returns a JavaScript module that the console imports.
       security: []
       parameters:
-        - {name: file, in: path, required: true, schema: {type: string}, example: dom.js}
+        - {name: file, in: path, description: The file's name., required: true, schema: {type: string}, example: dom.js}
       responses:
-        "200": {description: It, content: {text/javascript: {schema: {type: string}}}}
+        "200": {description: The module., content: {text/javascript: {schema: {type: string}}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
@@ -2115,10 +3124,11 @@ paths:
     get:
       operationId: showDocs
       tags: [console]
-      summary: This document as a page, where the requests can be tried
+      summary: Open the API reference
+      description: Returns an interactive version of this document, where you can try requests.
       security: []
       responses:
-        "200": {description: The page, content: {text/html: {schema: {type: string}}}}
+        "200": {description: The page., content: {text/html: {schema: {type: string}}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -2126,12 +3136,13 @@ paths:
     get:
       operationId: getDocsPart
       tags: [console]
-      summary: What that page loads; compressed by gzip where it is large
+      summary: Get an API reference asset
+      description: Returns a script or style sheet of the API reference. Large files are compressed with gzip.
       security: []
       parameters:
-        - {name: file, in: path, required: true, schema: {type: string}, example: docs.js}
+        - {name: file, in: path, description: The file's name., required: true, schema: {type: string}, example: docs.js}
       responses:
-        "200": {description: It, content: {text/javascript: {schema: {type: string}}, text/css: {schema: {type: string}}}}
+        "200": {description: The asset., content: {text/javascript: {schema: {type: string}}, text/css: {schema: {type: string}}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
@@ -2140,10 +3151,12 @@ paths:
     get:
       operationId: getKey
       tags: [authentication]
-      summary: What the caller's own key allows, whichever scopes it has
+      summary: Get the current API key
+      description: >-
+        Returns the accounts and scopes of the key that made the request. Any key can call this route, unless its only scope is `metrics`.
       responses:
         "200":
-          description: The key
+          description: The key's permissions.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content:
             application/json:
@@ -2158,9 +3171,10 @@ paths:
     get:
       operationId: getOpenAPI
       tags: [console]
-      summary: This document
+      summary: Get the OpenAPI document
+      description: Returns this document, for the version that the node runs.
       responses:
-        "200": {description: This document, content: {application/yaml: {schema: {type: object}}}}
+        "200": {description: The document., content: {application/yaml: {schema: {type: object}}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -2170,41 +3184,51 @@ paths:
     get:
       operationId: getHealth
       tags: [probes]
-      summary: This process answers; says whether WhatsApp can be reached
+      summary: Check health
+      description: Reports the node's name and version, and whether it can reach WhatsApp.
       security: []
       responses:
         "200":
-          description: It does
+          description: The process is running.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Health"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Health"}
+              example: {"status": "ok", "service": "session-manager", "node": "node1", "version": "1.0.0", "whatsapp": "reachable"}
   /livez:
     get:
       operationId: getLivez
       tags: [probes]
-      summary: This process answers
+      summary: Check liveness
+      description: Succeeds as long as the process can respond. Use it as a liveness probe.
       security: []
       responses:
         "200":
-          description: It does
+          description: The process is running.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Liveness"}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Liveness"}, example: {status: ok}}}
   /readyz:
     get:
       operationId: getReadyz
       tags: [probes]
-      summary: Whether this node serves
+      summary: Check readiness
+      description: Succeeds if the node can serve requests. Use it as a load balancer's health check.
       security: []
       responses:
         "200":
-          description: It does
+          description: The node is ready.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Readiness"}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Readiness"}, example: {status: ready, node: node1}}}
         "503": {$ref: "#/components/responses/Unavailable"}
   /{id}/messages:
     post:
       operationId: cloudMessages
       tags: [cloud-api]
-      summary: Sends a message, or marks one as read
+      summary: Send a message or read receipt
+      description: |-
+        Sends a message in the Cloud API's format, or marks one as read. The response comes after WhatsApp has accepted the message.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/CloudAccountID"}
         - {$ref: "#/components/parameters/IdempotencyKey"}
@@ -2213,10 +3237,10 @@ paths:
         content:
           application/json:
             schema: {$ref: "#/components/schemas/CloudMessageRequest"}
-            example: {"messaging_product": "whatsapp", "to": "5491100000001", "type": "text", "text": {"body": "hola"}}
+            example: {"messaging_product": "whatsapp", "to": "5491100000001", "type": "text", "text": {"body": "Your order is ready."}}
       responses:
         "200":
-          description: Sent, or marked
+          description: The message was sent, or marked as read.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, X-Ignored-Fields: {$ref: "#/components/headers/IgnoredFields"}}
           content:
             application/json:
@@ -2233,7 +3257,11 @@ paths:
     post:
       operationId: cloudUpload
       tags: [cloud-api]
-      summary: Uploads a file, which messages then name by its ID for 30 days
+      summary: Upload a file
+      description: |-
+        Stores a file for 30 days and returns an ID that messages can refer to.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/CloudAccountID"}
       requestBody:
@@ -2241,7 +3269,7 @@ paths:
         content: {multipart/form-data: {schema: {$ref: "#/components/schemas/CloudUploadForm"}}}
       responses:
         "200":
-          description: Uploaded
+          description: The file's ID.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/CloudUploadResult"}}}
         "400": {$ref: "#/components/responses/CloudRejected"}
@@ -2256,12 +3284,16 @@ paths:
     get:
       operationId: cloudNumbers
       tags: [cloud-api]
-      summary: The account, as the only phone number of its business account
+      summary: List phone numbers
+      description: |-
+        Returns the account as the only phone number of a business account.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/CloudAccountID"}
       responses:
         "200":
-          description: The number
+          description: A list with one phone number.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/CloudPhoneNumberList"}}}
         "400": {$ref: "#/components/responses/CloudRejected"}
@@ -2274,12 +3306,16 @@ paths:
     get:
       operationId: cloudTemplates
       tags: [cloud-api]
-      summary: "The only template: a text"
+      summary: List message templates
+      description: |-
+        Returns the only template, `text`, whose single parameter is the text to send.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/CloudAccountID"}
       responses:
         "200":
-          description: The template
+          description: A list with one template.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/CloudTemplateList"}}}
         "400": {$ref: "#/components/responses/CloudRejected"}
@@ -2292,12 +3328,16 @@ paths:
     get:
       operationId: cloudApps
       tags: [cloud-api]
-      summary: The product, as the only app
+      summary: List subscribed apps
+      description: |-
+        Returns session-manager as the only subscribed app, for setup tools that expect one.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/CloudAccountID"}
       responses:
         "200":
-          description: The app
+          description: A list with one app.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/CloudAppList"}}}
         "400": {$ref: "#/components/responses/CloudRejected"}
@@ -2309,14 +3349,18 @@ paths:
     post:
       operationId: cloudSubscribe
       tags: [cloud-api]
-      summary: Sets the account's callback, if the body names one
+      summary: Subscribe an app
+      description: |-
+        Sets the account's callback URL if the body has `override_callback_uri`. Otherwise, it succeeds without a change.
+
+        Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/CloudAccountID"}
       requestBody:
         content: {application/json: {schema: {$ref: "#/components/schemas/CloudCallback"}}}
       responses:
         "200":
-          description: Done
+          description: The request succeeded.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/CloudSuccess"}}}
         "400": {$ref: "#/components/responses/CloudRejected"}
@@ -2328,12 +3372,16 @@ paths:
     delete:
       operationId: cloudUnsubscribe
       tags: [cloud-api]
-      summary: Removes the account's callback
+      summary: Unsubscribe an app
+      description: |-
+        Removes the account's callback URL.
+
+        Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/CloudAccountID"}
       responses:
         "200":
-          description: Done
+          description: The request succeeded.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/CloudSuccess"}}}
         "400": {$ref: "#/components/responses/CloudRejected"}
@@ -2346,12 +3394,16 @@ paths:
     get:
       operationId: cloudGet
       tags: [cloud-api]
-      summary: The account as a phone number; by the ID of a file, where its bytes are
+      summary: Get a phone number or file
+      description: |-
+        For an account ID, returns the phone number and its status. For a file ID, returns the file's metadata and download URL.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/CloudObjectID"}
       responses:
         "200":
-          description: The number, or the file
+          description: The phone number or the file's metadata.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content:
             application/json: {schema: {oneOf: [{$ref: "#/components/schemas/CloudPhoneNumber"}, {$ref: "#/components/schemas/CloudFile"}]}}
@@ -2366,7 +3418,11 @@ paths:
     post:
       operationId: cloudSetUp
       tags: [cloud-api]
-      summary: Sets the account's callback, if the body names one
+      summary: Configure a phone number
+      description: |-
+        Sets the account's callback URL if `webhook_configuration` has `override_callback_uri`.
+
+        Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/CloudAccountID"}
       requestBody:
@@ -2374,7 +3430,7 @@ paths:
         content: {application/json: {schema: {$ref: "#/components/schemas/CloudSetUpRequest"}}}
       responses:
         "200":
-          description: Done
+          description: The request succeeded.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/CloudSuccess"}}}
         "400": {$ref: "#/components/responses/CloudRejected"}
@@ -2386,12 +3442,16 @@ paths:
     delete:
       operationId: cloudDeleteFile
       tags: [cloud-api]
-      summary: Deletes an uploaded file, or what is cached of a received one
+      summary: Delete a file
+      description: |-
+        Deletes an uploaded file, or the cached copy of a received one.
+
+        Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/CloudFileID"}
       responses:
         "200":
-          description: Done
+          description: The request succeeded.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/CloudSuccess"}}}
         "400": {$ref: "#/components/responses/CloudRejected"}
@@ -2406,12 +3466,16 @@ paths:
     get:
       operationId: cloudContent
       tags: [cloud-api]
-      summary: The bytes of a file
+      summary: Download a file
+      description: |-
+        Returns the content of an uploaded or received file.
+
+        Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/CloudFileID"}
       responses:
         "200":
-          description: The file
+          description: The file.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/octet-stream: {schema: {type: string, format: binary}}, "*/*": {schema: {type: string, format: binary}}}
         "400": {$ref: "#/components/responses/CloudRejected"}
@@ -2426,15 +3490,19 @@ paths:
     get:
       operationId: cloudToken
       tags: [cloud-api]
-      summary: What the caller's key is good for
+      summary: Inspect an access token
+      description: |-
+        Describes the caller's API key in the format of Meta's token debugger.
+
+        Required scope: `read`.
       parameters:
         - name: input_token
           in: query
-          description: "The key to be judged: is_valid is false unless it is the caller's own"
+          description: The token to inspect. `is_valid` is `false` unless it is the caller's own key.
           schema: {type: string}
       responses:
         "200":
-          description: The key
+          description: The token's details.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/CloudTokenResult"}}}
         "400": {$ref: "#/components/responses/CloudRejected"}
@@ -2480,109 +3548,128 @@ webhooks:
         "503": {description: "The event wasn't processed. It is retried quickly, and the request doesn't count as an attempt."}
         default: {description: The attempt failed. The event is retried with backoff.}
 components:
-  securitySchemes: {bearer: {type: http, scheme: bearer}, key: {type: apiKey, in: header, name: X-API-Key}}
+  securitySchemes:
+    bearer: {type: http, scheme: bearer, description: An API key as a bearer token.}
+    key: {type: apiKey, in: header, name: X-API-Key, description: An API key in its own header.}
   headers:
-    IgnoredFields:
-      description: The fields of the request that had no effect, separated by commas; up to 16 names
-      schema: {type: string}
-    IdempotentReplayed: {description: "The message was sent before, under the same key", schema: {type: string, enum: ["true"]}}
+    IgnoredFields: {description: "Up to 16 request fields that had no effect, separated by commas.", schema: {type: string}}
+    IdempotentReplayed:
+      description: Present if this is the saved response to an earlier request with the same `Idempotency-Key`.
+      schema: {type: string, enum: ["true"]}
     RequestID:
-      description: Names the request in logs; the caller's own, where it sent one
+      description: Identifies the request in logs. If you send this header, your value is used.
       required: true
       schema: {type: string, pattern: "^[!-~]{1,128}$"}
-    RetryAfter: {description: Seconds to wait, required: true, schema: {type: integer, minimum: 1}}
+    RetryAfter: {description: How many seconds to wait before retrying., required: true, schema: {type: integer, minimum: 1}}
   parameters:
     IdempotencyKey:
       name: Idempotency-Key
       in: header
-      description: The same key and body are sent once, however often they are asked for; an empty one is none
+      description: A unique string of your choice. Requests with the same key and body take effect only once. An empty key is ignored.
       schema: {type: string, pattern: "^[!-~]{0,255}$"}
     AccountHeader:
       name: X-Cliente-Id
       in: header
-      description: Whose account
+      description: The account's ID. Required, unless the API key covers exactly one account or the node has `--default-cliente`.
       schema: {$ref: "#/components/schemas/AccountIDString"}
       example: "51"
     AccountOrAllHeader:
       name: X-Cliente-Id
       in: header
-      description: Whose; without it, and with a key of all clientes, all of them
+      description: >-
+        The account's ID. If you omit it, the request applies to all accounts with a key for all accounts, and to the key's account with a
+        key for exactly one.
       schema: {$ref: "#/components/schemas/AccountIDString"}
     HubInstance:
       name: instance
       in: path
+      description: "`sender_` followed by the account's ID."
       required: true
       schema: {type: string, pattern: "^sender_[1-9][0-9]{0,14}$"}
       example: sender_51
     WebhookID:
       name: id
       in: path
+      description: The webhook's ID.
       required: true
       schema: {type: string, minLength: 1}
     QRFormat:
       name: format
       in: query
-      description: "In place of Accept: the picture, or the code as text"
+      description: "`png` returns the image, and `raw` returns the text that it encodes. The default is JSON."
       schema: {type: string, enum: [png, raw]}
     CloudAccountID:
       name: id
       in: path
+      description: The account's ID, which serves as both the phone number ID and the business account ID.
       required: true
-      description: The cliente, for the phone number ID and the business account ID
       schema: {$ref: "#/components/schemas/AccountIDString"}
       example: "51"
     CloudFileID:
       name: id
       in: path
+      description: The file's ID.
       required: true
-      description: The ID of a file
       schema: {type: string, pattern: "^[1-9][0-9]{0,14}[09][0-9]{17}$"}
       example: "51900000000000000007"
     CloudObjectID:
       name: id
       in: path
+      description: An account ID or a file ID.
       required: true
-      description: The cliente, or the ID of a file
       schema: {type: string, pattern: "^[1-9][0-9]{0,14}([09][0-9]{17})?$"}
       example: "51"
     PageLimit:
       name: limit
       in: query
+      description: The maximum number of items per page.
       schema: {type: integer, minimum: 1, maximum: 500, default: 50}
     PageCursor:
       name: cursor
       in: query
-      description: next_cursor of the answer before
+      description: The `next_cursor` of the previous page.
       schema: {type: string, pattern: "^[0-9]{0,18}$"}
     LogCursor:
       name: cursor
       in: query
-      description: next_cursor of the answer before
+      description: The `next_cursor` of the previous page.
       schema: {type: string, maxLength: 6000, pattern: "^[0-9A-Za-z_-]*$"}
   schemas:
     Account:
       type: object
+      description: A WhatsApp account and its connection state.
       required: [cliente_id, state, phone, lid, name, owner, epoch, connected_at, last_error, restriction, desired]
       properties:
-        cliente_id: {$ref: "#/components/schemas/AccountID"}
+        cliente_id: {$ref: "#/components/schemas/AccountID", description: The account's ID.}
         state: {$ref: "#/components/schemas/AccountState"}
-        phone: {type: [string, "null"], description: Digits, pattern: "^[0-9]+$"}
-        lid: {type: [string, "null"]}
-        name: {type: [string, "null"]}
-        owner: {type: [string, "null"], description: The node that has it}
-        epoch: {type: [string, "null"]}
-        connected_at: {type: [string, "null"], format: date-time}
+        phone:
+          type: [string, "null"]
+          description: The linked phone number, in digits, or `null` if the account isn't linked.
+          pattern: "^[0-9]+$"
+        lid: {type: [string, "null"], description: The account's own LID.}
+        name: {type: [string, "null"], description: The account's profile name.}
+        owner: {type: [string, "null"], description: The node that runs the account.}
+        epoch: {type: [string, "null"], description: Identifies the current period of ownership. Treat it as opaque.}
+        connected_at: {type: [string, "null"], format: date-time, description: When the account last connected.}
         last_error: {anyOf: [{$ref: "#/components/schemas/AccountError"}, {type: "null"}]}
         restriction: {anyOf: [{$ref: "#/components/schemas/AccountRestriction"}, {type: "null"}]}
-        desired: {type: string, enum: [running, stopped]}
-        last_phone: {type: string, pattern: "^[0-9]+$", description: "The number of an account that was unlinked, until it is linked again"}
-        offline_since: {type: string, format: date-time, description: When an account that is linked and not connected was connected last}
+        desired:
+          type: string
+          description: "`stopped` after `POST /session/stop`, until the account is started again."
+          enum: [running, stopped]
+        last_phone:
+          type: string
+          description: The number of an account that was unlinked. Present until the account is linked again.
+          pattern: "^[0-9]+$"
+        offline_since: {type: string, format: date-time, description: When a linked account that is offline was last connected.}
         linked_until:
           type: string
           format: date-time
-          description: WhatsApp unlinks the device then if it has not connected, and after 14 days in which the phone was offline
-        label: {type: [string, "null"]}
+          description: >-
+            When WhatsApp will unlink the device unless it reconnects. WhatsApp also unlinks it once the phone has been offline for 14 days.
+        label: {type: [string, "null"], description: "Your own name for the account, of up to 100 characters."}
     AccountDetails:
+      description: An account, with its linking progress, queues and webhook health.
       allOf:
         - {$ref: "#/components/schemas/Account"}
         - type: object
@@ -2593,103 +3680,133 @@ components:
             webhooks: {$ref: "#/components/schemas/AccountWebhookHealth"}
     AccountError:
       type: object
+      description: The most recent reason why the account couldn't connect or was unlinked.
       required: [code, message]
       properties:
         code: {type: string}
         message: {type: string}
-    AccountID: {type: integer, minimum: 1, maximum: 9007199254740991}
-    AccountIDString: {type: string, description: "The same in a header: digits, 9007199254740991 at most", pattern: "^0*[1-9][0-9]{0,14}$"}
+    AccountID: {type: integer, description: "An account's ID: a positive integer that you choose.", minimum: 1, maximum: 9007199254740991}
+    AccountIDString:
+      type: string
+      description: An account's ID in decimal digits, at most 9007199254740991.
+      pattern: "^0*[1-9][0-9]{0,14}$"
     AccountList:
       type: object
       required: [sessions, next_cursor]
       properties:
         sessions: {type: array, items: {$ref: "#/components/schemas/Account"}}
-        next_cursor: {type: [string, "null"]}
+        next_cursor: {type: [string, "null"], description: "The `cursor` for the next page, or `null` on the last page."}
     AccountOwner:
       type: object
       required: [cliente_id, owner, epoch, placement, vouched_by]
       properties:
-        cliente_id: {$ref: "#/components/schemas/AccountID"}
-        owner: {type: [string, "null"]}
+        cliente_id: {$ref: "#/components/schemas/AccountID", description: The account's ID.}
+        owner: {type: [string, "null"], description: "The node that runs the account, or `null` if none does."}
         epoch: {type: [string, "null"]}
-        placement: {type: [string, "null"], description: Where the ring has it}
-        vouched_by: {type: [string, "null"], enum: [etcd, store, null]}
+        placement: {type: [string, "null"], description: The node that the hash ring assigns the account to.}
+        vouched_by:
+          type: [string, "null"]
+          description: "What confirms the ownership: `etcd`, or the database (`store`) while etcd is unreachable."
+          enum: [etcd, store, null]
     AccountQueue:
       type: object
-      description: Events that a webhook has not had, and sends that WhatsApp has not acknowledged; 10,000 stands for more, too
+      description: The account's backlog. Counts are capped at 10,000.
       required: [events, sends]
       properties:
-        events: {type: integer, minimum: 0}
-        sends: {type: integer, minimum: 0}
+        events: {type: integer, description: Events that haven't been delivered to a webhook yet., minimum: 0}
+        sends: {type: integer, description: Messages that WhatsApp hasn't acknowledged yet., minimum: 0}
     AccountRestriction:
       type: object
-      description: A ban or a lock for good, as far as is known; POST /session/restart lifts it here. One for a while is in last_error
+      description: >-
+        A ban or lock with no known end. `POST /session/restart` clears this record and tries again. Temporary bans appear in `last_error`
+        instead.
       required: [code, reason, since]
       properties:
-        code: {type: integer}
+        code: {type: integer, description: WhatsApp's error code.}
         reason: {type: string}
         since: {type: [string, "null"], format: date-time}
     AccountSettings:
       type: object
       required: [proxy, device_name, reject_calls, reject_calls_text, mark_read, send_pace_ms, history]
       properties:
-        proxy: {type: [string, "null"], description: "The way to WhatsApp, without its password"}
-        device_name: {type: [string, "null"]}
-        reject_calls: {type: boolean}
-        reject_calls_text: {type: string, description: "Sent to a caller who was rejected, once an hour at most. Empty: nothing is"}
-        mark_read: {type: boolean}
-        send_pace_ms: {type: integer, minimum: 0, maximum: 3600000}
-        history: {type: string, enum: [none, recent]}
-        label: {type: [string, "null"]}
+        proxy:
+          type: [string, "null"]
+          description: >-
+            The proxy for connections to WhatsApp: `socks5://` or `http://`, then optionally `USER:PASSWORD@`, then `HOST:PORT`. It applies
+            from the next login. Responses mask the password.
+        device_name:
+          type: [string, "null"]
+          description: The name in the phone's list of linked devices. It applies the next time the account is linked.
+        reject_calls: {type: boolean, description: Whether to reject incoming calls automatically.}
+        reject_calls_text:
+          type: string
+          description: A text to send to rejected callers, at most once an hour each. If it is empty, nothing is sent.
+        mark_read: {type: boolean, description: Whether to mark incoming messages as read automatically.}
+        send_pace_ms:
+          type: integer
+          description: The minimum time between two messages, in milliseconds. Up to 50% random jitter is added.
+          minimum: 0
+          maximum: 3600000
+        history:
+          type: string
+          description: "`recent` imports up to 2,000 messages from the phone as events the next time the account is linked."
+          enum: [none, recent]
+        label: {type: [string, "null"], description: "Your own name for the account, of up to 100 characters."}
     AccountState:
       type: string
+      description: An account's connection state. Only `READY` can send messages.
       enum: [NOT_INITIALIZED, INITIALIZING, RECONNECTING, READY, QR_REQUIRED, AUTH_FAILURE, DISCONNECTED_RECOVERABLE, DISCONNECTED_LOGOUT,
         DISCONNECTED_BANNED, ERROR]
     AccountWebhookHealth:
       type: object
-      description: Webhooks of this account that are disabled, and events that one was not given in the end; 10,000 stands for more, too
+      description: The health of the account's webhooks. Counts are capped at 10,000.
       required: [disabled, dead]
       properties:
-        disabled: {type: integer, minimum: 0}
-        dead: {type: integer, minimum: 0}
-    AnyErrorResponse: {oneOf: [{$ref: "#/components/schemas/ErrorResponse"}, {$ref: "#/components/schemas/LegacyErrorResponse"}]}
+        disabled: {type: integer, description: The number of disabled webhooks., minimum: 0}
+        dead: {type: integer, description: The number of dead letters., minimum: 0}
+    AnyErrorResponse:
+      description: An error from a legacy route, in either shape.
+      oneOf: [{$ref: "#/components/schemas/ErrorResponse"}, {$ref: "#/components/schemas/LegacyErrorResponse"}]
     APIKey:
       type: object
       required: [name, clientes, scopes, expires_at, created_at, last_used_at]
       properties:
         name: {type: string}
-        clientes: {type: string}
-        scopes: {type: string}
+        clientes: {type: string, description: "The key's account IDs, separated by commas, or `*` for all accounts."}
+        scopes: {type: string, description: "The key's scopes, separated by commas."}
         expires_at: {type: [string, "null"], format: date-time}
         created_at: {type: [string, "null"], format: date-time}
         last_used_at: {type: [string, "null"], format: date-time}
-        key: {type: string, description: "Shown once, when it is made"}
-        app_secret: {type: string, description: Likewise. It signs the webhooks that the key sets by the routes of the Cloud API}
-        warning: {type: string, description: Why the key restricts nobody yet}
+        key: {type: string, description: The secret key. It is returned only when the key is created.}
+        app_secret:
+          type: string
+          description: >-
+            The secret that signs callbacks which this key sets through the Cloud API routes. It is returned only when the key is created.
+        warning: {type: string, description: "Present if the key has no effect yet, for example because the node doesn't require keys."}
     APIKeyList:
       type: object
       required: [keys, next_cursor]
       properties:
         keys: {type: array, items: {$ref: "#/components/schemas/APIKey"}}
-        next_cursor: {type: [string, "null"]}
+        next_cursor: {type: [string, "null"], description: "The `cursor` for the next page, or `null` on the last page."}
     AppSecret:
       type: [string, "null"]
+      description: "For the `cloud` format only: the app secret that your software already uses. By default, a new one is generated."
       minLength: 16
       maxLength: 256
       pattern: "^\\S(.*\\S)?$"
-      description: "For format cloud: the app secret that the software has already; by default a new one"
     AuditEntry:
       type: object
       required: [id, at, key, from, method, path, status, request_id, node]
       properties:
         id: {type: string}
         at: {type: string, format: date-time}
-        key: {type: string, description: Its name}
-        from: {type: string}
+        key: {type: string, description: The name of the API key that made the request.}
+        from: {type: string, description: The caller's IP address.}
         method: {type: string}
         path: {type: string}
-        cliente_id: {type: integer}
-        status: {type: integer}
+        cliente_id: {type: integer, description: The account's ID.}
+        status: {type: integer, description: The response's HTTP status.}
         request_id: {type: string}
         node: {type: string}
     AuditEntryList:
@@ -2697,44 +3814,50 @@ components:
       required: [acts, next_cursor]
       properties:
         acts: {type: array, items: {$ref: "#/components/schemas/AuditEntry"}}
-        next_cursor: {type: [string, "null"]}
+        next_cursor: {type: [string, "null"], description: "The `cursor` for the next page, or `null` on the last page."}
     Base64URL: {type: string, pattern: "^([A-Za-z0-9_-]{4})*[A-Za-z0-9_-]{2,4}={0,2}$"}
     Blocklist:
       type: object
       required: [contacts]
       properties: {contacts: {type: array, items: {$ref: "#/components/schemas/Person"}}}
-    CallbackData: {description: Repeated in message.sent and in each message.ack of this message, type: [string, "null"], maxLength: 512}
+    CallbackData:
+      type: [string, "null"]
+      description: Your own reference. It is repeated in the message's `message.sent` and `message.ack` events.
+      maxLength: 512
     Chat:
       type: object
       required: [chat, phone, lid, name, is_group, last_message, unread]
       properties:
-        chat: {type: string, description: What /send takes}
-        phone: {type: [string, "null"], description: "Digits; null for a group, and where the account does not know it"}
-        lid: {type: [string, "null"]}
+        chat: {type: string, description: "The address to pass as `to` in `POST /send`."}
+        phone: {type: [string, "null"], description: "The person's number, in digits. `null` for a group, or if the number is unknown."}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
         name:
           type: [string, "null"]
-          description: From the address book, else the person's own choice; a group's subject, where recent events name it
+          description: >-
+            The name from the address book, or else the person's profile name. For a group, its subject, if a recent event has it.
         is_group: {type: boolean}
         last_message: {$ref: "#/components/schemas/ChatMessage"}
         unread:
           type: integer
-          minimum: 0
           description: >-
-            Incoming messages after the last one that the account has sent or reacted to; 0 with the setting mark_read. Counted in its last
-            2,000 events at least
+            The number of incoming messages since the account last sent a message or reaction in the chat. At least the account's last 2,000
+            events are counted. Always 0 with the `mark_read` setting.
+          minimum: 0
     ChatAddress:
       type: string
-      description: A number as people write it, with its country code, or the JID of a person or a group
+      description: >-
+        A phone number with its country code, or the JID of a person or a group. Numbers can contain spaces, hyphens, periods and
+        parentheses.
       pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid|([0-9]{1,40}|[0-9]{1,20}-[0-9]{1,19})@g[.]us)$"
     ChatList:
       type: object
       required: [chats, next_cursor]
       properties:
         chats: {type: array, items: {$ref: "#/components/schemas/Chat"}}
-        next_cursor: {type: [string, "null"]}
+        next_cursor: {type: [string, "null"], description: "The `cursor` for the next page, or `null` on the last page."}
     ChatMessage:
       type: object
-      description: The payload of the event message or message.sent, with what happened to it since
+      description: The payload of a `message` or `message.sent` event, with later edits, deletion, reactions and delivery status.
       required: [id, chat, from, from_me, phone, lid, name, is_group, text, caption, timestamp, edited, revoked, reactions, ack, ack_name]
       properties:
         id: {type: string, description: The message's ID.}
@@ -2795,23 +3918,23 @@ components:
         choices: {$ref: "#/components/schemas/OfferedChoices", description: "The `choices` of the request that sent the message."}
         edited: {anyOf: [{$ref: "#/components/schemas/ChatMessageEdit"}, {type: "null"}]}
         revoked: {anyOf: [{$ref: "#/components/schemas/ChatMessageDeletion"}, {type: "null"}]}
-        reactions: {type: array, description: The latest of each person, items: {$ref: "#/components/schemas/ChatMessageReaction"}}
+        reactions: {type: array, description: Each person's latest reaction., items: {$ref: "#/components/schemas/ChatMessageReaction"}}
         ack:
           type: [integer, "null"]
+          description: The delivery status of a sent message, as in `message.ack`. `null` for an incoming message.
           minimum: -1
           maximum: 4
-          description: How far an own message has got, as in message.ack; null for an incoming one
-        ack_name: {type: [string, "null"], enum: [ERROR, PENDING, SERVER, DEVICE, READ, PLAYED, null]}
+        ack_name: {type: [string, "null"], description: "The name of `ack`.", enum: [ERROR, PENDING, SERVER, DEVICE, READ, PLAYED, null]}
     ChatMessageDeletion:
       type: object
-      description: Who has deleted it for everyone
+      description: Who deleted the message for everyone, and when.
       required: [from, timestamp]
       properties:
         from: {type: string}
         timestamp: {type: string, format: date-time}
     ChatMessageEdit:
       type: object
-      description: The latest version
+      description: The latest version of an edited message.
       required: [text, caption, timestamp]
       properties:
         text: {type: [string, "null"]}
@@ -2822,7 +3945,7 @@ components:
       required: [messages, next_cursor]
       properties:
         messages: {type: array, items: {$ref: "#/components/schemas/ChatMessage"}}
-        next_cursor: {type: [string, "null"]}
+        next_cursor: {type: [string, "null"], description: "The `cursor` for the next page, or `null` on the last page."}
     ChatMessageReaction:
       type: object
       required: [from, from_me, emoji, timestamp]
@@ -2838,13 +3961,14 @@ components:
       properties:
         numbers:
           type: array
+          description: Phone numbers in any common format, or JIDs.
           minItems: 1
           maxItems: 50
           items: {anyOf: [{type: string}, {type: integer, minimum: 0, maximum: 999999999999999}]}
-          description: Numbers as people write them, or JIDs
         default_country:
           type: [string, "null"]
-          description: "Two letters: where numbers without a country code are from. Others need their + or 00 then"
+          description: >-
+            The two-letter country of numbers that lack a country code. If you set it, foreign numbers must start with `+` or `00`.
           example: AR
           enum: [AC, AD, AE, AF, AG, AI, AL, AM, AO, AR, AS, AT, AU, AW, AX, AZ, BA, BB, BD, BE, BF, BG, BH, BI, BJ, BL, BM, BN, BO, BQ, BR,
             BS, BT, BW, BY, BZ, CA, CC, CD, CF, CG, CH, CI, CK, CL, CM, CN, CO, CR, CU, CV, CW, CX, CY, CZ, DE, DJ, DK, DM, DO, DZ, EC, EE,
@@ -2859,17 +3983,19 @@ components:
       additionalProperties: false
       required: [id, title]
       properties:
-        id: {type: string, minLength: 1, maxLength: 256}
+        id: {type: string, description: "Your ID for the option. It is returned in the reply's `choice`.", minLength: 1, maxLength: 256}
         title:
-          description: A text that is the title chooses the option, unless another has the same
           type: string
+          description: A reply that matches this title selects the option, unless another option has the same title.
           minLength: 1
           maxLength: 256
           pattern: "\\S"
         description: {type: [string, "null"], maxLength: 256}
     Choices:
-      description: The answers that the text or the file offers. A text that names one by its number or title gets a choice in its event
       type: object
+      description: >-
+        The answers that a text or file offers. Phones don't display them, so also list them in the text. If a reply is an option's number
+        or title, its event has a `choice`.
       additionalProperties: false
       required: [kind, options]
       properties:
@@ -2886,10 +4012,10 @@ components:
       required: [name, state, address, sessions, owned, vouched_by]
       properties:
         name: {type: string}
-        state: {type: string, enum: [ready, resting, draining, drained]}
+        state: {type: string, enum: [ready, full, resting, cutoff, draining, drained]}
         address: {type: string}
         sessions: {type: integer, minimum: 0}
-        owned: {type: integer, minimum: 0}
+        owned: {type: integer, description: The number of accounts that the node owns., minimum: 0}
         vouched_by: {type: string}
     CommandAccepted:
       type: object
@@ -2901,16 +4027,16 @@ components:
         - type: object
           required: [name, push_name, business_name]
           properties:
-            name: {type: [string, "null"], description: In the account's address book}
-            push_name: {type: [string, "null"], description: The person's own choice}
-            business_name: {type: [string, "null"], description: As WhatsApp has verified it}
+            name: {type: [string, "null"], description: The name in the account's address book.}
+            push_name: {type: [string, "null"], description: The profile name that the person chose.}
+            business_name: {type: [string, "null"], description: "The business name that WhatsApp has verified, if any."}
     ContactAbout:
       type: object
       required: [about, changed_at, hidden]
       properties:
         about: {type: [string, "null"]}
         changed_at: {type: [string, "null"], format: date-time}
-        hidden: {type: boolean, description: The person shows it to others only}
+        hidden: {type: boolean, description: Whether the person hides the text from this account.}
     ContactCardFields:
       type: object
       additionalProperties: false
@@ -2925,24 +4051,24 @@ components:
       required: [vcard]
       properties:
         vcard:
-          description: A vCard file of version 2.1, 3.0 or 4.0, with one card or several
           type: string
+          description: A vCard file, version 2.1, 3.0 or 4.0, with one or more cards.
           pattern: "^[\uFEFF \t\r\n]*BEGIN:VCARD"
         name: {type: [string, "null"]}
     ContactCheckError:
       type: object
+      description: Why the number wasn't looked up. `INVALID_RECIPIENT` means that it isn't a phone number.
       required: [code, message]
       properties:
         code: {type: string}
         message: {type: string}
-      description: "Why it was not looked up: INVALID_RECIPIENT is no number"
     ContactCheckResult:
       allOf:
         - {$ref: "#/components/schemas/ContactLookup"}
         - type: object
           required: [input]
           properties:
-            input: {type: string, description: The number as it was asked for}
+            input: {type: string, description: The number as you sent it.}
             error: {$ref: "#/components/schemas/ContactCheckError"}
     ContactCheckResults:
       type: object
@@ -2953,16 +4079,18 @@ components:
       required: [contacts, next_cursor]
       properties:
         contacts: {type: array, items: {$ref: "#/components/schemas/Contact"}}
-        next_cursor: {type: [string, "null"]}
+        next_cursor: {type: [string, "null"], description: "The `cursor` for the next page, or `null` on the last page."}
     ContactLookup:
       type: object
       required: [exists, phone, lid, jid, business_name, username]
       properties:
-        exists: {type: boolean}
-        phone: {type: [string, "null"], description: "Digits as WhatsApp has them, which may be another national form of the number"}
-        lid: {type: [string, "null"]}
-        jid: {type: [string, "null"], description: What /send takes}
-        business_name: {type: [string, "null"], description: As WhatsApp has verified it}
+        exists: {type: boolean, description: Whether the number is on WhatsApp.}
+        phone:
+          type: [string, "null"]
+          description: The number as WhatsApp stores it, in digits. It can be another national form of the number that you sent.
+        lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
+        jid: {type: [string, "null"], description: "The address to pass as `to` in `POST /send`."}
+        business_name: {type: [string, "null"], description: "The business name that WhatsApp has verified, if any."}
         username: {type: [string, "null"]}
     CreatedGroup:
       allOf:
@@ -2973,15 +4101,20 @@ components:
       additionalProperties: false
       required: [subject, participants]
       properties:
-        subject: {type: string, minLength: 1, maxLength: 100}
+        subject: {type: string, description: The group's name., minLength: 1, maxLength: 100}
         participants: {$ref: "#/components/schemas/ParticipantList"}
         description: {type: [string, "null"], maxLength: 2048}
-        announce: {type: boolean}
-        locked: {type: boolean}
-        join_approval: {type: boolean}
-        members_can_add: {type: boolean}
-        disappearing_seconds: {type: integer, enum: [0, 86400, 604800, 7776000]}
-        invite: {type: boolean, description: Sends an invitation to whoever can only be invited}
+        announce: {type: boolean, description: Whether only admins can send messages.}
+        locked: {type: boolean, description: Whether only admins can change the group's settings.}
+        join_approval: {type: boolean, description: Whether an admin must approve people who use the invite link.}
+        members_can_add: {type: boolean, description: Whether members who aren't admins can add people.}
+        disappearing_seconds:
+          type: integer
+          description: The timer for disappearing messages. `0` means off.
+          enum: [0, 86400, 604800, 7776000]
+        invite:
+          type: boolean
+          description: Whether to send an invitation message to people who can't be added directly. Valid only when adding people.
     CreateKeyRequest:
       type: object
       additionalProperties: false
@@ -2989,21 +4122,28 @@ components:
       if:
         required: [scopes]
         properties: {scopes: {anyOf: [{type: string, pattern: "operator"}, {type: array, items: {}, contains: {const: operator}}]}}
-      then: {properties: {clientes: {const: "*"}}}
+      then: {properties: {clientes: {enum: ["*", ["*"]]}}}
       properties:
-        name: {type: string, pattern: "^[A-Za-z0-9._-]{1,64}$"}
+        name: {type: string, description: "A unique name, which identifies the key in the audit log.", pattern: "^[A-Za-z0-9._-]{1,64}$"}
         clientes:
-          description: Numbers separated by commas, or "*"
+          description: The accounts that the key can access, as an array or a comma-separated string, or `*` for all accounts.
           anyOf:
-            - {type: array, minItems: 1, items: {$ref: "#/components/schemas/AccountID"}}
+            - type: array
+              minItems: 1
+              items: {anyOf: [{$ref: "#/components/schemas/AccountID"}, {$ref: "#/components/schemas/AccountIDString"}]}
+            - {type: array, minItems: 1, maxItems: 1, items: {type: string, pattern: "^[*]$"}}
             - {type: string, pattern: "^([*]|[1-9][0-9]{0,14}(,[1-9][0-9]{0,14})*)$"}
         scopes:
           description: >-
-            read,send,control,webhooks where it is missing. metrics is for GET /metrics alone; operator is for keys of all clientes
+            The key's scopes, as an array or a comma-separated string. Defaults to `read`, `send`, `control` and `webhooks`. `metrics`
+            allows only `GET /metrics`. `operator` requires a key for all accounts.
           anyOf:
             - {type: array, minItems: 1, items: {$ref: "#/components/schemas/Scope"}}
             - {type: string, pattern: "^(read|send|control|webhooks|operator|metrics)(,(read|send|control|webhooks|operator|metrics))*$"}
-        expires_at: {description: Later than now, type: [string, "null"], format: date-time}
+        expires_at:
+          type: [string, "null"]
+          format: date-time
+          description: When the key stops working. It must be in the future. By default, the key doesn't expire.
     CreateWebhookRequest:
       type: object
       additionalProperties: false
@@ -3016,29 +4156,37 @@ components:
       else: {properties: {verify_token: {type: "null"}, secret: {type: "null"}, user_id_in_from: {enum: [false, null]}}}
       properties:
         url: {$ref: "#/components/schemas/WebhookURL"}
-        events: {type: [array, "null"], minItems: 1, maxItems: 50, items: {$ref: "#/components/schemas/EventName"}}
+        events:
+          type: [array, "null"]
+          description: "The events to deliver. The default is `[\"*\"]`, except for the `cloud` format."
+          minItems: 1
+          maxItems: 50
+          items: {$ref: "#/components/schemas/EventName"}
         headers: {anyOf: [{$ref: "#/components/schemas/WebhookHeadersInput"}, {type: "null"}]}
         metadata: {anyOf: [{$ref: "#/components/schemas/WebhookMetadataInput"}, {type: "null"}]}
         ignore:
           type: [array, "null"]
+          description: Chats to skip, by JID or suffix. `@g.us` skips all groups.
           maxItems: 50
           items: {type: string, minLength: 1}
-          description: Chats, or endings of chats such as "@g.us"
-        signature: {type: [string, "null"], enum: [standard, github, none, null]}
+        signature:
+          type: [string, "null"]
+          description: "`standard` follows Standard Webhooks, `github` adds `X-Hub-Signature-256`, and `none` turns signing off."
+          enum: [standard, github, none, null]
         format:
           type: [string, "null"]
+          description: "The format of the request body: `event` (the default), `cloud` for Meta's Cloud API, or the legacy `hub`."
           enum: [event, hub, cloud, null]
-          description: "cloud: the bodies of Meta's WhatsApp Cloud API, for software that was written for it"
         verify_token: {$ref: "#/components/schemas/VerifyToken"}
         secret: {$ref: "#/components/schemas/AppSecret"}
-        media: {type: [string, "null"], enum: [link, null]}
+        media: {type: [string, "null"], description: "How events refer to files. `link` is the only option.", enum: [link, null]}
         timeout_seconds: {$ref: "#/components/schemas/WebhookTimeout"}
         max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
         user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
         enabled: {type: [boolean, "null"]}
         paused: {type: [boolean, "null"]}
         from:
-          description: "The first event: now, a time, or its sequence"
+          description: "Where to start: `now` (the default), or a timestamp or `sequence` from which to replay stored events."
           anyOf:
             - {type: string, enum: [now]}
             - {type: string, format: date-time}
@@ -3048,20 +4196,23 @@ components:
       type: object
       required: [name, clientes, scopes, expires_at]
       properties:
-        name: {type: [string, "null"], description: "null: this port asks for no key, and allows everything"}
-        clientes: {type: string, description: "Numbers separated by commas, or * for all accounts"}
-        scopes: {type: string, description: Separated by commas}
+        name:
+          type: [string, "null"]
+          description: The key's name. `null` if this port doesn't require keys, in which case everything is allowed.
+        clientes: {type: string, description: "The key's account IDs, separated by commas, or `*` for all accounts."}
+        scopes: {type: string, description: "The key's scopes, separated by commas."}
         expires_at: {type: [string, "null"], format: date-time}
     DeadLetter:
       type: object
+      description: An event that couldn't be delivered and is no longer retried.
       required: [event_id, cliente_id, sequence, state, tries, status, reason, at]
       properties:
         event_id: {type: string}
-        cliente_id: {$ref: "#/components/schemas/AccountID"}
+        cliente_id: {$ref: "#/components/schemas/AccountID", description: The account's ID.}
         sequence: {type: integer}
         state: {type: string, const: dead}
-        tries: {type: integer}
-        status: {type: [integer, "null"]}
+        tries: {type: integer, description: The number of delivery attempts.}
+        status: {type: [integer, "null"], description: "The endpoint's last HTTP status, or `null` if it didn't respond."}
         reason: {type: string}
         at: {type: string, format: date-time}
     DeadLetterList:
@@ -3069,7 +4220,7 @@ components:
       required: [deliveries, next_cursor]
       properties:
         deliveries: {type: array, items: {$ref: "#/components/schemas/DeadLetter"}}
-        next_cursor: {type: [string, "null"]}
+        next_cursor: {type: [string, "null"], description: "The `cursor` for the next page, or `null` on the last page."}
     DecideJoinRequestsRequest:
       type: object
       additionalProperties: false
@@ -3079,20 +4230,22 @@ components:
         participants: {$ref: "#/components/schemas/ParticipantList"}
     EditMessageRequest:
       type: object
+      description: Pass either `message` or `caption`.
       additionalProperties: false
       required: [chat]
       properties:
         chat: {$ref: "#/components/schemas/Recipient"}
-        message: {description: Of a text, type: string, minLength: 1, maxLength: 65536}
-        caption: {description: Of a file, type: string, maxLength: 65536}
+        message: {type: string, description: The new text of a text message., minLength: 1, maxLength: 65536}
+        caption: {type: string, description: The new caption of a file., maxLength: 65536}
         mentions:
           $ref: "#/components/schemas/Mentions"
-          description: Replaces the mentions. Without it, the message keeps those that the new text still has
+          description: Replaces the mentions. By default, the message keeps those that still appear in the new text.
       if: {required: [message]}
       then: {not: {required: [caption]}}
       else: {required: [caption]}
     ErrorResponse:
       type: object
+      description: An error. `retryable` and `request_id` are always present, except in some responses of legacy routes and `POST /send`.
       required: [error, code, message]
       properties:
         error: {type: boolean, const: true}
@@ -3185,83 +4338,109 @@ components:
             - `KEY_NOT_FOUND` (404): No such API key in the cluster
             - `NODE_NOT_FOUND` (404): No such node in the cluster
             - `ORDER_NOT_TAKEN` (503): etcd didn't take the order
-        message: {type: string, description: "For people: what is wrong, and what to do"}
+        message: {type: string, description: An explanation for people. Don't parse it.}
         retryable:
-          description: >-
-            Nothing was carried out, and the same may succeed in a moment. After a 504 nobody knows; its message says how to repeat
           type: boolean
-        request_id: {type: string}
-        whatsapp_code: {type: integer}
-        applied: {type: array, items: {type: string}, description: Fields that were changed before the one that was refused}
-        until: {type: string, format: date-time}
+          description: >-
+            Whether the request had no effect and can succeed if you retry it. After a 504, the outcome is unknown, and `message` explains
+            how to retry.
+        request_id: {type: string, description: "The request's ID, as in `X-Request-Id`."}
+        whatsapp_code: {type: integer, description: "WhatsApp's own error code, if WhatsApp rejected the request."}
+        applied: {type: array, description: The fields that were changed before the error., items: {type: string}}
+        until: {type: string, format: date-time, description: When the restriction that caused the error ends.}
     EventName:
       type: string
-      description: "An event, or \"*\": all that come without being asked for"
+      description: An event name, or `*` for the default set. Later releases add names.
       pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*])$"
     FileData:
       type: object
+      description: A file included in the request.
       additionalProperties: false
       required: [data]
       properties:
         data:
-          description: "Base64 in either alphabet, or a data: URL with base64. Padding and line breaks are optional"
           type: string
+          description: "Standard or URL-safe base64, or a base64 `data:` URL. Padding and line breaks are optional."
           pattern: "^(data:[A-Za-z0-9 ;=/.+_%-]{0,255};base64,)?([A-Za-z0-9+/_-]{4}[\\r\\n]*)*[A-Za-z0-9+/_-]{2,4}={0,2}[\\r\\n]*$"
-        mimetype: {type: [string, "null"]}
-        filename: {type: [string, "null"]}
+        mimetype:
+          type: [string, "null"]
+          description: >-
+            A document's media type. If it is missing or generic, such as `application/octet-stream`, it is detected from the name and
+            content.
+        filename: {type: [string, "null"], description: A document's file name. A missing or wrong extension is corrected.}
     FileFromMediaID:
       type: object
+      description: A file identified by a Cloud API media ID.
       additionalProperties: false
       required: [media_id]
       properties:
-        media_id: {description: Of a file that a route of the Cloud API's shape has named, type: string, pattern: "^[0-9]{19,34}$"}
-        mimetype: {type: [string, "null"]}
-        filename: {type: [string, "null"]}
+        media_id: {type: string, description: An ID from a Cloud API route or callback., pattern: "^[0-9]{19,34}$"}
+        mimetype:
+          type: [string, "null"]
+          description: >-
+            A document's media type. If it is missing or generic, such as `application/octet-stream`, it is detected from the name and
+            content.
+        filename: {type: [string, "null"], description: A document's file name. A missing or wrong extension is corrected.}
     FileFromMessage:
       type: object
+      description: The file of an earlier message. Reusing a received file requires the `read` scope.
       additionalProperties: false
       required: [message_id]
       properties:
         message_id: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
-        chat: {description: That it came with or went to, anyOf: [{$ref: "#/components/schemas/Recipient"}, {type: "null"}]}
+        chat: {description: The chat that the message is in., anyOf: [{$ref: "#/components/schemas/Recipient"}, {type: "null"}]}
         sender:
-          description: Who wrote it; needed where others have used its ID too
+          description: The message's sender. Required if other people have used the same message ID.
           anyOf: [{$ref: "#/components/schemas/PersonAddress"}, {type: "null"}]
-        mimetype: {type: [string, "null"]}
-        filename: {type: [string, "null"]}
+        mimetype:
+          type: [string, "null"]
+          description: >-
+            A document's media type. If it is missing or generic, such as `application/octet-stream`, it is detected from the name and
+            content.
+        filename: {type: [string, "null"], description: A document's file name. A missing or wrong extension is corrected.}
     FileSource: {anyOf: [{$ref: "#/components/schemas/FileURL"}, {$ref: "#/components/schemas/FileData"}]}
     FileURL:
       type: object
+      description: A file for the node to download.
       additionalProperties: false
       required: [url]
       properties:
-        url: {type: string, pattern: "^https?://"}
-        mimetype: {type: [string, "null"]}
-        filename: {type: [string, "null"]}
+        url:
+          type: string
+          description: The URL must have a public address, unless the nodes run with `--files-allow-private`.
+          pattern: "^https?://"
+        mimetype:
+          type: [string, "null"]
+          description: >-
+            A document's media type. If it is missing or generic, such as `application/octet-stream`, it is detected from the name and
+            content.
+        filename: {type: [string, "null"], description: A document's file name. A missing or wrong extension is corrected.}
     Group:
       type: object
       required: [id, subject, description, owner, role, size, announce, locked, join_approval, members_can_add, disappearing_seconds,
         community, created_at, suspended]
       properties:
         id: {$ref: "#/components/schemas/GroupID"}
-        subject: {type: string}
+        subject: {type: string, description: The group's name.}
         description: {type: [string, "null"]}
-        owner: {description: Who has created it, oneOf: [{$ref: "#/components/schemas/Person"}, {type: "null"}]}
+        owner: {description: The group's creator., oneOf: [{$ref: "#/components/schemas/Person"}, {type: "null"}]}
         role:
           type: [string, "null"]
-          description: The account's own; null where it is in none, or WhatsApp has not said
+          description: The account's role. `null` if it isn't a member, or if WhatsApp didn't report the role.
           enum: [member, admin, superadmin, null]
-        size: {type: integer, minimum: 0, description: Members}
-        announce: {type: boolean, description: Only admins write}
-        locked: {type: boolean, description: Only admins change what is set here}
-        join_approval: {type: boolean, description: An admin lets in whoever comes by the link}
-        members_can_add: {type: boolean, description: "Members add people, too"}
-        disappearing_seconds: {type: integer, minimum: 0, description: "How long messages last; 0: for good"}
-        community: {type: [string, "null"], description: "The community's JID; the group's own id: it is a community"}
+        size: {type: integer, description: The number of members., minimum: 0}
+        announce: {type: boolean, description: Whether only admins can send messages.}
+        locked: {type: boolean, description: Whether only admins can change the group's settings.}
+        join_approval: {type: boolean, description: Whether an admin must approve people who use the invite link.}
+        members_can_add: {type: boolean, description: Whether members who aren't admins can add people.}
+        disappearing_seconds: {type: integer, description: "The timer for disappearing messages. `0` means off.", minimum: 0}
+        community:
+          type: [string, "null"]
+          description: The JID of the community that the group belongs to. If it equals `id`, the group is itself a community.
         created_at: {type: [string, "null"], format: date-time}
-        suspended: {type: boolean, description: WhatsApp has closed the group}
+        suspended: {type: boolean, description: Whether WhatsApp has suspended the group.}
         participants: {type: array, items: {$ref: "#/components/schemas/GroupMember"}}
-    GroupID: {type: string, description: A group's JID, pattern: "^[0-9]{1,20}(-[0-9]{1,20})?@g[.]us$"}
+    GroupID: {type: string, description: A group's JID., pattern: "^[0-9]{1,20}(-[0-9]{1,20})?@g[.]us$"}
     GroupInvite:
       type: object
       required: [code, url]
@@ -3273,12 +4452,12 @@ components:
       required: [groups, next_cursor, complete, as_of]
       properties:
         groups: {type: array, items: {$ref: "#/components/schemas/Group"}}
-        next_cursor: {type: [string, "null"]}
+        next_cursor: {type: [string, "null"], description: "The `cursor` for the next page, or `null` on the last page."}
         complete:
           type: boolean
           description: >-
-            false: there may be more groups. WhatsApp names 500 to some accounts that are in more; each can be asked for by its id
-        as_of: {type: string, format: date-time}
+            `false` if there may be more groups. WhatsApp lists only 500 for some accounts, but you can still get the others by ID.
+        as_of: {type: string, format: date-time, description: When the list was fetched from WhatsApp.}
     GroupMember:
       allOf:
         - {$ref: "#/components/schemas/Person"}
@@ -3299,28 +4478,29 @@ components:
       properties:
         code:
           type: string
-          description: A code, or a whole link
+          description: An invite link, or the code at its end.
           pattern: "^(https://chat[.]whatsapp[.]com/(invite/)?)?[A-Za-z0-9]{8,40}([?].*)?$"
     JoinGroupResult:
       type: object
       required: [id, state]
       properties:
         id: {type: string}
-        state: {type: string, enum: [joined, requested]}
+        state: {type: string, description: "`requested` means that an admin must approve the request.", enum: [joined, requested]}
     LIDMapping:
       type: object
       required: [lid, phone]
       properties:
-        lid: {type: [string, "null"]}
-        phone: {type: [string, "null"], description: Digits}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
+        phone: {type: [string, "null"], description: "The person's number, in digits, or `null` if it is unknown."}
     LIDMappingList:
       type: object
       required: [lids, next_cursor]
       properties:
         lids: {type: array, items: {$ref: "#/components/schemas/LIDMapping"}}
-        next_cursor: {type: [string, "null"]}
+        next_cursor: {type: [string, "null"], description: "The `cursor` for the next page, or `null` on the last page."}
     LinkingProgress:
       type: object
+      description: The linking method in use, and the step that it has reached.
       required: [method, stage, expires_at]
       properties:
         method: {type: string, enum: [qr, code, passkey]}
@@ -3336,24 +4516,27 @@ components:
       required: [message_ids]
       properties:
         message_ids: {type: array, minItems: 1, maxItems: 256, items: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}}
-        sender: {$ref: "#/components/schemas/PersonAddress"}
+        sender:
+          $ref: "#/components/schemas/PersonAddress"
+          description: The sender of the messages. Required in a group if they are no longer stored.
     MemberInvitation:
       type: object
-      description: "The person can only be invited. message_id: of the invitation that was sent"
+      description: Present if the person can't be added directly and must be invited.
       required: [message_id, expires_at]
       properties:
-        message_id: {type: [string, "null"]}
+        message_id: {type: [string, "null"], description: "The ID of the invitation message, or `null` if none was sent."}
         expires_at: {type: [string, "null"], format: date-time}
     MemberResult:
       type: object
       required: [phone, lid, ok, code, reason, invite]
       properties:
         phone: {type: [string, "null"]}
-        lid: {type: [string, "null"]}
-        ok: {type: boolean}
-        code: {type: [integer, "null"], description: "WhatsApp's, for this person"}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
+        ok: {type: boolean, description: Whether the action succeeded for this person.}
+        code: {type: [integer, "null"], description: WhatsApp's status code for this person.}
         reason:
           type: [string, "null"]
+          description: Why the action didn't succeed.
           enum: [ALREADY_MEMBER, NOT_MEMBER, PRIVACY, LEFT_RECENTLY, NOT_ON_WHATSAPP, BANNED, FULL, REQUESTED, OWNER, UNKNOWN, null]
         invite: {anyOf: [{$ref: "#/components/schemas/MemberInvitation"}, {type: "null"}]}
     MemberResultList: {type: array, items: {$ref: "#/components/schemas/MemberResult"}}
@@ -3362,7 +4545,8 @@ components:
       required: [results]
       properties: {results: {$ref: "#/components/schemas/MemberResultList"}}
     Mentions:
-      description: Numbers or JIDs of people, or all, for everybody in the group
+      description: >-
+        The numbers or JIDs of people to mention, or `all` for everyone in the group. In the text, write each as `@5491100000001`.
       anyOf:
         - type: array
           maxItems: 1024
@@ -3378,19 +4562,22 @@ components:
       additionalProperties: false
       required: [name, options]
       properties:
-        name: {type: string, minLength: 1, maxLength: 255}
+        name: {type: string, description: The question., minLength: 1, maxLength: 255}
         options: {type: array, minItems: 2, maxItems: 12, uniqueItems: true, items: {type: string, minLength: 1, maxLength: 100}}
         selectable:
-          description: Most options that one person may choose; 0 is any number
           type: [integer, "null"]
+          description: How many options a person can choose, up to the number of options. `0` means any number. Defaults to 1.
           minimum: 0
           maximum: 12
-        multiple: {description: The same as a selectable of 0, type: [boolean, "null"]}
+        multiple: {type: [boolean, "null"], description: "`true` is the same as setting `selectable` to 0."}
     PairingCode:
       type: object
       required: [code, expires_at]
       properties:
-        code: {type: string, pattern: "^[1-9A-Z]{4}-[1-9A-Z]{4}$"}
+        code:
+          type: string
+          description: "The code to type into WhatsApp, under **Linked devices > Link a device > Link with phone number instead**."
+          pattern: "^[1-9A-Z]{4}-[1-9A-Z]{4}$"
         expires_at: {type: string, format: date-time}
     PairingCodeRequest:
       type: object
@@ -3406,7 +4593,7 @@ components:
         signature: {$ref: "#/components/schemas/Base64URL"}
     PasskeyCredential:
       type: object
-      description: WebAuthn's PublicKeyCredential, by its toJSON()
+      description: The result of calling `toJSON()` on a WebAuthn `PublicKeyCredential`.
       required: [id, rawId, response]
       properties:
         id: {type: string, minLength: 1}
@@ -3418,8 +4605,10 @@ components:
       required: [stage, request, code, expires_at]
       properties:
         stage: {type: string, enum: [none, challenge, confirm]}
-        request: {type: [object, "null"], description: "What is to be signed: WebAuthn's PublicKeyCredentialRequestOptions"}
-        code: {type: [string, "null"], description: What the phone must show too}
+        request:
+          type: [object, "null"]
+          description: The WebAuthn `PublicKeyCredentialRequestOptions` to sign, in the `challenge` stage.
+        code: {type: [string, "null"], description: "The code to compare with the one on the phone, in the `confirm` stage."}
         expires_at: {type: [string, "null"], format: date-time}
     PauseWebhookRequest:
       type: object
@@ -3437,16 +4626,16 @@ components:
       type: object
       required: [phone, lid, jid]
       properties:
-        phone: {type: [string, "null"], description: "Digits; null where the account does not know the number"}
-        lid: {type: [string, "null"]}
-        jid: {type: string, description: What /send takes}
+        phone: {type: [string, "null"], description: "The person's number, in digits, or `null` if it is unknown."}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
+        jid: {type: string, description: "The address to pass as `to` in `POST /send`."}
     PersonAddress:
       type: string
-      description: A number as people write it, with its country code, or a JID
+      description: A phone number with its country code, or a person's JID. Numbers can contain spaces, hyphens, periods and parentheses.
       pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid)$"
     PhoneNumber:
       type: string
-      description: A phone's number with its country code, as people write it
+      description: A phone number with its country code. It can contain spaces, hyphens, periods and parentheses.
       pattern: "^(\\+|00)?[1-9]([ ().-]{0,3}[0-9]){6,14}$"
     PictureID:
       type: object
@@ -3460,24 +4649,26 @@ components:
       type: object
       required: [url, id, expires_at]
       properties:
-        url: {type: string, description: "At WhatsApp, without a key"}
-        id: {type: string, description: Another picture has another id}
+        url: {type: string, description: A URL on WhatsApp's servers. It needs no API key.}
+        id: {type: string, description: Changes whenever the picture changes.}
         expires_at: {type: [string, "null"], format: date-time}
     QRCode:
       type: object
       required: [qr, expires_at]
       properties:
         qr: {$ref: "#/components/schemas/QRImage"}
-        expires_at: {type: string, format: date-time}
-    QRImage: {type: string, description: A PNG as a data URL, pattern: "^data:image/png;base64,"}
+        expires_at: {type: string, format: date-time, description: When the code expires.}
+    QRImage: {type: string, description: "A PNG image as a `data:` URL.", pattern: "^data:image/png;base64,"}
     ReactionRequest:
       type: object
       additionalProperties: false
       required: [chat, emoji]
       properties:
         chat: {$ref: "#/components/schemas/Recipient"}
-        emoji: {description: Empty takes a reaction back, type: string}
-        sender: {$ref: "#/components/schemas/PersonAddress"}
+        emoji: {type: string, description: "One emoji, or an empty string to remove the reaction."}
+        sender:
+          $ref: "#/components/schemas/PersonAddress"
+          description: The message's sender. Required if the message is no longer stored.
     Readiness:
       type: object
       required: [status, node]
@@ -3486,20 +4677,29 @@ components:
         node: {type: string}
         message: {type: string}
     Recipient:
-      description: A number with its country code, as people write it, or a JID of a person or a group
       type: [string, integer]
+      description: >-
+        A phone number with its country code, or the JID of a person or a group. Numbers can contain spaces, hyphens, periods and
+        parentheses.
       pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid|([0-9]{1,40}|[0-9]{1,20}-[0-9]{1,19})@g[.]us)$"
       minimum: 10000
       maximum: 999999999999999
     RedriveResult:
       type: object
       required: [redriven]
-      properties: {redriven: {type: integer, minimum: 0}}
+      properties:
+        redriven:
+          type: integer
+          description: >-
+            The number of events queued. If queuing takes more than 3 seconds, this is the number so far, and the node continues with the
+            rest.
+          minimum: 0
     ReplyTarget:
-      description: A message's ID, or what is known of the message
+      description: The ID of the message to quote. If that message is no longer stored, pass an object with its sender and text.
       anyOf: [{type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}, {$ref: "#/components/schemas/ReplyToMessage"}, {type: "null"}]
     ReplyToMessage:
       type: object
+      description: A message to quote that may no longer be stored.
       additionalProperties: false
       required: [id]
       properties:
@@ -3509,6 +4709,7 @@ components:
     Scope: {type: string, enum: [read, send, control, webhooks, operator, metrics]}
     SendContactsRequest:
       type: object
+      description: One or more contact cards.
       additionalProperties: false
       required: [to, type, contacts]
       properties:
@@ -3521,66 +4722,97 @@ components:
           items: {anyOf: [{$ref: "#/components/schemas/ContactCardFields"}, {$ref: "#/components/schemas/ContactCardVCard"}]}
         reply_to: {$ref: "#/components/schemas/ReplyTarget"}
         mentions: {$ref: "#/components/schemas/Mentions"}
-        typing_ms: {description: For how long the recipient sees that it is being typed, type: [number, "null"], minimum: 0, maximum: 10000}
+        typing_ms:
+          type: [number, "null"]
+          description: How long to show a typing indicator before sending, in milliseconds.
+          minimum: 0
+          maximum: 10000
         expires_in_seconds:
           type: [integer, "null"]
-          description: After which it disappears; by default as the chat is set
+          description: When the message disappears. `0` means never. Defaults to the chat's timer.
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
     SendFileForm:
-      description: A file as a part of a form. The other fields are those of fileMessage; reply_to and mentions may be JSON
       type: object
+      description: >-
+        A file upload. It takes the same fields as `SendFileRequest`. Encode objects as JSON, and repeat `mentions` for each person.
       additionalProperties: false
       required: [to, type, file]
       properties:
         to: {$ref: "#/components/schemas/ChatAddress"}
-        type: {type: string, enum: [image, video, document, sticker, audio, voice]}
-        file: {type: string, format: binary, minLength: 1}
-        caption: {description: "Only for image, video and document", type: string}
-        mimetype: {type: string}
-        filename: {type: string}
+        type:
+          type: string
+          description: A `sticker` must be a 512x512 WebP, and a `voice` note must be Opus in Ogg.
+          enum: [image, video, document, sticker, audio, voice]
+        file: {type: string, format: binary, description: "The file to send, of up to 100 MB by default (`--media-max`).", minLength: 1}
+        caption: {type: string, description: "The text to show with an `image`, `video` or `document`."}
+        mimetype:
+          type: string
+          description: >-
+            A document's media type. If it is missing or generic, such as `application/octet-stream`, it is detected from the name and
+            content.
+        filename: {type: string, description: A document's file name. A missing or wrong extension is corrected.}
         reply_to: {anyOf: [{type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}, {$ref: "#/components/schemas/ReplyToMessage"}]}
         mentions:
           type: array
           maxItems: 1024
           items: {type: string, pattern: "^(all|(\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid)$"}
-        typing_ms: {type: integer, minimum: 0, maximum: 10000}
-        expires_in_seconds: {type: integer, enum: [0, 86400, 604800, 7776000]}
+        typing_ms:
+          type: integer
+          description: How long to show a typing indicator before sending, in milliseconds.
+          minimum: 0
+          maximum: 10000
+        expires_in_seconds:
+          type: integer
+          description: When the message disappears. `0` means never. Defaults to the chat's timer.
+          enum: [0, 86400, 604800, 7776000]
         callback_data: {type: string, maxLength: 512}
         choices: {$ref: "#/components/schemas/Choices"}
       if: {properties: {type: {enum: [sticker, audio, voice]}}}
       then: {properties: {caption: {maxLength: 0}}}
     SendFileRequest:
       type: object
+      description: A file, given by URL, as base64 or by reference to an earlier message.
       additionalProperties: false
       required: [to, type, file]
       properties:
         to: {$ref: "#/components/schemas/Recipient"}
-        type: {type: string, enum: [image, video, document, sticker, audio, voice]}
+        type:
+          type: string
+          description: A `sticker` must be a 512x512 WebP, and a `voice` note must be Opus in Ogg.
+          enum: [image, video, document, sticker, audio, voice]
         file:
-          description: >-
-            url, data as base64, or message_id or media_id, whose file goes out once more; up to 100 MB (--media-max). A received file
-            requires the scope read
+          description: The file to send, of up to 100 MB by default (`--media-max`).
           anyOf:
             - {$ref: "#/components/schemas/FileURL"}
             - {$ref: "#/components/schemas/FileData"}
             - {$ref: "#/components/schemas/FileFromMessage"}
             - {$ref: "#/components/schemas/FileFromMediaID"}
-        caption: {type: [string, "null"]}
+        caption: {type: [string, "null"], description: "The text to show with an `image`, `video` or `document`."}
         mimetype:
-          description: Of a document. Without it, or with a default such as application/octet-stream, the extension and the content decide
           type: [string, "null"]
-        filename: {description: Of a document. A missing or wrong extension is corrected, type: [string, "null"]}
+          description: >-
+            A document's media type. If it is missing or generic, such as `application/octet-stream`, it is detected from the name and
+            content.
+        filename: {type: [string, "null"], description: A document's file name. A missing or wrong extension is corrected.}
         reply_to: {$ref: "#/components/schemas/ReplyTarget"}
         mentions: {$ref: "#/components/schemas/Mentions"}
-        typing_ms: {type: [number, "null"], minimum: 0, maximum: 10000}
-        expires_in_seconds: {type: [integer, "null"], enum: [0, 86400, 604800, 7776000, null]}
+        typing_ms:
+          type: [number, "null"]
+          description: How long to show a typing indicator before sending, in milliseconds.
+          minimum: 0
+          maximum: 10000
+        expires_in_seconds:
+          type: [integer, "null"]
+          description: When the message disappears. `0` means never. Defaults to the chat's timer.
+          enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         choices: {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
       if: {properties: {type: {enum: [sticker, audio, voice]}}}
       then: {properties: {caption: {maxLength: 0}}}
     SendLocationRequest:
       type: object
+      description: A location.
       additionalProperties: false
       required: [to, type, latitude, longitude]
       properties:
@@ -3592,14 +4824,19 @@ components:
         address: {type: [string, "null"]}
         reply_to: {$ref: "#/components/schemas/ReplyTarget"}
         mentions: {$ref: "#/components/schemas/Mentions"}
-        typing_ms: {description: For how long the recipient sees that it is being typed, type: [number, "null"], minimum: 0, maximum: 10000}
+        typing_ms:
+          type: [number, "null"]
+          description: How long to show a typing indicator before sending, in milliseconds.
+          minimum: 0
+          maximum: 10000
         expires_in_seconds:
           type: [integer, "null"]
-          description: After which it disappears; by default as the chat is set
+          description: When the message disappears. `0` means never. Defaults to the chat's timer.
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
     SendPollRequest:
       type: object
+      description: A poll. Votes arrive as `poll.vote` events.
       additionalProperties: false
       required: [to, type, poll]
       properties:
@@ -3608,13 +4845,18 @@ components:
         poll: {$ref: "#/components/schemas/NewPoll"}
         reply_to: {$ref: "#/components/schemas/ReplyTarget"}
         mentions: {$ref: "#/components/schemas/Mentions"}
-        typing_ms: {description: For how long the recipient sees that it is being typed, type: [number, "null"], minimum: 0, maximum: 10000}
+        typing_ms:
+          type: [number, "null"]
+          description: How long to show a typing indicator before sending, in milliseconds.
+          minimum: 0
+          maximum: 10000
         expires_in_seconds:
           type: [integer, "null"]
-          description: After which it disappears; by default as the chat is set
+          description: When the message disappears. `0` means never. Defaults to the chat's timer.
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
     SendRequest:
+      description: A message to send. `type` selects the kind of message, and defaults to `text`.
       anyOf:
         - {$ref: "#/components/schemas/SendTextRequest"}
         - {$ref: "#/components/schemas/SendFileRequest"}
@@ -3622,26 +4864,29 @@ components:
         - {$ref: "#/components/schemas/SendContactsRequest"}
         - {$ref: "#/components/schemas/SendPollRequest"}
     SendResult:
-      description: What the first release knew is answered with ok and message_id alone
       type: object
+      description: A sent message. If the request had only `to` and `message`, the response has only `ok` and `message_id`.
       required: [ok, message_id]
       properties:
         ok: {type: boolean, const: true}
         message_id: {type: string}
         timestamp: {type: string, format: date-time}
-        chat: {description: A JID that a message can be sent to, type: [string, "null"]}
+        chat: {type: [string, "null"], description: "The chat's JID, which you can pass as `to`."}
         phone: {type: [string, "null"]}
-        lid: {type: [string, "null"]}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
     SendStatus:
       type: object
       required: [message_id, state, at]
       properties:
         message_id: {type: string}
-        state: {type: string, enum: [pending, sent, delivered, read, played, failed, unknown]}
-        at: {type: [string, "null"], format: date-time}
+        state:
+          type: string
+          description: "`unknown` means that the message isn't in the account's stored events."
+          enum: [pending, sent, delivered, read, played, failed, unknown]
+        at: {type: [string, "null"], format: date-time, description: When the message reached this state.}
     SendTextRequest:
       type: object
-      description: A cliente_id may be there too, if it is that of X-Cliente-Id
+      description: A text message. If the body has a `cliente_id`, it must match the account of the request.
       required: [to, message]
       properties:
         to: {$ref: "#/components/schemas/Recipient"}
@@ -3649,10 +4894,14 @@ components:
         message: {type: string, minLength: 1, maxLength: 65536}
         reply_to: {$ref: "#/components/schemas/ReplyTarget"}
         mentions: {$ref: "#/components/schemas/Mentions"}
-        typing_ms: {description: For how long the recipient sees that it is being typed, type: [number, "null"], minimum: 0, maximum: 10000}
+        typing_ms:
+          type: [number, "null"]
+          description: How long to show a typing indicator before sending, in milliseconds.
+          minimum: 0
+          maximum: 10000
         expires_in_seconds:
           type: [integer, "null"]
-          description: After which it disappears; by default as the chat is set
+          description: When the message disappears. `0` means never. Defaults to the chat's timer.
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         choices: {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
@@ -3675,13 +4924,16 @@ components:
       additionalProperties: false
       minProperties: 1
       properties:
-        subject: {type: string, minLength: 1, maxLength: 100}
+        subject: {type: string, description: The group's name., minLength: 1, maxLength: 100}
         description: {type: [string, "null"], maxLength: 2048}
-        announce: {type: boolean}
-        locked: {type: boolean}
-        join_approval: {type: boolean}
-        members_can_add: {type: boolean}
-        disappearing_seconds: {type: integer, enum: [0, 86400, 604800, 7776000]}
+        announce: {type: boolean, description: Whether only admins can send messages.}
+        locked: {type: boolean, description: Whether only admins can change the group's settings.}
+        join_approval: {type: boolean, description: Whether an admin must approve people who use the invite link.}
+        members_can_add: {type: boolean, description: Whether members who aren't admins can add people.}
+        disappearing_seconds:
+          type: integer
+          description: The timer for disappearing messages. `0` means off.
+          enum: [0, 86400, 604800, 7776000]
     UpdateMembersRequest:
       type: object
       additionalProperties: false
@@ -3691,43 +4943,71 @@ components:
       properties:
         action: {type: string, enum: [add, remove, promote, demote]}
         participants: {$ref: "#/components/schemas/ParticipantList"}
-        invite: {type: boolean, description: "With add: sends an invitation to whoever can only be invited"}
+        invite:
+          type: boolean
+          description: Whether to send an invitation message to people who can't be added directly. Valid only when adding people.
     UpdateSettingsRequest:
       type: object
       additionalProperties: false
       properties:
         proxy:
           type: [string, "null"]
-          description: "socks5:// or http://, with USER:PASSWORD@ if need be"
+          description: >-
+            The proxy for connections to WhatsApp: `socks5://` or `http://`, then optionally `USER:PASSWORD@`, then `HOST:PORT`. It applies
+            from the next login. Responses mask the password.
           pattern: "^((socks5h?|http)://([^\\s/?#]+@)?([^\\s/?#@:\\[\\]]+|\\[[0-9A-Fa-f:.]+\\]):(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3})/?)?$"
-        device_name: {type: [string, "null"], pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]{0,50}$"}
-        reject_calls: {type: [boolean, "null"]}
-        reject_calls_text: {type: [string, "null"], maxLength: 4096}
-        mark_read: {type: [boolean, "null"]}
-        send_pace_ms: {type: [integer, "null"], minimum: 0, maximum: 3600000}
-        history: {type: [string, "null"], enum: [none, recent, null]}
-        label: {type: [string, "null"], pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]{0,100}$"}
+        device_name:
+          type: [string, "null"]
+          description: The name in the phone's list of linked devices. It applies the next time the account is linked.
+          pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]{0,50}$"
+        reject_calls: {type: [boolean, "null"], description: Whether to reject incoming calls automatically.}
+        reject_calls_text:
+          type: [string, "null"]
+          description: A text to send to rejected callers, at most once an hour each. If it is empty, nothing is sent.
+          maxLength: 4096
+        mark_read: {type: [boolean, "null"], description: Whether to mark incoming messages as read automatically.}
+        send_pace_ms:
+          type: [integer, "null"]
+          description: The minimum time between two messages, in milliseconds. Up to 50% random jitter is added.
+          minimum: 0
+          maximum: 3600000
+        history:
+          type: [string, "null"]
+          description: "`recent` imports up to 2,000 messages from the phone as events the next time the account is linked."
+          enum: [none, recent, null]
+        label:
+          type: [string, "null"]
+          description: Your own name for the account, of up to 100 characters.
+          pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]{0,100}$"
     UpdateWebhookRequest:
       type: object
       additionalProperties: false
       properties:
         url: {$ref: "#/components/schemas/WebhookURL"}
-        events: {type: [array, "null"], minItems: 1, maxItems: 50, items: {$ref: "#/components/schemas/EventName"}}
+        events:
+          type: [array, "null"]
+          description: "The events to deliver. The default is `[\"*\"]`, except for the `cloud` format."
+          minItems: 1
+          maxItems: 50
+          items: {$ref: "#/components/schemas/EventName"}
         headers: {anyOf: [{$ref: "#/components/schemas/WebhookHeadersInput"}, {type: "null"}]}
         metadata: {anyOf: [{$ref: "#/components/schemas/WebhookMetadataInput"}, {type: "null"}]}
         ignore:
           type: [array, "null"]
+          description: Chats to skip, by JID or suffix. `@g.us` skips all groups.
           maxItems: 50
           items: {type: string, minLength: 1}
-          description: Chats, or endings of chats such as "@g.us"
-        signature: {type: [string, "null"], enum: [standard, github, none, null]}
+        signature:
+          type: [string, "null"]
+          description: "`standard` follows Standard Webhooks, `github` adds `X-Hub-Signature-256`, and `none` turns signing off."
+          enum: [standard, github, none, null]
         format:
           type: [string, "null"]
+          description: The format of the request body. It can't be changed to or from `cloud`.
           enum: [event, hub, null]
-          description: A webhook of format cloud keeps it, and no other one gets it
         verify_token: {$ref: "#/components/schemas/VerifyToken"}
         secret: {$ref: "#/components/schemas/AppSecret"}
-        media: {type: [string, "null"], enum: [link, null]}
+        media: {type: [string, "null"], description: "How events refer to files. `link` is the only option.", enum: [link, null]}
         timeout_seconds: {$ref: "#/components/schemas/WebhookTimeout"}
         max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
         user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
@@ -3735,44 +5015,53 @@ components:
         paused: {type: [boolean, "null"]}
     UserIDInFrom:
       type: [boolean, "null"]
-      description: "For format cloud: put the user_id in from, wa_id and recipient_id when the phone number is hidden"
+      description: >-
+        For the `cloud` format only: whether to put the `user_id` in `from`, `wa_id` and `recipient_id` when the phone number is hidden.
     VerifyToken:
       type: [string, "null"]
-      maxLength: 1024
       description: >-
-        For format cloud: the endpoint gets a GET with it, and has to answer hub.challenge within 10 s, before the webhook is stored
+        For the `cloud` format only. Before the webhook is saved, the endpoint receives a `GET` with this token, and must echo
+        `hub.challenge` within 10 seconds.
+      maxLength: 1024
     Webhook:
       type: object
       required: [id, cliente_id, url, events, headers, metadata, ignore, signature, format, media, timeout_seconds, enabled, paused, reason,
         created_at, failing_since, last_answer, waiting, dead]
       properties:
         id: {type: string}
-        cliente_id: {type: [integer, "null"]}
+        cliente_id: {type: [integer, "null"], description: "The account's ID, or `null` if the webhook covers all accounts."}
         url: {type: string, format: uri}
         events: {type: array, items: {type: string}}
         headers: {type: object, additionalProperties: {type: string}}
         metadata: {type: object, additionalProperties: {type: string}}
-        ignore: {type: array, items: {type: string}}
-        signature: {type: string, enum: [standard, github, none]}
-        format: {type: string, enum: [event, hub, cloud]}
-        media: {type: string, enum: [link]}
+        ignore: {type: array, description: "Chats to skip, by JID or suffix. `@g.us` skips all groups.", items: {type: string}}
+        signature:
+          type: string
+          description: "`standard` follows Standard Webhooks, `github` adds `X-Hub-Signature-256`, and `none` turns signing off."
+          enum: [standard, github, none]
+        format:
+          type: string
+          description: "The format of the request body: `event` (the default), `cloud` for Meta's Cloud API, or the legacy `hub`."
+          enum: [event, hub, cloud]
+        media: {type: string, description: "How events refer to files. `link` is the only option.", enum: [link]}
         timeout_seconds: {$ref: "#/components/schemas/WebhookTimeout"}
         max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
         user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
         enabled: {type: boolean}
         paused: {type: boolean}
-        reason: {type: [string, "null"], description: "Why it is not enabled, where nobody has asked for that"}
+        reason: {type: [string, "null"], description: Why the webhook was disabled automatically.}
         created_at: {type: string, format: date-time}
         failing_since:
-          description: "Since when the endpoint accepts nothing; null: it accepted the last event"
+          description: When the endpoint started failing. `null` while it is healthy.
           oneOf: [{type: string, format: date-time}, {type: "null"}]
-        last_answer: {type: [string, "null"], description: "Why it fails, such as: it answered 404"}
-        waiting: {type: integer, description: "Events that it has not received; beyond 10,000 an estimate"}
-        dead: {type: integer, description: "Dead letters; 10,000 stands for more, too"}
-        secret: {type: string, description: "Shown once, when it is made"}
-        former_secret_ends: {type: string, format: date-time}
+        last_answer: {type: [string, "null"], description: "The latest delivery error. `null` while the endpoint is healthy."}
+        waiting: {type: integer, description: "The number of queued events. Above 10,000, it is an estimate."}
+        dead: {type: integer, description: "The number of dead letters, capped at 10,000."}
+        secret: {type: string, description: The signing secret. It is returned only when it is created or rotated.}
+        former_secret_ends: {type: string, format: date-time, description: When the previous secret stops being used after a rotation.}
     WebhookHeadersInput:
       type: object
+      description: Extra headers to send with each request.
       maxProperties: 50
       propertyNames: {pattern: "^[!#$%&'*+.^_`|~0-9A-Za-z-]+$"}
       additionalProperties: {type: [string, "null"], maxLength: 1024, pattern: "^[^\\x00-\\x08\\x0a-\\x1f\\x7f]*$"}
@@ -3781,15 +5070,15 @@ components:
       required: [webhooks, next_cursor]
       properties:
         webhooks: {type: array, items: {$ref: "#/components/schemas/Webhook"}}
-        next_cursor: {type: [string, "null"]}
+        next_cursor: {type: [string, "null"], description: "The `cursor` for the next page, or `null` on the last page."}
     WebhookMaxAttempts:
       type: [integer, "null"]
+      description: The maximum number of attempts per event. Connection failures and 503 responses don't count. `0` uses the default of 15.
       minimum: 0
       maximum: 100
-      description: "The most calls for one event, not counting those that can't connect or get a 503; 0 or absent: 15"
     WebhookMetadataInput:
       type: object
-      description: Repeated in each event
+      description: Strings to copy into each event, such as your tenant's ID.
       maxProperties: 50
       propertyNames: {maxLength: 256}
       additionalProperties: {type: [string, "null"], maxLength: 1024}
@@ -3797,18 +5086,18 @@ components:
       type: object
       required: [ok, status, message, duration_ms]
       properties:
-        ok: {type: boolean}
-        status: {type: [integer, "null"]}
-        message: {type: [string, "null"]}
+        ok: {type: boolean, description: Whether the endpoint responded with a 2xx status.}
+        status: {type: [integer, "null"], description: "The endpoint's HTTP status, or `null` if it didn't respond."}
+        message: {type: [string, "null"], description: Why the delivery failed.}
         duration_ms: {type: integer}
     WebhookTimeout:
       type: [integer, "null"]
+      description: How long to wait for a response, in seconds. `0` uses the node's `--webhook-timeout`, which defaults to 15 seconds.
       minimum: 0
       maximum: 60
-      description: "How long the endpoint has to answer; 0: as long as the nodes allow, which is 15 s by default"
     WebhookURL:
       type: string
-      description: With a public address unless the nodes allow others
+      description: An HTTP or HTTPS URL. It must have a public address, unless the nodes allow private ones.
       pattern: "^https?://([^\\s/?#]+@)?([^\\s/?#@:\\[\\]]+|\\[[0-9A-Fa-f:.]+\\])(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?([/?#].*)?$"
     Event:
       description: >-
@@ -5056,8 +6345,8 @@ components:
         state: {$ref: "#/components/schemas/AccountState"}
         alreadyConnected: {type: boolean}
     LegacyErrorResponse:
-      description: What the first release answered with on some of its routes
       type: object
+      description: The error shape of some legacy routes.
       required: [error]
       properties:
         ok: {type: boolean}
@@ -5071,7 +6360,7 @@ components:
       required: [ok, cliente_id, state, connected, connecting, needs_qr, can_send_messages, recommended_action]
       properties:
         ok: {type: boolean, const: true}
-        cliente_id: {$ref: "#/components/schemas/AccountID"}
+        cliente_id: {$ref: "#/components/schemas/AccountID", description: The account's ID.}
         state: {$ref: "#/components/schemas/AccountState"}
         connected: {type: boolean}
         connecting: {type: boolean}
@@ -5117,7 +6406,7 @@ components:
       required: [cliente_id, connected, state, status, reconnection_attempts, max_reconnection_attempts, can_send_messages, needs_qr,
         is_recoverable, recommended_action, qr_code_base64]
       properties:
-        cliente_id: {$ref: "#/components/schemas/AccountID"}
+        cliente_id: {$ref: "#/components/schemas/AccountID", description: The account's ID.}
         connected: {type: boolean}
         state: {$ref: "#/components/schemas/AccountState"}
         status: {$ref: "#/components/schemas/AccountState"}
@@ -5153,19 +6442,20 @@ components:
             audio: {$ref: "#/components/schemas/CloudAudioContent"}
     CloudAudioContent:
       type: object
-      description: link or id
+      description: Pass either `link` or `id`.
       properties:
         link: {type: [string, "null"], pattern: "^https?://"}
-        id: {type: [string, integer, "null"], description: "Of POST /{id}/media, or of a received file"}
-        voice: {type: [boolean, string, integer, "null"], description: "A voice note; without it, that is any recording in Ogg Opus"}
+        id: {type: [string, integer, "null"], description: The ID of an uploaded or received file.}
+        voice:
+          type: [boolean, string, integer, "null"]
+          description: Whether to send a voice note. By default, Opus in Ogg is sent as one.
     CloudCallback:
       type: object
       properties:
         override_callback_uri:
-          anyOf:
-            - {$ref: "#/components/schemas/WebhookURL"}
-            - {type: [string, "null"], enum: ["", null], description: "It is removed, or left as it is"}
-        verify_token: {type: [string, integer, "null"], description: Has the URL's server repeat a challenge first}
+          description: The callback URL. An empty string removes the callback, and `null` leaves it unchanged.
+          anyOf: [{$ref: "#/components/schemas/WebhookURL"}, {type: [string, "null"], enum: ["", null]}]
+        verify_token: {type: [string, integer, "null"], description: "If set, the endpoint must echo a challenge before the URL is saved."}
     CloudContacts:
       allOf:
         - {$ref: "#/components/schemas/CloudEnvelope"}
@@ -5175,9 +6465,10 @@ components:
             type: {type: string, const: contacts}
             contacts:
               type: array
+              description: Contact cards in Meta's format, with `name`, `phones`, `emails`, `urls`, `addresses`, `org` and `birthday`.
               minItems: 1
               maxItems: 100
-              items: {type: object, description: "name, phones, emails, urls, addresses, org, birthday, as at Meta"}
+              items: {type: object}
     CloudDocument:
       allOf:
         - {$ref: "#/components/schemas/CloudEnvelope"}
@@ -5188,10 +6479,10 @@ components:
             document: {$ref: "#/components/schemas/CloudDocumentContent"}
     CloudDocumentContent:
       type: object
-      description: link or id
+      description: Pass either `link` or `id`.
       properties:
         link: {type: [string, "null"], pattern: "^https?://"}
-        id: {type: [string, integer, "null"], description: "Of POST /{id}/media, or of a received file"}
+        id: {type: [string, integer, "null"], description: The ID of an uploaded or received file.}
         caption: {type: [string, integer, "null"]}
         filename: {type: [string, integer, "null"]}
     CloudEnvelope:
@@ -5199,29 +6490,32 @@ components:
       properties:
         to:
           type: [string, integer, "null"]
-          description: A number as people write it, with its country code, or a group's JID
+          description: A phone number with its country code, or a group's JID.
           example: "5491100000001"
-        recipient: {type: [string, integer, "null"], description: A user_id. It counts where to is missing}
-        context: {description: "{message_id}: the message that is quoted, if the log has it"}
-        biz_opaque_callback_data: {type: [string, integer, "null"], maxLength: 512, description: Is repeated in each status of the message}
+        recipient: {type: [string, integer, "null"], description: "A `user_id`. It is used if `to` is missing."}
+        context: {description: "An object with the `message_id` to quote. It is ignored if that message is no longer stored."}
+        biz_opaque_callback_data:
+          type: [string, integer, "null"]
+          description: Your own reference. It is repeated in each status of the message.
+          maxLength: 512
     CloudError:
       type: object
       required: [message, type, code, error_data, is_transient, fbtrace_id]
       properties:
         message: {type: string}
         type: {type: string, const: OAuthException}
-        code: {type: integer, description: "As at Meta: router/README.md lists them"}
+        code: {type: integer, description: Meta's code for this kind of error.}
         error_subcode: {type: integer}
         error_data: {$ref: "#/components/schemas/CloudErrorData"}
         is_transient: {type: boolean}
-        fbtrace_id: {type: string, description: X-Request-Id}
+        fbtrace_id: {type: string, description: "The request's ID, as in `X-Request-Id`."}
     CloudErrorData:
       type: object
       required: [messaging_product, details]
       properties:
         messaging_product: {type: string, const: whatsapp}
         details: {type: string}
-        until: {type: string, format: date-time, description: "With code 131048: when the account may start new chats again"}
+        until: {type: string, format: date-time, description: "For code 131048: when the account can start new chats again."}
     CloudErrorResponse:
       type: object
       required: [error]
@@ -5232,7 +6526,7 @@ components:
       properties:
         messaging_product: {type: string, const: whatsapp}
         id: {type: string}
-        url: {type: string, description: Needs the same key}
+        url: {type: string, description: The download URL. It requires the same API key.}
         mime_type: {type: string}
         sha256: {type: string}
         file_size: {type: integer}
@@ -5246,10 +6540,10 @@ components:
             image: {$ref: "#/components/schemas/CloudImageContent"}
     CloudImageContent:
       type: object
-      description: link or id
+      description: Pass either `link` or `id`.
       properties:
         link: {type: [string, "null"], pattern: "^https?://"}
-        id: {type: [string, integer, "null"], description: "Of POST /{id}/media, or of a received file"}
+        id: {type: [string, integer, "null"], description: The ID of an uploaded or received file.}
         caption: {type: [string, integer, "null"]}
     CloudInteractive:
       allOf:
@@ -5261,11 +6555,11 @@ components:
             interactive: {$ref: "#/components/schemas/CloudInteractiveContent"}
     CloudInteractiveContent:
       type: object
+      description: Buttons, a list or a link. They are sent as a text with numbered options.
       required: [type, action]
       properties:
         type: {type: string, enum: [button, list, cta_url]}
         action: {type: [object, string]}
-      description: Goes out as a text that numbers the answers
     CloudLocation:
       allOf:
         - {$ref: "#/components/schemas/CloudEnvelope"}
@@ -5283,6 +6577,7 @@ components:
         name: {type: [string, integer, "null"]}
         address: {type: [string, integer, "null"]}
     CloudMessageRequest:
+      description: A message or read receipt in the Cloud API's format. Unknown fields are ignored, and `null` is treated as absent.
       anyOf:
         - {$ref: "#/components/schemas/CloudText"}
         - {$ref: "#/components/schemas/CloudImage"}
@@ -5328,7 +6623,7 @@ components:
       properties: {data: {type: array, items: {$ref: "#/components/schemas/CloudPhoneNumber"}}}
     CloudPhoneNumberWebhookConfiguration:
       type: object
-      description: The callback, for keys with the scope `webhooks`
+      description: The callback URL. It is shown only to keys with the `webhooks` scope.
       properties: {phone_number: {type: string}}
     CloudReaction:
       allOf:
@@ -5343,14 +6638,14 @@ components:
       required: [message_id]
       properties:
         message_id: {type: [string, integer], minLength: 1}
-        emoji: {type: [string, integer, "null"], description: "Empty, or none: it is taken back"}
+        emoji: {type: [string, integer, "null"], description: "Omit it, or pass an empty string, to remove the reaction."}
     CloudRead:
       type: object
       required: [status, message_id]
       properties:
         status: {type: string, const: read}
         message_id: {type: [string, integer], minLength: 1}
-        typing_indicator: {type: [object, string, "null"], description: "Shows that the account is typing, too"}
+        typing_indicator: {type: [object, string, "null"], description: "If present, the account is also shown as typing."}
     CloudSendResponse:
       type: object
       required: [messaging_product, contacts, messages]
@@ -5362,8 +6657,8 @@ components:
       type: object
       required: [input]
       properties:
-        input: {type: string, description: The recipient as the request has it}
-        wa_id: {type: string, description: "The number as WhatsApp has it; missing where it is not known"}
+        input: {type: string, description: The recipient as you sent it.}
+        wa_id: {type: string, description: The number as WhatsApp stores it. Absent if it is unknown.}
         user_id: {type: string, pattern: "^[A-Z]{2}[.][0-9]+$"}
     CloudSentMessage:
       type: object
@@ -5382,10 +6677,10 @@ components:
             sticker: {$ref: "#/components/schemas/CloudStickerContent"}
     CloudStickerContent:
       type: object
-      description: link or id
+      description: Pass either `link` or `id`.
       properties:
         link: {type: [string, "null"], pattern: "^https?://"}
-        id: {type: [string, integer, "null"], description: "Of POST /{id}/media, or of a received file"}
+        id: {type: [string, integer, "null"], description: The ID of an uploaded or received file.}
     CloudSuccess:
       type: object
       required: [success]
@@ -5400,11 +6695,11 @@ components:
             template: {$ref: "#/components/schemas/CloudTemplateContent"}
     CloudTemplateContent:
       type: object
+      description: The `text` template. Its `body` component takes one text parameter.
       required: [name, components]
       properties:
         name: {type: string, const: text}
         components: {type: [array, string], items: {}}
-      description: One text parameter, in the component body
     CloudTemplateList:
       type: object
       required: [data]
@@ -5430,7 +6725,7 @@ components:
         app_id: {type: string}
         application: {type: string}
         is_valid: {type: boolean}
-        expires_at: {type: integer, description: "Unix time; 0: never"}
+        expires_at: {type: integer, description: "Unix time, or 0 if the key doesn't expire."}
         scopes: {type: array, items: {type: string}}
     CloudTokenResult:
       type: object
@@ -5441,8 +6736,8 @@ components:
       required: [file]
       properties:
         file: {type: string, format: binary}
-        type: {type: string, description: Its media type, example: image/png}
-        messaging_product: {description: whatsapp}
+        type: {type: string, description: The file's media type., example: image/png}
+        messaging_product: {description: "Always `whatsapp`."}
     CloudUploadResult:
       type: object
       required: [id]
@@ -5457,99 +6752,123 @@ components:
             video: {$ref: "#/components/schemas/CloudVideoContent"}
     CloudVideoContent:
       type: object
-      description: link or id
+      description: Pass either `link` or `id`.
       properties:
         link: {type: [string, "null"], pattern: "^https?://"}
-        id: {type: [string, integer, "null"], description: "Of POST /{id}/media, or of a received file"}
+        id: {type: [string, integer, "null"], description: The ID of an uploaded or received file.}
         caption: {type: [string, integer, "null"]}
   responses:
     BadRequest:
-      description: The request is wrong, and why
+      description: The request is invalid. `message` explains why.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/ErrorResponse"}
+          example:
+            error: true
+            code: "INVALID_REQUEST"
+            message: "state must be typing, recording or paused"
+            retryable: false
+            request_id: "P3WPA6SQRX-7"
     Unauthorized:
-      description: A valid API key is required
+      description: The API key is missing or invalid.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     Forbidden:
-      description: The API key is not for this cliente, or lacks a scope; or the recipient does not want the message
+      description: The key doesn't cover this account or lacks a scope, or WhatsApp doesn't allow the action.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     NotFound:
-      description: There is no such thing
+      description: The resource doesn't exist, or isn't available yet.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/ErrorResponse"}
+          example:
+            error: true
+            code: "SESSION_NOT_FOUND"
+            message: "Session not found"
+            retryable: false
+            request_id: "P3WPA6SQRX-6"
     Conflict:
-      description: Not in this state
+      description: The current state of the account or resource doesn't allow this request.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/ErrorResponse"}
+          example:
+            error: true
+            code: "SESSION_NOT_READY"
+            message: "WhatsApp session not ready. Current state: QR_REQUIRED"
+            retryable: false
+            request_id: "P3WPA6SQRX-5"
     Gone:
-      description: "What it is about is over: begin again"
+      description: The resource has expired or was deleted.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     DownloadFailed:
-      description: The file could not be downloaded from its URL; retryable says whether the cause is temporary
+      description: The file couldn't be downloaded from its URL. `retryable` says whether the cause is temporary.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     TooLarge:
-      description: The body is too large
+      description: The body or the file is too large.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     UnsupportedMedia:
-      description: The body is compressed
+      description: The body is compressed, or the file is damaged or has an unsupported format.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     Rejected:
-      description: WhatsApp refuses it, or the key stands for another body
+      description: WhatsApp rejected the request, or the `Idempotency-Key` was already used with a different body.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     RateLimited:
-      description: Too much at once
+      description: A rate limit was reached. Retry after `Retry-After`.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, Retry-After: {$ref: "#/components/headers/RetryAfter"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     InternalError:
-      description: It was not carried out, and a repetition will probably not help
+      description: The request failed, and a retry is unlikely to help.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     Unconfirmed:
-      description: It was carried out here, and WhatsApp has not confirmed it
+      description: The credentials are deleted, but WhatsApp didn't confirm the logout. Check the phone's list of linked devices.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     Unavailable:
-      description: "Nothing was carried out: repeat it after Retry-After"
+      description: The request had no effect. Retry after `Retry-After`.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, Retry-After: {$ref: "#/components/headers/RetryAfter"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     OutcomeUnknown:
-      description: "Nobody knows whether it was carried out: repeat it, a send with the same Idempotency-Key"
+      description: The request may or may not have taken effect. Retry it, with the same `Idempotency-Key` if it had one.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     CloudRejected:
-      description: Refused, as Meta does it
+      description: The request failed. The error has the Cloud API's shape.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/CloudErrorResponse"}}}
     CloudRetryLater:
-      description: Refused, and may succeed after Retry-After
+      description: The request failed temporarily. Retry after `Retry-After`.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, Retry-After: {$ref: "#/components/headers/RetryAfter"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/CloudErrorResponse"}}}
     CloudPathNotFound:
-      description: "The path does not begin with a number: it is none of these"
+      description: The path doesn't start with a numeric ID, so it isn't a Cloud API route.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     CloudUnauthorized:
-      description: No valid API key; in the product's own form if the path does not begin with a number
+      description: The API key is missing or invalid. The error has the standard shape if the path doesn't start with a numeric ID.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content:
         application/json:
           schema: {anyOf: [{$ref: "#/components/schemas/CloudErrorResponse"}, {$ref: "#/components/schemas/ErrorResponse"}]}
     LegacyBadRequest:
-      description: The request is wrong, and why
+      description: The request is invalid. `message` explains why.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/AnyErrorResponse"}}}
     LegacyNotFound:
-      description: There is no such thing
+      description: The resource doesn't exist, or isn't available yet.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/AnyErrorResponse"}}}
     LegacyConflict:
-      description: Not in this state
+      description: The current state of the account or resource doesn't allow this request.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/AnyErrorResponse"}}}

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"gopkg.in/yaml.v3"
-
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/router/keys"
@@ -103,19 +101,7 @@ func TestMetricsHaveAScope(t *testing.T) {
 // The OpenAPI document allows every scope for a new key.
 func TestScopesAreDescribed(t *testing.T) {
 	t.Parallel()
-	type schema struct {
-		Enum       []any
-		Pattern    string
-		AnyOf      []schema `yaml:"anyOf"`
-		Properties map[string]schema
-	}
-	var document struct {
-		Components struct{ Schemas map[string]schema }
-	}
-	if err := yaml.Unmarshal(openAPI, &document); err != nil {
-		t.Fatal(err)
-	}
-	schemas := document.Components.Schemas
+	schemas := parseOpenAPI(t).Components.Schemas
 	all := (keys.TenantScopes | keys.Operator | keys.Metrics).String()
 	pattern := schemas["CreateKeyRequest"].Properties["scopes"].AnyOf[1].Pattern
 	if pattern == "" || !regexp.MustCompile(pattern).MatchString(all) {

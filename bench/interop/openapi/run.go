@@ -153,7 +153,7 @@ func narrowDocument(document, dir string) (copied string, stop func(), err error
 		}
 		text = pattern.ReplaceAllLiteral(text, []byte(replacement))
 	}
-	examples := strings.NewReplacer("https://hub.example", server.URL, "socks5://user:password@proxy.example:1080", server.URL)
+	examples := strings.NewReplacer("https://app.example", server.URL)
 	copied = filepath.Join(dir, "openapi.yaml")
 	return copied, server.Close, os.WriteFile(copied, []byte(examples.Replace(string(text))), 0o600)
 }
