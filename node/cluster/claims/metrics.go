@@ -37,7 +37,7 @@ func newMetrics(r prometheus.Registerer, k *Keeper) *metrics {
 		value      func() int
 	}{
 		{"clientes_kept", "Accounts that this node owns, is acquiring or is releasing.", k.Count},
-		{"clientes_most", "Maximum number of accounts that fit this node's open-file limit. 0 means unlimited.", k.MaxAccounts},
+		{"clientes_most", "Maximum number of accounts, from --max-sessions or the open-file limit. 0 means unlimited.", k.MaxAccounts},
 		{"start_queue", "Accounts waiting to start on this node.", k.Queued},
 		{"clientes_unpaired", "Accounts on this node that are not known to be linked. Limited by --max-unpaired.", k.countUnpaired},
 		{"riding", "1 if etcd is unreachable and this node relies on the database to keep its accounts, otherwise 0.", func() int {
