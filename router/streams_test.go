@@ -270,10 +270,8 @@ func TestRevokingAKeyEndsItsStreams(t *testing.T) {
 	set, all, some := withKeys(t)
 	second := startOwner(t, func(c *Config) { c.Keys = set })
 	feed, _ := second.fixture.events.own(t)
-	for _, headers := range [][]string{{"X-API-Key: " + some, cliente}, {"X-API-Key: " + some}} {
-		if got := fetch(t, "GET", "http://"+second.public+"/events", "", headers...); got.code != 403 {
-			t.Errorf("%v: %d %s", headers, got.code, got.body)
-		}
+	if got := fetch(t, "GET", "http://"+second.public+"/events", "", "X-API-Key: "+some, cliente); got.code != 403 {
+		t.Errorf("another account's stream: got %d %s, want 403", got.code, got.body)
 	}
 	other, err := keys.CreateWith(set.Path(), keys.Grant{Name: "screen", All: true, Scopes: keys.Read})
 	if err != nil {

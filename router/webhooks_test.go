@@ -197,7 +197,7 @@ func TestWebhookAccessByKey(t *testing.T) {
 		code        int
 	}{
 		{all, "X-Cliente-Id: 51", 200}, {all, "X-Other: 1", 200}, {some, "X-Cliente-Id: 52", 200},
-		{some, "X-Cliente-Id: 51", 403}, {some, "X-Other: 1", 403}, {"none", "X-Cliente-Id: 52", 401},
+		{some, "X-Cliente-Id: 51", 403}, {some, "X-Other: 1", 200}, {"none", "X-Cliente-Id: 52", 401},
 	} {
 		if got := fetch(t, "GET", "http://"+r.public+"/webhooks", "", "X-API-Key: "+row.key, row.header); got.code != row.code {
 			t.Errorf("%s, %s: %d, want %d", row.key, row.header, got.code, row.code)

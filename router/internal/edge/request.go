@@ -11,6 +11,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
+	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/accesslog"
 	"session-manager/router/internal/cloud"
@@ -176,8 +177,10 @@ func (s *Server) notFound(req *call.Request, path string) call.Response {
 // parameters sets the account and the arguments of req. If ok is false, the caller must return resp.
 func (s *Server) parameters(ctx *fasthttp.RequestCtx, req *call.Request, h *headers, part call.Arg) (resp call.Response, ok bool) {
 	cliente, hasCliente := string(h.cliente), h.cliente != nil
-	if !hasCliente && s.cfg.DefaultCliente != 0 && (req.Action.Account == call.ByHeader || req.Action.Flags&call.Streaming != 0) {
-		cliente, hasCliente = s.cfg.DefaultCliente.String(), true
+	if !hasCliente {
+		if implied := s.impliedAccount(req); implied != 0 {
+			cliente, hasCliente = implied.String(), true
+		}
 	}
 	c, code := req.Action.Cliente(cliente, hasCliente, part.Value)
 	if code == codes.InvalidClientID {
@@ -208,6 +211,18 @@ func (s *Server) parameters(ctx *fasthttp.RequestCtx, req *call.Request, h *head
 		req.Args = append(req.Args, call.Arg{Name: call.Accept, Value: string(h.accept)})
 	}
 	return resp, true
+}
+
+// impliedAccount returns the account of a request without X-Cliente-Id, or 0 if there is none. The request is then authorized, audited
+// and forwarded as if it had named that account.
+func (s *Server) impliedAccount(req *call.Request) ownership.Cliente {
+	switch g := req.Grant; {
+	case g != nil && !g.All && len(g.Clientes) == 1:
+		return g.Clientes[0]
+	case req.Action.Account == call.ByHeader || req.Action.Flags&call.Streaming != 0:
+		return s.cfg.DefaultCliente
+	}
+	return 0
 }
 
 // invalidClientID is the error in the format that the hub's front end expects.
