@@ -75,7 +75,7 @@ func TestMediaIsServedWholeOrByRange(t *testing.T) {
 		{"HEAD", "A/media", "X: y", 200, "", "10"},
 		{"GET", "A/media", "Range: bytes=2-4", 206, "234", "3"},
 		{"GET", "A/media", "Range: bytes=-3", 206, "789", "3"},
-		{"GET", "A/media", "Range: bytes=20-", 416, "", "0"},
+		{"GET", "A/media", "Range: bytes=20-", 416, `"code":"INVALID_REQUEST"`, ""},
 		{"GET", "A/media", "Range: bytes=2-4\nIf-Range: \"ab\"", 206, "234", "3"},
 		{"GET", "A/media", "Range: bytes=2-4\nIf-Range: \"cd\"", 200, "0123456789", "10"},
 		{"GET", "A/media", "Range: bytes=2-4,6-7", 200, "0123456789", "10"},

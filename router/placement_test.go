@@ -28,7 +28,7 @@ func TestTargetAndDrainRoutes(t *testing.T) {
 		{"PUT", "/owners/51/target", `n2`, 400, `{"error":true,"code":"INVALID_REQUEST","message":"Body is not valid JSON at line 1, ` +
 			`column 2: expected an object that starts with { - want {\"node\":\"NAME\"}"}`, ""},
 		{"PUT", "/owners/x/target", `{"node":"n2"}`, 400,
-			`{"error":true,"code":"INVALID_CLIENT_ID","message":"clienteId debe ser un número positivo"}`, ""},
+			`{"error":true,"code":"INVALID_CLIENT_ID","message":"The account ID in the path must be a positive integer."}`, ""},
 		{"POST", "/owners/51/target", `{"node":"n2"}`, 405, `{"error":true,"code":"METHOD_NOT_ALLOWED","message":"This route takes DELETE, PUT"}`,
 			""}, // a browser page could send a POST
 		{"PUT", "/owners/51", ``, 405, `{"error":true,"code":"METHOD_NOT_ALLOWED","message":"This route takes GET"}`, ""},

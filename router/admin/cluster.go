@@ -79,7 +79,7 @@ func (h *Handler) Cluster(context.Context, *call.Request) call.Response {
 func (h *Handler) Owner(_ context.Context, req *call.Request) call.Response {
 	c, err := ownership.ParseCliente(req.Arg("cliente"))
 	if err != nil {
-		return req.Reject(codes.InvalidClientID)
+		return req.Reject(codes.InvalidClientID, codes.InvalidClientID.Text) // testdata/contract.txt fixes the Spanish message
 	}
 	return call.JSON(http.StatusOK, h.cfg.Operator.Owner(c))
 }

@@ -82,7 +82,7 @@ const retryAfter = 1
 // Reject returns an error response. The message defaults to the code's text.
 func (req *Request) Reject(code *codes.Code, message ...string) Response {
 	body := req.ErrorBody(code, message...)
-	if short := req.Action == nil || req.Action.Flags&Contract != 0; short && contractCodes[code] {
+	if req.isLegacy() && contractCodes[code] {
 		return JSON(code.Status, body.ErrorBody)
 	}
 	resp := JSON(code.Status, body)
@@ -119,11 +119,23 @@ func (req *Request) ErrorBody(code *codes.Code, message ...string) FullErrorBody
 	text := code.Text
 	if len(message) > 0 {
 		text = message[0]
+	} else if english, ok := englishTexts[code]; ok && !req.isLegacy() {
+		text = english
 	}
 	if code.Status >= http.StatusInternalServerError {
 		text = account.Sanitize(text)
 	}
 	return FullErrorBody{ErrorBody{Error: true, Code: code.Name, Message: text}, code.Retryable(), req.RequestID}
+}
+
+// isLegacy reports whether the contract of the first release applies to the request. It also covers unknown routes.
+func (req *Request) isLegacy() bool { return req.Action == nil || req.Action.Flags&Contract != 0 }
+
+// englishTexts replaces the default messages that the contract fixes in Spanish, on all routes that aren't legacy.
+var englishTexts = map[*codes.Code]string{
+	codes.MissingHeader:   "The X-Cliente-Id header is required, unless the API key covers exactly one account.",
+	codes.InvalidHeader:   "X-Cliente-Id must be one positive integer.",
+	codes.InvalidClientID: "The account ID in the path must be a positive integer.",
 }
 
 // contractCodes are the codes whose responses must stay byte-identical on the routes of the first release.

@@ -11,9 +11,10 @@ import (
 // startTimer schedules the next round. The caller holds mu.
 func (l *Listener) startTimer() { l.timer.Reset(interval) }
 
-// tooBusy is the response to a rejected connection, sent without parsing its request.
+// tooBusy is the response to a rejected connection, sent without parsing its request, which therefore has no ID.
 var tooBusy = func() string {
-	body := fmt.Sprintf(`{"error":true,"code":%q,"message":%q}`, codes.TooManyConnections.Name, codes.TooManyConnections.Text)
+	body := fmt.Sprintf(`{"error":true,"code":%q,"message":%q,"retryable":true,"request_id":""}`,
+		codes.TooManyConnections.Name, codes.TooManyConnections.Text)
 	return fmt.Sprintf("HTTP/1.1 503 Service Unavailable\r\nContent-Type: application/json; charset=utf-8\r\nRetry-After: 1\r\n"+
 		"Connection: close\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
 }()

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"runtime"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -264,8 +265,9 @@ func TestRejectedConnectionGets503(t *testing.T) {
 		t.Errorf("another source: %v", err)
 	}
 	_, text, _ := strings.Cut(tooBusy, "\r\n\r\n")
-	if !strings.Contains(tooBusy, "Content-Length: 118\r\n") || len(text) != 118 {
-		t.Errorf("the response body has %d bytes, want 118", len(text))
+	if !strings.Contains(tooBusy, "Content-Length: "+strconv.Itoa(len(text))+"\r\n") ||
+		!strings.HasSuffix(text, `,"retryable":true,"request_id":""}`) {
+		t.Errorf("got %q, want the standard error and its length", tooBusy)
 	}
 }
 

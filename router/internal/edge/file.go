@@ -10,11 +10,14 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"session-manager/node/account"
+	"session-manager/node/codes"
+	"session-manager/router/call"
+	"session-manager/router/internal/cloud"
 )
 
 // file responds with a file or a byte range of it. The content is untrusted, so it is an attachment unless its type is
 // safe to display.
-func (s *Server) file(ctx *fasthttp.RequestCtx, f *account.ReceivedFile) {
+func (s *Server) file(ctx *fasthttp.RequestCtx, req *call.Request, h *headers, f *account.ReceivedFile) {
 	head := &ctx.Response.Header
 	tag := `"` + f.SHA256 + `"`
 	head.Set(fasthttp.HeaderETag, tag)
@@ -38,8 +41,7 @@ func (s *Server) file(ctx *fasthttp.RequestCtx, f *account.ReceivedFile) {
 	if len(byteRange) > 0 {
 		begin, end, err := fasthttp.ParseByteRange(byteRange, int(f.Size))
 		if err != nil {
-			ctx.SetStatusCode(fasthttp.StatusRequestedRangeNotSatisfiable)
-			head.Set(fasthttp.HeaderContentRange, "bytes */"+strconv.FormatInt(f.Size, 10))
+			rejectRange(ctx, req, h, f.Size)
 			_ = f.Close()
 			return
 		}
@@ -48,6 +50,21 @@ func (s *Server) file(ctx *fasthttp.RequestCtx, f *account.ReceivedFile) {
 		head.SetContentRange(begin, end, int(f.Size))
 	}
 	ctx.Response.SetBodyStream(&fileStream{io.NewSectionReader(f, first, size), f, ctx.Conn(), s.cfg.ReadTimeout}, int(size))
+}
+
+// rejectRange replaces the response for a file of the given size with a 416 error.
+func rejectRange(ctx *fasthttp.RequestCtx, req *call.Request, h *headers, size int64) {
+	length := strconv.FormatInt(size, 10)
+	resp := req.Reject(codes.InvalidRequest, "Range must select a part of the file, which has "+length+" bytes.")
+	if h.isCloud {
+		resp = cloud.TranslateError(req, resp)
+	}
+	head := &ctx.Response.Header
+	head.Del(fasthttp.HeaderContentDisposition)
+	head.Set(fasthttp.HeaderContentRange, "bytes */"+length)
+	resp.Headers(false, head.Set)
+	ctx.SetStatusCode(fasthttp.StatusRequestedRangeNotSatisfiable)
+	ctx.Response.SetBodyRaw(resp.Body)
 }
 
 // fileStream is a response body whose write timeout applies to each chunk instead of the whole.

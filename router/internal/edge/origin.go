@@ -100,6 +100,7 @@ func (s *Server) admit(ctx *fasthttp.RequestCtx, req *call.Request, h *headers, 
 		return call.NoContent, false
 	}
 	if h.conflict != "" {
+		req.Action, _ = s.find(routeMethod(ctx), ctx.Path(), h) // the route determines the shape of the error
 		return h.rejectConflict(req), false
 	}
 	return resp, true

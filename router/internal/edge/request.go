@@ -57,11 +57,8 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 	if resp, ok := s.admit(ctx, req, h, trusted); !ok {
 		return resp
 	}
-	method, path := ctx.Method(), ctx.Path()
-	if ctx.IsHead() { // treated as GET; the body is dropped later
-		method = []byte(fasthttp.MethodGet)
-	}
-	action, part := s.find(method, path, h)
+	path := ctx.Path()
+	action, part := s.find(routeMethod(ctx), path, h)
 	req.Action = action
 	start := ctx.Time()
 	if action != nil {
@@ -143,6 +140,14 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 		s.audit(ctx, req, &resp, start)
 	}
 	return resp
+}
+
+// routeMethod returns the method under which a request is routed. HEAD is treated as GET, and the body is dropped later.
+func routeMethod(ctx *fasthttp.RequestCtx) []byte {
+	if ctx.IsHead() {
+		return []byte(fasthttp.MethodGet)
+	}
+	return ctx.Method()
 }
 
 // find returns the action for a request and the argument in its path.

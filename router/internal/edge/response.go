@@ -48,7 +48,7 @@ func (s *Server) write(ctx *fasthttp.RequestCtx, req *call.Request, h *headers, 
 		return
 	}
 	if resp.File != nil {
-		s.file(ctx, resp.File)
+		s.file(ctx, req, h, resp.File)
 		return
 	}
 	ctx.Response.SetBodyRaw(resp.Body)
