@@ -254,3 +254,29 @@ func TestAuditLogOfOneAccount(t *testing.T) {
 		t.Errorf("got %d entries, want 10", seen)
 	}
 }
+
+func TestCreateKeyAcceptsArrays(t *testing.T) {
+	t.Parallel()
+	r := start(t, newFixture(), nil)
+	create := func(name int, fields string) response {
+		return fetch(t, "POST", "http://"+r.public+"/keys", fmt.Sprintf(`{"name":"k%d",%s}`, name, fields))
+	}
+	for i, row := range []struct{ fields, want string }{
+		{`"clientes":[52, 51, 52],"scopes":["send","read"]`, `"clientes":"51,52","scopes":"read,send"`},
+		{`"clientes":["51",9007199254740991],"scopes":"read"`, `"clientes":"51,9007199254740991","scopes":"read"`},
+		{`"clientes":["*"],"scopes":null`, `"clientes":"*","scopes":"read,send,control,webhooks"`},
+	} {
+		if got := create(i, row.fields); got.code != 201 || !strings.Contains(got.body, row.want) {
+			t.Errorf("%s: got %d %s, want %s", row.fields, got.code, got.body, row.want)
+		}
+	}
+	for _, fields := range []string{
+		`"clientes":[]`, `"clientes":[51,"*"]`, `"clientes":["51,52"]`, `"clientes":[0]`, `"clientes":[1.5]`, `"clientes":[null]`,
+		`"clientes":[[51]]`, `"clientes":[true]`, `"clientes":null`, `"clientes":[51],"scopes":[1]`, `"clientes":[51],"scopes":["operator"]`,
+		`"clientes":[51],"scopes":[]`, // must not select the default scopes
+	} {
+		if got := create(99, fields); got.code != 400 {
+			t.Errorf("%s: got %d %s, want 400", fields, got.code, got.body)
+		}
+	}
+}

@@ -127,10 +127,10 @@ func (h *Handler) CreateKey(ctx context.Context, req *call.Request) call.Respons
 // newKey generates the key that a request body describes.
 func (h *Handler) newKey(body []byte) (k account.Key, g keys.Grant, key string, err error) {
 	var params struct {
-		Name     string     `json:"name"`
-		Clientes string     `json:"clientes"`
-		Scopes   *string    `json:"scopes"`
-		Expires  *time.Time `json:"expires_at"`
+		Name     string              `json:"name"`
+		Clientes jsonbody.CommaList  `json:"clientes"`
+		Scopes   *jsonbody.CommaList `json:"scopes"`
+		Expires  *time.Time          `json:"expires_at"`
 	}
 	if err := jsonbody.Decode(body, &params); err != nil {
 		return k, g, "", fmt.Errorf("%w - %w", err, errInvalidKey)
@@ -140,10 +140,10 @@ func (h *Handler) newKey(body []byte) (k account.Key, g keys.Grant, key string, 
 	}
 	g.Name = params.Name
 	var clientesErr, scopesErr error
-	g.All, g.Clientes, clientesErr = keys.ParseClientes(params.Clientes)
+	g.All, g.Clientes, clientesErr = keys.ParseClientes(string(params.Clientes))
 	g.Scopes = keys.TenantScopes
 	if params.Scopes != nil {
-		g.Scopes, scopesErr = keys.ParseScopes(*params.Scopes)
+		g.Scopes, scopesErr = keys.ParseScopes(string(*params.Scopes))
 	}
 	if err := errors.Join(clientesErr, scopesErr); err != nil {
 		return k, g, "", errors.Join(errInvalidKey, err)

@@ -116,6 +116,9 @@ func expected(t reflect.Type) string {
 	if t == reflect.TypeFor[time.Time]() {
 		return `a time such as "2026-12-31T00:00:00Z"`
 	}
+	if t == reflect.TypeFor[CommaList]() {
+		return "a comma-separated string or a list of single values"
+	}
 	switch t.Kind() {
 	case reflect.Pointer:
 		return expected(t.Elem())
