@@ -22,7 +22,8 @@ func TestRestartThroughAnyNode(t *testing.T) {
 		LastError:   account.ErrorInfo{Code: "BANNED", Message: "406: banned"}, Restriction: account.Restriction{Code: 406, Reason: "406: banned",
 			Since: at}})
 	first := start(t, ownedBy(second.peer), nil)
-	want := `{"cliente_id":51,"state":"DISCONNECTED_BANNED","phone":"5491100000001","lid":"900@lid","name":"Ana","owner":"n2","epoch":"1.7",` +
+	want := `{"cliente_id":51,"state":"DISCONNECTED_BANNED","phone":"5491100000001","lid":"900@lid","name":"Ana","label":null,` +
+		`"owner":"n2","epoch":"1.7",` +
 		`"connected_at":"2026-11-29T01:02:03.004Z","last_error":{"code":"BANNED","message":"406: banned"},` +
 		`"restriction":{"code":406,"reason":"406: banned","since":"2026-11-29T01:02:03.004Z"},"desired":"running"}`
 	for _, base := range []string{second.public, first.public} {

@@ -21,7 +21,7 @@ func (w *fixture) List(
 	_ context.Context, after ownership.Cliente, limit int, want func(*api.Account) bool,
 ) (found []api.Account, next ownership.Cliente, err error) {
 	for _, a := range []api.Account{
-		{Cliente: 51, Snapshot: account.Snapshot{State: account.Ready, Phone: "+549"}, Owner: "n1", Epoch: "1.7"},
+		{Cliente: 51, Label: "Shop", Snapshot: account.Snapshot{State: account.Ready, Phone: "+549"}, Owner: "n1", Epoch: "1.7"},
 		{Cliente: 52, Snapshot: account.Snapshot{State: account.NotInitialized, Stopped: true}},
 		{Cliente: 55, Snapshot: account.Snapshot{State: account.QRRequired, QR: "code", Fetches: 1}}, // tentative
 	} {

@@ -78,3 +78,28 @@ func TestSettingsStoredButNotApplied(t *testing.T) {
 		t.Errorf("got the audit entries %+v, %v", acts, err)
 	}
 }
+
+func TestLabelIsReturnedWithTheAccount(t *testing.T) {
+	t.Parallel()
+	r := startOwner(t, nil)
+	longest := strings.Repeat("ñ", 100)
+	for _, step := range []struct{ method, path, body, want string }{
+		{"GET", "/session/settings", "", `"label":null`},
+		{"PATCH", "/session/settings", `{"label":"` + longest + `"}`, `"label":"` + longest + `"`},
+		{"PATCH", "/session/settings", `{"label":"` + longest + `x"}`, "INVALID_SETTING"},
+		{"PATCH", "/session/settings", `{"label":"a\u0000"}`, "INVALID_SETTING"},
+		{"PATCH", "/session/settings", `{"label":7}`, "INVALID_SETTING"},
+		{"PATCH", "/session/settings", `{"label":"Sales"}`, `"label":"Sales"`},
+		{"PATCH", "/session/settings", `{"mark_read":true}`, `"label":"Sales"`},
+		{"POST", "/session/stop", "", `"label":"Sales"`},
+		{"POST", "/session/logout", "", `"label":"Sales"`},
+		{"PATCH", "/session/settings", `{"label":null}`, `"label":null`},
+		{"POST", "/session/start", "", `"label":null`},
+		{"GET", "/session", "", `"label":"Shop"`}, // the fixture's list is fixed
+		{"GET", "/sessions", "", `"label":"Shop"`},
+	} {
+		if got := fetch(t, step.method, "http://"+r.public+step.path, step.body, cliente); !strings.Contains(got.body, step.want) {
+			t.Errorf("%s %s %s: got %d %s, want %s", step.method, step.path, step.body, got.code, got.body, step.want)
+		}
+	}
+}

@@ -29,6 +29,7 @@ type Settings struct {
 	// The fields below are stored separately, because nodes of an older release would drop them from the JSON.
 	Online  bool   `json:"-"` // contacts see the account as online, and its phone shows no notifications
 	Watched string `json:"-"` // space-separated JIDs of the people whose presence the account subscribes to
+	Label   string `json:"-"` // the caller's name for the account; sessions don't use it
 }
 
 // MaxWatched is the maximum number of presence subscriptions per account.
@@ -65,6 +66,8 @@ var ErrInvalidSetting = errors.New("invalid setting")
 const (
 	// maxDeviceName is the number of characters of a device name that a phone shows.
 	maxDeviceName = 50
+	// maxLabel is the maximum length of Label, in characters.
+	maxLabel = 100
 	// maxRejectText is the maximum length of RejectCallsText, in characters.
 	maxRejectText = 4096
 	// MaxSendPace is the largest send pace that can be set.
@@ -83,6 +86,9 @@ func (s *Settings) Check() error {
 		if unicode.IsControl(r) {
 			return fmt.Errorf("%w: device_name has a control character", ErrInvalidSetting)
 		}
+	}
+	if utf8.RuneCountInString(s.Label) > maxLabel || strings.ContainsFunc(s.Label, unicode.IsControl) {
+		return fmt.Errorf("%w: label must have at most %d characters and no control characters", ErrInvalidSetting, maxLabel)
 	}
 	if utf8.RuneCountInString(s.RejectCallsText) > maxRejectText {
 		return fmt.Errorf("%w: reject_calls_text has %d characters at most", ErrInvalidSetting, maxRejectText)

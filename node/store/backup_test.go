@@ -101,6 +101,7 @@ func TestBackupIsMarked(t *testing.T) {
 	t.Parallel()
 	onUpgraded(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n2"), testContext(t)
+		setLabel(t, s, 5, "Shop")
 		file := filepath.Join(t.TempDir(), "it's a backup")
 		restored := "sqlite:" + file
 		if s.DB.Kind() == "postgres" {
@@ -120,6 +121,7 @@ func TestBackupIsMarked(t *testing.T) {
 			want.Copy.Backup != "" {
 			t.Errorf("the backup has %+v, the store %+v", got, want)
 		}
+		checkLabel(t, b, 5, "Shop")
 		a, _ := acquire(t, b, 5, 21)
 		checkDevice(ctx, t, a)
 	})

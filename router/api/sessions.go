@@ -43,6 +43,7 @@ type accountBody struct {
 	Phone       *string           `json:"phone"` // digits
 	LID         *string           `json:"lid"`
 	Name        *string           `json:"name"`
+	Label       *string           `json:"label"`
 	Owner       *string           `json:"owner"`
 	Epoch       *string           `json:"epoch"`
 	ConnectedAt *string           `json:"connected_at"`
@@ -74,7 +75,7 @@ func accountOf(a *Account) accountBody {
 	snap := &a.Snapshot
 	b := accountBody{
 		Cliente: a.Cliente, State: snap.State, Name: rest.OrNull(snap.Name), Owner: rest.OrNull(a.Owner), Epoch: rest.OrNull(a.Epoch),
-		ConnectedAt: rest.TimeOrNull(snap.ConnectedAt), Desired: account.Running,
+		ConnectedAt: rest.TimeOrNull(snap.ConnectedAt), Desired: account.Running, Label: rest.OrNull(a.Label),
 	}
 	if snap.Stopped {
 		b.Desired = account.Stopped
@@ -104,7 +105,9 @@ func accountOf(a *Account) accountBody {
 // Command returns a handler that runs a command and responds with the updated account.
 func (h *Handler) Command(command account.Command) Owner {
 	return func(ctx context.Context, req *call.Request, s account.Session) call.Response {
-		return h.runAndShow(ctx, req, s, command, h.show)
+		return h.runAndShow(ctx, req, s, command, func(req *call.Request, snap account.Snapshot) call.Response {
+			return h.show(ctx, req, snap)
+		})
 	}
 }
 
@@ -115,7 +118,7 @@ func (h *Handler) Logout(ctx context.Context, req *call.Request, s account.Sessi
 		if !logout.Confirmed {
 			return req.Reject(codes.LogoutNotConfirmed, "The credentials are deleted, and WhatsApp has not confirmed it: "+unlinkHint)
 		}
-		return h.show(req, snap)
+		return h.show(ctx, req, snap)
 	})
 }
 
@@ -157,8 +160,16 @@ func (h *Handler) runAndShow(
 }
 
 // show responds with the account.
-func (h *Handler) show(req *call.Request, snap account.Snapshot) call.Response {
-	return call.JSON(http.StatusOK, accountOf(&Account{Cliente: req.Cliente, Snapshot: snap, Owner: h.Node, Epoch: req.Epoch.String()}))
+func (h *Handler) show(ctx context.Context, req *call.Request, snap account.Snapshot) call.Response {
+	a := Account{Cliente: req.Cliente, Snapshot: snap, Owner: h.Node, Epoch: req.Epoch.String()}
+	if store := h.Settings(); store != nil {
+		set, err := store.Settings(ctx, req.Cliente)
+		if err != nil { // the command has succeeded, so the response must not be an error
+			h.Log.Warn("reading the account's label failed", "cliente", req.Cliente, "err", err, "request_id", req.RequestID)
+		}
+		a.Label = set.Label
+	}
+	return call.JSON(http.StatusOK, accountOf(&a))
 }
 
 // rejectLifecycle maps the error of a start, stop, restart, logout or delete to a response.
@@ -181,6 +192,7 @@ func rejectLifecycle(req *call.Request, err error) call.Response {
 // Account is the state of an account that is visible to every node.
 type Account struct {
 	Cliente ownership.Cliente
+	Label   string
 	account.Snapshot
 	Owner string // name of the owning node, if any
 	Epoch string // ownership epoch, if there is an owner

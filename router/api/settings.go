@@ -50,8 +50,9 @@ func Settings(set account.Settings) call.Response {
 		MarkRead    bool    `json:"mark_read"`
 		SendPace    int     `json:"send_pace_ms"`
 		History     string  `json:"history"`
+		Label       *string `json:"label"`
 	}{rest.OrNull(account.RedactProxy(set.Proxy)), rest.OrNull(set.DeviceName), set.RejectCalls, set.RejectCallsText, set.MarkRead,
-		set.SendPace, account.HistoryNone}
+		set.SendPace, account.HistoryNone, rest.OrNull(set.Label)}
 	if set.History != "" {
 		body.History = set.History
 	}
@@ -60,7 +61,7 @@ func Settings(set account.Settings) call.Response {
 
 // ErrInvalidSettings means that a request to change settings has an unknown field.
 var ErrInvalidSettings = fmt.Errorf("%w: the body is a JSON object of proxy, device_name, reject_calls, reject_calls_text, mark_read, "+
-	"send_pace_ms, history", account.ErrInvalidSetting)
+	"send_pace_ms, history, label", account.ErrInvalidSetting)
 
 // ParseSettings parses a patch of an account's settings. null restores a default, and absent fields are unchanged.
 // Sending back the masked proxy URL keeps its password.
@@ -74,6 +75,7 @@ func ParseSettings(body []byte) (func(*account.Settings) error, error) {
 		fields := map[string]any{
 			"proxy": &set.Proxy, "device_name": &set.DeviceName, "reject_calls": &set.RejectCalls,
 			"reject_calls_text": &set.RejectCallsText, "mark_read": &set.MarkRead, "send_pace_ms": &set.SendPace, "history": &set.History,
+			"label": &set.Label,
 		}
 		for name, value := range in {
 			field, known := fields[name]

@@ -58,7 +58,7 @@ func (a *Accounts) queryEntries(ctx context.Context, after, only int64, limit in
 	all, err := dbutil.ConvertRowFn[account.Record](func(row dbutil.Scannable) (e account.Record, err error) {
 		var jid, snapshot string
 		var since int64
-		err = row.Scan(&e.Cliente, &jid, &e.Restriction.Code, &e.Restriction.Reason, &since, &e.Desired, &e.Incarnation, &snapshot)
+		err = row.Scan(&e.Cliente, &jid, &e.Restriction.Code, &e.Restriction.Reason, &since, &e.Desired, &e.Incarnation, &snapshot, &e.Label)
 		if err != nil {
 			return e, err
 		}

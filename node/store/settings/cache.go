@@ -62,6 +62,7 @@ func (c *Cache) ReadLocked(ctx context.Context) (account.Settings, error) {
 	if err != nil {
 		return set, err
 	}
+	set.Label = "" // as in Restore, so that a session doesn't take a new label for a change that affects it
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.set = set

@@ -27,15 +27,16 @@ func (s *Store) Settings(ctx context.Context, c ownership.Cliente) (account.Sett
 func read(ctx context.Context, db *database.Client, c ownership.Cliente) (set account.Settings, err error) {
 	var text string
 	var online bool
-	var watched string
-	err = db.QueryRow(ctx, "SELECT settings, online, watched FROM settings WHERE cliente = $1", int64(c)).Scan(&text, &online, &watched)
+	var watched, label string
+	err = db.QueryRow(ctx, "SELECT settings, online, watched, label FROM settings WHERE cliente = $1", int64(c)).
+		Scan(&text, &online, &watched, &label)
 	if errors.Is(err, sql.ErrNoRows) {
 		return set, nil
 	}
 	if err == nil {
 		err = json.Unmarshal([]byte(text), &set)
 	}
-	set.Online, set.Watched = online, watched
+	set.Online, set.Watched, set.Label = online, watched, label
 	return set, err
 }
 
@@ -64,8 +65,8 @@ func (s *Store) ChangeSettings(
 		if err != nil {
 			return err
 		}
-		_, err = s.db.Exec(ctx, "UPDATE settings SET settings = $2, online = $3, watched = $4 WHERE cliente = $1",
-			int64(c), string(text), set.Online, set.Watched)
+		_, err = s.db.Exec(ctx, "UPDATE settings SET settings = $2, online = $3, watched = $4, label = $5 WHERE cliente = $1",
+			int64(c), string(text), set.Online, set.Watched, set.Label)
 		return err
 	})
 	if changeErr != nil {

@@ -95,7 +95,7 @@ func (a accountLister) Get(ctx context.Context, c ownership.Cliente) (api.Accoun
 // owns the account.
 func (a accountLister) describe(e *account.Record) api.Account {
 	c := ownership.Cliente(e.Cliente)
-	info := api.Account{Cliente: c, Snapshot: e.Last}
+	info := api.Account{Cliente: c, Label: e.Label, Snapshot: e.Last}
 	owner, owned := a.view.Owner(c)
 	if owned {
 		info.Owner, info.Epoch = owner.Process.Node, a.token(owner.Revision).String()

@@ -1,0 +1,67 @@
+package store
+
+import (
+	"testing"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+)
+
+func setLabel(t *testing.T, s *Store, c ownership.Cliente, label string) {
+	t.Helper()
+	if _, err := s.Settings.ChangeSettings(testContext(t), c, func(set *account.Settings) error { set.Label = label; return nil }); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// checkLabel checks an account's label in its settings and in its row of the account list.
+func checkLabel(t *testing.T, s *Store, c ownership.Cliente, want string) {
+	t.Helper()
+	if set, err := s.Settings.Settings(testContext(t), c); err != nil || set.Label != want {
+		t.Errorf("the settings have the label %q, %v; want %q", set.Label, err, want)
+	}
+	if entry, _, err := s.Accounts.Entry(testContext(t), c); err != nil || entry.Label != want {
+		t.Errorf("the list has the label %q, %v; want %q", entry.Label, err, want)
+	}
+}
+
+func TestLabelSurvivesWritesOfThePreviousRelease(t *testing.T) {
+	t.Parallel()
+	onEmpty(t, func(t *testing.T, url string) {
+		db := loadSchema20(t, url)
+		s, ctx := openStore(t, url, "n2"), testContext(t)
+		checkLabel(t, s, 5, "")
+		setLabel(t, s, 5, "Panadería")
+		for _, statement := range []string{ // as release 0.3 changes settings; account 77 has none yet
+			`INSERT INTO settings (cliente, settings) VALUES (77, '{}') ON CONFLICT (cliente) DO UPDATE SET settings = settings.settings`,
+			`INSERT INTO settings (cliente, settings) VALUES (5, '{}') ON CONFLICT (cliente) DO UPDATE SET settings = settings.settings`,
+			`UPDATE settings SET settings = '{"send_pace_ms":7}', online = false, watched = '' WHERE cliente = 5`,
+		} {
+			if _, err := db.ExecContext(ctx, statement); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got, err := s.Settings.Settings(ctx, 5); err != nil || got != (account.Settings{SendPace: 7, Label: "Panadería"}) {
+			t.Errorf("got %+v, %v", got, err)
+		}
+		checkLabel(t, s, 5, "Panadería")
+		checkLabel(t, s, 77, "")
+	})
+}
+
+func TestLabelIsDeletedWithItsAccount(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := pairedAccount(t, s, 6, 11, "5491100000001")
+		setLabel(t, s, 6, "Shop")
+		checkLabel(t, s, 6, "Shop")
+		if set, err := a.Settings.ReadSettings(ctx); err != nil || set != (account.Settings{}) {
+			t.Errorf("the session sees a change of its settings: %+v, %v", set, err)
+		}
+		if err := s.Eraser.Erase(ctx, 6, a.Guard.Hold.Token()); err != nil {
+			t.Fatal(err)
+		}
+		checkLabel(t, s, 6, "")
+	})
+}
