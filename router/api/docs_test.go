@@ -1,0 +1,78 @@
+package api
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"session-manager/bench/testkit/docgen"
+	"session-manager/node/account"
+)
+
+var settingDescriptions = map[string]string{
+	"label":       "Your name for the account, up to 100 characters. It is returned with the account and in lists, and never sent to WhatsApp.",
+	"device_name": "The name in the phone's list of linked devices, up to 50 characters. Applies from the next link.",
+	"history": "`recent` imports up to 2,000 messages at the next link, as events with `history` and `offline` set. " +
+		"Webhooks in the `hub` and `cloud` formats don't receive them.",
+	"mark_read":         "Marks incoming messages as read.",
+	"proxy":             "The [proxy](#proxies) for connections to WhatsApp, from the next login. `null` uses the node's `--proxy`.",
+	"reject_calls":      "Rejects incoming calls with a busy signal.",
+	"reject_calls_text": "A message for callers that `reject_calls` rejected, up to 4,096 characters. Each gets it at most once an hour.",
+	"send_pace_ms": "The minimum time between messages, up to one hour, plus up to 50% jitter. An early send gets 429 `RATE_LIMITED`, " +
+		"or waits if it has `Prefer: wait=SECONDS`. A retry with the same `Idempotency-Key` doesn't wait.",
+}
+
+// The names and defaults come from the response for an account without settings.
+func TestSettingsAreDocumented(t *testing.T) {
+	t.Parallel()
+	var defaults map[string]json.RawMessage
+	if err := json.Unmarshal(Settings(account.Settings{}).Body, &defaults); err != nil {
+		t.Fatal(err)
+	}
+	names := slices.Sorted(maps.Keys(defaults))
+	if described := slices.Sorted(maps.Keys(settingDescriptions)); !slices.Equal(names, described) {
+		t.Fatalf("settingDescriptions has %q, want %q", described, names)
+	}
+	var table strings.Builder
+	table.WriteString("| Setting | Default | Description |\n|---|---|---|\n")
+	for _, name := range names {
+		fmt.Fprintf(&table, "| `%s` | `%s` | %s |\n", name, defaults[name], settingDescriptions[name])
+	}
+	docgen.Section(t, "../docs/settings.md", "settings", table.String())
+}
+
+var stateDescriptions = []struct {
+	state         account.State
+	meaning, next string
+}{
+	{account.NotInitialized, "Stopped, or not started yet.", "Call `POST /session/start`."},
+	{account.Initializing, "Connecting to get a QR code.", "Wait."},
+	{account.QRRequired, "Waiting to be linked.", "[Link a phone](linking.md)."},
+	{account.Ready, "Connected.", "Nothing."},
+	{account.Reconnecting, "Logging in with stored credentials.", "Wait."},
+	{account.DisconnectedRecoverable, "The connection was lost, and is being retried.", "Wait."},
+	{account.AuthFailure, "Linking or login was rejected.", "Request a new QR code."},
+	{account.DisconnectedLogout, "Unlinked on the phone, or logged out.", "Request a new QR code."},
+	{account.DisconnectedBanned, "Banned or locked by WhatsApp.", "Wait for the ban to end, or call `POST /session/restart`."},
+	{account.Error, "Paused after repeated failures.", "Wait, or call `POST /session/restart`."},
+}
+
+func TestStatesAreDocumented(t *testing.T) {
+	t.Parallel()
+	missing, yes := maps.Clone(stateTable), map[bool]string{true: "yes", false: "no"}
+	var table strings.Builder
+	table.WriteString("| State | Meaning | What to do | Can send | Needs QR | Recoverable |\n|---|---|---|---|---|---|\n")
+	for _, d := range stateDescriptions {
+		info := stateTable[d.state]
+		delete(missing, d.state)
+		fmt.Fprintf(&table, "| `%s` | %s | %s | %s | %s | %s |\n", d.state, d.meaning, d.next, yes[info.canSend], yes[info.needsQR],
+			yes[info.recoverable])
+	}
+	for state := range missing {
+		t.Errorf("stateDescriptions lacks %s", state)
+	}
+	docgen.Section(t, "../docs/states.md", "states", table.String())
+}
