@@ -104,7 +104,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	} {
 		must(200, "GET", path, c, nil, nil)
 	}
-	must(200, "PATCH", "/session/settings", c, map[string]any{"device_name": "Shop", "proxy": nil}, nil)
+	must(200, "PATCH", "/session/settings", c, map[string]any{"device_name": "Shop", "label": "Sales", "proxy": nil}, nil)
 	must(204, "POST", "/presence", c, map[string]string{"state": "offline"}, nil)
 	must(204, "PUT", "/chats/"+f.ana+"/presence", c, nil, nil)
 	must(204, "DELETE", "/chats/"+f.ana+"/presence", c, nil, nil)
@@ -153,7 +153,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	must(200, "PUT", "/drains/"+n.Name(), c, nil, nil)
 	must(200, "DELETE", "/drains/"+n.Name(), c, nil, nil)
 
-	for _, path := range []string{"/qr-code", "/qr"} {
+	for _, path := range []string{"/qr-code", "/qr", "/session/qr"} {
 		testwait.Eventually(t, path+" to return a code", func() bool { // WhatsApp replaces the code periodically
 			status, _, err := f.do(n, "GET", path, fresh)
 			return err == nil && status == http.StatusOK
