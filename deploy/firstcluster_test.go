@@ -52,7 +52,7 @@ until curl -sf -m 30 --cacert ~/cluster/site_cert -H "X-API-Key: $SESSION_MANAGE
 		t.Fatalf("%v\n%s", err, out)
 	}
 	for _, want := range []string{
-		`{"health":"true"`, "\nnode1: primary, standbys: node2, node3\n", `(?m)^node3 +ready +true .* etcd$`, "cliente 51 is READY",
+		`{"health":"true"`, "\nnode1: primary, standbys: node2, node3\n", `(?m)^node3 +ready +true .* etcd$`, "Account 51 is READY",
 		`"message_id"`, "\nnode2 is the primary\n", "\nnode2: primary, standbys: node1, node3\n", `shown: .*"hola".*"otra vez"`,
 	} {
 		if !regexp.MustCompile(want).Match(out) {

@@ -65,7 +65,7 @@ cp deploy/first-message.sh "$debian/tmp/"
 # first SCRIPT prints a command that runs SCRIPT and then shows the recipient's inbox.
 first() { echo "cd \$(mktemp -d); sh $1 || { tail -n 5 ./*.log; exit 1; }; curl -sf http://127.0.0.1:4000/phones/5491100000001/inbox"; }
 alone "$debian" su me -c "$(first /tmp/first-message.sh)" | tee "$work/first"
-grep -q hola "$work/first" || fail "the message was not delivered"
+grep -q '"Hello, Ana"' "$work/first" || fail "the message was not delivered"
 
 say "upgrade keeps the edited configuration"
 dpkg-deb -R "$out/session-manager_${version}_$arch.deb" "$work/next"
@@ -107,6 +107,6 @@ say "build from a clone and send the first message"
 git clone -q "file://$PWD" "$work/clone"
 env -u VERSION -u MAKEFLAGS make -s -C "$work/clone" install PREFIX="$work/prefix"
 same version "$("$work/prefix/bin/session-manager" --version)" "session-manager $("$work/clone/deploy/version.sh")"
-(PATH="$work/prefix/bin:$PATH" TMPDIR=$work && export TMPDIR && alone / sh -c "$(first "$work/clone/deploy/first-message.sh")") | grep hola ||
-    fail "the message was not delivered"
+(PATH="$work/prefix/bin:$PATH" TMPDIR=$work && export TMPDIR && alone / sh -c "$(first "$work/clone/deploy/first-message.sh")") |
+    grep '"Hello, Ana"' || fail "the message was not delivered"
 echo "release-test: passed"

@@ -104,10 +104,10 @@ func TestRebalanceMoveAndDrain(t *testing.T) {
 			c = one
 		}
 	}
-	if out, want := f.operate("move", c.String(), "--to", joined.Name()), fmt.Sprintf("cliente %s is at %s", c, joined.Name()); out != want {
+	if out, want := f.operate("move", c.String(), "--to", joined.Name()), fmt.Sprintf("Account %s is on %s.", c, joined.Name()); out != want {
 		t.Errorf("move printed %q, want %q", out, want)
 	}
-	if out, want := f.operate("drain", joined.Name()), joined.Name()+" has no clientes"; out != want {
+	if out, want := f.operate("drain", joined.Name()), joined.Name()+" has no accounts."; out != want {
 		t.Errorf("drain printed %q, want %q", out, want)
 	}
 	if n := f.ownedCounts()[joined.Name()]; n != 0 {

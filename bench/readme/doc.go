@@ -9,7 +9,7 @@
 //
 // Each page gets its own directory, emulator and node. The node listens at http://127.0.0.1:3001 and has no API keys.
 // Account 51 is linked to 5491100000051, and account 52 is not linked. The phones 5491100000001 (Ana) and 5491100000002
-// (Ben) exist, and $EMULATOR is the URL of the emulator's API. The ports 3001, 3002 and 8080 are replaced with free ones.
+// (Ben) exist, and $EMULATOR is the URL of the emulator's API. The ports 3001, 3002, 4000 and 8080 are replaced with free ones.
 // A server on port 8080, which also stands in for https://app.example and https://hub.example, responds with 204.
 //
 // The directory is also $HOME. It contains the Makefile, bin (which is on $PATH), and the sample files photo.jpg,

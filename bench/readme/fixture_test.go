@@ -72,7 +72,7 @@ func newFixture(t *testing.T) *fixture {
 
 	nodePort, hookPort := f.freePort(), f.freePort()
 	f.node, f.hook = "http://127.0.0.1:"+nodePort, "127.0.0.1:"+hookPort
-	f.ports = strings.NewReplacer("3001", nodePort, "3002", f.freePort(), "8080", hookPort,
+	f.ports = strings.NewReplacer("3001", nodePort, "3002", f.freePort(), "8080", hookPort, ":4000", ":"+f.freePort(),
 		"https://hub.example", "http://"+f.hook, "https://app.example.com", "http://"+f.hook, "https://app.example", "http://"+f.hook)
 	f.api = cluster.NewClient(f.node)
 	f.startSink()
@@ -170,7 +170,7 @@ func (f *fixture) serve(command string) {
 	if strings.Contains(command, "session-manager cluster") {
 		ready = "/calls\n"
 	} else if strings.Contains(command, "--emulator") {
-		env = f.env
+		env, command = f.env, strings.Replace(command, "--emulator", "--emulator --emulator-listen 127.0.0.1:4000", 1)
 	}
 	f.server = f.start("server", env, ready, "bash", "-c", "exec "+f.ports.Replace(command))
 	if log := f.server.Log(); strings.Contains(command, "make run") || strings.HasSuffix(strings.TrimSpace(command), " serve") {

@@ -17,7 +17,7 @@ import (
 func (c *serveCmd) checkAddresses(o *app.Options) error {
 	for _, host := range c.AllowedHost {
 		if host == "" || strings.ContainsAny(host, "*/:@ ") {
-			return fmt.Errorf("--allowed-host: %q is not a name", host)
+			return fmt.Errorf("--allowed-host: %q is not a host name", host)
 		}
 	}
 	for _, origin := range c.CORSOrigin {
@@ -31,10 +31,10 @@ func (c *serveCmd) checkAddresses(o *app.Options) error {
 	}
 	o.PublicURL = strings.TrimRight(c.PublicURL, "/")
 	if c.MaxConnections < 0 {
-		return fmt.Errorf("--max-connections: %d is negative", c.MaxConnections)
+		return fmt.Errorf("--max-connections: must not be negative, got %d", c.MaxConnections)
 	}
 	if c.MaxConnectionsPerSource < 0 {
-		return fmt.Errorf("--max-connections-per-source: %d is negative", c.MaxConnectionsPerSource)
+		return fmt.Errorf("--max-connections-per-source: must not be negative, got %d", c.MaxConnectionsPerSource)
 	}
 	for flag, address := range map[string]string{
 		"listen": o.Listen, "trusted-listen": o.TrustedListen, "peer-listen": o.PeerListen, "gossip-listen": o.GossipListen,
@@ -45,27 +45,27 @@ func (c *serveCmd) checkAddresses(o *app.Options) error {
 		}
 		if err := checkHostPort(address); err != nil {
 			if flag == "listen" && os.Getenv("PORT") != "" && c.Listen != address {
-				flag = "listen, by PORT in the environment"
+				flag = "listen (from the PORT environment variable)"
 			}
 			return fmt.Errorf("--%s: %w", flag, err)
 		}
 	}
 	if strings.TrimSpace(c.NodeName) == "" || strings.ContainsAny(c.NodeName, "/ \t\n") {
-		return fmt.Errorf("--node-name: %q is empty, or has a slash or a space in it", c.NodeName)
+		return fmt.Errorf("--node-name: %q must not be empty or contain slashes or spaces", c.NodeName)
 	}
 	if !isLoopback(o.Listen) && c.APIKeysFile == "" && !c.Insecure {
-		return fmt.Errorf("--listen: %s can be reached from other machines: give --api-keys-file, "+
-			"or --insecure where a firewall stands between", o.Listen)
+		return fmt.Errorf("--listen: %s is reachable from other machines; pass --api-keys-file, "+
+			"or --insecure if a firewall protects it", o.Listen)
 	}
 	// A specific address limits who can call. The wildcard address would trust every network that the machine ever
 	// joins.
 	if isWildcard(o.TrustedListen) && !c.Insecure {
-		return fmt.Errorf("--trusted-listen: %s is every address of this machine: "+
-			"name the one whose callers are trusted, or give --insecure", o.TrustedListen)
+		return fmt.Errorf("--trusted-listen: %s binds all interfaces; "+
+			"use the address of a trusted network, or pass --insecure", o.TrustedListen)
 	}
 	if o.ProfileListen != "" && !isLoopback(o.ProfileListen) {
-		return fmt.Errorf("--pprof-listen: %s can be reached from other machines, and nobody is asked for a key there: "+
-			"name a loopback address", o.ProfileListen)
+		return fmt.Errorf("--pprof-listen: %s is reachable from other machines and requires no key; "+
+			"use a loopback address", o.ProfileListen)
 	}
 	return nil
 }
@@ -77,7 +77,7 @@ func checkHostPort(address string) error {
 		return fmt.Errorf("%q is not HOST:PORT", address)
 	}
 	if _, err := net.LookupPort("tcp", port); err != nil {
-		return fmt.Errorf("%q: port %s is not from 0 to 65535", address, port)
+		return fmt.Errorf("%q: port %s must be between 0 and 65535", address, port)
 	}
 	return nil
 }

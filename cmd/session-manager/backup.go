@@ -7,7 +7,7 @@ import (
 )
 
 type backupCmd struct {
-	File string `arg:"" type:"path" help:"New file for the backup."`
+	File string `arg:"" type:"path"`
 	storeFlags
 }
 
@@ -24,25 +24,25 @@ func (c *backupCmd) Run(ctx context.Context, s streams) error {
 		if err != nil {
 			return err
 		}
-		return usageError{fmt.Errorf("nothing was backed up: the store is in Postgres, which has its own tool. Run %s", command)}
+		return usageError{fmt.Errorf("no backup was made, because this command supports only SQLite. For Postgres, run %s", command)}
 	}
 	if err := st.Backups.Backup(ctx, c.File); err != nil {
-		return fmt.Errorf("nothing was backed up: %w", err)
+		return fmt.Errorf("backup failed: %w", err)
 	}
-	_, err = fmt.Fprintf(s.out, "%s is a backup of the credential store. It has the accounts' keys: keep it as safe as them\n", c.File)
+	_, err = fmt.Fprintf(s.out, "Saved the backup to %s. It contains the accounts' encryption keys, so keep it private.\n", c.File)
 	return err
 }
 
 type acceptBackupCmd struct {
 	storeFlags
-	Yes bool `help:"Confirm that the store was restored from a backup on purpose."`
+	Yes bool
 }
 
 // Run lets the cluster use a store that was restored from a backup.
 func (c *acceptBackupCmd) Run(ctx context.Context, s streams) error {
 	if !c.Yes {
-		return usageError{errors.New("accept-backup: give --yes. Accounts lose their encryption sessions and begin new ones with " +
-			"each contact. Do this after the store was restored from a backup, and when the nodes' --store is right")}
+		return usageError{errors.New("accept-backup resets every account's encryption sessions with its contacts. " +
+			"Check that the database was restored on purpose and that the nodes' --store is correct, then pass --yes")}
 	}
 	st, err := c.openInitialized(ctx)
 	if err != nil {
@@ -53,6 +53,6 @@ func (c *acceptBackupCmd) Run(ctx context.Context, s streams) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(s.out, "cluster %s uses this store from now on; its nodes start the accounts by themselves\n", id.UUID)
+	_, err = fmt.Fprintf(s.out, "Cluster %s now uses this database. Its nodes start the accounts automatically.\n", id.UUID)
 	return err
 }

@@ -35,7 +35,7 @@ func TestBackupAndRestore(t *testing.T) {
 	if err := used.Identity.PutIdentity(t.Context(), ownership.Identity{UUID: "u", Generation: 1}); err != nil {
 		t.Fatal(err)
 	}
-	expect(0, "is a backup", "backup", file, "--data", data)
+	expect(0, "Saved the backup", "backup", file, "--data", data)
 	expect(1, "name a new file", "backup", file, "--data", data)
 
 	restored := filepath.Join(dir, "restored")

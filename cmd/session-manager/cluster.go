@@ -14,16 +14,16 @@ import (
 const clusterProgram = "bench"
 
 type clusterCmd struct {
-	Nodes    int    `default:"3" help:"How many nodes."`
-	Emulator bool   `help:"Start the WhatsApp emulator too, and point the nodes at it. Default: the real WhatsApp."`
-	Keys     string `name:"api-keys-file" type:"path" placeholder:"FILE" help:"Ask callers for one of these keys: see keys make."`
-	Store    string `default:"sqlite" enum:"sqlite,postgres" help:"Credential store: ${enum}. postgres is a throw-away server."`
+	Nodes    int `default:"3"`
+	Emulator bool
+	Keys     string `name:"api-keys-file" type:"path"`
+	Store    string `default:"sqlite" enum:"sqlite,postgres"`
 }
 
 // Run replaces this process with clusterProgram from the same directory. It returns only on failure.
 func (c *clusterCmd) Run() error {
 	if c.Nodes < 1 {
-		return usageError{fmt.Errorf("--nodes: %d, want 1 or more", c.Nodes)}
+		return usageError{fmt.Errorf("--nodes: must be at least 1, got %d", c.Nodes)}
 	}
 	self, err := os.Executable()
 	if err != nil {
@@ -40,7 +40,9 @@ func (c *clusterCmd) Run() error {
 	}
 	err = syscall.Exec(program, args, os.Environ())
 	if errors.Is(err, os.ErrNotExist) {
-		return fmt.Errorf("%s is not there: a local cluster needs what make build makes, all in one directory", program)
+		return fmt.Errorf("cluster needs the development programs bench and etcd in %s, and installations don't include them. "+
+			"Run 'make build' in a clone of the repository, then 'bin/session-manager cluster'. "+
+			"For a single node, run 'session-manager serve --emulator'", dir)
 	}
 	return fmt.Errorf("%s: %w", program, err)
 }

@@ -41,6 +41,9 @@ func (f configFile) flatten(tree map[string]any, path string) {
 
 // Resolve returns the value of a flag, or nil if the file doesn't set it.
 func (f configFile) Resolve(_ *kong.Context, parent *kong.Path, flag *kong.Flag) (any, error) {
+	if isCommandLineOnly(flag) {
+		return nil, nil
+	}
 	path := flag.Name
 	for n := parent.Node(); n != nil && n.Type != kong.ApplicationNode; n = n.Parent {
 		path = n.Name + "-" + path
@@ -52,6 +55,10 @@ func (f configFile) Resolve(_ *kong.Context, parent *kong.Path, flag *kong.Flag)
 	}
 	return nil, nil
 }
+
+// isCommandLineOnly reports whether flag is exempt from the environment and the file. Commands share both, so a setting for keys --file
+// would otherwise make send upload the key file.
+func isCommandLineOnly(flag *kong.Flag) bool { return flag.Tag.Get("env") == "-" }
 
 // Validate rejects keys that match no flag.
 func (f configFile) Validate(app *kong.Application) error {
@@ -72,14 +79,14 @@ func (f configFile) Validate(app *kong.Application) error {
 		return nil
 	}
 	slices.Sort(unknown)
-	return fmt.Errorf("--config: unknown key %s: keys are flags without their dashes in front, as --help shows them",
+	return fmt.Errorf("--config: unknown key %s: keys are flag names without the leading dashes",
 		strings.Join(unknown, ", "))
 }
 
 // collectFlagNames adds the name of every flag under n to flags, both with and without its command path.
 func collectFlagNames(n *kong.Node, path string, flags map[string]bool) {
 	for _, flag := range n.Flags {
-		if flag.Name != "help" && flag.Name != "config" && flag.Name != "version" {
+		if flag.Name != "help" && flag.Name != "config" && flag.Name != "version" && !isCommandLineOnly(flag) {
 			flags[flag.Name], flags[path+flag.Name] = true, true
 		}
 	}

@@ -43,7 +43,7 @@ func checkEnvironment(app *kong.Application, flags []*kong.Flag, environment []s
 			for _, candidate := range flag.Envs {
 				length := len(candidate) - len(envPrefix+"_")
 				if levenshtein.ComputeDistance(name, candidate) <= min(2, (length-1)/2) {
-					return nil, fmt.Errorf("%s: no flag has this variable: is %s meant?", name, candidate)
+					return nil, fmt.Errorf("%s: unknown environment variable; did you mean %s?", name, candidate)
 				}
 			}
 		}

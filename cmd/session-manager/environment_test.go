@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/alecthomas/kong"
 )
 
 // The error names both the misspelled variable and the intended one.
@@ -30,7 +28,7 @@ func TestMisspelledVariableFailsStartup(t *testing.T) {
 
 // Variables that clients and Kubernetes set are ignored silently. All other unknown variables are logged in one line.
 func TestUnrelatedVariablesAreTolerated(t *testing.T) {
-	parser, err := kong.New(new(cli), kong.Vars{"hostname": "host", "version": "test"}, longHelp, kong.DefaultEnvars(envPrefix))
+	parser, err := newParser(new(cli))
 	if err != nil {
 		t.Fatal(err)
 	}

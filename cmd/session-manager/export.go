@@ -11,9 +11,9 @@ import (
 )
 
 type exportCmd struct {
-	Clientes       []string `arg:"" name:"cliente" help:"Numbers of the clientes. They must be stopped."`
-	To             string   `required:"" placeholder:"URL" help:"The other gateway's database: sqlite:FILE or postgres://USER@HOST/DATABASE."`
-	ToPasswordFile string   `type:"path" placeholder:"FILE" help:"File with the password of the role in --to."`
+	Clientes       []string `arg:"" name:"account"`
+	To             string   `required:""`
+	ToPasswordFile string   `type:"path"`
 	storeFlags
 }
 
@@ -45,7 +45,7 @@ func (c *exportCmd) Run(ctx context.Context, s streams) error {
 		if err != nil {
 			return err
 		}
-		_, err = fmt.Fprintf(s.out, "cliente %s is no longer here: %s has %s. The other gateway can start\n", cliente, displayName, m.JID)
+		_, err = fmt.Fprintf(s.out, "Exported account %s (%s) to %s. You can start the other gateway.\n", cliente, m.JID, displayName)
 		return err
 	})
 }

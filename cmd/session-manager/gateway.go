@@ -26,7 +26,7 @@ type gateway struct {
 func openSource(ctx context.Context, from, passwordFile, keys string, warn func(string)) (g gateway, err error) {
 	if dir, ok := strings.CutPrefix(from, "baileys:"); ok {
 		if keys != "" || passwordFile != "" {
-			return g, usageError{errors.New("--keys-from and --from-password-file are for databases, and baileys:DIRECTORY is none")}
+			return g, usageError{errors.New("--keys-from and --from-password-file can't be used with baileys:DIR")}
 		}
 		if g.displayName, err = filepath.Abs(dir); err != nil {
 			return g, err
@@ -54,14 +54,14 @@ func openSource(ctx context.Context, from, passwordFile, keys string, warn func(
 func resolveDatabase(flag, location, passwordFile string) (fullURL, displayName string, err error) {
 	if file, ok := sqlitePath(location); ok {
 		if file == "" || file == ":memory:" {
-			return "", "", usageError{fmt.Errorf("%s: name a file: sqlite:FILE. A database in memory ends with the other gateway", flag)}
+			return "", "", usageError{fmt.Errorf("%s: expected sqlite:FILE; an in-memory database can't be read", flag)}
 		}
 		displayName, err = filepath.Abs(file)
 		return "sqlite:" + displayName, displayName, err
 	}
 	u, err := url.Parse(location)
 	if err != nil || u.Scheme != "postgres" && u.Scheme != "postgresql" { // err may contain the password
-		return "", "", usageError{fmt.Errorf("%s: want sqlite:FILE or postgres://USER@HOST/DATABASE", flag)}
+		return "", "", usageError{fmt.Errorf("%s: expected sqlite:FILE or postgres://USER@HOST/DATABASE", flag)}
 	}
 	redacted := url.URL{Scheme: "postgres", User: url.User(u.User.Username()), Host: u.Host, Path: u.Path}
 	if passwordFile != "" {
@@ -98,7 +98,7 @@ func openDestination(ctx context.Context, to, passwordFile string) (importexport
 	}
 	if strings.HasPrefix(fullURL, "sqlite:") {
 		if _, err := os.Stat(displayName); err != nil {
-			return nil, "", usageError{fmt.Errorf("--to: %w. Start the other gateway once, so that it makes its database, and stop it", err)}
+			return nil, "", usageError{fmt.Errorf("--to: %w. Start the other gateway once to create its database, then stop it", err)}
 		}
 	}
 	d, err := whatsmeowdb.OpenDestination(ctx, fullURL)

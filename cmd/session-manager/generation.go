@@ -8,7 +8,7 @@ import (
 
 type newGenerationCmd struct {
 	storeFlags
-	Yes bool `help:"All sessions stop for a moment and start again: say that this is meant."`
+	Yes bool
 }
 
 // Run starts a new generation of the cluster. After etcd is wiped or restored, its fencing tokens restart below those
@@ -16,8 +16,8 @@ type newGenerationCmd struct {
 // the cluster's database.
 func (c *newGenerationCmd) Run(ctx context.Context, s streams) error {
 	if !c.Yes {
-		return usageError{errors.New("new-generation: give --yes. All sessions stop for a moment and start again. " +
-			"Do this when nodes ask for it, and their --etcd and --store are right")}
+		return usageError{errors.New("new-generation briefly disconnects all accounts. " +
+			"Check that the nodes ask for it and that their --etcd and --store are correct, then pass --yes")}
 	}
 	st, err := c.open(ctx)
 	if err != nil {
@@ -28,6 +28,6 @@ func (c *newGenerationCmd) Run(ctx context.Context, s streams) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(s.out, "cluster %s is in generation %d; its nodes go on by themselves\n", id.UUID, id.Generation)
+	_, err = fmt.Fprintf(s.out, "Cluster %s is in generation %d. Its nodes resume automatically.\n", id.UUID, id.Generation)
 	return err
 }

@@ -14,13 +14,13 @@ import (
 )
 
 type importCmd struct {
-	From             string   `required:"" placeholder:"URL" about:"import_from"`
-	FromPasswordFile string   `type:"path" placeholder:"FILE" about:"from_password_file"`
-	KeysFrom         string   `placeholder:"URL" about:"keys_from"`
-	As               []string `sep:"none" placeholder:"ACCOUNT=CLIENTE" about:"import_as"`
+	From             string `required:""`
+	FromPasswordFile string `type:"path"`
+	KeysFrom         string
+	As               []string `sep:"none"`
 	storeFlags
-	Yes        bool `help:"Carry it out. Without it, the command says what it would do."`
-	KeepSource bool `about:"keep_source"`
+	Yes        bool
+	KeepSource bool
 }
 
 // Help returns the detailed help text.
@@ -52,7 +52,7 @@ func (c *importCmd) Run(ctx context.Context, s streams) error {
 	}
 	defer closeStore()
 	if c.KeepSource {
-		note("with --keep-source the other gateway keeps the keys. If it is ever started again, it ruins these accounts")
+		note("--keep-source leaves the keys in the other gateway. Starting that gateway again will break these accounts")
 	}
 	i := &importexport.Import{
 		Source: g.source, Store: st.Importer, Place: g.displayName, Run: random.String(16), RetireFirst: g.undetectable, KeepSource: c.KeepSource,
@@ -73,21 +73,21 @@ func (c *importCmd) importOne(
 	}
 	switch {
 	case a.Done():
-		_, err = fmt.Fprintf(s.out, "%s is cliente %s already\n", a.JID, m.cliente)
+		_, err = fmt.Fprintf(s.out, "%s is already imported as account %s.\n", a.JID, m.cliente)
 		return err
 	case !c.Yes:
 		from := "be deleted from " + i.Place
 		if c.KeepSource {
 			from = "stay in " + i.Place
 		}
-		_, err = fmt.Fprintf(s.out, "%s would become cliente %s, with %d rows, and %s. Give --yes to carry it out\n",
+		_, err = fmt.Fprintf(s.out, "%s would become account %s (%d rows) and %s. Pass --yes to import it.\n",
 			a.JID, m.cliente, a.Account.Rows, from)
 		return err
 	}
 	if err := i.Execute(ctx, a); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(s.out, "%s is cliente %s now. The nodes start it within seconds\n", a.JID, m.cliente)
+	_, err = fmt.Fprintf(s.out, "%s is now account %s. Running nodes start it within seconds.\n", a.JID, m.cliente)
 	return err
 }
 
@@ -99,7 +99,7 @@ func moveEach[T any](ctx context.Context, s streams, items []T, move func(T) err
 	moved, hint := 0, ""
 	for _, item := range items {
 		if ctx.Err() != nil {
-			hint = ": repeat this command"
+			hint = "; run the command again"
 			break
 		}
 		if err := move(item); err != nil {
@@ -135,11 +135,11 @@ func printAccounts(s streams, displayName string, accounts []importexport.Accoun
 		switch {
 		case a.JID.IsEmpty():
 		case a.Retired:
-			notes = append(notes, "moved away")
+			notes = append(notes, "already moved")
 		case len(a.UnknownTables) > 0:
 			notes = append(notes, "has rows in unknown tables: "+strings.Join(a.UnknownTables, ", "))
 		case a.PreKeys == 0:
-			notes = append(notes, "never fully paired")
+			notes = append(notes, "never fully linked")
 		default:
 			example = cmp.Or(example, importexport.Device(accounts, a.JID))
 		}
@@ -148,6 +148,6 @@ func printAccounts(s streams, displayName string, accounts []importexport.Accoun
 	if err := table.Flush(); err != nil || example == "" {
 		return err
 	}
-	_, err := fmt.Fprintf(s.out, "To move an account here, give --as ACCOUNT=CLIENTE, such as --as %s=51\n", example)
+	_, err := fmt.Fprintf(s.out, "To import an account, pass --as PHONE=ID, such as --as %s=51\n", example)
 	return err
 }

@@ -82,24 +82,24 @@ func TestImportAndExport(t *testing.T) {
 		want []string
 	}{
 		{"import", 2, []string{"--from"}},
-		{"import --from mysql://root@db/wa", 2, []string{"want sqlite:FILE or postgres://USER@HOST/DATABASE"}},
-		{"import --from FILE --as ANA", 2, []string{"is not ACCOUNT=CLIENTE"}},
-		{"import --from FILE --as %=51", 2, []string{"is not ACCOUNT=CLIENTE"}},
+		{"import --from mysql://root@db/wa", 2, []string{"expected sqlite:FILE or postgres://USER@HOST/DATABASE"}},
+		{"import --from FILE --as ANA", 2, []string{"is not PHONE=ID"}},
+		{"import --from FILE --as %=51", 2, []string{"is not PHONE=ID"}},
 		{"import --from FILE --as ANA=x", 2, []string{"cliente"}},
-		{"import --from FILE --as ANA=51 --as BETO=51", 2, []string{"cliente 51 is named twice"}},
-		{"import --from FILE --as ANA=51 --as ANA=52", 2, []string{"is named twice"}},
+		{"import --from FILE --as ANA=51 --as BETO=51", 2, []string{"account 51 is listed twice"}},
+		{"import --from FILE --as ANA=51 --as ANA=52", 2, []string{"is listed twice"}},
 		{"import --from FILE --as @/nowhere", 2, []string{"/nowhere"}},
 		{"import --from sqlite:/nowhere/wa.db", 1, []string{"/nowhere/wa.db"}},
-		{"import --from file::memory:?cache=shared", 2, []string{"name a file"}},
-		{"import --from FILE", 0, []string{ana + ":1@s.whatsapp.net", carla + ":1@s.whatsapp.net", "never fully paired", "--as " + ana + "=51"}},
-		{"import --from FILE --as ANA=51 --data DATA", 0, []string{ana + ":1@s.whatsapp.net would become cliente 51", "--yes"}},
+		{"import --from file::memory:?cache=shared", 2, []string{"in-memory database"}},
+		{"import --from FILE", 0, []string{ana + ":1@s.whatsapp.net", carla + ":1@s.whatsapp.net", "never fully linked", "--as " + ana + "=51"}},
+		{"import --from FILE --as ANA=51 --data DATA", 0, []string{ana + ":1@s.whatsapp.net would become account 51", "--yes"}},
 		{"import --from FILE --as MANY --data DATA --yes", 1, []string{
-			ana + ":1@s.whatsapp.net is cliente 51 now", beto + ":1@s.whatsapp.net is cliente 52 now",
+			ana + ":1@s.whatsapp.net is now account 51", beto + ":1@s.whatsapp.net is now account 52",
 			carla + ":1@s.whatsapp.net was never fully paired (it has no pre-keys): pair it again", "1 of 3 accounts was not moved"}},
-		{"import --from FILE --as ANA=51 --data DATA --yes", 0, []string{"is cliente 51 already"}},
+		{"import --from FILE --as ANA=51 --data DATA --yes", 0, []string{"is already imported as account 51"}},
 		{"import --from FILE --as ANA:1@s.whatsapp.net=54 --data DATA --yes", 1, []string{"is already here, as cliente 51"}},
 		{"import --from FILE --as 5491100000099=54 --data DATA --yes", 1, []string{"has no account 5491100000099"}},
-		{"import --from FILE --as DORA=54 --data DATA --yes --keep-source", 0, []string{"it ruins these accounts", "is cliente 54 now"}},
+		{"import --from FILE --as DORA=54 --data DATA --yes --keep-source", 0, []string{"will break these accounts", "is now account 54"}},
 		{"import --from FILE", 0, []string{dora + ":1@s.whatsapp.net"}},
 		{"export 51 --to FILE --data DATA", 1, []string{"cliente 51 is running: stop it first (POST /session/stop)"}},
 		{"export x --to FILE --data DATA", 2, []string{"cliente"}},
@@ -139,14 +139,14 @@ func TestImportCreatesTheStoreOfANewInstallation(t *testing.T) {
 	const ana = "5491100000051"
 	data := filepath.Join(t.TempDir(), "data")
 	command := []string{"import", "--from", "sqlite:" + createGatewayDB(t, ana), "--as", ana + "=51", "--data", data}
-	if code, text := runCombined(command...); code != 0 || !strings.Contains(text, "would become cliente 51") {
+	if code, text := runCombined(command...); code != 0 || !strings.Contains(text, "would become account 51") {
 		t.Errorf("dry run: exit code %d, %s", code, text)
 	}
 	if _, err := os.Stat(data); !os.IsNotExist(err) {
 		t.Errorf("the dry run created %s: %v", data, err)
 	}
 	code, text := runCombined(append(command, "--yes")...)
-	if code != 0 || !strings.Contains(text, "is cliente 51 now") || !strings.Contains(text, "no node has used this store yet") {
+	if code != 0 || !strings.Contains(text, "is now account 51") || !strings.Contains(text, "no node has used this database yet") {
 		t.Errorf("exit code %d, %s", code, text)
 	}
 	if known, err := openStore(t, data).Accounts.Exists(t.Context(), 51); !known {
@@ -168,7 +168,7 @@ func TestImportStopsAtAnUnknownTableWithRowsOfTheAccount(t *testing.T) {
 	}
 	code, text := runCombined("import", "--from", "sqlite:"+file, "--as", ana+"=51", "--as", beto+"=52", "--data", data, "--yes")
 	if code != 1 || !strings.Contains(text, ana+":1@s.whatsapp.net has rows in whatsmeow_labels") ||
-		!strings.Contains(text, "is cliente 52 now") {
+		!strings.Contains(text, "is now account 52") {
 		t.Errorf("exit code %d, %s", code, text)
 	}
 	_, text = runCombined("import", "--from", "sqlite:"+file)
@@ -188,7 +188,8 @@ func TestInterruptSkipsRemainingAccounts(t *testing.T) {
 		}
 		return ctx.Err()
 	})
-	if started != 2 || strings.Count(errOut.String(), "\n") != 1 || fmt.Sprint(err) != "3 of 4 accounts were not moved: repeat this command" {
+	if started != 2 || strings.Count(errOut.String(), "\n") != 1 ||
+		fmt.Sprint(err) != "3 of 4 accounts were not moved; run the command again" {
 		t.Errorf("started %d moves, want 2; stderr %q, error %v", started, errOut.String(), err)
 	}
 }

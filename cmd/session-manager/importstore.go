@@ -35,7 +35,7 @@ func (c *importCmd) openTarget(ctx context.Context, note func(string)) (st *stor
 		return nil, nil, err
 	}
 	if bootstrap.Identity.UUID == "" {
-		note("no node has used this store yet. Imported accounts start when a node runs with the same --store or --data")
+		note("no node has used this database yet. Imported accounts start when a node runs with the same --store or --data")
 	}
 	return st, closeStore, nil
 }

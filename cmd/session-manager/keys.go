@@ -16,24 +16,24 @@ import (
 type keysCmd struct {
 	Make struct {
 		keysFile
-		Name     string `required:"" help:"Name of the key: letters, digits, dots, dashes, underscores."`
-		Clientes string `required:"" about:"clientes"`
-		Scopes   string `default:"read,send,control,webhooks" about:"scopes"`
-	} `cmd:"" help:"Make a key, and print it: it is shown nowhere else."`
+		Name     string `required:""`
+		Clientes string `required:""`
+		Scopes   string `default:"read,send,control,webhooks"`
+	} `cmd:""`
 	List struct {
 		keysFile
-	} `cmd:"" help:"List names and what they are for."`
+	} `cmd:""`
 	Revoke struct {
 		keysFile
-		Name string `required:"" help:"Name of the key."`
-	} `cmd:"" help:"Take a key away. Running nodes notice within seconds."`
+		Name string `required:""`
+	} `cmd:""`
 	AppSecret struct {
-		KeyFile string `type:"path" help:"File with the API key. Default: the one in SESSION_MANAGER_API_KEY." placeholder:"FILE"`
-	} `cmd:"" help:"Print the app secret that belongs to a key: software for the Cloud API verifies webhooks with it."`
+		KeyFile string `type:"path"`
+	} `cmd:""`
 }
 
 type keysFile struct {
-	File string `required:"" type:"path" help:"The file that --api-keys-file names."`
+	File string `required:"" type:"path"`
 }
 
 // Run executes the selected subcommand.
@@ -55,7 +55,7 @@ func (c *keysCmd) Run(ctx *kong.Context, s streams) error {
 	case "keys app-secret":
 		key, err := remote{Key: os.Getenv("SESSION_MANAGER_API_KEY"), KeyFile: c.AppSecret.KeyFile}.key()
 		if err == nil && key == "" {
-			err = errors.New("give the key by --key-file, or SESSION_MANAGER_API_KEY")
+			err = errors.New("pass the key with --key-file or SESSION_MANAGER_API_KEY")
 		}
 		if err != nil {
 			return usageError{err}
@@ -89,7 +89,7 @@ func (c *keysCmd) grant() (g keys.Grant, err error) {
 		g.Scopes |= keys.Operator
 	}
 	if g.Scopes&keys.Operator != 0 && !g.All {
-		return g, errors.New("operator is for a key of all clientes: --clientes '*,operator'")
+		return g, errors.New("an operator key must cover all accounts; use --clientes '*,operator'")
 	}
 	return g, nil
 }

@@ -43,50 +43,60 @@ func enableTracebackLabels() {
 // usageError is an error in the command line or configuration. It is printed as one line, and the exit code is 2.
 type usageError struct{ error }
 
-// cli defines the command line. Every flag is also read from SESSION_MANAGER_<FLAG> and from --config.
+// cli defines the command line. Flags are also read from SESSION_MANAGER_<FLAG> and from --config, except those tagged env:"-".
+// The help texts are in help_commands.go and help_serve.go.
 type cli struct {
-	Version kong.VersionFlag `help:"Print the version, and exit."`
-	Config  kong.ConfigFlag  `about:"config" placeholder:"FILE"`
+	Version kong.VersionFlag
+	Config  kong.ConfigFlag
 
-	Serve         serveCmd         `cmd:"" help:"Run a node."`
-	Pair          pairCmd          `cmd:"" about:"pair"`
-	Status        statusCmd        `cmd:"" help:"Show the cluster: members, ownership and sessions."`
-	Move          moveCmd          `cmd:"" help:"Move a cliente to a node, where it stays until this is undone."`
-	Drain         drainCmd         `cmd:"" help:"Make a node give its clientes to the others, and take none."`
-	NewGeneration newGenerationCmd `cmd:"" about:"new_generation"`
-	Backup        backupCmd        `cmd:"" help:"Copy the credential store to a file, while nodes run."`
-	AcceptBackup  acceptBackupCmd  `cmd:"" about:"accept_backup"`
-	Import        importCmd        `cmd:"" about:"import"`
-	Export        exportCmd        `cmd:"" help:"Move accounts to another gateway, without a new QR code."`
-	Health        healthCmd        `cmd:"" help:"Exit 0 when the node on this machine is ready (for containers)."`
-	Cluster       clusterCmd       `cmd:"" help:"Run a cluster of processes on this machine until Ctrl-C, to try things out."`
-	Keys          keysCmd          `cmd:"" help:"Make, list and revoke API keys, and print a key's app secret."`
-	ShowVersion   versionCmd       `name:"version" cmd:"" help:"Print the version."`
-	Licenses      licensesCmd      `cmd:"" help:"Print what this program is made of, and the notices of each part."`
-	Judge         crashWatcherCmd  `cmd:"" hidden:"" help:"Judge the crash of the process that started this one, when it has ended."`
+	Serve         serveCmd         `cmd:""`
+	Pair          pairCmd          `cmd:""`
+	Accounts      accountsCmd      `cmd:""`
+	Send          sendCmd          `cmd:""`
+	Events        eventsCmd        `cmd:""`
+	Webhooks      webhooksCmd      `cmd:""`
+	Status        statusCmd        `cmd:""`
+	Move          moveCmd          `cmd:""`
+	Drain         drainCmd         `cmd:""`
+	NewGeneration newGenerationCmd `cmd:""`
+	Backup        backupCmd        `cmd:""`
+	AcceptBackup  acceptBackupCmd  `cmd:""`
+	Import        importCmd        `cmd:""`
+	Export        exportCmd        `cmd:""`
+	Health        healthCmd        `cmd:""`
+	Cluster       clusterCmd       `cmd:""`
+	Keys          keysCmd          `cmd:""`
+	ShowVersion   versionCmd       `name:"version" cmd:""`
+	Licenses      licensesCmd      `cmd:""`
+	Judge         crashWatcherCmd  `cmd:"" hidden:""`
 }
 
 // streams holds a command's standard output and standard error.
 type streams struct{ out, err io.Writer }
 
+// newParser returns the parser that fills in c.
+func newParser(c *cli, options ...kong.Option) (*kong.Kong, error) {
+	return kong.New(c, append([]kong.Option{
+		kong.Name("session-manager"),
+		kong.Vars{"hostname": hostname(), "version": "session-manager " + version},
+		kong.Help(printHelp),
+		kong.Configuration(loadConfig),
+		kong.DefaultEnvars(envPrefix),
+	}, options...)...)
+}
+
 // run executes the command line args and returns the exit code.
 func run(args []string, out, errOut io.Writer) int {
 	var c cli
 	exited := -1
-	parser, err := kong.New(&c,
-		kong.Name("session-manager"),
-		kong.Description("Runs many WhatsApp accounts on many machines: one owner for each, wherever a request arrives."),
-		kong.Vars{"hostname": hostname(), "version": "session-manager " + version},
-		longHelp, kong.ExplicitGroups(helpGroups),
-		kong.Configuration(loadConfig),
-		kong.DefaultEnvars(envPrefix),
-		kong.Writers(out, errOut),
-		kong.Exit(func(code int) { exited = code }),
-		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
-	)
+	parser, err := newParser(&c, kong.Writers(out, errOut), kong.Exit(func(code int) { exited = code }))
 	if err != nil {
 		fmt.Fprintln(errOut, "session-manager:", err)
 		return 2
+	}
+	if len(args) == 0 {
+		args, parser.Stdout = []string{"--help"}, errOut
+		parser.Exit = func(int) { exited = 2 }
 	}
 	command, err := parser.Parse(args)
 	if exited >= 0 {

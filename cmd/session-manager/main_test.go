@@ -20,43 +20,43 @@ func TestBadConfiguration(t *testing.T) {
 		t.Fatal(err)
 	}
 	for flag, args := range map[string][]string{
-		"--nope":                {"--nope"},
-		"--listen":              {"--listen", "nonsense"},
-		"--insecure":            {"--listen", "0.0.0.0:3001"},
-		"--node-name":           {"--node-name", "a b"},
-		"--peer-listen":         {"--peer-listen", "x"},
-		"--gossip-advertise":    {"--gossip-advertise", "x"},
-		"--cluster-secret-file": {"--cluster-secret-file", short},
-		"needed where":          {"--peer-listen", "0.0.0.0:7001"},
-		"--etcd":                {"--etcd", "ftp://x"},
-		"--etcd-prefix":         {"--etcd-prefix", "x"},
-		"--etcd-ca-file":        {"--etcd-ca-file", short},
-		"--store":               {"--store", "mysql://x"},
-		"1 is not from":         {"--store-connections", "1"},
-		"--store-connections":   {"--store-connections", "1001"},
-		"--whatsapp-root-key":   {"--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key", "abc"},
-		"only with":             {"--whatsapp-root-key", strings.Repeat("a", 64)},
-		"--whatsapp-endpoint":   {"--whatsapp-endpoint", "http://x", "--whatsapp-root-key", strings.Repeat("a", 64)},
-		"--whatsapp-version":    {"--whatsapp-version", "1045649367"},
-		"--trusted-listen":      {"--trusted-listen", "nonsense"},
-		"every address":         {"--trusted-listen", "0.0.0.0:3002"},
-		"is every address":      {"--trusted-listen", ":3002"},
-		"[::]:3002 is every":    {"--trusted-listen", "[::]:3002"},
-		"--pprof-listen":        {"--pprof-listen", "nonsense"},
-		"0.0.0.0:6060 can be":   {"--pprof-listen", "0.0.0.0:6060", "--insecure"},
-		":6060 can be reached":  {"--pprof-listen", ":6060"},
-		"--api-keys-file":       {"--api-keys-file", short},
-		"TTL is 1s":             {"--lease-ttl", "1s"},
-		"whole seconds":         {"--lease-ttl", "4500ms"},
-		"--lease-ttl":           {"--lease-ttl", "61s"},
-		"--drain-timeout":       {"--drain-timeout", "0s"},
-		"--idempotency-ret":     {"--idempotency-retention", "59m"},
-		"-1h0m0s is neither":    {"--idempotency-retention=-1h"},
-		"--events-retention":    {"--events-retention", "59m"},
-		"--start-rate":          {"--start-rate", "-1"},
-		"--idle-timeout":        {"--idle-timeout", "0s"},
-		"--log-level":           {"--log-level", "loud"},
-		"--log-format":          {"--log-format", "xml"},
+		"--nope":                    {"--nope"},
+		"--listen":                  {"--listen", "nonsense"},
+		"--insecure":                {"--listen", "0.0.0.0:3001"},
+		"--node-name":               {"--node-name", "a b"},
+		"--peer-listen":             {"--peer-listen", "x"},
+		"--gossip-advertise":        {"--gossip-advertise", "x"},
+		"--cluster-secret-file":     {"--cluster-secret-file", short},
+		"required when":             {"--peer-listen", "0.0.0.0:7001"},
+		"--etcd":                    {"--etcd", "ftp://x"},
+		"--etcd-prefix":             {"--etcd-prefix", "x"},
+		"--etcd-ca-file":            {"--etcd-ca-file", short},
+		"--store":                   {"--store", "mysql://x"},
+		"and 1000, got 1":           {"--store-connections", "1"},
+		"--store-connections":       {"--store-connections", "1001"},
+		"--whatsapp-root-key":       {"--whatsapp-endpoint", "ws://127.0.0.1:1/ws/chat", "--whatsapp-root-key", "abc"},
+		"key: requires":             {"--whatsapp-root-key", strings.Repeat("a", 64)},
+		"--whatsapp-endpoint":       {"--whatsapp-endpoint", "http://x", "--whatsapp-root-key", strings.Repeat("a", 64)},
+		"--whatsapp-version":        {"--whatsapp-version", "1045649367"},
+		"--trusted-listen":          {"--trusted-listen", "nonsense"},
+		"all interfaces":            {"--trusted-listen", "0.0.0.0:3002"},
+		":3002 binds all":           {"--trusted-listen", ":3002"},
+		"[::]:3002 binds all":       {"--trusted-listen", "[::]:3002"},
+		"--pprof-listen":            {"--pprof-listen", "nonsense"},
+		"0.0.0.0:6060 is reachable": {"--pprof-listen", "0.0.0.0:6060", "--insecure"},
+		":6060 is reachable":        {"--pprof-listen", ":6060"},
+		"--api-keys-file":           {"--api-keys-file", short},
+		"got 1s":                    {"--lease-ttl", "1s"},
+		"whole seconds":             {"--lease-ttl", "4500ms"},
+		"--lease-ttl":               {"--lease-ttl", "61s"},
+		"--drain-timeout":           {"--drain-timeout", "0s"},
+		"--idempotency-ret":         {"--idempotency-retention", "59m"},
+		"got -1h0m0s":               {"--idempotency-retention=-1h"},
+		"--events-retention":        {"--events-retention", "59m"},
+		"--start-rate":              {"--start-rate", "-1"},
+		"--idle-timeout":            {"--idle-timeout", "0s"},
+		"--log-level":               {"--log-level", "loud"},
+		"--log-format":              {"--log-format", "xml"},
 	} {
 		var out, errOut bytes.Buffer
 		code := run(append([]string{"serve"}, args...), &out, &errOut)
@@ -70,8 +70,7 @@ func TestBadConfiguration(t *testing.T) {
 func parseOptions(t *testing.T, args ...string) app.Options {
 	t.Helper()
 	var c cli
-	parser, err := kong.New(&c, kong.Vars{"hostname": "host", "version": "test"}, longHelp, kong.Configuration(loadConfig),
-		kong.DefaultEnvars("SESSION_MANAGER"))
+	parser, err := newParser(&c, kong.Vars{"hostname": "host"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -139,11 +138,11 @@ func TestServeHelpIsGrouped(t *testing.T) {
 	if code := run([]string{"serve", "--help"}, &out, &errOut); code != 0 {
 		t.Fatal(errOut.String())
 	}
-	general, rest, _ := strings.Cut(out.String(), "\n"+helpGroups[0].Title+"\n")
-	if flags := strings.Count(general, "\n      --"); flags != 2 {
-		t.Errorf("got %d ungrouped flags besides --help, want 2:\n%s", flags, general)
+	intro, rest, _ := strings.Cut(out.String(), "\n"+helpGroups[0].Title+":\n")
+	if !strings.Contains(intro, "\nExamples:\n") || strings.Contains(rest, "\nFlags:\n") {
+		t.Errorf("want examples first, and no ungrouped flags:\n%s", out.String())
 	}
-	cluster, rest, _ := strings.Cut(rest, "\n"+helpGroups[1].Title+"\n")
+	cluster, rest, _ := strings.Cut(rest, "\n"+helpGroups[1].Title+":\n")
 	for _, flag := range []string{
 		"node-name", "listen", "etcd", "store", "peer-listen", "gossip-listen", "cluster-secret-file", "api-keys-file",
 	} {
@@ -152,7 +151,7 @@ func TestServeHelpIsGrouped(t *testing.T) {
 		}
 	}
 	for _, group := range helpGroups[2:] {
-		if !strings.Contains(rest, "\n"+group.Title+"\n") {
+		if !strings.Contains(rest, "\n"+group.Title+":\n") {
 			t.Errorf("group %q is missing", group.Title)
 		}
 	}

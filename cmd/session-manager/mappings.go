@@ -16,7 +16,7 @@ type accountMapping struct {
 	cliente ownership.Cliente
 }
 
-// parseMappings parses the values of --as. Each is ACCOUNT=CLIENTE, or @FILE with one such mapping per line. Empty
+// parseMappings parses the values of --as. Each is PHONE=ID, or @FILE with one such mapping per line. Empty
 // lines and lines that start with # are skipped.
 func parseMappings(values []string) ([]accountMapping, error) {
 	var mappings []accountMapping
@@ -27,13 +27,13 @@ func parseMappings(values []string) ([]accountMapping, error) {
 		c, err := ownership.ParseCliente(strings.TrimSpace(number))
 		switch {
 		case !ok || !isAccount(account):
-			return fmt.Errorf("%q is not ACCOUNT=CLIENTE, such as 5491100000051=51", text)
+			return fmt.Errorf("%q is not PHONE=ID, such as 5491100000051=51", text)
 		case err != nil:
 			return fmt.Errorf("%q: %w", text, err)
 		case accounts[account]:
-			return fmt.Errorf("%s is named twice", account)
+			return fmt.Errorf("%s is listed twice", account)
 		case clientes[c]:
-			return fmt.Errorf("cliente %s is named twice", c)
+			return fmt.Errorf("account %s is listed twice", c)
 		}
 		accounts[account], clientes[c] = true, true
 		mappings = append(mappings, accountMapping{account, c})
@@ -61,7 +61,7 @@ func parseMappings(values []string) ([]accountMapping, error) {
 			}
 		}
 		if len(mappings) == before {
-			return nil, fmt.Errorf("%s names no account", file)
+			return nil, fmt.Errorf("%s lists no accounts", file)
 		}
 	}
 	return mappings, nil
@@ -82,6 +82,3 @@ func isAccount(text string) bool {
 
 // joinNotes joins notes into one table cell.
 func joinNotes(notes []string) string { return tableCell(strings.Join(notes, "; ")) }
-
-// tableCell collapses the white space in text that would break a table row.
-func tableCell(text string) string { return strings.Join(strings.Fields(text), " ") }

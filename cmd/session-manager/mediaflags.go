@@ -16,7 +16,7 @@ type byteSize int64
 func (s *byteSize) UnmarshalText(text []byte) error {
 	n, err := humanize.ParseBytes(string(text))
 	if err != nil || n > 1<<50 {
-		return fmt.Errorf("%q is no size: want one such as 100MB", text)
+		return fmt.Errorf("%q is not a size, such as 100MB", text)
 	}
 	*s = byteSize(n)
 	return nil
@@ -24,10 +24,10 @@ func (s *byteSize) UnmarshalText(text []byte) error {
 
 // mediaFlags configure the handling of media files.
 type mediaFlags struct {
-	Max   byteSize `default:"100MB" about:"media_max" placeholder:"SIZE"`
-	Space byteSize `default:"2GB" about:"media_space" placeholder:"SIZE"`
-	Cache byteSize `default:"1GB" about:"media_cache" placeholder:"SIZE"`
-	Dir   string   `type:"path" about:"media_dir" placeholder:"DIR"`
+	Max   byteSize `default:"100MB"`
+	Space byteSize `default:"2GB"`
+	Cache byteSize `default:"1GB"`
+	Dir   string   `type:"path"`
 }
 
 // maxWhatsAppFileSize is the size of the largest file that WhatsApp accepts.
@@ -45,9 +45,9 @@ func (f *mediaFlags) check(*app.Options) error {
 	}
 	switch {
 	case f.Max < 1<<20 || f.Max > maxWhatsAppFileSize:
-		return fmt.Errorf("--media-max: %s is not from 1MiB to %s", humanize.IBytes(uint64(f.Max)), humanize.IBytes(maxWhatsAppFileSize))
+		return fmt.Errorf("--media-max: must be between 1MiB and 2000MiB, got %s", humanize.IBytes(uint64(f.Max)))
 	case f.Space < 2*f.Max:
-		return fmt.Errorf("--media-space: %s is less than twice --media-max", humanize.Bytes(uint64(f.Space)))
+		return fmt.Errorf("--media-space: must be at least twice --media-max, got %s", humanize.Bytes(uint64(f.Space)))
 	}
 	return nil
 }

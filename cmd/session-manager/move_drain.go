@@ -12,17 +12,17 @@ import (
 const pollInterval = 200 * time.Millisecond
 
 type moveCmd struct {
-	Cliente uint64        `arg:"" help:"Number of the cliente."`
-	To      string        `help:"Name of the node that shall have it." placeholder:"NODE"`
-	Undo    bool          `help:"Leave the cliente to the ring again."`
-	Wait    time.Duration `default:"30s" help:"How long to wait until the node has it; 0: not at all."`
+	Cliente uint64 `arg:"" name:"account"`
+	To      string
+	Undo    bool
+	Wait    time.Duration `default:"30s"`
 	remote
 }
 
 // Run requests the move and waits for it to complete.
 func (c *moveCmd) Run(ctx context.Context, s streams) error {
 	if (c.To == "") == !c.Undo || c.Cliente == 0 {
-		return usageError{fmt.Errorf("move: want a cliente from 1, and either --to NODE or --undo")}
+		return usageError{fmt.Errorf("move: expected a positive account ID, and either --to NODE or --undo")}
 	}
 	owner := fmt.Sprintf("/owners/%d", c.Cliente)
 	if c.Undo {
@@ -43,20 +43,20 @@ func (c *moveCmd) Run(ctx context.Context, s streams) error {
 			return false, err.Error(), nil
 		}
 		if current.Owner == nil {
-			return false, fmt.Sprintf("cliente %d has no owner: it moves when it is next asked for", c.Cliente), nil
+			return false, fmt.Sprintf("account %d is not running and will move on its next request", c.Cliente), nil
 		}
 		if *current.Owner != c.To {
-			return false, fmt.Sprintf("cliente %d is still at %s", c.Cliente, *current.Owner), nil
+			return false, fmt.Sprintf("account %d is still on %s", c.Cliente, *current.Owner), nil
 		}
-		_, err := fmt.Fprintf(s.out, "cliente %d is at %s\n", c.Cliente, c.To)
+		_, err := fmt.Fprintf(s.out, "Account %d is on %s.\n", c.Cliente, c.To)
 		return true, "", err
 	})
 }
 
 type drainCmd struct {
-	Node string        `arg:"" help:"Name of the node."`
-	Undo bool          `help:"Let the node have clientes again."`
-	Wait time.Duration `default:"60s" help:"How long to wait until the node has none; 0: not at all."`
+	Node string `arg:""`
+	Undo bool
+	Wait time.Duration `default:"60s"`
 	remote
 }
 
@@ -80,10 +80,10 @@ func (c *drainCmd) Run(ctx context.Context, s streams) error {
 		}
 		for _, n := range cluster.Nodes {
 			if n.Name == c.Node && n.Owned > 0 {
-				return false, fmt.Sprintf("%s still has %d clientes", c.Node, n.Owned), nil
+				return false, fmt.Sprintf("%s still has %d accounts", c.Node, n.Owned), nil
 			}
 		}
-		_, err := fmt.Fprintf(s.out, "%s has no clientes\n", c.Node)
+		_, err := fmt.Fprintf(s.out, "%s has no accounts.\n", c.Node)
 		return true, "", err
 	})
 }
@@ -103,7 +103,7 @@ func pollUntil(ctx context.Context, timeout time.Duration, check func() (done bo
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("the order stands, but after %v %s", timeout, status)
+			return fmt.Errorf("stopped waiting after %v, but the request remains in effect: %s", timeout, status)
 		case <-time.After(pollInterval):
 		}
 	}

@@ -17,8 +17,8 @@ import (
 var pairPollInterval = time.Second
 
 type pairCmd struct {
-	Cliente uint64        `arg:"" help:"Number of the cliente."`
-	Wait    time.Duration `default:"5m" help:"How long to wait until the phone has scanned a code."`
+	Cliente uint64        `arg:"" name:"account"`
+	Wait    time.Duration `default:"5m"`
 	remote
 }
 
@@ -29,15 +29,15 @@ type pairStatus struct {
 	QR     *string `json:"qr_code_base64"`
 }
 
-var errNotPaired = errors.New("not paired")
+var errNotPaired = errors.New("not linked")
 
 // Run shows the account's current QR code in the terminal until the account is READY.
 func (c *pairCmd) Run(ctx context.Context, s streams) error {
 	if c.Cliente == 0 {
-		return usageError{errors.New("pair: want a cliente from 1")}
+		return usageError{errors.New("pair: expected a positive account ID")}
 	}
 	c.cliente = c.Cliente
-	ctx, cancel := context.WithTimeoutCause(ctx, c.Wait, fmt.Errorf("%w after %v: run this again for more codes", errNotPaired, c.Wait))
+	ctx, cancel := context.WithTimeoutCause(ctx, c.Wait, fmt.Errorf("%w after %v; run the command again for a new code", errNotPaired, c.Wait))
 	defer cancel()
 	last, picture, shown := pairStatus{}, "", ""
 	for {
@@ -55,13 +55,13 @@ func (c *pairCmd) Run(ctx context.Context, s streams) error {
 			c.printState(s.out, status)
 		}
 		if status.State == "QR_REQUIRED" && status.QR == nil && status.Action != last.Action { // WhatsApp asks for a passkey
-			fmt.Fprintf(s.out, "cliente %d: %s\n", c.Cliente, status.Action)
+			fmt.Fprintf(s.out, "Account %d: %s\n", c.Cliente, status.Action)
 		}
 		switch status.State {
 		case "READY":
 			return nil
 		case "ERROR", "DISCONNECTED_BANNED":
-			return fmt.Errorf("cliente %d: %w: %s", c.Cliente, errNotPaired, c.failureReason(ctx, status))
+			return fmt.Errorf("account %d: %w: %s", c.Cliente, errNotPaired, c.failureReason(ctx, status))
 		}
 		// The status has the code only as a picture. If fetching its text fails, the next poll tries again.
 		var text []byte
@@ -89,10 +89,10 @@ func (c *pairCmd) Run(ctx context.Context, s streams) error {
 func (c *pairCmd) printState(out io.Writer, status pairStatus) {
 	switch status.State {
 	case "READY":
-		fmt.Fprintf(out, "cliente %d is READY\nall accounts: %s/\n", c.Cliente, strings.TrimSuffix(c.URL, "/"))
+		fmt.Fprintf(out, "Account %d is READY.\nConsole: %s/\n", c.Cliente, strings.TrimSuffix(c.URL, "/"))
 	case "QR_REQUIRED":
 	default:
-		fmt.Fprintf(out, "cliente %d is %s\n", c.Cliente, status.State)
+		fmt.Fprintf(out, "Account %d is %s.\n", c.Cliente, status.State)
 	}
 }
 
@@ -114,8 +114,8 @@ func (c *pairCmd) printCode(out io.Writer, drawn string) {
 	if isTerminal(out) {
 		drawn = clear + whiteOnBlack + strings.ReplaceAll(drawn, "\n", plain+"\n"+whiteOnBlack) + plain
 	}
-	fmt.Fprintf(out, "%s\nWhatsApp on the phone: Settings, Linked devices, Link a device. "+
-		"Cliente %d; a code that has run out is replaced.\n", drawn, c.Cliente)
+	fmt.Fprintf(out, "%s\nTo link account %d, scan this code in WhatsApp under Settings > Linked devices > Link a device.\n"+
+		"The code refreshes automatically.\n", drawn, c.Cliente)
 }
 
 // drawCode renders a QR code as text, with two rows of modules per line. It draws the light modules, which suits a terminal with a

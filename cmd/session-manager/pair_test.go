@@ -88,7 +88,7 @@ func TestPairShowsEachCodeUntilReady(t *testing.T) {
 		}
 	}
 	if len(codes) != 2 || codes[0] != first || codes[1] != second ||
-		!strings.HasSuffix(out.String(), "\ncliente 51 is READY\nall accounts: "+node.URL+"/\n") {
+		!strings.HasSuffix(out.String(), "\nAccount 51 is READY.\nConsole: "+node.URL+"/\n") {
 		t.Errorf("codes %q in\n%s", codes, out.String())
 	}
 }
@@ -105,7 +105,7 @@ func TestPairReportsWhyItFailed(t *testing.T) {
 	for want, args := range map[string][]string{
 		"the account is locked": {"pair", "51", "--url", node.URL},
 		"connection refused":    {"pair", "51", "--url", "http://127.0.0.1:1"},
-		"want a cliente":        {"pair", "0"},
+		"positive account ID":   {"pair", "0"},
 	} {
 		var out, errOut bytes.Buffer
 		if code := run(args, &out, &errOut); code == 0 || strings.Count(errOut.String(), "\n") != 1 || !strings.Contains(errOut.String(), want) {

@@ -28,17 +28,17 @@ func exposureOf(path string) string {
 	mode := info.Mode().Perm()
 	switch {
 	case mode&writableByOthers != 0:
-		return fmt.Sprintf("%s can be changed by other users of this machine (mode %04o)", path, mode)
+		return fmt.Sprintf("%s is writable by other users (mode %04o)", path, mode)
 	case mode&worldReadable == 0:
 		return ""
 	case info.IsDir():
-		return fmt.Sprintf("%s can be read by other users of this machine (mode %04o)", path, mode)
+		return fmt.Sprintf("%s is readable by other users (mode %04o)", path, mode)
 	}
 	// A world-readable file is safe inside a directory that others can't enter.
 	if dir, err := os.Stat(filepath.Dir(path)); err == nil && dir.Mode().Perm()&0o001 == 0 {
 		return ""
 	}
-	return fmt.Sprintf("%s can be read by other users of this machine (mode %04o)", path, mode)
+	return fmt.Sprintf("%s is readable by other users (mode %04o)", path, mode)
 }
 
 // secretPaths returns the node's files and directories that must stay private.

@@ -28,66 +28,68 @@ import (
 
 // serveCmd holds the flags of serve, in the order in which the help shows them (see helpGroups).
 type serveCmd struct {
-	NodeName          string   `group:"cluster" default:"${hostname}" about:"node_name"`
-	Listen            string   `group:"cluster" default:"127.0.0.1:3001" about:"listen"`
-	APIKeysFile       string   `group:"cluster" type:"path" name:"api-keys-file" about:"api_keys_file" placeholder:"FILE"`
-	Etcd              []string `group:"cluster" about:"serve_etcd"`
-	Store             string   `group:"cluster" about:"serve_store"`
-	PeerListen        string   `group:"cluster" default:"127.0.0.1:0" about:"peer_listen"`
-	GossipListen      string   `group:"cluster" default:"127.0.0.1:0" about:"gossip_listen"`
-	ClusterSecretFile string   `group:"cluster" type:"path" about:"cluster_secret_file" placeholder:"FILE"`
+	NodeName          string   `group:"cluster" default:"${hostname}"`
+	Listen            string   `group:"cluster" default:"127.0.0.1:3001"`
+	APIKeysFile       string   `group:"cluster" type:"path" name:"api-keys-file"`
+	Etcd              []string `group:"cluster"`
+	Store             string   `group:"cluster"`
+	PeerListen        string   `group:"cluster" default:"127.0.0.1:0"`
+	GossipListen      string   `group:"cluster" default:"127.0.0.1:0"`
+	ClusterSecretFile string   `group:"cluster" type:"path"`
 
-	Data              string `group:"store" default:"./data" help:"Directory of this node's files. One process at a time may use it."`
-	StorePasswordFile string `group:"store" type:"path" about:"store_password_file" placeholder:"FILE"`
-	StoreConnections  int    `group:"store" default:"16" about:"store_connections"`
-	EtcdPrefix        string `group:"store" default:"/session-manager/" help:"Prefix of all etcd keys."`
-	EtcdCA            string `group:"store" type:"path" name:"etcd-ca-file" help:"Certificate authority of etcd (PEM)." placeholder:"FILE"`
-	EtcdCert          string `group:"store" type:"path" name:"etcd-cert-file" about:"etcd_cert" placeholder:"FILE"`
-	EtcdKey           string `group:"store" type:"path" name:"etcd-key-file" help:"Key of --etcd-cert-file (PEM)." placeholder:"FILE"`
-	EtcdUser          string `group:"store" help:"User of etcd."`
-	EtcdPasswordFile  string `group:"store" type:"path" about:"etcd_password_file" placeholder:"FILE"`
+	Data              string `group:"store" default:"./data"`
+	StorePasswordFile string `group:"store" type:"path"`
+	StoreConnections  int    `group:"store" default:"16"`
+	EtcdPrefix        string `group:"store" default:"/session-manager/"`
+	EtcdCA            string `group:"store" type:"path" name:"etcd-ca-file"`
+	EtcdCert          string `group:"store" type:"path" name:"etcd-cert-file"`
+	EtcdKey           string `group:"store" type:"path" name:"etcd-key-file"`
+	EtcdUser          string `group:"store"`
+	EtcdPasswordFile  string `group:"store" type:"path"`
 
 	TLS                     tlsFlags      `embed:""`
-	PublicURL               string        `group:"callers" name:"public-url" about:"public_url" placeholder:"URL"`
-	TrustedListen           string        `group:"callers" about:"trusted_listen"`
-	AllowedHost             []string      `group:"callers" about:"allowed_host"`
-	CORSOrigin              []string      `group:"callers" name:"cors-origin" about:"cors_origin"`
-	Insecure                bool          `group:"callers" about:"insecure"`
-	Default                 int64         `group:"callers" name:"default-cliente" placeholder:"N" about:"default_cliente"`
-	RateLimit               float64       `group:"callers" default:"0" about:"rate_limit"`
-	MaxConnections          int           `group:"callers" about:"max_connections"`
-	MaxConnectionsPerSource int           `group:"callers" about:"max_connections_per_source"`
-	IdleTimeout             time.Duration `group:"callers" default:"620s" about:"idle_timeout"`
-	Retention               time.Duration `group:"callers" name:"idempotency-retention" default:"168h" about:"retention"`
+	PublicURL               string        `group:"callers" name:"public-url"`
+	TrustedListen           string        `group:"callers"`
+	AllowedHost             []string      `group:"callers"`
+	CORSOrigin              []string      `group:"callers" name:"cors-origin"`
+	Insecure                bool          `group:"callers"`
+	Default                 int64         `group:"callers" name:"default-cliente"`
+	RateLimit               float64       `group:"callers" default:"0"`
+	MaxConnections          int           `group:"callers"`
+	MaxConnectionsPerSource int           `group:"callers"`
+	IdleTimeout             time.Duration `group:"callers" default:"620s"`
+	Retention               time.Duration `group:"callers" name:"idempotency-retention" default:"168h"`
 
-	SendPace         time.Duration `group:"whatsapp" default:"0s" about:"send_pace"`
-	Proxy            string        `group:"whatsapp" about:"proxy" placeholder:"URL"`
-	ProxyPrivate     *bool         `group:"whatsapp" name:"proxy-allow-private" negatable:"" about:"proxy_allow_private"`
-	DeviceName       string        `group:"whatsapp" default:"Session Manager" help:"What phones show under linked devices."`
-	WhatsappVersion  string        `group:"whatsapp" about:"whatsapp_version" placeholder:"2.3000.N"`
-	WhatsappEndpoint string        `group:"whatsapp" help:"ws://HOST:PORT/ws/chat of an emulator. Default: the real WhatsApp."`
-	WhatsappRootKey  string        `group:"whatsapp" help:"The emulator's root key, 64 hex digits."`
-	StartRate        int           `group:"whatsapp" default:"100" help:"Sessions started a second; 0: unlimited."`
-	MaxSessions      int           `group:"whatsapp" default:"0" about:"max_sessions"`
-	MaxUnpaired      int           `group:"whatsapp" default:"200" about:"max_unpaired"`
+	Emulator         bool          `group:"whatsapp" env:"-"`
+	EmulatorListen   string        `group:"whatsapp" env:"-"`
+	SendPace         time.Duration `group:"whatsapp" default:"0s"`
+	Proxy            string        `group:"whatsapp"`
+	ProxyPrivate     *bool         `group:"whatsapp" name:"proxy-allow-private" negatable:""`
+	DeviceName       string        `group:"whatsapp" default:"Session Manager"`
+	WhatsappVersion  string        `group:"whatsapp"`
+	WhatsappEndpoint string        `group:"whatsapp"`
+	WhatsappRootKey  string        `group:"whatsapp"`
+	StartRate        int           `group:"whatsapp" default:"100"`
+	MaxSessions      int           `group:"whatsapp" default:"0"`
+	MaxUnpaired      int           `group:"whatsapp" default:"200"`
 
-	Events       time.Duration `group:"events" name:"events-retention" default:"168h" about:"events_retention"`
+	Events       time.Duration `group:"events" name:"events-retention" default:"168h"`
 	Webhook      webhookFlags  `group:"events" embed:"" prefix:"webhook-"`
 	Media        mediaFlags    `group:"events" embed:"" prefix:"media-"`
-	FilesPrivate bool          `group:"events" name:"files-allow-private" about:"files_allow_private"`
+	FilesPrivate bool          `group:"events" name:"files-allow-private"`
 
-	PeerAdvertise     string        `group:"nodes" about:"peer_advertise"`
-	GossipAdvertise   string        `group:"nodes" help:"HOST:PORT at which other nodes reach --gossip-listen."`
-	ClusterSecretAlso string        `group:"nodes" type:"path" name:"cluster-secret-second-file" placeholder:"FILE" about:"secret_also"`
-	LeaseTTL          time.Duration `group:"nodes" name:"lease-ttl" default:"5s" about:"lease_ttl"`
-	DrainTimeout      time.Duration `group:"nodes" default:"25s" help:"How long SIGTERM may take to hand sessions over."`
-	DrainGrace        time.Duration `group:"nodes" default:"3s" about:"drain_grace"`
-	Rebalance         int           `group:"nodes" name:"rebalance-rate" default:"5" about:"rebalance"`
+	PeerAdvertise     string        `group:"nodes"`
+	GossipAdvertise   string        `group:"nodes"`
+	ClusterSecretAlso string        `group:"nodes" type:"path" name:"cluster-secret-second-file"`
+	LeaseTTL          time.Duration `group:"nodes" name:"lease-ttl" default:"5s"`
+	DrainTimeout      time.Duration `group:"nodes" default:"25s"`
+	DrainGrace        time.Duration `group:"nodes" default:"3s"`
+	Rebalance         int           `group:"nodes" name:"rebalance-rate" default:"5"`
 
-	LogLevel    slog.Level `group:"logs" default:"info" help:"debug, info, warn or error."`
-	LogFormat   string     `group:"logs" default:"text" enum:"text,json" help:"text or json."`
-	AccessLog   bool       `group:"logs" about:"access_log"`
-	PprofListen string     `group:"logs" about:"pprof_listen"`
+	LogLevel    slog.Level `group:"logs" default:"info"`
+	LogFormat   string     `group:"logs" default:"text" enum:"text,json"`
+	AccessLog   bool       `group:"logs"`
+	PprofListen string     `group:"logs"`
 }
 
 const (
@@ -110,9 +112,19 @@ func (c *serveCmd) Run(ctx context.Context, s streams, unknown unknownVariables)
 	if c.ClusterSecretFile != "" {
 		o.ReadSecrets = c.readClusterSecrets
 	}
+	o.Exit = func(code int) { out.Close(); os.Exit(code) }
+	run := runNode
+	if c.Emulator {
+		e, err := startEmulator(ctx, c.emulatorAddress(o.Listen), out.err)
+		if err != nil {
+			return fmt.Errorf("--emulator: %w", err)
+		}
+		defer e.Close()
+		e.attach(&o, out.out)
+		run = e.supervise
+	}
 	c.warnExposed(o, os.Args, o.Log)
 	unknown.log(o.Log)
-	o.Exit = func(code int) { out.Close(); os.Exit(code) }
 	if os.Getenv("GOGC") == "" {
 		tuneGC(ctx)
 		go releaseIdleMemory(ctx)
@@ -120,7 +132,7 @@ func (c *serveCmd) Run(ctx context.Context, s streams, unknown unknownVariables)
 	if self, err := os.Executable(); err == nil { // otherwise crashes are not reported
 		o.CrashWatcher = []string{self, "judge", "--log-format", c.LogFormat}
 	}
-	return runNode(ctx, o)
+	return run(ctx, o)
 }
 
 // runNode is a variable so that tests can keep nodes away from the real WhatsApp.
@@ -145,7 +157,7 @@ func (c *serveCmd) options(s streams) (app.Options, error) {
 	if c.Default != 0 {
 		var err error
 		if o.DefaultCliente, err = ownership.ParseCliente(strconv.FormatInt(c.Default, 10)); err != nil {
-			return app.Options{}, fmt.Errorf("--default-cliente: %d is not a cliente: 1 to 9007199254740991", c.Default)
+			return app.Options{}, fmt.Errorf("--default-cliente: must be between 1 and 9007199254740991, got %d", c.Default)
 		}
 	}
 	if port := os.Getenv("PORT"); port != "" && c.Listen == "127.0.0.1:3001" {
@@ -153,7 +165,7 @@ func (c *serveCmd) options(s streams) (app.Options, error) {
 	}
 	o.Timing.TTL = c.LeaseTTL
 	for _, check := range []func(*app.Options) error{
-		c.checkAddresses, c.loadSecrets, c.TLS.load, c.configureEtcd, c.checkStore, c.configureWhatsApp, c.checkLimits,
+		c.checkEmulator, c.checkAddresses, c.loadSecrets, c.TLS.load, c.configureEtcd, c.checkStore, c.configureWhatsApp, c.checkLimits,
 		c.Media.check, c.checkTiming, c.configureLoopbackWebhooks,
 	} {
 		if err := check(&o); err != nil {
@@ -167,8 +179,8 @@ func (c *serveCmd) loadSecrets(o *app.Options) error {
 	if c.APIKeysFile != "" {
 		_, err := keys.Open(c.APIKeysFile)
 		if errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("--api-keys-file: there is no %s: session-manager keys make --file %[1]s --name hub --clientes '*' makes it, "+
-				"with a first key", c.APIKeysFile)
+			return fmt.Errorf("--api-keys-file: %s does not exist; create it with: "+
+				"session-manager keys make --file %[1]s --name app --clientes '*'", c.APIKeysFile)
 		}
 		if err != nil {
 			return fmt.Errorf("--api-keys-file: %w", err)
@@ -176,10 +188,10 @@ func (c *serveCmd) loadSecrets(o *app.Options) error {
 	}
 	if c.ClusterSecretFile == "" {
 		if !c.Insecure && (!isLoopback(o.PeerListen) || !isLoopback(o.GossipListen)) {
-			return errors.New("--cluster-secret-file: needed where --peer-listen or --gossip-listen can be reached from other machines")
+			return errors.New("--cluster-secret-file: required when --peer-listen or --gossip-listen is reachable from other machines")
 		}
 		if c.ClusterSecretAlso != "" {
-			return errors.New("--cluster-secret-second-file: only with --cluster-secret-file")
+			return errors.New("--cluster-secret-second-file: requires --cluster-secret-file")
 		}
 		return nil
 	}
@@ -200,7 +212,7 @@ func (c *serveCmd) readClusterSecrets() ([][]byte, error) {
 			return nil, fmt.Errorf("%s: %w", f.name, err)
 		}
 		if len(secret) != peer.SecretSize {
-			return nil, fmt.Errorf("%s: %s has %d bytes, want 32 (head -c 32 /dev/urandom)", f.name, f.value, len(secret))
+			return nil, fmt.Errorf("%s: %s has %d bytes, expected 32; generate a secret with: head -c 32 /dev/urandom", f.name, f.value, len(secret))
 		}
 		secrets = append(secrets, secret)
 	}
@@ -214,20 +226,20 @@ func (c *serveCmd) configureEtcd(o *app.Options) error {
 			return fmt.Errorf("--etcd: %q is not http://HOST:PORT", endpoint)
 		}
 		if err := checkHostPort(address); err != nil {
-			return fmt.Errorf("--etcd: want http://HOST:PORT: %w", err)
+			return fmt.Errorf("--etcd: expected http://HOST:PORT: %w", err)
 		}
 	}
 	if !strings.HasSuffix(c.EtcdPrefix, "/") {
-		return fmt.Errorf("--etcd-prefix: %q does not end with a slash", c.EtcdPrefix)
+		return fmt.Errorf("--etcd-prefix: %q must end with a slash", c.EtcdPrefix)
 	}
 	if (c.EtcdUser == "") != (c.EtcdPasswordFile == "") {
-		return errors.New("--etcd-user, --etcd-password-file: one is needed with the other")
+		return errors.New("--etcd-user, --etcd-password-file: both must be set")
 	}
 	if err := requireAllOrNone([]flagValue{{"--etcd-cert-file", c.EtcdCert}, {"--etcd-key-file", c.EtcdKey}}); err != nil {
 		return err
 	}
 	if len(c.Etcd) == 0 && (c.EtcdUser != "" || c.EtcdCA != "" || c.EtcdCert != "") {
-		return errors.New("--etcd: needed with --etcd-user, --etcd-ca-file and --etcd-cert-file")
+		return errors.New("--etcd: required with --etcd-user, --etcd-ca-file and --etcd-cert-file")
 	}
 	if c.EtcdPasswordFile != "" {
 		if _, err := textfile.Read(c.EtcdPasswordFile); err != nil {
@@ -246,7 +258,7 @@ func (c *serveCmd) configureEtcd(o *app.Options) error {
 		}
 		o.Etcd.TLS.RootCAs = x509.NewCertPool()
 		if !o.Etcd.TLS.RootCAs.AppendCertsFromPEM(pem) {
-			return fmt.Errorf("--etcd-ca-file: %s holds no certificate", c.EtcdCA)
+			return fmt.Errorf("--etcd-ca-file: no certificate found in %s", c.EtcdCA)
 		}
 	}
 	if c.EtcdCert != "" {
@@ -269,11 +281,11 @@ func (c *serveCmd) configureEtcd(o *app.Options) error {
 
 func (c *serveCmd) checkStore(*app.Options) error {
 	if c.StoreConnections < 2 || c.StoreConnections > 1000 {
-		return fmt.Errorf("--store-connections: %d is not from 2 to 1000", c.StoreConnections)
+		return fmt.Errorf("--store-connections: must be between 2 and 1000, got %d", c.StoreConnections)
 	}
 	if c.StorePasswordFile != "" {
 		if !strings.HasPrefix(c.Store, "postgres") {
-			return errors.New("--store-password-file: only with --store postgres://USER@HOST/DATABASE")
+			return errors.New("--store-password-file: requires --store postgres://USER@HOST/DATABASE")
 		}
 		if _, err := textfile.Read(c.StorePasswordFile); err != nil {
 			return fmt.Errorf("--store-password-file: %w", err)
@@ -284,26 +296,26 @@ func (c *serveCmd) checkStore(*app.Options) error {
 			return nil
 		}
 	}
-	return errors.New("--store: want postgres://USER@HOST/DATABASE or sqlite:FILE")
+	return errors.New("--store: expected postgres://USER@HOST/DATABASE or sqlite:FILE")
 }
 
 func (c *serveCmd) checkLimits(*app.Options) error {
 	switch {
 	case c.MaxSessions < 0:
-		return fmt.Errorf("--max-sessions: %d is negative", c.MaxSessions)
+		return fmt.Errorf("--max-sessions: must not be negative, got %d", c.MaxSessions)
 	case c.IdleTimeout < time.Second:
-		return fmt.Errorf("--idle-timeout: %v is less than 1s", c.IdleTimeout)
+		return fmt.Errorf("--idle-timeout: must be at least 1s, got %v", c.IdleTimeout)
 	case !(c.RateLimit >= 0): // also true for NaN
-		return fmt.Errorf("--rate-limit: %v is not 0 or more", c.RateLimit)
+		return fmt.Errorf("--rate-limit: must be 0 or greater, got %v", c.RateLimit)
 	case c.SendPace < 0 || c.SendPace > account.MaxSendPace:
-		return fmt.Errorf("--send-pace: %v is not from 0s to %v", c.SendPace, account.MaxSendPace)
+		return fmt.Errorf("--send-pace: must be between 0s and %v, got %v", account.MaxSendPace, c.SendPace)
 	}
 	return nil
 }
 
 func (c *serveCmd) configureWhatsApp(o *app.Options) error {
 	if _, err := account.ParseProxy(c.Proxy); c.Proxy != "" && err != nil {
-		return errors.New("--proxy: it is not socks5://HOST:PORT or http://HOST:PORT")
+		return errors.New("--proxy: expected socks5://HOST:PORT or http://HOST:PORT")
 	}
 	o.PrivateProxies = c.Webhook.allowsPrivate() // the default of --proxy-allow-private
 	if c.ProxyPrivate != nil {
@@ -317,7 +329,7 @@ func (c *serveCmd) configureWhatsApp(o *app.Options) error {
 	}
 	if c.WhatsappEndpoint == "" {
 		if c.WhatsappRootKey != "" {
-			return errors.New("--whatsapp-root-key: only with --whatsapp-endpoint")
+			return errors.New("--whatsapp-root-key: requires --whatsapp-endpoint")
 		}
 		return nil
 	}
@@ -332,7 +344,7 @@ func (c *serveCmd) configureWhatsApp(o *app.Options) error {
 	}
 	key, err := hex.DecodeString(c.WhatsappRootKey)
 	if err != nil || len(key) != 32 {
-		return errors.New("--whatsapp-root-key: want 64 hex digits, as the emulator prints them")
+		return errors.New("--whatsapp-root-key: expected the 64 hex digits that the emulator prints")
 	}
 	o.WhatsAppRootKey = key
 	return nil
@@ -340,31 +352,31 @@ func (c *serveCmd) configureWhatsApp(o *app.Options) error {
 
 func (c *serveCmd) checkTiming(o *app.Options) error {
 	if c.LeaseTTL < minLeaseTTL || c.LeaseTTL > maxLeaseTTL || c.LeaseTTL%time.Second != 0 {
-		return fmt.Errorf("--lease-ttl: TTL is %v, want whole seconds from %v to %v", c.LeaseTTL, minLeaseTTL, maxLeaseTTL)
+		return fmt.Errorf("--lease-ttl: must be whole seconds from %v to %v, got %v", minLeaseTTL, maxLeaseTTL, c.LeaseTTL)
 	}
 	if err := o.Timing.Validate(); err != nil {
 		return fmt.Errorf("--lease-ttl: %w", err)
 	}
 	if c.DrainTimeout <= 0 {
-		return fmt.Errorf("--drain-timeout: %v is not positive", c.DrainTimeout)
+		return fmt.Errorf("--drain-timeout: must be positive, got %v", c.DrainTimeout)
 	}
 	if c.DrainGrace < 0 || c.DrainGrace >= c.DrainTimeout {
-		return fmt.Errorf("--drain-grace: %v is not from 0s to below --drain-timeout, %v", c.DrainGrace, c.DrainTimeout)
+		return fmt.Errorf("--drain-grace: must be at least 0s and less than --drain-timeout (%v), got %v", c.DrainTimeout, c.DrainGrace)
 	}
 	if c.Retention < 0 || c.Retention > 0 && c.Retention < reconcile.MinRetention {
-		return fmt.Errorf("--idempotency-retention: %v is neither 0 nor %v at least", c.Retention, reconcile.MinRetention)
+		return fmt.Errorf("--idempotency-retention: must be 0 or at least %v, got %v", reconcile.MinRetention, c.Retention)
 	}
 	if c.Events < 0 || c.Events > 0 && c.Events < reconcile.MinRetention {
-		return fmt.Errorf("--events-retention: %v is neither 0 nor %v at least", c.Events, reconcile.MinRetention)
+		return fmt.Errorf("--events-retention: must be 0 or at least %v, got %v", reconcile.MinRetention, c.Events)
 	}
 	if c.Rebalance < 0 {
-		return fmt.Errorf("--rebalance-rate: %d is negative", c.Rebalance)
+		return fmt.Errorf("--rebalance-rate: must not be negative, got %d", c.Rebalance)
 	}
 	if c.MaxUnpaired < 0 {
-		return fmt.Errorf("--max-unpaired: %d is negative", c.MaxUnpaired)
+		return fmt.Errorf("--max-unpaired: must not be negative, got %d", c.MaxUnpaired)
 	}
 	if c.StartRate < 0 {
-		return fmt.Errorf("--start-rate: %d is negative", c.StartRate)
+		return fmt.Errorf("--start-rate: must not be negative, got %d", c.StartRate)
 	}
 	return nil
 }

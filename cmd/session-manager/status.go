@@ -2,14 +2,25 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"text/tabwriter"
 )
 
-type statusCmd struct{ remote }
+type statusCmd struct {
+	jsonFlag
+	remote
+}
 
-// Run prints the cluster as a table.
+// Run prints the cluster as a table or as JSON.
 func (c *statusCmd) Run(ctx context.Context, s streams) error {
+	if c.JSON {
+		var raw json.RawMessage
+		if err := c.get(ctx, "/cluster", &raw); err != nil {
+			return err
+		}
+		return printJSON(s.out, raw)
+	}
 	var cluster struct {
 		Nodes []struct {
 			Name      string `json:"name"`
@@ -35,15 +46,19 @@ func (c *statusCmd) Run(ctx context.Context, s streams) error {
 		fmt.Fprintf(table, "%s\t%s\t%v\t%s\t%d\t%d\t%s\n", n.Name, n.State, n.Alive, n.Address, n.Sessions, n.Owned, n.VouchedBy)
 		sessions, owned = sessions+n.Sessions, owned+n.Owned
 	}
-	fmt.Fprintf(table, "%d nodes\t\t\t\t%d\t%d\t\n", len(cluster.Nodes), sessions, owned)
+	total := fmt.Sprintf("%d nodes", len(cluster.Nodes))
+	if len(cluster.Nodes) == 1 {
+		total = "1 node"
+	}
+	fmt.Fprintf(table, "%s\t\t\t\t%d\t%d\t\n", total, sessions, owned)
 	if err := table.Flush(); err != nil {
 		return err
 	}
 	if why := cluster.Self.WhatsApp; why != "" {
-		cluster.Troubles = append(cluster.Troubles, "it cannot reach WhatsApp: "+why)
+		cluster.Troubles = append(cluster.Troubles, "cannot reach WhatsApp: "+why)
 	}
 	for _, trouble := range cluster.Troubles {
-		fmt.Fprintln(s.out, "TROUBLE at the node that answers:", trouble)
+		fmt.Fprintln(s.out, "TROUBLE on the responding node:", trouble)
 	}
 	return nil
 }

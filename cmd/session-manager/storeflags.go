@@ -16,9 +16,9 @@ import (
 
 // storeFlags locate the credential store for commands that don't need a running node.
 type storeFlags struct {
-	Store             string `about:"store"`
-	StorePasswordFile string `type:"path" help:"File with the password of the role in --store." placeholder:"FILE"`
-	Data              string `default:"./data" help:"Directory of the node, where the store is in it."`
+	Store             string
+	StorePasswordFile string `type:"path"`
+	Data              string `default:"./data"`
 }
 
 // url returns the store's URL, which defaults to a SQLite file in the data directory.
@@ -36,7 +36,7 @@ func (f *storeFlags) sqliteFile() (path string, ok bool) {
 func (f *storeFlags) open(ctx context.Context) (*store.Store, error) {
 	if file, ok := f.sqliteFile(); ok {
 		if _, err := os.Stat(file); err != nil {
-			return nil, usageError{fmt.Errorf("there is no credential store: %w. Give the nodes' --store, or their --data", err)}
+			return nil, usageError{fmt.Errorf("database not found: %w. Pass the same --store or --data as the nodes", err)}
 		}
 	}
 	return f.connect(ctx)
@@ -56,8 +56,8 @@ func (f *storeFlags) openInitialized(ctx context.Context) (*store.Store, error) 
 	}
 	bootstrap, err := st.Identity.ReadIdentity(ctx)
 	if err == nil && bootstrap.Identity.UUID == "" {
-		err = usageError{errors.New("no node has ever used this store. Give the nodes' --store, or their --data; " +
-			"where a backup is to be restored, do that first")}
+		err = usageError{errors.New("no node has ever used this database. Pass the same --store or --data as the nodes. " +
+			"If you are restoring a backup, do that first")}
 	}
 	if err != nil {
 		return nil, errors.Join(err, st.Close())

@@ -12,13 +12,13 @@ import (
 
 // tlsFlags are the TLS flags of serve.
 type tlsFlags struct {
-	Cert string `group:"callers" type:"path" name:"tls-cert-file" about:"cert" placeholder:"FILE"`
-	Key  string `group:"callers" type:"path" name:"tls-key-file" help:"Key of --tls-cert-file (PEM)." placeholder:"FILE"`
+	Cert string `group:"callers" type:"path" name:"tls-cert-file"`
+	Key  string `group:"callers" type:"path" name:"tls-key-file"`
 
-	PeerCert string `group:"nodes" type:"path" name:"peer-tls-cert-file" about:"peer_cert" placeholder:"FILE"`
-	PeerKey  string `group:"nodes" type:"path" name:"peer-tls-key-file" help:"Key of --peer-tls-cert-file (PEM)." placeholder:"FILE"`
-	PeerCA   string `group:"nodes" type:"path" name:"peer-tls-ca-file" about:"peer_ca" placeholder:"FILE"`
-	Peer     string `group:"nodes" name:"peer-tls" enum:",accept,offer,require" default:"" placeholder:"STEP" about:"peer_tls"`
+	PeerCert string `group:"nodes" type:"path" name:"peer-tls-cert-file"`
+	PeerKey  string `group:"nodes" type:"path" name:"peer-tls-key-file"`
+	PeerCA   string `group:"nodes" type:"path" name:"peer-tls-ca-file"`
+	Peer     string `group:"nodes" name:"peer-tls" enum:",accept,offer,require" default:""`
 }
 
 // load reads the certificates into o. Its errors name the flags.
@@ -37,7 +37,7 @@ func (c *tlsFlags) load(o *app.Options) error {
 		}
 	}
 	if c.PeerCert == "" && c.Peer != "" {
-		return errors.New("--peer-tls: needs --peer-tls-cert-file, --peer-tls-key-file and --peer-tls-ca-file")
+		return errors.New("--peer-tls: requires --peer-tls-cert-file, --peer-tls-key-file and --peer-tls-ca-file")
 	}
 	if c.PeerCert != "" {
 		o.PeerTLSStep = cmp.Or(etcd.PeerTLS(c.Peer), etcd.PeerTLSRequire)
@@ -60,7 +60,7 @@ func requireAllOrNone(flags []flagValue) error {
 	}
 	for _, f := range flags {
 		if given != "" && f.value == "" {
-			return fmt.Errorf("%s: needed with %s", f.name, given)
+			return fmt.Errorf("%s: required with %s", f.name, given)
 		}
 	}
 	return nil

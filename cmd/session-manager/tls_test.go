@@ -35,16 +35,16 @@ func TestInvalidCertificatesAreRejected(t *testing.T) {
 		args []string
 		want []string
 	}{
-		"certificate without key":   {public("cert", "key")[:2], []string{"--tls-key-file: needed with --tls-cert-file"}},
-		"key without certificate":   {public("cert", "key")[2:], []string{"--tls-cert-file: needed with --tls-key-file"}},
+		"certificate without key":   {public("cert", "key")[:2], []string{"--tls-key-file: required with --tls-cert-file"}},
+		"key without certificate":   {public("cert", "key")[2:], []string{"--tls-cert-file: required with --tls-key-file"}},
 		"no such file":              {public("none", "key"), []string{"--tls-cert-file", path("none")}},
 		"no such key":               {public("cert", "none"), []string{"--tls-key-file", path("none")}},
 		"garbage":                   {public("garbage", "key"), []string{"--tls-cert-file", path("garbage")}},
 		"another certificate's key": {public("cert", "key2"), []string{"--tls-key-file", path("key2"), "does not match"}},
-		"peer: no authority given":  {peer("cert", "key", "")[:4], []string{"--peer-tls-ca-file: needed with"}},
+		"peer: no authority given":  {peer("cert", "key", "")[:4], []string{"--peer-tls-ca-file: required with"}},
 		"peer: no such authority":   {peer("cert", "key", path("none")), []string{"--peer-tls-ca-file", path("none")}},
 		"peer: another authority":   {peer("cert", "key", b.File), []string{"--peer-tls-cert-file", path("cert"), "unknown authority"}},
-		"peer: TLS without files":   {[]string{"--peer-tls=require"}, []string{"--peer-tls: needs --peer-tls-cert-file"}},
+		"peer: TLS without files":   {[]string{"--peer-tls=require"}, []string{"--peer-tls: requires --peer-tls-cert-file"}},
 		"peer: expired":             {peer("expired", "expired-key", a.File), []string{"--peer-tls-cert-file", path("expired"), "expired"}},
 	} {
 		t.Run(name, func(t *testing.T) {

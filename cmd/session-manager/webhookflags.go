@@ -9,12 +9,12 @@ import (
 
 // webhookFlags configure webhook delivery.
 type webhookFlags struct {
-	MaxAge       time.Duration `default:"24h" about:"webhook_max_age"`
-	AllowPrivate *bool         `negatable:"" about:"webhook_allow_private"`
-	Timeout      time.Duration `default:"15s" help:"How long an endpoint has to answer, unless its webhook says otherwise."`
-	Retry        time.Duration `default:"10ms" about:"webhook_retry"`
-	Defer        time.Duration `default:"5m" about:"webhook_defer"`
-	Probe        time.Duration `default:"30s" help:"How often to retry an endpoint that is unreachable or answers 503."`
+	MaxAge       time.Duration `default:"24h"`
+	AllowPrivate *bool         `negatable:""`
+	Timeout      time.Duration `default:"15s"`
+	Retry        time.Duration `default:"10ms"`
+	Defer        time.Duration `default:"5m"`
+	Probe        time.Duration `default:"30s"`
 }
 
 func (f webhookFlags) options() app.Webhooks {

@@ -21,23 +21,31 @@ import (
 	"session-manager/bench/emulator/control"
 )
 
+const usage = `Usage: whatsapp-emulator [flags]
+
+Emulates WhatsApp's servers and phones, for development and tests. Phones and messages are kept in memory.
+To run it together with a node, use 'session-manager serve --emulator'.
+
+Flags:
+`
+
 func main() { os.Exit(run()) }
 
 func run() int {
 	flags := flag.NewFlagSet("whatsapp-emulator", flag.ContinueOnError)
-	listen := flags.String("listen", "127.0.0.1:4000", "address to serve on; port 0 is any free one")
-	seed := flags.String("root-seed", "", "text that fixes the root key; empty: a new key at each start")
-	level := flags.String("log-level", "warn", "debug, info, warn or error; to standard error")
-	few := flags.Bool("few-prekeys", false, "let new devices upload 50 one-time keys instead of 812: pairing costs an eighth")
+	listen := flags.String("listen", "127.0.0.1:4000", "`address` to listen on; port 0 picks a free port")
+	seed := flags.String("root-seed", "", "derive the root key from this `text` (default: a new key at each start)")
+	level := flags.String("log-level", "warn", "minimum `level` to log to standard error: debug, info, warn or error")
+	few := flags.Bool("few-prekeys", false, "have new devices upload 50 one-time keys instead of 812, which makes linking faster")
 	refresh := flags.Bool("refresh-codes", false,
-		"refuse the first scan of each device's code, and have the device show another one, as WhatsApp does")
-	first := flags.Duration("qr-first", time.Minute, "how long the first QR code of a pairing can be scanned")
-	next := flags.Duration("qr-next", 20*time.Second, "how long each further QR code can be scanned")
-	files := flags.String("media-dir", "", "folder in which to keep files until the end; empty: that for temporary files")
+		"reject each device's first scan and make it show a new QR code, as WhatsApp does")
+	first := flags.Duration("qr-first", time.Minute, "how long the first QR code is valid")
+	next := flags.Duration("qr-next", 20*time.Second, "how long each later QR code is valid")
+	files := flags.String("media-dir", "", "`directory` for uploaded files, which are deleted on exit (default: the system's temporary directory)")
 	flags.Usage = func() {
-		fmt.Fprintln(flags.Output(), "usage: whatsapp-emulator [flags]")
+		fmt.Fprint(flags.Output(), usage)
 		flags.PrintDefaults()
-		fmt.Fprint(flags.Output(), "\nOn the same port it is driven by HTTP:\n\n", control.Calls)
+		fmt.Fprint(flags.Output(), "\nHTTP API, on the same port:\n\n", control.Calls)
 	}
 	if err := flags.Parse(os.Args[1:]); errors.Is(err, flag.ErrHelp) {
 		return 0
@@ -45,7 +53,7 @@ func run() int {
 		return 2
 	}
 	if *first <= 0 || *next <= 0 {
-		fmt.Fprintln(os.Stderr, "whatsapp-emulator: --qr-first and --qr-next: want a time above 0, such as 20s")
+		fmt.Fprintln(os.Stderr, "whatsapp-emulator: --qr-first and --qr-next must be positive durations, such as 20s")
 		return 2
 	}
 	var threshold slog.Level

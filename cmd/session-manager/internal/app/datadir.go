@@ -15,7 +15,7 @@ import (
 const maxPastIncarnations = 8
 
 // errDataInUse means that another process uses the data directory.
-var errDataInUse = errors.New("in use by another process: stop it, or give this node another --data")
+var errDataInUse = errors.New("in use by another process: stop that process or pass a different --data")
 
 // dataDir is the node's data directory, locked against other processes. Holding the lock proves that the processes
 // listed by PastIncarnations have exited (rule 14).

@@ -20,7 +20,7 @@ func (d *dataDir) checkFreeSpace() error {
 	if err != nil || free >= minFirstStartBytes {
 		return nil // if the file system doesn't report its free space, try anyway
 	}
-	return ConfigError{fmt.Errorf("--data: the disk of %s has %d MB free, and a first start needs %d MB: make room, or name another directory",
+	return ConfigError{fmt.Errorf("--data: %s has %d MB free, but the first start needs %d MB: free up space or use another directory",
 		d.path, free>>20, uint64(minFirstStartBytes>>20))}
 }
 
@@ -28,7 +28,7 @@ func (d *dataDir) checkFreeSpace() error {
 func dataError(path string, err error) error {
 	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
 		free, _ := freeBytes(path)
-		return ConfigError{fmt.Errorf("--data: the disk of %s is full, %d KB are free: make room, or name another directory (%w)",
+		return ConfigError{fmt.Errorf("--data: the disk of %s is full (%d KB free): free up space or use another directory (%w)",
 			path, free>>10, err)}
 	}
 	return configError(fmt.Errorf("--data: %w", err))

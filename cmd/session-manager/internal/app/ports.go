@@ -154,7 +154,7 @@ func advertisedAddress(configured string, l net.Listener) (string, error) {
 	}
 	ip, err := sockaddr.GetPrivateIP()
 	if err != nil || ip == "" {
-		return "", fmt.Errorf("%w to advertise for %s: give --peer-advertise (%v)", errNoAddress, l.Addr(), err)
+		return "", fmt.Errorf("%w to advertise for %s: pass --peer-advertise (%v)", errNoAddress, l.Addr(), err)
 	}
 	return net.JoinHostPort(ip, strconv.Itoa(bound.Port)), nil
 }

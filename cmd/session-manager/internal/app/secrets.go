@@ -44,7 +44,7 @@ func (a *app) agreeOnSecrets(ctx context.Context, secrets peer.Secrets) (peer.Se
 		}
 		key, err := hex.DecodeString(text)
 		if err != nil || len(key) != peer.SecretSize {
-			return secrets, errors.New("the cluster secret in etcd is none: stop all nodes and delete the keys secret/ under --etcd-prefix")
+			return secrets, errors.New("the cluster secret in etcd is invalid: stop all nodes and delete the secret/ keys under --etcd-prefix")
 		}
 		secrets = peer.Secrets{Keys: [][]byte{key}, Generated: true}
 	}
@@ -54,9 +54,9 @@ func (a *app) agreeOnSecrets(ctx context.Context, secrets peer.Secrets) (peer.Se
 	}
 	err := a.etcd.CompareFingerprints(ctx, fingerprints)
 	if errors.Is(err, etcd.ErrOtherSecret) {
-		return secrets, ConfigError{fmt.Errorf("--cluster-secret-file: %w: give this node the file that the others have; "+
-			"while a secret is changed, "+
-			"the other one too, by --cluster-secret-second-file; where it is lost, stop all nodes and delete etcd's key %s",
+		return secrets, ConfigError{fmt.Errorf("--cluster-secret-file: %w: use the same file as the other nodes. "+
+			"During a rotation, pass the other secret as --cluster-secret-second-file. "+
+			"If the secret is lost, stop all nodes and delete the etcd key %s",
 			err, a.etcd.FingerprintsKey())}
 	}
 	return secrets, err
@@ -93,7 +93,7 @@ func (d *dataDir) Secret() ([]byte, error) {
 	case err != nil:
 		return nil, fmt.Errorf("data directory: %w", err)
 	case len(secret) != peer.SecretSize:
-		return nil, fmt.Errorf("%s has %d bytes, want %d: remove it, and another one is made", path, len(secret), peer.SecretSize)
+		return nil, fmt.Errorf("%s has %d bytes, expected %d: delete it to generate a new secret", path, len(secret), peer.SecretSize)
 	default:
 		return secret, nil
 	}
