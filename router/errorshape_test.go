@@ -38,6 +38,7 @@ func TestErrorsHaveOneShape(t *testing.T) {
 		c.Chat = func(string) ([]string, error) { return nil, account.ErrInvalidRecipient }
 	}
 	owner := startOwner(t, parse)
+	owner.fixture.events.own(t)
 	owner.fixture.session = newFakeSession(account.Snapshot{State: account.DisconnectedBanned})
 	r := start(t, ownedBy(owner.peer), func(c *Config) { parse(c); c.Keys = set })
 	for _, a := range r.actions() {

@@ -9,7 +9,8 @@ import (
 
 func setLabel(t *testing.T, s *Store, c ownership.Cliente, label string) {
 	t.Helper()
-	if _, err := s.Settings.ChangeSettings(testContext(t), c, func(set *account.Settings) error { set.Label = label; return nil }); err != nil {
+	change := func(set *account.Settings) error { set.Label = label; return nil }
+	if _, err := s.Settings.ChangeSettings(testContext(t), c, change); err != nil {
 		t.Fatal(err)
 	}
 }

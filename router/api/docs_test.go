@@ -13,7 +13,7 @@ import (
 )
 
 var settingDescriptions = map[string]string{
-	"label":       "Your name for the account, up to 100 characters. It is returned with the account and in lists, and never sent to WhatsApp.",
+	"label":       "Your name for the account, up to 100 characters. It is returned with the account and in lists.",
 	"device_name": "The name in the phone's list of linked devices, up to 50 characters. Applies from the next link.",
 	"history": "`recent` imports up to 2,000 messages at the next link, as events with `history` and `offline` set. " +
 		"Webhooks in the `hub` and `cloud` formats don't receive them.",
