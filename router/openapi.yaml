@@ -5219,8 +5219,8 @@ components:
             offline: false
     MessageSentEvent:
       description: >-
-        The account sent a message, through the API or from its phone. For a message sent through the API, this event also means that
-        WhatsApp has accepted it.
+        The account sent a message, through the API or from its phone. For a request to the API, this event is recorded before WhatsApp
+        accepts the message. `message.ack` reports the outcome.
       allOf:
         - {$ref: "#/components/schemas/EventEnvelope"}
         - type: object
@@ -5259,7 +5259,7 @@ components:
             callback_data: "order-4711"
     MessageAckEvent:
       description: >-
-        A message that the account sent was delivered, read, played or rejected. Receipts are merged: a message gets an event only when it
+        A message that the account sent was accepted, delivered, read, played or rejected. Receipts are merged: a message gets an event only when it
         reaches a higher level, so levels can be skipped, and a group message gets one event per level, not one per member. Receipts that
         arrive just before a node crashes can be lost.
       allOf:
@@ -5828,13 +5828,13 @@ components:
     MessageHeader:
       description: The fields of every event about a message, except `message.ack`.
       type: object
-      required: [id, chat, from, from_me, account_phone, phone, lid, name, is_group, timestamp, offline]
+      required: [id, chat, from, from_me, phone, lid, name, is_group, timestamp, offline]
       properties:
         id: {type: string, description: The message's ID.}
         chat: {type: string, description: "The chat's JID: the other person, or the group."}
         from: {type: string, description: The sender's JID.}
         from_me: {type: boolean, description: Whether the account is the sender.}
-        account_phone: {type: string, description: "The account's own phone number, in digits."}
+        account_phone: {type: string, description: "The account's own number, in digits. Absent in events stored before release 0.3."}
         phone:
           type: [string, "null"]
           description: The sender's number, or the recipient's if `from_me` is true. `null` if it is hidden, or if the recipient is a group.
@@ -5925,16 +5925,16 @@ components:
     MessageAckPayload:
       description: The delivery status of a message that the account sent.
       type: object
-      required: [id, chat, account_phone, phone, lid, is_group, ack, ack_name, by, timestamp]
+      required: [id, chat, phone, lid, is_group, ack, ack_name, by, timestamp]
       properties:
         id: {type: string, description: "The message's ID, as `POST /send` returned it."}
         chat: {type: string, description: The chat's JID.}
-        account_phone: {type: string, description: "The account's own phone number, in digits."}
+        account_phone: {type: string, description: "The account's own number, in digits. Absent in events stored before release 0.3."}
         phone: {type: [string, "null"], description: "The recipient's number. `null` if it is hidden, or for a group."}
         lid: {type: [string, "null"], description: "The recipient's LID. `null` if it is unknown, or for a group."}
         is_group: {type: boolean, description: Whether the chat is a group.}
         ack: {type: integer, description: "The level: -1 rejected, 1 accepted by WhatsApp, 2 delivered, 3 read, 4 played."}
-        ack_name: {$ref: "#/components/schemas/AckName", description: "The level's name, in the same order. `PENDING` (0) is reserved."}
+        ack_name: {$ref: "#/components/schemas/AckName", description: "`ERROR` is -1, `SERVER` 1, `DEVICE` 2, `READ` 3 and `PLAYED` 4. `PENDING` isn't sent."}
         by:
           type: [string, "null"]
           description: The JID of the person who sent the receipt. `null` for WhatsApp itself, or for several people.
@@ -6207,7 +6207,7 @@ components:
         view_once: {type: boolean, description: "`true` for a view-once file."}
         thumbnail: {type: boolean, description: "`true` if you can get a JPEG preview by adding `thumbnail=1` to the query of `url`."}
     MessageLocation:
-      description: A place on the map. For a live location, only the first position is reported.
+      description: A place on the map.
       type: object
       required: [latitude, longitude, name, address]
       properties:
