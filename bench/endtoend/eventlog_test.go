@@ -4,10 +4,12 @@ import (
 	"bufio"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"slices"
 	"strings"
 	"sync"
+	"testing"
 
 	"session-manager/bench/testkit/cluster"
 	"session-manager/node/ownership"
@@ -34,13 +36,19 @@ func (e *envelope) has(fields map[string]string) bool {
 
 // eventSink is a webhook endpoint that collects events.
 type eventSink struct {
+	t      *testing.T
 	mu     sync.Mutex // guards events
 	events []envelope
 }
 
 func (sink *eventSink) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	body, err := io.ReadAll(r.Body)
+	if err != nil {
+		return // the node has disconnected
+	}
+	checkEvent(sink.t, body)
 	var e envelope
-	if err := json.NewDecoder(r.Body).Decode(&e); err != nil {
+	if err := json.Unmarshal(body, &e); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
@@ -81,6 +89,7 @@ func (f *fixture) streamEvents(node *cluster.Node, c ownership.Cliente, do func(
 	defer response.Body.Close()
 	for in := bufio.NewScanner(response.Body); in.Scan(); {
 		if data, ok := strings.CutPrefix(in.Text(), "data: "); ok {
+			checkEvent(f.t, []byte(data))
 			var e envelope
 			if f.must(json.Unmarshal([]byte(data), &e)); !do(&e) {
 				return

@@ -21,6 +21,7 @@ import (
 
 // subscriber collects the message events of a stream, across reconnections.
 type subscriber struct {
+	t          *testing.T
 	lastID     string // last event ID; as in browsers, it is set by the blank line that ends the event
 	seen       map[string]bool
 	duplicates int // number of events that arrived more than once
@@ -28,8 +29,8 @@ type subscriber struct {
 	count      atomic.Int64 // number of distinct events; safe to read from other goroutines
 }
 
-func newSubscriber() *subscriber {
-	return &subscriber{seen: make(map[string]bool), texts: make(map[ownership.Cliente][]string)}
+func newSubscriber(t *testing.T) *subscriber {
+	return &subscriber{t: t, seen: make(map[string]bool), texts: make(map[ownership.Cliente][]string)}
 }
 
 // listen reads events from a node until it has seen want messages in total. It returns an error if the stream ends
@@ -78,6 +79,7 @@ func (sub *subscriber) record(data string) error {
 	if data == "" {
 		return nil
 	}
+	checkEvent(sub.t, []byte(data))
 	var event struct {
 		ID      string            `json:"id"`
 		Cliente ownership.Cliente `json:"cliente_id"`
@@ -107,7 +109,7 @@ func TestEventStreamSurvivesMoveAndFailover(t *testing.T) {
 	c := f.accounts[0]
 	node, to := f.nonOwners(c)[0], f.nonOwners(c)[1]
 	ctx := testCtx(t)
-	sub := newSubscriber()
+	sub := newSubscriber(t)
 	f.must(sub.listen(ctx, node, c, 0)) // gets the current event ID
 	done := make(chan int)
 	go func() {
@@ -147,7 +149,7 @@ func TestEventStreamOfAllAccountsSurvivesMoves(t *testing.T) {
 	t.Parallel()
 	const messages = 12
 	f := startCluster(t, 3, cluster.Options{Nodes: 3, Store: cluster.Postgres})
-	node, sub := f.Nodes()[0], newSubscriber()
+	node, sub := f.Nodes()[0], newSubscriber(t)
 	ctx := testCtx(t)
 	f.must(sub.listen(ctx, node, 0, 0)) // gets the current event ID
 	done := make(chan error, 1)

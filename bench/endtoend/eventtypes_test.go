@@ -31,7 +31,7 @@ func TestEveryEventTypeIsDelivered(t *testing.T) {
 	t.Parallel()
 	// Only with the full number of prekeys does the phone sync the push name, which an account needs to go online.
 	f := startClusterWith(t, 0, cluster.Options{Nodes: 3, Store: cluster.Postgres, NodeArgs: []string{cluster.AllowPrivate}}, "")
-	sink := &eventSink{}
+	sink := &eventSink{t: t}
 	endpoint := httptest.NewServer(sink)
 	defer endpoint.Close()
 	_, err := f.Client().AddWebhook(waitCtx(t), 0, cluster.Webhook{URL: endpoint.URL,

@@ -17,7 +17,7 @@ func TestPresenceSurvivesFailover(t *testing.T) {
 	const c = ownership.Cliente(51)
 	_, err := f.Pair(waitCtx(t), c, cluster.NumberOf(c))
 	f.must(err)
-	sink := &eventSink{}
+	sink := &eventSink{t: t}
 	endpoint := httptest.NewServer(sink)
 	defer endpoint.Close()
 	_, err = f.Client().AddWebhook(waitCtx(t), c, cluster.Webhook{URL: endpoint.URL, Events: []string{"chat.presence"}})

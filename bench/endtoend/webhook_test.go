@@ -25,6 +25,7 @@ func (f *fixture) withWebhook() *webhookFixture {
 	r, err := receiver.Start(1)
 	f.must(err)
 	f.t.Cleanup(r.Close)
+	r.SetInspector(func(body []byte) { checkEvent(f.t, body) })
 	_, err = f.Client().AddReceiver(waitCtx(f.t), 0, cluster.Webhook{Events: []string{"message"}}, r)
 	f.must(err)
 	return &webhookFixture{f, r, make(map[ownership.Cliente][]string)}

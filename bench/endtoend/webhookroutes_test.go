@@ -37,6 +37,7 @@ type delivery struct {
 // endpoints is a server that records deliveries to any path. The test controls the responses of /main.
 type endpoints struct {
 	*httptest.Server
+	t          *testing.T
 	mu         sync.Mutex // guards the fields below
 	status     int
 	rejectText string // /main responds with 422 to a message with this text
@@ -45,7 +46,10 @@ type endpoints struct {
 
 func (e *endpoints) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	p := delivery{path: r.URL.Path, header: r.Header}
-	p.body, _ = io.ReadAll(r.Body)
+	var err error
+	if p.body, err = io.ReadAll(r.Body); err == nil && p.path != "/hub" { // the hub's format isn't an event
+		checkEvent(e.t, p.body)
+	}
 	_ = json.Unmarshal(p.body, &p.event)
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -130,7 +134,7 @@ func TestWebhookCommands(t *testing.T) {
 	t.Parallel()
 	f := joinShared(t, cluster.Postgres, 1)
 	c, nodes := f.accounts[0], f.Nodes()
-	e := &endpoints{status: http.StatusNoContent}
+	e := &endpoints{t: t, status: http.StatusNoContent}
 	e.Server = httptest.NewServer(e)
 	defer e.Close()
 	created := f.doWebhook(nodes[0], "POST", "", fmt.Sprintf(`{"url":%q,"events":["message"]}`, e.URL+"/main"), c, http.StatusCreated)

@@ -48,6 +48,7 @@ type Receiver struct {
 	mu       sync.Mutex // guards the fields below
 	key      *standardwebhooks.Webhook
 	behavior Behavior
+	inspect  func(body []byte) // may be nil
 	random   *rand.Rand
 	server   *http.Server // nil while down
 	history  history
@@ -91,6 +92,13 @@ func (r *Receiver) SetBehavior(c Behavior) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.behavior = c
+}
+
+// SetInspector sets a function that gets the body of each later request. It may be called concurrently.
+func (r *Receiver) SetInspector(inspect func(body []byte)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.inspect = inspect
 }
 
 // Down closes the listener and all connections, and waits for the requests in flight.
@@ -141,6 +149,12 @@ func (r *Receiver) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	case <-r.hasSecret:
 	case <-req.Context().Done():
 		return
+	}
+	r.mu.Lock()
+	inspect := r.inspect
+	r.mu.Unlock()
+	if inspect != nil {
+		inspect(body)
 	}
 	delay, status := r.nextResponse()
 	if testkit.Sleep(req.Context(), delay) != nil {
