@@ -2,31 +2,88 @@ package router
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"session-manager/bench/testkit/docgen"
+	"session-manager/bench/testkit/eventschema"
 	"session-manager/node/account"
 )
 
-// The README's lists of events are generated from account.EventTypes. `go test ./router -run Documented -update` writes them.
+// testEvent is sent by POST /webhooks/{id}/test. It has a schema, but no row in account.EventTypes, because no one can subscribe to it.
+const testEvent = "webhook.test"
+
+func TestEveryEventTypeHasASchemaAndAValidExample(t *testing.T) {
+	t.Parallel()
+	schema, err := eventschema.Load("openapi.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := append(slices.Clone(account.EventNames), testEvent)
+	slices.Sort(want)
+	if got := schema.Names(); !slices.Equal(got, want) {
+		t.Fatalf("the schema Event has the events %q, want %q", got, want)
+	}
+	for _, name := range want {
+		examples := schema.Examples(name)
+		if len(examples) == 0 {
+			t.Errorf("%s has no example", name)
+		}
+		for _, example := range examples {
+			if err := schema.Validate(example); err != nil {
+				t.Errorf("example of %s: %v", name, err)
+			}
+		}
+	}
+	// An event that UnknownEvent doesn't exclude would match two members of the union.
+	excluded := loadSchemaDocs(t).unknownEventExclusions()
+	slices.Sort(excluded)
+	if !slices.Equal(excluded, want) {
+		t.Errorf("UnknownEvent excludes %q, want %q", excluded, want)
+	}
+}
+
+// eventPage returns the page in docs that describes an event.
+func eventPage(name string) string {
+	switch subject, _, _ := strings.Cut(name, "."); subject {
+	case "message", "poll":
+		return "message-events.md"
+	case "group":
+		return "group-events.md"
+	}
+	return "account-events.md"
+}
+
+// The event reference is generated from account.EventTypes and openapi.yaml. To rewrite it, run
+// `go test ./router -run EventsAreDocumented -update`.
 func TestEventsAreDocumented(t *testing.T) {
-	events := "| `event` | sent when | stored | `*` includes it for |\n|---|---|---|---|\n"
-	cloud := "| event | becomes | in `*` |\n|---|---|---|\n"
-	yesNo := map[bool]string{true: "yes", false: "no"}
+	events := "| Event | Sent when | Stored | Included in `*` |\n|---|---|---|---|\n"
+	cloud := "| Event | Delivered as | Included in `*` |\n|---|---|---|\n"
+	yesNo := map[bool]string{true: "Yes", false: "No"}
+	wildcard := map[account.Subscribers]string{
+		account.Streams | account.Webhooks: "Yes", account.Streams: "Streams only", account.Webhooks: "Webhooks only", 0: "No",
+	}
 	for _, e := range account.EventTypes {
-		var subscribers []string
-		if e.Wildcard&account.Streams != 0 {
-			subscribers = append(subscribers, "streams")
-		}
-		if e.Wildcard&account.Webhooks != 0 {
-			subscribers = append(subscribers, "webhooks")
-		}
-		events += fmt.Sprintf("| `%s` | %s | %s | %s |\n", e.Name, e.Description, yesNo[!e.Transient], strings.Join(subscribers, ", "))
+		events += fmt.Sprintf("| [`%s`](%s#%s) | %s | %s | %s |\n", e.Name, eventPage(e.Name), strings.ReplaceAll(e.Name, ".", ""),
+			e.Description, yesNo[!e.Transient], wildcard[e.Wildcard&^account.CloudWebhooks])
 		if e.CloudForm != "" {
 			cloud += fmt.Sprintf("| `%s` | %s | %s |\n", e.Name, e.CloudForm, yesNo[e.Wildcard&account.CloudWebhooks != 0])
 		}
 	}
-	docgen.Between(t, "README.md", "<!-- events, written by TestEventsAreDocumented -->\n", "<!-- end of events -->\n", events)
-	docgen.Between(t, "README.md", "<!-- cloud events, written by TestEventsAreDocumented -->\n", "<!-- end of cloud events -->\n", cloud)
+	docgen.Section(t, "docs/events.md", "events", events)
+	docgen.Section(t, "docs/cloud-api.md", "cloud-events", cloud)
+
+	docs := loadSchemaDocs(t)
+	docgen.Section(t, "docs/events.md", "example", docs.example(account.EventMessage))
+	docgen.Section(t, "docs/events.md", "envelope", docs.table(docs.fields(docs.schema("EventEnvelope"))))
+	docgen.Section(t, "docs/message-events.md", "header", docs.table(docs.fields(docs.schema("MessageHeader"))))
+	docgen.Section(t, "docs/message-content.md", "content", docs.content())
+	pages := make(map[string]string)
+	for _, name := range append(slices.Clone(account.EventNames), testEvent) {
+		pages[eventPage(name)] += docs.event(name)
+	}
+	for page, text := range pages {
+		docgen.Section(t, "docs/"+page, "events", text)
+	}
 }

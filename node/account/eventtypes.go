@@ -26,7 +26,7 @@ const (
 	EventPresence         = "chat.presence"
 )
 
-// EventType describes one type of event. Its texts are Markdown for router/README.md.
+// EventType describes one type of event. Its texts are Markdown for the tables in router/docs.
 type EventType struct {
 	Name        string
 	Transient   bool        // broadcast to current subscribers, and never stored
@@ -51,49 +51,49 @@ const (
 var EventTypes = []EventType{
 	{
 		Name: EventMessage, Wildcard: Streams | Webhooks | CloudWebhooks, Hub: true,
-		Description: "Someone wrote to the account or to one of its groups. Statuses and channel posts have no event",
-		CloudForm: "`messages` of the types text, image, video, audio, document, sticker, location and contacts; `interactive` for a reply to " +
-			"buttons, a list or a form (`nfm_reply`); `button` for a template's button. Business messages, orders, events and invitations are " +
-			"a text or a file, with a line for each button. Polls, payments, view-once messages and unknown types are `unsupported`. " +
-			"A file has an `id` for `GET /{media}`",
+		Description: "Someone sent a message to the account or to one of its groups",
+		CloudForm: "`messages` of type `text`, `image`, `video`, `audio`, `document`, `sticker`, `location` or `contacts`. A file has an `id` " +
+			"for `GET /{media}`. A reply to buttons, a list or a form (`nfm_reply`) is `interactive`, and a tap on a template's button is " +
+			"`button`. Business messages, orders, events and invitations become a text or a file, with one line per button. " +
+			"Polls, payments, view-once messages and unknown types are `unsupported`",
 	},
 	{
 		// Much Cloud API software would mistake the echo for an incoming message, so "*" leaves it out there.
 		Name: EventSent, Wildcard: Streams | Webhooks, FirstAck: true,
-		Description: "The account sent a message, through the API or from its phone (`source`)",
+		Description: "The account sent a message, through the API or from its phone",
 		CloudForm:   "`message_echoes` in the field `smb_message_echoes`, for messages sent from the account's phone",
 	},
 	{
 		Name: EventAck, Wildcard: Streams | Webhooks | CloudWebhooks,
-		Description: "The status of a sent message changed. `ack` is -1 (rejected), 1 (WhatsApp has it), 2 (delivered), 3 (read) or 4 (played)",
-		CloudForm:   "`statuses`: `sent`, `delivered`, `read`, or `failed` with `errors` (131048 while new chats are limited). Groups have none",
+		Description: "A sent message was accepted, delivered, read, played or rejected",
+		CloudForm:   "`statuses`: `sent`, `delivered`, `read`, or `failed` with `errors` (131048 while new chats are limited). Not for groups",
 	},
 	{
 		Name: EventReaction, Wildcard: Streams | Webhooks | CloudWebhooks, FirstAck: true,
-		Description: "A reaction was added or removed", CloudForm: "`messages` of the type `reaction`",
+		Description: "A reaction was added, changed or removed", CloudForm: "`messages` of type `reaction`",
 	},
 	{
 		Name: EventEdited, Wildcard: Streams | Webhooks | CloudWebhooks,
-		Description: "A message was edited", CloudForm: "`messages` of the type `edit`",
+		Description: "A message was edited", CloudForm: "`messages` of type `edit`",
 	},
 	{
 		Name: EventRevoked, Wildcard: Streams | Webhooks | CloudWebhooks,
-		Description: "A message was deleted for everyone", CloudForm: "`messages` of the type `revoke`",
+		Description: "A message was deleted for everyone", CloudForm: "`messages` of type `revoke`",
 	},
 	{Name: EventUndecryptable, Wildcard: Streams | Webhooks,
-		Description: "A message can't be decrypted yet. Its sender is asked to resend it"},
+		Description: "A message arrived that can't be decrypted yet"},
 	{Name: EventVote, Wildcard: Streams | Webhooks, Description: "Someone voted in a poll"},
-	{Name: EventStatus, Wildcard: Streams | Webhooks, Description: "The account has been offline for over 10 s, needs attention, or is back"},
+	{Name: EventStatus, Wildcard: Streams | Webhooks, Description: "The account's state changed"},
 	{Name: EventQR, Transient: true, Wildcard: Streams, Description: "A new QR code is ready to be scanned"},
-	{Name: EventPasskey, Transient: true, Wildcard: Streams, Description: "Linking needs a step with the owner's passkey"},
-	{Name: EventRestriction, Wildcard: Streams | Webhooks, Description: "A ban, a lock or a limit on new chats began or ended"},
+	{Name: EventPasskey, Transient: true, Wildcard: Streams, Description: "Linking requires a passkey step"},
+	{Name: EventRestriction, Wildcard: Streams | Webhooks, Description: "WhatsApp banned or locked the account, or limited its new chats"},
 	{Name: EventGroupJoined, Wildcard: Streams | Webhooks, Description: "The account created or joined a group, or was added to one"},
 	{Name: EventGroupLeft, Wildcard: Streams | Webhooks, Description: "The account left a group or was removed, or the group was deleted"},
 	{Name: EventParticipants, Wildcard: Streams | Webhooks, Description: "Members of a group were added, removed, promoted or demoted"},
 	{Name: EventGroupUpdate, Wildcard: Streams | Webhooks, Description: "A group's subject, description or settings changed"},
-	{Name: EventGroupJoinRequest, Wildcard: Streams | Webhooks, Description: "A request to join a group was created or revoked"},
+	{Name: EventGroupJoinRequest, Wildcard: Streams | Webhooks, Description: "A request to join a group was made or revoked"},
 	{Name: EventCall, Wildcard: Streams | Webhooks, Description: "Someone is calling the account"},
-	{Name: EventCallEnded, Wildcard: Streams | Webhooks, Description: "A call stopped ringing"},
+	{Name: EventCallEnded, Wildcard: Streams | Webhooks, Description: "An incoming call stopped ringing"},
 	{Name: EventPresence, Transient: true, Description: "Someone is typing or recording, or went online or offline"},
 }
 
