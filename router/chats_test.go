@@ -87,11 +87,11 @@ func TestChats(t *testing.T) {
 	get("/chats", 200, `"unread":0`)
 
 	get("/chats?limit=0", 400, "limit must be 1 to 500")
-	get("/chats?cursor=5.", 400, "cursor must be the next_cursor of an answer")
-	get("/chats/111/messages?cursor=a%20b", 400, "cursor must be the next_cursor of an answer")
+	get("/chats?cursor=5.", 400, "cursor must be the next_cursor of a previous response")
+	get("/chats/111/messages?cursor=a%20b", 400, "cursor must be the next_cursor of a previous response")
 	get("/chats/111/messages?limit=many", 400, "limit must be 1 to 500")
 	get("/chats/Ana/messages", 400, "INVALID_RECIPIENT")
-	get("/chats?of=111", 400, "want limit, cursor")
+	get("/chats?of=111", 400, "use limit, cursor")
 	for _, path := range []string{"/chats", "/chats/111/messages"} {
 		if got := fetch(t, "GET", "http://"+r.public+path, "", cliente, "X-API-Key: "+some); got.code != 403 {
 			t.Errorf("%s with the key of another account: %d %s", path, got.code, got.body)

@@ -92,7 +92,10 @@ func (w *fixture) set(situation string, soon time.Time) {
 
 // errorOf returns the known error with this text, or a new one.
 func errorOf(text string) error {
-	for _, err := range []error{account.ErrInvalidRecipient, account.ErrNoRecipientDevice, account.ErrKeyReused, account.ErrStoreUnavailable,
+	if text == "credential store unavailable" { // the contract's name for this error
+		return account.ErrStoreUnavailable
+	}
+	for _, err := range []error{account.ErrInvalidRecipient, account.ErrNoRecipientDevice, account.ErrKeyReused,
 		account.ErrAlreadyPaired, ownership.ErrUnknownOutcome} {
 		if err.Error() == text {
 			return err
@@ -148,25 +151,26 @@ func TestWhatsAppRejectionsMapToErrorCodes(t *testing.T) {
 		want  string
 	}{
 		{"recipient", &account.RejectedError{Code: 463}, 403, "",
-			`"code":"RECIPIENT_REFUSED","message":"WhatsApp does not let this account write to this recipient (463) - the recipient has to write ` +
+			`"code":"RECIPIENT_REFUSED","message":"WhatsApp does not allow this account to message this recipient (463); the ` +
+				`recipient has to write ` +
 				`first","whatsapp_code":463}`},
 		{"lock", &account.RejectedError{Code: 463, Until: until}, 429, "3599",
-			`"code":"REACHOUT_LOCKED","message":"WhatsApp lets this account begin no new chats for now - wait until the time ` +
-				`given","whatsapp_code":463,"until":"` + until.UTC().Format("2006-01-02T15:04:05.000Z07:00") + `"}`},
+			`"code":"REACHOUT_LOCKED","message":"WhatsApp has temporarily blocked this account from starting new chats; wait for ` +
+				`Retry-After","whatsapp_code":463,"until":"` + until.UTC().Format("2006-01-02T15:04:05.000Z07:00") + `"}`},
 		{"rate", &account.RejectedError{Code: 429}, 429, "60",
-			`"code":"WHATSAPP_RATE_LIMITED","message":"WhatsApp limits the rate of this account (429) - send more ` +
+			`"code":"WHATSAPP_RATE_LIMITED","message":"WhatsApp is rate limiting this account (429); send more ` +
 				`slowly","whatsapp_code":429}`},
 		{"rate, code 420", &account.RejectedError{Code: 420}, 429, "60",
-			`"code":"WHATSAPP_RATE_LIMITED","message":"WhatsApp limits the rate of this account (420) - send more ` +
+			`"code":"WHATSAPP_RATE_LIMITED","message":"WhatsApp is rate limiting this account (420); send more ` +
 				`slowly","whatsapp_code":420}`},
 		{"another code", &account.RejectedError{Code: 479}, 422, "",
-			`"code":"SEND_REFUSED","message":"WhatsApp refused the message with code 479","whatsapp_code":479}`},
+			`"code":"SEND_REFUSED","message":"WhatsApp rejected the message with code 479","whatsapp_code":479}`},
 		{"unknown number", account.ErrNotOnWhatsApp, 404, "",
-			`"code":"NOT_ON_WHATSAPP","message":"This number is not on WhatsApp - check its country and area code"}`},
-		{"unknown group", account.ErrGroupUnknown, 404, "", `"code":"GROUP_UNKNOWN","message":"WhatsApp knows no such group"}`},
+			`"code":"NOT_ON_WHATSAPP","message":"This number is not on WhatsApp; check its country code and area code"}`},
+		{"unknown group", account.ErrGroupUnknown, 404, "", `"code":"GROUP_UNKNOWN","message":"Group not found"}`},
 		{"not in the group", account.ErrNotInGroup, 403, "", `"code":"RECIPIENT_REFUSED","message":"This account is not in the group"}`},
 		{"no response to a query", account.ErrNoResponse, 503, "1",
-			`"code":"WHATSAPP_UNAVAILABLE","message":"WhatsApp did not answer, message not sent - retry"}`},
+			`"code":"WHATSAPP_UNAVAILABLE","message":"WhatsApp did not respond, and the message was not sent; retry"}`},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			s := newFakeSession(account.Snapshot{State: account.Ready})

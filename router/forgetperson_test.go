@@ -32,7 +32,7 @@ func TestForgetPerson(t *testing.T) {
 		want string
 	}{
 		{nil, 204, ""},
-		{fmt.Errorf("%w: it goes on", ownership.ErrUnknownOutcome), 504, "repeat this until it answers 204"},
+		{fmt.Errorf("%w: it goes on", ownership.ErrUnknownOutcome), 504, "repeat the request until it returns 204"},
 		{fmt.Errorf("%w: nobody", account.ErrInvalidRecipient), 400, "INVALID_RECIPIENT"},
 		{account.ErrStoreUnavailable, 503, "STORE_UNAVAILABLE"},
 	} {

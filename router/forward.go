@@ -32,7 +32,7 @@ func (r *Router) forward(req *call.Request, address string) (resp call.Response,
 	case err != nil:
 		return call.NotStarted(fmt.Sprintf("node at %s: %v", address, err)), r.classify(address, err)
 	case resp.Status == codes.NotOwner.Status, resp.NotStarted != "":
-		return call.NotStarted("node at " + address + ": it does not own the cliente, or not yet"), notStarted
+		return call.NotStarted("node at " + address + ": it does not own the account yet, or no longer does"), notStarted
 	case resp.Owner != "": // a response from an owner is final, whatever its status
 		if resp.Report != "" {
 			resp.Report = address
@@ -41,9 +41,9 @@ func (r *Router) forward(req *call.Request, address string) (resp call.Response,
 	case resp.Status == http.StatusForbidden:
 		r.logLimit.Log(r.log, slog.LevelError, "peer rejected this node; check that all nodes have the same cluster secret",
 			fmt.Errorf("node at %s", address))
-		return call.NotStarted("node at " + address + ": it refuses this node"), notStarted
+		return call.NotStarted("node at " + address + ": it rejected this node"), notStarted
 	case resp.Status == http.StatusNotFound:
-		return r.giveUp(req, false, "the node that has it runs a release that does not know this route: upgrade all nodes"), responded
+		return r.giveUp(req, false, "the account's node runs an older release without this route; upgrade all nodes"), responded
 	}
 	return resp, responded
 }

@@ -55,7 +55,7 @@ func (r *Router) readForwarded(w http.ResponseWriter, request *http.Request, req
 		return done, nil
 	}
 	if at := r.directory().Locate(req.Cliente); !at.Mine && (at.Owner != "" || !at.PlacementMine) { // reject before reading the whole file
-		return reject(codes.NotOwner, "it does not own the cliente")
+		return reject(codes.NotOwner, "it does not own the account")
 	}
 	f, err := r.cfg.Spool.Open(req.Cliente.String())
 	if err == nil {

@@ -27,7 +27,7 @@ func TestInvalidGroupRequestsNameTheField(t *testing.T) {
 		{"POST", "/groups", `{"subject":"` + long(101) + `","participants":["549"]}`, "subject"},
 		{"POST", "/groups", `{"subject":"x","participants":["549"],"picture":"y"}`, "picture"},
 		{"POST", "/groups", `{"subject":"x","participants":[` + strings.Repeat(`"549",`, 1023) + `"549"]}`, "participants"},
-		{"PATCH", "/groups/12@g.us", `{}`, "nothing to change"},
+		{"PATCH", "/groups/12@g.us", `{}`, "at least one field to change"},
 		{"PATCH", "/groups/12@g.us", `{"description":"` + long(2049) + `"}`, "description"},
 		{"PATCH", "/groups/12@g.us", `{"disappearing_seconds":60}`, "disappearing_seconds"},
 		{"PATCH", "/groups/12@g.us", `{"announce":"yes"}`, "announce"},
@@ -99,7 +99,7 @@ func TestFailedGroupChangeListsAppliedFields(t *testing.T) {
 		code       string
 		retryAfter string
 	}{
-		{account.ErrNotAdmin, 403, `"NOT_ADMIN","message":"Only admins of the group may do this - have one make this account an admin"`, ""},
+		{account.ErrNotAdmin, 403, `"NOT_ADMIN","message":"Only group admins can do this; ask one to make this account an admin"`, ""},
 		{account.ErrGroupChanged, 409, "GROUP_CHANGED", ""},
 		{&account.RejectedError{Code: 429, Backoff: 7 * time.Minute}, 429, "WHATSAPP_RATE_LIMITED", "420"},
 		{&account.RejectedError{Code: 423, What: "change"}, 422, "SEND_REFUSED", ""},

@@ -47,16 +47,16 @@ func TestInvalidMessageChangesAreRejected(t *testing.T) {
 	t.Parallel()
 	r, long := startOwner(t, nil), strings.Repeat("a", api.MaxText+1)
 	for request, want := range map[string]string{
-		`POST /messages/3EB0/reaction {"chat":"5491100000002"}`:                `emoji is missing`,
-		`POST /messages/3EB0/reaction {"emoji":"👍"}`:                           `chat is missing`,
+		`POST /messages/3EB0/reaction {"chat":"5491100000002"}`:                `emoji is required`,
+		`POST /messages/3EB0/reaction {"emoji":"👍"}`:                           `chat is required`,
 		`POST /messages/3EB0/reaction []`:                                      `Body is not a JSON object`,
-		`PUT /messages/3EB0 {"chat":"5491100000002"}`:                          `message is missing`,
+		`PUT /messages/3EB0 {"chat":"5491100000002"}`:                          `message is required`,
 		`PUT /messages/3EB0 {"chat":"5491100000002","text":"a"}`:               `There is no field text here: want chat, message`,
 		`PUT /messages/3EB0 {"chat":"5491100000002","caption":"` + long + `"}`: `TEXT_TOO_LONG`,
-		`DELETE /messages/3EB0 `:                                               `chat is missing`,
-		`POST /chats/5491100000002/read {}`:                                    `message_ids is missing`,
+		`DELETE /messages/3EB0 `:                                               `chat is required`,
+		`POST /chats/5491100000002/read {}`:                                    `message_ids is required`,
 		`POST /chats/5491100000002/typing {"state":"singing"}`:                 `state must be typing, recording or paused`,
-		`POST /chats/5491100000002/read {"message_ids":["a b"]}`:               `message_ids must be IDs of messages`,
+		`POST /chats/5491100000002/read {"message_ids":["a b"]}`:               `message_ids must be a list of message IDs`,
 		`POST /send {"to":"5491100000002","message":"a","type":"template"}`:    `NOT_DELIVERED_BY_WHATSAPP`,
 	} {
 		part := strings.SplitN(request, " ", 3)

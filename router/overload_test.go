@@ -70,7 +70,7 @@ func TestWaitingRequestsAreLimitedPerKey(t *testing.T) {
 		testwait.Eventually(t, "the request to wait", func() bool { return r.waiting.Load() == taken })
 	}
 	startWaiting(all, 1)
-	if got := status(all); got.code != 503 || !strings.Contains(got.body, "too many requests wait") {
+	if got := status(all); got.code != 503 || !strings.Contains(got.body, "too many requests are waiting") {
 		t.Errorf("second request with the same key: got %d %s, want 503", got.code, got.body)
 	}
 	startWaiting(some, 2)

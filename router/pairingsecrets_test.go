@@ -41,7 +41,8 @@ func TestQRCodesForWebhooksNeedRead(t *testing.T) {
 		{"POST", "/webhooks", `{"url":"https://hub.example"}`, false},
 	} {
 		got := fetch(t, row.method, "http://"+r.public+row.path, row.body, cliente, "X-API-Key: "+hooks)
-		if (got.code == 403) != row.rejected || row.rejected && !strings.Contains(got.body, "lacks the scope read, for session.qr") {
+		if (got.code == 403) != row.rejected || row.rejected && !strings.Contains(got.body,
+			"lacks the scope read, which is required for session.qr") {
 			t.Errorf("%s %s %s: %d %s", row.method, row.path, row.body, got.code, got.body)
 		}
 		if got := fetch(t, row.method, "http://"+r.public+row.path, row.body, cliente, "X-API-Key: "+reads); got.code/100 != 2 {

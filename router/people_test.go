@@ -61,9 +61,9 @@ func TestKnownContacts(t *testing.T) {
 		get("?q="+url.QueryEscape(q), 200, `{"contacts":[`+want+`],"next_cursor":null}`)
 	}
 	get("?limit=0", 400, "limit must be 1 to 500")
-	get("?cursor=%00", 400, "cursor must be the next_cursor of an answer")
-	get("?cursor=%FF", 400, "cursor must be the next_cursor of an answer")
-	get("?q="+strings.Repeat("a", 101), 400, "q has 100 characters at most")
+	get("?cursor=%00", 400, "cursor must be the next_cursor of a previous response")
+	get("?cursor=%FF", 400, "cursor must be the next_cursor of a previous response")
+	get("?q="+strings.Repeat("a", 101), 400, "q must be at most 100 characters")
 	w.known = false
 	get("", 404, "SESSION_NOT_FOUND")
 }
@@ -126,10 +126,10 @@ func TestPictureAboutAndBlockRoutes(t *testing.T) {
 		{"GET", "/contacts/549/picture?size=huge", "", 400, "size must be preview or full", ""},
 		{"GET", "/contacts/1@g.us/picture", "", 400, "/groups/{id}/picture", ""},
 		{"GET", group, "", 200, link, "picture 120363000000000001@g.us false"},
-		{"GET", "/groups/549/picture", "", 400, "This is no group", ""},
+		{"GET", "/groups/549/picture", "", 400, "The group ID must be a JID", ""},
 		{"PUT", group, `{"file":{"url":"https://hub/1.png"}}`, 200, `{"id":"8"}`, "set 120363000000000001@g.us https://hub/1.png0"},
 		{"PUT", group, `{"file":{"data":"aG9sYQ=="}}`, 200, `{"id":"8"}`, "set 120363000000000001@g.us 4"},
-		{"PUT", group, `{"file":{"message_id":"A"}}`, 400, "want either url or data", ""},
+		{"PUT", group, `{"file":{"message_id":"A"}}`, 400, "exactly one of url and data", ""},
 		{"PUT", group, `{}`, 400, "file must be", ""},
 		{"DELETE", group, "", 204, "", "remove 120363000000000001@g.us"},
 		{"GET", "/contacts/549/about", "", 200, `{"about":"hola","changed_at":"2026-01-02T03:04:05.000Z","hidden":false}`, "about 549"},

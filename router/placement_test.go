@@ -29,9 +29,9 @@ func TestTargetAndDrainRoutes(t *testing.T) {
 			`column 2: expected an object that starts with { - want {\"node\":\"NAME\"}"}`, ""},
 		{"PUT", "/owners/x/target", `{"node":"n2"}`, 400,
 			`{"error":true,"code":"INVALID_CLIENT_ID","message":"The account ID in the path must be a positive integer."}`, ""},
-		{"POST", "/owners/51/target", `{"node":"n2"}`, 405, `{"error":true,"code":"METHOD_NOT_ALLOWED","message":"This route takes DELETE, PUT"}`,
+		{"POST", "/owners/51/target", `{"node":"n2"}`, 405, `{"error":true,"code":"METHOD_NOT_ALLOWED","message":"Method not allowed; this route accepts DELETE, PUT"}`,
 			""}, // a browser page could send a POST
-		{"PUT", "/owners/51", ``, 405, `{"error":true,"code":"METHOD_NOT_ALLOWED","message":"This route takes GET"}`, ""},
+		{"PUT", "/owners/51", ``, 405, `{"error":true,"code":"METHOD_NOT_ALLOWED","message":"Method not allowed; this route accepts GET"}`, ""},
 	} {
 		w.placements = nil
 		got := fetch(t, c.method, "http://"+r.public+c.path, c.body)
@@ -44,7 +44,7 @@ func TestTargetAndDrainRoutes(t *testing.T) {
 	}
 	w.placementErr = errors.New("no leader")
 	got := fetch(t, "PUT", "http://"+r.public+"/drains/n2", "")
-	if want := `{"error":true,"code":"ORDER_NOT_TAKEN","message":"etcd did not take the order: no leader"}`; got.code != 503 ||
+	if want := `{"error":true,"code":"ORDER_NOT_TAKEN","message":"etcd did not accept the command: no leader"}`; got.code != 503 ||
 		got.errorBody() != want {
 		t.Errorf("got %d %s, want 503 %s", got.code, got.body, want)
 	}

@@ -63,8 +63,8 @@ func TestUnknownParameters(t *testing.T) {
 	w.locations[51] = account.OwnerLocation{Owner: "n1", Mine: true}
 	r := start(t, w, nil)
 	for path, want := range map[string]string{
-		"/events?cliente_id=51": "There is no parameter cliente_id: want types", "/sessions?status=ERROR": "want limit, cursor, state, owner",
-		"/webhooks?page=2": "want limit, cursor", "/session?x=1": "this route takes none", "/status?x=1": "", "/health?x=1": "",
+		"/events?cliente_id=51": "Unknown query parameter cliente_id: use types", "/sessions?status=ERROR": "use limit, cursor, state, owner",
+		"/webhooks?page=2": "use limit, cursor", "/session?x=1": "this route accepts no query parameters", "/status?x=1": "", "/health?x=1": "",
 	} {
 		got := fetch(t, "GET", "http://"+r.public+path, "", cliente)
 		if want == "" && got.code != 200 || want != "" && (got.code != 400 || !strings.Contains(got.body, want)) {

@@ -87,20 +87,20 @@ func (r *Router) route(req *call.Request) call.Response {
 				return call.NoContent
 			case lost && (resp.Status == http.StatusServiceUnavailable || resp.Status == http.StatusTooManyRequests ||
 				resp.Status == http.StatusFailedDependency):
-				return r.giveUp(req, lost, "another attempt was refused")
+				return r.giveUp(req, lost, "the retry was rejected")
 			}
 			return resp
 		case timedOut:
 			switch {
 			case flags&call.Command != 0:
-				return req.Reject(codes.OutcomeUnknown, "The session's owner did not answer in time - repeat the order")
+				return req.Reject(codes.OutcomeUnknown, "The account's node did not respond in time; repeat the request")
 			case flags&(call.Idempotent|call.NoRetry) != 0:
-				return req.Reject(codes.OutcomeUnknown, "The session's owner did not answer in time - outcome unknown")
+				return req.Reject(codes.OutcomeUnknown, "The account's node did not respond in time, so the outcome is unknown")
 			}
-			return r.giveUp(req, false, "the session's owner did not answer in time")
+			return r.giveUp(req, false, "the account's node did not respond in time")
 		case broken:
 			if flags&call.NoRetry != 0 {
-				return req.Reject(codes.OutcomeUnknown, "The connection to the session's owner broke - outcome unknown")
+				return req.Reject(codes.OutcomeUnknown, "The connection to the account's node was lost, so the outcome is unknown")
 			}
 			broke, lost = true, flags&call.Idempotent != 0
 		}
@@ -110,7 +110,7 @@ func (r *Router) route(req *call.Request) call.Response {
 		}
 		if !waiting {
 			if waiting = r.waiting.Take(req.KeyName(), 1, r.cfg.Limits.MaxWaiting, r.cfg.Limits.MaxWaiting/4); !waiting {
-				return r.giveUp(req, lost, "too many requests wait for their owners")
+				return r.giveUp(req, lost, "too many requests are waiting for an owner")
 			}
 		}
 		if r.pause(req.Cliente, at, min(pause, time.Until(lastAttempt))) {
@@ -135,7 +135,7 @@ func (r *Router) tryLocal(req *call.Request) call.Response {
 	return resp
 }
 
-const notHere = "no session of the cliente runs here"
+const notHere = "the account is not running on this node"
 
 // pause waits for d, or until the directory changes, and reports whether all of d has passed. It returns immediately if
 // the account's location already differs from seen.
@@ -170,7 +170,7 @@ func (r *Router) attempt(req *call.Request, at account.OwnerLocation) (resp call
 		w = atPlacement
 		resp, result = r.forward(req, at.PlacementAddress)
 	default:
-		resp, result = call.NotStarted("no node of the cluster takes clientes now"), notStarted
+		resp, result = call.NotStarted("no node in the cluster is accepting accounts"), notStarted
 	}
 	r.metrics.attempts[w][result].Inc()
 	return resp, result

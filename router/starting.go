@@ -71,7 +71,7 @@ func (r *Router) failFast(at account.OwnerLocation) error {
 // a retry is safe.
 func (r *Router) giveUp(req *call.Request, lost bool, reason string) call.Response {
 	if lost {
-		return req.Reject(codes.OutcomeUnknown, "The session's owner was lost - outcome unknown: "+reason)
+		return req.Reject(codes.OutcomeUnknown, "The account's node was lost, so the outcome is unknown: "+reason)
 	}
-	return req.Reject(codes.OwnerUnavailable, "No owner for this session yet: "+reason)
+	return req.Reject(codes.OwnerUnavailable, "No node is available for this account yet: "+reason)
 }

@@ -82,10 +82,11 @@ func typesOf(req *call.Request) sse.Types {
 func (r *Router) events(ctx context.Context, req *call.Request) call.Response {
 	types := typesOf(req)
 	if name := account.UnknownEvent(types); name != "" {
-		return req.Reject(codes.InvalidRequest, fmt.Sprintf(`types: there is no %q, only "*", %s`, name, strings.Join(account.EventNames, ", ")))
+		return req.Reject(codes.InvalidRequest, fmt.Sprintf(`types: unknown event %q; use "*" or %s`,
+			name, strings.Join(account.EventNames, ", ")))
 	}
 	if !req.HasScope(keys.Control) && !dropPasskeyEvents(req, types) {
-		return req.RejectScope(keys.Control, "API key lacks the scope control, for "+account.EventPasskey)
+		return req.RejectScope(keys.Control, "API key lacks the scope control, which is required for "+account.EventPasskey)
 	}
 	if req.Cliente == 0 {
 		return r.allEvents(ctx, req)
@@ -143,7 +144,7 @@ func (r *Router) openStream(ctx context.Context, req *call.Request, _ account.Se
 	}
 	feed, ok := log.Feed(req.Cliente)
 	if !ok {
-		return call.NotStarted("the session is only beginning")
+		return call.NotStarted("the account is still starting")
 	}
 	last, err := feed.Last(ctx)
 	if err != nil {
@@ -153,7 +154,7 @@ func (r *Router) openStream(ctx context.Context, req *call.Request, _ account.Se
 	if id := req.Arg(call.LastEvent); id != "" {
 		var epoch ownership.Token
 		if after, epoch, err = sse.ParseID(id); err != nil || after < 0 {
-			return req.Reject(codes.InvalidRequest, "Last-Event-ID is no id of a stream of this cliente")
+			return req.Reject(codes.InvalidRequest, "Last-Event-ID is not an event ID from this account's stream")
 		}
 		expired, err := log.Expired(ctx, req.Cliente)
 		if err != nil {
@@ -176,7 +177,7 @@ const eventStream = "text/event-stream"
 // takes a connection, and some connections must remain for other requests.
 func (r *Router) maxPeerStreams() int64 { return max(int64(r.cfg.Limits.MaxPeerConns)*3/4, 1) }
 
-const tooManyStreams = "Too many streams of events between nodes - retry, or ask the owner's node"
+const tooManyStreams = "Too many event streams are open between nodes; retry, or connect to the account's node"
 
 // forwardStream requests an event stream from another node.
 func (r *Router) forwardStream(req *call.Request, address string) (result call.Response, err error) {

@@ -76,7 +76,7 @@ func (s *fakeWebhooks) Rotate(ctx context.Context, c ownership.Cliente, id strin
 
 func (s *fakeWebhooks) Test(ctx context.Context, c ownership.Cliente, id, _ string) (int, string, error) {
 	_, err := s.Get(ctx, c, id)
-	return 500, "it answered 500", err
+	return 500, "the endpoint returned 500", err
 }
 
 func (s *fakeWebhooks) Redrive(ctx context.Context, c ownership.Cliente, id string) (int, error) {
@@ -128,10 +128,11 @@ func TestWebhookLifecycle(t *testing.T) {
 func TestFailingWebhookShowsItsState(t *testing.T) {
 	t.Parallel()
 	w := newFixture()
-	w.all = []account.Webhook{{ID: "wh_1", Cliente: 51, FailingSince: time.UnixMilli(1767530096000), LastError: "it answered 404", Waiting: 7,
-		Dead: 2}}
+	w.all = []account.Webhook{{ID: "wh_1", Cliente: 51, FailingSince: time.UnixMilli(1767530096000), LastError: "the endpoint returned 404",
+		Waiting: 7,
+		Dead:    2}}
 	base := "http://" + start(t, w, nil).public + "/webhooks"
-	want := `"failing_since":"2026-01-04T12:34:56.000Z","last_answer":"it answered 404","waiting":7,"dead":2}`
+	want := `"failing_since":"2026-01-04T12:34:56.000Z","last_answer":"the endpoint returned 404","waiting":7,"dead":2}`
 	for _, path := range []string{"", "/wh_1"} {
 		if got := fetch(t, "GET", base+path, "", cliente); got.code != 200 || !strings.Contains(got.body, want) {
 			t.Errorf("unexpected response: %d %s", got.code, got.body)
@@ -207,10 +208,10 @@ func TestWebhookAccessByKey(t *testing.T) {
 
 func TestPatchWebhook(t *testing.T) {
 	t.Parallel()
-	const gone = "its endpoint answered 410"
+	const gone = "the endpoint returned 410"
 	for name, c := range map[string]struct{ reason, body, want string }{
 		"a new URL enables it after a 410":           {gone, `{"url":"https://new.example/"}`, `"enabled":true,"paused":false,"reason":null`},
-		"the same URL doesn't":                       {gone, `{"url":"https://old.example/"}`, `"enabled":false,"paused":false,"reason":"its`},
+		"the same URL doesn't":                       {gone, `{"url":"https://old.example/"}`, `"enabled":false,"paused":false,"reason":"the`},
 		"an explicit enabled wins":                   {gone, `{"url":"https://new.example/","enabled":false}`, `"enabled":false`},
 		"a manually disabled webhook stays disabled": {"", `{"url":"https://new.example/"}`, `"enabled":false`},
 		"options are shown": {"", `{"max_attempts":4,"user_id_in_from":true}`,

@@ -28,7 +28,7 @@ func TestClusterRecoversFromEtcdDataLoss(t *testing.T) {
 		f.Etcd[0].Kill()
 		f.must(os.RemoveAll(data))
 		f.must(f.Etcd[0].Restart(waitCtx(t)))
-		f.checkEtcdMismatch("or it was wiped")
+		f.checkEtcdMismatch("if etcd was wiped")
 	})
 	t.Run("restored", func(t *testing.T) {
 		t.Parallel()
@@ -47,7 +47,7 @@ func TestClusterRecoversFromEtcdDataLoss(t *testing.T) {
 		f.must(os.RemoveAll(data))
 		f.must(os.CopyFS(data, os.DirFS(old)))
 		f.must(f.Etcd[0].Restart(waitCtx(t)))
-		f.checkEtcdMismatch("etcd was restored")
+		f.checkEtcdMismatch("restored from an old copy")
 	})
 }
 

@@ -177,7 +177,7 @@ func TestImportPitfalls(t *testing.T) {
 		f.checkChat(c)
 		old := filepath.Join(f.t.TempDir(), "copy.db")
 		f.must(os.WriteFile(old, content, 0o600))
-		f.wantImportError(c, old, fmt.Sprintf("is already here, as cliente %s: a second import would set its keys back", c))
+		f.wantImportError(c, old, fmt.Sprintf("was already imported as account %s; importing it again would roll back its keys", c))
 		f.checkChat(c)
 	})
 	var before referee.Stats

@@ -103,7 +103,7 @@ func TestImportExportRoundTrip(t *testing.T) {
 			testwait.Eventually(t, "the export to succeed", func() bool {
 				out, err := exec.CommandContext(waitCtx(t), filepath.Join(built.Dir(t), "session-manager"),
 					"export", "51", "--to", "sqlite:"+file, "--store", f.Store.URL()).CombinedOutput()
-				if err != nil && !strings.Contains(string(out), "has not ended yet") {
+				if err != nil && !strings.Contains(string(out), "is still stopping") {
 					t.Fatalf("%v: %s", err, out)
 				}
 				return err == nil

@@ -142,7 +142,7 @@ func TestNodeWithMismatchedPeerTLSGetsNoAccounts(t *testing.T) {
 	f.must(testkit.Await(waitCtx(t), "the reason in /readyz", readiness))
 	f.must(testkit.Await(waitCtx(t), "the reason at the other nodes", func(ctx context.Context) (bool, string, error) {
 		info, err := f.Nodes()[0].Client().ClusterInfo(ctx)
-		names := func(s string) bool { return strings.HasPrefix(s, odd.Name()+": its TLS") }
+		names := func(s string) bool { return strings.HasPrefix(s, odd.Name()+": its peer TLS") }
 		return slices.ContainsFunc(info.Troubles, names), fmt.Sprintf("%q, %v", info.Troubles, err), nil
 	}))
 	for _, c := range f.accounts {

@@ -36,7 +36,7 @@ func TestBackupAndRestore(t *testing.T) {
 		t.Fatal(err)
 	}
 	expect(0, "Saved the backup", "backup", file, "--data", data)
-	expect(1, "name a new file", "backup", file, "--data", data)
+	expect(1, "choose a new file name", "backup", file, "--data", data)
 
 	restored := filepath.Join(dir, "restored")
 	if err := os.Mkdir(restored, 0o700); err != nil {

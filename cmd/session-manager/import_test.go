@@ -95,15 +95,15 @@ func TestImportAndExport(t *testing.T) {
 		{"import --from FILE --as ANA=51 --data DATA", 0, []string{ana + ":1@s.whatsapp.net would become account 51", "--yes"}},
 		{"import --from FILE --as MANY --data DATA --yes", 1, []string{
 			ana + ":1@s.whatsapp.net is now account 51", beto + ":1@s.whatsapp.net is now account 52",
-			carla + ":1@s.whatsapp.net was never fully paired (it has no pre-keys): pair it again", "1 of 3 accounts was not moved"}},
+			carla + ":1@s.whatsapp.net was never fully linked (it has no pre-keys); link it again", "1 of 3 accounts was not moved"}},
 		{"import --from FILE --as ANA=51 --data DATA --yes", 0, []string{"is already imported as account 51"}},
-		{"import --from FILE --as ANA:1@s.whatsapp.net=54 --data DATA --yes", 1, []string{"is already here, as cliente 51"}},
+		{"import --from FILE --as ANA:1@s.whatsapp.net=54 --data DATA --yes", 1, []string{"was already imported as account 51"}},
 		{"import --from FILE --as 5491100000099=54 --data DATA --yes", 1, []string{"has no account 5491100000099"}},
 		{"import --from FILE --as DORA=54 --data DATA --yes --keep-source", 0, []string{"will break these accounts", "is now account 54"}},
 		{"import --from FILE", 0, []string{dora + ":1@s.whatsapp.net"}},
-		{"export 51 --to FILE --data DATA", 1, []string{"cliente 51 is running: stop it first (POST /session/stop)"}},
+		{"export 51 --to FILE --data DATA", 1, []string{"account 51 is running; stop it first (POST /session/stop)"}},
 		{"export x --to FILE --data DATA", 2, []string{"cliente"}},
-		{"export 99 --to FILE --data DATA", 1, []string{"cliente 99 is not paired"}},
+		{"export 99 --to FILE --data DATA", 1, []string{"account 99 is not linked"}},
 		{"export 51 --to sqlite:/nowhere/wa.db --data DATA", 2, []string{"Start the other gateway once"}},
 	} {
 		args := strings.NewReplacer("FILE", from, "DATA", data, "MANY", "@"+listFile, "ANA", ana, "BETO", beto, "DORA", dora).Replace(step.args)

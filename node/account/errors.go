@@ -11,7 +11,7 @@ import (
 // means that the message may have been sent, and the others mean that the request should be retried at the next owner.
 var (
 	// ErrNotReady means that the session can't send in its current state.
-	ErrNotReady = errors.New("session is not ready")
+	ErrNotReady = errors.New("the account is not ready")
 	// ErrInvalidRecipient means that the recipient is neither a phone number nor a JID.
 	ErrInvalidRecipient = errors.New("invalid recipient")
 	// ErrInvalidMessage means that a message is invalid. The wrapping error gives the reason.
@@ -24,57 +24,57 @@ var (
 	// ErrFetchFailed means that a file could not be fetched from its URL.
 	ErrFetchFailed = errors.New("the file could not be fetched")
 	// ErrUploadFailed means that none of WhatsApp's media hosts accepted the file.
-	ErrUploadFailed = errors.New("WhatsApp's media hosts do not take the file")
+	ErrUploadFailed = errors.New("uploading the file to WhatsApp failed")
 	// ErrMediaBusy means that too many file transfers are in flight.
-	ErrMediaBusy = errors.New("too many files are on their way at this node")
+	ErrMediaBusy = errors.New("this node is transferring too many files")
 	// ErrNoFile means that no file is known for a message.
-	ErrNoFile = errors.New("no file of this message is known")
+	ErrNoFile = errors.New("no file was found for this message")
 	// ErrReceivedFile means that a caller who may not read received messages asked to send the file of one.
 	ErrReceivedFile = errors.New("the file was received from another person")
 	// ErrFileGone means that WhatsApp's media hosts no longer have a file.
-	ErrFileGone = errors.New("WhatsApp doesn't have the file any more")
+	ErrFileGone = errors.New("WhatsApp no longer has the file")
 	// ErrPhoneOffline means that the account's phone didn't respond.
-	ErrPhoneOffline = errors.New("the account's phone does not answer")
+	ErrPhoneOffline = errors.New("the account's phone is not responding")
 	// ErrEditClosed means that a message is too old to be edited.
-	ErrEditClosed = errors.New("WhatsApp shows edits for 15 minutes after the message")
+	ErrEditClosed = errors.New("a message can be edited for only 15 minutes")
 	// ErrNotAdmin means that only admins of the group may do this.
-	ErrNotAdmin = errors.New("only admins of the group may do this")
+	ErrNotAdmin = errors.New("only group admins can do this")
 	// ErrInvalidCountry means that the default country is not a valid country code.
-	ErrInvalidCountry = errors.New("default_country is no country: want its two letters, such as AR")
+	ErrInvalidCountry = errors.New("default_country must be a two-letter country code, such as AR")
 	// ErrNoRecipientDevice means that the message couldn't be encrypted for any of the recipient's devices.
 	ErrNoRecipientDevice = errors.New("message reached no device of the recipient")
 	// ErrNotOnWhatsApp means that the number has no WhatsApp account.
 	ErrNotOnWhatsApp = errors.New("number is not on WhatsApp")
 	// ErrLIDUnknown means that no WhatsApp account has this LID.
-	ErrLIDUnknown = errors.New("WhatsApp knows nobody by this LID")
+	ErrLIDUnknown = errors.New("WhatsApp has no user with this LID")
 	// ErrGroupUnknown means that the group doesn't exist.
-	ErrGroupUnknown = errors.New("WhatsApp knows no such group")
+	ErrGroupUnknown = errors.New("group not found")
 	// ErrNotInGroup means that the account is not in the group.
 	ErrNotInGroup = errors.New("this account is not in the group")
 	// ErrAdminsOnly means that only admins may write to the group, and the account isn't one.
-	ErrAdminsOnly = errors.New("only admins may write to the group")
+	ErrAdminsOnly = errors.New("only admins can send messages to the group")
 	// ErrGroupChanged means that the group was changed concurrently.
-	ErrGroupChanged = errors.New("the group was changed meanwhile")
+	ErrGroupChanged = errors.New("the group was changed concurrently")
 	// ErrGroupFull means that a group has reached its member limit.
 	ErrGroupFull = errors.New("the group is full")
 	// ErrInviteRevoked means that an invite link was revoked or never existed.
-	ErrInviteRevoked = errors.New("the link to the group was revoked")
+	ErrInviteRevoked = errors.New("the invite link was revoked")
 	// ErrNoPicture means that a person or group has no picture.
 	ErrNoPicture = errors.New("there is no picture")
 	// ErrPictureHidden means that a person hides their picture from the account.
 	ErrPictureHidden = errors.New("the picture is hidden from this account")
 	// ErrNoCall means that no call with this ID is ringing.
-	ErrNoCall = errors.New("no such call rings")
+	ErrNoCall = errors.New("the call is not ringing")
 	// ErrNoResponse means that WhatsApp didn't respond to a query that the message depends on.
-	ErrNoResponse = errors.New("WhatsApp did not answer a question that the message depends on")
+	ErrNoResponse = errors.New("WhatsApp did not respond to a query")
 	// ErrKeyReused means that the idempotency key was already used with a different body.
 	ErrKeyReused = errors.New("idempotency key was used for another message")
 	// ErrBusy means that the account's send queue is full.
-	ErrBusy = errors.New("too many messages of this cliente wait to be sent")
+	ErrBusy = errors.New("too many messages are queued for this account")
 )
 
 // ErrDeleted means that the account is being deleted. Afterwards, its ID refers to a new account.
-var ErrDeleted = errors.New("the account was deleted by an order, and what is stored of it is being deleted")
+var ErrDeleted = errors.New("the account was deleted, and its data is still being removed")
 
 // Pairing errors.
 var (
@@ -83,36 +83,36 @@ var (
 	// ErrAlreadyPaired means that the account is already paired.
 	ErrAlreadyPaired = errors.New("session is already paired")
 	// ErrStopped means that an operator has stopped the account.
-	ErrStopped = errors.New("the session was stopped")
+	ErrStopped = errors.New("the account is stopped")
 	// ErrInvalidPhone means that a phone number isn't valid for a pairing code.
 	ErrInvalidPhone = errors.New("not a phone number with its country code")
 	// ErrInvalidPasskey means that a passkey response is malformed, or that WhatsApp rejected it.
-	ErrInvalidPasskey = errors.New("not an answer to WhatsApp's request for a passkey")
+	ErrInvalidPasskey = errors.New("invalid passkey response")
 	// ErrNoPasskeyPending means that WhatsApp isn't waiting for this passkey step.
-	ErrNoPasskeyPending = errors.New("WhatsApp does not wait for a passkey, or for its confirmation")
+	ErrNoPasskeyPending = errors.New("no passkey or confirmation is pending")
 	// ErrPasskeyPending means that pairing has reached a passkey step, so a new code would be useless.
-	ErrPasskeyPending = errors.New("WhatsApp waits for a passkey, or for its confirmation")
+	ErrPasskeyPending = errors.New("WhatsApp is waiting for a passkey or its confirmation")
 	// ErrPairingInterrupted means that pairing must start over.
-	ErrPairingInterrupted = errors.New("the pairing was interrupted")
+	ErrPairingInterrupted = errors.New("linking was interrupted")
 )
 
 // Errors of the credential store. Each wraps its cause.
 var (
 	// ErrStoreUnavailable means that the database is unreachable, read-only or full. Either nothing was written, or the
 	// commit wasn't confirmed.
-	ErrStoreUnavailable = errors.New("credential store unavailable")
+	ErrStoreUnavailable = errors.New("database unavailable")
 	// ErrStoreFailed means that the database is reachable but failed a statement for an unexpected reason. It matches
 	// ErrStoreUnavailable, because code handles both alike and only the message differs.
 	ErrStoreFailed error = storeFailed{}
 	// ErrValueRejected means that the database rejected a value. Nothing was written.
-	ErrValueRejected = errors.New("credential store refuses a value")
+	ErrValueRejected = errors.New("the database rejected a value")
 	// ErrCorrupt means that the account's stored credentials cannot be read.
 	ErrCorrupt = errors.New("stored credentials are corrupt")
 )
 
 type storeFailed struct{}
 
-func (storeFailed) Error() string        { return "credential store failed a statement" }
+func (storeFailed) Error() string        { return "database query failed" }
 func (storeFailed) Is(target error) bool { return target == ErrStoreUnavailable }
 
 // RejectedError is an error code that WhatsApp's server returned for a message, or for a query that the message depends
@@ -126,30 +126,30 @@ type RejectedError struct {
 
 func (r *RejectedError) Error() string {
 	if r.Until.IsZero() {
-		return fmt.Sprintf("WhatsApp refused the %s with code %d", cmp.Or(r.What, "message"), r.Code)
+		return fmt.Sprintf("WhatsApp rejected the %s with code %d", cmp.Or(r.What, "message"), r.Code)
 	}
-	return fmt.Sprintf("WhatsApp refused the message with code %d: new chats are locked until %s", r.Code, r.Until.UTC().Format(time.RFC3339))
+	return fmt.Sprintf("WhatsApp rejected the message with code %d: new chats are locked until %s", r.Code, r.Until.UTC().Format(time.RFC3339))
 }
 
 // PacedError means that a message was not sent because the account's send pace doesn't allow it yet.
 type PacedError struct{ Remaining time.Duration }
 
 func (e *PacedError) Error() string {
-	return fmt.Sprintf("this account sends its next message in %v at the earliest", e.Remaining.Round(time.Millisecond))
+	return fmt.Sprintf("this account can send its next message in %v", e.Remaining.Round(time.Millisecond))
 }
 
 // ThrottledError means that WhatsApp is throttling the account's number lookups. Nothing was sent.
 type ThrottledError struct{ Remaining time.Duration }
 
 func (e *ThrottledError) Error() string {
-	return fmt.Sprintf("WhatsApp looks up no numbers for this account for %v", e.Remaining.Round(time.Second))
+	return fmt.Sprintf("WhatsApp has paused number lookups for this account for %v", e.Remaining.Round(time.Second))
 }
 
 // DailyLimitError means that the account has reached its daily limit of checked numbers.
 type DailyLimitError struct{ Remaining time.Duration }
 
 func (e *DailyLimitError) Error() string {
-	return fmt.Sprintf("this account has checked as many numbers as is safe in a day: no more for %v", e.Remaining.Round(time.Second))
+	return fmt.Sprintf("this account has reached its daily limit of number checks; retry in %v", e.Remaining.Round(time.Second))
 }
 
 // RestrictedError means that an account has no device, and must not be paired because it is restricted.
@@ -166,7 +166,7 @@ type StoppedError struct {
 	Unconfirmed      bool   // as in Snapshot
 }
 
-func (*StoppedError) Error() string { return "the account was stopped by an order" }
+func (*StoppedError) Error() string { return "the account was stopped on request" }
 
 // QuarantinedError means that an account must stay offline for a while, because data that WhatsApp sent to it crashed a
 // node and would do so again.
@@ -176,6 +176,7 @@ type QuarantinedError struct {
 }
 
 func (e *QuarantinedError) Error() string {
-	return fmt.Sprintf("what WhatsApp sent to this account crashed a node (%s): it is left alone for %v, POST /session/restart tries at once",
+	return fmt.Sprintf(
+		"data that WhatsApp sent to this account crashed a node (%s); the account is paused for %v, or until POST /session/restart",
 		e.Cause, e.Remaining.Round(time.Second))
 }

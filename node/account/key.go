@@ -15,4 +15,4 @@ type Key struct {
 }
 
 // ErrNameTaken means that a key with that name already exists.
-var ErrNameTaken = errors.New("a key of that name exists")
+var ErrNameTaken = errors.New("a key with that name already exists")

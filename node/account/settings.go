@@ -46,7 +46,7 @@ func (s *Settings) Watch(jid string, follow bool) error {
 	case !follow:
 		people = slices.Delete(people, at, at+1)
 	case len(people) >= MaxWatched:
-		return fmt.Errorf("%w: an account follows the presence of %d people at most", ErrInvalidSetting, MaxWatched)
+		return fmt.Errorf("%w: an account can subscribe to the presence of at most %d people", ErrInvalidSetting, MaxWatched)
 	default:
 		people = append(people, jid)
 	}
@@ -80,27 +80,27 @@ func (s *Settings) Check() error {
 		return err
 	}
 	if utf8.RuneCountInString(s.DeviceName) > maxDeviceName || !utf8.ValidString(s.DeviceName) {
-		return fmt.Errorf("%w: device_name has %d characters at most", ErrInvalidSetting, maxDeviceName)
+		return fmt.Errorf("%w: device_name must be at most %d characters", ErrInvalidSetting, maxDeviceName)
 	}
 	for _, r := range s.DeviceName {
 		if unicode.IsControl(r) {
-			return fmt.Errorf("%w: device_name has a control character", ErrInvalidSetting)
+			return fmt.Errorf("%w: device_name must not contain control characters", ErrInvalidSetting)
 		}
 	}
 	if utf8.RuneCountInString(s.Label) > maxLabel || strings.ContainsFunc(s.Label, unicode.IsControl) {
 		return fmt.Errorf("%w: label must have at most %d characters and no control characters", ErrInvalidSetting, maxLabel)
 	}
 	if utf8.RuneCountInString(s.RejectCallsText) > maxRejectText {
-		return fmt.Errorf("%w: reject_calls_text has %d characters at most", ErrInvalidSetting, maxRejectText)
+		return fmt.Errorf("%w: reject_calls_text must be at most %d characters", ErrInvalidSetting, maxRejectText)
 	}
 	if s.SendPace < 0 || s.SendPace > int(MaxSendPace.Milliseconds()) {
-		return fmt.Errorf("%w: send_pace_ms is from 0 to %d", ErrInvalidSetting, MaxSendPace.Milliseconds())
+		return fmt.Errorf("%w: send_pace_ms must be between 0 and %d", ErrInvalidSetting, MaxSendPace.Milliseconds())
 	}
 	switch s.History {
 	case "", HistoryNone, HistoryRecent:
 		return nil
 	}
-	return fmt.Errorf("%w: history is %q or %q", ErrInvalidSetting, HistoryNone, HistoryRecent)
+	return fmt.Errorf("%w: history must be %q or %q", ErrInvalidSetting, HistoryNone, HistoryRecent)
 }
 
 // ParseProxy parses a proxy URL: socks5://HOST:PORT or http://HOST:PORT, optionally with USER:PASSWORD@ before the
@@ -110,10 +110,11 @@ func ParseProxy(text string) (*url.URL, error) {
 	if err != nil || !slices.Contains([]string{"socks5", "socks5h", "http"}, u.Scheme) || u.Hostname() == "" || !isPort(u.Port()) ||
 		u.Path != "" && u.Path != "/" || u.RawQuery != "" || u.Fragment != "" {
 		if strings.Contains(text, "@") {
-			return nil, fmt.Errorf("%w: proxy is socks5://USER:PASSWORD@HOST:PORT or http://USER:PASSWORD@HOST:PORT, where user and password "+
-				"have %%40 for @, %%3A for :, %%2F for /, %%3F for ? and %%23 for #", ErrInvalidSetting)
+			return nil, fmt.Errorf(
+				"%w: proxy must be socks5://USER:PASSWORD@HOST:PORT or http://USER:PASSWORD@HOST:PORT; in the user and password, "+
+					"write %%40 for @, %%3A for :, %%2F for /, %%3F for ? and %%23 for #", ErrInvalidSetting)
 		}
-		return nil, fmt.Errorf("%w: proxy is socks5://HOST:PORT or http://HOST:PORT, with USER:PASSWORD@ before the host if need be",
+		return nil, fmt.Errorf("%w: proxy must be socks5://HOST:PORT or http://HOST:PORT, optionally with USER:PASSWORD@ before the host",
 			ErrInvalidSetting)
 	}
 	if u.Scheme == "socks5h" { // curl's scheme for a proxy that resolves host names, which is always the case here

@@ -114,10 +114,10 @@ type Pairing struct {
 func (p Pairing) WantsPasskey() bool { return p.Method == ByPasskey && p.Stage != StageLinking }
 
 // Interrupted reports that pairing must start over.
-var Interrupted = ErrorInfo{CodeInterrupted, "the pairing was interrupted before the account was linked: begin it again"}
+var Interrupted = ErrorInfo{CodeInterrupted, "linking was interrupted; start linking again"}
 
 // LoggedOut is the value of Snapshot.Unlinked after a Logout command.
-var LoggedOut = ErrorInfo{codes.LoggedOut.Name, "the account was logged out by an order"}
+var LoggedOut = ErrorInfo{codes.LoggedOut.Name, "the account was logged out on request"}
 
 // CodeInterrupted is the ErrorInfo code for a pairing of any method that must start over.
 var CodeInterrupted = codes.PairingInterrupted.Name

@@ -8,7 +8,7 @@ import (
 )
 
 // errURL describes a valid URL. It omits the invalid one, which may contain a secret.
-var errURL = errors.New("must be http:// or https:// with a host, and a port from 1 to 65535 if any")
+var errURL = errors.New("must start with http:// or https:// and have a host; a port must be between 1 and 65535")
 
 // ParseURL parses a URL that a caller wants the nodes to request. It escapes the query like the path, because a space
 // would end the URL in the request line.

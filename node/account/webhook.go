@@ -52,11 +52,11 @@ type StartPoint struct {
 // Webhook errors.
 var (
 	// ErrNoWebhook means that no webhook has that ID.
-	ErrNoWebhook = errors.New("no such webhook")
+	ErrNoWebhook = errors.New("webhook not found")
 	// ErrInvalidWebhook means that a webhook's configuration is invalid. The wrapping error gives the reason.
 	ErrInvalidWebhook = errors.New("invalid webhook")
 	// ErrUnverified means that an endpoint didn't echo the verification challenge. The wrapping error gives the reason.
-	ErrUnverified = errors.New("the endpoint did not confirm the webhook")
+	ErrUnverified = errors.New("the endpoint failed webhook verification")
 )
 
 // Cursor is a webhook's position in an account's event log.

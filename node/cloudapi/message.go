@@ -111,7 +111,7 @@ func (e *event) message(c ownership.Cliente, stored *account.Event) message {
 		m.body = e.content.body(id)
 	}
 	if m.Unsupported != nil {
-		m.Errors = newErrors(131051, "Message type unknown", "A message of the type "+m.Unsupported.Type+" has no form here")
+		m.Errors = newErrors(131051, "Message type unknown", "The message type "+m.Unsupported.Type+" has no Cloud API equivalent")
 	}
 	return m
 }

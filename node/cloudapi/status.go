@@ -56,9 +56,9 @@ func (e *event) status(stored *account.Event) status {
 // rejectionErrors returns the error for a code of WhatsApp's server; 0 means that no device of the recipient could be
 // reached. until is the end of the limit on new chats that caused the rejection, if any.
 func rejectionErrors(code int, until string) []apiError {
-	details := fmt.Sprintf("WhatsApp refused the message with code %d", code)
+	details := fmt.Sprintf("WhatsApp rejected the message with code %d", code)
 	if until != "" {
-		return newErrors(131048, "Spam rate limit hit", details+". The account may start no new chats until "+until)
+		return newErrors(131048, "Spam rate limit hit", details+". The account can't start new chats until "+until)
 	}
 	switch code {
 	case 0:

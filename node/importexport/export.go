@@ -50,7 +50,7 @@ func (e *Export) Execute(ctx context.Context, c ownership.Cliente) (Move, error)
 	case exists && stage == Exporting:
 		return m, e.end(ctx, m)
 	case exists:
-		return m, Rejectf("%s has an account %s already, maybe an old copy: delete it there first", e.Place, m.JID)
+		return m, Rejectf("%s already has the account %s, possibly an old copy; delete it there first", e.Place, m.JID)
 	}
 	if err := e.Store.BeginExport(ctx, m); err != nil {
 		return m, err
@@ -70,7 +70,7 @@ func (e *Export) Execute(ctx context.Context, c ownership.Cliente) (Move, error)
 // end deletes an account that the destination has committed. It ignores cancellation, since it is too late to stop.
 func (e *Export) end(ctx context.Context, m Move) error {
 	if err := e.Store.EndExport(context.WithoutCancel(ctx), m); err != nil {
-		return fmt.Errorf("%s has %s now. Repeat this command, which deletes its keys here: %w", e.Place, m.JID, err)
+		return fmt.Errorf("the export to %s has copied %s; run this command again to delete its keys here: %w", e.Place, m.JID, err)
 	}
 	return nil
 }
@@ -86,7 +86,7 @@ func (e *Export) undo(ctx context.Context, m Move, cause error) error {
 		err = e.Store.UndoExport(ctx, m)
 	}
 	if err != nil {
-		return fmt.Errorf("%s is stopped, and on its way to %s: repeat this command: %w", m.JID, e.Place, errors.Join(cause, err))
+		return fmt.Errorf("%s is stopped and partly exported to %s; run this command again: %w", m.JID, e.Place, errors.Join(cause, err))
 	}
 	return cause
 }

@@ -94,7 +94,7 @@ func TestFailedExportIsUndone(t *testing.T) {
 	if err := runImport(t, &gateway{rows: accountRows(ana, 3)}, s, &crashPoint{left: -1}, "r"); err != nil {
 		t.Fatal(err)
 	}
-	want := "cliente 51 is running: stop it first (POST /session/stop)"
+	want := "account 51 is running; stop it first (POST /session/stop)"
 	if err := runExport(t, s, &gateway{}, &crashPoint{left: -1}); err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}

@@ -67,7 +67,7 @@ func (i *Import) Find(ctx context.Context, accounts []Account, name string, c ow
 		}
 	}
 	if len(found) > 1 {
-		return p, Rejectf("%s has several devices: name one of them, %s", name, strings.Join(found, " or "))
+		return p, Rejectf("%s has several devices; specify one of them: %s", name, strings.Join(found, " or "))
 	}
 	earlier, stage, err := i.Store.FindMove(ctx, name)
 	if err != nil {
@@ -86,22 +86,22 @@ func (i *Import) Find(ctx context.Context, accounts []Account, name string, c ow
 	case p.Gone && (p.Stage == Started || p.Stage == Here):
 		return p, nil
 	case p.Stage == Here:
-		return p, Rejectf("%s is already here, as cliente %s: a second import would set its keys back", p.JID, c)
+		return p, Rejectf("%s was already imported as account %s; importing it again would roll back its keys", p.JID, c)
 	case p.Gone && p.Stage != Stored:
 		return p, i.unknown(name)
 	case p.Account.Retired && p.Stage == None:
-		return p, Rejectf("%s was moved away from %s before: look for it in the store that it went to, or pair it again", p.JID, i.Place)
+		return p, Rejectf("%s was already moved out of %s; look for it in the database that it was moved to, or link it again", p.JID, i.Place)
 	case len(p.Account.UnknownTables) > 0:
 		return p, Rejectf("%s has rows in %s, which this release can't import, and nothing was changed. Update session-manager, "+
 			"or delete these rows if the account doesn't need them", p.JID, strings.Join(p.Account.UnknownTables, ", "))
 	case !p.Gone && p.Account.PreKeys == 0:
-		return p, Rejectf("%s was never fully paired (it has no pre-keys): pair it again", p.JID)
+		return p, Rejectf("%s was never fully linked (it has no pre-keys); link it again", p.JID)
 	}
 	return p, nil
 }
 
 func (i *Import) unknown(name string) error {
-	return Rejectf("%s has no account %s: leave out --as to list those that it has", i.Place, name)
+	return Rejectf("%s has no account %s; omit --as to list its accounts", i.Place, name)
 }
 
 // Execute runs an import. The order of its steps ensures that the account never runs here while the other gateway can
@@ -127,12 +127,12 @@ func (i *Import) Execute(ctx context.Context, p Plan) error {
 	}
 	if !i.KeepSource {
 		if err := i.Source.Retire(ctx, p.JID); err != nil {
-			return fmt.Errorf("%s is stored here, but %s still has it, so it stays stopped: %w", p.JID, i.Place, err)
+			return fmt.Errorf("%s was imported, but stays stopped because %s still has it: %w", p.JID, i.Place, err)
 		}
 	}
 	// The other gateway no longer has the account, so it is too late to cancel.
 	if err := i.Store.StartImported(context.WithoutCancel(ctx), p.Move, i.shared()); err != nil {
-		return fmt.Errorf("%s is stored here, and stopped until this command succeeds: %w", p.JID, err)
+		return fmt.Errorf("%s was imported, but stays stopped until this command succeeds: %w", p.JID, err)
 	}
 	return nil
 }
@@ -160,7 +160,7 @@ func (i *Import) copy(ctx context.Context, m Move) error {
 		err = i.copyRows(ctx, m, func(context.Context, Move) error { return nil })
 	}
 	if err != nil {
-		return fmt.Errorf("%s is stopped until this command succeeds: %w", m.JID, err)
+		return fmt.Errorf("%s stays stopped until this command succeeds: %w", m.JID, err)
 	}
 	return nil
 }

@@ -125,18 +125,18 @@ func TestUnsafeImportsAreRejected(t *testing.T) {
 		want     string
 	}{
 		{[]importexport.Account{{JID: ana, PreKeys: 1}}, ana.User, 51,
-			ana.String() + " is already here, as cliente 51: a second import would set its keys back"},
+			ana.String() + " was already imported as account 51; importing it again would roll back its keys"},
 		{[]importexport.Account{{JID: ana, PreKeys: 1}}, ana.User, 52,
-			ana.String() + " is already here, as cliente 51: a second import would set its keys back"},
+			ana.String() + " was already imported as account 51; importing it again would roll back its keys"},
 		{[]importexport.Account{{JID: other, PreKeys: 1}}, other.User, 51,
-			"cliente 51 is paired as " + ana.String() + ": choose another number, or log it out first"},
+			"account 51 is linked as " + ana.String() + "; choose another account ID, or log it out first"},
 		{[]importexport.Account{{JID: other}}, other.String(), 52,
-			other.String() + " was never fully paired (it has no pre-keys): pair it again"},
+			other.String() + " was never fully linked (it has no pre-keys); link it again"},
 		{[]importexport.Account{{JID: ana}, {JID: second}}, ana.User, 52,
-			ana.User + " has several devices: name one of them, " + ana.String() + " or " + second.String()},
+			ana.User + " has several devices; specify one of them: " + ana.String() + " or " + second.String()},
 		{[]importexport.Account{{JID: other, PreKeys: 1, Retired: true}}, other.User, 52, other.String() +
-			" was moved away from the file before: look for it in the store that it went to, or pair it again"},
-		{nil, other.User, 52, "the file has no account " + other.User + ": leave out --as to list those that it has"},
+			" was already moved out of the file; look for it in the database that it was moved to, or link it again"},
+		{nil, other.User, 52, "the file has no account " + other.User + "; omit --as to list its accounts"},
 	} {
 		if _, err := i.Find(t.Context(), c.accounts, c.name, c.cliente); err == nil || err.Error() != c.want {
 			t.Errorf("%s as %s: %v\nwant %s", c.name, c.cliente, err, c.want)

@@ -77,20 +77,20 @@ const (
 
 var (
 	// ErrOtherStore means that this etcd belongs to another credential store.
-	ErrOtherStore = errors.New("this etcd belongs to another credential store (its cluster record is not the store's): check " +
+	ErrOtherStore = errors.New("this etcd belongs to a different database (their cluster records don't match): check " +
 		"--etcd and --store")
 	// ErrWiped means that etcd has lost its data, so new tokens would be lower than the existing fences.
-	ErrWiped = errors.New("etcd is empty but the credential store was born with one: this is another etcd, check --etcd; or it was " +
-		"wiped, then run session-manager new-generation, or accept-backup if the store was restored from a backup")
+	ErrWiped = errors.New("etcd is empty, but the database already belongs to a cluster: check --etcd; if etcd was " +
+		"wiped, run session-manager new-generation, or accept-backup if the database was restored from a backup")
 	// ErrOtherDatabase means that the store's data was written to a different database.
-	ErrOtherDatabase = errors.New("the credential store is another database than the one that the cluster ran with: check --store; " +
-		"or, if it was moved while all nodes were stopped (dump and restore, pg_upgrade), run session-manager new-generation; " +
+	ErrOtherDatabase = errors.New("this is not the database that the cluster last used: check --store; " +
+		"if it was moved while all nodes were stopped (dump and restore, pg_upgrade), run session-manager new-generation; " +
 		"if it was restored from a backup, run session-manager accept-backup")
 	// ErrOldStore means that the store is an outdated copy: the cluster has advanced its ratchets since.
-	ErrOldStore = errors.New("the credential store is an old copy, so no account starts: its encryption keys were used since. " +
+	ErrOldStore = errors.New("the database is an old copy with outdated encryption keys, so no account is started. " +
 		"Check --store; if a backup was restored on purpose, run session-manager accept-backup")
 	// ErrRestored means that etcd was restored from an old copy and would issue the same tokens again.
-	ErrRestored = errors.New("etcd is behind what the credential store has seen of it: etcd was restored from an old copy, run " +
+	ErrRestored = errors.New("etcd is older than the database expects, so it was restored from an old copy: run " +
 		"session-manager new-generation")
 )
 
@@ -111,26 +111,26 @@ func (s BootstrapState) Next() (BootstrapStep, error) {
 		return 0, fmt.Errorf("%w (last used: %s; its counter: %d; etcd's: %d)",
 			ErrOldStore, s.Copy.lastUsed(), s.Copy.Counter, s.EtcdCounter)
 	case s.Recorded.System != "" && s.Current.System != s.Recorded.System:
-		return 0, fmt.Errorf("%w (system identifier now: %s; written down: %s)", ErrOtherDatabase, s.Current.System, s.Recorded.System)
+		return 0, fmt.Errorf("%w (system identifier: %s; recorded: %s)", ErrOtherDatabase, s.Current.System, s.Recorded.System)
 	case s.Store == none && s.Etcd == none:
 		return BootstrapWriteStore, nil
 	case s.Store == none:
-		return 0, fmt.Errorf("%w (etcd: %s; the store is empty)", ErrOtherStore, s.Etcd.UUID)
+		return 0, fmt.Errorf("%w (etcd: %s; the database is empty)", ErrOtherStore, s.Etcd.UUID)
 	case s.Etcd == none && s.Bootstrapped:
-		return 0, fmt.Errorf("%w (store: %s, generation %d)", ErrWiped, s.Store.UUID, s.Store.Generation)
+		return 0, fmt.Errorf("%w (database: %s, generation %d)", ErrWiped, s.Store.UUID, s.Store.Generation)
 	case s.Etcd == none:
 		return BootstrapWriteEtcd, nil
 	case !s.Bootstrapped && s.Etcd.UUID == s.Store.UUID && s.Etcd.Generation < s.Store.Generation:
 		return BootstrapReplaceEtcd, nil // an operator has started a new generation
 	case s.Etcd.UUID == s.Store.UUID && s.Etcd.Generation < s.Store.Generation:
-		return 0, fmt.Errorf("%w (etcd: generation %d; store: %d)", ErrRestored, s.Etcd.Generation, s.Store.Generation)
+		return 0, fmt.Errorf("%w (etcd: generation %d; database: %d)", ErrRestored, s.Etcd.Generation, s.Store.Generation)
 	case s.Etcd.UUID == s.Store.UUID && s.Etcd.Generation > s.Store.Generation:
-		return 0, fmt.Errorf("%w (etcd: generation %d; store: %d)", ErrOldStore, s.Etcd.Generation, s.Store.Generation)
+		return 0, fmt.Errorf("%w (etcd: generation %d; database: %d)", ErrOldStore, s.Etcd.Generation, s.Store.Generation)
 	case s.Etcd != s.Store:
-		return 0, fmt.Errorf("%w (etcd: %s generation %d; store: %s generation %d)",
+		return 0, fmt.Errorf("%w (etcd: %s generation %d; database: %s generation %d)",
 			ErrOtherStore, s.Etcd.UUID, s.Etcd.Generation, s.Store.UUID, s.Store.Generation)
 	case s.EtcdRevision < s.StoreRevision:
-		return 0, fmt.Errorf("%w (etcd: %d, store has seen %d)", ErrRestored, s.EtcdRevision, s.StoreRevision)
+		return 0, fmt.Errorf("%w (etcd: revision %d; the database has seen %d)", ErrRestored, s.EtcdRevision, s.StoreRevision)
 	case s.Current != s.Recorded:
 		return BootstrapRecordLineage, nil
 	case !s.Bootstrapped:

@@ -69,7 +69,7 @@ func ParseCliente(s string) (Cliente, error) {
 
 // invalid clones s so that s doesn't escape, which keeps ParseCliente free of allocations for valid input.
 func invalid(s string) error {
-	return fmt.Errorf("cliente %q: %w", strings.Clone(s), ErrInvalidCliente)
+	return fmt.Errorf("account %q: %w", strings.Clone(s), ErrInvalidCliente)
 }
 
 // String returns the ID in decimal.

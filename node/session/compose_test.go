@@ -126,7 +126,7 @@ func TestRepliesAndMentions(t *testing.T) {
 		t.Errorf("%v", all.Mentions)
 	}
 	_, err = s.Send(t.Context(), account.Message{To: group, Text: "x", Key: "unknown", ReplyTo: &account.Reference{ID: "3EB0UNKNOWN"}})
-	if !errors.Is(err, account.ErrInvalidMessage) || !strings.Contains(err.Error(), "name its sender") {
+	if !errors.Is(err, account.ErrInvalidMessage) || !strings.Contains(err.Error(), "sender is required") {
 		t.Errorf("reply to an unknown group message: got %v, want ErrInvalidMessage", err)
 	}
 }

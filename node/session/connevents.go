@@ -66,7 +66,7 @@ func (s *Session) canceledEnding(connCtx context.Context) lifecycle.Ending {
 	cause := context.Cause(connCtx)
 	if !errors.Is(cause, account.ErrStoreUnavailable) { // the store is available, but rejected a ratchet update
 		return lifecycle.Lost{Code: lifecycle.CodeUnanswered,
-			Err: fmt.Errorf("a request to send a message again could not be answered, and comes again with the next login: %w", cause)}
+			Err: fmt.Errorf("a recipient's request to resend a message failed and is retried after the next login: %w", cause)}
 	}
 	return lifecycle.Lost{Code: storeCode(cause), Err: cause}
 }
@@ -124,7 +124,7 @@ func (s *Session) translate(event any) lifecycle.Event {
 	case nameChanged: // after the first login, and whenever it changes on the phone
 		return lifecycle.NameChanged{Name: string(e)}
 	case *events.KeepAliveTimeout:
-		return lostEvent(lifecycle.CodeUnresponsive, "WhatsApp did not answer a keep-alive")
+		return lostEvent(lifecycle.CodeUnresponsive, "WhatsApp did not respond to a keep-alive")
 	case conn.AckTimedOut:
 		if s.isCurrent(time.Time(e)) {
 			return lostEvent(lifecycle.CodeUnresponsive, "WhatsApp did not acknowledge a message")
@@ -145,7 +145,7 @@ func (s *Session) translate(event any) lifecycle.Event {
 	case *events.ConnectFailure:
 		return lifecycle.LoginRefused{Reason: int(e.Reason), Text: strings.TrimSpace(e.Reason.String() + " " + e.Message)}
 	case *events.CATRefreshError:
-		return lostEvent(lifecycle.CodeLoginRefused, "WhatsApp wants a token that this client does not have (413 or 414)")
+		return lostEvent(lifecycle.CodeLoginRefused, "WhatsApp requires a token that this client does not have (413 or 414)")
 	case *events.StreamError:
 		return lifecycle.StreamFailed{Code: e.Code}
 	case *events.StreamReplaced:

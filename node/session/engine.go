@@ -145,7 +145,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 func parseEmulator(cfg Config) (address string, err error) {
 	u, err := url.Parse(cfg.Endpoint)
 	if err != nil || u.Scheme != "ws" || u.Host == "" {
-		return "", fmt.Errorf("WhatsApp endpoint %q: want ws://HOST:PORT/ws/chat", cfg.Endpoint)
+		return "", fmt.Errorf("invalid WhatsApp endpoint %q; use ws://HOST:PORT/ws/chat", cfg.Endpoint)
 	}
 	if len(cfg.RootKey) != 32 {
 		return "", fmt.Errorf("WhatsApp root key has %d bytes, want 32", len(cfg.RootKey))

@@ -143,11 +143,12 @@ func (p *pairer) SubmitPasskey(ctx context.Context, credential []byte) error {
 		if typeErr, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && typeErr.Field != "" {
 			return fmt.Errorf("%w: field %q has the wrong type", account.ErrInvalidPasskey, typeErr.Field)
 		}
-		return fmt.Errorf("%w: rawId and the fields of response must be strings in base64url", account.ErrInvalidPasskey)
+		return fmt.Errorf("%w: rawId and the fields of response must be base64url strings", account.ErrInvalidPasskey)
 	}
 	r := &response.Response
 	if response.ID == "" || len(response.RawID) == 0 || len(r.ClientDataJSON) == 0 || len(r.AuthenticatorData) == 0 || len(r.Signature) == 0 {
-		return fmt.Errorf("%w: want id, rawId and response with clientDataJSON, authenticatorData and signature", account.ErrInvalidPasskey)
+		return fmt.Errorf("%w: id, rawId and response (with clientDataJSON, authenticatorData and signature) are required",
+			account.ErrInvalidPasskey)
 	}
 	err = p.pairingError(p.conn.SafeCall(func() error { return client.SendPasskeyResponse(ctx, &response) }))
 	var rejection *account.RejectedError

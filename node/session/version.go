@@ -59,7 +59,7 @@ func (e *Engine) lookUpVersion(ctx context.Context) (webversion.Version, error) 
 	text = text[:min(len(text), 200)]
 	if isFirst && isUnreachable {
 		e.log.Error("WhatsApp cannot be reached: sessions will not connect until it can; "+
-			"check this machine's way to https://web.whatsapp.com", "err", text)
+			"check that this machine can reach https://web.whatsapp.com", "err", text)
 	} else {
 		e.log.Warn("looking up the WhatsApp Web version failed; keeping the current one", "version", e.version.Current().String(), "err", text)
 	}

@@ -113,7 +113,7 @@ func TestBackupIsMarked(t *testing.T) {
 		if info, err := os.Stat(file); err != nil || s.DB.Kind() == "sqlite" && info.Mode().Perm() != 0o600 {
 			t.Errorf("got %v, %v", info, err)
 		}
-		if err := s.Backups.Backup(ctx, file); err == nil || !strings.Contains(err.Error(), "name a new file") {
+		if err := s.Backups.Backup(ctx, file); err == nil || !strings.Contains(err.Error(), "choose a new file name") {
 			t.Errorf("a second backup to the same file: %v", err)
 		}
 		b := openStore(t, restored, "n3")

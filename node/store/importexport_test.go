@@ -187,7 +187,7 @@ func TestImportIntoAnAccountInUse(t *testing.T) {
 		}
 		a.Reporter.SaveSnapshot(account.Snapshot{State: account.QRRequired})
 		a.Reporter.FlushSnapshots(ctx)
-		want := "cliente 51 is waiting for its QR code at node n1: stop it first (POST /session/stop)"
+		want := "account 51 is waiting for a QR scan on node n1; stop it first (POST /session/stop)"
 		if _, err := s.Importer.CheckImport(ctx, m); err == nil || err.Error() != want {
 			t.Errorf("%v, want %s", err, want)
 		}

@@ -243,7 +243,7 @@ func TestWebhookStatus(t *testing.T) {
 			at       time.Time
 			response string
 			want     time.Time
-		}{{since, "it answered 404", since}, {since.Add(time.Hour), "no answer in time", since}, {time.Time{}, "", time.Time{}}} {
+		}{{since, "the endpoint returned 404", since}, {since.Add(time.Hour), "no answer in time", since}, {time.Time{}, "", time.Time{}}} {
 			if err := s.Webhooks.ReportWebhook(ctx, "wh_5", step.at, step.response); err != nil {
 				t.Fatal(err)
 			}

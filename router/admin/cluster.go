@@ -148,5 +148,5 @@ func placementResponse(req *call.Request, err error) call.Response {
 	case errors.Is(err, ErrUnknownNode):
 		return req.Reject(codes.NodeNotFound, err.Error())
 	}
-	return req.Reject(codes.CommandNotAccepted, "etcd did not take the order: "+err.Error())
+	return req.Reject(codes.CommandNotAccepted, "etcd did not accept the command: "+err.Error())
 }

@@ -98,7 +98,7 @@ func (h *Handler) ListKeys(ctx context.Context, req *call.Request) call.Response
 
 var errInvalidKey = errors.New(`want {"name":"shop","clientes":"51,52","scopes":"read,send","expires_at":"2026-12-31T00:00:00Z"}`)
 
-var errExpired = errors.New("it has expired already")
+var errExpired = errors.New("the key has already expired")
 
 // CreateKey handles POST /keys. The new key is valid on all nodes, and appears only in this response.
 func (h *Handler) CreateKey(ctx context.Context, req *call.Request) call.Response {
@@ -116,7 +116,7 @@ func (h *Handler) CreateKey(ctx context.Context, req *call.Request) call.Respons
 	body := keyBodyOf(&k, &g)
 	body.Key, body.Secret = key, cloudapi.AppSecret(key)
 	if h.cfg.Keys == nil {
-		body.Warning = "this node asks nobody for a key, so that anybody may do anything: start the nodes with --api-keys-file"
+		body.Warning = "this node does not require API keys, so anyone has full access; start the nodes with --api-keys-file"
 		h.cfg.Log.Warn("a key was made, but "+body.Warning, "key", k.Name)
 	}
 	resp := call.JSON(http.StatusCreated, body)
@@ -136,7 +136,7 @@ func (h *Handler) newKey(body []byte) (k account.Key, g keys.Grant, key string, 
 		return k, g, "", fmt.Errorf("%w - %w", err, errInvalidKey)
 	}
 	if params.Clientes == "" {
-		return k, g, "", fmt.Errorf("clientes is missing, '*' being all: %w", errInvalidKey)
+		return k, g, "", fmt.Errorf("clientes is required (use '*' for all accounts): %w", errInvalidKey)
 	}
 	g.Name = params.Name
 	var clientesErr, scopesErr error

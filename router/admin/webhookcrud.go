@@ -134,7 +134,7 @@ func (q *WebhookRequest) params() (*webhookParams, error) {
 		return nil, rest.InvalidError(err.Error())
 	}
 	if p.Cliente != nil && *p.Cliente != q.Cliente {
-		return nil, rest.InvalidError(fmt.Sprintf("The body cannot be used: cliente_id is %s, and X-Cliente-Id says otherwise", p.Cliente))
+		return nil, rest.InvalidError(fmt.Sprintf("cliente_id is %s, which does not match X-Cliente-Id", p.Cliente))
 	}
 	return p, q.checkEventScopes(p.Events)
 }
@@ -146,7 +146,7 @@ type scopeError struct {
 }
 
 func (e scopeError) Error() string {
-	return "API key lacks the scope " + e.missing.String() + ", for " + e.event
+	return "API key lacks the scope " + e.missing.String() + ", which is required for " + e.event
 }
 
 // checkEventScopes returns an error if the caller's key may not subscribe to the events. Pairing events need the same
@@ -177,7 +177,7 @@ func parseFrom(from any) (account.StartPoint, error) {
 			return account.StartPoint{Time: at}, nil
 		}
 	}
-	return account.StartPoint{}, fmt.Errorf(`%w: from must be "now", a time as 2026-01-04T12:34:56Z, or the sequence of an event`,
+	return account.StartPoint{}, fmt.Errorf(`%w: from must be "now", a time such as 2026-01-04T12:34:56Z, or an event's sequence`,
 		account.ErrInvalidWebhook)
 }
 
@@ -264,7 +264,7 @@ func (q *WebhookRequest) Change(ctx context.Context) (resp call.Response, err er
 		return resp, err
 	}
 	if p.From != nil {
-		return resp, fmt.Errorf("%w: from is for new webhooks", account.ErrInvalidWebhook)
+		return resp, fmt.Errorf("%w: from can be set only when a webhook is created", account.ErrInvalidWebhook)
 	}
 	if !q.HasScope(keys.Control | keys.Read) {
 		w, err := q.webhooks.Get(ctx, q.Cliente, q.id)

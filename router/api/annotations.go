@@ -21,7 +21,7 @@ var annotationFields = []string{"callback_data", "choices"}
 func (r *Fields) annotations(m *account.Message) {
 	m.CallbackData = r.Text("callback_data")
 	if utf8.RuneCountInString(m.CallbackData) > maxCallbackData {
-		r.Fail("callback_data has %d characters at most", maxCallbackData)
+		r.Fail("callback_data must be at most %d characters", maxCallbackData)
 	}
 	if !isEmpty(r.Raw["choices"]) {
 		m.Choices = r.choices()
@@ -41,14 +41,14 @@ func (r *Fields) choices() *account.Choices {
 	}
 	list := Field[[]map[string]json.RawMessage](&c, "options", `a list of {"id","title","description"}`)
 	if len(list) < 1 || len(list) > maxChoices {
-		c.Fail("options must be 1 to %d", maxChoices)
+		c.Fail("options must have 1 to %d entries", maxChoices)
 	}
 	for _, in := range list {
 		o := Fields{Raw: in}
 		o.only([]string{"id", "title", "description"})
 		option := account.Option{ID: o.digits("id"), Title: o.digits("title"), Description: o.Text("description")}
 		if option.ID == "" || strings.TrimSpace(option.Title) == "" || isLong(option.ID) || isLong(option.Title) || isLong(option.Description) {
-			o.Fail("id and title must have 1 to %[1]d characters, and description %[1]d at most", account.MaxTitle)
+			o.Fail("id and title must be 1 to %[1]d characters, and description at most %[1]d", account.MaxTitle)
 		}
 		if o.Problem != "" {
 			c.Fail("options: %s", o.Problem)

@@ -13,8 +13,8 @@ import (
 
 // Reasons for call.NotStarted. The router retries on the next owner, or on the same one a moment later.
 const (
-	reasonMoved   = "session has moved"
-	reasonPending = "the session's state is not known yet"
+	reasonMoved   = "the account has moved to another node"
+	reasonPending = "the account's state is not known yet"
 )
 
 const (

@@ -82,7 +82,7 @@ func (h *Handler) readChats(ctx context.Context, req *call.Request, read func(r 
 	}
 	body, err := read(chats.Reader{Log: log}, limit)
 	if errors.Is(err, chats.ErrCursor) {
-		err = rest.InvalidError("cursor must be the next_cursor of an answer")
+		err = rest.InvalidError("cursor must be the next_cursor of a previous response")
 	}
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
@@ -99,11 +99,11 @@ func (h *Handler) MarkRead(ctx context.Context, req *call.Request, s account.Ses
 	mark := account.MarkRead{Chat: req.Arg("chat"), Sender: r.digits("sender"), IDs: r.Texts("message_ids", maxRead)}
 	for _, id := range mark.IDs {
 		if !account.IsMessageID(id) {
-			r.Fail("message_ids must be IDs of messages")
+			r.Fail("message_ids must be a list of message IDs")
 		}
 	}
 	if len(mark.IDs) == 0 {
-		r.Fail("message_ids is missing")
+		r.Fail("message_ids is required")
 	}
 	return h.runIfValid(ctx, req, s, &r, &mark)
 }

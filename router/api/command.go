@@ -31,13 +31,13 @@ func RejectCommand(req *call.Request, err error) call.Response {
 	switch {
 	case errors.As(err, &limitErr):
 		return req.RejectFor(limitErr.Remaining, codes.RateLimited,
-			"This account has checked as many new numbers as is safe in a day - retry after the time given, or send without a check")
+			"This account has reached its daily limit of number checks; wait for Retry-After, or send without checking")
 	case errors.Is(err, account.ErrInvalidCountry):
 		return req.Reject(codes.InvalidRequest, err.Error())
 	case errors.Is(err, account.ErrNoResponse):
 		return req.Reject(codes.WhatsAppUnavailable)
 	case errors.Is(err, ownership.ErrUnknownOutcome):
-		return req.Reject(codes.OutcomeUnknown, "WhatsApp did not answer in time, so this may have been done - repeat it")
+		return req.Reject(codes.OutcomeUnknown, "WhatsApp did not respond in time, so the outcome is unknown; repeat the request")
 	}
 	return rejectSend(req, err)
 }

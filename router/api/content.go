@@ -58,7 +58,7 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 	r := Fields{Raw: in}
 	kind := "text"
 	if !isTextType(in["type"]) {
-		kind = Field[string](&r, "type", `a text such as "location"`)
+		kind = Field[string](&r, "type", `a string such as "location"`)
 	}
 	r.annotations(m)
 	own, ok := typeFields[kind]
@@ -67,7 +67,7 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 	case slices.Contains(unsupportedTypes, kind):
 		return req.Reject(codes.NotDelivered)
 	case kind == "text" && req.File != nil:
-		r.Problem = "type is missing: image, video, document, sticker, audio or voice, for a file"
+		r.Problem = "type is required with a file: image, video, document, sticker, audio or voice"
 	case !ok:
 		r.Problem = "type must be text, image, video, document, sticker, audio, voice, location, contact or poll"
 	default:
@@ -94,7 +94,7 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 		}
 	}
 	if m.Choices != nil && m.Text == "" && m.File == nil { // a voice note can offer choices too
-		r.Fail("choices need a text or a file that offers them")
+		r.Fail("choices can be sent only with a text or a file")
 	}
 	if r.Problem != "" {
 		return req.Reject(codes.InvalidRequest, r.Problem)
@@ -114,12 +114,12 @@ func (r *Fields) shared(m *account.Message) {
 	}
 	typing := Field[float64](r, "typing_ms", "a number of milliseconds")
 	if typing < 0 || typing > maxTyping {
-		r.Fail("typing_ms must be 0 to %d", maxTyping)
+		r.Fail("typing_ms must be between 0 and %d", maxTyping)
 	}
 	m.Typing = time.Duration(typing) * time.Millisecond
 	if seconds := Field[*int](r, "expires_in_seconds", "a number of seconds"); seconds != nil {
 		if !slices.Contains(Lifetimes, *seconds) {
-			r.Fail("expires_in_seconds must be 0, 86400, 604800 or 7776000, as on phones")
+			r.Fail("expires_in_seconds must be 0, 86400, 604800 or 7776000")
 		}
 		expires := time.Duration(*seconds) * time.Second
 		m.Expires = &expires
@@ -144,14 +144,14 @@ func (r *Fields) reference(name string) *account.Reference {
 		to.ID = r.Text(name)
 	}
 	if !account.IsMessageID(to.ID) {
-		r.Fail(`%s must be a message's ID, or {"id","sender","text"}`, name)
+		r.Fail(`%s must be a message ID or {"id","sender","text"}`, name)
 	}
 	return to
 }
 
 // File reads a message's file, either from the JSON or from the request's attachment.
 func (r *Fields) File(req *call.Request, m *account.Message, kind string) {
-	const want = `{"url"}, {"message_id"}, {"media_id"} or {"data"}, with the file as base64, or the part of a form`
+	const want = `{"url"}, {"message_id"}, {"media_id"}, {"data"} with base64 content, or a multipart form part`
 	m.Text = r.Text("caption")
 	f := Fields{Raw: Field[map[string]json.RawMessage](r, "file", want)}
 	if f.Raw == nil && req.File == nil {
@@ -189,7 +189,7 @@ func (r *Fields) File(req *call.Request, m *account.Message, kind string) {
 		sources++
 		file.Of, file.OfChat = &account.Reference{ID: id, Sender: f.digits("sender")}, f.digits("chat")
 		if !account.IsMessageID(id) {
-			f.Fail("message_id is no message's ID")
+			f.Fail("message_id is not a valid message ID")
 		}
 	}
 	if file.MediaID = f.digits("media_id"); file.MediaID != "" {
@@ -198,7 +198,7 @@ func (r *Fields) File(req *call.Request, m *account.Message, kind string) {
 	if sources == 0 && string(f.Raw["data"]) == `""` {
 		f.Fail("data is empty")
 	} else if sources != 1 {
-		f.Fail("want either url, data, message_id or media_id")
+		f.Fail("exactly one of url, data, message_id and media_id is required")
 	}
 	file.Type, file.OwnOnly = kind, !req.CanRead() && (file.Of != nil || file.MediaID != "")
 	file.Mimetype = cmp.Or(f.Text("mimetype"), r.Text("mimetype"), file.Mimetype)
@@ -213,7 +213,7 @@ func (r *Fields) location(m *account.Message) {
 	const want = "a number of degrees, such as -34.6"
 	latitude, longitude := Field[*float64](r, "latitude", want), Field[*float64](r, "longitude", want)
 	if latitude == nil || longitude == nil || math.Abs(*latitude) > 90 || math.Abs(*longitude) > 180 {
-		r.Fail("A location needs latitude, -90 to 90, and longitude, -180 to 180")
+		r.Fail("A location requires latitude (-90 to 90) and longitude (-180 to 180)")
 		return
 	}
 	m.Location = &account.Location{Latitude: *latitude, Longitude: *longitude, Name: r.Text("name"), Address: r.Text("address")}
@@ -227,7 +227,7 @@ func (r *Fields) contacts(m *account.Message) {
 	}
 	list := Field[[]map[string]json.RawMessage](r, "contacts", want)
 	if len(list) == 0 || len(list) > account.MaxCards {
-		r.Fail("contacts must be %s, of 1 to %d", want, account.MaxCards)
+		r.Fail("contacts must be %s, with 1 to %d entries", want, account.MaxCards)
 	}
 	for _, one := range list {
 		c := Fields{Raw: one}
@@ -277,13 +277,13 @@ func (r *Fields) poll(m *account.Message) {
 	tooLong := func(option string) bool { return utf8.RuneCountInString(option) > maxOption }
 	switch {
 	case poll.Name == "" || utf8.RuneCountInString(poll.Name) > maxPollName:
-		p.Fail("name must have 1 to %d characters", maxPollName)
+		p.Fail("name must be 1 to %d characters", maxPollName)
 	case len(poll.Options) < 2 || slices.ContainsFunc(poll.Options, tooLong):
-		p.Fail("options must be 2 to %d texts of %d characters at most", maxOptions, maxOption)
+		p.Fail("options must be 2 to %d strings of at most %d characters", maxOptions, maxOption)
 	case len(slices.Compact(slices.Sorted(slices.Values(poll.Options)))) < len(poll.Options):
-		p.Fail("options must differ")
+		p.Fail("options must be unique")
 	case poll.Selectable < 0 || poll.Selectable > len(poll.Options):
-		p.Fail("selectable must be 0, for any number, to %d", len(poll.Options))
+		p.Fail("selectable must be between 0 (no limit) and %d", len(poll.Options))
 	}
 	if p.Problem != "" {
 		r.Fail("poll: %s", p.Problem)

@@ -41,14 +41,14 @@ var errorTable = []errorRow{
 	{err: account.ErrMediaBusy, code: codes.MediaBusy},
 	{err: account.ErrNoFile, code: codes.MediaUnknown},
 	{err: account.ErrPhoneOffline, code: codes.PhoneOffline},
-	{account.ErrFileGone, codes.MediaGone, "WhatsApp will not have this file for much longer, or not any more: send the file itself"},
+	{account.ErrFileGone, codes.MediaGone, "This file has expired at WhatsApp, or is about to; send the file itself instead"},
 	{err: account.ErrEditClosed, code: codes.EditClosed},
 	{err: account.ErrDeleteClosed, code: codes.DeleteClosed},
 	{err: account.ErrMessageDeleted, code: codes.MessageDeleted},
 	{err: account.ErrNotAdmin, code: codes.NotAdmin},
 	{account.ErrNoRecipientDevice, codes.SendFailed, "Message reached no device of the recipient"},
 	{err: account.ErrNotOnWhatsApp, code: codes.NotOnWhatsApp},
-	{account.ErrLIDUnknown, codes.NotOnWhatsApp, "WhatsApp knows nobody by this LID"},
+	{account.ErrLIDUnknown, codes.NotOnWhatsApp, "WhatsApp has no user with this LID"},
 	{err: account.ErrGroupUnknown, code: codes.GroupUnknown},
 	{err: account.ErrGroupChanged, code: codes.GroupChanged},
 	{err: account.ErrGroupFull, code: codes.GroupFull},
@@ -57,12 +57,12 @@ var errorTable = []errorRow{
 	{err: account.ErrPictureHidden, code: codes.PictureHidden},
 	{err: account.ErrNoCall, code: codes.CallUnknown},
 	{account.ErrNotInGroup, codes.RecipientRefused, "This account is not in the group"},
-	{account.ErrAdminsOnly, codes.RecipientRefused, "Only admins may write to this group"},
-	{account.ErrNoResponse, codes.WhatsAppUnavailable, "WhatsApp did not answer, message not sent - retry"},
+	{account.ErrAdminsOnly, codes.RecipientRefused, "Only admins can send messages to this group"},
+	{account.ErrNoResponse, codes.WhatsAppUnavailable, "WhatsApp did not respond, and the message was not sent; retry"},
 	{err: account.ErrKeyReused, code: codes.KeyReused},
 	{err: account.ErrStoreFailed, code: codes.StoreFailed},
 	{account.ErrStoreUnavailable, codes.StoreUnavailable, "Credential store unavailable, message not sent - retry"},
-	{account.ErrBusy, codes.SessionBusy, "Too many messages are waiting for this session - retry"},
+	{account.ErrBusy, codes.SessionBusy, "Too many messages are queued for this account; retry"},
 	{nil, codes.SendFailed, ""},
 }
 
@@ -99,7 +99,7 @@ func rejectSend(req *call.Request, err error) call.Response {
 	case errors.As(err, &throttled):
 		resp := call.JSON(codes.WhatsAppLimited.Status, whatsAppErrorBody{
 			FullErrorBody: req.ErrorBody(codes.WhatsAppLimited,
-				"WhatsApp does not say for now who has which number, and nothing was sent - retry after the time given"),
+				"WhatsApp has paused number lookups for this account, and nothing was sent; wait for Retry-After"),
 			WhatsAppCode: codeRateLimited,
 		})
 		resp.RetryAfter = call.Seconds(throttled.Remaining)
@@ -108,7 +108,7 @@ func rejectSend(req *call.Request, err error) call.Response {
 		return req.RejectReceivedFile()
 	case errors.As(err, &paced):
 		return req.RejectFor(paced.Remaining, codes.RateLimited,
-			"This account sends its messages slowly, as it is set to: this one was not sent - retry, or send Prefer: wait=SECONDS")
+			"The message was not sent because this account's sends are paced (send_pace_ms); retry, or send Prefer: wait=SECONDS")
 	}
 	return RejectError(req, err)
 }
@@ -139,12 +139,12 @@ func rejectWhatsAppError(req *call.Request, r *account.RejectedError) call.Respo
 		wait = max(1, int(time.Until(r.Until).Seconds()))
 	case r.Code == account.RejectedReachout:
 		code = codes.RecipientRefused
-		message = "WhatsApp does not let this account write to this recipient (463) - the recipient has to write first"
+		message = "WhatsApp does not allow this account to message this recipient (463); the recipient has to write first"
 	case r.Code == codeRateLimited, r.Code == codeSlowDown:
 		code, wait = codes.WhatsAppLimited, rateLimitPause
-		message = "WhatsApp limits the rate of this account (" + strconv.Itoa(r.Code) + ") - send more slowly"
+		message = "WhatsApp is rate limiting this account (" + strconv.Itoa(r.Code) + "); send more slowly"
 		if r.Backoff > 0 {
-			wait, message = call.Seconds(r.Backoff), "WhatsApp limits the rate of this account - retry after the time given"
+			wait, message = call.Seconds(r.Backoff), "WhatsApp is rate limiting this account; wait for Retry-After"
 		}
 	}
 	resp := call.JSON(code.Status, whatsAppErrorBody{FullErrorBody: req.ErrorBody(code, message), WhatsAppCode: r.Code, Until: until})
@@ -161,10 +161,10 @@ func rejectNotReady(req *call.Request, snap account.Snapshot) call.Response {
 		switch snap.LastError.Code {
 		case codes.ProxyFailed.Name:
 			return req.Reject(codes.WhatsAppUnavailable,
-				"This account's own proxy does not lead to WhatsApp, message not sent - see GET /session/settings: "+snap.LastError.Message)
+				"The message was not sent because the account's proxy cannot reach WhatsApp; check GET /session/settings: "+snap.LastError.Message)
 		case codes.ConnectFailed.Name:
-			return req.Reject(codes.WhatsAppUnavailable, "The session's node cannot reach WhatsApp, message not sent - "+
-				"retry, and check its network, DNS and firewall: "+snap.LastError.Message)
+			return req.Reject(codes.WhatsAppUnavailable, "The message was not sent because the account's node cannot reach WhatsApp; "+
+				"retry, and check the node's network, DNS and firewall: "+snap.LastError.Message)
 		case codes.StoreUnavailable.Name:
 			return RejectError(req, account.ErrStoreUnavailable)
 		case codes.StoreFailed.Name:

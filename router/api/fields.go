@@ -41,7 +41,7 @@ func Field[T any](r *Fields, name, want string) (v T) {
 }
 
 // Text reads a string.
-func (r *Fields) Text(name string) string { return Field[string](r, name, "a text") }
+func (r *Fields) Text(name string) string { return Field[string](r, name, "a string") }
 
 // Bool reads a boolean.
 func (r *Fields) Bool(name string) bool { return Field[bool](r, name, "true or false") }
@@ -54,7 +54,7 @@ func (r *Fields) digits(name string) string {
 	}
 	text, ok := DigitsOrText(raw)
 	if !ok {
-		r.Fail("%s must be a text", name)
+		r.Fail("%s must be a string", name)
 	}
 	return text
 }
@@ -64,16 +64,16 @@ func (r *Fields) Texts(name string, limit int) []string {
 	if text, ok := DigitsOrText(r.Raw[name]); ok {
 		return []string{text}
 	}
-	list := Field[[]json.RawMessage](r, name, "a list of texts")
+	list := Field[[]json.RawMessage](r, name, "a list of strings")
 	texts := make([]string, len(list))
 	for i, raw := range list {
 		ok := false
 		if texts[i], ok = DigitsOrText(raw); !ok || texts[i] == "" {
-			r.Fail("%s must be a list of texts", name)
+			r.Fail("%s must be a list of strings", name)
 		}
 	}
 	if len(texts) > limit {
-		r.Fail("%s has %d entries at most", name, limit)
+		r.Fail("%s can have at most %d entries", name, limit)
 	}
 	return texts
 }

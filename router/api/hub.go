@@ -121,7 +121,7 @@ func (h *Handler) HubQR(ctx context.Context, req *call.Request, s account.Sessio
 			return call.NotStarted(reasonPending)
 		case timedOut:
 			if lastErr == nil {
-				lastErr = errors.New("WhatsApp has not sent a QR code yet - try again")
+				lastErr = errors.New("WhatsApp has not sent a QR code yet; try again")
 			}
 			return req.Reject(codes.QRFailed, lastErr.Error())
 		}

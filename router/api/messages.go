@@ -25,10 +25,10 @@ func (h *Handler) messageRoutes() []call.Action {
 func (h *Handler) change(ctx context.Context, req *call.Request, s account.Session, r *Fields, m account.Message) call.Response {
 	m.IncludeChat, m.Change.Of.ID = true, req.Arg("id")
 	if m.To == "" {
-		r.Fail("chat is missing: a phone number, or the JID of the message's event")
+		r.Fail("chat is required: a phone number, or the chat JID from the message's event")
 	}
 	if !account.IsMessageID(m.Change.Of.ID) {
-		r.Fail("The path has no message's ID")
+		r.Fail("The path must contain a valid message ID")
 	}
 	if r.Problem != "" {
 		return req.Reject(codes.InvalidRequest, r.Problem)
@@ -40,7 +40,7 @@ func (h *Handler) change(ctx context.Context, req *call.Request, s account.Sessi
 func (h *Handler) React(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	r := ReadFields(req, "chat", "emoji", "sender")
 	if _, ok := r.Raw["emoji"]; !ok {
-		r.Fail(`emoji is missing: "" takes a reaction back`)
+		r.Fail(`emoji is required; use "" to remove a reaction`)
 	}
 	return h.change(ctx, req, s, &r, account.Message{To: r.digits("chat"), Change: &account.Change{
 		Kind: account.React, Emoji: r.Text("emoji"), Of: account.Reference{Sender: r.digits("sender")},
@@ -57,11 +57,11 @@ func (h *Handler) Edit(ctx context.Context, req *call.Request, s account.Session
 	caption, hasCaption := r.Raw["caption"]
 	switch {
 	case hasCaption && m.Text != "":
-		r.Fail("want either message or caption")
+		r.Fail("exactly one of message and caption is required")
 	case hasCaption && string(caption) != "null":
 		m.Text, m.Change.Kind = r.digits("caption"), account.EditCaption
 	case m.Text == "":
-		r.Fail("message is missing: DELETE deletes the message")
+		r.Fail("message is required; to delete the message, use DELETE")
 	}
 	if utf8.RuneCountInString(m.Text) > MaxText {
 		return req.Reject(codes.TextTooLong)

@@ -90,7 +90,7 @@ func passkeyStep(ctx context.Context, req *call.Request, s account.Session, step
 }
 
 // errNoPairing wraps the reason why pairing can't start.
-var errNoPairing = errors.New("no pairing can be begun")
+var errNoPairing = errors.New("linking cannot be started")
 
 // awaitUnlinked waits up to ReadyWait until the session is ready to be paired.
 func (h *Handler) awaitUnlinked(ctx context.Context, s account.Session) error {
@@ -144,15 +144,15 @@ func rejectPairing(req *call.Request, err error) call.Response {
 		return RejectError(req, account.ErrNotOnWhatsApp)
 	case errors.Is(err, account.ErrInvalidPhone) && rejected != nil:
 		return req.Reject(codes.InvalidPhone,
-			"WhatsApp makes no code for this number ("+strconv.Itoa(rejected.Code)+") - check it, with its country code")
+			"WhatsApp did not issue a pairing code for this number ("+strconv.Itoa(rejected.Code)+"); check the number and its country code")
 	case errors.Is(err, account.ErrInvalidPhone):
 		return req.Reject(codes.InvalidPhone)
 	case errors.Is(err, account.ErrAlreadyPaired):
-		return req.Reject(codes.AlreadyConnected, "The session is paired already - POST /session/logout ends that")
+		return req.Reject(codes.AlreadyConnected, "The account is already linked; call POST /session/logout to unlink it")
 	case errors.Is(err, account.ErrStopped):
 		return req.Reject(codes.SessionStopped)
 	case errors.As(err, &restricted):
-		return req.Reject(codes.SessionNotReady, "WhatsApp has banned or locked this account - POST /session/restart pairs it again")
+		return req.Reject(codes.SessionNotReady, "WhatsApp has banned or locked this account; call POST /session/restart to link it again")
 	case errors.Is(err, account.ErrPasskeyPending):
 		return req.Reject(codes.PasskeyRequired)
 	case errors.Is(err, account.ErrNoPasskeyPending):
@@ -161,8 +161,8 @@ func rejectPairing(req *call.Request, err error) call.Response {
 		return req.Reject(codes.PairingExpired)
 	case errors.Is(err, account.ErrInvalidPasskey) && rejected != nil:
 		return req.Reject(codes.PasskeyRefused,
-			"WhatsApp refuses this answer ("+strconv.Itoa(rejected.Code)+
-				") - sign the request of GET /passkey with the account's own passkey")
+			"WhatsApp rejected the passkey response ("+strconv.Itoa(rejected.Code)+
+				"); sign the request from GET /passkey with the account's own passkey")
 	case errors.Is(err, account.ErrInvalidPasskey):
 		return req.Reject(codes.InvalidRequest, err.Error())
 	case limited:
@@ -170,7 +170,7 @@ func rejectPairing(req *call.Request, err error) call.Response {
 	case rowOf(err).code == nil:
 		return RejectError(req, err)
 	}
-	return req.Reject(codes.WhatsAppUnavailable, "The pairing did not go on - retry: "+err.Error())
+	return req.Reject(codes.WhatsAppUnavailable, "Linking could not continue; retry: "+err.Error())
 }
 
 // Passkey handles GET /passkey, which returns the step that WhatsApp is waiting for.

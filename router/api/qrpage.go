@@ -95,11 +95,11 @@ func pageOf(resp call.Response) call.Response {
 	switch {
 	case body.QR != "":
 	case body.Message == NeedsPasskey:
-		view.Title, view.Text = "Passkey needed", "WhatsApp asks this account's owner for a passkey. Its operator can go on from here."
+		view.Title, view.Text = "Passkey needed", "WhatsApp requires the passkey of this account's owner. Ask your administrator to continue."
 	case body.CurrentState == account.Ready:
 		view.Title, view.Text = "Connected", "This account is linked and ready."
 	case body.CurrentState == account.NotInitialized: // an account that isn't stopped would have started pairing
-		view.Title, view.Text = "Stopped", "This account is stopped. Its operator can start it."
+		view.Title, view.Text = "Stopped", "This account is stopped. Ask your administrator to start it."
 	default:
 		view.Title = "Please wait"
 	}

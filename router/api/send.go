@@ -136,7 +136,7 @@ var plainFields = []string{"to", "message", "cliente_id"}
 
 const (
 	missingFields = "Missing required fields: to, message"
-	invalidTo     = `to must be a text, such as "5491100000001"`
+	invalidTo     = `to must be a string, such as "5491100000001"`
 )
 
 // minNumberDigits is the minimum length of a recipient that is given as a JSON number.
@@ -179,7 +179,7 @@ func parseSend(req *call.Request, in map[string]json.RawMessage) (m account.Mess
 		in["to"][0] != '"' && len(m.To) < minNumberDigits && toOK:
 		for name := range in {
 			if !slices.Contains(plainFields, name) && !slices.Contains(contentFields, name) {
-				return invalid(missingFields + " - there is no field " + name)
+				return invalid(missingFields + "; unknown field " + name)
 			}
 		}
 		reason := wrongTypeHint(in)
@@ -193,7 +193,7 @@ func parseSend(req *call.Request, in map[string]json.RawMessage) (m account.Mess
 	case !toOK:
 		return invalid(invalidTo)
 	case needsText && !textOK:
-		return invalid("message must be a text")
+		return invalid("message must be a string")
 	}
 	if named, ok := in["cliente_id"]; ok && !matchesCliente(named, req.Cliente) {
 		return invalid("cliente_id does not match X-Cliente-Id")

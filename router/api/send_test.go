@@ -22,7 +22,7 @@ func TestParseSendBody(t *testing.T) {
 		{name: "extra to field in another case",
 			body: `{"to":"5491100000001","TO":"5491100000002","message":"m"}`, to: "5491100000001", text: "m"},
 		{name: "field only in another case", body: `{"To":"5491100000001","message":"m"}`, code: "INVALID_REQUEST",
-			message: missingFields + " - there is no field To"},
+			message: missingFields + "; unknown field To"},
 		{name: "cliente_id in another case", body: `{"to":"5491100000001","message":"m","Cliente_ID":52}`, to: "5491100000001", text: "m"},
 		{name: "to as an integer", body: `{"to":5491100000001,"message":"m"}`, to: "5491100000001", text: "m"},
 		{name: "to as a whole float", body: `{"to":5491100000001.0,"message":"m"}`, to: "5491100000001", text: "m"},
@@ -34,9 +34,9 @@ func TestParseSendBody(t *testing.T) {
 		{name: "longest text", body: `{"to":"5491100000001","message":"` + strings.Repeat("ñ", MaxText) + `"}`, to: "5491100000001",
 			text: strings.Repeat("ñ", MaxText)},
 		{name: "caption too long", body: `{"to":"5491100000001","type":"image","file":{"url":"https://a"},"caption":"` +
-			strings.Repeat("ñ", MaxText+1) + `"}`, code: "TEXT_TOO_LONG", message: "A text has 65536 characters at most"},
+			strings.Repeat("ñ", MaxText+1) + `"}`, code: "TEXT_TOO_LONG", message: "The text must be at most 65536 characters"},
 		{name: "text too long", body: `{"to":"5491100000001","message":"` + strings.Repeat("ñ", MaxText+1) + `"}`, code: "TEXT_TOO_LONG",
-			message: "A text has 65536 characters at most"},
+			message: "The text must be at most 65536 characters"},
 		{name: "cliente", body: `{"to":"1234567","message":"m","cliente_id":51}`, to: "1234567", text: "m"},
 		{name: "cliente as a float", body: `{"to":"1234567","message":"m","cliente_id":51.0}`, to: "1234567", text: "m"},
 		{name: "cliente as a text", body: `{"to":"1234567","message":"m","cliente_id":"51"}`, to: "1234567", text: "m"},
@@ -46,9 +46,10 @@ func TestParseSendBody(t *testing.T) {
 		{name: "cliente_id of the wrong type", body: `{"to":"1234567","message":"m","cliente_id":[51]}`, code: "INVALID_REQUEST",
 			message: "cliente_id does not match X-Cliente-Id"},
 		{name: "message as a number", body: `{"to":"1234567","message":483920}`, to: "1234567", text: "483920"},
-		{name: "message of the wrong type", body: `{"to":"1234567","message":["m"]}`, code: "INVALID_REQUEST", message: "message must be a text"},
+		{name: "message of the wrong type", body: `{"to":"1234567","message":["m"]}`,
+			code: "INVALID_REQUEST", message: "message must be a string"},
 		{name: "unknown field", body: `{"to":"1234567","text":"m"}`, code: "INVALID_REQUEST",
-			message: missingFields + " - there is no field text"},
+			message: missingFields + "; unknown field text"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			to, text, rejected := parse(row.body)

@@ -116,7 +116,7 @@ func (h *Handler) Logout(ctx context.Context, req *call.Request, s account.Sessi
 	var logout account.Logout
 	return h.runAndShow(ctx, req, s, &logout, func(req *call.Request, snap account.Snapshot) call.Response {
 		if !logout.Confirmed {
-			return req.Reject(codes.LogoutNotConfirmed, "The credentials are deleted, and WhatsApp has not confirmed it: "+unlinkHint)
+			return req.Reject(codes.LogoutNotConfirmed, "The credentials were deleted, but WhatsApp has not confirmed the logout; "+unlinkHint)
 		}
 		return h.show(ctx, req, snap)
 	})
@@ -180,11 +180,11 @@ func rejectLifecycle(req *call.Request, err error) call.Response {
 	case errors.Is(err, account.ErrDeleted):
 		return req.Reject(codes.SessionNotFound)
 	case errors.Is(err, context.DeadlineExceeded): // the command may have been stored
-		return req.Reject(codes.OutcomeUnknown, "The order was not confirmed in time - repeat it")
+		return req.Reject(codes.OutcomeUnknown, "The command was not confirmed in time; repeat the request")
 	case errors.Is(err, account.ErrStoreUnavailable):
-		return req.Reject(codes.StoreUnavailable, "Credential store unavailable, order not carried out, or not to its end - retry")
+		return req.Reject(codes.StoreUnavailable, "The database is unavailable, and the command did not complete; retry")
 	case errors.Is(err, account.ErrBusy):
-		return req.Reject(codes.SessionBusy, "Another order of this account is being carried out - retry")
+		return req.Reject(codes.SessionBusy, "Another command is in progress for this account; retry")
 	}
 	return req.Reject(codes.CommandFailed, err.Error())
 }
@@ -273,7 +273,7 @@ func (h *Handler) ListSessions(ctx context.Context, req *call.Request) call.Resp
 	}
 	state, owner := req.Arg("state"), req.Arg("owner")
 	if state != "" && !account.State(state).IsKnown() {
-		return req.Reject(codes.InvalidRequest, "state must be one that accounts have, as READY")
+		return req.Reject(codes.InvalidRequest, "state must be an account state, such as READY")
 	}
 	found, next, err := all.List(ctx, ownership.Cliente(cursor), limit, func(a *Account) bool {
 		return !a.IsTentative() && (state == "" || state == string(a.State)) && (owner == "" || owner == a.Owner)

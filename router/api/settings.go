@@ -80,7 +80,7 @@ func ParseSettings(body []byte) (func(*account.Settings) error, error) {
 		for name, value := range in {
 			field, known := fields[name]
 			if !known {
-				return fmt.Errorf("%w: there is no %q", ErrInvalidSettings, name)
+				return fmt.Errorf("%w: unknown field %q", ErrInvalidSettings, name)
 			}
 			if err := setField(field, value); err != nil {
 				return fmt.Errorf("%w: %s cannot be %s", account.ErrInvalidSetting, name, value)
@@ -109,7 +109,7 @@ func setField(field any, value json.RawMessage) error {
 		var number float64 // accept 1000.0 as 1000
 		err := json.Unmarshal(value, &number)
 		if err == nil && number != math.Trunc(number) {
-			err = errors.New("no integer")
+			err = errors.New("not an integer")
 		}
 		*f = int(max(-1, min(number, math.MaxInt32)))
 		return err
@@ -186,7 +186,8 @@ func (h *Handler) checkProxy(
 			return nil, err
 		}
 		if u, err := account.ParseProxy(after.Proxy); err == nil && after.Proxy != before.Proxy && h.Guard.Check(u) != nil {
-			return nil, fmt.Errorf("%w: proxy: %w - an operator's key may set any", account.ErrInvalidSetting, netguard.ErrPrivate)
+			return nil, fmt.Errorf("%w: proxy: %w; a private proxy requires a key with the operator scope",
+				account.ErrInvalidSetting, netguard.ErrPrivate)
 		}
 	}
 	return func(set *account.Settings) error {

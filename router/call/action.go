@@ -113,11 +113,11 @@ func (a *Action) HasParam(name string) bool { return slices.Contains(strings.Fie
 
 // UnknownParameter rejects a request for a query parameter that its action doesn't accept.
 func (req *Request) UnknownParameter(name string) Response {
-	known := "this route takes none"
+	known := "this route accepts no query parameters"
 	if req.Action.Query != "" {
-		known = "want " + strings.Join(strings.Fields(req.Action.Query), ", ")
+		known = "use " + strings.Join(strings.Fields(req.Action.Query), ", ")
 	}
-	return req.Reject(codes.InvalidRequest, "There is no parameter "+name+": "+known)
+	return req.Reject(codes.InvalidRequest, "Unknown query parameter "+name+": "+known)
 }
 
 // Table looks up actions by route or by wire number.

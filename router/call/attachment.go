@@ -52,7 +52,7 @@ func IsAttached(r *http.Request) bool {
 	return ok
 }
 
-var errTruncated = errors.New("the request is cut off")
+var errTruncated = errors.New("the request is truncated")
 
 // ReadAttached reads a body written by Attach. It accepts up to limit bytes for req.Body, and copies the file to to.
 func (req *Request) ReadAttached(from io.Reader, limit int, to interface {

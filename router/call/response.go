@@ -214,7 +214,7 @@ func (resp *Response) SetHeader(name, value string) {
 	}
 }
 
-const notOwner = "it does not own the cliente, or not yet"
+const notOwner = "it does not own the account yet, or no longer does"
 
 const (
 	jsonType = "application/json; charset=utf-8"

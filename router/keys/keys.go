@@ -32,9 +32,9 @@ var (
 	// ErrNameTaken means that a key of that name exists.
 	ErrNameTaken = account.ErrNameTaken
 	// ErrUnknownName means that no key of that name exists.
-	ErrUnknownName = errors.New("no key of that name")
+	ErrUnknownName = errors.New("no key with that name exists")
 	// ErrInvalidName means that a name isn't 1 to 64 letters, digits, dots, dashes and underscores.
-	ErrInvalidName = errors.New("a key's name is 1 to 64 letters, digits, dots, dashes and underscores")
+	ErrInvalidName = errors.New("a key name must be 1 to 64 letters, digits, dots, dashes or underscores")
 )
 
 // Grant holds the permissions of a key.
@@ -106,7 +106,7 @@ func Parse(text string) (Set, error) {
 func parseLine(line string) (*Grant, error) {
 	fields := strings.Fields(line)
 	if len(fields) != 3 && len(fields) != 4 {
-		return nil, errors.New("want NAME SHA256HEX CLIENTES [SCOPES]")
+		return nil, errors.New("expected NAME SHA256HEX CLIENTES [SCOPES]")
 	}
 	g := &Grant{Name: fields[0]}
 	if !validName(g.Name) {
@@ -134,9 +134,9 @@ func parseLine(line string) (*Grant, error) {
 func (g *Grant) check() error {
 	switch {
 	case g.Scopes == 0:
-		return errors.New("a key needs a scope")
+		return errors.New("a key needs at least one scope")
 	case g.HasScope(Operator) && !g.All:
-		return errors.New("the scope operator is for a key of all clientes")
+		return errors.New("the operator scope requires a key for all accounts")
 	}
 	return nil
 }

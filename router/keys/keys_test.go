@@ -96,14 +96,14 @@ func TestWatchPicksUpRevocation(t *testing.T) {
 func TestParseRejectsMalformedLines(t *testing.T) {
 	hash := strings.Repeat("ab", 32)
 	for text, want := range map[string]string{
-		"hub\n":                                     "line 1: want NAME",
+		"hub\n":                                     "line 1: expected NAME",
 		"# fine\n\nhub " + hash + " 5x\n":           "line 3",
 		"hub " + hash[2:] + " *\n":                  "not a SHA-256",
 		"h/b " + hash + " *\n":                      "letters",
-		"hub " + hash + " *\nhub " + hash + " 51\n": "line 2: a key of that name",
-		"hub " + hash + " 0\n":                      "not a positive integer",
-		"hub " + hash + " * read,write\n":           `"write" is no scope`,
-		"hub " + hash + " 51 operator\n":            "for a key of all clientes",
+		"hub " + hash + " *\nhub " + hash + " 51\n": "line 2: a key with that name",
+		"hub " + hash + " 0\n":                      "must be a positive integer",
+		"hub " + hash + " * read,write\n":           `unknown scope "write"`,
+		"hub " + hash + " 51 operator\n":            "requires a key for all accounts",
 	} {
 		if _, err := Parse(text); !errors.Is(err, ErrMalformed) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", text, err)

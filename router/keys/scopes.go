@@ -35,7 +35,7 @@ next:
 				continue next
 			}
 		}
-		return 0, fmt.Errorf("%q is no scope: there are %s", field, strings.Join(scopeNames[:], ", "))
+		return 0, fmt.Errorf("unknown scope %q; use %s", field, strings.Join(scopeNames[:], ", "))
 	}
 	return all, nil
 }

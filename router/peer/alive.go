@@ -59,7 +59,7 @@ func (w Watcher) request(ctx context.Context, conn net.Conn, to Node, incarnatio
 		return err
 	}
 	if response.StatusCode != http.StatusOK || response.Header.Get(HeaderIncarnation) != incarnation {
-		return fmt.Errorf("%s answers %s, as another process", to.Address, response.Status)
+		return fmt.Errorf("%s returned %s, so it is a different process", to.Address, response.Status)
 	}
 	return conn.SetDeadline(time.Time{})
 }

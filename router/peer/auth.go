@@ -17,11 +17,11 @@ const SecretSize = 32
 
 var (
 	// ErrRejected means that the other node rejected the handshake. As with the errors below, no request was sent.
-	ErrRejected = errors.New("the other node refuses this one")
+	ErrRejected = errors.New("the other node rejected this node")
 	// ErrPeerAuth means that the other side failed to prove that it knows the cluster secret.
-	ErrPeerAuth = errors.New("the other side does not prove that it is the node that was meant")
+	ErrPeerAuth = errors.New("the other node failed to authenticate")
 	// ErrHandshakeAborted means that the connection closed or timed out during the handshake.
-	ErrHandshakeAborted = errors.New("the other side does not finish the introduction")
+	ErrHandshakeAborted = errors.New("the other node did not finish the handshake")
 	// ErrUnknownAddress means that no node is registered at the address.
 	ErrUnknownAddress = errors.New("no node is registered at this address")
 )

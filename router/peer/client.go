@@ -22,7 +22,7 @@ import (
 var ErrUnsent = errors.New("the request was not sent")
 
 // ErrOverdue marks a timeout. The other node may still be running the request.
-var ErrOverdue = errors.New("no answer in time")
+var ErrOverdue = errors.New("timed out waiting for a response")
 
 // ClientConfig configures a Client.
 type ClientConfig struct {
@@ -87,7 +87,7 @@ func (c *Client) Do(address string, req *call.Request) (call.Response, error) {
 }
 
 var (
-	errResponseTooLong = errors.New("the answer is too long")
+	errResponseTooLong = errors.New("the response is too large")
 	errNoConnection    = errors.New("timed out waiting for a connection")
 )
 

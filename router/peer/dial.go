@@ -25,7 +25,7 @@ const DialTimeout = time.Second
 const ackTimeout = 5 * time.Second
 
 // ErrInsecure marks a failure to establish TLS with another node.
-var ErrInsecure = errors.New("no TLS handshake")
+var ErrInsecure = errors.New("TLS handshake failed")
 
 // dialer connects to other nodes. TLS and the handshake are part of the dial, so they fail before any byte of a request
 // is written.
@@ -117,7 +117,7 @@ type upgradeError struct {
 	status int
 }
 
-func (e *upgradeError) Error() string { return fmt.Sprintf("%s is answered by %d", e.path, e.status) }
+func (e *upgradeError) Error() string { return fmt.Sprintf("%s returned %d", e.path, e.status) }
 
 // connTracker records outgoing connections by address, so that those to a departed node can be closed. A partitioned
 // host or a paused process closes nothing, and requests to it would otherwise wait for their deadlines.

@@ -28,9 +28,9 @@ const (
 
 var (
 	// ErrStalled means that the other side of an exchange sent nothing for too long.
-	ErrStalled = errors.New("the other node stalls")
+	ErrStalled = errors.New("the other node stalled")
 	// ErrUnsupported means that the other node doesn't serve exchanges. Nothing was sent.
-	ErrUnsupported = errors.New("the other node serves no exchanges")
+	ErrUnsupported = errors.New("the other node does not support exchanges")
 
 	errExchangeClosed = errors.New("the exchange has ended")
 )

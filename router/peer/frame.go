@@ -86,7 +86,7 @@ func parseRequest(b []byte) (q wireRequest, err error) {
 	}
 	q.number, q.Cliente = b[0], ownership.Cliente(binary.BigEndian.Uint64(b[1:]))
 	if q.Cliente < 1 || q.Cliente > ownership.MaxCliente {
-		return q, fmt.Errorf("%w: cliente %d", errFrame, q.Cliente)
+		return q, fmt.Errorf("%w: account %d", errFrame, q.Cliente)
 	}
 	q.left = time.Duration(binary.BigEndian.Uint32(b[9:])) * time.Millisecond
 	b = b[requestHeaderSize:]

@@ -107,14 +107,14 @@ func (p *Authenticator) handshake(conn net.Conn, to Node) error {
 	}
 	at := slices.Index(mine.Keys, theirs.Key)
 	if at < 0 || len(theirs.Nonce) != nonceSize {
-		return errors.New("it answers by another secret")
+		return errors.New("it uses a different cluster secret")
 	}
 	binding, err := channelBinding(conn)
 	if err != nil {
 		return err
 	}
 	if !hmac.Equal(theirs.MAC, handshakeMAC(keys[at], asCallee, encoded, theirs.Nonce, binding)) {
-		return errors.New("its proof is wrong")
+		return errors.New("its proof is invalid")
 	}
 	if _, err := writeMessage(conn, reply{MAC: handshakeMAC(keys[at], asCaller, encoded, theirs.Nonce, binding)}); err != nil {
 		return err
@@ -202,7 +202,7 @@ func writeMessage(to io.Writer, message any) (encoded []byte, err error) {
 		return nil, err
 	}
 	if len(encoded) > maxMessageSize {
-		return nil, fmt.Errorf("an introduction of %d bytes is too long", len(encoded))
+		return nil, fmt.Errorf("the handshake message is too large (%d bytes)", len(encoded))
 	}
 	frame := append([]byte(magic), Wire)
 	frame = binary.BigEndian.AppendUint16(frame, uint16(len(encoded)))
@@ -217,7 +217,7 @@ func readMessage(from io.Reader, message any) (encoded []byte, err error) {
 	}
 	length := int(binary.BigEndian.Uint16(head[messageHeaderSize-2:]))
 	if string(head[:len(magic)]) != magic || head[len(magic)] != Wire || length > maxMessageSize {
-		return nil, errors.New("that is no introduction")
+		return nil, errors.New("invalid handshake message")
 	}
 	encoded = make([]byte, length)
 	if _, err := io.ReadFull(from, encoded); err != nil {

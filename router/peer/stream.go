@@ -45,10 +45,10 @@ const (
 )
 
 var (
-	errNoStream = errors.New("no stream")                       // the request was not sent
-	errUnsent   = errors.New("connection lost before the send") // the request was not sent
-	errLost     = errors.New("connection lost")                 // the request may have run
-	errOverdue  = errors.New("no answer in time")               // the request may have run
+	errNoStream = errors.New("no stream")                        // the request was not sent
+	errUnsent   = errors.New("connection lost before the send")  // the request was not sent
+	errLost     = errors.New("connection lost")                  // the request may have run
+	errOverdue  = errors.New("timed out waiting for a response") // the request may have run
 )
 
 func newPending() any { return &pending{done: make(chan struct{}, 1)} }

@@ -93,9 +93,9 @@ func New(ctx context.Context, c Config) *Keeper {
 
 var (
 	// ErrNoLease means that this node has no lease yet and can't take accounts.
-	ErrNoLease = errors.New("this node holds no lease yet")
+	ErrNoLease = errors.New("this node has no etcd lease yet")
 	// ErrEtcdUnreachable means that etcd has been unreachable for longer than a failover takes.
-	ErrEtcdUnreachable = errors.New("etcd has let this node take nothing for too long")
+	ErrEtcdUnreachable = errors.New("this node has been unable to acquire accounts in etcd for too long")
 )
 
 // step applies an event to the machine. The caller holds k.mu, and runs the effects after releasing it.

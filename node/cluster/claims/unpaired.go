@@ -11,8 +11,8 @@ import (
 
 var (
 	// ErrTooManyUnpaired means that this node has reached its limit of unpaired accounts.
-	ErrTooManyUnpaired = errors.New("this node has as many clientes that are not paired as it may")
-	errUnpairedIdle    = errors.New("not paired, and nobody asked for it")
+	ErrTooManyUnpaired = errors.New("this node has reached its limit of unlinked accounts (--max-unpaired)")
+	errUnpairedIdle    = errors.New("the account is unlinked and idle")
 )
 
 // defaultUnpairedIdle is how long an unpaired account is kept without a request. Its QR codes expire earlier.

@@ -15,18 +15,18 @@ var advice = []struct {
 	err  error
 	text string
 }{
-	{rpctypes.ErrNoSpace, "etcd's quota is used up: compact it (etcdctl compact), defragment each member (etcdctl defrag) or raise " +
-		"--quota-backend-bytes, then etcdctl alarm disarm"},
-	{rpctypes.ErrPermissionDenied, "etcd's user may not do this: grant its role readwrite under --etcd-prefix (etcdctl role " +
+	{rpctypes.ErrNoSpace, "etcd is out of space: compact it (etcdctl compact), defragment each member (etcdctl defrag) or raise " +
+		"--quota-backend-bytes, then run etcdctl alarm disarm"},
+	{rpctypes.ErrPermissionDenied, "the etcd user lacks permission: grant its role readwrite under --etcd-prefix (etcdctl role " +
 		"grant-permission --prefix=true)"},
-	{rpctypes.ErrAuthFailed, "etcd refuses the login: check --etcd-user and --etcd-password-file, which is read again at the next try"},
-	{rpctypes.ErrUserEmpty, "etcd wants a login: give --etcd-user and --etcd-password-file, or a client certificate"},
-	{rpctypes.ErrUserNotFound, "etcd does not know the user: check --etcd-user"},
-	{rpctypes.ErrInvalidAuthToken, "etcd refuses the login's token: check that all members have the same --auth-token"},
-	{rpctypes.ErrAuthOldRevision, "etcd's users have just been changed: it goes on by itself"},
-	{rpctypes.ErrTooManyRequests, "etcd has too much to do: see its members' load and disks"},
-	{rpctypes.ErrNoLeader, "etcd has no leader: see that a majority of its members runs and reach one another"},
-	{rpctypes.ErrCorrupt, "etcd's members disagree about their data: replace the one that etcdctl alarm list names"},
+	{rpctypes.ErrAuthFailed, "etcd rejected the login: check --etcd-user and --etcd-password-file, which is read again on every attempt"},
+	{rpctypes.ErrUserEmpty, "etcd requires authentication: set --etcd-user and --etcd-password-file, or a client certificate"},
+	{rpctypes.ErrUserNotFound, "the etcd user does not exist: check --etcd-user"},
+	{rpctypes.ErrInvalidAuthToken, "etcd rejected the auth token: check that all members have the same --auth-token"},
+	{rpctypes.ErrAuthOldRevision, "etcd's users have just changed: the node retries automatically"},
+	{rpctypes.ErrTooManyRequests, "etcd is overloaded: check the load and disks of its members"},
+	{rpctypes.ErrNoLeader, "etcd has no leader: check that a majority of its members are running and can reach each other"},
+	{rpctypes.ErrCorrupt, "etcd's members have inconsistent data: replace the member that etcdctl alarm list reports"},
 }
 
 // RejectedError means that etcd responded with an error that has a known remedy. The request may still have been

@@ -30,7 +30,7 @@ func TestServerErrorsGetAdvice(t *testing.T) {
 		"permission":           {rpctypes.ErrPermissionDenied, "readwrite", false},
 		"password":             {rpctypes.ErrAuthFailed, "--etcd-password-file", false},
 		"no user":              {rpctypes.ErrUserEmpty, "--etcd-user", false},
-		"too many requests":    {rpctypes.ErrTooManyRequests, "too much to do", true},
+		"too many requests":    {rpctypes.ErrTooManyRequests, "is overloaded", true},
 		"no leader":            {rpctypes.ErrGRPCNoLeader, "no leader", true},
 		"a proxy's":            {status.Error(codes.ResourceExhausted, "quota of the mesh"), "", true},
 		"a deadline":           {status.Error(codes.DeadlineExceeded, "context deadline exceeded"), "", true},

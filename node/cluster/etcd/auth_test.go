@@ -231,7 +231,7 @@ func TestPasswordFileIsReread(t *testing.T) {
 	} {
 		err := call()
 		if !errors.As(err, &rejected) || !strings.Contains(err.Error(), "--etcd-password-file") ||
-			strings.Contains(err.Error(), "is it running") || errors.Is(err, ownership.ErrUnknownOutcome) {
+			strings.Contains(err.Error(), "check that it is running") || errors.Is(err, ownership.ErrUnknownOutcome) {
 			t.Errorf("%s: %v", what, err)
 		}
 	}

@@ -44,13 +44,13 @@ import (
 
 var (
 	// ErrNameTaken means that nodes/<name> belongs to another process.
-	ErrNameTaken = errors.New("another process has the node's name")
+	ErrNameTaken = errors.New("the node name is in use by another process")
 	// ErrLeaseGone means that etcd has ended the lease and deleted its keys.
-	ErrLeaseGone = errors.New("lease has ended at etcd")
+	ErrLeaseGone = errors.New("the etcd lease has expired")
 	// ErrOtherCluster means that etcd's cluster record names another cluster.
 	ErrOtherCluster = errors.New("etcd belongs to another cluster")
 	// ErrUnreachable means that there was no connection to etcd, so the request was not sent.
-	ErrUnreachable = errors.New("no connection to etcd: is it running, and do the endpoints and TLS settings fit")
+	ErrUnreachable = errors.New("cannot connect to etcd: check that it is running, and check --etcd and the TLS settings")
 )
 
 // DefaultPrefix is the key prefix if Config.Prefix is empty.

@@ -90,5 +90,5 @@ func (c *Client) ReplaceCluster(ctx context.Context, old, id ownership.Identity)
 			return nil
 		}
 	}
-	return fmt.Errorf("%w: its record is not that of %s, generation %d", ErrOtherCluster, old.UUID, old.Generation)
+	return fmt.Errorf("%w: its cluster record does not match %s, generation %d", ErrOtherCluster, old.UUID, old.Generation)
 }

@@ -57,7 +57,7 @@ func (a *authInterceptor) intercept(ctx context.Context, method string, request,
 	if login, ok := request.(*etcdserverpb.AuthenticateRequest); ok && a.passwordFile != "" {
 		text, err := textfile.Read(a.passwordFile)
 		if err != nil {
-			return fmt.Errorf("password of etcd: %w", err)
+			return fmt.Errorf("read the etcd password: %w", err)
 		}
 		request = &etcdserverpb.AuthenticateRequest{Name: login.Name, Password: strings.TrimSpace(string(text))}
 	}

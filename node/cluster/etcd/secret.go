@@ -11,7 +11,7 @@ import (
 )
 
 // ErrOtherSecret means that this node shares no secret with the cluster.
-var ErrOtherSecret = errors.New("the cluster has another secret")
+var ErrOtherSecret = errors.New("the cluster uses a different secret")
 
 func (c *Client) agreedKey() string { return c.prefix + "secret/agreed" }
 
@@ -65,7 +65,7 @@ func (c *Client) CompareFingerprints(ctx context.Context, mine []string) error {
 			return fmt.Errorf("etcd key %s: %w", key, err)
 		}
 		if !slices.ContainsFunc(existing, func(s string) bool { return slices.Contains(mine, s) }) {
-			return fmt.Errorf("%w: fingerprint %v, this node's %v", ErrOtherSecret, existing, mine)
+			return fmt.Errorf("%w: its fingerprint is %v, and this node's is %v", ErrOtherSecret, existing, mine)
 		}
 		if slices.Equal(existing, mine) {
 			return nil

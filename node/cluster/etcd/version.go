@@ -13,8 +13,8 @@ import (
 const minVersion = "3.5.13"
 
 // ErrOldServer means that a member of etcd is too old.
-var ErrOldServer = errors.New("upgrade etcd to " + minVersion + " or newer, one member after the other, and start this node again: " +
-	"older ones lose changes of ownership")
+var ErrOldServer = errors.New("upgrade etcd to " + minVersion + " or newer, one member at a time, and restart this node: " +
+	"older versions can lose ownership changes")
 
 // CheckVersions returns ErrOldServer if any member that responds is too old.
 func (c *Client) CheckVersions(ctx context.Context) error {

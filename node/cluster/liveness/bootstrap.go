@@ -71,12 +71,12 @@ func bind(ctx context.Context, etcd IdentityRegistry, st IdentityStore) (fence.I
 		// Read the counter before the store. Then the store can't be behind it because other nodes advanced both in between.
 		counter, err := etcd.StoreCounter(ctx)
 		if err != nil {
-			return fence.IdentityRecord{}, fmt.Errorf("read the store's counter in etcd: %w", err)
+			return fence.IdentityRecord{}, fmt.Errorf("read the database's counter from etcd: %w", err)
 		}
 		// Read etcd after the store. Then a revision that the store has seen can't be newer than etcd's, unless etcd was restored.
 		record, err := st.ReadIdentity(ctx)
 		if err != nil {
-			return fence.IdentityRecord{}, fmt.Errorf("read the store's birth: %w", err)
+			return fence.IdentityRecord{}, fmt.Errorf("read the database's cluster identity: %w", err)
 		}
 		id, revision, err := etcd.Cluster(ctx)
 		if err != nil {
@@ -110,7 +110,7 @@ func bind(ctx context.Context, etcd IdentityRegistry, st IdentityStore) (fence.I
 			return record, errors.Join(err, advanceCounter(ctx, etcd, st, record.Copy.Counter, counter))
 		}
 		if err != nil {
-			return fence.IdentityRecord{}, fmt.Errorf("bind etcd and the store to each other: %w", err)
+			return fence.IdentityRecord{}, fmt.Errorf("bind etcd to the database: %w", err)
 		}
 	}
 }
@@ -120,13 +120,13 @@ func bind(ctx context.Context, etcd IdentityRegistry, st IdentityStore) (fence.I
 func advanceCounter(ctx context.Context, etcd IdentityRegistry, st IdentityStore, inStore, inEtcd int64) error {
 	counter, err := st.AdvanceCounter(ctx)
 	if err != nil {
-		return fmt.Errorf("advance the store's counter: %w", err)
+		return fmt.Errorf("advance the database's counter: %w", err)
 	}
 	if counter = max(counter, inStore); counter <= inEtcd {
 		return nil
 	}
 	if err := etcd.PutStoreCounter(ctx, inEtcd, counter); err != nil {
-		return fmt.Errorf("write the store's counter to etcd: %w", err)
+		return fmt.Errorf("write the database's counter to etcd: %w", err)
 	}
 	return nil
 }

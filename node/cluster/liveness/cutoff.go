@@ -171,10 +171,10 @@ func Describe(m etcd.Member) string {
 
 func describeLack(lacks etcd.Lack, since int64, isCutOff bool) string {
 	what := map[etcd.Lack]string{
-		etcd.LacksStore: "the credential store", etcd.LacksWhatsApp: "WhatsApp", etcd.LacksBoth: "the credential store and WhatsApp"}[lacks]
+		etcd.LacksStore: "the database", etcd.LacksWhatsApp: "WhatsApp", etcd.LacksBoth: "the database and WhatsApp"}[lacks]
 	text := fmt.Sprintf("no connection to %s since %s UTC", cmp.Or(what, string(lacks)), time.Unix(since, 0).UTC().Format(time.DateTime))
 	if isCutOff {
-		return text + ", which other nodes have: they run its accounts until it has been back for a minute. Check its network, firewall and DNS"
+		return text + "; other nodes are connected and run its accounts until it has been back for a minute. Check its network, firewall and DNS"
 	}
-	return text + ". Its accounts stay, unless other nodes that have one can take them"
+	return text + ". Its accounts stay on it unless a connected node can take them"
 }

@@ -99,7 +99,7 @@ func TestRule8CutOffDoesNotFlap(t *testing.T) {
 			t.Errorf("LacksSince = %v, want 50 s ago", time.Unix(m.LacksSince, 0))
 		}
 		description, why := l.LackErrors()
-		if description == nil || !strings.Contains(description.Error(), "no connection to the credential store since") ||
+		if description == nil || !strings.Contains(description.Error(), "no connection to the database since") ||
 			!errors.Is(why, errUnreachable) {
 			t.Errorf("description: %v (%v)", description, why)
 		}

@@ -18,7 +18,7 @@ type Voucher interface {
 	MarkAllStopped(ctx context.Context, token ownership.Token) error
 }
 
-var errStoreMoved = errors.New("it has failed over, or is another database: all sessions stop")
+var errStoreMoved = errors.New("the database has failed over or was replaced; stopping all sessions")
 
 // runHeartbeats polls the store while the lease is about to expire or etcd has ended it. It returns when the lease has
 // expired, or when all sessions have moved to another lease. Polls may overlap, so that one that hangs doesn't block
@@ -103,7 +103,7 @@ func (l *Leaser) poll(ctx context.Context, lease *ownership.Lease, generation in
 	sent := time.Now()
 	result, err := l.Store.Poll(ctx)
 	if err == nil && result.Generation > generation {
-		err = fmt.Errorf("the cluster is in generation %d, this node's lease of %d", result.Generation, generation)
+		err = fmt.Errorf("the cluster is in generation %d, but this node's lease is from generation %d", result.Generation, generation)
 		lease.End()
 	}
 	if err == nil && result.Moved {

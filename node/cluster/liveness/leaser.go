@@ -28,12 +28,12 @@ const (
 
 var (
 	// ErrDrained means that an operator has drained this node.
-	ErrDrained = errors.New("an operator wants this node to have no clientes: session-manager drain --undo takes it back")
+	ErrDrained = errors.New("this node is drained; run session-manager drain --undo to let it accept accounts again")
 	// ErrBarred means that etcd and the store don't belong together (rule 1), so that this node takes no accounts.
-	ErrBarred = errors.New("this node takes nothing")
+	ErrBarred = errors.New("this node is not accepting accounts")
 	// ErrFlapping means that this node has lost its lease too often and takes no accounts for a while (rule 8).
-	ErrFlapping = errors.New("this node lost its lease too often and takes nothing for a while")
-	errCutOff   = errors.New("it is cut off from the credential store or WhatsApp, and other nodes are not")
+	ErrFlapping = errors.New("this node lost its lease too often and is temporarily not accepting accounts")
+	errCutOff   = errors.New("it cannot reach the database or WhatsApp, but other nodes can")
 )
 
 // Leaser obtains and renews this node's lease. When the lease expires, the Leaser stops everything on it, and only then
@@ -137,7 +137,7 @@ func (l *Leaser) request(ctx context.Context) (*ownership.Lease, int64, error) {
 	sent := time.Now()
 	leaseID, granted, err := l.Etcd.Grant(ctx, l.Timing.TTL)
 	if err != nil {
-		return nil, 0, fmt.Errorf("ask etcd for a lease: %w", err)
+		return nil, 0, fmt.Errorf("request an etcd lease: %w", err)
 	}
 	lease := ownership.NewLease(leaseID, sent, granted, l.Timing.Margin)
 	if err := l.putMember(ctx, leaseID); err != nil {
@@ -234,7 +234,7 @@ func (l *Leaser) NotAcceptingReason() error {
 		return err
 	}
 	if err := l.renewalErr.Get(); err != nil {
-		return fmt.Errorf("etcd does not vouch for this node, so that it takes nothing: %w", err)
+		return fmt.Errorf("this node cannot renew its etcd lease and is not accepting accounts: %w", err)
 	}
 	return claims.ErrNoLease
 }

@@ -34,13 +34,13 @@ func (l *Leaser) putMember(ctx context.Context, lease int64) error {
 	case !ok:
 		return l.Etcd.PutMember(ctx, member)
 	case !l.WasMine(previous.Incarnation):
-		return fmt.Errorf("another process runs under the node name %q at %s: give this node another --node-name, "+
-			"or wait until the other's lease has ended: %w",
+		return fmt.Errorf("the node name %q is in use by another process at %s: set a different --node-name, "+
+			"or wait for that process's lease to expire: %w",
 			member.Name, previous.Address, err)
 	}
 	l.Log.Info("revoking lease of previous incarnation", "lease", previous.Lease)
 	if err := l.Etcd.Revoke(ctx, previous.Lease); err != nil {
-		return fmt.Errorf("revoke the lease of this node's past life: %w", err)
+		return fmt.Errorf("revoke the lease of this node's previous process: %w", err)
 	}
 	return l.Etcd.PutMember(ctx, member)
 }

@@ -12,8 +12,8 @@ import (
 
 // ErrPeerTLS means that this node and most others can't reach each other, because only one side uses TLS, or they trust
 // no common certificate authority.
-var ErrPeerTLS = errors.New("TLS between nodes (--peer-tls, --peer-tls-ca-file) is not set here as on the other nodes, " +
-	"so that this node gets no clientes")
+var ErrPeerTLS = errors.New("this node's peer TLS settings (--peer-tls, --peer-tls-ca-file) differ from those of the other nodes, " +
+	"so it is not accepting accounts")
 
 // TLSMismatches returns the nodes whose TLS settings are incompatible with the largest compatible group. If two groups
 // are equally large, the one with the oldest process wins, so that a joining node doesn't displace a running one. All

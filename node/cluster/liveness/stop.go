@@ -71,7 +71,7 @@ func (l *Leaser) revokePending(ctx context.Context) error {
 		id := l.unrevoked[0]
 		l.mu.Unlock()
 		if err := l.Etcd.Revoke(ctx, id); err != nil && !errors.Is(err, etcd.ErrLeaseGone) {
-			return fmt.Errorf("ask etcd for a lease: revoke the one before: %w", err)
+			return fmt.Errorf("request an etcd lease: revoke the previous lease: %w", err)
 		}
 		l.mu.Lock()
 		l.unrevoked = slices.DeleteFunc(l.unrevoked, func(left int64) bool { return left == id })

@@ -24,7 +24,7 @@ const tooManyUnpairedRetry = 30 * time.Second
 // fullRetry is the Retry-After for a full node. By then the other nodes know that it is full.
 const fullRetry = 2 * time.Second
 
-var errNoReadyNode = errors.New("no node of the cluster takes clientes now")
+var errNoReadyNode = errors.New("no node in the cluster is accepting accounts")
 
 // Directory finds an account's owner for the router, and returns its session if it runs here. Requests follow
 // ownership, which the view of etcd keeps in memory. Placement only decides which node tries first.

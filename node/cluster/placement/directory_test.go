@@ -110,7 +110,7 @@ func TestNodeWithoutALease(t *testing.T) {
 			t.Errorf("placed at %+v", at)
 		}
 		time.Sleep(l.Timing.Failover() - time.Since(start))
-		d.checkFailFast(t, "after the time of a failover", "no lease: ask etcd for a lease")
+		d.checkFailFast(t, "after the time of a failover", "no lease: request an etcd lease")
 		l.CutEtcd(false)
 		time.Sleep(2 * l.Timing.Renew)
 		d.checkFailFast(t, "after reconnecting", "")
@@ -170,7 +170,7 @@ func TestOnlyUnownedAccountsFailDuringEtcdOutage(t *testing.T) {
 		if _, _, err := d.Session(context.Background(), 7); !errors.Is(err, claims.ErrEtcdUnreachable) || time.Since(start) > 0 {
 			t.Errorf("the next one: %v after %v", err, time.Since(start))
 		}
-		d.checkFailFast(t, "riding", "etcd does not vouch for this node")
+		d.checkFailFast(t, "riding", "cannot renew its etcd lease")
 		d.checkFailFast(t, "riding", context.DeadlineExceeded.Error())
 		if at := d.Locate(8); at.PlacementMine || at.Placement != "" {
 			t.Errorf("account without an owner: %+v", at)

@@ -88,13 +88,13 @@ func (res callResult) reason() string {
 	var netErr net.Error
 	switch {
 	case errors.As(res.err, &netErr) && netErr.Timeout():
-		return "no answer in time"
+		return "the request timed out"
 	case res.err != nil:
 		return strings.ReplaceAll(strings.ToValidUTF8(netguard.SafeMessage(res.err), "?"), "\x00", "?")
 	case res.status/100 == 3:
-		return "it answered " + strconv.Itoa(res.status) + ", and redirects are not followed: give the webhook the new url"
+		return "the endpoint returned " + strconv.Itoa(res.status) + "; redirects are not followed, so update the webhook's url"
 	case res.status/100 != 2:
-		return "it answered " + strconv.Itoa(res.status)
+		return "the endpoint returned " + strconv.Itoa(res.status)
 	}
 	return ""
 }

@@ -50,7 +50,7 @@ func TestFailureReasons(t *testing.T) {
 		"a?b?":                        errors.New("a\x00b\xff"),
 		"refused":                     &net.OpError{Op: "dial", Addr: &net.TCPAddr{IP: net.IPv4(10, 0, 0, 1)}, Err: errors.New("refused")},
 		"the name x does not resolve": &net.OpError{Op: "dial", Err: &net.DNSError{Err: "no such host", Name: "x", Server: "10.0.0.1:53"}},
-		"no answer in time":           context.DeadlineExceeded,
+		"the request timed out":       context.DeadlineExceeded,
 	} {
 		if got := (callResult{err: err}).reason(); got != want {
 			t.Errorf("got %q, want %q", got, want)

@@ -33,24 +33,25 @@ func validateCloud(w, old *account.Webhook) error {
 	unsupported := slices.IndexFunc(w.Events, func(name string) bool { return name != "*" && !slices.Contains(account.CloudEvents, name) })
 	switch secret := utf8.RuneCountInString(w.Secret); {
 	case old.Format != "" && isCloud != (old.Format == account.FormatCloud):
-		return invalid("format can't be changed to or from cloud, whose secret and events differ: make another webhook, and delete this one")
+		return invalid(
+			"format can't be changed to or from cloud, which has different secrets and events; create a new webhook and delete this one")
 	case !isCloud && w.VerifyToken != "":
-		return invalid("verify_token is for format cloud")
+		return invalid("verify_token requires format cloud")
 	case !isCloud && w.UserIDInFrom:
 		return invalid("user_id_in_from requires format cloud")
 	case !isCloud && w.Secret != old.Secret:
-		return invalid("secret can be chosen for format cloud alone: the others need one that Standard Webhooks can use")
+		return invalid("secret can be set only with format cloud; other formats use a generated Standard Webhooks secret")
 	case !isCloud:
 		return nil
 	case unsupported >= 0:
-		return invalid(`events: %s has no form in format cloud, only "*", %s have`,
+		return invalid(`events: %s is not available in format cloud; use "*" or %s`,
 			w.Events[unsupported], strings.Join(account.CloudEvents, ", "))
 	case w.Signature == "standard":
 		return invalid("signature must be github or none for format cloud")
 	case w.Secret != old.Secret && (secret < minSecret || secret > maxSecret || strings.TrimSpace(w.Secret) != w.Secret):
-		return invalid("secret has %d to %d characters, and no space around it", minSecret, maxSecret)
+		return invalid("secret must be %d to %d characters, without leading or trailing spaces", minSecret, maxSecret)
 	case utf8.RuneCountInString(w.VerifyToken) > maxText:
-		return invalid("verify_token has %d characters at most", maxText)
+		return invalid("verify_token must be at most %d characters", maxText)
 	}
 	return nil
 }
@@ -84,14 +85,14 @@ func (d *Dispatcher) challenge(ctx context.Context, h *hook, text string) (reaso
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		return "it answered " + strconv.Itoa(response.StatusCode) + ", not 200: is verify_token the one that it expects?"
+		return "the endpoint returned " + strconv.Itoa(response.StatusCode) + " instead of 200; check that it expects this verify_token"
 	}
 	echo, err := io.ReadAll(io.LimitReader(response.Body, int64(len(text))+1))
 	if err != nil {
 		return callResult{err: err}.reason()
 	}
 	if string(echo) != text {
-		return "it answered 200, but not with hub.challenge alone"
+		return "the endpoint returned 200, but the body was not exactly hub.challenge"
 	}
 	return ""
 }

@@ -31,19 +31,19 @@ func cloudWebhook(url string) account.Webhook {
 func TestCloudFormatValidation(t *testing.T) {
 	service := &Service{Guard: netguard.New(true)}
 	for wantErr, change := range map[string]func(w, old *account.Webhook){
-		"":                          func(w, _ *account.Webhook) { w.Events = []string{"*", "message.sent"} },
-		"group.joined has no form":  func(w, _ *account.Webhook) { w.Events = []string{"message", "group.joined"} },
-		"signature must be github":  func(w, _ *account.Webhook) { w.Signature = "standard" },
-		"secret has 16 to 256":      func(w, _ *account.Webhook) { w.Secret = "fifteen letters" },
-		"no space around":           func(w, _ *account.Webhook) { w.Secret = "a secret of some length\n" },
-		"verify_token has 1024":     func(w, _ *account.Webhook) { w.VerifyToken = strings.Repeat("a", 1025) },
-		"verify_token is for":       func(w, _ *account.Webhook) { w.Format, w.VerifyToken = "event", "a" },
-		"user_id_in_from requires":  func(w, _ *account.Webhook) { w.Format, w.UserIDInFrom = "hub", true },
-		"max_attempts must be 1 to": func(w, _ *account.Webhook) { w.MaxAttempts = 101 },
-		"secret can be chosen":      func(w, _ *account.Webhook) { w.Format, w.Secret = "hub", "a secret of some length" },
-		"can't be changed to or":    func(_, old *account.Webhook) { old.Format = "event" },
-		"or from cloud, whose":      func(w, old *account.Webhook) { old.Format, w.Format = "cloud", "hub" },
-		"format must be event, hub": func(w, _ *account.Webhook) { w.Format = "meta" },
+		"":                                   func(w, _ *account.Webhook) { w.Events = []string{"*", "message.sent"} },
+		"group.joined is not available":      func(w, _ *account.Webhook) { w.Events = []string{"message", "group.joined"} },
+		"signature must be github":           func(w, _ *account.Webhook) { w.Signature = "standard" },
+		"secret must be 16 to 256":           func(w, _ *account.Webhook) { w.Secret = "fifteen letters" },
+		"without leading or trailing spaces": func(w, _ *account.Webhook) { w.Secret = "a secret of some length\n" },
+		"verify_token must be at most 1024":  func(w, _ *account.Webhook) { w.VerifyToken = strings.Repeat("a", 1025) },
+		"verify_token requires":              func(w, _ *account.Webhook) { w.Format, w.VerifyToken = "event", "a" },
+		"user_id_in_from requires":           func(w, _ *account.Webhook) { w.Format, w.UserIDInFrom = "hub", true },
+		"max_attempts must be 1 to":          func(w, _ *account.Webhook) { w.MaxAttempts = 101 },
+		"secret can be set only":             func(w, _ *account.Webhook) { w.Format, w.Secret = "hub", "a secret of some length" },
+		"can't be changed to or":             func(_, old *account.Webhook) { old.Format = "event" },
+		"or from cloud, which":               func(w, old *account.Webhook) { old.Format, w.Format = "cloud", "hub" },
+		"format must be event, hub":          func(w, _ *account.Webhook) { w.Format = "meta" },
 	} {
 		w, old := cloudWebhook("http://127.0.0.1/"), account.Webhook{}
 		change(&w, &old)
@@ -88,7 +88,7 @@ func TestCloudEndpointMustEchoChallenge(t *testing.T) {
 
 	var created account.Webhook
 	for path, wantErr := range map[string]string{
-		"/?inbox=7": "", "/": "answered 400", "/longer?inbox=7": "not with hub.challenge alone", "/silent?inbox=7": "not with hub.challenge",
+		"/?inbox=7": "", "/": "returned 400", "/longer?inbox=7": "not exactly hub.challenge", "/silent?inbox=7": "not exactly hub.challenge",
 		"/away?inbox=7": "EOF",
 	} {
 		w := cloudWebhook(server.URL + path)
@@ -105,8 +105,8 @@ func TestCloudEndpointMustEchoChallenge(t *testing.T) {
 		}
 	}
 	for wantErr, change := range map[string]func(w *account.Webhook){
-		"answered 400": func(w *account.Webhook) { w.URL = server.URL + "/elsewhere" },
-		"answered 403": func(w *account.Webhook) { w.VerifyToken = "another" },
+		"returned 400": func(w *account.Webhook) { w.URL = server.URL + "/elsewhere" },
+		"returned 403": func(w *account.Webhook) { w.VerifyToken = "another" },
 	} {
 		_, err := service.Change(t.Context(), 51, created.ID, change)
 		if !errors.Is(err, account.ErrUnverified) || !strings.Contains(err.Error(), wantErr) {

@@ -164,7 +164,7 @@ func (w *worker) retryOne(h *hook, ev *deferredEvent) bool {
 		return false
 	}
 	if len(found) == 0 || found[0].Sequence != ev.Sequence {
-		w.removeDeferred(ev, "it is not stored any more")
+		w.removeDeferred(ev, "the event is no longer stored")
 		return true
 	}
 	if ev.Attempts >= h.maxAttempts() { // max_attempts was lowered

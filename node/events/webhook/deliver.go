@@ -27,7 +27,7 @@ func (w *worker) deliver(e *account.Event, rest []account.Event, upTo int64) boo
 	case !w.mayCall && w.unsavedFull(): // endpoint.expire resumes this once the store has saved some
 		return false
 	case !w.mayCall:
-		w.giveUp(h, e, callResult{}, "no endpoint took it within "+w.timing.MaxAge.String())
+		w.giveUp(h, e, callResult{}, "not delivered within "+w.timing.MaxAge.String())
 		return true
 	}
 	start := time.Now()

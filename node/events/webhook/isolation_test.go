@@ -108,7 +108,7 @@ func TestFailureStatusIsReported(t *testing.T) {
 		start := time.Now()
 		o.store("message", 0)
 		time.Sleep(time.Minute)
-		want("during the outage", start, "it answered 404")
+		want("during the outage", start, "the endpoint returned 404")
 		n.stop() // the next owner clears what this one has reported
 		c.setHandler(nil)
 		n = c.start(Timing{})

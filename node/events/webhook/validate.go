@@ -36,13 +36,13 @@ func (s *Service) validate(w, old *account.Webhook) error {
 	case err != nil && (w.URL == "" || w.URL != oldURL):
 		return invalid("url %w", err)
 	case len(w.URL) > maxURL:
-		return invalid("url has %d bytes at most", maxURL)
+		return invalid("url must be at most %d bytes", maxURL)
 	case len(w.Events) == 0 || slices.Contains(w.Events, ""):
 		return invalid(`events must name at least one event, or "*"`)
 	case account.UnknownEvent(w.Events) != "":
-		return invalid(`events: there is no %q, only "*", %s`, account.UnknownEvent(w.Events), strings.Join(account.EventNames, ", "))
+		return invalid(`events: unknown event %q; use "*" or %s`, account.UnknownEvent(w.Events), strings.Join(account.EventNames, ", "))
 	case slices.Contains(w.Ignore, ""):
-		return invalid("ignore has an empty entry, which would be every chat's ending")
+		return invalid("ignore must not contain an empty string, which would match every chat")
 	case !slices.Contains([]string{"standard", "github", "none"}, w.Signature):
 		return invalid("signature must be standard, github or none")
 	case !slices.Contains([]string{account.FormatEvent, account.FormatHub, account.FormatCloud}, w.Format):
@@ -54,34 +54,34 @@ func (s *Service) validate(w, old *account.Webhook) error {
 	case w.MaxAttempts < 0 || w.MaxAttempts > maxAttemptsLimit:
 		return invalid("max_attempts must be 1 to %d, or 0 for the default", maxAttemptsLimit)
 	case len(w.Events) > maxList || len(w.Headers) > maxList || len(w.Metadata) > maxList || len(w.Ignore) > maxList:
-		return invalid("events, headers, metadata and ignore have %d entries at most", maxList)
+		return invalid("events, headers, metadata and ignore can each have at most %d entries", maxList)
 	}
 	if err := validateCloud(w, old); err != nil {
 		return err
 	}
 	for name, value := range w.Headers {
 		if !httpguts.ValidHeaderFieldName(name) || !httpguts.ValidHeaderFieldValue(value) || utf8.RuneCountInString(value) > maxText {
-			return invalid("headers: %q is no header, or its value is none", name)
+			return invalid("headers: %q has an invalid name or value", name)
 		}
 		if slices.Contains(reservedHeaders, strings.ToLower(name)) {
-			return invalid("headers: %s is set by session-manager", name)
+			return invalid("headers: %s is reserved and can't be set", name)
 		}
 		for other := range w.Headers {
 			if other != name && strings.EqualFold(other, name) {
-				return invalid("headers: %s and %s are the same header - keep one", min(name, other), max(name, other))
+				return invalid("headers: %s and %s are the same header; remove one", min(name, other), max(name, other))
 			}
 		}
 	}
 	for name, value := range w.Metadata {
 		if utf8.RuneCountInString(name) > maxName || utf8.RuneCountInString(value) > maxText {
-			return invalid("metadata: a name has %d characters at most, and a value %d", maxName, maxText)
+			return invalid("metadata: names must be at most %d characters, and values at most %d", maxName, maxText)
 		}
 	}
 	if w.URL == oldURL {
 		return nil
 	}
 	if err := s.Guard.Check(u); err != nil {
-		return invalid("url: %w - name another one, or start the nodes with --webhook-allow-private", err)
+		return invalid("url: %w; use a public URL, or start the nodes with --webhook-allow-private", err)
 	}
 	return nil
 }

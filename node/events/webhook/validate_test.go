@@ -16,17 +16,17 @@ func TestInvalidWebhooks(t *testing.T) {
 		t.Error(err)
 	}
 	for wantErr, change := range map[string]func(*account.Webhook){
-		"url must":                func(w *account.Webhook) { w.URL = "ftp://x" },
-		"no public address":       func(w *account.Webhook) { w.URL = "http://127.0.0.1:80/" },
-		"public address - name":   func(w *account.Webhook) { w.URL = "http://localhost:3012/" },
-		"--webhook-allow-private": func(w *account.Webhook) { w.URL = "http://[::ffff:10.0.0.1]/" },
-		"leads to no public":      func(w *account.Webhook) { w.URL = "http://169.254.169.254/latest" },
-		"url: it leads to no":     func(w *account.Webhook) { w.URL = "http://[fe80::1%25lo]/" },
-		"events must":             func(w *account.Webhook) { w.Events = nil },
-		"signature must":          func(w *account.Webhook) { w.Signature = "sha1" },
-		"format must":             func(w *account.Webhook) { w.Format = "xml" },
-		"set by session-manager":  func(w *account.Webhook) { w.Headers = map[string]string{"Webhook-Id": "1"} },
-		"is no header":            func(w *account.Webhook) { w.Headers = map[string]string{"X": "a\r\nY: b"} },
+		"url must":                     func(w *account.Webhook) { w.URL = "ftp://x" },
+		"no public address":            func(w *account.Webhook) { w.URL = "http://127.0.0.1:80/" },
+		"public address; use":          func(w *account.Webhook) { w.URL = "http://localhost:3012/" },
+		"--webhook-allow-private":      func(w *account.Webhook) { w.URL = "http://[::ffff:10.0.0.1]/" },
+		"has no public":                func(w *account.Webhook) { w.URL = "http://169.254.169.254/latest" },
+		"url: the host has no":         func(w *account.Webhook) { w.URL = "http://[fe80::1%25lo]/" },
+		"events must":                  func(w *account.Webhook) { w.Events = nil },
+		"signature must":               func(w *account.Webhook) { w.Signature = "sha1" },
+		"format must":                  func(w *account.Webhook) { w.Format = "xml" },
+		"is reserved":                  func(w *account.Webhook) { w.Headers = map[string]string{"Webhook-Id": "1"} },
+		"has an invalid name or value": func(w *account.Webhook) { w.Headers = map[string]string{"X": "a\r\nY: b"} },
 	} {
 		w := good
 		change(&w)

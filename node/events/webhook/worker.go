@@ -199,7 +199,7 @@ func (d *Dispatcher) disable(ctx context.Context, h *hook) {
 	_, err := d.registry.Change(ctx, h.ID, func(w *account.Webhook) error {
 		disabled = w.Enabled && w.URL == h.URL
 		if disabled {
-			w.Enabled, w.Reason = false, fmt.Sprintf("its endpoint answered 410 (gone) at %s", time.Now().UTC().Format(time.RFC3339))
+			w.Enabled, w.Reason = false, fmt.Sprintf("the endpoint returned 410 Gone at %s", time.Now().UTC().Format(time.RFC3339))
 		}
 		return nil
 	})

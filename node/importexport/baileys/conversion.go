@@ -29,13 +29,13 @@ var columns = map[string][]string{
 
 // consequences describes the effect of missing files of each kind.
 var consequences = map[string]string{
-	preKeys:    "a first message of a new contact may have to be sent again, which happens by itself",
-	sessions:   "the next message of these contacts has to be sent again, which happens by itself",
-	senderKeys: "the next message of these group members has to be sent again, which happens by itself",
-	identities: "a changed identity of these contacts may go unnoticed",
-	syncKeys:   "names, mutes and archived chats may not follow the phone",
+	preKeys:    "a new contact's first message may have to be resent, which happens automatically",
+	sessions:   "the next message from these contacts has to be resent, which happens automatically",
+	senderKeys: "the next message from these group members has to be resent, which happens automatically",
+	identities: "an identity change of these contacts may go unnoticed",
+	syncKeys:   "names, mutes and archived chats may not sync from the phone",
 	lidPairs:   "these LIDs are looked up again",
-	tokens:     "WhatsApp may refuse a first message to these contacts",
+	tokens:     "WhatsApp may reject a first message to these contacts",
 }
 
 // conversion converts the files of one account to rows.
@@ -132,15 +132,15 @@ func (c *conversion) notes() []string {
 		if n := len(names) - maxNames; n > 0 {
 			list += fmt.Sprintf(" and %d more", n)
 		}
-		out = append(out, fmt.Sprintf("damaged: %s. The account works without: %s", list, consequences[kind]))
+		out = append(out, fmt.Sprintf("damaged: %s. The account still works, but %s", list, consequences[kind]))
 	}
 	for _, kind := range []string{preKeys, sessions} {
 		if len(c.files[kind]) == 0 && c.creds.NextPreKeyID > 1 {
-			out = append(out, fmt.Sprintf("no files %s*. The account works without: %s", kind, consequences[kind]))
+			out = append(out, fmt.Sprintf("no %s* files. The account still works, but %s", kind, consequences[kind]))
 		}
 	}
 	if id := c.creds.MyAppStateKeyID; id != "" && len(c.files[syncKeys]) == 0 {
-		out = append(out, fmt.Sprintf("no files %s*. The account works without: %s", syncKeys, consequences[syncKeys]))
+		out = append(out, fmt.Sprintf("no %s* files. The account still works, but %s", syncKeys, consequences[syncKeys]))
 	}
 	return out
 }

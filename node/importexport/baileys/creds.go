@@ -10,7 +10,7 @@ import (
 )
 
 // errNotPaired means that a directory's account has not been linked to a phone yet.
-var errNotPaired = errors.New("it was never paired")
+var errNotPaired = errors.New("the account was never linked")
 
 // creds is the content of creds.json.
 type creds struct {

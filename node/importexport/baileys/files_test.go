@@ -135,7 +135,7 @@ func TestDamagedFiles(t *testing.T) {
 	write(t, dir, "sender-key-"+group+".json", "[]")
 	notes := notesOf(t, dir)
 	for _, name := range []string{"session-" + beto + ".1", "pre-key-3", "sender-key-" + group} {
-		want := "damaged: " + name + ".json. The account works without: "
+		want := "damaged: " + name + ".json. The account still works, but "
 		if !slices.ContainsFunc(notes, func(n string) bool { return strings.HasPrefix(n, want) }) {
 			t.Errorf("no note %q in %q", want, notes)
 		}
@@ -172,7 +172,7 @@ func TestMissingFiles(t *testing.T) {
 	creds["myAppStateKeyId"] = "AAAA"
 	write(t, dir, credsFile, creds)
 	notes := strings.Join(notesOf(t, dir), "\n")
-	for _, want := range []string{"no files pre-key-*", "no files session-*", "no files app-state-sync-key-*"} {
+	for _, want := range []string{"no pre-key-* files", "no session-* files", "no app-state-sync-key-* files"} {
 		if !strings.Contains(notes, want) {
 			t.Errorf("no %q in %q", want, notes)
 		}

@@ -67,7 +67,7 @@ func (f *folder) retire() error {
 	raw, err := os.ReadFile(to)
 	if err == nil {
 		if previous, err := parseCreds(raw); err != nil || previous.jid != f.creds.jid {
-			return fmt.Errorf("%s is of another account: put it elsewhere first", to)
+			return fmt.Errorf("%s belongs to another account; move it away first", to)
 		}
 	}
 	renamed := err == nil // another command has already renamed it, unless there is a new creds.json

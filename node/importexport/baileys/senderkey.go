@@ -70,7 +70,7 @@ func (s senderKeyState) convert() (*libsignal.SenderKeyStateStructure, error) {
 		return nil, err
 	}
 	if len(s.SenderChainKey.Seed) != 32 {
-		return nil, errors.New("it has no seed")
+		return nil, errors.New("the sender key has no seed")
 	}
 	out := &libsignal.SenderKeyStateStructure{
 		KeyID: s.SenderKeyID, SigningKeyPublic: public, SigningKeyPrivate: s.SenderSigningKey.Private,

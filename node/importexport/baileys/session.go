@@ -176,7 +176,7 @@ func (c *conversion) state(s sessionState) (*libsignal.StateStructure, error) {
 		}
 	}
 	if out.SenderChain == nil || len(out.SenderChain.SenderRatchetKeyPrivate) != 32 || len(out.RootKey) != 32 {
-		return nil, errors.New("it can't send")
+		return nil, errors.New("the session has no sending chain")
 	}
 	out.ReceiverChains = out.ReceiverChains[max(len(out.ReceiverChains)-maxChains, 0):]
 	if p := s.PendingPreKey; p != nil {

@@ -42,7 +42,7 @@ func Open(_ context.Context, dir string) (importexport.Source, error) {
 		}
 	}
 	if len(s.folders) == 0 {
-		return nil, fmt.Errorf("%s has no %s, nor has a directory in it: it is not Baileys' multi-file auth state", dir, credsFile)
+		return nil, fmt.Errorf("%s is not a Baileys multi-file auth state: there is no %s in it or in its subdirectories", dir, credsFile)
 	}
 	if !slices.ContainsFunc(s.folders, func(f *folder) bool { return f.creds != nil }) {
 		return nil, errors.Join(reasons...)
@@ -85,13 +85,13 @@ func (s *source) find(account types.JID) (found *folder, err error) {
 		switch {
 		case f.creds == nil || f.creds.jid != account:
 		case found != nil:
-			return nil, fmt.Errorf("%s and %s both have %s: put the older copy elsewhere", found.path, f.path, account)
+			return nil, fmt.Errorf("%s and %s both contain %s; move the older copy away", found.path, f.path, account)
 		default:
 			found = f
 		}
 	}
 	if found == nil {
-		return nil, fmt.Errorf("%s is not there", account)
+		return nil, fmt.Errorf("%s was not found", account)
 	}
 	return found, nil
 }

@@ -25,7 +25,7 @@ func TestParentOfSeveralAccounts(t *testing.T) {
 	if err != nil || len(accounts) != 4 {
 		t.Fatalf("%d accounts: %+v, %v", len(accounts), accounts, err)
 	}
-	for i, want := range []string{"new/creds.json: it was never paired", "torn/creds.json: damaged"} {
+	for i, want := range []string{"new/creds.json: the account was never linked", "torn/creds.json: damaged"} {
 		if a := accounts[i]; !a.JID.IsEmpty() || len(a.Notes) != 1 || !strings.Contains(a.Notes[0], want) {
 			t.Errorf("account %d: %+v, want %s", i, a, want)
 		}
@@ -43,7 +43,7 @@ func TestOpenFailsWithoutUsableAccount(t *testing.T) {
 	delete(creds, "noiseKey")
 	write(t, incomplete, credsFile, creds)
 	for dir, want := range map[string]string{
-		empty: "has no creds.json", torn: "damaged", incomplete: "noiseKey has 0 bytes, not 32", filepath.Join(empty, "gone"): "no such file",
+		empty: "is no creds.json", torn: "damaged", incomplete: "noiseKey has 0 bytes, not 32", filepath.Join(empty, "gone"): "no such file",
 	} {
 		if _, err := Open(t.Context(), dir); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
@@ -90,7 +90,7 @@ func TestRetireKeepsEarlierRetiredAccount(t *testing.T) {
 	write(t, dir, retiredFile, paired("5491100000009:1@s.whatsapp.net"))
 	write(t, dir, credsFile, paired(ana))
 	jid, _ := types.ParseJID(ana)
-	if err := open(t, dir).Retire(t.Context(), jid); err == nil || !strings.Contains(err.Error(), "of another account") {
+	if err := open(t, dir).Retire(t.Context(), jid); err == nil || !strings.Contains(err.Error(), "belongs to another account") {
 		t.Fatalf("got %v", err)
 	}
 }
@@ -103,11 +103,11 @@ func TestTwoCopiesOfAnAccount(t *testing.T) {
 	jid, _ := types.ParseJID(ana)
 	s := open(t, dir)
 	err := s.Read(t.Context(), jid, func(importexport.Rows) error { return nil })
-	if err == nil || !strings.Contains(err.Error(), "both have") {
+	if err == nil || !strings.Contains(err.Error(), "both contain") {
 		t.Errorf("Read: %v", err)
 	}
 	accounts, _ := s.Accounts(t.Context())
-	if len(accounts) != 1 || !strings.Contains(strings.Join(accounts[0].Notes, " "), "both have") {
+	if len(accounts) != 1 || !strings.Contains(strings.Join(accounts[0].Notes, " "), "both contain") {
 		t.Errorf("accounts: %+v", accounts)
 	}
 }

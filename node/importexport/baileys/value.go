@@ -50,7 +50,7 @@ func bytesOf(value any) ([]byte, error) {
 		}
 		return bytesOf(list)
 	}
-	return nil, fmt.Errorf("%v are not bytes", value)
+	return nil, fmt.Errorf("%v is not a byte array", value)
 }
 
 // number is an integer. Baileys writes large ones as text, or as {"low":…,"high":…}.

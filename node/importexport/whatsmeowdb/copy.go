@@ -42,7 +42,7 @@ func (f file) openCopy(ctx context.Context) (*dbutil.Database, error) {
 
 func explainCopy(err error) error {
 	if errors.Is(err, syscall.ENOSPC) {
-		return fmt.Errorf("%w: name a directory with more space in TMPDIR", err)
+		return fmt.Errorf("%w: set TMPDIR to a directory with more space", err)
 	}
 	if errors.Is(err, fs.ErrPermission) {
 		return fmt.Errorf("%w: run this as the gateway's user, or as root", err)

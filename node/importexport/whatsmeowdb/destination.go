@@ -80,7 +80,7 @@ func (d *destination) withTx(ctx context.Context, fn func(ctx context.Context, t
 }
 
 func (d *destination) errNoSchema() error {
-	return fmt.Errorf("%w. If it is the right one, start the gateway once, so that it makes its tables, and stop it", errNotWhatsmeow(d.name))
+	return fmt.Errorf("%w. If this is the right database, start the gateway once to create its tables, then stop it", errNotWhatsmeow(d.name))
 }
 
 // checkSchema returns the columns of the existing tables, or an error if accounts can't be stored in them.
@@ -99,7 +99,7 @@ func (d *destination) checkSchema(ctx context.Context, db *dbutil.Database) (map
 	case compatible > len(upgrades.Table):
 		return nil, errSchemaTooNew(d.name, version, compatible)
 	case version < minSchemaVersion:
-		return nil, fmt.Errorf("%s has schema version %d, and accounts need %d: start a newer release of the gateway once, and stop it",
+		return nil, fmt.Errorf("%s has schema version %d, but %d is required; start a newer release of the gateway once, then stop it",
 			d.name, version, minSchemaVersion)
 	}
 	return columns, nil
@@ -120,7 +120,7 @@ func (d *destination) Put(ctx context.Context, account types.JID, read func(put 
 		if exists, err := t.has(ctx, account); err != nil {
 			return err
 		} else if exists {
-			return fmt.Errorf("%s is in %s already: delete it there first", account, d.name)
+			return fmt.Errorf("%s is already in %s; delete it there first", account, d.name)
 		}
 		if t.columns["privacy_tokens"] != nil { // a deleted device leaves its tokens behind
 			if _, err := t.db.Exec(ctx, "DELETE FROM whatsmeow_privacy_tokens WHERE our_jid = $1", account.String()); err != nil {

@@ -44,7 +44,7 @@ func TestPutIsAtomic(t *testing.T) {
 				t.Fatal(err)
 			}
 			has(true)
-			wantError(t, "a second Put", d.Put(t.Context(), ana, rowsFrom(t.Context(), from, ana)), "already: delete it there first")
+			wantError(t, "a second Put", d.Put(t.Context(), ana, rowsFrom(t.Context(), from, ana)), "; delete it there first")
 		})
 	}
 }

@@ -9,10 +9,10 @@ import (
 	sqlite3 "modernc.org/sqlite/lib"
 )
 
-const pathHint = "GOWA's is storages/whatsapp.db, wuzapi's is dbdata/main.db"
+const pathHint = "GOWA uses storages/whatsapp.db, and wuzapi uses dbdata/main.db"
 
 func errScheme(scheme string) error {
-	return fmt.Errorf("%q is no kind of database: want sqlite:FILE or postgres://USER@HOST/DATABASE", scheme)
+	return fmt.Errorf("unsupported database type %q; use sqlite:FILE or postgres://USER@HOST/DATABASE", scheme)
 }
 
 func errNotWhatsmeow(name string) error {
@@ -20,7 +20,7 @@ func errNotWhatsmeow(name string) error {
 }
 
 func errSchemaTooNew(name string, version, compatible int) error {
-	return fmt.Errorf("%s has schema version %d, compatible down to %d, but this release knows %d: update session-manager",
+	return fmt.Errorf("%s has schema version %d (compatible with %d and later), but this release supports only %d; update session-manager",
 		name, version, compatible, len(upgrades.Table))
 }
 

@@ -41,19 +41,20 @@ func TestErrorsNameCauseAndNextStep(t *testing.T) {
 	if _ = chats.Close(); err != nil {
 		t.Fatal(err)
 	}
-	const foreign = "is not a whatsmeow database, or is encrypted. GOWA's is storages/whatsapp.db, wuzapi's is dbdata/main.db"
+	const foreign = "is not a whatsmeow database, or is encrypted. GOWA uses storages/whatsapp.db, and wuzapi uses dbdata/main.db"
 	for _, c := range []struct{ url, reading, writing string }{
 		{"sqlite:" + dir + "/text", foreign, foreign},
 		{"sqlite:" + dir + "/encrypted", foreign, foreign},
-		{"sqlite:" + dir + "/chatstorage", foreign, foreign + ". If it is the right one, start the gateway once"},
+		{"sqlite:" + dir + "/chatstorage", foreign, foreign + ". If this is the right database, start the gateway once"},
 		{"sqlite:" + dir + "/empty", foreign, foreign},
-		{"sqlite:" + dir + "/nothing/there", "there is no file", "there is no file"},
-		{"sqlite:" + dir, "is a directory: name the file in it", "is a directory: name the file in it"},
-		{"sqlite:" + dir + "/newer", "newer has schema version 99, compatible down to 98, but this release knows", "update session-manager"},
-		{"sqlite:" + dir + "/unpaired", ana.String() + " was never fully paired (it has no pre-keys): pair it again", "is in "},
-		{"sqlite:" + dir + "/ancient", "has an old schema, which can't be upgraded", "start a newer release of the gateway once, and stop it"},
-		{"mysql://root:hidden@host/db", `"mysql" is no kind of database`, `"mysql" is no kind of database`},
-		{"postgres://u:hidden@:x/db", "want postgres://USER@HOST:PORT/DATABASE", "want postgres://USER@HOST:PORT/DATABASE"},
+		{"sqlite:" + dir + "/nothing/there", "does not exist", "does not exist"},
+		{"sqlite:" + dir, "is a directory; specify the database file in it", "is a directory; specify the database file in it"},
+		{"sqlite:" + dir + "/newer", "newer has schema version 99 (compatible with 98 and later), but this release supports only",
+			"update session-manager"},
+		{"sqlite:" + dir + "/unpaired", ana.String() + " was never fully linked (it has no pre-keys); link it again", "is already in "},
+		{"sqlite:" + dir + "/ancient", "has an old schema that can't be upgraded", "start a newer release of the gateway once, then stop it"},
+		{"mysql://root:hidden@host/db", `unsupported database type "mysql"`, `unsupported database type "mysql"`},
+		{"postgres://u:hidden@:x/db", "use postgres://USER@HOST:PORT/DATABASE", "use postgres://USER@HOST:PORT/DATABASE"},
 		{withPassword(t, servers.URL(t)), foreign, foreign},
 	} {
 		from, err := Open(t.Context(), c.url, Options{})

@@ -118,7 +118,7 @@ func upgrade(ctx context.Context, db *dbutil.Database, name string) error {
 		return errSchemaTooNew(name, version, compatible)
 	}
 	if err != nil {
-		return fmt.Errorf("%s has an old schema, which can't be upgraded: start the gateway's newest release once: %w", name, err)
+		return fmt.Errorf("%s has an old schema that can't be upgraded; start the gateway's latest release once: %w", name, err)
 	}
 	return nil
 }

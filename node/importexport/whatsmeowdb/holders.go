@@ -23,7 +23,7 @@ func (f file) checkIdle(context.Context) error {
 	case !found:
 		return nil
 	case holder <= 0: // the process is in another PID namespace
-		return fmt.Errorf("%s is open in a process of another container: stop the other gateway first, without logging out", f)
+		return fmt.Errorf("%s is open in another container; stop the other gateway first, without logging out", f)
 	}
 	return fmt.Errorf("%s is open in process %d: stop the other gateway first, without logging out", f, holder)
 }

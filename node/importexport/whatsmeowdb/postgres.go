@@ -51,7 +51,7 @@ func openServer(ctx context.Context, text string) (*gateway, error) {
 func findServer(text string) (*server, error) {
 	config, err := pgx.ParseConfig(text)
 	if err != nil { // pgx's error may contain the password
-		return nil, errors.New("the URL cannot be read: want postgres://USER@HOST:PORT/DATABASE")
+		return nil, errors.New("invalid URL; use postgres://USER@HOST:PORT/DATABASE")
 	}
 	config.RuntimeParams["application_name"] = applicationName
 	config.ConnectTimeout = connectTimeout

@@ -71,7 +71,7 @@ func checkUnchanged(ctx context.Context, live *dbutil.Database, account string, 
 	}
 	now, err := ratchetDigest(ctx, live, storedJID)
 	if err == nil && now != *read {
-		err = errors.New("the other gateway has run since the account was read: stop it, and repeat this command")
+		err = errors.New("the other gateway has run since the account was read; stop it and run this command again")
 	}
 	return storedJID, err
 }

@@ -76,7 +76,7 @@ func TestRetireKeepsNewerKeys(t *testing.T) {
 			}
 			_ = db.Close()
 			wantError(t, "Retire", from.Retire(t.Context(), ana),
-				"the other gateway has run since the account was read: stop it, and repeat this command")
+				"the other gateway has run since the account was read; stop it and run this command again")
 			_ = from.Close()
 			if rows := rowsOf(t, openSource(t, url, Options{}), ana); string(rows["sessions"][0][2].([]byte)) != "stepped" {
 				t.Errorf("the gateway has %v", rows["sessions"])

@@ -160,7 +160,7 @@ func (s *source) Read(ctx context.Context, account types.JID, put func(importexp
 				return fmt.Errorf("%s is not in %s", account, s.gateways[0].name)
 			}
 			if !found && t.Name == "pre_keys" {
-				return fmt.Errorf("%s was never fully paired (it has no pre-keys): pair it again", account)
+				return fmt.Errorf("%s was never fully linked (it has no pre-keys); link it again", account)
 			}
 		}
 		s.digests[account] = nil

@@ -32,12 +32,12 @@ func openFile(ctx context.Context, path string, warn func(string)) (*gateway, er
 		return nil, err
 	}
 	if since := time.Since(f.modTime()); since > staleAfter {
-		warn(fmt.Sprintf("%s hasn't changed for %d hours. If it is a copy, name the gateway's own file: old keys ruin the account",
+		warn(fmt.Sprintf("%s hasn't changed for %d hours. If it is a copy, use the gateway's own file instead: outdated keys break the account",
 			f, int(since.Hours())))
 	}
 	if f.lacksWAL() {
-		warn(fmt.Sprintf("there is no %s-wal. That is fine if the gateway stopped in good order. "+
-			"If %s is a copy, its latest keys are missing: name the gateway's own file", filepath.Base(string(f)), f))
+		warn(fmt.Sprintf("there is no %s-wal, which is normal after a clean shutdown. "+
+			"If %s is a copy, its latest keys are missing; use the gateway's own file instead", filepath.Base(string(f)), f))
 	}
 	db, err := f.openCopy(ctx)
 	if err != nil {
@@ -49,13 +49,13 @@ func openFile(ctx context.Context, path string, warn func(string)) (*gateway, er
 func findFile(path string) (file, error) {
 	found, err := filepath.EvalSymlinks(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", fmt.Errorf("there is no file %q. %s", path, pathHint)
+		return "", fmt.Errorf("the file %q does not exist. %s", path, pathHint)
 	}
 	if err != nil {
 		return "", err
 	}
 	if info, err := os.Stat(found); err != nil || info.IsDir() {
-		return "", errors.Join(err, fmt.Errorf("%s is a directory: name the file in it. %s", path, pathHint))
+		return "", errors.Join(err, fmt.Errorf("%s is a directory; specify the database file in it. %s", path, pathHint))
 	}
 	return file(found), nil
 }

@@ -16,7 +16,7 @@ import (
 
 var (
 	// ErrNoAuthority means that the CA file contains no certificate.
-	ErrNoAuthority = errors.New("no certificate in the authority's file")
+	ErrNoAuthority = errors.New("the CA file contains no certificate")
 	// ErrNoPeerCertificate means that the peer presented no certificate.
 	ErrNoPeerCertificate = errors.New("peer presented no certificate")
 )

@@ -22,7 +22,7 @@ import (
 
 // ErrPrivate means that a URL leads to a private, loopback or link-local address, which the caller couldn't reach directly, or that its
 // name doesn't resolve. Callers can't tell which: they would learn the names in the nodes' network. The log has the cause.
-var ErrPrivate = errors.New("it leads to no public address")
+var ErrPrivate = errors.New("the host has no public address")
 
 // errLookupTimeout is the only failure of a lookup that differs from ErrPrivate, because callers can measure a timeout anyway. SERVFAIL
 // must not differ: a name server that is cut off from the internet returns it for every name except the private ones that exist.

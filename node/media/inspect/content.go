@@ -66,11 +66,11 @@ var supportedMimetypes = map[Type][]string{
 
 // formatHints describes the supported formats of each type for error messages.
 var formatHints = map[Type]string{
-	Image:   "an image is JPEG or PNG",
-	Video:   "a video is MP4 or 3GPP",
-	Audio:   "audio is MP3, M4A, AAC, AMR or Ogg with Opus",
-	Voice:   "a voice note is Ogg with Opus, best at 16 kHz and mono",
-	Sticker: "a sticker is WebP with 512x512 pixels, up to 100 KB, or up to 500 KB if it is animated",
+	Image:   "an image must be JPEG or PNG",
+	Video:   "a video must be MP4 or 3GPP",
+	Audio:   "audio must be MP3, M4A, AAC, AMR or Ogg with Opus",
+	Voice:   "a voice note must be Ogg with Opus, ideally 16 kHz mono",
+	Sticker: "a sticker must be a 512x512 WebP of at most 100 KB, or 500 KB if it is animated",
 }
 
 // Maximum sizes of stickers in bytes. Phones show larger ones as empty bubbles.
@@ -109,7 +109,7 @@ func (c content) checkType(t Type, size int64) error {
 	case t == Document:
 		return nil
 	case supportedMimetypes[t] == nil:
-		return RejectedError(fmt.Sprintf("type %q is not known: image, video, document, sticker, audio and voice are", t))
+		return RejectedError(fmt.Sprintf("unknown type %q; use image, video, document, sticker, audio or voice", t))
 	case c.mimetype == "text/html" || c.mimetype == "application/json":
 		return RejectedError(fmt.Sprintf("the file is %s, probably a login page or an error message; %s", c.mimetype, formatHints[t]))
 	case !slices.Contains(supportedMimetypes[t], c.mimetype):

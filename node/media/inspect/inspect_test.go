@@ -133,7 +133,7 @@ func TestRejectionsNameAcceptedFormats(t *testing.T) {
 		"vorbis as voice":   {vorbis, Voice, "Ogg with Opus"},
 		"vorbis as audio":   {vorbis, Audio, "Ogg with Opus"},
 		"jpeg as voice":     {asJPEG(t, halves(9, 9)), Voice, "Ogg with Opus"},
-		"png as sticker":    {asPNG(t, halves(512, 512)), Sticker, "WebP with 512x512"},
+		"png as sticker":    {asPNG(t, halves(512, 512)), Sticker, "512x512 WebP"},
 		"small sticker":     {made.WebP(96, 96, false, 1000), Sticker, "96x96 pixels"},
 		"heavy sticker":     {made.WebP(512, 512, false, 110_000), Sticker, "100 KB"},
 		"heavy animation":   {made.WebP(512, 512, true, 500_001), Sticker, "500 KB"},
@@ -143,7 +143,7 @@ func TestRejectionsNameAcceptedFormats(t *testing.T) {
 		"sound as video":    {mp4File(t, 0, 0, 2500, false, "soun"), Video, "MP4 or 3GPP"},
 		"playlist as audio": {[]byte("#EXTM3U\nfile:///etc/hostname\n"), Audio, "MP3"},
 		"nothing":           {nil, Document, "empty"},
-		"unknown type":      {[]byte("hola"), "hologram", "not known"},
+		"unknown type":      {[]byte("hola"), "hologram", "unknown type"},
 	} {
 		if why := rejection(t, c.file, Options{Type: c.as}); !strings.Contains(why, c.wantErr) {
 			t.Errorf("%s: %s", name, why)

@@ -131,7 +131,7 @@ func (p picture) render(
 		return nil, err
 	}
 	if whole.Bounds().Empty() {
-		return nil, errors.New("an empty picture")
+		return nil, errors.New("the picture is empty")
 	}
 	part, width, height := choose(whole.Bounds())
 	to = image.NewRGBA(image.Rect(0, 0, width, height))

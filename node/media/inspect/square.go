@@ -29,7 +29,7 @@ func Square(ctx context.Context, f io.ReaderAt, size int64, side int) ([]byte, e
 	}
 	p, err := readPicture(in, kind)
 	if err == nil && p.tooLarge() {
-		return nil, RejectedError(fmt.Sprintf("a picture of %d x %d pixels is too large, want %d at most", p.width, p.height, maxPixels))
+		return nil, RejectedError(fmt.Sprintf("the picture is too large at %d x %d pixels; the limit is %d pixels", p.width, p.height, maxPixels))
 	}
 	var square *image.RGBA
 	if err == nil {
@@ -39,7 +39,7 @@ func Square(ctx context.Context, f io.ReaderAt, size int64, side int) ([]byte, e
 		return nil, err
 	}
 	if err != nil {
-		return nil, RejectedError("the picture does not open: " + err.Error())
+		return nil, RejectedError("the picture can't be decoded: " + err.Error())
 	}
 	var b bytes.Buffer
 	err = jpeg.Encode(&b, square, &jpeg.Options{Quality: squareQuality})

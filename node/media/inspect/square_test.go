@@ -48,8 +48,8 @@ func TestSquareRejectsInvalidImages(t *testing.T) {
 		"a text":              {[]byte("hola"), "text/plain"},
 		"nothing":             {nil, "must be a JPEG or PNG"},
 		"400 megapixels":      {bomb(20_000, 20_000), "20000 x 20000 pixels"},
-		"a header alone":      {asJPEG(t, halves(40, 30))[:20], "does not open"},
-		"a picture cut short": {asPNG(t, halves(400, 300))[:200], "does not open"},
+		"a header alone":      {asJPEG(t, halves(40, 30))[:20], "can't be decoded"},
+		"a picture cut short": {asPNG(t, halves(400, 300))[:200], "can't be decoded"},
 	} {
 		_, err := Square(t.Context(), bytes.NewReader(c.file), int64(len(c.file)), 64)
 		if rejected, ok := errors.AsType[RejectedError](err); !ok || !strings.Contains(rejected.Error(), c.wantErr) {

@@ -41,7 +41,7 @@ func (c *Client) wait(ctx context.Context, round int, hosts []string) error {
 	}
 }
 
-var errStalled = errors.New("nothing has moved for too long")
+var errStalled = errors.New("the transfer stalled")
 
 // Do sends a request without a body to any host, and cancels it if it stalls. The caller must close the response body.
 func (c *Client) Do(r *http.Request) (*http.Response, error) { return c.do(r, nil) }

@@ -86,22 +86,22 @@ func (d *decrypter) isComplete() bool { return bytes.Equal(d.encSum.Sum(nil), d.
 // has a better copy.
 func (d *decrypter) finish() error {
 	if len(d.pending) != aes.BlockSize+macSize {
-		return fmt.Errorf("%w: it has %d bytes, which is no length of an encrypted one", ErrDamaged, d.received)
+		return fmt.Errorf("%w: %d bytes is not a valid length for an encrypted file", ErrDamaged, d.received)
 	}
 	mac := d.pending[aes.BlockSize:]
 	last := d.decrypt(d.pending[:aes.BlockSize])
 	if !hmac.Equal(d.mac.Sum(nil)[:macSize], mac) {
-		return fmt.Errorf("%w: its MAC is wrong, so it was encrypted by another key or as another kind", ErrDamaged)
+		return fmt.Errorf("%w: its MAC is invalid, so it was encrypted with another key or as another media type", ErrDamaged)
 	}
 	padding := int(last[aes.BlockSize-1])
 	if padding < 1 || padding > aes.BlockSize {
-		return fmt.Errorf("%w: its padding is wrong", ErrDamaged)
+		return fmt.Errorf("%w: its padding is invalid", ErrDamaged)
 	}
 	if err := d.write(last[:aes.BlockSize-padding]); err != nil {
 		return err
 	}
 	if !bytes.Equal(d.sum.Sum(nil), d.file.SHA256) {
-		return fmt.Errorf("%w: its SHA-256 is not the message's", ErrDamaged)
+		return fmt.Errorf("%w: its SHA-256 does not match the message", ErrDamaged)
 	}
 	return nil
 }

@@ -107,7 +107,7 @@ func (c *Client) get(ctx context.Context, host string, d *decrypter) error {
 	defer res.Body.Close()
 	switch status := res.StatusCode; {
 	case status == http.StatusForbidden, status == http.StatusNotFound, status == http.StatusGone:
-		return fmt.Errorf("media host %s answered %d: %w", host, status, ErrGone)
+		return fmt.Errorf("media host %s returned %d: %w", host, status, ErrGone)
 	case status == http.StatusPartialContent && strings.HasPrefix(res.Header.Get("Content-Range"), fmt.Sprintf("bytes %d-", d.received)):
 	case status == http.StatusOK:
 		if err := d.reset(); err != nil {
@@ -136,7 +136,7 @@ func (c *Client) readBody(host string, body io.Reader, d *decrypter) error {
 			return fmt.Errorf("writing a file from WhatsApp: %w", err)
 		}
 		if c.Limit > 0 && d.received > c.Limit+Overhead {
-			return fmt.Errorf("more than %d bytes came: %w", c.Limit, ErrTooLarge)
+			return fmt.Errorf("received more than %d bytes: %w", c.Limit, ErrTooLarge)
 		}
 		if errors.Is(err, io.EOF) {
 			return nil
@@ -156,7 +156,7 @@ func newDownloadRequest(ctx context.Context, host string, f File) (*http.Request
 	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://"+host+f.DirectPath+separator+query.Encode(), nil)
 	if err != nil || !strings.HasPrefix(f.DirectPath, "/") {
-		return nil, fmt.Errorf("%w: its path is none at a media host", ErrDamaged)
+		return nil, fmt.Errorf("%w: its media path is invalid", ErrDamaged)
 	}
 	r.Header.Set("Accept-Encoding", "identity")
 	r.Header.Set("Origin", "https://web.whatsapp.com")

@@ -11,7 +11,7 @@ var (
 	// ErrTooLarge means that WhatsApp doesn't accept a file of this size, or that it exceeds Client.Limit.
 	ErrTooLarge = errors.New("the file is too large")
 	// ErrGone means that the hosts no longer have the file. A phone that still has it can upload it again.
-	ErrGone = errors.New("the file is not at WhatsApp any more")
+	ErrGone = errors.New("WhatsApp no longer has the file")
 	// ErrDamaged means that the downloaded data doesn't match the message.
 	ErrDamaged = errors.New("the file is damaged")
 )
@@ -26,13 +26,13 @@ type Unavailable struct {
 func (u *Unavailable) Error() string {
 	switch {
 	case u.Host == "":
-		return "WhatsApp named no media host"
+		return "WhatsApp returned no media hosts"
 	case u.Err == nil:
-		return fmt.Sprintf("media host %s answered %d", u.Host, u.Status)
+		return fmt.Sprintf("media host %s returned %d", u.Host, u.Status)
 	case u.Status == 0:
-		return fmt.Sprintf("media host %s did not answer: %v", u.Host, u.Err)
+		return fmt.Sprintf("media host %s did not respond: %v", u.Host, u.Err)
 	}
-	return fmt.Sprintf("media host %s answered %d: %v", u.Host, u.Status, u.Err)
+	return fmt.Sprintf("media host %s returned %d: %v", u.Host, u.Status, u.Err)
 }
 
 func (u *Unavailable) Unwrap() error { return u.Err }

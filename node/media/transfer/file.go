@@ -47,7 +47,7 @@ type keys struct{ iv, cipher, mac []byte }
 func deriveKeys(key []byte, kind Kind) (keys, error) {
 	info := hkdfInfo[kind]
 	if info == "" {
-		return keys{}, fmt.Errorf("%q is no kind of file", kind)
+		return keys{}, fmt.Errorf("unknown media type %q", kind)
 	}
 	b := hkdfutil.SHA256(key, nil, []byte(info), 112)
 	return keys{iv: b[:16], cipher: b[16:48], mac: b[48:80]}, nil

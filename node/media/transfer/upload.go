@@ -73,7 +73,7 @@ const resumeThreshold = 5 << 20
 func (c *Client) Upload(ctx context.Context, connect Connect, file *EncryptedFile) (File, error) {
 	conn, err := connect(ctx, false)
 	if err != nil {
-		return File{}, fmt.Errorf("asking for media hosts: %w", err)
+		return File{}, fmt.Errorf("requesting media hosts: %w", err)
 	}
 	var last error
 	queryFirst := file.size >= resumeThreshold
@@ -94,7 +94,7 @@ func (c *Client) Upload(ctx context.Context, connect Connect, file *EncryptedFil
 			last, queryFirst = err, true
 			if isUnauthorized(err) && !renewed {
 				if conn, err = connect(ctx, true); err != nil {
-					return File{}, fmt.Errorf("renewing the authorisation for uploads: %w", err)
+					return File{}, fmt.Errorf("renewing the upload authorization: %w", err)
 				}
 				renewed, i = true, -1
 			}
@@ -211,7 +211,7 @@ func (u upload) uploadedFile(reply uploadResponse) File {
 
 func (u upload) rejected(status int) (File, bool, error) {
 	if status == http.StatusRequestEntityTooLarge {
-		return File{}, true, fmt.Errorf("media host %s answered %d to %d bytes: %w", u.host, status, u.size, ErrTooLarge)
+		return File{}, true, fmt.Errorf("media host %s returned %d for %d bytes: %w", u.host, status, u.size, ErrTooLarge)
 	}
 	return File{}, false, &Unavailable{Host: u.host, Status: status}
 }

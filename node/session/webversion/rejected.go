@@ -81,16 +81,16 @@ func (k *Keeper) Err() error {
 	if k.waiting == 0 || k.rejected != k.current { // after a change, the new version is being tried
 		return nil
 	}
-	return fmt.Errorf("%d accounts wait: %w", k.waiting, k.adviceLocked())
+	return fmt.Errorf("%d accounts are waiting: %w", k.waiting, k.adviceLocked())
 }
 
 func (k *Keeper) adviceLocked() error {
 	switch {
 	case k.cfg.Override.IsZero():
-		return fmt.Errorf("WhatsApp refuses WhatsApp Web %s (405), and no newer version is known: install a newer release, "+
+		return fmt.Errorf("WhatsApp rejects WhatsApp Web %s (405), and no newer version is known: install a newer release, "+
 			"or set a newer version with --whatsapp-version", k.current)
 	case k.current.LessThan(k.page):
-		return fmt.Errorf("WhatsApp refuses --whatsapp-version %s (405): remove the setting or set %s, and restart", k.current, k.page)
+		return fmt.Errorf("WhatsApp rejects --whatsapp-version %s (405): remove the setting or set %s, and restart", k.current, k.page)
 	}
-	return fmt.Errorf("WhatsApp refuses --whatsapp-version %s (405): remove the setting or set a newer version, and restart", k.current)
+	return fmt.Errorf("WhatsApp rejects --whatsapp-version %s (405): remove the setting or set a newer version, and restart", k.current)
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // ErrMisconfigured means that the configured database cannot be used, and that retrying won't help.
-var ErrMisconfigured = errors.New("credential store cannot be used")
+var ErrMisconfigured = errors.New("the database cannot be used")
 
 // StatementTimeout is the time limit of one statement, including the wait for a connection. After that, the database counts
 // as unreachable. A longer limit would let a hanging server hold up a send until its caller gives up, after 30 s.
@@ -62,7 +62,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	case strings.HasPrefix(cfg.URL, "sqlite:"):
 		open = openSQLite
 	default:
-		return nil, fmt.Errorf("store %q: want postgres://... or sqlite:FILE", address)
+		return nil, fmt.Errorf("invalid store %q; use postgres://... or sqlite:FILE", address)
 	}
 	db, err := open(cfg)
 	if err != nil {

@@ -19,7 +19,7 @@ import (
 )
 
 // ErrLogin means that the database rejects the login.
-var ErrLogin = errors.New("credential store refuses the login")
+var ErrLogin = errors.New("the database rejected the login")
 
 // isLoginError reports whether the database rejected the login: SQLSTATE class 28.
 func isLoginError(err error) bool { return IsCode(err, "28000") || IsCode(err, "28P01") }
@@ -30,7 +30,7 @@ func (c Config) setPassword(_ context.Context, connection *pgx.ConnConfig) error
 	if c.PasswordFile != "" {
 		text, err := textfile.Read(c.PasswordFile)
 		if err != nil {
-			return fmt.Errorf("password of the credential store: %w", err)
+			return fmt.Errorf("read the database password: %w", err)
 		}
 		connection.Password = strings.TrimSpace(string(text))
 		return nil

@@ -86,14 +86,14 @@ func openPostgresPolls(cfg Config) (*sql.DB, error) {
 func postgresConfig(cfg Config) (*pgxpool.Config, error) {
 	pool, err := parseURL(cfg.URL)
 	if file := (*fs.PathError)(nil); errors.As(err, &file) {
-		return nil, fmt.Errorf("a file that the URL or a PG variable names: %w", file)
+		return nil, fmt.Errorf("cannot read a file named in the URL or in a PG variable: %w", file)
 	}
 	if err != nil && strings.Contains(err.Error(), ": failed to configure TLS (") {
-		return nil, fmt.Errorf("sslmode, sslrootcert, sslcert or sslkey, in the URL or a PG variable: %w", errors.Unwrap(err))
+		return nil, fmt.Errorf("check sslmode, sslrootcert, sslcert and sslkey in the URL and the PG variables: %w", errors.Unwrap(err))
 	}
 	if err != nil {
 		// pgx's error may contain the URL with its password.
-		return nil, errors.New("the URL cannot be read: want postgres://USER@HOST:PORT/DATABASE")
+		return nil, errors.New("invalid URL; use postgres://USER@HOST:PORT/DATABASE")
 	}
 	c := pool.ConnConfig
 	c.RuntimeParams["application_name"] = applicationName(cfg.Process)
@@ -181,22 +181,23 @@ func connectedNodes(ctx context.Context, db *sql.DB, self ownership.Process) (no
 // Explain adds advice to a Postgres error whose remedy isn't obvious.
 func Explain(err error) error {
 	if IsCode(err, "53300") { // too_many_connections
-		return fmt.Errorf("%w: raise what Postgres allows (max_connections, or the limit of the role), "+
-			"or lower --store-connections of each node", err)
+		return fmt.Errorf("%w: raise max_connections or the role's connection limit in Postgres, "+
+			"or lower --store-connections on each node", err)
 	}
 	if isLoginError(err) {
-		return fmt.Errorf("%w: %w: check the password (in --store, or --store-password-file), and that the role may log in", ErrLogin, err)
+		return fmt.Errorf("%w: %w: check the password (in --store or --store-password-file), and that the role is allowed to log in",
+			ErrLogin, err)
 	}
 	if IsCode(err, "42501") { // insufficient_privilege
-		return fmt.Errorf("%w: the role needs its tables, and may have to be allowed to create them (always since Postgres 15): "+
+		return fmt.Errorf("%w: the role needs access to its tables, and permission to create them (not granted by default since Postgres 15): "+
 			"GRANT CREATE ON SCHEMA public TO the role, in this database", err)
 	}
 	if IsCode(err, "3F000") { // invalid_schema_name
-		return fmt.Errorf("%w: search_path names no schema that there is and that the role may use: "+
+		return fmt.Errorf("%w: search_path has no existing schema that the role can use: "+
 			"CREATE SCHEMA ... AUTHORIZATION the role, in this database", err)
 	}
 	if isUnsupportedParameter(err) || errors.Is(err, errSettingsDropped) {
-		return fmt.Errorf("%w: a pooler has come before Postgres: start this node again", err)
+		return fmt.Errorf("%w: a connection pooler was added in front of Postgres; restart this node", err)
 	}
 	return err
 }

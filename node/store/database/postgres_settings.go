@@ -67,6 +67,6 @@ func (d *DB) WarnUnsafe(ctx context.Context, log *slog.Logger) {
 	var fsync string
 	if err := d.QueryRowContext(ctx, "SELECT current_setting('fsync')").Scan(&fsync); err == nil && fsync == "off" {
 		log.Warn("Postgres runs with fsync = off; a crash of its machine can lose or duplicate messages, " +
-			"and accounts may have to be paired again")
+			"and accounts may have to be linked again")
 	}
 }

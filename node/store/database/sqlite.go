@@ -30,7 +30,7 @@ const (
 func openSQLite(cfg Config) (*DB, error) {
 	file := strings.TrimPrefix(strings.TrimPrefix(cfg.URL, "sqlite:"), "//")
 	if file == "" {
-		return nil, errors.New("no file is named: want sqlite:FILE")
+		return nil, errors.New("the file name is missing; use sqlite:FILE")
 	}
 	if err := File(file).create(); err != nil {
 		return nil, err
@@ -95,7 +95,7 @@ func fileLock(ctx context.Context, database string, fn func() error) error {
 		select {
 		case <-time.After(migrationRetry):
 		case <-ctx.Done():
-			return fmt.Errorf("another node migrates: %w", ctx.Err())
+			return fmt.Errorf("waiting for another node's migration: %w", ctx.Err())
 		}
 	}
 }

@@ -44,13 +44,13 @@ func (c *Container) Device(ctx context.Context) (*wastore.Device, error) {
 	c.parts.Log.Restore(extras.lastEvent, extras.outbox)
 	c.setStatus(extras.status)
 	if err := c.parts.Settings.Restore(extras.settings); err != nil {
-		return nil, fmt.Errorf("settings of cliente %s: %w", c.guard.Hold.Cliente(), err)
+		return nil, fmt.Errorf("settings of account %s: %w", c.guard.Hold.Cliente(), err)
 	}
 	if err := c.parts.Timers.restore(extras.timers); err != nil {
-		return nil, fmt.Errorf("timers of cliente %s: %w", c.guard.Hold.Cliente(), err)
+		return nil, fmt.Errorf("timers of account %s: %w", c.guard.Hold.Cliente(), err)
 	}
 	if err := c.parts.Questions.Restore(extras.questions); err != nil {
-		return nil, fmt.Errorf("questions of cliente %s: %w", c.guard.Hold.Cliente(), err)
+		return nil, fmt.Errorf("questions of account %s: %w", c.guard.Hold.Cliente(), err)
 	}
 	stopped := account.StoppedError{Phone: contacts.PhoneOf(device.ID.String()), LID: device.GetLID().User, Name: device.PushName}
 	if err := cmp.Or(c.checkDesired(extras.desired, stopped), extras.quarantine.err()); err != nil {
@@ -63,7 +63,7 @@ func (c *Container) Device(ctx context.Context) (*wastore.Device, error) {
 	c.sharedUntil = database.FromMicros(extras.sharedUntil)
 	c.mu.Unlock()
 	if err := c.parts.Sends.Restore(extras.openSends); err != nil {
-		return nil, fmt.Errorf("open sends of cliente %s: %w", c.guard.Hold.Cliente(), err)
+		return nil, fmt.Errorf("open sends of account %s: %w", c.guard.Hold.Cliente(), err)
 	}
 	return device, nil
 }
@@ -91,7 +91,7 @@ func (c *Container) loadWithoutRow(ctx context.Context) (*wastore.Device, error)
 			return nil, err
 		}
 	} else if err := c.parts.Settings.Restore(settings); err != nil {
-		return nil, fmt.Errorf("settings of cliente %s: %w", c.guard.Hold.Cliente(), err)
+		return nil, fmt.Errorf("settings of account %s: %w", c.guard.Hold.Cliente(), err)
 	}
 	stopped := account.StoppedError{Phone: contacts.PhoneOf(jid.String), Unconfirmed: c.LastSnapshot().Unconfirmed}
 	if err := c.checkDesired(desired, stopped); err != nil {
@@ -102,7 +102,7 @@ func (c *Container) loadWithoutRow(ctx context.Context) (*wastore.Device, error)
 		restriction.Since = database.FromMicros(since)
 		return nil, &account.RestrictedError{Restriction: restriction, Phone: contacts.PhoneOf(jid.String)}
 	case jid.Valid:
-		return nil, fmt.Errorf("cliente %s: device %q has no row: %w", c.guard.Hold.Cliente(), jid.String, account.ErrCorrupt)
+		return nil, fmt.Errorf("account %s: device %q has no row: %w", c.guard.Hold.Cliente(), jid.String, account.ErrCorrupt)
 	case r.err() != nil:
 		return nil, r.err()
 	}

@@ -66,7 +66,7 @@ func (*Container) BeginSend(
 }
 
 // errNoRecipient means that encryption failed for all of the recipient's devices.
-var errNoRecipient = errors.New("the message could be encrypted for no device")
+var errNoRecipient = errors.New("the message could not be encrypted for any device")
 
 // cancelIfUnencrypted cancels a message that loaded its ratchets but stored none, which means that it could not be
 // encrypted for any device. whatsmeow would continue and send a frame that nobody can read.

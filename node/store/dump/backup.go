@@ -98,7 +98,7 @@ func markBackupSQL(schema string) string { return "UPDATE " + schema + ".birth S
 // Backup writes a consistent copy of a store in SQLite to a new file, and marks it as a backup. Nodes may keep running.
 func (b *Backups) Backup(ctx context.Context, file string) (err error) {
 	if _, err := os.Lstat(file); err == nil {
-		return fmt.Errorf("%s exists: name a new file", file)
+		return fmt.Errorf("%s already exists; choose a new file name", file)
 	}
 	part := file + ".part"
 	defer func() {

@@ -34,7 +34,7 @@ func (ex *Exporter) FindExport(ctx context.Context, m importexport.Move) (found 
 	if stage == importexport.Exporting {
 		found.JID = earlier.JID
 		if earlier.Place != m.Place {
-			return m, "", importexport.Rejectf("cliente %s is being exported to %s: repeat that command first", m.Cliente, earlier.Place)
+			return m, "", importexport.Rejectf("account %s is being exported to %s; run that command again first", m.Cliente, earlier.Place)
 		}
 		return found, stage, nil
 	}
@@ -47,7 +47,7 @@ func (ex *Exporter) FindExport(ctx context.Context, m importexport.Move) (found 
 		found.JID = earlier.JID
 		return found, stage, nil
 	case !jid.Valid:
-		return m, "", importexport.Rejectf("cliente %s is not paired", m.Cliente)
+		return m, "", importexport.Rejectf("account %s is not linked", m.Cliente)
 	}
 	if err := found.JID.Scan(jid.String); err != nil {
 		return m, "", err
@@ -95,12 +95,12 @@ func (state moveState) checkExport(m importexport.Move) error {
 	case state.stage == importexport.Exporting && state.target == m.Cliente:
 		return nil
 	case state.device != m.JID.String():
-		return importexport.Rejectf("cliente %s is not paired as %s any more", m.Cliente, m.JID)
+		return importexport.Rejectf("account %s is no longer linked as %s", m.Cliente, m.JID)
 	case state.desired != account.Stopped:
-		return importexport.Rejectf("cliente %s is running: stop it first (POST /session/stop)", m.Cliente)
+		return importexport.Rejectf("account %s is running; stop it first (POST /session/stop)", m.Cliente)
 	case state.reporter == state.incarnation && state.reporter != "" &&
 		(!state.session.Stopped || state.session.State != account.NotInitialized):
-		return importexport.Rejectf("the session of cliente %s at node %s has not ended yet: try again in a moment. If that node is gone, "+
+		return importexport.Rejectf("account %s is still stopping on node %s; try again in a moment. If that node is gone, "+
 			"repeat POST /session/stop", m.Cliente, state.node)
 	}
 	return nil

@@ -125,18 +125,18 @@ func (state moveState) checkImport(m importexport.Move) (importexport.Stage, err
 	case state.other != 0:
 		return "", errAlreadyImported(m, state.other)
 	case state.stage == importexport.Exporting:
-		return "", importexport.Rejectf("%s is being exported to %s: repeat that command first", m.JID, state.place)
+		return "", importexport.Rejectf("%s is being exported to %s; run that command again first", m.JID, state.place)
 	case state.desired == account.Deleted:
-		return "", importexport.Rejectf("cliente %s is being deleted: try again in a minute", m.Cliente)
+		return "", importexport.Rejectf("account %s is being deleted; try again in a minute", m.Cliente)
 	case state.device == m.JID.String():
 		if state.stage == importexport.Started && state.target == m.Cliente && state.startToken == state.token {
 			return importexport.Started, nil
 		}
 		return importexport.Here, nil
 	case state.device != "":
-		return "", importexport.Rejectf("cliente %s is paired as %s: choose another number, or log it out first", m.Cliente, state.device)
+		return "", importexport.Rejectf("account %s is linked as %s; choose another account ID, or log it out first", m.Cliente, state.device)
 	case state.exists && state.desired == account.Running && state.reporter != "":
-		return "", importexport.Rejectf("cliente %s is waiting for its QR code at node %s: stop it first (POST /session/stop)",
+		return "", importexport.Rejectf("account %s is waiting for a QR scan on node %s; stop it first (POST /session/stop)",
 			m.Cliente, state.node)
 	case state.stage == importexport.Started || state.stage == importexport.Exported: // the account was logged out, deleted or exported since
 		return importexport.None, nil
@@ -145,5 +145,5 @@ func (state moveState) checkImport(m importexport.Move) (importexport.Stage, err
 }
 
 func errAlreadyImported(m importexport.Move, c any) error {
-	return importexport.Rejectf("%s is already here, as cliente %v: a second import would set its keys back", m.JID, c)
+	return importexport.Rejectf("%s was already imported as account %v; importing it again would roll back its keys", m.JID, c)
 }

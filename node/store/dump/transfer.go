@@ -149,5 +149,5 @@ func (t *transfer) advance(ctx context.Context, m importexport.Move, statement s
 }
 
 func errTakenOver(m importexport.Move) error {
-	return importexport.Rejectf("another command is moving %s: wait for it, and repeat this one", m.JID)
+	return importexport.Rejectf("another command is moving %s; wait for it to finish, then try again", m.JID)
 }

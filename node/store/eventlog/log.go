@@ -129,7 +129,7 @@ func (l *Log) refresh(ctx context.Context) error {
 	}
 	err := l.moveOutbox(ctx)
 	if errors.Is(err, account.ErrValueRejected) { // the rejected value is in the outbox, not in the caller's event
-		return fmt.Errorf("%w: move the outbox of cliente %s: %v", account.ErrStoreFailed, l.guard.Hold.Cliente(), err)
+		return fmt.Errorf("%w: move the outbox of account %s: %v", account.ErrStoreFailed, l.guard.Hold.Cliente(), err)
 	}
 	return err
 }

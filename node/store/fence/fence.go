@@ -106,7 +106,7 @@ func (fs *Fences) previousRaise(ctx context.Context, q querier, c ownership.Clie
 		return nil, err
 	}
 	if current != (Fence{token, fs.db.Process}) {
-		return nil, fmt.Errorf("cliente %s: token %s against %s: %w", c, token, current.Token, ownership.ErrFenced)
+		return nil, fmt.Errorf("account %s: token %s against %s: %w", c, token, current.Token, ownership.ErrFenced)
 	}
 	return &r, nil
 }
@@ -139,7 +139,7 @@ func (fs *Fences) Settle(
 	}
 	f, _, err := Current(ctx, fs.db, c)
 	if err == nil && f.Token != token {
-		err = fmt.Errorf("cliente %s: token %s against %s: %w", c, token, f.Token, ownership.ErrFenced)
+		err = fmt.Errorf("account %s: token %s against %s: %w", c, token, f.Token, ownership.ErrFenced)
 	}
 	return false, err
 }
@@ -167,7 +167,7 @@ func (fs *Fences) Swap(ctx context.Context, c ownership.Cliente, old, token owne
 	}
 	f, _, err := Current(ctx, fs.db, c)
 	if err == nil && (f.Token != token || f.Process != fs.db.Process) {
-		err = fmt.Errorf("cliente %s: token %s against %s: %w", c, old, f.Token, ownership.ErrFenced)
+		err = fmt.Errorf("account %s: token %s against %s: %w", c, old, f.Token, ownership.ErrFenced)
 	}
 	return err
 }

@@ -71,13 +71,13 @@ func (g *Guard) Quiesce() {
 // unless its context has already ended (protocol rule 12).
 func (g *Guard) MarkFenced() error {
 	g.Hold.End(ownership.ErrFenced)
-	return fmt.Errorf("cliente %s: %w", g.Hold.Cliente(), ownership.ErrFenced)
+	return fmt.Errorf("account %s: %w", g.Hold.Cliente(), ownership.ErrFenced)
 }
 
 // Check returns an error if the ownership has ended, or its deadline has passed. Every write calls it first.
 func (g *Guard) Check() error {
 	if err := g.Hold.Check(time.Now()); err != nil {
-		return fmt.Errorf("cliente %s: %w", g.Hold.Cliente(), err)
+		return fmt.Errorf("account %s: %w", g.Hold.Cliente(), err)
 	}
 	return nil
 }
@@ -91,7 +91,7 @@ func (g *Guard) Fail(ctx context.Context, err error) error {
 	case g.Hold.Context().Err() != nil && !errors.Is(err, ownership.ErrFenced):
 		return fmt.Errorf("%w: %w", context.Cause(g.Hold.Context()), err)
 	case isCorrupt(err):
-		return fmt.Errorf("cliente %s: %w: %w", g.Hold.Cliente(), account.ErrCorrupt, err)
+		return fmt.Errorf("account %s: %w: %w", g.Hold.Cliente(), account.ErrCorrupt, err)
 	}
 	if try := g.currentAttempt(ctx); try != nil {
 		if err = try.record(err); try.conflict {

@@ -86,7 +86,7 @@ func (s *IdentityStore) NewGeneration(ctx context.Context) (ownership.Identity, 
 	var id ownership.Identity
 	err := s.db.QueryRow(ctx, s.lineage.newGeneration).Scan(&id.UUID, &id.Generation)
 	if errors.Is(err, sql.ErrNoRows) {
-		return id, errors.New("this store has never been used by a cluster: there is no generation to follow")
+		return id, errors.New("this database has never been used by a cluster, so it needs no new generation")
 	}
 	return id, s.db.WrapError(err)
 }

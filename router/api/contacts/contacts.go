@@ -103,7 +103,7 @@ func readNumbers(r *api.Fields) []string {
 	for i, raw := range list {
 		ok := false
 		if numbers[i], ok = api.DigitsOrText(raw); !ok {
-			r.Fail("numbers must hold texts: %.40s is none", raw)
+			r.Fail("numbers must be a list of strings, but contains %.40s", raw)
 		}
 	}
 	return numbers
@@ -111,7 +111,7 @@ func readNumbers(r *api.Fields) []string {
 
 // readCountry reads the default country for numbers without a country code. It returns "" if there is none.
 func readCountry(r *api.Fields) string {
-	const want = `a country's two letters, such as "AR"`
+	const want = `a two-letter country code, such as "AR"`
 	country := api.Field[*string](r, "default_country", want)
 	if country == nil {
 		return ""
@@ -166,7 +166,7 @@ func (h *handler) ForgetPerson(ctx context.Context, req *call.Request, s account
 	case err == nil:
 		return call.NoContent
 	case errors.Is(err, ownership.ErrUnknownOutcome):
-		return req.Reject(codes.OutcomeUnknown, "There is much to delete, and it goes on - repeat this until it answers 204")
+		return req.Reject(codes.OutcomeUnknown, "The deletion is still in progress; repeat the request until it returns 204")
 	case errors.Is(err, account.ErrStoreUnavailable):
 		return req.Reject(codes.StoreUnavailable)
 	default:
@@ -177,7 +177,7 @@ func (h *handler) ForgetPerson(ctx context.Context, req *call.Request, s account
 // Picture handles GET /contacts/{number}/picture.
 func (h *handler) Picture(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	if api.IsGroupJID(req.Arg("number")) {
-		return req.Reject(codes.InvalidRecipient, "This is a group: its picture is at /groups/{id}/picture")
+		return req.Reject(codes.InvalidRecipient, "This is a group; use /groups/{id}/picture")
 	}
 	return ProfilePicture(ctx, h.api, req, s, req.Arg("number"))
 }

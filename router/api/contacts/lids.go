@@ -55,7 +55,7 @@ func (h *handler) LIDs(ctx context.Context, req *call.Request) call.Response {
 		return rest.RejectError(h.api.Log, req, err)
 	}
 	if !isPairCursor.MatchString(req.Arg("cursor")) {
-		return rest.RejectError(h.api.Log, req, rest.InvalidError("cursor must be the next_cursor of an answer"))
+		return rest.RejectError(h.api.Log, req, rest.InvalidError("cursor must be the next_cursor of a previous response"))
 	}
 	return h.readStores(ctx, req, func(stores Stores) (any, error) {
 		list, next, err := stores.LIDs.Pairs(ctx, req.Cliente, req.Arg("cursor"), limit)

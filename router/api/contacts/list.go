@@ -48,9 +48,9 @@ func (h *handler) ListContacts(ctx context.Context, req *call.Request) call.Resp
 	case err != nil:
 		return rest.RejectError(h.api.Log, req, err)
 	case !isAddress.MatchString(after):
-		return rest.RejectError(h.api.Log, req, rest.InvalidError("cursor must be the next_cursor of an answer"))
+		return rest.RejectError(h.api.Log, req, rest.InvalidError("cursor must be the next_cursor of a previous response"))
 	case utf8.RuneCountInString(req.Arg("q")) > maxQuery:
-		return rest.RejectError(h.api.Log, req, rest.InvalidError("q has 100 characters at most"))
+		return rest.RejectError(h.api.Log, req, rest.InvalidError("q must be at most 100 characters"))
 	}
 	return h.readStores(ctx, req, func(stores Stores) (any, error) {
 		list, next, err := stores.Contacts.Contacts(ctx, req.Cliente, after, limit, searchFor(req.Arg("q")))

@@ -17,7 +17,7 @@ func (h *handler) CreateGroup(ctx context.Context, req *call.Request, s account.
 	r := api.ReadFields(req, slices.Concat(groupFields, []string{"participants", "invite"})...)
 	create := account.CreateGroup{Key: req.Key, GroupSettings: groupSettings(&r), People: people(&r), Invite: r.Bool("invite")}
 	if create.Subject == nil {
-		r.Fail("subject is missing")
+		r.Fail("subject is required")
 	}
 	if r.Problem != "" {
 		return req.Reject(codes.InvalidRequest, r.Problem)
@@ -39,7 +39,7 @@ func (h *handler) ChangeGroup(ctx context.Context, req *call.Request, s account.
 	r := api.ReadFields(req, groupFields...)
 	change := account.ChangeGroup{ID: req.Arg("id"), GroupSettings: groupSettings(&r)}
 	if change.GroupSettings == (account.GroupSettings{}) {
-		r.Fail("Body has nothing to change")
+		r.Fail("The body must contain at least one field to change")
 	}
 	if r.Problem != "" {
 		return req.Reject(codes.InvalidRequest, r.Problem)
@@ -68,7 +68,7 @@ func (h *handler) ChangeMembers(ctx context.Context, req *call.Request, s accoun
 		r.Fail("action must be add, remove, promote or demote")
 	}
 	if change.Invite && change.Action != "add" {
-		r.Fail("invite goes with the action add")
+		r.Fail("invite requires the action add")
 	}
 	change.BodyHash = hashOfRequest([]any{change.Action, change.ID, change.People, change.Invite})
 	resp := h.results(ctx, req, s, &r, &change, &change.Results)
@@ -116,7 +116,7 @@ func (h *handler) JoinGroup(ctx context.Context, req *call.Request, s account.Se
 	r := api.ReadFields(req, "code")
 	join := account.JoinGroup{Code: inviteCode(r.Text("code"))}
 	if join.Code == "" {
-		r.Fail("code must be a link https://chat.whatsapp.com/CODE, or its code")
+		r.Fail("code must be an invite link (https://chat.whatsapp.com/CODE) or its code")
 	}
 	if r.Problem != "" {
 		return req.Reject(codes.InvalidRequest, r.Problem)

@@ -26,22 +26,22 @@ var groupFields = []string{"subject", "description", "announce", "locked", "join
 func groupSettings(r *api.Fields) account.GroupSettings {
 	const yesOrNo = "true or false"
 	set := account.GroupSettings{
-		Subject: api.Field[*string](r, "subject", "a text"), Description: api.Field[*string](r, "description", "a text"),
+		Subject: api.Field[*string](r, "subject", "a string"), Description: api.Field[*string](r, "description", "a string"),
 		Announce: api.Field[*bool](r, "announce", yesOrNo), Locked: api.Field[*bool](r, "locked", yesOrNo),
 		JoinApproval: api.Field[*bool](r, "join_approval", yesOrNo), MembersAdd: api.Field[*bool](r, "members_can_add", yesOrNo),
 		Disappearing: api.Field[*int](r, "disappearing_seconds", "a number of seconds"),
 	}
 	if set.Subject != nil && (strings.TrimSpace(*set.Subject) == "" || utf8.RuneCountInString(*set.Subject) > maxSubject) {
-		r.Fail("subject must have 1 to %d characters", maxSubject)
+		r.Fail("subject must be 1 to %d characters", maxSubject)
 	}
 	if _, ok := r.Raw["description"]; ok && set.Description == nil {
 		set.Description = new("")
 	}
 	if set.Description != nil && utf8.RuneCountInString(*set.Description) > maxDescription {
-		r.Fail("description has %d characters at most", maxDescription)
+		r.Fail("description must be at most %d characters", maxDescription)
 	}
 	if set.Disappearing != nil && !slices.Contains(api.Lifetimes, *set.Disappearing) {
-		r.Fail("disappearing_seconds must be 0, 86400, 604800 or 7776000, as on phones")
+		r.Fail("disappearing_seconds must be 0, 86400, 604800 or 7776000")
 	}
 	return set
 }

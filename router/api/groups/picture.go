@@ -14,7 +14,7 @@ import (
 // GroupPicture handles GET /groups/{id}/picture.
 func (h *handler) GroupPicture(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	if !api.IsGroupJID(req.Arg("id")) {
-		return req.Reject(codes.InvalidRecipient, "This is no group: want its JID, such as 120363000000000001@g.us")
+		return req.Reject(codes.InvalidRecipient, "The group ID must be a JID, such as 120363000000000001@g.us")
 	}
 	return contacts.ProfilePicture(ctx, h.api, req, s, req.Arg("id"))
 }
@@ -27,7 +27,7 @@ func (h *handler) SetGroupPicture(ctx context.Context, req *call.Request, s acco
 		r.File(req, &m, "image")
 	}
 	if m.File != nil && (m.File.Of != nil || m.File.MediaID != "") {
-		r.Fail("file: want either url or data")
+		r.Fail("file: exactly one of url and data is required")
 	}
 	if r.Problem != "" {
 		return req.Reject(codes.InvalidRequest, r.Problem)

@@ -72,7 +72,7 @@ func parseList(req *call.Request) (list account.ListGroups, problem string) {
 			}
 		case "cursor":
 			if a.Value != "" && !groupCursor.MatchString(a.Value) {
-				return list, "cursor must be the next_cursor of an answer"
+				return list, "cursor must be the next_cursor of a previous response"
 			}
 			if a.Value != "" {
 				list.After = a.Value + groupServer
@@ -120,7 +120,7 @@ type linkBody struct {
 func (h *handler) PreviewGroup(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	read := account.PreviewGroup{Code: inviteCode(req.Arg("code"))}
 	if read.Code == "" {
-		return req.Reject(codes.InvalidRequest, "This is no link to a group: want https://chat.whatsapp.com/CODE, or its code")
+		return req.Reject(codes.InvalidRequest, "Invalid invite link; use https://chat.whatsapp.com/CODE or its code")
 	}
 	if resp, ok := h.api.Do(ctx, req, s, &read); !ok {
 		return resp

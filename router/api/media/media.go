@@ -139,7 +139,7 @@ func (h *Handler) rejectFile(req *call.Request, err error) call.Response {
 	case errors.Is(err, account.ErrMediaBusy):
 		return req.Reject(codes.MediaBusy)
 	case errors.Is(err, account.ErrFetchFailed):
-		return req.Reject(codes.WhatsAppUnavailable, "WhatsApp's media hosts do not answer with the file - retry: "+err.Error())
+		return req.Reject(codes.WhatsAppUnavailable, "Downloading the file from WhatsApp failed; retry: "+err.Error())
 	}
 	return rest.RejectError(h.api.Log, req, err)
 }

@@ -13,7 +13,7 @@ var escapeCard = strings.NewReplacer(`\`, `\\`, ";", `\;`, ",", `\,`, "\r", "", 
 func contacts(all object, m message) {
 	list := all.list("contacts")
 	if len(list) == 0 {
-		all.fail(metaMissingParam, "contacts is missing")
+		all.fail(metaMissingParam, "contacts is required")
 	}
 	cards := make([]map[string]string, len(list))
 	for i, one := range list {

@@ -101,7 +101,7 @@ func (h *Handler) ForAccount(
 		case err != nil:
 			return req.Reject(codes.StoreUnavailable)
 		case !known:
-			return reject(req, metaNotFound, "There is no cliente "+req.Cliente.String()+": it is linked first, by the product's own routes")
+			return reject(req, metaNotFound, "Account "+req.Cliente.String()+" does not exist; link it through the native API first")
 		}
 		return serve(h, ctx, req)
 	}

@@ -22,8 +22,8 @@ const subcodeUnknownObject = 33
 // The Cloud API errors that this package returns.
 var (
 	metaInvalid           = metaError{status: 400, code: 100}
-	metaNotFound          = metaError{400, 100, subcodeUnknownObject, "Unsupported request: there is no such path, object or method here"}
-	metaInvalidToken      = metaError{status: 401, code: 190, title: "Invalid access token: it has to be an API key of this cluster"}
+	metaNotFound          = metaError{400, 100, subcodeUnknownObject, "Unsupported request: unknown path, object or method"}
+	metaInvalidToken      = metaError{status: 401, code: 190, title: "Invalid access token: use an API key of this cluster"}
 	metaForbidden         = metaError{status: 403, code: 200}
 	metaMissingParam      = metaError{status: 400, code: 131008}
 	metaInvalidParam      = metaError{status: 400, code: 131009}

@@ -65,7 +65,7 @@ func (o object) text(name string) string {
 	if number := string(raw); strings.Trim(number, "0123456789") == "" {
 		return number
 	}
-	o.fail(metaInvalidParam, "%s%s must be a text", o.at, name)
+	o.fail(metaInvalidParam, "%s%s must be a string", o.at, name)
 	return ""
 }
 
@@ -73,7 +73,7 @@ func (o object) text(name string) string {
 func (o object) require(name string) string {
 	text := o.text(name)
 	if text == "" {
-		o.fail(metaMissingParam, "%s%s is missing", o.at, name)
+		o.fail(metaMissingParam, "%s%s is required", o.at, name)
 	}
 	return text
 }

@@ -24,7 +24,7 @@ func interactive(all object, m message) {
 		offered = link.require("display_text") + ": " + link.require("url")
 	case "":
 	default:
-		in.fail(metaUnsupportedType, "WhatsApp takes no message of the type %q from linked devices: want button, list or cta_url", kind)
+		in.fail(metaUnsupportedType, "Linked devices can't send interactive messages of type %q; use button, list or cta_url", kind)
 	}
 	header := in.object("header")
 	title := ""
@@ -54,7 +54,7 @@ func buttons(action object) (account.Choices, string) {
 		c.Options = append(c.Options, account.Option{ID: reply.require("id"), Title: reply.require("title")})
 	}
 	if len(c.Options) == 0 {
-		action.fail(metaMissingParam, "%sbuttons is missing", action.at)
+		action.fail(metaMissingParam, "%sbuttons is required", action.at)
 	}
 	return c, c.Lines()
 }

@@ -104,7 +104,7 @@ func (h *Handler) markRead(ctx context.Context, req *call.Request, in object) ca
 	if err != nil {
 		return req.Reject(codes.StoreUnavailable)
 	}
-	return reject(req, metaInvalidParam, "The log has no received message with this message_id, or not any more")
+	return reject(req, metaInvalidParam, "No received message with this message_id is in the event log; it may have expired")
 }
 
 func (h *Handler) mark(req *call.Request, m messagePayload, ids []string, typing bool) call.Response {

@@ -28,7 +28,7 @@ const unknownType = "application/octet-stream"
 // Upload handles POST /{id}/media.
 func (h *Handler) Upload(_ context.Context, req *call.Request) call.Response {
 	if req.File == nil {
-		return reject(req, metaMissingParam, "file is missing: the part of a form that has the file")
+		return reject(req, metaMissingParam, "file is required, as a multipart form part")
 	}
 	in := parseBody(req)
 	if in.failed() {

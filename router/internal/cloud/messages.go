@@ -29,7 +29,7 @@ func (h *Handler) Messages(ctx context.Context, req *call.Request) call.Response
 	}
 	input := cmp.Or(in.text("to"), in.text("recipient"))
 	if input == "" {
-		in.fail(metaMissingParam, "to is missing: a phone number with its country code, or a group's ID")
+		in.fail(metaMissingParam, "to is required: a phone number with its country code, or a group ID")
 	}
 	route, m, args := compose(in, input)
 	if file, _ := m["file"].(map[string]string); file["media_id"] != "" {
@@ -73,11 +73,11 @@ func compose(in object, input string) (route string, m message, args []call.Arg)
 	if translate, ok := translators[kind]; ok {
 		translate(in, m)
 	} else {
-		in.fail(metaUnsupportedType, "There is no type %q: want text, image, video, audio, document, sticker, location, contacts, reaction, "+
+		in.fail(metaUnsupportedType, "Unknown type %q; use text, image, video, audio, document, sticker, location, contacts, reaction, "+
 			"interactive or template", kind)
 	}
 	if data := in.text("biz_opaque_callback_data"); utf8.RuneCountInString(data) > maxCallbackData {
-		in.fail(metaInvalidParam, "biz_opaque_callback_data has %d characters at most", maxCallbackData)
+		in.fail(metaInvalidParam, "biz_opaque_callback_data must be at most %d characters", maxCallbackData)
 	} else if data != "" {
 		m["callback_data"] = data
 	}

@@ -44,7 +44,7 @@ func fileOf(of object, kind string, m message) {
 	case id != "":
 		m["file"] = map[string]string{"media_id": id}
 	default:
-		in.fail(metaMissingParam, "%slink and %sid are missing: want one of them", in.at, in.at)
+		in.fail(metaMissingParam, "%slink or %sid is required", in.at, in.at)
 	}
 	switch m["type"] = kind; kind {
 	case "document":
@@ -70,7 +70,7 @@ const textTemplate = "text"
 func template(all object, m message) {
 	in := all.object("template")
 	if name := in.require("name"); name != textTemplate {
-		in.fail(metaUnknownTemplate, "There is no template %q: the only one is %q, whose parameter is the text", name, textTemplate)
+		in.fail(metaUnknownTemplate, "Unknown template %q; the only template is %q, which takes the text as its parameter", name, textTemplate)
 	}
 	var texts []string
 	for _, c := range in.list("components") {
@@ -83,7 +83,7 @@ func template(all object, m message) {
 		}
 	}
 	if len(texts) != 1 || texts[0] == "" {
-		in.fail(metaTemplateParams, "The template %q takes one parameter of the type text, in the component body", textTemplate)
+		in.fail(metaTemplateParams, "The template %q takes one text parameter, in the body component", textTemplate)
 		return
 	}
 	m["type"], m["message"] = "text", texts[0]

@@ -70,7 +70,7 @@ func (h *Handler) number(ctx context.Context, req *call.Request) (b numberBody, 
 		return b, rejected
 	}
 	if s.Phone == "" {
-		return b, reject(req, metaNotRegistered, "The cliente isn't linked to a phone yet")
+		return b, reject(req, metaNotRegistered, "The account isn't linked to a phone yet")
 	}
 	name := cmp.Or(s.Name, s.Phone)
 	b = numberBody{

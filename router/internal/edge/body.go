@@ -39,8 +39,8 @@ const (
 )
 
 var (
-	errBodiesFull = errors.New("too many bytes of bodies")
-	errTruncated  = errors.New("body cut off")
+	errBodiesFull = errors.New("too many request bodies are buffered")
+	errTruncated  = errors.New("the body is truncated")
 )
 
 // grow doubles the buffer, up to limit bytes.
@@ -172,7 +172,7 @@ func rejectUnread(req *call.Request, err error) call.Response {
 	case errors.As(err, &invalid):
 		return req.Reject(codes.InvalidRequest, invalid.Error())
 	case errors.Is(err, errBodiesFull):
-		return req.Reject(codes.ServerBusy, "Too many large requests at once - retry")
+		return req.Reject(codes.ServerBusy, "Too many large requests are in progress; retry")
 	case errors.As(err, &slow):
 		return req.Reject(codes.RequestTimeout,
 			fmt.Sprintf("The upload is too slow: send at least %d bytes per second, and pause for less than %v",

@@ -91,7 +91,7 @@ func (c *tlsConn) Write(b []byte) (int, error) { return c.writeAndNotify(c.Conn,
 func (c *tlsConn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	if plain, ok := errors.AsType[tls.RecordHeaderError](err); ok && plain.Conn != nil && isVisibleASCII(plain.RecordHeader[:3]) {
-		body := new(call.Request).Reject(codes.BadRequest, "This port speaks HTTPS: call it by https://").Body
+		body := new(call.Request).Reject(codes.BadRequest, "This port requires HTTPS; use https://").Body
 		_ = plain.Conn.SetWriteDeadline(time.Now().Add(time.Second)) // if this fails, so does the write
 		_, _ = fmt.Fprintf(plain.Conn, "HTTP/1.1 400 Bad Request\r\nContent-Type: application/json; charset=utf-8\r\n"+
 			"Connection: close\r\nContent-Length: %d\r\n\r\n%s", len(body), body)

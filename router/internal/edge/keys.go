@@ -24,7 +24,7 @@ func (s *Server) authenticate(baseCtx context.Context, ctx *fasthttp.RequestCtx,
 	case req.Grant != nil:
 		return resp, true
 	case len(key) > 0 && !s.cfg.Keys.IsComplete():
-		return req.Reject(codes.NotReady, "This node does not know all API keys yet - retry"), false
+		return req.Reject(codes.NotReady, "This node has not loaded all API keys yet; retry"), false
 	case len(key) == 0 && req.Action != nil && req.Action.Flags&call.Page != 0 && wantsPage(h.accept):
 		resp = s.cfg.Serve(req) // the page prompts for the key
 		resp.Status = fasthttp.StatusUnauthorized
@@ -85,16 +85,16 @@ func (s *Server) authorize(ctx *fasthttp.RequestCtx, req *call.Request) (resp ca
 		return resp, true
 	}
 	scope := req.Action.Scope
-	reason := "API key lacks the scope " + scope.String() + " - use one made with --scopes " + scope.String()
+	reason := "API key lacks the scope " + scope.String() + "; use a key created with --scopes " + scope.String()
 	switch {
 	case scope == keys.Operator:
-		reason = "API key is not valid for the operator's routes"
+		reason = "API key is not valid for operator routes"
 	case scope == keys.Metrics:
-		reason = "API key is not valid for metrics - use one made with --scopes metrics"
+		reason = "API key is not valid for metrics; use a key created with --scopes metrics"
 	case req.Cliente == 0 && !req.Grant.All:
-		reason = "API key is not valid for all clientes - name one in X-Cliente-Id; GET /session shows it"
+		reason = "API key is not valid for all accounts; specify an account in X-Cliente-Id"
 	case !req.Grant.All && !req.Grant.Allows(req.Cliente):
-		reason = "API key is not valid for this cliente"
+		reason = "API key is not valid for this account"
 	}
 	s.rejections.add(ctx, req, "API key lacks permission", "cliente", req.Cliente, "scope", scope.String())
 	return req.Reject(codes.Forbidden, reason), false

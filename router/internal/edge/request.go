@@ -95,7 +95,7 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 	}
 	if s.cfg.Rates != nil {
 		if wait := s.cfg.Rates.Wait(req.KeyName(), req.Cliente); wait > 0 {
-			return req.RejectFor(wait, codes.RateLimited, "Too many requests a second (--rate-limit) - retry after Retry-After")
+			return req.RejectFor(wait, codes.RateLimited, "Too many requests per second (--rate-limit); wait for Retry-After")
 		}
 	}
 	isOperators := action.Scope&(keys.Operator|keys.Metrics) != 0
@@ -119,7 +119,7 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 	if action.Flags&call.Streaming != 0 && req.Grant != nil &&
 		int64(s.cfg.Receivers.CountFor(req.KeyName())) >= quota.MaxShare(s.cfg.MaxStreams) {
 		return req.Reject(codes.ServerBusy,
-			"This key has too many streams of events at this node - one for all clientes, without X-Cliente-Id, takes the place of many")
+			"This key has too many event streams on this node; omit X-Cliente-Id to receive all accounts on one stream")
 	}
 	if action.Flags&call.HasBody != 0 {
 		b, rejected := s.body(ctx, req)
@@ -174,7 +174,7 @@ func (s *Server) notFound(req *call.Request, path string) call.Response {
 		return req.Reject(codes.NotFound)
 	}
 	allow := strings.Join(methods, ", ")
-	resp := req.Reject(codes.MethodNotAllowed, "This route takes "+allow)
+	resp := req.Reject(codes.MethodNotAllowed, "Method not allowed; this route accepts "+allow)
 	resp.Allow = allow
 	return resp
 }

@@ -58,7 +58,7 @@ func boundaryOf(contentType string) (string, bool) {
 // ErrEmpty means that a request's file has no bytes.
 const ErrEmpty = InvalidError("The file is empty")
 
-const errTwoFiles = InvalidError("A request has one file at most")
+const errTwoFiles = InvalidError("A request can contain only one file")
 
 // sink writes a file and computes its size and hash.
 type sink struct {

@@ -35,7 +35,7 @@ func RejectError(log *slog.Logger, req *call.Request, err error) call.Response {
 	case errors.Is(err, account.ErrInvalidSetting):
 		return req.Reject(codes.InvalidSetting, err.Error())
 	case errors.Is(err, account.ErrDeleted):
-		return req.Reject(codes.SessionBusy, "What is stored of the deleted account is still being deleted - retry")
+		return req.Reject(codes.SessionBusy, "This account's data is still being deleted; retry")
 	}
 	log.Warn("store request failed", "err", err, "request_id", req.RequestID)
 	return req.Reject(codes.StoreUnavailable)
@@ -55,7 +55,7 @@ func Page(req *call.Request, numeric bool) (limit int, cursor int64, err error) 
 	}
 	cursor, err = strconv.ParseInt(cmp.Or(req.Arg("cursor"), "0"), 10, 64)
 	if err != nil || cursor < 0 {
-		return 0, 0, InvalidError("cursor must be the next_cursor of an answer")
+		return 0, 0, InvalidError("cursor must be the next_cursor of a previous response")
 	}
 	return limit, cursor, nil
 }

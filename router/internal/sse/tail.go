@@ -30,7 +30,7 @@ const (
 )
 
 // ErrNoCursor means that a string isn't an ID of a stream of all accounts.
-var ErrNoCursor = errors.New("not an id of a stream of all clientes")
+var ErrNoCursor = errors.New("not an event ID from a stream of all accounts")
 
 // Cursor returns the ID of an event that was stored at the given time. The time is enough to resume a stream.
 func Cursor(at time.Time) string { return "t" + strconv.FormatInt(at.UnixMicro(), 36) }

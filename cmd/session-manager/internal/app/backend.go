@@ -10,7 +10,7 @@ import (
 	"session-manager/node/ownership"
 )
 
-var errStarting = errors.New("this node is starting: it waits for etcd or the credential store")
+var errStarting = errors.New("this node is starting and is waiting for etcd or the database")
 
 // backend gives the router access to the node for probes, operator routes and store-backed routes. It exists before the
 // components do; until they are up, reason explains the delay. Requests for sessions bypass it and use the placement

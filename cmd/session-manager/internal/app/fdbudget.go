@@ -94,9 +94,9 @@ func (d fdBudget) warnIfLow(log *slog.Logger) {
 // errFull returns the error with which a full node rejects another session. It names the limit that applies.
 func (d fdBudget) errFull() error {
 	if d.cappedByFlag {
-		return fmt.Errorf("%w: it has as many sessions as --max-sessions allows, %d; raise that or add nodes", claims.ErrFull, d.sessions)
+		return fmt.Errorf("%w: it has reached --max-sessions (%d); raise the limit or add nodes", claims.ErrFull, d.sessions)
 	}
-	return fmt.Errorf("%w: it has as many sessions as its limit of open files allows, %d; raise that (ulimit -n, LimitNOFILE) or add nodes",
+	return fmt.Errorf("%w: its open file limit allows only %d sessions; raise the limit (ulimit -n, LimitNOFILE) or add nodes",
 		claims.ErrFull, d.sessions)
 }
 

@@ -22,14 +22,14 @@ const (
 
 // /readyz shows these messages without authentication. /cluster and the log have the full cause.
 var (
-	errNoWrites = errors.New("the credential store takes no writes, so that no message can be sent: " +
-		"/cluster and the log say why; this goes on by itself")
-	errStoreLogin = errors.New("the credential store refuses this node's login: check the password " +
-		"(--store, --store-password-file, which is read again at each try), and that the role may log in")
-	errEtcdRejectsClaims = errors.New("etcd refuses this node's writes: what runs goes on, " +
-		"and nothing is taken over; /cluster and the log say what to do")
-	errStoreRejectsClaims = errors.New("no cliente could be taken a moment ago, as the credential store did not do its part; " +
-		"/cluster and the log say why")
+	errNoWrites = errors.New("the database rejects writes, so no message can be sent; " +
+		"see /cluster and the log for the cause. The node resumes automatically")
+	errStoreLogin = errors.New("the database rejected this node's login: check the password " +
+		"(--store, or --store-password-file, which is read again on every attempt), and that the role is allowed to log in")
+	errEtcdRejectsClaims = errors.New("etcd rejects this node's writes: its accounts keep running, " +
+		"but it cannot take over others; see /cluster and the log for the cause")
+	errStoreRejectsClaims = errors.New("this node recently failed to acquire an account because of a database error; " +
+		"see /cluster and the log for the cause")
 )
 
 // health tracks whether the store accepts writes, which every send requires.
@@ -92,8 +92,8 @@ func (h *health) check(ctx context.Context) error {
 	defer cancel()
 	err := h.store.CheckSpace(ctx)
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("%w: a write was not answered within %v; "+
-			"on Postgres with synchronous_standby_names, see that the standby is there", err, liveness.CheckTimeout)
+		err = fmt.Errorf("%w: a write timed out after %v; "+
+			"if Postgres has synchronous_standby_names, check that the standby is running", err, liveness.CheckTimeout)
 	}
 	return err
 }
@@ -131,8 +131,8 @@ func (a *app) troubles() []string {
 		what string
 		err  error
 	}{
-		{"credential store", a.health.state.Get()}, {"taking clientes", a.keeper.RecentFailure()},
-		{"etcd", a.leaser.RenewalError()}, {"taking clientes", a.leaser.Barred()},
+		{"database", a.health.state.Get()}, {"acquiring accounts", a.keeper.RecentFailure()},
+		{"etcd", a.leaser.RenewalError()}, {"acquiring accounts", a.leaser.Barred()},
 		{"this node", a.reason.Get()}, {"WhatsApp", a.health.versionError()},
 	} {
 		if t.err != nil {
@@ -155,8 +155,8 @@ func (b *backend) Note() string {
 		return errStoreRejectsClaims.Error()
 	}
 	if err := a.leaser.RenewalError(); err != nil && a.keeper.OnHeartbeats() {
-		return "etcd does not vouch for this node: its sessions ride on the credential store's word, " +
-			"and nothing is taken over; /cluster and the log say why"
+		return "this node cannot renew its etcd lease: it relies on the database to keep its accounts running, " +
+			"and cannot take over others; see /cluster and the log for the cause"
 	}
 	if err := a.leaser.Barred(); err != nil {
 		return err.Error()

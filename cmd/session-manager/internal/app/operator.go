@@ -79,8 +79,8 @@ func (a *app) clusterInfo() clusterInfo {
 	}
 	for _, m := range liveness.TLSMismatches(a.view.Members()) {
 		if m.Name != a.opts.Name {
-			info.Troubles = append(info.Troubles, fmt.Sprintf("%s: its TLS between nodes (%s) or its authority differs from most others', "+
-				"so that it gets no clientes: see --peer-tls and --peer-tls-ca-file", m.Name, m.PeerTLS))
+			info.Troubles = append(info.Troubles, fmt.Sprintf("%s: its peer TLS mode (%s) or CA differs from that of most nodes, "+
+				"so it gets no accounts; check --peer-tls and --peer-tls-ca-file", m.Name, m.PeerTLS))
 		}
 	}
 	for _, m := range a.view.Members() {

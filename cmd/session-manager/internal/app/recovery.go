@@ -35,12 +35,12 @@ func (r *localRecovery) tryNewGeneration(ctx context.Context, bindErr error) err
 	}
 	switch {
 	case err != nil:
-		return fmt.Errorf("see who uses the credential store: %w", err)
+		return fmt.Errorf("check which nodes use the database: %w", err)
 	case len(others) > 0:
-		return fmt.Errorf("%s uses this credential store, and this node has no --etcd, so that they can't agree on owners: "+
-			"give all nodes of a store the same --etcd, or stop the other one (%w)", strings.Join(others, ", "), bindErr)
+		return fmt.Errorf("%s uses this database, and this node has no --etcd, so they cannot agree on owners: "+
+			"give all nodes of a database the same --etcd, or stop the other node (%w)", strings.Join(others, ", "), bindErr)
 	case time.Since(r.aloneSince) <= r.wait:
-		return fmt.Errorf("the data directory was lost or is an old copy: this node goes on when no other has used the credential store for %v",
+		return fmt.Errorf("the data directory was lost or is an old copy; this node continues once no other node has used the database for %v",
 			r.wait)
 	}
 	r.aloneSince = time.Time{}

@@ -59,7 +59,7 @@ type Authority struct {
 func Open(ctx context.Context, cfg Config) (*Authority, error) {
 	a, err := open(ctx, cfg)
 	if err != nil {
-		return nil, fmt.Errorf("the node's etcd in %s: %w", cfg.Dir, err)
+		return nil, fmt.Errorf("embedded etcd in %s: %w", cfg.Dir, err)
 	}
 	return a, nil
 }
@@ -202,7 +202,7 @@ func (a *Authority) save(d *draft) (err error) {
 	if err == nil {
 		return nil
 	}
-	err = fmt.Errorf("%s can't be written, see that its disk has room: %w", a.dir, err)
+	err = fmt.Errorf("cannot write to %s; check the free disk space: %w", a.dir, err)
 	if a.file != nil { // otherwise this was logged before
 		a.log.Error("writing ownership data failed", "err", err)
 	}

@@ -92,7 +92,7 @@ func TestWritesResumeAfterDiskFailure(t *testing.T) {
 	}
 	for range 2 {
 		_, err := a.Put(ctx, "lost", "")
-		if err == nil || !strings.Contains(err.Error(), dir) || !strings.Contains(err.Error(), "see that its disk") {
+		if err == nil || !strings.Contains(err.Error(), dir) || !strings.Contains(err.Error(), "check the free disk") {
 			t.Errorf("put: %v", err)
 		}
 	}

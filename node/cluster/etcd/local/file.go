@@ -181,7 +181,7 @@ func load(path string) (*state, error) {
 		err = f.try(func() error { return f.db.View(s.load) })
 	}
 	if err != nil {
-		return nil, fmt.Errorf("its database can't be read: if it is damaged, move this directory away, and the node makes a new one (%w)", err)
+		return nil, fmt.Errorf("cannot read its database; if it is damaged, move this directory away and the node creates a new one (%w)", err)
 	}
 	return s, nil
 }

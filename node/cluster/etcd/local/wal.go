@@ -23,7 +23,7 @@ func (s *state) replay(log string) error {
 		err = d.applyEntry(entries[i])
 	}
 	if err != nil {
-		return fmt.Errorf("its log can't be read: if it is damaged, move this directory away, and the node makes a new one (%w)", err)
+		return fmt.Errorf("cannot read its log; if it is damaged, move this directory away and the node creates a new one (%w)", err)
 	}
 	d.apply()
 	return nil

@@ -11,7 +11,7 @@ import (
 )
 
 // errNotRecipient means that a text is not a recipient.
-var errNotRecipient = fmt.Errorf("%w: recipient is neither a phone number with country code nor a JID", account.ErrInvalidRecipient)
+var errNotRecipient = fmt.Errorf("%w: use a phone number with its country code, or a JID", account.ErrInvalidRecipient)
 
 // ParseRecipient parses a phone number with country code, in any common format (NormalizeNumber), or the JID of a person
 // (@c.us, @s.whatsapp.net, @lid) or of a group (@g.us).
@@ -27,7 +27,7 @@ func ParseRecipient(text string) (types.JID, error) {
 		fallthrough
 	case types.DefaultUserServer:
 		if user = NormalizeNumber(user); strings.HasPrefix(user, "0") {
-			return types.JID{}, fmt.Errorf("%w: %q begins with 0: a number begins with its country code", errNotRecipient, text)
+			return types.JID{}, fmt.Errorf("%w: %q begins with 0 instead of a country code", errNotRecipient, text)
 		}
 		// E.164 allows at most 15 digits. The shortest numbers have 5, country code included.
 		if !IsDigits(user) || len(user) < 5 || len(user) > 15 {
@@ -82,7 +82,7 @@ func Forms(number types.JID) []types.JID {
 func ParseGroup(id string) (types.JID, error) {
 	jid, err := ParseRecipient(id)
 	if err != nil || jid.Server != types.GroupServer {
-		return jid, fmt.Errorf("%w: %.50q is no group: want its JID, such as 120363000000000001@g.us", account.ErrInvalidRecipient, id)
+		return jid, fmt.Errorf("%w: %.50q is not a group JID, such as 120363000000000001@g.us", account.ErrInvalidRecipient, id)
 	}
 	return jid, nil
 }
@@ -91,7 +91,7 @@ func ParseGroup(id string) (types.JID, error) {
 func ParsePerson(text string) (string, error) {
 	jid, err := ParseRecipient(text)
 	if err == nil && jid.Server == types.GroupServer {
-		err = fmt.Errorf("%w: a group has no presence", account.ErrInvalidRecipient)
+		err = fmt.Errorf("%w: presence is not available for groups", account.ErrInvalidRecipient)
 	}
 	return jid.String(), err
 }

@@ -78,7 +78,7 @@ func (d dialFunc) connect(ctx context.Context, p *url.URL, address string) (net.
 	case !stop():
 		err = cmp.Or(context.Cause(ctx), err)
 	case err == nil && resp.StatusCode != http.StatusOK:
-		err = fmt.Errorf("it answers %s", resp.Status)
+		err = fmt.Errorf("the proxy returned %s", resp.Status)
 	}
 	if err != nil {
 		_ = conn.Close()

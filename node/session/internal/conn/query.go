@@ -60,7 +60,7 @@ func (c *Conn) RunQuery(ctx context.Context, query func(context.Context, *whatsm
 func (c *Conn) Mutate(ctx context.Context, query IQ) (*waBinary.Node, error) {
 	limit, ok := AttemptDeadline(ctx)
 	if !ok {
-		return nil, fmt.Errorf("%w: no time is left to ask", account.ErrNoResponse)
+		return nil, fmt.Errorf("%w: the request timed out before the query was sent", account.ErrNoResponse)
 	}
 	ctx, cancel := context.WithDeadline(ctx, limit)
 	defer cancel()

@@ -28,9 +28,9 @@ func (s *Service) ForgetPerson(ctx context.Context, person string) error {
 	for _, name := range names {
 		switch user, server, _ := strings.Cut(name, "@"); {
 		case server == types.GroupServer:
-			return fmt.Errorf("%w: a group is no person", account.ErrInvalidRecipient)
+			return fmt.Errorf("%w: expected a person, not a group", account.ErrInvalidRecipient)
 		case "+"+user == own.Phone, user == own.LID:
-			return fmt.Errorf("%w: this is the account's own number, and DELETE /session deletes what is stored of it", account.ErrInvalidRecipient)
+			return fmt.Errorf("%w: this is the account's own number; use DELETE /session to delete the account's data", account.ErrInvalidRecipient)
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, forgetTimeout)
@@ -42,7 +42,7 @@ func (s *Service) ForgetPerson(ctx context.Context, person string) error {
 	case result := <-done:
 		return result.Err
 	case <-ctx.Done():
-		return fmt.Errorf("%w: the deletion goes on", ownership.ErrUnknownOutcome)
+		return fmt.Errorf("%w: the deletion is still in progress", ownership.ErrUnknownOutcome)
 	}
 }
 

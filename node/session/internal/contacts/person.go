@@ -44,7 +44,7 @@ func (s *Service) resolvePerson(ctx context.Context, name string) (person, error
 	}
 	switch to.Server {
 	case types.GroupServer:
-		return person{}, fmt.Errorf("%w: %q is a group, and not a person", account.ErrInvalidRecipient, name)
+		return person{}, fmt.Errorf("%w: %q is a group, not a person", account.ErrInvalidRecipient, name)
 	case types.HiddenUserServer:
 		return person{addr.People(ctx, client).Other(to), to}, nil
 	}

@@ -230,6 +230,6 @@ func acquire(ctx context.Context, slots chan struct{}) error {
 	case slots <- struct{}{}:
 		return nil
 	case <-ctx.Done():
-		return fmt.Errorf("%w: other questions about groups come first: %w", account.ErrNoResponse, ctx.Err())
+		return fmt.Errorf("%w: timed out behind other group queries: %w", account.ErrNoResponse, ctx.Err())
 	}
 }

@@ -95,5 +95,5 @@ func ReadRequests(resp *waBinary.Node, people payload.People) ([]account.JoinReq
 }
 
 func missingNodeError(tag string) error {
-	return fmt.Errorf("WhatsApp's answer about groups has no %s", tag)
+	return fmt.Errorf("WhatsApp's group response has no %s", tag)
 }

@@ -30,7 +30,7 @@ func (s *Service) SetPicture(ctx context.Context, c *account.SetPicture) error {
 	resp, err := s.conn.Mutate(ctx, query)
 	var rejection *account.RejectedError
 	if errors.As(err, &rejection) && rejection.Code == 406 {
-		return fmt.Errorf("%w: WhatsApp does not take this picture", account.ErrFileUnsupported)
+		return fmt.Errorf("%w: WhatsApp rejected this picture", account.ErrFileUnsupported)
 	}
 	if err != nil {
 		return s.explainRejection(ctx, group, err)

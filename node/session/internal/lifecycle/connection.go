@@ -62,7 +62,7 @@ func (m *Machine) connectionEvent(now time.Time, e Event) []Effect {
 	case Renewal:
 		switch {
 		case !m.pairing: // not part of a pairing, so it may happen again
-			return closeWith(Lost{CodeStreamError, errors.New("WhatsApp asked for a new connection (515)")})
+			return closeWith(Lost{CodeStreamError, errors.New("WhatsApp requested a reconnect (515)")})
 		case m.paired:
 			return closeWith(Renewed{})
 		}
@@ -82,7 +82,7 @@ func (m *Machine) connectionEvent(now time.Time, e Event) []Effect {
 		switch {
 		case m.phase == Online:
 		case m.phase == Connecting:
-			return closeWith(Lost{CodeLoginTimeout, errors.New("WhatsApp did not answer the login in time")})
+			return closeWith(Lost{CodeLoginTimeout, errors.New("the login to WhatsApp timed out")})
 		case len(m.codes) == 0 && now.Before(m.snapshot.Pairing.Expires):
 			pairing := m.snapshot.Pairing
 			m.enter(account.QRRequired)

@@ -38,6 +38,6 @@ func (p *pace) record(now time.Time) {
 // pacedError returns the error that callers see while the next connection is delayed until at.
 func pacedError(at time.Time) account.ErrorInfo {
 	return account.ErrorInfo{Code: CodePaced, Message: fmt.Sprintf(
-		"%d connections in %v are the most that WhatsApp is shown: the next one begins at %s UTC",
+		"reached the limit of %d connections in %v; the next attempt is at %s UTC",
 		maxConnections, connectionWindow, at.UTC().Format(time.TimeOnly))}
 }

@@ -75,14 +75,15 @@ const (
 )
 
 var (
-	errOutdated    = errors.New("WhatsApp refuses this version of WhatsApp Web (405)")
+	errOutdated    = errors.New("WhatsApp rejected this version of WhatsApp Web (405)")
 	errUnlinked    = errors.New(account.LoggedOut.Message)
 	errUnfinished  = errors.New(account.Interrupted.Message)
-	errUnconfirmed = errors.New("the account was logged out by an order, and WhatsApp has not confirmed that: " +
-		"does its phone still list this device?")
+	errUnconfirmed = errors.New("the account was logged out on request, but WhatsApp has not confirmed it; " +
+		"check whether the phone still lists this device")
 	errReplaced  = errors.New("another client connected with this account's credentials")
-	errContested = errors.New("the gateway that this account came from has connected with its credentials: stop it for good, " +
-		"and then start the account here")
+	errContested = errors.New(
+		"the gateway that this account was imported from has connected with its credentials; stop that gateway permanently, " +
+			"then start the account here")
 )
 
 // next returns what follows the end of a connection.

@@ -31,20 +31,20 @@ const (
 )
 
 // ErrNoResponse means that WhatsApp did not respond in time.
-var ErrNoResponse = errors.New("WhatsApp did not answer a look-up in time")
+var ErrNoResponse = errors.New("the number query timed out")
 
 // ThrottledError means that WhatsApp is throttling the account's lookups.
 type ThrottledError struct{ Left time.Duration }
 
 func (e *ThrottledError) Error() string {
-	return "WhatsApp answers no look-ups of this account for " + e.Left.Round(time.Second).String()
+	return "WhatsApp has paused number lookups for this account for " + e.Left.Round(time.Second).String()
 }
 
 // DailyLimitError means that the daily limit of background lookups has been reached.
 type DailyLimitError struct{ Left time.Duration }
 
 func (e *DailyLimitError) Error() string {
-	return "this account looks up no more numbers for " + e.Left.Round(time.Second).String()
+	return "this account has reached its limit of number lookups; retry in " + e.Left.Round(time.Second).String()
 }
 
 // Source connects a Resolver to WhatsApp and to the account's store.

@@ -26,7 +26,7 @@ type RejectedError struct {
 }
 
 func (r *RejectedError) Error() string {
-	return fmt.Sprintf("look-up refused with code %d %s", r.Code, r.Text)
+	return fmt.Sprintf("number query rejected with code %d %s", r.Code, r.Text)
 }
 
 // Query returns the stanza that looks up numbers, which are digits including the country code. Unlike a query by JID,
@@ -58,14 +58,14 @@ func Query(id string, numbers []string) []waBinary.Node {
 func Read(resp *waBinary.Node, numbers []string) (map[string]Result, error) {
 	usync, ok := resp.GetOptionalChildByTag("usync")
 	if !ok {
-		return nil, fmt.Errorf("look-up answered without usync")
+		return nil, fmt.Errorf("the number query's response has no usync element")
 	}
 	if errNode, ok := usync.GetOptionalChildByTag("result", "contact", "error"); ok {
 		return nil, parseRejection(&errNode)
 	}
 	list, ok := usync.GetOptionalChildByTag("list")
 	if !ok {
-		return nil, fmt.Errorf("look-up answered without a list")
+		return nil, fmt.Errorf("the number query's response has no list")
 	}
 	rows := make(map[string]Result, len(numbers))
 	var unlisted Result // for numbers without a row: they have no account, unless a row has failed

@@ -220,7 +220,7 @@ func (r *Resolver) throttleLocked(err error) error {
 const rateOverLimit = 429
 
 // errQueryFailed marks an error that applies to a whole query.
-var errQueryFailed = errors.New("nobody was looked up")
+var errQueryFailed = errors.New("the number query failed")
 
 // queryError is the error of a whole query. It matches errQueryFailed.
 type queryError struct{ error }

@@ -51,7 +51,7 @@ func (sh *Shared) Fetch(ctx context.Context, c ownership.Cliente, settings accou
 	})
 	switch {
 	case err != nil && ctx.Err() != nil:
-		return nil, fmt.Errorf("%w: it is still on its way", account.ErrFetchFailed)
+		return nil, fmt.Errorf("%w: the download is still in progress", account.ErrFetchFailed)
 	case err != nil:
 		return nil, err
 	}

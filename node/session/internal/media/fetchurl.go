@@ -27,8 +27,8 @@ const (
 )
 
 var (
-	errRedirectLoop   = errors.New("it redirects too often")
-	errRedirectTarget = errors.New("it redirects to a URL that is not HTTP")
+	errRedirectLoop   = errors.New("too many redirects")
+	errRedirectTarget = errors.New("the URL redirects to a non-HTTP URL")
 )
 
 // fetchedFile is a file that was downloaded from a caller's URL.
@@ -59,7 +59,7 @@ func (sh *Shared) fetch(ctx context.Context, rawURL, owner string) (f fetchedFil
 	}
 	defer response.Body.Close()
 	if response.StatusCode != http.StatusOK {
-		return f, &account.FetchError{Reason: "its URL answers " + response.Status, Permanent: isPermanentStatus(response.StatusCode)}
+		return f, &account.FetchError{Reason: "the URL returned " + response.Status, Permanent: isPermanentStatus(response.StatusCode)}
 	}
 	f.mimetype = response.Header.Get("Content-Type")
 	if f.name = inspect.NameInDisposition(response.Header.Get("Content-Disposition")); f.name == "" {
@@ -83,7 +83,7 @@ func (sh *Shared) fetch(ctx context.Context, rawURL, owner string) (f fetchedFil
 	case err != nil:
 		return f, &account.FetchError{Reason: netguard.SafeMessage(err)}
 	case size == 0:
-		return f, &account.FetchError{Reason: "its URL returns an empty file", Permanent: true}
+		return f, &account.FetchError{Reason: "the URL returned an empty file", Permanent: true}
 	}
 	sum.Sum(f.sum[:0])
 	return f, nil

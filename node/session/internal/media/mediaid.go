@@ -40,7 +40,7 @@ func (s *Service) Upload(ctx context.Context, c *account.Upload) error {
 		ID: c.ID, Timestamp: time.Now(), MessageSource: types.MessageSource{Sender: own[0].ToNonAD(), IsFromMe: true},
 	}, fileMessage(&u.info, &u.file))
 	if !ok {
-		return fmt.Errorf("%w: the media hosts have not said where it is", account.ErrUploadFailed)
+		return fmt.Errorf("%w: the media host returned no location", account.ErrUploadFailed)
 	}
 	return s.store.PutFile(ctx, f)
 }

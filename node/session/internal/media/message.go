@@ -148,7 +148,7 @@ func (s *Service) buildFromMessage(
 	}
 	switch {
 	case string(typeOf(m)) != f.Type:
-		return nil, fmt.Errorf("%w: the file of message %s can be sent as %s", account.ErrFileUnsupported, f.Of.ID, typeOf(m))
+		return nil, fmt.Errorf("%w: the file of message %s can only be sent as %s", account.ErrFileUnsupported, f.Of.ID, typeOf(m))
 	case time.Since(uploadedAt(m, record.At)) > MaxReuseAge:
 		return nil, account.ErrFileGone
 	case m.PtvMessage != nil: // a video note is forwarded as a video

@@ -142,7 +142,7 @@ func (s *Service) pathFromPhone(ctx context.Context, f account.FileRecord, key [
 		if notification.GetDirectPath() != "" { // a path may come together with an error
 			return notification.GetDirectPath(), nil
 		}
-		return "", fmt.Errorf("%w: the phone answers %v, %v", account.ErrFileGone, notification.GetResult(), err)
+		return "", fmt.Errorf("%w: the phone responded with %v, %v", account.ErrFileGone, notification.GetResult(), err)
 	}
 }
 

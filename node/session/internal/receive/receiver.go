@@ -121,7 +121,7 @@ func (rc *Receiver) DecryptInner(ctx context.Context, client *whatsmeow.Client, 
 	}
 	if err != nil {
 		rc.conn.Node.Metrics.Incoming.WithLabelValues("sealed").Inc()
-		p.Reason = "its content cannot be read: the message that it refers to is not known here"
+		p.Reason = "the content cannot be decrypted because the message that it refers to is unknown"
 		return nil
 	}
 	return decrypted
@@ -165,9 +165,9 @@ func (rc *Receiver) HandleUndecryptable(connCtx context.Context, client *whatsme
 		return true
 	}
 	p := payload.NewMessage(&e.Info, addr.People(connCtx, client), rc.conn.CatchingUp.Load())
-	p.Reason = "it cannot be decrypted"
+	p.Reason = "the message cannot be decrypted"
 	if e.IsUnavailable {
-		p.Reason = strings.TrimSpace("it was not sent to this device " + string(e.UnavailableType))
+		p.Reason = strings.TrimSpace("the message was not sent to this device " + string(e.UnavailableType))
 	}
 	return rc.put(connCtx, &e.Info, account.EventUndecryptable, &p, nil)
 }

@@ -31,7 +31,7 @@ func (r *Recipients) Check(ctx context.Context, numbers []string, country string
 		case errors.Is(err, account.ErrInvalidCountry):
 			return nil, err
 		case err == nil && to.Server == types.GroupServer:
-			err = fmt.Errorf("%w: %.50q is a group: GET /groups/{id} reads it", account.ErrInvalidRecipient, number)
+			err = fmt.Errorf("%w: %.50q is a group; use GET /groups/{id}", account.ErrInvalidRecipient, number)
 		case err == nil && to.Server == types.HiddenUserServer:
 			byLID[to] = append(byLID[to], &contacts[i])
 		case err == nil:

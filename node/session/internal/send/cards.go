@@ -53,7 +53,7 @@ func readCards(c account.Card) ([]contactcard.Card, error) {
 	if c.VCard == "" {
 		phone, err := addr.ParseRecipient(c.Phone)
 		if err != nil || phone.Server != types.DefaultUserServer {
-			return nil, fmt.Errorf("%q is no phone number with its country code", c.Phone)
+			return nil, fmt.Errorf("%q is not a phone number with a country code", c.Phone)
 		}
 		name, organization := contactcard.Escape(c.Name), ""
 		if c.Organization != "" {

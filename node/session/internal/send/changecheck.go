@@ -91,7 +91,7 @@ func checkChange(kind account.ChangeKind, chat types.JID, target *targetMessage)
 	case account.Revoke:
 		switch {
 		case !target.mine && chat.Server != types.GroupServer:
-			return fmt.Errorf("%w: in a chat of two, only one's own messages can be deleted for both", account.ErrInvalidMessage)
+			return fmt.Errorf("%w: in a direct chat, only the account's own messages can be deleted for everyone", account.ErrInvalidMessage)
 		case olderThan(account.DeleteWindow):
 			return account.ErrDeleteClosed
 		}

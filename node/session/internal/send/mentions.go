@@ -81,7 +81,7 @@ func (b *builder) resolveMentions(ctx context.Context, client *whatsmeow.Client,
 		}
 		person, err := addr.ParseRecipient(name)
 		if err != nil || person.Server == types.GroupServer {
-			return nil, fmt.Errorf("%w: mentions: %q is neither a phone number nor a JID of a person", account.ErrInvalidMessage, name)
+			return nil, fmt.Errorf("%w: mentions: %q is not a phone number or a person's JID", account.ErrInvalidMessage, name)
 		}
 		written = append(written, person)
 	}

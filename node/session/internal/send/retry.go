@@ -33,7 +33,7 @@ func (d *delivery) run(ctx context.Context) (account.Sent, error) {
 	for n := 1; ; n++ {
 		deadline, ok := conn.AttemptDeadline(ctx)
 		if !ok && d.maybeSent {
-			return account.Sent{}, fmt.Errorf("%w: no time is left to try again", ownership.ErrUnknownOutcome)
+			return account.Sent{}, fmt.Errorf("%w: the request timed out before it could be retried", ownership.ErrUnknownOutcome)
 		} else if !ok {
 			return account.Sent{}, account.ErrBusy
 		}
@@ -73,9 +73,9 @@ func (d *delivery) loadExisting() (sent account.Sent, retry bool, err error) {
 	existing, ok, err := d.sender.store.StoredSend(d.sender.conn.Context(), d.send.Key)
 	switch {
 	case errors.Is(err, account.ErrStoreUnavailable): // an earlier attempt may have been sent
-		return account.Sent{}, false, fmt.Errorf("%w: look up the key: %v", ownership.ErrUnknownOutcome, err)
+		return account.Sent{}, false, fmt.Errorf("%w: look up the idempotency key: %v", ownership.ErrUnknownOutcome, err)
 	case err != nil:
-		return account.Sent{}, false, fmt.Errorf("look up the key: %w", err)
+		return account.Sent{}, false, fmt.Errorf("look up the idempotency key: %w", err)
 	case !ok: // it has expired and was deleted
 		d.stored = false
 		return account.Sent{}, true, nil

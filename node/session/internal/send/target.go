@@ -46,7 +46,7 @@ func (b *builder) findInLog(ctx context.Context, people payload.People, chat typ
 	m.id = r.ID
 	if r.Sender != "" {
 		if m.author, err = addr.ParseRecipient(r.Sender); err != nil || m.author.Server == types.GroupServer {
-			return m, fmt.Errorf("%w: %q is neither a phone number nor a JID of a person", account.ErrInvalidMessage, r.Sender)
+			return m, fmt.Errorf("%w: %q is not a phone number or a person's JID", account.ErrInvalidMessage, r.Sender)
 		}
 	}
 	events, err := b.store.Messages(ctx, r.ID, possibleAuthors(people, chat, m.author)...)
@@ -78,7 +78,7 @@ func (m *targetMessage) assumeAuthor(people payload.People, chat, fallback types
 	case !fallback.IsEmpty():
 		m.author = fallback
 	case chat.Server == types.GroupServer:
-		return fmt.Errorf("%w: the event log doesn't have message %s, so name its sender", account.ErrInvalidMessage, m.id)
+		return fmt.Errorf("%w: message %s is not in the event log, so sender is required", account.ErrInvalidMessage, m.id)
 	default:
 		m.author = chat
 	}
@@ -91,7 +91,7 @@ func (m *targetMessage) assumeAuthor(people payload.People, chat, fallback types
 func (m *targetMessage) mismatchError() error {
 	switch {
 	case !m.otherAuthor.IsEmpty():
-		return fmt.Errorf("%w: message %s was written by someone other than sender", account.ErrInvalidMessage, m.id)
+		return fmt.Errorf("%w: sender does not match the author of message %s", account.ErrInvalidMessage, m.id)
 	case m.otherChat:
 		return fmt.Errorf("%w: message %s belongs to another chat", account.ErrInvalidMessage, m.id)
 	}

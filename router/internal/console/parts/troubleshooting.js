@@ -13,15 +13,15 @@ const nodes = {
 const troubles = [
   [/new-generation/, "Check --etcd and --store first."],
   [/old copy/, "Somebody has restored a backup, or --store leads to a former primary"],
-  [/TLS between nodes/, "The node is more than one step apart from the others, or trusts another authority"],
-  [/another process runs/, "Two nodes have the same --node-name"],
-  [/refuses this node's login|refuses the login/, "The password is wrong. Correct the file: the node reads it at each login"],
+  [/peer TLS/, "The node is more than one step apart from the others, or trusts another authority"],
+  [/node name .*is in use/, "Two nodes have the same --node-name"],
+  [/rejected (this node's|the) login/, "The password is wrong. Correct the file: the node reads it at each login"],
   [/^WhatsApp/, "The node looks for a newer version every 10 minutes and at SIGHUP."],
   [/lease/, "Neither etcd nor the database confirms that it may run accounts, so it has stopped them. It goes on by itself"],
-  [/takes no writes|^credential store/,
+  [/database rejects writes|^database/,
     "The database is read-only or full, or its synchronous standby is gone. Nodes go on when it takes writes"],
   [/^etcd/, "Repair etcd: the log and /cluster say what is wrong with it"],
-  [/^taking/, "Callers get 503 at once. The node tries again, in the end every 5 s"],
+  [/^acquiring/, "Callers get 503 at once. The node tries again, in the end every 5 s"],
 ];
 
 // advice returns the cluster's problems as [problem, advice] pairs.
