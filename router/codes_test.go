@@ -12,7 +12,7 @@ import (
 	"session-manager/node/codes"
 )
 
-// The README and the OpenAPI document list all error codes. `go test ./router -run Documented -update` writes them.
+// The manual and the OpenAPI document list all error codes. `go test ./router -run Documented -update` writes them.
 func TestCodesAreDocumented(t *testing.T) {
 	var responses, others, list strings.Builder
 	for _, c := range codes.All {
@@ -20,17 +20,15 @@ func TestCodesAreDocumented(t *testing.T) {
 			fmt.Fprintf(&others, "| `%s` | %s |\n", c.Name, c.Description)
 			continue
 		}
-		repeat := ""
+		retryable := "no"
 		if c.Retryable() {
-			repeat = "yes"
+			retryable = "yes"
 		}
-		fmt.Fprintf(&responses, "| %d | `%s` | %s | %s |\n", c.Status, c.Name, repeat, c.Description)
+		fmt.Fprintf(&responses, "| %d | `%s` | %s | %s |\n", c.Status, c.Name, retryable, c.Description)
 		fmt.Fprintf(&list, "            - `%s` (%d): %s\n", c.Name, c.Status, c.Description)
 	}
-	manual := "| status | `code` | `retryable` | |\n|---|---|---|---|\n" + responses.String() +
-		"\nThe event `session.status` and `last_error` of an account also have these, which are no answers:\n\n| `code` | |\n|---|---|\n" +
-		others.String()
-	docgen.Between(t, "README.md", "<!-- codes, written by TestCodesAreDocumented -->\n", "<!-- end of codes -->\n", manual)
+	docgen.Section(t, "docs/errors.md", "response codes", "| Status | Code | Retryable | Meaning |\n|---|---|---|---|\n"+responses.String())
+	docgen.Section(t, "docs/errors.md", "account codes", "| Code | Meaning |\n|---|---|\n"+others.String())
 	docgen.Between(t, "openapi.yaml", "            For programs. A code never changes; new ones are added.\n", "        message: {type: string",
 		list.String())
 }
