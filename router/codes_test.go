@@ -29,7 +29,8 @@ func TestCodesAreDocumented(t *testing.T) {
 	}
 	docgen.Section(t, "docs/errors.md", "response codes", "| Status | Code | Retryable | Meaning |\n|---|---|---|---|\n"+responses.String())
 	docgen.Section(t, "docs/errors.md", "account codes", "| Code | Meaning |\n|---|---|\n"+others.String())
-	docgen.Between(t, "openapi.yaml", "            For programs. A code never changes; new ones are added.\n", "        message: {type: string",
+	docgen.Between(t, "openapi.yaml", "            For programs. A code never changes; new ones are added.\n",
+		"        message: {type: string",
 		list.String())
 }
 

@@ -4254,90 +4254,90 @@ components:
           pattern: "^[A-Z_]+$"
           description: |
             For programs. A code never changes; new ones are added.
-            - `BAD_REQUEST` (400): The request is no HTTP
+            - `BAD_REQUEST` (400): The request is not valid HTTP
             - `MISSING_HEADER` (400): `X-Cliente-Id` is missing
-            - `INVALID_HEADER` (400): `X-Cliente-Id` is no positive integer
-            - `INVALID_CLIENT_ID` (400): The account in the path is no positive integer
-            - `INVALID_REQUEST` (400): A field, header or parameter is missing or wrong; `message` names it
-            - `UNAUTHORIZED` (401): No valid API key
-            - `FORBIDDEN` (403): The key lacks a scope, or isn't valid for this account
-            - `HOST_NOT_ALLOWED` (403): A port without keys was called by a name that isn't in `--allowed-host`
-            - `ORIGIN_NOT_ALLOWED` (403): A web page whose origin isn't in `--cors-origin` has called
-            - `NOT_FOUND` (404): There is no such route
-            - `METHOD_NOT_ALLOWED` (405): The route has other methods: see `Allow`
-            - `REQUEST_TIMEOUT` (408): The request took more than 10 s to arrive, or an upload was too slow
-            - `BODY_TOO_LARGE` (413): The body has more than 1 MiB, its file apart
+            - `INVALID_HEADER` (400): `X-Cliente-Id` is not a positive integer
+            - `INVALID_CLIENT_ID` (400): The account ID in the path is not a positive integer
+            - `INVALID_REQUEST` (400): A field, header or parameter is missing or invalid; `message` names it
+            - `UNAUTHORIZED` (401): The API key is missing, unknown, expired or revoked
+            - `FORBIDDEN` (403): The API key lacks a scope, or doesn't cover this account
+            - `HOST_NOT_ALLOWED` (403): The node has no API keys, and the `Host` header isn't in `--allowed-host`
+            - `ORIGIN_NOT_ALLOWED` (403): The request came from a web page whose origin isn't in `--cors-origin`
+            - `NOT_FOUND` (404): The route doesn't exist
+            - `METHOD_NOT_ALLOWED` (405): The route doesn't accept this method; see the `Allow` header
+            - `REQUEST_TIMEOUT` (408): The request took more than 10 seconds to arrive, or an upload was too slow
+            - `BODY_TOO_LARGE` (413): The body exceeds 1 MiB, not counting its file
             - `ENCODING_UNSUPPORTED` (415): The body is compressed
-            - `HEADER_TOO_LARGE` (431): The headers have more than 16 KiB
-            - `RATE_LIMITED` (429): More than `--rate-limit`, `send_pace_ms` or the daily checks of numbers allow
-            - `TOO_MANY_CONNECTIONS` (503): One address has too many connections
-            - `INTERNAL_ERROR` (500): A fault of the node; its log has the request's ID
-            - `SESSION_NOT_FOUND` (404): No such account
-            - `SESSION_NOT_READY` (409): The account can't do this in its state, which `message` names
-            - `SESSION_STOPPED` (409): The account was stopped by an order
-            - `SESSION_BUSY` (503): Too many requests of the account, or another order is under way
-            - `OWNER_UNAVAILABLE` (503): No node owns the account yet, or its owner didn't answer
-            - `OUTCOME_UNKNOWN` (504): It may have been done: repeat it, a message with the same `Idempotency-Key`
-            - `NOT_OWNER` (421): Between nodes: ask the owner
-            - `NOT_READY` (503): The node is starting, or can't serve now
-            - `SERVER_BUSY` (503): The node does as much of this as it may
-            - `NODE_FULL` (503): No room for another session (`--max-sessions`)
-            - `TOO_MANY_UNPAIRED` (503): Too many accounts wait to be linked (`--max-unpaired`)
-            - `ETCD_REFUSES` (503): etcd refuses writes
-            - `STORE_UNAVAILABLE` (503): The database doesn't answer, is read-only or full
-            - `STORE_FAILED` (503): The database failed a statement; the log has it
-            - `ORDER_FAILED` (500): The order was not carried out
-            - `LOGOUT_NOT_CONFIRMED` (502): The credentials are deleted, and WhatsApp hasn't confirmed the logout: see whether the phone lists the device
-            - `SETTINGS_NOT_HEEDED` (504): The settings are stored, and not yet applied
-            - `INVALID_SETTING` (400): A setting has no such value
-            - `EVENTS_EXPIRED` (410): Events after `Last-Event-ID` are deleted, or were lost when an old copy of the store was put back
-            - `QR_NOT_AVAILABLE` (404): The QR code is being made: ask again in a second
-            - `QR_NOT_REQUIRED` (409): The account waits for no scan; `current_state` says why
-            - `QR_GENERATION_FAILED` (500): There is no QR code; `message` says why
-            - `SESSION_ALREADY_CONNECTED` (409): The account is linked already
-            - `INVALID_PHONE` (400): No number for which WhatsApp makes a code
-            - `PASSKEY_REQUIRED` (409): WhatsApp waits for a passkey: go on at `/passkey`
-            - `PASSKEY_NOT_EXPECTED` (409): WhatsApp waits for no passkey
-            - `PASSKEY_REFUSED` (422): WhatsApp refuses the signature
-            - `PAIRING_EXPIRED` (410): The pairing has ended: begin it again
-            - `INVALID_RECIPIENT` (400): Neither a number with its country code nor a JID
-            - `TEXT_TOO_LONG` (400): The text has more than 65,536 characters
-            - `NOT_DELIVERED_BY_WHATSAPP` (400): Buttons and lists: WhatsApp accepts them, and shows them to nobody
-            - `MEDIA_TOO_LARGE` (413): The file is larger than nodes take (`--media-max`, 100 MB), or than WhatsApp does
-            - `MEDIA_UNSUPPORTED` (415): The file is broken, or can't be sent as this type; `message` says why
-            - `MEDIA_FETCH_FAILED` (424): The file could not be downloaded from its URL; not `retryable` if the cause is permanent
-            - `UPLOAD_FAILED` (503): WhatsApp's media hosts don't take the file; nothing was sent
-            - `MEDIA_BUSY` (503): Too many files are on their way at the node (`--media-space`), or its disk is full
-            - `MEDIA_UNKNOWN` (404): The message is not known, is over 35 days old, or has no file, or no thumbnail
-            - `MEDIA_GONE` (410): WhatsApp has deleted the file, after 30 days or less, and the phone doesn't have it, or isn't linked any more
-            - `PHONE_AWAY` (503): WhatsApp has deleted the file, and the account or its phone isn't online to upload it again
-            - `EDIT_WINDOW_CLOSED` (409): The message is older than 15 minutes
+            - `HEADER_TOO_LARGE` (431): The headers exceed 16 KiB
+            - `RATE_LIMITED` (429): The request exceeds `--rate-limit`, `send_pace_ms` or the daily limit of number checks
+            - `TOO_MANY_CONNECTIONS` (503): The client's address has too many open connections
+            - `INTERNAL_ERROR` (500): The node failed unexpectedly; search its log for `request_id`
+            - `SESSION_NOT_FOUND` (404): The account doesn't exist
+            - `SESSION_NOT_READY` (409): The account's state doesn't allow this request; `message` names the state
+            - `SESSION_STOPPED` (409): The account is stopped; call `POST /session/start`
+            - `SESSION_BUSY` (503): The account has too many concurrent requests, or another command is in progress
+            - `OWNER_UNAVAILABLE` (503): No node owns the account yet, or its owner didn't respond
+            - `OUTCOME_UNKNOWN` (504): The request may have succeeded; repeat it, with the same `Idempotency-Key` for a message
+            - `NOT_OWNER` (421): Used only between nodes: this node doesn't own the account
+            - `NOT_READY` (503): The node is starting, or temporarily can't serve requests
+            - `SERVER_BUSY` (503): The node is at its limit for this kind of request
+            - `NODE_FULL` (503): The node has reached `--max-sessions`
+            - `TOO_MANY_UNPAIRED` (503): Too many accounts are waiting to be linked (`--max-unpaired`)
+            - `ETCD_REFUSES` (503): etcd is rejecting writes; `/readyz` shows the cause
+            - `STORE_UNAVAILABLE` (503): The database is unreachable, read-only or full
+            - `STORE_FAILED` (503): A database query failed; the node's log has the details
+            - `ORDER_FAILED` (500): A command such as start, stop or logout failed
+            - `LOGOUT_NOT_CONFIRMED` (502): The credentials were deleted, but WhatsApp didn't confirm the logout; check the phone's linked devices
+            - `SETTINGS_NOT_HEEDED` (504): The settings were saved, but the account's node hasn't confirmed them; repeat the request
+            - `INVALID_SETTING` (400): A setting is unknown or has an invalid value
+            - `EVENTS_EXPIRED` (410): The events after `Last-Event-ID` have expired, or were lost when a backup was restored
+            - `QR_NOT_AVAILABLE` (404): The QR code isn't ready yet; try again in a second
+            - `QR_NOT_REQUIRED` (409): The account isn't waiting for a QR scan
+            - `QR_GENERATION_FAILED` (500): No QR code could be generated; `message` gives the reason
+            - `SESSION_ALREADY_CONNECTED` (409): The account is already linked
+            - `INVALID_PHONE` (400): `phone` is invalid, or WhatsApp issues no pairing code for it
+            - `PASSKEY_REQUIRED` (409): WhatsApp is waiting for a passkey; continue with `GET /passkey`
+            - `PASSKEY_NOT_EXPECTED` (409): WhatsApp isn't waiting for this passkey step
+            - `PASSKEY_REFUSED` (422): WhatsApp rejected the passkey signature
+            - `PAIRING_EXPIRED` (410): Linking was interrupted or has expired; start again
+            - `INVALID_RECIPIENT` (400): The recipient is not a phone number with a country code, or a valid JID
+            - `TEXT_TOO_LONG` (400): The text exceeds 65,536 characters
+            - `NOT_DELIVERED_BY_WHATSAPP` (400): Buttons and lists aren't supported, because WhatsApp doesn't reliably show them
+            - `MEDIA_TOO_LARGE` (413): The file exceeds `--media-max` or WhatsApp's size limit
+            - `MEDIA_UNSUPPORTED` (415): The file is damaged, or can't be sent as this type; `message` gives the reason
+            - `MEDIA_FETCH_FAILED` (424): The file couldn't be downloaded from its URL; `retryable` is false if the cause is permanent
+            - `UPLOAD_FAILED` (503): Uploading the file to WhatsApp failed; nothing was sent
+            - `MEDIA_BUSY` (503): The node is transferring too many files (`--media-space`), or its disk is full
+            - `MEDIA_UNKNOWN` (404): The message is unknown, is over 35 days old, or has no file or thumbnail
+            - `MEDIA_GONE` (410): WhatsApp deleted the file (after at most 30 days), and the phone no longer has it or was unlinked
+            - `PHONE_AWAY` (503): WhatsApp deleted the file, and the account or its phone isn't online to upload it again
+            - `EDIT_WINDOW_CLOSED` (409): The message is older than 15 minutes, so it can't be edited
             - `DELETE_WINDOW_CLOSED` (409): The message is older than 60 hours, so it can't be deleted for everyone
             - `MESSAGE_DELETED` (409): The message has been deleted, so it can't be edited, deleted or reacted to
-            - `NOT_ADMIN` (403): Only admins of the group may do this
-            - `IDEMPOTENCY_KEY_REUSED` (422): The key stands for another message
-            - `NOT_ON_WHATSAPP` (404): WhatsApp knows no such number, or LID
-            - `GROUP_UNKNOWN` (404): WhatsApp knows no such group
-            - `GROUP_CHANGED` (409): Somebody changed the group at the same time
-            - `GROUP_FULL` (422): The group has as many members as WhatsApp allows
-            - `INVITE_REVOKED` (410): The link to the group was revoked, or never was one
+            - `NOT_ADMIN` (403): The account isn't an admin of the group
+            - `IDEMPOTENCY_KEY_REUSED` (422): The `Idempotency-Key` was already used for a different request
+            - `NOT_ON_WHATSAPP` (404): The number or LID isn't on WhatsApp
+            - `GROUP_UNKNOWN` (404): The group doesn't exist
+            - `GROUP_CHANGED` (409): Someone else changed the group at the same time
+            - `GROUP_FULL` (422): The group has reached WhatsApp's member limit
+            - `INVITE_REVOKED` (410): The invite link was revoked or is invalid
             - `PICTURE_NONE` (404): The person or group has no picture
-            - `PICTURE_HIDDEN` (403): The person doesn't show it to this account
-            - `CALL_UNKNOWN` (404): No such call rings
-            - `RECIPIENT_REFUSED` (403): The recipient; a group that the account isn't in, or where only admins write
-            - `REACHOUT_LOCKED` (429): The account may begin no chats before `until`
-            - `WHATSAPP_RATE_LIMITED` (429): WhatsApp takes no more for now
-            - `SEND_REFUSED` (422): Any other refusal of WhatsApp's; `whatsapp_code` has its number
-            - `SEND_FAILED` (500): The message was not sent, or reached nobody
-            - `WHATSAPP_UNAVAILABLE` (503): WhatsApp doesn't answer, or can't be reached
-            - `INVALID_WEBHOOK` (400): A field of the webhook has no such value
-            - `WEBHOOK_NOT_VERIFIED` (400): The webhook's `verify_token` is new, and its endpoint didn't echo the challenge; `message` says what it did
-            - `WEBHOOK_NOT_FOUND` (404): No such webhook, for this key and account
-            - `KEY_EXISTS` (409): There is an API key of this name
-            - `ALREADY_EXPIRED` (409): `expires_at` is past
-            - `KEY_NOT_FOUND` (404): No such API key in the cluster
-            - `NODE_NOT_FOUND` (404): No such node in the cluster
-            - `ORDER_NOT_TAKEN` (503): etcd didn't take the order
+            - `PICTURE_HIDDEN` (403): The person hides their picture from this account
+            - `CALL_UNKNOWN` (404): The call is unknown or has stopped ringing
+            - `RECIPIENT_REFUSED` (403): The recipient has to write first, the account isn't in the group, or only admins can send to it
+            - `REACHOUT_LOCKED` (429): The account can't start new chats before `until`
+            - `WHATSAPP_RATE_LIMITED` (429): WhatsApp is rate limiting the account
+            - `SEND_REFUSED` (422): WhatsApp rejected the request for another reason; see `whatsapp_code`
+            - `SEND_FAILED` (500): The message wasn't sent, or reached none of the recipient's devices
+            - `WHATSAPP_UNAVAILABLE` (503): WhatsApp is unreachable or didn't respond
+            - `INVALID_WEBHOOK` (400): A webhook field has an invalid value
+            - `WEBHOOK_NOT_VERIFIED` (400): The endpoint didn't echo the challenge for a new `verify_token`; `message` has its response
+            - `WEBHOOK_NOT_FOUND` (404): The webhook doesn't exist for this key and account
+            - `KEY_EXISTS` (409): An API key with this name already exists
+            - `ALREADY_EXPIRED` (409): `expires_at` is in the past
+            - `KEY_NOT_FOUND` (404): The cluster has no API key with this name
+            - `NODE_NOT_FOUND` (404): The cluster has no node with this name
+            - `ORDER_NOT_TAKEN` (503): etcd didn't accept the command
         message: {type: string, description: An explanation for people. Don't parse it.}
         retryable:
           type: boolean

@@ -106,7 +106,7 @@ func (h *Handler) Target(ctx context.Context, req *call.Request) call.Response {
 	}
 	unknown, err := jsonbody.DecodeKnown(req.Body, &body)
 	if err != nil {
-		return req.Reject(codes.InvalidRequest, err.Error()+` - want {"node":"NAME"}`)
+		return req.Reject(codes.InvalidRequest, err.Error()+`; use {"node":"NAME"}`)
 	}
 	if body.Node == "" {
 		return req.Reject(codes.InvalidRequest, `Body must be {"node":"NAME"}`)
