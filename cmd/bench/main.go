@@ -23,6 +23,7 @@ type commands struct {
 	Signatures  signaturesCommand  `cmd:"" help:"${signatures}"`
 	CloudClient cloudClientCommand `cmd:"" help:"${cloud_client}"`
 	OpenAPI     openAPICommand     `cmd:"" name:"openapi" help:"${openapi}"`
+	Clients     clientsCommand     `cmd:"" help:"Run the API clients generated for Python and TypeScript. Use make clients."`
 	Floor       floorCommand       `cmd:"" hidden:"" help:"Bare whatsmeow clients that take orders: what the product is measured against."`
 	Smoke       smokeCommand       `cmd:"" help:"Use a cluster that runs already, while somebody else disturbs it; count what is lost."`
 	Measure     measureCommand     `cmd:"" help:"Measure the product beside what a user would pick instead; write a report."`
