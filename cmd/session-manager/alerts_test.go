@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"session-manager/bench/testkit/ca"
+	"session-manager/node/lib/testwait"
 )
 
 // A node must export every series that deploy/alerts.yml uses from startup on, because an alert on a missing series
@@ -21,10 +22,14 @@ func TestAlertsUseExistingMetrics(t *testing.T) {
 	cert, key, trusted := filepath.Join(t.TempDir(), "cert"), filepath.Join(t.TempDir(), "key"), freeAddress(t)
 	ca.New(t).Issue(cert, key, time.Hour)
 	startNode(t, "--tls-cert-file", cert, "--tls-key-file", key, "--trusted-listen", trusted)
-	metrics := getBody(t, "http://"+trusted+"/metrics")
+	var metrics string
+	testwait.Eventually(t, "the metrics of a ready node", func() bool {
+		metrics = getBody(t, "http://"+trusted+"/metrics")
+		return strings.Contains(metrics, "\nsession_manager_ready 1\n")
+	})
 	wanted := regexp.MustCompile(`(session_manager_\w+)(?:{(\w+)=~?"(.+?)"})?`).FindAllStringSubmatch(string(rules), -1)
-	if len(wanted) == 0 || !strings.Contains(metrics, "\nsession_manager_ready 1\n") {
-		t.Errorf("the rules use %d metrics; want at least one, and a ready node", len(wanted))
+	if len(wanted) == 0 {
+		t.Error("the rules use no metrics")
 	}
 	for _, m := range wanted {
 		name, label, values := m[1], m[2], m[3]
