@@ -3864,7 +3864,7 @@ components:
         chat: {type: string, description: "The chat's JID: the other person, or the group."}
         from: {type: string, description: The sender's JID.}
         from_me: {type: boolean, description: Whether the account sent the message.}
-        account_phone: {type: string, description: "The account's own phone number, in digits."}
+        account_phone: {type: string, description: "The account's own number, in digits. Absent in events stored before release 0.3."}
         phone:
           type: [string, "null"]
           description: The sender's number, or the recipient's if `from_me` is true. `null` if it is hidden, or if the recipient is a group.
@@ -5259,9 +5259,9 @@ components:
             callback_data: "order-4711"
     MessageAckEvent:
       description: >-
-        A message that the account sent was accepted, delivered, read, played or rejected. Receipts are merged: a message gets an event only when it
-        reaches a higher level, so levels can be skipped, and a group message gets one event per level, not one per member. Receipts that
-        arrive just before a node crashes can be lost.
+        A message that the account sent was accepted, delivered, read, played or rejected. Receipts are merged: a message gets an event only
+        when it reaches a higher level, so levels can be skipped, and a group message gets one event per level, not one per member. Receipts
+        that arrive just before a node crashes can be lost.
       allOf:
         - {$ref: "#/components/schemas/EventEnvelope"}
         - type: object
@@ -5934,7 +5934,9 @@ components:
         lid: {type: [string, "null"], description: "The recipient's LID. `null` if it is unknown, or for a group."}
         is_group: {type: boolean, description: Whether the chat is a group.}
         ack: {type: integer, description: "The level: -1 rejected, 1 accepted by WhatsApp, 2 delivered, 3 read, 4 played."}
-        ack_name: {$ref: "#/components/schemas/AckName", description: "`ERROR` is -1, `SERVER` 1, `DEVICE` 2, `READ` 3 and `PLAYED` 4. `PENDING` isn't sent."}
+        ack_name:
+          $ref: "#/components/schemas/AckName"
+          description: "`ERROR` is -1, `SERVER` 1, `DEVICE` 2, `READ` 3 and `PLAYED` 4. `PENDING` isn't sent."
         by:
           type: [string, "null"]
           description: The JID of the person who sent the receipt. `null` for WhatsApp itself, or for several people.
