@@ -55,11 +55,11 @@ func TestConsoleManagesAccountsAndShowsFailover(t *testing.T) {
 	b.waitText("state", "Ready")
 
 	b.run(chromedp.Click("#to-cluster"))
-	b.waitText("health", "All is well")
+	b.waitText("health", "The cluster is healthy")
 	lost.Kill()
-	b.waitText("log", "Accounts have moved")
-	b.waitText("log", lost.Name()+" doesn't answer")
-	b.waitText("health", "Other nodes take its accounts within seconds")
+	b.waitText("log", "Accounts moved")
+	b.waitText("log", lost.Name()+" is down")
+	b.waitText("health", "Other nodes take over its accounts within seconds")
 	b.screenshot("cluster.png")
 	b.run(chromedp.Click("#to-accounts"), chromedp.WaitVisible(fmt.Sprintf(
 		`//*[@id="accounts"]/*[.//a[.="%s"] and contains(., "Ready") and not(contains(., "%s"))]`, c, lost.Name())))
@@ -71,7 +71,7 @@ func TestConsoleShowsMessages(t *testing.T) {
 	t.Parallel()
 	f := joinShared(t, cluster.SQLite, 1)
 	c := f.accounts[0]
-	const question, reply, thanks = "Hello! Where is order 4711?", "It left at 9:15, and is with you by noon.", "Great, thank you!"
+	const question, reply, thanks = "Hello! Where is order 4711?", "It shipped at 9:15 and will arrive by noon.", "Great, thank you!"
 	f.sendInbound(c, question)
 	b := f.browse(f.nonOwner(c), "/#/accounts/"+c.String())
 	b.waitText("feed", question)
@@ -94,7 +94,7 @@ func TestConsoleShowsMessages(t *testing.T) {
 	b.screenshot("console.png")
 
 	b.run(chromedp.SendKeys("#where", id), chromedp.Click("#find button"))
-	b.waitText("answer", "The recipient has read it.")
+	b.waitText("answer", "The recipient read this message.")
 	b.run(chromedp.Click(`//button[.="Show all"]`), chromedp.SendKeys("#where", f.ana), chromedp.Click("#find button"))
 	b.waitText("answer", "Messages with "+f.ana)
 	const markup = `<img src=x onerror=document.title='owned'><b>hola</b>`
@@ -116,7 +116,7 @@ func TestConsoleTestsWebhooks(t *testing.T) {
 	}))
 	t.Cleanup(endpoint.Close)
 	b := f.browse(f.Nodes()[0], "/#/accounts/"+f.accounts[0].String())
-	for path, want := range map[string]string{"/events": "It answered 200", "/elsewhere": "404"} {
+	for path, want := range map[string]string{"/events": "Test succeeded: HTTP 200", "/elsewhere": "404"} {
 		b.run(chromedp.SendKeys("#url", endpoint.URL+path), chromedp.Click("#hook button"))
 		b.clickButton(fmt.Sprintf(`*[@id="webhooks"]/li[contains(., %q)]`, path), "Test")
 		b.waitText("webhooks", want)

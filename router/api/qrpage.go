@@ -91,15 +91,15 @@ func pageOf(resp call.Response) call.Response {
 		QR          template.URL
 		Title, Text string
 		Refresh     int
-	}{QR: body.QR, Title: "Scan this code", Text: body.Message, Refresh: qrRefresh}
+	}{QR: body.QR, Title: "Scan the QR code", Text: body.Message, Refresh: qrRefresh}
 	switch {
 	case body.QR != "":
 	case body.Message == NeedsPasskey:
-		view.Title, view.Text = "Passkey needed", "WhatsApp requires the passkey of this account's owner. Ask your administrator to continue."
+		view.Title, view.Text = "Passkey required", "WhatsApp requires the account owner's passkey. Ask your operator to finish linking."
 	case body.CurrentState == account.Ready:
 		view.Title, view.Text = "Connected", "This account is linked and ready."
 	case body.CurrentState == account.NotInitialized: // an account that isn't stopped would have started pairing
-		view.Title, view.Text = "Stopped", "This account is stopped. Ask your administrator to start it."
+		view.Title, view.Text = "Stopped", "This account is stopped. Ask your operator to start it."
 	default:
 		view.Title = "Please wait"
 	}

@@ -12,7 +12,7 @@ import (
 // entries in certain files.
 func TestAllTextsHaveSpanishTranslations(t *testing.T) {
 	textCall := regexp.MustCompile(`\bt\((?:[\w.]+ \? "([^"]+)" : )?"([^"]+)"|data-text="([^"]+)"`)
-	table := regexp.MustCompile(`"([A-Z][a-z][^"]*)"`)
+	table := regexp.MustCompile(`"([A-Z][a-z ][^"]*)"`)
 	tables := map[string]bool{"states.js": true, "troubleshooting.js": true, "messages.js": true, "cluster.js": true}
 	translations, err := os.ReadFile("parts/es.js")
 	if err != nil {
@@ -58,20 +58,20 @@ func TestAllTextsHaveSpanishTranslations(t *testing.T) {
 var messageTypes = map[string]bool{"audio": true, "contact": true, "document": true, "image": true, "location": true, "poll": true,
 	"sticker": true, "video": true, "voice": true}
 
-// The console's troubleshooting advice quotes the deployment guide.
+// The console's troubleshooting advice quotes the troubleshooting page. A quotation may span a row's cause and remedy.
 func TestAdviceMatchesGuide(t *testing.T) {
 	page, err := os.ReadFile("parts/troubleshooting.js")
 	if err != nil {
 		t.Fatal(err)
 	}
-	guide, err := os.ReadFile("../../../deploy/README.md")
+	guide, err := os.ReadFile("../../../deploy/docs/troubleshooting.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	plain := strings.Join(strings.Fields(strings.ReplaceAll(string(guide), "`", "")), " ")
+	plain := strings.Join(strings.Fields(strings.NewReplacer("`", "", "|", " ").Replace(string(guide))), " ")
 	plain = regexp.MustCompile(`\[([^]]*)]\([^)]*\)`).ReplaceAllString(plain, "$1")
-	advice := regexp.MustCompile(`(?m)(?:^  \w+: |, )"([^"]{20,})"`).FindAllSubmatch(page, -1)
-	if len(advice) < 14 {
+	advice := regexp.MustCompile(`[:,]\s+"([^"]{20,})"`).FindAllSubmatch(page, -1)
+	if len(advice) < 15 {
 		t.Fatalf("found %d pieces of advice only", len(advice))
 	}
 	for _, m := range advice {

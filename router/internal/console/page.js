@@ -18,7 +18,7 @@ async function authenticate() {
       return route();
     } catch (e) {
       if (e.status === 401 || e.status === 403) {
-        return signIn(hasKey() ? t("This key is not valid here. Check it, or ask an operator for another one.") : "");
+        return signIn(hasKey() ? t("This API key is not valid. Check it, or ask your operator for a new one.") : "");
       }
       showError(e);
     }
@@ -43,7 +43,7 @@ function signIn(reason = "") {
   byId("main").replaceChildren(el("section", {class: "card login"},
     el("h1", {tabindex: -1}, t("Sign in")), el("p", {id: "why", class: "reason", role: "alert"}, reason),
     form({id: "login"}, t("Sign in"), () => { setKey(key.value.trim()); return authenticate(); },
-      field(t("API key"), key, t("An operator makes keys. This one stays in this tab, and goes with it.")))));
+      field(t("API key"), key, t("Ask your operator for a key. It is stored only until you close this tab.")))));
   key.focus();
 }
 
@@ -77,9 +77,9 @@ async function route() {
   } else if (canList) {
     shown = accounts(me, signal, onError);
   } else {
-    shown = el("section", {class: "card"}, el("h1", {tabindex: -1}, t("Choose an account")),
+    shown = el("section", {class: "card"}, el("h1", {tabindex: -1}, t("Open an account")),
       form({class: "inline"}, t("Open"), f => { location.hash = `#/accounts/${f.cliente.value}`; },
-        field(t("Account"), el("input", {name: "cliente", type: "number", min: 1, required: true}))));
+        field(t("Account ID"), el("input", {name: "cliente", type: "number", min: 1, required: true}))));
   }
   byId("main").replaceChildren(shown);
   byId("to-accounts").hidden = !canList;
@@ -101,5 +101,5 @@ byId("skip").addEventListener("click", e => { // keep the fragment, which select
 });
 byId("sign-out").addEventListener("click", () => signIn());
 addEventListener("hashchange", route);
-addEventListener("unauthorized", () => { if (me) signIn(t("This key is not valid any more.")); });
+addEventListener("unauthorized", () => { if (me) signIn(t("Your API key is no longer valid. Sign in with another key.")); });
 authenticate();

@@ -11,7 +11,7 @@ fetch("key", {headers}).then(response => {
     return;
   }
   new MutationObserver(() => { // Swagger UI doesn't label the request body field
-    for (const field of api.querySelectorAll("textarea:not([aria-label])")) field.setAttribute("aria-label", "Body of the request");
+    for (const field of api.querySelectorAll("textarea:not([aria-label])")) field.setAttribute("aria-label", "Request body");
   }).observe(api, {childList: true, subtree: true});
   SwaggerUIBundle({
     url: "openapi.yaml",

@@ -14,7 +14,7 @@ export function account(me, signal, onError, cliente) {
   const name = el("h1", {tabindex: -1}, t("Account {n}", {n: cliente}));
   const who = el("p", {class: "who"}), state = el("span", {class: "state", id: "state"});
   const when = el("span", {class: "soft"}), reason = el("p", {class: "reason"}), advice = el("p", {class: "advice"});
-  const history = el("ol", {class: "log", id: "state-log", "aria-label": t("What has happened")});
+  const history = el("ol", {class: "log", id: "state-log", "aria-label": t("Recent state changes")});
   const commands = el("div", {class: "buttons", id: "commands"});
   const link = pairing(me, signal, cliente, refresh);
   const feed = me.may("read") && messages(me, signal, cliente, refresh);
@@ -41,23 +41,24 @@ export function account(me, signal, onError, cliente) {
     await refresh();
   };
 
-  const restart = button(t("Restart"), command("restart", t("The session begins anew.")));
-  const start = button(t("Start"), command("start", t("The account starts.")), {class: "main"});
+  const restart = button(t("Restart"), command("restart", t("Restarting the account…")));
+  const start = button(t("Start"), command("start", t("Starting the account…")), {class: "main"});
   const stop = button(t("Stop"), async () => {
-    const consequence = t("It sends and receives nothing until you start it. WhatsApp keeps what arrives, and unlinks it after 30 days.");
+    const consequence =
+      t("Nothing is sent or received until you start it again. WhatsApp holds incoming messages, but unlinks the account after 30 days.");
     if (!await askConfirm(t("Stop account {n}?", {n: cliente}), consequence, t("Stop"))) return;
-    await command("stop", t("The account is stopped."))();
+    await command("stop", t("Account stopped."))();
   });
-  const logout = button(t("Log out"), async () => {
-    const consequence = t("WhatsApp unlinks this device. To go on, the phone has to link it again. Webhooks and settings stay.");
-    if (!await askConfirm(t("Log account {n} out?", {n: cliente}), consequence, t("Log out"))) return;
-    await command("logout", t("The account is logged out."))();
+  const logout = button(t("Unlink"), async () => {
+    const consequence = t("This logs the account out of WhatsApp until you link the phone again. Webhooks and settings are kept.");
+    if (!await askConfirm(t("Unlink account {n}?", {n: cliente}), consequence, t("Unlink"))) return;
+    await command("logout", t("Account unlinked."))();
   });
   const remove = button(t("Delete"), async () => {
-    const consequence = t("It is logged out, and all that is stored of it is deleted: messages, webhooks, settings. This can't be undone.");
+    const consequence = t("This unlinks the phone and deletes the account's messages, webhooks and settings. You can't undo this.");
     if (!await askConfirm(t("Delete account {n}?", {n: cliente}), consequence, t("Delete"))) return;
     await request("DELETE", "session", {cliente});
-    notify(t("The account is deleted."));
+    notify(t("Account deleted."));
     location.hash = "#/accounts";
   }, {class: "danger"});
   if (me.may("control")) commands.append(start, restart, stop, logout, remove);
@@ -68,7 +69,7 @@ export function account(me, signal, onError, cliente) {
       return null;
     });
     const s = status ? stateOf(status)
-      : {kind: "link", name: t("New"), reason: "", advice: t("Link it to its phone by one of the codes below.")};
+      : {kind: "link", name: t("New"), reason: "", advice: t("Link a phone to start sending and receiving messages.")};
     setText(name, status?.name || t("Account {n}", {n: cliente}));
     const number = status?.phone ?? status?.last_phone;
     setText(who, [status?.name && t("Account {n}", {n: cliente}), number && `+${number}`,

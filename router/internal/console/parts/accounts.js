@@ -12,15 +12,15 @@ export function accounts(me, signal, onError) {
   const cache = new AccountCache(me);
   let found = [], selectedKind = "", current = 0;
   const rows = new Map(); // by account
-  const titles = [t("Account"), t("Name"), t("Phone"), t("State"), t("Node"), t("Reason")]
+  const titles = [t("Account"), t("Name"), t("Phone"), t("State"), t("Node"), t("Details")]
     .map(name => el("span", {role: "columnheader"}, name));
   const search = el("input", {type: "search", id: "search", "aria-label": t("Search accounts"), oninput: filter,
-    placeholder: t("Search by number, name or account")});
+    placeholder: t("Search by ID, name or phone")});
   const chips = new Map(["", ...kinds].map(kind => [kind, chip(kind)]));
   const body = el("div", {role: "rowgroup", id: "accounts", onkeydown: onKeyDown});
   const table = el("div", {role: "table", "aria-label": t("Accounts"), class: "accounts"},
     el("div", {role: "rowgroup"}, el("div", {role: "row", class: "row head"}, titles)), body);
-  const empty = el("p", {class: "empty", role: "status"}, t("Loading accounts …"));
+  const empty = el("p", {class: "empty", role: "status"}, t("Loading accounts…"));
   const view = el("section", null,
     el("div", {class: "title"}, el("h1", {tabindex: -1}, t("Accounts")), me.all && me.may("control") && newAccount()),
     el("div", {class: "tools"}, search, el("div", {class: "chips", role: "group", "aria-label": t("State")}, [...chips.values()])),
@@ -56,9 +56,10 @@ export function accounts(me, signal, onError) {
   }
 
   function whyEmpty() {
-    if (!cache.isComplete) return t("Loading accounts …");
-    if (cache.list.length) return t("No account fits. Change the search or the state.");
-    return me.may("control") ? t("There are no accounts yet. Choose a number above, and link its phone.") : t("There are no accounts yet.");
+    if (!cache.isComplete) return t("Loading accounts…");
+    if (cache.list.length) return t("No matching accounts. Try another search or filter.");
+    if (!me.may("control")) return t("No accounts yet.");
+    return t("No accounts yet. To add one, enter any positive number as its ID and link a phone.");
   }
 
   const firstVisible = () => Math.max(0, Math.floor(-body.getBoundingClientRect().top / height()));
@@ -123,6 +124,6 @@ export function accounts(me, signal, onError) {
 
 function newAccount() {
   const number = el("input", {type: "number", id: "cliente", min: 1, max: Number.MAX_SAFE_INTEGER, required: true,
-    "aria-label": t("Number of the account"), placeholder: t("Account number")});
+    "aria-label": t("ID of the account to link"), placeholder: t("Account ID")});
   return form({class: "inline", id: "new"}, t("Link a phone"), () => { location.hash = `#/accounts/${number.value}`; }, number);
 }

@@ -20,7 +20,7 @@ function send(method, path, {cliente, headers, signal, body} = {}) {
   if (body && !(body instanceof FormData)) body = JSON.stringify(body);
   return fetch(path, {method, headers: all, body, signal}).catch(e => {
     if (e.name === "AbortError") throw e;
-    throw Object.assign(new Error(t("This node doesn't answer. The page tries again, and other nodes have it too.")), {status: 0});
+    throw Object.assign(new Error(t("Can't reach this node. If the problem continues, open the console on another node.")), {status: 0});
   });
 }
 
@@ -88,7 +88,9 @@ export async function streamEvents(cliente, types, signal, {opened, event, close
         last = e.id || last;
         event(JSON.parse(e.data));
       }
-    } catch {} // reconnect below
+    } catch {
+      // Reconnect below.
+    }
     clearTimeout(timer);
     signal.removeEventListener("abort", end);
     if (signal.aborted) return;

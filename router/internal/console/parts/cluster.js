@@ -4,16 +4,16 @@ import {request, poll} from "./api.js";
 import {formatCount, formatTime, t} from "./i18n.js";
 import {advice} from "./troubleshooting.js";
 
-const states = {ready: "In service", resting: "Resting", draining: "Hands its accounts over", drained: "Drained", full: "Full"};
+const states = {ready: "In service", resting: "Resting", draining: "Draining", drained: "Drained", cutoff: "Isolated", full: "Full"};
 const maxLogEntries = 100;
 
 export function cluster(signal, onError) {
   const nodes = new Map(); // by name
   let before = null;
-  const health = el("div", {id: "health", role: "status"}, el("p", {class: "empty"}, t("Loading the cluster …")));
+  const health = el("div", {id: "health", role: "status"}, el("p", {class: "empty"}, t("Loading cluster status…")));
   const list = el("ul", {class: "nodes", id: "nodes"});
   const log = el("ol", {class: "log", id: "log"});
-  const emptyLog = el("p", {class: "empty"}, t("Nothing has changed since you opened this page. Moves and failovers appear here."));
+  const emptyLog = el("p", {class: "empty"}, t("No activity since you opened this page. Account moves and failovers will appear here."));
 
   async function refresh() {
     const now = await request("GET", "cluster");
@@ -43,8 +43,9 @@ export function cluster(signal, onError) {
     health.dataset.shown = text;
     health.className = problems.length ? "card unhealthy" : "card healthy";
     health.replaceChildren(...problems.length
-      ? [el("h2", null, t("What is wrong")), el("dl", null, problems.map(([what, help]) => [el("dt", null, what), el("dd", null, help)]))]
-      : [el("p", null, t("All is well. Nodes: {nodes}. Accounts on them: {n}.", {nodes: now.nodes.length, n: formatCount(total)}))]);
+      ? [el("h2", null, t("Problems")), el("dl", null, problems.map(([what, help]) => [el("dt", null, what), el("dd", null, help)]))]
+      : [el("p", null, t("The cluster is healthy. Nodes: {nodes}. Running accounts: {n}.",
+        {nodes: now.nodes.length, n: formatCount(total)}))]);
   }
 
   function addLogEntry(text) {
@@ -55,7 +56,7 @@ export function cluster(signal, onError) {
 
   poll(1000, signal, refresh, onError);
   return el("section", null, el("h1", {tabindex: -1}, t("Cluster")), health, list,
-    el("section", {class: "card", "aria-labelledby": "log-title"}, el("h2", {id: "log-title"}, t("What happens")),
+    el("section", {class: "card", "aria-labelledby": "log-title"}, el("h2", {id: "log-title"}, t("Activity")),
       el("div", {role: "log"}, log), emptyLog));
 }
 
@@ -70,39 +71,40 @@ function changes(before, now) {
   const texts = [], moves = [];
   for (const n of now) {
     const was = before.find(b => b.name === n.name);
-    if (!was) texts.push(t("{node} has joined", {node: n.name}));
-    else if (was.alive !== n.alive) texts.push(t(n.alive ? "{node} answers again" : "{node} doesn't answer", {node: n.name}));
+    if (!was) texts.push(t("{node} joined the cluster", {node: n.name}));
+    else if (was.alive !== n.alive) texts.push(t(n.alive ? "{node} is back up" : "{node} is down", {node: n.name}));
     if (was && was.state !== n.state) texts.push(`${n.name}: ${t(states[n.state] ?? n.state)}`);
     const delta = n.owned - (was?.owned ?? 0);
     if (delta) moves.push(`${n.name} ${delta > 0 ? "+" : "−"}${formatCount(Math.abs(delta))}`);
   }
   for (const b of before.filter(b => !now.some(n => n.name === b.name))) {
-    texts.push(t("{node} is gone", {node: b.name}));
+    texts.push(t("{node} left the cluster", {node: b.name}));
     if (b.owned) moves.push(`${b.name} −${formatCount(b.owned)}`);
   }
-  if (moves.length) texts.push(t("Accounts have moved: {moves}", {moves: moves.join(", ")}));
+  if (moves.length) texts.push(t("Accounts moved: {moves}", {moves: moves.join(", ")}));
   return texts;
 }
 
 function card(name, refresh) {
   const state = el("span", {class: "state"}), address = el("span", {class: "soft"});
-  const bar = el("progress", {"aria-label": t("Share of {node}", {node: name})}), share = el("span", {class: "share"});
+  const bar = el("progress", {"aria-label": t("Share of accounts on {node}", {node: name})}), share = el("span", {class: "share"});
   const drain = button(t("Drain"), async () => {
-    const consequence = t("Its accounts move to other nodes, and it takes none until you undo this. Nothing is lost.");
+    const consequence =
+      t("Its accounts will move to other nodes without losing data. It won't accept accounts until you return it to service.");
     if (!await askConfirm(t("Drain {node}?", {node: name}), consequence, t("Drain"))) return;
     await request("PUT", `drains/${encodeURIComponent(name)}`);
-    notify(t("{node} hands its accounts over.", {node: name}));
+    notify(t("Draining {node}…", {node: name}));
     await refresh();
   });
-  const undo = button(t("Undo the drain"), async () => {
+  const undo = button(t("Return to service"), async () => {
     await request("DELETE", `drains/${encodeURIComponent(name)}`);
-    notify(t("{node} may have accounts again.", {node: name}));
+    notify(t("{node} is back in service.", {node: name}));
     await refresh();
   });
   const element = el("li", {class: "card"}, el("div", null, el("h2", null, name), state, address), el("div", null, drain, undo),
     el("div", {class: "load"}, bar, share));
   return {element, fill(n, total) {
-    setText(state, n.alive ? t(states[n.state] ?? n.state) : t("Doesn't answer"));
+    setText(state, n.alive ? t(states[n.state] ?? n.state) : t("Down"));
     state.className = `state ${!n.alive ? "trouble" : n.state === "ready" ? "ready" : "busy"}`;
     setText(address, n.address);
     bar.max = Math.max(1, total);

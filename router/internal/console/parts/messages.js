@@ -8,26 +8,32 @@ const types = "message,message.sent,message.ack,message.edited,message.revoked,m
 const initialRows = matchMedia("(max-width: 45rem)").matches ? 8 : 25, pageSize = 50; // rows shown initially, and added by "Show more"
 const initialChats = 6; // chats whose messages are loaded initially
 const businessTypes = new Set(["template", "highlyStructured", "interactive", "buttons", "list"]);
-const stages = ["Waiting", "Sent", "Delivered", "Read", "Played"];
-const results = {pending: "It waits for WhatsApp.", sent: "WhatsApp has it. The phone of the recipient doesn't, yet.",
-  delivered: "It is on the phone of the recipient, unread.", read: "The recipient has read it.", played: "The recipient has played it.",
-  failed: "It failed. Nobody has received it.", unknown: "No message of this account has this ID, or it is older than the stored events."};
+const stages = ["Pending", "Sent", "Delivered", "Read", "Played"];
+const results = {
+  pending: "This message is waiting for WhatsApp's confirmation.",
+  sent: "This message was sent, but hasn't been delivered yet.",
+  delivered: "This message was delivered, but hasn't been read yet.",
+  read: "The recipient read this message.",
+  played: "The recipient played this message.",
+  failed: "This message failed and wasn't delivered.",
+  unknown: "No message found with this ID. It may be older than the stored history.",
+};
 
 export function messages(me, signal, cliente, changed) {
   const feed = new Feed(), elements = new WeakMap();
   const names = new Map(); // chat names, which outgoing messages lack
   let filter = null, rows = initialRows, drawTimer = 0; // a null filter shows all messages
-  const live = el("span", {class: "live", role: "status"}, t("Connecting …"));
-  const list = el("ol", {class: "feed", id: "feed", "aria-label": t("Messages, the newest first")});
-  const empty = el("p", {class: "empty"}, t("Loading messages …"));
-  const hint = t("Number or message ID");
+  const live = el("span", {class: "live", role: "status"}, t("Connecting…"));
+  const list = el("ol", {class: "feed", id: "feed", "aria-label": t("Messages, newest first")});
+  const empty = el("p", {class: "empty"}, t("Loading messages…"));
+  const hint = t("Phone number or message ID");
   const query = el("input", {type: "search", id: "where", required: true, "aria-label": hint, placeholder: hint});
   const result = el("p", {class: "answer", id: "answer", role: "status"});
   const showMore = button(t("Show more"), () => { rows += pageSize; draw(); }, {hidden: true});
   const showAll = button(t("Show all"), () => { setFilter(null); query.value = ""; query.focus(); }, {hidden: true, class: "plain"});
   const element = el("section", {class: "card", "aria-labelledby": "messages-title"},
-    el("div", {class: "title"}, el("h2", {id: "messages-title"}, t("Where is my message?")), live),
-    form({class: "inline", id: "find", role: "search"}, t("Find"), find, query),
+    el("div", {class: "title"}, el("h2", {id: "messages-title"}, t("Messages")), live),
+    form({class: "inline", id: "find", role: "search"}, t("Search"), find, query),
     el("div", {class: "found"}, result, showAll), list, showMore, empty);
 
   function setFilter(chosen, text = "") {
@@ -41,7 +47,7 @@ export function messages(me, signal, cliente, changed) {
     const text = query.value.trim(), number = text.replace(/[\s()+-]/g, "");
     if (!/^[0-9]{7,15}$/.test(number) && !text.includes("@")) {
       const {state, at} = await request("GET", `sends/${encodeURIComponent(text)}`, {cliente});
-      setFilter(m => m.id === text, [t(results[state]), at && formatTime(at)].filter(Boolean).join(" "));
+      setFilter(m => m.id === text, [t(results[state]), at && `(${formatTime(at)})`].filter(Boolean).join(" "));
       return;
     }
     const chat = text.includes("@") ? text : number;
@@ -49,7 +55,7 @@ export function messages(me, signal, cliente, changed) {
     page.messages.forEach(m => feed.add(m));
     const same = new Set([chat, ...page.messages.map(m => m.chat)]);
     setFilter(m => same.has(m.chat) || m.phone === number,
-      t(page.messages.length ? "Messages with {who}" : "There are no messages with {who}.", {who: text}));
+      t(page.messages.length ? "Messages with {who}" : "No messages with {who}.", {who: text}));
   }
 
   // load fetches the history from before the stream started: the latest chats, then their messages.
@@ -83,7 +89,8 @@ export function messages(me, signal, cliente, changed) {
 
   function rowOf(m) {
     const who = m.name || names.get(m.chat) || (m.phone ? `+${m.phone}` : m.chat);
-    const text = m.revoked ? t("Deleted for everyone") : m.edited?.text ?? m.edited?.caption ?? m.text ?? m.caption ?? m.poll?.name ?? "";
+    const text = m.revoked ? t("This message was deleted")
+      : m.edited?.text ?? m.edited?.caption ?? m.text ?? m.caption ?? m.poll?.name ?? "";
     const open = m.media && !m.revoked && el("button", {type: "button", class: "plain"}, m.media.filename || t(m.media.type ?? m.type));
     open && open.addEventListener("click", () => runAction(open, async () => {
       const url = URL.createObjectURL(await downloadFile(cliente, m));
@@ -108,12 +115,12 @@ export function messages(me, signal, cliente, changed) {
       live.className = "live on";
       if (resumed) return;
       load().catch(e => setText(result, e.message)).finally(() => {
-        setText(empty, t("No messages yet. They appear here as they come and go."));
+        setText(empty, t("No messages yet. Sent and received messages will appear here."));
         draw();
       });
     },
     closed() {
-      setText(live, t("Reconnecting …"));
+      setText(live, t("Reconnecting…"));
       live.className = "live";
     },
     event(e) {
@@ -126,10 +133,10 @@ export function messages(me, signal, cliente, changed) {
 
 // labelOf returns the label for a message without a file.
 function labelOf(m) {
-  if (m.view_once) return t("View-once message, shown only on the phone");
-  if (m.reason) return t("Shown only on the phone");
+  if (m.view_once) return t("View-once message, only available on the phone");
+  if (m.reason) return t("Only available on the phone");
   if (m.type === "unknown") return t("Unsupported message");
-  if (m.choice) return t("Chosen option");
+  if (m.choice) return t("Selected option");
   if (m.form) return t("Form");
   if (m.order) return t("Order");
   if (m.product) return t("Product");
@@ -142,7 +149,7 @@ function labelOf(m) {
 // track renders a message's progress: sent, delivered, read.
 function track(m) {
   if (m.ack === -1) {
-    const why = t(m.whatsapp_code ? "Refused ({code})" : "Refused", {code: m.whatsapp_code});
+    const why = t(m.whatsapp_code ? "Rejected ({code})" : "Rejected", {code: m.whatsapp_code});
     return el("div", {class: "track refused"}, el("span", {class: "stage"}, why));
   }
   return el("div", {class: `track at${Math.min(m.ack, 3)}`}, [1, 2, 3].map(() => el("i", {"aria-hidden": "true"})),

@@ -7,22 +7,23 @@ import {passkey} from "./passkey.js";
 export function pairing(me, signal, cliente, changed) {
   let active = false, byPasskey = false, qrLifetime = 1, codeExpiry = 0; // codeExpiry is 0 without a pairing code
   const picture = el("img", {id: "qr", width: 288, height: 288, hidden: true,
-    alt: t("QR code, to be scanned with WhatsApp under Linked devices")});
-  const placeholder = el("p", {class: "placeholder"}, t("The code is being made …"));
-  const left = el("progress", {max: 1, value: 1, "aria-label": t("Time that the code has left")}), seconds = el("span", {class: "soft"});
+    alt: t("QR code to scan in WhatsApp, under Linked devices")});
+  const placeholder = el("p", {class: "placeholder"}, t("Generating QR code…"));
+  const left = el("progress", {max: 1, value: 1, "aria-label": t("Time until the QR code expires")}), seconds = el("span", {class: "soft"});
   const code = el("output", {id: "code"}), codeHint = el("p", {class: "soft"});
   const phone = el("input", {type: "tel", id: "phone", required: true, autocomplete: "off", placeholder: "+54 9 11 0000 0001"});
   const steps = me.may("control") && passkey(signal, cliente);
   const codes = el("div", {class: "pairing"},
     el("div", {class: "scan"}, el("div", {class: "frame"}, picture, placeholder), left, seconds),
-    el("div", null, el("h3", null, t("With its camera")),
-      el("ol", null, el("li", null, t("Open WhatsApp on the phone.")), el("li", null, t("Go to Settings, Linked devices, Link a device.")),
-        el("li", null, t("Point the phone at the code."))),
-      me.may("control") && [el("h3", null, t("Without a camera")),
-        form({id: "typed"}, t("Get a code"), requestCode, field(t("Number of the phone"), phone, t("With its country code"))),
+    el("div", null, el("h3", null, t("Scan the QR code")),
+      el("ol", null, el("li", null, t("Open WhatsApp on your phone.")),
+        el("li", null, t("Go to Settings > Linked devices > Link a device.")),
+        el("li", null, t("Point your phone's camera at the QR code."))),
+      me.may("control") && [el("h3", null, t("Or link with a phone number")),
+        form({id: "typed"}, t("Get code"), requestCode, field(t("Phone number"), phone, t("Include the country code."))),
         code, codeHint]));
   const element = el("section", {class: "card", id: "link", hidden: true, "aria-labelledby": "link-title"},
-    el("h2", {id: "link-title"}, t("Link the phone")), codes, steps && steps.element);
+    el("h2", {id: "link-title"}, t("Link a phone")), codes, steps && steps.element);
 
   async function requestCode() {
     const created = await request("POST", "pairing-code", {cliente, body: {phone: phone.value}});
@@ -43,17 +44,18 @@ export function pairing(me, signal, cliente, changed) {
     picture.hidden = !result.qr;
     placeholder.hidden = !picture.hidden;
     const isWaiting = !result.error || [404, 409].includes(result.error.status);
-    setText(placeholder, isWaiting ? t("The code is being made …") : result.error.message);
+    setText(placeholder, isWaiting ? t("Generating QR code…") : result.error.message);
     left.value = result.expires_in / qrLifetime;
-    setText(seconds, result.qr ? t("New code in {n} s", {n: result.expires_in}) : "");
+    setText(seconds, result.qr ? t("Refreshes in {n} s", {n: result.expires_in}) : "");
     const until = Math.round((codeExpiry - Date.now()) / 1000);
     if (codeExpiry && until <= 0) {
       codeExpiry = 0;
       code.textContent = "";
-      setText(codeHint, t("The code has expired. Get another one."));
+      setText(codeHint, t("This code has expired. Get a new one."));
     } else if (codeExpiry) {
       setText(codeHint,
-        t("Type it in on the phone: Linked devices, Link a device, Link with phone number instead. {n} s left.", {n: until}));
+        t("Enter this code in WhatsApp, under Linked devices > Link a device > Link with phone number instead. Expires in {n} s.",
+          {n: until}));
     }
   }
 

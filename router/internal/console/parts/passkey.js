@@ -13,24 +13,24 @@ export function passkey(signal, cliente) {
   const signed = el("textarea", {id: "passkey-answer", rows: 4, required: true});
   const code = el("output", {class: "big"});
   const sign = el("div", {hidden: true},
-    el("p", null, t("WhatsApp asks the owner of this account for a passkey. There are 5 minutes for each step.")),
-    el("ol", null, el("li", null, t("Open web.whatsapp.com in a browser that has the passkey, and the browser's console there.")),
-      el("li", null, t("Run this text in the console. It copies the answer.")), el("li", null, t("Paste the answer below."))),
-    field(t("To run on web.whatsapp.com"), text),
-    form(null, t("Go on"), async () => {
+    el("p", null, t("WhatsApp requires the account owner's passkey. You have 5 minutes for each step.")),
+    el("ol", null, el("li", null, t("In a browser that has the passkey, go to web.whatsapp.com and open the developer console.")),
+      el("li", null, t("Run the script below. It copies a response to your clipboard.")), el("li", null, t("Paste the response below."))),
+    field(t("Script for web.whatsapp.com"), text),
+    form(null, t("Continue"), async () => {
       let body;
       try {
         body = JSON.parse(signed.value);
       } catch {
-        throw new Error(t("This is not the answer that was copied. Run the text again."));
+        throw new Error(t("This response isn't valid. Run the script again and paste the result."));
       }
       await request("POST", "passkey", {cliente, body});
       signed.value = "";
-    }, field(t("The answer"), signed)));
-  const compare = el("div", {hidden: true}, el("p", null, t("The phone shows a code. Is it this one?")), code,
-    el("p", null, button(t("Yes, it is the same"), async () => {
+    }, field(t("Passkey response"), signed)));
+  const compare = el("div", {hidden: true}, el("p", null, t("Does this code match the one on your phone?")), code,
+    el("p", null, button(t("Yes, it matches"), async () => {
       await request("POST", "passkey/confirm", {cliente});
-      notify(t("The phone is linked."));
+      notify(t("Phone linked."));
     }, {class: "main"})));
 
   return {element: el("div", {id: "passkey"}, sign, compare), async show(stage) {

@@ -27,7 +27,7 @@ export function sendForm(cliente) {
       body.append("file", one);
     } else if (!text.value.trim()) {
       text.focus();
-      throw new Error(t("Write a text, or choose a file."));
+      throw new Error(t("Enter a message or choose a file."));
     }
     try {
       await request("POST", "send", {cliente, body, headers: {"Idempotency-Key": key}});
@@ -36,15 +36,15 @@ export function sendForm(cliente) {
         key = newKey();
         throw e;
       }
-      throw new Error(t("Nobody knows whether it was sent. Send it again: it arrives once."));
+      throw new Error(t("Couldn't confirm that the message was sent. You can send it again without creating a duplicate."), {cause: e});
     }
     key = newKey();
-    notify(t("WhatsApp has the message."));
+    notify(t("Message sent."));
     text.value = file.value = "";
     text.focus();
   }
 
-  const f = form({id: "send"}, t("Send"), send, field(t("To"), to), field(t("Text"), text), field(t("File"), file));
+  const f = form({id: "send"}, t("Send"), send, field(t("To"), to), field(t("Message"), text), field(t("File"), file));
   f.addEventListener("input", () => { key = newKey(); }); // an edit makes it a new message
-  return el("section", {class: "card", "aria-labelledby": "send-title"}, el("h2", {id: "send-title"}, t("Write")), f);
+  return el("section", {class: "card", "aria-labelledby": "send-title"}, el("h2", {id: "send-title"}, t("Send a message")), f);
 }

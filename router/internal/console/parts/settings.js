@@ -8,7 +8,7 @@ export function settings(cliente) {
   const device = el("input", {id: "device_name", maxlength: 50});
   const pace = el("input", {id: "send_pace_ms", type: "number", min: 0, max: 3600000, required: true});
   const history = el("select", {id: "history"},
-    el("option", {value: "none"}, t("none")), el("option", {value: "recent"}, t("recent chats")));
+    el("option", {value: "none"}, t("Don't import")), el("option", {value: "recent"}, t("Import recent chats")));
   const read = el("input", {id: "mark_read", type: "checkbox"}), reject = el("input", {id: "reject_calls", type: "checkbox"});
   const fields = [proxy, device, pace, history, read, reject];
   const valueOf = f => f.type === "checkbox" ? f.checked : f.type === "number" ? Number(f.value) : f.value || null;
@@ -26,10 +26,12 @@ export function settings(cliente) {
   const f = form({id: "settings"}, t("Save"), async () => {
     const change = Object.fromEntries(fields.map(f => [f.id, valueOf(f)]).filter(([name, value]) => value !== before[name]));
     fill(await request("PATCH", "session/settings", {cliente, body: change}));
-    notify(t("The settings are saved."));
-  }, field(t("Proxy"), proxy, t("Its way to WhatsApp, from the next login on")),
-  field(t("Name on the phone"), device, t("From the next pairing on")), field(t("Old chats"), history, t("From the next pairing on")),
-  field(t("Least time between two messages, in ms"), pace), check(t("Mark messages as read"), read), check(t("Reject calls"), reject));
+    notify(t("Settings saved."));
+  }, field(t("Proxy"), proxy, t("Applies the next time the account connects to WhatsApp.")),
+  field(t("Device name"), device, t("Applies the next time you link a phone.")),
+  field(t("Chat history"), history, t("Applies the next time you link a phone.")),
+  field(t("Minimum time between messages (ms)"), pace),
+  check(t("Mark incoming messages as read"), read), check(t("Reject incoming calls"), reject));
 
   const d = el("details", {class: "card"}, el("summary", null, el("h2", null, t("Settings"))), f);
   d.addEventListener("toggle", async () => {

@@ -6,36 +6,36 @@ const states = {
   READY: ["ready", "Ready"],
   INITIALIZING: ["busy", "Connecting"],
   RECONNECTING: ["busy", "Reconnecting"],
-  DISCONNECTED_RECOVERABLE: ["busy", "Connection lost", "It reconnects by itself."],
-  QR_REQUIRED: ["link", "To be linked", "Link it to its phone by one of the codes below."],
-  AUTH_FAILURE: ["link", "Not linked", "Link it to its phone by one of the codes below."],
-  DISCONNECTED_LOGOUT: ["link", "Unlinked", "Its phone or WhatsApp has unlinked it. Link it again."],
-  DISCONNECTED_BANNED: ["trouble", "Banned", "WhatsApp has banned or locked it. Restart pairs it again."],
-  ERROR: ["trouble", "Rests", "Its attempts failed. It tries again later; Restart tries at once."],
-  NOT_INITIALIZED: ["stopped", "Not started", "Nobody has asked for it yet. Start it, or link it to a phone."],
+  DISCONNECTED_RECOVERABLE: ["busy", "Connection lost", "The account will reconnect automatically."],
+  QR_REQUIRED: ["link", "Not linked", "Link a phone to start sending and receiving messages."],
+  AUTH_FAILURE: ["link", "Linking failed", "Link a phone to start sending and receiving messages."],
+  DISCONNECTED_LOGOUT: ["link", "Unlinked", "This device was unlinked from the phone or by WhatsApp. Link the phone again."],
+  DISCONNECTED_BANNED: ["trouble", "Banned", "WhatsApp has banned or locked this number. Restart the account to link it again."],
+  ERROR: ["trouble", "Error", "The account couldn't connect and will retry later. Restart it to retry now."],
+  NOT_INITIALIZED: ["stopped", "Not started", "This account isn't running. Start it to connect or to link a phone."],
 };
 
 // Advice for error codes that are more specific than the state.
 const codes = {
-  PROXY_FAILED: "Check the proxy in its settings.",
-  CLIENT_OUTDATED: "WhatsApp refuses this version. Nodes look for a newer one every 10 minutes.",
-  TOO_MANY_LOGINS: "It logs in too often, and waits. It goes on by itself.",
-  CRASHED: "Something that WhatsApp sent crashed a node. It rests, and all others go on.",
-  PAIRING_INTERRUPTED: "Its node or its connection was lost meanwhile. Link it again.",
-  STREAM_REPLACED: "Another program uses the same credentials. Stop that one.",
-  LOGOUT_NOT_CONFIRMED: "If the phone still lists the device, unlink it there.",
-  STORE_OLD_COPY: "The credential store is an old copy. An operator has to accept it: see the guide on restoring.",
+  PROXY_FAILED: "Check the proxy in this account's settings.",
+  CLIENT_OUTDATED: "WhatsApp no longer accepts this client version. Nodes check for a newer one every 10 minutes.",
+  TOO_MANY_LOGINS: "Too many connection attempts. The account will retry automatically.",
+  CRASHED: "Data sent to this account crashed a node, so the account is paused. Other accounts keep running.",
+  PAIRING_INTERRUPTED: "Linking was interrupted by a node or network failure. Link the phone again.",
+  STREAM_REPLACED: "Another program is using this account's credentials. Stop that program.",
+  LOGOUT_NOT_CONFIRMED: "If this device still appears under Linked devices on the phone, remove it there.",
+  STORE_OLD_COPY: "The database is an old copy. An operator must accept it, as described in the backup guide.",
 };
 
 export const kinds = ["ready", "busy", "link", "trouble", "stopped"];
-export const kindNames = {ready: "Ready", busy: "Connecting", link: "To be linked", trouble: "In trouble", stopped: "Stopped"};
+export const kindNames = {ready: "Ready", busy: "Connecting", link: "Not linked", trouble: "Needs attention", stopped: "Stopped"};
 
 // stateOf returns the kind, label, reason and advice for an account's state.
 export function stateOf(a) {
   if (a.desired === "stopped") {
     const day = a.linked_until && new Date(a.linked_until).toLocaleDateString(language);
-    const until = day ? ` ${t("WhatsApp unlinks it on {day} if it stays away.", {day})}` : "";
-    return {kind: "stopped", name: t("Stopped"), reason: "", advice: t("Somebody has stopped it. Start it to go on.") + until};
+    const until = day ? ` ${t("If it stays offline, WhatsApp will unlink it on {day}.", {day})}` : "";
+    return {kind: "stopped", name: t("Stopped"), reason: "", advice: t("Start this account to send and receive messages.") + until};
   }
   const [kind, name, advice = ""] = states[a.state] ?? ["trouble", a.state];
   const reason = kind === "ready" ? "" : a.restriction?.reason ?? a.last_error?.message ?? "";

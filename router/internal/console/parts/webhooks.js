@@ -4,9 +4,9 @@ import {request, poll} from "./api.js";
 import {formatCount, formatTime, t} from "./i18n.js";
 
 export function webhooks(signal, cliente) {
-  const list = el("ul", {class: "hooks", id: "webhooks"}), note = el("p", {class: "empty"}, t("Loading webhooks …"));
+  const list = el("ul", {class: "hooks", id: "webhooks"}), note = el("p", {class: "empty"}, t("Loading webhooks…"));
   const shown = new Map(); // by ID
-  const url = el("input", {type: "url", id: "url", required: true, placeholder: "https://hub.example/events"});
+  const url = el("input", {type: "url", id: "url", required: true, placeholder: "https://app.example/webhook"});
   const secret = el("p", {class: "secret", role: "status"});
 
   async function refresh() {
@@ -21,7 +21,7 @@ export function webhooks(signal, cliente) {
       h.element.remove();
       shown.delete(id);
     }
-    setText(note, all.length ? "" : t("There are none. Add one, and events of this account are posted to it."));
+    setText(note, all.length ? "" : t("No webhooks yet. Add one to receive this account's events."));
   }
 
   function hook(id) {
@@ -29,19 +29,19 @@ export function webhooks(signal, cliente) {
     const deadLetters = el("ul", {class: "dead-letters"});
     const path = `webhooks/${encodeURIComponent(id)}`;
     const test = button(t("Test"), async () => {
-      setText(result, t("It is being tested …"));
+      setText(result, t("Sending a test event…"));
       const r = await request("POST", `${path}/test`, {cliente}).catch(e => ({ok: false, message: e.message}));
       result.className = r.ok ? "good" : "bad";
-      setText(result, r.ok ? t("It answered {status} within {ms} ms.", {status: r.status, ms: r.duration_ms})
-        : t("It failed: {why}", {why: r.message ?? r.status}));
+      setText(result, r.ok ? t("Test succeeded: HTTP {status} in {ms} ms.", {status: r.status, ms: r.duration_ms})
+        : t("Test failed: {why}", {why: r.message ?? r.status}));
     });
-    const redrive = button(t("Deliver again"), async () => {
+    const redrive = button(t("Retry failed events"), async () => {
       const {redriven} = await request("POST", `${path}/redrive`, {cliente});
-      notify(t("Events on their way again: {n}", {n: redriven}));
+      notify(t("Events queued for retry: {n}", {n: redriven}));
       deadLetters.replaceChildren();
       await refresh();
     });
-    const showReasons = button(t("Show why"), async () => {
+    const showReasons = button(t("View errors"), async () => {
       const page = await request("GET", `${path}/deliveries?limit=20`, {cliente});
       deadLetters.replaceChildren(...page.deliveries.map(d => el("li", null, el("time", null, formatTime(d.at)), ` ${d.reason}`)));
     });
@@ -53,8 +53,8 @@ export function webhooks(signal, cliente) {
       await request("PATCH", path, {cliente, body: {enabled: true}});
       await refresh();
     });
-    const remove = button(t("Remove"), async () => {
-      if (!await askConfirm(t("Remove this webhook?"), t("Events that wait for it are not delivered."), t("Remove"))) return;
+    const remove = button(t("Delete"), async () => {
+      if (!await askConfirm(t("Delete this webhook?"), t("Its queued events won't be delivered."), t("Delete"))) return;
       await request("DELETE", path, {cliente});
       await refresh();
     });
@@ -65,16 +65,15 @@ export function webhooks(signal, cliente) {
       setText(events, w.events.join(", "));
       status.className = !w.enabled || w.failing_since ? "how bad" : "how";
       setText(status, [
-        !w.enabled ? t("Disabled: {why}", {why: w.reason ?? t("somebody has asked for that")})
-          : w.failing_since ? t("It has accepted nothing since {time}: {why}",
-            {time: formatTime(w.failing_since), why: w.last_answer ?? "?"})
-            : w.paused ? t("Paused") : t("It accepts events"),
-        w.waiting > 0 && t("Waiting: {n}", {n: formatCount(w.waiting)}),
-        w.dead > 0 && t("Given up: {n}", {n: formatCount(w.dead)})].filter(Boolean).join(" · "));
+        !w.enabled ? t(w.reason ? "Disabled: {why}" : "Disabled", {why: w.reason})
+          : w.failing_since ? t("Failing since {time}: {why}", {time: formatTime(w.failing_since), why: w.last_answer ?? "?"})
+            : w.paused ? t("Paused") : t("Active"),
+        w.waiting > 0 && t("Queued: {n}", {n: formatCount(w.waiting)}),
+        w.dead > 0 && t("Failed: {n}", {n: formatCount(w.dead)})].filter(Boolean).join(" · "));
       redrive.hidden = showReasons.hidden = !w.dead;
       if (!w.dead) deadLetters.replaceChildren();
       pause.value = w.paused ? "paused" : "";
-      setText(pause, w.paused ? t("Go on") : t("Pause"));
+      setText(pause, w.paused ? t("Resume") : t("Pause"));
       enable.hidden = w.enabled;
     }};
   }
@@ -82,9 +81,9 @@ export function webhooks(signal, cliente) {
   const add = form({class: "inline", id: "hook"}, t("Add"), async () => {
     const created = await request("POST", "webhooks", {cliente, body: {url: url.value}});
     url.value = "";
-    setText(secret, t("Its secret, shown this once: {secret}", {secret: created.secret}));
+    setText(secret, t("Copy the signing secret now. It won't be shown again: {secret}", {secret: created.secret}));
     await refresh();
-  }, field(t("Add an address"), url));
+  }, field(t("Endpoint URL"), url));
   poll(3000, signal, refresh, e => { if (e) setText(note, e.message); });
   return el("section", {class: "card", "aria-labelledby": "hooks-title"},
     el("h2", {id: "hooks-title"}, t("Webhooks")), list, note, add, secret);
