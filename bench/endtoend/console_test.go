@@ -105,6 +105,32 @@ func TestConsoleShowsMessages(t *testing.T) {
 	}
 }
 
+// The settings form sets and clears an account's label, which appears as the account's heading and in the searchable list.
+func TestConsoleEditsLabel(t *testing.T) {
+	t.Parallel()
+	f := joinShared(t, cluster.SQLite, 1)
+	const label = "Panadería <b>Sur</b>"
+	id := f.accounts[0].String()
+	heading := fmt.Sprintf(`//h1[.=%q]`, label)
+	row := fmt.Sprintf(`//*[@id="accounts"]/*[contains(., %q)]//a[.=%q]`, label, id)
+	b := f.browse(f.Nodes()[0], "/#/accounts/"+id)
+	openSettings := func() {
+		t.Helper()
+		b.waitText("state", "Ready")
+		b.run(chromedp.Click("summary"), chromedp.WaitVisible("#send_pace_ms:valid")) // the field is empty until the settings load
+	}
+	openSettings()
+	b.run(chromedp.SetValue("#label", label), chromedp.Click("#settings button"), chromedp.WaitVisible(heading))
+	b.run(chromedp.Click("#to-accounts"), chromedp.SendKeys("#search", "panader"), chromedp.Click(row), chromedp.WaitVisible(heading))
+
+	openSettings()
+	b.run(chromedp.SendKeys("#label", kb.End+strings.Repeat(kb.Backspace, len(label))), chromedp.Click("#settings button"),
+		chromedp.WaitNotPresent(heading))
+	if n := b.count("h1:not(:empty)"); n != 1 {
+		t.Errorf("got %d headings after clearing the label, want 1", n)
+	}
+}
+
 // The console adds a webhook and tests it, and shows why a test failed.
 func TestConsoleTestsWebhooks(t *testing.T) {
 	t.Parallel()

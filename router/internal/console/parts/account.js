@@ -70,9 +70,10 @@ export function account(me, signal, onError, cliente) {
     });
     const s = status ? stateOf(status)
       : {kind: "link", name: t("New"), reason: "", advice: t("Link a phone to start sending and receiving messages.")};
-    setText(name, status?.name || t("Account {n}", {n: cliente}));
+    const title = status?.label || status?.name;
+    setText(name, title || t("Account {n}", {n: cliente}));
     const number = status?.phone ?? status?.last_phone;
-    setText(who, [status?.name && t("Account {n}", {n: cliente}), number && `+${number}`,
+    setText(who, [title && t("Account {n}", {n: cliente}), status?.label && status.name, number && `+${number}`,
       status?.owner && t("on {node}", {node: status.owner})].filter(Boolean).join(" · "));
     setText(state, s.name);
     state.className = `state ${s.kind}`;

@@ -8,6 +8,9 @@ import {AccountCache} from "./accountcache.js";
 const overscan = 6; // extra rows above and below the viewport
 const narrow = matchMedia("(max-width: 45rem)");
 
+// nameOf returns an account's label and its WhatsApp name. Either may be missing.
+const nameOf = a => [a.label, a.name].filter(Boolean).join(" · ");
+
 export function accounts(me, signal, onError) {
   const cache = new AccountCache(me);
   let found = [], selectedKind = "", current = 0;
@@ -43,7 +46,8 @@ export function accounts(me, signal, onError) {
     found = cache.list.filter(a => {
       const {kind} = stateOf(a);
       const number = a.phone ?? a.last_phone;
-      const matches = !text || String(a.cliente_id) === digits || number?.includes(digits || text) || a.name?.toLowerCase().includes(text);
+      const matches = !text || String(a.cliente_id) === digits || number?.includes(digits || text) ||
+        nameOf(a).toLowerCase().includes(text);
       if (matches) tally[kind]++;
       return matches && (!selectedKind || selectedKind === kind);
     });
@@ -91,7 +95,7 @@ export function accounts(me, signal, onError) {
       const s = stateOf(a);
       element.style.transform = `translateY(${index * height()}px)`;
       element.ariaRowIndex = String(index + 2);
-      setText(name, a.name ?? "");
+      setText(name, nameOf(a));
       const number = a.phone ?? a.last_phone;
       setText(phone, number ? `+${number}` : "");
       setText(state, s.name);

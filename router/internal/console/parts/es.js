@@ -234,6 +234,8 @@ export default {
   "Device name": "Nombre del dispositivo",
   "Don't import": "No importar",
   "Import recent chats": "Importar chats recientes",
+  "Helps you recognize this account. It is never sent to WhatsApp.": "Te ayuda a reconocer esta cuenta. Nunca se envía a WhatsApp.",
+  "Label": "Etiqueta",
   "Mark incoming messages as read": "Marcar los mensajes recibidos como leídos",
   "Minimum time between messages (ms)": "Tiempo mínimo entre mensajes (ms)",
   "Proxy": "Proxy",

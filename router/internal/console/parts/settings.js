@@ -4,13 +4,14 @@ import {request} from "./api.js";
 import {t} from "./i18n.js";
 
 export function settings(cliente) {
+  const label = el("input", {id: "label", maxlength: 100});
   const proxy = el("input", {id: "proxy", placeholder: "socks5://user:password@host:1080"});
   const device = el("input", {id: "device_name", maxlength: 50});
   const pace = el("input", {id: "send_pace_ms", type: "number", min: 0, max: 3600000, required: true});
   const history = el("select", {id: "history"},
     el("option", {value: "none"}, t("Don't import")), el("option", {value: "recent"}, t("Import recent chats")));
   const read = el("input", {id: "mark_read", type: "checkbox"}), reject = el("input", {id: "reject_calls", type: "checkbox"});
-  const fields = [proxy, device, pace, history, read, reject];
+  const fields = [label, proxy, device, pace, history, read, reject];
   const valueOf = f => f.type === "checkbox" ? f.checked : f.type === "number" ? Number(f.value) : f.value || null;
   let before = {};
 
@@ -22,12 +23,13 @@ export function settings(cliente) {
     before = Object.fromEntries(fields.map(f => [f.id, valueOf(f)]));
   }
 
-  const check = (label, input) => el("label", {class: "check"}, input, el("span", null, label));
+  const check = (text, input) => el("label", {class: "check"}, input, el("span", null, text));
   const f = form({id: "settings"}, t("Save"), async () => {
     const change = Object.fromEntries(fields.map(f => [f.id, valueOf(f)]).filter(([name, value]) => value !== before[name]));
     fill(await request("PATCH", "session/settings", {cliente, body: change}));
     notify(t("Settings saved."));
-  }, field(t("Proxy"), proxy, t("Applies the next time the account connects to WhatsApp.")),
+  }, field(t("Label"), label, t("Helps you recognize this account. It is never sent to WhatsApp.")),
+  field(t("Proxy"), proxy, t("Applies the next time the account connects to WhatsApp.")),
   field(t("Device name"), device, t("Applies the next time you link a phone.")),
   field(t("Chat history"), history, t("Applies the next time you link a phone.")),
   field(t("Minimum time between messages (ms)"), pace),
