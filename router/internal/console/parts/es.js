@@ -54,14 +54,14 @@ export default {
   "If this device still appears under Linked devices on the phone, remove it there.":
     "Si este dispositivo aún aparece en Dispositivos vinculados, elimínalo desde el teléfono.",
   "Link a phone to start sending and receiving messages.": "Vincula un teléfono para empezar a enviar y recibir mensajes.",
-  "Linking failed": "Falló la vinculación",
+  "Linking failed": "No vinculada",
   "Linking was interrupted by a node or network failure. Link the phone again.":
     "La vinculación se interrumpió por una falla del nodo o de la red. Vuelve a vincular el teléfono.",
   "Needs attention": "Con problemas",
   "New": "Nueva",
   "Not linked": "Sin vincular",
   "Not started": "Sin iniciar",
-  "Ready": "Lista",
+  "Ready": "Conectada",
   "Recent state changes": "Cambios de estado recientes",
   "Reconnecting": "Reconectando",
   "Start this account to send and receive messages.": "Inicia esta cuenta para enviar y recibir mensajes.",
