@@ -4768,8 +4768,6 @@ components:
           enum: [0, 86400, 604800, 7776000]
         callback_data: {type: string, maxLength: 512}
         choices: {$ref: "#/components/schemas/Choices"}
-      if: {properties: {type: {enum: [sticker, audio, voice]}}}
-      then: {properties: {caption: {maxLength: 0}}}
     SendFileRequest:
       type: object
       description: A file, given by URL, as base64 or by reference to an earlier message.

@@ -122,11 +122,12 @@ var (
 	urlPattern    = regexp.MustCompile(`pattern: "\^https\?://[^"]*"`)
 	proxyPattern  = regexp.MustCompile(`pattern: "\^\(\(socks5h\?\|http\)://[^"]*"`)
 	accountHeader = regexp.MustCompile(`(?m)^    AccountHeader:$`)
+	fileForm      = regexp.MustCompile(`(?m)^    SendFileForm:$`)
 	selectable    = regexp.MustCompile(`maximum: 12\b`)
 )
 
 // narrowDocument writes a copy of the document to dir in which URLs and proxies point to a server in this process, so
-// that requests containing them can succeed. The copy also narrows two rules that a schema can't express. Calling stop
+// that requests containing them can succeed. The copy also adds rules that the document states only in words. Calling stop
 // shuts the server down.
 func narrowDocument(document, dir string) (copied string, stop func(), err error) {
 	text, err := os.ReadFile(document)
@@ -146,6 +147,9 @@ func narrowDocument(document, dir string) (copied string, stop func(), err error
 		proxyPattern:  `pattern: "^(` + serverPattern + `)?$"`,
 		accountHeader: "    AccountHeader:\n      required: true", // the run's key covers all accounts
 		selectable:    "maximum: 2",                               // the limit is the poll's number of options, at least 2
+		// Only some types take a caption. Client generators mistake anyOf for a union, and schemathesis fails on "if" beside a file.
+		fileForm: "    SendFileForm:\n" +
+			"      anyOf: [{properties: {type: {enum: [image, video, document]}}}, {properties: {caption: {maxLength: 0}}}]",
 	} {
 		if !pattern.Match(text) {
 			server.Close()
