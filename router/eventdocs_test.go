@@ -2,6 +2,7 @@ package router
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"session-manager/bench/testkit/docgen"
 	"session-manager/bench/testkit/eventschema"
 	"session-manager/node/account"
+	"session-manager/node/payload"
 )
 
 // testEvent is sent by POST /webhooks/{id}/test. It has a schema, but no row in account.EventTypes, because no one can subscribe to it.
@@ -42,6 +44,42 @@ func TestEveryEventTypeHasASchemaAndAValidExample(t *testing.T) {
 	if !slices.Equal(excluded, want) {
 		t.Errorf("UnknownEvent excludes %q, want %q", excluded, want)
 	}
+}
+
+// The end-to-end tests don't receive every kind of content, so this test compares the Go type with the schema.
+func TestMessageContentSchemaHasEveryField(t *testing.T) {
+	t.Parallel()
+	docs := loadSchemaDocs(t)
+	got := []string{"type"} // each payload declares it, because an edit may lack it
+	for _, f := range docs.fields(docs.schema("MessageContent")) {
+		for _, field := range append(docs.nested(f), f) {
+			got = append(got, strings.ReplaceAll(field.name, "[]", ""))
+		}
+	}
+	want := jsonFieldPaths(reflect.TypeFor[struct {
+		payload.Content
+		Choice account.Choice `json:"choice"`
+	}](), "")
+	slices.Sort(got)
+	slices.Sort(want)
+	if !slices.Equal(got, want) {
+		t.Errorf("the schema MessageContent has the fields\n%q, want\n%q", got, want)
+	}
+}
+
+// jsonFieldPaths returns the dotted paths of the JSON fields in a type and in the types that it contains.
+func jsonFieldPaths(typ reflect.Type, prefix string) (paths []string) {
+	if kind := typ.Kind(); kind == reflect.Pointer || kind == reflect.Slice {
+		return jsonFieldPaths(typ.Elem(), prefix)
+	} else if kind != reflect.Struct {
+		return nil
+	}
+	for _, field := range reflect.VisibleFields(typ) {
+		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "" {
+			paths = append(append(paths, prefix+name), jsonFieldPaths(field.Type, prefix+name+".")...)
+		}
+	}
+	return paths
 }
 
 // eventPage returns the page in docs that describes an event.
