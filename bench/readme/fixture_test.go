@@ -152,7 +152,8 @@ func (f *fixture) startNode(p page) {
 			KEY=$(session-manager keys make --file .keys --name backend --clientes '*')`})
 		trusted := "127.0.0.1:" + f.freePort()
 		f.api = cluster.NewClient("http://" + trusted)
-		flags = append(flags, "--api-keys-file", ".keys", "--trusted-listen", trusted, "--webhook-allow-private")
+		f.env = append(f.env, "TRUSTED_LISTEN="+trusted) // in the command, its digits might be replaced like a usual port
+		flags = append(flags, "--api-keys-file", ".keys", "--trusted-listen", "$TRUSTED_LISTEN", "--webhook-allow-private")
 	}
 	f.serve("session-manager serve " + strings.Join(flags, " "))
 	_, err := cluster.Pair(f.ctx(), f.api, f.phones, cliente, cluster.NumberOf(cliente))
