@@ -57,7 +57,7 @@ func TestDownloadErrors(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := fx.fetchFile(f); !errors.Is(err, account.ErrFetchFailed) ||
-		!strings.HasSuffix(account.Sanitize(err.Error()), ".whatsapp.net answered 503") {
+		!strings.HasSuffix(account.Sanitize(err.Error()), ".whatsapp.net returned 503") {
 		t.Errorf("all hosts are down: %v", err)
 	}
 	if taken := space.Reserved(); taken != 0 {
