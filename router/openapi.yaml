@@ -4752,11 +4752,15 @@ components:
             A document's media type. If it is missing or generic, such as `application/octet-stream`, it is detected from the name and
             content.
         filename: {type: string, description: A document's file name. A missing or wrong extension is corrected.}
-        reply_to: {anyOf: [{type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}, {$ref: "#/components/schemas/ReplyToMessage"}]}
+        reply_to:
+          anyOf:
+            - {type: string, pattern: "^[A-Za-z0-9-]{0,63}[A-DF-Za-df-z][A-Za-z0-9-]{0,64}$"}
+            - {$ref: "#/components/schemas/ReplyToMessage"}
+          description: The ID of the message to quote, or an object. An ID that looks like a number must be passed in an object.
         mentions:
           type: array
-          maxItems: 1024
           items: {type: string, pattern: "^(all|(\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid)$"}
+          description: The people to mention. Each takes one part, and a form must have fewer than 100 parts.
         typing_ms:
           type: integer
           description: How long to show a typing indicator before sending, in milliseconds.
