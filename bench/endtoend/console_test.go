@@ -58,6 +58,7 @@ func TestConsoleManagesAccountsAndShowsFailover(t *testing.T) {
 	b.waitText("health", "The cluster is healthy")
 	lost.Kill()
 	b.waitText("log", "Accounts moved")
+	b.waitText("log", " +") // another node has gained accounts
 	b.waitText("log", lost.Name()+" is down")
 	b.waitText("health", "Other nodes take over its accounts within seconds")
 	b.screenshot("cluster.png")
