@@ -16,7 +16,7 @@ configMapGenerator:
   - name: settings
     envs: [settings.env]
 
-# README.md explains how to generate these files. Changing one triggers a rolling restart.
+# deploy/docs/kubernetes.md explains how to generate these files. Changing one triggers a rolling restart.
 secretGenerator:
   - name: secrets
     files:
