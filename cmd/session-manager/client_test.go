@@ -68,7 +68,8 @@ func TestCommandsManageAnAccount(t *testing.T) {
 	expect(0, `^\[\]\n$`, "accounts", "list", "--json")
 	expect(1, `HTTP 404 SESSION_NOT_FOUND`, "accounts", "show", "51")
 	shell(node.examples[0])
-	eventually(`\n51 .* READY +5491100000051 +Account 51 +n1\n`, "accounts", "list", "--state", "ready", "--owner", "n1")
+	shell(`curl -sS -X PATCH -H 'X-Cliente-Id: 51' ` + node.url + `/session/settings -d '{"label":"Front desk"}'`)
+	eventually(`\n51 +Front desk +READY +5491100000051 +Account 51 +n1\n`, "accounts", "list", "--state", "ready", "--owner", "n1")
 	expect(0, `No accounts found`, "accounts", "list", "--state", "ERROR")
 	expect(0, `Phone: +5491100000051\n`, "accounts", "show", "51")
 	expect(0, `"cliente_id": 51`, "accounts", "show", "51", "--json")
@@ -88,7 +89,8 @@ func TestCommandsManageAnAccount(t *testing.T) {
 	expect(0, `: once\n.*: \[image\] A photo\n.*: \[document\] Notes\n.*: \[document\] Original\n$`,
 		"events", "51", "--after", "0", "--types", "message.sent", "--count", "4")
 
-	shell(fmt.Sprintf(`curl -sS -H 'X-Cliente-Id: 51' %s/webhooks -d '{"url":"http://%s/","events":["call.ended"]}'`, node.url, freeAddress(t)))
+	shell(fmt.Sprintf(`curl -sS -H 'X-Cliente-Id: 51' %s/webhooks -d '{"url":"http://%s/","events":["call.ended"]}'`,
+		node.url, freeAddress(t)))
 	eventually(`\nwh_\w+ +51 +active +\d+ +0 +call.ended +http://`, "webhooks", "list", "51")
 	expect(0, `No webhooks found`, "webhooks", "list")
 

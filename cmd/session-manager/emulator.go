@@ -235,7 +235,7 @@ This node uses an emulator instead of WhatsApp. Press Ctrl-C to stop it and dele
 
 Run these commands in another terminal.
 Link account 51 by scanning its QR code with an emulated phone:
-    curl -sS HEADERS NODE/qr-code | curl -sS EMULATOR/phones/OWN/scan -d @-
+    curl -sS HEADERS NODE/session/qr | curl -sS EMULATOR/phones/OWN/scan -d @-
 Send a message to Ana:
     PROGRAM send 51 ANA 'Hello, Ana' --url NODE
 Reply from Ana's phone:

@@ -41,7 +41,8 @@ func run() int {
 		"reject each device's first scan and make it show a new QR code, as WhatsApp does")
 	first := flags.Duration("qr-first", time.Minute, "how long the first QR code is valid")
 	next := flags.Duration("qr-next", 20*time.Second, "how long each later QR code is valid")
-	files := flags.String("media-dir", "", "`directory` for uploaded files, which are deleted on exit (default: the system's temporary directory)")
+	files := flags.String("media-dir", "",
+		"`directory` for uploaded files, which are deleted on exit (default: the system's temporary directory)")
 	flags.Usage = func() {
 		fmt.Fprint(flags.Output(), usage)
 		flags.PrintDefaults()
