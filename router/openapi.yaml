@@ -4704,7 +4704,10 @@ components:
       required: [id]
       properties:
         id: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
-        sender: {$ref: "#/components/schemas/PersonAddress"}
+        sender:
+          type: [string, "null"]
+          description: The sender's phone number or JID. An empty value is ignored.
+          pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid)?$"
         text: {type: [string, "null"]}
     Scope: {type: string, enum: [read, send, control, webhooks, operator, metrics]}
     SendContactsRequest:
