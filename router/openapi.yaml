@@ -4551,7 +4551,7 @@ components:
         - type: array
           maxItems: 1024
           items: {type: string, pattern: "^(all|(\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid)$"}
-        - {type: string, enum: [all]}
+        - {type: string, pattern: "^(all|(\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid)?$"}
         - {type: "null"}
     MoveAccountRequest:
       type: object
@@ -4696,7 +4696,7 @@ components:
           minimum: 0
     ReplyTarget:
       description: The ID of the message to quote. If that message is no longer stored, pass an object with its sender and text.
-      anyOf: [{type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}, {$ref: "#/components/schemas/ReplyToMessage"}, {type: "null"}]
+      anyOf: [{type: string, pattern: "^[A-Za-z0-9-]{0,128}$"}, {$ref: "#/components/schemas/ReplyToMessage"}, {type: "null"}]
     ReplyToMessage:
       type: object
       description: A message to quote that may no longer be stored.
