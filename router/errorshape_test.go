@@ -39,7 +39,9 @@ func TestErrorsHaveOneShape(t *testing.T) {
 	}
 	owner := startOwner(t, parse)
 	owner.fixture.events.own(t)
-	owner.fixture.session = newFakeSession(account.Snapshot{State: account.DisconnectedBanned})
+	session := newFakeSession(account.Snapshot{State: account.DisconnectedBanned})
+	session.commandErr = account.ErrBusy
+	owner.fixture.session = session
 	r := start(t, ownedBy(owner.peer), func(c *Config) { parse(c); c.Keys = set })
 	for _, a := range r.actions() {
 		if a.Route == "" || a.Flags&call.Contract != 0 {
