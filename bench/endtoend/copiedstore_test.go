@@ -36,7 +36,7 @@ func TestSingleNodeOnACopyReusesNoKeys(t *testing.T) {
 	f.send(node.Client(), c, "on the copy")
 	f.waitShownOnce(c, "before the copy", "after the copy", "on the copy")
 	f.wantNoViolations(0)
-	if !strings.Contains(node.Log(), "the store is a copy that was made while the node was running") {
+	if !strings.Contains(node.Log(), "the database is a copy that was made while the node was running") {
 		t.Error("the log doesn't explain the reset")
 	}
 }

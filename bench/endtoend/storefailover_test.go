@@ -48,7 +48,7 @@ func TestStoreFailoverLosesNoMessage(t *testing.T) {
 	}
 	for _, n := range f.Nodes() {
 		testwait.Eventually(t, n.Name()+" to log why its sessions ended", func() bool {
-			return strings.Contains(n.Log(), "credential store failed over")
+			return strings.Contains(n.Log(), "database failed over")
 		})
 	}
 	f.wantNoViolations(0)

@@ -160,7 +160,7 @@ func (k *Keeper) reportStopped(hold *ownership.Hold) {
 	ctx, cancel := context.WithTimeout(k.ctx, k.timing.RenewTimeout)
 	defer cancel()
 	if err := k.fences.MarkStopped(ctx, hold.Cliente(), hold.Token()); err != nil {
-		k.log.Warn("recording session stop in the store failed", "cliente", hold.Cliente(), "err", err)
+		k.log.Warn("recording session stop in the database failed", "cliente", hold.Cliente(), "err", err)
 	}
 }
 

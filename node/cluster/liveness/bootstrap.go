@@ -57,7 +57,7 @@ func (b *Binding) Bind(ctx context.Context) (ownership.Identity, error) {
 	b.seen = record.Current
 	b.mu.Unlock()
 	if previous != (ownership.Lineage{}) && previous != record.Current {
-		b.Log.Error("credential store failed over; restarting all sessions",
+		b.Log.Error("database failed over; restarting all sessions",
 			"timeline", record.Current.Timeline, "was", previous.Timeline, "generation", record.Identity.Generation)
 		b.Metrics.failovers.Inc()
 	}

@@ -60,7 +60,7 @@ func (l *Leaser) runHeartbeats(ctx context.Context, lease *ownership.Lease, gene
 			active, logged = false, false
 			continue
 		case lease.OnHeartbeats(now) && !logged:
-			l.Log.Error("etcd does not vouch for this node; running on store heartbeats and not acquiring accounts",
+			l.Log.Error("etcd does not vouch for this node; running on database heartbeats and not acquiring accounts",
 				"lease", lease.ID())
 			logged = true
 		}
@@ -113,7 +113,8 @@ func (l *Leaser) poll(ctx context.Context, lease *ownership.Lease, generation in
 	if err != nil {
 		l.Metrics.polls.WithLabelValues("failed").Inc()
 		if ctx.Err() == nil || lease.OnHeartbeats(time.Now()) {
-			l.Log.Warn("heartbeat to the store failed", "left", time.Until(lease.Deadline()).Round(time.Millisecond).String(), "err", err)
+			l.Log.Warn("heartbeat to the database failed",
+				"left", time.Until(lease.Deadline()).Round(time.Millisecond).String(), "err", err)
 		}
 		return
 	}
@@ -157,7 +158,7 @@ func (l *Leaser) replace(ctx context.Context, old *ownership.Lease) (next *owner
 			l.handleLoss(old)
 			return nil, false
 		case l.renewalErr.Set(err):
-			l.Log.Error("obtaining a new lease failed; still running on store heartbeats", "err", err)
+			l.Log.Error("obtaining a new lease failed; still running on database heartbeats", "err", err)
 		}
 		select {
 		case <-validCtx.Done():

@@ -171,7 +171,7 @@ func (l *Leaser) renewUntilEnd(ctx context.Context, lease *ownership.Lease) {
 			return
 		case <-deadline.C:
 			if lease.Expired(time.Now()) {
-				l.Log.Error("neither etcd nor the store vouches for this node; stopping all sessions", "lease", lease.ID())
+				l.Log.Error("neither etcd nor the database vouches for this node; stopping all sessions", "lease", lease.ID())
 				return
 			}
 			deadline.Reset(time.Until(lease.Deadline()))

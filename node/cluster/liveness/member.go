@@ -80,10 +80,10 @@ func (l *Leaser) Recheck(ctx context.Context) {
 		l.Log.Error("cluster is in a new generation; restarting all sessions", "generation", id.Generation)
 		lease.End()
 	case errors.Is(err, ownership.ErrOtherDatabase), errors.Is(err, ownership.ErrOldStore):
-		l.Log.Error("store no longer matches the cluster; stopping all sessions", "err", err)
+		l.Log.Error("database no longer matches the cluster; stopping all sessions", "err", err)
 		lease.End()
 	case changed && err != nil:
-		l.Log.Error("etcd no longer matches the store; not acquiring accounts", "err", err)
+		l.Log.Error("etcd no longer matches the database; not acquiring accounts", "err", err)
 	}
 }
 

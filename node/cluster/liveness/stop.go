@@ -98,6 +98,6 @@ func (l *Leaser) allStopped(token ownership.Token) {
 	ctx, cancel := context.WithTimeout(context.Background(), l.Timing.RenewTimeout)
 	defer cancel()
 	if err := l.Store.MarkAllStopped(ctx, token); err != nil {
-		l.Log.Warn("recording the stop of all sessions in the store failed", "err", err)
+		l.Log.Warn("recording the stop of all sessions in the database failed", "err", err)
 	}
 }

@@ -86,7 +86,7 @@ func (r *Retention) Run(ctx context.Context) {
 		case <-tick.C:
 		}
 		if err := errors.Join(r.clean(ctx), r.sweep(ctx)); err != nil && ctx.Err() == nil {
-			r.Log.Warn("store cleanup failed; retrying", "err", err)
+			r.Log.Warn("database cleanup failed; retrying", "err", err)
 		}
 	}
 }

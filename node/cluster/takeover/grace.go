@@ -85,7 +85,7 @@ func (g *Grace) Refresh(ctx context.Context) bool {
 	defer cancel()
 	heartbeats, err := g.Store.RunningOnHeartbeats(ctx, g.Timing.Vouch)
 	if err != nil {
-		g.throttle.Log(g.Log, slog.LevelWarn, "reading heartbeats from the store failed", err)
+		g.throttle.Log(g.Log, slog.LevelWarn, "reading heartbeats from the database failed", err)
 		heartbeats = nil // a node that the store doesn't vouch for stops its own sessions
 	}
 	g.heartbeats.Store(&heartbeats)

@@ -37,7 +37,7 @@ func RejectError(log *slog.Logger, req *call.Request, err error) call.Response {
 	case errors.Is(err, account.ErrDeleted):
 		return req.Reject(codes.SessionBusy, "This account's data is still being deleted; retry")
 	}
-	log.Warn("store request failed", "err", err, "request_id", req.RequestID)
+	log.Warn("database request failed", "err", err, "request_id", req.RequestID)
 	return req.Reject(codes.StoreUnavailable)
 }
 

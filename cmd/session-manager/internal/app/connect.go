@@ -147,7 +147,7 @@ func retryDependency(
 			return err
 		}
 		if reason.Set(err) || n%10 == 0 {
-			log.Error("this node cannot go on yet, retrying", "err", err)
+			log.Error("this node is not ready yet, retrying", "err", err)
 		}
 		select {
 		case <-ctx.Done():

@@ -13,17 +13,17 @@ import (
 func (a *app) resetIfCopied(ctx context.Context) error {
 	check, err := a.store.Backups.CheckFile(ctx)
 	if err != nil {
-		return fmt.Errorf("check whether the store is a copy: %w", err)
+		return fmt.Errorf("check whether the database is a copy: %w", err)
 	}
 	switch check {
 	case dump.Unverifiable:
-		a.opts.Log.Warn("the store's file changed its identity across a clean restart; "+
+		a.opts.Log.Warn("the database file's identity changed during a clean restart; "+
 			"the node can't detect a copy of it until a clean restart finds the same file", "data", a.opts.Data)
 	case dump.CopiedWhileRunning:
 		if _, err := a.store.Backups.AcceptBackup(ctx); err != nil {
-			return fmt.Errorf("reset the Signal sessions of a copied store: %w", err)
+			return fmt.Errorf("reset the Signal sessions of a copied database: %w", err)
 		}
-		a.opts.Log.Warn("the store is a copy that was made while the node was running; "+
+		a.opts.Log.Warn("the database is a copy that was made while the node was running; "+
 			"its Signal sessions were reset so that no key is used twice, and accounts stay linked", "data", a.opts.Data)
 		_, err = a.binding.Bind(ctx)
 	}

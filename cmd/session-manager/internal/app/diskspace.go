@@ -28,7 +28,7 @@ func (d *dataDir) checkFreeSpace() error {
 func dataError(path string, err error) error {
 	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
 		free, _ := freeBytes(path)
-		return ConfigError{fmt.Errorf("--data: the disk of %s is full (%d KB free): free up space or use another directory (%w)",
+		return ConfigError{fmt.Errorf("--data: the disk that holds %s is full (%d KB free): free up space or use another directory (%w)",
 			path, free>>10, err)}
 	}
 	return configError(fmt.Errorf("--data: %w", err))

@@ -72,7 +72,7 @@ func (h *health) Run(ctx context.Context) {
 		case err == nil:
 			failures = 0
 			if h.state.Set(nil) {
-				h.log.Info("the credential store accepts writes again")
+				h.log.Info("the database accepts writes again")
 			}
 			timer.Reset(tick.Second().Within(liveness.CheckInterval))
 			continue
@@ -80,7 +80,7 @@ func (h *health) Run(ctx context.Context) {
 		if failures++; failures >= unhealthyAfter {
 			first := h.state.Get() == nil
 			if h.state.Set(err); first {
-				h.log.Error("the credential store rejects writes; sending is unavailable until it recovers", "err", err)
+				h.log.Error("the database rejects writes; sending is unavailable until it recovers", "err", err)
 			}
 		}
 		timer.Reset(liveness.CheckRetryInterval)

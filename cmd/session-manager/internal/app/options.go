@@ -170,19 +170,19 @@ func (o *Options) complete() error {
 	case o.RebalanceRate < 0:
 		return fmt.Errorf("rebalance rate is %d, must not be negative", o.RebalanceRate)
 	case o.RateLimit < 0:
-		return fmt.Errorf("the rate limit is %v requests a second, must not be negative", o.RateLimit)
+		return fmt.Errorf("rate limit is %v requests per second, must not be negative", o.RateLimit)
 	case o.MaxUnpaired < 0:
-		return fmt.Errorf("most unpaired clientes are %d, must not be negative", o.MaxUnpaired)
+		return fmt.Errorf("limit on unlinked accounts is %d, must not be negative", o.MaxUnpaired)
 	case o.Retention < 0 || o.Retention > 0 && o.Retention < reconcile.MinRetention:
-		return fmt.Errorf("idempotency retention is %v, must be 0 or %v at least", o.Retention, reconcile.MinRetention)
+		return fmt.Errorf("idempotency retention is %v, must be 0 or at least %v", o.Retention, reconcile.MinRetention)
 	case o.EventsRetention < 0 || o.EventsRetention > 0 && o.EventsRetention < reconcile.MinRetention:
-		return fmt.Errorf("retention of events is %v, must be 0 or %v at least", o.EventsRetention, reconcile.MinRetention)
+		return fmt.Errorf("event retention is %v, must be 0 or at least %v", o.EventsRetention, reconcile.MinRetention)
 	case o.PeerTLS != nil && !o.PeerTLS.Mutual():
-		return errors.New("the peer port's certificate has no authority")
+		return errors.New("peer TLS requires a CA certificate")
 	}
 	for _, secret := range o.Secrets {
 		if len(secret) != peer.SecretSize {
-			return fmt.Errorf("cluster secret has %d bytes, must have %d", len(secret), peer.SecretSize)
+			return fmt.Errorf("cluster secret has %d bytes, expected %d", len(secret), peer.SecretSize)
 		}
 	}
 	if err := o.Timing.Validate(); err != nil {

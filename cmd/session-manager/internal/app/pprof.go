@@ -32,7 +32,7 @@ func rejectBodies(next http.Handler) http.Handler {
 			// limits how long the server discards the rest of the body
 			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(pprofHeaderTimeout))
 			w.Header().Set("Connection", "close")
-			http.Error(w, "only GET, without a body", http.StatusMethodNotAllowed)
+			http.Error(w, "only GET and HEAD requests without a body are allowed", http.StatusMethodNotAllowed)
 			return
 		}
 		next.ServeHTTP(w, r)

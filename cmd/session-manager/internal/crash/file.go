@@ -71,7 +71,8 @@ func HandleReport(ctx context.Context, file string, p ownership.Process, store Q
 	}
 	c, cause, ok := Blame(report)
 	if !ok {
-		log.Error("node process crashed; the report blames no account", "incarnation", p.Incarnation, "report", file+handledSuffix)
+		log.Error("node process crashed; no account was identified as the cause",
+			"incarnation", p.Incarnation, "report", file+handledSuffix)
 		return markHandled(file)
 	}
 	remaining, err := store.Quarantine(ctx, Incident{Cliente: c, Process: p, Ago: time.Since(crashedAt), Cause: cause})

@@ -65,7 +65,7 @@ func causeOf(lines []string) string {
 	case strings.HasPrefix(lines[0], "goroutine "):
 		for _, fatal := range []string{"internal/runtime/maps.fatal(", "internal/sync.fatal(", "sync.fatal("} {
 			if strings.HasPrefix(lineAt(1), fatal) {
-				return "fatal error: a map or a lock was used by two goroutines at once"
+				return "fatal error: concurrent map access or misuse of a lock"
 			}
 		}
 	case lines[0] == "runtime stack:" && strings.HasPrefix(lineAt(1), "runtime.throw(") && strings.HasPrefix(lineAt(3), "runtime.newstack("):

@@ -140,7 +140,7 @@ func RunWatcher(in io.Reader, open func(WatcherConfig) (QuarantineStore, error),
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("%w; the node's next start tries again", err)
+			return fmt.Errorf("%w; the node retries at its next start", err)
 		case <-time.After(storeRetryDelay):
 		}
 	}
