@@ -13,7 +13,7 @@ func checkExited(pids []int) error {
 	var errs []error
 	for _, pid := range pids {
 		if err := syscall.Kill(pid, 0); !errors.Is(err, syscall.ESRCH) {
-			errs = append(errs, fmt.Errorf("process %d still runs", pid))
+			errs = append(errs, fmt.Errorf("process %d is still running", pid))
 		}
 	}
 	return errors.Join(errs...)

@@ -26,6 +26,9 @@ const (
 	moveTimeout = 14 * time.Second
 )
 
+// databaseNames maps the values of Options.Store to display names.
+var databaseNames = map[string]string{cluster.SQLite: "SQLite", cluster.Postgres: "Postgres"}
+
 // ErrFailed is returned when a step fails. The report names the step and the reason.
 var ErrFailed = errors.New("a demo step failed")
 
@@ -42,9 +45,9 @@ type Options struct {
 func (o Options) validate() error {
 	switch {
 	case o.Clientes < 1 || o.Clientes > 500:
-		return fmt.Errorf("%d clientes: want 1 to 500", o.Clientes)
+		return fmt.Errorf("%d accounts: want 1 to 500", o.Clientes)
 	case o.Store != cluster.SQLite && o.Store != cluster.Postgres:
-		return fmt.Errorf("store %q: want sqlite or postgres", o.Store)
+		return fmt.Errorf("database %q: want sqlite or postgres", o.Store)
 	}
 	return nil
 }
@@ -87,7 +90,7 @@ func Run(ctx context.Context, o Options) error {
 	defer cancel()
 	err := d.runSteps(runCtx)
 	if err != nil && d.cluster != nil && ctx.Err() == nil {
-		d.report.line("the nodes' last words:\n%s", d.cluster.Tails())
+		d.report.line("end of the nodes' logs:\n%s", d.cluster.Tails())
 	}
 	if o.Keep && d.cluster != nil && ctx.Err() == nil {
 		d.keepRunning(ctx)
@@ -100,22 +103,22 @@ func Run(ctx context.Context, o Options) error {
 		d.report.line("✘ the demo failed after %s", ms(time.Since(start)))
 		return fmt.Errorf("%w: %w", ErrFailed, err)
 	}
-	d.report.line("✔ every step held, in %s", ms(time.Since(start)))
+	d.report.line("✔ all steps passed in %s", ms(time.Since(start)))
 	return nil
 }
 
 func (d *demo) runSteps(ctx context.Context) error {
-	accounts := count(d.o.Clientes, "cliente")
+	accounts := count(d.o.Clientes, "account")
 	for _, s := range []step{
-		{fmt.Sprintf("%d nodes, etcd, %s and the WhatsApp emulator run", nodes, d.o.Store), d.start},
+		{fmt.Sprintf("%d nodes, etcd, %s and the WhatsApp emulator started", nodes, databaseNames[d.o.Store]), d.start},
 		{accounts + " paired", d.pair},
-		{"messages sent through nodes that are not the owner", d.send},
-		{"a spreadsheet sent as curl sends it, with its name and type", d.sendSpreadsheet},
-		{"messages received: stored, acknowledged, and the webhook called", d.receive},
+		{"messages sent through nodes that don't own the account", d.send},
+		{"a spreadsheet sent with its file name and detected type", d.sendSpreadsheet},
+		{"messages received, stored, acknowledged and delivered to a webhook", d.receive},
 		{"a business template received, with its text and PDF", d.receiveTemplate},
-		{"owner killed with SIGKILL: READY elsewhere, nothing lost or doubled", d.failover},
-		{"a fourth node joins and takes new clientes", d.addNode},
-		{"the referee: no fork, no overlap, nothing undecryptable or doubled", d.checkReferee},
+		{"node killed: its accounts fail over, no message lost or duplicated", d.failover},
+		{"a fourth node joins and takes new accounts", d.addNode},
+		{"final check: no encryption errors, overlapping logins or duplicates", d.checkReferee},
 	} {
 		if err := d.runStep(ctx, s); err != nil {
 			return err
@@ -140,7 +143,7 @@ func (d *demo) runStep(ctx context.Context, s step) error {
 
 // keepRunning prints the cluster's addresses and waits for Ctrl-C.
 func (d *demo) keepRunning(ctx context.Context) {
-	d.report.line("\nup until Ctrl-C:")
+	d.report.line("\nthe cluster runs until you press Ctrl-C:")
 	d.cluster.PrintAddresses(d.o.Out)
 	a := d.exampleAccount()
 	d.report.line("    try:  curl -H 'X-Cliente-Id: %s' %s/status\n", a.cliente, d.runningURL())

@@ -42,7 +42,7 @@ func TestRunStopsAtFirstFailedStep(t *testing.T) {
 }
 
 func TestCleanupChecksDetectLeftovers(t *testing.T) {
-	if err := checkExited([]int{os.Getpid()}); err == nil || !strings.Contains(err.Error(), "still runs") {
+	if err := checkExited([]int{os.Getpid()}); err == nil || !strings.Contains(err.Error(), "still running") {
 		t.Errorf("checkExited of a running process = %v, want an error", err)
 	}
 	if err := checkRemoved(t.TempDir()); err == nil {

@@ -46,7 +46,8 @@ func (d *demo) failover(ctx context.Context, f *figures) error {
 	killed := time.Now()
 	pid := victim.PID()
 	victim.Kill()
-	f.add("cliente %s: %s (pid %d) killed, with %s", a.cliente, victim.Name(), pid, count(len(owned), "cliente"))
+	f.add("account %s: its owner %s (pid %d) was killed with SIGKILL while running %s", a.cliente, victim.Name(), pid,
+		count(len(owned), "account"))
 	incoming, err := d.cluster.Emulator.SendMessage(ctx, friend, a.number, "¿estás?")
 	if err != nil {
 		return err
@@ -69,7 +70,7 @@ func (d *demo) failover(ctx context.Context, f *figures) error {
 	if err != nil {
 		return err
 	}
-	f.add("message to it while its node was dead: received after %s, the webhook called after %s",
+	f.add("incoming message during the failover: acknowledged after %s, delivered to the webhook after %s",
 		ms(receipt.At.Sub(killed)), ms(called.Sub(killed)))
 
 	during, err := inFlight()
@@ -81,12 +82,12 @@ func (d *demo) failover(ctx context.Context, f *figures) error {
 		return err
 	}
 	if retried.MessageID != first.MessageID {
-		return fmt.Errorf("one Idempotency-Key, two messages: %s before the kill, %s during it", first.MessageID, retried.MessageID)
+		return fmt.Errorf("one Idempotency-Key produced two messages: %s before the kill, %s during it", first.MessageID, retried.MessageID)
 	}
 	if err := d.checkAfterFailover(ctx, survivors, a, sends, first, during); err != nil {
 		return err
 	}
-	f.add("sent with an Idempotency-Key before, during and after: each arrived once")
+	f.add("messages sent with an Idempotency-Key before, during and after the kill each arrived once")
 
 	after, err := d.logins(ctx, others)
 	if err != nil {
@@ -97,7 +98,7 @@ func (d *demo) failover(ctx context.Context, f *figures) error {
 			return fmt.Errorf("device %s on another node reconnected: %d logins, %d before the kill", device, n, before[device])
 		}
 	}
-	f.add("%s of other nodes kept their sockets", count(len(others), "cliente"))
+	f.add("%s on other nodes stayed connected", count(len(others), "account"))
 	return nil
 }
 
@@ -121,7 +122,7 @@ func (d *demo) waitFailover(ctx context.Context, f *figures, survivors *cluster.
 	for _, o := range owners {
 		counts[o]++
 	}
-	f.add("READY without a QR after: %s (now at %s)", summarize(took), tally(counts))
+	f.add("failover time, with no new QR scan: %s (accounts per new owner: %s)", summarize(took), tally(counts))
 	return nil
 }
 
@@ -146,7 +147,7 @@ func (d *demo) checkAfterFailover(ctx context.Context, client *cluster.Client, a
 			return err
 		}
 		if sent.MessageID != repeat.id {
-			return fmt.Errorf("one Idempotency-Key, two messages: %s, and %s after the kill", repeat.id, sent.MessageID)
+			return fmt.Errorf("one Idempotency-Key produced two messages: %s, and %s after the kill", repeat.id, sent.MessageID)
 		}
 	}
 	after, err := client.Send(ctx, a.cliente, s.after)

@@ -69,10 +69,10 @@ func (d *demo) pair(ctx context.Context, f *figures) error {
 	if err := g.Wait(); err != nil {
 		return err
 	}
-	f.add("request to READY, scan included: %s", summarize(took))
-	f.add("cliente %s by a code that was typed in on its phone, the others by QR codes, which WhatsApp had them replace once",
+	f.add("pairing time, including the scan: %s", summarize(took))
+	f.add("account %s used a pairing code; the others used QR codes, which the emulator refreshed once",
 		d.paired[0].cliente)
-	f.add("owners: %s", tally(owners))
+	f.add("accounts per node: %s", tally(owners))
 	return nil
 }
 
@@ -109,9 +109,9 @@ func (d *demo) cleanUp(_ context.Context, f *figures) error {
 	if err := d.cluster.Close(); err != nil {
 		return err
 	}
-	f.add("%d processes gone, %s removed", len(pids), d.cluster.Dir())
+	f.add("%d processes stopped, %s removed", len(pids), d.cluster.Dir())
 	if left := d.cluster.PIDs(); len(left) > 0 {
-		return fmt.Errorf("processes %v still run", left)
+		return fmt.Errorf("processes %v are still running", left)
 	}
 	return errors.Join(checkRemoved(d.cluster.Dir()), checkExited(pids))
 }

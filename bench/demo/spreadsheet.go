@@ -32,7 +32,7 @@ func (d *demo) sendSpreadsheet(ctx context.Context, f *figures) error {
 		if i >= 0 {
 			got = *inbox[i].File
 		}
-		return i >= 0, "not there", err
+		return i >= 0, "not received", err
 	})
 	if err != nil {
 		return err
@@ -42,6 +42,6 @@ func (d *demo) sendSpreadsheet(ctx context.Context, f *figures) error {
 	if got != want {
 		return fmt.Errorf("the phone got %+v, want %+v", got, want)
 	}
-	f.add("uploaded as application/octet-stream; the phone got %s, %s, the same %d bytes", got.Filename, got.Mimetype, got.Size)
+	f.add("uploaded as application/octet-stream; the phone received %s as %s, all %d bytes intact", got.Filename, got.Mimetype, got.Size)
 	return nil
 }

@@ -42,7 +42,7 @@ func (d *demo) receiveTemplate(ctx context.Context, f *figures) error {
 	if !bytes.Equal(pdf, []byte(billPDF)) {
 		return fmt.Errorf("the %d bytes at %s differ from the %d that were sent", len(pdf), event.MediaURL, len(billPDF))
 	}
-	f.add("the event says %q; its media.url serves the same %d bytes of PDF that were sent", event.Caption, len(pdf))
+	f.add("the event's caption is %q; its media.url serves the PDF, all %d bytes intact", event.Caption, len(pdf))
 	return nil
 }
 

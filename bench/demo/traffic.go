@@ -36,7 +36,7 @@ func (d *demo) send(ctx context.Context, f *figures) error {
 			return err
 		}
 	}
-	f.add("request to acknowledgement: %s", summarize(took))
+	f.add("send latency: %s", summarize(took))
 	f.add("the phone shows %s", count(len(d.paired), "message"))
 	return nil
 }
@@ -88,8 +88,8 @@ func (d *demo) receive(ctx context.Context, f *figures) error {
 		}
 		webhookDelays = append(webhookDelays, called.Sub(start))
 	}
-	f.add("sending to the receipt: %s", summarize(took))
-	f.add("sending to the webhook's call: %s", summarize(webhookDelays))
+	f.add("time to acknowledgement: %s", summarize(took))
+	f.add("time to webhook delivery: %s", summarize(webhookDelays))
 	return nil
 }
 
@@ -108,9 +108,9 @@ func (d *demo) checkReferee(ctx context.Context, f *figures) error {
 	if err != nil {
 		return err
 	}
-	f.add("forks %d, overlaps %d, conflicts %d, undecryptable %d, sends to nobody %d",
+	f.add("ratchet forks %d, overlapping connections %d, replaced connections %d, undecryptable messages %d, without recipient devices %d",
 		stats.RatchetForks, stats.Overlaps, stats.Conflicts, stats.Undecryptable, stats.Empty)
-	f.add("%s, %s; sent again under their first ID: %d", count(int(stats.Messages), "message"), count(int(stats.Logins), "login"),
+	f.add("the emulator saw %s and %s; resent with the same ID: %d", count(int(stats.Messages), "message"), count(int(stats.Logins), "login"),
 		stats.Duplicates)
 	onPhone, err := d.checkPhone(ctx)
 	if err != nil {
@@ -121,12 +121,12 @@ func (d *demo) checkReferee(ctx context.Context, f *figures) error {
 			return fmt.Errorf("phone %s shows %q %d times", friend, text, copies)
 		}
 	}
-	f.add("the phone shows %s, none twice", count(len(onPhone.Copies), "message"))
+	f.add("the phone shows %s, none duplicated", count(len(onPhone.Copies), "message"))
 	found := d.webhook.Findings()
 	if wrong := slices.Concat(found.Forged, found.OutOfOrder, found.Duplicated); len(wrong) > 0 {
 		return fmt.Errorf("the webhook was called with a bad signature, out of order, or twice for one message: %s", strings.Join(wrong, "; "))
 	}
-	f.add("the webhook has %s, signed and in order; repeated under their IDs, and dropped: %d",
+	f.add("the webhook received %s, signed and in order; redeliveries ignored by ID: %d",
 		count(d.webhook.Count(), "message"), found.Repeated)
 	return nil
 }
@@ -145,7 +145,7 @@ func (d *demo) addNode(ctx context.Context, f *figures) error {
 			}
 		}
 	}
-	f.add("%s %s pid %d, on every node's ring after %s", added.Name(), added.URL(), added.PID(), ms(time.Since(start)))
+	f.add("%s %s pid %d, known to all nodes after %s", added.Name(), added.URL(), added.PID(), ms(time.Since(start)))
 	client := d.cluster.Client()
 	const candidates = 200 // about a quarter should be placed on the new node
 	for c := firstAccount + 1000; c < firstAccount+1000+candidates; c++ {
@@ -173,7 +173,7 @@ func (d *demo) pairAt(ctx context.Context, f *figures, c ownership.Cliente, n *c
 		return fmt.Errorf("account %s is placed on %s but owned by %s", c, n.Name(), s.Owner)
 	}
 	d.paired = append(d.paired, a)
-	f.add("cliente %s paired there in %s", c, ms(time.Since(start)))
+	f.add("account %s paired on the new node in %s", c, ms(time.Since(start)))
 	text := fmt.Sprintf("hola de %s", c)
 	sent, err := d.notOwner(n.Name()).Client().Send(ctx, c, cluster.Message{To: friend, Text: text})
 	if err != nil {

@@ -115,10 +115,10 @@ func TestFilesKill(t *testing.T) {
 // A file arrives despite failing media hosts, and the uploaded bytes are counted.
 func TestFilesHosts(t *testing.T) {
 	r := runSlow(t, "files-hosts", harness.Options{Size: 100_000, Form: upload.JSON})
-	for what, broken := range map[string]float64{"all is well": 0, "a host is dead": 1, "the authorisation has ended": 1,
-		"the connection is cut at half": 1, "all of this happens": 3} {
-		if got := r.figure(t, "requests that media hosts failed where "+what); got < broken || broken == 0 && got > 0 ||
-			r.figure(t, "sent in all where "+what) < 0.1 {
+	for what, broken := range map[string]float64{"no fault": 0, "one host down": 1, "expired authorization": 1,
+		"a dropped connection": 1, "all three faults": 3} {
+		if got := r.figure(t, "failed media requests with "+what); got < broken || broken == 0 && got > 0 ||
+			r.figure(t, "sent in all with "+what) < 0.1 {
 			t.Errorf("%s: the hosts failed %v requests", what, got)
 		}
 	}
@@ -133,24 +133,24 @@ func TestKinds(t *testing.T) {
 // Every event reaches the webhook despite kills, outages and failed deliveries.
 func TestEvents(t *testing.T) {
 	r := runSlow(t, "events", harness.Options{Clientes: 4, Rate: 20, Rounds: 1, For: 8 * time.Second, Many: 10})
-	if r.figure(t, "messages with an event") < 200 || r.figure(t, "calls that failed as ordered") < 10 || r.figure(t, "kills") != 1 ||
-		r.figure(t, "from an absent account's return to the webhook count") < 10 {
+	if r.figure(t, "messages with an event") < 200 || r.figure(t, "injected delivery failures") < 10 || r.figure(t, "kills") != 1 ||
+		r.figure(t, "webhook latency after reconnecting count") < 10 {
 		t.Errorf("too little activity: %s", r)
 	}
 }
 
 // An endpoint that rejects some events, or all of them for a while, receives the rest in order.
 func TestRejectingEndpoints(t *testing.T) {
-	runUntilActive(t, "refused-events", harness.Options{Rate: 25, For: 8 * time.Second}, map[string]float64{"messages refused": 1})
+	runUntilActive(t, "refused-events", harness.Options{Rate: 25, For: 8 * time.Second}, map[string]float64{"messages rejected": 1})
 	runUntilActive(t, "endpoint-away", harness.Options{Clientes: 4, Rate: 20, For: 5 * time.Second},
-		map[string]float64{"messages while it was away": 50, "calls that it refused": 10})
+		map[string]float64{"messages during the outages": 50, "deliveries rejected": 10})
 }
 
 // A node that reaches neither etcd nor the store loses its accounts.
 func TestCutFromEtcdAndStore(t *testing.T) {
 	if harness.InNamespace() {
 		r := runSlow(t, "cut-etcd-store", harness.Options{Clientes: 9, Rate: 30, For: 10 * time.Second})
-		if n := r.figure(t, "its clientes"); n < 3 || r.figure(t, "of these logged in elsewhere") != n {
+		if n := r.figure(t, "accounts on the partitioned node"); n < 3 || r.figure(t, "accounts that failed over") != n {
 			t.Errorf("the node was not cut off: %s", r)
 		}
 		return
@@ -181,12 +181,12 @@ func TestCutOffNodesLoseTheirAccounts(t *testing.T) {
 		return
 	}
 	for _, name := range []string{"cut-store", "cut-whatsapp"} {
-		if r := runSlow(t, name, harness.Options{Clientes: 9, Rate: 5}); r.figure(t, "its clientes") < 3 || r.figure(t,
-			"clientes that stayed") != 0 {
+		if r := runSlow(t, name, harness.Options{Clientes: 9, Rate: 5}); r.figure(t, "accounts on the partitioned node") < 3 || r.figure(t,
+			"accounts not handed over") != 0 {
 			t.Errorf("%s: the node was not cut off: %s", name, r)
 		}
 	}
-	if r := runSlow(t, "cut-whatsapp-all", harness.Options{Clientes: 9, Rate: 5}); r.figure(t, "nodes with clientes") < 2 {
+	if r := runSlow(t, "cut-whatsapp-all", harness.Options{Clientes: 9, Rate: 5}); r.figure(t, "nodes with accounts") < 2 {
 		t.Errorf("%s: want accounts on at least 2 nodes", r)
 	}
 }
@@ -252,7 +252,7 @@ func TestChecksDetectPlantedViolations(t *testing.T) {
 // message.
 func TestOldStore(t *testing.T) {
 	r := runUntilActive(t, "old-store", harness.Options{Clientes: 3, Rate: 10, For: 2 * time.Second}, map[string]float64{"sends": 50})
-	if r.figure(t, "logins before the order") != 0 {
+	if r.figure(t, "logins before accept-backup") != 0 {
 		t.Errorf("accounts started before accept-backup: %s", r)
 	}
 }
@@ -260,13 +260,13 @@ func TestOldStore(t *testing.T) {
 // When phones lose their Signal sessions during a conversation, retry receipts recover every message.
 func TestPhonesLoseSessions(t *testing.T) {
 	runUntilActive(t, "phones-forget", harness.Options{Clientes: 4, Rate: 40, For: 2 * time.Second},
-		map[string]float64{"times that each phone lost its sessions": 2, "undecryptable": 1})
+		map[string]float64{"Signal session losses per phone": 2, "undecryptable messages": 1})
 }
 
 // While lookups are throttled, only numbers that aren't on WhatsApp get a 404.
 func TestLookups(t *testing.T) {
 	runUntilActive(t, "lookups", harness.Options{Clientes: 3, Many: 200},
-		map[string]float64{"look-ups throttled": 5, "requests that were put off": 5, "texts to nobody, refused": 1})
+		map[string]float64{"lookups throttled": 5, "requests throttled with 429": 5, "messages to unregistered numbers rejected": 1})
 }
 
 func TestScenarioNamesAreUnique(t *testing.T) {
@@ -295,5 +295,5 @@ func TestScenarioDefinitionsAndSelection(t *testing.T) {
 
 // Each group is created once, even if the owner is killed during the request.
 func TestGroupCreate(t *testing.T) {
-	runUntilActive(t, "group-create", harness.Options{Rounds: 4}, map[string]float64{"groups": 4, "under way at a kill": 1})
+	runUntilActive(t, "group-create", harness.Options{Rounds: 4}, map[string]float64{"groups": 4, "requests in flight at a kill": 1})
 }

@@ -70,7 +70,7 @@ func (s *smoke) checkContract(ctx context.Context) error {
 	if err := s.checkIdempotency(ctx); err != nil {
 		return err
 	}
-	fmt.Fprintf(s.Out, "contract: %d answers as written, and a key stands for one message\n", checked)
+	fmt.Fprintf(s.Out, "contract: %d responses match, and sends are idempotent\n", checked)
 	return nil
 }
 
@@ -81,18 +81,18 @@ func (s *smoke) checkIdempotency(ctx context.Context) error {
 		body: `{"to":"` + friend + `","message":"smoke contract"}`, want: map[string]any{"ok": true, "message_id": nil}}
 	first, err := s.exchange(ctx, send)
 	if err != nil {
-		return fmt.Errorf("send with a key: %w", err)
+		return fmt.Errorf("send with an Idempotency-Key: %w", err)
 	}
 	retried, err := s.exchange(ctx, send)
 	if err != nil {
-		return fmt.Errorf("send with the same key: %w", err)
+		return fmt.Errorf("retry with the same Idempotency-Key: %w", err)
 	}
 	if first["message_id"] != retried["message_id"] || first["message_id"] == "" {
-		return fmt.Errorf("one key, two messages: %v and %v", first["message_id"], retried["message_id"])
+		return fmt.Errorf("one Idempotency-Key produced two messages: %v and %v", first["message_id"], retried["message_id"])
 	}
 	send.body, send.status, send.want = `{"to":"`+friend+`","message":"something else"}`, http.StatusUnprocessableEntity, nil
 	if _, err := s.exchange(ctx, send); err != nil {
-		return fmt.Errorf("same key, other body: %w", err)
+		return fmt.Errorf("same Idempotency-Key with a different body: %w", err)
 	}
 	return nil
 }

@@ -89,6 +89,6 @@ func (s *smoke) pair(ctx context.Context) error {
 			return fmt.Errorf("pair account %s: READY, but the status is %+v", c, status)
 		}
 	}
-	fmt.Fprintf(s.Out, "%d clientes paired by QR code in %v\n", s.Clientes, time.Since(start).Round(time.Millisecond))
+	fmt.Fprintf(s.Out, "%d accounts paired by QR code in %v\n", s.Clientes, time.Since(start).Round(time.Millisecond))
 	return nil
 }

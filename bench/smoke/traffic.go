@@ -52,7 +52,7 @@ func (s *smoke) printSummary(load *workload.Load) {
 		}
 	}
 	latencies := workload.Latencies(outgoing)
-	fmt.Fprintf(s.Out, "%d sends, %d tried again; wait median %.0f ms, p99 %.0f ms, longest %v (at %s); %d messages to the accounts\n",
+	fmt.Fprintf(s.Out, "%d sends, %d retries; latency median %.0f ms, p99 %.0f ms, max %v (at %s); %d incoming messages\n",
 		len(outgoing), retries, quantile.Ms(latencies, 0.5), quantile.Ms(latencies, 0.99), slowest.Latency().Round(time.Millisecond),
 		slowest.Started.Format(time.TimeOnly), len(load.Incoming()))
 }
@@ -64,7 +64,7 @@ func (s *smoke) check(ctx context.Context, load *workload.Load, watcher *workloa
 		if m.Err != nil {
 			errs = append(errs, m.Err)
 		} else if m.Latency() > s.Longest {
-			errs = append(errs, fmt.Errorf("%q waited %v, more than %v", m.Text, m.Latency().Round(time.Millisecond), s.Longest))
+			errs = append(errs, fmt.Errorf("sending %q took %v, more than %v", m.Text, m.Latency().Round(time.Millisecond), s.Longest))
 		}
 	}
 	return errors.Join(joinFirst(errs), s.checkIncoming(ctx, load, watcher), s.checkOutgoing(ctx, load, watcher),
@@ -113,13 +113,13 @@ func (s *smoke) checkReferee(ctx context.Context, watcher *workload.Watcher) err
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(s.Out, "referee: %d forks, %d undecryptable, %d sends to nobody; %d logins, %d conflicts, %d overlaps, %d sent again "+
-		"under their first ID\n",
+	fmt.Fprintf(s.Out, "emulator: %d ratchet forks, %d undecryptable messages, %d without recipient devices; %d logins, "+
+		"%d replaced connections, %d overlapping connections, %d messages resent with the same ID\n",
 		stats.RatchetForks, stats.Undecryptable, stats.Empty, stats.Logins, stats.Conflicts, stats.Overlaps, stats.Duplicates)
 	if stats.RatchetForks == 0 && stats.Undecryptable == 0 && stats.Empty == 0 {
 		return nil
 	}
-	errs := []error{errors.New("the referee saw a fork, an undecryptable message, or a send to nobody")}
+	errs := []error{errors.New("the emulator saw a ratchet fork, an undecryptable message, or a message without recipient devices")}
 	for _, e := range watcher.Violations() {
 		if e.Kind == referee.KindFork || e.Kind == referee.KindUndecryptable || e.Kind == referee.KindEmpty {
 			errs = append(errs, fmt.Errorf("%s %s %s login %d id %s: %s", e.At.Format("15:04:05.000"), e.Kind, e.Device, e.Login, e.ID, e.Detail))

@@ -100,7 +100,7 @@ func (a *Audit) setUp(ctx context.Context) error {
 // Record adds the number of stale rows to the result.
 func (a *Audit) Record(ctx context.Context, r *Result) error {
 	stale, err := a.Column(
-		ctx, "SELECT at || ' ' || who || ': ' || what || ' of cliente ' || cliente || ', whose fence was of ' || owner FROM audit ORDER BY at")
+		ctx, "SELECT at || ' ' || who || ': ' || what || ' of account ' || cliente || ', fence held by ' || owner FROM audit ORDER BY at")
 	if err != nil {
 		return err
 	}
@@ -111,8 +111,8 @@ func (a *Audit) Record(ctx context.Context, r *Result) error {
 	if seen[0] == "1" {
 		return errors.New("the audit triggers never fired")
 	}
-	r.RequireZero("stale rows", len(stale))
-	r.NoteAll("stale row: %s", stale)
+	r.RequireZero("rows written by a stale owner", len(stale))
+	r.NoteAll("written by a stale owner: %s", stale)
 	return nil
 }
 

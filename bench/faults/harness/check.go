@@ -48,19 +48,19 @@ func (fx *Fixture) checkMessages(ctx context.Context, r *Result, l *workload.Loa
 		}
 		lostIncoming = fx.Timeline.AwaitReceipts(ctx, stuck, ArrivalTimeout)
 	}
-	r.AtMost("incoming that waits for the next login", float64(len(stuck)), "", 0)
+	r.AtMost("incoming messages stalled until the next login", float64(len(stuck)), "", 0)
 	r.NoteAll("not acknowledged before the next login: %s", workload.Describe(stuck))
 	f, err := workload.CheckPhones(ctx, fx.Emulator, FriendNumbers(), l.Outgoing(), ArrivalTimeout)
 	if err != nil {
 		return err
 	}
-	r.RequireZero("lost sent", len(f.Lost))
-	r.NoteAll("acknowledged, and not on the phone: %s", workload.Describe(f.Lost))
-	r.RequireZero("lost incoming", len(lostIncoming))
-	r.NoteAll("written to a cliente, and never acknowledged: %s", workload.Describe(lostIncoming))
+	r.RequireZero("lost outgoing messages", len(f.Lost))
+	r.NoteAll("acknowledged but not delivered to the phone: %s", workload.Describe(f.Lost))
+	r.RequireZero("lost incoming messages", len(lostIncoming))
+	r.NoteAll("incoming message never acknowledged: %s", workload.Describe(lostIncoming))
 	r.RequireZero("doubled", len(f.Duplicated))
-	r.NoteAll("doubled: %s", workload.Describe(f.Duplicated))
-	r.Record("reordered", float64(len(f.Reordered)), "") // not a failure: a phone may have asked for a message again
+	r.NoteAll("duplicated: %s", workload.Describe(f.Duplicated))
+	r.Record("reordered messages", float64(len(f.Reordered)), "") // not a failure: a phone may have asked for a message again
 	fx.Explain(r, workload.IDs(slices.Concat(f.Lost, lostIncoming)))
 	return nil
 }
@@ -71,27 +71,27 @@ func (fx *Fixture) checkReferee(ctx context.Context, r *Result, maxOverlaps int)
 	if err != nil {
 		return err
 	}
-	r.RequireZero("forks", int(stats.RatchetForks-fx.Baseline.RatchetForks))
+	r.RequireZero("forks of Signal ratchets", int(stats.RatchetForks-fx.Baseline.RatchetForks))
 	if n := int(stats.Undecryptable - fx.Baseline.Undecryptable); fx.PhonesForget {
-		r.Record("undecryptable", float64(n), "")
+		r.Record("undecryptable messages", float64(n), "")
 	} else {
-		r.RequireZero("undecryptable", n)
+		r.RequireZero("undecryptable messages", n)
 	}
-	r.RequireZero("empty sends", int(stats.Empty-fx.Baseline.Empty))
+	r.RequireZero("messages without recipient devices", int(stats.Empty-fx.Baseline.Empty))
 	if n := float64(stats.Overlaps - fx.Baseline.Overlaps); maxOverlaps < 0 {
-		r.Record("overlaps", n, "")
+		r.Record("overlaps of an account's connections", n, "")
 	} else {
-		r.AtMost("overlaps", n, "", float64(maxOverlaps))
+		r.AtMost("overlaps of an account's connections", n, "", float64(maxOverlaps))
 	}
 	r.AtMost("most logins of one device in 10 s", float64(stats.MaxLogins10s), "", maxLogins)
-	r.Record("conflicts", float64(stats.Conflicts-fx.Baseline.Conflicts), "")
-	r.Record("same ID again", float64(stats.Duplicates-fx.Baseline.Duplicates), "")
+	r.Record("connections replaced by a new login", float64(stats.Conflicts-fx.Baseline.Conflicts), "")
+	r.Record("messages resent with the same ID", float64(stats.Duplicates-fx.Baseline.Duplicates), "")
 	var violations []string
 	for _, e := range fx.Timeline.Violations() {
 		violations = append(violations,
 			fmt.Sprintf("#%d %s %s %s login %d %s", e.N, e.At.Format("15:04:05.000"), e.Kind, e.Device, e.Login, e.Detail))
 	}
-	r.NoteAll("referee: %s", violations)
+	r.NoteAll("emulator violation: %s", violations)
 	return nil
 }
 
@@ -111,7 +111,7 @@ func (fx *Fixture) Explain(r *Result, ids []string) {
 				seen = append(seen, n.Name()+": "+line)
 			}
 		}
-		r.NoteAll("story of "+id+": %s", seen)
+		r.NoteAll("history of message "+id+": %s", seen)
 	}
 }
 
@@ -125,6 +125,6 @@ func (fx *Fixture) Finish(ctx context.Context, r *Result, l *workload.Load, maxF
 	l.Stop()
 	recordSends(r, l, maxFailures, maxLatency)
 	fx.AwaitReady(ctx, r)
-	r.AtMost("sessions not READY again", float64(fx.notReady), "", 0)
+	r.AtMost("accounts that did not recover", float64(fx.notReady), "", 0)
 	return fx.Check(ctx, r, l, maxOverlaps)
 }

@@ -90,7 +90,7 @@ func recordSends(r *Result, l *workload.Load, maxFailures int, maxLatency time.D
 	r.AtMost("sends never acknowledged", float64(len(outgoing)-len(latencies)), "", 0)
 	r.RecordDurations("send wait", latencies, 0, 0, max(maxLatency, 0))
 	if n := l.Skipped(); n > 0 {
-		r.Record("sends that were not begun", float64(n), "")
+		r.Record("sends skipped", float64(n), "")
 	}
 	for _, kind := range SortedKeys(kinds) {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", kinds[kind], kind))
@@ -107,7 +107,7 @@ func ErrorKind(err error) string {
 	var t interface{ Timeout() bool }
 	switch {
 	case errors.As(err, &t) && t.Timeout():
-		return "no answer in time"
+		return "timeout"
 	case errors.As(err, &op):
 		return op.Op + ": " + op.Err.Error()
 	}
@@ -147,5 +147,5 @@ func RecordLastFailure(r *Result, l *workload.Load, since time.Time, threshold t
 			last = max(last, f.At.Sub(since))
 		}
 	}
-	r.AtMost("last refusal after its return", Millis(last), "ms", Millis(threshold))
+	r.AtMost("last failed send after the outage", Millis(last), "ms", Millis(threshold))
 }

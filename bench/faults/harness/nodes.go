@@ -58,7 +58,7 @@ func (fx *Fixture) AwaitRejoin(ctx context.Context, n *cluster.Node, r *Result) 
 // AwaitReady waits until every session is READY, and adds a note for each that times out.
 func (fx *Fixture) AwaitReady(ctx context.Context, r *Result) {
 	notReady := fx.waitAllReady(ctx, RecoveryTimeout)
-	r.NoteAll("not READY again: %s", notReady)
+	r.NoteAll("did not recover: %s", notReady)
 	fx.mu.Lock()
 	defer fx.mu.Unlock()
 	fx.notReady += len(notReady)
@@ -79,7 +79,7 @@ func (fx *Fixture) RestartAll(ctx context.Context, r *Result, beforeStop func())
 		fx.Opts.Logf("%s exited with code %d after %v", n.Name(), code, time.Since(stopping).Round(time.Millisecond))
 		if code != 0 {
 			badExits++
-			r.Notes = append(r.Notes, fmt.Sprintf("%s ended with code %d\n%s", n.Name(), code, n.Tail()))
+			r.Notes = append(r.Notes, fmt.Sprintf("%s exited with code %d\n%s", n.Name(), code, n.Tail()))
 		}
 		if err := n.Start(ctx); err != nil {
 			return badExits, err
@@ -137,6 +137,6 @@ func (fx *Fixture) KillRepeatedly(ctx context.Context, r *Result) error {
 		}
 	}
 	r.Record("kills", float64(fx.Opts.Rounds), "")
-	r.AtMost("nodes that died beside", float64(died), "", 0)
+	r.AtMost("unexpected node crashes", float64(died), "", 0)
 	return nil
 }

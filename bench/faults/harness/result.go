@@ -22,7 +22,7 @@ func describe(f report.Figure) string {
 	}
 	text := f.Name + " " + value
 	if f.Threshold != nil && !f.Threshold.Invariant {
-		text += fmt.Sprintf(" (bar %s)", formatNumber(f.Threshold.Value, f.Unit))
+		text += fmt.Sprintf(" (target %s)", formatNumber(f.Threshold.Value, f.Unit))
 	}
 	if !f.Met() {
 		text = "✘ " + text
@@ -83,14 +83,14 @@ func (r *Result) Failed() bool {
 	return r.Err != "" || slices.ContainsFunc(r.Figures, func(f report.Figure) bool { return !f.Met() && f.Threshold.Invariant })
 }
 
-// Verdict returns "PASS", "FALL SHORT" if a figure missed its threshold, or "ERROR" if the scenario could not be
+// Verdict returns "PASS", "MISSED TARGET" if a figure missed its threshold, or "ERROR" if the scenario could not be
 // completed.
 func (r *Result) Verdict() string {
 	switch {
 	case r.Err != "":
 		return "ERROR"
 	case slices.ContainsFunc(r.Figures, func(f report.Figure) bool { return !f.Met() }):
-		return "FALL SHORT"
+		return "MISSED TARGET"
 	}
 	return "PASS"
 }

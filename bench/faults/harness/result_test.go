@@ -26,11 +26,11 @@ func TestVerdicts(t *testing.T) {
 		{"nothing measured", func(*Result) {}, "PASS", false},
 		{"no threshold", func(r *Result) { r.Record("x", 1e9, "ms") }, "PASS", false},
 		{"at the threshold", func(r *Result) { r.AtMost("x", 10, "ms", 10) }, "PASS", false},
-		{"above the threshold", func(r *Result) { r.AtMost("x", 10.1, "ms", 10) }, "FALL SHORT", false},
-		{"threshold without a value", func(r *Result) { r.AtMost("x", math.NaN(), "ms", 10) }, "FALL SHORT", false},
-		{"threshold without durations", func(r *Result) { r.RecordDurations("x", nil, 0, time.Second, 0) }, "FALL SHORT", false},
+		{"above the threshold", func(r *Result) { r.AtMost("x", 10.1, "ms", 10) }, "MISSED TARGET", false},
+		{"threshold without a value", func(r *Result) { r.AtMost("x", math.NaN(), "ms", 10) }, "MISSED TARGET", false},
+		{"threshold without durations", func(r *Result) { r.RecordDurations("x", nil, 0, time.Second, 0) }, "MISSED TARGET", false},
 		{"invariant holds", func(r *Result) { r.RequireZero("lost", 0) }, "PASS", false},
-		{"invariant violated", func(r *Result) { r.RequireZero("lost", 1) }, "FALL SHORT", true},
+		{"invariant violated", func(r *Result) { r.RequireZero("lost", 1) }, "MISSED TARGET", true},
 		{"scenario error", func(r *Result) { r.Err = "no" }, "ERROR", true},
 	} {
 		r := &Result{Scenario: "s"}
@@ -69,7 +69,7 @@ func TestErrorsAreCountedByKind(t *testing.T) {
 		{rejection, "POST /send: 503 STORE_UNAVAILABLE"},
 		{fmt.Errorf("try 3: %w", rejection), "POST /send: 503 STORE_UNAVAILABLE"},
 		{&url.Error{Op: "Post", URL: "http://127.0.0.1:1/send", Err: reset}, "read: connection reset by peer"},
-		{&url.Error{Op: "Post", URL: "http://127.0.0.1:1/send", Err: context.DeadlineExceeded}, "no answer in time"},
+		{&url.Error{Op: "Post", URL: "http://127.0.0.1:1/send", Err: context.DeadlineExceeded}, "timeout"},
 		{&url.Error{Op: "Post", URL: "http://127.0.0.1:1/send", Err: io.EOF}, "EOF"},
 	} {
 		if got := ErrorKind(c.err); got != c.want {
@@ -86,7 +86,7 @@ func TestTotals(t *testing.T) {
 		r.RequireZero("lost", n)
 		r.AtMost("most logins of one device in 10 s", 1, "", maxLogins)
 	}
-	if got, want := Totals("a", []*Result{good, badExits, {Scenario: "b"}}), "TOTAL a: 2 runs, 1 broken, sends 20, lost 1"; got != want {
+	if got, want := Totals("a", []*Result{good, badExits, {Scenario: "b"}}), "TOTAL a: 2 runs, 1 failed, sends 20, lost 1"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

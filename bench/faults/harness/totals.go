@@ -28,7 +28,7 @@ func Totals(name string, results []*Result) string {
 			sums[f.Name] += f.Median()
 		}
 	}
-	text := fmt.Sprintf("TOTAL %s: %d runs, %d broken", name, runs, failed)
+	text := fmt.Sprintf("TOTAL %s: %d runs, %d failed", name, runs, failed)
 	for _, n := range names {
 		text += fmt.Sprintf(", %s %s", n, formatNumber(sums[n], ""))
 	}

@@ -51,7 +51,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err := importAccount(ctx, o, program, c); err != nil {
 		return fmt.Errorf("import an account from Baileys: %w", err)
 	}
-	fmt.Fprintln(o.Out, "ok      an account that Baileys has paired moves to the product, and nobody has to repeat a message")
+	fmt.Fprintln(o.Out, "ok      an account paired by Baileys is imported, and no message has to be resent")
 	if err := check(ctx, o, program, c); err != nil {
 		return err
 	}
@@ -62,7 +62,7 @@ func Run(ctx context.Context, o Options) (err error) {
 func check(ctx context.Context, o Options, program *nodejs.Program, c *cluster.Cluster) error {
 	number := cluster.NumberOf(accountID)
 	if _, err := c.Pair(ctx, accountID, number); err != nil {
-		return fmt.Errorf("pair the product: %w", err)
+		return fmt.Errorf("pair the cluster's account: %w", err)
 	}
 	config, err := scriptConfig(ctx, c, number, nil)
 	if err != nil {

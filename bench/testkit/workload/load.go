@@ -204,7 +204,7 @@ func (l *Load) Receive(ctx context.Context, m Message) (Message, error) {
 	m.Started = time.Now()
 	id, err := l.config.Phones.SendMessage(ctx, m.Phone, cluster.NumberOf(m.Account), m.Text)
 	if err != nil {
-		return m, fmt.Errorf("writing from phone %s to account %s: %w", m.Phone, m.Account, err)
+		return m, fmt.Errorf("sending from phone %s to account %s: %w", m.Phone, m.Account, err)
 	}
 	m.ID, m.Accepted = id, time.Now()
 	l.mu.Lock()

@@ -77,13 +77,13 @@ func commands(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 		})
 	}
 	err := work.Wait()
-	r.Record("orders took", time.Since(start).Seconds(), "s")
+	r.Record("time for all commands", time.Since(start).Seconds(), "s")
 	stop()
 	if err := errors.Join(err, kills.Wait()); err != nil {
 		return err
 	}
-	r.Record("kills meanwhile", float64(killed), "")
-	r.Record("orders repeated", float64(retries.Load()), "")
+	r.Record("nodes killed", float64(killed), "")
+	r.Record("commands retried", float64(retries.Load()), "")
 	for _, n := range fx.Nodes() {
 		if err := fx.AwaitMember(ctx, n); err != nil {
 			return err
@@ -103,7 +103,7 @@ func checkStates(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 			a, err := fx.Balancer.Client().Account(ctx, c)
 			var apiErr *cluster.APIError
 			isGone := errors.As(err, &apiErr) && apiErr.Status == http.StatusNotFound
-			last = fmt.Sprintf("cliente %s: %+v, %v", c, a, err)
+			last = fmt.Sprintf("account %s: %+v, %v", c, a, err)
 			switch i % 3 {
 			case 0:
 				return a.Desired == "stopped" && a.Phone != nil, last, nil
@@ -116,8 +116,8 @@ func checkStates(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 			wrong = append(wrong, last)
 		}
 	}
-	r.RequireZero("accounts that are not as ordered", len(wrong))
-	r.NoteAll("not as ordered: %s", wrong)
+	r.RequireZero("accounts not in the requested state", len(wrong))
+	r.NoteAll("not in the requested state: %s", wrong)
 	devices, err := fx.Emulator.Devices(ctx)
 	if err != nil {
 		return err
@@ -128,7 +128,7 @@ func checkStates(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 			connected++
 		}
 	}
-	r.RequireZero("sockets of accounts that are not to run", max(0, connected-(len(fx.Accounts)+1)/3))
+	r.RequireZero("stopped or deleted accounts still connected", max(0, connected-(len(fx.Accounts)+1)/3))
 	var left []string
 	// an owner may have been killed mid-deletion
 	err = testkit.Await(waitCtx, "removal of deleted accounts",
@@ -140,7 +140,7 @@ func checkStates(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 		return err
 	}
 	r.RequireZero("rows of deleted accounts", len(left))
-	r.NoteAll("left of a deleted account: %s", left)
+	r.NoteAll("left over from a deleted account: %s", left)
 	return nil
 }
 
@@ -157,7 +157,7 @@ func remainingRows(ctx context.Context, fx *harness.Fixture, selected func(i int
 				return nil, err
 			}
 			if n > 0 {
-				left = append(left, fmt.Sprintf("%d rows of %s, cliente %s", n, table, c))
+				left = append(left, fmt.Sprintf("%d rows in %s, account %s", n, table, c))
 			}
 		}
 		n := 0
@@ -166,7 +166,7 @@ func remainingRows(ctx context.Context, fx *harness.Fixture, selected func(i int
 			return nil, err
 		}
 		if n > 0 {
-			left = append(left, fmt.Sprintf("%d devices, cliente %s", n, c))
+			left = append(left, fmt.Sprintf("%d devices, account %s", n, c))
 		}
 	}
 	return left, nil

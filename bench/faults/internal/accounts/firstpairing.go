@@ -53,11 +53,11 @@ func firstPairing(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 			return fmt.Errorf("round %d: %w", round+1, err)
 		}
 	}
-	r.Record("codes that were dead when they were used", float64(all.expired), "")
-	r.Record("begun again after the owner's death", float64(all.restarted), "")
-	r.RequireZero("live codes that did not link", len(all.rejected))
+	r.Record("codes expired before use", float64(all.expired), "")
+	r.Record("pairings restarted after a kill", float64(all.restarted), "")
+	r.RequireZero("valid codes rejected", len(all.rejected))
 	r.NoteAll("%s", all.rejected)
-	r.RecordDurations("from the first code to READY", all.took, 0, 0, 0)
+	r.RecordDurations("time from first code to READY", all.took, 0, 0, 0)
 	return nil
 }
 
@@ -190,6 +190,6 @@ func (n *newAccount) recordFailure(ctx context.Context, code string, cause error
 	case isExpired:
 		n.expired++
 	default:
-		n.rejected = append(n.rejected, fmt.Sprintf("cliente %s, typed in %v: %v", n.cliente, n.byCode, cause))
+		n.rejected = append(n.rejected, fmt.Sprintf("account %s (by pairing code: %v): %v", n.cliente, n.byCode, cause))
 	}
 }

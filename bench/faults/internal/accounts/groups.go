@@ -77,8 +77,8 @@ func groupCreate(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 		return err
 	}
 	r.Record("groups", float64(len(returned)), "")
-	r.Record("under way at a kill", float64(interrupted.Load()), "")
-	r.Record("requests repeated", float64(retries.Load()), "")
+	r.Record("requests in flight at a kill", float64(interrupted.Load()), "")
+	r.Record("requests retried", float64(retries.Load()), "")
 	if err := checkGroups(ctx, fx, r, returned); err != nil {
 		return err
 	}
@@ -122,8 +122,8 @@ func checkGroups(ctx context.Context, fx *harness.Fixture, r *harness.Result, re
 			orphans = append(orphans, e.Peer+" of "+e.Number)
 		}
 	}
-	r.RequireZero("groups that nobody was told of", len(orphans))
-	r.NoteAll("nobody was told of %s", orphans)
-	r.RequireZero("groups that WhatsApp doesn't have", len(returned)-len(created)+len(orphans))
+	r.RequireZero("groups created but never returned", len(orphans))
+	r.NoteAll("created but never returned: %s", orphans)
+	r.RequireZero("groups returned but never created", len(returned)-len(created)+len(orphans))
 	return nil
 }

@@ -37,7 +37,7 @@ func importKilled(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 		return err
 	}
 	fullDuration := time.Since(start)
-	r.Record("an import that isn't killed", harness.Millis(fullDuration), "ms")
+	r.Record("duration of an uninterrupted import", harness.Millis(fullDuration), "ms")
 	killed, stayedCount, both, missing := 0, 0, 0, 0
 	for killed < fx.Opts.Rounds {
 		if g, err = prepare(); err != nil {
@@ -81,14 +81,14 @@ func importKilled(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 		}
 	}
 	r.Record("imports killed", float64(killed), "")
-	r.Record("accounts that stayed at first", float64(stayedCount), "")
+	r.Record("accounts still at the source after the first attempt", float64(stayedCount), "")
 	r.RequireZero("accounts at both gateways", both)
-	r.RequireZero("accounts without all rows", missing)
+	r.RequireZero("accounts with missing rows", missing)
 	stats, err := fx.Emulator.Stats(ctx)
 	if err != nil {
 		return err
 	}
-	r.RequireZero("messages that had to be sent again", int(stats.Retries-fx.Baseline.Retries))
+	r.RequireZero("messages resent", int(stats.Retries-fx.Baseline.Retries))
 	r.RequireZero("conflicts with the other gateway", int(stats.Conflicts-fx.Baseline.Conflicts))
 	return fx.Finish(ctx, r, l, 0, 2*time.Second, 0)
 }
@@ -133,9 +133,9 @@ func importLarge(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 		}
 	}
 	r.Record("rows", float64(fx.Opts.Many), "")
-	r.Record("the import", ended.Sub(start).Seconds(), "s")
-	r.RecordDurations("send wait meanwhile", during, 0, 0, 0)
-	r.RecordDurations("send wait before and after", outside, 0, 0, 0)
-	r.AtMost("p99 meanwhile, against before and after", quantile.Ms(during, 0.99)/quantile.Ms(outside, 0.99), "x", maxImportSlowdown)
+	r.Record("import duration", ended.Sub(start).Seconds(), "s")
+	r.RecordDurations("send latency during the import", during, 0, 0, 0)
+	r.RecordDurations("send latency without the import", outside, 0, 0, 0)
+	r.AtMost("send latency p99 relative to no import", quantile.Ms(during, 0.99)/quantile.Ms(outside, 0.99), "x", maxImportSlowdown)
 	return fx.Finish(ctx, r, l, 0, -1, 0)
 }

@@ -95,10 +95,10 @@ func pairing(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 			}
 		}
 	}
-	r.Record("begun again", float64(restarted), "")
-	r.RequireZero("pairings of which a caller was told nothing clear", unclear)
-	r.RecordDurations("from the kill to a clear word", outcomeDelays, 0, 0, 3*time.Second)
-	r.RequireZero("accounts that were not READY in the end", 0) // otherwise a round has returned an error
+	r.Record("pairings restarted", float64(restarted), "")
+	r.RequireZero("pairing attempts with an unclear outcome", unclear)
+	r.RecordDurations("time from kill to a definite outcome", outcomeDelays, 0, 0, 3*time.Second)
+	r.RequireZero("accounts not READY at the end", 0) // otherwise a round has returned an error
 	return nil
 }
 

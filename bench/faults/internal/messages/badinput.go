@@ -66,8 +66,8 @@ func streamErrors(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 	if err := fx.Emulator.ClearFaults(ctx); err != nil {
 		return err
 	}
-	r.Record("broken for", time.Since(start).Seconds(), "s")
-	r.Record("logins meanwhile", float64(len(fx.Timeline.Logins(start, time.Now()))), "")
+	r.Record("fault duration", time.Since(start).Seconds(), "s")
+	r.Record("logins during the fault", float64(len(fx.Timeline.Logins(start, time.Now()))), "")
 	fx.AwaitReady(ctx, r)
 	return fx.Finish(ctx, r, l, -1, -1, 0)
 }

@@ -45,7 +45,7 @@ func phonesForget(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 		}
 		awaitShown(ctx, fx, l, time.Now())
 	}
-	r.Record("times that each phone lost its sessions", float64(times), "")
+	r.Record("Signal session losses per phone", float64(times), "")
 	return fx.Finish(ctx, r, l, 0, -1, 0)
 }
 

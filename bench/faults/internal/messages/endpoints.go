@@ -36,7 +36,7 @@ func rejectedEvents(ctx context.Context, fx *harness.Fixture, r *harness.Result)
 	l := incomingOnly(fx)
 	var p99 [2]float64
 	lost, dead := 0, 0
-	for i, phase := range []string{"none refused", "every hundredth refused"} {
+	for i, phase := range []string{"no rejections", "1% rejected"} {
 		if i == 1 {
 			hook.SetBehavior(receiver.Behavior{RejectSuffix: rejectedSuffix})
 		}
@@ -54,11 +54,11 @@ func rejectedEvents(ctx context.Context, fx *harness.Fixture, r *harness.Result)
 		}
 		waits, missing := awaitArrivals(ctx, hook, wanted)
 		lost += len(missing)
-		r.NoteAll("it has no event: %s", missing)
-		r.RecordDurations("from phone to webhook, "+phase, waits, 0, 0, 0)
+		r.NoteAll("no event for message %s", missing)
+		r.RecordDurations("webhook latency, "+phase, waits, 0, 0, 0)
 		p99[i] = quantile.Ms(waits, 0.99)
 	}
-	r.AtMost("added to the p99 by refused events", p99[1]-p99[0], "ms", harness.Millis(maxHold))
+	r.AtMost("latency p99 added by rejections", p99[1]-p99[0], "ms", harness.Millis(maxHold))
 	r.RequireZero("messages without an event", lost)
 	// The last message may have been rejected, and only a later success shows that the endpoint is healthy.
 	last := workload.Message{Account: fx.Accounts[0], Phone: harness.WriterTo(fx.Accounts[0]), Text: "the last one"}
@@ -69,8 +69,8 @@ func rejectedEvents(ctx context.Context, fx *harness.Fixture, r *harness.Result)
 	if err != nil {
 		return err
 	}
-	r.Record("messages refused", float64(dead), "")
-	r.RequireZero("of them no dead letters", dead-webhook.Dead)
+	r.Record("messages rejected", float64(dead), "")
+	r.RequireZero("rejected messages without a dead letter", dead-webhook.Dead)
 	return checkOrder(ctx, fx, r, hook.Findings(), l)
 }
 
@@ -100,16 +100,16 @@ func endpointDown(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 		_, missing := awaitArrivals(ctx, hook, incoming)
 		lost = append(lost, missing...)
 		if status == http.StatusServiceUnavailable {
-			r.Record("from its return until all had arrived", harness.Millis(time.Since(recovered)), "ms")
+			r.Record("time to deliver the backlog after 503", harness.Millis(time.Since(recovered)), "ms")
 			outOfOrder = hook.Findings().OutOfOrder
 		} else {
-			r.Record("the same after 404", harness.Millis(time.Since(recovered)), "ms")
+			r.Record("time to deliver the backlog after 404", harness.Millis(time.Since(recovered)), "ms")
 		}
 	}
-	r.Record("messages while it was away", float64(len(l.Incoming())), "")
-	r.Record("calls that it refused", float64(hook.Findings().Failed), "")
+	r.Record("messages during the outages", float64(len(l.Incoming())), "")
+	r.Record("deliveries rejected", float64(hook.Findings().Failed), "")
 	r.RequireZero("messages without an event", len(lost))
-	r.NoteAll("it has no event: %s", lost)
+	r.NoteAll("no event for message %s", lost)
 	webhook, err := awaitSettled(ctx, fx, 0, id)
 	if err != nil {
 		return err
@@ -167,7 +167,7 @@ func awaitArrivals(ctx context.Context, hook *receiver.Receiver, incoming []work
 func awaitSettled(ctx context.Context, fx *harness.Fixture, c ownership.Cliente, id string) (webhook cluster.Webhook, err error) {
 	waitCtx, cancel := context.WithTimeout(ctx, 2*fx.Opts.For+drainTimeout)
 	defer cancel()
-	err = testkit.Await(waitCtx, "a webhook without waiting events", func(ctx context.Context) (bool, string, error) {
+	err = testkit.Await(waitCtx, "the webhook's queue to drain", func(ctx context.Context) (bool, string, error) {
 		webhook, err = fx.Balancer.Client().Webhook(ctx, c, id)
 		return err == nil && webhook.Waiting == 0, fmt.Sprintf("%d pending, %v", webhook.Waiting, err), nil
 	})
@@ -178,7 +178,7 @@ func awaitSettled(ctx context.Context, fx *harness.Fixture, c ownership.Cliente,
 func checkOrder(ctx context.Context, fx *harness.Fixture, r *harness.Result, f receiver.Findings, l *workload.Load) error {
 	r.RequireZero("events out of order", len(f.OutOfOrder))
 	r.NoteAll("out of order: %s", f.OutOfOrder)
-	r.RequireZero("messages with two events", len(f.Duplicated))
-	r.NoteAll("two events: %s", f.Duplicated)
+	r.RequireZero("messages with duplicated events", len(f.Duplicated))
+	r.NoteAll("duplicated event: %s", f.Duplicated)
 	return fx.Check(ctx, r, l, 0)
 }

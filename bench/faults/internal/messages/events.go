@@ -173,16 +173,16 @@ func checkEvents(ctx context.Context, fx *harness.Fixture, r *harness.Result, l 
 	f := hook.Findings()
 	r.Record("messages with an event", float64(len(all)-len(lost)), "")
 	r.RequireZero("messages without an event", len(lost))
-	r.NoteAll("it has no event: %s", lost)
+	r.NoteAll("no event for message %s", lost)
 	r.RequireZero("events out of order", len(f.OutOfOrder))
 	r.NoteAll("out of order: %s", f.OutOfOrder)
-	r.RequireZero("messages with two events", len(f.Duplicated))
-	r.NoteAll("two events: %s", f.Duplicated)
-	r.RequireZero("calls not signed as they must be", len(f.Forged))
-	r.NoteAll("not signed: %s", f.Forged)
-	r.RequireZero("kept for an absent account, and out of order", len(workload.Compare(queued, webhookArrivals(hook, queued)).Reordered))
-	r.Record("calls that failed as ordered", float64(f.Failed), "")
-	r.Record("events that came again", float64(f.Repeated), "")
+	r.RequireZero("messages with duplicated events", len(f.Duplicated))
+	r.NoteAll("duplicated event: %s", f.Duplicated)
+	r.RequireZero("deliveries with an invalid signature", len(f.Forged))
+	r.NoteAll("invalid signature: %s", f.Forged)
+	r.RequireZero("offline backlog events out of order", len(workload.Compare(queued, webhookArrivals(hook, queued)).Reordered))
+	r.Record("injected delivery failures", float64(f.Failed), "")
+	r.Record("events redelivered", float64(f.Repeated), "")
 	var waits, netWaits, after []time.Duration
 	var late []string
 	for _, m := range l.Incoming() {
@@ -196,15 +196,15 @@ func checkEvents(ctx context.Context, fx *harness.Fixture, r *harness.Result, l 
 			after = append(after, wait)
 			continue
 		case wait > maxEventLatency:
-			late = append(late, fmt.Sprintf("%s to cliente %s, written %s, at the webhook %s as %s, %d calls before", m.ID, m.Account,
+			late = append(late, fmt.Sprintf("%s to account %s: sent at %s, delivered at %s as %s after %d failures", m.ID, m.Account,
 				m.Started.Format("15:04:05.000"), a.At.Format("15:04:05.000"), a.ID, a.Failed))
 		}
 		waits, netWaits = append(waits, a.At.Sub(m.Started)), append(netWaits, wait)
 	}
-	r.RecordDurations("from phone to webhook", waits, 0, 0, 0)
-	r.RecordDurations("of it while nothing was away", netWaits, 0, 0, maxEventLatency)
+	r.RecordDurations("webhook latency", waits, 0, 0, 0)
+	r.RecordDurations("webhook latency excluding outages", netWaits, 0, 0, maxEventLatency)
 	r.NoteAll("late: %s", late)
-	r.RecordDurations("from an absent account's return to the webhook", after, 0, 0, 0)
+	r.RecordDurations("webhook latency after reconnecting", after, 0, 0, 0)
 	fx.Explain(r, lost)
 	return nil
 }

@@ -151,7 +151,7 @@ func (f *fileLoad) finish(ctx context.Context, r *harness.Result, maxFailures in
 		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", kinds[kind], kind))
 	}
 	r.AtMost("callers that ended with an error", float64(len(rejected)), "", 0)
-	r.NoteAll("refused: %s", rejected)
+	r.NoteAll("rejected: %s", rejected)
 	r.RecordDurations("send wait", waits, 0, 0, 0)
 	if err := errors.Join(fx.Emulator.ClearFaults(ctx), checkFiles(ctx, fx, r, want)); err != nil {
 		return err
@@ -170,8 +170,8 @@ func checkFiles(ctx context.Context, fx *harness.Fixture, r *harness.Result, wan
 		if len(a.Missing) == 0 || time.Now().After(end) {
 			r.RequireZero("files lost", len(a.Missing))
 			r.NoteAll("not on the phone: %s", a.Missing)
-			r.RequireZero("files doubled", len(a.Duplicated))
-			r.NoteAll("doubled: %s", a.Duplicated)
+			r.RequireZero("files duplicated", len(a.Duplicated))
+			r.NoteAll("duplicated: %s", a.Duplicated)
 			r.RequireZero("files damaged", len(a.Damaged))
 			r.NoteAll("damaged: %s", a.Damaged)
 			return nil

@@ -28,8 +28,8 @@ func filesHosts(ctx context.Context, fx *harness.Fixture, r *harness.Result) err
 		name   string
 		faults []fault.Fault
 	}{
-		{"all is well", nil}, {"a host is dead", []fault.Fault{dead}}, {"the authorisation has ended", []fault.Fault{expired}},
-		{"the connection is cut at half", []fault.Fault{cut}}, {"all of this happens", []fault.Fault{dead, expired, cut}},
+		{"no fault", nil}, {"one host down", []fault.Fault{dead}}, {"expired authorization", []fault.Fault{expired}},
+		{"a dropped connection", []fault.Fault{cut}}, {"all three faults", []fault.Fault{dead, expired, cut}},
 	} {
 		d := generator.Document(fmt.Sprintf("hosts-%d.bin", n))
 		sent = append(sent, d)
@@ -61,8 +61,8 @@ func filesHosts(ctx context.Context, fx *harness.Fixture, r *harness.Result) err
 		if err != nil {
 			return err
 		}
-		r.Record("requests that media hosts failed where "+phase.name, float64(failures), "")
-		r.AtMost("sent in all where "+phase.name, float64(size)/1e6, "MB", maxUploadRatio*float64(fx.Opts.Size)/1e6)
+		r.Record("failed media requests with "+phase.name, float64(failures), "")
+		r.AtMost("sent in all with "+phase.name, float64(size)/1e6, "MB", maxUploadRatio*float64(fx.Opts.Size)/1e6)
 		if err := fx.Emulator.ClearFaults(ctx); err != nil {
 			return err
 		}

@@ -42,6 +42,6 @@ func filesRolling(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 		return err
 	}
 	r.Record("under way at each stop, at least", float64(minInFlight), "")
-	r.AtMost("exit codes other than 0", float64(badExits), "", 0)
+	r.AtMost("non-zero exit codes", float64(badExits), "", 0)
 	return f.finish(ctx, r, 0)
 }

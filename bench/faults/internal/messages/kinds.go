@@ -67,8 +67,8 @@ func kinds(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	r.Record("types", float64(len(all)), "")
 	r.RequireZero("types that did not arrive", len(missing))
 	r.NoteAll("did not arrive: %s", missing)
-	r.RequireZero("problems of the phone", len(problems))
-	r.NoteAll("the phone says: %s", problems)
+	r.RequireZero("problems found by the phone", len(problems))
+	r.NoteAll("the phone reports: %s", problems)
 	return fx.Check(ctx, r, nil, 0)
 }
 

@@ -76,9 +76,9 @@ func lookups(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 	if err := fx.Emulator.ClearFaults(ctx); err != nil {
 		return err
 	}
-	r.Record("texts", float64(fx.Opts.Many), "")
-	r.Record("numbers", float64(len(people)), "")
-	r.Record("texts a second", float64(fx.Opts.Many)/took.Seconds(), "")
+	r.Record("messages", float64(fx.Opts.Many), "")
+	r.Record("recipient numbers", float64(len(people)), "")
+	r.Record("messages/s", float64(fx.Opts.Many)/took.Seconds(), "")
 	if err := checkLookups(ctx, fx, r, people, l.Outgoing()); err != nil {
 		return err
 	}
@@ -151,16 +151,16 @@ func checkLookups(ctx context.Context, fx *harness.Fixture, r *harness.Result, p
 			abandoned = append(abandoned, description)
 		}
 	}
-	r.Record("texts to nobody, refused", float64(unregistered), "")
-	r.Record("requests that were put off", float64(throttled), "")
-	r.RequireZero("404 for somebody who is there", len(wrong404s))
+	r.Record("messages to unregistered numbers rejected", float64(unregistered), "")
+	r.Record("requests throttled with 429", float64(throttled), "")
+	r.RequireZero("404s for registered numbers", len(wrong404s))
 	r.NoteAll("404: %s", wrong404s)
-	r.RequireZero("lost texts", len(lost))
+	r.RequireZero("lost messages", len(lost))
 	r.NoteAll("lost: %s", lost)
-	r.RequireZero("doubled texts", len(duplicated))
-	r.NoteAll("doubled: %s", duplicated)
-	r.AtMost("texts never acknowledged", float64(len(abandoned)), "", 0)
-	r.NoteAll("given up: %s", abandoned)
+	r.RequireZero("duplicated messages", len(duplicated))
+	r.NoteAll("duplicated: %s", duplicated)
+	r.AtMost("messages never acknowledged", float64(len(abandoned)), "", 0)
+	r.NoteAll("abandoned: %s", abandoned)
 	events, err := fx.Emulator.Events(ctx, 0)
 	queries, throttledQueries := 0, 0
 	for _, e := range events {
@@ -171,7 +171,7 @@ func checkLookups(ctx context.Context, fx *harness.Fixture, r *harness.Result, p
 			}
 		}
 	}
-	r.Record("look-ups", float64(queries), "")
-	r.Record("look-ups throttled", float64(throttledQueries), "")
+	r.Record("lookups", float64(queries), "")
+	r.Record("lookups throttled", float64(throttledQueries), "")
 	return err
 }

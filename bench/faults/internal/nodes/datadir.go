@@ -31,7 +31,7 @@ func dataDirLost(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 		if round%2 == 0 {
 			node.Kill()
 		} else if code, err := node.Terminate(ctx); err != nil || code != 0 {
-			r.NoteAll("%s", []string{"the node did not end as ordered"})
+			r.NoteAll("%s", []string{"the node did not exit cleanly on SIGTERM"})
 		}
 		if err := os.RemoveAll(filepath.Join(fx.Dir(), node.Name())); err != nil {
 			return err
@@ -47,7 +47,7 @@ func dataDirLost(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 			return err
 		}
 	}
-	r.Record("times made anew", float64(len(recoveries)), "")
-	r.RecordDurations("from the start to all READY", recoveries, 0, 0, harness.RecoveryTimeout)
+	r.Record("data directory losses", float64(len(recoveries)), "")
+	r.RecordDurations("time until all accounts are READY", recoveries, 0, 0, harness.RecoveryTimeout)
 	return fx.Finish(ctx, r, l, -1, -1, 0)
 }

@@ -66,7 +66,7 @@ func herd(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	if err != nil {
 		return err
 	}
-	r.RecordDurations("requested, READY", waits, 0, 0, 2*time.Second)
+	r.RecordDurations("time to READY for a requested account", waits, 0, 0, 2*time.Second)
 	for _, c := range fx.Accounts {
 		if _, err := fx.Timeline.AwaitLogin(waitCtx, c, start); err != nil {
 			return fmt.Errorf("account %s has not logged in: %w", c, err)
@@ -75,7 +75,7 @@ func herd(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	logins := fx.Timeline.Logins(start, time.Now())
 	slices.SortFunc(logins, time.Time.Compare)
 	r.Record("logins", float64(len(logins)), "")
-	r.Record("all logged in after", harness.Millis(logins[len(logins)-1].Sub(start)), "ms")
+	r.Record("all accounts logged in after", harness.Millis(logins[len(logins)-1].Sub(start)), "ms")
 	// An idle node allows a burst of one second's worth of logins, and then keeps to its rate.
 	for _, span := range []int{1, 5} {
 		r.AtMost(fmt.Sprintf("most logins in %d s", span), float64(maxInWindow(logins, time.Duration(span)*time.Second)), "",
@@ -86,7 +86,7 @@ func herd(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 		if err != nil {
 			return err
 		}
-		r.Record(n.Name()+" resident", rss, "MB")
+		r.Record(n.Name()+" resident memory", rss, "MB")
 	}
 	return fx.Finish(ctx, r, fx.StartUsualLoad(ctx), 0, -1, 0)
 }

@@ -52,6 +52,6 @@ func kill(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	r.RecordDurations("login elsewhere", logins, 0, 0, 0)
 	r.RecordDurations("READY elsewhere", gaps, 1500*time.Millisecond, 3*time.Second, 0)
 	others := fx.Timeline.Gaps(harness.Without(fx.Accounts, owned), killed, time.Now())
-	r.AtMost("gaps of other nodes' clientes", float64(len(others)), "", 0)
+	r.AtMost("gaps in other nodes' connections", float64(len(others)), "", 0)
 	return fx.Finish(ctx, r, l, -1, -1, 0)
 }

@@ -161,17 +161,17 @@ func (stats *readStats) add(a readResult) {
 	defer stats.mu.Unlock()
 	switch {
 	case a.err != nil: // the node is paused or dead, and a client would try another
-		stats.kinds["no answer"]++
+		stats.kinds["no response"]++
 		return
 	case a.status == http.StatusServiceUnavailable:
 		stats.kinds["503"]++
 	case unpaired(a.status, a.body):
 		stats.wrong = append(stats.wrong, fmt.Sprintf("%s GET %s: %d %.300s", time.Now().Format("15:04:05.000"), a.path, a.status, a.body))
 	case a.status != http.StatusOK && a.status != http.StatusConflict:
-		stats.kinds[fmt.Sprintf("%d of %s", a.status, a.route)]++
+		stats.kinds[fmt.Sprintf("status %d from %s", a.status, a.route)]++
 	}
 	if a.paused {
-		stats.kinds["answer of a node that had stood still"]++
+		stats.kinds["response from a node that was paused"]++
 		return
 	}
 	stats.waits = append(stats.waits, a.took)
@@ -202,10 +202,10 @@ func unpaired(status int, body []byte) bool {
 }
 
 func (stats *readStats) record(r *harness.Result) {
-	r.Record("answers", float64(len(stats.waits)), "")
-	r.RequireZero("answers that take a paired cliente for an unpaired one", len(stats.wrong))
-	r.NoteAll("wrong: %s", stats.wrong)
-	r.RecordDurations("answer", stats.waits, 0, 0, harness.ReadTimeout)
+	r.Record("responses", float64(len(stats.waits)), "")
+	r.RequireZero("paired accounts reported as unpaired", len(stats.wrong))
+	r.NoteAll("reported as unpaired: %s", stats.wrong)
+	r.RecordDurations("read latency", stats.waits, 0, 0, harness.ReadTimeout)
 	for _, kind := range harness.SortedKeys(stats.kinds) {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", stats.kinds[kind], kind))
 	}

@@ -64,6 +64,6 @@ func pause(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 		fx.Opts.Logf("all READY %v after resuming", time.Since(resumed).Round(time.Millisecond))
 	}
 	r.Record("pauses", float64(fx.Opts.Rounds), "")
-	r.RecordDurations("takeover after a pause", takeovers, 0, 0, 0)
+	r.RecordDurations("failover time", takeovers, 0, 0, 0)
 	return fx.Finish(ctx, r, l, -1, -1, -1)
 }

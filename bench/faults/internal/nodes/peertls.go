@@ -47,7 +47,7 @@ func peerTLS(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 			return errors.Join(fmt.Errorf("%s still responds without TLS: %s", n.Name(), resp.Status), resp.Body.Close())
 		}
 	}
-	r.AtMost("exit codes other than 0", float64(badExits), "", 0)
-	r.RecordDurations("gap", fx.Timeline.Gaps(fx.Accounts, start, time.Now()), 0, 0, 0)
+	r.AtMost("non-zero exit codes", float64(badExits), "", 0)
+	r.RecordDurations("downtime", fx.Timeline.Gaps(fx.Accounts, start, time.Now()), 0, 0, 0)
 	return fx.Finish(ctx, r, l, 0, 2*time.Second, 0)
 }

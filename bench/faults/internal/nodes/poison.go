@@ -50,14 +50,14 @@ func poison(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	s.awaitQuiet(ctx)
 	deaths := s.close()
 	fx.AwaitReady(ctx, r)
-	r.Record("clientes of others", float64(len(fx.Accounts)), "")
-	r.AtMost("processes that died", float64(deaths), "", 2)
-	r.RecordDurations("gap of others", fx.Timeline.Gaps(fx.Accounts, start, time.Now()), 1500*time.Millisecond, 3*time.Second, 0)
+	r.Record("other accounts", float64(len(fx.Accounts)), "")
+	r.AtMost("node crashes", float64(deaths), "", 2)
+	r.RecordDurations("other accounts' downtime", fx.Timeline.Gaps(fx.Accounts, start, time.Now()), 1500*time.Millisecond, 3*time.Second, 0)
 	quarantined, err := inState(ctx, fx, "ERROR", culprit)
 	if err != nil {
 		return err
 	}
-	r.AtMost("culprits that do not rest", float64(1-len(quarantined)), "", 0)
+	r.AtMost("crashing accounts not quarantined", float64(1-len(quarantined)), "", 0)
 	if err := fx.KillRepeatedly(ctx, r); err != nil {
 		return err
 	}
@@ -65,8 +65,8 @@ func poison(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	if err != nil {
 		return err
 	}
-	r.RequireZero("clientes that a kill convicted", len(wronglyQuarantined))
-	r.NoteAll("at rest, and innocent: %s", wronglyQuarantined)
+	r.RequireZero("accounts wrongly quarantined", len(wronglyQuarantined))
+	r.NoteAll("wrongly quarantined: %s", wronglyQuarantined)
 	return fx.Finish(ctx, r, l, -1, -1, 0)
 }
 
@@ -85,7 +85,7 @@ func inState(ctx context.Context, fx *harness.Fixture, state string, accounts ..
 				if s.State == state {
 					mu.Lock()
 					defer mu.Unlock()
-					matches = append(matches, fmt.Sprintf("cliente %s at %s", c, s.Owner))
+					matches = append(matches, fmt.Sprintf("account %s on %s", c, s.Owner))
 				}
 				return true, "", nil
 			})

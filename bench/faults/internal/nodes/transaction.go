@@ -82,9 +82,9 @@ func transactionHeld(ctx context.Context, fx *harness.Fixture, r *harness.Result
 	if err := victim.Resume(); err != nil {
 		return err
 	}
-	r.RecordDurations("takeover of its other clientes", takenOver, 0, 0, 0)
-	r.Record("takeover of the held one", harness.Millis(late), "ms")
-	r.AtMost("later by", harness.Millis(late)-quantile.Ms(takenOver, 1), "ms", 2500)
+	r.RecordDurations("failover time of unlocked accounts", takenOver, 0, 0, 0)
+	r.Record("failover time of the locked account", harness.Millis(late), "ms")
+	r.AtMost("failover delay caused by the lock", harness.Millis(late)-quantile.Ms(takenOver, 1), "ms", 2500)
 	for _, n := range fx.Nodes() {
 		r.NoteAll(n.Name()+": %s", harness.LogLines(n, "raising the fence timed out"))
 	}

@@ -58,9 +58,9 @@ func diskFull(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 		return err
 	}
 	returned := time.Now()
-	r.Record("no space for", returned.Sub(start).Seconds(), "s")
-	r.AtMost("nodes that called themselves ready", float64(len(fx.Nodes())-notReady), "", 0)
-	r.Record("logins meanwhile", float64(len(fx.Timeline.Logins(start, returned))), "")
+	r.Record("disk full for", returned.Sub(start).Seconds(), "s")
+	r.AtMost("nodes wrongly reporting ready", float64(len(fx.Nodes())-notReady), "", 0)
+	r.Record("logins during the fault", float64(len(fx.Timeline.Logins(start, returned))), "")
 	if fx.Store.Server != nil && !fx.Store.Server.Running() { // Postgres exits if it can't write its WAL
 		if err := fx.Store.Server.Run(ctx); err != nil {
 			return err
@@ -71,7 +71,7 @@ func diskFull(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 	if err != nil {
 		return err
 	}
-	r.RecordDurations("sent again after its return", delays, 0, 0, 5*time.Second)
+	r.RecordDurations("time to first send after the outage", delays, 0, 0, 5*time.Second)
 	harness.RecordLastFailure(r, l, returned, 5*time.Second)
 	return fx.Finish(ctx, r, l, -1, -1, 0)
 }

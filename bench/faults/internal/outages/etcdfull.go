@@ -63,9 +63,9 @@ func etcdFull(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 	if err != nil {
 		return err
 	}
-	r.RecordDurations("answer for a cliente without an owner", waits, 0, 0, maxFailFastLatency)
+	r.RecordDurations("latency for ownerless accounts", waits, 0, 0, maxFailFastLatency)
 	for _, kind := range harness.SortedKeys(kinds) {
-		r.Notes = append(r.Notes, fmt.Sprintf("without an owner: %d × %s", kinds[kind], kind))
+		r.Notes = append(r.Notes, fmt.Sprintf("ownerless accounts: %d × %s", kinds[kind], kind))
 	}
 	if err := checkReasonReported(ctx, fx, r, victim); err != nil {
 		return err
@@ -74,7 +74,7 @@ func etcdFull(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 		return err
 	}
 	others := harness.Without(fx.Accounts, owned)
-	r.AtMost("gaps of other nodes' clientes", float64(len(fx.Timeline.Gaps(others, killed, time.Now()))), "", 0)
+	r.AtMost("gaps in other nodes' connections", float64(len(fx.Timeline.Gaps(others, killed, time.Now()))), "", 0)
 	if err := freeEtcd(ctx, client, endpoints); err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func etcdFull(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 		}
 		delays = append(delays, max(0, at.Sub(freed)))
 	}
-	r.RecordDurations("login elsewhere once there is space", delays, 0, 0, 30*time.Second)
+	r.RecordDurations("time to login after space is freed", delays, 0, 0, 30*time.Second)
 	if err := victim.Start(ctx); err != nil {
 		return err
 	}
@@ -164,7 +164,7 @@ func requestAll(ctx context.Context, fx *harness.Fixture, accounts []ownership.C
 			defer mu.Unlock()
 			waits = append(waits, time.Since(start))
 			if err == nil {
-				kinds["answered"]++
+				kinds["succeeded"]++
 			} else {
 				kinds[harness.ErrorKind(err)]++
 			}
@@ -194,8 +194,8 @@ func checkReasonReported(ctx context.Context, fx *harness.Fixture, r *harness.Re
 			logged++
 		}
 	}
-	r.Record("nodes whose /readyz says why", float64(reported), "")
-	r.Record("nodes whose log says why", float64(logged), "")
-	r.AtMost("it is said nowhere", float64(2-min(reported, 1)-min(logged, 1)), "", 0)
+	r.Record("nodes reporting the cause in /readyz", float64(reported), "")
+	r.Record("nodes logging the cause", float64(logged), "")
+	r.AtMost("diagnostics missing the cause (/readyz, log)", float64(2-min(reported, 1)-min(logged, 1)), "", 0)
 	return nil
 }

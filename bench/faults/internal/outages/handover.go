@@ -44,8 +44,8 @@ func cutWhatsApp(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 func checkHandover(fx *harness.Fixture, r *harness.Result, within time.Duration) func(*partition) {
 	return func(c *partition) {
 		moved := fx.Timeline.Moved(c.owned, c.at, c.until)
-		r.RequireZero("clientes that stayed", len(c.owned)-len(moved))
-		r.RecordDurations("login elsewhere after the cut", moved, 0, 0, within)
+		r.RequireZero("accounts not handed over", len(c.owned)-len(moved))
+		r.RecordDurations("time from partition to login on another node", moved, 0, 0, within)
 	}
 }
 
@@ -95,7 +95,7 @@ func cutAll(ctx context.Context, fx *harness.Fixture, r *harness.Result, rules d
 	for node, accounts := range before {
 		moved += len(slices.DeleteFunc(slices.Clone(accounts), func(c ownership.Cliente) bool { return slices.Contains(after[node], c) }))
 	}
-	r.Record("nodes with clientes", float64(len(before)), "")
-	r.RequireZero("clientes that moved", moved)
+	r.Record("nodes with accounts", float64(len(before)), "")
+	r.RequireZero("accounts moved", moved)
 	return fx.Finish(ctx, r, l, -1, -1, maxOverlaps)
 }

@@ -45,7 +45,7 @@ func leaderKilled(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 	}
 	r.Record("leaders killed", float64(fx.Opts.Rounds), "")
 	r.AtMost("extra logins", float64(len(fx.Timeline.Logins(start, time.Now()))), "", 0)
-	r.AtMost("sessions lost", float64(len(fx.Timeline.Gaps(fx.Accounts, start, time.Now()))), "", 0)
+	r.AtMost("account disconnections", float64(len(fx.Timeline.Gaps(fx.Accounts, start, time.Now()))), "", 0)
 	return fx.Finish(ctx, r, l, 0, -1, 0)
 }
 

@@ -62,7 +62,7 @@ func oldStore(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 		starts.Go(func() error { return n.Start(startCtx) })
 	}
 	for _, n := range fx.Nodes() {
-		if err := testkit.Await(startCtx, n.Name()+"'s reason", func(ctx context.Context) (bool, string, error) {
+		if err := testkit.Await(startCtx, n.Name()+" to mention "+acceptCommand+" in /readyz", func(ctx context.Context) (bool, string, error) {
 			_, body, err := harness.Get(ctx, n.URL()+"/readyz", harness.FirstAccount)
 			return err == nil && strings.Contains(string(body), acceptCommand), string(body), nil
 		}); err != nil {
@@ -72,7 +72,7 @@ func oldStore(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 	if err := testkit.Sleep(ctx, observeFor); err != nil {
 		return err
 	}
-	r.RequireZero("logins before the order", len(fx.Timeline.Logins(started, time.Now())))
+	r.RequireZero("logins before accept-backup", len(fx.Timeline.Logins(started, time.Now())))
 	if err := checkCommandIsNamed(ctx, fx, r); err != nil {
 		return err
 	}
@@ -88,7 +88,7 @@ func oldStore(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 		return err
 	}
 	fx.AwaitReady(ctx, r)
-	r.Record("all READY after the order", time.Since(accepted).Seconds(), "s")
+	r.Record("time from accept-backup to all accounts READY", time.Since(accepted).Seconds(), "s")
 	if err := exchangeMessages(ctx, fx, l, groups); err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func advanceOneDay(ctx context.Context, fx *harness.Fixture) error {
 	if err := fx.Audit.DB.QueryRowContext(ctx, advance, counterPerDay).Scan(&from); err != nil {
 		return err
 	}
-	return testkit.Await(ctx, "the next advance", func(ctx context.Context) (bool, string, error) {
+	return testkit.Await(ctx, "the database's counter to advance", func(ctx context.Context) (bool, string, error) {
 		var now int64
 		err := fx.Audit.DB.QueryRowContext(ctx, "SELECT counter FROM birth").Scan(&now)
 		return now > from, fmt.Sprint(now), err
@@ -163,7 +163,7 @@ func checkCommandIsNamed(ctx context.Context, fx *harness.Fixture, r *harness.Re
 			missing++
 		}
 	}
-	r.RequireZero("places that do not name the order", missing)
+	r.RequireZero("diagnostics that omit accept-backup", missing)
 	return nil
 }
 

@@ -62,10 +62,10 @@ func runPartition(ctx context.Context, fx *harness.Fixture, r *harness.Result, m
 		return err
 	}
 	moved := len(fx.Timeline.Moved(owned, c.at, c.until))
-	r.Record("its clientes", float64(len(owned)), "")
-	r.Record("of these logged in elsewhere", float64(moved), "")
+	r.Record("accounts on the partitioned node", float64(len(owned)), "")
+	r.Record("accounts that failed over", float64(moved), "")
 	check(c)
-	r.Notes = append(r.Notes, "cut "+c.at.Format("15:04:05.000")+", healed "+c.until.Format("15:04:05.000"))
+	r.Notes = append(r.Notes, "partitioned at "+c.at.Format("15:04:05.000")+", healed at "+c.until.Format("15:04:05.000"))
 	r.NoteAll(victim.Name()+": %s", warnings(victim.Log()[logOffset:]))
 	return fx.Finish(ctx, r, l, -1, -1, maxOverlaps)
 }
@@ -118,14 +118,14 @@ func isolate(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 		return []string{`oifname "lo" accept`, "drop"}, []string{`iifname "lo" accept`, "drop"}
 	}
 	return runPartition(ctx, fx, r, -1, all, func(c *partition) {
-		r.Record("lease end after", msSince(c.leaseEnd, c.at), "ms")
+		r.Record("lease expired after", msSince(c.leaseEnd, c.at), "ms")
 		var late []time.Duration
 		for _, after := range fx.Timeline.Moved(c.owned, c.at, c.until) {
 			late = append(late, c.at.Add(after).Sub(c.leaseEnd))
 		}
-		r.RecordDurations("login after the lease's end", late, 0, 2*time.Second, 0)
-		r.AtMost("stopped by itself after the lease's end", msSince(c.stopped, c.leaseEnd), "ms", 0)
-		r.AtMost("not taken over", float64(len(c.owned)-len(late)), "", 0)
+		r.RecordDurations("time from lease expiry to login", late, 0, 2*time.Second, 0)
+		r.AtMost("session stop time relative to lease expiry", msSince(c.stopped, c.leaseEnd), "ms", 0)
+		r.AtMost("accounts not taken over", float64(len(c.owned)-len(late)), "", 0)
 	})
 }
 
@@ -152,8 +152,8 @@ func cutEtcdStore(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 		return append(out, storeOut...), append(in, storeIn...)
 	}, func(c *partition) {
 		check(c)
-		r.Record("lease end after", msSince(c.leaseEnd, c.at), "ms")
-		r.AtMost("stopped by itself after the lease's end", msSince(c.stopped, c.leaseEnd), "ms", 0)
+		r.Record("lease expired after", msSince(c.leaseEnd, c.at), "ms")
+		r.AtMost("session stop time relative to lease expiry", msSince(c.stopped, c.leaseEnd), "ms", 0)
 	})
 }
 
@@ -171,8 +171,8 @@ func checkGaps(fx *harness.Fixture, r *harness.Result, p99 time.Duration) func(*
 		if len(gaps) == 0 {
 			p99 = 0 // no socket was lost, so the threshold doesn't apply
 		}
-		r.RecordDurations("gap", gaps, 0, p99, 0)
+		r.RecordDurations("downtime", gaps, 0, p99, 0)
 		others := fx.Timeline.Gaps(harness.Without(fx.Accounts, c.owned), c.at, time.Now())
-		r.AtMost("gaps of other nodes' clientes", float64(len(others)), "", 0)
+		r.AtMost("gaps in other nodes' connections", float64(len(others)), "", 0)
 	}
 }

@@ -54,9 +54,9 @@ func etcdOutage(ctx context.Context, fx *harness.Fixture, r *harness.Result, sto
 	if err := testkit.Sleep(ctx, afterEtcd); err != nil {
 		return err
 	}
-	r.Record("etcd away", time.Since(outageStart).Seconds()-afterEtcd.Seconds(), "s")
+	r.Record("etcd downtime", time.Since(outageStart).Seconds()-afterEtcd.Seconds(), "s")
 	r.AtMost("extra logins", float64(len(fx.Timeline.Logins(outageStart, time.Now()))), "", 0)
-	r.AtMost("sessions lost", float64(len(fx.Timeline.Gaps(fx.Accounts, outageStart, time.Now()))), "", 0)
+	r.AtMost("account disconnections", float64(len(fx.Timeline.Gaps(fx.Accounts, outageStart, time.Now()))), "", 0)
 	return fx.Finish(ctx, r, l, 0, -1, 0)
 }
 
@@ -89,8 +89,8 @@ func postgresOutage(ctx context.Context, fx *harness.Fixture, r *harness.Result,
 	if err != nil {
 		return err
 	}
-	r.Record("Postgres away", returned.Sub(start).Seconds(), "s")
-	r.RecordDurations("sent again after its return", delays, 0, 0, 5*time.Second)
+	r.Record("Postgres downtime", returned.Sub(start).Seconds(), "s")
+	r.RecordDurations("time to first send after the outage", delays, 0, 0, 5*time.Second)
 	r.Record("extra logins", float64(len(fx.Timeline.Logins(start, time.Now()))), "")
 	harness.RecordLastFailure(r, l, returned, 5*time.Second)
 	return fx.Finish(ctx, r, l, -1, -1, 0)

@@ -48,7 +48,7 @@ func oneKey(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 		return err
 	}
 	waits, _ := p.collect()
-	r.Record("others' answer before p99", quantile.Ms(waits, 0.99), "ms")
+	r.Record("other accounts' latency p99 before the flood", quantile.Ms(waits, 0.99), "ms")
 	if err := stallLogin(ctx, fx, slow); err != nil {
 		return err
 	}
@@ -56,14 +56,14 @@ func oneKey(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	start := time.Now()
 	flood := startFlood(ctx, fx, entry, slow, fx.Opts.Many)
 	flood.written.Wait() // opening this many connections takes seconds on a small machine, whatever the server does
-	r.Record("all sent within", harness.Millis(time.Since(start)), "ms")
+	r.Record("time to send all requests", harness.Millis(time.Since(start)), "ms")
 	whileSending, failed := p.collect()
 	flood.completed.Wait()
-	r.Record("all answered within", harness.Millis(time.Since(start)), "ms")
+	r.Record("time until all responses", harness.Millis(time.Since(start)), "ms")
 	whileBlocked, failedLater := p.collect()
-	r.RecordDurations("others' answer while they come", whileSending, 0, 0, harness.ReadTimeout)
-	r.RecordDurations("others' answer while they wait", whileBlocked, 0, othersP99, othersMax)
-	r.AtMost("others' failed requests", float64(failed+failedLater), "", 0)
+	r.RecordDurations("other accounts' latency as the flood arrives", whileSending, 0, 0, harness.ReadTimeout)
+	r.RecordDurations("other accounts' latency while the flood is blocked", whileBlocked, 0, othersP99, othersMax)
+	r.AtMost("other accounts' failed requests", float64(failed+failedLater), "", 0)
 	for _, kind := range harness.SortedKeys(flood.kinds) {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", flood.kinds[kind], kind))
 	}
@@ -163,18 +163,18 @@ func unpairedFlood(ctx context.Context, fx *harness.Fixture, r *harness.Result) 
 	if err != nil {
 		return err
 	}
-	r.Record("asked within", time.Since(start).Seconds(), "s")
+	r.Record("flood duration", time.Since(start).Seconds(), "s")
 	for _, kind := range harness.SortedKeys(kinds) {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", kinds[kind], kind))
 	}
 	waits, failed := p.collect()
-	r.RecordDurations("others' answer", waits, 0, othersP99, othersMax)
-	r.AtMost("others' failed requests", float64(failed), "", 0)
+	r.RecordDurations("other accounts' latency", waits, 0, othersP99, othersMax)
+	r.AtMost("other accounts' failed requests", float64(failed), "", 0)
 	rows, fences, err := countUnpaired(ctx, fx)
 	if err != nil {
 		return err
 	}
-	r.AtMost("unpaired clientes that have rows", float64(rows), "", harness.NodeCount*unpairedLimit)
+	r.AtMost("unpaired accounts in the database", float64(rows), "", harness.NodeCount*unpairedLimit)
 	peakFences := fences
 	for end := time.Now().Add(fx.Opts.For); rows > 0 && time.Now().Before(end); {
 		if err := testkit.Sleep(ctx, rowPollInterval); err != nil {
@@ -185,14 +185,14 @@ func unpairedFlood(ctx context.Context, fx *harness.Fixture, r *harness.Result) 
 		}
 		peakFences = max(peakFences, fences)
 	}
-	r.Record("rows gone after", time.Since(start).Seconds(), "s")
-	r.AtMost("unpaired clientes that have rows for ever", float64(rows), "", 0)
+	r.Record("unpaired accounts removed after", time.Since(start).Seconds(), "s")
+	r.AtMost("unpaired accounts never removed", float64(rows), "", 0)
 	floors, err := fx.Audit.Column(ctx, "SELECT 1 FROM information_schema.tables WHERE table_name LIKE '%floor%'")
 	if err != nil {
 		return err
 	}
 	if len(floors) == 0 { // a floor table could preserve the tokens instead
-		r.AtMost("fences that went with them", float64(peakFences-fences), "", 0)
+		r.AtMost("fences wrongly removed", float64(peakFences-fences), "", 0)
 	}
 	return fx.Finish(ctx, r, l, 0, -1, 0)
 }

@@ -9,14 +9,15 @@ import (
 
 // Scenarios lists this package's scenarios by name, with their full sizes.
 var Scenarios = map[string]harness.Scenario{
-	"one-key": {About: "one caller sends 9,000 messages at once to a cliente that waits", Defaults: harness.Options{Clientes: 30, Many: 9000},
-		Run: oneKey},
-	"unpaired-flood": {About: "somebody asks for thousands of clientes that nobody has paired",
+	"one-key": {About: "one client makes 9,000 concurrent sends from an account that can't log in",
+		Defaults: harness.Options{Clientes: 30, Many: 9000},
+		Run:      oneKey},
+	"unpaired-flood": {About: "a client requests thousands of unpaired accounts",
 		Defaults: harness.Options{Clientes: 30, Many: 3000, For: 6 * time.Minute}, Run: unpairedFlood},
-	"descriptors": {About: "more connections come to a node than it may open files", Defaults: harness.Options{Clientes: 30},
+	"descriptors": {About: "a node gets more connections than its open file limit", Defaults: harness.Options{Clientes: 30},
 		Configure: fewDescriptors,
 		Run:       descriptors},
-	"memory": {About: "thousands of callers without a key declare a megabyte each",
+	"memory": {About: "thousands of unauthenticated requests each declare a 1 MB body",
 		Defaults: harness.Options{Clientes: 3, Rate: 10, Many: 2000, For: 6 * time.Second},
 		Run:      memory},
 }

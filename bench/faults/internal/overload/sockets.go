@@ -75,9 +75,9 @@ func descriptors(ctx context.Context, fx *harness.Fixture, r *harness.Result) er
 		}
 		recoveries = append(recoveries, time.Since(freed))
 	}
-	r.RecordDurations("answers again", recoveries, 0, 0, 5*time.Second)
+	r.RecordDurations("recovery time", recoveries, 0, 0, 5*time.Second)
 	r.AtMost("extra logins", float64(len(fx.Timeline.Logins(start, time.Now()))), "", 0)
-	r.AtMost("sessions lost", float64(len(fx.Timeline.Gaps(fx.Accounts, start, time.Now()))), "", 0)
+	r.AtMost("account disconnections", float64(len(fx.Timeline.Gaps(fx.Accounts, start, time.Now()))), "", 0)
 	return fx.Finish(ctx, r, l, -1, -1, 0)
 }
 
@@ -110,7 +110,7 @@ func memory(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 			return errors.Join(fmt.Errorf("%s port: %w", port.name, err), single.Close())
 		}
 		r.Record(port.name+" port, connections", float64(accepted), "")
-		r.AtMost(port.name+" port, memory more", growth, "MB", maxMemoryGrowth)
+		r.AtMost(port.name+" port, memory growth", growth, "MB", maxMemoryGrowth)
 	}
 	if err := single.Close(); err != nil {
 		return err
