@@ -118,7 +118,7 @@ func (p *Pool) account(number string) (*account, error) {
 	if a, ok := p.accounts[number]; ok {
 		return a, nil
 	}
-	return nil, fmt.Errorf("no account %s", number)
+	return nil, fmt.Errorf("account %s not found", number)
 }
 
 // waitConnected waits for the login to complete.
@@ -163,10 +163,10 @@ func (p *Pool) storedDevices(ctx context.Context, numbers []string) (devices []*
 	for _, number := range numbers {
 		d, err := p.container.GetDevice(ctx, types.JID{User: number, Device: 1, Server: types.DefaultUserServer})
 		if err == nil && d == nil {
-			err = errors.New("not in the store")
+			err = errors.New("not found in the database")
 		}
 		if err != nil {
-			return nil, fmt.Errorf("device of %s: %w", number, err)
+			return nil, fmt.Errorf("load device for %s: %w", number, err)
 		}
 		devices = append(devices, d)
 	}

@@ -165,6 +165,6 @@ func TestInvalidCommands(t *testing.T) {
 		}
 	}
 	if _, _, err := OpenDB("mysql://x"); err == nil {
-		t.Error("OpenDB accepted an unsupported store")
+		t.Error("OpenDB accepted an unsupported database")
 	}
 }

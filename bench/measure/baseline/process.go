@@ -45,7 +45,7 @@ func Start(ctx context.Context, binDir, dir, store, emulatorURL string) (*Proces
 	}
 	p := &Process{}
 	p.Process = process.New(process.Spec{
-		Name: "bare whatsmeow", Path: filepath.Join(binDir, Program), Log: file.Name(),
+		Name: "plain whatsmeow", Path: filepath.Join(binDir, Program), Log: file.Name(),
 		Args: []string{"floor", "--store", store, "--emulator", emulatorURL},
 		Ready: func(_ context.Context, out string) (bool, error) {
 			words, ok := process.ReadyLine(out)
@@ -124,7 +124,7 @@ func (p *Process) call(ctx context.Context, method, path string, in, out any) er
 	transport := &http.Transport{DisableKeepAlives: true}
 	resp, err := transport.RoundTrip(req)
 	if err != nil {
-		return fmt.Errorf("command to bare whatsmeow: %w", err)
+		return fmt.Errorf("send command to plain whatsmeow: %w", err)
 	}
 	defer resp.Body.Close()
 	body, err := io.ReadAll(resp.Body)
@@ -132,7 +132,7 @@ func (p *Process) call(ctx context.Context, method, path string, in, out any) er
 		return err
 	}
 	if resp.StatusCode != http.StatusOK {
-		return errors.New("bare whatsmeow: " + strings.TrimSpace(string(body)))
+		return errors.New("plain whatsmeow: " + strings.TrimSpace(string(body)))
 	}
 	if out == nil {
 		return nil

@@ -26,7 +26,7 @@ func OpenDB(store string) (*sql.DB, string, error) {
 		return db, "sqlite", nil
 	}
 	if !strings.HasPrefix(store, "postgres://") {
-		return nil, "", fmt.Errorf("store %q: want postgres://… or sqlite:FILE", store)
+		return nil, "", fmt.Errorf("unsupported database %q: want postgres://… or sqlite:FILE", store)
 	}
 	db, err := sql.Open("pgx", store)
 	if err != nil {

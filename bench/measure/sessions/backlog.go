@@ -51,7 +51,7 @@ func drainBacklog(ctx context.Context, a *testbed.Accounts, events int, into *re
 	peak := before
 	drainCtx, cancel := testbed.WithTimeout(ctx)
 	defer cancel()
-	err = testkit.AwaitEvery(drainCtx, drainPollInterval, "the backlog at the webhook", func(context.Context) (bool, string, error) {
+	err = testkit.AwaitEvery(drainCtx, drainPollInterval, "waiting for the backlog to drain", func(context.Context) (bool, string, error) {
 		now, err := process.Resident(a.FirstNode().PID())
 		peak = max(peak, now)
 		return hook.Count() >= a.Count*each, fmt.Sprint(hook.Count(), " events"), err
@@ -62,9 +62,10 @@ func drainBacklog(ctx context.Context, a *testbed.Accounts, events int, into *re
 	arrivals := hook.Arrivals(0)
 	took := arrivals[len(arrivals)-1].At.Sub(start)
 	f := hook.Findings()
-	prefix := fmt.Sprintf("a backlog of %d events of %d clientes: ", a.Count*each, a.Count)
-	into.AtLeast(minDrainRate, prefix+"drained", "1/s", float64(len(arrivals))/took.Seconds())
-	into.AtMost(maxBacklogMB, prefix+"memory more while it is drained", "MB", float64(peak-before)/(1<<20))
-	into.AtMost(0, prefix+"out of order, twice under two IDs, or not signed", "", float64(len(f.OutOfOrder)+len(f.Duplicated)+len(f.Forged)))
+	prefix := fmt.Sprintf("backlog of %d events from %d accounts: ", a.Count*each, a.Count)
+	into.AtLeast(minDrainRate, prefix+"drain rate", "1/s", float64(len(arrivals))/took.Seconds())
+	into.AtMost(maxBacklogMB, prefix+"peak memory increase while draining", "MB", float64(peak-before)/(1<<20))
+	into.AtMost(0, prefix+"out-of-order, duplicated or incorrectly signed events", "",
+		float64(len(f.OutOfOrder)+len(f.Duplicated)+len(f.Forged)))
 	return a.Client().DeleteWebhook(ctx, 0, webhook.ID)
 }

@@ -19,8 +19,8 @@ const maxCloudCPU = 1.1 // relative to the CPU of a text sent with POST /send
 
 // Cloud compares the cost of a text sent through the Cloud API routes with one sent with POST /send.
 type Cloud struct {
-	Clientes int `default:"50" help:"How many send at once."`
-	Each     int `default:"80" help:"Texts that each of them sends in a round, by either way."`
+	Clientes int `default:"50" help:"Number of concurrent senders."`
+	Each     int `default:"80" help:"Messages per sender per round, for each API."`
 }
 
 // Name implements [measure.Scenario].
@@ -28,7 +28,7 @@ func (c *Cloud) Name() string { return "cloud" }
 
 // About implements [measure.Scenario].
 func (c *Cloud) About() string {
-	return "Texts in the shape of the Cloud API, against texts by POST /send; neither has an idempotency key."
+	return "Cost of sending text messages through the Cloud API route, compared with POST /send. Neither uses idempotency keys."
 }
 
 // Params implements [measure.Scenario].
@@ -42,7 +42,7 @@ func (c *Cloud) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 	if env.Quick {
 		o.Clientes, o.Each = min(o.Clientes, 20), min(o.Each, 40)
 	}
-	env.Step(0, env.Rounds+1, "accounts")
+	env.Step(0, env.Rounds+1, "creating accounts")
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.SQLite, Nodes: 1})
 	if err != nil {
 		return err
@@ -54,7 +54,7 @@ func (c *Cloud) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 	}
 	var cloud, native testbed.Samples
 	for round := range env.Rounds {
-		env.Step(1+round, env.Rounds+1, "texts by both ways")
+		env.Step(1+round, env.Rounds+1, "sending through both APIs")
 		err := testbed.Alternate(round,
 			func() error { return o.sendTexts(ctx, a, &cloud, cloudText) },
 			func() error { return o.sendTexts(ctx, a, &native, nativeText) })
@@ -62,12 +62,12 @@ func (c *Cloud) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 			return err
 		}
 	}
-	into.AtMost(maxCloudCPU, "CPU per text, against /send", "x", testbed.Ratios(cloud.CPU, native.CPU)...)
+	into.AtMost(maxCloudCPU, "Cloud API, CPU per message relative to /send", "x", testbed.Ratios(cloud.CPU, native.CPU)...)
 	for i, side := range []string{"Cloud API", "/send"} {
 		s := []testbed.Samples{cloud, native}[i]
-		into.Record(side+", CPU per text", "ms", s.CPU...)
-		into.Record(side+", texts a second", "1/s", s.Rate...)
-		into.Record(side+", median", "ms", s.Median...)
+		into.Record(side+", CPU per message", "ms", s.CPU...)
+		into.Record(side+", throughput", "1/s", s.Rate...)
+		into.Record(side+", median latency", "ms", s.Median...)
 	}
 	return tb.CheckReferee(ctx)
 }

@@ -28,11 +28,11 @@ const (
 // Events measures how events scale other than by rate: many open streams, a large group's receipts, and a long endpoint
 // outage.
 type Events struct {
-	Store   string        `default:"postgres" enum:"sqlite,postgres" help:"Kind of store."`
-	Streams int           `default:"5000" help:"Streams that are open at the owner."`
-	Members int           `default:"1000" help:"Members of the group that answers a text."`
-	Rate    int           `default:"50" help:"Messages that phones write, a second."`
-	Away    time.Duration `default:"36s" help:"How long the endpoint is away, a hundredth of the time that is meant."`
+	Store   string        `default:"postgres" enum:"sqlite,postgres" help:"Database to test."`
+	Streams int           `default:"5000" help:"Number of open event streams on the owner node."`
+	Members int           `default:"1000" help:"Number of group members. Each returns a delivery receipt and a read receipt."`
+	Rate    int           `default:"50" help:"Incoming messages per second during the endpoint outage."`
+	Away    time.Duration `default:"36s" help:"Duration of the endpoint outage. Retries run at 100× speed, so 36s simulates an hour."`
 }
 
 // Name implements [measure.Scenario].
@@ -40,8 +40,8 @@ func (o *Events) Name() string { return "events" }
 
 // About implements [measure.Scenario].
 func (o *Events) About() string {
-	return "Thousands of open streams; a group whose members all answer at once; and a webhook's endpoint that is away for an hour, " +
-		"a hundred times faster."
+	return "Memory per open event stream, the delay caused by a burst of receipts from a large group, and recovery from a one-hour " +
+		"webhook endpoint outage, simulated at 100× speed."
 }
 
 // Params implements [measure.Scenario].
@@ -57,7 +57,7 @@ func (o *Events) Run(ctx context.Context, env measure.Env, into *report.Scenario
 		s.Streams, s.Members, s.Away = min(s.Streams, 200), min(s.Members, 20), min(s.Away, 3*time.Second)
 	}
 	const steps = 4
-	env.Step(0, steps, "accounts")
+	env.Step(0, steps, "creating accounts")
 	maxConns := fmt.Sprint(s.Streams + 1000)
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: s.Store, Nodes: 1, NodeArgs: []string{cluster.AllowPrivate,
 		"--webhook-probe", fastProbe.String(), "--webhook-retry", fastRetry.String(),
@@ -71,15 +71,15 @@ func (o *Events) Run(ctx context.Context, env measure.Env, into *report.Scenario
 	if err != nil {
 		return err
 	}
-	env.Step(1, steps, fmt.Sprintf("%d streams", s.Streams))
+	env.Step(1, steps, fmt.Sprintf("opening %d streams", s.Streams))
 	if err := measureStreams(ctx, a, s.Streams, into); err != nil {
 		return err
 	}
-	env.Step(2, steps, fmt.Sprintf("a group of %d", s.Members))
+	env.Step(2, steps, fmt.Sprintf("receipts from a group of %d members", s.Members))
 	if err := groupReceipts(ctx, a, s.Members, into); err != nil {
 		return err
 	}
-	env.Step(3, steps, "an endpoint that is away")
+	env.Step(3, steps, "simulating an endpoint outage")
 	if err := endpointOutage(ctx, a, s.Rate, s.Away, into); err != nil {
 		return err
 	}
@@ -103,14 +103,14 @@ func endpointOutage(ctx context.Context, a *testbed.Accounts, perSecond int, out
 			return err
 		}
 		arrivals, f := hook.Arrivals(0), hook.Findings()
-		const prefix = "an endpoint that was away for an hour, 100 times faster: "
-		into.AtMost(0, prefix+"events out of order, twice under two IDs, or not signed", "",
+		const prefix = "simulated 1-hour endpoint outage: "
+		into.AtMost(0, prefix+"out-of-order, duplicated or incorrectly signed events", "",
 			float64(len(f.OutOfOrder)+len(f.Duplicated)+len(f.Forged)))
-		into.AtMost(maxOutageAttempts, prefix+"calls meanwhile, against one each probe", "x",
+		into.AtMost(maxOutageAttempts, prefix+"delivery attempts per probe interval", "x",
 			float64(attempts)/(outage.Seconds()/fastProbe.Seconds()))
-		into.Record(prefix+"messages that waited, all delivered", "", float64(len(waits)))
-		into.Record(prefix+"most calls at once", "", float64(f.MaxConcurrent))
-		into.Record(prefix+"until all had come", "ms", testbed.Millis(arrivals[len(arrivals)-1].At.Sub(recovered)))
+		into.Record(prefix+"queued messages delivered", "", float64(len(waits)))
+		into.Record(prefix+"peak concurrent requests", "", float64(f.MaxConcurrent))
+		into.Record(prefix+"time to drain the backlog after recovery", "ms", testbed.Millis(arrivals[len(arrivals)-1].At.Sub(recovered)))
 		return nil
 	})
 }

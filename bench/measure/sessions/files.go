@@ -26,11 +26,11 @@ const maxListed = 5 // documents listed in a note; their problems are mostly ali
 
 // Files compares the document throughput of many concurrent accounts with bare whatsmeow's.
 type Files struct {
-	Store    string `default:"postgres" enum:"sqlite,postgres" help:"Kind of store."`
-	Clientes int    `default:"32" help:"How many send at once."`
-	Each     int    `default:"16" help:"Documents that each of them sends in a round."`
-	Size     int64  `default:"200000" help:"Bytes of a document."`
-	Form     string `default:"multipart" enum:"multipart,json" help:"How a request has it: ${enum}."`
+	Store    string `default:"postgres" enum:"sqlite,postgres" help:"Database to test."`
+	Clientes int    `default:"32" help:"Number of concurrent senders."`
+	Each     int    `default:"16" help:"Documents per sender per round."`
+	Size     int64  `default:"200000" help:"Document size in bytes."`
+	Form     string `default:"multipart" enum:"multipart,json" help:"Request encoding: ${enum}."`
 }
 
 // Name implements [measure.Scenario].
@@ -38,8 +38,8 @@ func (f *Files) Name() string { return "files" }
 
 // About implements [measure.Scenario].
 func (f *Files) About() string {
-	return "Documents a second through POST /send, with idempotency keys and fence, against whatsmeow's Upload and SendMessage without " +
-		"either."
+	return "Document throughput of POST /send, with idempotency keys and fencing, compared with plain whatsmeow's Upload and " +
+		"SendMessage, which have neither."
 }
 
 // Params implements [measure.Scenario].
@@ -54,7 +54,7 @@ func (f *Files) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 	if env.Quick {
 		o.Each = min(o.Each, 6)
 	}
-	env.Step(0, env.Rounds+1, "accounts")
+	env.Step(0, env.Rounds+1, "creating accounts")
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: o.Store, Nodes: 1})
 	if err != nil {
 		return err
@@ -68,7 +68,7 @@ func (f *Files) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 	defer s.client.Close()
 	var warmUp, product, rival testbed.Samples
 	for round := -1; round < env.Rounds; round++ { // round -1 is a warm-up, in which the accounts fetch their media hosts
-		env.Step(round+1, env.Rounds+1, "documents")
+		env.Step(round+1, env.Rounds+1, "sending documents")
 		each, both := o.Each, []*testbed.Samples{&product, &rival}
 		if round < 0 {
 			each, both = 1, []*testbed.Samples{&warmUp, &warmUp}
@@ -80,24 +80,24 @@ func (f *Files) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 			return err
 		}
 	}
-	into.AtLeast(minFilesRate, "documents a second, against bare whatsmeow", "x", testbed.Ratios(product.Rate, rival.Rate)...)
-	into.AtMost(maxFilesCPU, "CPU per document with the store's, against bare whatsmeow", "x",
+	into.AtLeast(minFilesRate, "document throughput relative to plain whatsmeow", "x", testbed.Ratios(product.Rate, rival.Rate)...)
+	into.AtMost(maxFilesCPU, "CPU per document including the database, relative to plain whatsmeow", "x",
 		testbed.Ratios(testbed.TotalCPU(product), testbed.TotalCPU(rival))...)
-	into.Record("CPU per document without the store's, against bare whatsmeow", "x", testbed.Ratios(product.CPU, rival.CPU)...)
+	into.Record("CPU per document excluding the database, relative to plain whatsmeow", "x", testbed.Ratios(product.CPU, rival.CPU)...)
 	for i, side := range []string{testbed.ProductName, testbed.RivalName} {
 		s := []testbed.Samples{product, rival}[i]
-		into.Record(side+", documents a second", "1/s", s.Rate...)
-		into.Record(side+", median", "ms", s.Median...)
-		into.Record(side+", p99", "ms", s.P99...)
+		into.Record(side+", document throughput", "1/s", s.Rate...)
+		into.Record(side+", median latency", "ms", s.Median...)
+		into.Record(side+", latency p99", "ms", s.P99...)
 		into.Record(side+", CPU per document", "ms", s.CPU...)
 		if o.Store == cluster.Postgres {
-			into.Record(side+", Postgres's CPU per document", "ms", s.StoreCPU...)
+			into.Record(side+", database CPU per document", "ms", s.StoreCPU...)
 		}
 	}
-	into.Record("callers' CPU per document, not counted", "ms", product.ClientCPU...)
-	into.Note("CPU is that of the node's process, and of the rival's. The rival makes its documents itself, by changing 32 bytes of a " +
-		"buffer; those for the node are made, and sent over loopback, by the process of the measurement, which is not counted " +
-		"but shares the machine.")
+	into.Record("load generator CPU per document (excluded from the ratios)", "ms", product.ClientCPU...)
+	into.Note("CPU is measured for the node process and the plain whatsmeow process. Plain whatsmeow generates its own documents by " +
+		"changing 32 bytes of a buffer. The load generator creates the node's documents and sends them over loopback; its CPU is " +
+		"not counted, but it shares the machine.")
 	if err := s.checkArrivals(ctx, into, ""); err != nil {
 		return err
 	}
@@ -181,12 +181,12 @@ func (s *senders) checkArrivals(ctx context.Context, into *report.Scenario, pref
 		return err
 	}
 	bad := append(append(found.Missing, found.Duplicated...), found.Damaged...)
-	into.AtMost(0, prefix+"documents lost, doubled or damaged", "", float64(len(bad)))
+	into.AtMost(0, prefix+"lost, duplicated or corrupted documents", "", float64(len(bad)))
 	if len(bad) > 0 {
-		into.Note("%sof %d documents %d did not arrive as they should: %s", prefix, len(s.sent), len(bad),
+		into.Note("%s%d of %d documents were lost, duplicated or corrupted: %s", prefix, len(bad), len(s.sent),
 			strings.Join(bad[:min(len(bad), maxListed)], "; "))
 	}
-	into.Record(prefix+"requests that were repeated, after 503 or a broken connection", "", float64(s.retries.Swap(0)))
+	into.Record(prefix+"requests retried after a 502, 503, 504 or connection error", "", float64(s.retries.Swap(0)))
 	s.sent = nil
 	return nil
 }

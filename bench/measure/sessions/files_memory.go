@@ -23,10 +23,10 @@ const (
 // FilesMemory measures the memory that large files take on two nodes: the accounts' owner, and the node that forwards
 // the requests.
 type FilesMemory struct {
-	Clientes  int      `default:"20" help:"How many accounts the documents are sent by."`
-	Documents int      `default:"100" help:"How many are sent at once."`
-	Size      int64    `default:"10000000" help:"Bytes of a document."`
-	Forms     []string `default:"multipart,json" help:"How requests have them, one after the other."`
+	Clientes  int      `default:"20" help:"Number of sending accounts."`
+	Documents int      `default:"100" help:"Number of documents sent concurrently."`
+	Size      int64    `default:"10000000" help:"Document size in bytes."`
+	Forms     []string `default:"multipart,json" help:"Request encodings to test, in order."`
 }
 
 // Name implements [measure.Scenario].
@@ -34,7 +34,7 @@ func (f *FilesMemory) Name() string { return "files-memory" }
 
 // About implements [measure.Scenario].
 func (f *FilesMemory) About() string {
-	return "Large documents sent at once through a node that isn't the owner: how far the memory of both rises above that of idle ones."
+	return "Peak memory increase on the owner and on a forwarding node while large documents are sent concurrently."
 }
 
 // Params implements [measure.Scenario].
@@ -50,7 +50,7 @@ func (f *FilesMemory) Run(ctx context.Context, env measure.Env, into *report.Sce
 		rounds, env.Quick = 1, false // memory needs the full time to settle
 	}
 	steps := 1 + rounds*len(o.Forms)
-	env.Step(0, steps, "accounts")
+	env.Step(0, steps, "creating accounts")
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.Postgres, Nodes: 1})
 	if err != nil {
 		return err
@@ -80,25 +80,25 @@ func (f *FilesMemory) Run(ctx context.Context, env measure.Env, into *report.Sce
 	}
 	for round := range rounds {
 		for i, b := range forms {
-			env.Step(1+round*len(forms)+i, steps, fmt.Sprintf("%d documents as %s", o.Documents, b.form))
+			env.Step(1+round*len(forms)+i, steps, fmt.Sprintf("sending %d documents as %s", o.Documents, b.form))
 			if err := b.round(ctx, o.Documents, idle); err != nil {
 				return fmt.Errorf("%s: %w", b.form, err)
 			}
 		}
 	}
-	into.Record("memory of the idle owner", "MB", idle[0])
-	into.Record("memory of the other idle node", "MB", idle[1])
+	into.Record("idle memory of the owner", "MB", idle[0])
+	into.Record("idle memory of the forwarding node", "MB", idle[1])
 	for _, b := range forms {
 		prefix := string(b.form) + ": "
-		into.AtMost(maxFilesMemory, prefix+"memory more than idle, at the owner", "MB", b.growth[0]...)
-		into.AtMost(maxFilesMemory, prefix+"memory more than idle, at the node that was asked", "MB", b.growth[1]...)
-		into.Record(prefix+"until all were sent", "s", b.took...)
+		into.AtMost(maxFilesMemory, prefix+"peak memory increase on the owner", "MB", b.growth[0]...)
+		into.AtMost(maxFilesMemory, prefix+"peak memory increase on the forwarding node", "MB", b.growth[1]...)
+		into.Record(prefix+"time to send all documents", "s", b.took...)
 		if err := b.checkArrivals(ctx, into, prefix); err != nil {
 			return err
 		}
 	}
-	into.Note("Idle is before the first round, after a few documents of the same size, two collections of garbage, and once the memory " +
-		"shrinks no more. The most in a round is the kernel's VmHWM.")
+	into.Note("Increases are relative to idle memory, which is measured before the first round: after a few warm-up documents of the " +
+		"same size and two garbage collections, once memory has stopped shrinking. A round's peak is the kernel's VmHWM.")
 	return tb.CheckReferee(ctx)
 }
 

@@ -20,11 +20,11 @@ const maxFilesTextsSlowdown = 1.5 // relative to the p99 of texts without upload
 
 // FilesTexts measures how long an account's texts take while it uploads documents to slow media hosts.
 type FilesTexts struct {
-	Uploads int    `default:"4" help:"Documents that the account sends at once."`
-	Size    int64  `default:"10000000" help:"Bytes of a document."`
-	Speed   int64  `default:"1000000" help:"Bytes a second that the media hosts take of each."`
-	Rate    int    `default:"50" help:"Texts a second."`
-	Form    string `default:"multipart" enum:"multipart,json" help:"How a request has a document: ${enum}."`
+	Uploads int    `default:"4" help:"Number of concurrent document uploads."`
+	Size    int64  `default:"10000000" help:"Document size in bytes."`
+	Speed   int64  `default:"1000000" help:"Speed limit of the media hosts, in bytes per second per upload."`
+	Rate    int    `default:"50" help:"Text messages per second."`
+	Form    string `default:"multipart" enum:"multipart,json" help:"Request encoding for documents: ${enum}."`
 }
 
 // Name implements [measure.Scenario].
@@ -32,7 +32,7 @@ func (f *FilesTexts) Name() string { return "files-texts" }
 
 // About implements [measure.Scenario].
 func (f *FilesTexts) About() string {
-	return "Texts of an account while it uploads documents to slow media hosts, against its texts without uploads."
+	return "Latency of an account's text messages while it uploads documents to slow media hosts, compared with no uploads."
 }
 
 // Params implements [measure.Scenario].
@@ -47,7 +47,7 @@ func (f *FilesTexts) Run(ctx context.Context, env measure.Env, into *report.Scen
 	if env.Quick {
 		o.Size = min(o.Size, 4*o.Speed)
 	}
-	env.Step(0, env.Rounds+1, "an account")
+	env.Step(0, env.Rounds+1, "creating an account")
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.Postgres, Nodes: 1})
 	if err != nil {
 		return err
@@ -65,7 +65,7 @@ func (f *FilesTexts) Run(ctx context.Context, env measure.Env, into *report.Scen
 	}
 	var loaded, unloaded testbed.Latencies
 	for round := range env.Rounds {
-		env.Step(1+round, env.Rounds+1, "texts with and without uploads")
+		env.Step(1+round, env.Rounds+1, "sending text messages with and without uploads")
 		err := testbed.Alternate(round,
 			func() error { return o.textsWithUploads(ctx, s, &loaded) },
 			func() error { return o.texts(ctx, a, &unloaded) })
@@ -73,18 +73,20 @@ func (f *FilesTexts) Run(ctx context.Context, env measure.Env, into *report.Scen
 			return err
 		}
 	}
-	into.AtMost(maxFilesTextsSlowdown, "texts beside uploads, against without: p99", "x", testbed.Ratios(loaded.P99, unloaded.P99)...)
-	into.Record("texts beside uploads, against without: p99 after the first second", "x",
+	into.AtMost(maxFilesTextsSlowdown, "text messages during uploads: latency p99 relative to no uploads", "x",
+		testbed.Ratios(loaded.P99, unloaded.P99)...)
+	into.Record("text messages during uploads: latency p99 after the first second, relative to no uploads", "x",
 		testbed.Ratios(loaded.LaterP99, unloaded.LaterP99)...)
-	into.Record("texts beside uploads, against without: median", "x", testbed.Ratios(loaded.Median, unloaded.Median)...)
-	for i, side := range []string{"texts beside uploads", "texts without uploads"} {
+	into.Record("text messages during uploads: median latency relative to no uploads", "x", testbed.Ratios(loaded.Median, unloaded.Median)...)
+	for i, side := range []string{"text messages during uploads", "text messages without uploads"} {
 		p := []testbed.Latencies{loaded, unloaded}[i]
-		into.Record(side+", median", "ms", p.Median...)
-		into.Record(side+", p99", "ms", p.P99...)
-		into.Record(side+", p99 after the first second", "ms", p.LaterP99...)
+		into.Record(side+": median latency", "ms", p.Median...)
+		into.Record(side+": latency p99", "ms", p.P99...)
+		into.Record(side+": latency p99 after the first second", "ms", p.LaterP99...)
 	}
-	into.Note("A text's time is counted from when it was due. The texts take as long as the media hosts need for one document, %v. In the "+
-		"first second the documents come to the node as fast as loopback brings them, and are encrypted: that takes both cores.", o.uploadTime())
+	into.Note("Latency is measured from each message's scheduled send time. Text messages are sent for the duration of one upload, %v. "+
+		"During the first second, the node receives the documents at loopback speed and encrypts them, which saturates both cores.",
+		o.uploadTime())
 	if err := s.checkArrivals(ctx, into, ""); err != nil {
 		return err
 	}

@@ -21,13 +21,13 @@ import (
 // Former compares this build with any other one, side by side. The main figures are the CPU per sent text, the CPU per received message
 // and the memory per idle account. No threshold depends on a particular build: a ratio has either none, or that of withinSpread.
 type Former struct {
-	Clientes int           `default:"100" help:"How many clientes a node alone has."`
-	Each     int           `default:"40" help:"Texts of each, and messages to each, at once."`
-	Rates    []int         `default:"200,400" help:"Messages that phones write, a second."`
-	For      time.Duration `default:"6s" help:"How long phones write at each rate."`
-	Load     time.Duration `default:"3s" help:"How long statuses are asked for."`
-	Cluster  int           `default:"300" help:"Clientes of three nodes, one of which is killed."`
-	Idle     int           `default:"1000" help:"Idle accounts of the node whose memory is measured. 0: skip that."`
+	Clientes int           `default:"100" help:"Number of accounts in the single-node tests."`
+	Each     int           `default:"40" help:"Messages that each account sends, and receives, in a burst."`
+	Rates    []int         `default:"200,400" help:"Incoming message rates to test, in messages per second."`
+	For      time.Duration `default:"6s" help:"Duration of the test at each rate."`
+	Load     time.Duration `default:"3s" help:"Duration of the GET /status load test."`
+	Cluster  int           `default:"300" help:"Number of accounts in the three-node failover test."`
+	Idle     int           `default:"1000" help:"Number of idle accounts in the memory test. 0 skips this test."`
 }
 
 // Name implements [measure.Scenario].
@@ -35,8 +35,8 @@ func (f *Former) Name() string { return "former" }
 
 // About implements [measure.Scenario].
 func (f *Former) About() string {
-	return "CPU per sent text and per received message, memory per idle account, statuses and a failover, against another build. " +
-		"Needs --former."
+	return "CPU per sent and received message, memory per idle account, CPU per status request and failover time, compared with " +
+		"another build. Requires --former."
 }
 
 // Params implements [measure.Scenario].
@@ -56,7 +56,7 @@ func (f *Former) Run(ctx context.Context, env measure.Env, into *report.Scenario
 		o.For, o.Load, o.Idle = min(o.For, 2*time.Second), min(o.Load, 500*time.Millisecond), min(o.Idle, 100)
 	}
 	storeTrial := func(store string) trial {
-		return trial{store, func(program string, record func(comparison, float64)) error {
+		return trial{testbed.DatabaseName(store), func(program string, record func(comparison, float64)) error {
 			return o.measureStore(ctx, env, store, program, record)
 		}}
 	}
@@ -66,10 +66,10 @@ func (f *Former) Run(ctx context.Context, env measure.Env, into *report.Scenario
 			return o.idleMemory(ctx, env, program, record)
 		}})
 	}
-	trials = append(trials, trial{"a failover", func(program string, record func(comparison, float64)) error {
+	trials = append(trials, trial{"failover", func(program string, record func(comparison, float64)) error {
 		return o.failover(ctx, env, program, record)
 	}})
-	into.Note("A ratio's bar is the spread: the worst ratio between two rounds of the same build. A ratio within it may be noise.")
+	into.Note("The target for a ratio is the spread: the worst ratio between two rounds of the same build. Smaller differences may be noise.")
 	return compareReleases(env, into, trials...)
 }
 
@@ -89,9 +89,9 @@ func (f *Former) measureStore(ctx context.Context, env measure.Env, store, progr
 	if err := errors.Join(a.SendTexts(ctx, f.Clientes, 1, &first), a.SendTexts(ctx, f.Clientes, f.Each, &texts)); err != nil {
 		return err
 	}
-	prefix := fmt.Sprintf("%s, texts of %d clientes at once: ", store, f.Clientes)
-	record(comparison{name: prefix + "a second", unit: "1/s", higherIsBetter: true, withinSpread: true}, texts.Rate[0])
-	record(comparison{name: prefix + "CPU of each, the store's included", unit: "ms", withinSpread: true}, testbed.TotalCPU(texts)[0])
+	prefix := fmt.Sprintf("%s, %d concurrent senders: ", testbed.DatabaseName(store), f.Clientes)
+	record(comparison{name: prefix + "throughput", unit: "1/s", higherIsBetter: true, withinSpread: true}, texts.Rate[0])
+	record(comparison{name: prefix + "CPU per message including the database", unit: "ms", withinSpread: true}, testbed.TotalCPU(texts)[0])
 	if store == cluster.SQLite {
 		if err := errors.Join(f.statuses(ctx, a, record), f.received(ctx, a, record)); err != nil {
 			return err
@@ -118,7 +118,7 @@ func (f *Former) idleMemory(ctx context.Context, env measure.Env, program string
 	if err != nil {
 		return err
 	}
-	record(comparison{name: fmt.Sprintf("%d idle accounts: memory of each", f.Idle), unit: "KB", withinSpread: true},
+	record(comparison{name: fmt.Sprintf("%d idle accounts: memory per account", f.Idle), unit: "KB", withinSpread: true},
 		loaded.Less(empty).PerSession())
 	return tb.CheckReferee(ctx)
 }
@@ -145,7 +145,7 @@ func (f *Former) statuses(ctx context.Context, a *testbed.Accounts, record func(
 	}
 	o.For = f.Load
 	used, _, err := testbed.CPUDuring([]int{a.FirstNode().PID()}, nil, runLoad)
-	record(comparison{name: "a status: CPU", unit: "us"}, 1000*used/float64(succeeded))
+	record(comparison{name: "GET /status: CPU per request", unit: "us"}, 1000*used/float64(succeeded))
 	return err
 }
 
@@ -156,24 +156,24 @@ func (f *Former) received(ctx context.Context, a *testbed.Accounts, record func(
 	if err != nil {
 		return err
 	}
-	prefix := fmt.Sprintf("%d messages at once, until a webhook has them: ", a.Count*f.Each)
-	record(comparison{name: prefix + "a second", unit: "1/s", higherIsBetter: true}, rate)
-	record(comparison{name: prefix + "CPU of each", unit: "ms", withinSpread: true}, burst.CPU[0])
+	prefix := fmt.Sprintf("burst of %d incoming messages to a webhook: ", a.Count*f.Each)
+	record(comparison{name: prefix + "throughput", unit: "1/s", higherIsBetter: true}, rate)
+	record(comparison{name: prefix + "CPU per message", unit: "ms", withinSpread: true}, burst.CPU[0])
 	return a.WithWebhook(ctx, receiver.Behavior{}, func(hook *receiver.Receiver) error {
 		// measured separately, since a new webhook takes a moment to take effect
 		first, err := a.SharedEndpoint(hook).MeasureLatency(ctx, a.Count, time.Second)
 		if err != nil {
 			return err
 		}
-		record(comparison{name: "the first second of a new webhook, from phone to webhook: the longest", unit: "ms"}, slices.Max(first))
+		record(comparison{name: "first second of a new webhook: maximum phone-to-webhook latency", unit: "ms"}, slices.Max(first))
 		for _, perSecond := range f.Rates {
 			waits, err := a.SharedEndpoint(hook).MeasureLatency(ctx, perSecond, f.For)
 			if err != nil {
 				return err
 			}
-			prefix := fmt.Sprintf("%d messages a second, from phone to webhook: ", perSecond)
-			record(comparison{name: prefix + "median", unit: "ms"}, quantile.Of(waits, 0.5))
-			record(comparison{name: prefix + "p99", unit: "ms"}, quantile.Of(waits, 0.99))
+			prefix := fmt.Sprintf("%d incoming messages/s: ", perSecond)
+			record(comparison{name: prefix + "median phone-to-webhook latency", unit: "ms"}, quantile.Of(waits, 0.5))
+			record(comparison{name: prefix + "phone-to-webhook latency p99", unit: "ms"}, quantile.Of(waits, 0.99))
 		}
 		return nil
 	})
@@ -191,7 +191,7 @@ func (f *Former) failover(ctx context.Context, env measure.Env, program string, 
 	if err := tb.AwaitReadyAt(ctx, f.Cluster, tb.Clients[1:]...); err != nil {
 		return err
 	}
-	record(comparison{name: fmt.Sprintf("one of three nodes with %d clientes is killed: until all are READY", f.Cluster), unit: "ms",
+	record(comparison{name: fmt.Sprintf("failover, 1 of 3 nodes killed: time until all %d accounts are READY", f.Cluster), unit: "ms",
 		withinSpread: true}, testbed.Millis(time.Since(killed)))
 	return tb.CheckReferee(ctx)
 }

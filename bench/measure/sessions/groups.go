@@ -33,11 +33,11 @@ const (
 
 // Groups measures the cost of listing the groups of an account that is in many large ones.
 type Groups struct {
-	Groups  int           `default:"500" help:"How many the account is in."`
-	Members int           `default:"500" help:"Members of each."`
-	Rate    int           `default:"20" help:"Texts a second, of other accounts."`
-	Lasts   time.Duration `default:"20s" help:"How long these texts go on in a round."`
-	Pause   time.Duration `default:"100ms" help:"What the caller does with a page before it reads the next, beside these texts."`
+	Groups  int           `default:"500" help:"Number of groups the account belongs to."`
+	Members int           `default:"500" help:"Members per group."`
+	Rate    int           `default:"20" help:"Text messages per second sent by other accounts."`
+	Lasts   time.Duration `default:"20s" help:"How long the other accounts send in each round."`
+	Pause   time.Duration `default:"100ms" help:"Delay between page requests while the other accounts send."`
 }
 
 // Name implements [measure.Scenario].
@@ -45,7 +45,8 @@ func (o *Groups) Name() string { return "groups" }
 
 // About implements [measure.Scenario].
 func (o *Groups) About() string {
-	return "All pages of GET /groups of an account in many large groups: memory of its owner, queries to WhatsApp, and other accounts' texts."
+	return "Cost of reading all pages of GET /groups for an account in many large groups: memory on the owner, queries to WhatsApp, and " +
+		"the send latency of other accounts."
 }
 
 // Params implements [measure.Scenario].
@@ -57,7 +58,7 @@ func (o *Groups) Params() map[string]string {
 // Run implements [measure.Scenario].
 func (o *Groups) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	steps := 1 + 2*env.Rounds
-	env.Step(0, steps, "accounts and groups")
+	env.Step(0, steps, "creating accounts and groups")
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.Postgres, Nodes: 1})
 	if err != nil {
 		return err
@@ -75,7 +76,7 @@ func (o *Groups) Run(ctx context.Context, env measure.Env, into *report.Scenario
 	}
 	var growth, took, cpu, lists, members, withoutMembers []float64
 	for round := range env.Rounds {
-		env.Step(1+round, steps, "lists")
+		env.Step(1+round, steps, "listing groups")
 		idle, err := a.SettleNodes(ctx)
 		if err != nil {
 			return err
@@ -103,7 +104,7 @@ func (o *Groups) Run(ctx context.Context, env measure.Env, into *report.Scenario
 	}
 	var loaded, unloaded testbed.Latencies
 	for round := range env.Rounds {
-		env.Step(1+env.Rounds+round, steps, "texts with and without lists")
+		env.Step(1+env.Rounds+round, steps, "sending messages with and without group listing")
 		err := testbed.Alternate(round,
 			func() error { return o.textsWithListing(ctx, a, &loaded) },
 			func() error { return o.texts(ctx, a, &unloaded) })
@@ -111,20 +112,21 @@ func (o *Groups) Run(ctx context.Context, env measure.Env, into *report.Scenario
 			return err
 		}
 	}
-	into.AtMost(maxGroupsMemory, "memory more than idle, at the owner", "MB", growth...)
-	into.AtMost(maxGroupsQueries, "queries for members", "", members...)
-	into.AtMost(1, "queries for groups", "", lists...)
-	into.AtMost(1, "queries of a list without members", "", withoutMembers...)
-	into.AtMost(maxGroupsTextsSlowdown, "texts beside lists, against without: p99", "x", testbed.Ratios(loaded.P99, unloaded.P99)...)
-	into.Record("until all pages were read", "s", took...)
-	into.Record("the owner's CPU for them", "s", cpu...)
-	for i, side := range []string{"texts beside lists", "texts without lists"} {
+	into.AtMost(maxGroupsMemory, "peak memory increase on the owner", "MB", growth...)
+	into.AtMost(maxGroupsQueries, "WhatsApp queries for group members", "", members...)
+	into.AtMost(1, "WhatsApp queries for the group list", "", lists...)
+	into.AtMost(1, "WhatsApp queries when listing without members", "", withoutMembers...)
+	into.AtMost(maxGroupsTextsSlowdown, "other accounts during listing: send latency p99 relative to no listing", "x",
+		testbed.Ratios(loaded.P99, unloaded.P99)...)
+	into.Record("time to read all pages", "s", took...)
+	into.Record("owner CPU to read all pages", "s", cpu...)
+	for i, side := range []string{"other accounts during listing", "other accounts without listing"} {
 		p := []testbed.Latencies{loaded, unloaded}[i]
-		into.Record(side+", median", "ms", p.Median...)
-		into.Record(side+", p99", "ms", p.P99...)
+		into.Record(side+": median send latency", "ms", p.Median...)
+		into.Record(side+": send latency p99", "ms", p.P99...)
 	}
-	into.Note("Idle is after two collections of garbage, and once the memory shrinks no more. The most is the kernel's VmHWM. Beside the " +
-		"texts, an account reads all pages again and again, with a pause after each.")
+	into.Note("The memory increase is the kernel's VmHWM minus idle memory, which is measured after two garbage collections, once it has " +
+		"stopped shrinking. During the latency test, one account reads all pages in a loop and pauses after each page.")
 	return tb.CheckReferee(ctx)
 }
 

@@ -35,7 +35,7 @@ func measureHops(ctx context.Context, a *testbed.Accounts, pairs int, into *repo
 				at := (n/2 + round + n) % 2 // alternate which node goes first
 				wait, err := a.SendText(ctx, a.Clients[at], n/2%a.Count, n)
 				if err != nil {
-					return fmt.Errorf("at %s: %w", a.Nodes()[at].Name(), err)
+					return fmt.Errorf("send through %s: %w", a.Nodes()[at].Name(), err)
 				}
 				waits[at] = append(waits[at], testbed.Millis(wait))
 			}
@@ -48,9 +48,9 @@ func measureHops(ctx context.Context, a *testbed.Accounts, pairs int, into *repo
 		adds99 = append(adds99, hopped[round]-direct[round])
 		adds50 = append(adds50, quantile.Of(waits[1], 0.5)-quantile.Of(waits[0], 0.5))
 	}
-	into.AtMost(maxHopLatency, "a hop adds to /send, p99", "ms", adds99...)
-	into.Record("a hop adds to /send, median", "ms", adds50...)
-	into.Record("/send at the owner, one by one, p99", "ms", direct...)
-	into.Record("/send through another node, one by one, p99", "ms", hopped...)
+	into.AtMost(maxHopLatency, "latency p99 added by forwarding", "ms", adds99...)
+	into.Record("median latency added by forwarding", "ms", adds50...)
+	into.Record("sequential requests to the owner: latency p99", "ms", direct...)
+	into.Record("sequential forwarded requests: latency p99", "ms", hopped...)
 	return nil
 }

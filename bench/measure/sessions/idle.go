@@ -22,10 +22,10 @@ const (
 
 // Idle measures the cost of a connected session without traffic.
 type Idle struct {
-	Store    string        `default:"postgres" enum:"sqlite,postgres" help:"Kind of store."`
-	Sessions int           `default:"5000" help:"Sessions of both sides."`
-	Most     int           `default:"10000" help:"Sessions of one node alone. 0: none."`
-	Watch    time.Duration `default:"30s" help:"How long the CPU is watched: a session's keep-alive comes every 20 to 30 s."`
+	Store    string        `default:"postgres" enum:"sqlite,postgres" help:"Database to test."`
+	Sessions int           `default:"5000" help:"Number of accounts in the comparison with plain whatsmeow."`
+	Most     int           `default:"10000" help:"Number of accounts in the single-node capacity test. 0 skips this test."`
+	Watch    time.Duration `default:"30s" help:"Duration of the CPU measurement. Each account sends a keep-alive every 20 to 30 s."`
 }
 
 // Name implements [measure.Scenario].
@@ -33,7 +33,8 @@ func (i *Idle) Name() string { return "idle" }
 
 // About implements [measure.Scenario].
 func (i *Idle) About() string {
-	return "Memory, goroutines and CPU of idle connected sessions, against bare whatsmeow in one process; and of a node with very many."
+	return "Memory, goroutines and CPU of idle connected accounts, compared with plain whatsmeow in one process. Also measures a single " +
+		"node with a large number of accounts."
 }
 
 // Params implements [measure.Scenario].
@@ -54,7 +55,7 @@ func (i *Idle) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 		}
 	}
 	step := func(n int, what string) { env.Step(n, 2*rounds+3, what) }
-	step(0, "processes without sessions")
+	step(0, "measuring memory without accounts")
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: o.Store, Nodes: 1})
 	if err != nil {
 		return err
@@ -68,7 +69,7 @@ func (i *Idle) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 	if err != nil {
 		return err
 	}
-	step(1, "accounts")
+	step(1, "creating accounts")
 	if err := tb.SeedRival(ctx, 1, o.Sessions); err != nil {
 		return err
 	}
@@ -86,7 +87,7 @@ func (i *Idle) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 				return err
 			},
 			func() error {
-				step(at+1-round%2, fmt.Sprintf("bare whatsmeow, round %d", round+1))
+				step(at+1-round%2, fmt.Sprintf("plain whatsmeow, round %d", round+1))
 				usage, err := tb.IdleRival(ctx, o.Watch)
 				bare = append(bare, usage.Less(emptyRival))
 				return err
@@ -96,15 +97,15 @@ func (i *Idle) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 		}
 	}
 	o.record(into, product, bare, emptyNode, emptyRival)
-	memory := testbed.NewChart("idle-memory.svg", "Memory of an idle session", "KB")
-	memory.Add(fmt.Sprintf("%d sessions, %s", o.Sessions, o.Store), perRound(product, testbed.Usage.PerSession),
+	memory := testbed.NewChart("idle-memory.svg", "Memory per idle account", "KB")
+	memory.Add(fmt.Sprintf("%s, %d accounts", testbed.DatabaseName(o.Store), o.Sessions), perRound(product, testbed.Usage.PerSession),
 		perRound(bare, testbed.Usage.PerSession))
 	memory.AddTo(into)
 	into.Notes = append(into.Notes,
-		"Memory is what is resident after two garbage collections, once it shrinks no more; what the same process holds without a session "+
-			"is taken off and told by itself. Nothing else is forced out of either.")
+		"Memory is resident memory after two garbage collections, once it has stopped shrinking. The memory of the same process without "+
+			"accounts is subtracted and reported separately. Neither process is forced to release any other memory.")
 	if o.Most > o.Sessions {
-		step(2+2*rounds, "very many sessions")
+		step(2+2*rounds, fmt.Sprintf("%d accounts on one node", o.Most))
 		tb.Rival.Kill()
 		if err := tb.SeedAccounts(ctx, testbed.AccountIDs(o.Sessions + 1)[o.Sessions], o.Most-o.Sessions); err != nil {
 			return err

@@ -17,7 +17,7 @@ import (
 // all prekeys.
 func (s *Start) pairings(ctx context.Context, env measure.Env, store string, step func(int, string), into *report.Scenario,
 	charts startCharts) (err error) {
-	step(1+env.Rounds, "a store for pairings")
+	step(1+env.Rounds, "creating a database for pairing")
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: store, Nodes: 1, AllPrekeys: true})
 	if err != nil {
 		return err
@@ -55,15 +55,15 @@ func (s *Start) pairings(ctx context.Context, env measure.Env, store string, ste
 	}
 	product, bare := testbed.TotalCPU(testbed.Samples{CPU: cpu[0], StoreCPU: storeCPUs[0]}), testbed.TotalCPU(testbed.Samples{CPU: cpu[1],
 		StoreCPU: storeCPUs[1]})
-	charts.pairing.Add(store, product, bare)
-	prefix := store + ", a first pairing: "
-	into.AtMost(maxPairingCPU, prefix+"CPU with the store's, against bare whatsmeow", "x", testbed.Ratios(product, bare)...)
+	charts.pairing.Add(testbed.DatabaseName(store), product, bare)
+	prefix := testbed.DatabaseName(store) + ", first pairing: "
+	into.AtMost(maxPairingCPU, prefix+"CPU including the database, relative to plain whatsmeow", "x", testbed.Ratios(product, bare)...)
 	for i, side := range []string{testbed.ProductName, testbed.RivalName} {
 		into.Record(prefix+side+", CPU", "ms", cpu[i]...)
 		if store == cluster.Postgres {
-			into.Record(prefix+side+", Postgres's CPU", "ms", storeCPUs[i]...)
+			into.Record(prefix+side+", database CPU", "ms", storeCPUs[i]...)
 		}
-		into.Record(prefix+side+", time", "ms", took[i]...)
+		into.Record(prefix+side+", duration", "ms", took[i]...)
 	}
 	return tb.CheckReferee(ctx)
 }

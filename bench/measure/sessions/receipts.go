@@ -76,11 +76,11 @@ func groupReceipts(ctx context.Context, a *testbed.Accounts, members int, into *
 		}
 		withReceipts = append(withReceipts, wait)
 	}
-	prefix := fmt.Sprintf("a group of %d answers with %d receipts: ", members, 2*members)
-	into.AtMost(maxReceiptDelay, prefix+"the next message waits", "ms", differences(withReceipts, withoutReceipts)...)
-	into.Record(prefix+"from the node's return to the webhook", "ms", withReceipts...)
-	into.Record(prefix+"the same without receipts", "ms", withoutReceipts...)
-	into.Record(prefix+"first text to it", "ms", testbed.Millis(first))
+	prefix := fmt.Sprintf("%d receipts from a group of %d: ", 2*members, members)
+	into.AtMost(maxReceiptDelay, prefix+"latency added to the next message", "ms", differences(withReceipts, withoutReceipts)...)
+	into.Record(prefix+"latency of the next message, from node resume to webhook", "ms", withReceipts...)
+	into.Record(prefix+"baseline latency without receipts, from node resume to webhook", "ms", withoutReceipts...)
+	into.Record(prefix+"latency of the first send to the group", "ms", testbed.Millis(first))
 	return e.Remove(ctx)
 }
 
@@ -120,7 +120,7 @@ func markRead(ctx context.Context, a *testbed.Accounts, numbers []string, id str
 	readers.SetLimit(phoneConcurrency)
 	for _, number := range numbers {
 		readers.Go(func() error {
-			return testkit.Await(ctx, number+" to read", func(ctx context.Context) (bool, string, error) {
+			return testkit.Await(ctx, "waiting for "+number+" to read the message", func(ctx context.Context) (bool, string, error) {
 				err := a.Emulator.Read(ctx, number, phone.ReadRequest{IDs: []string{id}})
 				return err == nil, fmt.Sprint(err), nil
 			})

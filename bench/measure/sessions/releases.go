@@ -94,7 +94,7 @@ func (c *comparison) record(into *report.Scenario) {
 		return
 	}
 	into.Record(c.name+": "+otherName, c.unit, c.rounds[1]...)
-	name, ratio := c.name+", against "+otherName, testbed.Ratios(c.rounds[0], c.rounds[1])
+	name, ratio := c.name+", relative to "+otherName, testbed.Ratios(c.rounds[0], c.rounds[1])
 	switch {
 	case !c.withinSpread || len(ratio) < 2: // a single round has no spread
 		into.Record(name, "x", ratio...)

@@ -17,10 +17,10 @@ import (
 // Rest measures idle nodes: a single one with SQLite, which is usual for a few hundred accounts, and a small cluster. It doesn't force
 // garbage collections.
 type Rest struct {
-	Sessions []int         `default:"0,300,1000" help:"How many accounts a node alone has."`
-	Cluster  int           `default:"20" help:"How many accounts three nodes have, with Postgres and etcd."`
-	Settle   time.Duration `default:"25s" help:"How long all have been READY before the first look; of 20 and fewer a third of it."`
-	Watch    time.Duration `default:"20s" help:"How long the CPU is watched."`
+	Sessions []int         `default:"0,300,1000" help:"Account counts to test on a single node."`
+	Cluster  int           `default:"20" help:"Number of accounts in the three-node cluster with Postgres and etcd."`
+	Settle   time.Duration `default:"25s" help:"Delay between READY and the measurement. Up to 20 accounts wait a third as long."`
+	Watch    time.Duration `default:"20s" help:"Duration of the CPU measurement."`
 }
 
 // fewAccounts is the size up to which startup leaves so little garbage that a shorter wait suffices.
@@ -31,7 +31,7 @@ func (r *Rest) Name() string { return "rest" }
 
 // About implements [measure.Scenario].
 func (r *Rest) About() string {
-	return "What nodes take whose accounts have nothing to do, and what these cost to start; against another release with --former."
+	return "Memory and CPU of nodes with idle accounts, and the cost of starting the accounts. Use --former to compare with another release."
 }
 
 // Params implements [measure.Scenario].
@@ -57,7 +57,7 @@ func (r *Rest) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 	trials = append(trials, trial{"three nodes", func(program string, record func(comparison, float64)) error {
 		return o.smallCluster(ctx, env, program, record)
 	}})
-	into.Note("Memory is that of the node and of its judge: what is anonymous of both, and mapped pages of files once.")
+	into.Note("Memory is the anonymous memory of the node and its crash-reporting child process, plus file-backed pages counted once.")
 	return compareReleases(env, into, trials...)
 }
 
@@ -77,17 +77,17 @@ func (r *Rest) singleNode(ctx context.Context, env measure.Env, program string, 
 	}
 	prefix := fmt.Sprintf("%d accounts: ", n)
 	if n > 0 {
-		record(comparison{name: prefix + "from a restart until all are READY", unit: "ms"}, took[0])
-		record(comparison{name: prefix + "CPU of each until then", unit: "ms"}, cpu[0])
+		record(comparison{name: prefix + "time from restart until all are READY", unit: "ms"}, took[0])
+		record(comparison{name: prefix + "startup CPU per account", unit: "ms"}, cpu[0])
 	}
 	spent, err := r.idleCPU(ctx, tb, n, tb.FirstNode().PID())
 	if err != nil {
 		return err
 	}
-	record(comparison{name: fmt.Sprintf("%sCPU in %v", prefix, r.Watch), unit: "ms"}, spent)
+	record(comparison{name: fmt.Sprintf("%sidle CPU time over %v", prefix, r.Watch), unit: "ms"}, spent)
 	anonymous, files, err := process.Memory(tb.FirstNode().PID())
-	record(comparison{name: prefix + "memory", unit: "MB"}, float64(anonymous+files)/(1<<20))
-	record(comparison{name: prefix + "memory without mapped files", unit: "MB"}, float64(anonymous)/(1<<20))
+	record(comparison{name: prefix + "resident memory", unit: "MB"}, float64(anonymous+files)/(1<<20))
+	record(comparison{name: prefix + "resident memory excluding mapped files", unit: "MB"}, float64(anonymous)/(1<<20))
 	return err
 }
 
@@ -106,7 +106,7 @@ func (r *Rest) smallCluster(ctx context.Context, env measure.Env, program string
 		pids = append(pids, e.PID())
 	}
 	spent, err := r.idleCPU(ctx, tb, r.Cluster, pids...)
-	record(comparison{name: fmt.Sprintf("three nodes with %d accounts: CPU in %v, etcd's and Postgres's included", r.Cluster, r.Watch),
+	record(comparison{name: fmt.Sprintf("3 nodes, %d accounts: idle CPU time over %v including etcd and Postgres", r.Cluster, r.Watch),
 		unit: "ms"}, spent)
 	return err
 }

@@ -22,12 +22,12 @@ const (
 // Send compares the text throughput of one account, and of many concurrent ones, with bare whatsmeow's on both stores.
 // It also measures the store statements per text, and the latency that forwarding adds.
 type Send struct {
-	Stores   []string `default:"sqlite,postgres" help:"Kinds of store."`
-	Clientes int      `default:"100" help:"How many send at once; one alone is measured besides."`
-	Each     int      `default:"40" help:"Texts that each of them sends in a round."`
-	Alone    int      `default:"400" help:"Texts that the one alone sends in a round."`
-	AtHand   bool     `help:"Have the phones decrypt while texts are timed, not after."`
-	Hops     int      `default:"600" help:"Pairs of texts in a round, at the owner and through another node; with Postgres only. 0: none."`
+	Stores   []string `default:"sqlite,postgres" help:"Databases to test."`
+	Clientes int      `default:"100" help:"Number of concurrent senders. A single sender is also measured."`
+	Each     int      `default:"40" help:"Messages per concurrent sender per round."`
+	Alone    int      `default:"400" help:"Messages per round for the single sender."`
+	AtHand   bool     `help:"Let recipient phones decrypt during the measurement instead of afterwards."`
+	Hops     int      `default:"600" help:"Pairs of direct and forwarded messages per round (Postgres only). 0 skips this test."`
 }
 
 // Name implements [measure.Scenario].
@@ -35,8 +35,8 @@ func (s *Send) Name() string { return "send" }
 
 // About implements [measure.Scenario].
 func (s *Send) About() string {
-	return "Texts a second through POST /send, with idempotency keys and fence, against bare whatsmeow without either; statements per " +
-		"text; what a hop adds."
+	return "Text message throughput of POST /send, with idempotency keys and fencing, compared with plain whatsmeow, which has neither. " +
+		"Also measures database queries per message and the latency added by forwarding."
 }
 
 // Params implements [measure.Scenario].
@@ -52,11 +52,11 @@ func (s *Send) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 		o.Clientes, o.Each, o.Alone, o.Hops = min(o.Clientes, 100), min(o.Each, 6), min(o.Alone, 40), min(o.Hops, 60)
 	}
 	charts := sendCharts{
-		rate: testbed.NewChart("send-rate.svg", "Texts a second, by how many send at once", "texts / s"),
-		cpu:  testbed.NewChart("send-cpu.svg", "CPU per text, the store's included", "ms"),
+		rate: testbed.NewChart("send-rate.svg", "Send throughput by number of concurrent senders", "messages/s"),
+		cpu:  testbed.NewChart("send-cpu.svg", "CPU per sent message, including the database", "ms"),
 	}
 	for i, store := range o.Stores {
-		env.Step(i*(env.Rounds+2), len(o.Stores)*(env.Rounds+2), "accounts over "+store)
+		env.Step(i*(env.Rounds+2), len(o.Stores)*(env.Rounds+2), "creating accounts on "+testbed.DatabaseName(store))
 		if err := o.measureStore(ctx, env, store, i, into, charts); err != nil {
 			return fmt.Errorf("%s: %w", store, err)
 		}
@@ -65,9 +65,9 @@ func (s *Send) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 	charts.cpu.AddTo(into)
 	if !o.AtHand {
 		into.Notes = append(into.Notes,
-			"Phones are away while texts are timed: they decrypt and acknowledge them afterwards, since the emulator's cost is not to be "+
-				"counted and it shares the machine. What is left of it, and the callers, still take their part of both rates, so that the ratio "+
-				"of rates understates the difference; CPU per text does not.")
+			"Recipient phones are offline during the measurement and decrypt and acknowledge the messages afterwards, because the emulator "+
+				"shares the machine. Its remaining work and the load generator still reduce the throughput of both sides, so the throughput "+
+				"ratio understates the difference. CPU per message is not affected.")
 	}
 	return nil
 }
@@ -90,7 +90,7 @@ func (s *Send) measureStore(ctx context.Context, env measure.Env, store string, 
 	total := len(s.Stores) * (env.Rounds + 2)
 	var single, many [2]testbed.Samples // product, rival
 	for round := range env.Rounds {
-		env.Step(nth*(env.Rounds+2)+1+round, total, fmt.Sprintf("texts over %s, round %d", store, round+1))
+		env.Step(nth*(env.Rounds+2)+1+round, total, fmt.Sprintf("sending on %s, round %d", testbed.DatabaseName(store), round+1))
 		for _, size := range []struct {
 			accounts, each int
 			into           *[2]testbed.Samples
@@ -105,7 +105,7 @@ func (s *Send) measureStore(ctx context.Context, env measure.Env, store string, 
 	}
 	charts.record(into, store, 1, single)
 	charts.record(into, store, s.Clientes, many)
-	env.Step(nth*(env.Rounds+2)+1+env.Rounds, total, "statements and hops over "+store)
+	env.Step(nth*(env.Rounds+2)+1+env.Rounds, total, "measuring queries and forwarding on "+testbed.DatabaseName(store))
 	if store == cluster.Postgres {
 		if err := countStatements(ctx, a, into); err != nil {
 			return err
@@ -121,12 +121,15 @@ func (s *Send) measureStore(ctx context.Context, env measure.Env, store string, 
 
 // record adds the figures for the given number of concurrent accounts.
 func (c sendCharts) record(into *report.Scenario, store string, accounts int, both [2]testbed.Samples) {
-	label := fmt.Sprintf("%s, %d at once", store, accounts)
+	database := testbed.DatabaseName(store)
+	label, prefix := database+", 1 sender", database+", 1 sender: "
+	if accounts != 1 {
+		label, prefix = fmt.Sprintf("%s, %d senders", database, accounts), fmt.Sprintf("%s, %d concurrent senders: ", database, accounts)
+	}
 	c.rate.Add(label, both[0].Rate, both[1].Rate)
 	c.cpu.Add(label, testbed.TotalCPU(both[0]), testbed.TotalCPU(both[1]))
-	prefix := label + ": "
 	ratio := testbed.Ratios(both[0].Rate, both[1].Rate)
-	name := prefix + "texts a second, against bare whatsmeow"
+	name := prefix + "throughput relative to plain whatsmeow"
 	switch {
 	case accounts < 100:
 		into.Record(name, "x", ratio...)
@@ -135,16 +138,16 @@ func (c sendCharts) record(into *report.Scenario, store string, accounts int, bo
 	default:
 		into.AtLeast(minSendRateSQLite, name, "x", ratio...)
 	}
-	into.Record(prefix+"CPU per text with the store's, against bare whatsmeow", "x",
+	into.Record(prefix+"CPU per message including the database, relative to plain whatsmeow", "x",
 		testbed.Ratios(testbed.TotalCPU(both[0]), testbed.TotalCPU(both[1]))...)
 	for i, side := range []string{testbed.ProductName, testbed.RivalName} {
 		s := both[i]
-		into.Record(prefix+side+", texts a second", "1/s", s.Rate...)
-		into.Record(prefix+side+", median", "ms", s.Median...)
-		into.Record(prefix+side+", p99", "ms", s.P99...)
-		into.Record(prefix+side+", CPU per text", "ms", s.CPU...)
+		into.Record(prefix+side+", throughput", "1/s", s.Rate...)
+		into.Record(prefix+side+", median latency", "ms", s.Median...)
+		into.Record(prefix+side+", latency p99", "ms", s.P99...)
+		into.Record(prefix+side+", CPU per message", "ms", s.CPU...)
 		if store == cluster.Postgres {
-			into.Record(prefix+side+", Postgres's CPU per text", "ms", s.StoreCPU...)
+			into.Record(prefix+side+", database CPU per message", "ms", s.StoreCPU...)
 		}
 	}
 }
@@ -152,15 +155,15 @@ func (c sendCharts) record(into *report.Scenario, store string, accounts int, bo
 // countStatements records the Postgres statements per text.
 func countStatements(ctx context.Context, a *testbed.Accounts, into *report.Scenario) error {
 	var discarded testbed.Samples
-	counts, err := a.CountStatements(ctx, "text", float64(a.Count*testbed.CountedTexts), into,
+	counts, err := a.CountStatements(ctx, "sent message", float64(a.Count*testbed.CountedTexts), into,
 		func() error { return a.SendTexts(ctx, a.Count, testbed.CountedTexts, &discarded) },
 		func() error { return a.SendRivalTexts(ctx, a.Count, testbed.CountedTexts, &discarded) })
 	if err != nil {
 		return err
 	}
-	into.AtMost(maxStatements, "store statements per text, without BEGIN and COMMIT", "", counts[0].Queries)
-	into.Record("BEGIN, COMMIT and their like per text", "", counts[0].Control)
-	into.Record("bare whatsmeow, store statements per text, without BEGIN and COMMIT", "", counts[1].Queries)
-	into.Record("bare whatsmeow, BEGIN, COMMIT and their like per text", "", counts[1].Control)
+	into.AtMost(maxStatements, "database queries per message, excluding BEGIN and COMMIT", "", counts[0].Queries)
+	into.Record("transaction control statements per message", "", counts[0].Control)
+	into.Record("plain whatsmeow, database queries per message, excluding BEGIN and COMMIT", "", counts[1].Queries)
+	into.Record("plain whatsmeow, transaction control statements per message", "", counts[1].Control)
 	return nil
 }

@@ -70,10 +70,11 @@ func wantPositive(t *testing.T, s *report.Scenario, rounds int, names ...string)
 
 func TestSend(t *testing.T) {
 	s := runSlow(t, &Send{Stores: []string{"sqlite", "postgres"}, Clientes: 4, Each: 5, Alone: 10, Hops: 10})
-	wantPositive(t, s, 2, "sqlite, 4 at once: texts a second, against bare whatsmeow", "postgres, 1 at once: session-manager, median",
-		"postgres, 4 at once: bare whatsmeow, p99", "/send through another node, one by one, p99")
-	wantPositive(t, s, 1, "store statements per text, without BEGIN and COMMIT",
-		"bare whatsmeow, store statements per text, without BEGIN and COMMIT")
+	wantPositive(t, s, 2, "SQLite, 4 concurrent senders: throughput relative to plain whatsmeow",
+		"Postgres, 1 sender: session-manager, median latency",
+		"Postgres, 4 concurrent senders: plain whatsmeow, latency p99", "sequential forwarded requests: latency p99")
+	wantPositive(t, s, 1, "database queries per message, excluding BEGIN and COMMIT",
+		"plain whatsmeow, database queries per message, excluding BEGIN and COMMIT")
 	if !strings.Contains(strings.Join(s.Notes, " "), "write whatsmeow_sessions") {
 		t.Errorf("the notes don't list the statements: %q", s.Notes)
 	}
@@ -81,26 +82,27 @@ func TestSend(t *testing.T) {
 
 func TestCloud(t *testing.T) {
 	s := runSlow(t, &Cloud{Clientes: 4, Each: 5})
-	wantPositive(t, s, 2, "Cloud API, median", "/send, median")
-	wantFigures(t, s, 2, "CPU per text, against /send") // too few texts to check the value
+	wantPositive(t, s, 2, "Cloud API, median latency", "/send, median latency")
+	wantFigures(t, s, 2, "Cloud API, CPU per message relative to /send") // too few texts to check the value
 }
 
 func TestFiles(t *testing.T) {
 	s := runSlow(t, &Files{Store: "sqlite", Clientes: 4, Each: 3, Size: 50_000, Form: "json"})
-	wantPositive(t, s, 2, "documents a second, against bare whatsmeow", "session-manager, median", "bare whatsmeow, p99")
+	wantPositive(t, s, 2, "document throughput relative to plain whatsmeow", "session-manager, median latency",
+		"plain whatsmeow, latency p99")
 	wantZeroCounts(t, s)
 }
 
 func TestFilesMemory(t *testing.T) {
 	s := runSlow(t, &FilesMemory{Clientes: 3, Documents: 9, Size: 200_000, Forms: []string{"json"}})
-	wantPositive(t, s, 1, "json: until all were sent")
-	wantFigures(t, s, 1, "json: memory more than idle, at the owner", "json: memory more than idle, at the node that was asked")
+	wantPositive(t, s, 1, "json: time to send all documents")
+	wantFigures(t, s, 1, "json: peak memory increase on the owner", "json: peak memory increase on the forwarding node")
 	wantZeroCounts(t, s)
 }
 
 func TestFilesTexts(t *testing.T) {
 	s := runSlow(t, &FilesTexts{Uploads: 2, Size: 100_000, Speed: 100_000, Rate: 50, Form: "json"})
-	wantPositive(t, s, 2, "texts beside uploads, against without: p99")
+	wantPositive(t, s, 2, "text messages during uploads: latency p99 relative to no uploads")
 	wantZeroCounts(t, s)
 }
 
@@ -116,59 +118,61 @@ func wantZeroCounts(t *testing.T, s *report.Scenario) {
 
 func TestReceive(t *testing.T) {
 	s := runSlow(t, &Receive{Stores: []string{"sqlite"}, Accounts: 3, Each: 4})
-	wantPositive(t, s, 2, "sqlite, 3 at once: messages a second, against bare whatsmeow",
-		"sqlite, 3 at once: session-manager, messages a second",
-		"sqlite, 3 at once: messages a second while a webhook gets them, against without")
+	wantPositive(t, s, 2, "SQLite, 3 concurrent receivers: throughput relative to plain whatsmeow",
+		"SQLite, 3 concurrent receivers: session-manager, throughput",
+		"SQLite, 3 concurrent receivers: throughput with a webhook relative to no webhook")
 }
 
 func TestWebhook(t *testing.T) {
 	s := runSlow(t, &Webhook{Store: "postgres", Clientes: 4, Rate: 40, For: time.Second, Backlog: 40})
-	wantPositive(t, s, 2, "from phone to webhook, median", "beside an endpoint that hangs, against without: p99")
-	wantPositive(t, s, 1, "events", "a backlog of 40 events of 4 clientes: drained")
+	wantPositive(t, s, 2, "median phone-to-webhook latency",
+		"one hanging endpoint: latency p99 of other endpoints, relative to normal operation")
+	wantPositive(t, s, 1, "events delivered", "backlog of 40 events from 4 accounts: drain rate")
 	wantZeroCounts(t, s)
 }
 
 func TestEvents(t *testing.T) {
 	s := runSlow(t, &Events{Store: "sqlite", Streams: 100, Members: 5, Rate: 20, Away: time.Second})
-	wantFigures(t, s, 1, "100 open streams: memory of each, against an idle connection")
-	wantPositive(t, s, 0, "a group of 5 answers with 10 receipts: from the node's return to the webhook",
-		"an endpoint that was away for an hour, 100 times faster: messages that waited, all delivered")
+	wantFigures(t, s, 1, "100 open streams: memory per stream relative to an idle connection")
+	wantPositive(t, s, 0, "10 receipts from a group of 5: latency of the next message, from node resume to webhook",
+		"simulated 1-hour endpoint outage: queued messages delivered")
 }
 
 func TestStart(t *testing.T) {
 	s := runSlow(t, &Start{Stores: []string{"postgres"}, Sessions: 5, Lazy: 2, Pairings: 1})
-	wantPositive(t, s, 2, "postgres, 5 sessions after a restart: time until all are READY, against bare whatsmeow",
-		"postgres, a first pairing: CPU with the store's, against bare whatsmeow")
-	wantPositive(t, s, 1, "postgres, one session by a request: session-manager, median",
-		"postgres, one session by a request: bare whatsmeow, median")
+	wantPositive(t, s, 2, "Postgres, restart with 5 accounts: time until all are READY, relative to plain whatsmeow",
+		"Postgres, first pairing: CPU including the database, relative to plain whatsmeow")
+	wantPositive(t, s, 1, "Postgres, on-demand account start: session-manager, median latency",
+		"Postgres, on-demand account start: plain whatsmeow, median latency")
 }
 
 func TestIdle(t *testing.T) {
 	s := runSlow(t, &Idle{Store: "sqlite", Sessions: 20, Most: 30, Watch: time.Second})
-	wantFigures(t, s, 1, "20 idle sessions: memory of each")
-	wantPositive(t, s, 1, "20 idle sessions: bare whatsmeow, goroutines of each",
-		"30 sessions on one node: resident")
+	wantFigures(t, s, 1, "20 idle accounts: memory per account")
+	wantPositive(t, s, 1, "20 idle accounts: plain whatsmeow, goroutines per account",
+		"30 accounts on one node: resident memory")
 }
 
 // This release stands in for the other one.
 func TestRest(t *testing.T) {
 	s := runSlow(t, &Rest{Sessions: []int{3}, Cluster: 3, Settle: time.Millisecond, Watch: time.Second})
-	wantPositive(t, s, 1, "3 accounts: memory, against the other release", "3 accounts: CPU of each until then, against the other release",
-		"3 accounts: CPU in 1s, against the other release",
-		"three nodes with 3 accounts: CPU in 1s, etcd's and Postgres's included, against the other release")
+	wantPositive(t, s, 1, "3 accounts: resident memory, relative to the other release",
+		"3 accounts: startup CPU per account, relative to the other release",
+		"3 accounts: idle CPU time over 1s, relative to the other release",
+		"3 nodes, 3 accounts: idle CPU time over 1s including etcd and Postgres, relative to the other release")
 }
 
 func TestFormer(t *testing.T) {
 	s := runSlow(t, &Former{Clientes: 3, Each: 4, Rates: []int{40}, For: time.Second, Load: 100 * time.Millisecond, Cluster: 6, Idle: 100})
-	wantPositive(t, s, 1, "sqlite, texts of 3 clientes at once: CPU of each, the store's included, against the other release",
-		"12 messages at once, until a webhook has them: CPU of each, against the other release",
-		"100 idle accounts: memory of each, against the other release")
-	wantPositive(t, s, 1, "sqlite, texts of 3 clientes at once: a second, against the other release",
-		"a status: CPU, against the other release",
-		"postgres, texts of 3 clientes at once: a second, against the other release",
-		"12 messages at once, until a webhook has them: a second, against the other release",
-		"40 messages a second, from phone to webhook: p99, against the other release",
-		"one of three nodes with 6 clientes is killed: until all are READY, against the other release")
+	wantPositive(t, s, 1, "SQLite, 3 concurrent senders: CPU per message including the database, relative to the other release",
+		"burst of 12 incoming messages to a webhook: CPU per message, relative to the other release",
+		"100 idle accounts: memory per account, relative to the other release")
+	wantPositive(t, s, 1, "SQLite, 3 concurrent senders: throughput, relative to the other release",
+		"GET /status: CPU per request, relative to the other release",
+		"Postgres, 3 concurrent senders: throughput, relative to the other release",
+		"burst of 12 incoming messages to a webhook: throughput, relative to the other release",
+		"40 incoming messages/s: phone-to-webhook latency p99, relative to the other release",
+		"failover, 1 of 3 nodes killed: time until all 6 accounts are READY, relative to the other release")
 }
 
 // The threshold of a withinSpread comparison is the worst ratio between two rounds of one release.
@@ -189,13 +193,14 @@ func TestSpreadOfReleases(t *testing.T) {
 
 func TestSoak(t *testing.T) {
 	s := runSlow(t, &Soak{Store: "postgres", Nodes: 2, Clientes: 6, For: 4 * time.Second, Sends: 20, Letters: 10, Statuses: 20, Drops: 1})
-	wantPositive(t, s, 1, "texts", "messages to clientes", "statuses", "sockets dropped")
+	wantPositive(t, s, 1, "outgoing messages", "incoming messages", "status requests", "dropped connections")
 	wantZeroCounts(t, s)
 }
 
 func TestGroups(t *testing.T) {
 	s := runSlow(t, &Groups{Groups: 12, Members: 20, Rate: 50, Lasts: time.Second, Pause: time.Millisecond})
-	wantPositive(t, s, 2, "queries for groups", "queries for members", "queries of a list without members", "until all pages were read",
-		"texts beside lists, against without: p99", "texts beside lists, p99")
-	wantFigures(t, s, 2, "memory more than idle, at the owner")
+	wantPositive(t, s, 2, "WhatsApp queries for the group list", "WhatsApp queries for group members",
+		"WhatsApp queries when listing without members", "time to read all pages",
+		"other accounts during listing: send latency p99 relative to no listing", "other accounts during listing: send latency p99")
+	wantFigures(t, s, 2, "peak memory increase on the owner")
 }

@@ -16,14 +16,14 @@ import (
 
 // Soak runs mixed traffic for a while, and compares the nodes' resource usage before and after.
 type Soak struct {
-	Store    string        `default:"postgres" enum:"sqlite,postgres" help:"Kind of store."`
-	Nodes    int           `default:"2" help:"How many nodes."`
-	Clientes int           `default:"60" help:"How many clientes."`
-	For      time.Duration `default:"2m" help:"How long."`
-	Sends    int           `default:"60" help:"Texts a second."`
-	Letters  int           `default:"20" help:"Messages to clientes a second."`
-	Statuses int           `default:"100" help:"Requests for a status a second."`
-	Drops    int           `default:"1" help:"Sockets that WhatsApp drops, a second."`
+	Store    string        `default:"postgres" enum:"sqlite,postgres" help:"Database to test."`
+	Nodes    int           `default:"2" help:"Number of nodes."`
+	Clientes int           `default:"60" help:"Number of accounts."`
+	For      time.Duration `default:"2m" help:"Duration of the test."`
+	Sends    int           `default:"60" help:"Outgoing messages per second."`
+	Letters  int           `default:"20" help:"Incoming messages per second."`
+	Statuses int           `default:"100" help:"Status requests per second."`
+	Drops    int           `default:"1" help:"WhatsApp connections dropped per second."`
 }
 
 // Name implements [measure.Scenario].
@@ -31,7 +31,8 @@ func (s *Soak) Name() string { return "soak" }
 
 // About implements [measure.Scenario].
 func (s *Soak) About() string {
-	return "A mix of texts, messages, statuses and dropped sockets for a while: what is lost or doubled, and whether the nodes grow."
+	return "Sustained mixed load of outgoing and incoming messages, status requests and dropped connections. Checks for lost or " +
+		"duplicated messages and for memory and goroutine leaks."
 }
 
 // Params implements [measure.Scenario].
@@ -54,7 +55,7 @@ func (s *Soak) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 	if env.Quick {
 		o.Clientes, o.For = min(o.Clientes, 30), min(o.For, 10*time.Second)
 	}
-	env.Step(0, soakSteps, "accounts")
+	env.Step(0, soakSteps, "creating accounts")
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: o.Store, Nodes: o.Nodes})
 	if err != nil {
 		return err
@@ -77,28 +78,28 @@ func (s *Soak) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 	if err != nil {
 		return err
 	}
-	env.Step(2, soakSteps, fmt.Sprintf("a mix for %v", o.For))
+	env.Step(2, soakSteps, fmt.Sprintf("running mixed load for %v", o.For))
 	memory, err := plotMemory(tb, func() error { return m.run(ctx, o.For) })
 	if err != nil {
 		return err
 	}
 	into.Plots = append(into.Plots, memory)
-	env.Step(3, soakSteps, "memory at the end")
+	env.Step(3, soakSteps, "measuring final memory")
 	after, err := totalUsage(ctx, tb)
 	if err != nil {
 		return err
 	}
-	env.Step(4, soakSteps, "what arrived")
+	env.Step(4, soakSteps, "verifying delivery")
 	if err := m.record(ctx, into); err != nil {
 		return err
 	}
-	into.AtMost(maxSoakGrowth, "memory of the nodes at the end, against the start", "x", float64(after.Resident)/float64(before.Resident))
-	into.Record("memory of the nodes at the start", "MB", float64(before.Resident)/(1<<20))
-	into.Record("memory of the nodes at the end", "MB", float64(after.Resident)/(1<<20))
-	into.AtMost(maxSoakGrowth, "goroutines of the nodes at the end, against the start", "x",
+	into.AtMost(maxSoakGrowth, "total node memory at the end relative to the start", "x", float64(after.Resident)/float64(before.Resident))
+	into.Record("total node memory at the start", "MB", float64(before.Resident)/(1<<20))
+	into.Record("total node memory at the end", "MB", float64(after.Resident)/(1<<20))
+	into.AtMost(maxSoakGrowth, "total goroutines at the end relative to the start", "x",
 		float64(after.Goroutines)/float64(before.Goroutines))
-	into.Record("goroutines of the nodes at the start", "", float64(before.Goroutines))
-	into.Record("goroutines of the nodes at the end", "", float64(after.Goroutines))
+	into.Record("total goroutines at the start", "", float64(before.Goroutines))
+	into.Record("total goroutines at the end", "", float64(after.Goroutines))
 	return nil
 }
 
@@ -107,7 +108,7 @@ const memorySampleInterval = time.Second
 
 // plotMemory runs work and plots each node's memory over time.
 func plotMemory(tb *testbed.Testbed, work func() error) (report.Plot, error) {
-	p := report.Plot{File: "soak-memory.svg", Title: "Memory of the nodes under the mix", X: "s", Y: "MB"}
+	p := report.Plot{File: "soak-memory.svg", Title: "Memory per node under mixed load", X: "s", Y: "MB"}
 	for _, n := range tb.Nodes() {
 		p.Series = append(p.Series, report.Series{Name: n.Name()})
 	}
@@ -165,19 +166,19 @@ func (m *mix) record(ctx context.Context, into *report.Scenario) error {
 	if err != nil {
 		return err
 	}
-	into.AtMost(0, "texts acknowledged and not shown", "", float64(len(found.Lost)))
-	into.AtMost(0, "texts shown more than once", "", float64(len(found.Duplicated)))
-	into.AtMost(0, "texts that were not acknowledged in time", "", float64(len(outgoing)-len(latencies)+m.load.Skipped()))
-	into.AtMost(0, "messages to clientes that none acknowledged", "", float64(len(unacknowledged)))
-	into.AtMost(0, "ratchets forked, messages that could not be decrypted, texts to nobody", "",
+	into.AtMost(0, "lost outgoing messages", "", float64(len(found.Lost)))
+	into.AtMost(0, "duplicated outgoing messages", "", float64(len(found.Duplicated)))
+	into.AtMost(0, "outgoing messages not acknowledged in time", "", float64(len(outgoing)-len(latencies)+m.load.Skipped()))
+	into.AtMost(0, "unacknowledged incoming messages", "", float64(len(unacknowledged)))
+	into.AtMost(0, "ratchet forks, undecryptable messages and messages without a recipient", "",
 		float64(s.RatchetForks+s.Undecryptable+s.Empty))
-	into.Record("texts", "", float64(len(latencies)))
-	into.Record("messages to clientes", "", float64(len(incoming)))
-	into.Record("statuses", "", float64(len(m.statuses)))
-	into.Record("sockets dropped", "", float64(m.drops))
-	into.Record("texts, p99", "ms", quantile.Ms(latencies, 0.99))
-	into.Record("texts, longest", "ms", quantile.Ms(latencies, 1))
-	into.Record("statuses, p99", "ms", quantile.Of(m.statuses, 0.99))
+	into.Record("outgoing messages", "", float64(len(latencies)))
+	into.Record("incoming messages", "", float64(len(incoming)))
+	into.Record("status requests", "", float64(len(m.statuses)))
+	into.Record("dropped connections", "", float64(m.drops))
+	into.Record("send latency p99", "ms", quantile.Ms(latencies, 0.99))
+	into.Record("maximum send latency", "ms", quantile.Ms(latencies, 1))
+	into.Record("status request latency p99", "ms", quantile.Of(m.statuses, 0.99))
 	return nil
 }
 

@@ -24,10 +24,10 @@ const (
 // Start measures session startup in three cases: on demand by a request, after a node restart, and at the first
 // pairing.
 type Start struct {
-	Stores   []string `default:"sqlite,postgres" help:"Kinds of store."`
-	Sessions int      `default:"1000" help:"Paired sessions of the node that is restarted."`
-	Lazy     int      `default:"20" help:"Sessions started one by one by a request, in a round."`
-	Pairings int      `default:"10" help:"First pairings in a round, one after the other, with all 812 prekeys. 0: none."`
+	Stores   []string `default:"sqlite,postgres" help:"Databases to test."`
+	Sessions int      `default:"1000" help:"Number of paired accounts on the restarted node."`
+	Lazy     int      `default:"20" help:"Accounts started on demand per round, one at a time."`
+	Pairings int      `default:"10" help:"Sequential first pairings per round, each with all 812 prekeys. 0 skips this test."`
 }
 
 // Name implements [measure.Scenario].
@@ -35,7 +35,7 @@ func (s *Start) Name() string { return "start" }
 
 // About implements [measure.Scenario].
 func (s *Start) About() string {
-	return "Sessions of a restarted node until all are READY, one that a request starts, and a first pairing, against bare whatsmeow."
+	return "Time and CPU to start accounts after a node restart, on demand and at first pairing, compared with plain whatsmeow."
 }
 
 // Params implements [measure.Scenario].
@@ -51,13 +51,15 @@ func (s *Start) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 		o.Sessions, o.Lazy, o.Pairings, o.Stores = min(o.Sessions, 100), min(o.Lazy, 5), min(o.Pairings, 2), o.Stores[len(o.Stores)-1:]
 	}
 	charts := startCharts{
-		restart: testbed.NewChart("start-restart.svg", fmt.Sprintf("From the start of the process until all of %d sessions are READY",
-			o.Sessions), "ms"),
-		pairing: testbed.NewChart("start-pairing.svg", "CPU of a first pairing, the store's included", "ms"),
+		restart: testbed.NewChart("start-restart.svg",
+			fmt.Sprintf("Time from process start until all %d accounts are READY", o.Sessions), "ms"),
+		pairing: testbed.NewChart("start-pairing.svg", "CPU per first pairing, including the database", "ms"),
 	}
 	for i, store := range o.Stores {
 		steps := 2 + 2*env.Rounds
-		step := func(n int, what string) { env.Step(i*steps+n, len(o.Stores)*steps, what+" over "+store) }
+		step := func(n int, what string) {
+			env.Step(i*steps+n, len(o.Stores)*steps, testbed.DatabaseName(store)+", "+what)
+		}
 		if err := o.restarts(ctx, env, store, step, into, charts); err != nil {
 			return fmt.Errorf("%s: restart: %w", store, err)
 		}
@@ -70,7 +72,7 @@ func (s *Start) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 	}
 	charts.restart.AddTo(into)
 	charts.pairing.AddTo(into)
-	into.Notes = append(into.Notes, fmt.Sprintf("Bare whatsmeow logs %d accounts in at once. Both times begin with the start of the process.",
+	into.Notes = append(into.Notes, fmt.Sprintf("Plain whatsmeow logs in %d accounts concurrently. Both sides are timed from process start.",
 		baseline.LoginConcurrency))
 	return nil
 }
@@ -80,7 +82,7 @@ type startCharts struct{ restart, pairing *testbed.Chart }
 // restarts measures a restart and lazy starts with one kind of store.
 func (s *Start) restarts(ctx context.Context, env measure.Env, store string, step func(int, string), into *report.Scenario,
 	charts startCharts) (err error) {
-	step(0, fmt.Sprintf("%d accounts", s.Sessions))
+	step(0, fmt.Sprintf("creating %d accounts", s.Sessions))
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: store, Nodes: 1})
 	if err != nil {
 		return err
@@ -97,7 +99,7 @@ func (s *Start) restarts(ctx context.Context, env measure.Env, store string, ste
 	}
 	var took, cpu, storeCPU, lazy [2][]float64
 	for round := range env.Rounds {
-		step(1+round, fmt.Sprintf("restarts and lazy starts, round %d", round+1))
+		step(1+round, fmt.Sprintf("restarts and on-demand starts, round %d", round+1))
 		extra := round * s.Lazy // accounts from earlier rounds' lazy starts restart too
 		err := testbed.Alternate(round,
 			func() error { return tb.Restart(ctx, s.Sessions+extra, &took[0], &cpu[0], &storeCPU[0]) },
@@ -114,31 +116,32 @@ func (s *Start) restarts(ctx context.Context, env measure.Env, store string, ste
 			}
 		}
 	}
-	charts.restart.Add(store, took[0], took[1])
-	prefix := fmt.Sprintf("%s, %d sessions after a restart: ", store, s.Sessions)
-	into.AtMost(maxRestartTime, prefix+"time until all are READY, against bare whatsmeow", "x", testbed.Ratios(took[0], took[1])...)
+	database := testbed.DatabaseName(store)
+	charts.restart.Add(database, took[0], took[1])
+	prefix := fmt.Sprintf("%s, restart with %d accounts: ", database, s.Sessions)
+	into.AtMost(maxRestartTime, prefix+"time until all are READY, relative to plain whatsmeow", "x", testbed.Ratios(took[0], took[1])...)
 	for i, side := range []string{testbed.ProductName, testbed.RivalName} {
-		into.Record(prefix+side, "ms", took[i]...)
-		into.Record(prefix+side+", CPU of each", "ms", cpu[i]...)
+		into.Record(prefix+side+", time until all are READY", "ms", took[i]...)
+		into.Record(prefix+side+", CPU per account", "ms", cpu[i]...)
 		if store == cluster.Postgres {
-			into.Record(prefix+side+", Postgres's CPU of each", "ms", storeCPU[i]...)
+			into.Record(prefix+side+", database CPU per account", "ms", storeCPU[i]...)
 		}
 		if s.Lazy == 0 {
 			continue
 		}
-		into.Record(fmt.Sprintf("%s, one session by a request: %s, median", store, side), "ms", quantile.Of(lazy[i], 0.5))
-		into.Record(fmt.Sprintf("%s, one session by a request: %s, p99", store, side), "ms", quantile.Of(lazy[i], 0.99))
+		into.Record(fmt.Sprintf("%s, on-demand account start: %s, median latency", database, side), "ms", quantile.Of(lazy[i], 0.5))
+		into.Record(fmt.Sprintf("%s, on-demand account start: %s, latency p99", database, side), "ms", quantile.Of(lazy[i], 0.99))
 	}
 	if store == cluster.Postgres {
 		all := s.Sessions + env.Rounds*s.Lazy
 		var discarded []float64
-		counts, err := tb.CountStatements(ctx, "session of a restart, its end included", float64(all), into,
+		counts, err := tb.CountStatements(ctx, "account during a restart, including shutdown", float64(all), into,
 			func() error { return tb.Restart(ctx, all, &discarded, &discarded, &discarded) },
 			func() error { return tb.RestartRival(ctx, &discarded, &discarded, &discarded) })
 		if err != nil {
 			return err
 		}
-		testbed.RecordStatements(into, store+", a restart: ", "session", counts)
+		testbed.RecordStatements(into, database+", restart: ", "account", counts)
 	}
 	return tb.CheckReferee(ctx)
 }

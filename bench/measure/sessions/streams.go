@@ -32,9 +32,9 @@ func measureStreams(ctx context.Context, a *testbed.Accounts, n int, into *repor
 		return err
 	}
 	prefix := fmt.Sprintf("%d open streams: ", n)
-	into.AtMost(maxStreamMemory, prefix+"memory of each, against an idle connection", "x", open/idle)
-	into.Record(prefix+"memory of each", "KB", open/1024)
-	into.Record(fmt.Sprintf("%d idle connections: memory of each", n), "KB", idle/1024)
+	into.AtMost(maxStreamMemory, prefix+"memory per stream relative to an idle connection", "x", open/idle)
+	into.Record(prefix+"memory per stream", "KB", open/1024)
+	into.Record(fmt.Sprintf("%d idle connections: memory per connection", n), "KB", idle/1024)
 	return nil
 }
 

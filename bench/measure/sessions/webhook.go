@@ -27,11 +27,11 @@ const (
 // Webhook measures the latency from phone to webhook, the effect of a hanging endpoint on the others, and the draining
 // of a backlog.
 type Webhook struct {
-	Store    string        `default:"postgres" enum:"sqlite,postgres" help:"Kind of store."`
-	Clientes int           `default:"100" help:"How many clientes. All but one of them have an endpoint of their own."`
-	Rate     int           `default:"200" help:"Messages that phones write, a second."`
-	For      time.Duration `default:"10s" help:"How long, in each half of a round."`
-	Backlog  int           `default:"100000" help:"Events that wait, of all clientes together. 0: none."`
+	Store    string        `default:"postgres" enum:"sqlite,postgres" help:"Database to test."`
+	Clientes int           `default:"100" help:"Number of accounts. All but one have their own webhook endpoint."`
+	Rate     int           `default:"200" help:"Incoming messages per second."`
+	For      time.Duration `default:"10s" help:"Duration of each half of a round (with and without a hanging endpoint)."`
+	Backlog  int           `default:"100000" help:"Backlog size in events, across all accounts. 0 skips this test."`
 }
 
 // Name implements [measure.Scenario].
@@ -39,7 +39,7 @@ func (o *Webhook) Name() string { return "webhook" }
 
 // About implements [measure.Scenario].
 func (o *Webhook) About() string {
-	return "From a phone's message to the webhook's call: at a steady pace, beside an endpoint that hangs, and out of a backlog."
+	return "Phone-to-webhook latency at a constant rate, with and without a hanging endpoint, and the throughput of draining a backlog."
 }
 
 // Params implements [measure.Scenario].
@@ -55,7 +55,7 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 		s.Clientes, s.For, s.Backlog = min(s.Clientes, 20), min(s.For, 3*time.Second), min(s.Backlog, 2000)
 	}
 	steps := env.Rounds + 2
-	env.Step(0, steps, "accounts")
+	env.Step(0, steps, "creating accounts")
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: s.Store, Nodes: 1, NodeArgs: []string{cluster.AllowPrivate}})
 	if err != nil {
 		return err
@@ -73,7 +73,7 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 	}
 	var median, p99, p99WithHang []float64
 	for round := range env.Rounds {
-		env.Step(1+round, steps, fmt.Sprintf("endpoints, round %d", round+1))
+		env.Step(1+round, steps, fmt.Sprintf("measuring latency, round %d", round+1))
 		withoutHang := func() error {
 			waits, err := e.MeasureLatency(ctx, s.Rate, s.For)
 			median, p99 = append(median, quantile.Of(waits, 0.5)), append(p99, quantile.Of(waits, 0.99))
@@ -90,12 +90,13 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 			return err
 		}
 	}
-	into.AtMost(maxDeliveryMedian, "from phone to webhook, median", "ms", median...)
-	into.AtMost(maxDeliveryP99, "from phone to webhook, p99", "ms", p99...)
-	into.Record("beside an endpoint that hangs, p99", "ms", p99WithHang...)
-	into.AtMost(maxHangSlowdown, "beside an endpoint that hangs, against without: p99", "x", testbed.Ratios(p99WithHang, p99)...)
-	into.Notes = append(into.Notes, "The endpoint that hangs is a webhook of every cliente, so that each of the others is "+
-		"beside it twice: at its node, and in its cliente.")
+	into.AtMost(maxDeliveryMedian, "median phone-to-webhook latency", "ms", median...)
+	into.AtMost(maxDeliveryP99, "phone-to-webhook latency p99", "ms", p99...)
+	into.Record("one hanging endpoint: latency p99 of other endpoints", "ms", p99WithHang...)
+	into.AtMost(maxHangSlowdown, "one hanging endpoint: latency p99 of other endpoints, relative to normal operation", "x",
+		testbed.Ratios(p99WithHang, p99)...)
+	into.Notes = append(into.Notes, "The hanging endpoint subscribes to all accounts, so every measured endpoint shares "+
+		"both its node and its account with the hanging one.")
 	if err := e.Record(into); err != nil {
 		return err
 	}
@@ -103,7 +104,7 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 		return err
 	}
 	if s.Backlog > 0 {
-		env.Step(1+env.Rounds, steps, fmt.Sprintf("a backlog of %d", s.Backlog))
+		env.Step(1+env.Rounds, steps, fmt.Sprintf("draining a backlog of %d events", s.Backlog))
 		if err := drainBacklog(ctx, a, s.Backlog, into); err != nil {
 			return err
 		}

@@ -29,7 +29,7 @@ func (tb *Testbed) AwaitReady(ctx context.Context, n int) error {
 
 // AwaitReadyAt waits until n sessions are READY across the given nodes.
 func (tb *Testbed) AwaitReadyAt(ctx context.Context, n int, clients ...*Client) error {
-	return tb.poll(ctx, fmt.Sprintf("%d sessions READY", n), func() (bool, string, error) {
+	return tb.poll(ctx, fmt.Sprintf("waiting for %d accounts to be READY", n), func() (bool, string, error) {
 		sum := 0.0
 		for _, c := range clients {
 			v, err := c.Metric(`session_manager_sessions{state="READY"}`)
@@ -76,7 +76,7 @@ const quietFor = 100 * time.Millisecond
 // AwaitQuiet waits until the emulator stops logging events.
 func (tb *Testbed) AwaitQuiet(ctx context.Context) error {
 	last, since := int64(-1), time.Now()
-	return tb.poll(ctx, "the emulator to be quiet", func() (bool, string, error) {
+	return tb.poll(ctx, "waiting for the emulator to become idle", func() (bool, string, error) {
 		s, err := tb.Emulator.Stats(ctx)
 		if s.LastEvent != last {
 			last, since = s.LastEvent, time.Now()

@@ -1,12 +1,26 @@
 package testbed
 
-import "session-manager/bench/measure/report"
+import (
+	"session-manager/bench/measure/report"
+	"session-manager/bench/testkit/cluster"
+)
 
 // Names of the two sides in reports.
 const (
 	ProductName = "session-manager"
-	RivalName   = "bare whatsmeow"
+	RivalName   = "plain whatsmeow"
 )
+
+// DatabaseName returns the name that reports use for a value of [Config.Store].
+func DatabaseName(store string) string {
+	switch store {
+	case cluster.SQLite:
+		return "SQLite"
+	case cluster.Postgres:
+		return "Postgres"
+	}
+	return store
+}
 
 // Chart is a bar chart with a pair of bars, product and rival, for each comparison.
 type Chart struct{ report.Plot }

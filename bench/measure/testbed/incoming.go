@@ -85,14 +85,14 @@ func (a *Accounts) awaitAcks(ctx context.Context, since int64, want int) (first,
 				got++
 				last = e.At
 			case referee.KindRetry, referee.KindNack:
-				return first, last, fmt.Errorf("%s could not read a message: %s", e.Device, e.Kind)
+				return first, last, fmt.Errorf("%s could not decrypt or process a message: %s", e.Device, e.Kind)
 			}
 		}
 		if got >= want {
 			return first, last, nil
 		}
 		if err := testkit.Sleep(ctx, ackPollInterval); err != nil {
-			return first, last, fmt.Errorf("%d of %d messages were acknowledged: %w", got, want, context.Cause(ctx))
+			return first, last, fmt.Errorf("only %d of %d messages were acknowledged: %w", got, want, context.Cause(ctx))
 		}
 	}
 }

@@ -92,7 +92,7 @@ func CollectNode(n *cluster.Node) func(context.Context) error {
 				return err
 			}
 			if resp.StatusCode != http.StatusOK {
-				return fmt.Errorf("profile: %s", resp.Status)
+				return fmt.Errorf("fetch heap profile: %s", resp.Status)
 			}
 		}
 		return nil

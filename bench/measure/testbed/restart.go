@@ -84,7 +84,7 @@ func (tb *Testbed) AwaitAccount(ctx context.Context, c ownership.Cliente, interv
 			return err
 		}
 		if err := testkit.Sleep(ctx, interval); err != nil {
-			return fmt.Errorf("account %s is %s: %w", c, state, context.Cause(ctx))
+			return fmt.Errorf("account %s is %s, not READY: %w", c, state, context.Cause(ctx))
 		}
 	}
 }

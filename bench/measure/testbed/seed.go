@@ -86,7 +86,7 @@ func seed(ctx context.Context, phones *control.Client, store string, n int, numb
 			return nil
 		})
 		if err != nil {
-			return fmt.Errorf("store seeded devices: %w", err)
+			return fmt.Errorf("save seeded devices: %w", err)
 		}
 	}
 	return nil

@@ -29,8 +29,8 @@ type StatementCounts struct{ Queries, Control float64 }
 // RecordStatements adds the counts of both sides as figures without thresholds.
 func RecordStatements(into *report.Scenario, prefix, what string, counts [2]StatementCounts) {
 	for i, side := range []string{ProductName, RivalName} {
-		into.Record(fmt.Sprintf("%s%s, store statements per %s", prefix, side, what), "", counts[i].Queries)
-		into.Record(fmt.Sprintf("%s%s, BEGIN, COMMIT and their like per %s", prefix, side, what), "", counts[i].Control)
+		into.Record(fmt.Sprintf("%s%s, database queries per %s", prefix, side, what), "", counts[i].Queries)
+		into.Record(fmt.Sprintf("%s%s, transaction control statements per %s", prefix, side, what), "", counts[i].Control)
 	}
 }
 
@@ -59,7 +59,7 @@ func (tb *Testbed) CountStatements(ctx context.Context, what string, ops float64
 	queries, control := worked.count(productDatabase)
 	idleQueries, idleControl := idle.count(productDatabase)
 	bareQueries, bareControl := bare.count(rivalDatabase)
-	into.Notes = append(into.Notes, fmt.Sprintf("Statements of %s per %s: %s. Of %s: %s.", ProductName, what,
+	into.Notes = append(into.Notes, fmt.Sprintf("SQL statements per %s. In %s: %s. In %s: %s.", what, ProductName,
 		worked.list(productDatabase, ops), RivalName, bare.list(rivalDatabase, ops)))
 	return [2]StatementCounts{{(queries - idleQueries) / ops, (control - idleControl) / ops}, {bareQueries / ops, bareControl / ops}}, nil
 }

@@ -63,7 +63,7 @@ func Start(ctx context.Context, env measure.Env, cfg Config) (_ *Testbed, err er
 		}
 		tb.store, tb.rivalStore = store, rivalStore
 	default:
-		return nil, fmt.Errorf("store %q: want %s or %s", cfg.Store, cluster.SQLite, cluster.Postgres)
+		return nil, fmt.Errorf("unsupported database %q: want %s or %s", cfg.Store, cluster.SQLite, cluster.Postgres)
 	}
 	tb.Cluster, err = cluster.Start(ctx, cluster.Options{
 		Nodes: cfg.Nodes, BinDir: env.BinDir, Program: cfg.Program, Embedded: cfg.Standalone && cfg.Nodes == 1,
@@ -158,8 +158,8 @@ func (tb *Testbed) CheckReferee(ctx context.Context) error {
 		return err
 	}
 	if s.Duplicates+s.Undecryptable+s.RatchetForks+s.Overlaps+s.Empty != 0 {
-		return fmt.Errorf("the referee counted %d duplicates, %d undecryptable messages, %d forks, %d overlaps and %d "+
-			"sends without a recipient",
+		return fmt.Errorf("the emulator detected %d duplicated messages, %d undecryptable messages, %d ratchet forks, "+
+			"%d overlapping connections and %d messages without a recipient",
 			s.Duplicates, s.Undecryptable, s.RatchetForks, s.Overlaps, s.Empty)
 	}
 	return nil

@@ -58,7 +58,7 @@ func (tb *Testbed) WithWebhook(ctx context.Context, c receiver.Behavior, work fu
 func (a *Accounts) ReceiveAtWebhook(ctx context.Context, n, each int, into *Samples) (perSecond float64, err error) {
 	err = a.WithWebhook(ctx, receiver.Behavior{}, func(hook *receiver.Receiver) error {
 		a.afterAcks = func(since time.Time) error {
-			err := a.poll(ctx, "all events", func() (bool, string, error) {
+			err := a.poll(ctx, "waiting for all events to reach the webhook", func() (bool, string, error) {
 				got := hook.Count()
 				return got >= n*each, fmt.Sprint(got), nil
 			})
@@ -150,7 +150,7 @@ func (e *Endpoints) MeasureLatency(ctx context.Context, perSecond int, d time.Du
 	defer cancel()
 	for i, hook := range e.Hooks {
 		if missing := hook.Await(ctx, ids[i]); len(missing) > 0 {
-			return nil, fmt.Errorf("account %d: %d messages have no event, such as %s\n%s", i+1, len(missing), missing[0], e.Tails())
+			return nil, fmt.Errorf("account %d: %d messages were not delivered, including %s\n%s", i+1, len(missing), missing[0], e.Tails())
 		}
 		for _, id := range ids[i] {
 			arrival, _ := hook.Message(id)
@@ -169,8 +169,8 @@ func (e *Endpoints) Record(into *report.Scenario) error {
 		faulty += len(f.OutOfOrder) + len(f.Duplicated) + len(f.Forged)
 		into.Notes = append(into.Notes, append(append(f.OutOfOrder, f.Duplicated...), f.Forged...)...)
 	}
-	into.AtMost(0, "events out of order, twice under two IDs, or not signed", "", float64(faulty))
-	into.Record("events", "", float64(received))
+	into.AtMost(0, "out-of-order, duplicated or incorrectly signed events", "", float64(faulty))
+	into.Record("events delivered", "", float64(received))
 	if received == 0 {
 		return errors.New("no endpoint received an event")
 	}
