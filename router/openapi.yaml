@@ -1010,7 +1010,7 @@ paths:
       summary: Look up a number
       description: |-
         Checks whether a phone number is on WhatsApp. Lookups of new numbers count toward a daily limit, because WhatsApp bans accounts that
-        check many strangers.
+        check many unknown numbers.
 
         Required scope: `read`.
       parameters:
@@ -5576,10 +5576,10 @@ components:
           epoch: "1.15"
           metadata: {}
           payload:
-            kind: "locked"
+            kind: "banned"
             active: true
-            code: 403
-            reason: "403: WhatsApp has locked this account: see what the phone says; once that is over, POST /session/restart pairs it again"
+            code: 402
+            reason: "402: WhatsApp has temporarily banned this account"
             until: null
     GroupJoinedEvent:
       description: The account created a group, joined one or was added to one.

@@ -16,7 +16,11 @@ type Code struct {
 
 // Retryable reports whether the same request may succeed later. Nothing was done, so repeating it is safe.
 func (c *Code) Retryable() bool {
-	return c.Status == http.StatusServiceUnavailable || c.Status == http.StatusTooManyRequests || c.Status == http.StatusFailedDependency
+	switch c.Status {
+	case http.StatusServiceUnavailable, http.StatusTooManyRequests, http.StatusFailedDependency:
+		return true
+	}
+	return c == QRNotAvailable
 }
 
 // All lists the codes in the order of the documentation.

@@ -51,11 +51,7 @@ func rejectNoQR(req *call.Request, snap *account.Snapshot) call.Response {
 	}
 	switch snap.State {
 	case account.NotInitialized, account.Initializing, account.QRRequired:
-		body := req.ErrorBody(codes.QRNotAvailable, "The QR code is not ready yet. Retry in a second.")
-		body.Retryable = true
-		resp := call.JSON(codes.QRNotAvailable.Status, body)
-		resp.RetryAfter = 1
-		return resp
+		return req.Reject(codes.QRNotAvailable, "The QR code is not ready yet. Retry in a second.")
 	case account.Ready, account.Reconnecting, account.DisconnectedRecoverable:
 		return req.Reject(codes.QRNotRequired, "The account is already linked. Current state: "+string(snap.State))
 	}
