@@ -23,7 +23,7 @@ func Choose(all []Scenario, names []string, former string) ([]Scenario, error) {
 		requested := slices.Contains(names, s.Name())
 		if _, needs := s.(NeedsFormer); needs && former == "" {
 			if requested {
-				return nil, fmt.Errorf("--scenarios: %s compares with another release: want its program by --former FILE", s.Name())
+				return nil, fmt.Errorf("--scenarios: %s requires --former FILE, the session-manager binary of another release", s.Name())
 			}
 			continue
 		}
@@ -33,7 +33,7 @@ func Choose(all []Scenario, names []string, former string) ([]Scenario, error) {
 	}
 	for _, name := range names {
 		if name != "all" && !slices.Contains(known, name) {
-			return nil, fmt.Errorf("--scenarios: %q: want %s or all", name, strings.Join(known, ", "))
+			return nil, fmt.Errorf("--scenarios: unknown scenario %q: want %s or all", name, strings.Join(known, ", "))
 		}
 	}
 	return chosen, nil

@@ -37,7 +37,7 @@ func (p *progress) Begin(scenario string) {
 func (p *progress) End(err error) {
 	took := time.Since(p.start).Round(100 * time.Millisecond)
 	if err != nil {
-		fmt.Fprintf(p.out, "✘ %s, after %v: %v\n", p.current, took, err)
+		fmt.Fprintf(p.out, "✘ %s failed after %v: %v\n", p.current, took, err)
 		return
 	}
 	fmt.Fprintf(p.out, "✔ %s, %v\n", p.current, took)

@@ -15,7 +15,7 @@ import (
 )
 
 // ErrIncomplete is returned when a scenario could not be completed. The report has the details.
-var ErrIncomplete = errors.New("not every scenario could be completed")
+var ErrIncomplete = errors.New("some scenarios did not complete")
 
 // Options configures a run.
 type Options struct {

@@ -11,6 +11,8 @@ import (
 	"runtime/debug"
 	"strings"
 	"time"
+
+	"session-manager/bench/measure/report"
 )
 
 // versionTimeout limits how long a program may take to print its version.
@@ -29,8 +31,8 @@ func Versions(ctx context.Context, binDir, former string) map[string]string {
 		paths   []string
 		flag    string
 	}{
-		{"session-manager", word, []string{filepath.Join(binDir, "session-manager")}, "version"},
-		{"the other release", word, []string{former}, "version"},
+		{report.ProductVersion, word, []string{filepath.Join(binDir, "session-manager")}, "version"},
+		{report.FormerVersion, word, []string{former}, "version"},
 		{"nginx", number, []string{"nginx", "/usr/sbin/nginx"}, "-v"},
 		{"haproxy", number, []string{"haproxy", "/usr/sbin/haproxy"}, "-v"},
 		{"node", number, []string{"node"}, "--version"},

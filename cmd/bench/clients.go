@@ -9,7 +9,7 @@ import (
 )
 
 type clientsCommand struct {
-	BinDir string        `default:"bin" type:"path" help:"Directory of session-manager, etcd and whatsapp-emulator."`
+	BinDir string        `default:"bin" type:"path" help:"${bin_dir}"`
 	Dir    string        `default:"bench/interop/clients" type:"path" help:"Directory of the test programs and their generated clients."`
 	Python string        `default:"bin/python-client" type:"path" help:"Python virtual environment with the client's dependencies."`
 	Limit  time.Duration `default:"5m" help:"Timeout for the whole run."`

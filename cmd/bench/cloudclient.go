@@ -9,9 +9,9 @@ import (
 )
 
 type cloudClientCommand struct {
-	BinDir string        `default:"bin" type:"path" help:"Directory of session-manager, etcd and whatsapp-emulator."`
+	BinDir string        `default:"bin" type:"path" help:"${bin_dir}"`
 	Dir    string        `default:"bench/interop/cloudclient/js" type:"path" help:"${cloud_client_dir}"`
-	Limit  time.Duration `default:"3m" help:"For the whole run."`
+	Limit  time.Duration `default:"3m" help:"Timeout for the whole run."`
 }
 
 // Run tests the product with a client written for Meta's Cloud API.

@@ -13,26 +13,26 @@ import (
 )
 
 type faultsCommand struct {
-	Scenario string        `default:"all" help:"Which: names with commas, or all; see --list. Those that cut need root."`
-	List     bool          `help:"List the scenarios and end."`
-	BinDir   string        `default:"bin" type:"path" help:"Directory of session-manager, etcd and whatsapp-emulator."`
+	Scenario string        `default:"all" help:"Comma-separated scenarios to run, or all. See --list. Network and disk faults need root."`
+	List     bool          `help:"List the scenarios and exit."`
+	BinDir   string        `default:"bin" type:"path" help:"${bin_dir}"`
 	Dir      string        `type:"path" help:"${dir}"`
-	Out      string        `type:"path" help:"The results go to this file, too, as JSON." placeholder:"FILE"`
-	Verbose  bool          `help:"Tell what goes on, and all notes."`
-	Clientes int           `help:"How many clientes to pair. 0: the scenario's full size."`
-	Rate     int           `help:"Sends a second. 0: 50; negative: none."`
-	For      time.Duration `help:"How long the fault lasts. 0: the scenario's own."`
-	Rounds   int           `help:"How often it is done. 0: the scenario's own."`
-	PauseMin time.Duration `default:"1s" help:"Shortest pause of the scenario pause."`
-	PauseMax time.Duration `default:"60s" help:"Longest one."`
-	Start    int           `name:"start-rate" help:"Sessions that a node starts a second, in the scenario herd."`
-	Many     int           `help:"How many requests, connections or clientes a flood has. 0: the scenario's own."`
-	Size     int64         `help:"Bytes of each file, where files are sent. 0: the scenario's own."`
-	Form     string        `default:"multipart" enum:"multipart,json" help:"How a request has its file: ${enum}."`
-	Every    time.Duration `help:"Between two times that phones lose their sessions, in the scenario phones-forget. 0: 150ms."`
+	Out      string        `type:"path" help:"Also write the results to this file as JSON." placeholder:"FILE"`
+	Verbose  bool          `help:"Print progress, and the notes of scenarios that pass."`
+	Clientes int           `help:"Number of accounts to link. Default: set by the scenario."`
+	Rate     int           `help:"Messages/s to send; negative for none. Default: set by the scenario, usually 50."`
+	For      time.Duration `help:"Duration of the fault. Default: set by the scenario."`
+	Rounds   int           `help:"Number of times to inject the fault. Default: set by the scenario."`
+	PauseMin time.Duration `default:"1s" help:"Shortest pause in the pause scenario."`
+	PauseMax time.Duration `default:"60s" help:"Longest pause in the pause scenario."`
+	Start    int           `name:"start-rate" help:"Sessions that each node starts per second in the herd scenario."`
+	Many     int           `help:"Workload size, such as the number of requests, connections or files. Default: set by the scenario."`
+	Size     int64         `help:"File size in bytes, for scenarios that send files. Default: set by the scenario."`
+	Form     string        `default:"multipart" enum:"multipart,json" help:"Request encoding for files: ${enum}."`
+	Every    time.Duration `help:"Interval at which phones lose their encryption sessions in the phones-forget scenario. Default: 150ms."`
 	Runs     int           `default:"1" help:"${runs}"`
-	Busy     int           `help:"So many processes beside that each want a core."`
-	Seed     uint64        `help:"Of what is random. 0: by the clock; the result tells it."`
+	Busy     int           `help:"Number of busy-loop processes that compete for the CPU."`
+	Seed     uint64        `help:"Random seed. Default: derived from the clock and included in the results."`
 }
 
 // Run runs the scenarios, re-executing itself in new namespaces if one of them needs that.
@@ -44,7 +44,7 @@ func (c *faultsCommand) Run(ctx context.Context) error {
 		return nil
 	}
 	if c.PauseMin <= 0 || c.PauseMax < c.PauseMin {
-		return fmt.Errorf("pauses of %v to %v: want 0 < --pause-min <= --pause-max", c.PauseMin, c.PauseMax)
+		return fmt.Errorf("want 0 < --pause-min <= --pause-max, got %v and %v", c.PauseMin, c.PauseMax)
 	}
 	o := harness.Options{
 		Scenario: strings.ReplaceAll(c.Scenario, " ", ""), BinDir: c.BinDir, Dir: c.Dir, Out: os.Stdout, File: c.Out, Verbose: c.Verbose,

@@ -9,9 +9,9 @@ import (
 )
 
 type fidelityCommand struct {
-	BinDir string        `default:"bin" type:"path" help:"Directory of session-manager, etcd and whatsapp-emulator."`
-	Dir    string        `default:"bench/interop/baileys/js" type:"path" help:"Directory of the checks, where npm has installed Baileys."`
-	Limit  time.Duration `default:"10m" help:"For the whole run."`
+	BinDir string        `default:"bin" type:"path" help:"${bin_dir}"`
+	Dir    string        `default:"bench/interop/baileys/js" type:"path" help:"Directory of the test scripts, with Baileys installed by npm."`
+	Limit  time.Duration `default:"10m" help:"Timeout for the whole run."`
 }
 
 // Run tests the emulator with Baileys.

@@ -8,9 +8,9 @@ import (
 )
 
 type floorCommand struct {
-	Store    string `required:"" help:"postgres://USER@HOST/DATABASE or sqlite:FILE, whatsmeow's own tables."`
-	Emulator string `required:"" help:"Control API of the emulator, http://HOST:PORT."`
-	Listen   string `default:"127.0.0.1:0" help:"Where orders are taken, HOST:PORT."`
+	Store    string `required:"" help:"Database for whatsmeow's tables: postgres://USER@HOST/DATABASE or sqlite:FILE."`
+	Emulator string `required:"" help:"URL of the emulator's control API."`
+	Listen   string `default:"127.0.0.1:0" help:"Address to listen on for HTTP commands, as HOST:PORT."`
 }
 
 // Run runs the bare whatsmeow clients that the product is compared with, and serves their HTTP commands.

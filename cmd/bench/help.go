@@ -1,22 +1,106 @@
 package main
 
-import "github.com/alecthomas/kong"
+import (
+	"strings"
 
-// helpTexts holds the help texts that are too long for a struct tag.
+	"github.com/alecthomas/kong"
+)
+
+// helpTexts holds the help texts that are shared, or too long for a struct tag.
 var helpTexts = kong.Vars{
-	"dir": "Data and logs go here, below the scenario's name, and stay. Default: a temporary directory, removed at " +
-		"the end.",
-	"runs":         "How often to run each scenario, each time in a new cluster. The totals come last.",
-	"fidelity":     "Hold the emulator against Baileys, a client that is not whatsmeow. Needs Node.js and npm: make fidelity.",
-	"openapi":      "Have the API judged by schemathesis, on a cluster of three nodes: make check-api.",
-	"signatures":   "Have webhooks verified by endpoints that use the Standard Webhooks libraries for Python and JavaScript: make signatures.",
-	"cloud_client": "Have a bot that was written for Meta's Cloud API use the product. Needs Node.js and npm: make cloud-client.",
-	"former": "Program session-manager of another release, to compare with, in the scenarios rest and former. Without it " +
-		"former is left out.",
-	"beside": "Reports of other full runs, whose medians are to stand beside, with those beside theirs.",
-	"into": "Markdown that the report becomes the last part of, in place of one that stands there; plots and the JSON " +
-		"go beside it.",
-	"command": "Disturbs the cluster. It is used until this has ended, which must be with exit code 0.",
+	"bin_dir": "Directory with the session-manager, etcd and whatsapp-emulator binaries.",
+	"dir":     "Keep data and logs in this directory, in a subdirectory per scenario. Default: a temporary directory.",
+	"runs":    "Number of times to run each scenario, each time in a new cluster. Totals are printed at the end.",
+	"former": "The session-manager binary of another release, for comparison in the rest and former scenarios. Without it, " +
+		"former is skipped.",
+	"beside": "Add the medians from these reports, and from the runs that they include, to report.md and report.json.",
+	"into": "Replace everything from the \"## Results\" heading to the end of this Markdown file, or append that section. " +
+		"Writes report.json and plots/ to the same directory.",
+	"command": "Command that injects faults. Traffic continues until the command exits, and its exit code must be 0.",
 
-	"cloud_client_dir": "Directory of the checks, where npm has installed the client.",
+	"cloud_client_dir": "Directory of the test scripts, with the client library installed by npm.",
+}
+
+// withExamples returns the details of a command's help, followed by example command lines. Kong prints the result of a
+// command's Help method below its summary.
+func withExamples(details string, examples ...string) string {
+	heading := "Example:"
+	if len(examples) > 1 {
+		heading = "Examples:"
+	}
+	return details + "\n\n" + heading + "\n\n  " + strings.Join(examples, "\n  ")
+}
+
+func (*demoCommand) Help() string {
+	return withExamples("No phone or WhatsApp account is needed.",
+		"bench demo --store postgres --keep")
+}
+
+func (*clusterCommand) Help() string {
+	return withExamples("The cluster's data is deleted when it stops.",
+		"bench cluster --nodes 3 --emulator")
+}
+
+func (*faultsCommand) Help() string {
+	return withExamples("Each scenario runs in a new cluster.",
+		"bench faults --list",
+		"bench faults --scenario kill,rolling --clientes 30")
+}
+
+func (*fidelityCommand) Help() string {
+	return withExamples(`Requires Node.js. "make fidelity" installs the dependencies and runs this command.`,
+		"bench fidelity --limit 15m")
+}
+
+func (*signaturesCommand) Help() string {
+	return withExamples(`Requires Python and Node.js. "make signatures" installs the dependencies and runs this command.`,
+		"bench signatures --python bin/python")
+}
+
+func (*cloudClientCommand) Help() string {
+	return withExamples(`Requires Node.js. "make cloud-client" installs the dependencies and runs this command.`,
+		"bench cloud-client --limit 5m")
+}
+
+func (*openAPICommand) Help() string {
+	return withExamples(`Requires Python. "make check-api" installs the dependencies and runs this command.`,
+		"bench openapi --requests 100 --seed 7")
+}
+
+func (*clientsCommand) Help() string {
+	return withExamples(`Requires Python and Node.js. "make clients" generates the clients and runs this command.`,
+		"bench clients --python bin/python-client")
+}
+
+func (*floorCommand) Help() string {
+	return withExamples(`"bench measure" starts this command automatically.`,
+		"bench floor --store sqlite:baseline.db --emulator http://127.0.0.1:4000")
+}
+
+func (*smokeCommand) Help() string {
+	return withExamples("The cluster must be connected to the emulator.",
+		"bench smoke --url http://127.0.0.1:3001 --for 1m",
+		"bench smoke deploy/disturb.sh")
+}
+
+func (*measureCommand) Help() string {
+	return withExamples("A missed target is reported, but does not fail the command.",
+		"bench measure --quick",
+		"bench measure --scenarios send,receive --rounds 7")
+}
+
+func (*renderCommand) Help() string {
+	return withExamples("--out writes the full report, with targets. --into publishes one run's main figures in a README.",
+		"bench render bench/report.json --out /tmp/report",
+		"bench render bench/report.json --into bench/README.md")
+}
+
+func (*compareCommand) Help() string {
+	return withExamples("Only figures that have a target and appear in both reports are compared.",
+		"bench compare bench/report.json bench/out/RUN/report.json")
+}
+
+func (*rivalCommand) Help() string {
+	return withExamples(`"bench measure" starts this command automatically.`,
+		"bench rival answer --listen 127.0.0.1:8080 --body status.json")
 }

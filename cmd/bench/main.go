@@ -16,27 +16,27 @@ import (
 )
 
 type commands struct {
-	Demo        demoCommand        `cmd:"" help:"The main job in one run: pair, send, receive, kill an owner, add a node. Needs no phone."`
-	Cluster     clusterCommand     `cmd:"" help:"Run a cluster of processes on this machine until Ctrl-C."`
-	Faults      faultsCommand      `cmd:"" help:"Bad days, one after the other: what callers notice, held against what was promised."`
-	Fidelity    fidelityCommand    `cmd:"" help:"${fidelity}"`
-	Signatures  signaturesCommand  `cmd:"" help:"${signatures}"`
-	CloudClient cloudClientCommand `cmd:"" help:"${cloud_client}"`
-	OpenAPI     openAPICommand     `cmd:"" name:"openapi" help:"${openapi}"`
-	Clients     clientsCommand     `cmd:"" help:"Run the API clients generated for Python and TypeScript. Use make clients."`
-	Floor       floorCommand       `cmd:"" hidden:"" help:"Bare whatsmeow clients that take orders: what the product is measured against."`
-	Smoke       smokeCommand       `cmd:"" help:"Use a cluster that runs already, while somebody else disturbs it; count what is lost."`
-	Measure     measureCommand     `cmd:"" help:"Measure the product beside what a user would pick instead; write a report."`
-	Render      renderCommand      `cmd:"" help:"Render a report again from its JSON."`
-	Compare     compareCommand     `cmd:"" help:"Hold two reports side by side: does a run give again what another one gave?"`
-	Rival       rivalCommand       `cmd:"" hidden:"" help:"Be one of what the product is compared with."`
+	Demo        demoCommand        `cmd:"" help:"Run a demo against the emulator: link accounts, exchange messages, kill and add a node."`
+	Cluster     clusterCommand     `cmd:"" help:"Run a local cluster until Ctrl-C."`
+	Faults      faultsCommand      `cmd:"" help:"Inject faults into a local cluster and check its guarantees."`
+	Fidelity    fidelityCommand    `cmd:"" help:"Test the emulator with Baileys, an independent WhatsApp client."`
+	Signatures  signaturesCommand  `cmd:"" help:"Verify webhook signatures with the Standard Webhooks libraries."`
+	CloudClient cloudClientCommand `cmd:"" help:"Test the product with a client library for Meta's Cloud API."`
+	OpenAPI     openAPICommand     `cmd:"" name:"openapi" help:"Test a three-node cluster against the OpenAPI document with Schemathesis."`
+	Clients     clientsCommand     `cmd:"" help:"Test the generated Python and TypeScript API clients."`
+	Floor       floorCommand       `cmd:"" hidden:"" help:"Run the bare whatsmeow clients that the benchmarks use as a baseline."`
+	Smoke       smokeCommand       `cmd:"" help:"Send traffic through a running cluster and check for lost or duplicated messages."`
+	Measure     measureCommand     `cmd:"" help:"Run the benchmarks and write a report."`
+	Render      renderCommand      `cmd:"" help:"Render a report's Markdown and plots from its JSON."`
+	Compare     compareCommand     `cmd:"" help:"Check whether a benchmark run reproduces an earlier report."`
+	Rival       rivalCommand       `cmd:"" hidden:"" help:"Run a fasthttp server or proxy that the benchmarks use for comparison."`
 }
 
 type demoCommand struct {
-	BinDir   string `default:"bin" type:"path" help:"Directory of session-manager, etcd and whatsapp-emulator."`
-	Store    string `default:"sqlite" enum:"sqlite,postgres" help:"Credential store: ${enum}. postgres is a throw-away server."`
-	Clientes int    `default:"6" help:"How many clientes to pair, 1 to 500."`
-	Keep     bool   `help:"Leave everything up and print the URLs, until Ctrl-C."`
+	BinDir   string `default:"bin" type:"path" help:"${bin_dir}"`
+	Store    string `default:"sqlite" enum:"sqlite,postgres" help:"Database: ${enum}. postgres starts a temporary server."`
+	Clientes int    `default:"6" help:"Number of accounts to link, from 1 to 500."`
+	Keep     bool   `help:"After the demo, print the URLs and keep the cluster running until Ctrl-C."`
 }
 
 // Run runs the demo.
@@ -53,7 +53,7 @@ func run() int {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 	parser, err := kong.New(&cli, kong.Name("bench"), helpTexts,
-		kong.Description("Shows and measures a cluster of real processes on this machine."),
+		kong.Description("Run demos, benchmarks and fault tests on a local session-manager cluster."),
 		kong.BindTo(ctx, (*context.Context)(nil)), kong.Bind(slog.New(slog.NewTextHandler(os.Stderr,
 			&slog.HandlerOptions{Level: slog.LevelWarn}))))
 	if err != nil {

@@ -17,15 +17,15 @@ import (
 )
 
 type measureCommand struct {
-	Scenarios []string `default:"all" help:"Which: names with commas, or all; see --list."`
-	List      bool     `help:"List the scenarios and end."`
-	Quick     bool     `help:"Cut sizes and rounds down, to minutes for all scenarios together: for orientation."`
-	Rounds    int      `help:"How often what is compared is measured, interleaved. 0: 5, or 2 with --quick."`
-	Seed      uint64   `help:"Of what is random. 0: by the clock; the report tells it."`
-	Out       string   `type:"path" placeholder:"DIR" help:"Directory of the report. Default: bench/out/ and the date."`
-	BinDir    string   `default:"bin" type:"path" help:"Directory of session-manager, etcd, whatsapp-emulator and bench."`
+	Scenarios []string `default:"all" help:"Comma-separated scenarios to run, or all. See --list."`
+	List      bool     `help:"List the scenarios and exit."`
+	Quick     bool     `help:"Use smaller workloads and fewer rounds, for rough figures in a few minutes."`
+	Rounds    int      `help:"Number of interleaved measurement rounds. Default: 5, or 2 with --quick."`
+	Seed      uint64   `help:"Random seed. Default: derived from the clock and included in the report."`
+	Out       string   `type:"path" placeholder:"DIR" help:"Output directory for the report. Default: bench/out/<timestamp>."`
+	BinDir    string   `default:"bin" type:"path" help:"Directory with the session-manager, etcd, whatsapp-emulator and bench binaries."`
 	Former    string   `type:"existingfile" placeholder:"FILE" help:"${former}"`
-	Verbose   bool     `help:"Log what goes on."`
+	Verbose   bool     `help:"Enable info-level logging."`
 
 	Status      status.Status        `embed:"" prefix:"status-" group:"status"`
 	Send        sessions.Send        `embed:"" prefix:"send-" group:"send"`
@@ -88,9 +88,9 @@ func (c *measureCommand) Run(ctx context.Context, log *slog.Logger) error {
 }
 
 type renderCommand struct {
-	File   string   `arg:"" type:"existingfile" help:"A report's JSON."`
+	File   string   `arg:"" type:"existingfile" help:"Path of the report.json to render."`
 	Beside []string `type:"existingfile" placeholder:"FILE,..." help:"${beside}"`
-	Out    string   `required:"" xor:"out" type:"path" placeholder:"DIR" help:"Directory that Markdown, plots and the JSON go to."`
+	Out    string   `required:"" xor:"out" type:"path" placeholder:"DIR" help:"Write report.md, report.json and the plots to this directory."`
 	Into   string   `required:"" xor:"out" type:"existingfile" placeholder:"README" help:"${into}"`
 }
 
@@ -118,8 +118,8 @@ func (c *renderCommand) Run() error {
 }
 
 type compareCommand struct {
-	First  string `arg:"" type:"existingfile" help:"A report's JSON."`
-	Second string `arg:"" type:"existingfile" help:"Another one's."`
+	First  string `arg:"" type:"existingfile" help:"Path of the reference report.json."`
+	Second string `arg:"" type:"existingfile" help:"Path of the report.json to compare with it."`
 }
 
 // Run compares two reports.

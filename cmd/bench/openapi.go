@@ -11,13 +11,13 @@ import (
 )
 
 type openAPICommand struct {
-	BinDir   string        `default:"bin" type:"path" help:"Directory of session-manager, etcd and whatsapp-emulator."`
-	Document string        `default:"router/openapi.yaml" type:"path" help:"What the API is held against."`
-	Dir      string        `default:"bench/interop/openapi" type:"path" help:"Directory of schemathesis's configuration."`
-	Python   string        `default:"bin/schemathesis" type:"path" help:"Virtual environment of Python that has schemathesis."`
-	Requests int           `default:"20" help:"Requests that are made up for each operation, at most; edge cases come on top."`
-	Seed     int           `default:"1" help:"Of what is made up."`
-	Limit    time.Duration `default:"10m" help:"For the whole run."`
+	BinDir   string        `default:"bin" type:"path" help:"${bin_dir}"`
+	Document string        `default:"router/openapi.yaml" type:"path" help:"OpenAPI document to test against."`
+	Dir      string        `default:"bench/interop/openapi" type:"path" help:"Directory of the Schemathesis configuration."`
+	Python   string        `default:"bin/schemathesis" type:"path" help:"Python virtual environment with Schemathesis."`
+	Requests int           `default:"20" help:"Maximum number of random requests per operation, in addition to edge cases."`
+	Seed     int           `default:"1" help:"Random seed for the generated requests."`
+	Limit    time.Duration `default:"10m" help:"Timeout for the whole run."`
 }
 
 // Run checks the API with schemathesis. That generates URLs which the nodes then call, so the check runs in a network

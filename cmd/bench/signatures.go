@@ -9,10 +9,10 @@ import (
 )
 
 type signaturesCommand struct {
-	BinDir string        `default:"bin" type:"path" help:"Directory of session-manager, etcd and whatsapp-emulator."`
-	Dir    string        `default:"bench/interop/signatures" type:"path" help:"Directory of the endpoints, where npm has installed a library."`
-	Python string        `default:"bin/python" type:"path" help:"Virtual environment of Python that has the other library."`
-	Limit  time.Duration `default:"5m" help:"For the whole run."`
+	BinDir string        `default:"bin" type:"path" help:"${bin_dir}"`
+	Dir    string        `default:"bench/interop/signatures" type:"path" help:"Directory of the test endpoints and their npm packages."`
+	Python string        `default:"bin/python" type:"path" help:"Python virtual environment with the Standard Webhooks library."`
+	Limit  time.Duration `default:"5m" help:"Timeout for the whole run."`
 }
 
 // Run verifies webhook signatures with endpoints in Python and JavaScript.

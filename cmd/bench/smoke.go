@@ -13,20 +13,20 @@ import (
 )
 
 type smokeCommand struct {
-	URL      string        `name:"url" default:"http://127.0.0.1:3001" help:"The cluster's load balancer, or any node."`
-	Emulator string        `default:"http://127.0.0.1:4000" help:"Control API of the emulator that the cluster talks to."`
-	APIKey   string        `name:"api-key" env:"API_KEY" help:"API key, where one is asked for."`
-	Clientes int           `default:"12" help:"How many clientes to pair, 1 to 500. They are 1, 2, 3, …, and new."`
-	For      time.Duration `default:"20s" help:"How long to use the cluster, where no command is given."`
-	Longest  time.Duration `default:"30s" help:"What a message may wait for its acknowledgement, all tries together."`
-	Incoming string        `type:"path" placeholder:"FILE" help:"Write the IDs of messages to the accounts that were acknowledged."`
+	URL      string        `name:"url" default:"http://127.0.0.1:3001" help:"URL of the cluster's load balancer or of any node."`
+	Emulator string        `default:"http://127.0.0.1:4000" help:"URL of the control API of the cluster's emulator."`
+	APIKey   string        `name:"api-key" env:"API_KEY" help:"API key, if the cluster requires one."`
+	Clientes int           `default:"12" help:"Number of accounts to link, from 1 to 500. IDs start at 1 and must be unused."`
+	For      time.Duration `default:"20s" help:"How long to send traffic if no command is given."`
+	Longest  time.Duration `default:"30s" help:"Maximum time until a send is acknowledged, including retries."`
+	Incoming string        `type:"path" placeholder:"FILE" help:"Write the IDs of acknowledged incoming messages to this file."`
 	Command  []string      `arg:"" optional:"" passthrough:"" help:"${command}"`
 }
 
 // Validate checks the ranges of the flags.
 func (c *smokeCommand) Validate() error {
 	if c.Clientes < 1 || c.Clientes > 500 {
-		return fmt.Errorf("--clientes: %d is not between 1 and 500", c.Clientes)
+		return fmt.Errorf("--clientes must be between 1 and 500, got %d", c.Clientes)
 	}
 	return nil
 }

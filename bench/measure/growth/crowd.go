@@ -39,10 +39,10 @@ func (s *Scale) measureCrowds(ctx context.Context, env measure.Env, into *report
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
-	memory, status := report.Series{Name: "memory of a node"}, report.Series{Name: "status, median"}
+	memory, status := report.Series{Name: "memory per node"}, report.Series{Name: "GET /status latency median"}
 	seeded := 0
 	for i, n := range s.Crowds {
-		env.Step(len(s.Nodes)+i, len(s.Nodes)+len(s.Crowds), fmt.Sprintf("%d clientes", n))
+		env.Step(len(s.Nodes)+i, len(s.Nodes)+len(s.Crowds), fmt.Sprintf("%d accounts", n))
 		if err := testbed.Seed(ctx, c.Emulator, c.Store.URL(), ownership.Cliente(seeded+1), n-seeded); err != nil {
 			return err
 		}
@@ -51,19 +51,19 @@ func (s *Scale) measureCrowds(ctx context.Context, env measure.Env, into *report
 		if err != nil {
 			return fmt.Errorf("%d accounts: %w", n, err)
 		}
-		prefix := fmt.Sprintf("%d clientes of %d nodes: ", n, crowdNodes)
-		into.Record(prefix+"nodes that own some", "", float64(crowd.owners))
-		into.Record(prefix+"most of one node, of the mean", "x", crowd.fullest)
-		into.Record(prefix+"keys of etcd", "", float64(crowd.keys))
-		into.Record(prefix+"memory of a node", "MB", crowd.memory)
-		into.Record(prefix+"status at any node, one after the other, median", "us", crowd.status)
+		prefix := fmt.Sprintf("%d accounts on %d nodes: ", n, crowdNodes)
+		into.Record(prefix+"nodes that own accounts", "", float64(crowd.owners))
+		into.Record(prefix+"accounts on the most loaded node, relative to the mean", "x", crowd.fullest)
+		into.Record(prefix+"etcd keys", "", float64(crowd.keys))
+		into.Record(prefix+"memory per node", "MB", crowd.memory)
+		into.Record(prefix+"GET /status latency median, sequential requests to any node", "us", crowd.status)
 		memory.X, memory.Y = append(memory.X, float64(n)), append(memory.Y, crowd.memory)
 		status.X, status.Y = append(status.X, float64(n)), append(status.Y, crowd.status)
 	}
 	into.Plots = append(into.Plots,
-		report.Plot{File: "scale-memory.svg", Title: "Memory of one of three nodes", X: "clientes", Y: "MB", LogX: true,
+		report.Plot{File: "scale-memory.svg", Title: "Memory per node in a three-node cluster", X: "accounts", Y: "MB", LogX: true,
 			Series: []report.Series{memory}},
-		report.Plot{File: "scale-clientes.svg", Title: "Time of a status, asked one after the other", X: "clientes", Y: "µs", LogX: true,
+		report.Plot{File: "scale-clientes.svg", Title: "GET /status: median latency, sequential requests", X: "accounts", Y: "µs", LogX: true,
 			Series: []report.Series{status}})
 	_, err = c.CheckReferee(ctx)
 	return err

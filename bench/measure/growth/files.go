@@ -17,10 +17,10 @@ import (
 
 // FilesFaults measures file delivery while nodes and media hosts fail, and has a phone validate each message type.
 type FilesFaults struct {
-	Files int    `default:"200" help:"How many are sent, over a kill and over a restart of all nodes."`
-	Size  int64  `default:"1000000" help:"Bytes of each."`
-	Large int64  `default:"50000000" help:"Bytes of those that are sent while media hosts misbehave."`
-	Form  string `default:"multipart" enum:"multipart,json" help:"How a request has its file: ${enum}."`
+	Files int    `default:"200" help:"Minimum number of files to send in the kill and rolling restart tests."`
+	Size  int64  `default:"1000000" help:"Size of each of those files, in bytes."`
+	Large int64  `default:"50000000" help:"Size of the files sent while media hosts fail, in bytes."`
+	Form  string `default:"multipart" enum:"multipart,json" help:"Request encoding for files: ${enum}."`
 }
 
 // Name implements [measure.Scenario].
@@ -28,8 +28,8 @@ func (f *FilesFaults) Name() string { return "files-faults" }
 
 // About implements [measure.Scenario].
 func (f *FilesFaults) About() string {
-	return "Files that are sent while their owner is killed, nodes are restarted, and media hosts misbehave: each is to arrive once. " +
-		"A message of each type is to please a phone."
+	return "Checks that each file arrives exactly once while the owner node is killed, nodes restart and media hosts fail, and that " +
+		"an emulated phone accepts every message type."
 }
 
 // Params implements [measure.Scenario].
@@ -61,7 +61,7 @@ func (f *FilesFaults) Run(ctx context.Context, env measure.Env, into *report.Sce
 		for _, figure := range r.Figures {
 			missed = missed || !figure.Met()
 			if !figure.Met() || slices.ContainsFunc(fileFigures, func(t string) bool { return strings.HasPrefix(figure.Name, t) }) {
-				figure.Name = s.name + ": " + figure.Name
+				figure.Name = reportName(s.name, figure.Name)
 				into.Figures = append(into.Figures, figure)
 			}
 		}

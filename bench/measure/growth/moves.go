@@ -16,8 +16,8 @@ import (
 
 // Failover measures the recovery from a node's SIGKILL, by the emulator's clock.
 type Failover struct {
-	Clientes int `default:"300" help:"Clientes of three nodes; the one with most dies."`
-	Rate     int `default:"50" help:"Texts a second meanwhile."`
+	Clientes int `default:"300" help:"Number of accounts on the three nodes. The node with the most is killed."`
+	Rate     int `default:"50" help:"Messages/s to send during the test."`
 }
 
 // Name implements [measure.Scenario].
@@ -25,7 +25,7 @@ func (f *Failover) Name() string { return "failover" }
 
 // About implements [measure.Scenario].
 func (f *Failover) About() string {
-	return "A node is killed: how long until its sessions are READY elsewhere, and what senders notice."
+	return "Kills one of three nodes, and measures the time until its accounts are READY on other nodes and the effect on send requests."
 }
 
 // Params implements [measure.Scenario].
@@ -40,8 +40,8 @@ func (f *Failover) Run(ctx context.Context, env measure.Env, into *report.Scenar
 
 // Handoff measures planned moves: a rolling restart, a fourth node joining, and an operator moving accounts.
 type Handoff struct {
-	Clientes int `default:"300" help:"Clientes of three nodes."`
-	Rate     int `default:"50" help:"Texts a second meanwhile."`
+	Clientes int `default:"300" help:"Number of accounts on the three nodes."`
+	Rate     int `default:"50" help:"Messages/s to send during the test."`
 }
 
 // Name implements [measure.Scenario].
@@ -49,8 +49,8 @@ func (h *Handoff) Name() string { return "handoff" }
 
 // About implements [measure.Scenario].
 func (h *Handoff) About() string {
-	return "Nodes are restarted one after the other, one joins, and an operator moves sessions by hand: the gap of each session that " +
-		"moves, and what senders notice."
+	return "Downtime per account and the effect on send requests when an operator moves accounts (move), during a rolling restart " +
+		"(rolling) and when a fourth node joins (join)."
 }
 
 // Params implements [measure.Scenario].
@@ -99,13 +99,13 @@ func runFaults(ctx context.Context, env measure.Env, into *report.Scenario, acco
 
 // gapPlot plots how long sessions were offline in each scenario.
 func gapPlot(s *report.Scenario, names []string) report.Plot {
-	p := report.Plot{File: s.Name + "-gaps.svg", Title: "Without a session, by the emulator's clock", Y: "ms", Bars: true, Labels: names}
+	p := report.Plot{File: s.Name + "-gaps.svg", Title: "Downtime per account, measured at the emulator", Y: "ms", Bars: true, Labels: names}
 	for _, q := range []string{"median", "p99"} {
 		series := report.Series{Name: q}
 		for _, name := range names {
 			y := 0.0
 			for _, f := range s.Figures {
-				if f.Name == name+": gap "+q || f.Name == name+": login elsewhere "+q {
+				if f.Name == reportName(name, "gap "+q) || f.Name == reportName(name, "login elsewhere "+q) {
 					y = f.Median()
 				}
 			}
@@ -121,7 +121,7 @@ func add(figures []report.Figure, scenario string, f report.Figure) []report.Fig
 	if len(f.Values) == 0 || !slices.ContainsFunc(reportedFigures, func(t string) bool { return strings.HasPrefix(f.Name, t) }) {
 		return figures
 	}
-	f.Name = scenario + ": " + f.Name
+	f.Name = reportName(scenario, f.Name)
 	at := slices.IndexFunc(figures, func(have report.Figure) bool { return have.Name == f.Name })
 	if at < 0 {
 		return append(figures, f)

@@ -21,12 +21,12 @@ import (
 // Scale measures the cost of a request as the number of nodes grows. All nodes share one machine, so it measures their
 // total CPU time rather than throughput.
 type Scale struct {
-	Nodes       []int         `default:"1,2,4,8" help:"Sizes of the cluster."`
-	Clientes    int           `default:"64" help:"Clientes of all nodes together."`
-	Connections int           `default:"32" help:"Kept connections, spread over the nodes."`
-	For         time.Duration `default:"3s" help:"How long each size is loaded in a round."`
-	Texts       int           `default:"640" help:"Texts sent through any node, in a round."`
-	Crowds      []int         `default:"100,300,1000,3000,10000" help:"Numbers of clientes of three nodes, one after the other."`
+	Nodes       []int         `default:"1,2,4,8" help:"Cluster sizes to measure."`
+	Clientes    int           `default:"64" help:"Total number of accounts in each cluster."`
+	Connections int           `default:"32" help:"Concurrent keep-alive connections, spread over the nodes."`
+	For         time.Duration `default:"3s" help:"Duration of the GET /status load per cluster size and round."`
+	Texts       int           `default:"640" help:"Messages to send per round, spread over the nodes."`
+	Crowds      []int         `default:"100,300,1000,3000,10000" help:"Account counts to measure on a three-node cluster, in ascending order."`
 }
 
 // Name implements [measure.Scenario].
@@ -34,8 +34,8 @@ func (s *Scale) Name() string { return "scale" }
 
 // About implements [measure.Scenario].
 func (s *Scale) About() string {
-	return "CPU of all nodes together per status and per text, asked at any node, in clusters of more and more nodes; and what three " +
-		"nodes hold of more and more clientes."
+	return "Total CPU per status request and per sent message as the number of nodes grows, and the memory and latency of three " +
+		"nodes as the number of accounts grows."
 }
 
 // Params implements [measure.Scenario].
@@ -66,17 +66,18 @@ func (s *Scale) Run(ctx context.Context, env measure.Env, into *report.Scenario)
 		if err != nil {
 			return fmt.Errorf("%d nodes: %w", nodes, err)
 		}
-		into.Record(fmt.Sprintf("%d nodes: CPU of a status, all nodes together", nodes), "us", perStatus...)
-		into.Record(fmt.Sprintf("%d nodes: CPU of a text, all nodes together", nodes), "us", perText...)
+		into.Record(fmt.Sprintf("%d nodes: CPU per status request, total of all nodes", nodes), "us", perStatus...)
+		into.Record(fmt.Sprintf("%d nodes: CPU per sent message, total of all nodes", nodes), "us", perText...)
 		status.X, status.Y = append(status.X, float64(nodes)), append(status.Y, report.Figure{Values: perStatus}.Median())
 		text.X, text.Y = append(text.X, float64(nodes)), append(text.Y, report.Figure{Values: perText}.Median())
 	}
 	into.Plots = append(into.Plots,
-		report.Plot{File: "scale-status.svg", Title: "CPU of a status, all nodes together", X: "nodes", Y: "µs", LogX: true,
+		report.Plot{File: "scale-status.svg", Title: "CPU per status request, total of all nodes", X: "nodes", Y: "µs", LogX: true,
 			Series: []report.Series{status}},
-		report.Plot{File: "scale-send.svg", Title: "CPU of a text, all nodes together", X: "nodes", Y: "µs", LogX: true,
+		report.Plot{File: "scale-send.svg", Title: "CPU per sent message, total of all nodes", X: "nodes", Y: "µs", LogX: true,
 			Series: []report.Series{text}})
-	into.Notes = append(into.Notes, "With more nodes more requests take a hop: (n-1)/n of them, and a hop is a node's work too.")
+	into.Notes = append(into.Notes,
+		"Requests are spread over all n nodes, so (n-1)/n of them are forwarded. The totals include the CPU time of forwarding.")
 	return o.measureCrowds(ctx, env, into)
 }
 

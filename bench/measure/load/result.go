@@ -35,8 +35,8 @@ func (r *Result) Check() error {
 	if r.Succeeded() > 0 && r.Failed() == 0 {
 		return nil
 	}
-	err := fmt.Errorf("%d of %d requests succeeded; statuses %v, %d without a response", r.Succeeded(), r.Succeeded()+r.Failed(), r.Statuses,
-		r.Broken)
+	err := fmt.Errorf("%d of %d requests succeeded; status codes %v, %d without a response", r.Succeeded(), r.Succeeded()+r.Failed(),
+		r.Statuses, r.Broken)
 	if r.Err != nil {
 		err = fmt.Errorf("%w: %w", err, r.Err)
 	}

@@ -13,8 +13,8 @@ import (
 
 // Placement is the ring benchmark.
 type Placement struct {
-	Nodes    int `default:"1000" help:"The largest cluster."`
-	Clientes int `default:"10000000" help:"Clientes in it. A tenth of them are placed, too, to see what fewer do to the balance."`
+	Nodes    int `default:"1000" help:"Number of nodes in the largest simulated cluster."`
+	Clientes int `default:"10000000" help:"Number of accounts to place. Balance is also measured with a tenth of them."`
 }
 
 // Limits of a quick run.
@@ -31,7 +31,8 @@ func (*Placement) Name() string { return "placement" }
 
 // About implements [measure.Scenario].
 func (*Placement) About() string {
-	return "the ring alone, simulated: what a join and a leave move, how even it is, what it costs"
+	return "Simulation of the consistent hash ring: accounts reassigned when a node joins or leaves, balance across nodes, and " +
+		"rebuild and lookup time."
 }
 
 // Params implements [measure.Scenario].
@@ -57,7 +58,7 @@ func (p *Placement) Run(ctx context.Context, env measure.Env, into *report.Scena
 				return context.Cause(ctx)
 			}
 			if i%stepEvery == 0 {
-				env.Step(round*len(sizes)+i, rounds*len(sizes), fmt.Sprintf("%s on %d nodes and more", millions(accounts), n))
+				env.Step(round*len(sizes)+i, rounds*len(sizes), fmt.Sprintf("placing %s, cluster size %d and up", millions(accounts), n))
 			}
 			samples = append(samples, placed.measure(n, names, rng))
 		}

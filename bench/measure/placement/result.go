@@ -30,9 +30,9 @@ func (r result) record(into *report.Scenario) {
 		lookup = append(lookup, c.lookup)
 		allocations = append(allocations, c.allocations)
 	}
-	into.AtMost(maxBuildTime, fmt.Sprintf("rebuild, %d nodes", largest), "ms", build...)
-	into.AtMost(maxLookupTime, fmt.Sprintf("look-up, %d nodes", largest), "ns", lookup...)
-	into.AtMost(0, fmt.Sprintf("allocations of a look-up, %d nodes", largest), "", allocations...)
+	into.AtMost(maxBuildTime, fmt.Sprintf("%d nodes: ring rebuild time", largest), "ms", build...)
+	into.AtMost(maxLookupTime, fmt.Sprintf("%d nodes: owner lookup time", largest), "ns", lookup...)
+	into.AtMost(0, fmt.Sprintf("%d nodes: heap allocations per lookup", largest), "", allocations...)
 
 	join := func(s sample) float64 { return s.join }
 	leave := func(s sample) float64 { return s.leave }
@@ -40,31 +40,36 @@ func (r result) record(into *report.Scenario) {
 	few := func(s sample) float64 { return s.fullestOfTenth }
 	emptiest := func(s sample) float64 { return s.emptiest }
 	median := func(all []float64) float64 { return quantile.Of(all, 0.5) }
-	into.Record("a join moves, of its ideal share: median of the sizes", "x", r.perRound(join, median)...)
-	into.Record("a join moves, of its ideal share: most of the sizes", "x", r.perRound(join, slices.Max[[]float64])...)
-	into.Record("a leave moves, of its ideal share: median of the sizes", "x", r.perRound(leave, median)...)
-	into.Record("a leave moves, of its ideal share: most of the sizes", "x", r.perRound(leave, slices.Max[[]float64])...)
-	into.Record(fmt.Sprintf("fullest node, of the mean, %s: most of the sizes", millions(r.accounts)), "x",
+	into.Record("accounts reassigned by a join, relative to the ideal: median over cluster sizes", "x",
+		r.perRound(join, median)...)
+	into.Record("accounts reassigned by a join, relative to the ideal: maximum over cluster sizes", "x",
+		r.perRound(join, slices.Max[[]float64])...)
+	into.Record("accounts reassigned by a leave, relative to the ideal: median over cluster sizes", "x",
+		r.perRound(leave, median)...)
+	into.Record("accounts reassigned by a leave, relative to the ideal: maximum over cluster sizes", "x",
+		r.perRound(leave, slices.Max[[]float64])...)
+	into.Record(fmt.Sprintf("%s: most loaded node, relative to the mean, worst cluster size", millions(r.accounts)), "x",
 		r.perRound(fullest, slices.Max[[]float64])...)
-	into.Record(fmt.Sprintf("fullest node, of the mean, %s: most of the sizes", millions(r.accounts/10)), "x",
+	into.Record(fmt.Sprintf("%s: most loaded node, relative to the mean, worst cluster size", millions(r.accounts/10)), "x",
 		r.perRound(few, slices.Max[[]float64])...)
-	into.Record(fmt.Sprintf("emptiest node, of the mean, %s: least of the sizes", millions(r.accounts)), "x",
+	into.Record(fmt.Sprintf("%s: least loaded node, relative to the mean, worst cluster size", millions(r.accounts)), "x",
 		r.perRound(emptiest, slices.Min[[]float64])...)
 
 	ideal, bound, limit := 1.0, 1.25, maxBuildTime
 	nodes := "nodes"
 	into.Plots = append(into.Plots,
-		report.Plot{File: "placement-moved.svg", Title: "Moved by one node more or less", X: nodes, Y: "of the ideal share", LogX: true,
-			Line:   &ideal,
+		report.Plot{File: "placement-moved.svg", Title: "Accounts reassigned when a node joins or leaves", X: nodes,
+			Y: "relative to the ideal", LogX: true, Line: &ideal,
 			Series: []report.Series{r.series("join", join), r.series("leave", leave)}},
-		report.Plot{File: "placement-balance.svg", Title: "Clientes of a node", X: nodes, Y: "of the mean", LogX: true, Line: &bound,
-			Series: []report.Series{r.series("fullest, "+millions(r.accounts), fullest), r.series("fullest, "+millions(r.accounts/10), few),
-				r.series("emptiest, "+millions(r.accounts), emptiest)}},
-		report.Plot{File: "placement-rebuild.svg", Title: "Rebuild of the ring", X: nodes, Y: "ms", LogX: true, Line: &limit,
+		report.Plot{File: "placement-balance.svg", Title: "Accounts per node", X: nodes, Y: "relative to the mean", LogX: true, Line: &bound,
+			Series: []report.Series{r.series("most loaded, "+millions(r.accounts), fullest),
+				r.series("most loaded, "+millions(r.accounts/10), few),
+				r.series("least loaded, "+millions(r.accounts), emptiest)}},
+		report.Plot{File: "placement-rebuild.svg", Title: "Ring rebuild time", X: nodes, Y: "ms", LogX: true, Line: &limit,
 			Series: []report.Series{r.rebuilds()}})
 	into.Notes = append(into.Notes,
-		"Nodes have other names in each round. The ideal share is what one node has in the larger cluster of the two.",
-		"Nobody moves because the ring does: a cliente stays with its owner until the rebalancer has its turn, a few a second.")
+		"Each round uses different node names. Ideally, a join or leave reassigns 1/n of the accounts, where n is the larger cluster size.",
+		"A ring change does not move accounts immediately. They stay with their owners until the rebalancer moves them, a few per second.")
 }
 
 // perRound reduces one metric over all sizes, and returns a value for each round.
@@ -105,5 +110,5 @@ func (r result) rebuilds() report.Series {
 }
 
 func millions(accounts int) string {
-	return fmt.Sprintf("%.3g million clientes", float64(accounts)/1e6)
+	return fmt.Sprintf("%.3g million accounts", float64(accounts)/1e6)
 }

@@ -14,7 +14,8 @@ func Compare(a, b *Report) (string, error) {
 			b.Started.Format(runTimeLayout))
 	}
 	t := table{right: []bool{false, false, true, true, true, true, false}}
-	t.add("scenario", "what", "bar", a.Started.Format(runTimeLayout), "95 of 100 runs", b.Started.Format(runTimeLayout), "")
+	t.add("scenario", "figure", "target", a.Started.Format(runTimeLayout), "95% prediction interval",
+		b.Started.Format(runTimeLayout), "result")
 	var all, ratios tally
 	singles := 0
 	for _, s := range a.Scenarios {
@@ -35,16 +36,17 @@ func Compare(a, b *Report) (string, error) {
 			}
 		}
 	}
-	text := fmt.Sprintf("%s\n%s figures are the same, among them %s ratios: medians of the second run within what the first states.\n",
+	text := fmt.Sprintf("%s\nThe second run reproduced %s figures, including %s ratios. A figure is reproduced if its median is\n"+
+		"within the first report's prediction interval or, if there is none, its range over the rounds.\n",
 		t.String(), all, ratios)
 	if len(a.Others)+1 >= minRuns {
-		text += fmt.Sprintf("Each ratio has its chance of 1 in 20 to lie outside: up to %d of %d do in 95 of 100 runs.\n",
+		text += fmt.Sprintf("Each ratio has a 5%% chance of falling outside its interval, so up to %d of %d may do so by chance.\n",
 			outliersByChance(ratios.all), ratios.all)
 	}
 	if singles > 0 {
-		text += fmt.Sprintf("%d others are measured once a run: no spread is stated.\n", singles)
+		text += fmt.Sprintf("Figures not counted because they are measured only once per run and have no range: %d.\n", singles)
 	}
-	return text + fmt.Sprintf("The first ran on %s%s; the second on %s%s.\n", a.Machine.CPU, a.Machine.costs(), b.Machine.CPU,
+	return text + fmt.Sprintf("First run: %s%s.\nSecond run: %s%s.\n", a.Machine.CPU, a.Machine.costs(), b.Machine.CPU,
 		b.Machine.costs()), nil
 }
 
@@ -75,7 +77,7 @@ func (r *Report) figure(scenario, name string) (Figure, bool) {
 // relative difference of the medians.
 func (f Figure) reproducedBy(other Figure) (same bool, verdict string) {
 	if lo, hi, _ := f.ExpectedRange(); lo <= other.Median() && other.Median() <= hi {
-		return true, "same"
+		return true, "reproduced"
 	}
 	if f.Median() == 0 {
 		return false, "differs"

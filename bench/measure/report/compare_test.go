@@ -29,11 +29,11 @@ func TestCompare(t *testing.T) {
 	}
 	for _, want := range []string{
 		"25 November, 01:00", "25 November, 07:00",
-		"| s        | within | ≤ 1 × |          2 × (1 – 3) |        3 × (2 – 9) | same    |",
+		"| s        | within | ≤ 1 × |          2 × (1 – 3) |        3 × (2 – 9) | reproduced |",
 		"| +100.0 % |", "| +50.0 % |", "| differs  |",
-		"2 of 4 figures are the same, among them 1 of 3 ratios: medians of the second run within what the first states.",
-		"1 others are measured once a run: no spread is stated.",
-		"the second on A CPU, where a system call takes 1.02 µs and the first touch of a page 11.5 µs.",
+		"The second run reproduced 2 of 4 figures, including 1 of 3 ratios.",
+		"measured only once per run and have no range: 1.",
+		"Second run: A CPU, where a system call takes 1.02 µs and a page fault 11.5 µs.",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(got), " "), strings.Join(strings.Fields(want), " ")) {
 			t.Errorf("output lacks %q:\n%s", want, got)

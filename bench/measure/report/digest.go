@@ -2,74 +2,105 @@ package report
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
 
-// Digest returns a short report for a README: the machine, every figure with a threshold, and the plots. The JSON has
-// all figures, their rounds, and the other runs.
+// throughputScenarios are the scenarios whose absolute rates the digest shows, although those have no threshold.
+var throughputScenarios = []string{"status", "send", "receive"}
+
+// Digest returns the results section of a README. It presents this run alone, without thresholds: the machine, and for
+// each scenario its main figures and its plots.
 func (r *Report) Digest() string {
 	var text strings.Builder
-	fmt.Fprintf(&text, "%s%s\n\n%s", measuredOn, r.Started.Format("2 January 2006, 15:04"), r.preamble())
-	text.WriteString("Measured is the median of the rounds.")
-	if n := len(r.Others); n >= minRuns-1 {
-		fmt.Fprintf(&text, " Expected is where 95 of 100 further runs have theirs, by this run and %d others, on several\n"+
-			"machines (a prediction interval by Student's t).", n)
-	}
-	fmt.Fprintf(&text, " A ratio (×) is taken within a round. [%s](%s) has every figure.\n\n## Bars\n\n", JSONFile, JSONFile)
-	text.WriteString(r.thresholdTable())
+	fmt.Fprintf(&text, "# Results\n\n%sMeasured on %s in a single run of %s, on %s.\n\n",
+		r.quickWarning(), r.Started.Format(dateLayout), formatDuration(r.Took), r.Machine.describe())
+	thirdParty := maps.Clone(r.Versions)
+	delete(thirdParty, ProductVersion)
+	delete(thirdParty, FormerVersion)
+	text.WriteString(formatVersions(thirdParty))
+	fmt.Fprintf(&text, "Each ratio (×) compares measurements from the same round. [%s](%s) contains all figures.\n", JSONFile, JSONFile)
+	text.WriteString(r.zeroCountSummary())
 	for _, s := range r.Scenarios {
-		if len(s.Plots) > 0 {
-			fmt.Fprintf(&text, "\n## %s\n\n", s.Name)
-		}
-		for _, p := range s.Plots {
-			text.WriteString(p.link())
-		}
+		text.WriteString(s.digest())
 	}
 	return text.String()
 }
 
-// thresholdTable returns a table of the figures with thresholds. Counts that must be 0 and are 0 are summarized in one
-// sentence instead.
-func (r *Report) thresholdTable() string {
-	t := table{right: []bool{false, false, true, true, true, false}, narrow: true}
-	t.add("scenario", "what", "measured", "expected", "bar", "")
-	all, met := 0, 0
-	var zeros, failed []string // names of zero counts, and of failed scenarios
+// zeroCountSummary returns a sentence about the counts that must be zero, or "" if there are none.
+func (r *Report) zeroCountSummary() string {
+	all, zero := 0, 0
 	for _, s := range r.Scenarios {
-		if s.Err != "" {
-			failed = append(failed, s.Name)
-		}
 		for _, f := range s.Figures {
-			if f.Threshold == nil {
-				continue
-			}
-			all++
-			if f.Met() {
-				met++
-			}
-			if f.Threshold.Value == 0 && f.Met() {
-				_, name, ok := strings.Cut(f.Name, ": ")
-				if !ok {
-					name = f.Name
+			if f.mustBeZero() {
+				all++
+				if f.alwaysZero() {
+					zero++
 				}
-				zeros = append(zeros, name)
-				continue
 			}
-			measured := f.measured()
-			if len(f.Values) > 0 {
-				measured = withUnit(f.Median(), f.Unit)
-			}
-			t.add(s.Name, f.Name, measured, f.formatExpected(), f.formatThreshold(), f.verdict())
 		}
 	}
-	text := fmt.Sprintf("%s\n%d of %d bars are met.", t.String(), met, all)
-	if len(zeros) > 0 {
-		kinds := slices.Compact(slices.Sorted(slices.Values(zeros)))
-		text += fmt.Sprintf(" %d of them are counts that must be 0, and are: %s.", len(zeros), strings.Join(kinds, "; "))
+	const counts = "counts that must be zero, such as lost or duplicated messages,"
+	switch {
+	case all == 0:
+		return ""
+	case zero == all:
+		return fmt.Sprintf("\nAll %d %s were zero in every round.\n", all, counts)
 	}
-	if len(failed) > 0 {
-		text += " Could not be carried out: " + strings.Join(failed, ", ") + "."
+	return fmt.Sprintf("\nOf the %d %s the tables show the %d not confirmed as zero in every round.\n", all, counts, all-zero)
+}
+
+// digest returns the scenario's section of the digest, or "" if it has nothing to show.
+func (s *Scenario) digest() string {
+	var body strings.Builder
+	if s.Err != "" {
+		body.WriteString("\n**This scenario did not complete.**\n")
 	}
-	return text + "\n"
+	t := table{right: []bool{false, true, true}, narrow: true}
+	t.add("figure", "median", "range over the rounds")
+	for _, f := range s.Figures {
+		if !s.publishes(f) {
+			continue
+		}
+		switch lo, hi := f.Spread(); len(f.Values) {
+		case 0:
+			t.add(f.Name, "not measured", "–")
+		case 1:
+			t.add(f.Name, withUnit(f.Median(), f.Unit), "measured once")
+		default:
+			t.add(f.Name, withUnit(f.Median(), f.Unit), number(lo)+" – "+withUnit(hi, f.Unit))
+		}
+	}
+	if len(t.rows) > 1 {
+		body.WriteString("\n" + t.String())
+	}
+	if len(s.Plots) > 0 {
+		body.WriteString("\n")
+	}
+	for _, p := range s.Plots {
+		body.WriteString(p.link())
+	}
+	if body.Len() == 0 {
+		return ""
+	}
+	return fmt.Sprintf("\n## %s\n\n%s\n%s", s.Name, s.About, &body)
+}
+
+// publishes reports whether f gets a row in the digest.
+func (s *Scenario) publishes(f Figure) bool {
+	if f.mustBeZero() {
+		return !f.alwaysZero()
+	}
+	return f.Threshold != nil || f.Unit == "1/s" && slices.Contains(throughputScenarios, s.Name)
+}
+
+func (f Figure) mustBeZero() bool {
+	return f.Threshold != nil && !f.Threshold.AtLeast && f.Threshold.Value == 0
+}
+
+// alwaysZero reports whether f was measured and was zero in every round. The median would hide a single bad round.
+func (f Figure) alwaysZero() bool {
+	lo, hi := f.Spread()
+	return len(f.Values) > 0 && lo == 0 && hi == 0
 }

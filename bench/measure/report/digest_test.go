@@ -5,26 +5,39 @@ import (
 	"testing"
 )
 
-// The digest lists every threshold, and summarizes only those zero counts that are met.
+// The digest presents one run, without thresholds, other runs or the product's version.
 func TestDigest(t *testing.T) {
 	r := example()
-	r.Scenarios[0].AtMost(0, "kill: lost sent", "", 0, 0)
-	r.Scenarios[0].AtMost(0, "kill: doubled", "", 2)
-	r.Scenarios[0].AtMost(0, "move: lost sent", "", 0)
-	r.Scenarios[0].AtMost(0, "never asked", "")
+	r.Versions[ProductVersion], r.Versions[FormerVersion] = "e350b99", "03a8744c"
+	status := r.Scenarios[0]
+	status.Record("owner: throughput", "1/s", 50000, 52000, 51000)
+	status.AtMost(0, "kill: lost messages", "", 0, 0)
+	status.AtMost(0, "kill: duplicated messages", "", 0, 2, 0)
+	status.AtMost(0, "kill: ratchet forks", "")
+	r.Scenarios[1].Record("lookup rate", "1/s", 7)
+	r.Scenarios = append(r.Scenarios, &Scenario{Name: "empty"})
+	other := example()
+	other.Started = other.Started.AddDate(0, 0, -1)
+	if err := r.AddRuns(other); err != nil {
+		t.Fatal(err)
+	}
 	got := r.Digest()
-	for _, want := range []string{
-		"# Measured on 24 November 2026, 10:30\n", "**A quick run:**", "A CPU, 2 cores, 24 GB", "[report.json](report.json)",
-		"| status | owner / Express | 17.2 × | ≥ 15 × | ✔ met |", "| status | kill: doubled | 2 | ≤ 0 | ✘ 2 over |",
-		"| status | never asked | not measured | ≤ 0 | ✘ not measured |",
-		"3 of 6 bars are met. 2 of them are counts that must be 0, and are: lost sent. Could not be carried out: soak.",
-		"![Requests per CPU-second](status.svg)",
-	} {
-		if !strings.Contains(got, want) {
-			t.Errorf("digest lacks %q:\n%s", want, got)
+	checkGolden(t, "digest.md", got)
+	for _, unwanted := range []string{"e350b99", "03a8744c", "target", "✔", "✘", "23 November", "1/CPU-s", "lookup rate", "empty"} {
+		if strings.Contains(got, unwanted) {
+			t.Errorf("digest includes %q:\n%s", unwanted, got)
 		}
 	}
-	if strings.Contains(got, "1/CPU-s") {
-		t.Errorf("digest includes a figure without a threshold:\n%s", got)
+	if r.Versions[ProductVersion] == "" {
+		t.Error("Digest removed the product's version from the report")
+	}
+}
+
+func TestDigestSummarizesZeroCounts(t *testing.T) {
+	r := example()
+	r.Scenarios[0].AtMost(0, "kill: lost", "", 0, 0)
+	r.Scenarios[1].AtMost(0, "move: lost", "", 0)
+	if got := r.Digest(); !strings.Contains(got, "All 2 counts that must be zero") || strings.Contains(got, ": lost") {
+		t.Errorf("want one sentence and no rows for the zero counts:\n%s", got)
 	}
 }

@@ -47,6 +47,8 @@ func withUnit(v float64, unit string) string {
 		return number(v) + " ×"
 	case "us":
 		return number(v) + " µs"
+	case "1/s":
+		return number(v) + "/s"
 	}
 	return number(v) + " " + unit
 }
@@ -85,16 +87,16 @@ func (f Figure) verdict() string {
 		return "✘ not measured"
 	}
 	gap := math.Abs(f.Median() - f.Threshold.Value)
-	word := "over"
+	word := "above target"
 	if f.Threshold.AtLeast {
-		word = "short"
+		word = "below target"
 	}
 	if f.Threshold.Value == 0 {
 		return fmt.Sprintf("✘ %s %s", withUnit(gap, f.Unit), word)
 	}
 	percent := 100 * gap / math.Abs(f.Threshold.Value)
 	if percent < 0.05 {
-		return "✘ a little " + word
+		return "✘ slightly " + word
 	}
 	return fmt.Sprintf("✘ %s %% %s", strconv.FormatFloat(percent, 'f', map[bool]int{true: 1, false: 0}[percent < 9.95], 64), word)
 }

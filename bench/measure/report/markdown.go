@@ -10,19 +10,21 @@ import (
 // Markdown renders the full report: a summary of the thresholds, followed by all figures of each scenario.
 func (r *Report) Markdown() string {
 	var text strings.Builder
-	fmt.Fprintf(&text, "%s%s\n\n", measuredOn, r.Started.Format("2 January 2006, 15:04"))
-	text.WriteString(r.preamble())
-	text.WriteString("Figures are medians, with the least and the most of the rounds in parentheses. A ratio (×) is\n" +
-		"taken between things that were measured one right after the other, in the same round.\n\n")
+	fmt.Fprintf(&text, "# Benchmark report, %s\n\n", r.Started.Format(dateLayout+", 15:04"))
+	fmt.Fprintf(&text, "%sMachine: %s%s.\n\nDuration: %s. Random seed: %d.\n\n",
+		r.quickWarning(), r.Machine.describe(), r.Machine.costs(), formatDuration(r.Took), r.Seed)
+	text.WriteString(formatVersions(r.Versions))
+	text.WriteString("Each figure is the median of the rounds, with the minimum and maximum in parentheses. Each ratio (×)\n" +
+		"compares consecutive measurements from the same round.\n\n")
 	if len(r.Others) > 0 {
-		text.WriteString("Beside them stand the medians of other runs, in the order below, and where by all of these, and this one, 95 of\n" +
-			"100 further runs' medians are expected (a prediction interval by Student's t, of logarithms where all are positive).\n\n")
+		text.WriteString("\"Other runs\" lists the medians of the runs below, in that order. \"95% prediction interval\" is the expected\n" +
+			"range of a future run's median, based on all runs (Student's t, on a log scale if all medians are positive).\n\n")
 		for _, o := range r.Others {
 			text.WriteString("- " + o.describe() + "\n")
 		}
 		text.WriteString("\n")
 	}
-	text.WriteString("## Bars\n\n")
+	text.WriteString("## Targets\n\n")
 	text.WriteString(r.Summary())
 	for _, s := range r.Scenarios {
 		text.WriteString("\n" + s.markdown())
@@ -30,19 +32,28 @@ func (r *Report) Markdown() string {
 	return text.String()
 }
 
-// preamble describes the machine, the run's duration and the versions.
-func (r *Report) preamble() string {
-	text := ""
-	if r.Quick {
-		text = "**A quick run:** sizes and rounds are cut down, so that the figures are for orientation only.\n\n"
+const dateLayout = "2 January 2006"
+
+// quickWarning returns a paragraph that marks a quick run, or "" for a full one.
+func (r *Report) quickWarning() string {
+	if !r.Quick {
+		return ""
 	}
-	m := r.Machine
-	text += fmt.Sprintf("%s, %d cores, %s GB of memory; %s, Linux %s%s. Seed %d. It took %s.\n\n",
-		m.CPU, m.Cores, number(float64(m.Memory)/(1<<30)), m.OS, m.Kernel, m.costs(), r.Seed, formatDuration(r.Took))
-	if len(r.Versions) > 0 {
-		text += "Versions: " + joinSorted(r.Versions, " ") + ".\n\n"
+	return "**Quick run:** workloads are smaller and there are fewer rounds, so the figures are only rough estimates.\n\n"
+}
+
+// formatVersions returns a paragraph that lists the versions, or "" if there are none.
+func formatVersions(versions map[string]string) string {
+	if len(versions) == 0 {
+		return ""
 	}
-	return text
+	return "Versions: " + joinSorted(versions, " ") + ".\n\n"
+}
+
+// describe returns the machine's hardware and operating system.
+func (m Machine) describe() string {
+	return fmt.Sprintf("%s with %d cores and %s GB of memory (%s, Linux %s)",
+		m.CPU, m.Cores, number(float64(m.Memory)/(1<<30)), m.OS, m.Kernel)
 }
 
 // costs describes the machine's kernel costs, if they were measured.
@@ -50,13 +61,13 @@ func (m Machine) costs() string {
 	if m.Call == 0 || m.Touch == 0 {
 		return ""
 	}
-	return fmt.Sprintf(", where a system call takes %s µs and the first touch of a page %s µs", number(m.Call/1000), number(m.Touch/1000))
+	return fmt.Sprintf(", where a system call takes %s µs and a page fault %s µs", number(m.Call/1000), number(m.Touch/1000))
 }
 
 // Summary returns a table of all figures with thresholds, and the number that are met.
 func (r *Report) Summary() string {
 	t := table{right: []bool{false, false, true, true, true, true, false}}
-	t.add("scenario", "what", "measured", "other runs", "95 of 100 runs", "bar", "")
+	t.add("scenario", "figure", "median (range)", "other runs", "95% prediction interval", "target", "result")
 	thresholds, met := 0, 0
 	var failed []string
 	for _, s := range r.Scenarios {
@@ -74,12 +85,12 @@ func (r *Report) Summary() string {
 			failed = append(failed, s.Name)
 		}
 	}
-	text := "No scenario has a bar.\n"
+	text := "No figure has a target.\n"
 	if thresholds > 0 {
-		text = fmt.Sprintf("%s\n%d of %d bars are met.\n", t.String(), met, thresholds)
+		text = fmt.Sprintf("%s\n%d of %d targets met.\n", t.String(), met, thresholds)
 	}
 	if len(failed) > 0 {
-		text += "\nCould not be carried out: " + strings.Join(failed, ", ") + ".\n"
+		text += "\nScenarios that did not complete: " + strings.Join(failed, ", ") + ".\n"
 	}
 	return text
 }
@@ -88,15 +99,15 @@ func (s *Scenario) markdown() string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "## %s\n\n%s\n\n", s.Name, s.About)
 	if s.Err != "" {
-		fmt.Fprintf(&text, "**It could not be carried out:**\n\n    %s\n\n", strings.ReplaceAll(strings.TrimSpace(s.Err), "\n", "\n    "))
+		fmt.Fprintf(&text, "**This scenario did not complete:**\n\n    %s\n\n", strings.ReplaceAll(strings.TrimSpace(s.Err), "\n", "\n    "))
 	}
 	if len(s.Params) > 0 {
-		text.WriteString("Parameters: " + joinSorted(s.Params, " ") + ". ")
+		text.WriteString("Parameters: " + joinSorted(s.Params, "=") + ". ")
 	}
-	fmt.Fprintf(&text, "It took %s.\n", formatDuration(s.Took))
+	fmt.Fprintf(&text, "Duration: %s.\n", formatDuration(s.Took))
 	if len(s.Figures) > 0 {
 		t := table{right: []bool{false, true, true, true, true, false}}
-		t.add("what", "measured", "other runs", "95 of 100 runs", "bar", "")
+		t.add("figure", "median (range)", "other runs", "95% prediction interval", "target", "result")
 		for _, f := range s.Figures {
 			t.add(f.Name, f.measured(), f.formatOthers(), f.formatExpected(), f.formatThreshold(), f.verdict())
 		}

@@ -13,14 +13,14 @@ func (r *Report) AddRuns(others ...*Report) error {
 	for _, o := range others {
 		switch at := o.Started.Format(runTimeLayout); {
 		case o.Quick != r.Quick:
-			return fmt.Errorf("cannot add the run of %s: only one of the two runs is quick", at)
+			return fmt.Errorf("cannot add the run of %s: only one of the two runs used --quick", at)
 		case o.Started.Equal(r.Started):
 			return fmt.Errorf("cannot add the run of %s: it is the report's own run", at)
 		}
 		for i, otherRun := range o.Others {
 			r.addRun(otherRun, o, func(f Figure) *float64 { return f.Others[i] })
 		}
-		r.addRun(Other{Started: o.Started, CPU: o.Machine.CPU, Product: o.Versions["session-manager"]}, o, func(f Figure) *float64 {
+		r.addRun(Other{Started: o.Started, CPU: o.Machine.CPU, Product: o.Versions[ProductVersion]}, o, func(f Figure) *float64 {
 			if len(f.Values) == 0 {
 				return nil
 			}

@@ -26,13 +26,13 @@ func TestAddRuns(t *testing.T) {
 		}
 	}
 	for _, want := range []string{"- 25 November, 02:00 on A CPU (v1)\n- 25 November, 03:00",
-		"| s        | figure | 2.25 × (2 – 2.5) | 1.75, 2.75, – |   0.718 – 6.82 | ≤ 3 × | ✔ met |"} {
-		if text := r.Markdown(); !strings.Contains(text, want) {
+		"| s        | figure | 2.25 × (2 – 2.5) | 1.75, 2.75, – | 0.718 – 6.82 | ≤ 3 × | ✔ met |"} {
+		if text := r.Markdown(); !strings.Contains(strings.Join(strings.Fields(text), " "), strings.Join(strings.Fields(want), " ")) {
 			t.Errorf("output lacks %q:\n%s", want, text)
 		}
 	}
 	if text, err := Compare(r, newReport(5, 2.6)); err != nil || !strings.Contains(text, "1 of 1 ratios") ||
-		!strings.Contains(text, "up to 0 of 1 do") {
+		!strings.Contains(text, "up to 0 of 1 may") {
 		t.Errorf("want 2.6 within the expected range: %v\n%s", err, text)
 	}
 	if text, err := Compare(r, newReport(5, 9)); err != nil || !strings.Contains(text, "0 of 1 ratios") {

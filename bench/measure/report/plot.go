@@ -50,7 +50,7 @@ func (p Plot) Draw(w io.Writer) (err error) {
 		line := plotter.NewFunction(func(float64) float64 { return *p.Line })
 		line.Color, line.Width, line.Dashes = color.RGBA{R: 200, A: 255}, vg.Points(1.2), []vg.Length{vg.Points(5), vg.Points(3)}
 		plt.Add(line)
-		plt.Legend.Add("bar: "+number(*p.Line), line)
+		plt.Legend.Add("target: "+number(*p.Line), line)
 		plt.Y.Max = math.Max(plt.Y.Max, *p.Line)
 	}
 	// Leave room for the bar labels and the legend.
@@ -75,15 +75,15 @@ func (p Plot) check() error {
 	case len(p.Series) == 0:
 		return errors.New("no series")
 	case p.Bars && len(p.Labels) == 0:
-		return errors.New("bars without labels")
+		return errors.New("bar chart without labels")
 	}
 	for _, s := range p.Series {
-		wantLen, what := len(s.X), "x"
+		wantLen, what := len(s.X), "x values"
 		if p.Bars {
 			wantLen, what = len(p.Labels), "labels"
 		}
 		if len(s.Y) != wantLen {
-			return fmt.Errorf("series %q has %d y for %d %s", s.Name, len(s.Y), wantLen, what)
+			return fmt.Errorf("series %q has %d y values for %d %s", s.Name, len(s.Y), wantLen, what)
 		}
 		for _, v := range slices.Concat(s.X, s.Y) {
 			if math.IsNaN(v) || math.IsInf(v, 0) {
@@ -194,7 +194,7 @@ func (p Plot) drawLines(plt *plot.Plot) error {
 		}
 	}
 	if plt.X.Min > plt.X.Max {
-		return errors.New("no point that the axes can show")
+		return errors.New("no points within the range of the axes")
 	}
 	return nil
 }

@@ -5,10 +5,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 )
 
 const plotsDir = "plots"
+
+// resultsHeading matches the heading of a published digest. Older digests had the date in their heading.
+var resultsHeading = regexp.MustCompile(`(?m)^## (Results|Measured on .*)$`)
 
 // Publish writes the digest to the end of a README, replacing an earlier report and keeping the text before it. It puts
 // the JSON and the plots in the README's directory.
@@ -17,7 +21,7 @@ func (r *Report) Publish(readme string) error {
 	if err != nil {
 		return err
 	}
-	intro, _, _ := strings.Cut(string(text), "#"+measuredOn)
+	intro := resultsHeading.Split(string(text), 2)[0]
 	dir := filepath.Dir(readme)
 	plots := filepath.Join(dir, plotsDir)
 	if err := r.Write(plots); err != nil {

@@ -10,7 +10,7 @@ import (
 func TestPublish(t *testing.T) {
 	dir := t.TempDir()
 	readme := filepath.Join(dir, "README.md")
-	if err := os.WriteFile(readme, []byte("# How\n\nIt says how.\n"), 0o644); err != nil {
+	if err := os.WriteFile(readme, []byte("# How\n\nIt says how.\n\n## Measured on 1 May 2026, 10:30\n\nOld.\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	r := example()
@@ -23,10 +23,10 @@ func TestPublish(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.HasPrefix(string(text), "# How\n\nIt says how.\n\n## Measured on 24 November 2026, 10:30\n\n") {
+	if !strings.HasPrefix(string(text), "# How\n\nIt says how.\n\n## Results\n\n") {
 		t.Errorf("README starts with\n%.200s\nwant the introduction and then the report", text)
 	}
-	for _, once := range []string{"\n## Measured on ", "\n### Bars\n", "\n### status\n", "](plots/status.svg)"} {
+	for _, once := range []string{"\n## Results\n", "Measured on ", "\n### status\n", "](plots/status.svg)"} {
 		if n := strings.Count(string(text), once); n != 1 {
 			t.Errorf("got %d occurrences of %q, want 1", n, once)
 		}

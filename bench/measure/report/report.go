@@ -1,6 +1,6 @@
 // Package report holds benchmark results and renders them as JSON, Markdown and SVG. A [Report] has a [Scenario] for
 // each benchmark, which has plots and figures. A [Figure] has a value per round and an optional [Threshold], which the
-// rendered output calls a bar.
+// rendered output calls a target.
 package report
 
 import (
@@ -19,6 +19,12 @@ type Report struct {
 	Scenarios []*Scenario       `json:"scenarios"`
 	Others    []Other           `json:"others,omitempty"` // runs whose medians are shown for comparison
 }
+
+// Keys of Report.Versions that identify builds of the product. All other keys name third-party software.
+const (
+	ProductVersion = "session-manager"
+	FormerVersion  = "the other release"
+)
 
 // Other identifies a run at another time or on another machine. Its medians are in Figure.Others.
 type Other struct {

@@ -23,11 +23,12 @@ func TestFigure(t *testing.T) {
 		measured, threshold, verdict string
 	}{
 		{Figure{Unit: "x", Values: []float64{16, 18.2, 14}, Threshold: atLeast}, "16 × (14 – 18.2)", "≥ 15 ×", "✔ met"},
-		{Figure{Unit: "x", Values: []float64{12, 13}, Threshold: atLeast}, "12.5 × (12 – 13)", "≥ 15 ×", "✘ 17 % short"},
-		{Figure{Unit: "x", Values: []float64{1.16}, Threshold: atMost}, "1.16 ×", "≤ 1.15 ×", "✘ 0.9 % over"},
-		{Figure{Unit: "x", Values: []float64{1.1503}, Threshold: atMost}, "1.15 ×", "≤ 1.15 ×", "✘ a little over"},
+		{Figure{Unit: "x", Values: []float64{12, 13}, Threshold: atLeast}, "12.5 × (12 – 13)", "≥ 15 ×", "✘ 17 % below target"},
+		{Figure{Unit: "x", Values: []float64{1.16}, Threshold: atMost}, "1.16 ×", "≤ 1.15 ×", "✘ 0.9 % above target"},
+		{Figure{Unit: "x", Values: []float64{1.1503}, Threshold: atMost}, "1.15 ×", "≤ 1.15 ×", "✘ slightly above target"},
 		{Figure{Unit: "us", Values: []float64{9}, Threshold: &Threshold{Value: 9}}, "9 µs", "≤ 9 µs", "✔ met"},
-		{Figure{Unit: "", Values: []float64{2}, Threshold: none}, "2", "≤ 0", "✘ 2 over"},
+		{Figure{Unit: "", Values: []float64{2}, Threshold: none}, "2", "≤ 0", "✘ 2 above target"},
+		{Figure{Unit: "1/s", Values: []float64{1990}}, "1,990/s", "", ""},
 		{Figure{Unit: "KB", Threshold: atMost}, "not measured", "≤ 1.15 KB", "✘ not measured"},
 		{Figure{Unit: "1/CPU-s", Values: []float64{51234.4, 50000, 60000}}, "51,234 1/CPU-s (50,000 – 60,000)", "", ""},
 	} {

@@ -16,9 +16,6 @@ const (
 	MarkdownFile = "report.md"
 )
 
-// measuredOn starts a report's heading.
-const measuredOn = "# Measured on "
-
 // Write writes the report's JSON, Markdown and plots to dir, creating it if necessary and replacing existing files. A
 // plot that can't be drawn is replaced by a note.
 func (r *Report) Write(dir string) error {

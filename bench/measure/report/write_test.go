@@ -20,13 +20,13 @@ func example() *Report {
 	return &Report{
 		Started: time.Date(2026, 11, 24, 10, 30, 0, 0, time.UTC), Took: 184, Quick: true, Seed: 7,
 		Machine:  Machine{CPU: "A CPU", Cores: 2, Memory: 24 << 30, OS: "Debian GNU/Linux 12", Kernel: "6.1.0", Call: 1018, Touch: 11470},
-		Versions: map[string]string{"product": "v1", "nginx": "1.22.1"},
+		Versions: map[string]string{ProductVersion: "v1", "nginx": "1.22.1"},
 		Scenarios: []*Scenario{
 			{
 				Name: "status", About: "What a request costs.", Params: map[string]string{"for": "3s", "connections": "64"}, Took: 90.2,
 				Figures: []Figure{
-					{Name: "owner / Express", Unit: "x", Values: []float64{16.1, 18, 17.2}, Threshold: &Threshold{AtLeast: true, Value: 15}},
-					{Name: "hop / nginx, p99 | latency", Unit: "x", Values: []float64{1.5}, Threshold: &Threshold{Value: 1}},
+					{Name: "owner vs. Express", Unit: "x", Values: []float64{16.1, 18, 17.2}, Threshold: &Threshold{AtLeast: true, Value: 15}},
+					{Name: "forwarding | latency p99", Unit: "x", Values: []float64{1.5}, Threshold: &Threshold{Value: 1}},
 					{Name: "owner", Unit: "1/CPU-s", Values: []float64{91234, 89000}},
 				},
 				Plots: []Plot{{File: "status.svg", Title: "Requests per CPU-second", Y: "1/CPU-s", Bars: true,
@@ -35,7 +35,7 @@ func example() *Report {
 				Notes: []string{"One worker each.", "Two\nlines."},
 			},
 			{
-				Name: "placement", About: "Where clientes go.", Took: 0.5,
+				Name: "placement", About: "Where accounts are placed.", Took: 0.5,
 				Plots: []Plot{{File: "placement.svg", Title: "Balance <1.25>", X: "nodes", Y: "most / mean", LogX: true,
 					Series: []Series{{Name: "ring & load", X: []float64{0, 1, 10, 1000}, Y: []float64{9, 1, 1.2, 1.25}}}}},
 			},
@@ -44,10 +44,12 @@ func example() *Report {
 	}
 }
 
-// Set UPDATE=1 to regenerate the golden file.
-func TestMarkdown(t *testing.T) {
-	got := []byte(example().Markdown())
-	golden := filepath.Join("testdata", "report.md")
+func TestMarkdown(t *testing.T) { checkGolden(t, "report.md", example().Markdown()) }
+
+// checkGolden compares text with a file in testdata. Set UPDATE=1 to regenerate the file.
+func checkGolden(t *testing.T, name, text string) {
+	t.Helper()
+	got, golden := []byte(text), filepath.Join("testdata", name)
 	if os.Getenv("UPDATE") != "" {
 		if err := os.WriteFile(golden, got, 0o644); err != nil {
 			t.Fatal(err)
@@ -134,8 +136,8 @@ func TestInvalidPlotBecomesNote(t *testing.T) {
 		{"want a name", Plot{File: "../a.svg", Series: y}},
 		{"want a name", Plot{File: "a.png", Series: y}},
 		{"without labels", Plot{File: "a.svg", Bars: true, Series: y}},
-		{"1 y for 2 labels", Plot{File: "a.svg", Bars: true, Labels: []string{"b", "c"}, Series: y}},
-		{"1 y for 0 x", Plot{File: "a.svg", Series: y}},
+		{"1 y values for 2 labels", Plot{File: "a.svg", Bars: true, Labels: []string{"b", "c"}, Series: y}},
+		{"1 y values for 0 x", Plot{File: "a.svg", Series: y}},
 		{"NaN or infinite", Plot{File: "a.svg", Series: []Series{{X: []float64{1}, Y: []float64{math.NaN()}}}}},
 		{"no point", Plot{File: "a.svg", LogX: true, Series: []Series{{X: []float64{0}, Y: []float64{1}}}}},
 	} {

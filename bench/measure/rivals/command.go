@@ -11,14 +11,14 @@ import (
 
 // Command is the command line of the rivals that are built into the bench program. Each serves until its process ends.
 type Command struct {
-	Answer respondCommand `cmd:"" help:"Answer every request alike (fasthttp)."`
-	Proxy  proxyCommand   `cmd:"" help:"Forward by X-Cliente-Id (fasthttp)."`
+	Answer respondCommand `cmd:"" help:"Run a fasthttp server that returns a fixed response."`
+	Proxy  proxyCommand   `cmd:"" help:"Run a minimal fasthttp proxy that routes by X-Cliente-Id."`
 }
 
 type respondCommand struct {
-	Listen string   `required:"" help:"Address to serve at."`
-	Body   string   `required:"" type:"existingfile" help:"The answer's body."`
-	Header []string `sep:"none" placeholder:"NAME=VALUE" help:"Header of the answer; may be repeated."`
+	Listen string   `required:"" help:"Address to listen on, as HOST:PORT."`
+	Body   string   `required:"" type:"existingfile" help:"File that contains the response body."`
+	Header []string `sep:"none" placeholder:"NAME=VALUE" help:"Response header. Can be repeated."`
 }
 
 // Run serves the fixed response.
@@ -40,8 +40,8 @@ func (c *respondCommand) Run() error {
 }
 
 type proxyCommand struct {
-	Listen string   `required:"" help:"Address to serve at."`
-	Route  []string `sep:"none" placeholder:"CLIENTE=ADDRESS" help:"Where a cliente's requests go; may be repeated."`
+	Listen string   `required:"" help:"Address to listen on, as HOST:PORT."`
+	Route  []string `sep:"none" placeholder:"ACCOUNT=ADDRESS" help:"Upstream address for an account's requests. Can be repeated."`
 }
 
 // Run serves the proxy.

@@ -13,13 +13,13 @@ import (
 
 // Names of the contenders in the report.
 const (
-	owner      = "owner"
+	owner      = "owner node"
 	bareServer = "bare fasthttp"
 	express    = "Express"
-	hop        = "one hop"
+	hop        = "forwarding node"
 	nginx      = "nginx"
 	haproxy    = "HAProxy"
-	naive      = "naive fasthttp proxy"
+	naive      = "minimal fasthttp proxy"
 )
 
 // contender is a server under test.

@@ -14,50 +14,50 @@ func (s *Status) record(fx *fixture, into *report.Scenario) {
 	for _, c := range fx.contenders {
 		byName[c.name] = c
 	}
+	const efficiency, tail = ": requests per CPU-second, relative to ", ": latency p99, relative to "
 	if rival := byName[express]; rival != nil {
-		into.Record("owner / Express: requests per CPU-second", "x", byName[owner].ratioTo(rival, perCPU)...)
-		into.Record("bare fasthttp / Express: requests per CPU-second", "x", byName[bareServer].ratioTo(rival, perCPU)...)
+		into.Record(owner+efficiency+express, "x", byName[owner].ratioTo(rival, perCPU)...)
+		into.Record(bareServer+efficiency+express, "x", byName[bareServer].ratioTo(rival, perCPU)...)
 	}
-	into.Record("owner / bare fasthttp: requests per CPU-second", "x", byName[owner].ratioTo(byName[bareServer], perCPU)...)
+	into.Record(owner+efficiency+bareServer, "x", byName[owner].ratioTo(byName[bareServer], perCPU)...)
 	for _, name := range []string{nginx, haproxy} {
 		if rival := byName[name]; rival != nil {
-			into.AtLeast(proxyThreshold, "one hop / "+name+": requests per CPU-second", "x", byName[hop].ratioTo(rival, perCPU)...)
-			into.AtMost(proxyThreshold, "one hop / "+name+": p99 latency", "x", byName[hop].ratioTo(rival, p99)...)
+			into.AtLeast(proxyThreshold, hop+efficiency+name, "x", byName[hop].ratioTo(rival, perCPU)...)
+			into.AtMost(proxyThreshold, hop+tail+name, "x", byName[hop].ratioTo(rival, p99)...)
 		}
 	}
-	into.AtMost(maxMallocs, "allocations of a forwarded request", "", byName[hop].perRound(mallocs)...)
-	into.Record("allocations of a request at the owner", "", byName[owner].perRound(mallocs)...)
-	into.Record("one hop / naive fasthttp proxy: requests per CPU-second", "x", byName[hop].ratioTo(byName[naive], perCPU)...)
-	into.Record("one hop / naive fasthttp proxy: p99 latency", "x", byName[hop].ratioTo(byName[naive], p99)...)
+	into.AtMost(maxMallocs, hop+": heap allocations per request", "", byName[hop].perRound(mallocs)...)
+	into.Record(owner+": heap allocations per request", "", byName[owner].perRound(mallocs)...)
+	into.Record(hop+efficiency+naive, "x", byName[hop].ratioTo(byName[naive], perCPU)...)
+	into.Record(hop+tail+naive, "x", byName[hop].ratioTo(byName[naive], p99)...)
 	direct, forwarding := []string{owner, bareServer, express}, []string{hop, nginx, haproxy, naive}
 	for _, name := range append(direct, forwarding...) {
 		if c := byName[name]; c != nil {
-			into.Record(name+": CPU of a request", "us", c.perRound(cost)...)
-			into.Record(name+": requests", "1/s", c.perRound(perSecond)...)
-			into.Record(name+": latency, median", "ms", c.perRound(p50)...)
-			into.Record(name+": latency, p99", "ms", c.perRound(p99)...)
+			into.Record(name+": CPU per request", "us", c.perRound(cost)...)
+			into.Record(name+": request throughput", "1/s", c.perRound(perSecond)...)
+			into.Record(name+": latency median", "ms", c.perRound(p50)...)
+			into.Record(name+": latency p99", "ms", c.perRound(p99)...)
 		}
 	}
 	into.Plots = append(into.Plots,
-		plot("status-owner.svg", "GET /status: CPU of one request, µs", "µs of the server's CPU", byName, direct, series{"", cost}),
-		plot("status-hop.svg", "GET /status over one hop: CPU of forwarding one request, µs", "µs of the forwarder's CPU", byName, forwarding,
-			series{"", cost}),
-		plot("status-latency.svg", "GET /status over one hop: latency under full load, ms", "ms", byName, forwarding, series{"median", p50},
-			series{"p99", p99}))
+		plot("status-owner.svg", "GET /status: CPU per request", "server CPU time (µs)", byName, direct, series{"", cost}),
+		plot("status-hop.svg", "Forwarded GET /status: CPU per request", "proxy CPU time (µs)", byName, forwarding, series{"", cost}),
+		plot("status-latency.svg", "Forwarded GET /status: latency at full load", "latency (ms)", byName, forwarding,
+			series{"median", p50}, series{"p99", p99}))
 	into.Notes = append(into.Notes,
-		"Requests per CPU-second are those that were answered, over user and system time of the process that the callers are connected "+
-			"to: the node or proxy that forwards, not the owner behind it. A worker counts with its master.",
-		"All processes are started anew for each round, but in a quick run.",
-		"All answers are the same bytes of JSON. The bare server answers them, with the owner's headers, without looking at the request.",
-		"A request has the headers that the hub's client (axios on Node.js) sends.",
-		"Closed loop: all machines' cores are busy, and latencies are those of a full machine. They are comparable with one another and "+
-			"with nothing else.",
-		"nginx: 1 worker, epoll, keep-alive on both sides without an end, upstream chosen by a map of the header, no access log, no retries.",
-		"HAProxy: 1 thread, keep-alive on both sides, http-reuse always, backend chosen by an acl on the header, no log.",
-		"Express: NODE_ENV=production, express.json(), a check of the header, a Map of sessions; ETags as Express makes them by default. "+
-			"It is loaded for 2 s first: cold, it costs three times as much.",
-		"The naive proxy is what one writes first on fasthttp: a map of the header, HostClient.Do with the caller's own request. It knows "+
-			"of no owners, retries, deadlines or metrics.")
+		"Requests per CPU-second is the number of successful requests divided by the user and system time of the process that clients "+
+			"connect to, including its workers. For forwarded requests, that is the forwarding node or proxy; the owner is not counted.",
+		"All processes are restarted for each round, except in a quick run.",
+		"All servers return the same JSON body. The bare fasthttp server returns it with the owner's headers and ignores the request.",
+		"Requests have the headers that axios on Node.js sends.",
+		"The load generator runs a closed loop on the same machine and saturates all cores. Latencies are therefore comparable only "+
+			"within this scenario.",
+		"nginx: 1 worker, epoll, unlimited keep-alive on both sides, upstream selected by a map on X-Cliente-Id, no access log, no retries.",
+		"HAProxy: 1 thread, keep-alive on both sides, http-reuse always, backend selected by an ACL on X-Cliente-Id, no logging.",
+		"Express: NODE_ENV=production, express.json(), header validation, a Map of sessions and default ETags. It is warmed up for 2 s, "+
+			"because it uses three times as much CPU per request before JIT compilation.",
+		"The minimal fasthttp proxy looks up X-Cliente-Id in a map and passes the request to HostClient.Do. It has no ownership "+
+			"tracking, retries, deadlines or metrics.")
 }
 
 // series is a metric to plot.

@@ -25,11 +25,11 @@ import (
 
 // Status is the scenario. Its fields are flags.
 type Status struct {
-	Connections int           `default:"32" help:"Kept connections, each of which asks again when it has its answer."`
-	For         time.Duration `help:"How long each is loaded in a round. 0: 3s, or 600ms with --quick."`
-	Clientes    int           `default:"8" help:"How many clientes are asked for, in turn. One node owns them all."`
-	Store       string        `default:"sqlite" enum:"sqlite,postgres" help:"Credential store: ${enum}."`
-	Rivals      []string      `default:"express,nginx,haproxy" enum:"express,nginx,haproxy,none" help:"Rivals, of Debian's: ${enum}."`
+	Connections int           `default:"32" help:"Concurrent keep-alive connections, each with one request in flight."`
+	For         time.Duration `help:"Load duration per server and round. Default: 3s, or 600ms with --quick."`
+	Clientes    int           `default:"8" help:"Number of accounts to query in rotation. One node owns all of them."`
+	Store       string        `default:"sqlite" enum:"sqlite,postgres" help:"Database: ${enum}."`
+	Rivals      []string      `default:"express,nginx,haproxy" enum:"express,nginx,haproxy,none" help:"Servers to compare with: ${enum}."`
 }
 
 // Name implements [measure.Scenario].
@@ -37,7 +37,8 @@ func (s *Status) Name() string { return "status" }
 
 // About implements [measure.Scenario].
 func (s *Status) About() string {
-	return "CPU and latency of `GET /status` of a session that is READY: at its owner, and over one hop."
+	return "Throughput, CPU and latency of `GET /status` for a connected account, on the node that owns the account and forwarded " +
+		"through another node, compared with other HTTP servers and proxies."
 }
 
 // Params implements [measure.Scenario].
@@ -51,8 +52,8 @@ func (s *Status) Params() map[string]string {
 // Validate checks the ranges of the flags.
 func (s *Status) Validate() error {
 	if s.Connections < 1 || s.Clientes < 1 || s.Clientes > 899 || s.For < 0 {
-		return fmt.Errorf("status: %d connections, %d clientes, for %v: want at least 1, 1 to 899, not negative", s.Connections, s.Clientes,
-			s.For)
+		return fmt.Errorf("want --status-connections >= 1, --status-clientes from 1 to 899 and --status-for >= 0; got %d, %d and %v",
+			s.Connections, s.Clientes, s.For)
 	}
 	return nil
 }
@@ -90,7 +91,7 @@ func (s *Status) Run(ctx context.Context, env measure.Env, into *report.Scenario
 		// A process's cost varies by a few percent between starts, which belongs in the spread. A quick run starts only
 		// once.
 		if fx == nil || !env.Quick {
-			step("starting a cluster and its rivals")
+			step("starting the cluster and the comparison servers")
 			next, err := s.restartFixture(ctx, env, round, fx)
 			if fx = next; err != nil {
 				return err
@@ -100,7 +101,7 @@ func (s *Status) Run(ctx context.Context, env measure.Env, into *report.Scenario
 				total = 1 + (1+env.Rounds)*contenders
 			}
 			for _, c := range fx.contenders {
-				step(c.name + " warms up")
+				step("warming up " + c.name)
 				if err := s.load(ctx, fx, c, max(c.warmUp, duration/4)); err != nil {
 					return fmt.Errorf("%s: %w", c.name, err)
 				}
