@@ -93,7 +93,7 @@ func (r *output) figure(t *testing.T, name string) float64 {
 
 func TestKill(t *testing.T) {
 	r := runScenario(t, "kill", harness.Options{Clientes: 9, Rate: 50, WarmUp: time.Second})
-	if moved, sends := r.figure(t, "READY elsewhere count"), r.figure(t, "sends"); moved < 3 || sends < 50 {
+	if moved, sends := r.figure(t, "failover time count"), r.figure(t, "sends"); moved < 3 || sends < 50 {
 		t.Errorf("%v accounts moved during %v sends, want at least 3 and 50", moved, sends)
 	}
 }
@@ -109,7 +109,7 @@ func TestImport(t *testing.T) {
 // Files that are in flight when their owner is killed arrive once.
 func TestFilesKill(t *testing.T) {
 	runUntilActive(t, "files-kill", harness.Options{Clientes: 9, Many: 40, Size: 50_000, Form: upload.JSON},
-		map[string]float64{"under way at the kill": 5, "files": 40, "failed requests": 1})
+		map[string]float64{"uploads in flight at the kill": 5, "files": 40, "failed requests": 1})
 }
 
 // A file arrives despite failing media hosts, and the uploaded bytes are counted.
@@ -118,14 +118,14 @@ func TestFilesHosts(t *testing.T) {
 	for what, broken := range map[string]float64{"no fault": 0, "one host down": 1, "expired authorization": 1,
 		"a dropped connection": 1, "all three faults": 3} {
 		if got := r.figure(t, "failed media requests with "+what); got < broken || broken == 0 && got > 0 ||
-			r.figure(t, "sent in all with "+what) < 0.1 {
+			r.figure(t, "total upload size with "+what) < 0.1 {
 			t.Errorf("%s: the hosts failed %v requests", what, got)
 		}
 	}
 }
 
 func TestKinds(t *testing.T) {
-	if r := runSlow(t, "kinds", harness.Options{}); r.figure(t, "types") != 9 {
+	if r := runSlow(t, "kinds", harness.Options{}); r.figure(t, "message types") != 9 {
 		t.Errorf("%s", r)
 	}
 }

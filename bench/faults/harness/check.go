@@ -58,7 +58,7 @@ func (fx *Fixture) checkMessages(ctx context.Context, r *Result, l *workload.Loa
 	r.NoteAll("acknowledged but not delivered to the phone: %s", workload.Describe(f.Lost))
 	r.RequireZero("lost incoming messages", len(lostIncoming))
 	r.NoteAll("incoming message never acknowledged: %s", workload.Describe(lostIncoming))
-	r.RequireZero("doubled", len(f.Duplicated))
+	r.RequireZero("duplicated messages", len(f.Duplicated))
 	r.NoteAll("duplicated: %s", workload.Describe(f.Duplicated))
 	r.Record("reordered messages", float64(len(f.Reordered)), "") // not a failure: a phone may have asked for a message again
 	fx.Explain(r, workload.IDs(slices.Concat(f.Lost, lostIncoming)))

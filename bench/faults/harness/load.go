@@ -88,7 +88,7 @@ func recordSends(r *Result, l *workload.Load, maxFailures int, maxLatency time.D
 		r.AtMost("failed requests", float64(failures), "", float64(maxFailures))
 	}
 	r.AtMost("sends never acknowledged", float64(len(outgoing)-len(latencies)), "", 0)
-	r.RecordDurations("send wait", latencies, 0, 0, max(maxLatency, 0))
+	r.RecordDurations("send latency", latencies, 0, 0, max(maxLatency, 0))
 	if n := l.Skipped(); n > 0 {
 		r.Record("sends skipped", float64(n), "")
 	}

@@ -37,9 +37,9 @@ func TestCountKeys(t *testing.T) {
 func TestGapPlot(t *testing.T) {
 	var s report.Scenario
 	s.Name = "moves"
-	s.Record("join: downtime per account, median", "ms", 1, 3, 2)
-	s.Record("join: downtime per account, p99", "ms", 9)
-	s.Record("kill: time to login on another node, p99", "ms", 500)
+	s.Record("join: downtime median", "ms", 1, 3, 2)
+	s.Record("join: downtime p99", "ms", 9)
+	s.Record("kill: time to login p99", "ms", 500)
 	p := gapPlot(&s, []string{"join", "kill"})
 	if p.File != "moves-gaps.svg" || len(p.Series) != 2 || p.Series[0].Y[0] != 2 || p.Series[1].Y[0] != 9 || p.Series[1].Y[1] != 500 {
 		t.Errorf("%+v", p)

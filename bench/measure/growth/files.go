@@ -38,7 +38,8 @@ func (f *FilesFaults) Params() map[string]string {
 }
 
 // fileFigures lists the name prefixes of the figures that are reported even if they meet their thresholds.
-var fileFigures = []string{"files", "sent in all", "under way", "failed requests", "callers", "send wait", "types", "problems"}
+var fileFigures = []string{"files", "total upload size", "uploads in flight", "failed requests", "failed sends",
+	"send latency", "message types", "problems"}
 
 // Run implements [measure.Scenario].
 func (f *FilesFaults) Run(ctx context.Context, env measure.Env, into *report.Scenario) error {

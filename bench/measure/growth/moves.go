@@ -69,8 +69,11 @@ const (
 )
 
 // reportedFigures lists the name prefixes of the figures that are copied to the report.
-var reportedFigures = []string{"READY elsewhere", "login elsewhere", "gap", "share", "failed requests", "send wait p99",
-	"send wait max", "lost", "doubled", "forks", "overlaps"}
+var reportedFigures = []string{"failover time", "time to login", "time to rebalance", "downtime", "disconnections", "deviation",
+	"failed requests", "send latency p99", "send latency max", "lost", "duplicated", "forks", "overlaps"}
+
+// reportName returns the name under which the report shows a figure of a fault scenario.
+func reportName(scenario, figure string) string { return scenario + ": " + figure }
 
 // runFaults runs fault scenarios and records their figures, with one value per round.
 func runFaults(ctx context.Context, env measure.Env, into *report.Scenario, accounts, rate int, names ...string) error {
@@ -105,7 +108,7 @@ func gapPlot(s *report.Scenario, names []string) report.Plot {
 		for _, name := range names {
 			y := 0.0
 			for _, f := range s.Figures {
-				if f.Name == reportName(name, "gap "+q) || f.Name == reportName(name, "login elsewhere "+q) {
+				if f.Name == reportName(name, "downtime "+q) || f.Name == reportName(name, "time to login "+q) {
 					y = f.Median()
 				}
 			}

@@ -23,7 +23,7 @@ func (c *Cluster) PrintAddresses(w io.Writer) {
 	for _, e := range c.Etcd {
 		line(e.Name(), "http://"+e.Endpoint(), e.Process)
 	}
-	fmt.Fprintf(w, "    %-9s %s\n    %-9s %s\n", "store", c.Store.URL(), "logs", c.Dir())
+	fmt.Fprintf(w, "    %-9s %s\n    %-9s %s\n", "database", c.Store.URL(), "logs", c.Dir())
 }
 
 // ReportExits writes a line whenever a node exits, until ctx is done.
@@ -32,7 +32,7 @@ func (c *Cluster) ReportExits(ctx context.Context, w io.Writer) {
 	for _, n := range c.Nodes() {
 		wg.Go(func() {
 			if code, err := n.Wait(ctx); err == nil {
-				fmt.Fprintf(w, "%s has ended with code %d; its log is %s\n", n.Name(), code, n.LogPath())
+				fmt.Fprintf(w, "%s exited with code %d; its log is %s\n", n.Name(), code, n.LogPath())
 			}
 		})
 	}

@@ -150,9 +150,9 @@ func (f *fileLoad) finish(ctx context.Context, r *harness.Result, maxFailures in
 	for _, kind := range harness.SortedKeys(kinds) {
 		r.Notes = append(r.Notes, fmt.Sprintf("%d × %s", kinds[kind], kind))
 	}
-	r.AtMost("callers that ended with an error", float64(len(rejected)), "", 0)
+	r.AtMost("failed sends", float64(len(rejected)), "", 0)
 	r.NoteAll("rejected: %s", rejected)
-	r.RecordDurations("send wait", waits, 0, 0, 0)
+	r.RecordDurations("send latency", waits, 0, 0, 0)
 	if err := errors.Join(fx.Emulator.ClearFaults(ctx), checkFiles(ctx, fx, r, want)); err != nil {
 		return err
 	}

@@ -62,7 +62,7 @@ func filesHosts(ctx context.Context, fx *harness.Fixture, r *harness.Result) err
 			return err
 		}
 		r.Record("failed media requests with "+phase.name, float64(failures), "")
-		r.AtMost("sent in all with "+phase.name, float64(size)/1e6, "MB", maxUploadRatio*float64(fx.Opts.Size)/1e6)
+		r.AtMost("total upload size with "+phase.name, float64(size)/1e6, "MB", maxUploadRatio*float64(fx.Opts.Size)/1e6)
 		if err := fx.Emulator.ClearFaults(ctx); err != nil {
 			return err
 		}

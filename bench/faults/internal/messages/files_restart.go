@@ -20,7 +20,7 @@ func filesKill(ctx context.Context, fx *harness.Fixture, r *harness.Result) erro
 	if err := f.await(ctx, fx.Opts.Many/2); err != nil {
 		return err
 	}
-	r.Record("under way at the kill", float64(f.inFlight()), "")
+	r.Record("uploads in flight at the kill", float64(f.inFlight()), "")
 	victim.Kill()
 	fx.Opts.Logf("killed %s with %d accounts", victim.Name(), len(owned))
 	return f.finish(ctx, r, -1)
@@ -41,7 +41,7 @@ func filesRolling(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 	if err != nil {
 		return err
 	}
-	r.Record("under way at each stop, at least", float64(minInFlight), "")
+	r.Record("uploads in flight at each stop, minimum", float64(minInFlight), "")
 	r.AtMost("non-zero exit codes", float64(badExits), "", 0)
 	return f.finish(ctx, r, 0)
 }

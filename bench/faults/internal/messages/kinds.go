@@ -64,8 +64,8 @@ func kinds(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	if err != nil {
 		return err
 	}
-	r.Record("types", float64(len(all)), "")
-	r.RequireZero("types that did not arrive", len(missing))
+	r.Record("message types", float64(len(all)), "")
+	r.RequireZero("message types that did not arrive", len(missing))
 	r.NoteAll("did not arrive: %s", missing)
 	r.RequireZero("problems found by the phone", len(problems))
 	r.NoteAll("the phone reports: %s", problems)

@@ -45,8 +45,8 @@ func join(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 			return err
 		}
 	}
-	r.AtMost("share deviation from an even split", math.Abs(deviation), "%", maxDeviation)
-	r.AtMost("share rebalanced after", reached, "s", joinTimeout.Seconds())
-	r.RecordDurations("gap", fx.Timeline.Gaps(fx.Accounts, start, time.Now()), 0, 500*time.Millisecond, 0)
+	r.AtMost("deviation from an even share of accounts", math.Abs(deviation), "%", maxDeviation)
+	r.AtMost("time to rebalance", reached, "s", joinTimeout.Seconds())
+	r.RecordDurations("downtime", fx.Timeline.Gaps(fx.Accounts, start, time.Now()), 0, 500*time.Millisecond, 0)
 	return fx.Finish(ctx, r, l, 0, -1, 0)
 }

@@ -49,9 +49,9 @@ func kill(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	if err := g.Wait(); err != nil {
 		return err
 	}
-	r.RecordDurations("login elsewhere", logins, 0, 0, 0)
-	r.RecordDurations("READY elsewhere", gaps, 1500*time.Millisecond, 3*time.Second, 0)
+	r.RecordDurations("time to login", logins, 0, 0, 0)
+	r.RecordDurations("failover time", gaps, 1500*time.Millisecond, 3*time.Second, 0)
 	others := fx.Timeline.Gaps(harness.Without(fx.Accounts, owned), killed, time.Now())
-	r.AtMost("gaps in other nodes' connections", float64(len(others)), "", 0)
+	r.AtMost("disconnections of accounts on other nodes", float64(len(others)), "", 0)
 	return fx.Finish(ctx, r, l, -1, -1, 0)
 }

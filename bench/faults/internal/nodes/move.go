@@ -39,9 +39,9 @@ func move(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 		}
 	}
 	r.Record("accounts moved", float64(len(owned)), "")
-	r.RecordDurations("gap", fx.Timeline.Gaps(owned, start, time.Now()), 0, 500*time.Millisecond, 0)
+	r.RecordDurations("downtime", fx.Timeline.Gaps(owned, start, time.Now()), 0, 500*time.Millisecond, 0)
 	others := fx.Timeline.Gaps(harness.Without(fx.Accounts, owned), start, time.Now())
-	r.AtMost("gaps in unmoved accounts' connections", float64(len(others)), "", 0)
+	r.AtMost("disconnections of unmoved accounts", float64(len(others)), "", 0)
 	return fx.Finish(ctx, r, l, 0, -1, 0)
 }
 

@@ -23,6 +23,6 @@ func rolling(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 		badExits += n
 	}
 	r.AtMost("non-zero exit codes", float64(badExits), "", 0)
-	r.RecordDurations("gap", fx.Timeline.Gaps(fx.Accounts, start, time.Now()), 0, 0, 0)
+	r.RecordDurations("downtime", fx.Timeline.Gaps(fx.Accounts, start, time.Now()), 0, 0, 0)
 	return fx.Finish(ctx, r, l, 0, 2*time.Second, 0)
 }

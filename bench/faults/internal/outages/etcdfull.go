@@ -74,7 +74,7 @@ func etcdFull(ctx context.Context, fx *harness.Fixture, r *harness.Result) error
 		return err
 	}
 	others := harness.Without(fx.Accounts, owned)
-	r.AtMost("gaps in other nodes' connections", float64(len(fx.Timeline.Gaps(others, killed, time.Now()))), "", 0)
+	r.AtMost("disconnections of accounts on other nodes", float64(len(fx.Timeline.Gaps(others, killed, time.Now()))), "", 0)
 	if err := freeEtcd(ctx, client, endpoints); err != nil {
 		return err
 	}

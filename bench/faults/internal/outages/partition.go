@@ -173,6 +173,6 @@ func checkGaps(fx *harness.Fixture, r *harness.Result, p99 time.Duration) func(*
 		}
 		r.RecordDurations("downtime", gaps, 0, p99, 0)
 		others := fx.Timeline.Gaps(harness.Without(fx.Accounts, c.owned), c.at, time.Now())
-		r.AtMost("gaps in other nodes' connections", float64(len(others)), "", 0)
+		r.AtMost("disconnections of accounts on other nodes", float64(len(others)), "", 0)
 	}
 }
