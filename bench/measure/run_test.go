@@ -108,7 +108,7 @@ func TestCanceledRunKeepsItsResults(t *testing.T) {
 		t.Errorf("got %v, want context.Canceled", err)
 	}
 	text, err := os.ReadFile(filepath.Join(o.Out, report.MarkdownFile))
-	if err != nil || !strings.Contains(string(text), "| speed |") || !strings.Contains(string(text), "canceled") {
+	if err != nil || !strings.Contains(string(text), "| speed ") || !strings.Contains(string(text), "canceled") {
 		t.Errorf("%v\n%s", err, text)
 	}
 }

@@ -85,7 +85,7 @@ func TestClusterCommand(t *testing.T) {
 		}
 	}
 	// Every example command must work verbatim, in the printed order.
-	waitForLine("^try:")
+	waitForLine("^Check an account")
 	delivered := make(chan struct{})
 	signalDelivery := sync.OnceFunc(func() { close(delivered) })
 	webhook := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { signalDelivery() }))

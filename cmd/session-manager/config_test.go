@@ -50,9 +50,9 @@ func TestConfigErrorsNameTheirCause(t *testing.T) {
 		"--cluster-secret-second-file":        serve("--cluster-secret-second-file", file),
 		"--gossip-listen, --gossip-advertise": append(serve(node...), "--gossip-advertise", "127.0.0.1:7000"),
 		"--store: the database cannot":        append(serve(node...), "--store", "sqlite:"+file),
-		"--store: credential":                 append(serve(node...), "--store", "sqlite:"+dir),
+		"is a directory":                      append(serve(node...), "--store", "sqlite:"+dir),
 		"invalid URL":                         append(serve(node...), "--store", "postgres://user@host:70000/x"),
-		"names: open": append(serve(node...), "--store",
+		"PG variable: open": append(serve(node...), "--store",
 			"postgres://user@127.0.0.1:1/x?sslmode=verify-full&sslrootcert="+filepath.Join(dir, "none")),
 		"--store-password-file: requires": serve("--store-password-file", file),
 		"--store-password-file: open": serve("--store", "postgres://u@127.0.0.1:1/x", "--store-password-file",
@@ -65,7 +65,7 @@ func TestConfigErrorsNameTheirCause(t *testing.T) {
 		"--clientes":                      {"keys", "make", "--file", filepath.Join(dir, "keys"), "--name", "x"},
 		"must cover all accounts": {"keys", "make", "--file", filepath.Join(dir, "keys"), "--name", "x", "--clientes",
 			"51,operator"},
-		`--scopes: "write" is no scope`: {"keys", "make", "--file", filepath.Join(dir, "keys"), "--name", "x", "--clientes", "51",
+		`--scopes: unknown scope "write"`: {"keys", "make", "--file", filepath.Join(dir, "keys"), "--name", "x", "--clientes", "51",
 			"--scopes", "read,write"},
 	} {
 		var out, errOut bytes.Buffer

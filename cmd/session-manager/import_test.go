@@ -85,7 +85,7 @@ func TestImportAndExport(t *testing.T) {
 		{"import --from mysql://root@db/wa", 2, []string{"expected sqlite:FILE or postgres://USER@HOST/DATABASE"}},
 		{"import --from FILE --as ANA", 2, []string{"is not PHONE=ID"}},
 		{"import --from FILE --as %=51", 2, []string{"is not PHONE=ID"}},
-		{"import --from FILE --as ANA=x", 2, []string{"cliente"}},
+		{"import --from FILE --as ANA=x", 2, []string{"must be a positive integer"}},
 		{"import --from FILE --as ANA=51 --as BETO=51", 2, []string{"account 51 is listed twice"}},
 		{"import --from FILE --as ANA=51 --as ANA=52", 2, []string{"is listed twice"}},
 		{"import --from FILE --as @/nowhere", 2, []string{"/nowhere"}},
@@ -102,7 +102,7 @@ func TestImportAndExport(t *testing.T) {
 		{"import --from FILE --as DORA=54 --data DATA --yes --keep-source", 0, []string{"will break these accounts", "is now account 54"}},
 		{"import --from FILE", 0, []string{dora + ":1@s.whatsapp.net"}},
 		{"export 51 --to FILE --data DATA", 1, []string{"account 51 is running; stop it first (POST /session/stop)"}},
-		{"export x --to FILE --data DATA", 2, []string{"cliente"}},
+		{"export x --to FILE --data DATA", 2, []string{"must be a positive integer"}},
 		{"export 99 --to FILE --data DATA", 1, []string{"account 99 is not linked"}},
 		{"export 51 --to sqlite:/nowhere/wa.db --data DATA", 2, []string{"Start the other gateway once"}},
 	} {

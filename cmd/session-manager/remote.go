@@ -163,7 +163,7 @@ func newAPIError(response *http.Response, path string, sentKey bool) *apiError {
 	case e.status == http.StatusUnauthorized && !sentKey:
 		e.hint = "Pass an API key with --key-file or SESSION_MANAGER_API_KEY"
 	case e.status == http.StatusForbidden && sentKey && needsOperator:
-		e.hint = "Create an operator key with: session-manager keys make --clientes '*,operator'"
+		e.hint = "Create an operator key with: session-manager keys make --file FILE --name NAME --clientes '*,operator'"
 	}
 	return e
 }
