@@ -11,13 +11,18 @@ const MentionAll = "all"
 
 // File is a file to send. Its source is a URL, an earlier message, a media ID or Content.
 type File struct {
-	Type     string     `json:"Type"` // image, video, document, sticker, audio or voice
+	Type     string     `json:"Type"` // image, video, gif, video_note, document, sticker, audio or voice
 	URL      string     `json:"URL"`
 	Of       *Reference `json:"Of"`                // the message whose file to send; optional
 	OfChat   string     `json:"OfChat"`            // the chat of that message; empty matches any chat
 	MediaID  string     `json:"MediaID,omitempty"` // an alternative to Of; see package cloudapi
 	Mimetype string     `json:"Mimetype"`          // detected from the content if empty
 	Filename string     `json:"Filename"`          // if empty, a document is named after its URL
+
+	ViewOnce bool `json:"ViewOnce,omitempty"` // the recipient can open the file only once
+	// Convert false sends the bytes unchanged. True also re-encodes a video that most phones play, but not all. Nil converts only
+	// what phones can't play.
+	Convert *bool `json:"Convert,omitempty"`
 
 	// Disposition is the Content-Disposition header of the multipart part that held the file. It has the full name, whereas Filename has
 	// only what follows the last slash. It is not part of the request's hash.
@@ -29,6 +34,34 @@ type File struct {
 	Content io.ReaderAt `json:"-"`      // set if the file has no other source
 	Size    int64       `json:"Size"`   // size of Content in bytes
 	SHA256  [32]byte    `json:"SHA256"` // hash of Content
+}
+
+// An album has between MinAlbumItems and MaxAlbumItems items.
+const (
+	MinAlbumItems = 2
+	MaxAlbumItems = 30
+)
+
+// AlbumItem is an image or a video in an album.
+type AlbumItem struct {
+	File    File   `json:"File"`
+	Caption string `json:"Caption"`
+}
+
+// LinkPreview asks for a preview of a link in a text.
+type LinkPreview struct {
+	URL string // the link as it appears in the text; empty selects the first link
+
+	// If Title is set, the preview is made from these fields, and the link's page isn't fetched.
+	Title       string
+	Description string
+	Image       *File // optional; its source is a URL or Content
+}
+
+// Forward names an earlier message to send again, marked as forwarded.
+type Forward struct {
+	Of   Reference `json:"Of"`
+	Chat string    `json:"Chat"` // the chat of that message
 }
 
 // IsMessageID reports whether id has the form of a message ID.

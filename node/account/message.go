@@ -2,8 +2,8 @@ package account
 
 import "time"
 
-// Message is a message that a caller wants to send. It is a text unless one of File, Location, Contacts, Poll, Change
-// and Invitation is set. Its JSON encoding is hashed for idempotency keys.
+// Message is a message that a caller wants to send. It is a text unless one of File, Location, Contacts, Poll, Change,
+// Invitation, Album and Forward is set. Its JSON encoding is hashed for idempotency keys.
 type Message struct {
 	To       string    `json:"To"`   // a phone number or a JID, see ParseRecipient in node/session/internal/addr
 	Text     string    `json:"Text"` // the caption, if File is set
@@ -13,7 +13,13 @@ type Message struct {
 	Poll     *Poll     `json:"Poll"`
 	Change   *Change   `json:"Change"` // modifies an earlier message
 
-	Invitation *Invitation `json:"Invitation,omitempty"` // omitted if nil, so that hashes stored without this field still match
+	// These fields are omitted if empty, so that hashes stored without them still match.
+	Invitation *Invitation `json:"Invitation,omitempty"`
+	Album      []AlbumItem `json:"Album,omitempty"`
+	Forward    *Forward    `json:"Forward,omitempty"`
+
+	// LinkPreview adds a preview to a text. It is not hashed, because earlier releases ignored it, and a retry must still match their hash.
+	LinkPreview *LinkPreview `json:"-"`
 
 	ReplyTo     *Reference     `json:"ReplyTo"`
 	Mentions    []string       `json:"Mentions"` // phone numbers, JIDs or MentionAll
@@ -27,10 +33,11 @@ type Message struct {
 	MaxPaceWait time.Duration `json:"Patience"` // how long the message may wait for the account's send pace
 }
 
-// IsPlain reports whether the message has only a text and no options.
+// IsPlain reports whether the message has only a text and no hashed options.
 func (m *Message) IsPlain() bool {
 	return m.File == nil && m.Location == nil && m.Contacts == nil && m.Poll == nil && m.Change == nil && m.Invitation == nil &&
-		m.ReplyTo == nil && m.Mentions == nil && m.Expires == nil && m.Typing == 0 && m.Annotations.IsEmpty()
+		m.Album == nil && m.Forward == nil && m.ReplyTo == nil && m.Mentions == nil && m.Expires == nil && m.Typing == 0 &&
+		m.Annotations.IsEmpty()
 }
 
 // Invitation invites the recipient to a group to which they can't be added.
@@ -46,6 +53,7 @@ type Sent struct {
 	Replayed  bool // an earlier request with the same key sent the message
 	MessageID string
 	Timestamp time.Time
+	ItemIDs   []string // for an album, the IDs of its items in order; MessageID is the ID of the album itself
 
 	Chat       string // the JID to send messages to; empty unless Message.IncludeChat is set
 	Phone, LID string // the other person in the chat; empty for a group or if unknown
