@@ -5,6 +5,27 @@ import (
 	"time"
 )
 
+// Change modifies an earlier message.
+type Change struct {
+	Kind  ChangeKind `json:"Kind"`
+	Of    Reference  `json:"Of"`
+	Emoji string     `json:"Emoji"` // for React; empty removes the reaction
+}
+
+// ChangeKind is the kind of a Change.
+type ChangeKind uint8
+
+// The kinds of changes.
+const (
+	React       ChangeKind = iota
+	Edit                   // replace the text
+	Revoke                 // delete the message for everyone
+	EditCaption            // replace the file's caption
+)
+
+// EditWindow is how long a message can be edited. Phones ignore later edits.
+const EditWindow = 15 * time.Minute
+
 // DeleteWindow is how long a message can be deleted for everyone. Phones ignore a later deletion.
 const DeleteWindow = 60 * time.Hour
 

@@ -3,7 +3,6 @@ package account
 import (
 	"io"
 	"strings"
-	"time"
 )
 
 // MentionAll is the entry of Message.Mentions that mentions every member of the group.
@@ -108,27 +107,6 @@ type Reference struct {
 	// OwnOnly keeps a received file out of a quotation in a group, because the caller may not read received messages.
 	OwnOnly bool `json:"-"`
 }
-
-// Change modifies an earlier message.
-type Change struct {
-	Kind  ChangeKind `json:"Kind"`
-	Of    Reference  `json:"Of"`
-	Emoji string     `json:"Emoji"` // for React; empty removes the reaction
-}
-
-// ChangeKind is the kind of a Change.
-type ChangeKind uint8
-
-// The kinds of changes.
-const (
-	React       ChangeKind = iota
-	Edit                   // replace the text
-	Revoke                 // delete the message for everyone
-	EditCaption            // replace the file's caption
-)
-
-// EditWindow is how long a message can be edited. Phones ignore later edits.
-const EditWindow = 15 * time.Minute
 
 // Typing is the state of the account's typing indicator in a chat.
 type Typing string
