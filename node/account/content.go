@@ -50,6 +50,8 @@ type AlbumItem struct {
 // LinkPreview asks for a preview of a link in a text.
 type LinkPreview struct {
 	URL string // the link as it appears in the text; empty selects the first link
+	// IfEnabled adds the preview only if the account has the setting LinkPreviews.
+	IfEnabled bool
 
 	// If Title is set, the preview is made from these fields, and the link's page isn't fetched.
 	Title       string

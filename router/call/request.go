@@ -48,6 +48,10 @@ const Rejection = "rejection"
 // It is not part of the body, because that would change the request's hash. Nodes of the previous release ignore it.
 const SharedNumbering = "shared_numbering"
 
+// CloudPreview names an argument that only nodes set. It asks for a link preview if the account has the setting link_previews. It is not
+// part of the body, because that would change the request's hash. Nodes of the previous release ignore it.
+const CloudPreview = "cloud_preview"
+
 // DescribeBodyError returns the message for an error of package jsonbody. A streamed file is no longer part of Body, which shifts columns.
 func (req *Request) DescribeBodyError(err error) string {
 	if req.File != nil {
