@@ -113,7 +113,7 @@ TEST := TEST_PROGRAMS=$(CURDIR)/$(BIN) $(GO) test -vet=off -count=1 -p 3 -timeou
 
 # The tests of the gate, with a real etcd and a real Postgres. The slowest packages are named first, so that the others fill the gaps.
 test: build
-	deploy/install.sh gcc postgres network nginx haproxy pgbouncer openssl chromium promtool curl jq python
+	deploy/install.sh gcc postgres network nginx haproxy pgbouncer openssl chromium promtool curl jq python ffmpeg
 	$(TEST) -parallel 4 $(RACE) ./node/store ./node/session ./router ./node/events/webhook $(RACED)
 	CGO_ENABLED=0 $(TEST) -parallel 6 -trimpath ./bench/endtoend $(UNRACED)
 	deploy/coverage.sh 95 ./ring ./node/ownership
@@ -148,7 +148,7 @@ licenses:
 
 # Measures the product beside its alternatives, and writes a report with plots to bench/out/<date>. QUICK=1 gives rough figures in minutes.
 bench: build
-	deploy/install.sh postgres nginx haproxy node-express
+	deploy/install.sh postgres nginx haproxy node-express ffmpeg
 	$(BIN)/bench measure --bin-dir $(BIN) $(if $(QUICK),--quick)
 
 # Generates the secrets for the containers. Needs only Docker.

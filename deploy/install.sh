@@ -1,7 +1,7 @@
 #!/bin/sh
 # Installs missing dependencies of the tests and benchmarks. Needs Debian, and root or sudo.
 #   install.sh gcc postgres network docker nginx haproxy node-express npm python systemd openssl pgbouncer chromium promtool curl
-#              jq debootstrap rpm libdeflate
+#              jq debootstrap rpm libdeflate ffmpeg
 set -eu
 
 need=""
@@ -16,6 +16,12 @@ for what in "$@"; do
     chromium) command -v chromium >/dev/null || need="$need chromium" ;;
     promtool) command -v promtool >/dev/null || need="$need prometheus" ;;
     libdeflate) command -v libdeflate-gzip >/dev/null || need="$need libdeflate-tools" ;;
+    # ffmpeg includes the HEIC tools. Nodes decode with heif-convert, and tests create their samples with heif-enc.
+    ffmpeg)
+        { command -v ffmpeg && command -v ffprobe; } >/dev/null || need="$need ffmpeg"
+        { heif-convert --list-decoders | grep libde265 && heif-enc --list-encoders | grep x265; } >/dev/null 2>&1 ||
+            need="$need libheif-examples"
+        ;;
     nginx | haproxy) [ -x "/usr/sbin/$what" ] || command -v "$what" >/dev/null || need="$need $what" ;;
     node-express) command -v node >/dev/null && [ -d /usr/share/nodejs/express ] || need="$need node-express" ;;
     npm) { command -v node && command -v npm; } >/dev/null || need="$need npm" ;;
@@ -45,6 +51,10 @@ fi
 export DEBIAN_FRONTEND=noninteractive
 apt="$sudo apt-get -o Acquire::Retries=5 -o DPkg::Lock::Timeout=300"
 $apt update -q
+# Since Debian 13 and Ubuntu 24.04, libheif's HEVC codecs are separate packages.
+case $need in
+*libheif-examples*) ! apt-cache depends libheif1 | grep -q libheif-plugin || need="$need libheif-plugin-libde265 libheif-plugin-x265" ;;
+esac
 $sudo mkdir -p /etc/postgresql-common
 echo "create_main_cluster = false" | $sudo tee /etc/postgresql-common/createcluster.conf >/dev/null
 # shellcheck disable=SC2086
