@@ -181,25 +181,26 @@ func TestDecodingStopsWhenContextEnds(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := p.scale(ctx, in); !errors.Is(err, context.Canceled) {
+	if _, err := p.render(ctx, in, fitWithin(thumbnailSide)); !errors.Is(err, context.Canceled) {
 		t.Fatal(err)
 	}
 }
 
-// Ordinary images get a thumbnail up to the pixel limit. Only rare ones reach the memory limit first.
+// A JPEG gets a thumbnail up to the pixel limit, and an ordinary PNG up to 40 megapixels.
 func TestOrdinaryPicturesFitIntoMemory(t *testing.T) {
 	m := halves(64, 64)
 	for name, c := range map[string]struct {
-		file []byte
-		kind string
-		fits bool
+		file   []byte
+		kind   string
+		pixels int64
+		fits   bool
 	}{
-		"jpeg":           {asJPEG(t, m), "image/jpeg", true},
-		"png":            {asPNG(t, m), "image/png", true},
-		"png of 16 bits": {asPNG(t, image.NewNRGBA64(image.Rect(0, 0, 64, 64))), "image/png", false},
+		"jpeg":           {asJPEG(t, m), "image/jpeg", maxPixels, true},
+		"png":            {asPNG(t, m), "image/png", 40_000_000, true},
+		"png of 16 bits": {asPNG(t, image.NewNRGBA64(image.Rect(0, 0, 64, 64))), "image/png", 40_000_000, false},
 	} {
 		p, err := readPicture(io.NewSectionReader(bytes.NewReader(c.file), 0, int64(len(c.file))), c.kind)
-		if err != nil || (p.cost*maxPixels/(64*64) <= maxMemory) != c.fits {
+		if err != nil || (p.cost*c.pixels/(64*64) <= maxMemory) != c.fits {
 			t.Errorf("%s: %d bytes for 64x64 pixels, %v", name, p.cost, err)
 		}
 	}
