@@ -37,6 +37,21 @@ func (c *Client) Vote(ctx context.Context, number string, w phone.SendRequest) (
 	return c.write(ctx, number, "vote", w)
 }
 
+// Pin pins a message for everyone in its chat.
+func (c *Client) Pin(ctx context.Context, number string, w phone.SendRequest) (string, error) {
+	return c.write(ctx, number, "pin", w)
+}
+
+// Unpin removes a message's pin.
+func (c *Client) Unpin(ctx context.Context, number string, w phone.SendRequest) (string, error) {
+	return c.write(ctx, number, "unpin", w)
+}
+
+// Tap taps a reply button of a message.
+func (c *Client) Tap(ctx context.Context, number string, w phone.SendRequest) (string, error) {
+	return c.write(ctx, number, "tap", w)
+}
+
 // SetReuploadPolicy sets how a phone responds to re-upload requests.
 func (c *Client) SetReuploadPolicy(ctx context.Context, number string, r phone.ReuploadPolicy) error {
 	return c.call(ctx, http.MethodPost, phonePath(number, "media"), r, nil)

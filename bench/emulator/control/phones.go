@@ -103,7 +103,7 @@ func (e API) routePhones(mux *http.ServeMux) {
 	}))
 	for action, write := range map[string]func(string, phone.SendRequest) (string, error){
 		"messages": e.Phones.Write, "react": e.Phones.React, "edit": e.Phones.Edit, "revoke": e.Phones.Revoke,
-		"vote": e.Phones.Vote,
+		"vote": e.Phones.Vote, "pin": e.Phones.Pin, "unpin": e.Phones.Unpin, "tap": e.Phones.Tap,
 	} {
 		mux.HandleFunc("POST /phones/{number}/"+action, jsonHandlerLimit(maxFile, http.StatusOK, func(r *http.Request) (any, error) {
 			var in phone.SendRequest

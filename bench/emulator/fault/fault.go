@@ -26,6 +26,7 @@ const (
 	Quota       = "quota"        // new chats beyond Chats get Code (default 475); ForMS is the rest of the cycle
 	Retired     = "retired"      // the GraphQL query whose ID is Tag gets 400
 	Nack        = "nack"         // messages get Code and aren't delivered
+	Buttons     = "buttons"      // messages with native buttons get Code (405, 473 or 479) and aren't delivered
 	DupAck      = "dup_ack"      // messages are acknowledged twice
 	StreamError = "stream_error" // streams get an error; see At
 	Lookup      = "lookup"       // number lookups are throttled with a nested error and no users
@@ -59,11 +60,11 @@ type Fault struct {
 	ForMS  int64  `json:"for_ms,omitempty"` // duration; 0 means until cleared, or once for drop
 	// DelayMS is the latency for delay. It defaults to 500.
 	DelayMS int64 `json:"delay_ms,omitempty"`
-	// Code is the error code for fail and nack (400 to 599), stream_error, iq and quota. For ban, it is either the
+	// Code is the error code for fail and nack (400 to 599), stream_error, iq, quota and buttons. For ban, it is either the
 	// failure (402 temporary, 403 locked, 406 permanent) or the reason code of a temporary ban, which defaults to 101.
 	Code Code `json:"code,omitempty"`
 	// Count ends the fault after this many uses, and 0 means no limit. It applies to fail, refuse, lose_ack, nack,
-	// dup_ack, stream_error, lookup, iq and media.
+	// buttons, dup_ack, stream_error, lookup, iq and media.
 	Count int `json:"count,omitempty"`
 	// Chats is the number of new chats that each number may start under quota.
 	Chats int `json:"chats,omitempty"`
@@ -149,6 +150,10 @@ func (f Fault) Validate() error {
 		if f.Chats < 0 || f.Code != 0 && f.Code != 463 && f.Code != 475 {
 			return fmt.Errorf("quota of %d chats, code %d: want 0 or more chats, and 463, 475 or no code", f.Chats, f.Code)
 		}
+	case Buttons:
+		if !slices.Contains([]Code{405, 473, 479}, f.Code) {
+			return fmt.Errorf("code %d: want 405, 473 or 479", f.Code)
+		}
 	case Retired:
 		if f.Tag == "" {
 			return errors.New("retired: want the ID of a query as tag")
@@ -176,7 +181,7 @@ func (f Fault) Validate() error {
 		}
 	default:
 		return fmt.Errorf("fault kind %q: want drop, delay, refuse, ban, outdated, deaf, lose_ack, away, fail, nack, dup_ack, "+
-			"stream_error, lookup, iq, media, reachout, quota or retired", f.Kind)
+			"stream_error, lookup, iq, media, reachout, quota, buttons or retired", f.Kind)
 	}
 	if f.ForMS < 0 || f.DelayMS < 0 || f.Count < 0 || f.Every < 0 || f.Backoff < 0 {
 		return errors.New("for_ms, delay_ms, count, every and backoff cannot be negative")

@@ -10,6 +10,14 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
+// AlbumItems compares the items that an album announces with those that have arrived.
+type AlbumItems struct {
+	ExpectedImages int `json:"expected_images"`
+	ExpectedVideos int `json:"expected_videos"`
+	Images         int `json:"images"`
+	Videos         int `json:"videos"`
+}
+
 // newAlbum returns the message that announces an album. The items are sent separately.
 func newAlbum(items []SendRequest, info *waE2E.ContextInfo) (*waE2E.AlbumMessage, error) {
 	images, videos := uint32(0), uint32(0)

@@ -29,6 +29,7 @@ type outgoing struct {
 // Values of a stanza's edit attribute (types.EditAttribute in whatsmeow).
 const (
 	editMessage      = "1"
+	editPin          = "2"
 	editSenderRevoke = "7"
 	editAdminRevoke  = "8" // by a group admin
 )
@@ -50,10 +51,10 @@ func (msg *outgoing) stanza() *node {
 	return n
 }
 
-// annotate sets the attributes of a ciphertext. Reactions, edits and votes are marked so that a device shows no
+// annotate sets the attributes of a ciphertext. Reactions, edits, pins and votes are marked so that a device shows no
 // placeholder if it can't decrypt them.
 func (msg *outgoing) annotate(enc *node) {
-	if msg.kind == "reaction" || msg.edit == editMessage || msg.poll == "vote" {
+	if msg.kind == "reaction" || msg.edit == editMessage || msg.edit == editPin || msg.poll == "vote" {
 		enc.Attrs["decrypt-fail"] = "hide"
 	}
 	if msg.media != "" {

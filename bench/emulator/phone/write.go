@@ -42,6 +42,11 @@ type SendRequest struct {
 	// ReplyTo is the message to quote. Mentions lists phone numbers, or "all".
 	ReplyTo  *ReplyTo `json:"reply_to,omitempty"`
 	Mentions []string `json:"mentions,omitempty"`
+	// LinkPreview adds a preview to a text. Its URL must occur in the text, and its Image is ignored.
+	LinkPreview *LinkPreview `json:"link_preview,omitempty"`
+	// Forwarded marks a new message as forwarded, which a ForwardingScore above 0 implies.
+	Forwarded       bool   `json:"forwarded,omitempty"`
+	ForwardingScore uint32 `json:"forwarding_score,omitempty"`
 	// Fields of a location. The coordinates are in degrees.
 	Latitude  float64 `json:"latitude,omitempty"`
 	Longitude float64 `json:"longitude,omitempty"`
@@ -60,6 +65,12 @@ type SendRequest struct {
 	Options []string `json:"options,omitempty"`
 	// Encrypted encrypts an edit, or a comment in Raw, with the secret of its target message, as newer phones do.
 	Encrypted bool `json:"encrypted,omitempty"`
+	// Seconds is the duration of a pin: 86400, 604800 (the default) or 2592000.
+	Seconds uint32 `json:"seconds,omitempty"`
+	// Button is the ID of the button to tap. NativeFlow responds with an interactiveResponseMessage instead of a
+	// templateButtonReplyMessage.
+	Button     string `json:"button,omitempty"`
+	NativeFlow bool   `json:"native_flow,omitempty"`
 	// Emoji is the reaction. Empty removes it.
 	Emoji string `json:"emoji,omitempty"`
 	// Sender is the phone number of the target message's author, needed if the phone doesn't have that message. It
