@@ -21,7 +21,7 @@ var layers = [][]string{
 	{"node/lib/autokey", "node/lib/bubble", "node/lib/contactcard", "node/lib/lograte", "node/lib/notify"},
 	{"node/lib/syncbuffer", "node/lib/testwait", "node/lib/textfile", "node/lib/tick"},
 	{"node/lib/certificate", "node/lib/netguard", "ring/gossip"},
-	{"node/media/cache", "node/media/inspect", "node/media/spool", "node/media/transfer"},
+	{"node/media/cache", "node/media/inspect", "node/media/linkpreview", "node/media/spool", "node/media/transfer"},
 	{"node/account", "node/importexport"},
 	{"node/payload"},
 	{"node/cloudapi"},

@@ -1,0 +1,2 @@
+// Package linkpreview finds the link in a text, and reads what a preview shows from the link's page. It makes no requests.
+package linkpreview
