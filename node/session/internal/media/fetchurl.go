@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/url"
 	"time"
 
 	"session-manager/node/account"
@@ -38,29 +39,44 @@ type fetchedFile struct {
 	name, mimetype string // according to the server and the URL; either may be ""
 }
 
+// get requests a caller's URL, and returns the response if its status is 200. The caller must close the body.
+func (sh *Shared) get(ctx context.Context, u *url.URL, accept string) (*http.Response, error) {
+	if err := sh.Config.Guard.Check(u); err != nil {
+		return nil, fmt.Errorf("%w: file: url: %w", account.ErrInvalidMessage, err)
+	}
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
+	if err != nil {
+		return nil, err
+	}
+	request.Header.Set("User-Agent", account.UserAgent)
+	request.Header.Set("Accept", accept)
+	response, err := sh.Fetcher.Do(request)
+	if err != nil {
+		return nil, &account.FetchError{Reason: netguard.SafeMessage(err), Permanent: isPermanentError(err)}
+	}
+	if response.StatusCode != http.StatusOK {
+		_ = response.Body.Close()
+		return nil, &account.FetchError{Reason: "the URL returned " + response.Status, Permanent: isPermanentStatus(response.StatusCode)}
+	}
+	return response, nil
+}
+
 // fetch downloads a file from a URL on behalf of an account.
-func (sh *Shared) fetch(ctx context.Context, rawURL, owner string) (f fetchedFile, err error) {
+func (sh *Shared) fetch(ctx context.Context, rawURL, owner string) (fetchedFile, error) {
+	return sh.fetchUpTo(ctx, rawURL, owner, sh.Config.MaxSize)
+}
+
+// fetchUpTo is like fetch, for a file of at most maxSize bytes.
+func (sh *Shared) fetchUpTo(ctx context.Context, rawURL, owner string, maxSize int64) (f fetchedFile, err error) {
 	u, err := account.ParseURL(rawURL)
 	if err != nil {
 		return f, fmt.Errorf("%w: file: url %v", account.ErrInvalidMessage, err)
 	}
-	if err := sh.Config.Guard.Check(u); err != nil {
-		return f, fmt.Errorf("%w: file: url: %w", account.ErrInvalidMessage, err)
-	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
+	response, err := sh.get(ctx, u, "*/*")
 	if err != nil {
 		return f, err
 	}
-	request.Header.Set("User-Agent", account.UserAgent)
-	request.Header.Set("Accept", "*/*")
-	response, err := sh.Fetcher.Do(request)
-	if err != nil {
-		return f, &account.FetchError{Reason: netguard.SafeMessage(err), Permanent: isPermanentError(err)}
-	}
 	defer response.Body.Close()
-	if response.StatusCode != http.StatusOK {
-		return f, &account.FetchError{Reason: "the URL returned " + response.Status, Permanent: isPermanentStatus(response.StatusCode)}
-	}
 	f.mimetype = response.Header.Get("Content-Type")
 	if f.name = inspect.NameInDisposition(response.Header.Get("Content-Disposition")); f.name == "" {
 		f.name = inspect.NameInURLs(u, response.Request.URL)
@@ -74,9 +90,9 @@ func (sh *Shared) fetch(ctx context.Context, rawURL, owner string) (f fetchedFil
 		}
 	}()
 	sum := sha256.New()
-	size, err := io.Copy(cpulimit.Writer(io.MultiWriter(f, sum)), io.LimitReader(response.Body, sh.Config.MaxSize+1))
+	size, err := io.Copy(cpulimit.Writer(io.MultiWriter(f, sum)), io.LimitReader(response.Body, maxSize+1))
 	switch {
-	case size > sh.Config.MaxSize:
+	case size > maxSize:
 		return f, account.ErrFileTooLarge
 	case errors.Is(err, spool.ErrFull):
 		return f, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)

@@ -25,8 +25,9 @@ type Config struct {
 
 // Shared holds what the transfers of all accounts of a node share. It is safe for concurrent use.
 type Shared struct {
-	Config  Config
-	Fetcher *transfer.Client // fetches the files that callers name by URL
+	Config   Config
+	Fetcher  *transfer.Client // fetches the files that callers name by URL
+	Previews *Previews
 
 	node      *conn.Node
 	uploaded  *uploadCache
@@ -51,6 +52,7 @@ func NewShared(node *conn.Node, cfg Config) (*Shared, error) {
 	return &Shared{
 		Config: cfg, Fetcher: NewFetcher(cfg.Guard), node: node, uploaded: newUploadCache(), cache: received,
 		uploads: newLimiter(maxUploads, MaxUploadsPerAccount), downloads: newLimiter(maxDownloads, maxDownloadsPerAccount),
+		Previews: newPreviews(),
 	}, nil
 }
 
