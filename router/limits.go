@@ -68,3 +68,11 @@ func (l Limits) timeout(a *call.Action) time.Duration {
 	}
 	return min(l.RequestTimeout, l.SendTimeout)
 }
+
+// maxTimeout returns the longest time limit that a request can have. A request gets FileTimeout if it has a file, even by URL.
+func (l Limits) maxTimeout(a *call.Action) time.Duration {
+	if a.Flags&call.AcceptsFile != 0 {
+		return l.FileTimeout
+	}
+	return l.timeout(a)
+}

@@ -249,11 +249,8 @@ func relayStream(from io.ReadCloser, end context.CancelFunc) call.Stream {
 // serveExchange serves the requests that other nodes send over HTTP: event streams, and requests that are too large for
 // a frame.
 func (r *Router) serveExchange(w http.ResponseWriter, request *http.Request) {
-	attached, limit := call.IsAttached(request), r.cfg.Limits.timeout
-	if attached {
-		limit = func(*call.Action) time.Duration { return r.cfg.Limits.FileTimeout }
-	}
-	req, ok := r.table.FromRequest(request, limit)
+	attached := call.IsAttached(request)
+	req, ok := r.table.FromRequest(request, r.cfg.Limits.maxTimeout)
 	if probe, _ := r.table.Find([]byte(request.Method), []byte(request.URL.Path)); !ok && probe != nil && probe.Scope == 0 {
 		resp := r.serve(&call.Request{Action: probe, Deadline: time.Now().Add(r.cfg.Limits.timeout(probe))})
 		_ = resp.WriteTo(w) // fails only if the peer has disconnected

@@ -10,6 +10,7 @@ import (
 type Choices struct {
 	Kind    string   `json:"kind"` // ButtonChoices or ListChoices
 	Options []Option `json:"options"`
+	Native  bool     `json:"native,omitempty"` // show the options as reply buttons, too
 
 	// Offset is the number of options in earlier messages that share this numbering, and Follows is the ID of the last of those messages.
 	// The session sets both after the request has been hashed.
@@ -38,6 +39,9 @@ type Choice struct {
 	Option
 	MessageID string `json:"message_id"` // the message that offered the options
 }
+
+// MaxNativeButtons is the maximum number of reply buttons in a message.
+const MaxNativeButtons = 3
 
 // MaxTitle is the maximum length of an option's ID and title, in characters.
 const MaxTitle = 256

@@ -2,6 +2,7 @@ package account
 
 import (
 	"io"
+	"slices"
 	"strings"
 )
 
@@ -33,6 +34,19 @@ type File struct {
 	Content io.ReaderAt `json:"-"`      // set if the file has no other source
 	Size    int64       `json:"Size"`   // size of Content in bytes
 	SHA256  [32]byte    `json:"SHA256"` // hash of Content
+
+	// Parts is set only in the attachment of a request that uploads several files. Content then holds them back to back.
+	Parts []File `json:"Parts,omitempty"`
+}
+
+// SplitParts returns the Parts, each with its Content.
+func (f *File) SplitParts() []File {
+	parts, offset := slices.Clone(f.Parts), int64(0)
+	for i := range parts {
+		parts[i].Content = io.NewSectionReader(f.Content, offset, parts[i].Size)
+		offset += parts[i].Size
+	}
+	return parts
 }
 
 // An album has between MinAlbumItems and MaxAlbumItems items.

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"session-manager/node/ownership"
 )
 
 // Errors after which the message was not sent. A send can also return errors of package ownership: ErrUnknownOutcome
@@ -180,3 +182,11 @@ func (e *QuarantinedError) Error() string {
 		"data that WhatsApp sent to this account crashed a node (%s); the account is paused for %v, or until POST /session/restart",
 		e.Cause, e.Remaining.Round(time.Second))
 }
+
+// IncompleteAlbumError means that an album was interrupted after a part of it had been sent. A retry with the same key completes it.
+type IncompleteAlbumError struct{ Reason string }
+
+func (e *IncompleteAlbumError) Error() string { return "the album is incomplete: " + e.Reason }
+
+// Unwrap returns ownership.ErrUnknownOutcome, which also asks for a retry with the same key.
+func (e *IncompleteAlbumError) Unwrap() error { return ownership.ErrUnknownOutcome }

@@ -1,6 +1,9 @@
 package account
 
-import "time"
+import (
+	"iter"
+	"time"
+)
 
 // Message is a message that a caller wants to send. It is a text unless one of File, Location, Contacts, Poll, Change,
 // Invitation, Album and Forward is set. Its JSON encoding is hashed for idempotency keys.
@@ -38,6 +41,20 @@ func (m *Message) IsPlain() bool {
 	return m.File == nil && m.Location == nil && m.Contacts == nil && m.Poll == nil && m.Change == nil && m.Invitation == nil &&
 		m.Album == nil && m.Forward == nil && m.ReplyTo == nil && m.Mentions == nil && m.Expires == nil && m.Typing == 0 &&
 		m.Annotations.IsEmpty()
+}
+
+// Files yields the message's file, or the files of its album.
+func (m *Message) Files() iter.Seq[*File] {
+	return func(yield func(*File) bool) {
+		if m.File != nil && !yield(m.File) {
+			return
+		}
+		for i := range m.Album {
+			if !yield(&m.Album[i].File) {
+				return
+			}
+		}
+	}
 }
 
 // Invitation invites the recipient to a group to which they can't be added.

@@ -34,14 +34,17 @@ func (r *Fields) annotations(m *account.Message) {
 // choices reads the options that a message offers as replies.
 func (r *Fields) choices() *account.Choices {
 	c := Fields{Raw: Field[map[string]json.RawMessage](r, "choices", `{"kind","options"}`)}
-	c.only([]string{"kind", "options"})
-	choices := &account.Choices{Kind: c.Text("kind")}
+	c.only([]string{"kind", "options", "native"})
+	choices := &account.Choices{Kind: c.Text("kind"), Native: c.Bool("native")}
 	if choices.Kind != account.ButtonChoices && choices.Kind != account.ListChoices {
 		c.Fail("kind must be %s or %s", account.ButtonChoices, account.ListChoices)
 	}
 	list := Field[[]map[string]json.RawMessage](&c, "options", `a list of {"id","title","description"}`)
 	if len(list) < 1 || len(list) > maxChoices {
 		c.Fail("options must have 1 to %d entries", maxChoices)
+	}
+	if choices.Native && len(list) > account.MaxNativeButtons {
+		c.Fail("native buttons allow at most %d options", account.MaxNativeButtons)
 	}
 	for _, in := range list {
 		o := Fields{Raw: in}

@@ -1,9 +1,6 @@
 package api
 
 import (
-	"bytes"
-	"cmp"
-	"crypto/sha256"
 	"encoding/json"
 	"math"
 	"slices"
@@ -12,10 +9,8 @@ import (
 	"unicode/utf8"
 
 	"session-manager/node/account"
-	"session-manager/node/cloudapi"
 	"session-manager/node/codes"
 	"session-manager/router/call"
-	"session-manager/router/internal/form"
 )
 
 // This file parses the message types of POST /send. Each type has its own fields in addition to the shared ones.
@@ -37,6 +32,7 @@ var (
 	typeFields   = map[string][]string{
 		"text": {"message"}, "location": {"latitude", "longitude", "name", "address"}, "contact": {"contacts"}, "poll": {"poll"},
 		"image": fileFields, "video": fileFields, "document": fileFields, "sticker": fileFields, "audio": fileFields, "voice": fileFields,
+		"gif": fileFields, "video_note": fileFields, "album": {"items"},
 	}
 	contentFields = slices.Concat(sharedFields, annotationFields, fileFields,
 		typeFields["location"], typeFields["contact"], typeFields["poll"])
@@ -62,6 +58,10 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 	}
 	r.annotations(m)
 	own, ok := typeFields[kind]
+	var options fileOptions
+	if slices.Contains(own, "file") || kind == "album" {
+		options = r.fileOptions(kind)
+	}
 	switch {
 	case r.Problem != "":
 	case slices.Contains(unsupportedTypes, kind):
@@ -69,7 +69,7 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 	case kind == "text" && req.File != nil:
 		r.Problem = "type is required with a file: image, video, document, sticker, audio or voice"
 	case !ok:
-		r.Problem = "type must be text, image, video, document, sticker, audio, voice, location, contact or poll"
+		r.Problem = "type must be text, image, video, gif, video_note, album, document, sticker, audio, voice, location, contact or poll"
 	default:
 		if kind != "text" {
 			m.Text = ""
@@ -88,6 +88,8 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 			r.contacts(m)
 		case "poll":
 			r.poll(m)
+		case "album":
+			r.album(req, m)
 		case "text":
 		default:
 			r.File(req, m, kind)
@@ -96,13 +98,17 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 	if m.Choices != nil && m.Text == "" && m.File == nil { // a voice note can offer choices too
 		r.Fail("choices can be sent only with a text or a file")
 	}
+	if m.Choices != nil && m.Choices.Native && (kind != "text" || wantsPreview(in["link_preview"])) {
+		r.Fail("choices: native buttons can be sent only with a text that has no link preview")
+	}
 	if r.Problem != "" {
 		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
-	if m.File != nil && m.File.MediaID != "" {
-		if id, ok := cloudapi.ParseMediaID(m.File.MediaID); !ok || id.Cliente != req.Cliente {
-			return req.Reject(codes.MediaUnknown)
-		}
+	if hasForeignMediaID(req, m) {
+		return req.Reject(codes.MediaUnknown)
+	}
+	for f := range m.Files() {
+		f.ViewOnce, f.Convert = options.viewOnce, options.convert
 	}
 	return rejected
 }
@@ -147,66 +153,6 @@ func (r *Fields) reference(name string) *account.Reference {
 		r.Fail(`%s must be a message ID or {"id","sender","text"}`, name)
 	}
 	return to
-}
-
-// File reads a message's file, either from the JSON or from the request's attachment.
-func (r *Fields) File(req *call.Request, m *account.Message, kind string) {
-	const want = `{"url"}, {"message_id"}, {"media_id"}, {"data"} with base64 content, or a multipart form part`
-	m.Text = r.Text("caption")
-	f := Fields{Raw: Field[map[string]json.RawMessage](r, "file", want)}
-	if f.Raw == nil && req.File == nil {
-		r.Fail("file must be %s", want)
-		return
-	}
-	f.only([]string{"url", "data", "message_id", "media_id", "chat", "sender", "mimetype", "filename"})
-	file := new(account.File)
-	if req.File != nil {
-		*file = *req.File
-	}
-	sources := 0
-	if file.Content != nil {
-		sources++
-	}
-	if data := f.Text("data"); data != "" {
-		b, mimetype, err := form.DecodeData(data)
-		if err == form.ErrEmpty {
-			f.Fail("data is empty")
-		} else if err != nil {
-			f.Fail("data is not base64")
-		}
-		sources++
-		file.Mimetype, file.Content, file.Size, file.SHA256 = mimetype, bytes.NewReader(b), int64(len(b)), sha256.Sum256(b)
-	}
-	if file.URL = f.Text("url"); file.URL != "" {
-		sources++
-		if strings.HasPrefix(file.URL, "data:") {
-			f.Fail("a data: URL belongs in data, not in url")
-		} else if _, err := account.ParseURL(file.URL); err != nil {
-			f.Fail("url %s", err)
-		}
-	}
-	if id := f.Text("message_id"); id != "" {
-		sources++
-		file.Of, file.OfChat = &account.Reference{ID: id, Sender: f.digits("sender")}, f.digits("chat")
-		if !account.IsMessageID(id) {
-			f.Fail("message_id is not a valid message ID")
-		}
-	}
-	if file.MediaID = f.digits("media_id"); file.MediaID != "" {
-		sources++
-	}
-	if sources == 0 && string(f.Raw["data"]) == `""` {
-		f.Fail("data is empty")
-	} else if sources != 1 {
-		f.Fail("exactly one of url, data, message_id and media_id is required")
-	}
-	file.Type, file.OwnOnly = kind, !req.CanRead() && (file.Of != nil || file.MediaID != "")
-	file.Mimetype = cmp.Or(f.Text("mimetype"), r.Text("mimetype"), file.Mimetype)
-	file.Filename = cmp.Or(f.Text("filename"), r.Text("filename"), file.Filename)
-	if f.Problem != "" {
-		r.Fail("file: %s", f.Problem)
-	}
-	m.File = file
 }
 
 func (r *Fields) location(m *account.Message) {

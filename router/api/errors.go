@@ -93,7 +93,11 @@ func rejectSend(req *call.Request, err error) call.Response {
 	var rejected *account.RejectedError
 	var paced *account.PacedError
 	var throttled *account.ThrottledError
+	var album *account.IncompleteAlbumError
 	switch {
+	case errors.As(err, &album):
+		return req.Reject(codes.OutcomeUnknown,
+			"Only a part of the album was sent; repeat the request with the same Idempotency-Key to complete it. The cause: "+album.Reason)
 	case errors.As(err, &rejected):
 		return rejectWhatsAppError(req, rejected)
 	case errors.As(err, &throttled):

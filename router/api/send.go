@@ -28,7 +28,7 @@ func (h *Handler) sendRoutes() []call.Action {
 	return []call.Action{
 		{Name: "send", Route: "POST /send", Scope: keys.Send, Number: 3,
 			Flags: call.Contract | call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile,
-			Owner: h.Send},
+			Needs: sendNeeds, Owner: h.Send},
 		{Name: "sends", Route: "GET /sends/{id}", Scope: keys.Read, Local: h.Sent},
 	}
 }
@@ -46,6 +46,9 @@ func (h *Handler) Send(ctx context.Context, req *call.Request, s account.Session
 	if m.Choices != nil && req.Arg(call.SharedNumbering) != "" {
 		m.Choices.SharedSince = time.Now()
 	}
+	if req.Arg(call.CloudPreview) != "" {
+		m.LinkPreview = &account.LinkPreview{IfEnabled: true}
+	}
 	unused := findUnused(in, &m)
 	resp := h.send(ctx, req, s, m, unused.rejection)
 	resp.Ignore(unused.fields)
@@ -56,6 +59,9 @@ func (h *Handler) Send(ctx context.Context, req *call.Request, s account.Session
 func (h *Handler) send(ctx context.Context, req *call.Request, s account.Session, m account.Message, rejection string) call.Response {
 	wait, _ := strconv.Atoi(req.Arg(call.Wait)) // seconds; already validated
 	m.BodyHash = hashOf(&m)
+	if m.File != nil && req.Arg(call.Unconverted) != "" {
+		m.File.Convert = new(false)
+	}
 	m.Key, m.MaxPaceWait = req.Key, time.Duration(wait)*time.Second
 	if reason := cmp.Or(rejection, req.Arg(call.Rejection)); reason != "" {
 		if resp, ok := rejectUnlessRetry(ctx, req, s, account.FindSend{Key: m.Key, BodyHash: m.BodyHash}, reason); !ok {
@@ -95,8 +101,9 @@ func WithReport(req *call.Request, resp call.Response) call.Response {
 // sentBody is the response to an acknowledged message. A request that uses only the first release's fields gets only
 // that release's fields.
 type sentBody struct {
-	OK        bool   `json:"ok"`
-	MessageID string `json:"message_id"`
+	OK        bool     `json:"ok"`
+	MessageID string   `json:"message_id"`
+	ItemIDs   []string `json:"message_ids,omitempty"` // only for an album
 	*sentTo
 }
 
@@ -108,7 +115,7 @@ type sentTo struct {
 }
 
 func sentOf(m *account.SendMessage) sentBody {
-	b := sentBody{OK: true, MessageID: m.Sent.MessageID}
+	b := sentBody{OK: true, MessageID: m.Sent.MessageID, ItemIDs: m.Sent.ItemIDs}
 	if m.IncludeChat {
 		b.sentTo = &sentTo{rest.TimeOrNull(m.Sent.Timestamp), rest.OrNull(m.Sent.Chat), rest.OrNull(m.Sent.Phone), rest.OrNull(m.Sent.LID)}
 	}
@@ -201,6 +208,11 @@ func parseSend(req *call.Request, in map[string]json.RawMessage) (m account.Mess
 	if m.IncludeChat {
 		if invalidContent := parseContent(req, in, &m); invalidContent.Status != 0 {
 			return account.Message{}, invalidContent
+		}
+	}
+	if r := (Fields{Raw: in}); needsText {
+		if m.LinkPreview = r.linkPreview(m.Text); r.Problem != "" {
+			return invalid(r.Problem)
 		}
 	}
 	if utf8.RuneCountInString(m.Text) > MaxText { // applies to captions too

@@ -48,6 +48,7 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 			add("", in, "caption")
 			u.rejection = "WhatsApp shows no caption on type " + m.File.Type + ": send the text as a separate message"
 		}
+	case m.Album != nil: // every field is used
 	case m.Contacts != nil:
 		for _, card := range Field[[]map[string]json.RawMessage](&r, "contacts", "") {
 			if !isEmpty(card["vcard"]) {
@@ -60,7 +61,8 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 		}
 	case m.Location == nil: // a text message, to which existing callers add fields of their own
 		for name := range in {
-			if !slices.Contains(plainFields, name) && !slices.Contains(sharedFields, name) && !slices.Contains(annotationFields, name) {
+			isPreview := name == "link_preview" && (m.LinkPreview != nil || string(in[name]) == "false")
+			if !isPreview && !slices.Contains(plainFields, name) && !slices.Contains(sharedFields, name) && !slices.Contains(annotationFields, name) {
 				add("", in, name)
 			}
 		}
@@ -72,7 +74,7 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 }
 
 // withoutCaption lists the types of files that cannot have a caption.
-var withoutCaption = []string{"audio", "voice", "sticker"}
+var withoutCaption = []string{"audio", "voice", "sticker", "video_note"}
 
 const fileNeedsType = "file needs the type image, video, document, sticker, audio or voice; put its text in caption instead of message"
 

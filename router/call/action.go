@@ -23,6 +23,9 @@ type Action struct {
 	Query   string // accepted query parameters, separated by spaces
 	Number  uint8  // wire number of an action with an Owner; never changed or reused
 
+	// Needs returns the abilities that the owner must have for a request. It is optional, and is called only if the owner lacks some.
+	Needs func(req *Request) account.Abilities
+
 	// Owner handles the request on the node that runs the account's session. It may return NotStarted.
 	Owner func(ctx context.Context, req *Request, s account.Session) Response
 	// Local handles the request on the node that received it. If Local is nil, that node only forwards the request to

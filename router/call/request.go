@@ -52,6 +52,9 @@ const SharedNumbering = "shared_numbering"
 // part of the body, because that would change the request's hash. Nodes of the previous release ignore it.
 const CloudPreview = "cloud_preview"
 
+// Unconverted names an argument that only nodes set. It has the effect of "convert":false without changing the request's hash.
+const Unconverted = "unconverted"
+
 // DescribeBodyError returns the message for an error of package jsonbody. A streamed file is no longer part of Body, which shifts columns.
 func (req *Request) DescribeBodyError(err error) string {
 	if req.File != nil {

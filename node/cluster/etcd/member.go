@@ -20,6 +20,8 @@ type Member struct {
 	State       string `json:"state"`  // ready, full, resting, cutoff, draining, drained
 	Wire        int    `json:"wire"`   // version of the peer protocol (peer.Wire)
 
+	Abilities uint64 `json:"abilities,omitempty"` // the features that the node supports (account.Abilities)
+
 	PeerTLS PeerTLS `json:"peer_tls,omitempty"` // "": unknown
 	PeerCAs string  `json:"peer_cas,omitempty"` // fingerprints of the trusted CAs, separated by spaces
 

@@ -10,6 +10,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/cluster/claims"
+	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/cluster/takeover"
 	"session-manager/node/codes"
@@ -51,14 +52,15 @@ func (d *Directory) Locate(c ownership.Cliente) account.OwnerLocation {
 	if owner, ok := d.Records.Owner(c); ok && owner.Process.Node != d.Node {
 		// Ignore the key of a node that has gone or restarted: it will vanish with its lease.
 		if m, ok := d.Records.Member(owner.Process.Node); ok && m.Incarnation == owner.Process.Incarnation {
-			return account.OwnerLocation{Owner: owner.Process.Node, Address: m.Address, Epoch: d.Keeper.Token(owner.Revision)}
+			return account.OwnerLocation{Owner: owner.Process.Node, Address: m.Address, Epoch: d.Keeper.Token(owner.Revision), Missing: missing(m)}
 		}
 	}
 	if d.Keeper.Manages(c) && d.Keeper.EtcdDowntime() == 0 {
 		return account.OwnerLocation{Owner: d.Node, Mine: true} // being acquired or released: a request that waits here learns the outcome
 	}
 	if last, inGrace := d.Grace.Applies(c); inGrace {
-		return account.OwnerLocation{Owner: last.Name, Address: last.Address} // it keeps serving as long as the store vouches for it
+		// The node keeps serving as long as the store vouches for it.
+		return account.OwnerLocation{Owner: last.Name, Address: last.Address, Missing: missing(last)}
 	}
 	return d.place(c)
 }
@@ -74,9 +76,14 @@ func (d *Directory) place(c ownership.Cliente) account.OwnerLocation {
 	}
 	at := account.OwnerLocation{Placement: node, PlacementMine: node == d.Node}
 	if m, ok := d.Records.Member(node); ok {
-		at.PlacementAddress = m.Address
+		at.PlacementAddress, at.Missing = m.Address, missing(m)
 	}
 	return at
+}
+
+// missing returns the abilities that this node has and another one lacks.
+func missing(m etcd.Member) account.Abilities {
+	return account.AllAbilities &^ account.Abilities(m.Abilities)
 }
 
 // placeElsewhere returns the placement of an account that this node can't take now. The other nodes arrive at the same one as soon

@@ -31,23 +31,29 @@ type Storage interface {
 	io.ReaderAt
 }
 
-// Form reads one request with a file.
+// Form reads one request with a file, or with the files of an album.
 type Form struct {
 	Fields  io.Writer               // receives everything but the file, as JSON
 	Reserve func(n int) error       // optional; reserves memory for n bytes of fields in total
 	Open    func() (Storage, error) // called when a file is found
-	File    *account.File           // set by Read; nil if the request has no file
+	File    *account.File           // set by Read; nil if the request has no file; for an album, it has Parts
 
-	storage Storage // nil until the first file arrives
-	stored  int64   // bytes in storage; a file that replaces another one follows it
+	storage Storage        // nil until the first file arrives
+	stored  int64          // bytes in storage; a file that replaces another one follows it
+	parts   []account.File // the files of an album so far
 }
 
 // Read reads a request body. It returns an InvalidError, or an error from body, Fields or the storage.
-func (f *Form) Read(contentType string, body io.Reader) error {
+func (f *Form) Read(contentType string, body io.Reader) (err error) {
 	if boundary, ok := boundaryOf(contentType); ok {
-		return f.readParts(multipart.NewReader(bufio.NewReaderSize(body, copyBufferSize), boundary))
+		err = f.readParts(multipart.NewReader(bufio.NewReaderSize(body, copyBufferSize), boundary))
+	} else {
+		err = f.readJSON(body)
 	}
-	return f.readJSON(body)
+	if err != nil {
+		return err
+	}
+	return f.joinAlbum()
 }
 
 func boundaryOf(contentType string) (string, bool) {
@@ -96,7 +102,9 @@ func (f *Form) store(mimetype, filename string, write func(io.Writer) error) (er
 }
 
 // structured lists the fields whose value in a form may be JSON.
-var structured = []string{"file", "reply_to", "mentions", "typing_ms", "expires_in_seconds", "link_preview", "choices"}
+var structured = []string{
+	"file", "reply_to", "mentions", "typing_ms", "expires_in_seconds", "link_preview", "choices", "view_once", "convert", "items",
+}
 
 // maxFields limits the number of fields in a form.
 const maxFields = 100
@@ -115,16 +123,14 @@ func (f *Form) readParts(parts *multipart.Reader) error {
 			return malformed(err)
 		}
 		name := p.FormName()
-		if name == "file" && (p.FileName() != "" || p.Header.Get("Content-Type") != "") {
-			err = f.store(p.Header.Get("Content-Type"), p.FileName(), func(to io.Writer) error {
-				_, err := io.CopyBuffer(to, p, make([]byte, copyBufferSize))
-				return malformed(err)
-			})
+		if (name == "file" || name == "files") && (p.FileName() != "" || p.Header.Get("Content-Type") != "") {
+			if name == "file" {
+				err = f.storePart(p)
+			} else {
+				err = f.storeItem(func() error { return f.storePart(p) })
+			}
 			if err != nil {
 				return err
-			}
-			if disposition := p.Header.Get("Content-Disposition"); len(disposition) <= maxDisposition {
-				f.File.Disposition = disposition
 			}
 			continue
 		}
@@ -156,6 +162,18 @@ func (f *Form) readParts(parts *multipart.Reader) error {
 		fields[name] = field
 	}
 	return InvalidError("The form has too many parts")
+}
+
+// storePart stores a part of a multipart form as the file.
+func (f *Form) storePart(p *multipart.Part) error {
+	err := f.store(p.Header.Get("Content-Type"), p.FileName(), func(to io.Writer) error {
+		_, err := io.CopyBuffer(to, p, make([]byte, copyBufferSize))
+		return malformed(err)
+	})
+	if disposition := p.Header.Get("Content-Disposition"); err == nil && len(disposition) <= maxDisposition {
+		f.File.Disposition = disposition
+	}
+	return err
 }
 
 const (

@@ -6,8 +6,8 @@ import (
 	"io"
 )
 
-// readJSON copies a JSON body to Fields, except for the string file.data, which it decodes into the file. It doesn't
-// validate the rest: the handler does. As in encoding/json, the last of duplicate keys counts.
+// readJSON copies a JSON body to Fields, except for the strings file.data and items[].file.data, which it decodes into files. It doesn't
+// validate the rest: the handler does. As in encoding/json, the last of duplicate keys counts for file.data.
 func (f *Form) readJSON(body io.Reader) error {
 	in, at := bufio.NewReaderSize(body, copyBufferSize), new(scanner)
 	var invalid error // of the latest file.data
@@ -23,6 +23,7 @@ func (f *Form) readJSON(body io.Reader) error {
 			return err
 		}
 		_, _ = in.Discard(n)
+		var err error
 		switch found {
 		case fileKey:
 			f.File, invalid = nil, nil
@@ -30,24 +31,38 @@ func (f *Form) readJSON(body io.Reader) error {
 			if files++; files > maxFields { // each one allocates buffers
 				return errTwoFiles
 			}
-			text := &quoted{in: in}
-			if next, err := text.peek(1); err != nil {
-				return err
-			} else if next[0] != '"' { // an empty string means that the file has another source
-				invalid = f.storeData(text)
-			}
-			if invalid != nil && invalid != errNotBase64 && invalid != ErrEmpty {
+			err = f.divertString(in, func(text io.Reader) error {
+				if invalid = f.storeData(text); invalid == errNotBase64 || invalid == ErrEmpty { // a later key may replace it
+					return nil
+				}
 				return invalid
-			}
-			if _, err := io.Copy(io.Discard, text); err != nil {
-				return err
-			}
-			_, _ = in.Discard(1) // the closing quote
-			if _, err := f.Fields.Write([]byte{'"'}); err != nil {
-				return err
-			}
+			})
+		case itemString:
+			err = f.divertString(in, func(text io.Reader) error { return f.storeItem(func() error { return f.storeData(text) }) })
+		}
+		if err != nil {
+			return err
 		}
 	}
+}
+
+// divertString passes the rest of a JSON string to store, and leaves an empty string in Fields. It doesn't call store for an empty
+// string, which means that the file has another source.
+func (f *Form) divertString(in *bufio.Reader, store func(text io.Reader) error) error {
+	text := &quoted{in: in}
+	next, err := text.peek(1)
+	if err == nil && next[0] != '"' {
+		err = store(text)
+	}
+	if err != nil {
+		return err
+	}
+	if _, err := io.Copy(io.Discard, text); err != nil {
+		return err
+	}
+	_, _ = in.Discard(1) // the closing quote
+	_, err = f.Fields.Write([]byte{'"'})
+	return err
 }
 
 // landmark is a position in the body at which readJSON has to act.
@@ -57,21 +72,22 @@ const (
 	noLandmark landmark = iota
 	fileKey             // after the key file or file.data, whose value replaces any earlier one
 	dataString          // after the opening quote of file.data
+	itemString          // after the opening quote of items[].file.data
 )
 
-// scanner tracks a position in a JSON text, in as much detail as it takes to find file.data.
+// scanner tracks a position in a JSON text, in as much detail as it takes to find the data of files.
 type scanner struct {
 	depth    int
-	isObject [3]bool   // of the open values at depths 1 and 2
-	keys     [3]string // the latest keys at these depths; "" for a long one
+	isObject [5]bool   // of the open values at depths 1 to 4
+	keys     [5]string // the latest keys at these depths; "" for a long one
 	isKey    bool      // the current or next string is a key
 	isString bool      // within a string
 	isEscape bool      // after a backslash
 	key      []byte    // the start of the current key as it is written, with its quote
 }
 
-// maxKey is the length of the longest way to write "file" or "data", in bytes.
-const maxKey = len(`"\u0066\u0069\u006c\u0065"`)
+// maxKey is the length of the longest way to write "items", "file" or "data", in bytes.
+const maxKey = len(`"\u0069\u0074\u0065\u006d\u0073"`)
 
 // scan advances over part, up to its end or to the first landmark. It returns the number of bytes that it has consumed.
 func (p *scanner) scan(part []byte) (int, landmark) {
@@ -96,6 +112,8 @@ func (p *scanner) scan(part []byte) (int, landmark) {
 		case '"':
 			if !p.isKey && p.isInData() {
 				return i + 1, dataString
+			} else if !p.isKey && p.isInItemData() {
+				return i + 1, itemString
 			}
 			p.isString, p.key = true, append(p.key[:0], c)
 		}
@@ -104,6 +122,10 @@ func (p *scanner) scan(part []byte) (int, landmark) {
 }
 
 func (p *scanner) isInData() bool { return p.depth == 2 && p.keys[1] == "file" && p.keys[2] == "data" }
+
+func (p *scanner) isInItemData() bool {
+	return p.depth == 4 && p.keys == [...]string{1: "items", 3: "file", 4: "data"}
+}
 
 // endsKey consumes a byte of a string, and reports whether it was the closing quote of a key.
 func (p *scanner) endsKey(c byte) bool {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 
+	"session-manager/node/account"
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/liveness"
@@ -89,7 +90,7 @@ func (a *app) buildOwnership(public, peerAddress string) {
 		Timing: o.Timing, Schedule: tick.Second(), Etcd: a.etcd, Store: a.store.Heartbeats, Keeper: a.keeper,
 		Record: etcd.Member{
 			Name: o.Name, Incarnation: a.process.Incarnation, Address: peerAddress, Gossip: a.gossip.Addr(), Public: public, Wire: peer.Wire,
-			PeerTLS: o.PeerTLSStep,
+			PeerTLS: o.PeerTLSStep, Abilities: uint64(account.AllAbilities),
 		},
 		PeerCAs: o.peerCAs,
 		Bind:    a.binding.Bind, WasMine: a.data.WasMine, Members: a.view.Members, Exit: func() { o.Exit(ExitStuck) },

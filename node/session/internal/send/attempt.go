@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"go.mau.fi/whatsmeow"
+	waBinary "go.mau.fi/whatsmeow/binary"
 	"go.mau.fi/whatsmeow/proto/waE2E"
 	"go.mau.fi/whatsmeow/types"
 	"google.golang.org/protobuf/proto"
@@ -65,8 +66,10 @@ func (s *Sender) attempt(to types.JID, content *waE2E.Message, send account.Send
 		sending, finish := s.ratchets.BeginSend(ctx, send, reserve)
 		defer func() { addresses, res.duplicate = finish() }()
 		sending = conn.SetMessageSecret(sending, client, message, send.MessageID)
-		response, err = client.SendMessage(sending, res.to, message,
-			whatsmeow.SendRequestExtra{ID: send.MessageID, Timeout: min(s.conn.Node.AckTimeout.Or(conn.AckTimeout), time.Until(deadline))})
+		response, err = client.SendMessage(sending, res.to, message, whatsmeow.SendRequestExtra{
+			ID: send.MessageID, AdditionalNodes: additionalNodes(res.to, message),
+			Timeout: min(s.conn.Node.AckTimeout.Or(conn.AckTimeout), time.Until(deadline)),
+		})
 		return err
 	})
 	res.stored, res.err = len(addresses) > 0, err
@@ -91,6 +94,17 @@ func (s *Sender) attempt(to types.JID, content *waE2E.Message, send account.Send
 		res.err = account.ErrNoRecipientDevice // detected before transmission
 	}
 	return res
+}
+
+// additionalNodes returns the stanza nodes that a message needs and that whatsmeow doesn't add, or nil.
+func additionalNodes(to types.JID, m *waE2E.Message) *[]waBinary.Node {
+	switch {
+	case m.InteractiveMessage != nil:
+		return new(buttonNodes(to))
+	case isViewOnce(m):
+		return new(viewOnceNodes())
+	}
+	return nil
 }
 
 // copyForAttempt returns a copy of m that one attempt may modify.

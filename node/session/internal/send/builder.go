@@ -27,9 +27,24 @@ type builder struct {
 	isRetry    func(context.Context, *account.Message) (bool, error) // Sender.IsRetry
 }
 
-// build builds a message. It runs before the send lock is taken, so that its lookups don't delay other messages.
+// buildAll builds a message and, if it is an album, its items. It runs before the send lock is taken, so that its lookups and uploads
+// don't delay other messages.
+func (b *builder) buildAll(
+	ctx context.Context, client *whatsmeow.Client, to types.JID, m *account.Message,
+) (content *waE2E.Message, items []*waE2E.Message, err error) {
+	if m.Album != nil {
+		if items, err = b.buildItems(ctx, client, to, m); err != nil {
+			return nil, nil, err
+		}
+		m = &account.Message{Album: m.Album, Expires: m.Expires, Typing: m.Typing}
+	}
+	content, err = b.build(ctx, client, to, m)
+	return content, items, err
+}
+
+// build builds one message. For an album, that is the parent.
 func (b *builder) build(ctx context.Context, client *whatsmeow.Client, to types.JID, m *account.Message) (*waE2E.Message, error) {
-	if m.IsPlain() {
+	if m.IsPlain() && m.LinkPreview == nil {
 		return &waE2E.Message{Conversation: &m.Text}, nil // the common case
 	}
 	if client == nil {
@@ -42,6 +57,9 @@ func (b *builder) build(ctx context.Context, client *whatsmeow.Client, to types.
 	if m.Change != nil {
 		return b.buildChange(ctx, client, people, to, m)
 	}
+	if m.Forward != nil {
+		return b.buildForward(ctx, client, people, to, m)
+	}
 	b.showTypingFor(ctx, client, to, m.Typing)
 	info, text, err := b.buildContext(ctx, client, people, to, m)
 	if err != nil {
@@ -49,7 +67,13 @@ func (b *builder) build(ctx context.Context, client *whatsmeow.Client, to types.
 	}
 	switch {
 	case m.File != nil:
-		return b.media.BuildMessage(ctx, client, m.File, text, info)
+		file, err := b.media.BuildMessage(ctx, client, m.File, text, info)
+		if err == nil && m.File.ViewOnce {
+			file = asViewOnce(file)
+		}
+		return file, err
+	case m.Album != nil:
+		return albumParent(m.Album, info), nil
 	case m.Location != nil:
 		return &waE2E.Message{LocationMessage: &waE2E.LocationMessage{
 			DegreesLatitude: &m.Location.Latitude, DegreesLongitude: &m.Location.Longitude,
@@ -70,8 +94,14 @@ func (b *builder) build(ctx context.Context, client *whatsmeow.Client, to types.
 			GroupJID: &m.Invitation.Group, GroupName: &m.Invitation.Subject,
 			InviteCode: &m.Invitation.Code, InviteExpiration: proto.Int64(m.Invitation.Expires.Unix()), ContextInfo: info,
 		}}, nil
+	case m.Choices != nil && m.Choices.Native:
+		return withButtons(text, m.Choices.Options, info), nil
 	}
-	return &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{Text: &text, ContextInfo: info}}, nil
+	extended := &waE2E.ExtendedTextMessage{Text: &text, ContextInfo: info}
+	if m.LinkPreview != nil {
+		b.media.AddPreview(ctx, client, m.LinkPreview, extended)
+	}
+	return &waE2E.Message{ExtendedTextMessage: extended}, nil
 }
 
 // buildContext returns the ContextInfo of a message, or nil if it needs none, and its text with mentions written as the

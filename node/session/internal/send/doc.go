@@ -2,7 +2,7 @@
 //
 // Start with Sender.Send. A message passes through these steps:
 //   - sender.go admits it and resolves its recipient;
-//   - builder.go builds its content, including quotations, mentions, edits and files;
+//   - builder.go builds its content, including quotations, mentions, edits and files, and album.go the items of an album;
 //   - queue.go makes it wait for the send lock and for the account's pace;
 //   - retry.go runs attempts until the outcome is known;
 //   - attempt.go makes one attempt: it stores the send and hands the message to whatsmeow.
@@ -10,7 +10,7 @@
 // # Retries
 //
 // Within a session, a send is retried only by the loop of delivery.run in retry.go. It sends the message again if the
-// connection broke, or once if a group's member list was stale. Every attempt has the same message ID (messageid.go), so
+// connection broke, or once if a group's member list was stale or WhatsApp rejected its buttons. Every attempt has the same message ID (messageid.go), so
 // phones show the message once.
 //
 // The router (router/route.go) or the caller may also repeat a request, possibly at another node, and that must not

@@ -72,5 +72,9 @@ func (s *Sender) replayStored(ctx context.Context, m *account.Message, cause err
 	case !existing.Acked:
 		return account.Sent{}, fmt.Errorf("%w: %v", ownership.ErrUnknownOutcome, cause)
 	}
-	return account.Sent{MessageID: existing.MessageID, Timestamp: existing.Timestamp, Replayed: true}, nil
+	sent := account.Sent{MessageID: existing.MessageID, Timestamp: existing.Timestamp, Replayed: true}
+	if m.Album != nil {
+		return s.replayAlbum(ctx, m, sent, cause)
+	}
+	return sent, nil
 }

@@ -28,6 +28,14 @@ type delivery struct {
 	failure *attemptResult // the last attempt, if it was transmitted and failed
 }
 
+// recordFile records the message's file, if it has one. A view-once file gets no record, so that it can't be downloaded or sent again.
+func (d *delivery) recordFile(ctx context.Context) error {
+	if isViewOnce(d.content) {
+		return nil
+	}
+	return d.sender.media.RecordSent(ctx, d.to, d.send.MessageID, d.content)
+}
+
 // run is the retry loop. It makes attempts until the outcome is known, an error is permanent or time runs out.
 func (d *delivery) run(ctx context.Context) (account.Sent, error) {
 	for n := 1; ; n++ {
@@ -50,6 +58,8 @@ func (d *delivery) run(ctx context.Context) (account.Sent, error) {
 			}
 		case n == 1 && conn.MessageErrorCode(res.err) == codeStaleGroup && d.sender.rosters.Refresh(ctx, res.client, d.to) == nil:
 			// Nobody has received the message, so retry with the new members.
+		case buttonsRejected(d.content, res.err):
+			d.content = withoutButtons(d.content)
 		case !conn.IsDisconnect(res.err) || d.sender.conn.Context().Err() != nil:
 			return account.Sent{}, d.explainGroupError(ctx, d.finalError(res))
 		default: // the connection broke; resending under the same ID is safe whether or not this attempt arrived
@@ -110,13 +120,18 @@ func (d *delivery) finalError(res attemptResult) error {
 // message.ack event.
 func (d *delivery) reportFailure(ctx context.Context, err error) error {
 	err = d.sender.limits.Explain(ctx, err)
+	d.recordFailure(err)
+	return err
+}
+
+// recordFailure reports the last attempt in a message.ack event, if it was transmitted and failed with err.
+func (d *delivery) recordFailure(err error) {
 	if res := d.failure; res != nil {
 		if rejection, ok := errors.AsType[*account.RejectedError](err); ok {
 			res.err = rejection
 		}
 		d.sender.recordAck(*res, d.send.MessageID, res.err)
 	}
-	return err
 }
 
 // codeStaleGroup is the code with which WhatsApp rejects a message that addresses members in a way that the group no

@@ -122,19 +122,19 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 	if err := s.rosters.Prepare(ctx, client, to); err != nil && !conn.IsDisconnect(err) {
 		return s.replayStored(ctx, &m, s.conn.SendError(err))
 	}
-	if m.File != nil {
+	if m.File != nil || m.Album != nil || m.LinkPreview != nil {
 		if err := s.checkPace(&m); err != nil {
 			if retry, retryErr := s.IsRetry(ctx, &m); retryErr != nil || !retry {
 				return account.Sent{}, cmp.Or(retryErr, err)
 			}
 		}
 	}
-	if m.File != nil && (m.File.URL != "" || m.File.Size > maxCheapUpload) { // a retry need not fetch and upload the file again
+	if isCostlyToBuild(&m) { // a retry need not fetch, convert and upload its files again
 		if sent, err := s.replayStored(ctx, &m, nil); err != nil || sent.Replayed {
 			return sent, err
 		}
 	}
-	content, err := s.Build(ctx, client, to, &m)
+	content, items, err := s.builder.buildAll(ctx, client, to, &m)
 	switch err = s.conn.CheckError(err); {
 	case errors.Is(err, account.ErrNotReady):
 		return account.Sent{}, err
@@ -154,20 +154,36 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 		m.Key = body.keys[0]
 		defer func() { s.Unconfirmed.End(body, d.stored, err) }() // err is the named result
 	}
-	d.send = account.Send{Key: m.Key, MessageID: MessageID(s.conn.Hold.Cliente(), m.Key, m.BodyHash), BodyHash: m.BodyHash,
-		Annotations: m.Annotations}
-	if !m.Annotations.IsEmpty() {
-		d.send.MessageID = account.MarkedID(d.send.MessageID)
-	}
+	d.send = s.newSend(m.Key, &m)
 	if err := d.continueNumbering(ctx); err != nil {
 		return account.Sent{}, err
 	}
-	if m.File != nil {
-		if err := s.media.RecordSent(ctx, to, d.send.MessageID, content); err != nil {
+	if m.File != nil || m.Forward != nil {
+		if err := d.recordFile(ctx); err != nil {
 			return account.Sent{}, err
 		}
 	}
-	return d.run(ctx)
+	if sent, err = d.run(ctx); err != nil || m.Album == nil {
+		return sent, err
+	}
+	return s.sendItems(ctx, to, &m, sent, items)
+}
+
+// isCostlyToBuild reports whether building a message may take longer than checking whether it was already sent.
+func isCostlyToBuild(m *account.Message) bool {
+	if f := m.File; f != nil {
+		return f.URL != "" || f.Size > maxCheapUpload || f.Type != "image" && f.Type != "document" // the other types may need ffmpeg
+	}
+	return m.Album != nil || m.LinkPreview != nil
+}
+
+// newSend returns the record under which a message, or a part of it, is stored.
+func (s *Sender) newSend(key string, m *account.Message) account.Send {
+	id := MessageID(s.conn.Hold.Cliente(), key, m.BodyHash)
+	if !m.Annotations.IsEmpty() {
+		id = account.MarkedID(id)
+	}
+	return account.Send{Key: key, MessageID: id, BodyHash: m.BodyHash, Annotations: m.Annotations}
 }
 
 // Build returns the WhatsApp message for a request to a resolved recipient, without sending it. It uploads the request's file, if any.

@@ -1,0 +1,14 @@
+package account
+
+// Abilities is a set of features that a node supports. Nodes publish it in etcd, so that during a rolling upgrade no request goes to a
+// node that would perform only a part of it. A new route needs no ability, because older nodes reject routes that they don't know.
+type Abilities uint64
+
+// The values are stored in etcd, so they never change.
+const (
+	// RichMessages covers the types gif, video_note and album, and the fields link_preview, view_once, convert and choices.native.
+	RichMessages Abilities = 1 << iota
+
+	// AllAbilities are those of this release.
+	AllAbilities = RichMessages
+)

@@ -1,0 +1,31 @@
+package api
+
+import (
+	"encoding/json"
+	"slices"
+
+	"session-manager/node/account"
+	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
+)
+
+// sendNeeds returns the abilities that a node must have to handle a request to POST /send. It returns none for a malformed request,
+// which every node rejects.
+func sendNeeds(req *call.Request) account.Abilities {
+	in, err := jsonbody.Object(req.Body)
+	if err != nil {
+		return 0
+	}
+	r := Fields{Raw: in}
+	choices := Field[map[string]json.RawMessage](&r, "choices", "")
+	isRich := choices["native"] != nil
+	if isTextType(in["type"]) {
+		isRich = isRich || wantsPreview(in["link_preview"])
+	} else {
+		isRich = isRich || in["view_once"] != nil || in["convert"] != nil || slices.Contains([]string{"gif", "video_note", "album"}, r.Text("type"))
+	}
+	if isRich {
+		return account.RichMessages
+	}
+	return 0
+}

@@ -1,0 +1,57 @@
+package api
+
+import (
+	"encoding/json"
+	"strings"
+
+	"session-manager/node/account"
+)
+
+// wantsPreview reports whether the field link_preview is true or an object. Earlier releases ignored the field, so other values are not
+// an error.
+func wantsPreview(raw json.RawMessage) bool {
+	return string(raw) == "true" || len(raw) > 0 && raw[0] == '{'
+}
+
+// linkPreview reads the field link_preview of a text. It returns nil if the caller wants no preview.
+func (r *Fields) linkPreview(text string) *account.LinkPreview {
+	raw := r.Raw["link_preview"]
+	if !wantsPreview(raw) {
+		return nil
+	} else if raw[0] != '{' {
+		return new(account.LinkPreview)
+	}
+	p := Fields{Raw: Field[map[string]json.RawMessage](r, "link_preview", "an object")}
+	p.only([]string{"url", "title", "description", "image"})
+	preview := &account.LinkPreview{URL: p.Text("url"), Title: p.Text("title"), Description: p.Text("description"), Image: p.previewImage()}
+	switch {
+	case !strings.Contains(text, preview.URL):
+		p.Fail("url must appear in message, or phones show no preview")
+	case preview.Title == "" && (preview.Description != "" || preview.Image != nil):
+		p.Fail("title is required with description or image")
+	}
+	if p.Problem != "" {
+		r.Fail("link_preview: %s", p.Problem)
+	}
+	return preview
+}
+
+// previewImage reads the field image, which is a URL, a data: URL, {"url"} or {"data"}.
+func (r *Fields) previewImage() *account.File {
+	raw := r.Raw["image"]
+	if isEmpty(raw) {
+		return nil
+	}
+	source := Fields{Raw: map[string]json.RawMessage{"url": raw}}
+	if raw[0] != '"' {
+		source.Raw = Field[map[string]json.RawMessage](r, "image", `a URL, {"url"} or {"data"}`)
+		source.only([]string{"url", "data"})
+	} else if strings.HasPrefix(r.Text("image"), "data:") {
+		source.Raw = map[string]json.RawMessage{"data": raw}
+	}
+	image := source.fileSource(nil)
+	if source.Problem != "" {
+		r.Fail("image: %s", source.Problem)
+	}
+	return image
+}
