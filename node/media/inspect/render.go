@@ -87,6 +87,7 @@ func (p picture) render(ctx context.Context, in *io.SectionReader, choose layout
 		return nil, errors.New("the picture is empty")
 	}
 	part, width, height := choose(whole.Bounds())
+	whole, part = shrink(whole, part, width, height)
 	to = image.NewRGBA(image.Rect(0, 0, width, height))
 	draw.Draw(to, to.Bounds(), image.NewUniform(color.White), image.Point{}, draw.Src)
 	draw.BiLinear.Scale(to, to.Bounds(), whole, part, draw.Over, nil)
