@@ -105,7 +105,8 @@ func TestIgnoredFieldsAreNamed(t *testing.T) {
 		{nativeSend, `"type":"contact","contacts":{"vcard":"BEGIN:VCARD\nFN:Ana\nEND:VCARD","phone":"1"}`, "contacts.phone"},
 		{nativeSend, `"type":"poll","poll":{"name":"a","options":["b","c","d"],"multiple":true,"selectable":2}`, "poll.selectable"},
 		{cloudSend, `"messaging_product":"whatsapp","recipient_type":"individual","text":{"body":"a","preview_url":false},"image":{}`, ""},
-		{cloudSend, `"text":{"body":"a","preview_url":true},"tag":"b"`, "tag, text.preview_url"},
+		{cloudSend, `"text":{"body":"a","preview_url":true},"tag":"b"`, "tag"},
+		{cloudSend, `"text":{"body":"a","preview_url":"please"}`, "text.preview_url"},
 		{cloudSend, `"type":"location","location":{"latitude":1,"longitude":2,"url":"b"}`, "location.url"},
 		{cloudSend, `"type":"reaction","reaction":{"message_id":"3EB0A","emoji":"👍"},"context":{"message_id":"3EB0B"}`, "context.message_id"},
 		{cloudSend, `"type":"interactive","interactive":{"type":"button","body":{"text":"a"},` +

@@ -30,6 +30,8 @@ type Settings struct {
 	Online  bool   `json:"-"` // contacts see the account as online, and its phone shows no notifications
 	Watched string `json:"-"` // space-separated JIDs of the people whose presence the account subscribes to
 	Label   string `json:"-"` // the caller's name for the account; sessions don't use it
+	// LinkPreviews adds a preview to a Cloud API text that has preview_url. Many clients set that field on every text.
+	LinkPreviews bool `json:"-"`
 }
 
 // MaxWatched is the maximum number of presence subscriptions per account.

@@ -51,8 +51,9 @@ func Settings(set account.Settings) call.Response {
 		SendPace    int     `json:"send_pace_ms"`
 		History     string  `json:"history"`
 		Label       *string `json:"label"`
+		Previews    bool    `json:"link_previews"`
 	}{rest.OrNull(account.RedactProxy(set.Proxy)), rest.OrNull(set.DeviceName), set.RejectCalls, set.RejectCallsText, set.MarkRead,
-		set.SendPace, account.HistoryNone, rest.OrNull(set.Label)}
+		set.SendPace, account.HistoryNone, rest.OrNull(set.Label), set.LinkPreviews}
 	if set.History != "" {
 		body.History = set.History
 	}
@@ -61,7 +62,7 @@ func Settings(set account.Settings) call.Response {
 
 // ErrInvalidSettings means that a request to change settings has an unknown field.
 var ErrInvalidSettings = fmt.Errorf("%w: the body is a JSON object of proxy, device_name, reject_calls, reject_calls_text, mark_read, "+
-	"send_pace_ms, history, label", account.ErrInvalidSetting)
+	"send_pace_ms, history, label, link_previews", account.ErrInvalidSetting)
 
 // ParseSettings parses a patch of an account's settings. null restores a default, and absent fields are unchanged.
 // Sending back the masked proxy URL keeps its password.
@@ -75,7 +76,7 @@ func ParseSettings(body []byte) (func(*account.Settings) error, error) {
 		fields := map[string]any{
 			"proxy": &set.Proxy, "device_name": &set.DeviceName, "reject_calls": &set.RejectCalls,
 			"reject_calls_text": &set.RejectCallsText, "mark_read": &set.MarkRead, "send_pace_ms": &set.SendPace, "history": &set.History,
-			"label": &set.Label,
+			"label": &set.Label, "link_previews": &set.LinkPreviews,
 		}
 		for name, value := range in {
 			field, known := fields[name]

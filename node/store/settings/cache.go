@@ -69,11 +69,11 @@ func (c *Cache) ReadLocked(ctx context.Context) (account.Settings, error) {
 	return set, nil
 }
 
-// Restore fills the cache from the JSON array [settings, online, watched] that was read with the device.
+// Restore fills the cache from the JSON array [settings, online, watched, link_previews] that was read with the device.
 func (c *Cache) Restore(data sql.NullString) error {
 	var set account.Settings
 	if data.Valid {
-		var row [3]any
+		var row [4]any
 		if err := json.Unmarshal([]byte(data.String), &row); err != nil {
 			return err
 		}
@@ -83,6 +83,7 @@ func (c *Cache) Restore(data sql.NullString) error {
 		}
 		set.Online = row[1] == 1.0
 		set.Watched, _ = row[2].(string)
+		set.LinkPreviews = row[3] == 1.0
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

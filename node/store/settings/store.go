@@ -26,17 +26,17 @@ func (s *Store) Settings(ctx context.Context, c ownership.Cliente) (account.Sett
 
 func read(ctx context.Context, db *database.Client, c ownership.Cliente) (set account.Settings, err error) {
 	var text string
-	var online bool
+	var online, linkPreviews bool
 	var watched, label string
-	err = db.QueryRow(ctx, "SELECT settings, online, watched, label FROM settings WHERE cliente = $1", int64(c)).
-		Scan(&text, &online, &watched, &label)
+	err = db.QueryRow(ctx, "SELECT settings, online, watched, label, link_previews FROM settings WHERE cliente = $1", int64(c)).
+		Scan(&text, &online, &watched, &label, &linkPreviews)
 	if errors.Is(err, sql.ErrNoRows) {
 		return set, nil
 	}
 	if err == nil {
 		err = json.Unmarshal([]byte(text), &set)
 	}
-	set.Online, set.Watched, set.Label = online, watched, label
+	set.Online, set.Watched, set.Label, set.LinkPreviews = online, watched, label, linkPreviews
 	return set, err
 }
 
@@ -65,8 +65,8 @@ func (s *Store) ChangeSettings(
 		if err != nil {
 			return err
 		}
-		_, err = s.db.Exec(ctx, "UPDATE settings SET settings = $2, online = $3, watched = $4, label = $5 WHERE cliente = $1",
-			int64(c), string(text), set.Online, set.Watched, set.Label)
+		_, err = s.db.Exec(ctx, "UPDATE settings SET settings = $2, online = $3, watched = $4, label = $5, link_previews = $6 WHERE cliente = $1",
+			int64(c), string(text), set.Online, set.Watched, set.Label, set.LinkPreviews)
 		return err
 	})
 	if changeErr != nil {

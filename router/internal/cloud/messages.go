@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"strconv"
+	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -81,7 +83,16 @@ func compose(in object, input string) (route string, m message, args []call.Arg)
 	} else if data != "" {
 		m["callback_data"] = data
 	}
-	return "POST /send", m, nil
+	if kind == "text" && wantsPreview(in.object("text")) {
+		args = append(args, call.Arg{Name: call.CloudPreview, Value: "1"})
+	}
+	return "POST /send", m, args
+}
+
+// wantsPreview reports whether a text has preview_url set to true. A malformed value is ignored, because a preview never fails a send.
+func wantsPreview(text object) bool {
+	wanted, _ := strconv.ParseBool(strings.Trim(string(text.in["preview_url"]), `"`))
+	return wanted && text.has("preview_url") // has marks the field as read
 }
 
 // recipient converts a Cloud API recipient to its native form.

@@ -115,6 +115,8 @@ func TestMessages(t *testing.T) {
 		"text of CW": {`{"messaging_product":"whatsapp","context":null,"to":"5491100000001","text":{"body":"hola"},"type":"text"}`,
 			`{"message":"hola","to":"5491100000001","type":"text"}`},
 		"text of FR": {`{"messaging_product":"whatsapp","to":"5491100000001","type":"text","text":{"preview_url":true,"body":"hola"}}`,
+			`cloud_preview=1 {"message":"hola","to":"5491100000001","type":"text"}`},
+		"text without a preview": {`{"to":"5491100000001","text":{"preview_url":false,"body":"hola"}}`,
 			`{"message":"hola","to":"5491100000001","type":"text"}`},
 		"text of TB": {`{"messaging_product":"whatsapp","to":"+54 9 11 0000-0001","type":"text","text":{"body":"1 < 2"}}`,
 			`{"message":"1 \u003c 2","to":"+54 9 11 0000-0001","type":"text"}`},

@@ -228,6 +228,7 @@ export default {
   "Webhooks": "Webhooks",
 
   // Settings
+  "Allow link previews in Cloud API messages": "Permitir vistas previas de enlaces en los mensajes de la Cloud API",
   "Applies the next time the account connects to WhatsApp.": "Se aplica la próxima vez que la cuenta se conecte a WhatsApp.",
   "Applies the next time you link a phone.": "Se aplica la próxima vez que vincules un teléfono.",
   "Chat history": "Historial de chats",

@@ -11,7 +11,8 @@ export function settings(cliente) {
   const history = el("select", {id: "history"},
     el("option", {value: "none"}, t("Don't import")), el("option", {value: "recent"}, t("Import recent chats")));
   const read = el("input", {id: "mark_read", type: "checkbox"}), reject = el("input", {id: "reject_calls", type: "checkbox"});
-  const fields = [label, proxy, device, pace, history, read, reject];
+  const previews = el("input", {id: "link_previews", type: "checkbox"});
+  const fields = [label, proxy, device, pace, history, read, reject, previews];
   const valueOf = f => f.type === "checkbox" ? f.checked : f.type === "number" ? Number(f.value) : f.value || null;
   let before = {};
 
@@ -33,7 +34,8 @@ export function settings(cliente) {
   field(t("Device name"), device, t("Applies the next time you link a phone.")),
   field(t("Chat history"), history, t("Applies the next time you link a phone.")),
   field(t("Minimum time between messages (ms)"), pace),
-  check(t("Mark incoming messages as read"), read), check(t("Reject incoming calls"), reject));
+  check(t("Mark incoming messages as read"), read), check(t("Reject incoming calls"), reject),
+  check(t("Allow link previews in Cloud API messages"), previews));
 
   const d = el("details", {class: "card"}, el("summary", null, el("h2", null, t("Settings"))), f);
   d.addEventListener("toggle", async () => {
