@@ -10,18 +10,36 @@ type Change struct {
 	Kind  ChangeKind `json:"Kind"`
 	Of    Reference  `json:"Of"`
 	Emoji string     `json:"Emoji"` // for React; empty removes the reaction
+
+	// These fields are omitted if empty, so that hashes stored without them still match.
+	Seconds int      `json:"Seconds,omitempty"` // for Pin; one of PinDay, PinWeek and PinMonth
+	Options []string `json:"Options,omitempty"` // for Vote: the names of the chosen options; empty withdraws the vote
 }
 
 // ChangeKind is the kind of a Change.
 type ChangeKind uint8
 
-// The kinds of changes.
+// The kinds of changes. Their numbers are hashed, so new ones go at the end.
 const (
 	React       ChangeKind = iota
 	Edit                   // replace the text
 	Revoke                 // delete the message for everyone
 	EditCaption            // replace the file's caption
+	Pin                    // pin the message for everyone in the chat
+	Unpin                  // remove the message's pin
+	Vote                   // replace the account's vote in a poll
 )
+
+// The durations of a pin, in seconds. Phones accept no others.
+const (
+	PinDay   = 24 * 60 * 60
+	PinWeek  = 7 * PinDay
+	PinMonth = 30 * PinDay
+)
+
+// VoteChoices is the kind of the Choices that annotate the account's own vote with the chosen options. The vote itself is encrypted, so
+// its event takes their names from there.
+const VoteChoices = "vote"
 
 // EditWindow is how long a message can be edited. Phones ignore later edits.
 const EditWindow = 15 * time.Minute

@@ -10,6 +10,7 @@ const (
 	EventReaction         = "message.reaction"
 	EventEdited           = "message.edited"
 	EventRevoked          = "message.revoked"
+	EventPinned           = "message.pinned"
 	EventUndecryptable    = "message.undecryptable"
 	EventVote             = "poll.vote"
 	EventStatus           = "session.status"
@@ -80,6 +81,7 @@ var EventTypes = []EventType{
 		Name: EventRevoked, Wildcard: Streams | Webhooks | CloudWebhooks,
 		Description: "A message was deleted for everyone", CloudForm: "`messages` of type `revoke`",
 	},
+	{Name: EventPinned, Wildcard: Streams | Webhooks, Description: "A message was pinned or unpinned"},
 	{Name: EventUndecryptable, Wildcard: Streams | Webhooks,
 		Description: "A message arrived that can't be decrypted yet"},
 	{Name: EventVote, Wildcard: Streams | Webhooks, Description: "Someone voted in a poll"},

@@ -34,6 +34,8 @@ func (m *Message) DescribeClassified(c Classified, decrypted *waE2E.Message) (ev
 	case message.GetPollUpdateMessage() != nil:
 		m.RefersTo = m.reference(message.GetPollUpdateMessage().GetPollCreationMessageKey())
 		return account.EventVote
+	case message.GetPinInChatMessage() != nil && c.typ == "":
+		return m.pin(message.GetPinInChatMessage(), c.pinSeconds)
 	case c.typ == "", c.isPart():
 		return ""
 	}
@@ -94,6 +96,21 @@ func (m *Message) react(to *waCommon.MessageKey, r *waE2E.ReactionMessage) {
 		emoji := r.GetText()
 		m.Emoji = &emoji
 	}
+}
+
+// pin describes a pin or its removal.
+func (m *Message) pin(pin *waE2E.PinInChatMessage, seconds uint32) (event string) {
+	m.RefersTo = m.reference(pin.GetKey())
+	switch {
+	case m.RefersTo == nil:
+	case pin.GetType() == waE2E.PinInChatMessage_PIN_FOR_ALL:
+		m.Pinned, m.Seconds = new(true), seconds
+		return account.EventPinned
+	case pin.GetType() == waE2E.PinInChatMessage_UNPIN_FOR_ALL:
+		m.Pinned = new(false)
+		return account.EventPinned
+	}
+	return ""
 }
 
 // reference returns the message that a key identifies. The key is relative to the event's sender, so FromMe means that

@@ -23,6 +23,7 @@ type Classified struct {
 	viewOnce    bool
 	child       bool // it came in an associatedChildMessage
 	association *waE2E.MessageAssociation
+	pinSeconds  uint32 // the duration of a pin, which any of the wrappers may carry
 }
 
 // Classify removes the wrappers of a message and finds its content. Events, stored files and history all rely on it.
@@ -31,6 +32,7 @@ func Classify(m *waE2E.Message) Classified {
 	for range maxDepth + 1 {
 		c.Message = m
 		c.association = cmp.Or(m.GetMessageContextInfo().GetMessageAssociation(), c.association)
+		c.pinSeconds = cmp.Or(m.GetMessageContextInfo().GetMessageAddOnDurationInSecs(), c.pinSeconds)
 		if m.GetConversation() != "" { // a shortcut: mainField would take half of the time of encoding a text
 			c.typ = "text"
 			return c
@@ -56,8 +58,9 @@ func Classify(m *waE2E.Message) Classified {
 func ClassifyEvent(e *events.Message) Classified {
 	c := Classify(e.Message)
 	c.Edit, c.viewOnce = c.Edit || e.IsEdit, c.viewOnce || e.IsViewOnce
-	if c.association == nil && e.RawMessage != e.Message {
-		c.association = Classify(e.RawMessage).association
+	if e.RawMessage != e.Message {
+		raw := Classify(e.RawMessage)
+		c.association, c.pinSeconds = cmp.Or(c.association, raw.association), cmp.Or(c.pinSeconds, raw.pinSeconds)
 	}
 	if c.typ == TypeUnknown && isForDevices(e) {
 		c.typ = ""

@@ -33,11 +33,12 @@ type Content struct {
 	Event    *Meeting   `json:"event,omitempty"`
 	Invite   *Invite    `json:"invite,omitempty"`
 
-	Album           string    `json:"album,omitempty"` // the ID that the items of one album share
-	ViewOnce        bool      `json:"view_once,omitempty"`
-	Forwarded       bool      `json:"forwarded,omitempty"`
-	ForwardingScore uint32    `json:"forwarding_score,omitempty"`
-	Referral        *Referral `json:"referral,omitempty"`
+	LinkPreview     *LinkPreview `json:"link_preview,omitempty"`
+	Album           string       `json:"album,omitempty"` // the ID that the items of one album share
+	ViewOnce        bool         `json:"view_once,omitempty"`
+	Forwarded       bool         `json:"forwarded,omitempty"`
+	ForwardingScore uint32       `json:"forwarding_score,omitempty"`
+	Referral        *Referral    `json:"referral,omitempty"`
 
 	file   *waE2E.Message       // holds only the file of Media
 	choice *account.Choice      // the button or list row that the sender tapped
@@ -50,6 +51,13 @@ type Reference struct {
 	Sender *string `json:"sender"`
 	Text   *string `json:"text"`             // null: the reference doesn't quote it
 	Status bool    `json:"status,omitempty"` // it is a status, not a message of the chat
+}
+
+// LinkPreview is the preview of a link in a text. The sender wrote it, so it may not match the page.
+type LinkPreview struct {
+	URL         string `json:"url"` // as it appears in the text
+	Title       string `json:"title,omitempty"`
+	Description string `json:"description,omitempty"`
 }
 
 // Location is a place on the map.
@@ -97,7 +105,7 @@ func (c *Content) readBody(m Classified, depth int) {
 	case nil:
 		c.Text = textOrNil(m.Message.GetConversation())
 	case *waE2E.ExtendedTextMessage:
-		c.Text = textOrNil(b.GetText())
+		c.Text, c.LinkPreview = textOrNil(b.GetText()), linkPreviewOf(b)
 	case *waE2E.ImageMessage:
 		c.attach(b)
 		c.Caption = textOrNil(b.GetCaption())
@@ -105,7 +113,7 @@ func (c *Content) readBody(m Classified, depth int) {
 		c.attach(b)
 		c.Caption = textOrNil(b.GetCaption())
 		if b == m.Message.PtvMessage {
-			c.file = &waE2E.Message{PtvMessage: b}
+			c.Media.VideoNote, c.file = true, &waE2E.Message{PtvMessage: b}
 		}
 	case *waE2E.AudioMessage:
 		c.attach(b)
@@ -153,6 +161,14 @@ func (c *Content) setText(parts ...string) {
 	} else {
 		c.Text = text
 	}
+}
+
+// linkPreviewOf returns the preview in a text, or nil. Phones also name a link for which they have no preview.
+func linkPreviewOf(m *waE2E.ExtendedTextMessage) *LinkPreview {
+	if m.GetMatchedText() == "" || m.GetTitle() == "" && m.GetDescription() == "" {
+		return nil
+	}
+	return &LinkPreview{URL: m.GetMatchedText(), Title: m.GetTitle(), Description: m.GetDescription()}
 }
 
 // locationOf returns the location of a message, or nil if there is none.

@@ -1,12 +1,13 @@
 // Package payload encodes WhatsApp's messages and notifications as the JSON payloads of events, whose fields callers
 // rely on. Start at NewMessage and Message.Describe.
 //
-//	message.go   the fields that all message events share, sent messages, and addresses of people
+//	message.go   the fields that all message events share, and addresses of people
+//	sent.go      messages that callers send
 //	kinds.go     the table that classifies every field of a WhatsApp message
 //	classify.go  removes wrappers and finds the content, for events and stored files alike
 //	content.go   the content of a message; business.go, reply.go, commerce.go and social.go read the less common types
 //	context.go   mentions, quotes, forwarding and ads
-//	change.go    changes to a message: edits, revokes, reactions; vote.go has votes
+//	change.go    changes to a message: edits, revokes, reactions, pins; vote.go has votes
 //	group.go     changes to groups
 //	call.go      calls
 //	notice.go    presence, and the session's own events

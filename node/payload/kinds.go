@@ -114,9 +114,9 @@ var kinds = map[protoreflect.Name]kind{
 	"encReactionMessage":     {role: hidden},
 	"secretEncryptedMessage": {role: hidden},
 	"pollUpdateMessage":      {role: hidden},
+	"pinInChatMessage":       {role: hidden},
 
 	// Changes to another message that have no event.
-	"pinInChatMessage":                {role: hidden},
 	"keepInChatMessage":               {role: hidden},
 	"encEventResponseMessage":         {role: hidden},
 	"pollAddOptionMessage":            {role: hidden},

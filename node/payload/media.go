@@ -24,7 +24,8 @@ type Media struct {
 	Seconds   uint32  `json:"seconds,omitempty"`
 	Width     uint32  `json:"width,omitempty"` // pixels
 	Height    uint32  `json:"height,omitempty"`
-	Animated  bool    `json:"animated,omitempty"` // a GIF, which is a video, or an animated sticker
+	Animated  bool    `json:"animated,omitempty"`   // a GIF, which is a video, or an animated sticker
+	VideoNote bool    `json:"video_note,omitempty"` // a round video
 	Voice     bool    `json:"voice,omitempty"`
 	ViewOnce  bool    `json:"view_once,omitempty"`
 	Thumbnail bool    `json:"thumbnail,omitempty"` // a thumbnail is available at URL with thumbnail=1

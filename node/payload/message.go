@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"time"
 
-	"go.mau.fi/whatsmeow/proto/waE2E"
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
@@ -23,8 +22,10 @@ type Message struct {
 	Name   *string `json:"name"` // the sender's push name
 	Group  bool    `json:"is_group"`
 	Content
-	RefersTo *Reference `json:"refers_to,omitempty"` // the message that an edit, revoke, reaction or vote changes
+	RefersTo *Reference `json:"refers_to,omitempty"` // the message that an edit, revoke, reaction, pin or vote changes
 	Emoji    *string    `json:"emoji,omitempty"`     // "": the reaction was removed
+	Pinned   *bool      `json:"pinned,omitempty"`    // false: the pin was removed
+	Seconds  uint32     `json:"seconds,omitempty"`   // how long the message stays pinned
 	Votes    []string   `json:"votes,omitzero"`      // SHA-256 of each chosen option's text, in hexadecimal; empty: the vote was withdrawn
 	Options  []string   `json:"options,omitzero"`    // the names of Votes, in their order; absent if the event log lacks the poll
 	Reason   string     `json:"reason,omitempty"`    // why the message could not be read
@@ -60,23 +61,6 @@ func NewMessage(info *types.MessageInfo, people People, offline bool) Message {
 		m.Person = people.person(info.Sender, info.SenderAlt)
 	}
 	return m
-}
-
-// Sent returns the name and the payload of the event for a message that a caller sends.
-func Sent(
-	id string, chat types.JID, m *waE2E.Message, at time.Time, people People, annotations account.Annotations,
-) (event string, payload []byte) {
-	p := NewMessage(&types.MessageInfo{
-		MessageSource: types.MessageSource{Chat: chat, Sender: people.Own, IsFromMe: true}, ID: id, Timestamp: at,
-	}, people, false)
-	event = account.EventSent
-	if text := m.GetConversation(); text != "" { // a shortcut for plain texts
-		p.Type, p.Text = "text", &text
-	} else {
-		event = p.Describe(m, nil)
-	}
-	p.Source, p.Annotations = SourceAPI, annotations
-	return event, p.JSON()
 }
 
 // JSON returns the encoded payload.
