@@ -15,7 +15,7 @@ import (
 	"session-manager/node/session/internal/resolve"
 )
 
-// buildChange builds a reaction to, an edit of or a deletion of an earlier message.
+// buildChange builds a change to an earlier message, such as a reaction, an edit or a deletion.
 func (b *builder) buildChange(
 	ctx context.Context, client *whatsmeow.Client, people payload.People, to types.JID, m *account.Message,
 ) (*waE2E.Message, error) {
@@ -32,8 +32,12 @@ func (b *builder) buildChange(
 	switch m.Change.Kind {
 	case account.React:
 		return client.BuildReaction(chat, author, id, m.Change.Emoji), nil
+	case account.Pin, account.Unpin:
+		return b.buildPin(ctx, client, to, client.BuildMessageKey(chat, author, id), m.Change)
+	case account.Vote:
+		return buildVote(ctx, client, chat, &target, m)
 	case account.Edit, account.EditCaption:
-		info, text, err := b.mentionInEdit(ctx, client, to, m, target.mentions)
+		info, text, err := b.mentionInEdit(ctx, client, to, m, target.shown.Mentions)
 		switch {
 		case err != nil:
 			return nil, err

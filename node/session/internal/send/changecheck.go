@@ -1,7 +1,6 @@
 package send
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -19,7 +18,7 @@ import (
 	"session-manager/node/session/internal/addr"
 )
 
-// WhatsApp acknowledges every edit, deletion and reaction, and phones silently ignore those that make no sense. This
+// WhatsApp acknowledges every edit, deletion, reaction, pin and vote, and phones silently ignore those that make no sense. This
 // file rejects them beforehand, as far as the stored message allows. Sender.send still replays a request that was
 // delivered earlier.
 
@@ -37,6 +36,9 @@ func (b *builder) changeTarget(
 	target, err := b.findInLog(ctx, people, chat, c.Of)
 	if err == nil && target.stored == nil {
 		err = b.checkUnlogged(ctx, people, chat, &target)
+	}
+	if err == nil && target.stored == nil {
+		err = checkWithoutContent(c.Kind, &target)
 	}
 	if err == nil {
 		err = target.assumeAuthor(people, chat, fallback)
@@ -75,6 +77,17 @@ func (b *builder) checkUnlogged(ctx context.Context, people payload.People, chat
 	return target.mismatchError()
 }
 
+// checkWithoutContent checks that a change can be built although the event log doesn't have its target.
+func checkWithoutContent(kind account.ChangeKind, target *targetMessage) error {
+	switch {
+	case kind == account.Vote:
+		return target.unknownError()
+	case (kind == account.Pin || kind == account.Unpin) && target.author.IsEmpty(): // either person is a likely author
+		return target.senderRequiredError()
+	}
+	return nil
+}
+
 // checkChange checks a change against the author, type and age of its target.
 func checkChange(kind account.ChangeKind, chat types.JID, target *targetMessage) error {
 	olderThan := func(window time.Duration) bool { return !target.at.IsZero() && time.Since(target.at) > window }
@@ -103,6 +116,14 @@ func checkChange(kind account.ChangeKind, chat types.JID, target *targetMessage)
 func checkEditable(kind account.ChangeKind, p *payload.Message) error {
 	hasCaption := p.Type == "image" || p.Type == "video" || p.Type == "document"
 	switch {
+	case p.ViewOnce:
+		return fmt.Errorf("%w: a view-once message can't be edited", account.ErrInvalidMessage)
+	case p.Choices != nil && p.Choices.Native:
+		return fmt.Errorf("%w: a message with native buttons can't be edited", account.ErrInvalidMessage)
+	case p.Forwarded:
+		return fmt.Errorf("%w: a forwarded message can't be edited", account.ErrInvalidMessage)
+	case p.Media != nil && p.Media.VideoNote:
+		return fmt.Errorf("%w: a video note can't be edited", account.ErrInvalidMessage)
 	case kind == account.Edit && p.Type == "text", kind == account.EditCaption && hasCaption:
 		return nil
 	case kind == account.EditCaption && p.Media == nil:
@@ -113,21 +134,21 @@ func checkEditable(kind account.ChangeKind, p *payload.Message) error {
 	return fmt.Errorf("%w: a message of type %s can't be edited", account.ErrInvalidMessage, p.Type)
 }
 
-// checkStillShown checks that phones have the stored target of m, and haven't deleted it.
+// checkStillShown checks that phones have the stored target of m, and haven't deleted it. It sets target.shown.
 func (b *builder) checkStillShown(
 	ctx context.Context, client *whatsmeow.Client, people payload.People, chat types.JID, m *account.Message, target *targetMessage,
 ) error {
 	state, err := b.stateOf(ctx, people, chat, target)
+	target.shown = state.shown(target.stored)
 	switch {
 	case err != nil:
 		return err
 	case state.rejected:
 		return fmt.Errorf("%w: message %s was never delivered", account.ErrInvalidMessage, target.id)
 	case len(state.deletedBy) == 0:
-		target.mentions = cmp.Or(state.edit, target.stored).Mentions
 		return nil
 	}
-	if m.Change.Kind == account.Revoke { // the deletion may be this request's own earlier attempt, which must be able to finish
+	if m.Change != nil && m.Change.Kind == account.Revoke { // the deletion may be this request's earlier attempt, which must be able to finish
 		if retry, err := b.isRetry(ctx, m); retry || err != nil {
 			return err
 		}

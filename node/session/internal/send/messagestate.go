@@ -1,6 +1,7 @@
 package send
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 
@@ -16,6 +17,15 @@ type messageState struct {
 	edit      *payload.Message // the latest edit, or nil
 	deletedBy []types.JID      // the people who have deleted the message for everyone
 	rejected  bool             // WhatsApp rejected the account's message, so nobody has it
+}
+
+// shown returns the content of a message as its latest edit has left it.
+func (s *messageState) shown(stored *payload.Message) payload.Content {
+	c := stored.Content
+	if e := s.edit; e != nil {
+		c.Text, c.Caption, c.Mentions, c.LinkPreview, c.Poll = e.Text, e.Caption, e.Mentions, e.LinkPreview, cmp.Or(e.Poll, c.Poll)
+	}
+	return c
 }
 
 // stateOf reads the edits and deletions of a stored message. A change sent through the API counts only once WhatsApp has acknowledged it:

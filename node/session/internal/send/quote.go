@@ -33,14 +33,12 @@ func (b *builder) quote(
 	if err != nil {
 		return err
 	}
-	shown := target.stored.Content
-	switch edit := state.edit; {
+	shown := state.shown(target.stored)
+	switch {
 	case len(state.deletedBy) > 0:
 		info.QuotedMessage.Conversation = new("")
 		return nil
-	case edit != nil:
-		shown.Text, shown.Caption, shown.Mentions, shown.Poll = edit.Text, edit.Caption, edit.Mentions, cmp.Or(edit.Poll, shown.Poll)
-	case r.Text != "" && shown.Media == nil && quotedWithoutText(&shown) == nil:
+	case state.edit == nil && r.Text != "" && shown.Media == nil && quotedWithoutText(&shown) == nil:
 		return nil // the caller may choose the wording of a text that hasn't changed
 	}
 	if m := quotedWithoutText(&shown); m != nil {
@@ -83,28 +81,39 @@ func quotedText(people payload.People, byNumber bool, c *payload.Content) (text 
 func quotedWithoutText(c *payload.Content) *waE2E.Message {
 	switch {
 	case c.Location != nil && c.Text == nil: // an event or a template may have a place beside its text
-		return &waE2E.Message{LocationMessage: &waE2E.LocationMessage{
-			DegreesLatitude: &c.Location.Latitude, DegreesLongitude: &c.Location.Longitude,
-			Name: c.Location.Name, Address: c.Location.Address, Comment: c.Caption,
-		}}
+		return locationMessage(c, nil)
 	case c.Poll != nil:
 		poll := &waE2E.PollCreationMessage{Name: &c.Poll.Name, SelectableOptionsCount: &c.Poll.Selectable}
 		for _, option := range c.Poll.Options {
 			poll.Options = append(poll.Options, &waE2E.PollCreationMessage_Option{OptionName: &option})
 		}
 		return &waE2E.Message{PollCreationMessage: poll}
-	case len(c.Contacts) == 0:
-		return nil
+	case len(c.Contacts) > 0:
+		return contactsMessage(c.Contacts, nil)
 	}
-	cards := make([]*waE2E.ContactMessage, len(c.Contacts))
-	for i, card := range c.Contacts {
+	return nil
+}
+
+// locationMessage rebuilds the message of a stored location. info may be nil.
+func locationMessage(c *payload.Content, info *waE2E.ContextInfo) *waE2E.Message {
+	return &waE2E.Message{LocationMessage: &waE2E.LocationMessage{
+		DegreesLatitude: &c.Location.Latitude, DegreesLongitude: &c.Location.Longitude,
+		Name: c.Location.Name, Address: c.Location.Address, Comment: c.Caption, ContextInfo: info,
+	}}
+}
+
+// contactsMessage rebuilds the message of stored contact cards. info may be nil.
+func contactsMessage(contacts []payload.Contact, info *waE2E.ContextInfo) *waE2E.Message {
+	cards := make([]*waE2E.ContactMessage, len(contacts))
+	for i, card := range contacts {
 		cards[i] = &waE2E.ContactMessage{DisplayName: &card.Name, Vcard: &card.VCard}
 	}
 	if len(cards) == 1 {
+		cards[0].ContextInfo = info
 		return &waE2E.Message{ContactMessage: cards[0]}
 	}
 	return &waE2E.Message{ContactsArrayMessage: &waE2E.ContactsArrayMessage{
-		DisplayName: proto.String(fmt.Sprintf("%d contacts", len(cards))), Contacts: cards,
+		DisplayName: proto.String(fmt.Sprintf("%d contacts", len(cards))), Contacts: cards, ContextInfo: info,
 	}}
 }
 
@@ -117,11 +126,7 @@ func (b *builder) quotedFile(
 	if file.ViewOnce {
 		return filePlaceholder(target.stored.Type, file), nil
 	}
-	senders := []string{target.stored.From}
-	if !target.mine && target.stored.LID != nil {
-		senders = append(senders, *target.stored.LID)
-	}
-	record, ok, err := b.store.File(ctx, target.id, senders...)
+	record, ok, err := b.store.File(ctx, target.id, target.senders()...)
 	if err != nil {
 		return nil, err
 	}

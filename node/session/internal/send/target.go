@@ -13,7 +13,7 @@ import (
 	"session-manager/node/session/internal/addr"
 )
 
-// targetMessage is an earlier message that a reply, a change or a read mark refers to.
+// targetMessage is an earlier message that a reply, a change, a forward or a read mark refers to.
 type targetMessage struct {
 	id     string
 	author types.JID
@@ -22,7 +22,8 @@ type targetMessage struct {
 	stored   *payload.Message // nil if the event log doesn't have the message
 	sequence int64            // sequence number of the stored event
 	at       time.Time        // when the message was written; zero if that is unknown
-	mentions []string         // after the latest edit; set only by changeTarget
+	protobuf []byte           // the message as it arrived; nil if it was sent through the API
+	shown    payload.Content  // the content after the latest edit; set only by checkStillShown
 
 	// If stored is nil, these fields say whether the log has the ID with other details than the caller gave.
 	otherChat   bool
@@ -65,7 +66,7 @@ func (b *builder) findInLog(ctx context.Context, people payload.People, chat typ
 		case r.Sender != "" && !addr.SamePerson(people, from, m.author):
 			m.otherAuthor = from
 		default:
-			return targetMessage{id: r.ID, author: from, stored: &p, sequence: event.Sequence, at: event.At}, nil
+			return targetMessage{id: r.ID, author: from, stored: &p, sequence: event.Sequence, at: event.At, protobuf: event.Message}, nil
 		}
 	}
 	return m, nil
@@ -78,7 +79,7 @@ func (m *targetMessage) assumeAuthor(people payload.People, chat, fallback types
 	case !fallback.IsEmpty():
 		m.author = fallback
 	case chat.Server == types.GroupServer:
-		return fmt.Errorf("%w: message %s is not in the event log, so sender is required", account.ErrInvalidMessage, m.id)
+		return m.senderRequiredError()
 	default:
 		m.author = chat
 	}
@@ -96,6 +97,24 @@ func (m *targetMessage) mismatchError() error {
 		return fmt.Errorf("%w: message %s belongs to another chat", account.ErrInvalidMessage, m.id)
 	}
 	return nil
+}
+
+// senderRequiredError returns the error for a message whose author can't be determined.
+func (m *targetMessage) senderRequiredError() error {
+	return fmt.Errorf("%w: message %s is not in the event log, so sender is required", account.ErrInvalidMessage, m.id)
+}
+
+// unknownError returns the error for an operation that needs the content of a message that the event log doesn't have.
+func (m *targetMessage) unknownError() error {
+	return fmt.Errorf("%w: message %s is not in the event log: its ID is wrong, or it has expired", account.ErrInvalidMessage, m.id)
+}
+
+// senders returns the JIDs under which the file of a stored message may be recorded.
+func (m *targetMessage) senders() []string {
+	if !m.mine && m.stored.LID != nil {
+		return []string{m.stored.From, *m.stored.LID}
+	}
+	return []string{m.stored.From}
 }
 
 // possibleAuthors returns the JIDs under which the event log may have a message of a chat. author may be empty.

@@ -1,0 +1,73 @@
+package send
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"go.mau.fi/whatsmeow"
+	"go.mau.fi/whatsmeow/proto/waE2E"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+)
+
+// buildVote builds the account's vote in a stored poll, and annotates m with the chosen options.
+func buildVote(
+	ctx context.Context, client *whatsmeow.Client, chat types.JID, poll *targetMessage, m *account.Message,
+) (*waE2E.Message, error) {
+	if err := checkVote(poll, m.Change.Options); err != nil {
+		return nil, err
+	}
+	author, err := secretAuthor(ctx, client, chat, poll)
+	if err != nil {
+		return nil, err
+	}
+	m.Choices = &account.Choices{Kind: account.VoteChoices}
+	for _, name := range m.Change.Options {
+		m.Choices.Options = append(m.Choices.Options, account.Option{Title: name})
+	}
+	return client.BuildPollVote(ctx, &types.MessageInfo{ID: poll.id, MessageSource: types.MessageSource{
+		Chat: chat, Sender: author, IsFromMe: poll.mine, IsGroup: chat.Server == types.GroupServer,
+	}}, m.Change.Options)
+}
+
+// checkVote checks the chosen options against a poll. Its errors don't list the poll's options, because the caller may not be allowed to
+// read messages.
+func checkVote(target *targetMessage, chosen []string) error {
+	poll := target.shown.Poll
+	if poll == nil {
+		return fmt.Errorf("%w: message %s is not a poll", account.ErrInvalidMessage, target.id)
+	}
+	for _, name := range chosen {
+		if !slices.Contains(poll.Options, name) {
+			return fmt.Errorf("%w: the poll has no option %q; names must match exactly", account.ErrInvalidMessage, name)
+		}
+	}
+	if poll.Selectable > 0 && len(chosen) > int(poll.Selectable) {
+		return fmt.Errorf("%w: the vote has %d options, and the poll allows %d", account.ErrInvalidMessage, len(chosen), poll.Selectable)
+	}
+	return nil
+}
+
+// secretAuthor returns the address, phone number or LID, under which a poll's secret is stored. A vote must be encrypted for the form in
+// which the poll came.
+func secretAuthor(ctx context.Context, client *whatsmeow.Client, chat types.JID, poll *targetMessage) (types.JID, error) {
+	secret, author, err := client.Store.MsgSecrets.GetMessageSecret(ctx, chat, poll.author, poll.id)
+	isStored := secret != nil
+	if err == nil && isStored && poll.mine {
+		// For the account's own message, package conn derives a missing secret, which is wrong for a poll from the phone. A derived secret
+		// comes with the address that wasn't asked for.
+		var again types.JID
+		_, again, err = client.Store.MsgSecrets.GetMessageSecret(ctx, chat, author, poll.id)
+		isStored = again == author
+	}
+	switch {
+	case err != nil:
+		return types.EmptyJID, fmt.Errorf("read the poll's secret: %w", err)
+	case !isStored:
+		return types.EmptyJID, fmt.Errorf("%w: the secret that encrypts votes in poll %s has expired or never reached this device; "+
+			"vote on the phone instead", account.ErrInvalidMessage, poll.id)
+	}
+	return author, nil
+}
