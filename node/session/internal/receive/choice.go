@@ -13,7 +13,8 @@ import (
 )
 
 // A message may offer choices. Phones show it as plain text, so people answer with text. A text counts as an answer if
-// it quotes the question, or if it quotes nothing while the question is the account's last message in the chat.
+// it quotes the question, or if it quotes nothing while the question is the account's last message in the chat. A tap on a
+// native button arrives like such a text, so that callers needn't know how a question was displayed.
 
 // maxAnswer is the maximum length of an answer, in characters. It allows for the spaces that some phones add.
 const maxAnswer = account.MaxTitle + 10
@@ -29,6 +30,8 @@ func (rc *Receiver) matchChoice(ctx context.Context, written time.Time, event st
 			return true
 		}
 		return rc.conn.Persist(func() error { return rc.store.EndQuestion(ctx, chat...) })
+	case event == account.EventMessage && p.Choice != nil && account.IsMarked(p.Choice.MessageID):
+		return rc.conn.Persist(func() error { return rc.matchTap(ctx, p) })
 	case event != account.EventMessage, p.Type != "text", p.Text == nil, utf8.RuneCountInString(*p.Text) > maxAnswer:
 		return true
 	}
@@ -54,17 +57,12 @@ func (rc *Receiver) matchChoice(ctx context.Context, written time.Time, event st
 // question, or "".
 func (rc *Receiver) matchQuotedChoice(ctx context.Context, p *payload.Message, latest string) error {
 	id := p.ReplyTo.ID
-	events, err := rc.store.EventsWithID(ctx, id)
-	var quoted payload.Message
-	if err != nil || len(events) == 0 || json.Unmarshal(events[0].Payload, &quoted) != nil || quoted.Choices == nil {
+	choices, err := rc.quotedChoices(ctx, p)
+	if err != nil || choices == nil {
 		return err
 	}
-	sameChat := slices.ContainsFunc(chatAddresses(p), func(address string) bool { return slices.Contains(chatAddresses(&quoted), address) })
-	if !sameChat || p.ReplyTo.Sender != nil && *p.ReplyTo.Sender != quoted.From {
-		return nil
-	}
-	if option, ok := chosenOption(quoted.Choices, *p.Text); ok {
-		p.Choice = &account.Choice{Kind: quoted.Choices.Kind, Option: option, MessageID: id}
+	if option, ok := chosenOption(choices, *p.Text); ok {
+		p.Choice = &account.Choice{Kind: choices.Kind, Option: option, MessageID: id}
 		return nil
 	}
 	q, err := rc.readQuestion(ctx, latest)
@@ -73,6 +71,34 @@ func (rc *Receiver) matchQuotedChoice(ctx context.Context, p *payload.Message, l
 	}
 	p.Choice = q.choose(*p.Text)
 	return err
+}
+
+// matchTap turns a tap on a button of the account's question into a text whose choice is the option as it was offered. The tap itself has
+// no description, and the sender controls its title.
+func (rc *Receiver) matchTap(ctx context.Context, p *payload.Message) error {
+	choices, err := rc.quotedChoices(ctx, p)
+	if err != nil || choices == nil {
+		return err
+	}
+	if i := slices.IndexFunc(choices.Options, func(o account.Option) bool { return o.ID == p.Choice.ID }); i >= 0 {
+		p.Choice = &account.Choice{Kind: choices.Kind, Option: choices.Options[i], MessageID: p.ReplyTo.ID}
+		p.Type, p.Text = "text", &p.Choice.Title
+	}
+	return nil
+}
+
+// quotedChoices returns the choices of the message that p quotes, or nil unless that is the account's question in the same chat.
+func (rc *Receiver) quotedChoices(ctx context.Context, p *payload.Message) (*account.Choices, error) {
+	events, err := rc.store.EventsWithID(ctx, p.ReplyTo.ID)
+	var quoted payload.Message
+	if err != nil || len(events) == 0 || json.Unmarshal(events[0].Payload, &quoted) != nil {
+		return nil, err
+	}
+	sameChat := slices.ContainsFunc(chatAddresses(p), func(address string) bool { return slices.Contains(chatAddresses(&quoted), address) })
+	if !sameChat || p.ReplyTo.Sender != nil && *p.ReplyTo.Sender != quoted.From {
+		return nil, nil
+	}
+	return quoted.Choices, nil
 }
 
 // chatAddresses returns the addresses of a message's chat.
