@@ -58,8 +58,12 @@ scripts:
 overrides:
   deb:
     depends: [ca-certificates, passwd, procps] # procps provides /bin/kill for systemctl reload
+    # These convert files. Since Debian 13 and Ubuntu 24.04, HEIC needs the plugin; apt ignores it where it doesn't exist.
+    recommends: [ffmpeg, libheif-examples, libheif-plugin-libde265]
   rpm:
     depends: [ca-certificates, /usr/sbin/useradd, /usr/bin/kill]
+    # Paths, because the package names vary: ffmpeg or ffmpeg-free, and libheif-tools or heif-examples.
+    recommends: [/usr/bin/ffmpeg, /usr/bin/heif-convert]
 
 deb:
   compression: zstd:19

@@ -43,11 +43,18 @@ for package in "$out"/*.deb "$out"/*.rpm "$out"/*.tar.gz; do
     [ "$size" -le 25000000 ] || fail "$package has $size bytes, more than 25 MB"
 done
 
-say "install the .deb"
+say "the .deb recommends the converters"
 cp "$out/session-manager_${version}_$arch.deb" "$debian/tmp/session-manager.deb"
+inside 'apt-get install --simulate /tmp/session-manager.deb' >"$work/log" 2>&1 || { cat "$work/log"; fail "apt rejects the .deb"; }
+for package in ffmpeg libheif-examples; do
+    grep "^Inst $package " "$work/log" || fail "apt would not install $package with the .deb"
+done
+
+say "install the .deb without the converters"
 inside 'useradd -m me; ! command -v go'
-in_tree "$debian" apt-get install -qy /tmp/session-manager.deb >"$work/log" 2>&1 ||
+in_tree "$debian" apt-get install -qy --no-install-recommends /tmp/session-manager.deb >"$work/log" 2>&1 ||
     { cat "$work/log"; fail "installing the .deb failed"; }
+inside '! command -v ffmpeg' || fail "the .deb requires ffmpeg"
 same version "$(inside 'session-manager --version')" "session-manager $version"
 same files "$(inside 'cd /; stat -c "%a %U %n" usr/bin/session-manager usr/bin/whatsapp-emulator etc/session-manager.yaml \
     etc/session-manager')" \
@@ -90,6 +97,7 @@ rpm -qp --qf '%{NAME} %{VERSION}-%{RELEASE} %{ARCH}, %{LICENSE}\n' "$rpm"
 rpm -K --nosignature "$rpm"
 rpm -qpl "$rpm"
 same "files marked as configuration" "$(rpm -qp --qf '[%{FILEFLAGS:fflags} %{FILENAMES}\n]' "$rpm" | grep '^c')" "cn /etc/session-manager.yaml"
+same "recommendations" "$(rpm -qp --recommends "$rpm" | sort | xargs)" "/usr/bin/ffmpeg /usr/bin/heif-convert"
 inside 'userdel session-manager'
 # The package's scripts run in the Debian tree. rpm can't see dpkg's packages, hence --nodeps.
 rpm --root "$debian" -i --nodeps "$rpm" || fail "installing the .rpm failed"
@@ -97,7 +105,7 @@ inside 'getent passwd session-manager; session-manager --version; echo "send-pac
 rpm --root "$debian" -e session-manager
 inside '! command -v session-manager; cat /var/lib/session-manager/store.db' >"$work/log"
 
-say "the image"
+say "the minimal image"
 mkdir -p "$work/image/proc"
 tar -C "$work" -xf "$out/session-manager_${version}_image_$arch.tar" --wildcards '*.tar.gz'
 tar -C "$work/image" -xzf "$work"/*.tar.gz
