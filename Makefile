@@ -13,7 +13,7 @@ LDFLAGS := -s -w -X main.version=$(VERSION)
 STATIC  := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "$(LDFLAGS)"
 
 .PHONY: build programs install release release-test run demo fidelity signatures cloud-client check-api test test-all newest check
-.PHONY: check-typescript clients licenses bench secrets image compose-test unit clean
+.PHONY: check-typescript clients licenses bench secrets image image-minimal compose-test unit clean
 
 # Builds static binaries. bin/etcd is the stock server, for test clusters on one machine.
 build: programs
@@ -31,7 +31,7 @@ install: programs
 	install -d "$(DESTDIR)$(PREFIX)/bin"
 	install -m 755 $(BIN)/session-manager $(BIN)/whatsapp-emulator "$(DESTDIR)$(PREFIX)/bin"
 
-# Builds packages, images and checksums for amd64 and arm64 into bin/release.
+# Builds packages, minimal images and checksums for amd64 and arm64 into bin/release.
 release:
 	deploy/release.sh "$(VERSION)"
 
@@ -155,8 +155,13 @@ bench: build
 secrets:
 	if docker compose version >/dev/null 2>&1; then docker compose run --rm secrets; else docker-compose run --rm secrets; fi
 
+# Builds the node's image, which includes ffmpeg and heif-convert.
 image:
 	docker build -f deploy/Dockerfile -t session-manager:local --build-arg VERSION=$(VERSION) .
+
+# Builds an image with only the node's binary. It doesn't convert files.
+image-minimal:
+	docker build -f deploy/Dockerfile --target minimal -t session-manager:local-minimal --build-arg VERSION=$(VERSION) .
 
 # Sends traffic to the compose cluster while its containers are killed, paused and disconnected. Needs Docker. Where images
 # can't be pulled, it also needs root on Debian.

@@ -78,7 +78,7 @@ services:
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     depends_on: [etcd1, etcd2, etcd3, postgres]
-    mem_limit: 2g
+    mem_limit: 2560m # 2 GB for the node, and 512 MB for the programs that convert files
     cpus: 2.0
     # Longer than the node's drain timeout, so that a node is never killed while it drains.
     stop_grace_period: 40s

@@ -10,7 +10,7 @@ work=$(mktemp -d)
 fail() { reason=$*; echo "compose-test: $reason" >&2; exit 1; }
 . deploy/compose.sh
 
-deploy/install.sh docker
+deploy/install.sh docker curl jq ffmpeg
 if ! docker info >/dev/null 2>&1; then
     [ "$(id -u)" = 0 ] || fail "cannot reach Docker: start the daemon, or give $(id -un) access to it"
     dockerd >"$work/dockerd" 2>&1 &
@@ -42,26 +42,23 @@ trap 'exit 130' INT TERM
 
 echo "== images"
 [ -d deploy/secrets ] || made_secrets=1
-if [ -z "${CI:-}" ] || [ -n "${TEST_ALL:-}" ]; then
-    deploy/standins/build.sh golang
-    compose run --rm secrets >"$work/secrets" 2>&1 || { tail -50 "$work/secrets"; fail "generating secrets failed"; }
-    # Build sequentially, so that the second build reuses the first one's cache.
-    { compose build node && compose build emulator; } >"$work/build" 2>&1 || { tail -50 "$work/build"; fail "building the images failed"; }
-else
-    # To avoid compiling twice in the gate, build the Dockerfile's final stages from the binaries of make build.
-    deploy/standins/build.sh
-    deploy/secrets.sh bin/session-manager >"$work/secrets" 2>&1 || { cat "$work/secrets"; fail "generating secrets failed"; }
-    for program in session-manager whatsapp-emulator; do
-        go run ./deploy/tools/image --tag $program:local "$work/image.tar"
-        docker load -q -i "$work/image.tar"
-    done
-    docker tag whatsapp-emulator:local session-manager-emulator:local
-fi
-size=$(docker image inspect -f '{{.Size}}' session-manager:local)
-user=$(docker image inspect -f '{{.Config.User}}' session-manager:local)
-echo "session-manager:local: $size bytes, user $user"
-[ "$size" -lt 60000000 ] || fail "the image is not under 60 MB"
-case $user in "" | 0 | 0:* | root*) fail "the image runs as root" ;; esac
+deploy/standins/build.sh
+compose run --rm secrets >"$work/secrets" 2>&1 || { tail -50 "$work/secrets"; fail "generating secrets failed"; }
+# Build sequentially, so that the later builds reuse the first one's cache.
+minimal=session-manager:local-minimal
+{ compose build node && compose build emulator && docker build -f deploy/Dockerfile --target minimal -t $minimal .; } >"$work/build" 2>&1 ||
+    { tail -50 "$work/build"; fail "building the images failed"; }
+# check_image IMAGE MEGABYTES checks that an image is smaller than MEGABYTES, and runs the node as a user other than root.
+check_image() {
+    size=$(docker image inspect -f '{{.Size}}' "$1")
+    user=$(docker image inspect -f '{{.Config.User}}' "$1")
+    echo "$1: $size bytes, user $user"
+    [ "$size" -lt "${2}000000" ] || fail "$1 is not under $2 MB"
+    case $user in "" | 0 | 0:* | root*) fail "$1 runs as root" ;; esac
+    docker run --rm --network none "$1" --version || fail "$1 does not run"
+}
+check_image session-manager:local 700
+check_image $minimal 60
 
 echo "== up"
 compose up -d >"$work/up" 2>&1 || { cat "$work/up"; fail "compose up failed"; }
@@ -77,8 +74,9 @@ done
 echo "== traffic with injected faults"
 API_KEY=$(cat deploy/secrets/admin_key)
 export API_KEY
+api=http://$(compose port lb 3001) emulator=http://$(compose port emulator 4000)
 # A pipeline returns tee's exit code, so record a failure in a file.
-{ bin/bench smoke --url "http://$(compose port lb 3001)" --emulator "http://$(compose port emulator 4000)" \
+{ bin/bench smoke --url "$api" --emulator "$emulator" \
     --incoming "$work/acknowledged" deploy/disturb.sh 2>&1 || touch "$work/failed"; } | tee "$work/use"
 [ ! -e "$work/failed" ] || fail "$(tail -n 25 "$work/use")"
 
@@ -88,3 +86,15 @@ compose exec -T postgres psql -U session_manager -d session_manager -Atc "SELECT
 lost=$(comm -23 "$work/want" "$work/have" | wc -l)
 echo "events: $(wc -l <"$work/have") messages stored; $lost of $(wc -l <"$work/want") acknowledged messages are missing"
 [ "$lost" = 0 ] || fail "incoming messages were lost"
+
+echo "== conversion"
+# Account 1, which the traffic test has linked, sends a WAV file as a voice note. Only ffmpeg in the container can make that Opus.
+listener=5491199999997
+ffmpeg -nostdin -v error -f lavfi -i sine=duration=2 "$work/tone.wav"
+curl -fsS -o /dev/null "$emulator/phones" -d "{\"number\":\"$listener\"}" || fail "adding a phone failed"
+sent=$(curl -sS --fail-with-body --max-time 60 "$api/send" -H "X-API-Key: $API_KEY" -H 'X-Cliente-Id: 1' \
+    -F to=$listener -F type=voice -F "file=@$work/tone.wav") || fail "sending a WAV file as a voice note failed: $sent"
+received() { inbox=$(curl -fsS "$emulator/phones/$listener/inbox") && echo "$inbox" | jq -e 'length > 0' >/dev/null; }
+until_true 30 "the voice note" received || fail "the voice note did not arrive"
+echo "$inbox" | jq -ce '.[0] | select(.type == "voice" and .problem == null) | .file |
+    select(.mimetype == "audio/ogg; codecs=opus" and .problem == null)' || fail "the phone can't play the voice note: $inbox"

@@ -1,5 +1,6 @@
 #!/bin/sh
 # Builds the packages, images and checksums for amd64 and arm64 into bin/release. The build is reproducible.
+# The node's image is the Dockerfile's minimal one: the default image installs Debian's current packages, which isn't reproducible.
 #   release.sh VERSION
 set -eu
 cd "$(dirname "$0")/.."

@@ -48,8 +48,6 @@ jobs:
   test-all:
     runs-on: ubuntu-latest
     timeout-minutes: 90
-    env:
-      TEST_ALL: 1 # compose-test builds the images with Docker
     container:
       image: debian:12
       options: --privileged # a Docker daemon runs in it

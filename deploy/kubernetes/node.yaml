@@ -21,7 +21,7 @@ spec:
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
-        seccompProfile: {type: RuntimeDefault}
+        seccompProfile: {type: RuntimeDefault} # allows Landlock, which confines the programs that convert files
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -68,7 +68,7 @@ spec:
             failureThreshold: 3
           resources: # see deploy/docs/sizing.md
             requests: {cpu: 250m, memory: 512Mi}
-            limits: {memory: 2Gi}
+            limits: {memory: 2560Mi} # 2Gi for the node, and 512Mi for the programs that convert files
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -1,6 +1,5 @@
 #!/bin/sh
-# Builds substitutes for base images that cannot be pulled; see README.md. Needs root on Debian. With the argument "golang", it also
-# builds the Go image that the Dockerfile compiles in.
+# Builds substitutes for base images that cannot be pulled; see README.md. Needs root on Debian.
 # Nothing runs inside a container. The file trees are built on the host and imported, which is much faster if Docker's file system is
 # slow.
 set -eu
@@ -12,6 +11,7 @@ haproxy=haproxy:2.6
 postgres=postgres:15
 etcd=gcr.io/etcd-development/etcd:v3.7.3
 golang=golang:1.26-bookworm
+slim=debian:bookworm-slim
 debian=session-manager-standin:debian
 
 present() { docker image inspect "$1" >/dev/null 2>&1; }
@@ -19,19 +19,34 @@ have() { present "$1" || timeout 120 docker pull -q "$1" >/dev/null 2>&1; }
 build() { docker build -q --label session-manager.standin="${4:-1}" -t "$1" -f "$2.Dockerfile" "$3" >/dev/null && echo "built a stand-in for $1"; }
 label() { docker image inspect -f '{{index .Config.Labels "session-manager.standin"}}' "$1" 2>/dev/null || true; }
 
+# bootstrap ROOT [OPTION...] creates a minimal Debian system in the directory ROOT.
+bootstrap() {
+    target=$1
+    shift
+    ../install.sh debootstrap >/dev/null
+    debootstrap --variant=minbase "$@" bookworm "$target" http://deb.debian.org/debian >"$work/log" 2>&1 || { cat "$work/log" >&2; exit 1; }
+}
+
+# import ROOT IMAGE [OPTION...] turns the directory ROOT into an image, and deletes the directory.
+import() {
+    tree=$1 image=$2
+    shift 2
+    # Every file slows down every layer, so remove documentation and package archives.
+    rm -rf "$tree"/usr/share/doc "$tree"/usr/share/man "$tree"/usr/share/locale "$tree"/usr/share/zoneinfo/right \
+        "$tree"/var/cache/apt/archives "$tree"/var/cache/apt/*.bin "$tree"/var/lib/apt/lists
+    tar -C "$tree" -c . | docker import "$@" - "$image" >/dev/null
+    rm -rf "$tree"
+}
+
 # need_debian builds the base image that the haproxy, postgres and Go images share.
 need_debian() {
     present $debian && return
-    command -v debootstrap >/dev/null || { apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends debootstrap; } >/dev/null
     root=$work/debian
-    debootstrap --variant=minbase --include=ca-certificates,haproxy,postgresql-15 bookworm "$root" http://deb.debian.org/debian >"$work/log" 2>&1 ||
-        { cat "$work/log" >&2; exit 1; }
-    # Every file slows down every layer, so remove documentation, package archives, the default Postgres cluster and Postgres's JIT.
-    rm -rf "$root"/usr/share/doc "$root"/usr/share/man "$root"/usr/share/locale "$root"/usr/share/zoneinfo/right \
-        "$root"/var/cache/apt/archives "$root"/var/lib/apt/lists "$root"/var/lib/postgresql/15 "$root"/etc/postgresql/15 \
+    bootstrap "$root" --include=ca-certificates,haproxy,postgresql-15
+    # Remove the default Postgres cluster and Postgres's JIT.
+    rm -rf "$root"/var/lib/postgresql/15 "$root"/etc/postgresql/15 \
         "$root"/usr/lib/postgresql/15/lib/bitcode "$root"/usr/lib/postgresql/15/lib/llvmjit* "$root"/usr/lib/x86_64-linux-gnu/libLLVM*
-    tar -C "$root" -c . | docker import - $debian >/dev/null
-    rm -rf "$root"
+    import "$root" $debian
 }
 
 if ! have $haproxy; then
@@ -54,7 +69,21 @@ if ! have $etcd; then
     build $etcd etcd "$work/etcd"
 fi
 
-[ "${1:-}" = golang ] || exit 0
+# The node's base image already has the packages that the Dockerfile installs, because builds may not reach Debian's archive. It has no
+# package sources, so apt-get succeeds without a network. Rebuild it when the packages change.
+packages=$(sed -n 's/.*apt-get install -y --no-install-recommends \(.*\) \\$/\1/p' ../Dockerfile)
+case $(label $slim) in "" | "$packages") ;; *) docker image rm -f $slim >/dev/null ;; esac
+if ! have $slim; then
+    root=$work/slim
+    bootstrap "$root"
+    # debootstrap's --include can't resolve ffmpeg's dependencies.
+    # shellcheck disable=SC2086
+    DEBIAN_FRONTEND=noninteractive chroot "$root" apt-get install -qy --no-install-recommends $packages >"$work/log" 2>&1 ||
+        { cat "$work/log" >&2; exit 1; }
+    rm "$root"/etc/apt/sources.list
+    import "$root" $slim --change "LABEL session-manager.standin=\"$packages\""
+    echo "built a stand-in for $slim"
+fi
 
 # The Go image includes the modules of go.mod, because builds may not reach a module proxy. Rebuild it when the modules change.
 modules=$(cat ../../go.mod ../../go.sum | sha256sum | cut -c1-16)

@@ -1,9 +1,9 @@
-// Command image builds an image from deploy/Dockerfile without a Docker daemon, and writes it as an archive for docker
+// Command image builds a scratch stage of deploy/Dockerfile without a Docker daemon, and writes it as an archive for docker
 // load, podman load or ctr image import. The output is reproducible:
 //
 //	image --programs DIR --arch arm64 --tag session-manager:1.0.0 FILE
 //
-// The name in the tag selects the stage whose entry point has that name.
+// The name in the tag selects the stage whose entry point has that name. For the node, that is the minimal image, without ffmpeg.
 package main
 
 import (

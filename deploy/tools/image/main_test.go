@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -92,6 +94,25 @@ func TestEmulatorHasAnImage(t *testing.T) {
 	}
 	if got := config.Config; got.Entrypoint[0] != "/whatsapp-emulator" || got.Cmd != nil || got.User != "65532:65532" {
 		t.Errorf("%+v", got)
+	}
+}
+
+// The Dockerfile repeats the node's settings in two stages. Operators must be able to switch between these images.
+func TestDefaultAndMinimalImagesRunTheNodeAlike(t *testing.T) {
+	dockerfile, err := os.ReadFile("../../Dockerfile")
+	must(t, err)
+	// Turn the default stage into one that parse supports.
+	baseAndPackages := regexp.MustCompile(`FROM debian:.*\nRUN (.*\\\n)*.*`)
+	stages, err := parse(baseAndPackages.ReplaceAllString(string(dockerfile), "FROM scratch"))
+	must(t, err)
+	if len(stages) != 3 {
+		t.Fatalf("got %d stages, want the emulator, the minimal image and the default image", len(stages))
+	}
+	minimal, full := stages[1], stages[2]
+	minimal.config.Labels, full.config.Labels = nil, nil
+	minimal.files = slices.DeleteFunc(minimal.files, func(f file) bool { return !strings.HasPrefix(f.from, buildDir) })
+	if !reflect.DeepEqual(minimal, full) {
+		t.Errorf("the images differ:\nminimal: %+v\ndefault: %+v", minimal, full)
 	}
 }
 
