@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
-	"image"
-	"image/jpeg"
 	"strings"
 	"testing"
 
@@ -21,17 +19,10 @@ import (
 
 func thumbnail(t *testing.T) []byte {
 	t.Helper()
-	var out bytes.Buffer
-	if err := jpeg.Encode(&out, image.NewGray(image.Rect(0, 0, 8, 8)), nil); err != nil {
-		t.Fatal(err)
-	}
-	return out.Bytes()
+	return samples.JPEG(8, 8, 0x80)
 }
 
-// voiceNote returns data with just enough of an Opus header to pass a phone's checks.
-func voiceNote() []byte {
-	return append([]byte("OggS"+strings.Repeat("\x00", 24)+"OpusHead"), random(5000)...)
-}
+func voiceNote() []byte { return samples.OggOpus(150, 312) }
 
 // sticker returns size bytes that start with the header of a square WebP image of side pixels.
 func sticker(side, size int) []byte {

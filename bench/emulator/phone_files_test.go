@@ -10,6 +10,7 @@ import (
 
 	"session-manager/bench/emulator/control"
 	"session-manager/bench/emulator/phone"
+	"session-manager/bench/testkit/samples"
 )
 
 // A phone sends every media type. An unmodified client downloads each file, and the recipient's phone finds no defects.
@@ -20,8 +21,9 @@ func TestPhonesSendEachMediaType(t *testing.T) {
 	c := pair(t, e, ana)
 	ctl := control.Dial("http://" + e.Addr())
 	defer ctl.Close()
+	video := samples.MP4(480, 480, 1000)
 	for kind, data := range map[string][]byte{
-		"image": thumbnail(t), "video": random(5 << 20), "gif": random(10), "video_note": random(10), "audio": random(10),
+		"image": thumbnail(t), "video": append(video, make([]byte, 5<<20)...), "gif": video, "video_note": video, "audio": random(10),
 		"voice": voiceNote(), "document": random(10), "sticker": sticker(512, 9_000),
 	} {
 		w := phone.SendRequest{To: ana, Type: kind, File: &phone.Attachment{Data: data}}
@@ -89,7 +91,8 @@ func TestPhonesSendAlbums(t *testing.T) {
 	addPhones(t, e, ana, beto)
 	c := pair(t, e, ana)
 	id, err := e.Write(beto, phone.SendRequest{To: ana, Type: "album", Items: []phone.SendRequest{
-		{Type: "image", File: &phone.Attachment{Data: thumbnail(t)}, Caption: "uno"}, {Type: "video", File: &phone.Attachment{Data: random(9)}},
+		{Type: "image", File: &phone.Attachment{Data: thumbnail(t)}, Caption: "uno"},
+		{Type: "video", File: &phone.Attachment{Data: samples.MP4(64, 48, 1000)}},
 	}})
 	if err != nil {
 		t.Fatal(err)

@@ -37,11 +37,6 @@ func TestPhonesReportMessageProblems(t *testing.T) {
 	link := func(preview []byte) *waE2E.Message {
 		return &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{Text: proto.String("https://x.invalid"), JPEGThumbnail: preview}}
 	}
-	pin := &waE2E.Message{PinInChatMessage: &waE2E.PinInChatMessage{Type: waE2E.PinInChatMessage_PIN_FOR_ALL.Enum()}}
-	dayPin := proto.CloneOf(pin)
-	dayPin.MessageContextInfo = &waE2E.MessageContextInfo{MessageAddOnDurationInSecs: proto.Uint32(86_400)}
-	minutePin := proto.CloneOf(dayPin)
-	minutePin.MessageContextInfo.MessageAddOnDurationInSecs = proto.Uint32(60)
 	for _, k := range []struct {
 		message *waE2E.Message
 		problem string
@@ -57,9 +52,6 @@ func TestPhonesReportMessageProblems(t *testing.T) {
 		{c.BuildPollCreation(strings.Repeat("ñ", 256), []string{"a", strings.Repeat("ñ", 100)}, 1), "a name of 256 characters"},
 		{secretless, "a messageSecret of 0 bytes"},
 		{keyed, "a messageSecret of 16 bytes"},
-		{pin, "a pin for 0 seconds"},
-		{minutePin, "a pin for 60 seconds"},
-		{dayPin, ""},
 		{link(thumbnail(t)), ""},
 		{link(random(20_000)), "jpegThumbnail is no JPEG; jpegThumbnail of 20000 bytes"},
 	} {

@@ -5,8 +5,6 @@ import (
 	"cmp"
 	"fmt"
 	"image"
-	"image/jpeg"
-	_ "image/png" // phones send those too
 	"time"
 
 	"go.mau.fi/whatsmeow/proto/waE2E"
@@ -121,11 +119,4 @@ func setFields(m proto.Message, fields map[protoreflect.Name]any) {
 			r.Set(field, protoreflect.ValueOf(value))
 		}
 	}
-}
-
-// thumbnail returns a placeholder JPEG thumbnail.
-func thumbnail() []byte {
-	var out bytes.Buffer
-	_ = jpeg.Encode(&out, image.NewGray(image.Rect(0, 0, 32, 32)), nil) // writing to a buffer can't fail
-	return out.Bytes()
 }

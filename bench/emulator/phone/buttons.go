@@ -16,6 +16,9 @@ type Button struct {
 	Text string `json:"text"`
 }
 
+// typeButtons is the type of an interactive message with native buttons.
+const typeButtons = "buttons"
+
 // quickReply is the name of the native flow of a reply button.
 const quickReply = "quick_reply"
 
@@ -36,13 +39,13 @@ func (ps *Phones) Tap(number string, w SendRequest) (string, error) {
 	}
 	info = p.withTimer(msg.to, info)
 	msg.message = &waE2E.Message{MessageContextInfo: &waE2E.MessageContextInfo{MessageSecret: random(secretSize)}}
-	if w.NativeFlow {
-		msg.kind, msg.media = "media", "native_flow_response"
-		msg.message.InteractiveResponseMessage = buttons[i].flowResponse(info)
-	} else {
+	if w.Template {
 		msg.message.TemplateButtonReplyMessage = &waE2E.TemplateButtonReplyMessage{
 			SelectedID: &buttons[i].ID, SelectedDisplayText: &buttons[i].Text, SelectedIndex: new(uint32(i)), ContextInfo: info,
 		}
+	} else {
+		msg.kind, msg.media = "media", "native_flow_response"
+		msg.message.InteractiveResponseMessage = buttons[i].flowResponse(info)
 	}
 	return msg.id, p.send(msg)
 }
@@ -71,5 +74,24 @@ func (b Button) flowResponse(info *waE2E.ContextInfo) *waE2E.InteractiveResponse
 				Name: new(quickReply), ParamsJSON: new(string(params)), Version: new(int32(1)),
 			},
 		},
+	}
+}
+
+// readButtons fills in the text and the reply buttons of an interactive message.
+func (c *Content) readButtons(m *waE2E.InteractiveMessage) {
+	c.Type, c.Text, c.Footer = typeButtons, m.GetBody().GetText(), m.GetFooter().GetText()
+	for _, button := range m.GetNativeFlowMessage().GetButtons() {
+		if button.GetName() != quickReply {
+			continue // a link or a form, which sends no reply
+		}
+		var params buttonParams
+		switch err := json.Unmarshal([]byte(button.GetButtonParamsJSON()), &params); {
+		case err != nil || params.ID == "" || params.Text == "":
+			c.addProblem("a reply button whose JSON lacks id or display_text")
+		case slices.ContainsFunc(c.Buttons, func(b Button) bool { return b.ID == params.ID }):
+			c.addProblem("reply buttons with equal IDs")
+		default:
+			c.Buttons = append(c.Buttons, Button(params))
+		}
 	}
 }

@@ -1,7 +1,6 @@
 package phone
 
 import (
-	"crypto/sha256"
 	"fmt"
 	"slices"
 
@@ -20,16 +19,19 @@ const (
 	typeEdit     = "edit"
 	typeRevoke   = "revoke"
 	typeVote     = "vote"
+	typePin      = "pin"
+	typeUnpin    = "unpin"
 )
 
-// change is a reaction, edit, revocation or vote that targets another message.
+// change is a reaction, edit, revocation, vote, pin or unpin that targets another message.
 type change struct {
-	kind   string
-	by     types.JID // LID with device number
-	target messageKey
-	emoji  string
-	edited *waE2E.Message
-	chosen [][]byte // hashes of the selected poll options
+	kind    string
+	by      types.JID // LID with device number
+	target  messageKey
+	emoji   string
+	edited  *waE2E.Message
+	chosen  [][]byte // hashes of the selected poll options
+	seconds uint32   // duration of a pin
 }
 
 // readChange returns the change that a message makes to another, or nil if it makes none. The caller holds p.mu.
@@ -81,6 +83,16 @@ func (p *Phone) readChange(n *node, sender types.JID, m *waE2E.Message) (*change
 			return c, err
 		}
 		c.chosen = vote.GetSelectedOptions()
+	case *waE2E.PinInChatMessage:
+		switch v.GetType() {
+		case waE2E.PinInChatMessage_PIN_FOR_ALL:
+			setTarget(typePin, v.GetKey())
+			c.seconds = addOnDuration(m)
+		case waE2E.PinInChatMessage_UNPIN_FOR_ALL:
+			setTarget(typeUnpin, v.GetKey())
+		default:
+			return nil, nil
+		}
 	default:
 		return nil, nil
 	}
@@ -148,34 +160,21 @@ func (c *change) applyTo(m *Content, by string, numberOf func(types.JID) string)
 		updated := contentOf(c.edited, numberOf)
 		m.Edited, m.Text, m.Caption, m.Mentions = true, updated.Text, updated.Caption, updated.Mentions
 		if updated.Poll != nil && m.Poll != nil {
-			updated.Poll.Votes = m.Poll.Votes
+			updated.Poll.Votes, updated.Poll.Tally = m.Poll.Votes, m.Poll.Tally
 			m.Poll = updated.Poll
 		}
 	case typeRevoke:
 		*m = Content{Type: m.Type, Revoked: true, Edited: m.Edited}
 	case typeVote:
-		if m.Poll == nil {
-			return
+		if m.Poll != nil {
+			m.addProblem(m.Poll.voteProblems(c.chosen)...)
+			m.Poll = m.Poll.withVote(by, c.chosen)
 		}
-		changed := *m.Poll
-		changed.Votes = slices.DeleteFunc(slices.Clone(changed.Votes), func(v Vote) bool { return v.From == by })
-		if chosen := changed.chosen(c.chosen); len(chosen) > 0 {
-			changed.Votes = append(changed.Votes, Vote{From: by, Options: chosen})
-		}
-		m.Poll = &changed
+	case typePin:
+		m.pin(by, c.seconds)
+	case typeUnpin:
+		m.Pin = nil
 	}
-}
-
-// chosen returns the options that match a vote's hashes.
-func (p *Poll) chosen(hashes [][]byte) []string {
-	var out []string
-	for _, option := range p.Options {
-		sum := sha256.Sum256([]byte(option))
-		if slices.ContainsFunc(hashes, func(h []byte) bool { return string(h) == string(sum[:]) }) {
-			out = append(out, option)
-		}
-	}
-	return out
 }
 
 // entry returns the change as an inbox entry of its own, for when its target isn't displayed.
@@ -184,6 +183,9 @@ func (c *change) entry(numberOf func(types.JID) string) Content {
 	if c.edited != nil {
 		out = contentOf(c.edited, numberOf)
 		out.Type = c.kind
+	}
+	if c.kind == typePin {
+		out.pin(numberOf(c.by), c.seconds)
 	}
 	out.ReplyTo = &ReplyTo{ID: c.target.id, Sender: numberOf(types.NewJID(c.target.sender, types.HiddenUserServer))}
 	return out

@@ -38,7 +38,7 @@ func (p *Phone) compose(msg *outgoing, w SendRequest) error {
 		if msg.message, err = w.text(); err != nil {
 			return err
 		}
-		if info != nil { // a plain conversation message can't carry context
+		if info != nil || w.LinkPreview != nil { // a plain conversation message can carry neither
 			msg.message = &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{
 				Text: msg.message.Conversation, ContextInfo: info,
 			}}
@@ -70,6 +70,11 @@ func (p *Phone) compose(msg *outgoing, w SendRequest) error {
 				strings.Join(slices.Sorted(maps.Keys(fileTypes)), ", "))
 		}
 		if err = p.attach(msg, w, info); err != nil {
+			return err
+		}
+	}
+	if w.LinkPreview != nil {
+		if err = msg.addLinkPreview(w.LinkPreview); err != nil {
 			return err
 		}
 	}
@@ -133,12 +138,16 @@ func (msg *outgoing) setPoll(poll *Poll, info *waE2E.ContextInfo) error {
 	return nil
 }
 
-// contextOf returns the mentions and the quoted message of a request, or nil if it has neither.
+// contextOf returns the mentions, the forwarding label and the quoted message of a request, or nil if it has none.
 func (p *Phone) contextOf(w SendRequest) (*waE2E.ContextInfo, error) {
-	if w.ReplyTo == nil && len(w.Mentions) == 0 {
+	forwarded := w.Forwarded || w.ForwardingScore > 0
+	if w.ReplyTo == nil && len(w.Mentions) == 0 && !forwarded {
 		return nil, nil
 	}
 	info := &waE2E.ContextInfo{}
+	if forwarded {
+		info.IsForwarded, info.ForwardingScore = &forwarded, &w.ForwardingScore
+	}
 	for _, mentioned := range w.Mentions {
 		if mentioned == "all" {
 			info.NonJIDMentions = proto.Uint32(1)

@@ -43,8 +43,8 @@ const (
 )
 
 // download fetches and decrypts a file. The error explains why a phone couldn't display it. Partial results are
-// returned with the error.
-func (p *Phone) download(f mediaRef) (found decryptedFile, err error) {
+// returned with the error. If the file is intact, download calls inspect with its content.
+func (p *Phone) download(f mediaRef, inspect func(decryptedFile, *io.SectionReader)) (found decryptedFile, err error) {
 	if f.path == "" || len(f.key) == 0 {
 		return found, errors.New("directPath or mediaKey is missing")
 	}
@@ -98,6 +98,7 @@ func (p *Phone) download(f mediaRef) (found decryptedFile, err error) {
 	case !hmac.Equal(found.hash, f.hash):
 		return found, errors.New("fileSHA256 is not the file's")
 	}
+	inspect(found, io.NewSectionReader(cbcReader{src, block, keys[:16]}, 0, found.size))
 	return found, nil
 }
 

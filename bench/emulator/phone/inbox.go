@@ -36,6 +36,10 @@ func (p *Phone) accept(n *node, key messageKey, sender types.JID, message *waE2E
 	if p.applyTimerMessage(n, sender, message) {
 		return
 	}
+	if reason := whyHidden(n, sender, message, own); reason != "" {
+		p.recordEvent(referee.KindHidden, sender, key.id, reason)
+		return
+	}
 	detail, listed := p.read(n, key, sender, message, m)
 	m.Reportable = p.checkToken(n, sender, message, &m.Content)
 	m.checkWrapper(message)
@@ -63,8 +67,9 @@ func (p *Phone) read(n *node, key messageKey, sender types.JID, message *waE2E.M
 	if c == nil {
 		into.Content = contentOf(message, p.numberOf)
 		if sender.Device != 0 && message.Conversation == nil { // other phones are emulated, and plain text has no defects to check for
-			into.validate(message, into.Chat != "")
+			into.validate(n, message, into.Chat != "")
 		}
+		p.joinAlbum(n, sender, message, &into.Content)
 		p.checkTimer(n, sender, key.id, &into.Content)
 		return "", true
 	}
@@ -75,9 +80,13 @@ func (p *Phone) read(n *node, key messageKey, sender types.JID, message *waE2E.M
 		return detail, false
 	}
 	into.Content = c.entry(p.numberOf)
-	if poll := p.ownPoll(c.target); poll != nil && c.kind == typeVote {
-		poll.Votes = []Vote{{From: into.From, Options: poll.chosen(c.chosen)}}
-		into.Poll = poll
+	switch {
+	case err != nil:
+		into.addProblem("the phone can't decrypt this " + c.kind)
+	case c.kind == typeVote:
+		p.countOwnPollVote(c, into)
+	case (c.kind == typePin || c.kind == typeUnpin) && !p.hasSent(c.target):
+		into.addProblem("the key of this " + c.kind + " names no message that the phone has")
 	}
 	if err == nil && p.sent[c.target.id] == nil {
 		p.early[c.target] = append(p.early[c.target], c) // the target may still arrive

@@ -45,9 +45,6 @@ func (msg *outgoing) stanza() *node {
 	if msg.inGroup() {
 		n.Attrs["addressing_mode"] = "lid"
 	}
-	if msg.viewOnce {
-		n.Attrs["view_once"] = "true" // read by the server, which doesn't forward it
-	}
 	return n
 }
 
@@ -64,10 +61,13 @@ func (msg *outgoing) annotate(enc *node) {
 
 // meta returns the unencrypted nodes that accompany the ciphertexts.
 func (msg *outgoing) meta() []node {
-	if msg.poll == "" {
-		return nil
+	switch {
+	case msg.poll != "":
+		return []node{{Tag: "meta", Attrs: attrs{"polltype": msg.poll}}}
+	case msg.viewOnce:
+		return []node{{Tag: "meta", Attrs: attrs{"view_once": "true"}}}
 	}
-	return []node{{Tag: "meta", Attrs: attrs{"polltype": msg.poll}}}
+	return nil
 }
 
 // newOutgoing starts a message to a chat.

@@ -134,17 +134,19 @@ func (ps *Phones) link(msg server.LinkRequest) (server.LinkResult, error) {
 // pending stanzas, so the result includes every message acknowledged to its sender before the call, unless the phone is
 // away or couldn't decrypt it.
 func (ps *Phones) Inbox(number string) ([]Message, error) {
-	return entries(ps, number, func(p *Phone) []*Message { return p.inbox })
+	return entries(ps, number, func(p *Phone) []*Message { return p.inbox },
+		func(p *Phone, m *Message) { p.checkAlbum(m.From, m.ID, &m.Content) })
 }
 
 // Sent returns a phone's copies of the messages that its linked devices have sent. Like Inbox, it waits for pending
 // stanzas.
 func (ps *Phones) Sent(number string) ([]SentCopy, error) {
-	return entries(ps, number, func(p *Phone) []*SentCopy { return p.copies })
+	return entries(ps, number, func(p *Phone) []*SentCopy { return p.copies },
+		func(p *Phone, m *SentCopy) { p.checkAlbum(p.self.Number, m.ID, &m.Content) })
 }
 
-// entries returns a copy of one of a phone's lists after pending stanzas are processed.
-func entries[T any](ps *Phones, number string, list func(*Phone) []*T) ([]T, error) {
+// entries returns a copy of one of a phone's lists after pending stanzas are processed. It calls complete with each copied entry.
+func entries[T any](ps *Phones, number string, list func(*Phone) []*T, complete func(*Phone, *T)) ([]T, error) {
 	p, err := ps.find(number)
 	if err != nil {
 		return nil, err
@@ -161,6 +163,7 @@ func entries[T any](ps *Phones, number string, list func(*Phone) []*T) ([]T, err
 	out := make([]T, len(all))
 	for i, entry := range all {
 		out[i] = *entry
+		complete(p, &out[i])
 	}
 	return out, nil
 }

@@ -17,6 +17,9 @@ type Pin struct {
 	Seconds int    `json:"seconds"`
 }
 
+// pinDurations are the valid pin durations in seconds: a day, a week and 30 days.
+var pinDurations = []uint32{86_400, 604_800, 2_592_000}
+
 // defaultPinDuration is the duration that phones preselect, a week.
 const defaultPinDuration = 604_800
 
@@ -45,4 +48,30 @@ func (ps *Phones) sendPin(number string, w SendRequest, kind waE2E.PinInChatMess
 		MessageContextInfo: &waE2E.MessageContextInfo{MessageAddOnDurationInSecs: &seconds},
 	}
 	return msg.id, p.send(msg)
+}
+
+// addOnDuration returns the declared lifetime, in seconds, of an add-on such as a pin.
+func addOnDuration(m *waE2E.Message) uint32 {
+	for ; m != nil; m = wrapped(m) {
+		if seconds := m.GetMessageContextInfo().GetMessageAddOnDurationInSecs(); seconds > 0 {
+			return seconds
+		}
+	}
+	return 0
+}
+
+// pinDurationProblem returns the problem of a pin with an invalid duration, or "".
+func pinDurationProblem(seconds uint32) string {
+	if slices.Contains(pinDurations, seconds) {
+		return ""
+	}
+	return fmt.Sprintf("a pin for %d seconds: want a messageAddOnDurationInSecs of %v, or its sender alone sees it", seconds, pinDurations)
+}
+
+// pin marks a message as pinned by a phone number.
+func (c *Content) pin(by string, seconds uint32) {
+	c.Pin = &Pin{By: by, Seconds: int(seconds)}
+	if problem := pinDurationProblem(seconds); problem != "" {
+		c.addProblem(problem)
+	}
 }

@@ -20,7 +20,8 @@ const secretComment = "Enc Comment"
 
 // composeRaw builds the message from the waE2E.Message that the request gives as JSON.
 func (p *Phone) composeRaw(msg *outgoing, w SendRequest) error {
-	if w.Type != "" || w.Text+w.Message+w.Caption != "" || w.File != nil || w.ReplyTo != nil || w.Mentions != nil || w.ViewOnce {
+	if w.Type != "" || w.Text+w.Message+w.Caption != "" || w.File != nil || w.ReplyTo != nil || w.Mentions != nil || w.ViewOnce ||
+		w.LinkPreview != nil || w.Forwarded || w.ForwardingScore > 0 {
 		return fmt.Errorf("%w: raw is the whole message: only to, id, files, unknown_field and encrypted may accompany it", server.ErrBadInput)
 	}
 	m := &waE2E.Message{}

@@ -33,9 +33,13 @@ type encryptedPayload interface {
 }
 
 // decryptWithSecret decrypts a payload that by encrypted with the secret of author's message. The key depends on both
-// JIDs in the chat's address form, so all combinations are tried.
+// JIDs in the chat's address form, so several combinations are tried. A vote must have both in the same form.
 func decryptWithSecret(secret []byte, use, id string, author, by server.Person, s encryptedPayload) (plain []byte, err error) {
-	for _, forms := range [][2]types.JID{{author.LID, by.LID}, {author.PN, by.PN}, {author.PN, by.LID}, {author.LID, by.PN}} {
+	combinations := [][2]types.JID{{author.LID, by.LID}, {author.PN, by.PN}}
+	if use != secretVote {
+		combinations = append(combinations, [2]types.JID{author.PN, by.LID}, [2]types.JID{author.LID, by.PN})
+	}
+	for _, forms := range combinations {
 		key, aad := secretKey(secret, use, id, forms[0], forms[1])
 		if plain, err = openGCM(key, s.GetEncIV(), s.GetEncPayload(), aad); err == nil {
 			return plain, nil

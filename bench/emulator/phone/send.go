@@ -128,6 +128,11 @@ func (p *Phone) remember(msg outgoing) *sentMessage {
 	return kept
 }
 
+// hasSent reports whether the phone has sent a message. The caller holds p.mu.
+func (p *Phone) hasSent(key messageKey) bool {
+	return key.sender == p.self.LID.User && p.sent[key.id] != nil
+}
+
 // sentCopy wraps a message for the sender's own devices. Clients read the message secret from the wrapper, so it is
 // copied there.
 func sentCopy(to types.JID, message *waE2E.Message) *waE2E.Message {

@@ -29,8 +29,15 @@ const (
 	secretSize    = 32 // bytes
 )
 
-// pinDurations are the valid pin durations in seconds: a day, a week and 30 days.
-var pinDurations = []uint32{86_400, 604_800, 2_592_000}
+// problems is a list of defects.
+type problems []string
+
+// addIf adds a defect if wrong is true.
+func (p *problems) addIf(wrong bool, format string, args ...any) {
+	if wrong {
+		*p = append(*p, fmt.Sprintf(format, args...))
+	}
+}
 
 // addProblem appends problems to c.Problem.
 func (c *Content) addProblem(problems ...string) {
@@ -41,7 +48,7 @@ func (c *Content) addProblem(problems ...string) {
 }
 
 // validate records the defects that a user would notice in a message, apart from its file.
-func (c *Content) validate(m *waE2E.Message, inGroup bool) {
+func (c *Content) validate(n *node, m *waE2E.Message, inGroup bool) {
 	outer := m
 	m = unwrap(m)
 	_, inner := body(m)
@@ -68,12 +75,13 @@ func (c *Content) validate(m *waE2E.Message, inGroup bool) {
 	if c.Poll != nil {
 		c.validatePoll(messageSecret(outer))
 	}
-	if pin := m.GetPinInChatMessage(); pin.GetType() == waE2E.PinInChatMessage_PIN_FOR_ALL {
-		if seconds := addOnDuration(outer); !slices.Contains(pinDurations, seconds) {
-			c.addProblem(fmt.Sprintf("a pin for %d seconds: want a messageAddOnDurationInSecs of %v, or its sender alone sees it",
-				seconds, pinDurations))
-		}
+	if c.ViewOnce {
+		c.validateViewOnce(n)
 	}
+	if c.ForwardingScore > 0 && !c.Forwarded {
+		c.addProblem("a forwardingScore without isForwarded")
+	}
+	c.addProblem(linkPreviewProblems(m.GetExtendedTextMessage())...)
 }
 
 func (c *Content) validatePoll(key []byte) {
@@ -94,16 +102,6 @@ func (c *Content) validatePoll(key []byte) {
 	if sorted := slices.Sorted(slices.Values(c.Poll.Options)); len(slices.Compact(sorted)) < len(c.Poll.Options) {
 		c.addProblem("a poll with equal options")
 	}
-}
-
-// addOnDuration returns the declared lifetime, in seconds, of an add-on such as a pin.
-func addOnDuration(m *waE2E.Message) uint32 {
-	for ; m != nil; m = wrapped(m) {
-		if seconds := m.GetMessageContextInfo().GetMessageAddOnDurationInSecs(); seconds > 0 {
-			return seconds
-		}
-	}
-	return 0
 }
 
 // tooLate reports whether an edit or deletion arrived after its time window. The caller holds p.mu.

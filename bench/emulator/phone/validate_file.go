@@ -2,12 +2,15 @@ package phone
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
-	"fmt"
+	"io"
 	"slices"
 	"strings"
 
 	"go.mau.fi/whatsmeow/proto/waE2E"
+
+	"session-manager/bench/emulator/phone/probe"
 )
 
 // Requirements for media files.
@@ -15,69 +18,56 @@ const (
 	voiceType    = "audio/ogg; codecs=opus"
 	waveformSize = 64
 	maxLoudness  = 100
-	maxThumbnail = 10 << 10 // bytes; it is embedded in each device's copy of the message
-	stickerSide  = 512      // pixels
+	stickerSide  = 512 // pixels
 	maxSticker   = 100 << 10
 	maxAnimated  = 500_000
 )
 
+// unplayableAudio lists the formats and codecs of recordings that phones don't play.
+var unplayableAudio = []string{probe.WAV, probe.FLAC, probe.Matroska, "vorbis", "speex"}
+
 // fileProblems returns the defects of a decrypted file and of its declared metadata.
-func fileProblems(m *waE2E.Message, a attachment, found decryptedFile) (out []string) {
-	reportIf := func(wrong bool, format string, args ...any) {
-		if wrong {
-			out = append(out, fmt.Sprintf(format, args...))
-		}
-	}
-	reportIf(a.GetMimetype() == "", "no mimetype")
-	reportIf(a.GetFileLength() != uint64(found.size), "fileLength is %d, and not %d", a.GetFileLength(), found.size)
+func fileProblems(m *waE2E.Message, a attachment, found decryptedFile, content *io.SectionReader, info probe.Info) (out problems) {
+	out.addIf(a.GetMimetype() == "", "no mimetype")
+	out.addIf(a.GetFileLength() != uint64(found.size), "fileLength is %d, and not %d", a.GetFileLength(), found.size)
 	if withThumbnail, ok := a.(interface{ GetJPEGThumbnail() []byte }); ok {
 		out = append(out, thumbnailProblems(withThumbnail.GetJPEGThumbnail())...)
 	}
 	switch v := a.(type) {
 	case *waE2E.ImageMessage:
-		reportIf(len(v.GetJPEGThumbnail()) == 0, "no jpegThumbnail")
+		out.addIf(len(v.GetJPEGThumbnail()) == 0, "no jpegThumbnail")
+		out.addIf(isBlack(bytes.NewReader(v.GetJPEGThumbnail())) && !isBlack(content), blackThumbnail)
 	case *waE2E.VideoMessage:
-		reportIf(len(v.GetJPEGThumbnail()) == 0, "no jpegThumbnail")
-		reportIf(v.GetSeconds() == 0, "a video without seconds")
+		out = append(out, videoProblems(v, unwrap(m).GetPtvMessage() != nil, info)...)
 	case *waE2E.DocumentMessage:
-		reportIf(v.GetFileName() == "", "a document without fileName")
-		reportIf(strings.ContainsAny(v.GetFileName(), `/\`), "a fileName with a folder")
+		out.addIf(v.GetFileName() == "", "a document without fileName")
+		out.addIf(strings.ContainsAny(v.GetFileName(), `/\`), "a fileName with a folder")
 		needsApp := bytes.HasPrefix(found.head, []byte("%PDF-")) || bytes.HasPrefix(found.head, []byte("PK\x03\x04"))
-		reportIf(needsApp && strings.HasSuffix(v.GetMimetype(), "/octet-stream"), "no app opens a document of mimetype %s", v.GetMimetype())
-		reportIf(v.GetCaption() != "" && !hasCaptionWrapper(m), "a caption outside documentWithCaptionMessage")
+		out.addIf(needsApp && strings.HasSuffix(v.GetMimetype(), "/octet-stream"), "no app opens a document of mimetype %s", v.GetMimetype())
+		out.addIf(v.GetCaption() != "" && !hasCaptionWrapper(m), "a caption outside documentWithCaptionMessage")
 	case *waE2E.AudioMessage:
-		reportIf(v.GetSeconds() == 0, "a recording without seconds")
+		out.addIf(v.GetSeconds() == 0, "a recording without seconds")
 		if !v.GetPTT() {
+			out.addIf(slices.Contains(unplayableAudio, info.Format) || slices.Contains(unplayableAudio, info.AudioCodec),
+				"a recording in %s: want aac, mp3, amr, or opus in Ogg", cmp.Or(info.AudioCodec, info.Format))
 			break
 		}
-		reportIf(v.GetMimetype() != voiceType, "a voice note of mimetype %q: want %q", v.GetMimetype(), voiceType)
-		isOpus := bytes.HasPrefix(found.head, []byte("OggS")) && bytes.Contains(found.head, []byte("OpusHead"))
-		reportIf(!isOpus, "a voice note that is no Opus in Ogg")
-		reportIf(len(v.GetWaveform()) != waveformSize, "a waveform of %d bytes: want %d", len(v.GetWaveform()), waveformSize)
+		out.addIf(v.GetMimetype() != voiceType, "a voice note of mimetype %q: want %q", v.GetMimetype(), voiceType)
+		out.addIf(info.Format != probe.Ogg || info.AudioCodec != "opus", "a voice note that is no Opus in Ogg")
+		out.addIf(len(v.GetWaveform()) != waveformSize, "a waveform of %d bytes: want %d", len(v.GetWaveform()), waveformSize)
 		tooLoud := slices.ContainsFunc(v.GetWaveform(), func(loudness byte) bool { return loudness > maxLoudness })
-		reportIf(tooLoud, "a waveform with values above %d", maxLoudness)
+		out.addIf(tooLoud, "a waveform with values above %d", maxLoudness)
 	case *waE2E.StickerMessage:
 		width, height, animated, ok := parseWebP(found.head)
-		reportIf(!ok, "a sticker that is no WebP")
-		reportIf(animated != v.GetIsAnimated(), "isAnimated is %t, and the sticker's own flag %t", v.GetIsAnimated(), animated)
-		reportIf(ok && (width != stickerSide || height != stickerSide),
+		out.addIf(!ok, "a sticker that is no WebP")
+		out.addIf(animated != v.GetIsAnimated(), "isAnimated is %t, and the sticker's own flag %t", v.GetIsAnimated(), animated)
+		out.addIf(ok && (width != stickerSide || height != stickerSide),
 			"a sticker of %d by %d pixels: want %d by %[3]d", width, height, stickerSide)
 		limit := int64(maxSticker)
 		if animated {
 			limit = maxAnimated
 		}
-		reportIf(found.size > limit, "a sticker of %d bytes: want %d at most", found.size, limit)
-	}
-	return out
-}
-
-// thumbnailProblems returns the defects of a thumbnail. A missing thumbnail isn't reported.
-func thumbnailProblems(picture []byte) (out []string) {
-	if len(picture) > 0 && !bytes.HasPrefix(picture, []byte{0xff, 0xd8, 0xff}) {
-		out = append(out, "jpegThumbnail is no JPEG")
-	}
-	if len(picture) > maxThumbnail {
-		out = append(out, fmt.Sprintf("jpegThumbnail of %d bytes: want %d at most", len(picture), maxThumbnail))
+		out.addIf(found.size > limit, "a sticker of %d bytes: want %d at most", found.size, limit)
 	}
 	return out
 }

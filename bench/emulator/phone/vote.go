@@ -51,8 +51,64 @@ func (p *Phone) pollOf(key messageKey) *Poll {
 
 // ownPoll returns a poll that the phone has sent, or nil. The caller holds p.mu.
 func (p *Phone) ownPoll(key messageKey) *Poll {
-	if m := p.sent[key.id]; m != nil && key.sender == p.self.LID.User {
-		return contentOf(m.message, p.numberOf).Poll
+	if !p.hasSent(key) {
+		return nil
 	}
-	return nil
+	poll := contentOf(p.sent[key.id].message, p.numberOf).Poll
+	if poll != nil {
+		poll.Votes = p.sent[key.id].votes
+	}
+	return poll
+}
+
+// withVote returns a copy of the poll in which a person's vote replaces their earlier one.
+func (p Poll) withVote(by string, hashes [][]byte) *Poll {
+	p.Votes = slices.DeleteFunc(slices.Clone(p.Votes), func(v Vote) bool { return v.From == by })
+	if chosen := p.chosen(hashes); len(chosen) > 0 {
+		p.Votes = append(p.Votes, Vote{From: by, Options: chosen})
+	}
+	p.Tally = nil
+	for _, vote := range p.Votes {
+		for _, option := range vote.Options {
+			if p.Tally == nil {
+				p.Tally = make(map[string]int)
+			}
+			p.Tally[option]++
+		}
+	}
+	return &p
+}
+
+// chosen returns the options that match a vote's hashes.
+func (p *Poll) chosen(hashes [][]byte) []string {
+	var out []string
+	for _, option := range p.Options {
+		sum := sha256.Sum256([]byte(option))
+		if slices.ContainsFunc(hashes, func(h []byte) bool { return string(h) == string(sum[:]) }) {
+			out = append(out, option)
+		}
+	}
+	return out
+}
+
+// voteProblems returns the defects of a vote in the poll.
+func (p *Poll) voteProblems(hashes [][]byte) (out problems) {
+	chosen := len(p.chosen(hashes))
+	out.addIf(chosen < len(hashes), "a vote for an unknown or repeated option")
+	out.addIf(p.Selectable > 0 && chosen > p.Selectable, "a vote for %d options: want %d at most", chosen, p.Selectable)
+	return out
+}
+
+// countOwnPollVote counts a vote if it is in a poll that the phone has sent. The vote's entry gets the poll, with this vote alone and
+// the tally of all. The caller holds p.mu.
+func (p *Phone) countOwnPollVote(c *change, entry *Message) {
+	poll := p.ownPoll(c.target)
+	if poll == nil {
+		return
+	}
+	entry.addProblem(poll.voteProblems(c.chosen)...)
+	poll = poll.withVote(entry.From, c.chosen)
+	p.sent[c.target.id].votes = poll.Votes
+	poll.Votes = []Vote{{From: entry.From, Options: poll.chosen(c.chosen)}}
+	entry.Poll = poll
 }

@@ -67,10 +67,10 @@ type SendRequest struct {
 	Encrypted bool `json:"encrypted,omitempty"`
 	// Seconds is the duration of a pin: 86400, 604800 (the default) or 2592000.
 	Seconds uint32 `json:"seconds,omitempty"`
-	// Button is the ID of the button to tap. NativeFlow responds with an interactiveResponseMessage instead of a
-	// templateButtonReplyMessage.
-	Button     string `json:"button,omitempty"`
-	NativeFlow bool   `json:"native_flow,omitempty"`
+	// Button is the ID of the button to tap. Template responds with a templateButtonReplyMessage instead of an
+	// interactiveResponseMessage. Clients must expect both.
+	Button   string `json:"button,omitempty"`
+	Template bool   `json:"template,omitempty"`
 	// Emoji is the reaction. Empty removes it.
 	Emoji string `json:"emoji,omitempty"`
 	// Sender is the phone number of the target message's author, needed if the phone doesn't have that message. It

@@ -22,6 +22,7 @@ const (
 	KindMissed        = "missed_devices" // a message omitted some of the recipient's devices
 	KindInbox         = "inbox"          // a phone decrypted a message
 	KindCopy          = "copy"           // a phone received a message again
+	KindHidden        = "hidden"         // a phone acknowledged a message without displaying it; Detail is the reason
 	KindUndecryptable = "undecryptable"  // a phone couldn't decrypt a message
 	KindFork          = "ratchet_fork"   // a device used outdated ratchet state
 	KindGap           = "ratchet_gap"    // counters were skipped, which is harmless

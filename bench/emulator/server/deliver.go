@@ -53,7 +53,7 @@ func (m *envelope) name() string {
 // content returns the children of one device's copy: its ciphertexts, the sender's identity if a ciphertext starts a
 // session, and other nodes such as <meta> and <reporting>.
 func (m *envelope) content(to types.JID, ciphertexts ...*node) []node {
-	if to.Device != 0 && stanza.Text(m.node, "view_once") == "true" {
+	if to.Device != 0 && stanza.IsViewOnce(m.node) {
 		return []node{{Tag: "unavailable", Attrs: attrs{"type": "view_once"}}} // only phones receive view-once content
 	}
 	var out []node

@@ -39,6 +39,9 @@ func (s *Server) receiveMessage(c *conn, d *device, n *node) {
 	}
 	code := cmp.Or(s.nackLocked(m), s.reachoutLocked(m))
 	if code == 0 {
+		code = s.buttonsLocked(m)
+	}
+	if code == 0 {
 		code = s.quotaLocked(m)
 	}
 	if code == 0 {

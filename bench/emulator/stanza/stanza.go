@@ -118,3 +118,13 @@ func Encodable(n *Node) bool {
 	}
 	return false
 }
+
+// IsViewOnce reports whether a message stanza declares view-once content.
+func IsViewOnce(n *Node) bool {
+	for _, meta := range n.GetChildrenByTag("meta") {
+		if Text(&meta, "view_once") == "true" {
+			return true
+		}
+	}
+	return false
+}
