@@ -35,7 +35,7 @@ func TestMessageChangesReachTheSession(t *testing.T) {
 			if got.code != http.StatusOK || !strings.HasPrefix(got.body, `{"ok":true,"message_id":"3EB0ID","timestamp":"`) {
 				t.Fatalf("%s %s: %d %s", row.method, row.path, got.code, got.body)
 			}
-			if m := sent[len(sent)-1]; m.Change == nil || *m.Change != row.want || m.Text != row.text || m.To != "5491100000002" || m.Key != "k" {
+			if m := sent[len(sent)-1]; !reflect.DeepEqual(m.Change, &row.want) || m.Text != row.text || m.To != "5491100000002" || m.Key != "k" {
 				t.Errorf("%s %s: %+v, %+v", row.method, row.path, m, m.Change)
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"database/sql"
 	"fmt"
 	"maps"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -55,6 +56,10 @@ func TestUpgradeFrom03a8744c(t *testing.T) {
 	t.Run("cluster under load", func(t *testing.T) {
 		t.Parallel()
 		upgradeUnderLoad(t, previous, current)
+	})
+	t.Run("new message types wait for a new owner", func(t *testing.T) {
+		t.Parallel()
+		sendNewTypesToOldOwner(t, previous, current)
 	})
 	t.Run("single node on SQLite", func(t *testing.T) {
 		t.Parallel()
@@ -138,6 +143,34 @@ func upgradeUnderLoad(t *testing.T, previous, current string) {
 	f.wantShownOnce(c.sent)
 	t.Logf("%d texts sent, %d received", len(c.sent), len(c.incoming))
 	f.wantNoViolations(0)
+}
+
+// sendNewTypesToOldOwner checks that a new node doesn't forward what an old owner would send only in part, or reject for good.
+func sendNewTypesToOldOwner(t *testing.T, previous, current string) {
+	t.Helper()
+	f := startClusterWith(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{rebalanceRate, "0"}}, previous)
+	c := f.accounts[0]
+	upgrade := func(n *cluster.Node) {
+		_, err := n.Terminate(testCtx(t))
+		f.must(err)
+		n.SetProgram(current)
+		f.must(n.Start(testCtx(t)))
+	}
+	old, upgraded := f.owner(c), f.nonOwner(c)
+	upgrade(upgraded)
+	f.send(f.Client(old), c, "plain")
+	text := object{"to": f.ana, "message": "See https://example.com", "link_preview": object{"title": "Example"}}
+	album := albumOf(f.ana, 2)
+	for _, body := range []object{text, album} {
+		f.mustDo(upgraded, "POST", "/send", c, body, http.StatusServiceUnavailable, nil)
+	}
+	f.mustDo(upgraded, "POST", "/messages/3EB0/pin", c, object{"chat": f.ana}, http.StatusServiceUnavailable, nil)
+	upgrade(old)
+	_, err := f.Client().WaitReady(testCtx(t), c)
+	f.must(err)
+	f.mustDo(upgraded, "POST", "/send", c, text, http.StatusOK, nil)
+	f.waitAlbum(f.mustSendAlbum(upgraded, album))
+	f.wantShownOnce([]string{"See https://example.com"})
 }
 
 // runInSequence runs a single node with each program in turn, on the same store. The account must stay paired, and idempotency keys that

@@ -44,6 +44,7 @@ func (r *Fields) album(req *call.Request, m *account.Message) {
 			r.Fail("items[%d]: %s", i, item.Problem)
 			return
 		}
+		file.Mimetype = "" // unused for these types, and known only if the data wasn't streamed, so it must not affect the hash
 		m.Album = append(m.Album, account.AlbumItem{File: *file, Caption: caption})
 	}
 	if len(uploaded) > 0 {

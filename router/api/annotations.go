@@ -2,6 +2,7 @@ package api
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -52,6 +53,9 @@ func (r *Fields) choices() *account.Choices {
 		option := account.Option{ID: o.digits("id"), Title: o.digits("title"), Description: o.Text("description")}
 		if option.ID == "" || strings.TrimSpace(option.Title) == "" || isLong(option.ID) || isLong(option.Title) || isLong(option.Description) {
 			o.Fail("id and title must be 1 to %[1]d characters, and description at most %[1]d", account.MaxTitle)
+		}
+		if choices.Native && slices.ContainsFunc(choices.Options, func(other account.Option) bool { return other.ID == option.ID }) {
+			o.Fail("each native button needs its own id")
 		}
 		if o.Problem != "" {
 			c.Fail("options: %s", o.Problem)

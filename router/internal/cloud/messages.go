@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -112,11 +113,11 @@ func (h *Handler) send(req *call.Request, route string, m message, args []call.A
 	if c, ok := m["choices"].(account.Choices); ok && c.Kind == account.ButtonChoices {
 		args = append(args, call.Arg{Name: call.SharedNumbering, Value: "1"})
 	}
-	autoType := m["type"] == ""
-	if autoType {
-		m["type"] = "voice"
+	autoType, firstArgs := m["type"] == "", args
+	if autoType { // with conversion, any sound would become a voice note
+		m["type"], firstArgs = "voice", append(slices.Clone(args), call.Arg{Name: call.Unconverted, Value: "1"})
 	}
-	resp := h.native(req, route, m, args...)
+	resp := h.native(req, route, m, firstArgs...)
 	// nothing was sent, or an earlier attempt sent it as audio
 	if autoType && (hasCode(&resp, codes.MediaUnsupported) || hasCode(&resp, codes.KeyReused)) {
 		m["type"] = "audio"

@@ -212,7 +212,10 @@ func TestAudioWithoutAType(t *testing.T) {
 		n := fakeAPI{responses: map[string][]call.Response{"POST /send": {req.Reject(first), sentTo("A", chat, ana, "")}}}
 		resp := n.handler().Messages(t.Context(), req)
 		if resp.Status != 200 || len(n.calls) != 2 || !strings.Contains(n.calls[0], `"voice"`) || !strings.Contains(n.calls[1], `"audio"`) {
-			t.Errorf("%s: %d %s, %q", first.Name, resp.Status, resp.Body, n.calls)
+			t.Fatalf("%s: %d %s, %q", first.Name, resp.Status, resp.Body, n.calls)
+		}
+		if !strings.Contains(n.calls[0], call.Unconverted) || strings.Contains(n.calls[1], call.Unconverted) {
+			t.Errorf("got %q, want conversion to be off for the voice note only", n.calls)
 		}
 	}
 }

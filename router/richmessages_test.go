@@ -1,0 +1,108 @@
+package router
+
+import (
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+
+	"session-manager/node/account"
+)
+
+const (
+	anyFile  = `"file":{"url":"https://example.com/a"}`
+	anyItem  = `{"type":"image",` + anyFile + `}`
+	aButton  = `{"id":"a","title":"A"}`
+	toPerson = `{"to":"5491100000002",`
+)
+
+func TestInvalidRichMessagesAreRejected(t *testing.T) {
+	t.Parallel()
+	r := startOwner(t, nil)
+	items := func(list string) string { return `"type":"album","items":[` + list + `]` }
+	native := func(options string) string {
+		return `"choices":{"kind":"buttons","native":true,"options":[` + options + `]}`
+	}
+	long := `{"type":"image","file":{"data":"` + strings.Repeat("QUJD", 20_000) + `"}}` // long enough to be streamed to disk
+	for fields, want := range map[string]string{
+		items(anyItem): "with 2 to 30 entries",
+		items(strings.Repeat(anyItem+",", 30) + anyItem):                            "with 2 to 30 entries",
+		items(anyItem + `,{"type":"document",` + anyFile + `}`):                     "items[1]: type must be image or video",
+		items(anyItem + `,{"type":"image"}`):                                        "items[1]: file must be",
+		items(long + `,{"type":"image","file":{"data":"!"}}`):                       "data is not base64",
+		items(long + `,{"type":"image","file":{"data":"QUJD","url":"http://a.b"}}`): "more files than items",
+		items(long+","+anyItem) + `,"file":{"data":"QUJD"}`:                         "either one file or the files of an album",
+		items(anyItem+","+anyItem) + `,"view_once":true`:                            "view_once can be set only",
+		items(anyItem+","+anyItem) + `,"caption":"a"`:                               "There is no field caption",
+		`"type":"document","view_once":true,` + anyFile:                             "view_once can be set only",
+		`"type":"image","convert":"no",` + anyFile:                                  "convert must be true or false",
+		`"type":"video_note","caption":"a",` + anyFile:                              "shows no caption",
+		`"type":"image",` + anyFile + "," + native(aButton):                         "only with a text",
+		`"message":"a",` + native(strings.Repeat(aButton+",", 3)+aButton):           "at most 3 options",
+		`"message":"a","link_preview":{"url":"https://example.com"}`:                "url must appear in message",
+		`"message":"a",` + native(aButton+","+aButton):                              "its own id",
+		`"message":"a","link_preview":{"description":"b"}`:                          "title is required",
+		`"message":"a","link_preview":{"title":"b","image":"ftp://a"}`:              "link_preview: image: url",
+	} {
+		got := fetch(t, "POST", "http://"+r.public+"/send", toPerson+fields+"}", cliente)
+		if got.code != http.StatusBadRequest || !strings.Contains(got.body, want) {
+			t.Errorf("%.200s: got %d %s, want %q", fields, got.code, got.body, want)
+		}
+	}
+	if sent := r.fixture.session.(*fakeSession).messages(); len(sent) != 0 {
+		t.Errorf("sent %+v", sent)
+	}
+}
+
+func TestLinkPreviewDoesNotChangeTheHash(t *testing.T) {
+	t.Parallel()
+	const text = toPerson + `"message":"https://example.com"`
+	plain := lastSent(t, "POST", "/send", text+"}")
+	for value, wantPreview := range map[string]bool{`true`: true, `{"title":"a"}`: true, `false`: false, `"yes"`: false} {
+		m := lastSent(t, "POST", "/send", text+`,"link_preview":`+value+"}")
+		if m.BodyHash != plain.BodyHash || (m.LinkPreview != nil) != wantPreview {
+			t.Errorf("%s: got %+v", value, m)
+		}
+	}
+}
+
+func TestPreviewImageAcceptsADataURL(t *testing.T) {
+	t.Parallel()
+	m := lastSent(t, "POST", "/send", toPerson+`"message":"a","link_preview":{"title":"a","image":"data:image/png;base64,QUJD"}}`)
+	image := m.LinkPreview.Image
+	if got, err := io.ReadAll(io.NewSectionReader(image.Content, 0, image.Size)); err != nil || string(got) != "ABC" {
+		t.Errorf("got %q, %v", got, err)
+	}
+}
+
+func TestRichMessagesAreNotForwardedToAnOlderOwner(t *testing.T) {
+	t.Parallel()
+	owner := startOwner(t, nil)
+	w := newFixture()
+	w.locations[51] = account.OwnerLocation{Owner: "n2", Address: owner.peer, Missing: account.RichMessages}
+	r := start(t, w, nil)
+	forwarded := 0
+	for fields, want := range map[string]int{
+		`"message":"a"`:                                            200,
+		`"message":"a","link_preview":false`:                       200,
+		`"type":"image",` + anyFile:                                200,
+		`"message":"a","link_preview":true`:                        503,
+		`"type":"image","view_once":true,` + anyFile:               503,
+		`"type":"video","convert":false,` + anyFile:                503,
+		`"type":"gif",` + anyFile:                                  503,
+		`"type":"video_note",` + anyFile:                           503,
+		`"type":"album","items":[` + anyItem + "," + anyItem + `]`: 503,
+		`"message":"a","choices":{"kind":"buttons","native":true,"options":[` + aButton + `]}`: 503,
+	} {
+		got := fetch(t, "POST", "http://"+r.public+"/send", toPerson+fields+"}", cliente)
+		if got.code != want || want == 503 && got.header.Get("Retry-After") == "" {
+			t.Errorf("%s: got %d %s, want %d", fields, got.code, got.body, want)
+		}
+		if want == 200 {
+			forwarded++
+		}
+	}
+	if sent := owner.fixture.session.(*fakeSession).messages(); len(sent) != forwarded {
+		t.Errorf("the owner got %d messages, want %d", len(sent), forwarded)
+	}
+}
