@@ -112,8 +112,9 @@ func TestRequestFieldsAreDocumented(t *testing.T) {
 		t.Errorf("calls.txt names the Go types %v", types)
 	}
 	for calls, body := range map[string]any{
-		"POST /phones/{n}/(messages|react|edit|revoke|vote|pin|unpin|tap)": phone.SendRequest{}, "POST /phones/{n}/(react|read)": phone.ReadRequest{},
-		"POST /phones/{n}/typing": phone.Typing{}, "POST /phones/{n}/media": phone.ReuploadPolicy{},
+		"POST /phones/{n}/(messages|react|edit|revoke|vote|pin|unpin|tap)": phone.SendRequest{},
+		"POST /phones/{n}/(react|read)":                                    phone.ReadRequest{},
+		"POST /phones/{n}/typing":                                          phone.Typing{}, "POST /phones/{n}/media": phone.ReuploadPolicy{},
 		"POST /phones/{n}/timer":         phone.TimerRequest{},
 		"POST /phones/{n}/(call|hangup)": phone.CallRequest{}, "PATCH /groups/{jid}": server.GroupChange{}, "POST /devices": server.LinkRequest{},
 		"POST /phones/{n}/profile": server.Profile{}, "POST /phones/{n}/contacts": phone.AddressBookEntry{},
