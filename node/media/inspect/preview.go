@@ -5,7 +5,7 @@ import (
 	"io"
 )
 
-// previewQuality is the JPEG quality that Preview uses. It yields about 2 KB for a photograph of 72 pixels.
+// previewQuality is the JPEG quality that Preview uses.
 const previewQuality = 75
 
 var previewFormats = pictureFormats{[]string{"image/jpeg", "image/png", "image/gif", "image/webp"}, "JPEG, PNG, GIF or WebP"}
