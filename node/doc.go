@@ -7,7 +7,7 @@
 //   - session runs one WhatsApp account: it connects, sends and receives.
 //   - store is the database that all nodes share. It holds credentials and events, and rejects writes from a former owner.
 //   - events delivers stored events to streams and webhooks, and lists chats.
-//   - media inspects, buffers, caches, uploads and downloads files.
+//   - media inspects, converts, buffers, caches, uploads and downloads files.
 //
 // The trees session, store and events don't import each other. Each declares the interfaces that it needs, using the types in
 // these shared packages:

@@ -21,13 +21,18 @@ type Type string
 
 // The types that callers can ask for.
 const (
-	Image    Type = "image"
-	Video    Type = "video"
-	Document Type = "document"
-	Sticker  Type = "sticker"
-	Audio    Type = "audio"
-	Voice    Type = "voice" // a recording, shown with its waveform
+	Image     Type = "image"
+	Video     Type = "video"
+	Document  Type = "document"
+	Sticker   Type = "sticker"
+	Audio     Type = "audio"
+	Voice     Type = "voice"      // a recording, shown with its waveform
+	GIF       Type = "gif"        // a video that loops without sound
+	VideoNote Type = "video_note" // a short square video, shown in a circle
 )
+
+// IsVideo reports whether files of this type are videos.
+func (t Type) IsVideo() bool { return t == Video || t == GIF || t == VideoNote }
 
 // Options holds what the caller has declared about a file.
 type Options struct {
@@ -49,6 +54,7 @@ type Info struct {
 	Thumbnail     []byte        // JPEG, below 5 KB; nil: none
 	Waveform      []byte        // 64 values from 0 to 100, for Ogg Opus; nil: none
 	Animated      bool          // for stickers
+	Pages         int           // for PDF documents; 0 if unknown
 }
 
 // RejectedError explains why a file can't be sent as the requested type, and which formats are accepted. Its text is
@@ -62,13 +68,10 @@ const maxInlineSize = 16 << 20
 
 // File inspects size bytes of f. The error is a RejectedError, the context's error, or a read error of f.
 func File(ctx context.Context, f io.ReaderAt, size int64, opts Options) (Info, error) {
-	if size <= 0 {
-		return Info{}, RejectedError("the file is empty")
-	}
 	in := io.NewSectionReader(contextReaderAt{ctx, f}, 0, size)
-	head := make([]byte, min(size, 3072)) // the most that package mimetype examines
-	if _, err := in.ReadAt(head, 0); err != nil && !errors.Is(err, io.EOF) {
-		return Info{}, fmt.Errorf("reading the file: %w", err)
+	head, err := readHead(in)
+	if err != nil {
+		return Info{}, err
 	}
 	detected := mimetype.Detect(head)
 	c := readContent(in, detected)
@@ -86,6 +89,9 @@ func File(ctx context.Context, f io.ReaderAt, size int64, opts Options) (Info, e
 	var rejection error
 	if t == Document {
 		info.Filename, info.Mimetype, rejection = labelDocument(in, formatOfContent(in, head, detected, c), opts)
+		if c.mimetype == "application/pdf" {
+			info.Pages = pdfPages(ctx, in)
+		}
 	} else if info.Thumbnail == nil { // an image that decodes is intact
 		if rejection = c.checkIntact(in); rejection != nil && opts.Type == "" {
 			opts.Type = Document // the only way to send a broken file
@@ -102,6 +108,18 @@ func File(ctx context.Context, f io.ReaderAt, size int64, opts Options) (Info, e
 		return Info{}, err
 	}
 	return info, nil
+}
+
+// readHead returns as much of a file as package mimetype examines.
+func readHead(in *io.SectionReader) ([]byte, error) {
+	if in.Size() <= 0 {
+		return nil, RejectedError("the file is empty")
+	}
+	head := make([]byte, min(in.Size(), 3072))
+	if _, err := in.ReadAt(head, 0); err != nil && !errors.Is(err, io.EOF) {
+		return nil, fmt.Errorf("reading the file: %w", err)
+	}
+	return head, nil
 }
 
 // contextReaderAt fails once its context ends, which is the only way to stop a decoder.

@@ -42,6 +42,37 @@ func (s *Spool) Open(owner string) (*File, error) {
 	}
 }
 
+// OpenOnDisk is like Open, for a file that is shared with another process.
+func (s *Spool) OpenOnDisk(owner string) (*File, error) {
+	f := &File{spool: s, owner: owner}
+	return f, f.create()
+}
+
+// Disk returns the underlying file of a File from OpenOnDisk. After another process has written to it, call Refresh.
+func (f *File) Disk() *os.File { return f.disk }
+
+// Refresh updates the size of a File from OpenOnDisk, and reserves the space for it. It fails with ErrFull if there isn't enough.
+func (f *File) Refresh() error {
+	info, err := f.disk.Stat()
+	if err != nil {
+		return err
+	}
+	f.mu.Lock()
+	f.size = info.Size()
+	f.mu.Unlock()
+	return f.reserveUpTo(info.Size())
+}
+
+func (f *File) reserveUpTo(end int64) error {
+	for end > f.reserved {
+		if err := f.spool.reserve(f.owner, reserveStep); err != nil {
+			return err
+		}
+		f.reserved += reserveStep
+	}
+	return nil
+}
+
 // create creates the file on disk and unlinks it.
 func (f *File) create() error {
 	disk, err := os.CreateTemp(f.spool.dir, "media-*")
@@ -71,11 +102,8 @@ func (f *File) Write(b []byte) (int, error) { return f.WriteAt(b, f.size) }
 // WriteAt writes b at an offset. Any error wraps ErrFull.
 func (f *File) WriteAt(b []byte, offset int64) (int, error) {
 	end := offset + int64(len(b))
-	for end > f.reserved {
-		if err := f.spool.reserve(f.owner, reserveStep); err != nil {
-			return 0, err
-		}
-		f.reserved += reserveStep
+	if err := f.reserveUpTo(end); err != nil {
+		return 0, err
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()

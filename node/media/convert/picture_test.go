@@ -1,0 +1,114 @@
+package convert
+
+import (
+	"bytes"
+	"encoding/binary"
+	"hash/crc32"
+	"path/filepath"
+	"testing"
+
+	_ "golang.org/x/image/webp"
+
+	"session-manager/node/media/inspect"
+)
+
+const oneFrame = "-frames:v 1 "
+
+func TestPicturesAreConverted(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		input string
+		as    inspect.Type
+		want  string
+	}{
+		{halves + oneFrame + "photo.webp", inspect.Image, "64x48 red blue"},
+		{transparent + oneFrame + "logo.webp", inspect.Image, "64x48 white blue"},
+		{halves + "animated.gif", inspect.Image, "64x48 red blue"},
+		{halves + oneFrame + "-vf scale=3000:30 wide.bmp", inspect.Image, "2560x26 red blue"},
+		{halves + oneFrame + "photo.jpg", inspect.Sticker, "512x512 transparent blue"},
+		{halves + oneFrame + "still.gif", inspect.Sticker, "512x512 transparent blue"},
+		{transparent + oneFrame + "-vf scale=64:64 logo.png", inspect.Sticker, "512x512 transparent blue"},
+		{halves + oneFrame + "-vf scale=600:600 large.webp", inspect.Sticker, "512x512 red blue"},
+	} {
+		t.Run(lastWord(c.input), func(t *testing.T) {
+			t.Parallel()
+			f, out := prepare(t, newConverter(t), request(generate(t, c.input), c.as))
+			if got := corners(t, out); got != c.want || f.Info.Type != c.as || f.Info.Animated {
+				t.Errorf("got %s, %+v; want %s", got, f.Info, c.want)
+			}
+		})
+	}
+}
+
+func TestStickerQualityIsLoweredUntilItFits(t *testing.T) {
+	t.Parallel()
+	noise := generate(t, "-f lavfi -i color=gray:512x512,noise=alls=50 "+oneFrame+"noise.png")
+	if first := generate(t, "-i "+save(t, "noise.png", noise)+" "+stillSticker[0]+" first.webp"); len(first) <= 100<<10 {
+		t.Fatalf("the first attempt already fits, with %d bytes", len(first))
+	}
+	if _, out := prepare(t, newConverter(t), request(noise, inspect.Sticker)); len(out) > 100<<10 {
+		t.Errorf("got %d bytes", len(out))
+	}
+}
+
+func TestAnimationsBecomeAnimatedStickers(t *testing.T) {
+	t.Parallel()
+	c := newConverter(t)
+	if f, _ := prepare(t, c, request(generate(t, moving+"-t 0.6 a.gif"), inspect.Sticker)); !f.Info.Animated || f.Info.Width != 512 {
+		t.Errorf("got %+v", f.Info)
+	}
+	wantRejection(t, c, request(generate(t, moving+"-c:v libwebp_anim small.webp"), inspect.Sticker), "animated WebP")
+}
+
+func TestHEICIsConverted(t *testing.T) {
+	t.Parallel()
+	c := newConverter(t)
+	photo := save(t, "photo.png", generate(t, halves+oneFrame+"-vf scale=128:96 photo.png"))
+	logo := save(t, "logo.png", generate(t, transparent+oneFrame+"-vf scale=128:96 logo.png"))
+	for want, inputs := range map[string][]string{"128x96 red blue": {photo}, "128x96 white blue": {logo}} {
+		path := filepath.Join(t.TempDir(), "a.heic")
+		tool(t, "heif-enc", append([]string{"-o", path}, inputs...)...)
+		if _, out := prepare(t, c, request(load(t, path), inspect.Image)); corners(t, out) != want {
+			t.Errorf("got %s, want %s", corners(t, out), want)
+		}
+	}
+	path := filepath.Join(t.TempDir(), "several.heic")
+	tool(t, "heif-enc", "-o", path, photo, photo)
+	if _, out := prepare(t, c, request(load(t, path), inspect.Image)); corners(t, out) != "128x96 red blue" {
+		t.Errorf("several images: got %s", corners(t, out))
+	}
+	c.Programs.HEIF = ""
+	wantRejection(t, c, request(load(t, path), inspect.Image), "needs ffmpeg and heif-convert")
+}
+
+// withEXIF returns a JPEG that must be turned clockwise, and that has a GPS directory.
+func withEXIF(jpeg []byte) []byte {
+	const tiff = "MM\x00\x2a\x00\x00\x00\x08\x00\x02" + "\x01\x12\x00\x03\x00\x00\x00\x01\x00\x06\x00\x00" +
+		"\x88\x25\x00\x04\x00\x00\x00\x01\x00\x00\x00\x26\x00\x00\x00\x00" +
+		"\x00\x01\x00\x12\x00\x02\x00\x00\x00\x04GPS\x00\x00\x00\x00\x00"
+	segment := binary.BigEndian.AppendUint16([]byte("\xff\xd8\xff\xe1"), uint16(len(tiff)+8))
+	return append(append(segment, "Exif\x00\x00"+tiff...), jpeg[2:]...)
+}
+
+func TestPhotosStayUprightAndLoseTheirLocation(t *testing.T) {
+	t.Parallel()
+	c, photo := newConverter(t), withEXIF(generate(t, halves+oneFrame+"photo.jpg"))
+	if _, out := prepare(t, c, request(photo, inspect.Sticker)); corners(t, out) != "512x512 transparent transparent" {
+		t.Errorf("the sticker is %s, want it padded at the sides", corners(t, out))
+	}
+	c.Programs = Programs{}
+	if f, out := prepare(t, c, request(photo, inspect.Image)); bytes.Contains(out, []byte("GPS")) || f.Info.Width != 48 {
+		t.Errorf("the location is at %d, and the width is %d", bytes.Index(out, []byte("GPS")), f.Info.Width)
+	}
+}
+
+func TestHugePicturesAreRejected(t *testing.T) {
+	t.Parallel()
+	file := generate(t, halves+oneFrame+"a.png")
+	binary.BigEndian.PutUint32(file[16:], 30_000)
+	binary.BigEndian.PutUint32(file[20:], 30_000)
+	binary.BigEndian.PutUint32(file[29:], crc32.ChecksumIEEE(file[12:29]))
+	for _, as := range []inspect.Type{inspect.Image, inspect.Sticker} {
+		wantRejection(t, newConverter(t), request(file, as), "too large at 30000x30000 pixels")
+	}
+}
