@@ -6,6 +6,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -69,6 +71,26 @@ func TestUnitReadsItsSecrets(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	must(t, p.Start(ctx))
+}
+
+// systemd kills a process that makes a call outside its filter, and @system-service lacks those that package confine needs.
+func TestUnitAllowsLandlock(t *testing.T) {
+	t.Parallel()
+	var allowed []string
+	for line := range strings.Lines(read(t, "session-manager.service")) {
+		if calls, ok := strings.CutPrefix(line, "SystemCallFilter="); ok {
+			allowed = append(allowed, strings.Fields(calls)...)
+		}
+	}
+	calls := regexp.MustCompile(`SYS_(LANDLOCK_\w+)`).FindAllStringSubmatch(read(t, "../node/media/confine/landlock.go"), -1)
+	if len(calls) == 0 {
+		t.Fatal("package confine makes no Landlock calls; the pattern is out of date")
+	}
+	for _, call := range calls {
+		if name := strings.ToLower(call[1]); !slices.Contains(allowed, name) {
+			t.Errorf("SystemCallFilter lacks %s", name)
+		}
+	}
 }
 
 // loadCredential copies a file, or each file in a directory, as LoadCredential= does.

@@ -56,6 +56,7 @@ var serveDocs = map[string]valueDoc{
 	"--media-space":           {"SIZE", "Disk space for files in transit. It must be at least twice --media-max.", ""},
 	"--media-cache":           {"SIZE", "Disk space for caching downloaded files. 0 turns the cache off.", ""},
 	"--media-dir":             {"DIR", "Directory for files in transit and the cache. Files are stored unencrypted.", "--data"},
+	"--ffmpeg":                {"FILE", "The ffmpeg program that converts outgoing files, or off.", "ffmpeg on PATH, if installed"},
 	"--files-allow-private":   {"", "Allow sending files from private URLs. Any key with the send scope can then read them.", ""},
 
 	"--peer-tls-cert-file":         {"FILE", "This node's server and client certificate for TLS between nodes (PEM).", ""},

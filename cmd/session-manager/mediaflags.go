@@ -1,12 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 
 	"github.com/dustin/go-humanize"
 
 	"session-manager/cmd/session-manager/internal/app"
+	"session-manager/node/media/convert"
 )
 
 // byteSize is a flag value such as 100MB.
@@ -48,6 +50,17 @@ func (f *mediaFlags) check(*app.Options) error {
 		return fmt.Errorf("--media-max: must be between 1MiB and 2000MiB, got %s", humanize.IBytes(uint64(f.Max)))
 	case f.Space < 2*f.Max:
 		return fmt.Errorf("--media-space: must be at least twice --media-max, got %s", humanize.Bytes(uint64(f.Space)))
+	}
+	return nil
+}
+
+// findConverters locates ffmpeg and its companions. They are optional unless --ffmpeg names a program.
+func (c *serveCmd) findConverters(o *app.Options) (err error) {
+	if c.FFmpeg == "off" {
+		return nil
+	}
+	if o.Media.Converters, err = convert.Find(cmp.Or(c.FFmpeg, "ffmpeg")); err != nil && c.FFmpeg != "" {
+		return fmt.Errorf("--ffmpeg: %w", err)
 	}
 	return nil
 }

@@ -77,6 +77,7 @@ type serveCmd struct {
 	Webhook      webhookFlags  `group:"events" embed:"" prefix:"webhook-"`
 	Media        mediaFlags    `group:"events" embed:"" prefix:"media-"`
 	FilesPrivate bool          `group:"events" name:"files-allow-private"`
+	FFmpeg       string        `group:"events" name:"ffmpeg"`
 
 	PeerAdvertise     string        `group:"nodes"`
 	GossipAdvertise   string        `group:"nodes"`
@@ -166,7 +167,7 @@ func (c *serveCmd) options(s streams) (app.Options, error) {
 	o.Timing.TTL = c.LeaseTTL
 	for _, check := range []func(*app.Options) error{
 		c.checkEmulator, c.checkAddresses, c.loadSecrets, c.TLS.load, c.configureEtcd, c.checkStore, c.configureWhatsApp, c.checkLimits,
-		c.Media.check, c.checkTiming, c.configureLoopbackWebhooks,
+		c.Media.check, c.findConverters, c.checkTiming, c.configureLoopbackWebhooks,
 	} {
 		if err := check(&o); err != nil {
 			return app.Options{}, err

@@ -17,6 +17,7 @@ import (
 	wastore "go.mau.fi/whatsmeow/store"
 
 	"session-manager/node/lib/netguard"
+	"session-manager/node/media/convert"
 	"session-manager/node/media/spool"
 	"session-manager/node/ownership"
 	"session-manager/node/session/internal/conn"
@@ -51,6 +52,7 @@ type Config struct {
 	Spool            *spool.Spool       // temporary storage for attachments; defaults to a spool in Dir
 	MaxFileSize      int64              // maximum file size in bytes; defaults to 100 MB
 	CacheSize        int64              // size in bytes of the cache of received files in Dir; 0 disables it
+	Converters       convert.Programs   // programs that convert outgoing files; optional
 }
 
 // MaxReconnections is the default of Config.MaxReconnections. The API calls it max_reconnection_attempts.
@@ -93,7 +95,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	}
 	node := &conn.Node{Guard: cfg.ProxyGuard, PublicURL: cfg.PublicURL, KeepAlives: conn.NewKeepAliveSchedule()}
 	files, err := media.NewShared(node, media.Config{
-		Dir: cfg.Dir, Spool: cfg.Spool, MaxSize: cfg.MaxFileSize, CacheSize: cfg.CacheSize, Guard: cfg.FileGuard,
+		Dir: cfg.Dir, Spool: cfg.Spool, MaxSize: cfg.MaxFileSize, CacheSize: cfg.CacheSize, Guard: cfg.FileGuard, Converters: cfg.Converters,
 	})
 	if err != nil {
 		return nil, err

@@ -16,6 +16,7 @@ import (
 	"session-manager/node/cluster/reconcile"
 	"session-manager/node/events/webhook"
 	"session-manager/node/lib/certificate"
+	"session-manager/node/media/convert"
 	"session-manager/node/ownership"
 	"session-manager/node/session/webversion"
 	"session-manager/router/peer"
@@ -125,6 +126,8 @@ type Media struct {
 	Space        int64  // total bytes of files in transit; defaults to 2 GB
 	Cache        int64  // bytes of cached downloads; 0 disables the cache
 	AllowPrivate bool   // allow callers to send files from non-public URLs
+
+	Converters convert.Programs // the zero value converts nothing
 }
 
 // Webhooks configures webhook delivery.

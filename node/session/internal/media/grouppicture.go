@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"session-manager/node/account"
+	"session-manager/node/media/convert"
 	"session-manager/node/media/inspect"
 )
 
@@ -15,27 +16,36 @@ const GroupPictureSize = 640
 // GroupPicture converts a file to the format of a group picture. It is canceled when the session stops, so that the
 // next owner can retry.
 func (s *Service) GroupPicture(ctx context.Context, f *account.File) ([]byte, error) {
-	ctx, cancel := s.conn.UntilStop(ctx)
-	defer cancel()
-	release, err := s.shared.uploads.acquire(ctx, s.conn.Hold.Cliente())
-	if err != nil {
-		return nil, s.conn.OrStopped(ctx, account.ErrMediaBusy)
-	}
-	defer release()
-	content, size := f.Content, f.Size
+	var square []byte
+	_, err := s.withUploadSlot(ctx, func(ctx context.Context) (_ upload, err error) {
+		square, err = s.squarePicture(ctx, *f)
+		return upload{}, err
+	})
+	return square, err
+}
+
+func (s *Service) squarePicture(ctx context.Context, f account.File) ([]byte, error) {
 	if f.URL != "" {
 		local, err := s.shared.fetch(ctx, f.URL, s.conn.Hold.Cliente().String())
 		if err != nil {
-			return nil, s.conn.OrStopped(ctx, err)
+			return nil, err
 		}
 		defer local.Close()
-		content, size = local, local.Size()
+		f.Content, f.Size = local, local.Size()
 	}
-	square, err := inspect.Square(ctx, content, size, GroupPictureSize)
+	if id, err := inspect.Identify(ctx, f.Content, f.Size); err == nil && convert.IsOtherPicture(id.Mimetype) {
+		converted, err := s.prepare(ctx, &f, inspect.Options{Type: inspect.Image})
+		if err != nil {
+			return nil, err
+		}
+		defer converted.Close()
+		f.Content, f.Size = converted.Content, converted.Content.Size()
+	}
+	square, err := inspect.Square(ctx, f.Content, f.Size, GroupPictureSize)
 	if rejection, ok := errors.AsType[inspect.RejectedError](err); ok {
 		return nil, fmt.Errorf("%w: %s", account.ErrFileUnsupported, rejection)
 	} else if err != nil {
-		return nil, s.conn.OrStopped(ctx, fmt.Errorf("%w: %v", account.ErrMediaBusy, err))
+		return nil, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
 	}
 	return square, nil
 }

@@ -5,8 +5,6 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
-	"fmt"
-	"io"
 	"mime"
 	"path"
 
@@ -38,17 +36,6 @@ func storedInspectOptions(f *account.File, stored attachment) inspect.Options {
 	}
 }
 
-// inspectFile is inspect.File with the errors of package account.
-func inspectFile(ctx context.Context, content io.ReaderAt, size int64, opts inspect.Options) (inspect.Info, error) {
-	info, err := inspect.File(ctx, content, size, opts)
-	if rejection, ok := errors.AsType[inspect.RejectedError](err); ok {
-		return info, fmt.Errorf("%w: %s", account.ErrFileUnsupported, rejection)
-	} else if err != nil {
-		return info, fmt.Errorf("%w: %v", account.ErrUploadFailed, err)
-	}
-	return info, nil
-}
-
 // relabel sets the name and the media type of a document that is sent again without an upload. It does nothing for other messages. It
 // downloads the document only if the known names and types are inconclusive.
 func (s *Service) relabel(ctx context.Context, m *waE2E.Message, f *account.File, record account.FileRecord) error {
@@ -65,8 +52,8 @@ func (s *Service) relabel(ctx context.Context, m *waE2E.Message, f *account.File
 				return u, err
 			}
 			defer content.Close()
-			u.info, err = inspectFile(ctx, content, content.Size, opts)
-			return u, err
+			u.info, err = inspect.File(ctx, content, content.Size, opts)
+			return u, fileError(err)
 		})
 		switch {
 		case err == nil:

@@ -3,12 +3,14 @@ package media
 import (
 	"cmp"
 	"context"
+	"os"
 	"path/filepath"
 
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/media/cache"
+	"session-manager/node/media/convert"
 	"session-manager/node/media/spool"
 	"session-manager/node/media/transfer"
 	"session-manager/node/session/internal/conn"
@@ -16,11 +18,12 @@ import (
 
 // Config holds a node's settings for files.
 type Config struct {
-	Dir       string         // directory for downloads; "" for the system's temporary directory
-	Spool     *spool.Spool   // holds files in transit; nil for one in Dir
-	MaxSize   int64          // maximum size of a file in bytes; 0 for 100 MB
-	CacheSize int64          // bytes of received files that are kept in Dir; 0 for none
-	Guard     netguard.Guard // restricts the addresses of callers' URLs
+	Dir        string           // directory for downloads; "" for the system's temporary directory
+	Spool      *spool.Spool     // holds files in transit; nil for one in Dir
+	MaxSize    int64            // maximum size of a file in bytes; 0 for 100 MB
+	CacheSize  int64            // bytes of received files that are kept in Dir; 0 for none
+	Guard      netguard.Guard   // restricts the addresses of callers' URLs
+	Converters convert.Programs // optional
 }
 
 // Shared holds what the transfers of all accounts of a node share. It is safe for concurrent use.
@@ -33,7 +36,9 @@ type Shared struct {
 	uploaded  *uploadCache
 	uploads   *limiter
 	downloads *limiter
-	cache     *cache.Cache // downloaded files
+	converter *convert.Converter
+	lanes     map[convert.Lane]*limiter // for running converters
+	cache     *cache.Cache              // downloaded files
 }
 
 // NewShared opens the cache of received files. The caller must call Close.
@@ -52,7 +57,8 @@ func NewShared(node *conn.Node, cfg Config) (*Shared, error) {
 	return &Shared{
 		Config: cfg, Fetcher: NewFetcher(cfg.Guard), node: node, uploaded: newUploadCache(), cache: received,
 		uploads: newLimiter(maxUploads, MaxUploadsPerAccount), downloads: newLimiter(maxDownloads, maxDownloadsPerAccount),
-		Previews: newPreviews(),
+		Previews: newPreviews(), lanes: newLanes(),
+		converter: &convert.Converter{Programs: cfg.Converters, Spool: cfg.Spool, MaxSize: cfg.MaxSize, Dir: cmp.Or(cfg.Dir, os.TempDir())},
 	}, nil
 }
 

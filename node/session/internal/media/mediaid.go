@@ -13,6 +13,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
+	"session-manager/node/media/inspect"
 )
 
 // Callers of the Cloud API routes upload a file first and send it later by its media ID, possibly as another type.
@@ -31,7 +32,7 @@ func (s *Service) Upload(ctx context.Context, c *account.Upload) error {
 		return account.ErrNotReady
 	}
 	u, err := s.withUploadSlot(ctx, func(ctx context.Context) (upload, error) {
-		return s.uploadOnce(ctx, client, &c.File, inspectOptions(&c.File))
+		return s.uploadOriginal(ctx, client, c.File)
 	})
 	if err != nil {
 		return s.conn.CheckError(err)
@@ -43,6 +44,21 @@ func (s *Service) Upload(ctx context.Context, c *account.Upload) error {
 		return fmt.Errorf("%w: the media host returned no location", account.ErrUploadFailed)
 	}
 	return s.store.PutFile(ctx, f)
+}
+
+// uploadOriginal uploads a file unchanged, because it may be sent as a document later. If it would have to be changed to be sent as a
+// picture or a video, it is uploaded as a document, so that buildFromMediaID doesn't reuse the upload for those types.
+func (s *Service) uploadOriginal(ctx context.Context, client *whatsmeow.Client, f account.File) (upload, error) {
+	opts := inspectOptions(&f)
+	wouldChange, err := s.shared.converter.WouldChange(ctx, s.convertRequest(&f, opts))
+	if err != nil {
+		return upload{}, fileError(err)
+	}
+	if wouldChange {
+		opts.Type = inspect.Document
+	}
+	f.Convert = new(false)
+	return s.uploadOnce(ctx, client, &f, opts)
 }
 
 // buildFromMediaID builds a message with the file of a media ID. It uploads the file again if the type differs, or if
@@ -69,17 +85,14 @@ func (s *Service) buildFromMediaID(
 	if err := checkFileAccess(f, record); err != nil {
 		return nil, err
 	}
-	if m.PtvMessage != nil { // a video note is forwarded as a video
-		m = &waE2E.Message{VideoMessage: m.PtvMessage}
-	}
-	if string(typeOf(m)) == f.Type && time.Since(uploadedAt(m, record.At)) <= MaxReuseAge {
-		if err := s.relabel(ctx, m, f, record); err != nil {
+	if reused := reuseAs(m, inspect.Type(f.Type)); reused != nil && time.Since(uploadedAt(m, record.At)) <= MaxReuseAge {
+		if err := s.relabel(ctx, reused, f, record); err != nil {
 			return nil, err
 		}
-		return Wrap(m, caption, info), nil
+		return Wrap(reused, caption, info), nil
 	}
 	part := attachmentOf(m)
-	file, opts := account.File{}, storedInspectOptions(f, part)
+	file, opts := account.File{Convert: f.Convert}, storedInspectOptions(f, part)
 	copy(file.SHA256[:], part.GetFileSHA256())
 	u, err := s.withUploadSlot(ctx, func(ctx context.Context) (upload, error) {
 		return s.shared.uploaded.do(ctx, s.uploadKey(&file, opts), func() (upload, error) {

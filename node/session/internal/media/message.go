@@ -30,15 +30,22 @@ func fileMessage(info *inspect.Info, f *transfer.File) *waE2E.Message {
 			URL: &f.URL, DirectPath: &f.DirectPath, MediaKey: f.Key, MediaKeyTimestamp: now, FileSHA256: f.SHA256, FileEncSHA256: f.EncSHA256,
 			FileLength: length, Mimetype: &info.Mimetype, Width: width, Height: height, JPEGThumbnail: info.Thumbnail,
 		}}
-	case inspect.Video:
-		thumbnail := info.Thumbnail
-		if thumbnail == nil {
-			thumbnail = blankThumbnail(info.Width, info.Height)
-		}
-		return &waE2E.Message{VideoMessage: &waE2E.VideoMessage{
+	case inspect.Video, inspect.GIF, inspect.VideoNote:
+		video := &waE2E.VideoMessage{
 			URL: &f.URL, DirectPath: &f.DirectPath, MediaKey: f.Key, MediaKeyTimestamp: now, FileSHA256: f.SHA256, FileEncSHA256: f.EncSHA256,
-			FileLength: length, Mimetype: &info.Mimetype, Width: width, Height: height, JPEGThumbnail: thumbnail, Seconds: seconds,
-		}}
+			FileLength: length, Mimetype: &info.Mimetype, Width: width, Height: height, JPEGThumbnail: info.Thumbnail, Seconds: seconds,
+		}
+		if video.JPEGThumbnail == nil {
+			video.JPEGThumbnail = blankThumbnail(info.Width, info.Height)
+		}
+		switch info.Type {
+		case inspect.GIF:
+			video.GifPlayback = proto.Bool(true)
+		case inspect.VideoNote:
+			*video.Seconds = min(*seconds, uint32(inspect.MaxVideoNote.Seconds())) // the encoder's padding may have been rounded up
+			return &waE2E.Message{PtvMessage: video}
+		}
+		return &waE2E.Message{VideoMessage: video}
 	case inspect.Sticker:
 		return &waE2E.Message{StickerMessage: &waE2E.StickerMessage{
 			URL: &f.URL, DirectPath: &f.DirectPath, MediaKey: f.Key, MediaKeyTimestamp: now, FileSHA256: f.SHA256, FileEncSHA256: f.EncSHA256,
@@ -50,9 +57,14 @@ func fileMessage(info *inspect.Info, f *transfer.File) *waE2E.Message {
 			FileLength: length, Mimetype: &info.Mimetype, Seconds: seconds, PTT: proto.Bool(info.Type == inspect.Voice), Waveform: info.Waveform,
 		}}
 	}
+	var pages *uint32
+	if info.Pages > 0 {
+		pages = proto.Uint32(uint32(info.Pages))
+	}
 	return &waE2E.Message{DocumentMessage: &waE2E.DocumentMessage{
 		URL: &f.URL, DirectPath: &f.DirectPath, MediaKey: f.Key, MediaKeyTimestamp: now, FileSHA256: f.SHA256, FileEncSHA256: f.EncSHA256,
 		FileLength: length, Mimetype: &info.Mimetype, FileName: &info.Filename, Title: &info.Filename, JPEGThumbnail: info.Thumbnail,
+		PageCount: pages,
 	}}
 }
 
@@ -64,6 +76,8 @@ func Wrap(m *waE2E.Message, caption string, info *waE2E.ContextInfo) *waE2E.Mess
 		m.ImageMessage.Caption, m.ImageMessage.ContextInfo = text, info
 	case m.VideoMessage != nil:
 		m.VideoMessage.Caption, m.VideoMessage.ContextInfo = text, info
+	case m.PtvMessage != nil:
+		m.PtvMessage.ContextInfo = info
 	case m.StickerMessage != nil:
 		m.StickerMessage.ContextInfo = info
 	case m.AudioMessage != nil:
@@ -82,7 +96,11 @@ func typeOf(m *waE2E.Message) inspect.Type {
 	switch {
 	case m.ImageMessage != nil:
 		return inspect.Image
-	case m.VideoMessage != nil, m.PtvMessage != nil:
+	case m.PtvMessage != nil:
+		return inspect.VideoNote
+	case m.VideoMessage.GetGifPlayback():
+		return inspect.GIF
+	case m.VideoMessage != nil:
 		return inspect.Video
 	case m.StickerMessage != nil:
 		return inspect.Sticker
@@ -94,6 +112,18 @@ func typeOf(m *waE2E.Message) inspect.Type {
 		return inspect.Document
 	}
 	return ""
+}
+
+// reuseAs returns a stored message as a type that needs no new upload, or nil. Any kind of video can be sent as the type video: a video
+// note then becomes an ordinary video, and a GIF stays a GIF.
+func reuseAs(m *waE2E.Message, t inspect.Type) *waE2E.Message {
+	switch stored := typeOf(m); {
+	case stored == t, stored == inspect.GIF && t == inspect.Video:
+		return m
+	case stored == inspect.VideoNote && t == inspect.Video:
+		return &waE2E.Message{VideoMessage: m.PtvMessage}
+	}
+	return nil
 }
 
 // StoredMessage returns the part of an earlier message that has its file.
@@ -146,18 +176,17 @@ func (s *Service) buildFromMessage(
 	if err := checkFileAccess(f, record); err != nil {
 		return nil, err
 	}
+	reused := reuseAs(m, inspect.Type(f.Type))
 	switch {
-	case string(typeOf(m)) != f.Type:
+	case reused == nil:
 		return nil, fmt.Errorf("%w: the file of message %s can only be sent as %s", account.ErrFileUnsupported, f.Of.ID, typeOf(m))
 	case time.Since(uploadedAt(m, record.At)) > MaxReuseAge:
 		return nil, account.ErrFileGone
-	case m.PtvMessage != nil: // a video note is forwarded as a video
-		m = &waE2E.Message{VideoMessage: m.PtvMessage}
 	}
-	if err := s.relabel(ctx, m, f, record); err != nil {
+	if err := s.relabel(ctx, reused, f, record); err != nil {
 		return nil, err
 	}
-	return Wrap(m, caption, info), nil
+	return Wrap(reused, caption, info), nil
 }
 
 // uploadedAt returns when a message's file was uploaded. That can be long before the message was sent, as forwarding uploads nothing.
@@ -169,17 +198,18 @@ func uploadedAt(m *waE2E.Message, sent time.Time) time.Time {
 	return sent
 }
 
-// blankThumbnail returns a black image with a video's aspect ratio, which phones show until they have loaded the video.
+// blankThumbnail returns a gray image with a video's aspect ratio, which phones show until they have loaded the video.
 func blankThumbnail(width, height int) []byte {
 	const side = 72
 	w, h := side, side
 	if width > height && height > 0 {
 		h = max(1, side*height/width)
-	} else if width > 0 {
+	} else if width > 0 && height > 0 {
 		w = max(1, side*width/height)
 	}
+	gray := &image.Gray{Pix: bytes.Repeat([]byte{0x80}, w*h), Stride: w, Rect: image.Rect(0, 0, w, h)}
 	var picture bytes.Buffer
-	if jpeg.Encode(&picture, image.NewGray(image.Rect(0, 0, w, h)), nil) != nil {
+	if jpeg.Encode(&picture, gray, nil) != nil {
 		return nil
 	}
 	return picture.Bytes()

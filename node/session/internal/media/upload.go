@@ -20,7 +20,8 @@ import (
 
 // uploadKinds maps file types to the kinds that the media hosts distinguish.
 var uploadKinds = map[inspect.Type]transfer.Kind{
-	inspect.Image: transfer.Image, inspect.Sticker: transfer.Image, inspect.Video: transfer.Video,
+	inspect.Image: transfer.Image, inspect.Sticker: transfer.Image,
+	inspect.Video: transfer.Video, inspect.GIF: transfer.Video, inspect.VideoNote: transfer.Video,
 	inspect.Audio: transfer.Audio, inspect.Voice: transfer.Audio, inspect.Document: transfer.Document,
 }
 
@@ -56,43 +57,28 @@ func (s *Service) BuildMessage(
 	return Wrap(fileMessage(&u.info, &u.file), caption, info), nil
 }
 
-// withUploadSlot waits for an upload slot and calls run. Both are canceled when the session stops.
-func (s *Service) withUploadSlot(ctx context.Context, run func(ctx context.Context) (upload, error)) (upload, error) {
-	ctx, cancel := s.conn.UntilStop(ctx)
-	defer cancel()
-	release, err := s.shared.uploads.acquire(ctx, s.conn.Hold.Cliente())
-	if err != nil {
-		return upload{}, s.conn.OrStopped(ctx, account.ErrMediaBusy)
-	}
-	defer release()
-	u, err := run(ctx)
-	if err != nil {
-		return upload{}, s.conn.OrStopped(ctx, err)
-	}
-	return u, nil
-}
-
 // uploadOnce uploads a file, unless the cache has a recent upload of it.
 func (s *Service) uploadOnce(ctx context.Context, client *whatsmeow.Client, f *account.File, opts inspect.Options) (upload, error) {
 	return s.shared.uploaded.do(ctx, s.uploadKey(f, opts), func() (upload, error) { return s.upload(ctx, client, f, opts) })
 }
 
 func (s *Service) uploadKey(f *account.File, opts inspect.Options) uploadKey {
-	return uploadKey{s.conn.Hold.Cliente(), f.SHA256, opts}
+	return uploadKey{s.conn.Hold.Cliente(), f.SHA256, opts, modeOf(f)}
 }
 
-// upload inspects and encrypts a file, and uploads it to WhatsApp's media hosts.
+// upload prepares and encrypts a file, and uploads it to WhatsApp's media hosts. ctx must come from withUploadSlot.
 func (s *Service) upload(ctx context.Context, client *whatsmeow.Client, f *account.File, opts inspect.Options) (upload, error) {
-	info, err := inspectFile(ctx, f.Content, f.Size, opts)
+	prepared, err := s.prepare(ctx, f, opts)
 	if err != nil {
 		return upload{}, err
 	}
+	defer prepared.Close()
 	encrypted, err := s.shared.Config.Spool.Open(s.conn.Hold.Cliente().String())
 	if err != nil {
 		return upload{}, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
 	}
 	defer encrypted.Close()
-	file, err := encrypt(ctx, uploadKinds[info.Type], f, encrypted)
+	file, err := encrypt(ctx, uploadKinds[prepared.Info.Type], prepared.Content, encrypted)
 	if errors.Is(err, spool.ErrFull) {
 		return upload{}, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
 	} else if err != nil {
@@ -108,11 +94,11 @@ func (s *Service) upload(ctx context.Context, client *whatsmeow.Client, f *accou
 	case err != nil:
 		return upload{}, fmt.Errorf("%w: %v", account.ErrUploadFailed, err)
 	}
-	return upload{info: info, file: sent}, nil
+	return upload{info: prepared.Info, file: sent, isMakeshift: isOverload(prepared.Skipped)}, nil
 }
 
-func encrypt(ctx context.Context, kind transfer.Kind, f *account.File, to transfer.Storage) (*transfer.EncryptedFile, error) {
-	plain := cpulimit.Reader{R: io.NewSectionReader(f.Content, 0, f.Size)}
+func encrypt(ctx context.Context, kind transfer.Kind, f *io.SectionReader, to transfer.Storage) (*transfer.EncryptedFile, error) {
+	plain := cpulimit.Reader{R: io.NewSectionReader(f, 0, f.Size())}
 	defer plain.Close()
 	return transfer.Encrypt(ctx, kind, &plain, to)
 }

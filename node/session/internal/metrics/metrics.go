@@ -21,7 +21,16 @@ type Metrics struct {
 	Rests               prometheus.Counter
 	Restrictions        *prometheus.CounterVec // by WhatsApp's code
 	Reachable           prometheus.Gauge
+	Conversions         *prometheus.CounterVec // by outcome
+	ConversionsWaiting  prometheus.Gauge
 }
+
+// The outcomes of a conversion.
+const (
+	ConversionDone    = "converted"
+	ConversionFailed  = "failed"
+	ConversionSkipped = "skipped" // an MP4 couldn't be converted, and was sent as it is
+)
 
 // New registers the metrics. The counter of sends starts with a series for each of sendOutcomes.
 func New(r prometheus.Registerer, sendOutcomes []string) *Metrics {
@@ -54,13 +63,21 @@ func New(r prometheus.Registerer, sendOutcomes []string) *Metrics {
 			Help: "Permanent bans and locks of accounts, by WhatsApp's error code."}, []string{"code"}),
 		Reachable: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "session_manager_whatsapp_reachable", Help: "0 if the last attempt to connect to WhatsApp failed, otherwise 1."}),
+		Conversions: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "session_manager_conversions_total",
+			Help: "Files given to ffmpeg, by outcome: converted, failed, or skipped (an MP4 that was sent as it is)."}, []string{"outcome"}),
+		ConversionsWaiting: prometheus.NewGauge(prometheus.GaugeOpts{
+			Name: "session_manager_conversions_waiting", Help: "Files that are waiting for their turn to be converted."}),
+	}
+	for _, label := range []string{ConversionDone, ConversionFailed, ConversionSkipped} {
+		m.Conversions.WithLabelValues(label)
 	}
 	m.Reachable.Set(1)
 	for _, label := range sendOutcomes { // increase() would miss the first send of a series that starts at 1
 		m.Sends.WithLabelValues(label)
 	}
 	r.MustRegister(m.States, m.Logins, m.Sends, m.Rejections, m.Incoming, m.Retries, m.Unanswered,
-		m.SlowStops, m.Panics, m.Rests, m.Restrictions, m.Reachable)
+		m.SlowStops, m.Panics, m.Rests, m.Restrictions, m.Reachable, m.Conversions, m.ConversionsWaiting)
 	return m
 }
 

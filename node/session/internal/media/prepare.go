@@ -1,0 +1,102 @@
+package media
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"runtime"
+
+	"session-manager/node/account"
+	"session-manager/node/media/convert"
+	"session-manager/node/media/inspect"
+	"session-manager/node/media/spool"
+	"session-manager/node/session/internal/metrics"
+)
+
+// newLanes returns the limits on concurrent converters. Each uses one CPU and up to a few hundred megabytes. An account may use all slots
+// of a lane, but only that many of its requests are queued at a time, so accounts take turns.
+func newLanes() map[convert.Lane]*limiter {
+	half := runtime.GOMAXPROCS(0) / 2
+	quick, video := min(max(half, 2), 4), min(max(half, 1), 4)
+	return map[convert.Lane]*limiter{
+		convert.Quick: newLimiter(quick, quick), convert.LongAudio: newLimiter(1, 1), convert.Video: newLimiter(video, video),
+	}
+}
+
+// modeOf returns how much a request allows its file to be changed.
+func modeOf(f *account.File) convert.Mode {
+	switch {
+	case f.Convert == nil:
+		return convert.IfNeeded
+	case *f.Convert:
+		return convert.Strict
+	}
+	return convert.Never
+}
+
+// prepare returns a file in the form in which it is uploaded. ctx must come from withUploadSlot. The caller must close the result.
+func (s *Service) prepare(ctx context.Context, f *account.File, opts inspect.Options) (*convert.File, error) {
+	request, hasRunProgram := s.convertRequest(f, opts), false
+	request.Acquire = func(ctx context.Context, lane convert.Lane) (func(), error) {
+		hasRunProgram = true
+		return s.acquireLane(ctx, lane)
+	}
+	prepared, err := s.shared.converter.Prepare(ctx, request)
+	outcomes := s.conn.Node.Metrics.Conversions
+	switch {
+	case err != nil:
+		if hasRunProgram {
+			outcomes.WithLabelValues(metrics.ConversionFailed).Inc()
+		}
+		return nil, fileError(err)
+	case prepared.IsConverted():
+		outcomes.WithLabelValues(metrics.ConversionDone).Inc()
+	case prepared.Skipped != nil:
+		outcomes.WithLabelValues(metrics.ConversionSkipped).Inc()
+		s.conn.Log.Info("sending a video without conversion", "reason", prepared.Skipped)
+	}
+	if err := slotOf(ctx).acquire(ctx); err != nil {
+		prepared.Close()
+		return nil, err
+	}
+	return prepared, nil
+}
+
+func (s *Service) convertRequest(f *account.File, opts inspect.Options) convert.Request {
+	return convert.Request{
+		Content: io.NewSectionReader(f.Content, 0, f.Size), Options: opts, Mode: modeOf(f), Owner: s.conn.Hold.Cliente().String(),
+		Acquire: s.acquireLane,
+	}
+}
+
+// acquireLane waits until the account may run a converter. Before a long wait, it gives up the request's upload slot.
+func (s *Service) acquireLane(ctx context.Context, lane convert.Lane) (release func(), err error) {
+	if lane != convert.Quick {
+		slotOf(ctx).release()
+	}
+	waiting := s.conn.Node.Metrics.ConversionsWaiting
+	waiting.Inc()
+	defer waiting.Dec()
+	return s.shared.lanes[lane].acquire(ctx, s.conn.Hold.Cliente())
+}
+
+// isOverload reports whether a conversion failed only because the node was busy.
+func isOverload(err error) bool {
+	return errors.Is(err, convert.ErrBusy) || errors.Is(err, spool.ErrFull)
+}
+
+// fileError converts an error of package inspect or convert to one of package account.
+func fileError(err error) error {
+	switch rejection, isRejected := errors.AsType[inspect.RejectedError](err); {
+	case err == nil:
+		return nil
+	case isRejected:
+		return fmt.Errorf("%w: %s", account.ErrFileUnsupported, rejection)
+	case errors.Is(err, convert.ErrTooLarge):
+		return fmt.Errorf("%w after conversion", account.ErrFileTooLarge)
+	case isOverload(err):
+		return fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
+	}
+	return fmt.Errorf("%w: %v", account.ErrUploadFailed, err)
+}
