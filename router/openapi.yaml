@@ -23,7 +23,7 @@ security: [{bearer: []}, {key: []}]
 tags:
   - {name: accounts, description: "List, start, stop, configure and delete accounts."}
   - {name: linking, description: "Link an account to a phone with a QR code, a pairing code or a passkey."}
-  - {name: messages, description: "Send, edit and delete messages, and download their files."}
+  - {name: messages, description: "Send, edit, delete, forward and pin messages, vote in polls, and download files."}
   - {name: chats, description: "Read stored chats, and manage read receipts, typing, presence and calls."}
   - {name: groups, description: "Manage groups, their members and their invite links."}
   - {name: contacts, description: "Look up phone numbers, profiles and LIDs, and block people."}
@@ -671,8 +671,13 @@ paths:
       tags: [messages]
       summary: Send a message
       description: |-
-        Sends a text, file, location, contact card or poll, and responds once WhatsApp has accepted it. To upload a file, use
+        Sends a text, file, album, location, contact card or poll, and responds once WhatsApp has accepted it. To upload files, use
         `multipart/form-data`. Set `Idempotency-Key` so that a retry can't send the message twice.
+
+        A node with ffmpeg converts files that phones can't play. Without ffmpeg, such files get 415. GPS positions and other private
+        metadata are removed from photos and videos. Documents are never changed.
+
+        An album that is interrupted gets 504. Repeat the request with the same `Idempotency-Key` to send the remaining items.
 
         Required scope: `send`.
       parameters:
@@ -690,6 +695,9 @@ paths:
             schema: {$ref: "#/components/schemas/SendRequest"}
             examples:
               text: {summary: Text, value: {to: "5491100000001", message: Your order is ready.}}
+              link:
+                summary: Text with a link preview
+                value: {to: "5491100000001", message: "Track your order at https://app.example/orders/7", link_preview: true}
               file:
                 summary: File from a URL
                 value:
@@ -697,6 +705,14 @@ paths:
                   type: "document"
                   file: {"url": "https://app.example/invoice.pdf"}
                   caption: "Your invoice"
+              album:
+                summary: Album
+                value:
+                  to: "5491100000001"
+                  type: "album"
+                  items:
+                    - {type: image, file: {url: "https://app.example/kitchen.jpg"}, caption: The kitchen}
+                    - {type: video, file: {url: "https://app.example/tour.mp4"}}
               location:
                 summary: Location
                 value: {"to": "5491100000001", "type": "location", "latitude": -34.6037, "longitude": -58.3816, "name": "Acme store"}
@@ -879,6 +895,216 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /messages/{id}/forward:
+    post:
+      operationId: forwardMessage
+      tags: [messages]
+      summary: Forward a message
+      description: |-
+        Sends a copy of a stored text, file, location or contact card to another chat. Phones label the copy as forwarded, unless the
+        account wrote the original. Polls, live locations, view-once messages and business messages can't be forwarded.
+
+        Required scopes: `read` and `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          description: The message's ID.
+          required: true
+          schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
+          example: "3EB0C4D1E2F3A4B5C6D7E8"
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/ForwardMessageRequest"}
+            example: {chat: "5491100000001", to: "5491100000002"}
+      responses:
+        "200":
+          description: WhatsApp accepted the copy. `message_id` identifies the copy.
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SendResult"}
+              example:
+                ok: true
+                message_id: "3EB0A7C2915D40E6B3F812"
+                timestamp: "2026-12-26T11:51:24.000Z"
+                chat: "5491100000002@s.whatsapp.net"
+                phone: "5491100000002"
+                lid: "585720288172607@lid"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /messages/{id}/pin:
+    post:
+      operationId: pinMessage
+      tags: [messages]
+      summary: Pin a message
+      description: |-
+        Pins a message for everyone in its chat. In a group where only admins can edit the group's info, the account must be an admin.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          description: The message's ID.
+          required: true
+          schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
+          example: "3EB0C4D1E2F3A4B5C6D7E8"
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/PinMessageRequest"}
+            example: {chat: "5491100000001", seconds: 86400}
+      responses:
+        "200":
+          description: WhatsApp accepted the pin. `message_id` identifies the pin itself.
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SendResult"}
+              example:
+                ok: true
+                message_id: "3EB04E19B7D2A86C05F3D1"
+                timestamp: "2026-12-26T11:51:24.000Z"
+                chat: "5491100000001@s.whatsapp.net"
+                phone: "5491100000001"
+                lid: "585720288172606@lid"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+    delete:
+      operationId: unpinMessage
+      tags: [messages]
+      summary: Unpin a message
+      description: |-
+        Unpins a message for everyone in its chat. In a group where only admins can edit the group's info, the account must be an admin.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          description: The message's ID.
+          required: true
+          schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
+          example: "3EB0C4D1E2F3A4B5C6D7E8"
+        - name: chat
+          in: query
+          description: A phone number with its country code, or a JID.
+          required: true
+          schema: {$ref: "#/components/schemas/Recipient"}
+        - name: sender
+          in: query
+          description: The message's sender. Required if the message is no longer stored.
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+      responses:
+        "200":
+          description: WhatsApp accepted the change. `message_id` identifies the change itself.
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SendResult"}
+              example:
+                ok: true
+                message_id: "3EB0D85F2C6A91E4B7035A"
+                timestamp: "2026-12-26T11:51:24.000Z"
+                chat: "5491100000001@s.whatsapp.net"
+                phone: "5491100000001"
+                lid: "585720288172606@lid"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /messages/{id}/vote:
+    post:
+      operationId: vote
+      tags: [messages]
+      summary: Vote in a poll
+      description: |-
+        Casts or replaces the account's vote in a stored poll. An empty `options` withdraws the vote.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          description: The poll's ID.
+          required: true
+          schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
+          example: "3EB0C4D1E2F3A4B5C6D7E8"
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/VoteRequest"}
+            example: {chat: "5491100000001", options: [Morning]}
+      responses:
+        "200":
+          description: WhatsApp accepted the vote. `message_id` identifies the vote itself.
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SendResult"}
+              example:
+                ok: true
+                message_id: "3EB061F0B8E35C7A2D94C6"
+                timestamp: "2026-12-26T11:51:24.000Z"
+                chat: "5491100000001@s.whatsapp.net"
+                phone: "5491100000001"
+                lid: "585720288172606@lid"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "422": {$ref: "#/components/responses/Rejected"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
@@ -1420,7 +1646,7 @@ paths:
       tags: [groups]
       summary: Set a group's picture
       description: |-
-        Accepts a JPEG or PNG, crops it to a square and scales it to 640 pixels.
+        Crops a picture to a square and scales it to 640 pixels. Formats other than JPEG and PNG need ffmpeg on the node.
 
         Required scope: `send`.
       parameters:
@@ -2245,7 +2471,7 @@ paths:
           schema:
             type: string
             default: "*"
-            pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*])(,(message|message[.](sent|ack|reaction|edited|revoked|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*]))*$"
+            pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|pinned|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*])(,(message|message[.](sent|ack|reaction|edited|revoked|pinned|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*]))*$"
       responses:
         "200":
           description: An open stream. The `data` of each frame is one event, as JSON.
@@ -3751,6 +3977,7 @@ components:
           type: string
           description: "`recent` imports up to 2,000 messages from the phone as events the next time the account is linked."
           enum: [none, recent]
+        link_previews: {type: boolean, description: "Whether Cloud API texts with `preview_url` get a link preview."}
         label: {type: [string, "null"], description: "Your own name for the account, of up to 100 characters."}
     AccountState:
       type: string
@@ -3764,6 +3991,31 @@ components:
       properties:
         disabled: {type: integer, description: The number of disabled webhooks., minimum: 0}
         dead: {type: integer, description: The number of dead letters., minimum: 0}
+    AlbumFormItem:
+      type: object
+      description: An image or video in an album. An item without `file` gets the next uploaded part of `files`.
+      additionalProperties: false
+      required: [type]
+      properties:
+        type: {type: string, enum: [image, video]}
+        file: {$ref: "#/components/schemas/AlbumItemFile"}
+        caption: {type: [string, "null"], maxLength: 65536}
+    AlbumItem:
+      type: object
+      description: An image or video in an album.
+      additionalProperties: false
+      required: [type, file]
+      properties:
+        type: {type: string, enum: [image, video]}
+        file: {$ref: "#/components/schemas/AlbumItemFile"}
+        caption: {type: [string, "null"], maxLength: 65536}
+    AlbumItemFile:
+      description: The item's file. The files that are included in one request can have up to 100 MB in total by default (`--media-max`).
+      anyOf:
+        - {$ref: "#/components/schemas/FileURL"}
+        - {$ref: "#/components/schemas/FileData"}
+        - {$ref: "#/components/schemas/FileFromMessage"}
+        - {$ref: "#/components/schemas/FileFromMediaID"}
     AnyErrorResponse:
       description: An error from a legacy route, in either shape.
       oneOf: [{$ref: "#/components/schemas/ErrorResponse"}, {$ref: "#/components/schemas/LegacyErrorResponse"}]
@@ -3876,7 +4128,7 @@ components:
         history: {type: boolean, description: "`true` if the message was imported from the phone's chat history during linking."}
         source:
           $ref: "#/components/schemas/MessageSource"
-          description: Where the account's own message came from. Reactions, edits, deletions and votes made on the phone can lack it.
+          description: Where the account's own message came from. Reactions, edits, deletions, pins and votes made on the phone can lack it.
         callback_data: {type: string, description: "The `callback_data` of the request that sent the message."}
         reason: {type: string, description: "Why the content is missing, in words."}
         text: {type: [string, "null"], description: "The text. `null` if the message has a file, in which case the text is in `caption`."}
@@ -3906,6 +4158,7 @@ components:
         event: {$ref: "#/components/schemas/MessageMeeting", description: A calendar event or a scheduled call.}
         invite: {$ref: "#/components/schemas/MessageInvite", description: An invitation to a group or a channel.}
         referral: {$ref: "#/components/schemas/MessageReferral", description: The ad or post from which the sender opened the chat.}
+        link_preview: {$ref: "#/components/schemas/MessageLinkPreview", description: The preview of a link in the text.}
         album: {type: string, description: An ID that the items of one album share.}
         view_once: {type: boolean, description: "`true` for a view-once message."}
         forwarded: {type: boolean, description: "`true` if the message was forwarded."}
@@ -3994,13 +4247,18 @@ components:
     Choices:
       type: object
       description: >-
-        The answers that a text or file offers. Phones don't display them, so also list them in the text. If a reply is an option's number
-        or title, its event has a `choice`.
+        The answers that a text or file offers. Phones don't display them unless `native` is set, so also list them in the text. If a reply
+        is an option's number or title, or a tap on its button, its event has a `choice`.
       additionalProperties: false
       required: [kind, options]
       properties:
         kind: {type: string, enum: [buttons, list]}
         options: {type: array, minItems: 1, maxItems: 100, items: {$ref: "#/components/schemas/ChoiceOption"}}
+        native:
+          type: [boolean, "null"]
+          description: >-
+            Experimental. Also shows up to 3 options as reply buttons. Only for a text without `link_preview`. If WhatsApp rejects the
+            buttons, the text is sent without them.
     Cluster:
       type: object
       required: [nodes, ring]
@@ -4092,6 +4350,11 @@ components:
         jid: {type: [string, "null"], description: "The address to pass as `to` in `POST /send`."}
         business_name: {type: [string, "null"], description: "The business name that WhatsApp has verified, if any."}
         username: {type: [string, "null"]}
+    Convert:
+      type: [boolean, "null"]
+      description: >-
+        By default, a file is converted only if phones can't play it. `true` also re-encodes HEVC video as H.264. `false` sends the bytes
+        unchanged, including their metadata.
     CreatedGroup:
       allOf:
         - {$ref: "#/components/schemas/Group"}
@@ -4302,12 +4565,12 @@ components:
             - `PAIRING_EXPIRED` (410): Linking was interrupted or has expired; start again
             - `INVALID_RECIPIENT` (400): The recipient is not a phone number with a country code, or a valid JID
             - `TEXT_TOO_LONG` (400): The text exceeds 65,536 characters
-            - `NOT_DELIVERED_BY_WHATSAPP` (400): Buttons and lists aren't supported, because WhatsApp doesn't reliably show them
-            - `MEDIA_TOO_LARGE` (413): The file exceeds `--media-max` or WhatsApp's size limit
-            - `MEDIA_UNSUPPORTED` (415): The file is damaged, or can't be sent as this type; `message` gives the reason
+            - `NOT_DELIVERED_BY_WHATSAPP` (400): WhatsApp doesn't reliably show buttons, lists and templates; send a text with `choices` instead
+            - `MEDIA_TOO_LARGE` (413): The file exceeds `--media-max`, before or after conversion, or WhatsApp's size limit
+            - `MEDIA_UNSUPPORTED` (415): The file is damaged, or can't be converted to this type; `message` gives the reason
             - `MEDIA_FETCH_FAILED` (424): The file couldn't be downloaded from its URL; `retryable` is false if the cause is permanent
             - `UPLOAD_FAILED` (503): Uploading the file to WhatsApp failed; nothing was sent
-            - `MEDIA_BUSY` (503): The node is transferring too many files (`--media-space`), or its disk is full
+            - `MEDIA_BUSY` (503): The node is transferring or converting too many files (`--media-space`), or its disk is full
             - `MEDIA_UNKNOWN` (404): The message is unknown, is over 35 days old, or has no file or thumbnail
             - `MEDIA_GONE` (410): WhatsApp deleted the file (after at most 30 days), and the phone no longer has it or was unlinked
             - `PHONE_AWAY` (503): WhatsApp deleted the file, and the account or its phone isn't online to upload it again
@@ -4351,7 +4614,7 @@ components:
     EventName:
       type: string
       description: An event name, or `*` for the default set. Later releases add names.
-      pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*])$"
+      pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|pinned|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*])$"
     FileData:
       type: object
       description: A file included in the request.
@@ -4415,6 +4678,14 @@ components:
             A document's media type. If it is missing or generic, such as `application/octet-stream`, it is detected from the name and
             content.
         filename: {type: [string, "null"], description: A document's file name. A missing or wrong extension is corrected.}
+    ForwardMessageRequest:
+      type: object
+      additionalProperties: false
+      required: [to, chat]
+      properties:
+        to: {$ref: "#/components/schemas/Recipient", description: The chat that receives the copy.}
+        chat: {$ref: "#/components/schemas/Recipient", description: The chat that the original is in.}
+        sender: {$ref: "#/components/schemas/PersonAddress", description: "The original's sender, in case two messages have the same ID."}
     Group:
       type: object
       required: [id, subject, description, owner, role, size, announce, locked, join_approval, members_can_add, disappearing_seconds,
@@ -4506,6 +4777,26 @@ components:
         method: {type: string, enum: [qr, code, passkey]}
         stage: {type: string, enum: [none, waiting, code, challenge, confirm]}
         expires_at: {type: [string, "null"], format: date-time}
+    LinkPreview:
+      type: object
+      description: A link preview. With `title`, the node builds it from these fields and doesn't fetch the link's page.
+      additionalProperties: false
+      properties:
+        url:
+          type: [string, "null"]
+          description: The link to preview, exactly as it appears in `message`. Defaults to the first link.
+        title: {type: [string, "null"], description: "Required with `description` or `image`."}
+        description: {type: [string, "null"]}
+        image:
+          description: The picture, as a URL, a base64 `data:` URL or an object. If it can't be loaded, the preview has no picture.
+          anyOf: [{type: string}, {$ref: "#/components/schemas/LinkPreviewImage"}, {type: "null"}]
+    LinkPreviewImage:
+      type: object
+      description: Pass either `url` or `data`.
+      additionalProperties: false
+      properties:
+        url: {type: string, description: "The URL must have a public address, unless the nodes run with `--files-allow-private`."}
+        data: {type: string, description: "The picture in base64, or as a base64 `data:` URL."}
     Liveness:
       type: object
       required: [status]
@@ -4641,6 +4932,19 @@ components:
       type: object
       required: [id]
       properties: {id: {type: string}}
+    PinMessageRequest:
+      type: object
+      additionalProperties: false
+      required: [chat]
+      properties:
+        chat: {$ref: "#/components/schemas/Recipient"}
+        seconds:
+          type: [integer, "null"]
+          description: "How long the message stays pinned: 24 hours, 7 days or 30 days. Defaults to 7 days."
+          enum: [86400, 604800, 2592000, null]
+        sender:
+          $ref: "#/components/schemas/PersonAddress"
+          description: The message's sender. Required if the message is no longer stored.
     PresenceRequest:
       type: object
       required: [state]
@@ -4710,6 +5014,28 @@ components:
           pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid)?$"
         text: {type: [string, "null"]}
     Scope: {type: string, enum: [read, send, control, webhooks, operator, metrics]}
+    SendAlbumRequest:
+      type: object
+      description: Images and videos that phones show as one group. `reply_to` and `mentions` apply to the first item.
+      additionalProperties: false
+      required: [to, type, items]
+      properties:
+        to: {$ref: "#/components/schemas/Recipient"}
+        type: {type: string, const: album}
+        items: {type: array, minItems: 2, maxItems: 30, items: {$ref: "#/components/schemas/AlbumItem"}}
+        convert: {$ref: "#/components/schemas/Convert"}
+        reply_to: {$ref: "#/components/schemas/ReplyTarget"}
+        mentions: {$ref: "#/components/schemas/Mentions"}
+        typing_ms:
+          type: [number, "null"]
+          description: How long to show a typing indicator before sending, in milliseconds.
+          minimum: 0
+          maximum: 10000
+        expires_in_seconds:
+          type: [integer, "null"]
+          description: When the message disappears. `0` means never. Defaults to the chat's timer.
+          enum: [0, 86400, 604800, 7776000, null]
+        callback_data: {$ref: "#/components/schemas/CallbackData"}
     SendContactsRequest:
       type: object
       description: One or more contact cards.
@@ -4738,23 +5064,41 @@ components:
     SendFileForm:
       type: object
       description: >-
-        A file upload. It takes the same fields as `SendFileRequest`. Encode objects as JSON, and repeat `mentions` for each person.
+        A file upload. It takes the same fields as `SendFileRequest`, and requires `file`. An album takes those of `SendAlbumRequest`, and
+        `files` instead of `file`. Encode objects as JSON, and repeat `mentions` for each person.
       additionalProperties: false
-      required: [to, type, file]
+      required: [to, type]
       properties:
         to: {$ref: "#/components/schemas/ChatAddress"}
         type:
           type: string
-          description: A `sticker` must be a 512x512 WebP, and a `voice` note must be Opus in Ogg.
-          enum: [image, video, document, sticker, audio, voice]
+          description: How phones show the file. A `gif` is a silent video that loops, and a `video_note` is a round video.
+          enum: [image, video, gif, video_note, document, sticker, audio, voice, album]
         file: {type: string, format: binary, description: "The file to send, of up to 100 MB by default (`--media-max`).", minLength: 1}
-        caption: {type: string, description: "The text to show with an `image`, `video` or `document`."}
+        caption: {type: string, description: "The text to show with an `image`, `video`, `gif` or `document`."}
         mimetype:
           type: string
           description: >-
             A document's media type. If it is missing or generic, such as `application/octet-stream`, it is detected from the name and
             content.
         filename: {type: string, description: A document's file name. A missing or wrong extension is corrected.}
+        view_once: {type: boolean, description: "Lets the recipient open an `image`, `video` or `voice` note only once."}
+        convert:
+          type: boolean
+          description: >-
+            By default, a file is converted only if phones can't play it. `true` also re-encodes HEVC video as H.264. `false` sends the bytes
+            unchanged, including their metadata.
+        items:
+          type: array
+          description: The items of an `album`.
+          minItems: 2
+          maxItems: 30
+          items: {$ref: "#/components/schemas/AlbumFormItem"}
+        files:
+          type: array
+          description: The files of an `album`, in the order of its items. They can have up to 100 MB in total by default (`--media-max`).
+          maxItems: 30
+          items: {type: string, format: binary}
         reply_to:
           anyOf:
             - {type: string, pattern: "^[A-Za-z0-9-]{0,63}[A-DF-Za-df-z][A-Za-z0-9-]{0,64}$"}
@@ -4784,8 +5128,8 @@ components:
         to: {$ref: "#/components/schemas/Recipient"}
         type:
           type: string
-          description: A `sticker` must be a 512x512 WebP, and a `voice` note must be Opus in Ogg.
-          enum: [image, video, document, sticker, audio, voice]
+          description: How phones show the file. A `gif` is a silent video that loops, and a `video_note` is a round video.
+          enum: [image, video, gif, video_note, document, sticker, audio, voice]
         file:
           description: The file to send, of up to 100 MB by default (`--media-max`).
           anyOf:
@@ -4793,13 +5137,15 @@ components:
             - {$ref: "#/components/schemas/FileData"}
             - {$ref: "#/components/schemas/FileFromMessage"}
             - {$ref: "#/components/schemas/FileFromMediaID"}
-        caption: {type: [string, "null"], description: "The text to show with an `image`, `video` or `document`."}
+        caption: {type: [string, "null"], description: "The text to show with an `image`, `video`, `gif` or `document`."}
         mimetype:
           type: [string, "null"]
           description: >-
             A document's media type. If it is missing or generic, such as `application/octet-stream`, it is detected from the name and
             content.
         filename: {type: [string, "null"], description: A document's file name. A missing or wrong extension is corrected.}
+        view_once: {type: [boolean, "null"], description: "Lets the recipient open an `image`, `video` or `voice` note only once."}
+        convert: {$ref: "#/components/schemas/Convert"}
         reply_to: {$ref: "#/components/schemas/ReplyTarget"}
         mentions: {$ref: "#/components/schemas/Mentions"}
         typing_ms:
@@ -4813,7 +5159,7 @@ components:
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         choices: {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
-      if: {properties: {type: {enum: [sticker, audio, voice]}}}
+      if: {properties: {type: {enum: [video_note, sticker, audio, voice]}}}
       then: {properties: {caption: {maxLength: 0}}}
     SendLocationRequest:
       type: object
@@ -4865,6 +5211,7 @@ components:
       anyOf:
         - {$ref: "#/components/schemas/SendTextRequest"}
         - {$ref: "#/components/schemas/SendFileRequest"}
+        - {$ref: "#/components/schemas/SendAlbumRequest"}
         - {$ref: "#/components/schemas/SendLocationRequest"}
         - {$ref: "#/components/schemas/SendContactsRequest"}
         - {$ref: "#/components/schemas/SendPollRequest"}
@@ -4875,6 +5222,10 @@ components:
       properties:
         ok: {type: boolean, const: true}
         message_id: {type: string}
+        message_ids:
+          type: array
+          items: {type: string}
+          description: The IDs of an album's items, in order. Events refer to these, and have the album's `message_id` in `album`.
         timestamp: {type: string, format: date-time}
         chat: {type: [string, "null"], description: "The chat's JID, which you can pass as `to`."}
         phone: {type: [string, "null"]}
@@ -4897,6 +5248,11 @@ components:
         to: {$ref: "#/components/schemas/Recipient"}
         type: {type: [string, "null"], enum: [text, null]}
         message: {type: string, minLength: 1, maxLength: 65536}
+        link_preview:
+          description: >-
+            `true` adds a preview of the first link, which the node fetches from its page. If the preview fails, the text is sent without
+            it.
+          anyOf: [{type: boolean}, {$ref: "#/components/schemas/LinkPreview"}, {type: "null"}]
         reply_to: {$ref: "#/components/schemas/ReplyTarget"}
         mentions: {$ref: "#/components/schemas/Mentions"}
         typing_ms:
@@ -4980,6 +5336,7 @@ components:
           type: [string, "null"]
           description: "`recent` imports up to 2,000 messages from the phone as events the next time the account is linked."
           enum: [none, recent, null]
+        link_previews: {type: [boolean, "null"], description: "Whether Cloud API texts with `preview_url` get a link preview."}
         label:
           type: [string, "null"]
           description: Your own name for the account, of up to 100 characters.
@@ -5028,6 +5385,19 @@ components:
         For the `cloud` format only. Before the webhook is saved, the endpoint receives a `GET` with this token, and must echo
         `hub.challenge` within 10 seconds.
       maxLength: 1024
+    VoteRequest:
+      type: object
+      additionalProperties: false
+      required: [chat, options]
+      properties:
+        chat: {$ref: "#/components/schemas/Recipient"}
+        options:
+          type: array
+          description: The chosen options, exactly as the poll names them. An empty list withdraws the vote.
+          maxItems: 100
+          uniqueItems: true
+          items: {type: string, minLength: 1}
+        sender: {$ref: "#/components/schemas/PersonAddress", description: "The poll's sender, in case two messages have the same ID."}
     Webhook:
       type: object
       required: [id, cliente_id, url, events, headers, metadata, ignore, signature, format, media, timeout_seconds, enabled, paused, reason,
@@ -5115,6 +5485,7 @@ components:
         - {$ref: "#/components/schemas/MessageReactionEvent"}
         - {$ref: "#/components/schemas/MessageEditedEvent"}
         - {$ref: "#/components/schemas/MessageRevokedEvent"}
+        - {$ref: "#/components/schemas/MessagePinnedEvent"}
         - {$ref: "#/components/schemas/MessageUndecryptableEvent"}
         - {$ref: "#/components/schemas/PollVoteEvent"}
         - {$ref: "#/components/schemas/SessionStatusEvent"}
@@ -5140,6 +5511,7 @@ components:
           message.reaction: "#/components/schemas/MessageReactionEvent"
           message.edited: "#/components/schemas/MessageEditedEvent"
           message.revoked: "#/components/schemas/MessageRevokedEvent"
+          message.pinned: "#/components/schemas/MessagePinnedEvent"
           message.undecryptable: "#/components/schemas/MessageUndecryptableEvent"
           poll.vote: "#/components/schemas/PollVoteEvent"
           session.status: "#/components/schemas/SessionStatusEvent"
@@ -5407,6 +5779,44 @@ components:
             mentions: []
             media: null
             refers_to: {"id": "3AF3D3AFB5CFA1D122CF", "sender": "5491100000001@s.whatsapp.net", "text": null}
+            timestamp: "2026-12-26T11:45:41.000Z"
+            offline: false
+    MessagePinnedEvent:
+      description: A message was pinned or unpinned for everyone in its chat. No event is sent when a pin expires.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: message.pinned}
+            payload: {$ref: "#/components/schemas/MessagePinnedPayload"}
+      examples:
+        - id: "evt_01mas2qfv3c8e5t0j7xq41bd9m"
+          event: "message.pinned"
+          timestamp: "2026-12-26T11:45:41.000Z"
+          cliente_id: 51
+          sequence: 9
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "3A91B5E07C24D8F6A13E"
+            chat: "5491100000001@s.whatsapp.net"
+            from: "5491100000001@s.whatsapp.net"
+            from_me: false
+            account_phone: "5491100000051"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            name: "Ana"
+            is_group: false
+            text: null
+            caption: null
+            reply_to: null
+            mentions: []
+            media: null
+            refers_to: {"id": "3AF3D3AFB5CFA1D122CF", "sender": "5491100000001@s.whatsapp.net", "text": null}
+            pinned: true
+            seconds: 604800
             timestamp: "2026-12-26T11:45:41.000Z"
             offline: false
     MessageUndecryptableEvent:
@@ -5826,9 +6236,9 @@ components:
             event:
               type: string
               not:
-                enum: [message, message.sent, message.ack, message.reaction, message.edited, message.revoked, message.undecryptable,
-                  poll.vote, session.status, session.qr, session.passkey, session.restriction, group.joined, group.left, group.participants,
-                  group.update, group.join_request, call.received, call.ended, chat.presence, webhook.test]
+                enum: [message, message.sent, message.ack, message.reaction, message.edited, message.revoked, message.pinned,
+                  message.undecryptable, poll.vote, session.status, session.qr, session.passkey, session.restriction, group.joined,
+                  group.left, group.participants, group.update, group.join_request, call.received, call.ended, chat.presence, webhook.test]
             payload: {$ref: "#/components/schemas/EventData"}
     MessageHeader:
       description: The fields of every event about a message, except `message.ack`.
@@ -5851,7 +6261,7 @@ components:
         history: {type: boolean, description: "`true` if the message was imported from the phone's chat history during linking."}
         source:
           $ref: "#/components/schemas/MessageSource"
-          description: Where the account's own message came from. Reactions, edits, deletions and votes made on the phone can lack it.
+          description: Where the account's own message came from. Reactions, edits, deletions, pins and votes made on the phone can lack it.
         callback_data: {type: string, description: "The `callback_data` of the request that sent the message."}
         reason: {type: string, description: "Why the content is missing, in words."}
     MessageSource:
@@ -5890,6 +6300,7 @@ components:
         event: {$ref: "#/components/schemas/MessageMeeting", description: A calendar event or a scheduled call.}
         invite: {$ref: "#/components/schemas/MessageInvite", description: An invitation to a group or a channel.}
         referral: {$ref: "#/components/schemas/MessageReferral", description: The ad or post from which the sender opened the chat.}
+        link_preview: {$ref: "#/components/schemas/MessageLinkPreview", description: The preview of a link in the text.}
         album: {type: string, description: An ID that the items of one album share.}
         view_once: {type: boolean, description: "`true` for a view-once message."}
         forwarded: {type: boolean, description: "`true` if the message was forwarded."}
@@ -5982,6 +6393,17 @@ components:
         - type: object
           required: [refers_to]
           properties: {refers_to: {$ref: "#/components/schemas/QuotedMessage", description: The message that was deleted.}}
+    MessagePinnedPayload:
+      description: A pin, or its removal.
+      allOf:
+        - {$ref: "#/components/schemas/MessageHeader"}
+        - {$ref: "#/components/schemas/EmptyMessageContent"}
+        - type: object
+          required: [refers_to, pinned]
+          properties:
+            refers_to: {$ref: "#/components/schemas/QuotedMessage", description: The message that was pinned or unpinned.}
+            pinned: {type: boolean, description: "`false` if the pin was removed."}
+            seconds: {type: integer, description: How long the message stays pinned. Absent if the pin was removed.}
     MessageUndecryptablePayload:
       description: A message that can't be decrypted. `reason` says why.
       allOf: [{$ref: "#/components/schemas/MessageHeader"}, {$ref: "#/components/schemas/EmptyMessageContent"}]
@@ -6210,9 +6632,18 @@ components:
         width: {type: integer, description: The width in pixels.}
         height: {type: integer, description: The height in pixels.}
         animated: {type: boolean, description: "`true` for a GIF, which WhatsApp sends as a video, or an animated sticker."}
+        video_note: {type: boolean, description: "`true` for a video note, which is a round video."}
         voice: {type: boolean, description: "`true` for a voice note."}
         view_once: {type: boolean, description: "`true` for a view-once file."}
         thumbnail: {type: boolean, description: "`true` if you can get a JPEG preview by adding `thumbnail=1` to the query of `url`."}
+    MessageLinkPreview:
+      description: The preview of a link. The sender writes it, so it may not match the page.
+      type: object
+      required: [url]
+      properties:
+        url: {type: string, description: "The link, as it appears in the text."}
+        title: {type: string, description: The preview's title.}
+        description: {type: string, description: The text below the title.}
     MessageLocation:
       description: A place on the map.
       type: object
@@ -6255,6 +6686,7 @@ components:
       properties:
         kind: {type: string, description: "`buttons` or `list`."}
         options: {type: array, items: {$ref: "#/components/schemas/OfferedOption"}, description: The options.}
+        native: {type: boolean, description: "`true` if the request asked for reply buttons, even if WhatsApp rejected them."}
         offset: {type: integer, description: How many options in earlier messages share this numbering.}
         follows: {type: string, description: The ID of the last of those messages.}
     OfferedOption:
@@ -6455,7 +6887,7 @@ components:
         id: {type: [string, integer, "null"], description: The ID of an uploaded or received file.}
         voice:
           type: [boolean, string, integer, "null"]
-          description: Whether to send a voice note. By default, Opus in Ogg is sent as one.
+          description: Whether to send a voice note. By default, only a file that already is Opus in Ogg is sent as one.
     CloudCallback:
       type: object
       properties:
@@ -6724,7 +7156,10 @@ components:
     CloudTextContent:
       type: object
       required: [body]
-      properties: {body: {type: [string, integer], minLength: 1}}
+      properties:
+        body: {type: [string, integer], minLength: 1}
+        preview_url:
+          description: "`true` adds a preview of the first link, if the account has the `link_previews` setting. Other values are ignored."
     CloudToken:
       type: object
       required: [app_id, application, is_valid, expires_at, scopes]
@@ -6822,7 +7257,7 @@ components:
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     UnsupportedMedia:
-      description: The body is compressed, or the file is damaged or has an unsupported format.
+      description: The body is compressed, or the file is damaged or can't be converted to the requested type.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     Rejected:
