@@ -2,6 +2,9 @@
 # a single node, which needs neither etcd nor Postgres.
 listen: 127.0.0.1:3001
 
+# The node converts outgoing files with the ffmpeg on its PATH, if there is one. Name another program here, or "off".
+#ffmpeg: /usr/bin/ffmpeg
+
 # Keep secrets in /etc/session-manager, readable only by root (0600). When the service starts, systemd copies /etc/session-manager/NAME to
 # /run/credentials/session-manager.service/secrets_NAME. Uncomment the lines that you need.
 #api-keys-file: /run/credentials/session-manager.service/secrets_api_keys

@@ -132,16 +132,16 @@ var (
 	TextTooLong      = add("TEXT_TOO_LONG", 400, "The text must be at most 65536 characters", "The text exceeds 65,536 characters")
 	NotDelivered     = add("NOT_DELIVERED_BY_WHATSAPP", 400,
 		"WhatsApp does not reliably show buttons and lists from linked devices; send a text or a poll instead",
-		"Buttons and lists aren't supported, because WhatsApp doesn't reliably show them")
+		"WhatsApp doesn't reliably show buttons, lists and templates; send a text with `choices` instead")
 	MediaTooLarge = add("MEDIA_TOO_LARGE", 413, "The file exceeds the node's size limit (--media-max) or WhatsApp's",
-		"The file exceeds `--media-max` or WhatsApp's size limit")
+		"The file exceeds `--media-max`, before or after conversion, or WhatsApp's size limit")
 	MediaUnsupported = add("MEDIA_UNSUPPORTED", 415, "",
-		"The file is damaged, or can't be sent as this type; `message` gives the reason")
+		"The file is damaged, or can't be converted to this type; `message` gives the reason")
 	MediaFetchFailed = add("MEDIA_FETCH_FAILED", 424, "",
 		"The file couldn't be downloaded from its URL; `retryable` is false if the cause is permanent")
 	UploadFailed = add("UPLOAD_FAILED", 503, "", "Uploading the file to WhatsApp failed; nothing was sent")
 	MediaBusy    = add("MEDIA_BUSY", 503, "This node is transferring too many files, or its disk is full; retry",
-		"The node is transferring too many files (`--media-space`), or its disk is full")
+		"The node is transferring or converting too many files (`--media-space`), or its disk is full")
 	MediaUnknown = add("MEDIA_UNKNOWN", 404, "File not found; the message has no file, or is too old",
 		"The message is unknown, is over 35 days old, or has no file or thumbnail")
 	MediaGone = add("MEDIA_GONE", 410, "The file is no longer available from WhatsApp or the account's phone",
