@@ -36,7 +36,8 @@ func TestPagesAreRead(t *testing.T) {
 		"entities and spaces": {"text/html", "<title>\n Pan &amp;\tcaf&eacute; &#x1F35E; </title>", Page{Title: "Pan & café 🍞"}},
 		"titles that aren't the page's": {"text/html", `<script>"<title>a</title>"</script><!-- <title>b</title> -->` +
 			`<body><svg><title>Icon</title></svg><title>Late</title>`, Page{Title: "Late"}},
-		"long texts": {"text/html", "<title>" + strings.Repeat("ñ", 999) + `</title><meta name=description content=` + strings.Repeat("é", 999) + ">",
+		"long texts": {"text/html",
+			"<title>" + strings.Repeat("ñ", 999) + `</title><meta name=description content=` + strings.Repeat("é", 999) + ">",
 			Page{strings.Repeat("ñ", maxTitle-1) + "…", strings.Repeat("é", maxDescription-1) + "…", ""}},
 
 		"charset in the header":   {"text/html; charset=windows-1251", "<title>\xd5\xeb\xe5\xe1</title>", Page{Title: "Хлеб"}},
