@@ -23,6 +23,7 @@ func TestBadConfiguration(t *testing.T) {
 		"--nope":                    {"--nope"},
 		"--listen":                  {"--listen", "nonsense"},
 		"--insecure":                {"--listen", "0.0.0.0:3001"},
+		"--ffmpeg":                  {"--ffmpeg", filepath.Join(t.TempDir(), "missing")},
 		"--node-name":               {"--node-name", "a b"},
 		"--peer-listen":             {"--peer-listen", "x"},
 		"--gossip-advertise":        {"--gossip-advertise", "x"},

@@ -42,10 +42,12 @@ func lastWord(text string) string { return text[strings.LastIndex(text, " ")+1:]
 func TestJoinedPacketsHaveThreeFramesAndTheSameSound(t *testing.T) {
 	t.Parallel()
 	for _, args := range []string{voiceArgs, "-c:a libopus -b:a 200k"} { // the second has frames whose size takes two bytes
-		original := generate(t, "-f lavfi -i anoisesrc=d=4.03:seed=1 "+args+" noise.ogg")
+		original := generate(t, "-f lavfi -i anoisesrc=d=4.03:a=0.3:seed=1 "+args+" noise.ogg")
 		var joined bytes.Buffer
 		must(t, joinPackets(&joined, bytes.NewReader(original)))
-		decode := func(file []byte) []byte { return generate(t, "-c:a libopus -i "+save(t, "in.ogg", file)+" -f s16le samples") }
+		decode := func(file []byte) []byte {
+			return generate(t, "-c:a libopus -i "+save(t, "in.ogg", file)+" -f s16le samples")
+		}
 		if !bytes.Equal(decode(original), decode(joined.Bytes())) {
 			t.Errorf("%s: the samples differ", args)
 		}

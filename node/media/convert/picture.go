@@ -30,7 +30,8 @@ func stillStickerArgs(quality int) string {
 
 // animatedStickerArgs keeps the first 10 seconds, which is WhatsApp's limit.
 func animatedStickerArgs(fps, quality int) string {
-	return fmt.Sprintf("-map 0:V:0 -t 10 -vf fps=%d:eof_action=pass,%s -c:v libwebp_anim -quality %d -loop 0 -f webp", fps, fitSticker, quality)
+	const format = "-map 0:V:0 -t 10 -vf fps=%d:eof_action=pass,%s -c:v libwebp_anim -quality %d -loop 0 -f webp"
+	return fmt.Sprintf(format, fps, fitSticker, quality)
 }
 
 // planPicture returns the plan for an image or a sticker.

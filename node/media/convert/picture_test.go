@@ -22,7 +22,7 @@ func TestPicturesAreConverted(t *testing.T) {
 		want  string
 	}{
 		{halves + oneFrame + "photo.webp", inspect.Image, "64x48 red blue"},
-		{transparent + oneFrame + "logo.webp", inspect.Image, "64x48 white blue"},
+		{transparent + oneFrame + "-c:v libwebp logo.webp", inspect.Image, "64x48 white blue"},
 		{halves + "animated.gif", inspect.Image, "64x48 red blue"},
 		{halves + oneFrame + "-vf scale=3000:30 wide.bmp", inspect.Image, "2560x26 red blue"},
 		{halves + oneFrame + "photo.jpg", inspect.Sticker, "512x512 transparent blue"},
@@ -72,6 +72,16 @@ func TestHEICIsConverted(t *testing.T) {
 			t.Errorf("got %s, want %s", corners(t, out), want)
 		}
 	}
+	turned := filepath.Join(t.TempDir(), "turned.heic")
+	tool(t, "heif-enc", "-o", turned, save(t, "turned.jpg", withEXIF(generate(t, "-i "+photo+" -pix_fmt yuvj420p turned.jpg"))))
+	// An iPhone stores the rotation both in EXIF and in an irot box. heif-enc may write no such box, so it replaces an optional one.
+	file := load(t, turned)
+	if !bytes.Contains(file, []byte("irot")) {
+		file = bytes.Replace(file, []byte("pixi\x00"), []byte("irot\x03"), 1)
+	}
+	if _, out := prepare(t, c, request(file, inspect.Image)); corners(t, out) != "96x128 red blue" || hasLocation(out) {
+		t.Errorf("a turned photo: got %s, with a location: %v", corners(t, out), hasLocation(out))
+	}
 	path := filepath.Join(t.TempDir(), "several.heic")
 	tool(t, "heif-enc", "-o", path, photo, photo)
 	if _, out := prepare(t, c, request(load(t, path), inspect.Image)); corners(t, out) != "128x96 red blue" {
@@ -90,6 +100,8 @@ func withEXIF(jpeg []byte) []byte {
 	return append(append(segment, "Exif\x00\x00"+tiff...), jpeg[2:]...)
 }
 
+func hasLocation(picture []byte) bool { return bytes.Contains(picture, []byte("GPS\x00")) }
+
 func TestPhotosStayUprightAndLoseTheirLocation(t *testing.T) {
 	t.Parallel()
 	c, photo := newConverter(t), withEXIF(generate(t, halves+oneFrame+"photo.jpg"))
@@ -97,8 +109,8 @@ func TestPhotosStayUprightAndLoseTheirLocation(t *testing.T) {
 		t.Errorf("the sticker is %s, want it padded at the sides", corners(t, out))
 	}
 	c.Programs = Programs{}
-	if f, out := prepare(t, c, request(photo, inspect.Image)); bytes.Contains(out, []byte("GPS")) || f.Info.Width != 48 {
-		t.Errorf("the location is at %d, and the width is %d", bytes.Index(out, []byte("GPS")), f.Info.Width)
+	if f, out := prepare(t, c, request(photo, inspect.Image)); hasLocation(out) || f.Info.Width != 48 {
+		t.Errorf("got a width of %d, with a location: %v", f.Info.Width, hasLocation(out))
 	}
 }
 

@@ -67,7 +67,7 @@ func TestVideosStayUprightAndLoseTheirLocation(t *testing.T) {
 		}
 		f, out := prepare(t, newConverter(t), request(turnClockwise(file), inspect.Video))
 		if got := corners(t, f.Info.Thumbnail); got != "54x72 red blue" || f.Info.Width != 48 || bytes.Contains(out, []byte(location)) {
-			t.Errorf("%s: the thumbnail is %s, the width %d, and the location is at %d", input, got, f.Info.Width, bytes.Index(out, []byte(location)))
+			t.Errorf("%s: got the thumbnail %s and a width of %d, or the location was kept", input, got, f.Info.Width)
 		}
 	}
 }

@@ -95,7 +95,7 @@ func fileError(err error) error {
 		return fmt.Errorf("%w: %s", account.ErrFileUnsupported, rejection)
 	case errors.Is(err, convert.ErrTooLarge):
 		return fmt.Errorf("%w after conversion", account.ErrFileTooLarge)
-	case isOverload(err):
+	case isOverload(err), errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
 	}
 	return fmt.Errorf("%w: %v", account.ErrUploadFailed, err)
