@@ -192,6 +192,11 @@ func (f *fixture) requestMessageRoutes(n *cluster.Node, c ownership.Cliente) {
 	f.mustDo(n, "POST", "/messages/"+received+"/reaction", c, object{"chat": f.ana, "emoji": "👍"}, 200, nil)
 	f.mustDo(n, "POST", "/chats/"+f.ana+"/read", c, object{"message_ids": []string{received}}, 204, nil)
 	f.mustDo(n, "POST", "/chats/"+f.ana+"/typing", c, object{"state": "typing"}, 204, nil)
+	f.mustDo(n, "POST", "/messages/"+received+"/forward", c, object{"to": f.ana, "chat": f.ana}, 200, nil)
+	f.mustDo(n, "POST", "/messages/"+received+"/pin", c, object{"chat": f.ana, "seconds": 86400}, 200, nil)
+	f.mustDo(n, "DELETE", "/messages/"+received+"/pin?chat="+f.ana, c, nil, 200, nil)
+	poll := f.sendVia(n, "POST", "/send", c, object{"to": f.ana, "type": "poll", "poll": object{"name": "?", "options": []string{"a", "b"}}})
+	f.mustDo(n, "POST", "/messages/"+poll+"/vote", c, object{"chat": f.ana, "options": []string{"a"}}, 200, nil)
 	sent := f.send(f.Client(), c, "first").MessageID
 	f.mustDo(n, "PUT", "/messages/"+sent, c, object{"chat": f.ana, "message": "second"}, 200, nil)
 	f.mustDo(n, "DELETE", "/messages/"+sent+"?chat="+f.ana, c, nil, 200, nil)

@@ -26,7 +26,8 @@ func TestSentDescribesEveryKindOfMessage(t *testing.T) {
 		event   string
 		fields  string // null stands for a field that is absent
 	}{
-		"GIF":        {`{"videoMessage":{"gifPlayback":true}}`, nil, account.EventSent, `{"type":"video","media":{"animated":true,` + file + `}}`},
+		"GIF": {`{"videoMessage":{"gifPlayback":true}}`, nil, account.EventSent,
+			`{"type":"video","media":{"animated":true,` + file + `}}`},
 		"video note": {`{"ptvMessage":{}}`, nil, account.EventSent, `{"type":"video","media":{"video_note":true,` + file + `}}`},
 		"view once":  {`{"viewOnceMessageV2":{"message":{"imageMessage":{}}}}`, nil, account.EventSent, `{"type":"image","view_once":true}`},
 		"preview": {`{"extendedTextMessage":{"text":"see a.example","matchedText":"a.example","title":"A"}}`, nil, account.EventSent,
