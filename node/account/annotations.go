@@ -10,9 +10,12 @@ import (
 type Annotations struct {
 	CallbackData string   `json:"callback_data,omitempty"` // included in each event about the message's delivery state
 	Choices      *Choices `json:"choices,omitempty"`       // the options that the message's text offers
+
+	// VotedFor names the options of a vote. The vote itself is encrypted, so its event takes them from here.
+	VotedFor []string `json:"-"`
 }
 
-// IsEmpty reports whether no annotation is set.
+// IsEmpty reports whether there is no annotation that later events depend on.
 func (a *Annotations) IsEmpty() bool { return a.CallbackData == "" && a.Choices == nil }
 
 // checkDigits is the length of the checksum that ends the ID of an annotated message.

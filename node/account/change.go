@@ -37,10 +37,6 @@ const (
 	PinMonth = 30 * PinDay
 )
 
-// VoteChoices is the kind of the Choices that annotate the account's own vote with the chosen options. The vote itself is encrypted, so
-// its event takes their names from there.
-const VoteChoices = "vote"
-
 // EditWindow is how long a message can be edited. Phones ignore later edits.
 const EditWindow = 15 * time.Minute
 

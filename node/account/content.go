@@ -2,7 +2,6 @@ package account
 
 import (
 	"io"
-	"slices"
 	"strings"
 )
 
@@ -36,17 +35,23 @@ type File struct {
 	SHA256  [32]byte    `json:"SHA256"` // hash of Content
 
 	// Parts is set only in the attachment of a request that uploads several files. Content then holds them back to back.
-	Parts []File `json:"Parts,omitempty"`
+	Parts []Part `json:"Parts,omitempty"`
 }
 
-// SplitParts returns the Parts, each with its Content.
-func (f *File) SplitParts() []File {
-	parts, offset := slices.Clone(f.Parts), int64(0)
-	for i := range parts {
-		parts[i].Content = io.NewSectionReader(f.Content, offset, parts[i].Size)
-		offset += parts[i].Size
+// Part describes one of several files in an attachment.
+type Part struct {
+	Size   int64    `json:"Size"` // bytes
+	SHA256 [32]byte `json:"SHA256"`
+}
+
+// SplitParts returns a file for each of the Parts.
+func (f *File) SplitParts() (files []File) {
+	var offset int64
+	for _, p := range f.Parts {
+		files = append(files, File{Content: io.NewSectionReader(f.Content, offset, p.Size), Size: p.Size, SHA256: p.SHA256})
+		offset += p.Size
 	}
-	return parts
+	return files
 }
 
 // An album has between MinAlbumItems and MaxAlbumItems items.

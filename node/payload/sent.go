@@ -36,17 +36,15 @@ func Sent(
 	return event, p.JSON()
 }
 
-// describeOwnVote replaces the annotation of a vote with the fields that a received vote has. See account.VoteChoices.
+// describeOwnVote sets the fields that a received vote has.
 func (m *Message) describeOwnVote() {
-	names, hashes := []string{}, [][]byte{}
-	if m.Choices != nil {
-		for _, option := range m.Choices.Options {
-			hash := sha256.Sum256([]byte(option.Title))
-			names, hashes = append(names, option.Title), append(hashes, hash[:])
-		}
+	hashes := [][]byte{}
+	for _, name := range m.VotedFor {
+		hash := sha256.Sum256([]byte(name))
+		hashes = append(hashes, hash[:])
 	}
 	m.Vote(hashes)
-	m.Options, m.Choices = names, nil
+	m.Options = append([]string{}, m.VotedFor...) // an empty list, not null, for a withdrawn vote
 }
 
 // removeButtons describes a message with native buttons as the text or file that it would be without them. The event is stored before

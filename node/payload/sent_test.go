@@ -19,44 +19,45 @@ func TestSentDescribesEveryKindOfMessage(t *testing.T) {
 		file    = `"filename":null,"mimetype":"","sha256":"","size":0,"url":null`
 		hashOfA = "ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb"
 	)
-	yes := &account.Choices{Kind: account.ButtonChoices, Options: []account.Option{{ID: "y", Title: "Yes"}}}
+	var none account.Annotations
+	yes := account.Annotations{Choices: &account.Choices{Kind: account.ButtonChoices, Options: []account.Option{{ID: "y", Title: "Yes"}}}}
 	for name, c := range map[string]struct {
-		message string
-		choices *account.Choices
-		event   string
-		fields  string // null stands for a field that is absent
+		message     string
+		annotations account.Annotations
+		event       string
+		fields      string // null stands for a field that is absent
 	}{
-		"GIF": {`{"videoMessage":{"gifPlayback":true}}`, nil, account.EventSent,
+		"GIF": {`{"videoMessage":{"gifPlayback":true}}`, none, account.EventSent,
 			`{"type":"video","media":{"animated":true,` + file + `}}`},
-		"video note": {`{"ptvMessage":{}}`, nil, account.EventSent, `{"type":"video","media":{"video_note":true,` + file + `}}`},
-		"view once":  {`{"viewOnceMessageV2":{"message":{"imageMessage":{}}}}`, nil, account.EventSent, `{"type":"image","view_once":true}`},
-		"preview": {`{"extendedTextMessage":{"text":"see a.example","matchedText":"a.example","title":"A"}}`, nil, account.EventSent,
+		"video note": {`{"ptvMessage":{}}`, none, account.EventSent, `{"type":"video","media":{"video_note":true,` + file + `}}`},
+		"view once":  {`{"viewOnceMessageV2":{"message":{"imageMessage":{}}}}`, none, account.EventSent, `{"type":"image","view_once":true}`},
+		"preview": {`{"extendedTextMessage":{"text":"see a.example","matchedText":"a.example","title":"A"}}`, none, account.EventSent,
 			`{"type":"text","link_preview":{"url":"a.example","title":"A"}}`},
-		"link without a preview": {`{"extendedTextMessage":{"text":"a.example","matchedText":"a.example"}}`, nil, account.EventSent,
+		"link without a preview": {`{"extendedTextMessage":{"text":"a.example","matchedText":"a.example"}}`, none, account.EventSent,
 			`{"link_preview":null}`},
-		"forwarded": {`{"extendedTextMessage":{"text":"x","contextInfo":{"isForwarded":true,"forwardingScore":2}}}`, nil, account.EventSent,
+		"forwarded": {`{"extendedTextMessage":{"text":"x","contextInfo":{"isForwarded":true,"forwardingScore":2}}}`, none, account.EventSent,
 			`{"forwarded":true,"forwarding_score":2}`},
-		"album": {`{"albumMessage":{"expectedImageCount":2}}`, nil, "", ""},
+		"album": {`{"albumMessage":{"expectedImageCount":2}}`, none, "", ""},
 		"album item": {
 			`{"imageMessage":{},"messageContextInfo":{"messageAssociation":{"associationType":"MEDIA_ALBUM","parentMessageKey":` + key + `}}}`,
-			nil, account.EventSent, `{"type":"image","album":"OLD"}`},
+			none, account.EventSent, `{"type":"image","album":"OLD"}`},
 		"buttons": {`{"interactiveMessage":{` + buttons + `}}`, yes, account.EventSent,
 			`{"type":"text","text":"Ok?","buttons":null,"choices":{"kind":"buttons","options":[{"id":"y","title":"Yes","description":""}]}}`},
 		"buttons below a file": {`{"interactiveMessage":{"header":{"imageMessage":{}},` + buttons + `}}`, yes, account.EventSent,
 			`{"type":"image","caption":"Ok?","buttons":null,"media":{` + file + `}}`},
 		"pin": {`{"pinInChatMessage":{"type":"PIN_FOR_ALL","key":` + key + `},"messageContextInfo":{"messageAddOnDurationInSecs":86400}}`,
-			nil, account.EventPinned, `{"pinned":true,"seconds":86400,"refers_to":{"id":"OLD","sender":"51@s.whatsapp.net","text":null}}`},
-		"unpin": {`{"pinInChatMessage":{"type":"UNPIN_FOR_ALL","key":` + key + `}}`, nil, account.EventPinned, `{"pinned":false,"seconds":null}`},
-		"vote": {vote, &account.Choices{Kind: account.VoteChoices, Options: []account.Option{{Title: "a"}}}, account.EventVote,
+			none, account.EventPinned, `{"pinned":true,"seconds":86400,"refers_to":{"id":"OLD","sender":"51@s.whatsapp.net","text":null}}`},
+		"unpin": {`{"pinInChatMessage":{"type":"UNPIN_FOR_ALL","key":` + key + `}}`, none, account.EventPinned, `{"pinned":false,"seconds":null}`},
+		"vote": {vote, account.Annotations{VotedFor: []string{"a"}}, account.EventVote,
 			`{"options":["a"],"votes":["` + hashOfA + `"],"choices":null}`},
-		"withdrawn vote": {vote, &account.Choices{Kind: account.VoteChoices}, account.EventVote, `{"options":[],"votes":[],"choices":null}`},
+		"withdrawn vote": {vote, none, account.EventVote, `{"options":[],"votes":[],"choices":null}`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := new(waE2E.Message)
 			if err := protojson.Unmarshal([]byte(c.message), m); err != nil {
 				t.Fatal(err)
 			}
-			event, text := Sent("ID1", types.NewJID("52", types.DefaultUserServer), m, noon, testPeople, account.Annotations{Choices: c.choices})
+			event, text := Sent("ID1", types.NewJID("52", types.DefaultUserServer), m, noon, testPeople, c.annotations)
 			if event != c.event || (text == nil) != (event == "") {
 				t.Fatalf("got the event %q with %s, want %q", event, text, c.event)
 			}

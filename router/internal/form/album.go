@@ -23,7 +23,7 @@ func (f *Form) storeItem(store func() error) error {
 	if err := store(); err != nil {
 		return err
 	}
-	f.parts, f.File = append(f.parts, account.File{Size: f.File.Size, SHA256: f.File.SHA256}), nil
+	f.parts, f.File = append(f.parts, account.Part{Size: f.File.Size, SHA256: f.File.SHA256}), nil
 	return nil
 }
 

@@ -40,7 +40,7 @@ type Form struct {
 
 	storage Storage        // nil until the first file arrives
 	stored  int64          // bytes in storage; a file that replaces another one follows it
-	parts   []account.File // the files of an album so far
+	parts   []account.Part // the files of an album so far
 }
 
 // Read reads a request body. It returns an InvalidError, or an error from body, Fields or the storage.

@@ -23,10 +23,7 @@ func buildVote(
 	if err != nil {
 		return nil, err
 	}
-	m.Choices = &account.Choices{Kind: account.VoteChoices}
-	for _, name := range m.Change.Options {
-		m.Choices.Options = append(m.Choices.Options, account.Option{Title: name})
-	}
+	m.VotedFor = m.Change.Options
 	return client.BuildPollVote(ctx, &types.MessageInfo{ID: poll.id, MessageSource: types.MessageSource{
 		Chat: chat, Sender: author, IsFromMe: poll.mine, IsGroup: chat.Server == types.GroupServer,
 	}}, m.Change.Options)
