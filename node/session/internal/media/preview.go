@@ -42,9 +42,6 @@ func newPreviews() *Previews {
 // AddPreview adds the preview of a link to a text. It never fails: if the page can't be read in time, m is left unchanged, and if only
 // the picture can't, the preview has none.
 func (s *Service) AddPreview(ctx context.Context, client *whatsmeow.Client, p *account.LinkPreview, m *waE2E.ExtendedTextMessage) {
-	if p.IfEnabled && !s.conn.Settings().LinkPreviews {
-		return
-	}
 	link := cmp.Or(p.URL, linkpreview.First(m.GetText()))
 	if link == "" || !strings.Contains(m.GetText(), link) { // phones show a preview only for a link in the text
 		return

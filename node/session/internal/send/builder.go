@@ -101,6 +101,9 @@ func (b *builder) build(ctx context.Context, client *whatsmeow.Client, to types.
 	if m.LinkPreview != nil {
 		b.media.AddPreview(ctx, client, m.LinkPreview, extended)
 	}
+	if m.IsPlain() && extended.Title == nil { // the preview has failed
+		return &waE2E.Message{Conversation: &m.Text}, nil
+	}
 	return &waE2E.Message{ExtendedTextMessage: extended}, nil
 }
 

@@ -99,6 +99,9 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 		return account.Sent{}, err
 	}
 	defer s.conn.Leave()
+	if m.LinkPreview != nil && m.LinkPreview.IfEnabled && !s.conn.Settings().LinkPreviews {
+		m.LinkPreview = nil
+	}
 	d := delivery{sender: s}
 	defer func() { err = d.reportFailure(ctx, err) }() // runs after the send lock is released, because it may query WhatsApp
 	if m.IncludeChat {
