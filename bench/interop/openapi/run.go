@@ -124,11 +124,17 @@ var (
 	accountHeader = regexp.MustCompile(`(?m)^    AccountHeader:$`)
 	fileForm      = regexp.MustCompile(`(?m)^    SendFileForm:$`)
 	selectable    = regexp.MustCompile(`maximum: 12\b`)
+	fileRequest   = regexp.MustCompile(`(?m)^    SendFileRequest:$`)
+	formRequired  = regexp.MustCompile(`required: \[to, type\]`)
+	formAlbum     = regexp.MustCompile(`, album\]`)
+	// No schema can state the rules of these fields: a preview's link must be in the text, an album needs one part for each item, and
+	// native buttons depend on the rest of the message. The document's examples still cover previews.
+	dependentFields = regexp.MustCompile(`(?m)^ {8}(link_preview|items|files|native):\n( {10}.*\n)+`)
 )
 
 // narrowDocument writes a copy of the document to dir in which URLs and proxies point to a server in this process, so
-// that requests containing them can succeed. The copy also adds rules that the document states only in words. Calling stop
-// shuts the server down.
+// that requests containing them can succeed. The copy also adds rules that the document states only in words, or omits
+// their fields. Calling stop shuts the server down.
 func narrowDocument(document, dir string) (copied string, stop func(), err error) {
 	text, err := os.ReadFile(document)
 	if err != nil {
@@ -142,6 +148,7 @@ func narrowDocument(document, dir string) (copied string, stop func(), err error
 		_, _ = io.WriteString(w, cmp.Or(r.URL.Query().Get("hub.challenge"), "a file")) // echoing the challenge verifies a webhook
 	}))
 	serverPattern := strings.ReplaceAll(server.URL, ".", "[.]")
+	const viewOnceRule = "anyOf: [{properties: {type: {enum: [image, video, voice]}}}, {properties: {view_once: {enum: [false, null]}}}]"
 	for pattern, replacement := range map[*regexp.Regexp]string{
 		urlPattern:    `pattern: "^` + serverPattern + `/[a-z]{0,9}$"`,
 		proxyPattern:  `pattern: "^(` + serverPattern + `)?$"`,
@@ -149,7 +156,12 @@ func narrowDocument(document, dir string) (copied string, stop func(), err error
 		selectable:    "maximum: 2",                               // the limit is the poll's number of options, at least 2
 		// Only some types take a caption. Client generators mistake anyOf for a union, and schemathesis fails on "if" beside a file.
 		fileForm: "    SendFileForm:\n" +
-			"      anyOf: [{properties: {type: {enum: [image, video, document]}}}, {properties: {caption: {maxLength: 0}}}]",
+			"      anyOf: [{properties: {type: {enum: [image, video, gif, document]}}}, {properties: {caption: {maxLength: 0}}}]\n" +
+			"      allOf: [{" + viewOnceRule + "}]",
+		fileRequest:     "    SendFileRequest:\n      " + viewOnceRule,
+		formRequired:    "required: [to, type, file]",
+		formAlbum:       "]",
+		dependentFields: "",
 	} {
 		if !pattern.Match(text) {
 			server.Close()
