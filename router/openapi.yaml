@@ -940,7 +940,7 @@ paths:
                 timestamp: "2026-12-26T11:51:24.000Z"
                 chat: "5491100000002@s.whatsapp.net"
                 phone: "5491100000002"
-                lid: "585720288172607@lid"
+                lid: "584620776544395@lid"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -4565,7 +4565,7 @@ components:
             - `PAIRING_EXPIRED` (410): Linking was interrupted or has expired; start again
             - `INVALID_RECIPIENT` (400): The recipient is not a phone number with a country code, or a valid JID
             - `TEXT_TOO_LONG` (400): The text exceeds 65,536 characters
-            - `NOT_DELIVERED_BY_WHATSAPP` (400): WhatsApp doesn't reliably show buttons, lists and templates; send a text with `choices` instead
+            - `NOT_DELIVERED_BY_WHATSAPP` (400): WhatsApp doesn't reliably show buttons and lists; send a text with `choices` instead
             - `MEDIA_TOO_LARGE` (413): The file exceeds `--media-max`, before or after conversion, or WhatsApp's size limit
             - `MEDIA_UNSUPPORTED` (415): The file is damaged, or can't be converted to this type; `message` gives the reason
             - `MEDIA_FETCH_FAILED` (424): The file couldn't be downloaded from its URL; `retryable` is false if the cause is permanent
@@ -5086,8 +5086,8 @@ components:
         convert:
           type: boolean
           description: >-
-            By default, a file is converted only if phones can't play it. `true` also re-encodes HEVC video as H.264. `false` sends the bytes
-            unchanged, including their metadata.
+            By default, a file is converted only if phones can't play it. `true` also re-encodes HEVC video as H.264. `false` sends the
+            bytes unchanged, including their metadata.
         items:
           type: array
           description: The items of an `album`.
@@ -5225,7 +5225,7 @@ components:
         message_ids:
           type: array
           items: {type: string}
-          description: The IDs of an album's items, in order. Events refer to these, and have the album's `message_id` in `album`.
+          description: The IDs of an album's items, in order. Each has its own `message.sent` event, with `message_id` in `album`.
         timestamp: {type: string, format: date-time}
         chat: {type: [string, "null"], description: "The chat's JID, which you can pass as `to`."}
         phone: {type: [string, "null"]}

@@ -13,7 +13,7 @@
 // A server on port 8080, which also stands in for https://app.example and https://hub.example, responds with 204.
 //
 // The directory is also $HOME. It contains the Makefile, bin (which is on $PATH), and the sample files photo.jpg,
-// video.mp4, voice.ogg, sticker.webp and invoice.pdf.
+// video.mp4, voice.ogg, sticker.webp and invoice.pdf. A page that needs a file to convert makes it with ffmpeg, in a hidden step.
 //
 // # Blocks
 //
