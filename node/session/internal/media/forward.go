@@ -27,7 +27,7 @@ func (s *Service) BuildForward(
 		return nil, account.ErrNoFile
 	}
 	if time.Since(uploadedAt(m, record.At)) > MaxReuseAge {
-		u, err := s.uploadUnchanged(ctx, client, m, record)
+		u, err := s.uploadStored(ctx, client, &account.File{Type: string(typeOf(m)), Convert: new(false)}, part, record, false)
 		if err != nil {
 			return nil, err
 		}
@@ -41,27 +41,6 @@ func (s *Service) BuildForward(
 		return &waE2E.Message{LottieStickerMessage: &waE2E.FutureProofMessage{Message: Wrap(m, "", info)}}, nil
 	}
 	return Wrap(m, caption, info), nil
-}
-
-// uploadUnchanged downloads the file of a recorded message m, and uploads the same bytes again.
-func (s *Service) uploadUnchanged(
-	ctx context.Context, client *whatsmeow.Client, m *waE2E.Message, record account.FileRecord,
-) (upload, error) {
-	part := attachmentOf(m)
-	file := account.File{Type: string(typeOf(m)), Convert: new(false)}
-	copy(file.SHA256[:], part.GetFileSHA256())
-	opts := storedInspectOptions(&file, part)
-	return s.withUploadSlot(ctx, func(ctx context.Context) (upload, error) {
-		return s.shared.uploaded.do(ctx, s.uploadKey(&file, opts), func() (upload, error) {
-			content, err := s.fetchStored(ctx, record, false)
-			if err != nil {
-				return upload{}, err
-			}
-			defer content.Close()
-			file.Content, file.Size = content, content.Size
-			return s.upload(ctx, client, &file, opts)
-		})
-	})
 }
 
 // keyedFields are the optional fields of an attachment that are valid only with the media key of its upload.

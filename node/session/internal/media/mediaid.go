@@ -91,12 +91,22 @@ func (s *Service) buildFromMediaID(
 		}
 		return Wrap(reused, caption, info), nil
 	}
-	part := attachmentOf(m)
-	file, opts := account.File{Convert: f.Convert}, storedInspectOptions(f, part)
-	copy(file.SHA256[:], part.GetFileSHA256())
-	u, err := s.withUploadSlot(ctx, func(ctx context.Context) (upload, error) {
+	u, err := s.uploadStored(ctx, client, f, attachmentOf(m), record, id.IsUpload)
+	if err != nil {
+		return nil, err
+	}
+	return Wrap(fileMessage(&u.info, &u.file), caption, info), nil
+}
+
+// uploadStored downloads a recorded file and uploads it again as f specifies. See fetchStored for isUpload.
+func (s *Service) uploadStored(
+	ctx context.Context, client *whatsmeow.Client, f *account.File, stored attachment, record account.FileRecord, isUpload bool,
+) (upload, error) {
+	file, opts := account.File{Convert: f.Convert}, storedInspectOptions(f, stored)
+	copy(file.SHA256[:], stored.GetFileSHA256())
+	return s.withUploadSlot(ctx, func(ctx context.Context) (upload, error) {
 		return s.shared.uploaded.do(ctx, s.uploadKey(&file, opts), func() (upload, error) {
-			content, err := s.fetchStored(ctx, record, id.IsUpload)
+			content, err := s.fetchStored(ctx, record, isUpload)
 			if err != nil {
 				return upload{}, err
 			}
@@ -105,10 +115,6 @@ func (s *Service) buildFromMediaID(
 			return s.upload(ctx, client, &file, opts)
 		})
 	})
-	if err != nil {
-		return nil, err
-	}
-	return Wrap(fileMessage(&u.info, &u.file), caption, info), nil
 }
 
 // fetchStored downloads a recorded file. If WhatsApp has deleted it, fetchStored requests it from the phone, unless it
