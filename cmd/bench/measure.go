@@ -33,6 +33,8 @@ type measureCommand struct {
 	Files       sessions.Files       `embed:"" prefix:"files-" group:"files"`
 	FilesMemory sessions.FilesMemory `embed:"" prefix:"files-memory-" group:"files-memory"`
 	FilesTexts  sessions.FilesTexts  `embed:"" prefix:"files-texts-" group:"files-texts"`
+	FilesCPU    sessions.FilesCPU    `embed:"" prefix:"files-cpu-" group:"files-cpu"`
+	Conversions sessions.Conversions `embed:"" prefix:"conversions-" group:"conversions"`
 	Groups      sessions.Groups      `embed:"" prefix:"groups-" group:"groups"`
 	Cloud       sessions.Cloud       `embed:"" prefix:"cloud-" group:"cloud"`
 
@@ -55,8 +57,9 @@ type measureCommand struct {
 
 // scenarios returns all scenarios in the order in which they run.
 func (c *measureCommand) scenarios() []measure.Scenario {
-	return []measure.Scenario{&c.Status, &c.Send, &c.Cloud, &c.Files, &c.FilesMemory, &c.FilesTexts, &c.FilesFaults, &c.Groups, &c.Receive,
-		&c.Webhook, &c.Events, &c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale, &c.Placement, &c.Soak}
+	return []measure.Scenario{&c.Status, &c.Send, &c.Cloud, &c.Files, &c.FilesMemory, &c.FilesTexts, &c.FilesCPU, &c.FilesFaults,
+		&c.Conversions, &c.Groups, &c.Receive, &c.Webhook, &c.Events, &c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff,
+		&c.Scale, &c.Placement, &c.Soak}
 }
 
 // Run runs the benchmarks and writes the report. A missed threshold is not an error.

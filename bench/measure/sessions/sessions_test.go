@@ -106,6 +106,18 @@ func TestFilesTexts(t *testing.T) {
 	wantZeroCounts(t, s)
 }
 
+// This release stands in for the other one.
+func TestFilesCPU(t *testing.T) {
+	s := runSlow(t, &FilesCPU{Clientes: 2, Each: 3, Size: 50_000})
+	wantPositive(t, s, 1, "CPU per document, relative to the other release", "CPU per photo, relative to the other release")
+}
+
+func TestConversions(t *testing.T) {
+	s := runSlow(t, &Conversions{Videos: 10, Length: time.Second, Rate: 20, For: time.Second})
+	wantPositive(t, s, 1, "text messages during conversions: latency p99 relative to no conversions",
+		"peak memory of the node and its child processes during conversions", "time to convert and send all videos")
+}
+
 // wantZeroCounts checks the counts that must be 0, such as lost documents.
 func wantZeroCounts(t *testing.T, s *report.Scenario) {
 	t.Helper()
