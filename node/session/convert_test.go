@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
 	"syscall"
 	"testing"
 
+	"session-manager/bench/testkit/ffmpeg"
 	"session-manager/bench/testkit/samples"
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
@@ -28,11 +28,7 @@ const (
 // generateFile runs ffmpeg. The name selects the format.
 func generateFile(t *testing.T, args, name string) []byte {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), name)
-	if out, err := exec.Command("ffmpeg", append(strings.Fields("-v error "+args), path)...).CombinedOutput(); err != nil {
-		t.Fatalf("ffmpeg: %v: %s; deploy/install.sh ffmpeg installs it", err, out)
-	}
-	content, err := os.ReadFile(path)
+	content, err := ffmpeg.Generate(t.Context(), name, args)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,6 +16,7 @@ import (
 	"syscall"
 	"testing"
 
+	"session-manager/bench/testkit/ffmpeg"
 	"session-manager/node/media/inspect"
 	"session-manager/node/media/spool"
 )
@@ -55,10 +56,10 @@ func tool(t *testing.T, name string, args ...string) []byte {
 // generate runs ffmpeg. The last word of args is the name of the output, which selects its format.
 func generate(t *testing.T, args string) []byte {
 	t.Helper()
-	words := strings.Fields("-v error " + args)
-	path := filepath.Join(t.TempDir(), words[len(words)-1])
-	tool(t, "ffmpeg", append(words[:len(words)-1], path)...)
-	return load(t, path)
+	last := strings.LastIndexByte(args, ' ')
+	file, err := ffmpeg.Generate(t.Context(), args[last+1:], args[:last])
+	must(t, err)
+	return file
 }
 
 func load(t *testing.T, path string) []byte {
