@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 
@@ -59,6 +60,25 @@ func (f configFile) Resolve(_ *kong.Context, parent *kong.Path, flag *kong.Flag)
 // isCommandLineOnly reports whether flag is exempt from the environment and the file. Commands share both, so a setting for keys --file
 // would otherwise make send upload the key file.
 func isCommandLineOnly(flag *kong.Flag) bool { return flag.Tag.Get("env") == "-" }
+
+// explicitFlags returns the names of the flags that are set on the command line, in the environment or in the file, even to their default
+// values. Kong's Flag.Set can't tell, because it is also true when kong applies a default.
+func explicitFlags(parsed *kong.Context) map[string]bool {
+	names := make(map[string]bool)
+	for _, element := range parsed.Path { // includes the flags from the file
+		if element.Flag != nil {
+			names[element.Flag.Name] = true
+		}
+	}
+	for _, flag := range parsed.Flags() {
+		for _, variable := range flag.Envs {
+			if _, isSet := os.LookupEnv(variable); isSet {
+				names[flag.Name] = true
+			}
+		}
+	}
+	return names
+}
 
 // Validate rejects keys that match no flag.
 func (f configFile) Validate(app *kong.Application) error {

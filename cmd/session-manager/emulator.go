@@ -25,7 +25,6 @@ const (
 	// emulatorProgram runs as a child process, so that the production binary doesn't link the emulator.
 	emulatorProgram       = "whatsapp-emulator"
 	defaultEmulatorListen = "127.0.0.1:4000"
-	defaultData           = "./data"
 
 	emulatorStartTimeout = time.Minute
 	emulatorStopTimeout  = 5 * time.Second // after this, SIGKILL follows SIGTERM
@@ -52,7 +51,7 @@ func (c *serveCmd) checkEmulator(o *app.Options) error {
 		name  string
 		isSet bool
 	}{
-		{"--data", c.Data != defaultData}, {"--store", c.Store != ""}, {"--etcd", len(c.Etcd) > 0}, {"--media-dir", c.Media.Dir != ""},
+		{"--data", c.explicit["data"]}, {"--store", c.Store != ""}, {"--etcd", len(c.Etcd) > 0}, {"--media-dir", c.Media.Dir != ""},
 		{"--whatsapp-endpoint", c.WhatsappEndpoint != ""}, {"--proxy", c.Proxy != ""},
 	} {
 		if f.isSet {

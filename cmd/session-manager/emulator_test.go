@@ -191,10 +191,12 @@ func TestEmulatorStartupProblemsNameTheRemedy(t *testing.T) {
 func TestEmulatorRejectsSettingsThatReachRealData(t *testing.T) {
 	dir, unused := t.TempDir(), freeAddress(t)
 	t.Setenv("PATH", dir) // no emulator can start, even if a check is missing
-	for flag, value := range map[string]string{
-		"data": dir, "store": "sqlite:" + filepath.Join(dir, "store.db"), "etcd": "http://" + unused, "media-dir": dir,
-		"whatsapp-endpoint": "ws://" + unused + "/ws/chat", "proxy": "http://" + unused,
+	for _, setting := range [][2]string{
+		{"data", dir}, {"data", "./data"}, // the default value is rejected too
+		{"store", "sqlite:" + filepath.Join(dir, "store.db")}, {"etcd", "http://" + unused}, {"media-dir", dir},
+		{"whatsapp-endpoint", "ws://" + unused + "/ws/chat"}, {"proxy", "http://" + unused},
 	} {
+		flag, value := setting[0], setting[1]
 		t.Run(flag, func(t *testing.T) {
 			expect := func(args ...string) {
 				t.Helper()

@@ -16,6 +16,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/alecthomas/kong"
+
 	"session-manager/cmd/session-manager/internal/app"
 	"session-manager/node/account"
 	"session-manager/node/cluster/reconcile"
@@ -90,6 +92,14 @@ type serveCmd struct {
 	LogFormat   string     `group:"logs" default:"text" enum:"text,json"`
 	AccessLog   bool       `group:"logs"`
 	PprofListen string     `group:"logs"`
+
+	explicit map[string]bool // see explicitFlags
+}
+
+// AfterApply is called by kong once the flags have their values.
+func (c *serveCmd) AfterApply(parsed *kong.Context) error {
+	c.explicit = explicitFlags(parsed)
+	return nil
 }
 
 const (
@@ -160,6 +170,7 @@ func (c *serveCmd) options(s streams) (app.Options, error) {
 			return app.Options{}, fmt.Errorf("--default-cliente: must be between 1 and 9007199254740991, got %d", c.Default)
 		}
 	}
+	// PORT also applies if --listen is explicitly set to its default, because deploy/session-manager.yaml does that.
 	if port := os.Getenv("PORT"); port != "" && c.Listen == "127.0.0.1:3001" {
 		o.Listen = net.JoinHostPort("127.0.0.1", port) // for compatibility with the service that this one replaces
 	}
