@@ -103,7 +103,7 @@ func run(args []string, out, errOut io.Writer) int {
 		return exited
 	}
 	if err != nil {
-		fmt.Fprintln(errOut, "session-manager:", oneLine(err))
+		fmt.Fprintln(errOut, "session-manager:", oneLine(explainMissingSubcommand(err)))
 		return 2
 	}
 	unknown, err := checkEnvironment(parser.Model, command.Flags(), os.Environ())
@@ -116,6 +116,24 @@ func run(args []string, out, errOut io.Writer) int {
 	defer stop()
 	command.BindTo(ctx, (*context.Context)(nil))
 	return reportExit(streams{out, errOut}, command.Run(streams{out, errOut}))
+}
+
+// explainMissingSubcommand replaces kong's "unknown flag" error for a command line such as "accounts --url URL", where the flag may be
+// valid but belongs to a subcommand. It returns other errors unchanged.
+func explainMissingSubcommand(err error) error {
+	var parse *kong.ParseError
+	if !errors.As(err, &parse) || parse.Context == nil || !strings.HasPrefix(err.Error(), "unknown flag") {
+		return err
+	}
+	group := parse.Context.Selected()
+	if group == nil || group.Leaf() {
+		return err
+	}
+	var names []string
+	for _, child := range group.Children {
+		names = append(names, child.Name)
+	}
+	return fmt.Errorf("%s: expected a subcommand before the flags: %s", group.Name, strings.Join(names, ", "))
 }
 
 // reportExit prints a command's error, if any, and returns the exit code.

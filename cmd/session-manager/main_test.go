@@ -176,6 +176,23 @@ func TestOptionsComeFromFlagsEnvironmentAndFile(t *testing.T) {
 	}
 }
 
+func TestFlagWithoutSubcommandListsSubcommands(t *testing.T) {
+	url := "http://" + freeAddress(t)
+	for line, want := range map[string]string{
+		"accounts --url URL":             "accounts: expected a subcommand before the flags: list, show, start, stop, logout",
+		"accounts --url URL list":        "accounts: expected a subcommand before the flags: list,",
+		"webhooks --url URL":             "webhooks: expected a subcommand before the flags: list",
+		"keys --file keys":               "keys: expected a subcommand before the flags: make, list, revoke, app-secret",
+		"accounts lst --url URL":         `did you mean "list"?`,
+		"accounts list --url URL --nope": "unknown flag --nope",
+		"--nope":                         "unknown flag --nope",
+	} {
+		if code, text := runCombined(strings.Fields(strings.ReplaceAll(line, "URL", url))...); code != 2 || !strings.Contains(text, want) {
+			t.Errorf("%s: exit code %d, %q; want 2 and %q", line, code, text, want)
+		}
+	}
+}
+
 func TestKeysCommand(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "keys")
 	var out, errOut bytes.Buffer
