@@ -15,7 +15,7 @@ var helpTexts = kong.Vars{
 		"former is skipped.",
 	"beside": "Add the medians from these reports, and from the runs that they include, to report.md and report.json.",
 	"into": "Replace everything from the \"## Results\" heading to the end of this Markdown file, or append that section. " +
-		"Writes report.json and plots/ to the same directory.",
+		"Writes report.json and plots/ to the same directory, and removes other SVG files from plots/.",
 	"command": "Command that injects faults. Traffic continues until the command exits, and its exit code must be 0.",
 
 	"cloud_client_dir": "Directory of the test scripts, with the client library installed by npm.",

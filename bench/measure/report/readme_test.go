@@ -46,3 +46,24 @@ func TestPublish(t *testing.T) {
 		t.Errorf("%+v, %v", reread, err)
 	}
 }
+
+func TestPublishRemovesOnlyStalePlots(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.Mkdir(filepath.Join(dir, plotsDir), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	kept := map[string]bool{"README.md": true, "logo.svg": true, "plots/notes.txt": true, "plots/status.svg": true, "plots/stale.svg": false}
+	for name := range kept {
+		if err := os.WriteFile(filepath.Join(dir, name), nil, 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := example().Publish(filepath.Join(dir, "README.md")); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range kept {
+		if _, err := os.Stat(filepath.Join(dir, name)); (err == nil) != want {
+			t.Errorf("%s: exists is %v, want %v", name, err == nil, want)
+		}
+	}
+}
