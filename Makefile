@@ -113,7 +113,7 @@ TEST := TEST_PROGRAMS=$(CURDIR)/$(BIN) $(GO) test -vet=off -count=1 -p 3 -timeou
 
 # The tests of the gate, with a real etcd and a real Postgres. The slowest packages are named first, so that the others fill the gaps.
 test: build
-	deploy/install.sh gcc postgres network nginx haproxy pgbouncer openssl chromium promtool curl jq python
+	deploy/install.sh gcc postgres network nginx haproxy pgbouncer openssl chromium promtool curl jq python node
 	$(TEST) -parallel 4 $(RACE) ./node/store ./node/session ./router ./node/events/webhook $(RACED)
 	CGO_ENABLED=0 $(TEST) -parallel 6 -trimpath ./bench/endtoend $(UNRACED)
 	deploy/coverage.sh 95 ./ring ./node/ownership

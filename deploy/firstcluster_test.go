@@ -22,9 +22,7 @@ func TestFirstCluster(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("creating namespaces requires root")
 	}
-	if _, err := exec.LookPath("curl"); err != nil {
-		t.Skip("curl is not installed: deploy/install.sh curl")
-	}
+	testbin.Require(t, "curl", "curl")
 	before, after, found := strings.Cut(read(t, "docs/cluster.md"), "\n## When a machine fails\n")
 	failover := shellBlocks(after)
 	if !found || len(shellBlocks(before)) < 9 || len(failover) != 2 {

@@ -1,7 +1,7 @@
 #!/bin/sh
 # Installs missing dependencies of the tests and benchmarks. Needs Debian, and root or sudo.
 #   install.sh gcc postgres network docker nginx haproxy node-express npm python systemd openssl pgbouncer chromium promtool curl
-#              jq debootstrap rpm libdeflate
+#              jq node debootstrap rpm libdeflate
 set -eu
 
 need=""
@@ -18,6 +18,7 @@ for what in "$@"; do
     libdeflate) command -v libdeflate-gzip >/dev/null || need="$need libdeflate-tools" ;;
     nginx | haproxy) [ -x "/usr/sbin/$what" ] || command -v "$what" >/dev/null || need="$need $what" ;;
     node-express) command -v node >/dev/null && [ -d /usr/share/nodejs/express ] || need="$need node-express" ;;
+    node) command -v node >/dev/null || need="$need nodejs" ;;
     npm) { command -v node && command -v npm; } >/dev/null || need="$need npm" ;;
     systemd) command -v systemd-analyze >/dev/null || need="$need systemd" ;;
     python) python3 -c 'import ensurepip, venv' 2>/dev/null || need="$need python3-venv" ;;

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -162,10 +161,11 @@ func TestCutFromEtcdAndStore(t *testing.T) {
 func runInNamespace(t *testing.T, timeout time.Duration) {
 	t.Helper()
 	testbin.Slow(t)
+	if os.Geteuid() != 0 {
+		t.Skip("creating namespaces requires root")
+	}
 	for _, tool := range []string{"ip", "nft", "nsenter"} {
-		if _, err := exec.LookPath(tool); err != nil || os.Geteuid() != 0 {
-			t.Skip("needs root, and Debian's iproute2, nftables and util-linux")
-		}
+		testbin.Require(t, tool, "network")
 	}
 	built.Dir(t)
 	code, err := harness.Reexec(t.Context(), "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout="+timeout.String())

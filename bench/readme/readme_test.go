@@ -42,9 +42,9 @@ func TestPages(t *testing.T) {
 				case "sh":
 					f.shell(s)
 				case "js":
-					f.runReceiver("node", s.code)
+					f.runReceiver("node", "node", s.code)
 				case "python":
-					f.runReceiver("python3", s.code)
+					f.runReceiver("python3", "python", s.code)
 				}
 			}
 		})

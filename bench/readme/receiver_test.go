@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -16,6 +15,7 @@ import (
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/process"
+	"session-manager/bench/testkit/testbin"
 )
 
 // startSink accepts webhook deliveries while no example program does.
@@ -28,12 +28,13 @@ func (f *fixture) startSink() {
 	f.stopSink = sink.Close
 }
 
-// runReceiver runs an example program that prints the signed messages that are posted to it.
-func (f *fixture) runReceiver(interpreter, program string) {
+// runReceiver runs an example program that prints the signed messages that are posted to it. dependency is the interpreter's name in
+// deploy/install.sh.
+func (f *fixture) runReceiver(interpreter, dependency, program string) {
 	f.t.Helper()
-	path, err := exec.LookPath(interpreter)
-	if err != nil {
-		f.t.Run(interpreter, func(t *testing.T) { t.Skip(err) })
+	var path string // looked up in a subtest, so that a missing interpreter doesn't skip the rest of the page
+	f.t.Run(interpreter, func(t *testing.T) { path = testbin.Require(t, interpreter, dependency) })
+	if path == "" {
 		return
 	}
 	file := filepath.Join(f.t.TempDir(), "program.mjs")

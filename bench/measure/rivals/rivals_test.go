@@ -45,11 +45,11 @@ func get(t *testing.T, address, account string) (status int, body string, header
 	return resp.StatusCode, string(raw), resp.Header
 }
 
-// mustStart skips the test if the rival is not installed, and stops the rival when the test ends.
+// mustStart calls testbin.Missing if the rival is not installed, and stops the rival when the test ends.
 func mustStart(t *testing.T, r *Rival, err error) *Rival {
 	t.Helper()
 	if errors.Is(err, ErrMissing) {
-		t.Skip(err)
+		testbin.Missing(t, err)
 	}
 	if err != nil {
 		t.Fatal(err)
