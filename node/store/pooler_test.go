@@ -17,6 +17,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"session-manager/bench/testkit/ports"
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
@@ -25,12 +26,7 @@ import (
 // startPooler starts a PgBouncer in front of a new database and returns its address.
 func startPooler(t *testing.T, mode string, options ...string) string {
 	t.Helper()
-	path, err := exec.LookPath("pgbouncer")
-	if err != nil {
-		if path = "/usr/sbin/pgbouncer"; exec.Command(path, "--version").Run() != nil {
-			t.Skip("pgbouncer is not installed: deploy/install.sh pgbouncer")
-		}
-	}
+	path := testbin.Require(t, "pgbouncer", "pgbouncer")
 	u, err := url.Parse(databases.URL(t))
 	if err != nil {
 		t.Fatal(err)
