@@ -41,6 +41,7 @@ func TestInvalidRichMessagesAreRejected(t *testing.T) {
 		`"message":"a",` + native(strings.Repeat(aButton+",", 3)+aButton):           "at most 3 options",
 		`"message":"a","link_preview":{"url":"https://example.com"}`:                "url must appear in message",
 		`"message":"a",` + native(aButton+","+aButton):                              "its own id",
+		`"message":"a","link_preview":{"title":"b"}`:                                "message has no link",
 		`"message":"a","link_preview":{"description":"b"}`:                          "title is required",
 		`"message":"a","link_preview":{"title":"b","image":"ftp://a"}`:              "link_preview: image: url",
 	} {
@@ -68,7 +69,8 @@ func TestLinkPreviewDoesNotChangeTheHash(t *testing.T) {
 
 func TestPreviewImageAcceptsADataURL(t *testing.T) {
 	t.Parallel()
-	m := lastSent(t, "POST", "/send", toPerson+`"message":"a","link_preview":{"title":"a","image":"data:image/png;base64,QUJD"}}`)
+	m := lastSent(t, "POST", "/send",
+		toPerson+`"message":"www.example.com","link_preview":{"title":"a","image":"data:image/png;base64,QUJD"}}`)
 	image := m.LinkPreview.Image
 	if got, err := io.ReadAll(io.NewSectionReader(image.Content, 0, image.Size)); err != nil || string(got) != "ABC" {
 		t.Errorf("got %q, %v", got, err)

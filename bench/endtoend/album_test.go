@@ -118,6 +118,8 @@ func TestAlbumArrivesInOrderInAGroup(t *testing.T) {
 		return e.Event == "message.sent" && e.Payload["id"] == sent.Items[2] && e.Payload["album"] == sent.ID &&
 			e.Payload["callback_data"] == "order-7"
 	})
+	f.mustDo(f.owner(c), "DELETE", "/messages/"+sent.ID+"?chat="+group, c, nil, http.StatusBadRequest, nil)
+	f.mustDo(f.owner(c), "DELETE", "/messages/"+sent.Items[0]+"?chat="+group, c, nil, http.StatusOK, nil)
 }
 
 func TestAlbumFromAFormIsReplayed(t *testing.T) {
@@ -126,7 +128,7 @@ func TestAlbumFromAFormIsReplayed(t *testing.T) {
 	var body bytes.Buffer
 	form := multipart.NewWriter(&body)
 	for name, value := range map[string]string{
-		"to": f.ana, "type": "album", "items": `[{"type":"image","caption":"0"},{"type":"image","caption":"1"}]`,
+		"to": f.ana, "type": "album", "convert": "False", "items": `[{"type":"image","caption":"0"},{"type":"image","caption":"1"}]`,
 	} {
 		f.must(form.WriteField(name, value))
 	}

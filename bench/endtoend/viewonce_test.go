@@ -27,7 +27,7 @@ func TestViewOnceFilesArriveAndAreNotKept(t *testing.T) {
 		})
 		f.waitEvent(c, func(e *envelope) bool {
 			media, _ := e.Payload["media"].(object)
-			return e.Event == "message.sent" && e.Payload["id"] == sent.ID && media["view_once"] == true
+			return e.Event == "message.sent" && e.Payload["id"] == sent.ID && media["view_once"] == true && media["url"] == nil
 		})
 		f.mustDo(node, "GET", "/messages/"+sent.ID+"/media", c, nil, http.StatusNotFound, nil)
 		f.mustDo(node, "POST", "/send", c, object{"to": f.ana, "type": kind, "file": object{"message_id": sent.ID}}, http.StatusNotFound, nil)

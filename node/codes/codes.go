@@ -131,7 +131,7 @@ var (
 	InvalidRecipient = add("INVALID_RECIPIENT", 400, "", "The recipient is not a phone number with a country code, or a valid JID")
 	TextTooLong      = add("TEXT_TOO_LONG", 400, "The text must be at most 65536 characters", "The text exceeds 65,536 characters")
 	NotDelivered     = add("NOT_DELIVERED_BY_WHATSAPP", 400,
-		"WhatsApp does not reliably show buttons and lists from linked devices; send a text or a poll instead",
+		"WhatsApp does not reliably show buttons and lists from linked devices; send a text with choices, or a poll",
 		"WhatsApp doesn't reliably show buttons and lists; send a text with `choices` instead")
 	MediaTooLarge = add("MEDIA_TOO_LARGE", 413, "The file exceeds the node's size limit (--media-max) or WhatsApp's",
 		"The file exceeds `--media-max`, before or after conversion, or WhatsApp's size limit")

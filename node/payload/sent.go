@@ -30,6 +30,8 @@ func Sent(
 		return "", nil
 	case event == account.EventVote:
 		p.describeOwnVote()
+	case p.ViewOnce && p.Media != nil: // the file is not kept
+		p.Media.URL, p.Media.Thumbnail = nil, false
 	case p.Type == kinds["interactiveMessage"].typ:
 		p.removeButtons()
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/media/linkpreview"
 )
 
 // wantsPreview reports whether the field link_preview is true or an object. Earlier releases ignored the field, so other values are not
@@ -27,6 +28,8 @@ func (r *Fields) linkPreview(text string) *account.LinkPreview {
 	switch {
 	case !strings.Contains(text, preview.URL):
 		p.Fail("url must appear in message, or phones show no preview")
+	case preview.URL == "" && preview.Title != "" && linkpreview.First(text) == "":
+		p.Fail("message has no link; name it in url")
 	case preview.Title == "" && (preview.Description != "" || preview.Image != nil):
 		p.Fail("title is required with description or image")
 	}

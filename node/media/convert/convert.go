@@ -163,6 +163,8 @@ func (j *job) convert(ctx context.Context, rejection inspect.RejectedError) (*Fi
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
+	case !from.convertsTo(t) && j.Programs.FFmpeg != "":
+		return nil, rejection + ". This node converts most common formats, but not this one"
 	case !from.convertsTo(t):
 		return nil, rejection
 	case err != nil:

@@ -50,7 +50,7 @@ func (j *job) probe(ctx context.Context, demuxer string) (c contents, err error)
 	return c, err
 }
 
-// first returns the first "video" or "audio" stream, or nil. Cover art doesn't count as video.
+// first returns the first "video", "audio" or "data" stream, or nil. Cover art doesn't count as video.
 func (c contents) first(streamType string) *stream {
 	for i, s := range c.Streams {
 		if s.Type == streamType && s.Disposition.IsCover == 0 {

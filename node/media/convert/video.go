@@ -30,6 +30,9 @@ func (j *job) planVideo(ctx context.Context, t inspect.Type, from source) (*plan
 		return nil, unreadableError{rejectf("the file has no video")}
 	}
 	p := &plan{target: t, input: inputArgs(from.demuxer), duration: c.durationOf(video), isRedundant: from.Streamable}
+	if c.first("data") != nil { // action cameras and drones record their route in such a stream
+		p.isRedundant = false
+	}
 	rest := mp4Args
 	switch {
 	case audio == nil:

@@ -30,6 +30,7 @@ func TestVideosBecomePlayable(t *testing.T) {
 		{halves + indexFirst + "-pix_fmt yuv444p 444.mp4", inspect.Video, IfNeeded, plain, true},
 		{halves + tone + h264 + "index-last.mp4", inspect.Video, IfNeeded, withSound, false},
 		{halves + tone + h264 + "-c:a libopus opus.mkv", inspect.Video, IfNeeded, withSound, false},
+		{halves + h264 + indexFirst + "-timecode 00:00:00:00 data-stream.mp4", inspect.Video, IfNeeded, plain, false},
 		{halves + h264 + "old.avi", inspect.Video, IfNeeded, plain, true},
 		{halves + hevc + "hevc.mp4", inspect.Video, IfNeeded, "hevc yuv420p 64x48", false},
 		{halves + hevc + indexFirst + "strict.mp4", inspect.Video, Strict, plain, true},

@@ -60,9 +60,21 @@ func (b *builder) buildItems(ctx context.Context, client *whatsmeow.Client, to t
 	return items, group.Wait()
 }
 
-// itemSend returns the record of an album's item. Its key has spaces, so it can't collide with a caller's key.
+// itemSend returns the record of an album's item.
 func (s *Sender) itemSend(m *account.Message, parentID string, index int) account.Send {
-	return s.newSend(fmt.Sprintf("album %s %d", parentID, index), m)
+	return s.newSend(itemKey(parentID, index), m)
+}
+
+// itemKey returns the idempotency key of an album's item. It has spaces, so it can't collide with a caller's key.
+func itemKey(parentID string, index int) string { return fmt.Sprintf("album %s %d", parentID, index) }
+
+// checkNotAlbum rejects the ID of an album's parent. Phones show only the items, so changing the parent has no visible effect.
+func (b *builder) checkNotAlbum(ctx context.Context, id string) error {
+	isAlbum, err := b.isRetry(ctx, &account.Message{Key: itemKey(id, 0)})
+	if err == nil && isAlbum {
+		return fmt.Errorf("%w: %s is the ID of an album: use the IDs of its items, from message_ids", account.ErrInvalidMessage, id)
+	}
+	return err
 }
 
 // sendItems sends the items of an album whose parent has been acknowledged. The caller holds the send lock, so that no other message

@@ -58,6 +58,9 @@ func (b *builder) checkUnlogged(ctx context.Context, people payload.People, chat
 	if err := target.mismatchError(); err != nil {
 		return err
 	}
+	if err := b.checkNotAlbum(ctx, target.id); err != nil {
+		return err
+	}
 	events, err := b.store.EventsWithID(ctx, target.id, possibleAuthors(people, chat, target.author)...)
 	if err != nil {
 		return err
