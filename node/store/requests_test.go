@@ -1,6 +1,7 @@
 package store
 
 import (
+	"reflect"
 	"testing"
 	"time"
 
@@ -21,7 +22,7 @@ func TestFirstRequestUnderAKeyIsKept(t *testing.T) {
 			}
 		}
 		next, _ := acquire(t, s, 5, 20)
-		if got, ok, err := next.Sends.StoredSend(ctx, "k"); !ok || err != nil || got != first {
+		if got, ok, err := next.Sends.StoredSend(ctx, "k"); !ok || err != nil || !reflect.DeepEqual(got, first) {
 			t.Errorf("got %+v, %v", got, err)
 		}
 		if err := next.Sends.PutResult(ctx, "k", "120363@g.us"); err != nil {

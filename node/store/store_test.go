@@ -2,6 +2,7 @@ package store
 
 import (
 	"errors"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -108,11 +109,11 @@ func TestSendIsStoredOncePerKey(t *testing.T) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
 		first := account.Send{Key: "k", MessageID: "M1", BodyHash: [32]byte{1}}
-		if got, err := reserve(ctx, a, stores(device), first); err != nil || got != first {
+		if got, err := reserve(ctx, a, stores(device), first); err != nil || !reflect.DeepEqual(got, first) {
 			t.Fatalf("got %+v, %v", got, err)
 		}
 		if got, err := reserve(ctx, a, stores(device), account.Send{Key: "k", MessageID: "M2", BodyHash: [32]byte{2}}); err != nil ||
-			got != first {
+			!reflect.DeepEqual(got, first) {
 			t.Errorf("the same key again: %+v, %v", got, err)
 		}
 		// The duplicate send stored nothing, and its ratchet steps aren't cached.
