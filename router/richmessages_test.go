@@ -3,6 +3,7 @@ package router
 import (
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -75,6 +76,36 @@ func TestPreviewImageAcceptsADataURL(t *testing.T) {
 	if got, err := io.ReadAll(io.NewSectionReader(image.Content, 0, image.Size)); err != nil || string(got) != "ABC" {
 		t.Errorf("got %q, %v", got, err)
 	}
+}
+
+// An older owner ignores File.Parts, and would send the parts as one file without a hash.
+func TestAlbumFilesAreNotForwardedToAnOlderOwner(t *testing.T) {
+	t.Parallel()
+	w := newFixture()
+	w.locations[51] = account.OwnerLocation{Owner: "n2", Address: startOwner(t, nil).peer, Missing: account.RichMessages}
+	body := formWithFiles("to", "5491100000002", "type", "image")
+	if got := fetch(t, "POST", "http://"+start(t, w, nil).public+"/send", body, cliente, formType); got.code != http.StatusServiceUnavailable {
+		t.Errorf("got %d %s, want 503", got.code, got.body)
+	}
+}
+
+func TestCloudUploadDoesNotAcceptAlbumFiles(t *testing.T) {
+	t.Parallel()
+	got := fetch(t, "POST", "http://"+startOwner(t, nil).public+"/v21.0/51/media", formWithFiles("messaging_product", "whatsapp"), formType)
+	if got.code != http.StatusBadRequest || !strings.Contains(got.body, "file is required") {
+		t.Errorf("got %d %s, want 400", got.code, got.body)
+	}
+}
+
+const formType = "Content-Type: multipart/form-data; boundary=b"
+
+// formWithFiles returns a form of formType that has pairs of names and values, and a file in a part named "files".
+func formWithFiles(fields ...string) (body string) {
+	const part = "--b\r\nContent-Disposition: form-data; name="
+	for pair := range slices.Chunk(fields, 2) {
+		body += part + pair[0] + "\r\n\r\n" + pair[1] + "\r\n"
+	}
+	return body + part + "files; filename=a.jpg\r\n\r\nABC\r\n--b--\r\n"
 }
 
 func TestRichMessagesAreNotForwardedToAnOlderOwner(t *testing.T) {

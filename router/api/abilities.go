@@ -12,6 +12,9 @@ import (
 // sendNeeds returns the abilities that a node must have to handle a request to POST /send. It returns none for a malformed request,
 // which every node rejects.
 func sendNeeds(req *call.Request) account.Abilities {
+	if req.File != nil && req.File.Parts != nil { // an older node would take the parts for one file
+		return account.RichMessages
+	}
 	in, err := jsonbody.Object(req.Body)
 	if err != nil {
 		return 0

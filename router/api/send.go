@@ -27,7 +27,7 @@ import (
 func (h *Handler) sendRoutes() []call.Action {
 	return []call.Action{
 		{Name: "send", Route: "POST /send", Scope: keys.Send, Number: 3,
-			Flags: call.Contract | call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile,
+			Flags: call.Contract | call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile | call.AcceptsAlbum,
 			Needs: sendNeeds, Owner: h.Send},
 		{Name: "sends", Route: "GET /sends/{id}", Scope: keys.Read, Local: h.Sent},
 	}

@@ -53,6 +53,7 @@ const (
 	Expensive                        // expensive for the store, so concurrency is limited overall and per key
 	Page                             // served to browsers without a key; the page prompts for one
 	AcceptsFile                      // the request may carry a file
+	AcceptsAlbum                     // with AcceptsFile: the request may carry the files of an album instead
 	AnyKey                           // open to every key except a metrics-only one, whatever its accounts and scopes
 	Cloud                            // follows Meta's Cloud API, which ignores unknown parameters
 	NeedsAppSecret                   // needs Request.AppSecret

@@ -47,6 +47,7 @@ func (b *bodyBuffer) readAttached(ctx *fasthttp.RequestCtx, req *call.Request) e
 		b.file, err = b.server.cfg.Spool.Open(b.keyName)
 		return limitedFile{b.file, b.server.cfg.MaxFile}, err
 	}}
+	f.AcceptsAlbum = req.Action.Flags&call.AcceptsAlbum != 0
 	from := &rateChecker{body: trailerlessReader{ctx.RequestBodyStream()}, conn: ctx.Conn(), slack: b.server.cfg.UploadSlack}
 	if err := f.Read(string(ctx.Request.Header.ContentType()), from); err != nil {
 		return err

@@ -38,6 +38,9 @@ type Form struct {
 	Open    func() (Storage, error) // called when a file is found
 	File    *account.File           // set by Read; nil if the request has no file; for an album, it has Parts
 
+	// AcceptsAlbum treats the form parts named "files" and the strings items[].file.data as files. Otherwise they are ordinary fields.
+	AcceptsAlbum bool
+
 	storage Storage        // nil until the first file arrives
 	stored  int64          // bytes in storage; a file that replaces another one follows it
 	parts   []account.Part // the files of an album so far
@@ -123,7 +126,7 @@ func (f *Form) readParts(parts *multipart.Reader) error {
 			return malformed(err)
 		}
 		name := p.FormName()
-		if (name == "file" || name == "files") && (p.FileName() != "" || p.Header.Get("Content-Type") != "") {
+		if (name == "file" || name == "files" && f.AcceptsAlbum) && (p.FileName() != "" || p.Header.Get("Content-Type") != "") {
 			if name == "file" {
 				err = f.storePart(p)
 			} else {

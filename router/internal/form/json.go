@@ -9,7 +9,7 @@ import (
 // readJSON copies a JSON body to Fields, except for the strings file.data and items[].file.data, which it decodes into files. It doesn't
 // validate the rest: the handler does. As in encoding/json, the last of duplicate keys counts for file.data.
 func (f *Form) readJSON(body io.Reader) error {
-	in, at := bufio.NewReaderSize(body, copyBufferSize), new(scanner)
+	in, at := bufio.NewReaderSize(body, copyBufferSize), &scanner{findsItems: f.AcceptsAlbum}
 	var invalid error // of the latest file.data
 	for files := 0; ; {
 		if _, err := in.Peek(1); err == io.EOF {
@@ -77,6 +77,8 @@ const (
 
 // scanner tracks a position in a JSON text, in as much detail as it takes to find the data of files.
 type scanner struct {
+	findsItems bool // items[].file.data is a landmark
+
 	depth    int
 	isObject [5]bool   // of the open values at depths 1 to 4
 	keys     [5]string // the latest keys at these depths; "" for a long one
@@ -124,7 +126,7 @@ func (p *scanner) scan(part []byte) (int, landmark) {
 func (p *scanner) isInData() bool { return p.depth == 2 && p.keys[1] == "file" && p.keys[2] == "data" }
 
 func (p *scanner) isInItemData() bool {
-	return p.depth == 4 && p.keys == [...]string{1: "items", 3: "file", 4: "data"}
+	return p.findsItems && p.depth == 4 && p.keys == [...]string{1: "items", 3: "file", 4: "data"}
 }
 
 // endsKey consumes a byte of a string, and reports whether it was the closing quote of a key.
