@@ -13,8 +13,8 @@ import (
 	"session-manager/node/media/transfer"
 )
 
-// BuildForward builds a message that shows the file of an earlier one in the same way. That message has an ID, and is from one of these
-// senders, each a JID. The file is uploaded again only if WhatsApp may delete it soon.
+// BuildForward builds a copy of a stored file message, which is identified by its ID and the possible JIDs of its sender. The file is
+// uploaded again only if WhatsApp may delete it soon.
 func (s *Service) BuildForward(
 	ctx context.Context, client *whatsmeow.Client, id string, senders []string, caption string, info *waE2E.ContextInfo,
 ) (*waE2E.Message, error) {
@@ -33,11 +33,7 @@ func (s *Service) BuildForward(
 		}
 		setUpload(part, &u.file)
 	}
-	switch {
-	case m.PtvMessage != nil:
-		m.PtvMessage.ContextInfo = info
-		return m, nil
-	case m.StickerMessage.GetIsLottie(): // phones play such a sticker only in this wrapper
+	if m.StickerMessage.GetIsLottie() { // phones play such a sticker only in this wrapper
 		return &waE2E.Message{LottieStickerMessage: &waE2E.FutureProofMessage{Message: Wrap(m, "", info)}}, nil
 	}
 	return Wrap(m, caption, info), nil

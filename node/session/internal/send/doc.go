@@ -10,8 +10,8 @@
 // # Retries
 //
 // Within a session, a send is retried only by the loop of delivery.run in retry.go. It sends the message again if the
-// connection broke, or once if a group's member list was stale or WhatsApp rejected its buttons. Every attempt has the same message ID (messageid.go), so
-// phones show the message once.
+// connection broke, or once if a group's member list was stale or WhatsApp rejected its buttons. Every attempt has the same
+// message ID (messageid.go), so phones show the message once.
 //
 // The router (router/route.go) or the caller may also repeat a request, possibly at another node, and that must not
 // produce a second message. If the request has an idempotency key, the send that is stored under the key decides whether
