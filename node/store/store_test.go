@@ -127,12 +127,12 @@ func TestSendIsStoredOncePerKey(t *testing.T) {
 		done := first
 		done.Acked, done.Timestamp = true, at
 		a.Sends.MarkAcked("k", at)
-		if got, ok, err := a.Sends.StoredSend(ctx, "k"); err != nil || !ok || got != done {
+		if got, ok, err := a.Sends.StoredSend(ctx, "k"); err != nil || !ok || !reflect.DeepEqual(got, done) {
 			t.Errorf("before the write: %+v, %v", got, err)
 		}
 		a.Guard.Quiesce() // waits for the write
 		other, device, _ := pairedAccount(t, openStore(t, url, "n2"), 5, 11, "5491100000001")
-		if got, err := reserve(ctx, other, stores(device), first); err != nil || got != done {
+		if got, err := reserve(ctx, other, stores(device), first); err != nil || !reflect.DeepEqual(got, done) {
 			t.Errorf("after a takeover: %+v, %v; want %+v", got, err, done)
 		}
 	})

@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"errors"
+	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -142,7 +143,7 @@ func checkLog(ctx context.Context, t *testing.T, s *Store, a *Account) {
 		"done":    {Key: "done", MessageID: "3EB0DONE", BodyHash: [32]byte{1}, Acked: true, Timestamp: fixtureTime},
 		"pending": {Key: "pending", MessageID: "3EB0PENDING", BodyHash: [32]byte{2}},
 	} {
-		if got, ok, err := a.Sends.StoredSend(ctx, key); err != nil || !ok || got != want {
+		if got, ok, err := a.Sends.StoredSend(ctx, key); err != nil || !ok || !reflect.DeepEqual(got, want) {
 			t.Errorf("send %+v, %v, %v; want %+v", got, ok, err, want)
 		}
 	}

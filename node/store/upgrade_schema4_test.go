@@ -5,6 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -127,7 +128,7 @@ func checkSends(ctx context.Context, t *testing.T, a *Account) {
 		"done":    {Key: "done", MessageID: "3EB0DONE", BodyHash: [32]byte{1}, Acked: true, Timestamp: time.Unix(1764000000, 0).UTC()},
 		"pending": {Key: "pending", MessageID: "3EB0PENDING", BodyHash: [32]byte{2}},
 	} {
-		if got, ok, err := a.Sends.StoredSend(ctx, key); err != nil || !ok || got != want {
+		if got, ok, err := a.Sends.StoredSend(ctx, key); err != nil || !ok || !reflect.DeepEqual(got, want) {
 			t.Errorf("send %+v, %v, %v; want %+v", got, ok, err, want)
 		}
 	}
