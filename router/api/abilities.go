@@ -25,7 +25,8 @@ func sendNeeds(req *call.Request) account.Abilities {
 	if isTextType(in["type"]) {
 		isRich = isRich || wantsPreview(in["link_preview"])
 	} else {
-		isRich = isRich || in["view_once"] != nil || in["convert"] != nil || slices.Contains([]string{"gif", "video_note", "album"}, r.Text("type"))
+		isRich = isRich || in["view_once"] != nil || in["convert"] != nil ||
+			slices.Contains([]string{"gif", "video_note", "album"}, r.Text("type"))
 	}
 	if isRich {
 		return account.RichMessages

@@ -36,7 +36,11 @@ func (r *Fields) album(req *call.Request, m *account.Message) {
 			item.Fail("caption must be at most %d characters", MaxText)
 		}
 		var attached *account.File
-		if len(uploaded) > 0 && !item.namesSource() {
+		switch {
+		case req.File == nil || item.namesSource():
+		case len(uploaded) == 0:
+			item.Fail("file is missing: the request has fewer files than items")
+		default:
 			attached, uploaded = &uploaded[0], uploaded[1:]
 		}
 		file := item.file(req, attached, kind)

@@ -67,7 +67,7 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 	case slices.Contains(unsupportedTypes, kind):
 		return req.Reject(codes.NotDelivered)
 	case kind == "text" && req.File != nil:
-		r.Problem = "type is required with a file: image, video, document, sticker, audio or voice"
+		r.Problem = "type is required with a file: image, video, gif, video_note, document, sticker, audio or voice"
 	case !ok:
 		r.Problem = "type must be text, image, video, gif, video_note, album, document, sticker, audio, voice, location, contact or poll"
 	default:

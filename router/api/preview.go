@@ -14,7 +14,7 @@ func wantsPreview(raw json.RawMessage) bool {
 	return string(raw) == "true" || len(raw) > 0 && raw[0] == '{'
 }
 
-// linkPreview reads the field link_preview of a text. It returns nil if the caller wants no preview.
+// linkPreview reads the field link_preview of a text. It returns nil if the caller wants no preview, or if the field is invalid.
 func (r *Fields) linkPreview(text string) *account.LinkPreview {
 	raw := r.Raw["link_preview"]
 	if !wantsPreview(raw) {
@@ -29,12 +29,13 @@ func (r *Fields) linkPreview(text string) *account.LinkPreview {
 	case !strings.Contains(text, preview.URL):
 		p.Fail("url must appear in message, or phones show no preview")
 	case preview.URL == "" && preview.Title != "" && linkpreview.First(text) == "":
-		p.Fail("message has no link; name it in url")
+		p.Fail("message has no link")
 	case preview.Title == "" && (preview.Description != "" || preview.Image != nil):
 		p.Fail("title is required with description or image")
 	}
 	if p.Problem != "" {
 		r.Fail("link_preview: %s", p.Problem)
+		return nil
 	}
 	return preview
 }

@@ -46,11 +46,12 @@ func (h *Handler) Send(ctx context.Context, req *call.Request, s account.Session
 	if m.Choices != nil && req.Arg(call.SharedNumbering) != "" {
 		m.Choices.SharedSince = time.Now()
 	}
-	if req.Arg(call.CloudPreview) != "" {
+	preview := Fields{Raw: in} // earlier releases ignored this field, so a mistake in it must not fail the retry of a delivered message
+	if m.LinkPreview = preview.linkPreview(m.Text); req.Arg(call.CloudPreview) != "" {
 		m.LinkPreview = &account.LinkPreview{IfEnabled: true}
 	}
 	unused := findUnused(in, &m)
-	resp := h.send(ctx, req, s, m, unused.rejection)
+	resp := h.send(ctx, req, s, m, cmp.Or(unused.rejection, preview.Problem))
 	resp.Ignore(unused.fields)
 	return resp
 }
@@ -208,11 +209,6 @@ func parseSend(req *call.Request, in map[string]json.RawMessage) (m account.Mess
 	if m.IncludeChat {
 		if invalidContent := parseContent(req, in, &m); invalidContent.Status != 0 {
 			return account.Message{}, invalidContent
-		}
-	}
-	if r := (Fields{Raw: in}); needsText {
-		if m.LinkPreview = r.linkPreview(m.Text); r.Problem != "" {
-			return invalid(r.Problem)
 		}
 	}
 	if utf8.RuneCountInString(m.Text) > MaxText { // applies to captions too

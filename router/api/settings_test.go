@@ -13,7 +13,8 @@ func TestSettingsAreMerged(t *testing.T) {
 		`{}`:                               before,
 		`{"proxy":"socks5://u:xxxxx@h:1"}`: before, // the masked form
 		`{"proxy":null,"send_pace_ms":null,"mark_read":false}`: {DeviceName: "Shop"},
-		`{"link_previews":true}`:                               {Proxy: before.Proxy, DeviceName: "Shop", MarkRead: true, SendPace: 5, LinkPreviews: true},
+		`{"link_previews":true}`: {Proxy: before.Proxy, DeviceName: "Shop",
+			MarkRead: true, SendPace: 5, LinkPreviews: true},
 		`{"send_pace_ms":1000.0,"history":"none"}`: {
 			Proxy: before.Proxy, DeviceName: "Shop", MarkRead: true, SendPace: 1000, History: "none",
 		},

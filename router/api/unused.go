@@ -62,7 +62,8 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 	case m.Location == nil: // a text message, to which existing callers add fields of their own
 		for name := range in {
 			isPreview := name == "link_preview" && (m.LinkPreview != nil || string(in[name]) == "false")
-			if !isPreview && !slices.Contains(plainFields, name) && !slices.Contains(sharedFields, name) && !slices.Contains(annotationFields, name) {
+			isKnown := slices.Contains(plainFields, name) || slices.Contains(sharedFields, name) || slices.Contains(annotationFields, name)
+			if !isKnown && !isPreview {
 				add("", in, name)
 			}
 		}
@@ -76,7 +77,8 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 // withoutCaption lists the types of files that cannot have a caption.
 var withoutCaption = []string{"audio", "voice", "sticker", "video_note"}
 
-const fileNeedsType = "file needs the type image, video, document, sticker, audio or voice; put its text in caption instead of message"
+const fileNeedsType = "file needs the type image, video, gif, video_note, document, sticker, audio or voice; " +
+	"put its text in caption instead of message"
 
 // wrongTypeHint explains why a request of type text was probably meant as another type. It returns "" for an ordinary
 // text message.

@@ -163,8 +163,9 @@ func (j *job) convert(ctx context.Context, rejection inspect.RejectedError) (*Fi
 	switch {
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
-	case !from.convertsTo(t) && j.Programs.FFmpeg != "":
-		return nil, rejection + ". This node converts most common formats, but not this one"
+	case !from.convertsTo(t) && from.demuxer != "" && sourceKinds[t] != nil:
+		return nil, rejectf("the file is %s, which can't be converted to the type %s. Choose another type, or send it as a document",
+			id.Mimetype, t)
 	case !from.convertsTo(t):
 		return nil, rejection
 	case err != nil:

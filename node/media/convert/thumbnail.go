@@ -11,15 +11,16 @@ import (
 	"time"
 
 	"session-manager/node/media/spool"
+
+	"session-manager/node/media/inspect"
 )
 
 const (
-	thumbnailSide     = 72        // pixels of the longer side
-	maxThumbnailBytes = 5<<10 - 1 // the thumbnail is part of the message, which is encrypted once per device
-	thumbnailTimeout  = 30 * time.Second
+	thumbnailTimeout = 30 * time.Second
 )
 
-var thumbnailArgs = fmt.Sprintf("-map 0:V:0 -vf scale=%d:%[1]d:force_original_aspect_ratio=decrease%s -q:v 6", thumbnailSide, jpegArgs)
+var thumbnailArgs = fmt.Sprintf("-map 0:V:0 -vf scale=%d:%[1]d:force_original_aspect_ratio=decrease%s -q:v 6",
+	inspect.ThumbnailSide, jpegArgs)
 
 // thumbnail returns a frame of an MP4 as a small JPEG, or nil if there is none. Many videos fade in, so it prefers a frame that isn't
 // black.
@@ -62,12 +63,12 @@ func (j *job) frameAt(ctx context.Context, in *spool.File, at time.Duration) ([]
 		return nil, err
 	}
 	defer out.Close()
-	return io.ReadAll(io.NewSectionReader(out, 0, maxThumbnailBytes)) // a larger one is cut off, and fails to decode
+	return io.ReadAll(io.NewSectionReader(out, 0, inspect.MaxThumbnailBytes)) // a larger one is cut off, and fails to decode
 }
 
 // brightness returns the mean brightness of a thumbnail, from 0 to 255. ok is false if it isn't a valid one.
 func brightness(thumbnail []byte) (level int, ok bool) {
-	if c, err := jpeg.DecodeConfig(bytes.NewReader(thumbnail)); err != nil || c.Width > thumbnailSide || c.Height > thumbnailSide {
+	if c, err := jpeg.DecodeConfig(bytes.NewReader(thumbnail)); err != nil || max(c.Width, c.Height) > inspect.ThumbnailSide {
 		return 0, false
 	}
 	decoded, _ := jpeg.Decode(bytes.NewReader(thumbnail))

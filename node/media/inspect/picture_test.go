@@ -181,7 +181,7 @@ func TestDecodingStopsWhenContextEnds(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := p.render(ctx, in, fitWithin(thumbnailSide)); !errors.Is(err, context.Canceled) {
+	if _, err := p.render(ctx, in, fitWithin(ThumbnailSide)); !errors.Is(err, context.Canceled) {
 		t.Fatal(err)
 	}
 }

@@ -5,9 +5,10 @@ import (
 	"io"
 )
 
+// The limits of a thumbnail.
 const (
-	thumbnailSide     = 72        // pixels of a thumbnail's longer side
-	maxThumbnailBytes = 5<<10 - 1 // the thumbnail is part of the message, which is encrypted once per device
+	ThumbnailSide     = 72        // pixels of a thumbnail's longer side
+	MaxThumbnailBytes = 5<<10 - 1 // the thumbnail is part of the message, which is encrypted once per device
 )
 
 // thumbnail returns a small JPEG of the picture, or nil if it is too large or does not decode.
@@ -15,12 +16,12 @@ func (p picture) thumbnail(ctx context.Context, in *io.SectionReader) []byte {
 	if p.tooLarge() {
 		return nil
 	}
-	small, err := p.render(ctx, in, fitWithin(thumbnailSide))
+	small, err := p.render(ctx, in, fitWithin(ThumbnailSide))
 	if err != nil {
 		return nil
 	}
 	for _, quality := range []int{50, 30, 10} {
-		if b, err := encodeJPEG(small, quality); err == nil && len(b) <= maxThumbnailBytes {
+		if b, err := encodeJPEG(small, quality); err == nil && len(b) <= MaxThumbnailBytes {
 			return b
 		}
 	}

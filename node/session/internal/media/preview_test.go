@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"session-manager/node/lib/bubble"
+
+	"session-manager/node/media/inspect"
 )
 
 func TestPreviewLeavesTimeForTheSend(t *testing.T) {
@@ -34,7 +36,7 @@ func TestThumbnailOfNoiseFitsIntoTheMessage(t *testing.T) {
 	if err := jpeg.Encode(&picture, noise, nil); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := inlineThumbnail(t.Context(), picture.Bytes()); err != nil || len(got) == 0 || len(got) >= maxInlineThumbnail {
+	if got, err := inlineThumbnail(t.Context(), picture.Bytes()); err != nil || len(got) == 0 || len(got) > inspect.MaxThumbnailBytes {
 		t.Errorf("got %d bytes, %v", len(got), err)
 	}
 }

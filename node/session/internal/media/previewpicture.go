@@ -20,8 +20,6 @@ const (
 	maxPreviewImageSize = 10e6 // bytes that are fetched
 	maxPreviewSide      = 1024 // pixels of the uploaded picture's longer side
 	minBannerWidth      = 300  // pixels; a narrower picture is an icon, which looks better beside the title than above it
-	// maxInlineThumbnail limits the bytes of the thumbnail in the message, which is encrypted once for each device.
-	maxInlineThumbnail = 5000
 )
 
 // previewPicture is the picture of a link preview. The zero value is no picture.
@@ -90,7 +88,7 @@ func (s *Service) loadPreviewPicture(ctx context.Context, client *whatsmeow.Clie
 func inlineThumbnail(ctx context.Context, jpeg []byte) ([]byte, error) {
 	for _, side := range []int{140, 96, 64} {
 		thumbnail, _, _, err := inspect.Preview(ctx, bytes.NewReader(jpeg), int64(len(jpeg)), side)
-		if err != nil || len(thumbnail) < maxInlineThumbnail {
+		if err != nil || len(thumbnail) <= inspect.MaxThumbnailBytes {
 			return thumbnail, err
 		}
 	}

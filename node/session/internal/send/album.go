@@ -11,7 +11,6 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/session/internal/addr"
-	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/resolve"
 )
 
@@ -127,11 +126,6 @@ func (s *Sender) replayAlbum(ctx context.Context, m *account.Message, sent accou
 	return sent, nil
 }
 
-// incompleteAlbum returns the error for an album that cause has interrupted. It hides cause from errors.Is, because most errors promise
-// that nothing was sent. An ownership error stays as it is, so that the router completes the album at the next owner.
-func incompleteAlbum(cause error) error {
-	if conn.IsOwnershipError(cause) {
-		return cause
-	}
-	return &account.IncompleteAlbumError{Reason: cause.Error()}
-}
+// incompleteAlbum returns the error for an album that cause has interrupted. It hides cause from errors.Is, because most errors, and a move
+// to another owner, promise that nothing was sent.
+func incompleteAlbum(cause error) error { return &account.IncompleteAlbumError{Reason: cause.Error()} }
