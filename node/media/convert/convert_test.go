@@ -59,7 +59,7 @@ func TestFilesAreRejectedIfConversionIsOffOrImpossible(t *testing.T) {
 	never := request(wav, inspect.Voice)
 	never.Mode = Never
 	wantRejection(t, c, never, "must be Ogg with Opus")
-	wantRejection(t, c, request(wav, inspect.Image), "must be JPEG or PNG")
+	wantRejection(t, c, request(wav, inspect.Image), "converted to the type image")
 	wantRejection(t, c, request(generate(t, halves+"silent.mp4"), inspect.Voice), "has no sound")
 	c.Programs = Programs{}
 	wantRejection(t, c, request(wav, inspect.Voice), "needs ffmpeg")
