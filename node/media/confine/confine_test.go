@@ -225,7 +225,7 @@ func TestProgramDiesWithItsParent(t *testing.T) {
 	must(t, parent.Start())
 	pid := awaitProcess(t, output)
 	if !isRunning(pid) {
-		t.Fatal("the program ended by itself")
+		t.Fatal("the program exited before it was killed")
 	}
 	must(t, parent.Process.Kill())
 	_ = parent.Wait()

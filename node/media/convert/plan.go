@@ -20,7 +20,7 @@ type plan struct {
 	isRedundant bool          // the input is already what the plan would produce
 }
 
-// execute carries out a plan.
+// execute runs a plan.
 func (j *job) execute(ctx context.Context, p *plan) (f *File, err error) {
 	err = j.inLane(ctx, p.lane, func(ctx context.Context) error {
 		in, err := j.openInput()

@@ -83,7 +83,7 @@ const (
 	maxAnimated = 500_000
 )
 
-// maxImagePixels is far above what any camera produces. Larger images are made to exhaust the memory of whoever opens them.
+// maxImagePixels is far above what any camera produces. Larger images are made to exhaust the memory of a viewer.
 const maxImagePixels = 500_000_000
 
 func (c content) hasTooManyPixels() bool { return int64(c.width)*int64(c.height) > maxImagePixels }
