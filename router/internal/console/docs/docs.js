@@ -10,8 +10,9 @@ fetch("key", {headers}).then(response => {
     document.getElementById("refused").hidden = false;
     return;
   }
-  new MutationObserver(() => { // Swagger UI doesn't label the request body field
+  new MutationObserver(() => { // Swagger UI doesn't label these fields
     for (const field of api.querySelectorAll("textarea:not([aria-label])")) field.setAttribute("aria-label", "Request body");
+    for (const field of api.querySelectorAll(".examples-select-element:not([aria-label])")) field.setAttribute("aria-label", "Example");
   }).observe(api, {childList: true, subtree: true});
   SwaggerUIBundle({
     url: "openapi.yaml",
