@@ -158,6 +158,10 @@ func (f *fixture) startNode(p page) {
 	f.serve("session-manager serve " + strings.Join(flags, " "))
 	_, err := cluster.Pair(f.ctx(), f.api, f.phones, cliente, cluster.NumberOf(cliente))
 	f.must(err)
+	testwait.Eventually(f.t, "the stored state, which lags behind the session's", func() bool {
+		stored, err := f.api.Account(f.ctx(), cliente)
+		return err == nil && stored.State == "READY"
+	})
 }
 
 // serve stops the previous server, as Ctrl-C would, and starts another.
