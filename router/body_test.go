@@ -121,8 +121,9 @@ func TestBodiesInFlightAreLimited(t *testing.T) {
 	t.Parallel()
 	r, _ := startWithAuth(t, func(c *Config) { c.Limits.BodyMemory, c.Limits.MaxBody, c.Limits.ReadTimeout = 1<<20, 1<<20, never })
 	head := "POST /send HTTP/1.1\r\nHost: x\r\nX-Cliente-Id: 51\r\nContent-Length: 200000\r\n\r\n"
-	// Exactly five bodies fit. With more, several could be rejected at once, which would leave room for another.
-	conns := dialAndWrite(t, r.trusted, head+strings.Repeat(" ", 150000), 5)
+	// Exactly four bodies fit, as each buffer doubles to 256 KiB. With more, several could be rejected at once, which would
+	// leave room for another.
+	conns := dialAndWrite(t, r.trusted, head+strings.Repeat(" ", 150000), 4)
 	testwait.Eventually(t, "the limit to be reached", func() bool { return r.bodies.Load() > 1<<20-128<<10 })
 	resp := make([]byte, 4096)
 	n, err := dialAndWrite(t, r.trusted, head+strings.Repeat(" ", 200000), 1)[0].Read(resp)
