@@ -8,7 +8,9 @@ type Abilities uint64
 const (
 	// RichMessages covers the types gif, video_note and album, and the fields link_preview, view_once, convert and choices.native.
 	RichMessages Abilities = 1 << iota
+	// Outbox covers sending the items of the outbox, and the settings in SendingRules.
+	Outbox
 
 	// AllAbilities are those of this release.
-	AllAbilities = RichMessages
+	AllAbilities = RichMessages | Outbox
 )

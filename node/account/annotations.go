@@ -11,6 +11,9 @@ type Annotations struct {
 	CallbackData string   `json:"callback_data,omitempty"` // included in each event about the message's delivery state
 	Choices      *Choices `json:"choices,omitempty"`       // the options that the message's text offers
 
+	// OutboxID is the item that a message from the outbox belongs to. Reserving the send moves that item to OutboxSending.
+	OutboxID string `json:"outbox_id,omitempty"`
+
 	// VotedFor names the options of a vote. The vote itself is encrypted, so its event takes them from here.
 	VotedFor []string `json:"-"`
 }

@@ -1,5 +1,7 @@
 package account
 
+import "time"
+
 // Command is an operation that a session runs for a caller. It is a pointer to a command struct, whose result fields
 // Session.Do sets.
 //
@@ -20,6 +22,10 @@ type (
 		BodyHash [32]byte
 		Found    bool
 	}
+	// ReadLimits reads what limits the account's messages. It asks WhatsApp at most once an hour, and only if the account is READY.
+	ReadLimits struct{ Limits Limits }
+	// NextNewChat reports when the outbox may start its next chat. At is zero if it may now. It doesn't ask WhatsApp.
+	NextNewChat struct{ At time.Time }
 	// MarkRead marks messages in a chat as read. Sender is their author, and is required for group messages that aren't
 	// in the event log.
 	MarkRead struct {

@@ -25,6 +25,9 @@ const (
 	EventCall             = "call.received"
 	EventCallEnded        = "call.ended"
 	EventPresence         = "chat.presence"
+	EventOutboxFailed     = "outbox.failed"
+	EventOptedOut         = "contact.opted_out"
+	EventOptedIn          = "contact.opted_in"
 )
 
 // EventType describes one type of event. Its texts are Markdown for the tables in router/docs.
@@ -85,6 +88,9 @@ var EventTypes = []EventType{
 	{Name: EventUndecryptable, Wildcard: Streams | Webhooks,
 		Description: "A message arrived that can't be decrypted yet"},
 	{Name: EventVote, Wildcard: Streams | Webhooks, Description: "Someone voted in a poll"},
+	{Name: EventOutboxFailed, Wildcard: Streams | Webhooks, Description: "An item of the outbox failed or expired"},
+	{Name: EventOptedOut, Wildcard: Streams | Webhooks, Description: "A person opted out by sending a keyword"},
+	{Name: EventOptedIn, Wildcard: Streams | Webhooks, Description: "A person opted in again by sending a keyword"},
 	{Name: EventStatus, Wildcard: Streams | Webhooks, Description: "The account's state changed"},
 	{Name: EventQR, Transient: true, Wildcard: Streams, Description: "A new QR code is ready to be scanned"},
 	{Name: EventPasskey, Transient: true, Wildcard: Streams, Description: "Linking requires a passkey step"},

@@ -32,6 +32,9 @@ type Settings struct {
 	Label   string `json:"-"` // the caller's name for the account; sessions don't use it
 	// LinkPreviews adds a preview to a Cloud API text that has preview_url. Many clients set that field on every text.
 	LinkPreviews bool `json:"-"`
+
+	Rules      SendingRules `json:"-"`
+	HasOptOuts bool         `json:"-"` // the opt-out list may have entries; the store sets this field, and callers can't
 }
 
 // MaxWatched is the maximum number of presence subscriptions per account.

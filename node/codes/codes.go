@@ -185,6 +185,31 @@ var (
 	WhatsAppUnavailable = add("WHATSAPP_UNAVAILABLE", 503, "WhatsApp did not respond; retry", "WhatsApp is unreachable or didn't respond")
 )
 
+// The outbox, and the rules that protect an account's number.
+var (
+	OutboxItemNotFound = add("OUTBOX_ITEM_NOT_FOUND", 404, "Outbox item not found; list items with GET /outbox",
+		"The account's outbox has no item with this ID")
+	OutboxAlreadySent = add("OUTBOX_ALREADY_SENT", 409, "The item can't be canceled, because its message may have been sent",
+		"The item is being sent or may have been sent, so it can't be canceled")
+	OutboxFull   = add("OUTBOX_FULL", 429, "", "The account has 100,000 queued items, or 256 MB of queued files")
+	NewChatLimit = add("NEW_CHAT_LIMIT", 429,
+		"The message was not sent because the account has reached new_chats_per_day; wait for Retry-After, or use POST /outbox",
+		"The message would start a chat beyond the setting `new_chats_per_day`")
+	RecipientOptedOut = add("RECIPIENT_OPTED_OUT", 403, "The message was not sent because the recipient has opted out; see GET /opt-outs",
+		"The recipient is on the account's opt-out list")
+)
+
+// Codes of an outbox item and of the outbox.failed event. An item can also fail with any code of a send.
+var (
+	OutboxExpired  = add("OUTBOX_EXPIRED", 0, "The item was not sent before expires_at", "The item wasn't sent before `expires_at`")
+	OutboxRestored = add("OUTBOX_RESTORED", 0, "The item was due when a backup was restored, so it may have been sent already",
+		"The item was due when a backup was restored, so it may have been sent already")
+	OutboxNumberChanged = add("OUTBOX_NUMBER_CHANGED", 0, "The account is now linked to another number",
+		"The account was linked to another number after the item was accepted")
+	OutboxKeyRevoked = add("OUTBOX_KEY_REVOKED", 0, "The API key that created the item was revoked",
+		"The API key that created the item was revoked")
+)
+
 // Webhooks, API keys and operator commands.
 var (
 	InvalidWebhook    = add("INVALID_WEBHOOK", 400, "", "A webhook field has an invalid value")

@@ -1,0 +1,128 @@
+package account
+
+import (
+	"errors"
+	"strings"
+	"time"
+
+	"session-manager/node/codes"
+)
+
+// Limits of an account's outbox.
+const (
+	// MaxOutboxItems is the maximum number of items that are queued or being sent.
+	MaxOutboxItems = 100_000
+	// MaxOutboxFile is the maximum size in bytes of an uploaded file, or of all uploaded files of an album.
+	MaxOutboxFile = 16 << 20
+	// MaxOutboxBytes is the maximum size in bytes of the distinct files of those items.
+	MaxOutboxBytes = 256 << 20
+	// MaxSchedule is how far ahead an item can be scheduled.
+	MaxSchedule = 90 * 24 * time.Hour
+	// DefaultOutboxTTL is the time from SendAt to ExpiresAt, unless the caller chooses another.
+	DefaultOutboxTTL = 24 * time.Hour
+)
+
+// Errors of the outbox.
+var (
+	// ErrOutboxFull means that an item would exceed MaxOutboxItems or MaxOutboxBytes. The wrapping error says which.
+	ErrOutboxFull = errors.New("the outbox is full")
+	// ErrNoOutboxItem means that the account has no item with an ID.
+	ErrNoOutboxItem = errors.New("outbox item not found")
+	// ErrOutboxItemSent means that an item can't be canceled, because its message may have been sent.
+	ErrOutboxItemSent = errors.New("the outbox item may have been sent")
+	// ErrOutboxItemGone means that a message was not sent because its item was canceled, has expired or was deleted.
+	ErrOutboxItemGone = errors.New("the outbox item is no longer queued")
+	// ErrExpiresEarly means that an item would expire before it can be sent.
+	ErrExpiresEarly = errors.New("expires_at must be later than send_at, and in the future")
+	// ErrNoAccount means that an account doesn't exist.
+	ErrNoAccount = errors.New("the account does not exist")
+)
+
+// OutboxState is the state of an outbox item. The values are stored, and shown in the API.
+type OutboxState string
+
+// An item starts as OutboxQueued. It is OutboxSending from the transaction that reserves its send. The other states are final.
+const (
+	OutboxQueued   OutboxState = "queued"
+	OutboxSending  OutboxState = "sending"
+	OutboxSent     OutboxState = "sent"
+	OutboxFailed   OutboxState = "failed"
+	OutboxExpired  OutboxState = "expired"
+	OutboxCanceled OutboxState = "canceled"
+)
+
+// OutboxStates lists all states.
+var OutboxStates = []OutboxState{OutboxQueued, OutboxSending, OutboxSent, OutboxFailed, OutboxExpired, OutboxCanceled}
+
+// IsFinal reports whether an item in this state will never change.
+func (s OutboxState) IsFinal() bool { return s != OutboxQueued && s != OutboxSending }
+
+// WaitReason says why an outbox item hasn't been sent yet. The values are stored, and shown in the API.
+type WaitReason string
+
+// The reasons to wait.
+const (
+	WaitSendAt       WaitReason = "send_at"
+	WaitAccount      WaitReason = "account" // the account is not READY, or its owner has no outbox
+	WaitPace         WaitReason = "pace"
+	WaitSendingHours WaitReason = "sending_hours"
+	WaitNewChatLimit WaitReason = "new_chat_limit" // the setting new_chats_per_day
+	WaitRestriction  WaitReason = "restriction"    // a limit of WhatsApp
+	WaitRetry        WaitReason = "retry"          // the backoff after a temporary error
+)
+
+// OutboxRequest is a message that a caller adds to the outbox.
+type OutboxRequest struct {
+	// Message has Key and BodyHash set. BodyHash also covers the times and the tag. Files with Content are stored with the item.
+	Message   Message
+	Chat      string    // the recipient, from ChatKey
+	SendAt    time.Time // zero means now
+	ExpiresAt time.Time // zero means DefaultOutboxTTL after SendAt
+	Tag       string
+	APIKey    string // an opaque reference to the caller's API key; empty if no key was required
+}
+
+// ChatKey returns the JID under which the outbox orders the messages to one chat. jids are all known addresses of the chat. It prefers a
+// phone number, and picks the same one for both national forms.
+func ChatKey(jids []string) string {
+	isPhone := func(jid string) bool { return strings.HasSuffix(jid, "@s.whatsapp.net") }
+	key := jids[0]
+	for _, jid := range jids[1:] {
+		if isPhone(jid) && (!isPhone(key) || jid < key) {
+			key = jid
+		}
+	}
+	return key
+}
+
+// OutboxItem describes a message in the outbox.
+type OutboxItem struct {
+	ID         string // sorts in the order of acceptance
+	State      OutboxState
+	To         string // the recipient as the caller wrote it
+	Chat       string // see ChatKey
+	Tag        string
+	CreatedAt  time.Time
+	SendAt     time.Time
+	ExpiresAt  time.Time
+	FinishedAt time.Time // zero until State is final
+	MessageID  string    // WhatsApp's message ID; empty until the send is reserved
+	// WaitingFor is WaitNewChatLimit, WaitRestriction or WaitRetry if the last attempt was postponed, and otherwise empty. The other
+	// reasons apply to the whole account, and aren't stored.
+	WaitingFor WaitReason
+	Error      ErrorInfo // why the item failed or expired, or why its last attempt was postponed
+}
+
+// OutboxFilter selects items. Empty fields match all items.
+type OutboxFilter struct {
+	State OutboxState
+	Tag   string
+}
+
+// SendFailure describes the error of a send as the API would report it.
+type SendFailure struct {
+	Code       *codes.Code
+	Message    string
+	Temporary  bool          // the same send may succeed later, or its outcome is unknown
+	RetryAfter time.Duration // the minimum time before a retry; 0 if unknown
+}
