@@ -26,6 +26,13 @@ type (
 	ReadLimits struct{ Limits Limits }
 	// NextNewChat reports when the outbox may start its next chat. At is zero if it may now. It doesn't ask WhatsApp.
 	NextNewChat struct{ At time.Time }
+	// AddOptOut puts a person on the opt-out list, and sets Entry. It needs no connection to WhatsApp. Who is a phone number or a JID.
+	AddOptOut struct {
+		Who   string
+		Entry OptOut
+	}
+	// RemoveOptOut takes a person off the opt-out list, if they are on it. It needs no connection to WhatsApp.
+	RemoveOptOut struct{ Who string }
 	// MarkRead marks messages in a chat as read. Sender is their author, and is required for group messages that aren't
 	// in the event log.
 	MarkRead struct {
