@@ -168,6 +168,14 @@ func (e *Engine) Close() {
 	e.node.HTTP.CloseIdleConnections()
 }
 
+// LastDirectSend returns when a send that is not from an outbox last began on this node, or the zero time if none has.
+func (e *Engine) LastDirectSend() time.Time {
+	if at := e.node.LastDirectSend.Load(); at != nil {
+		return *at
+	}
+	return time.Time{}
+}
+
 // Reachable returns the error of the last attempt to reach WhatsApp, or nil if it succeeded.
 func (e *Engine) Reachable() error {
 	if p := e.reachErr.Load(); p != nil {

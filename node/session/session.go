@@ -226,6 +226,15 @@ func (s *Session) Paired() bool {
 	return false
 }
 
+// Online reports whether the session is READY and not stopping, and if so returns the account's number, such as "+549…". It doesn't mark
+// the state as seen by a caller.
+func (s *Session) Online() (phone string, ok bool) {
+	if current := s.conn.Current(); current.State == account.Ready && current.Stopping == nil {
+		return current.Phone, true
+	}
+	return "", false
+}
+
 // Unpaired reports whether the account is known to have no credentials and is waiting to be linked.
 func (s *Session) Unpaired() bool {
 	snapshot := s.state.peek()

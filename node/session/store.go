@@ -12,6 +12,8 @@ import (
 	"session-manager/node/session/internal/groups"
 	"session-manager/node/session/internal/history"
 	"session-manager/node/session/internal/media"
+	"session-manager/node/session/internal/newchat"
+	"session-manager/node/session/internal/optout"
 	"session-manager/node/session/internal/receive"
 	"session-manager/node/session/internal/resolve"
 	"session-manager/node/session/internal/send"
@@ -27,6 +29,8 @@ type Store struct {
 	Settings    SettingsStore
 	Events      EventStore
 	ChatLimits  chatlimit.Store
+	NewChats    newchat.Store
+	OptOuts     optout.Store
 	Forms       resolve.FormStore
 	Timers      resolve.TimerStore
 	Files       media.Store

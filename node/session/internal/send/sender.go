@@ -85,6 +85,9 @@ func New(c *conn.Conn, cfg Config) *Sender {
 // ownership.ErrUnknownOutcome, the message may have been sent, and it is safe to retry with the same key. The same is
 // true of the other ownership errors, but the retry must go to the next owner.
 func (s *Sender) Send(ctx context.Context, m account.Message) (account.Sent, error) {
+	if m.OutboxID == "" {
+		s.conn.Node.LastDirectSend.Store(new(time.Now()))
+	}
 	sent, err := s.send(ctx, m)
 	s.conn.Node.Metrics.Sends.WithLabelValues(outcome(err)).Inc()
 	return sent, err
