@@ -68,14 +68,14 @@ type AlbumItem struct {
 
 // LinkPreview asks for a preview of a link in a text.
 type LinkPreview struct {
-	URL string // the link as it appears in the text; empty selects the first link
+	URL string `json:"URL"` // the link as it appears in the text; empty selects the first link
 	// IfEnabled adds the preview only if the account has the setting LinkPreviews.
-	IfEnabled bool
+	IfEnabled bool `json:"IfEnabled"`
 
 	// If Title is set, the preview is made from these fields, and the link's page isn't fetched.
-	Title       string
-	Description string
-	Image       *File // optional; its source is a URL or Content
+	Title       string `json:"Title"`
+	Description string `json:"Description"`
+	Image       *File  `json:"Image"` // optional; its source is a URL or Content
 }
 
 // Forward names an earlier message to send again, marked as forwarded.

@@ -1,0 +1,137 @@
+package outbox
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/store/contacts"
+	"session-manager/node/store/database"
+)
+
+// errKeyTaken means that an item is already stored under a request's idempotency key.
+var errKeyTaken = errors.New("an item is already stored under this key")
+
+// Accept adds a message to an account's outbox. If its key already has an item, Accept returns that one, and replayed is true. It fails
+// with ErrNoAccount, ErrKeyReused, ErrOutboxFull or ErrExpiresEarly.
+func (s *Store) Accept(
+	ctx context.Context, c ownership.Cliente, r account.OutboxRequest,
+) (_ account.OutboxItem, replayed bool, _ error) {
+	message, err := encodeMessage(&r.Message)
+	if err != nil {
+		return account.OutboxItem{}, false, err
+	}
+	files, err := readUploads(&r.Message)
+	if err != nil {
+		return account.OutboxItem{}, false, err
+	}
+	var item account.OutboxItem
+	err = s.transact(ctx, func(ctx context.Context) (err error) {
+		item, err = s.insert(ctx, c, &r, message, files)
+		return err
+	})
+	switch {
+	case err == nil:
+		return item, false, nil
+	case errors.Is(err, errKeyTaken), errors.Is(err, account.ErrOutboxFull), errors.Is(err, account.ErrExpiresEarly):
+		earlier, keyErr := s.ItemByKey(ctx, c, r.Message.Key, r.Message.BodyHash)
+		if !errors.Is(keyErr, account.ErrNoOutboxItem) {
+			return earlier, keyErr == nil, keyErr
+		}
+	}
+	return account.OutboxItem{}, false, err
+}
+
+// insert stores an item within a transaction.
+func (s *Store) insert(
+	ctx context.Context, c ownership.Cliente, r *account.OutboxRequest, message []byte, files map[string][]byte,
+) (item account.OutboxItem, err error) {
+	phone, err := s.phoneOf(ctx, c)
+	if err != nil {
+		return item, err
+	}
+	q, err := s.lockOrCreateQueue(ctx, c)
+	if err != nil {
+		return item, err
+	}
+	now := database.FromMicros(q.now)
+	item = account.OutboxItem{
+		ID: fmt.Sprintf("out_%d_%013x", q.cliente, q.version), State: account.OutboxQueued, To: r.Message.To, Chat: r.Chat, Tag: r.Tag,
+		CreatedAt: now, SendAt: cmp.Or(r.SendAt.UTC(), now),
+	}
+	item.ExpiresAt = cmp.Or(r.ExpiresAt.UTC(), item.SendAt.Add(account.DefaultOutboxTTL))
+	if !item.ExpiresAt.After(item.SendAt) || !item.ExpiresAt.After(now) {
+		return item, rejection{account.ErrExpiresEarly}
+	}
+	open, err := s.countOpen(ctx, q)
+	if err != nil {
+		return item, err
+	}
+	sendAt := database.Micros(item.SendAt)
+	n, err := database.RowsAffected(s.db.Exec(ctx, `INSERT INTO outbox_items
+		(cliente, id, key, body_hash, state, recipient, chat, tag, phone, api_key, created_at, send_at, expires_at, deadline, message)
+		VALUES ($1, $2, $3, $4, 'queued', $5, $6, $7, $8, $9, $10, $11, $12, $12, $13) ON CONFLICT (cliente, key) DO NOTHING`,
+		q.cliente, item.ID, r.Message.Key, r.Message.BodyHash[:], item.To, item.Chat, item.Tag, phone, r.APIKey, q.now, sendAt,
+		database.Micros(item.ExpiresAt), message))
+	if err != nil || n == 0 {
+		return item, cmp.Or[error](err, rejection{errKeyTaken})
+	}
+	if err := s.putFiles(ctx, q, item.ID, files); err != nil {
+		return item, err
+	}
+	_, err = s.db.Exec(ctx, "UPDATE outbox_queues SET due_at = $2, max_open = $3 WHERE cliente = $1",
+		q.cliente, min(q.dueAt, max(sendAt, q.now)), open+1)
+	return item, err
+}
+
+// phoneOf returns the number that an account is or was last linked to, or "" if there is none.
+func (s *Store) phoneOf(ctx context.Context, c ownership.Cliente) (string, error) {
+	var jid, snapshot sql.NullString
+	err := s.db.QueryRow(ctx, `SELECT c.jid, s.snapshot FROM clientes c LEFT JOIN states s ON s.cliente = c.cliente AND c.jid IS NULL
+		WHERE c.cliente = $1 AND c.desired <> 'deleted'`, int64(c)).Scan(&jid, &snapshot)
+	if errors.Is(err, sql.ErrNoRows) {
+		return "", rejection{account.ErrNoAccount}
+	}
+	if err != nil || !snapshot.Valid {
+		return contacts.PhoneOf(jid.String), err
+	}
+	var last account.Snapshot
+	err = json.Unmarshal([]byte(snapshot.String), &last)
+	return cmp.Or(last.LastPhone, last.Phone), err
+}
+
+func (s *Store) lockOrCreateQueue(ctx context.Context, c ownership.Cliente) (lockedQueue, error) {
+	q, found, err := lockQueue(ctx, s.db, c)
+	if found || err != nil {
+		return q, err
+	}
+	if _, err := s.db.Exec(ctx, "INSERT INTO settings (cliente, settings) VALUES ($1, '{}') ON CONFLICT DO NOTHING", int64(c)); err != nil {
+		return q, err
+	}
+	if _, err := s.db.Exec(ctx, `INSERT INTO outbox_queues (cliente, due_at, version, paced_until, max_open) VALUES ($1, $2, 0, 0, 0)
+		ON CONFLICT DO NOTHING`, int64(c), int64(never)); err != nil {
+		return q, err
+	}
+	if q, found, err = lockQueue(ctx, s.db, c); err == nil && !found { // the account was deleted in between
+		err = rejection{account.ErrNoAccount}
+	}
+	return q, err
+}
+
+// countOpen returns an upper bound on the unfinished items, or ErrOutboxFull if there is no room for another. Only acceptance maintains
+// the bound, so no other statement can make it wrong.
+func (s *Store) countOpen(ctx context.Context, q lockedQueue) (open int64, err error) {
+	if q.maxOpen < s.MaxItems {
+		return q.maxOpen, nil
+	}
+	err = s.db.QueryRow(ctx, "SELECT count(*) FROM outbox_items WHERE cliente = $1 AND finished_at = 0", q.cliente).Scan(&open)
+	if err == nil && open >= s.MaxItems {
+		err = rejection{fmt.Errorf("%w: an account can have at most %d queued items", account.ErrOutboxFull, s.MaxItems)}
+	}
+	return open, err
+}

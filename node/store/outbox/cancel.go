@@ -1,0 +1,100 @@
+package outbox
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/account"
+	"session-manager/node/codes"
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+)
+
+// batchSize is the number of items that one transaction cancels or deletes.
+const batchSize = 500
+
+// setFinished has the assignments that all final states share.
+const setFinished = "finished_at = " + nowSQL + ", message = NULL, retry_at = 0, held = false, waiting_for = ''"
+
+// Cancel makes sure that an item is never sent, and returns it. An item that has already failed or expired keeps its state. Cancel fails
+// with ErrNoOutboxItem, or with ErrOutboxItemSent if the message may have been sent.
+func (s *Store) Cancel(ctx context.Context, c ownership.Cliente, id string) (account.OutboxItem, error) {
+	var item account.OutboxItem
+	err := s.transact(ctx, func(ctx context.Context) error {
+		q, _, err := lockQueue(ctx, s.db, c)
+		if err != nil {
+			return err
+		}
+		// This waits for a reservation in progress, which may have begun just before the item expired.
+		_, err = s.db.Exec(ctx, "UPDATE outbox_items SET state = state WHERE cliente = $1 AND id = $2", q.cliente, database.SafeKey(id))
+		if err != nil {
+			return err
+		}
+		if _, err := s.cancel(ctx, q, []string{database.SafeKey(id)}); err != nil {
+			return err
+		}
+		switch item, err = s.readItem(ctx, c, id); {
+		case errors.Is(err, account.ErrNoOutboxItem):
+			return rejection{err}
+		case item.MessageID != "" || item.Error.Code == codes.OutboxRestored.Name:
+			return rejection{account.ErrOutboxItemSent}
+		}
+		return err
+	})
+	if err != nil {
+		return account.OutboxItem{}, err
+	}
+	return item, nil
+}
+
+// CancelTag cancels the queued items with a tag, and returns their number. It works in batches, so after an error some of them may be
+// canceled; the error then wraps ownership.ErrUnknownOutcome.
+func (s *Store) CancelTag(ctx context.Context, c ownership.Cliente, tag string) (canceled int, err error) {
+	for after := ""; ; {
+		var ids, done []string
+		err := s.transact(ctx, func(ctx context.Context) error {
+			q, found, err := lockQueue(ctx, s.db, c)
+			if !found {
+				return err
+			}
+			ids, err = queryIDs(ctx, s.db, `SELECT id FROM outbox_items WHERE cliente = $1 AND tag <> '' AND tag = $2 AND id > $3
+				AND state = 'queued' ORDER BY id LIMIT $4`, q.cliente, tag, after, batchSize)
+			if err == nil {
+				done, err = s.cancel(ctx, q, ids)
+			}
+			return err
+		})
+		if err != nil {
+			if canceled > 0 {
+				err = errors.Join(ownership.ErrUnknownOutcome, err)
+			}
+			return canceled, err
+		}
+		if canceled += len(done); len(ids) < batchSize {
+			return canceled, nil
+		}
+		after = ids[len(ids)-1]
+	}
+}
+
+// cancel cancels those of the items that are queued, and returns their IDs.
+func (s *Store) cancel(ctx context.Context, q lockedQueue, ids []string) ([]string, error) {
+	if len(ids) == 0 {
+		return nil, nil
+	}
+	canceled, err := queryIDs(database.Typed(ctx), s.db, `UPDATE outbox_items SET state = 'canceled', error_code = '', error_message = '', `+
+		setFinished+` WHERE cliente = $1::bigint AND id = ANY ($2::text[]) AND state = 'queued' AND deadline > `+nowSQL+` RETURNING id`,
+		q.cliente, ids)
+	if err != nil || len(canceled) == 0 {
+		return nil, err
+	}
+	return canceled, cmp.Or(releaseFiles(ctx, s.db, q.cliente, canceled), reschedule(ctx, s.db, q))
+}
+
+func queryIDs(ctx context.Context, db *database.Client, query string, args ...any) ([]string, error) {
+	rows, err := db.Query(ctx, query, args...)
+	return dbutil.ConvertRowFn[string](dbutil.ScanSingleColumn[string]).NewRowIter(rows, err).AsList()
+}

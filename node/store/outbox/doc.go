@@ -1,0 +1,10 @@
+// Package outbox stores the messages that callers have asked to send later. Package node/outbox decides when they are sent.
+//
+// Store serves callers at any node, and Queue serves an account's owner under its fence. Package device moves an item from queued to
+// sending, in the statement that reserves its send. That statement and a cancellation both lock the item's row, so exactly one of them
+// takes effect.
+//
+// Every transaction here first locks the account's row in outbox_queues. That prevents deadlocks between transactions that change several
+// items, and keeps a file from being deleted while a new item begins to use it. The row also says when the outbox is next due, so that a
+// node finds the work of all its accounts with one query.
+package outbox

@@ -1,0 +1,88 @@
+package outbox
+
+import (
+	"context"
+	"database/sql"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io"
+
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/account"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+// readUploads returns the contents of a message's uploaded files by their hash in hex.
+func readUploads(m *account.Message) (map[string][]byte, error) {
+	files := make(map[string][]byte)
+	for f := range m.Uploads() {
+		content := make([]byte, f.Size)
+		if _, err := io.ReadFull(io.NewSectionReader(f.Content, 0, f.Size), content); err != nil {
+			return nil, fmt.Errorf("read an uploaded file: %w", err)
+		}
+		files[hex.EncodeToString(f.SHA256[:])] = content
+	}
+	return files, nil
+}
+
+// putFiles records that an item needs some files, and stores those that the account doesn't have yet.
+func (s *Store) putFiles(ctx context.Context, q lockedQueue, item string, files map[string][]byte) error {
+	for hash, content := range files {
+		_, err := s.db.Exec(ctx, "INSERT INTO outbox_item_files (cliente, item, sha256) VALUES ($1, $2, $3)", q.cliente, item, hash)
+		if err != nil {
+			return err
+		}
+		var size int64
+		err = s.db.QueryRow(ctx, "SELECT size FROM outbox_files WHERE cliente = $1 AND sha256 = $2", q.cliente, hash).Scan(&size)
+		if errors.Is(err, sql.ErrNoRows) {
+			err = s.insertFile(ctx, q, hash, content)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *Store) insertFile(ctx context.Context, q lockedQueue, hash string, content []byte) error {
+	var used int64
+	err := s.db.QueryRow(ctx, "SELECT CAST(COALESCE(SUM(size), 0) AS BIGINT) FROM outbox_files WHERE cliente = $1", q.cliente).Scan(&used)
+	if err != nil {
+		return err
+	}
+	if used+int64(len(content)) > s.MaxBytes {
+		return rejection{fmt.Errorf("%w: an account can have at most %d MB of queued files", account.ErrOutboxFull, s.MaxBytes>>20)}
+	}
+	_, err = s.db.Exec(ctx, "INSERT INTO outbox_files (cliente, sha256, size, content) VALUES ($1, $2, $3, $4)",
+		q.cliente, hash, len(content), content)
+	return err
+}
+
+// releaseFiles deletes the files that only these items need. The caller has locked the account's row.
+func releaseFiles(ctx context.Context, db *database.Client, cliente int64, items []string) error {
+	rows, err := db.Query(database.Typed(ctx),
+		"DELETE FROM outbox_item_files WHERE cliente = $1::bigint AND item = ANY ($2::text[]) RETURNING sha256", cliente, items)
+	hashes, err := dbutil.ConvertRowFn[string](dbutil.ScanSingleColumn[string]).NewRowIter(rows, err).AsList()
+	if err != nil || len(hashes) == 0 {
+		return err
+	}
+	_, err = db.Exec(database.Typed(ctx), `DELETE FROM outbox_files WHERE cliente = $1::bigint AND sha256 = ANY ($2::text[])
+		AND NOT EXISTS (SELECT 1 FROM outbox_item_files u WHERE u.cliente = $1::bigint AND u.sha256 = outbox_files.sha256)`, cliente, hashes)
+	return err
+}
+
+// File returns the content of an uploaded file. It returns ErrOutboxItemGone if no unfinished item needs the file anymore.
+func (q *Queue) File(ctx context.Context, sha256 [32]byte) ([]byte, error) {
+	content, err := fence.Read(ctx, q.guard, func(ctx context.Context) (content []byte, err error) {
+		err = q.guard.DB.QueryRow(ctx, "SELECT content FROM outbox_files WHERE cliente = $1 AND sha256 = $2",
+			q.cliente, hex.EncodeToString(sha256[:])).Scan(&content)
+		return content, err
+	})
+	if errors.Is(err, sql.ErrNoRows) {
+		return nil, account.ErrOutboxItemGone
+	}
+	return content, err
+}

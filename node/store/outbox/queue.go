@@ -1,0 +1,165 @@
+package outbox
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"errors"
+	"slices"
+	"time"
+
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/account"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+// Queue is the outbox of one account as its owner works on it. Its writes are fenced.
+type Queue struct {
+	guard   *fence.Guard
+	cliente int64
+}
+
+// NewQueue returns the outbox of guard's account.
+func NewQueue(guard *fence.Guard) *Queue { return &Queue{guard, int64(guard.Hold.Cliente())} }
+
+// Status summarizes the unfinished items.
+func (q *Queue) Status(ctx context.Context) (account.OutboxStatus, error) {
+	return fence.Read(ctx, q.guard, func(ctx context.Context) (s account.OutboxStatus, err error) {
+		var now, paced int64
+		var send, retry, deadline sql.NullInt64
+		err = q.guard.DB.QueryRow(ctx, statusSQL, q.cliente).
+			Scan(&now, &s.Version, &paced, &send, &retry, &deadline, &s.HasHeld, &s.HasUnreported)
+		if errors.Is(err, sql.ErrNoRows) {
+			return s, nil
+		}
+		if !send.Valid || retry.Valid && retry.Int64 < send.Int64 {
+			send = retry
+		}
+		s.Now, s.PacedUntil = database.FromMicros(now), database.FromMicros(paced)
+		s.NextAttempt, s.NextDeadline = database.FromMicros(send.Int64), database.FromMicros(deadline.Int64)
+		return s, err
+	})
+}
+
+// DueItems returns the first items that can be sent at the time now, in the order of send_at and then of acceptance. Without withHeld, it
+// leaves out the held items and the later ones in their chats.
+func (q *Queue) DueItems(ctx context.Context, now time.Time, withHeld bool, limit int) ([]account.DueItem, error) {
+	// Held items have their own range in the index, so that they cost nothing while they wait.
+	items, err := q.dueItems(ctx, now, false, withHeld, limit)
+	if err != nil || !withHeld {
+		return items, err
+	}
+	held, err := q.dueItems(ctx, now, true, withHeld, limit)
+	items = append(items, held...)
+	slices.SortFunc(items, func(a, b account.DueItem) int { return cmp.Or(a.SendAt.Compare(b.SendAt), cmp.Compare(a.ID, b.ID)) })
+	return items[:min(limit, len(items))], err
+}
+
+func (q *Queue) dueItems(ctx context.Context, now time.Time, held, withHeld bool, limit int) ([]account.DueItem, error) {
+	return fence.Read(ctx, q.guard, func(ctx context.Context) ([]account.DueItem, error) {
+		rows, err := q.guard.DB.Query(ctx, dueItemsSQL, q.cliente, database.Micros(now), held, withHeld, limit)
+		return dbutil.ConvertRowFn[account.DueItem](func(row dbutil.Scannable) (d account.DueItem, err error) {
+			var message []byte
+			if d.OutboxItem, err = scanItem(row, &d.Phone, &d.APIKey, &d.Attempts, &message); err == nil {
+				d.Message, err = decodeMessage(message)
+			}
+			d.Held = held
+			return d, err
+		}).NewRowIter(rows, err).AsList()
+	})
+}
+
+// Overdue returns up to limit unfinished items whose deadline has passed at the time now.
+func (q *Queue) Overdue(ctx context.Context, now time.Time, limit int) ([]account.OutboxItem, error) {
+	return fence.Read(ctx, q.guard, func(ctx context.Context) ([]account.OutboxItem, error) {
+		return queryItems(ctx, q.guard.DB, selectStored+` FROM outbox_items i WHERE i.cliente = $1 AND i.finished_at = 0 AND i.deadline <= $2
+			ORDER BY i.deadline LIMIT $3`, q.cliente, database.Micros(now), limit)
+	})
+}
+
+// Unreported returns up to limit items that have failed or expired, and weren't passed to MarkReported yet.
+func (q *Queue) Unreported(ctx context.Context, limit int) ([]account.OutboxItem, error) {
+	return fence.Read(ctx, q.guard, func(ctx context.Context) ([]account.OutboxItem, error) {
+		return queryItems(ctx, q.guard.DB, selectStored+" FROM outbox_items i WHERE i.cliente = $1 AND i.unreported ORDER BY i.id LIMIT $2",
+			q.cliente, limit)
+	})
+}
+
+// MarkReported records that the events of items are stored.
+func (q *Queue) MarkReported(ctx context.Context, ids []string) error {
+	return q.transact(ctx, func(ctx context.Context) error {
+		_, err := q.guard.DB.Exec(database.Typed(ctx),
+			"UPDATE outbox_items SET unreported = false WHERE cliente = $1::bigint AND id = ANY ($2::text[])", q.cliente, ids)
+		return err
+	})
+}
+
+// Release ends the hold on the items in some chats, each given by its account.ChatKey.
+func (q *Queue) Release(ctx context.Context, chats []string) error {
+	return q.transact(ctx, func(ctx context.Context) error {
+		_, err := q.guard.DB.Exec(database.Typed(ctx), `UPDATE outbox_items SET held = false, retry_at = 0, waiting_for = ''
+			WHERE cliente = $1::bigint AND chat = ANY ($2::text[]) AND retry_at > 0 AND held`, q.cliente, chats)
+		return err
+	})
+}
+
+// transact runs fn under the fence, with the account's row locked. Unlike lockQueue, it leaves the version alone.
+func (q *Queue) transact(ctx context.Context, fn func(ctx context.Context) error) error {
+	return q.guard.Transact(ctx, func(ctx context.Context) error {
+		if _, err := q.guard.DB.Exec(ctx, "UPDATE outbox_queues SET version = version WHERE cliente = $1", q.cliente); err != nil {
+			return err
+		}
+		return fn(ctx)
+	})
+}
+
+// EndTurn stores the outcome of a turn. It ignores the result of an item that was canceled or deleted in the meantime.
+func (q *Queue) EndTurn(ctx context.Context, t account.OutboxTurn) error {
+	return q.guard.Transact(ctx, func(ctx context.Context) error {
+		_, err := q.guard.DB.Exec(ctx, `UPDATE outbox_queues SET paced_until = $2,
+			due_at = CASE WHEN $3::boolean THEN due_at WHEN version = $4 THEN $5 ELSE `+nowSQL+` END WHERE cliente = $1`,
+			q.cliente, database.Micros(t.PacedUntil), t.Blocked, t.Version, cmp.Or(database.Micros(t.DueAt), never))
+		if err != nil {
+			return err
+		}
+		return q.putResults(ctx, t.Results)
+	})
+}
+
+func (q *Queue) putResults(ctx context.Context, results []account.OutboxResult) error {
+	var sent, finished []string
+	for _, r := range results {
+		var n int64
+		var err error
+		switch r.State {
+		case account.OutboxSent: // the usual case, which takes one statement for all items
+			sent = append(sent, r.ID)
+		case account.OutboxFailed, account.OutboxExpired:
+			n, err = database.RowsAffected(q.guard.DB.Exec(ctx, `UPDATE outbox_items SET state = $3, error_code = $4, error_message = $5,
+				unreported = true, `+setFinished+` WHERE cliente = $1 AND id = $2 AND (state = 'queued' OR state = 'sending' AND $3 = 'failed')`,
+				q.cliente, r.ID, string(r.State), r.Error.Code, r.Error.Message))
+		default:
+			_, err = q.guard.DB.Exec(ctx, `UPDATE outbox_items SET retry_at = $3, waiting_for = $4, attempts = $5, held = $6, error_code = $7,
+				error_message = $8 WHERE cliente = $1 AND id = $2 AND state IN ('queued', 'sending')`,
+				q.cliente, r.ID, database.Micros(r.RetryAt), string(r.WaitingFor), r.Attempts, r.Held, r.Error.Code, r.Error.Message)
+		}
+		if err != nil {
+			return err
+		}
+		if n > 0 {
+			finished = append(finished, r.ID)
+		}
+	}
+	if len(sent) > 0 {
+		if _, err := q.guard.DB.Exec(database.Typed(ctx), `UPDATE outbox_items SET state = 'sent', error_code = '', error_message = '', `+
+			setFinished+` WHERE cliente = $1::bigint AND id = ANY ($2::text[]) AND state = 'sending'`, q.cliente, sent); err != nil {
+			return err
+		}
+	}
+	if finished = append(finished, sent...); len(finished) == 0 {
+		return nil
+	}
+	return releaseFiles(ctx, q.guard.DB, q.cliente, finished)
+}
