@@ -7,6 +7,8 @@ import (
 	"session-manager/node/store/device"
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/newchats"
+	"session-manager/node/store/optouts"
 	"session-manager/node/store/purge"
 	"session-manager/node/store/settings"
 )
@@ -30,6 +32,9 @@ type Account struct {
 	History   *device.History
 	Timers    *device.Timers
 
+	OptOuts  *optouts.List
+	NewChats *newchats.Counter
+
 	Purge *purge.Account
 
 	Reporter     *admin.Reporter
@@ -49,6 +54,7 @@ func (s *Store) Account(hold *ownership.Hold, listener eventlog.Listener) *Accou
 		Sends:        eventlog.NewSends(guard, s.Events),
 		Questions:    eventlog.NewQuestions(guard),
 		Timers:       device.NewTimers(guard),
+		NewChats:     newchats.NewCounter(guard, s.Contacts),
 		Reporter:     admin.NewReporter(guard, s.Accounts),
 		Restrictions: admin.NewRestrictions(guard),
 	}
@@ -56,6 +62,7 @@ func (s *Store) Account(hold *ownership.Hold, listener eventlog.Listener) *Accou
 		Log: a.Log, Sends: a.Sends, Questions: a.Questions, Timers: a.Timers, Settings: a.Settings,
 	})
 	a.Inbox, a.History = a.Container.Inbox(), a.Container.History()
+	a.OptOuts = optouts.NewList(guard, s.OptOuts, a.Settings)
 	a.Purge = purge.NewAccount(guard, s.Eraser, a.Log, a.Container, a.Settings)
 	return a
 }

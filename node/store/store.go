@@ -14,6 +14,7 @@ import (
 	"session-manager/node/store/dump"
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/optouts"
 	"session-manager/node/store/purge"
 	"session-manager/node/store/settings"
 	"session-manager/node/store/webhooks"
@@ -46,6 +47,7 @@ type Store struct {
 	Settings *settings.Store
 	Events   *eventlog.Store
 	Devices  *device.Store
+	OptOuts  *optouts.Store
 
 	Eraser *purge.Eraser
 	Pruner *purge.Pruner
@@ -126,6 +128,7 @@ func newStore(db *database.Client, identity *fence.IdentityStore) *Store {
 		Importer:    dump.NewImporter(db),
 	}
 	s.Events = eventlog.NewStore(db, s.Contacts)
+	s.OptOuts = optouts.NewStore(db, s.Contacts)
 	s.Eraser = purge.NewEraser(db, s.Contacts, s.Settings, s.Events)
 	s.Accounts = admin.NewAccounts(db, s.Webhooks)
 	s.Exporter = dump.NewExporter(db, s.Contacts)

@@ -43,18 +43,22 @@ func (r *Restrictions) EndQuarantine(ctx context.Context) error {
 // ChatLimits returns the stored limits on the account's new chats. It ignores those of a previously linked device.
 func (r *Restrictions) ChatLimits(ctx context.Context) (account.ChatLimits, error) {
 	return fence.Read(ctx, r.guard, func(ctx context.Context) (account.ChatLimits, error) {
-		var locked, capped int64
-		err := r.guard.DB.QueryRow(ctx, `SELECT chats_locked_until, chats_capped_until FROM clientes
-			WHERE cliente = $1 AND chats_limited_jid = jid`, int64(r.guard.Hold.Cliente())).Scan(&locked, &capped)
+		var locked, capped, paused int64
+		err := r.guard.DB.QueryRow(ctx, `SELECT chats_locked_until, chats_capped_until, chats_paused_until FROM clientes
+			WHERE cliente = $1 AND chats_limited_jid = jid`, int64(r.guard.Hold.Cliente())).Scan(&locked, &capped, &paused)
 		if errors.Is(err, sql.ErrNoRows) {
 			err = nil
 		}
-		return account.ChatLimits{account.ChatLock: database.FromMicros(locked), account.ChatQuota: database.FromMicros(capped)}, err
+		return account.ChatLimits{
+			account.ChatLock:  database.FromMicros(locked),
+			account.ChatQuota: database.FromMicros(capped),
+			account.ChatPause: database.FromMicros(paused),
+		}, err
 	})
 }
 
 // PutChatLimit stores the end of a limit on the account's new chats. The zero time lifts the limit.
 func (r *Restrictions) PutChatLimit(ctx context.Context, kind account.ChatLimit, until time.Time) error {
-	_, err := r.guard.ExecChecked(ctx, putChatLimitSQL, kind == account.ChatQuota, database.Micros(until))
+	_, err := r.guard.ExecChecked(ctx, putChatLimitSQL, string(kind), database.Micros(until))
 	return err
 }

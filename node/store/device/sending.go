@@ -19,8 +19,16 @@ import (
 // This file covers an outgoing message from loading its ratchets until everything is stored. Only then is its frame
 // sent.
 
-//go:embed statements/fenced/send.sql
-var sendSQL string
+var (
+	//go:embed statements/fenced/send.sql
+	sendSQL string
+	//go:embed statements/fenced/claim_item.sql
+	claimItemSQL string
+)
+
+// claimGrace is the minimum time from the claim of an outbox item to its deadline. The message may have been sent by then, so an item
+// that was about to expire still needs time for the retries that find out.
+const claimGrace = time.Hour
 
 // sending is one message that whatsmeow is sending. It travels in the context, from which the account's stores read it.
 // The message holds the ratchet lock from loading its ratchets until they are stored. One statement stores them,
@@ -45,12 +53,13 @@ func sendingOf(ctx context.Context) *sending {
 }
 
 // BeginSend returns a context for whatsmeow to send one message, which send describes. If reserve is true, the send is
-// stored under its key, together with the message's ratchets.
+// stored under its key, together with the message's ratchets. A send with an OutboxID claims that item in the same
+// commit.
 //
 // The caller must call end when whatsmeow has returned. end returns the Signal addresses ("user:device") for which
 // ratchets were stored. If there are none, either no frame was sent or only one that nobody can read. duplicate is true
-// if a send was already stored under the key; then this message has failed. A message to a person also fails if it
-// could not be encrypted for any device.
+// if a send was already stored under the key, or if the outbox item could not be claimed; then this message has failed
+// and nothing was stored. A message to a person also fails if it could not be encrypted for any device.
 func (*Container) BeginSend(
 	ctx context.Context, send account.Send, reserve bool,
 ) (_ context.Context, end func() (addresses []string, duplicate bool)) {
@@ -181,7 +190,11 @@ func (s *sessionStore) putInStatement(
 	} else {
 		args = append(args, nil, nil, nil, nil, nil)
 	}
-	n, err := s.guard.ExecRaw(ctx, sendSQL, args...)
+	var item any // NULL for a direct send
+	if id := sending.send.Annotations.OutboxID; id != "" {
+		item = id
+	}
+	n, err := s.guard.ExecRaw(ctx, sendSQL, append(args, item, claimGrace.Microseconds())...)
 	switch {
 	case err != nil:
 		return false, err
@@ -199,6 +212,9 @@ func (s *sessionStore) putInGroup(ctx context.Context, sending *sending, session
 	err := s.guard.RunInGroup(ctx, func(ctx context.Context) error {
 		if sending.reserve {
 			n, err := s.container.parts.Sends.Reserve(ctx, &sending.send)
+			if item := sending.send.Annotations.OutboxID; item != "" && n > 0 { // if the claim fails, the job is rolled back
+				n, err = s.guard.ExecRaw(ctx, claimItemSQL, item, sending.send.MessageID, claimGrace.Microseconds())
+			}
 			if err != nil {
 				return err
 			}

@@ -60,6 +60,6 @@ func (s *Sends) PutResult(ctx context.Context, key, result string) error {
 	return err
 }
 
-// ErrKeyTaken means that a send is already stored under the key; StoredSend returns it. The new ratchets were not
-// stored, so nothing is sent.
+// ErrKeyTaken means that a send is already stored under the key; StoredSend returns it. If there is none, the
+// send's outbox item could not be claimed. The new ratchets were not stored, so nothing is sent.
 var ErrKeyTaken = errors.New("a send is already stored under this key")

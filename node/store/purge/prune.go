@@ -17,6 +17,8 @@ var (
 	eraseDeadLettersSQL string
 	//go:embed statements/prune_files.sql
 	pruneFilesSQL string
+	//go:embed statements/prune_new_chats.sql
+	pruneNewChatsSQL string
 	//go:embed statements/prune_texts.sql
 	pruneTextsSQL string
 	//go:embed statements/old_texts.sql
@@ -49,6 +51,12 @@ func (p *Pruner) PruneQuestions(ctx context.Context, age time.Duration, limit in
 	n, err := database.RowsAffected(p.db.Exec(ctx, `DELETE FROM questions WHERE (cliente, chat) IN (
 		SELECT cliente, chat FROM questions WHERE asked_at < $1::bigint ORDER BY asked_at LIMIT $2)`,
 		database.Micros(time.Now().Add(-age)), limit))
+	return n, p.db.WrapError(err)
+}
+
+// PruneNewChats deletes at most limit records of chats that were started longer ago than age, and returns how many.
+func (p *Pruner) PruneNewChats(ctx context.Context, age time.Duration, limit int) (int64, error) {
+	n, err := database.RowsAffected(p.db.Exec(ctx, pruneNewChatsSQL, database.Micros(time.Now().Add(-age)), limit))
 	return n, p.db.WrapError(err)
 }
 

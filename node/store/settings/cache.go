@@ -15,8 +15,9 @@ type Cache struct {
 	guard   *fence.Guard
 	reading chan struct{} // capacity 1; held while settings are read
 
-	mu  sync.Mutex // guards set
-	set account.Settings
+	mu     sync.Mutex // guards the fields below
+	set    account.Settings
+	filled bool // set has been read from the database
 }
 
 // NewCache returns an empty cache for guard's account.
@@ -45,6 +46,31 @@ func (c *Cache) Settings() account.Settings {
 	return c.set
 }
 
+// MayHaveOptOuts reports whether the account's opt-out list must be read. Unlike Settings().HasOptOuts, it is true before the settings
+// have been read.
+func (c *Cache) MayHaveOptOuts() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.set.HasOptOuts || !c.filled
+}
+
+// MarkOptOuts sets HasOptOuts for the rest of the ownership.
+func (c *Cache) MarkOptOuts() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.set.HasOptOuts = true
+}
+
+// fill replaces the cached settings and returns them. It never clears HasOptOuts, because set may have been read before the first
+// opt-out was committed.
+func (c *Cache) fill(set account.Settings) account.Settings {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	set.HasOptOuts = set.HasOptOuts || c.set.HasOptOuts
+	c.set, c.filled = set, true
+	return set
+}
+
 // ReadSettings reads the account's settings again.
 func (c *Cache) ReadSettings(ctx context.Context) (account.Settings, error) {
 	if err := c.BeginRead(ctx); err != nil {
@@ -63,30 +89,28 @@ func (c *Cache) ReadLocked(ctx context.Context) (account.Settings, error) {
 		return set, err
 	}
 	set.Label = "" // as in Restore, so that a session doesn't take a new label for a change that affects it
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.set = set
-	return set, nil
+	return c.fill(set), nil
 }
 
-// Restore fills the cache from the JSON array [settings, online, watched, link_previews] that was read with the device.
-func (c *Cache) Restore(data sql.NullString) error {
+// Restore fills the cache from the JSON array [settings, online, watched, link_previews, sending_rules, has_opt_outs] that was read with
+// the device.
+func (c *Cache) Restore(data sql.NullString) (err error) {
 	var set account.Settings
 	if data.Valid {
-		var row [4]any
+		var row [6]any
 		if err := json.Unmarshal([]byte(data.String), &row); err != nil {
 			return err
 		}
 		text, _ := row[0].(string)
-		if err := json.Unmarshal([]byte(text), &set); err != nil {
+		rules, _ := row[4].(string)
+		if set, err = decode(text, rules); err != nil {
 			return err
 		}
 		set.Online = row[1] == 1.0
 		set.Watched, _ = row[2].(string)
 		set.LinkPreviews = row[3] == 1.0
+		set.HasOptOuts = row[5] == 1.0
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.set = set
+	c.fill(set)
 	return nil
 }

@@ -25,23 +25,39 @@ func (s *Store) Settings(ctx context.Context, c ownership.Cliente) (account.Sett
 }
 
 func read(ctx context.Context, db *database.Client, c ownership.Cliente) (set account.Settings, err error) {
-	var text string
-	var online, linkPreviews bool
+	var text, rules string
+	var online, linkPreviews, hasOptOuts bool
 	var watched, label string
-	err = db.QueryRow(ctx, "SELECT settings, online, watched, label, link_previews FROM settings WHERE cliente = $1", int64(c)).
-		Scan(&text, &online, &watched, &label, &linkPreviews)
+	err = db.QueryRow(ctx, `SELECT settings, online, watched, label, link_previews, sending_rules, has_opt_outs FROM settings
+		WHERE cliente = $1`, int64(c)).Scan(&text, &online, &watched, &label, &linkPreviews, &rules, &hasOptOuts)
 	if errors.Is(err, sql.ErrNoRows) {
 		return set, nil
 	}
 	if err == nil {
-		err = json.Unmarshal([]byte(text), &set)
+		set, err = decode(text, rules)
 	}
-	set.Online, set.Watched, set.Label, set.LinkPreviews = online, watched, label, linkPreviews
+	set.Online, set.Watched, set.Label, set.LinkPreviews, set.HasOptOuts = online, watched, label, linkPreviews, hasOptOuts
 	return set, err
 }
 
+// decode returns the settings that are stored as JSON, in the columns settings and sending_rules.
+func decode(text, rules string) (set account.Settings, err error) {
+	if err = json.Unmarshal([]byte(text), &set); err == nil {
+		err = json.Unmarshal([]byte(rules), &set.Rules)
+	}
+	return set, err
+}
+
+// Lock locks an account's row of settings until the caller's transaction ends. It creates the row if it is missing, so that other tables
+// can refer to it. It returns errors untranslated.
+func Lock(ctx context.Context, db *database.Client, c ownership.Cliente) error {
+	_, err := db.Exec(ctx, `INSERT INTO settings (cliente, settings) VALUES ($1, '{}')
+		ON CONFLICT (cliente) DO UPDATE SET settings = settings.settings`, int64(c))
+	return err
+}
+
 // ChangeSettings applies change to an account's settings while they are locked, and returns the result. If change fails,
-// nothing is stored and its error is returned. change may be called more than once.
+// nothing is stored and its error is returned. change may be called more than once, and can't alter HasOptOuts.
 func (s *Store) ChangeSettings(
 	ctx context.Context, c ownership.Cliente, change func(*account.Settings) error,
 ) (set account.Settings, err error) {
@@ -51,22 +67,27 @@ func (s *Store) ChangeSettings(
 		if err := fence.CheckNotDeleted(ctx, s.db, c); err != nil {
 			return err
 		}
-		if _, err := s.db.Exec(ctx, `INSERT INTO settings (cliente, settings) VALUES ($1, '{}')
-			ON CONFLICT (cliente) DO UPDATE SET settings = settings.settings`, int64(c)); err != nil { // this locks the row
+		if err := Lock(ctx, s.db, c); err != nil {
 			return err
 		}
 		if set, err = read(ctx, s.db, c); err != nil {
 			return err
 		}
+		hasOptOuts := set.HasOptOuts
 		if changeErr = change(&set); changeErr != nil {
 			return changeErr
 		}
+		set.HasOptOuts = hasOptOuts
 		text, err := json.Marshal(set)
 		if err != nil {
 			return err
 		}
-		_, err = s.db.Exec(ctx, "UPDATE settings SET settings = $2, online = $3, watched = $4, label = $5, link_previews = $6 WHERE cliente = $1",
-			int64(c), string(text), set.Online, set.Watched, set.Label, set.LinkPreviews)
+		rules, err := json.Marshal(set.Rules)
+		if err != nil {
+			return err
+		}
+		_, err = s.db.Exec(ctx, `UPDATE settings SET settings = $2, online = $3, watched = $4, label = $5, link_previews = $6, sending_rules = $7
+			WHERE cliente = $1`, int64(c), string(text), set.Online, set.Watched, set.Label, set.LinkPreviews, string(rules))
 		return err
 	})
 	if changeErr != nil {
@@ -75,7 +96,8 @@ func (s *Store) ChangeSettings(
 	return set, s.db.WrapError(err)
 }
 
-// DeleteSettings deletes an account's settings, and reports whether there were any.
+// DeleteSettings deletes an account's settings, and reports whether there were any. It is only for deleting an account, because the
+// outbox, the opt-outs and the count of new chats are deleted with them.
 func (s *Store) DeleteSettings(ctx context.Context, c ownership.Cliente) (bool, error) {
 	result, err := s.db.Exec(ctx, "DELETE FROM settings WHERE cliente = $1", int64(c))
 	if err != nil {

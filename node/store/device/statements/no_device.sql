@@ -8,5 +8,6 @@ SELECT jid, restriction, restriction_reason, restricted_at,
 	(SELECT s.payload FROM events s WHERE s.cliente = c.cliente AND s.event = 'session.status' ORDER BY s.sequence DESC LIMIT 1),
 	desired,
 	(SELECT snapshot FROM states l WHERE l.cliente = c.cliente),
-	(SELECT json_build_array(t.settings, t.online::integer, t.watched, t.link_previews::integer) FROM settings t WHERE t.cliente = c.cliente)
+	(SELECT json_build_array(t.settings, t.online::integer, t.watched, t.link_previews::integer, t.sending_rules, t.has_opt_outs::integer)
+		FROM settings t WHERE t.cliente = c.cliente)
 FROM clientes c WHERE cliente = $1

@@ -75,22 +75,29 @@ CREATE TABLE outbox_item_files (
 );
 CREATE INDEX outbox_item_files_file ON outbox_item_files (cliente, sha256);
 
--- People who must get no messages from an account. An unknown address is ''.
+-- People who must get no messages from an account. Addresses are digits, or '' if they are unknown.
 CREATE TABLE opt_outs (
-	cliente    BIGINT NOT NULL REFERENCES settings ON DELETE CASCADE,
-	phone      TEXT   NOT NULL, -- digits
-	lid        TEXT   NOT NULL, -- digits
-	source     TEXT   NOT NULL, -- account.OptOutSource
-	created_at BIGINT NOT NULL,
+	cliente     BIGINT NOT NULL REFERENCES settings ON DELETE CASCADE,
+	phone       TEXT   NOT NULL,
+	other_phone TEXT   NOT NULL, -- the other national form of phone
+	lid         TEXT   NOT NULL,
+	source      TEXT   NOT NULL, -- account.OptOutSource
+	created_at  BIGINT NOT NULL,
 	PRIMARY KEY (cliente, phone, lid)
 );
+CREATE INDEX opt_outs_other_phone ON opt_outs (cliente, other_phone);
 CREATE INDEX opt_outs_lid ON opt_outs (cliente, lid);
 
--- The chats that an account with the setting new_chats_per_day has started. Rows count for 24 hours.
+-- The chats that an account with the setting new_chats_per_day has started. Rows count for 24 hours. The addresses are those of
+-- opt_outs, but hashed, because the count must outlast the deletion of a person's data.
 CREATE TABLE new_chats (
-	cliente    BIGINT NOT NULL REFERENCES settings ON DELETE CASCADE,
-	person     TEXT   NOT NULL, -- a hash of the person's address, because the count must outlast the deletion of their data
-	started_at BIGINT NOT NULL,
-	PRIMARY KEY (cliente, person)
+	cliente     BIGINT NOT NULL REFERENCES settings ON DELETE CASCADE,
+	phone       TEXT   NOT NULL,
+	other_phone TEXT   NOT NULL,
+	lid         TEXT   NOT NULL,
+	started_at  BIGINT NOT NULL,
+	PRIMARY KEY (cliente, phone, lid)
 );
+CREATE INDEX new_chats_other_phone ON new_chats (cliente, other_phone);
+CREATE INDEX new_chats_lid ON new_chats (cliente, lid);
 CREATE INDEX new_chats_started ON new_chats (started_at);

@@ -7,17 +7,30 @@
 -- milliseconds.
 -- Event of a reserved send, unless $18 is NULL: $17: sequence number; $18: event ID; $19: payload; $20: node; $21:
 -- event name.
+-- Outbox item that a reserved send claims, as in claim_item.sql, unless $22 is NULL: $22: item ID; $23: time to finish
+-- the send, in microseconds.
 -- If the key is taken, nothing is stored, so that one key means one message. whatsmeow then gets an error and sends
--- nothing.
+-- nothing. The same happens if the item can't be claimed. The item is locked first and changed last, so it stays as it
+-- is if the key is taken, and a concurrent cancellation either comes before the lock or finds the item claimed.
 -- One statement saves round trips and is atomic: after a ratchet step without its send, the message could not be
 -- retried.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
+), item AS MATERIALIZED (
+	SELECT 1 AS one FROM outbox_items WHERE cliente = $1 AND id = (SELECT $22::text FROM f WHERE $7::boolean)
+		AND (state = 'sending' OR state = 'queued' AND deadline > (extract(epoch FROM clock_timestamp()) * 1000000)::bigint)
+	FOR UPDATE
 ), reserved AS (
 	INSERT INTO sends (cliente, key, message_id, body_hash, done, sent_at, created_at, told)
-	SELECT $1::bigint, $8::text, $9::text, $10::bytea, false, 0, $11::bigint, false FROM f WHERE $7::boolean
+	SELECT $1::bigint, $8::text, $9::text, $10::bytea, false, 0, $11::bigint, false FROM f
+	WHERE $7::boolean AND ($22::text IS NULL OR EXISTS (SELECT 1 FROM item))
 	ON CONFLICT (cliente, key) DO NOTHING
 	RETURNING 1 AS one
+), claimed AS (
+	UPDATE outbox_items SET state = 'sending', message_id = COALESCE(NULLIF(message_id, ''), $9::text),
+		deadline = CASE WHEN state = 'queued'
+			THEN GREATEST(deadline, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint + $23::bigint) ELSE deadline END
+	WHERE cliente = $1 AND id = (SELECT $22::text FROM reserved)
 ), stands AS (
 	SELECT one FROM reserved UNION ALL SELECT one FROM f WHERE NOT $7::boolean
 ), kept AS (

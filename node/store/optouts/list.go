@@ -1,0 +1,116 @@
+package optouts
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/store/contacts"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+	"session-manager/node/store/settings"
+)
+
+// List is the opt-out list of one account, for its owner. Its methods take the addresses of one person as the caller knows them, the
+// likeliest first: both national forms of the number, the LID, or all three.
+type List struct {
+	guard    *fence.Guard
+	store    *Store
+	settings *settings.Cache
+}
+
+// NewList returns the list of guard's account.
+func NewList(guard *fence.Guard, store *Store, set *settings.Cache) *List {
+	return &List{guard: guard, store: store, settings: set}
+}
+
+// OptOut returns a person's oldest entry. It runs no query if the cached settings show that the list is empty.
+func (l *List) OptOut(ctx context.Context, jids []string) (_ account.OptOut, found bool, err error) {
+	if !l.settings.MayHaveOptOuts() {
+		return account.OptOut{}, false, nil
+	}
+	entries, err := fence.Read(ctx, l.guard, func(ctx context.Context) ([]entry, error) {
+		_, entries, err := l.store.find(ctx, l.guard.Hold.Cliente(), jids)
+		return entries, err
+	})
+	if err != nil || len(entries) == 0 {
+		return account.OptOut{}, false, err
+	}
+	return entries[0].OptOut, true, nil
+}
+
+// PutOptOut adds a person to the list, and returns their entry. An existing entry keeps its source and time, and gets the addresses that
+// it lacked. Entries that turn out to be the same person become one.
+func (l *List) PutOptOut(ctx context.Context, jids []string, source account.OptOutSource) (account.OptOut, error) {
+	l.settings.MarkOptOuts() // before the write, which may commit even if it returns an error
+	var merged entry
+	err := l.change(ctx, jids, func(p contacts.Person, stored []entry) (put *entry, deleted []entry) {
+		if p.IsEmpty() {
+			return nil, nil
+		}
+		merged, deleted = merge(newEntry(p, source, database.FromMicros(database.Micros(time.Now()))), stored)
+		return &merged, deleted
+	})
+	switch {
+	case err != nil:
+		return account.OptOut{}, err
+	case merged == entry{}:
+		return account.OptOut{}, fmt.Errorf("%w: only a person can opt out", account.ErrInvalidRecipient)
+	}
+	return merged.OptOut, nil
+}
+
+// KeepAddresses copies the pair that the account knows for a listed person into their entry, so that the entry still matches both
+// addresses once the pair is deleted. It does nothing if the person isn't listed.
+func (l *List) KeepAddresses(ctx context.Context, jids []string) error {
+	if !l.settings.MayHaveOptOuts() {
+		return nil
+	}
+	return l.change(ctx, jids, func(p contacts.Person, stored []entry) (put *entry, deleted []entry) {
+		if len(stored) == 0 {
+			return nil, nil
+		}
+		merged, deleted := merge(newEntry(p, stored[0].Source, stored[0].CreatedAt), stored)
+		return &merged, deleted
+	})
+}
+
+// DeleteOptOut deletes all entries that match a person.
+func (l *List) DeleteOptOut(ctx context.Context, jids []string) error {
+	return l.change(ctx, jids, func(_ contacts.Person, stored []entry) (put *entry, deleted []entry) { return nil, stored })
+}
+
+func newEntry(p contacts.Person, source account.OptOutSource, at time.Time) entry {
+	return entry{OptOut: account.OptOut{Phone: p.Phone, LID: p.LID, Source: source, CreatedAt: at}, otherPhone: p.OtherPhone}
+}
+
+// change reads a person's entries while the list is locked, deletes those that decide returns, and stores put unless it is nil. decide
+// may be called more than once.
+func (l *List) change(ctx context.Context, jids []string, decide func(contacts.Person, []entry) (put *entry, deleted []entry)) error {
+	db, c := l.guard.DB, l.guard.Hold.Cliente()
+	return l.guard.Transact(ctx, func(ctx context.Context) error {
+		if err := settings.Lock(ctx, db, c); err != nil {
+			return err
+		}
+		p, stored, err := l.store.find(ctx, c, jids)
+		if err != nil {
+			return err
+		}
+		put, deleted := decide(p, stored)
+		for _, e := range deleted {
+			if _, err := db.Exec(ctx, "DELETE FROM opt_outs WHERE cliente = $1 AND phone = $2 AND lid = $3", int64(c), e.Phone, e.LID); err != nil {
+				return err
+			}
+		}
+		if put == nil {
+			return nil
+		}
+		if _, err := db.Exec(ctx, `INSERT INTO opt_outs (cliente, phone, other_phone, lid, source, created_at) VALUES ($1, $2, $3, $4, $5, $6)
+			ON CONFLICT DO NOTHING`, int64(c), put.Phone, put.otherPhone, put.LID, string(put.Source), database.Micros(put.CreatedAt)); err != nil {
+			return err
+		}
+		_, err = db.Exec(ctx, "UPDATE settings SET has_opt_outs = true WHERE cliente = $1 AND NOT has_opt_outs", int64(c))
+		return err
+	})
+}

@@ -1,0 +1,81 @@
+package optouts
+
+import (
+	"context"
+	"strings"
+
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/store/contacts"
+	"session-manager/node/store/database"
+)
+
+const (
+	selectEntries = "SELECT phone, other_phone, lid, source, created_at FROM opt_outs WHERE cliente = $1 AND "
+	// pageSQL reads up to $4 entries of account $1 after the one with phone number $2 and LID $3.
+	pageSQL = selectEntries + "(phone, lid) > ($2::text, $3::text) ORDER BY phone, lid LIMIT $4"
+	// matchesSQL reads the entries of account $1 with one of the phone numbers $2 or LIDs $3, oldest first. Each part of the union has
+	// its own index.
+	matchesSQL = selectEntries + "phone = ANY ($2::text[])\nUNION " + selectEntries + "other_phone = ANY ($2::text[])\nUNION " +
+		selectEntries + "lid = ANY ($3::text[])\nORDER BY created_at, phone, lid"
+)
+
+// Store reads the opt-out list of any account.
+type Store struct {
+	db       *database.Client
+	contacts *contacts.Directory
+}
+
+// NewStore returns the opt-out lists in db.
+func NewStore(db *database.Client, directory *contacts.Directory) *Store {
+	return &Store{db: db, contacts: directory}
+}
+
+// OptOuts returns up to limit entries, ordered by phone number. cursor is "" for the first page, and otherwise the previous result's
+// next. next is "" after the last page.
+func (s *Store) OptOuts(ctx context.Context, c ownership.Cliente, cursor string, limit int) (list []account.OptOut, next string, err error) {
+	phone, lid, _ := strings.Cut(cursor, "-")
+	entries, err := s.query(ctx, pageSQL, int64(c), phone, lid, limit+1) // the extra row shows whether there are more
+	if err != nil {
+		return nil, "", s.db.WrapError(err)
+	}
+	for _, e := range entries[:min(limit, len(entries))] {
+		list = append(list, e.OptOut)
+		if len(entries) > limit {
+			next = e.Phone + "-" + e.LID
+		}
+	}
+	return list, next, nil
+}
+
+// IsOptedOut reports whether the person with these addresses is on an account's list.
+func (s *Store) IsOptedOut(ctx context.Context, c ownership.Cliente, jids []string) (bool, error) {
+	hasEntries, err := s.db.Exists(ctx, "SELECT 1 FROM settings WHERE cliente = $1 AND has_opt_outs", c)
+	if err != nil || !hasEntries {
+		return false, s.db.WrapError(err)
+	}
+	_, entries, err := s.find(ctx, c, jids)
+	return len(entries) > 0, s.db.WrapError(err)
+}
+
+// find returns the person with these addresses, and the entries that match any address of theirs, oldest first.
+func (s *Store) find(ctx context.Context, c ownership.Cliente, jids []string) (contacts.Person, []entry, error) {
+	p, err := s.contacts.Identify(ctx, c, jids)
+	if err != nil || p.IsEmpty() {
+		return p, nil, err
+	}
+	entries, err := s.query(ctx, matchesSQL, int64(c), p.Phones, p.LIDs)
+	return p, entries, err
+}
+
+func (s *Store) query(ctx context.Context, query string, args ...any) ([]entry, error) {
+	rows, err := s.db.Query(database.Typed(ctx), query, args...)
+	return dbutil.ConvertRowFn[entry](func(row dbutil.Scannable) (e entry, err error) {
+		var createdAt int64
+		err = row.Scan(&e.Phone, &e.otherPhone, &e.LID, &e.Source, &createdAt)
+		e.CreatedAt = database.FromMicros(createdAt)
+		return e, err
+	}).NewRowIter(rows, err).AsList()
+}
