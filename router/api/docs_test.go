@@ -24,6 +24,18 @@ var settingDescriptions = map[string]string{
 	"reject_calls_text": "A message for callers that `reject_calls` rejected, up to 4,096 characters. Each gets it at most once an hour.",
 	"send_pace_ms": "The minimum time between messages, up to one hour, plus up to 50% jitter. An early send gets 429 `RATE_LIMITED`, " +
 		"or waits if it has `Prefer: wait=SECONDS`. A retry with the same `Idempotency-Key` doesn't wait.",
+	"outbox_pace_ms": "The minimum time between messages from the outbox, from 0 to one hour, plus up to 50% jitter. " +
+		"`send_pace_ms` also applies.",
+	"sending_hours": "The daily window in which the outbox sends, such as " +
+		"`{\"from\":\"09:00\",\"to\":\"20:00\",\"timezone\":\"Europe/Madrid\",\"days\":[\"mon\",\"tue\"]}`. " +
+		"If `to` is earlier than `from`, the window ends on the next day. `days` is optional, and names the days on which it opens. " +
+		"`null` allows any time.",
+	"new_chats_per_day": "The maximum number of new chats that the account starts in any 24 hours, up to 100,000. Beyond it, " +
+		"`POST /send` gets 429 `NEW_CHAT_LIMIT` and the outbox waits. `null` or `0` means no limit.",
+	"opt_out_keywords": "Up to 50 words or phrases of up to 50 characters. A private message that is just one of them, ignoring case, " +
+		"accents, punctuation and emoji, adds its sender to the opt-out list. A keyword without letters or digits must match exactly.",
+	"opt_in_keywords": "Like `opt_out_keywords`, but removes the sender from the opt-out list. A keyword can't be in both lists.",
+	"opt_out_reply":   "A message that is sent once to a person who opts out with a keyword, up to 4,096 characters.",
 }
 
 // The names and defaults come from the response for an account without settings.
