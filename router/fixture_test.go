@@ -46,6 +46,7 @@ type fakeSession struct {
 	renewErr   error
 	commandErr error // returned by all recorded commands
 	contacts   []account.Contact
+	limits     account.Limits
 	commands   []string // in the order received
 	linked     bool     // WhatsApp doesn't confirm a logout
 	replayed   bool     // report every send as a replay
@@ -124,6 +125,14 @@ func (s *fakeSession) Do(_ context.Context, command account.Command) error {
 	case *account.CheckNumbers:
 		c.Contacts = s.contacts
 		return s.record("check " + strings.Join(c.Numbers, ",") + " " + c.Country)
+	case *account.AddOptOut:
+		c.Entry = account.OptOut{Phone: c.Who, LID: "77", Source: account.OptOutByAPI, CreatedAt: time.Unix(1e9, 0)}
+		return s.record("opt out " + c.Who)
+	case *account.RemoveOptOut:
+		return s.record("opt in " + c.Who)
+	case *account.ReadLimits:
+		c.Limits = s.limits
+		return s.record("limits")
 	case *account.SubmitPasskey:
 		return s.record("passkey")
 	case *account.ConfirmPasskey:
@@ -171,6 +180,7 @@ type fixture struct {
 	placements   []string
 	placementErr error
 	events       *fakeEvents
+	outbox       fakeOutbox
 	fakeStore
 	fakeWebhooks
 }
@@ -178,6 +188,11 @@ type fixture struct {
 func newFixture() *fixture {
 	return &fixture{locations: make(map[ownership.Cliente]account.OwnerLocation), changed: make(chan struct{}), known: true,
 		events: &fakeEvents{}}
+}
+
+func (w *fixture) stores() Stores {
+	s := &w.fakeStore
+	return Stores{Settings: s, Contacts: s, LIDs: s, Keys: s, Audit: s, Outbox: &w.outbox, OptOuts: &w.outbox, Addresses: &w.outbox}
 }
 
 func (w *fixture) Locate(c ownership.Cliente) account.OwnerLocation {
@@ -275,7 +290,7 @@ func reservedAddress(t testing.TB) string {
 func newRouter(t testing.TB, w *fixture, change func(*Config)) *Router {
 	t.Helper()
 	cfg := Config{Node: "n1", Version: "test", Operator: w, Placement: w, Webhooks: w.webhooks, Sessions: func() api.Sessions { return w },
-		Stores: func() Stores { return Stores{&w.fakeStore, &w.fakeStore, &w.fakeStore, &w.fakeStore, &w.fakeStore} },
+		Stores: w.stores,
 		Events: func() Events { return w.events }, MaxReconnections: 3, Log: slog.New(slog.DiscardHandler), Registry: prometheus.NewRegistry()}
 	cfg.Limits = Limits{RequestTimeout: testwait.Timeout / 3, ReadTimeout: testwait.Timeout}
 	if change != nil {

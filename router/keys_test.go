@@ -75,6 +75,12 @@ func (b *fakeStore) MarkKeysUsed(_ context.Context, names []string, _ time.Time)
 	return nil
 }
 
+func (b *fakeStore) IsKeyRevoked(_ context.Context, k account.Key) (bool, error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return !slices.ContainsFunc(b.keys, func(other account.Key) bool { return other.Name == k.Name }), nil
+}
+
 func (b *fakeStore) PutKey(_ context.Context, k account.Key) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()

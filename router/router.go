@@ -39,6 +39,7 @@ import (
 	"session-manager/router/api"
 	"session-manager/router/api/contacts"
 	"session-manager/router/api/media"
+	"session-manager/router/api/outbox"
 	"session-manager/router/call"
 	"session-manager/router/internal/accesslog"
 	"session-manager/router/internal/edge"
@@ -62,6 +63,7 @@ type Config struct {
 	PeerTLS     *tls.Config                               // for connections to other nodes; nil disables TLS
 	Origins     Origins
 	Guard       netguard.Guard // restricts the addresses of tenants' proxies
+	FileGuard   netguard.Guard // restricts the URLs of files that the outbox accepts; the same guard as the sessions have
 	Keys        *keys.File     // API keys for the public port; nil disables authentication
 	Events      func() Events  // returns nil while this node is starting
 	Spool       *spool.Spool   // holds uploaded files; nil uses the system's temporary directory
@@ -96,6 +98,10 @@ type Stores struct {
 	LIDs     contacts.LIDStore
 	Keys     admin.KeyStore
 	Audit    admin.AuditStore
+
+	Outbox    outbox.Store
+	OptOuts   api.OptOutStore
+	Addresses outbox.AddressStore
 }
 
 // Router serves the public, the trusted and the peer port.

@@ -11,6 +11,7 @@ import (
 	"session-manager/router/api/contacts"
 	"session-manager/router/api/groups"
 	"session-manager/router/api/media"
+	"session-manager/router/api/outbox"
 	"session-manager/router/call"
 	"session-manager/router/keys"
 )
@@ -18,8 +19,8 @@ import (
 // actions assembles the route table. Each package lists its rows beside their handlers, and call.Action explains the columns. The two
 // routes here need the router itself. The Cloud API's routes have a table of their own, in cloudroutes.go.
 func (r *Router) actions() []call.Action {
-	people := contacts.Routes(r.api, r.contactStores)
-	return slices.Concat(r.api.Routes(), people, groups.Routes(r.api), r.media.Routes(), r.admin.Routes(), []call.Action{
+	people, queued := contacts.Routes(r.api, r.contactStores), outbox.Routes(r.api, r.outboxConfig())
+	return slices.Concat(r.api.Routes(), people, queued, groups.Routes(r.api), r.media.Routes(), r.admin.Routes(), []call.Action{
 		{Name: "events", Route: "GET /events", Scope: keys.Read, Account: call.ByHeaderOrAll, Number: 9,
 			Flags: call.Slow | call.Streaming, Query: "types", Owner: r.openStream, Local: r.events},
 		{Name: "operator", Route: "GET /metrics", Scope: keys.Metrics, Account: call.NoAccount, Flags: call.Contract, Local: r.serveMetrics},
@@ -32,9 +33,10 @@ func (r *Router) newHandlers() {
 	r.api = &api.Handler{
 		Node: cfg.Node, MaxReconnections: cfg.MaxReconnections, ReadyWait: l.ReadyWait, QRWait: l.QRWait, StoreTimeout: l.RequestTimeout,
 		Guard: cfg.Guard, Log: cfg.Log, Sessions: cfg.Sessions, Sends: r.sends, ChatLog: r.chats,
-		Exists: cfg.Operator.Known, IsOwned: r.isOwned, Person: cfg.Person, Chat: cfg.Chat, Forward: r.route,
+		Exists: cfg.Operator.Known, IsOwned: r.isOwned, Person: cfg.Person, Chat: cfg.Chat, Forward: r.route, WakeOutbox: r.wakeOutbox,
 		ActionByNumber: func(n uint8) *call.Action { return r.table.ByNumber(n) },
 		Settings:       func() api.SettingsStore { return cfg.Stores().Settings },
+		OptOuts:        func() api.OptOutStore { return cfg.Stores().OptOuts },
 	}
 	r.media = media.New(r.api, cfg.Files)
 	r.admin = admin.New(admin.Config{

@@ -11,6 +11,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
 )
 
 // This file parses the message types of POST /send. Each type has its own fields in addition to the shared ones.
@@ -73,6 +74,9 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 	default:
 		if kind != "text" {
 			m.Text = ""
+			if jsonbody.IsFutureTime(in["send_at"], time.Now()) {
+				r.Fail(call.CannotSchedule)
+			}
 			r.only(slices.Concat([]string{"to", "cliente_id"}, sharedFields, own))
 		}
 		r.shared(m)

@@ -59,6 +59,7 @@ var errorTable = []errorRow{
 	{account.ErrNotInGroup, codes.RecipientRefused, "This account is not in the group"},
 	{account.ErrAdminsOnly, codes.RecipientRefused, "Only admins can send messages to this group"},
 	{account.ErrNoResponse, codes.WhatsAppUnavailable, "WhatsApp did not respond, and the message was not sent; retry"},
+	{err: account.ErrOptedOut, code: codes.RecipientOptedOut},
 	{err: account.ErrKeyReused, code: codes.KeyReused},
 	{err: account.ErrStoreFailed, code: codes.StoreFailed},
 	{account.ErrStoreUnavailable, codes.StoreUnavailable, "Credential store unavailable, message not sent - retry"},
@@ -94,6 +95,7 @@ func rejectSend(req *call.Request, err error) call.Response {
 	var paced *account.PacedError
 	var throttled *account.ThrottledError
 	var album *account.IncompleteAlbumError
+	var newChat *account.NewChatError
 	switch {
 	case errors.As(err, &album):
 		return req.Reject(codes.OutcomeUnknown,
@@ -110,6 +112,10 @@ func rejectSend(req *call.Request, err error) call.Response {
 		return resp
 	case errors.Is(err, account.ErrReceivedFile):
 		return req.RejectReceivedFile()
+	case errors.As(err, &newChat) && newChat.Reason == account.WaitRestriction:
+		return req.RejectFor(time.Until(newChat.Until), codes.ReachoutLocked)
+	case errors.As(err, &newChat):
+		return req.RejectFor(time.Until(newChat.Until), codes.NewChatLimit)
 	case errors.As(err, &paced):
 		return req.RejectFor(paced.Remaining, codes.RateLimited,
 			"The message was not sent because this account's sends are paced (send_pace_ms); retry, or send Prefer: wait=SECONDS")

@@ -1,5 +1,5 @@
 // Package api serves the routes of tenants. Each resource has a file that starts with its rows of the route table;
-// contacts, groups and media have subpackages. The responses of the first release are fixed to the byte
+// contacts, groups, media and the outbox have subpackages. The responses of the first release are fixed to the byte
 // (router/testdata/contract.txt).
 //
 // A row's Owner function runs on the node that owns the account, and gets its session. It returns call.NotStarted if it
@@ -38,6 +38,7 @@ type Handler struct {
 	Settings func() SettingsStore
 	Sends    func() Sends
 	ChatLog  func() chats.Log
+	OptOuts  func() OptOutStore
 
 	// Exists reports whether an account exists, and IsOwned whether it has an owner.
 	Exists  func(ctx context.Context, c ownership.Cliente) (bool, error)
@@ -50,6 +51,8 @@ type Handler struct {
 	Forward func(req *call.Request) call.Response
 	// ActionByNumber returns the action with the given wire number.
 	ActionByNumber func(n uint8) *call.Action
+	// WakeOutbox makes the account's owner look at its outbox again, because a rule that held items back may have changed.
+	WakeOutbox func(ctx context.Context, c ownership.Cliente) error
 
 	qrCache qrCache
 }
@@ -58,7 +61,7 @@ type Handler struct {
 func (h *Handler) Routes() []call.Action {
 	return slices.Concat(
 		h.statusRoutes(), h.sessionRoutes(), h.settingsRoutes(), h.qrRoutes(), h.pairingRoutes(), h.hubRoutes(),
-		h.sendRoutes(), h.messageRoutes(), h.chatRoutes(), h.callRoutes(),
+		h.sendRoutes(), h.messageRoutes(), h.chatRoutes(), h.callRoutes(), h.optOutRoutes(), h.limitRoutes(),
 	)
 }
 

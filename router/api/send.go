@@ -56,6 +56,22 @@ func (h *Handler) Send(ctx context.Context, req *call.Request, s account.Session
 	return resp
 }
 
+// ParseMessage parses the fields of POST /send for another route that accepts them, and sets m.BodyHash. ignored names the fields that have
+// no effect. A response with a nonzero status rejects the request; that includes those that POST /send accepts only as retries.
+func ParseMessage(req *call.Request, in map[string]json.RawMessage) (m account.Message, ignored []string, rejected call.Response) {
+	if m, rejected = parseSend(req, in); rejected.Status != 0 {
+		return m, nil, rejected
+	}
+	preview := Fields{Raw: in}
+	m.LinkPreview = preview.linkPreview(m.Text)
+	unused := findUnused(in, &m)
+	if reason := cmp.Or(unused.rejection, preview.Problem); reason != "" {
+		return m, nil, req.Reject(codes.InvalidRequest, reason)
+	}
+	m.BodyHash = hashOf(&m)
+	return m, unused.fields, rejected
+}
+
 // send sends a message and responds once WhatsApp has acknowledged it. If rejection is set, it accepts only a retry.
 func (h *Handler) send(ctx context.Context, req *call.Request, s account.Session, m account.Message, rejection string) call.Response {
 	wait, _ := strconv.Atoi(req.Arg(call.Wait)) // seconds; already validated

@@ -6,7 +6,7 @@ import (
 )
 
 // CannotSchedule is the reason for rejecting a message with a send_at in the future.
-const CannotSchedule = "send_at is in the future, but this route sends immediately: make the request when the message is due"
+const CannotSchedule = "send_at is in the future, but this route sends immediately: use POST /outbox to schedule a message"
 
 const (
 	maxIgnoredFields = 16

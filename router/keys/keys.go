@@ -46,6 +46,8 @@ type Grant struct {
 	Expires  time.Time           // zero: never
 	hash     [sha256.Size]byte
 	used     *atomic.Bool // whether it was used since the last report; nil: not tracked
+
+	clusterRef string // see Reference; empty for a key from a file
 }
 
 // Allows reports whether the key is valid for the account.

@@ -16,6 +16,8 @@ type Store interface {
 	Keys(ctx context.Context) ([]account.Key, error)
 	KeysVersion(ctx context.Context) ([2]int64, error) // changes with every change of the keys
 	MarkKeysUsed(ctx context.Context, names []string, at time.Time) error
+	// IsKeyRevoked reports whether the key with k's Name, Created and Expires was revoked, as opposed to being valid or expired.
+	IsKeyRevoked(ctx context.Context, k account.Key) (bool, error)
 }
 
 const (
@@ -71,7 +73,7 @@ func (f *File) setShared(all []account.Key, log *slog.Logger) {
 			log.Error("ignoring an unparsable cluster API key", "key", k.Name, "err", err)
 			continue
 		}
-		g.Expires, g.used = k.Expires, new(atomic.Bool)
+		g.Expires, g.used, g.clusterRef = k.Expires, new(atomic.Bool), clusterReference(&k)
 		if known := f.Current(g); known != nil && known.used != nil {
 			g.used = known.used // not recorded in the store yet
 		}

@@ -2,12 +2,15 @@ package admin
 
 import (
 	"context"
+	"database/sql"
+	"errors"
 	"time"
 
 	"go.mau.fi/util/dbutil"
 
 	"session-manager/node/account"
 	"session-manager/node/store/database"
+	"session-manager/node/store/purge"
 )
 
 // Keys stores the cluster's API keys.
@@ -55,6 +58,22 @@ func (s *Keys) PutKey(ctx context.Context, k account.Key) error {
 func (s *Keys) DeleteKey(ctx context.Context, name string) (bool, error) {
 	n, err := database.RowsAffected(s.db.Exec(ctx, "DELETE FROM api_keys WHERE name = $1", name))
 	return n > 0, s.db.WrapError(err)
+}
+
+// IsKeyRevoked reports whether the key with k's Name, Created and Expires was revoked. An expired key also loses its row, to a new key with
+// its name or after purge.ExpiredKeyRetention. From then on a revocation can't be recognized, and the key counts as expired.
+func (s *Keys) IsKeyRevoked(ctx context.Context, k account.Key) (bool, error) {
+	var created int64
+	err := s.db.QueryRow(ctx, "SELECT created_at FROM api_keys WHERE name = $1", k.Name).Scan(&created)
+	switch {
+	case errors.Is(err, sql.ErrNoRows):
+		return k.Expires.IsZero() || time.Since(k.Expires) < purge.ExpiredKeyRetention, nil
+	case err != nil:
+		return false, s.db.WrapError(err)
+	case created == database.Micros(k.Created):
+		return false, nil
+	}
+	return k.Expires.IsZero() || created < database.Micros(k.Expires), nil // only a revocation frees the name of an unexpired key
 }
 
 // MarkKeysUsed records when keys were last used.

@@ -28,6 +28,7 @@ var (
 	metaMissingParam      = metaError{status: 400, code: 131008}
 	metaInvalidParam      = metaError{status: 400, code: 131009}
 	metaUndeliverable     = metaError{status: 400, code: 131026, title: "Message undeliverable"}
+	metaOptedOut          = metaError{status: 403, code: 131050, title: "The recipient has chosen to stop receiving messages"}
 	metaUnknownGroup      = metaError{status: 400, code: 131041, title: "Group unknown"}
 	metaSpamLimit         = metaError{status: 429, code: 131048, title: "Spam rate limit hit"}
 	metaRateLimit         = metaError{status: 429, code: 130429, title: "Rate limit hit"}
@@ -57,19 +58,20 @@ var errorTable = []struct {
 	}},
 	{metaNotFound, []*codes.Code{
 		codes.NotFound, codes.MethodNotAllowed, codes.SessionNotFound, codes.MediaUnknown, codes.WebhookNotFound, codes.KeyNotFound,
-		codes.NodeNotFound, codes.NoPicture, codes.CallUnknown,
+		codes.NodeNotFound, codes.NoPicture, codes.CallUnknown, codes.OutboxItemNotFound,
 	}},
 	{metaInvalidToken, []*codes.Code{codes.Unauthorized}},
 	{metaForbidden, []*codes.Code{codes.Forbidden, codes.HostNotAllowed, codes.OriginNotAllowed, codes.NotAdmin, codes.PictureHidden}},
 	{metaInvalidParam, []*codes.Code{
 		codes.InvalidRequest, codes.InvalidRecipient, codes.TextTooLong, codes.KeyReused, codes.InvalidSetting, codes.InvalidPhone,
 		codes.InvalidWebhook, codes.KeyExists, codes.AlreadyExpired, codes.EditClosed, codes.GroupChanged, codes.GroupFull, codes.InviteRevoked,
-		codes.DeleteClosed, codes.MessageDeleted,
+		codes.DeleteClosed, codes.MessageDeleted, codes.OutboxAlreadySent,
 	}},
 	{metaUndeliverable, []*codes.Code{codes.NotOnWhatsApp, codes.RecipientRefused}},
+	{metaOptedOut, []*codes.Code{codes.RecipientOptedOut}},
 	{metaUnknownGroup, []*codes.Code{codes.GroupUnknown}},
-	{metaSpamLimit, []*codes.Code{codes.ReachoutLocked}},
-	{metaRateLimit, []*codes.Code{codes.WhatsAppLimited, codes.RateLimited}},
+	{metaSpamLimit, []*codes.Code{codes.ReachoutLocked, codes.NewChatLimit}},
+	{metaRateLimit, []*codes.Code{codes.WhatsAppLimited, codes.RateLimited, codes.OutboxFull}},
 	{metaRejected, []*codes.Code{codes.SendRefused}},
 	{metaInternal, []*codes.Code{codes.InternalError, codes.CommandFailed, codes.SendFailed, codes.QRFailed}},
 	{metaUnknownOutcome, []*codes.Code{codes.OutcomeUnknown, codes.LogoutNotConfirmed, codes.SettingsNotApplied}},

@@ -80,7 +80,8 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 		return s.notFound(req, string(trimmed(path)))
 	}
 	forOwner := action.Owner != nil || action.Flags&call.Cloud != 0
-	if req.Key = string(h.key); forOwner && (len(h.key) > maxKey || !isVisibleASCII(h.key)) {
+	usesKey := forOwner || action.Flags&call.Idempotent != 0
+	if req.Key = string(h.key); usesKey && (len(h.key) > maxKey || !isVisibleASCII(h.key)) {
 		return req.Reject(codes.InvalidRequest, "Idempotency-Key must be 1 to 255 visible ASCII characters")
 	}
 	if resp, ok := s.parameters(ctx, req, h, part); !ok {

@@ -1,0 +1,112 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"regexp"
+
+	"session-manager/node/account"
+	"session-manager/node/codes"
+	"session-manager/node/ownership"
+	"session-manager/router/call"
+	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
+)
+
+func (h *Handler) optOutRoutes() []call.Action {
+	const change = call.Slow | call.Idempotent | call.MustExist
+	return []call.Action{
+		{Name: "opt-outs", Route: "GET /opt-outs", Scope: keys.Read, Query: "limit cursor", Local: h.ListOptOuts},
+		{Name: "opt-out", Route: "PUT /opt-outs/{number}", Scope: keys.Send, Number: 58, Flags: change,
+			Owner: h.AddOptOut, Local: h.ForwardIfExists},
+		{Name: "opt-out", Route: "DELETE /opt-outs/{number}", Scope: keys.Control, Number: 59, Flags: change | call.Audited,
+			Owner: h.RemoveOptOut, Local: h.ForwardIfExists},
+	}
+}
+
+// OptOutStore holds the opt-out lists of all accounts.
+type OptOutStore interface {
+	// OptOuts returns a page of an account's list. cursor is "" for the first page, and next is "" after the last one.
+	OptOuts(ctx context.Context, c ownership.Cliente, cursor string, limit int) (list []account.OptOut, next string, err error)
+	// IsOptedOut reports whether the person with these addresses is on the list.
+	IsOptedOut(ctx context.Context, c ownership.Cliente, jids []string) (bool, error)
+}
+
+// isOptOutCursor matches the cursors of OptOutStore.OptOuts.
+var isOptOutCursor = regexp.MustCompile(`^[0-9A-Za-z.:@_-]{0,200}$`)
+
+// optOutBody is the JSON form of an entry of the opt-out list.
+type optOutBody struct {
+	Phone     *string              `json:"phone"` // digits
+	LID       *string              `json:"lid"`   // a JID
+	Source    account.OptOutSource `json:"source"`
+	CreatedAt string               `json:"created_at"`
+}
+
+func optOutOf(o account.OptOut) optOutBody {
+	b := optOutBody{Phone: rest.OrNull(o.Phone), Source: o.Source, CreatedAt: rest.Time(o.CreatedAt)}
+	if o.LID != "" {
+		b.LID = new(o.LID + "@lid")
+	}
+	return b
+}
+
+// ListOptOuts handles GET /opt-outs.
+func (h *Handler) ListOptOuts(ctx context.Context, req *call.Request) call.Response {
+	store := h.OptOuts()
+	limit, _, err := rest.Page(req, false)
+	switch {
+	case store == nil:
+		return rest.RejectError(h.Log, req, rest.ErrStarting)
+	case err != nil:
+		return rest.RejectError(h.Log, req, err)
+	case !isOptOutCursor.MatchString(req.Arg("cursor")):
+		return req.Reject(codes.InvalidRequest, "cursor must be the next_cursor of a previous response")
+	}
+	if known, err := h.Exists(ctx, req.Cliente); err != nil {
+		return rest.RejectError(h.Log, req, err)
+	} else if !known {
+		return req.Reject(codes.SessionNotFound)
+	}
+	list, next, err := store.OptOuts(ctx, req.Cliente, req.Arg("cursor"), limit)
+	if err != nil {
+		return rest.RejectError(h.Log, req, err)
+	}
+	entries := make([]optOutBody, len(list))
+	for i, o := range list {
+		entries[i] = optOutOf(o)
+	}
+	return call.JSON(http.StatusOK, struct {
+		OptOuts []optOutBody `json:"opt_outs"`
+		Next    *string      `json:"next_cursor"`
+	}{entries, rest.OrNull(next)})
+}
+
+// AddOptOut handles PUT /opt-outs/{number}.
+func (h *Handler) AddOptOut(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	add := account.AddOptOut{Who: req.Arg("number")}
+	if err := s.Do(ctx, &add); err != nil {
+		return rejectOptOut(req, err)
+	}
+	return call.JSON(http.StatusOK, optOutOf(add.Entry))
+}
+
+// RemoveOptOut handles DELETE /opt-outs/{number}.
+func (h *Handler) RemoveOptOut(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	if err := s.Do(ctx, &account.RemoveOptOut{Who: req.Arg("number")}); err != nil {
+		return rejectOptOut(req, err)
+	}
+	return call.NoContent
+}
+
+// rejectOptOut maps the error of a change to the opt-out list to a response.
+func rejectOptOut(req *call.Request, err error) call.Response {
+	switch {
+	case errors.Is(err, account.ErrInvalidRecipient), errors.Is(err, account.ErrStoreFailed):
+		return RejectError(req, err)
+	case errors.Is(err, ownership.ErrUnknownOutcome):
+		return req.Reject(codes.OutcomeUnknown, "The change was not confirmed in time; repeat the request")
+	}
+	return rejectLifecycle(req, err)
+}

@@ -1,0 +1,90 @@
+package outbox
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"session-manager/node/account"
+	"session-manager/node/codes"
+	"session-manager/router/api"
+	"session-manager/router/call"
+)
+
+// accept handles POST /outbox.
+func (h *handler) accept(ctx context.Context, req *call.Request, stores Stores) call.Response {
+	r, ignored, rejected := parseRequest(req)
+	if rejected.Status != 0 {
+		return rejected
+	}
+	resp := h.add(ctx, req, stores, &r)
+	resp.Ignore(ignored)
+	return resp
+}
+
+// add validates a request and stores its item.
+func (h *handler) add(ctx context.Context, req *call.Request, stores Stores, r *account.OutboxRequest) call.Response {
+	jids, err := h.api.Chat(r.Message.To)
+	if err != nil {
+		return api.RejectError(req, err)
+	}
+	if uploadedSize(&r.Message) > 0 {
+		select {
+		case h.uploads <- struct{}{}:
+			defer func() { <-h.uploads }()
+		case <-ctx.Done():
+			return req.Reject(codes.MediaBusy)
+		}
+	}
+	if rejected := h.check(ctx, req, r); rejected.Status != 0 {
+		return h.rejectUnlessRetry(ctx, req, stores, r, rejected)
+	}
+	if !api.IsGroupJID(jids[0]) {
+		if jids, err = stores.Addresses.BothAddresses(ctx, req.Cliente, jids); err != nil {
+			return h.reject(req, err)
+		}
+		if isListed, err := stores.OptOuts.IsOptedOut(ctx, req.Cliente, jids); err != nil {
+			return h.reject(req, err)
+		} else if isListed {
+			return h.rejectUnlessRetry(ctx, req, stores, r, req.Reject(codes.RecipientOptedOut))
+		}
+	}
+	r.Chat = account.ChatKey(jids)
+	item, replayed, err := stores.Outbox.Accept(ctx, req.Cliente, *r)
+	switch {
+	case err == nil:
+		return h.accepted(ctx, req, stores, &item, replayed)
+	case req.Key == "":
+		return h.rejectWrite(req, err, "look for the item with GET /outbox, because a retry without an Idempotency-Key may add it twice")
+	}
+	return h.rejectWrite(req, err, "repeat the request with the same Idempotency-Key")
+}
+
+// rejectUnlessRetry returns rejected, unless an earlier attempt at the request was accepted. A check can begin to fail after that, and the
+// caller must not conclude that the message won't be sent.
+func (h *handler) rejectUnlessRetry(
+	ctx context.Context, req *call.Request, stores Stores, r *account.OutboxRequest, rejected call.Response,
+) call.Response {
+	if req.Key == "" {
+		return rejected
+	}
+	item, err := stores.Outbox.ItemByKey(ctx, req.Cliente, req.Key, r.Message.BodyHash)
+	switch {
+	case errors.Is(err, account.ErrNoOutboxItem):
+		return rejected
+	case err != nil:
+		return h.reject(req, err)
+	}
+	return h.accepted(ctx, req, stores, &item, true)
+}
+
+// accepted responds with an item that is stored.
+func (h *handler) accepted(ctx context.Context, req *call.Request, stores Stores, item *account.OutboxItem, replayed bool) call.Response {
+	body, err := h.newRenderer(req, stores).render(ctx, item)
+	if err != nil { // the item will be sent, so the response must not be an error
+		h.api.Log.Warn("reading what an outbox item waits for failed", "cliente", req.Cliente, "err", err, "request_id", req.RequestID)
+	}
+	resp := call.JSON(http.StatusAccepted, body)
+	resp.Replayed = replayed
+	return resp
+}

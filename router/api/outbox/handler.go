@@ -1,0 +1,146 @@
+// Package outbox serves the routes of an account's outbox. All of them run on the node that received the request, and need only the store,
+// so they work while the account is offline or moving. Package node/outbox sends the items.
+//
+// accept.go adds an item, after request.go has parsed it and check.go has validated it. items.go reads and cancels items, and body.go
+// renders them.
+package outbox
+
+import (
+	"context"
+	"errors"
+
+	"session-manager/node/account"
+	"session-manager/node/codes"
+	"session-manager/node/lib/netguard"
+	"session-manager/node/ownership"
+	"session-manager/router/api"
+	"session-manager/router/call"
+	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
+)
+
+// Store holds the outboxes of all accounts. The comments name errors of package account.
+type Store interface {
+	// Accept adds an item, or returns the one that has the request's idempotency key. It fails with ErrNoAccount, ErrKeyReused,
+	// ErrOutboxFull or ErrExpiresEarly.
+	Accept(ctx context.Context, c ownership.Cliente, r account.OutboxRequest) (item account.OutboxItem, replayed bool, err error)
+	// ItemByKey returns the item that has an idempotency key. It fails with ErrNoOutboxItem or ErrKeyReused.
+	ItemByKey(ctx context.Context, c ownership.Cliente, key string, bodyHash [32]byte) (account.OutboxItem, error)
+	// Item fails with ErrNoOutboxItem.
+	Item(ctx context.Context, c ownership.Cliente, id string) (account.OutboxItem, error)
+	// Items returns up to limit items that follow the item after, oldest first. after is "" for the first page.
+	Items(ctx context.Context, c ownership.Cliente, f account.OutboxFilter, after string, limit int) ([]account.OutboxItem, error)
+	// Cancel fails with ErrNoOutboxItem or ErrOutboxItemSent.
+	Cancel(ctx context.Context, c ownership.Cliente, id string) (account.OutboxItem, error)
+	// CancelTag cancels the queued items that have a tag.
+	CancelTag(ctx context.Context, c ownership.Cliente, tag string) (canceled int, err error)
+	// Wake makes the account's owner look at its items again.
+	Wake(ctx context.Context, c ownership.Cliente) error
+}
+
+// AddressStore holds the pairs of phone numbers and LIDs that accounts know.
+type AddressStore interface {
+	// BothAddresses returns jids, followed by the other addresses of those people.
+	BothAddresses(ctx context.Context, c ownership.Cliente, jids []string) ([]string, error)
+}
+
+// Stores are the parts of the store that this package uses. All fields are nil while the node is starting.
+type Stores struct {
+	Outbox    Store
+	Addresses AddressStore
+	OptOuts   api.OptOutStore
+	Settings  api.SettingsStore
+}
+
+// Config holds what the routes need besides the api.Handler.
+type Config struct {
+	Stores    func() Stores
+	FileGuard netguard.Guard // addresses that the URL of a file may have
+	// CanSend reports whether an account is READY on a node that sends the items of its outbox.
+	CanSend func(ctx context.Context, c ownership.Cliente) (bool, error)
+}
+
+// maxUploads limits the requests whose uploaded files are inspected and stored concurrently, because each holds its files in memory.
+const maxUploads = 4
+
+type handler struct {
+	Config
+	api     *api.Handler
+	uploads chan struct{} // a semaphore with maxUploads slots
+}
+
+// Routes returns the rows of the route table for the outbox.
+func Routes(base *api.Handler, cfg Config) []call.Action {
+	h := &handler{Config: cfg, api: base, uploads: make(chan struct{}, maxUploads)}
+	return []call.Action{
+		{Name: "outbox-add", Route: "POST /outbox", Scope: keys.Send,
+			Flags: call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile | call.AcceptsAlbum, Local: h.withStores(h.accept)},
+		{Name: "outbox", Route: "GET /outbox", Scope: keys.Read, Query: "limit cursor state tag", Flags: call.Expensive,
+			Local: h.withStores(h.list)},
+		{Name: "outbox", Route: "GET /outbox/{id}", Scope: keys.Read, Local: h.withStores(h.show)},
+		{Name: "outbox-cancel", Route: "DELETE /outbox/{id}", Scope: keys.Send, Local: h.withStores(h.cancel)},
+		{Name: "outbox-cancel", Route: "DELETE /outbox", Scope: keys.Send, Query: "tag", Flags: call.Slow, Local: h.withStores(h.cancelTag)},
+	}
+}
+
+// withStores returns a handler that calls serve, or responds with 503 while the node is starting.
+func (h *handler) withStores(
+	serve func(context.Context, *call.Request, Stores) call.Response,
+) func(context.Context, *call.Request) call.Response {
+	return func(ctx context.Context, req *call.Request) call.Response {
+		stores := h.Stores()
+		if stores.Outbox == nil {
+			return h.reject(req, rest.ErrStarting)
+		}
+		return serve(ctx, req, stores)
+	}
+}
+
+// errorTable maps the errors after which nothing has changed to their codes. A code without a text uses the error's.
+var errorTable = []struct {
+	err  error
+	code *codes.Code
+}{
+	{account.ErrNoAccount, codes.SessionNotFound},
+	{account.ErrDeleted, codes.SessionNotFound},
+	{account.ErrNoOutboxItem, codes.OutboxItemNotFound},
+	{account.ErrOutboxItemSent, codes.OutboxAlreadySent},
+	{account.ErrOutboxFull, codes.OutboxFull},
+	{account.ErrKeyReused, codes.KeyReused},
+	{account.ErrExpiresEarly, codes.InvalidRequest},
+}
+
+// rejectKnown returns the response to an error that is in errorTable.
+func rejectKnown(req *call.Request, err error) (resp call.Response, ok bool) {
+	for _, row := range errorTable {
+		switch {
+		case !errors.Is(err, row.err):
+		case row.code.Text == "":
+			return req.Reject(row.code, err.Error()), true
+		default:
+			return req.Reject(row.code), true
+		}
+	}
+	return resp, false
+}
+
+// reject returns the response to an invalid request or a failed read.
+func (h *handler) reject(req *call.Request, err error) call.Response {
+	if resp, ok := rejectKnown(req, err); ok {
+		return resp
+	}
+	return rest.RejectError(h.api.Log, req, err)
+}
+
+// rejectWrite returns the response to a failed write. The database may have committed a write whose confirmation was lost, so an
+// unexpected error is never a 503, which promises that nothing was done. advice tells the caller how to learn the outcome.
+func (h *handler) rejectWrite(req *call.Request, err error, advice string) call.Response {
+	if resp, ok := rejectKnown(req, err); ok {
+		return resp
+	}
+	if errors.Is(err, account.ErrValueRejected) {
+		return req.Reject(codes.InvalidRequest, "The request contains a value that the database can't store")
+	}
+	h.api.Log.Warn("writing to the outbox failed", "cliente", req.Cliente, "err", err, "request_id", req.RequestID)
+	return req.Reject(codes.OutcomeUnknown, "The database did not confirm the change, so the outcome is unknown; "+advice)
+}

@@ -1,0 +1,122 @@
+package outbox
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"regexp"
+	"slices"
+
+	"session-manager/node/account"
+	"session-manager/router/call"
+	"session-manager/router/internal/rest"
+)
+
+// isItemID matches all item IDs. It keeps text that the database can't represent out of queries.
+var isItemID = regexp.MustCompile(`^out_[0-9a-z_]{1,60}$`)
+
+const errCursor = rest.InvalidError("cursor must be the next_cursor of a previous response")
+
+// list handles GET /outbox.
+func (h *handler) list(ctx context.Context, req *call.Request, stores Stores) call.Response {
+	filter, after := account.OutboxFilter{State: account.OutboxState(req.Arg("state")), Tag: req.Arg("tag")}, req.Arg("cursor")
+	limit, _, err := rest.Page(req, false)
+	switch {
+	case err != nil:
+		return h.reject(req, err)
+	case filter.State != "" && !slices.Contains(account.OutboxStates, filter.State):
+		return h.reject(req, rest.InvalidError("state must be queued, sending, sent, failed, expired or canceled"))
+	case !isTag(filter.Tag):
+		return h.reject(req, rest.InvalidError(invalidTag))
+	case after != "" && !isItemID.MatchString(after):
+		return h.reject(req, errCursor)
+	}
+	items, err := stores.Outbox.Items(ctx, req.Cliente, filter, after, limit+1) // the extra item shows whether there is another page
+	if errors.Is(err, account.ErrNoOutboxItem) {
+		err = errCursor
+	} else if err == nil && len(items) == 0 {
+		err = h.checkExists(ctx, req)
+	}
+	if err != nil {
+		return h.reject(req, err)
+	}
+	page := struct {
+		Items []itemBody `json:"items"`
+		Next  *string    `json:"next_cursor"`
+	}{Items: make([]itemBody, min(limit, len(items)))}
+	if len(items) > limit {
+		page.Next = &items[limit-1].ID
+	}
+	r := h.newRenderer(req, stores)
+	for i := range page.Items {
+		if page.Items[i], err = r.render(ctx, &items[i]); err != nil {
+			return h.reject(req, err)
+		}
+	}
+	return call.JSON(http.StatusOK, page)
+}
+
+// checkExists returns account.ErrNoAccount if the request's account doesn't exist.
+func (h *handler) checkExists(ctx context.Context, req *call.Request) error {
+	known, err := h.api.Exists(ctx, req.Cliente)
+	if err == nil && !known {
+		return account.ErrNoAccount
+	}
+	return err
+}
+
+// show handles GET /outbox/{id}.
+func (h *handler) show(ctx context.Context, req *call.Request, stores Stores) call.Response {
+	if !isItemID.MatchString(req.Arg("id")) {
+		return h.reject(req, account.ErrNoOutboxItem)
+	}
+	item, err := stores.Outbox.Item(ctx, req.Cliente, req.Arg("id"))
+	if err != nil {
+		return h.reject(req, err)
+	}
+	return h.respond(ctx, req, stores, &item)
+}
+
+// cancel handles DELETE /outbox/{id}.
+func (h *handler) cancel(ctx context.Context, req *call.Request, stores Stores) call.Response {
+	if !isItemID.MatchString(req.Arg("id")) {
+		return h.reject(req, account.ErrNoOutboxItem)
+	}
+	item, err := stores.Outbox.Cancel(ctx, req.Cliente, req.Arg("id"))
+	if err != nil {
+		return h.rejectWrite(req, err, "repeat the request")
+	}
+	return h.respond(ctx, req, stores, &item) // the item is finished, so rendering it reads nothing and can't fail
+}
+
+// respond responds with an item.
+func (h *handler) respond(ctx context.Context, req *call.Request, stores Stores, item *account.OutboxItem) call.Response {
+	body, err := h.newRenderer(req, stores).render(ctx, item)
+	if err != nil {
+		return h.reject(req, err)
+	}
+	return call.JSON(http.StatusOK, body)
+}
+
+// cancelTag handles DELETE /outbox.
+func (h *handler) cancelTag(ctx context.Context, req *call.Request, stores Stores) call.Response {
+	tag := req.Arg("tag")
+	switch {
+	case tag == "" || len(req.Args) > 1: // the items of a second tag would silently stay queued
+		return h.reject(req, rest.InvalidError("Exactly one tag is required; to cancel a single item, use DELETE /outbox/{id}"))
+	case !isTag(tag):
+		return h.reject(req, rest.InvalidError(invalidTag))
+	}
+	canceled, err := stores.Outbox.CancelTag(ctx, req.Cliente, tag)
+	if err != nil {
+		return h.rejectWrite(req, err, "repeat the request")
+	}
+	if canceled == 0 {
+		if err := h.checkExists(ctx, req); err != nil {
+			return h.reject(req, err)
+		}
+	}
+	return call.JSON(http.StatusOK, struct {
+		Canceled int `json:"canceled"`
+	}{canceled})
+}

@@ -1,0 +1,135 @@
+package outbox
+
+import (
+	"crypto/sha256"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"session-manager/node/account"
+	"session-manager/node/codes"
+	"session-manager/node/lib/autokey"
+	"session-manager/router/api"
+	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
+)
+
+// ownFields are the fields that POST /outbox adds to the body of POST /send.
+var ownFields = []string{"send_at", "expires_at", "tag"}
+
+// parseRequest parses the body of POST /outbox, and sets all of r except Chat. ignored names the fields that have no effect. A response
+// with a nonzero status rejects the request.
+func parseRequest(req *call.Request) (r account.OutboxRequest, ignored []string, rejected call.Response) {
+	in, err := jsonbody.Object(req.Body)
+	if err != nil {
+		return r, nil, req.Reject(codes.InvalidRequest, req.DescribeBodyError(err))
+	}
+	f := api.Fields{Raw: in}
+	checkNames(&f)
+	var hashed hashedRequest
+	r.SendAt, hashed.SendAt = timeField(&f, "send_at")
+	r.ExpiresAt, hashed.ExpiresAt = timeField(&f, "expires_at")
+	if r.Tag = f.Text("tag"); !isTag(r.Tag) {
+		f.Fail(invalidTag)
+	}
+	if f.Problem != "" {
+		return r, nil, req.Reject(codes.InvalidRequest, f.Problem)
+	}
+	for _, name := range ownFields {
+		delete(in, name)
+	}
+	if r.Message, ignored, rejected = api.ParseMessage(req, in); rejected.Status != 0 {
+		return r, nil, rejected
+	}
+	hashed.Message, hashed.Tag = r.Message.BodyHash, r.Tag
+	if p := r.Message.LinkPreview; p != nil {
+		hashed.Preview = &hashedPreview{p.URL, p.Title, p.Description, p.Image}
+	}
+	r.Message.Key, r.Message.BodyHash, r.APIKey = req.Key, hashed.sum(), req.Grant.Reference()
+	if req.Key == "" { // unlike POST /send, the outbox never takes an identical body for a retry
+		r.Message.Key = autokey.NewKey()
+	}
+	return r, ignored, rejected
+}
+
+// nearMisses lists the names that callers are likely to use in place of a field, in lower case and without separators.
+var nearMisses = map[string][]string{
+	"send_at": {
+		"sendat", "sentat", "sendon", "sendafter", "sendtime", "senddate", "deliverat", "notbefore", "delay", "schedule", "scheduled",
+		"scheduleat", "scheduledat", "schedulefor", "scheduledfor", "scheduletime", "scheduledtime", "scheduledate", "scheduleddate",
+	},
+	"expires_at": {"expiresat", "expireat", "expires", "expiry", "expiration", "validuntil", "ttl"},
+}
+
+// checkNames records a problem if a field was probably meant as one of the times. A text ignores unknown fields, so it would be sent at the
+// wrong time.
+func checkNames(f *api.Fields) {
+	for _, name := range slices.Sorted(maps.Keys(f.Raw)) {
+		letters := strings.Map(func(r rune) rune {
+			if !unicode.IsLetter(r) {
+				return -1
+			}
+			return unicode.ToLower(r)
+		}, name)
+		for meant, names := range nearMisses {
+			if name != meant && slices.Contains(names, letters) && jsonbody.HasContent(f.Raw[name]) {
+				f.Fail("There is no field %s here: use %s, with %s", name, meant, wantTime)
+			}
+		}
+	}
+}
+
+const wantTime = `a time in RFC 3339 with an offset, such as "2030-01-31T09:00:00-03:00"`
+
+// timeField returns a time and its text, or zero values if the field is absent or null. An empty string is invalid, because it usually
+// comes from a variable that wasn't set, and would send the message now.
+func timeField(f *api.Fields, name string) (at time.Time, text string) {
+	given := api.Field[*string](f, name, wantTime)
+	if given == nil {
+		return time.Time{}, ""
+	}
+	at, err := time.Parse(time.RFC3339, strings.ToUpper(*given)) // the RFC allows "t" and "z"
+	if err != nil {
+		f.Fail("%s must be %s", name, wantTime)
+	} else if at.Unix() <= 0 { // the zero value of a date type, which must not be mistaken for an absent field
+		f.Fail("%s must be after 1970; omit the field to use its default", name)
+	}
+	return at, *given
+}
+
+const (
+	maxTag     = 128 // characters
+	invalidTag = "tag must be at most 128 characters, without control characters"
+)
+
+func isTag(text string) bool {
+	return utf8.ValidString(text) && utf8.RuneCountInString(text) <= maxTag && !strings.ContainsFunc(text, unicode.IsControl)
+}
+
+// hashedRequest is what requests with the same idempotency key are compared by. The hashes are stored, so its encoding must not change.
+type hashedRequest struct {
+	Message   [sha256.Size]byte `json:"message"` // the hash of POST /send, which omits the link preview
+	Preview   *hashedPreview    `json:"preview"`
+	SendAt    string            `json:"send_at"`
+	ExpiresAt string            `json:"expires_at"`
+	Tag       string            `json:"tag"`
+}
+
+type hashedPreview struct {
+	URL         string        `json:"url"`
+	Title       string        `json:"title"`
+	Description string        `json:"description"`
+	Image       *account.File `json:"image"`
+}
+
+func (r *hashedRequest) sum() [sha256.Size]byte {
+	text, err := json.Marshal(r)
+	if err != nil {
+		panic(err) // r was decoded from JSON
+	}
+	return sha256.Sum256(text)
+}

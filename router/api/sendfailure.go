@@ -1,0 +1,42 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"regexp"
+	"slices"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/codes"
+	"session-manager/router/call"
+)
+
+// retryAdvice matches the part of an error message that tells the caller to retry.
+var retryAdvice = regexp.MustCompile(`(;|,| -) (retry|repeat|wait for Retry-After)\b[^.]*`)
+
+// DescribeSendError describes the error of an account.SendMessage as POST /send would report it, for a sender that retries by itself. ok is
+// false if err means that this node no longer owns the account.
+func DescribeSendError(err error) (f account.SendFailure, ok bool) {
+	// Reading the response keeps the two from ever disagreeing. The empty action selects the error format that has all fields.
+	resp := rejectSend(&call.Request{Action: new(call.Action)}, err)
+	var body call.FullErrorBody
+	if resp.NotStarted != "" || json.Unmarshal(resp.Body, &body) != nil {
+		return f, false
+	}
+	f = account.SendFailure{
+		Code:       codes.All[slices.IndexFunc(codes.All, func(c *codes.Code) bool { return c.Name == body.Code })],
+		Message:    retryAdvice.ReplaceAllString(body.Message, ""),
+		Temporary:  body.Retryable || body.Code == codes.OutcomeUnknown.Name,
+		RetryAfter: time.Duration(resp.RetryAfter) * time.Second,
+	}
+	switch {
+	case f.Code != codes.SendFailed:
+	case errors.Is(err, account.ErrNotReady), errors.Is(err, account.ErrStopped): // POST /send reports these from the session's state
+		return account.SendFailure{Code: codes.SessionNotReady, Message: "The account is not connected to WhatsApp", Temporary: true}, true
+	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded): // says nothing about the message
+		f.Temporary = true
+	}
+	return f, true
+}

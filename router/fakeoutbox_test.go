@@ -1,0 +1,174 @@
+package router
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+)
+
+// fakeOutbox keeps one account's outbox and opt-out list in memory.
+type fakeOutbox struct {
+	mu       sync.Mutex // guards the fields below
+	items    []account.OutboxItem
+	requests []account.OutboxRequest // one for each item that Accept added
+	files    []string                // the content of their uploaded files
+	optOuts  []account.OptOut
+	readErr  error // returned by BothAddresses
+	writeErr error // returned by Accept, Cancel and CancelTag
+	woken    []ownership.Cliente
+}
+
+// The fake account knows that knownLID and knownPhone are one person.
+const knownLID, knownPhone = "77@lid", "5491100000002@s.whatsapp.net"
+
+// with runs f with the mutex held.
+func (o *fakeOutbox) with(f func()) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	f()
+}
+
+// accepted returns the requests that added an item.
+func (o *fakeOutbox) accepted() (requests []account.OutboxRequest) {
+	o.with(func() { requests = slices.Clone(o.requests) })
+	return requests
+}
+
+func (o *fakeOutbox) Accept(ctx context.Context, c ownership.Cliente, r account.OutboxRequest) (account.OutboxItem, bool, error) {
+	if item, err := o.ItemByKey(ctx, c, r.Message.Key, r.Message.BodyHash); err != account.ErrNoOutboxItem {
+		return item, err == nil, err
+	}
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.writeErr != nil {
+		return account.OutboxItem{}, false, o.writeErr
+	}
+	for f := range r.Message.Files() {
+		if f.Content != nil {
+			content, _ := io.ReadAll(io.NewSectionReader(f.Content, 0, f.Size))
+			o.files = append(o.files, string(content))
+		}
+	}
+	item := account.OutboxItem{ID: fmt.Sprintf("out_%d_%03d", c, len(o.items)), State: account.OutboxQueued, To: r.Message.To, Tag: r.Tag}
+	item.CreatedAt = time.Now()
+	item.SendAt = cmp.Or(r.SendAt, item.CreatedAt)
+	item.ExpiresAt = cmp.Or(r.ExpiresAt, item.SendAt.Add(account.DefaultOutboxTTL))
+	o.items, o.requests = append(o.items, item), append(o.requests, r)
+	return item, false, nil
+}
+
+func (o *fakeOutbox) ItemByKey(_ context.Context, _ ownership.Cliente, key string, hash [32]byte) (account.OutboxItem, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	switch i := slices.IndexFunc(o.requests, func(r account.OutboxRequest) bool { return r.Message.Key == key }); {
+	case i < 0:
+		return account.OutboxItem{}, account.ErrNoOutboxItem
+	case o.requests[i].Message.BodyHash != hash:
+		return account.OutboxItem{}, account.ErrKeyReused
+	default:
+		return o.items[i], nil
+	}
+}
+
+func (o *fakeOutbox) Item(_ context.Context, _ ownership.Cliente, id string) (account.OutboxItem, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if i := slices.IndexFunc(o.items, func(item account.OutboxItem) bool { return item.ID == id }); i >= 0 {
+		return o.items[i], nil
+	}
+	return account.OutboxItem{}, account.ErrNoOutboxItem
+}
+
+func (o *fakeOutbox) Items(
+	_ context.Context, _ ownership.Cliente, f account.OutboxFilter, after string, limit int,
+) (page []account.OutboxItem, err error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, item := range o.items {
+		if item.ID > after && len(page) < limit && cmp.Or(f.State, item.State) == item.State && cmp.Or(f.Tag, item.Tag) == item.Tag {
+			page = append(page, item)
+		}
+	}
+	return page, nil
+}
+
+func (o *fakeOutbox) Cancel(ctx context.Context, c ownership.Cliente, id string) (account.OutboxItem, error) {
+	if _, err := o.cancel(func(item *account.OutboxItem) bool { return item.ID == id }); err != nil {
+		return account.OutboxItem{}, err
+	}
+	item, err := o.Item(ctx, c, id)
+	if item.MessageID != "" {
+		return item, account.ErrOutboxItemSent
+	}
+	return item, err
+}
+
+func (o *fakeOutbox) CancelTag(_ context.Context, _ ownership.Cliente, tag string) (int, error) {
+	return o.cancel(func(item *account.OutboxItem) bool { return item.Tag == tag })
+}
+
+func (o *fakeOutbox) cancel(want func(*account.OutboxItem) bool) (canceled int, err error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for i := range o.items {
+		if item := &o.items[i]; o.writeErr == nil && item.State == account.OutboxQueued && want(item) {
+			item.State = account.OutboxCanceled
+			canceled++
+		}
+	}
+	return canceled, o.writeErr
+}
+
+func (o *fakeOutbox) Wake(_ context.Context, c ownership.Cliente) error {
+	o.with(func() { o.woken = append(o.woken, c) })
+	return nil
+}
+
+func (o *fakeOutbox) BothAddresses(_ context.Context, _ ownership.Cliente, jids []string) ([]string, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if slices.Contains(jids, knownLID) || slices.Contains(jids, knownPhone) {
+		jids = append(jids, knownLID, knownPhone)
+	}
+	return jids, o.readErr
+}
+
+func (o *fakeOutbox) OptOuts(_ context.Context, _ ownership.Cliente, cursor string, limit int) ([]account.OptOut, string, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	from, _ := strconv.Atoi(cursor)
+	if to := from + limit; to < len(o.optOuts) {
+		return o.optOuts[from:to], strconv.Itoa(to), nil
+	}
+	return o.optOuts[from:], "", nil
+}
+
+func (o *fakeOutbox) IsOptedOut(_ context.Context, _ ownership.Cliente, jids []string) (bool, error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return slices.ContainsFunc(o.optOuts, func(e account.OptOut) bool { return slices.Contains(jids, e.Phone+"@s.whatsapp.net") }), nil
+}
+
+// parseChat mimics session.ParseChat.
+func parseChat(text string) ([]string, error) {
+	if strings.Contains(text, "@") {
+		return []string{text}, nil
+	}
+	if _, err := strconv.ParseUint(text, 10, 64); err != nil {
+		return nil, fmt.Errorf("%w: %q", account.ErrInvalidRecipient, text)
+	}
+	jids := []string{text + "@s.whatsapp.net"}
+	if national, ok := strings.CutPrefix(text, "549"); ok {
+		jids = append(jids, "54"+national+"@s.whatsapp.net")
+	}
+	return jids, nil
+}

@@ -1,0 +1,66 @@
+package keys
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"session-manager/node/account"
+)
+
+// References are stored, so their formats must not change.
+const (
+	filePrefix    = "file "
+	clusterFormat = "cluster %s %d %d" // the name, and the times of creation and expiry in Unix microseconds
+)
+
+// Reference returns a text that identifies the key for File.IsRevoked, and that can't be used to recover or present the key. It returns ""
+// for a nil grant.
+func (g *Grant) Reference() string {
+	switch {
+	case g == nil:
+		return ""
+	case g.clusterRef != "":
+		return g.clusterRef
+	}
+	sum := sha256.Sum256(g.hash[:])
+	return filePrefix + hex.EncodeToString(sum[:16])
+}
+
+// clusterReference returns the reference to a key of the cluster. The creation time tells it apart from later keys with the same name.
+func clusterReference(k *account.Key) string {
+	var expires int64
+	if !k.Expires.IsZero() {
+		expires = k.Expires.UnixMicro()
+	}
+	return fmt.Sprintf(clusterFormat, k.Name, k.Created.UnixMicro(), expires)
+}
+
+// IsRevoked reports whether the key that Grant.Reference returned ref for was revoked. A key that has only expired is not revoked. A key
+// from a keys file is revoked if this node's file lacks it. The store is queried only for a cluster key that isn't in memory.
+//
+// f is nil on a node without a keys file, which recognizes only revoked cluster keys.
+func (f *File) IsRevoked(ctx context.Context, store Store, ref string) (bool, error) {
+	matches := func(g *Grant) bool { return g.Reference() == ref }
+	switch {
+	case ref == "":
+		return false, nil
+	case strings.HasPrefix(ref, filePrefix):
+		return f != nil && !slices.ContainsFunc(*f.set.Load(), matches), nil
+	case f != nil && slices.ContainsFunc(*f.shared.Load(), matches):
+		return false, nil
+	}
+	var k account.Key
+	var created, expires int64
+	if _, err := fmt.Sscanf(ref, clusterFormat, &k.Name, &created, &expires); err != nil {
+		return false, fmt.Errorf("malformed reference to an API key: %w", err)
+	}
+	if k.Created = time.UnixMicro(created); expires != 0 {
+		k.Expires = time.UnixMicro(expires)
+	}
+	return store.IsKeyRevoked(ctx, k)
+}

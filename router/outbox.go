@@ -1,0 +1,39 @@
+package router
+
+import (
+	"context"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/router/api/outbox"
+)
+
+func (r *Router) outboxConfig() outbox.Config {
+	return outbox.Config{FileGuard: r.cfg.FileGuard, CanSend: r.canSendOutbox, Stores: func() outbox.Stores {
+		s := r.cfg.Stores()
+		return outbox.Stores{Outbox: s.Outbox, Addresses: s.Addresses, OptOuts: s.OptOuts, Settings: s.Settings}
+	}}
+}
+
+// canSendOutbox reports whether an account is READY on a node that sends the items of its outbox. It queries the store only if another
+// node owns the account.
+func (r *Router) canSendOutbox(ctx context.Context, c ownership.Cliente) (bool, error) {
+	if s, _, ok := r.directory().Running(c); ok {
+		return s.Snapshot().State == account.Ready, nil
+	}
+	at, sessions := r.directory().Locate(c), r.cfg.Sessions()
+	if at.Owner == "" || at.Missing&account.Outbox != 0 || sessions == nil {
+		return false, nil
+	}
+	found, _, _, err := sessions.Get(ctx, c)
+	return found.State == account.Ready, err
+}
+
+// wakeOutbox makes an account's owner look at its outbox again.
+func (r *Router) wakeOutbox(ctx context.Context, c ownership.Cliente) error {
+	store := r.cfg.Stores().Outbox
+	if store == nil {
+		return errStarting
+	}
+	return store.Wake(ctx, c)
+}
