@@ -9,6 +9,7 @@ import (
 	"session-manager/node/store/fence"
 	"session-manager/node/store/newchats"
 	"session-manager/node/store/optouts"
+	"session-manager/node/store/outbox"
 	"session-manager/node/store/purge"
 	"session-manager/node/store/settings"
 )
@@ -32,6 +33,7 @@ type Account struct {
 	History   *device.History
 	Timers    *device.Timers
 
+	Outbox   *outbox.Queue
 	OptOuts  *optouts.List
 	NewChats *newchats.Counter
 
@@ -54,6 +56,7 @@ func (s *Store) Account(hold *ownership.Hold, listener eventlog.Listener) *Accou
 		Sends:        eventlog.NewSends(guard, s.Events),
 		Questions:    eventlog.NewQuestions(guard),
 		Timers:       device.NewTimers(guard),
+		Outbox:       outbox.NewQueue(guard),
 		NewChats:     newchats.NewCounter(guard, s.Contacts),
 		Reporter:     admin.NewReporter(guard, s.Accounts),
 		Restrictions: admin.NewRestrictions(guard),
@@ -63,6 +66,8 @@ func (s *Store) Account(hold *ownership.Hold, listener eventlog.Listener) *Accou
 	})
 	a.Inbox, a.History = a.Container.Inbox(), a.Container.History()
 	a.OptOuts = optouts.NewList(guard, s.OptOuts, a.Settings)
-	a.Purge = purge.NewAccount(guard, s.Eraser, a.Log, a.Container, a.Settings)
+	a.Purge = purge.NewAccount(guard, s.Eraser, purge.Parts{
+		Log: a.Log, Container: a.Container, Settings: a.Settings, Outbox: a.Outbox, OptOuts: a.OptOuts,
+	})
 	return a
 }

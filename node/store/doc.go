@@ -10,6 +10,9 @@
 //   - fence: fences, heartbeats, and the Guard through which an owner writes
 //   - contacts: the people an account knows, and their phone numbers and LIDs
 //   - settings: the settings of accounts
+//   - optouts: the people who must get no messages from an account
+//   - newchats: the chats that an account has started within a day
+//   - outbox: messages that callers have asked to send later
 //   - eventlog: events, receipts, sends and files
 //   - device: the WhatsApp device, and whatsmeow's stores
 //   - purge: deletion of accounts, people and expired rows

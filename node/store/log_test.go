@@ -219,7 +219,7 @@ func (a *Account) runWrite(ctx context.Context, fn func(ctx context.Context) err
 	return a.Guard.RunInGroup(ctx, fn)
 }
 
-func TestEventsMovedFromTheOutboxCountAsDelivered(t *testing.T) {
+func TestMovedLegacyMessagesCountAsDelivered(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)

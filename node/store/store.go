@@ -15,6 +15,7 @@ import (
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/optouts"
+	"session-manager/node/store/outbox"
 	"session-manager/node/store/purge"
 	"session-manager/node/store/settings"
 	"session-manager/node/store/webhooks"
@@ -48,6 +49,7 @@ type Store struct {
 	Events   *eventlog.Store
 	Devices  *device.Store
 	OptOuts  *optouts.Store
+	Outbox   *outbox.Store
 
 	Eraser *purge.Eraser
 	Pruner *purge.Pruner
@@ -117,6 +119,7 @@ func newStore(db *database.Client, identity *fence.IdentityStore) *Store {
 		Contacts:    contacts.NewDirectory(db),
 		Settings:    settings.NewStore(db),
 		Devices:     device.NewStore(db),
+		Outbox:      outbox.NewStore(db),
 		Pruner:      purge.NewPruner(db),
 		Webhooks:    webhooks.NewStore(db),
 		Deliveries:  webhooks.NewDeliveries(db),

@@ -41,7 +41,7 @@ func (c *Container) Device(ctx context.Context) (*wastore.Device, error) {
 		}
 		return nil, err
 	}
-	c.parts.Log.Restore(extras.lastEvent, extras.outbox)
+	c.parts.Log.Restore(extras.lastEvent, extras.hasLegacy)
 	c.setStatus(extras.status)
 	if err := c.parts.Settings.Restore(extras.settings); err != nil {
 		return nil, fmt.Errorf("settings of account %s: %w", c.guard.Hold.Cliente(), err)

@@ -31,7 +31,7 @@ var deviceSQL string
 type deviceExtras struct {
 	prekeys     int
 	lastEvent   int64
-	outbox      bool
+	hasLegacy   bool
 	status      sql.NullString
 	openSends   []byte
 	quarantine  quarantine
@@ -53,8 +53,9 @@ func scanDevice(row dbutil.Scannable) (c ownership.Cliente, device *wastore.Devi
 		&signed, &d.SignedPreKey.KeyID, &signature,
 		&d.AdvSecretKey, &d.Account.Details, &d.Account.AccountSignature, &d.Account.AccountSignatureKey, &d.Account.DeviceSignature,
 		&d.Platform, &d.BusinessName, &d.PushName, &facebook, &d.LIDMigrationTimestamp, &d.CompanionMetaNonce,
-		&extras.prekeys, &extras.lastEvent, &extras.outbox, &extras.status, &extras.openSends, &extras.quarantine.left, &extras.quarantine.cause,
-		&extras.desired, &extras.settings, &extras.timers, &extras.hasChunks, &extras.sharedUntil, &extras.questions)
+		&extras.prekeys, &extras.lastEvent, &extras.hasLegacy, &extras.status, &extras.openSends,
+		&extras.quarantine.left, &extras.quarantine.cause, &extras.desired, &extras.settings, &extras.timers, &extras.hasChunks,
+		&extras.sharedUntil, &extras.questions)
 	if err != nil {
 		return c, nil, extras, err
 	}

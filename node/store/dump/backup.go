@@ -14,6 +14,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/outbox"
 )
 
 // An old copy of the store must not be used like the store itself: the ratchets have advanced since, so its accounts
@@ -32,7 +33,8 @@ func NewBackups(db *database.Client, identity *fence.IdentityStore) *Backups {
 }
 
 // AcceptBackup prepares a store that was restored from a backup for use, and starts a new generation of the cluster.
-// Accounts lose their Signal sessions and sender keys, and continue with new ones. They stay linked.
+// Accounts lose their Signal sessions and sender keys, and continue with new ones. They stay linked. Outbox items that are
+// due fail, because they may have been sent since the backup was made.
 func (b *Backups) AcceptBackup(ctx context.Context) (id ownership.Identity, err error) {
 	err = b.db.DoTxn(ctx, nil, func(ctx context.Context) error {
 		if id, err = b.identity.NewGeneration(ctx); err != nil {
@@ -47,6 +49,9 @@ func (b *Backups) AcceptBackup(ctx context.Context) (id ownership.Identity, err 
 			if _, err := b.db.Exec(ctx, statement); err != nil {
 				return b.db.WrapError(err)
 			}
+		}
+		if err := outbox.FailRestored(ctx, b.db); err != nil {
+			return b.db.WrapError(err)
 		}
 		return b.db.WrapError(b.skipPreKeys(ctx))
 	})

@@ -95,7 +95,7 @@ func (l *Log) AppendOnce(ctx context.Context, e account.Event, put func(ctx cont
 
 // ExtendPast ensures that the log has an event after sequence, which is about to be deleted, because the next owner
 // continues from the last event that it finds. The added event is blank. Its ID is as long as those of events moved
-// from the outbox, so it is never delivered.
+// from the legacy table, so it is never delivered.
 func (l *Log) ExtendPast(ctx context.Context, sequence int64) error {
 	if err := l.lock(ctx); err != nil {
 		return err

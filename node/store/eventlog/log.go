@@ -31,12 +31,12 @@ type Log struct {
 	store    *Store
 	id       int64         // unique among the Logs of store
 	listener Listener      // may be nil
-	sem      chan struct{} // the lock (capacity 1); held while an event is stored or the outbox is moved
+	sem      chan struct{} // the lock (capacity 1); held while an event is stored or legacy messages are moved
 
 	// The lock guards the fields below.
 	last        int64 // highest sequence; valid if known
 	known       bool
-	outboxMoved bool // the outbox has no more rows of this account
+	legacyMoved bool // the account has no more legacy messages (legacy.go)
 	rereads     int  // how many more times the log must be read (reread.go)
 }
 
@@ -115,7 +115,7 @@ func isSequenceTaken(err error) bool {
 		err != nil && strings.Contains(err.Error(), "UNIQUE constraint failed: events.cliente, events.sequence")
 }
 
-// refresh reads the highest sequence unless it is known, and moves the outbox. The caller holds the lock.
+// refresh reads the highest sequence unless it is known, and moves legacy messages. The caller holds the lock.
 func (l *Log) refresh(ctx context.Context) error {
 	if !l.known {
 		last, err := l.lastSequence(ctx)
@@ -124,12 +124,12 @@ func (l *Log) refresh(ctx context.Context) error {
 		}
 		l.advanceTo(last)
 	}
-	if l.outboxMoved {
+	if l.legacyMoved {
 		return nil
 	}
-	err := l.moveOutbox(ctx)
-	if errors.Is(err, account.ErrValueRejected) { // the rejected value is in the outbox, not in the caller's event
-		return fmt.Errorf("%w: move the outbox of account %s: %v", account.ErrStoreFailed, l.guard.Hold.Cliente(), err)
+	err := l.moveLegacy(ctx)
+	if errors.Is(err, account.ErrValueRejected) { // the rejected value is in a legacy message, not in the caller's event
+		return fmt.Errorf("%w: move the legacy messages of account %s: %v", account.ErrStoreFailed, l.guard.Hold.Cliente(), err)
 	}
 	return err
 }

@@ -24,8 +24,8 @@ const (
 )
 
 // Restore records the state of the log that was read with the device, under the fence's current token. last is the
-// highest sequence, and outbox reports whether the outbox has rows.
-func (l *Log) Restore(last int64, outbox bool) {
+// highest sequence, and hasLegacy reports whether the account has legacy messages.
+func (l *Log) Restore(last int64, hasLegacy bool) {
 	select {
 	case l.sem <- struct{}{}:
 		defer l.unlock()
@@ -36,10 +36,10 @@ func (l *Log) Restore(last int64, outbox bool) {
 		return
 	}
 	if last != notRead {
-		l.outboxMoved = l.outboxMoved || !outbox
+		l.legacyMoved = l.legacyMoved || !hasLegacy
 		l.advanceTo(last)
 	}
-	if last == notRead || outbox {
+	if last == notRead || hasLegacy {
 		l.reread(1)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	_ "embed"
 	"errors"
+	"slices"
 	"time"
 
 	"go.mau.fi/util/dbutil"
@@ -14,6 +15,7 @@ import (
 	"session-manager/node/store/database"
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/outbox"
 	"session-manager/node/store/settings"
 )
 
@@ -43,7 +45,7 @@ func NewEraser(db *database.Client, directory *contacts.Directory, set *settings
 	return &Eraser{db: db, contacts: directory, settings: set, events: events}
 }
 
-// eraseAccount deletes the events, sends, dead letters, known numbers, files, questions and number forms of account $1.
+// eraseAccount deletes the rows of account $1 in the tables that may have many, except those of the outbox.
 var eraseAccount = []string{
 	eraseEventsSQL,
 	database.BatchDelete("sends", "cliente = $1", "cliente, key"),
@@ -53,6 +55,8 @@ var eraseAccount = []string{
 	database.BatchDelete("files", "cliente = $1", "cliente, id, sender"),
 	database.BatchDelete("questions", "cliente = $1", "cliente, chat"),
 	database.BatchDelete("number_forms", contacts.OwnFormCondition, "asked"),
+	database.BatchDelete("opt_outs", "cliente = $1", "cliente, phone, lid"),
+	database.BatchDelete("new_chats", "cliente = $1", "cliente, phone, lid"),
 }
 
 // eraseBulky deletes the largest data of device $1, which is about to be deleted. If that deletion fails, the device
@@ -69,7 +73,7 @@ var eraseBulky = []string{
 // next owner will do it. A long log is deleted in batches, so a call that runs out of time leaves less for the next
 // one.
 func (e *Eraser) Erase(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
-	if err := e.eraseInBatches(ctx, c, token, eraseAccount, int64(c)); err != nil {
+	if err := e.eraseInBatches(ctx, c, token, slices.Concat(outbox.EraseStatements, eraseAccount), int64(c)); err != nil {
 		return err
 	}
 	var device sql.NullString

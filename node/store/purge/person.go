@@ -37,9 +37,21 @@ var (
 // person holds both addresses of a person. An unknown address is the zero JID.
 type person struct{ lid, pn types.JID }
 
+// jids returns the known addresses.
+func (p person) jids() (jids []string) {
+	for _, jid := range []types.JID{p.lid, p.pn} {
+		if !jid.IsEmpty() {
+			jids = append(jids, jid.String())
+		}
+	}
+	return jids
+}
+
 // ErasePerson deletes the messages, files, names and other data of a person, and removes the person from events about
 // others. jids are the addresses that the caller may mean: the first one with a known pair is used, or else the first.
 // onFile is called with the protobuf of each deleted message, or part of one, that may have a file.
+//
+// The person's outbox items are deleted under all of jids. An opt-out stays, with both addresses.
 //
 // Each transaction deletes one batch, so a long log doesn't block other writers. After an interruption, another call
 // deletes the rest.
@@ -56,8 +68,22 @@ func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(me
 	if err != nil {
 		return err
 	}
-	if err := a.eraseEventsOf(ctx, redact.NewPerson(p.pn.User, p.lid.User), onFile); err != nil {
+	if err := a.parts.OptOuts.KeepAddresses(ctx, p.jids()); err != nil {
 		return err
+	}
+	all := slices.Concat(jids, p.jids())
+	if err := a.parts.Outbox.EraseChats(ctx, all); err != nil { // before the events, because an item that fails adds one
+		return err
+	}
+	if err := a.eraseEventsOf(ctx, redact.NewPerson(p.pn.User, p.lid.User), allEvents, onFile); err != nil {
+		return err
+	}
+	for _, jid := range jids {
+		if other := personOf([]string{jid}).pn; !other.IsEmpty() && other != p.pn {
+			if err := a.eraseEventsOf(ctx, redact.NewPerson(other.User, ""), eventsOfEitherForm, onFile); err != nil {
+				return err
+			}
+		}
 	}
 	if err := a.eraseFilesOf(ctx, p, onFile); err != nil {
 		return err
@@ -69,8 +95,8 @@ func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(me
 		p.lid.String(), p.pn.String()); err != nil {
 		return err
 	}
-	a.container.EvictPerson(p.lid.String(), p.pn.String())
-	return a.unwatch(ctx, append(slices.Clone(jids), p.lid.String(), p.pn.String()))
+	a.parts.Container.EvictPerson(p.lid.String(), p.pn.String())
+	return a.unwatch(ctx, all)
 }
 
 // identify returns both addresses of the first JID whose pair the account knows, or else just the first JID.
@@ -140,7 +166,7 @@ func (a *Account) eraseFilesOf(ctx context.Context, p person, onFile func(messag
 // unwatch ends the subscriptions to a person's presence.
 func (a *Account) unwatch(ctx context.Context, jids []string) error {
 	isWatched := func(jid string) bool { return slices.Contains(jids, jid) }
-	if !slices.ContainsFunc(strings.Fields(a.settings.Settings().Watched), isWatched) {
+	if !slices.ContainsFunc(strings.Fields(a.parts.Settings.Settings().Watched), isWatched) {
 		return nil
 	}
 	_, err := a.eraser.settings.ChangeSettings(ctx, a.guard.Hold.Cliente(), func(set *account.Settings) error {

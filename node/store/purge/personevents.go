@@ -22,7 +22,9 @@ const (
 
 const (
 	// eventsOfSQL reads up to $6 events of account $1 after number $2, up to number $3, whose payload has one of the patterns $4 and $5.
+	// Unless $7 is true, it reads only eventsOfEitherForm.
 	eventsOfSQL = `SELECT sequence, payload, message FROM events WHERE cliente = $1 AND sequence > $2 AND sequence <= $3
+		AND ($7::boolean OR event IN ('outbox.failed', 'contact.opted_out', 'contact.opted_in'))
 		AND (payload LIKE $4 OR payload LIKE $5) ORDER BY sequence LIMIT $6`
 	deleteEventsSQL      = "DELETE FROM events WHERE cliente = $1 AND sequence = ANY ($2::bigint[])"
 	deleteDeadLettersSQL = `DELETE FROM dead_letters WHERE cliente = $1 AND sequence = ANY ($2::bigint[])
@@ -30,15 +32,25 @@ const (
 	changeEventSQL = "UPDATE events SET payload = $3, message = $4 WHERE cliente = $1 AND sequence = $2"
 )
 
+// eventScope says which events are searched for a person.
+type eventScope int
+
+const (
+	allEvents eventScope = iota
+	// eventsOfEitherForm are the events that may name a person by the national form that WhatsApp doesn't know, because they take the
+	// number from a caller. In other events, that form would be someone else.
+	eventsOfEitherForm
+)
+
 // eraseEventsOf deletes the events about a person, with their dead letters, and removes the person from others.
-func (a *Account) eraseEventsOf(ctx context.Context, p redact.Person, onFile func(message []byte)) error {
+func (a *Account) eraseEventsOf(ctx context.Context, p redact.Person, scope eventScope, onFile func(message []byte)) error {
 	first, last, err := a.eraser.events.SequenceRange(ctx, a.guard.Hold.Cliente())
 	if err != nil {
 		return a.guard.Fail(ctx, err)
 	}
 	for after := first - 1; after < last; {
 		upTo := min(after+personWindow, last)
-		found, err := a.eventsOf(ctx, p, after, upTo)
+		found, err := a.eventsOf(ctx, p, scope, after, upTo)
 		if err != nil {
 			return err
 		}
@@ -52,11 +64,11 @@ func (a *Account) eraseEventsOf(ctx context.Context, p redact.Person, onFile fun
 	return nil
 }
 
-func (a *Account) eventsOf(ctx context.Context, p redact.Person, after, upTo int64) ([]account.Event, error) {
+func (a *Account) eventsOf(ctx context.Context, p redact.Person, scope eventScope, after, upTo int64) ([]account.Event, error) {
 	digits := p.Digits()
 	return fence.Read(ctx, a.guard, func(ctx context.Context) ([]account.Event, error) {
 		rows, err := a.guard.DB.Query(ctx, eventsOfSQL, int64(a.guard.Hold.Cliente()), after, upTo,
-			"%"+digits[0]+"%", "%"+digits[len(digits)-1]+"%", PersonBatchSize)
+			"%"+digits[0]+"%", "%"+digits[len(digits)-1]+"%", PersonBatchSize, scope == allEvents)
 		return dbutil.ConvertRowFn[account.Event](func(row dbutil.Scannable) (e account.Event, err error) {
 			err = row.Scan(&e.Sequence, &e.Payload, &e.Message)
 			return e, err
@@ -89,7 +101,7 @@ func (a *Account) redactEvents(ctx context.Context, p redact.Person, found []acc
 		return nil
 	}
 	if len(toDelete) > 0 {
-		if err := a.log.ExtendPast(ctx, toDelete[len(toDelete)-1]); err != nil {
+		if err := a.parts.Log.ExtendPast(ctx, toDelete[len(toDelete)-1]); err != nil {
 			return err
 		}
 	}

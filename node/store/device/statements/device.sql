@@ -1,8 +1,8 @@
 -- Reads everything that the accounts $1 need to log in, with a row for each that has a device. whatsmeow itself would
 -- need three statements per account.
 --
--- The device's columns are followed by: the number of uploaded prekeys; the last event's sequence number; whether the
--- outbox of an earlier release has entries; the last published state; the open sends; the remaining time and the cause
+-- The device's columns are followed by: the number of uploaded prekeys; the last event's sequence number; whether there
+-- are legacy messages to move; the last published state; the open sends; the remaining time and the cause
 -- of a quarantine; the desired state; the settings; the $6 latest chat timers; whether history chunks are pending (with
 -- keys between $7 and $8); until when another gateway may have the same keys; and the $9 latest questions.
 -- Open sends are those whose callers may not know the outcome: the newest $5 since $4, with generated keys between $2

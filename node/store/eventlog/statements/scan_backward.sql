@@ -4,7 +4,7 @@
 --
 -- A range takes the place of a LIMIT, because events that don't match are read too, and their number must be bounded.
 -- The size is limited because a text may have 256 KB, and anyone can send many.
--- The length check skips events moved by move_outbox, which have no content. Their IDs are longer than a ULID.
+-- The length check skips events moved by move_legacy, which have no content. Their IDs are longer than a ULID.
 SELECT sequence, event, payload FROM (
 	SELECT sequence, event, payload, SUM(octet_length(payload)) OVER (ORDER BY sequence DESC) - octet_length(payload) AS before
 	FROM events

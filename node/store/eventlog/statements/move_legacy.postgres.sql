@@ -1,4 +1,4 @@
--- Copies the oldest $2 rows of account $1's outbox to its events, numbered after $3. $4: node; $5, $6: token; $7:
+-- Copies the oldest $2 legacy messages of account $1 to its events, numbered after $3. $4: node; $5, $6: token; $7:
 -- current time.
 --
 -- Identities are built as in put_event.sql, and values that an index would reject are hashed. Existing events stay.

@@ -1,4 +1,4 @@
--- Copies the oldest $2 rows of account $1's outbox to its events, numbered after $3. $4: node; $5, $6: token; $7:
+-- Copies the oldest $2 legacy messages of account $1 to its events, numbered after $3. $4: node; $5, $6: token; $7:
 -- current time; $8: a JSON object with the hashes of the IDs that don't fit in an identity, by rowid.
 --
 -- Identities are built as in put_event.sql. Existing events stay.

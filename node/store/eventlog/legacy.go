@@ -10,14 +10,14 @@ import (
 	"session-manager/node/store/database"
 )
 
-// Release 5496dd9 stored incoming messages in the table outbox. The next owner of an account moves them to the table
-// events.
+// Release 5496dd9 stored incoming messages in a table named outbox, which has nothing to do with package outbox. The
+// next owner of an account moves these legacy messages to the table events.
 
 var (
-	//go:embed statements/move_outbox.postgres.sql
-	moveOutboxPostgresSQL string
-	//go:embed statements/move_outbox.sqlite.sql
-	moveOutboxSQLiteSQL string
+	//go:embed statements/move_legacy.postgres.sql
+	moveLegacyPostgresSQL string
+	//go:embed statements/move_legacy.sqlite.sql
+	moveLegacySQLiteSQL string
 )
 
 // moveBatchSize is the number of rows that one transaction moves.
@@ -26,9 +26,9 @@ const moveBatchSize = 2000
 const deleteMoved = `DELETE FROM outbox WHERE cliente = $1 AND message_id IN
 	(SELECT message_id FROM outbox WHERE cliente = $1 ORDER BY created_at, message_id LIMIT $2)`
 
-// moveOutbox moves what is left in the account's outbox. The caller holds the lock, and the highest sequence is known.
-func (l *Log) moveOutbox(ctx context.Context) error {
-	for !l.outboxMoved {
+// moveLegacy moves the account's remaining legacy messages. The caller holds the lock, and the highest sequence is known.
+func (l *Log) moveLegacy(ctx context.Context) error {
+	for !l.legacyMoved {
 		n, err := l.moveBatch(ctx)
 		if err != nil {
 			l.known = false
@@ -37,7 +37,7 @@ func (l *Log) moveOutbox(ctx context.Context) error {
 		if n > 0 {
 			l.advanceTo(l.last + n)
 		}
-		l.outboxMoved = n < moveBatchSize
+		l.legacyMoved = n < moveBatchSize
 	}
 	return nil
 }
@@ -46,14 +46,14 @@ func (l *Log) moveOutbox(ctx context.Context) error {
 func (l *Log) moveBatch(ctx context.Context) (n int64, err error) {
 	err = l.guard.Transact(ctx, func(ctx context.Context) error {
 		c, token := int64(l.guard.Hold.Cliente()), l.guard.Hold.Token()
-		statement, args := moveOutboxPostgresSQL, []any{c, moveBatchSize, l.last, l.guard.DB.Process.Node,
+		statement, args := moveLegacyPostgresSQL, []any{c, moveBatchSize, l.last, l.guard.DB.Process.Node,
 			token.Generation, token.Revision, database.Micros(time.Now())}
 		if !l.guard.DB.HasWritableCTEs() {
 			hashed, err := l.hashedIDs(ctx)
 			if err != nil {
 				return err
 			}
-			statement, args = moveOutboxSQLiteSQL, append(args, hashed)
+			statement, args = moveLegacySQLiteSQL, append(args, hashed)
 		}
 		if _, err := l.guard.DB.Exec(ctx, statement, args...); err != nil {
 			return err

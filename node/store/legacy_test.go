@@ -14,9 +14,9 @@ import (
 	"session-manager/node/account"
 )
 
-// TestOutboxIsMovedToTheLog checks that messages that release 5496dd9 stored are moved to the event log. Each appears
+// TestLegacyMessagesAreMovedToTheLog checks that messages that release 5496dd9 stored are moved to the event log. Each appears
 // once, even after a redelivery or a takeover.
-func TestOutboxIsMovedToTheLog(t *testing.T) {
+func TestLegacyMessagesAreMovedToTheLog(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
@@ -26,7 +26,7 @@ func TestOutboxIsMovedToTheLog(t *testing.T) {
 		if err := device.LIDs.PutLIDMapping(ctx, lid, pn); err != nil {
 			t.Fatal(err)
 		}
-		putInOutbox := func(id, sender string) { // stores a message as release 5496dd9 does
+		putLegacy := func(id, sender string) { // stores a message as release 5496dd9 does
 			t.Helper()
 			if _, err := s.DB.Exec(ctx, `INSERT INTO outbox (cliente, message_id, chat, sender, sent_at, kind, payload, created_at)
 				VALUES (5, $1, 'c@g.us', $2, 1764000000123456, 'text', $3, $4) ON CONFLICT (cliente, message_id) DO NOTHING`,
@@ -36,7 +36,7 @@ func TestOutboxIsMovedToTheLog(t *testing.T) {
 		}
 		for i, sender := range []string{ana, bea, "5491100000002.0:3@s.whatsapp.net", anaLID, "status@broadcast",
 			"900000000002:4@lid", "strange"} {
-			putInOutbox(fmt.Sprintf("M%d", i), sender)
+			putLegacy(fmt.Sprintf("M%d", i), sender)
 		}
 		a, _ := acquire(t, s, 5, 11)
 		if _, err := a.Container.Device(ctx); err != nil {
@@ -50,8 +50,8 @@ func TestOutboxIsMovedToTheLog(t *testing.T) {
 			}
 		}
 		// Downgrade: the old release stores an unacknowledged message again. Then upgrade once more.
-		putInOutbox("M0", ana)
-		putInOutbox("only old", ana)
+		putLegacy("M0", ana)
+		putLegacy("only old", ana)
 		b, _ := acquire(t, s, 5, 12)
 		if _, err := b.Container.Device(ctx); err != nil {
 			t.Fatal(err)
@@ -66,7 +66,7 @@ func TestOutboxIsMovedToTheLog(t *testing.T) {
 			t.Errorf("events %q,\nwant %q", got, want)
 		}
 		if left := queryColumn(t, s, "SELECT message_id FROM outbox"); len(left) != 0 {
-			t.Errorf("left in the outbox: %q", left)
+			t.Errorf("left in the legacy table: %q", left)
 		}
 		if got := queryColumn(t, s, "SELECT payload FROM events WHERE identity LIKE '%/M0'"); !strings.Contains(
 			strings.ReplaceAll(got[0], " ", ""), `"timestamp":"2025-11-24T16:00:00.123Z"`) ||
@@ -76,9 +76,9 @@ func TestOutboxIsMovedToTheLog(t *testing.T) {
 	})
 }
 
-// TestOutboxMovesLongIDs checks that an ID that barely fitted the outbox's index is moved like any other, and is stored
+// TestLongLegacyIDsAreMoved checks that an ID that barely fitted the legacy table's index is moved like any other, and is stored
 // once. Senders choose the length of an ID.
-func TestOutboxMovesLongIDs(t *testing.T) {
+func TestLongLegacyIDsAreMoved(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
