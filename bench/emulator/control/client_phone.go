@@ -106,6 +106,11 @@ func (c *Client) HideNumber(ctx context.Context, number string, shownTo ...strin
 	return c.call(ctx, http.MethodPost, phonePath(number, "hide"), map[string]any{"shown_to": shownTo}, nil)
 }
 
+// SendToken sends a phone's privacy token to the linked devices of another account.
+func (c *Client) SendToken(ctx context.Context, number, to string) error {
+	return c.call(ctx, http.MethodPost, phonePath(number, "token"), map[string]string{"to": to}, nil)
+}
+
 // SetGroupAddPolicy sets how attempts to add a phone's owner to groups fail.
 func (c *Client) SetGroupAddPolicy(ctx context.Context, number string, r server.GroupAddPolicy) error {
 	return c.call(ctx, http.MethodPost, phonePath(number, "groups"), r, nil)

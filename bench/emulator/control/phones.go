@@ -84,6 +84,15 @@ func (e API) routePhones(mux *http.ServeMux) {
 		}
 		return struct{}{}, e.Server.HideNumber(r.PathValue("number"), in.ShownTo)
 	}))
+	mux.HandleFunc("POST /phones/{number}/token", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
+		var in struct {
+			To string `json:"to"`
+		}
+		if err := decode(r, &in); err != nil {
+			return nil, err
+		}
+		return struct{}{}, e.Server.SendToken(r.PathValue("number"), in.To)
+	}))
 	mux.HandleFunc("POST /phones/{number}/groups", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in server.GroupAddPolicy
 		if err := decode(r, &in); err != nil {

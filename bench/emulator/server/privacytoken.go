@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/rand"
+	"fmt"
 	"slices"
 	"time"
 
@@ -49,6 +50,29 @@ func (s *Server) issueTokensLocked(d *device, tokens *node) {
 			d.account.issueTokenLocked(other)
 		}
 	}
+}
+
+// SendToken makes a phone issue its privacy token to another account, and notifies that account's linked devices. Otherwise devices get
+// tokens only with the history. It returns ErrNotFound if either number isn't registered.
+func (s *Server) SendToken(number, to string) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	accounts, err := s.accountsLocked([]string{number, to})
+	if err != nil {
+		return err
+	}
+	issuer, holder := accounts[0], accounts[1]
+	if issuer == holder {
+		return fmt.Errorf("%w: a phone can't send a token to itself", ErrBadInput)
+	}
+	issuer.issueTokenLocked(holder)
+	issued := holder.tokens[issuer]
+	token := node{Tag: "token", Attrs: attrs{"type": "trusted_contact", "t": issued.at.Unix()}, Content: issued.token}
+	tokens := node{Tag: "tokens", Content: []node{token}}
+	for _, d := range holder.sortedDevices() {
+		s.deliverLocked(d, notification("privacy_token", s.nextIDLocked("token"), attrs{"from": issuer.LID}, tokens))
+	}
+	return nil
 }
 
 // reachoutLocked applies the reachout fault. It returns the error code for a restricted account's message that lacks a
