@@ -1,15 +1,16 @@
 // Package node groups the libraries that a node is made of. It has no code of its own. Package router serves HTTP on top of
 // these libraries, and cmd/session-manager/internal/app connects everything.
 //
-// The work is done in five trees:
+// The work is done in six trees:
 //
 //   - cluster decides which node runs which account.
 //   - session runs one WhatsApp account: it connects, sends and receives.
 //   - store is the database that all nodes share. It holds credentials and events, and rejects writes from a former owner.
 //   - events delivers stored events to streams and webhooks, and lists chats.
+//   - outbox sends the messages that callers have queued.
 //   - media inspects, converts, buffers, caches, uploads and downloads files.
 //
-// The trees session, store and events don't import each other. Each declares the interfaces that it needs, using the types in
+// The trees session, store, events and outbox don't import each other. Each declares the interfaces that it needs, using the types in
 // these shared packages:
 //
 //   - ownership has the rules that give an account exactly one owner, without I/O. DESIGN.md explains them.

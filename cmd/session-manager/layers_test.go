@@ -31,7 +31,7 @@ var layers = [][]string{
 	{"node/store/database", "node/store/redact", "node/store/internal/signalrecord"},
 	{"node/store/fence"},
 	{"node/store/contacts", "node/store/settings"},
-	{"node/store/eventlog"},
+	{"node/store/eventlog", "node/store/newchats", "node/store/optouts", "node/store/outbox"},
 	{"node/store/device"},
 	{"node/store/purge"},
 	{"node/store/webhooks", "node/store/dump"},
@@ -44,13 +44,14 @@ var layers = [][]string{
 	{"node/session/internal/addr", "node/session/internal/metrics"},
 	{"node/session/internal/conn"},
 	{"node/session/internal/chatlimit", "node/session/internal/resolve", "node/session/internal/media"},
+	{"node/session/internal/newchat", "node/session/internal/optout"},
 	{"node/session/internal/send", "node/session/internal/contacts"},
 	{"node/session/internal/groups", "node/session/internal/receive"},
 	{"node/session/internal/history"},
 	{"node/session"},
 
-	// Event delivery.
-	{"node/events", "node/events/chats"},
+	// Event delivery and the outbox.
+	{"node/events", "node/events/chats", "node/outbox"},
 	{"node/events/webhook"},
 
 	// Which node owns which account.
@@ -65,7 +66,7 @@ var layers = [][]string{
 	{"router/call", "router/internal/form", "router/internal/quota", "router/internal/sse"},
 	{"router/peer", "router/internal/accesslog", "router/internal/cloud", "router/internal/rest"},
 	{"router/api", "router/admin", "router/internal/edge"},
-	{"router/api/contacts", "router/api/media"},
+	{"router/api/contacts", "router/api/media", "router/api/outbox"},
 	{"router/api/groups"},
 	{"router"},
 
@@ -76,7 +77,7 @@ var layers = [][]string{
 }
 
 // independent lists the trees that don't import each other in either direction. Package app connects them through interfaces.
-var independent = []string{"node/store", "node/session", "node/events"}
+var independent = []string{"node/store", "node/session", "node/events", "node/outbox"}
 
 func TestImportsFollowTheLayers(t *testing.T) {
 	layer := make(map[string]int)

@@ -35,7 +35,6 @@ type DueItem struct {
 	Phone    string  // the account's number at acceptance, formatted like Snapshot.Phone; empty if it never had one
 	APIKey   string  // see OutboxRequest
 	Attempts int     // earlier attempts that ended in a temporary error
-	Held     bool
 }
 
 // OutboxResult is what an owner has decided about an item.

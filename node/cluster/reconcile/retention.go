@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"time"
 
+	"session-manager/node/account"
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/placement"
 	"session-manager/node/ownership"
@@ -39,8 +40,8 @@ const fileMaxAge = 35 * 24 * time.Hour
 // their nodes may be off by as much.
 const MinRetention = time.Hour
 
-// Retention deletes old data from the store: events with their dead letters, keys of files, questions, sent texts,
-// sends under old idempotency keys, logged-out devices, accounts that were never paired, crash records, and old
+// Retention deletes old data from the store: events with their dead letters, finished outbox items, counted new chats, keys of files,
+// questions, sent texts, sends under old idempotency keys, logged-out devices, accounts that were never paired, crash records, and old
 // heartbeats. A daily sweep deletes expired message secrets and unused prekeys.
 //
 // One node cleans at a time: the one where the ring places account 0, which doesn't exist. If two nodes briefly
@@ -48,7 +49,7 @@ const MinRetention = time.Hour
 type Retention struct {
 	Node      string
 	Keep      time.Duration // retention of sends; 0: forever
-	Events    time.Duration // retention of events; 0: forever
+	Events    time.Duration // retention of events and finished outbox items; 0: forever
 	Keeper    *claims.Keeper
 	Placement *placement.Placement
 	Owned     func(c ownership.Cliente) bool // reports whether any node owns the account
@@ -61,6 +62,8 @@ type Retention struct {
 		PruneDeadLetters(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneFiles(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneQuestions(ctx context.Context, age time.Duration, limit int) (int64, error)
+		PruneOutbox(ctx context.Context, age time.Duration, limit int) (int64, error)
+		PruneNewChats(ctx context.Context, age time.Duration, limit int) (int64, error)
 		NeverPaired(ctx context.Context, age time.Duration, after ownership.Cliente, limit int) ([]purge.Unpaired, error)
 		DeleteUnpaired(ctx context.Context, c ownership.Cliente, t ownership.Token) error
 		PruneCrashes(ctx context.Context, age time.Duration) (int64, error)
@@ -116,6 +119,9 @@ func (r *Retention) clean(ctx context.Context) error {
 		if _, err := r.batches(ctx, "events", r.Events, r.Store.PruneEvents); err != nil {
 			return err
 		}
+		if _, err := r.batches(ctx, "outbox_items", r.Events, r.Store.PruneOutbox); err != nil {
+			return err
+		}
 	}
 	// Dead letters of deleted events can't be redelivered, nor those of deleted webhooks.
 	if _, err := r.batches(ctx, "dead_letters", r.Events, r.Store.PruneDeadLetters); err != nil {
@@ -131,6 +137,9 @@ func (r *Retention) clean(ctx context.Context) error {
 		return err
 	}
 	if _, err := r.batches(ctx, "questions", eventlog.QuestionTTL, r.Store.PruneQuestions); err != nil {
+		return err
+	}
+	if _, err := r.batches(ctx, "new_chats", account.NewChatWindow, r.Store.PruneNewChats); err != nil {
 		return err
 	}
 	if _, err := r.batches(ctx, "texts", TextRetention, r.Store.PruneTexts); err != nil || r.Keep == 0 {

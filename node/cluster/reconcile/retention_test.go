@@ -31,6 +31,8 @@ type fakeStore struct {
 	deadLetters int64 // dead letters older than a week
 	devices     int64 // rows of logged-out devices
 	files       int64 // keys of files older than 35 days
+	outbox      int64 // outbox items that were finished over a week ago
+	newChats    int64 // chats that were started over a day ago
 	secrets     int64 // expired message secrets
 	err         error
 	calls       int
@@ -97,14 +99,26 @@ func (f *fakeStore) PruneDeadLetters(_ context.Context, age time.Duration, limit
 }
 
 func (f *fakeStore) PruneFiles(_ context.Context, age time.Duration, limit int) (int64, error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if age != 35*24*time.Hour {
-		return 0, nil
-	}
-	n := min(f.files, int64(limit))
-	f.files -= n
-	return n, nil
+	return f.prune(&f.files, age == 35*24*time.Hour, limit), nil
+}
+
+func (f *fakeStore) PruneOutbox(_ context.Context, age time.Duration, limit int) (int64, error) {
+	return f.prune(&f.outbox, age == 7*24*time.Hour, limit), nil
+}
+
+func (f *fakeStore) PruneNewChats(_ context.Context, age time.Duration, limit int) (int64, error) {
+	return f.prune(&f.newChats, age == 24*time.Hour, limit), nil
+}
+
+// prune deletes up to limit rows, if the caller has named their age.
+func (f *fakeStore) prune(rows *int64, isTheirAge bool, limit int) (n int64) {
+	f.with(func() {
+		if isTheirAge {
+			n = min(*rows, int64(limit))
+			*rows -= n
+		}
+	})
+	return n
 }
 
 func (f *fakeStore) PruneQuestions(context.Context, time.Duration, int) (int64, error) {
@@ -229,6 +243,18 @@ func TestOldFileKeysAreDeleted(t *testing.T) {
 		f.with(func() {
 			if f.files != 0 {
 				t.Errorf("%d old files left", f.files)
+			}
+		})
+	})
+}
+
+func TestFinishedOutboxItemsAndOldNewChatsAreDeleted(t *testing.T) {
+	withRetention(t, 0, func(t *testing.T, _ *livenesstest.Node, _ *Retention, f *fakeStore, _ func() string) {
+		f.with(func() { f.outbox, f.newChats = cleanBatch+1, cleanBatch+2 })
+		time.Sleep(cleanInterval + time.Second)
+		f.with(func() {
+			if f.outbox != 0 || f.newChats != 0 {
+				t.Errorf("%d outbox items and %d new chats left", f.outbox, f.newChats)
 			}
 		})
 	})

@@ -91,7 +91,7 @@ func (s *Store) cancel(ctx context.Context, q lockedQueue, ids []string) ([]stri
 	if err != nil || len(canceled) == 0 {
 		return nil, err
 	}
-	return canceled, cmp.Or(releaseFiles(ctx, s.db, q.cliente, canceled), reschedule(ctx, s.db, q))
+	return canceled, cmp.Or(releaseFiles(ctx, s.db, q.cliente, canceled), wake(ctx, s.db, q))
 }
 
 func queryIDs(ctx context.Context, db *database.Client, query string, args ...any) ([]string, error) {

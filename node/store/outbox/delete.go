@@ -38,7 +38,7 @@ func (q *Queue) EraseChats(ctx context.Context, jids []string) error {
 			if more = len(ids) == batchSize; err != nil || len(ids) == 0 {
 				return err
 			}
-			return cmp.Or(releaseFiles(ctx, db, q.cliente, ids), reschedule(ctx, db, locked))
+			return cmp.Or(releaseFiles(ctx, db, q.cliente, ids), wake(ctx, db, locked))
 		})
 		if err != nil {
 			return err

@@ -65,7 +65,6 @@ func (q *Queue) dueItems(ctx context.Context, now time.Time, held, withHeld bool
 			if d.OutboxItem, err = scanItem(row, &d.Phone, &d.APIKey, &d.Attempts, &message); err == nil {
 				d.Message, err = decodeMessage(message)
 			}
-			d.Held = held
 			return d, err
 		}).NewRowIter(rows, err).AsList()
 	})
@@ -118,13 +117,25 @@ func (q *Queue) transact(ctx context.Context, fn func(ctx context.Context) error
 // EndTurn stores the outcome of a turn. It ignores the result of an item that was canceled or deleted in the meantime.
 func (q *Queue) EndTurn(ctx context.Context, t account.OutboxTurn) error {
 	return q.guard.Transact(ctx, func(ctx context.Context) error {
-		_, err := q.guard.DB.Exec(ctx, `UPDATE outbox_queues SET paced_until = $2,
-			due_at = CASE WHEN $3::boolean THEN due_at WHEN version = $4 THEN $5 ELSE `+nowSQL+` END WHERE cliente = $1`,
-			q.cliente, database.Micros(t.PacedUntil), t.Blocked, t.Version, cmp.Or(database.Micros(t.DueAt), never))
+		var version, dueAt, now int64
+		err := q.guard.DB.QueryRow(ctx, "UPDATE outbox_queues SET paced_until = $2 WHERE cliente = $1 RETURNING version, due_at, "+nowSQL,
+			q.cliente, database.Micros(t.PacedUntil)).Scan(&version, &dueAt, &now)
 		if err != nil {
 			return err
 		}
-		return q.putResults(ctx, t.Results)
+		if err := q.putResults(ctx, t.Results); err != nil {
+			return err
+		}
+		switch {
+		case t.Blocked:
+			dueAt = min(dueAt, now)
+		case version != t.Version:
+			dueAt = now
+		default:
+			dueAt = max(now, cmp.Or(database.Micros(t.DueAt), never))
+		}
+		_, err = q.guard.DB.Exec(ctx, rescheduleSQL, q.cliente, dueAt, int64(never))
+		return err
 	})
 }
 
@@ -154,7 +165,7 @@ func (q *Queue) putResults(ctx context.Context, results []account.OutboxResult) 
 	}
 	if len(sent) > 0 {
 		if _, err := q.guard.DB.Exec(database.Typed(ctx), `UPDATE outbox_items SET state = 'sent', error_code = '', error_message = '', `+
-			setFinished+` WHERE cliente = $1::bigint AND id = ANY ($2::text[]) AND state = 'sending'`, q.cliente, sent); err != nil {
+			setFinished+` WHERE cliente = $1::bigint AND id = ANY ($2::text[]) AND state IN ('queued', 'sending')`, q.cliente, sent); err != nil {
 			return err
 		}
 	}

@@ -69,7 +69,7 @@ func (s *Store) Wake(ctx context.Context, c ownership.Cliente) error {
 		if err != nil || !found {
 			return err
 		}
-		return reschedule(ctx, s.db, q)
+		return wake(ctx, s.db, q)
 	})
 }
 
@@ -123,17 +123,9 @@ func lockQueue(ctx context.Context, db *database.Client, c ownership.Cliente) (q
 	return q, err == nil, err
 }
 
-// reschedule makes an outbox due when its first item is, or never if it has none. An outbox that remains overdue keeps its time, which
-// shows for how long it has been stuck.
-func reschedule(ctx context.Context, db *database.Client, q lockedQueue) error {
-	var first sql.NullInt64
-	if err := db.QueryRow(ctx, firstDueSQL, q.cliente).Scan(&first); err != nil {
-		return err
-	}
-	dueAt := int64(never)
-	if first.Valid {
-		dueAt = max(first.Int64, min(q.dueAt, q.now))
-	}
-	_, err := db.Exec(ctx, "UPDATE outbox_queues SET due_at = $2 WHERE cliente = $1", q.cliente, dueAt)
+// wake makes an outbox due as soon as it has work. An outbox that remains overdue keeps its time, which shows for how long it has been
+// stuck.
+func wake(ctx context.Context, db *database.Client, q lockedQueue) error {
+	_, err := db.Exec(ctx, rescheduleSQL, q.cliente, min(q.dueAt, q.now), int64(never))
 	return err
 }

@@ -18,10 +18,12 @@ import (
 	"session-manager/node/events/webhook"
 	"session-manager/node/lib/notify"
 	"session-manager/node/media/spool"
+	"session-manager/node/outbox"
 	"session-manager/node/ownership"
 	"session-manager/node/session"
 	"session-manager/node/store"
 	"session-manager/ring/gossip"
+	"session-manager/router/keys"
 	"session-manager/router/peer"
 )
 
@@ -38,6 +40,7 @@ type app struct {
 	disconnect func(peer string)
 	peerAuth   *peer.Authenticator
 	secrets    peer.Secrets
+	apiKeys    *keys.File // nil if the public port requires no key
 
 	store      *store.Store
 	localEtcd  *local.Authority // nil if the node uses an etcd server
@@ -61,6 +64,7 @@ type app struct {
 	dispatcher   *webhook.Dispatcher
 	webhooks     *webhook.Service
 	deliveryOnly deliveryOnlySet
+	outbox       *outbox.Scheduler
 
 	endpoints      []string          // etcd endpoints
 	binding        *liveness.Binding // binds etcd and the store to each other
@@ -86,6 +90,7 @@ func (a *app) assemble(ctx context.Context, public, peerAddress string) error {
 		return err
 	}
 	a.buildWebhooks()
+	a.buildOutbox()
 	a.buildOwnership(public, peerAddress)
 	a.buildPlacement()
 	return nil
@@ -97,7 +102,7 @@ func (a *app) startLoops() {
 	ctx, a.cancelLoops = context.WithCancel(a.rootCtx)
 	for _, loop := range []func(context.Context){
 		a.placement.Run, a.keeper.Run, a.leaser.Run, a.reconciler.Run, a.rebalancer.Run, a.retention.Run,
-		a.detector.Run, a.health.Run, a.handleReloads, a.dispatcher.Run, a.offline.Run, a.monitorWhatsApp,
+		a.detector.Run, a.health.Run, a.handleReloads, a.dispatcher.Run, a.outbox.Run, a.offline.Run, a.monitorWhatsApp,
 	} {
 		a.loops.Go(func() { loop(ctx) })
 	}

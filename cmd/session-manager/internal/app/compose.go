@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/cluster/claims"
@@ -15,6 +16,7 @@ import (
 	"session-manager/node/lib/tick"
 	"session-manager/node/ownership"
 	"session-manager/node/session"
+	"session-manager/node/store/outbox"
 	"session-manager/node/store/purge"
 	"session-manager/ring/gossip"
 	"session-manager/router/peer"
@@ -113,7 +115,7 @@ func (a *app) buildPlacement() {
 		Timing: o.Timing, Schedule: tick.Second(), Node: o.Name, Keeper: a.keeper, Placement: a.placement, Records: a.view,
 		Events: a.view.Events(), Store: a.store.Accounts, Grace: a.grace, Exits: a.detector, Changed: a.changed, Synced: a.view.Synced,
 		VerifyLease: a.leaser.VerifyLease, Recheck: a.leaser.Recheck, Publish: a.leaser.Publish, Log: o.Log,
-		Backlog:          func(ctx context.Context) ([]ownership.Cliente, error) { return a.store.Accounts.WithBacklog(ctx, 0) },
+		Backlog:          func(ctx context.Context) ([]ownership.Cliente, error) { return a.withBacklog(ctx, 0) },
 		MarkDeliveryOnly: a.deliveryOnly.add,
 		PendingDeletion:  a.store.Accounts.PendingDeletion, Metrics: moves,
 	}
@@ -123,7 +125,8 @@ func (a *app) buildPlacement() {
 	}
 	a.retention = &reconcile.Retention{
 		Node: o.Name, Keep: o.Retention, Events: o.EventsRetention,
-		Keeper: a.keeper, Placement: a.placement, Store: retentionStore{a.store.Pruner, a.store.Eraser}, Log: o.Log, Metrics: moves,
+		Keeper: a.keeper, Placement: a.placement, Store: retentionStore{a.store.Pruner, a.store.Eraser, a.store.Outbox},
+		Log: o.Log, Metrics: moves,
 		Owned: func(c ownership.Cliente) bool { _, ok := a.view.Owner(c); return ok },
 	}
 	a.offline = newOfflineCounter(a.registry, a.accounts, func() bool {
@@ -138,4 +141,10 @@ func (a *app) buildPlacement() {
 type retentionStore struct {
 	*purge.Pruner
 	*purge.Eraser
+	outbox *outbox.Store
+}
+
+// PruneOutbox deletes finished outbox items.
+func (s retentionStore) PruneOutbox(ctx context.Context, age time.Duration, limit int) (int64, error) {
+	return s.outbox.Prune(ctx, age, limit)
 }

@@ -7,6 +7,7 @@ import (
 	"session-manager/node/events"
 	"session-manager/node/events/webhook"
 	"session-manager/node/lib/netguard"
+	"session-manager/node/outbox"
 	"session-manager/node/ownership"
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
@@ -14,20 +15,27 @@ import (
 	"session-manager/router/admin"
 )
 
-// startSession starts event delivery for a newly acquired account, along with either a WhatsApp session or a
+// startSession starts event delivery and the outbox for a newly acquired account, along with either a WhatsApp session or a
 // deliveryOnlySession.
 func (a *app) startSession(hold *ownership.Hold) claims.Session {
-	feed, queue := a.feeds.Open(hold), a.dispatcher.Own(hold)
-	log := a.store.Account(hold, events.Listeners{feed, queue})
-	feed.Attach(log.Log)
-	queue.Attach(log.Log)
-	if !a.deliveryOnly.take(hold.Cliente()) {
-		return sessionWithDelivery{a.engine.Start(hold, sessionStore(log)), queue}
+	feed, queue, items := a.feeds.Open(hold), a.dispatcher.Own(hold), a.outbox.Own(hold)
+	stored := a.store.Account(hold, events.Listeners{feed, queue, items})
+	feed.Attach(stored.Log)
+	queue.Attach(stored.Log)
+	var s interface {
+		claims.Session
+		outbox.Session
 	}
-	return sessionWithDelivery{startDeliveryOnly(hold, guardedLog{log.Log, log.Guard}, func(ctx context.Context) (bool, error) {
-		backlog, err := a.store.Accounts.WithBacklog(ctx, hold.Cliente())
-		return len(backlog) > 0, err
-	}), queue}
+	if a.deliveryOnly.take(hold.Cliente()) {
+		s = startDeliveryOnly(hold, guardedLog{stored.Log, stored.Guard}, func(ctx context.Context) (bool, error) {
+			backlog, err := a.withBacklog(ctx, hold.Cliente())
+			return len(backlog) > 0, err
+		})
+	} else {
+		s = a.engine.Start(hold, sessionStore(stored))
+	}
+	items.Attach(outbox.Parts{Queue: stored.Outbox, Session: s, Settings: stored.Settings.Settings, PutEvent: stored.Log.Put})
+	return sessionWithDelivery{s, queue}
 }
 
 // sessionWithDelivery ties a session to its webhook queue. It is done only when the delivery progress has been saved,

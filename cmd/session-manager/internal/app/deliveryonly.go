@@ -9,9 +9,9 @@ import (
 	"session-manager/node/ownership"
 )
 
-// deliveryOnlySession stands in for the session of an account that is no longer paired but still has undelivered
-// webhook events, because only an owner can deliver them. It never connects to WhatsApp, and ends as soon as a request
-// needs a real session.
+// deliveryOnlySession stands in for the session of an account that is stopped or no longer paired, but has undelivered webhook events
+// or expired outbox items, which only an owner can handle. It never connects to WhatsApp, and ends as soon as a request needs a real
+// session.
 type deliveryOnlySession struct {
 	hold    *ownership.Hold
 	account deliveryOnlyStore
@@ -93,6 +93,9 @@ func (s *deliveryOnlySession) Paired() bool { return true }
 // Unpaired returns false, because the session never starts a pairing.
 func (s *deliveryOnlySession) Unpaired() bool { return false }
 func (s *deliveryOnlySession) Halted() bool   { return false }
+
+// Online returns false, so the outbox only expires items.
+func (s *deliveryOnlySession) Online() (phone string, ok bool) { return "", false }
 
 // HasOwnProxy returns false, because the session doesn't connect to WhatsApp.
 func (s *deliveryOnlySession) HasOwnProxy() bool { return false }

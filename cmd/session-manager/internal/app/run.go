@@ -146,7 +146,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	//  3. Build the components, waiting for their dependencies as needed.
 	a := &app{
 		opts: o, process: process, data: data, spool: mediaSpool, fds: fds, registry: registry, reason: reason,
-		disconnect: r.Disconnect, peerAuth: peerAuth, secrets: secrets}
+		disconnect: r.Disconnect, peerAuth: peerAuth, secrets: secrets, apiKeys: apiKeys}
 	err = a.assemble(running, publicAddress, peerAddress)
 	start := time.Now()
 	if err == nil {

@@ -32,6 +32,8 @@ func sessionStore(a *store.Account) session.Store {
 		Settings:    a.Settings,
 		Events:      a.Log,
 		ChatLimits:  a.Restrictions,
+		NewChats:    a.NewChats,
+		OptOuts:     a.OptOuts,
 		Forms:       a.NumberForms,
 		Timers:      a.Timers,
 		Files:       messages,

@@ -1,0 +1,168 @@
+package outbox
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"math/rand/v2"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/codes"
+)
+
+const (
+	// attemptTimeout limits one attempt. No caller is waiting, so a download or a conversion gets more time than in a direct send.
+	attemptTimeout = time.Minute
+	// minBackoff is the wait after the first temporary error. It doubles with each further one, up to maxBackoff.
+	minBackoff = time.Second
+	maxBackoff = 5 * time.Minute
+)
+
+// Errors for which an item fails without being sent.
+var (
+	errNumberChanged = errors.New("the account is linked to another number")
+	errKeyRevoked    = errors.New("the API key was revoked")
+)
+
+// attempt tries to send an item. The result is zero if the item is unchanged. proceed is false if the turn must send nothing else.
+func (t *turn) attempt(ctx context.Context, item *account.DueItem) (r account.OutboxResult, proceed bool) {
+	if t.scheduler.yieldToDirectSends(ctx) != nil {
+		return r, false
+	}
+	if now := t.now(); t.firstSlot(now).After(now) {
+		return r, false
+	}
+	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
+	defer cancel()
+	r, proceed = t.resultOf(item, t.deliver(ctx, item))
+	if proceed {
+		t.scheduler.metrics.count(r, t.now().Sub(item.SendAt))
+	}
+	return r, proceed
+}
+
+// deliver sends an item, unless it no longer may be sent.
+func (t *turn) deliver(ctx context.Context, item *account.DueItem) error {
+	switch phone, online := t.parts.Session.Online(); {
+	case !online:
+		return account.ErrNotReady
+	case item.Phone != "" && item.Phone != phone:
+		return errNumberChanged
+	}
+	if item.APIKey != "" && item.State == account.OutboxQueued {
+		if revoked, err := t.scheduler.cfg.IsRevoked(ctx, item.APIKey); err != nil {
+			return err
+		} else if revoked {
+			return errKeyRevoked
+		}
+	}
+	send := account.SendMessage{Message: item.Message}
+	send.Key, send.OutboxID = "outbox "+item.ID, item.ID // a caller's key can't contain a space
+	release, err := t.loadUploads(ctx, &send.Message)
+	if err != nil {
+		return err
+	}
+	defer release()
+	return t.parts.Session.Do(ctx, &send)
+}
+
+// loadUploads reads a message's uploaded files into memory. Unless it fails, the caller must call release when the message is sent.
+func (t *turn) loadUploads(ctx context.Context, m *account.Message) (release func(), err error) {
+	var size int64
+	for f := range m.Uploads() {
+		size += f.Size
+	}
+	if size == 0 { // even an empty request would wait behind those for files
+		return func() {}, nil
+	}
+	size = min(size, maxFileMemory)
+	if t.scheduler.fileMemory.Acquire(ctx, size) != nil {
+		return nil, account.ErrMediaBusy
+	}
+	release = func() { t.scheduler.fileMemory.Release(size) }
+	for f := range m.Uploads() {
+		content, err := t.parts.Queue.File(ctx, f.SHA256)
+		if err != nil {
+			release()
+			return nil, err
+		}
+		f.Content = bytes.NewReader(content)
+	}
+	return release, nil
+}
+
+// resultOf decides what the error of an attempt means for the item and for the account's pace. Its results are those of attempt.
+func (t *turn) resultOf(item *account.DueItem, err error) (r account.OutboxResult, proceed bool) {
+	// The pace doesn't apply after these errors, because WhatsApp hasn't seen the attempt.
+	newChat, isNewChat := errors.AsType[*account.NewChatError](err)
+	paced, isPaced := errors.AsType[*account.PacedError](err)
+	switch {
+	case isPaced:
+		t.pause(paced.Remaining)
+		return r, false
+	case isNewChat:
+		return account.OutboxResult{
+			ID: item.ID, RetryAt: t.now().Add(minBackoff), WaitingFor: newChat.Reason, Attempts: item.Attempts, Held: true, Error: item.Error,
+		}, true
+	case errors.Is(err, account.ErrOutboxItemGone):
+		// The rest of the batch may be canceled too. The backoff matters only if the item turns out to be still queued.
+		return t.postponed(item, account.SendFailure{}), false
+	case errors.Is(err, errNumberChanged):
+		return failed(&item.OutboxItem, codes.OutboxNumberChanged, codes.OutboxNumberChanged.Text), true
+	case errors.Is(err, errKeyRevoked):
+		return failed(&item.OutboxItem, codes.OutboxKeyRevoked, codes.OutboxKeyRevoked.Text), true
+	case errors.Is(err, account.ErrOptedOut):
+		return failed(&item.OutboxItem, codes.RecipientOptedOut, codes.RecipientOptedOut.Text), true
+	}
+
+	rules := t.parts.Settings().Rules
+	pace := rules.OutboxPace()
+	t.pause(pace + time.Duration(rand.Float64()*float64(pace)/2))
+	if err == nil {
+		return account.OutboxResult{ID: item.ID, State: account.OutboxSent}, true
+	}
+	f, isOwner := t.scheduler.cfg.Describe(err)
+	switch {
+	case !isOwner, errors.Is(err, account.ErrNotReady), errors.Is(err, account.ErrStoreUnavailable), errors.Is(err, context.Canceled):
+		t.pause(minBackoff) // any other item would fail too
+		return r, false
+	case !f.Temporary:
+		return failed(&item.OutboxItem, f.Code, f.Message), true
+	}
+	r = t.postponed(item, f)
+	switch f.Code {
+	case codes.ReachoutLocked: // WhatsApp may lift the lock early, so the item is held instead of waiting for its end
+		r.WaitingFor, r.Held, r.RetryAt = account.WaitRestriction, true, t.now().Add(backoff(item.Attempts))
+	case codes.WhatsAppLimited:
+		r.WaitingFor = account.WaitRestriction
+		t.pause(minBackoff)
+	}
+	return r, true
+}
+
+// pause keeps the account from sending its next item for some time.
+func (t *turn) pause(d time.Duration) { t.pacedUntil = latest(t.pacedUntil, t.now().Add(d)) }
+
+// postponed returns the result of a temporary failure.
+func (t *turn) postponed(item *account.DueItem, f account.SendFailure) account.OutboxResult {
+	r := account.OutboxResult{
+		ID: item.ID, RetryAt: t.now().Add(max(backoff(item.Attempts), f.RetryAfter)), WaitingFor: account.WaitRetry, Attempts: item.Attempts + 1,
+	}
+	if f.Code != nil {
+		r.Error = account.ErrorInfo{Code: f.Code.Name, Message: f.Message}
+	}
+	return r
+}
+
+// backoff returns the wait before the next attempt, given the number of failed attempts before the current one.
+func backoff(attempts int) time.Duration { return min(minBackoff<<min(attempts, 16), maxBackoff) }
+
+// failed returns the result of an item that won't be tried again. If an earlier attempt has reserved its send, the message may have
+// arrived whatever the cause.
+func failed(item *account.OutboxItem, code *codes.Code, cause string) account.OutboxResult {
+	if item.State == account.OutboxSending {
+		code, cause = codes.OutcomeUnknown, "An earlier attempt may have delivered the message. "+cause
+	}
+	return account.OutboxResult{ID: item.ID, State: account.OutboxFailed, Error: account.ErrorInfo{Code: code.Name, Message: cause}}
+}

@@ -1,0 +1,216 @@
+package outbox
+
+import (
+	"context"
+	"math"
+	"slices"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/codes"
+	"session-manager/node/payload"
+)
+
+const (
+	// batchSize is the number of items that a turn reads for each of its steps.
+	batchSize = 32
+	// turnTime is the time after which a turn starts no more sends. Callers see the results only when the turn ends, and other accounts
+	// may be waiting for theirs.
+	turnTime = 250 * time.Millisecond
+	// noTurn is the wait of an outbox that only a poll can give another turn.
+	noTurn = time.Duration(math.MaxInt64)
+)
+
+// turn is one round of work on an outbox. Its times are by the database's clock.
+type turn struct {
+	*Account
+	status  account.OutboxStatus
+	started time.Time // status.Now by this node's clock
+
+	results    []account.OutboxResult
+	pacedUntil time.Time
+	next       time.Time // when an item may be ready to send, ignoring the pace and the sending hours; zero if none is expected
+	blocked    bool      // items are due, but the account is offline
+}
+
+// takeTurn runs a turn, and returns the time until the next one.
+func (a *Account) takeTurn(ctx context.Context) (wait time.Duration, err error) {
+	a.holdsNone.Store(false)
+	writers := a.takeWriters()
+	status, err := a.parts.Queue.Status(ctx)
+	if err != nil {
+		return 0, err
+	}
+	if status.Version == 0 {
+		a.holdsNone.Store(true)
+		return noTurn, nil
+	}
+	t := &turn{Account: a, status: status, started: time.Now(), pacedUntil: status.PacedUntil, next: status.NextAttempt}
+	if status.HasHeld && len(writers) > 0 {
+		if err := a.parts.Queue.Release(ctx, writers); err != nil {
+			return 0, err
+		}
+	}
+	for _, step := range []func(context.Context) error{t.report, t.expire, t.send} {
+		if err := step(ctx); err != nil {
+			return 0, err
+		}
+	}
+	return t.end(ctx)
+}
+
+// now returns the current time by the database's clock. It errs on the early side, so that nothing is sent before its time.
+func (t *turn) now() time.Time { return t.status.Now.Add(time.Since(t.started)) }
+
+// expect records that an item may be ready to send at a time.
+func (t *turn) expect(at time.Time) { t.next = earliest(t.next, at) }
+
+// earliest returns the earlier of two times, of which the zero time means never.
+func earliest(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
+func latest(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
+
+// report stores the events of failed and expired items. That is a step of its own, so that a crash can't lose an event, and so that items
+// can fail without an owner when a backup is restored.
+func (t *turn) report(ctx context.Context) error {
+	if !t.status.HasUnreported {
+		return nil
+	}
+	items, err := t.parts.Queue.Unreported(ctx, batchSize)
+	if err != nil {
+		return err
+	}
+	var ids []string
+	for _, item := range items {
+		if err := t.parts.PutEvent(ctx, account.EventOutboxFailed, item.FinishedAt, payload.OutboxFailed(&item)); err != nil {
+			return err
+		}
+		ids = append(ids, item.ID)
+	}
+	t.status.HasUnreported = len(items) == batchSize
+	return t.parts.Queue.MarkReported(ctx, ids)
+}
+
+// expire ends the items whose deadline has passed.
+func (t *turn) expire(ctx context.Context) error {
+	if deadline := t.status.NextDeadline; deadline.IsZero() || deadline.After(t.status.Now) {
+		return nil
+	}
+	items, err := t.parts.Queue.Overdue(ctx, t.status.Now, batchSize)
+	for _, item := range items {
+		r := failed(&item, codes.OutboxExpired, codes.OutboxExpired.Text)
+		if item.State == account.OutboxQueued {
+			r.State = account.OutboxExpired
+		}
+		if item.Error.Message != "" {
+			r.Error.Message += ". The last error was: " + item.Error.Message
+		}
+		t.results = append(t.results, r)
+		t.scheduler.metrics.expired.Inc()
+	}
+	return err
+}
+
+// send sends due items for as long as the pace, the sending hours and turnTime allow.
+func (t *turn) send(ctx context.Context) error {
+	if _, online := t.parts.Session.Online(); !online {
+		items, err := t.parts.Queue.DueItems(ctx, t.status.Now, t.status.HasHeld, 1)
+		t.blocked = len(items) > 0
+		return err
+	}
+	if now := t.now(); t.firstSlot(now).After(now) {
+		t.expect(now)
+		return nil
+	}
+	items, err := t.dueItems(ctx)
+	if err != nil {
+		return err
+	}
+	if len(items) == batchSize {
+		t.expect(t.status.Now)
+	}
+	var postponed []string // chats
+	for i := range items {
+		item := &items[i]
+		if slices.Contains(postponed, item.Chat) {
+			continue
+		}
+		if i > 0 && (time.Since(t.started) >= turnTime || t.pacedUntil.After(t.now())) {
+			t.expect(t.status.Now)
+			break
+		}
+		r, proceed := t.attempt(ctx, item)
+		if r.ID != "" {
+			t.results = append(t.results, r)
+		}
+		if !proceed {
+			t.expect(t.status.Now)
+			break
+		}
+		if r.State == "" {
+			postponed = append(postponed, item.Chat)
+			t.expect(r.RetryAt)
+		}
+	}
+	return nil
+}
+
+// firstSlot returns the first time from the given one at which the pace and the sending hours allow a message.
+func (t *turn) firstSlot(from time.Time) time.Time {
+	return t.parts.Settings().Rules.Hours.NextOpen(latest(from, t.pacedUntil))
+}
+
+// dueItems returns the items to send. Held items are among them only if the account may start chats.
+func (t *turn) dueItems(ctx context.Context) ([]account.DueItem, error) {
+	withHeld := false
+	if t.status.HasHeld {
+		var next account.NextNewChat
+		if err := t.parts.Session.Do(ctx, &next); err != nil {
+			return nil, err
+		}
+		if withHeld = next.At.IsZero(); !withHeld {
+			t.expect(t.now().Add(time.Until(next.At)))
+		}
+	}
+	return t.parts.Queue.DueItems(ctx, t.status.Now, withHeld, batchSize)
+}
+
+// end stores the results, and returns the time until the next turn.
+func (t *turn) end(ctx context.Context) (wait time.Duration, err error) {
+	dueAt := t.status.NextDeadline
+	if !t.next.IsZero() {
+		dueAt = earliest(dueAt, t.firstSlot(latest(t.next, t.now())))
+	}
+	if t.status.HasUnreported || slices.ContainsFunc(t.results, needsReport) {
+		dueAt = t.now()
+	}
+	err = t.parts.Queue.EndTurn(ctx, account.OutboxTurn{
+		Results: t.results, PacedUntil: t.pacedUntil, DueAt: dueAt, Version: t.status.Version, Blocked: t.blocked,
+	})
+	if err != nil {
+		return 0, err
+	}
+	t.holdsNone.Store(!t.status.HasHeld && !slices.ContainsFunc(t.results, func(r account.OutboxResult) bool { return r.Held }))
+	if dueAt.IsZero() {
+		return noTurn, nil
+	}
+	wait = dueAt.Sub(t.now())
+	if t.blocked {
+		t.park(parking{t.status.Version, time.Now().Add(wait)})
+	}
+	return wait, nil
+}
+
+func needsReport(r account.OutboxResult) bool {
+	return r.State == account.OutboxFailed || r.State == account.OutboxExpired
+}

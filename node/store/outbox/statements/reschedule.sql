@@ -1,0 +1,11 @@
+-- Makes the outbox of account $1 due at time $2, or later if it has no work until then. Without any work, it is due at $3.
+--
+-- An outbox must not be due without work, because an account without an owner would then count as stuck.
+UPDATE outbox_queues SET due_at = COALESCE((
+	SELECT CASE WHEN MIN(at) <= $2::bigint THEN $2::bigint ELSE MIN(at) END FROM (
+		SELECT MIN(send_at) AS at FROM outbox_items WHERE cliente = $1 AND finished_at = 0 AND held = false
+		UNION ALL SELECT 0 WHERE EXISTS (SELECT 1 FROM outbox_items WHERE cliente = $1 AND finished_at = 0 AND held = true)
+		UNION ALL SELECT 0 WHERE EXISTS (SELECT 1 FROM outbox_items WHERE cliente = $1 AND unreported)
+	) AS times
+), $3::bigint)
+WHERE cliente = $1
