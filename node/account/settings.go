@@ -101,6 +101,9 @@ func (s *Settings) Check() error {
 	if s.SendPace < 0 || s.SendPace > int(MaxSendPace.Milliseconds()) {
 		return fmt.Errorf("%w: send_pace_ms must be between 0 and %d", ErrInvalidSetting, MaxSendPace.Milliseconds())
 	}
+	if err := s.Rules.check(); err != nil {
+		return err
+	}
 	switch s.History {
 	case "", HistoryNone, HistoryRecent:
 		return nil

@@ -12,6 +12,8 @@ func TestSettingsAreChecked(t *testing.T) {
 		{Proxy: "http://u:p%40ss@proxy.example:3128/"}, {DeviceName: strings.Repeat("ñ", 50)},
 		{SendPace: 3_600_000},
 		{History: HistoryNone},
+		{Rules: SendingRules{OutboxPaceMillis: new(3_600_000), NewChatsPerDay: 100_000, OptOutReply: strings.Repeat("ñ", 4096)}},
+		{Rules: SendingRules{OptOutKeywords: "stop\n👎", OptInKeywords: "start\n👍"}},
 	} {
 		if err := good.Check(); err != nil {
 			t.Errorf("%+v: %v", good, err)
@@ -21,6 +23,10 @@ func TestSettingsAreChecked(t *testing.T) {
 		{Proxy: "10.0.0.1:1080"}, {Proxy: "https://h:1"}, {Proxy: "socks5://h"}, {Proxy: "socks5://:1080"}, {Proxy: "http://h:1/path"},
 		{Proxy: "http://u:s3cret@h:99999"}, {DeviceName: strings.Repeat("a", 51)}, {DeviceName: "a\nb"},
 		{SendPace: -1}, {SendPace: 3_600_001}, {History: "all"},
+		{Rules: SendingRules{Hours: SendingHours{From: "09:00"}}},
+		{Rules: SendingRules{Hours: SendingHours{From: "09:00", To: "10:00", Timezone: "UTC", Days: 1 << 7}}},
+		{Rules: SendingRules{OptOutKeywords: "stop\n"}}, {Rules: SendingRules{OptInKeywords: "\n"}},
+		{Rules: SendingRules{OptOutKeywords: "opt out", OptInKeywords: "optout"}},
 	} {
 		if err := bad.Check(); !errors.Is(err, ErrInvalidSetting) || strings.Contains(err.Error(), "s3cret") {
 			t.Errorf("%+v: %v", bad, err)

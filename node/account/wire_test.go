@@ -37,6 +37,7 @@ func TestJSONEncodingsAreStable(t *testing.T) {
 		"reupload":       &Reupload{},          // sent to the owner
 		"snapshot":       &Snapshot{},          // stored
 		"settings":       &Settings{},          // stored
+		"sending-rules":  &SendingRules{},      // stored
 		"webhook":        &Webhook{},           // stored
 		"audit-entry":    &AuditEntry{},        // stored
 		"process":        &ownership.Process{}, // sent to the crash watcher

@@ -52,8 +52,9 @@ func Settings(set account.Settings) call.Response {
 		History     string  `json:"history"`
 		Label       *string `json:"label"`
 		Previews    bool    `json:"link_previews"`
+		rulesBody
 	}{rest.OrNull(account.RedactProxy(set.Proxy)), rest.OrNull(set.DeviceName), set.RejectCalls, set.RejectCallsText, set.MarkRead,
-		set.SendPace, account.HistoryNone, rest.OrNull(set.Label), set.LinkPreviews}
+		set.SendPace, account.HistoryNone, rest.OrNull(set.Label), set.LinkPreviews, showRules(&set.Rules)}
 	if set.History != "" {
 		body.History = set.History
 	}
@@ -62,7 +63,8 @@ func Settings(set account.Settings) call.Response {
 
 // ErrInvalidSettings means that a request to change settings has an unknown field.
 var ErrInvalidSettings = fmt.Errorf("%w: the body is a JSON object of proxy, device_name, reject_calls, reject_calls_text, mark_read, "+
-	"send_pace_ms, history, label, link_previews", account.ErrInvalidSetting)
+	"send_pace_ms, history, label, link_previews, outbox_pace_ms, sending_hours, new_chats_per_day, opt_out_keywords, "+
+	"opt_in_keywords, opt_out_reply", account.ErrInvalidSetting)
 
 // ParseSettings parses a patch of an account's settings. null restores a default, and absent fields are unchanged.
 // Sending back the masked proxy URL keeps its password.
@@ -79,6 +81,12 @@ func ParseSettings(body []byte) (func(*account.Settings) error, error) {
 			"label": &set.Label, "link_previews": &set.LinkPreviews,
 		}
 		for name, value := range in {
+			if setRule := ruleSetters[name]; setRule != nil {
+				if err := setRule(&set.Rules, name, value); err != nil {
+					return err
+				}
+				continue
+			}
 			field, known := fields[name]
 			if !known {
 				return fmt.Errorf("%w: unknown field %q", ErrInvalidSettings, name)
@@ -146,7 +154,16 @@ func (h *Handler) ChangeSettings(ctx context.Context, req *call.Request) call.Re
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}
-	return h.UpdateSettings(ctx, req, change, Settings)
+	resp := h.UpdateSettings(ctx, req, change, Settings)
+	// Waiting items are scheduled by the old rules. The request counts rather than the difference that it made, so that a caller can
+	// repeat it after a failure.
+	if resp.Status == http.StatusOK && namesRule(req.Body) {
+		if err := h.WakeOutbox(ctx, req.Cliente); err != nil {
+			h.Log.Warn("waking the outbox failed", "cliente", req.Cliente, "err", err, "request_id", req.RequestID)
+			return req.Reject(codes.SettingsNotApplied)
+		}
+	}
+	return resp
 }
 
 // UpdateSettings stores a change, makes the account's owner reload the settings, and renders them with show.
