@@ -61,11 +61,12 @@ func (b *backlog) add(ev *deferredEvent) {
 // load adds a stored event to the deferred lane. The event keeps its schedule only while the webhook is known to fail.
 func (b *backlog) load(letter account.DeadLetter, h *hook) {
 	d, now := b.owner.dispatcher, time.Now()
-	ev := &deferredEvent{DeadLetter: letter, added: now, due: now}
+	start := b.retryStart(now)
+	ev := &deferredEvent{DeadLetter: letter, added: now, due: start}
 	if ev.Attempts > 0 {
-		ev.due = later(ev.scheduled(b, h), now)
+		ev.due = later(ev.scheduled(b, h), start)
 		if d.failing[h.ID].since.IsZero() {
-			ev.retryEarly(now, d.timing)
+			ev.retryEarly(start, d.timing)
 		}
 	}
 	b.add(ev)

@@ -17,6 +17,12 @@ func (b *backlog) stall() {
 	b.endpoint.stalled[b] = struct{}{}
 }
 
+// retryStart returns when the deferred lane may begin to retry events ahead of their schedule. Before that time, they would overtake the
+// event that failed last. Events that are due sooner must all get this same time, so that they are sent in sequence order.
+func (b *backlog) retryStart(now time.Time) time.Time {
+	return later(now, b.lastFailure.Add(deferredRetry))
+}
+
 // resume retries the deferred events of a webhook ahead of their schedule. accepted is true if the endpoint has just
 // accepted an event, which puts the blame on the events that began to fail shortly before. The caller must hold mu.
 func (d *Dispatcher) resume(webhook string, accepted bool) {
@@ -27,9 +33,10 @@ func (d *Dispatcher) resume(webhook string, accepted bool) {
 	now, stalled := time.Now(), e.stalled
 	e.stalled = nil
 	for b := range stalled {
-		start := later(now, b.lastFailure.Add(deferredRetry)) // otherwise the others would overtake the event that failed last
+		start := b.retryStart(now)
 		for _, ev := range b.deferred {
 			if !ev.blamed.IsZero() {
+				ev.due = later(ev.due, start) // the event keeps its schedule, but must not overtake older ones that wait for start
 				continue
 			}
 			ev.retryEarly(start, d.timing)
