@@ -1,0 +1,205 @@
+package outbox
+
+import (
+	"fmt"
+	"runtime"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"session-manager/node/account"
+)
+
+func TestItemIsSentAtItsTimeByTheDatabasesClock(t *testing.T) {
+	for _, skew := range []time.Duration{0, time.Minute, -time.Minute} {
+		withAccount(t, func(t *testing.T, a *fakeAccount) {
+			a.queue.with(func() { a.queue.skew = skew })
+			const delay = time.Hour + 123*time.Millisecond
+			start, id := time.Now(), a.add("a1", delay)
+			time.Sleep(2 * time.Hour)
+			a.wantDelivered("a1")
+			if d := a.deliveries()[0]; d.at.Sub(start) != delay || d.OutboxID != id || d.Key != "outbox "+id {
+				t.Errorf("skew %v: sent after %v as %q with the key %q", skew, d.at.Sub(start), d.OutboxID, d.Key)
+			}
+			if state, turns := a.item(id).State, a.turns(); state != account.OutboxSent || turns != 1 {
+				t.Errorf("skew %v: the item is %s after %d turns, want sent after 1", skew, state, turns)
+			}
+		})
+	}
+}
+
+func TestItemsLeaveInTheOrderOfSendAtAndThenOfAcceptance(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		a.add("a4", time.Minute)
+		a.add("a2", 0)
+		a.add("a3", 0)
+		a.add("a1", -time.Minute)
+		time.Sleep(2 * pollInterval)
+		a.wantDelivered("a1 a2 a3")
+		time.Sleep(time.Minute)
+		a.wantDelivered("a1 a2 a3 a4")
+	})
+}
+
+func TestBacklogDrainsWithoutWaitingForPolls(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		for n := range 10 * batchSize {
+			a.add(fmt.Sprint("a", n), time.Second)
+		}
+		time.Sleep(time.Second + time.Millisecond)
+		if n := len(a.deliveries()); n != 10*batchSize {
+			t.Errorf("%d items were sent, want all", n)
+		}
+	})
+}
+
+func TestDefaultPaceHasJitterAndSurvivesAFailover(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		a.set(func() { a.settings.Rules.OutboxPaceMillis = nil })
+		for n := range 50 {
+			a.add(fmt.Sprint("a", n), 0)
+		}
+		for range 250 {
+			time.Sleep(time.Second + time.Microsecond)
+			a.own()
+		}
+		sent, gaps := a.deliveries(), make(map[time.Duration]bool)
+		for n := 1; n < len(sent); n++ {
+			gap := sent[n].at.Sub(sent[n-1].at)
+			if gaps[gap] = true; gap < 3*time.Second || gap > 4500*time.Millisecond+pollInterval {
+				t.Errorf("item %d followed after %v", n, gap)
+			}
+		}
+		if len(sent) != 50 || len(gaps) < 10 {
+			t.Errorf("%d items were sent with %d different gaps", len(sent), len(gaps))
+		}
+	})
+}
+
+func TestSendPaceDelaysTheOutboxWithoutCountingAsAFailure(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		slot := time.Now().Add(10 * time.Second)
+		a.set(func() {
+			a.before = func(*account.Message) error {
+				if wait := time.Until(slot); wait > 0 {
+					return &account.PacedError{Remaining: wait}
+				}
+				return nil
+			}
+		})
+		a.add("a1", 0)
+		a.add("b1", 0)
+		time.Sleep(time.Minute)
+		a.wantDelivered("a1 b1")
+		if tried := a.attempts(); len(tried) != 3 || !tried[1].at.Equal(slot) {
+			t.Errorf("%d attempts, the second at %v; want 3, the second at %v", len(tried), tried[1].at, slot)
+		}
+	})
+}
+
+// The fake clock starts on Saturday, 1 January 2000. Sydney left daylight saving time on 26 March.
+func TestSendingHoursFollowDaylightSavingTime(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		zone, err := time.LoadLocation("Australia/Sydney")
+		if err != nil {
+			t.Fatal(err)
+		}
+		evening := time.Date(2000, time.March, 25, 19, 59, 59, 0, zone)
+		a.queue.with(func() { a.queue.skew = time.Until(evening) - time.Second })
+		a.set(func() {
+			a.settings.Rules = account.SendingRules{Hours: account.SendingHours{From: "09:00", To: "20:00", Timezone: zone.String()}}
+		})
+		a.add("a1", time.Second)
+		a.add("a2", time.Second)
+		time.Sleep(15 * time.Hour)
+		a.wantDelivered("a1 a2")
+		sent := a.deliveries()
+		if night := sent[1].at.Sub(sent[0].at); night != 14*time.Hour+time.Second {
+			t.Errorf("the night lasted %v, want 13 hours and the repeated one", night)
+		}
+		if turns := a.turns(); turns != 2 {
+			t.Errorf("%d turns, want none during the night", turns)
+		}
+	})
+}
+
+func TestWakeAppliesNewSendingHours(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		a.set(func() { a.settings.Rules.Hours = account.SendingHours{From: "09:00", To: "20:00", Timezone: "UTC"} })
+		a.add("a1", 0)
+		short := a.add("b1", 0, expiresAfter(time.Minute))
+		time.Sleep(time.Hour)
+		a.wantDelivered("")
+		a.wantFailed(short, account.OutboxExpired, "OUTBOX_EXPIRED")
+		a.set(func() { a.settings.Rules.Hours = account.SendingHours{} })
+		a.queue.change(func() {})
+		time.Sleep(2 * pollInterval)
+		a.wantDelivered("a1")
+	})
+}
+
+func TestOfflineAccountCountsAsStuckAndTakesNoTurns(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		a.set(func() { a.phone = "" })
+		a.add("a1", 0)
+		short := a.add("b1", 0, expiresAfter(time.Minute))
+		time.Sleep(stuckAfter - time.Second)
+		a.wantFailed(short, account.OutboxExpired, "OUTBOX_EXPIRED")
+		before, turns := a.fx.stuck(), a.turns()
+		time.Sleep(time.Hour)
+		if after := a.fx.stuck(); before != 0 || after != 1 || a.turns() != turns {
+			t.Errorf("the gauge went from %v to %v, during %d turns", before, after, a.turns()-turns)
+		}
+		a.set(func() { a.phone = ownPhone })
+		time.Sleep(3 * pollInterval)
+		a.wantDelivered("a1")
+		if n := a.fx.stuck(); n != 0 {
+			t.Errorf("%v accounts still count as stuck", n)
+		}
+	})
+}
+
+func TestOutboxYieldsToDirectSends(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		perSecond := yieldRate * runtime.GOMAXPROCS(0)
+		for n := range 10 * perSecond {
+			a.add(fmt.Sprint("a", n), time.Second)
+		}
+		time.Sleep(time.Second - time.Millisecond)
+		a.set(func() { a.fx.lastDirect = time.Now() })
+		time.Sleep(time.Second)
+		if n := len(a.deliveries()); n != perSecond {
+			t.Errorf("%d items were sent in the second after a direct send, want %d", n, perSecond)
+		}
+		time.Sleep(yieldWindow)
+		if n := len(a.deliveries()); n != 10*perSecond {
+			t.Errorf("%d items were sent after direct sends had stopped, want all", n)
+		}
+	})
+}
+
+func TestLongBacklogsDontStarveAnotherAccount(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		var inFlight, peak atomic.Int64
+		for range 2 * maxTurns {
+			busy := a.fx.addAccount()
+			busy.set(func() {
+				busy.after = func(*account.Message) error {
+					peak.Store(max(peak.Load(), inFlight.Add(1)))
+					defer inFlight.Add(-1)
+					time.Sleep(100 * time.Millisecond)
+					return nil
+				}
+			})
+			for range 40 {
+				busy.add("a", 0)
+			}
+		}
+		a.add("a1", time.Second)
+		time.Sleep(time.Second + 3*turnTime)
+		a.wantDelivered("a1")
+		if n := peak.Load(); n != maxTurns {
+			t.Errorf("%d accounts sent at a time, want %d", n, maxTurns)
+		}
+	})
+}
