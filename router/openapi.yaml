@@ -24,9 +24,10 @@ tags:
   - {name: accounts, description: "List, start, stop, configure and delete accounts."}
   - {name: linking, description: "Link an account to a phone with a QR code, a pairing code or a passkey."}
   - {name: messages, description: "Send, edit, delete, forward and pin messages, vote in polls, and download files."}
+  - {name: outbox, description: "Queue and schedule messages, which the account then sends at a steady pace."}
   - {name: chats, description: "Read stored chats, and manage read receipts, typing, presence and calls."}
   - {name: groups, description: "Manage groups, their members and their invite links."}
-  - {name: contacts, description: "Look up phone numbers, profiles and LIDs, and block people."}
+  - {name: contacts, description: "Look up phone numbers, profiles and LIDs, block people, and manage the opt-out list."}
   - {name: events, description: Receive events as a stream.}
   - {name: webhooks, description: Receive events as signed HTTP requests.}
   - {name: authentication, description: Inspect your API key.}
@@ -332,6 +333,12 @@ paths:
                 mark_read: false
                 send_pace_ms: 0
                 history: "none"
+                outbox_pace_ms: 3000
+                sending_hours: null
+                new_chats_per_day: null
+                opt_out_keywords: []
+                opt_in_keywords: []
+                opt_out_reply: ""
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -369,6 +376,12 @@ paths:
                 mark_read: false
                 send_pace_ms: 0
                 history: "none"
+                outbox_pace_ms: 3000
+                sending_hours: null
+                new_chats_per_day: null
+                opt_out_keywords: []
+                opt_in_keywords: []
+                opt_out_reply: ""
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -377,6 +390,40 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /session/limits:
+    get:
+      operationId: getLimits
+      tags: [accounts]
+      summary: Get sending limits
+      description: |-
+        Returns what limits the account's messages: its pace, its use of `new_chats_per_day`, and WhatsApp's own quota and lock on new
+        chats. The node asks WhatsApp at most once an hour, and only while the account is `READY`.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+      responses:
+        "200":
+          description: The limits.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SendingLimits"}
+              example:
+                send_pace_ms: 0
+                outbox_pace_ms: 3000
+                new_chats: {allowed: 50, used: 12, next_at: null, paused_until: null}
+                quota: {total: null, used: 0, status: "NONE", cycle_ends_at: null}
+                lock: {active: false, type: null, until: null}
+                checked_at: "2026-12-26T18:30:00.000Z"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /presence:
     post:
       operationId: showPresence
@@ -672,7 +719,8 @@ paths:
       summary: Send a message
       description: |-
         Sends a text, file, album, location, contact card or poll, and responds once WhatsApp has accepted it. To upload files, use
-        `multipart/form-data`. Set `Idempotency-Key` so that a retry can't send the message twice.
+        `multipart/form-data`. Set `Idempotency-Key` so that a retry can't send the message twice. To send later, or to many people, use
+        `POST /outbox`.
 
         A node with ffmpeg converts files that phones can't play. Without ffmpeg, such files get 415. GPS positions and other private
         metadata are removed from photos and videos. Documents are never changed.
@@ -735,15 +783,233 @@ paths:
             application/json: {schema: {$ref: "#/components/schemas/SendResult"}, example: {ok: true, message_id: "3EB09540FEE38DA13CD458"}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
-        "403": {$ref: "#/components/responses/Forbidden"}
+        "403": {$ref: "#/components/responses/SendForbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "422": {$ref: "#/components/responses/Rejected"}
         "424": {$ref: "#/components/responses/DownloadFailed"}
-        "429": {$ref: "#/components/responses/RateLimited"}
+        "429": {$ref: "#/components/responses/SendLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /outbox:
+    post:
+      operationId: addOutboxItem
+      tags: [outbox]
+      summary: Queue a message
+      description: |-
+        Stores a message, which the account sends at `send_at` or as soon after as its pace, sending hours and limits allow. The body is
+        that of `POST /send`, plus `send_at`, `expires_at` and `tag`. The account must exist, but it can be offline or stopped.
+
+        Uploaded files can have 16 MiB per item. A file given by URL is downloaded when the message is sent.
+
+        If you repeat the request with the same `Idempotency-Key`, you get the item in its current state. These keys are separate from those
+        of `POST /send`, and last as long as the item.
+
+        The `message.sent` event of an item has its ID in `outbox_id`. An `outbox.failed` event reports an item that failed or expired.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/OutboxRequest"}
+            examples:
+              now: {summary: As soon as possible, value: {to: "5491100000001", message: Your order is ready.}}
+              later:
+                summary: At a given time
+                value:
+                  to: "5491100000001"
+                  message: "Your appointment is today at 15:00."
+                  send_at: "2026-12-27T09:00:00-03:00"
+                  tag: "reminders-12-27"
+              file:
+                summary: File from a URL
+                value: {to: "5491100000001", type: document, file: {url: "https://app.example/invoice.pdf"}, tag: invoices}
+          multipart/form-data: {schema: {$ref: "#/components/schemas/OutboxFileForm"}}
+      responses:
+        "202":
+          description: The item is stored.
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+            X-Ignored-Fields: {$ref: "#/components/headers/IgnoredFields"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/OutboxItem"}
+              example:
+                id: "out_51_65ae1f0c3b2d4"
+                state: "queued"
+                to: "5491100000001"
+                tag: "reminders-12-27"
+                created_at: "2026-12-26T18:30:00.000Z"
+                send_at: "2026-12-27T12:00:00.000Z"
+                expires_at: "2026-12-28T12:00:00.000Z"
+                waiting_for: "send_at"
+                message_id: null
+                error: null
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/SendForbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/OutboxLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+    get:
+      operationId: listOutboxItems
+      tags: [outbox]
+      summary: List outbox items
+      description: |-
+        Returns the account's items, oldest first. Finished items are kept as long as events, which is 7 days by default.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {name: state, in: query, description: Return only items in this state., schema: {$ref: "#/components/schemas/OutboxState"}}
+        - {name: tag, in: query, description: Return only items with this tag., schema: {$ref: "#/components/schemas/OutboxTag"}}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - name: cursor
+          in: query
+          description: The `next_cursor` of the previous page.
+          schema: {type: string, pattern: "^(out_[0-9a-z_]{1,60})?$"}
+      responses:
+        "200":
+          description: A page of items.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/OutboxItemList"}
+              example:
+                items:
+                  - id: "out_51_65ae1f0c3b2d4"
+                    state: "queued"
+                    to: "5491100000001"
+                    tag: "reminders-12-27"
+                    created_at: "2026-12-26T18:30:00.000Z"
+                    send_at: "2026-12-27T12:00:00.000Z"
+                    expires_at: "2026-12-28T12:00:00.000Z"
+                    waiting_for: "send_at"
+                    message_id: null
+                    error: null
+                next_cursor: null
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    delete:
+      operationId: cancelOutboxTag
+      tags: [outbox]
+      summary: Cancel items by tag
+      description: |-
+        Cancels all `queued` items with a tag. Items that are being sent or have finished are unchanged.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: tag
+          in: query
+          description: The tag of the items to cancel.
+          required: true
+          schema: {allOf: [{$ref: "#/components/schemas/OutboxTag"}], minLength: 1}
+          example: "reminders-12-27"
+      responses:
+        "200":
+          description: The items are canceled.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/OutboxCancellation"}
+              example: {canceled: 200}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /outbox/{id}:
+    get:
+      operationId: getOutboxItem
+      tags: [outbox]
+      summary: Get an outbox item
+      description: |-
+        Returns an item's state, and what it is waiting for or why it failed.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/OutboxItemID"}
+      responses:
+        "200":
+          description: The item.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/OutboxItem"}
+              example:
+                id: "out_51_65ae1f0c3b2d4"
+                state: "sent"
+                to: "5491100000001"
+                tag: "reminders-12-27"
+                created_at: "2026-12-26T18:30:00.000Z"
+                send_at: "2026-12-27T12:00:00.000Z"
+                expires_at: "2026-12-28T12:00:00.000Z"
+                waiting_for: null
+                message_id: "3EB09540FEE38DA13CD458"
+                error: null
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    delete:
+      operationId: cancelOutboxItem
+      tags: [outbox]
+      summary: Cancel an outbox item
+      description: |-
+        Cancels a `queued` item. A 200 means that the message wasn't sent and never will be: the item is `canceled`, or had already failed
+        or expired. An item whose message may have been sent gets 409 `OUTBOX_ALREADY_SENT`. This request is safe to repeat.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/OutboxItemID"}
+      responses:
+        "200":
+          description: The item won't be sent.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/OutboxItem"}
+              example:
+                id: "out_51_65ae1f0c3b2d4"
+                state: "canceled"
+                to: "5491100000001"
+                tag: "reminders-12-27"
+                created_at: "2026-12-26T18:30:00.000Z"
+                send_at: "2026-12-27T12:00:00.000Z"
+                expires_at: "2026-12-28T12:00:00.000Z"
+                waiting_for: null
+                message_id: null
+                error: null
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /messages/{id}/reaction:
@@ -785,13 +1051,13 @@ paths:
                 lid: "585720288172606@lid"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
-        "403": {$ref: "#/components/responses/Forbidden"}
+        "403": {$ref: "#/components/responses/SendForbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "422": {$ref: "#/components/responses/Rejected"}
-        "429": {$ref: "#/components/responses/RateLimited"}
+        "429": {$ref: "#/components/responses/SendLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
@@ -837,13 +1103,13 @@ paths:
                 lid: "585720288172606@lid"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
-        "403": {$ref: "#/components/responses/Forbidden"}
+        "403": {$ref: "#/components/responses/SendForbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "422": {$ref: "#/components/responses/Rejected"}
-        "429": {$ref: "#/components/responses/RateLimited"}
+        "429": {$ref: "#/components/responses/SendLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
@@ -943,14 +1209,14 @@ paths:
                 lid: "584620776544395@lid"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
-        "403": {$ref: "#/components/responses/Forbidden"}
+        "403": {$ref: "#/components/responses/SendForbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
         "410": {$ref: "#/components/responses/Gone"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "422": {$ref: "#/components/responses/Rejected"}
-        "429": {$ref: "#/components/responses/RateLimited"}
+        "429": {$ref: "#/components/responses/SendLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
@@ -996,13 +1262,13 @@ paths:
                 lid: "585720288172606@lid"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
-        "403": {$ref: "#/components/responses/Forbidden"}
+        "403": {$ref: "#/components/responses/SendForbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "422": {$ref: "#/components/responses/Rejected"}
-        "429": {$ref: "#/components/responses/RateLimited"}
+        "429": {$ref: "#/components/responses/SendLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
@@ -1050,11 +1316,11 @@ paths:
                 lid: "585720288172606@lid"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
-        "403": {$ref: "#/components/responses/Forbidden"}
+        "403": {$ref: "#/components/responses/SendForbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/Rejected"}
-        "429": {$ref: "#/components/responses/RateLimited"}
+        "429": {$ref: "#/components/responses/SendLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
@@ -1100,13 +1366,13 @@ paths:
                 lid: "585720288172606@lid"
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
-        "403": {$ref: "#/components/responses/Forbidden"}
+        "403": {$ref: "#/components/responses/SendForbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
         "413": {$ref: "#/components/responses/TooLarge"}
         "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "422": {$ref: "#/components/responses/Rejected"}
-        "429": {$ref: "#/components/responses/RateLimited"}
+        "429": {$ref: "#/components/responses/SendLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
@@ -2151,10 +2417,10 @@ paths:
       summary: Delete a person's data
       description: |-
         Deletes what the account has stored about a person: messages to and from them, their messages in groups, references to them in other
-        events, files, names and undelivered webhook events. Cached files are removed within a day.
+        events, files, names, outbox items and undelivered webhook events. Cached files are removed within a day.
 
         These are kept: the encryption keys and privacy tokens needed to read the person's next message, idempotency keys, audit entries
-        that contain the number (for 90 days), and the account's own group messages (for 7 days).
+        that contain the number (for 90 days), the account's own group messages (for 7 days), and the person's entry in the opt-out list.
 
         A 504 means that deletion is still running. Repeat the request until it returns 204.
 
@@ -2207,6 +2473,100 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /opt-outs:
+    get:
+      operationId: listOptOuts
+      tags: [contacts]
+      summary: List opt-outs
+      description: |-
+        Returns the people to whom the account sends no messages.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - name: cursor
+          in: query
+          description: The `next_cursor` of the previous page.
+          schema: {type: string, pattern: "^[0-9A-Za-z.:@_-]{0,200}$"}
+      responses:
+        "200":
+          description: A page of opt-outs.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/OptOutList"}
+              example:
+                opt_outs: [{phone: "5491100000002", lid: "584620776544395@lid", source: keyword, created_at: "2026-12-26T18:30:00.000Z"}]
+                next_cursor: null
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /opt-outs/{number}:
+    put:
+      operationId: addOptOut
+      tags: [contacts]
+      summary: Add an opt-out
+      description: |-
+        Adds a person to the opt-out list. Messages to them then get 403 `RECIPIENT_OPTED_OUT`, and their outbox items fail when they are
+        due. The account doesn't have to be connected. This request is safe to repeat.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: number
+          in: path
+          description: A phone number with its country code, or a JID.
+          required: true
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+          example: "5491100000002"
+      responses:
+        "200":
+          description: The person is on the list.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/OptOut"}
+              example: {phone: "5491100000002", lid: "584620776544395@lid", source: api, created_at: "2026-12-26T18:30:00.000Z"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+    delete:
+      operationId: removeOptOut
+      tags: [contacts]
+      summary: Remove an opt-out
+      description: |-
+        Removes a person from the opt-out list. The account doesn't have to be connected. This request is safe to repeat.
+
+        Required scope: `control`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: number
+          in: path
+          description: A phone number with its country code, or a JID.
+          required: true
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+          example: "5491100000002"
+      responses:
+        "204": {description: The person is not on the list.}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /lids:
     get:
       operationId: listLIDs
@@ -2471,7 +2831,7 @@ paths:
           schema:
             type: string
             default: "*"
-            pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|pinned|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*])(,(message|message[.](sent|ack|reaction|edited|revoked|pinned|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*]))*$"
+            pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|pinned|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|outbox[.]failed|contact[.](opted_out|opted_in)|[*])(,(message|message[.](sent|ack|reaction|edited|revoked|pinned|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|outbox[.]failed|contact[.](opted_out|opted_in)|[*]))*$"
       responses:
         "200":
           description: An open stream. The `data` of each frame is one event, as JSON.
@@ -3452,7 +3812,8 @@ paths:
       tags: [cloud-api]
       summary: Send a message or read receipt
       description: |-
-        Sends a message in the Cloud API's format, or marks one as read. The response comes after WhatsApp has accepted the message.
+        Sends a message in the Cloud API's format, or marks one as read. The response comes after WhatsApp has accepted the message. The
+        opt-out list and `new_chats_per_day` apply as they do to `POST /send`.
 
         Required scope: `send`.
       parameters:
@@ -3819,6 +4180,13 @@ components:
       description: The webhook's ID.
       required: true
       schema: {type: string, minLength: 1}
+    OutboxItemID:
+      name: id
+      in: path
+      description: The item's ID.
+      required: true
+      schema: {type: string, minLength: 1}
+      example: "out_51_65ae1f0c3b2d4"
     QRFormat:
       name: format
       in: query
@@ -3979,6 +4347,34 @@ components:
           enum: [none, recent]
         link_previews: {type: boolean, description: "Whether Cloud API texts with `preview_url` get a link preview."}
         label: {type: [string, "null"], description: "Your own name for the account, of up to 100 characters."}
+        outbox_pace_ms:
+          type: integer
+          description: The minimum time between two messages of the outbox, in milliseconds. Up to 50% random jitter is added.
+          minimum: 0
+          maximum: 3600000
+        sending_hours:
+          description: When the outbox sends. `null` means at any time.
+          anyOf: [{$ref: "#/components/schemas/SendingHours"}, {type: "null"}]
+        new_chats_per_day:
+          type: [integer, "null"]
+          description: How many chats with new people the account may start in any 24 hours. `null` means no limit.
+          minimum: 1
+          maximum: 100000
+        opt_out_keywords:
+          type: array
+          description: >-
+            A private message that is just one of these words adds its sender to the opt-out list. Case, accents and punctuation are
+            ignored.
+          maxItems: 50
+          items: {type: string}
+        opt_in_keywords:
+          type: array
+          description: A private message that is just one of these words removes its sender from the opt-out list.
+          maxItems: 50
+          items: {type: string}
+        opt_out_reply:
+          type: string
+          description: A text to send once to a person who opts out with a keyword. If it is empty, nothing is sent.
     AccountState:
       type: string
       description: An account's connection state. Only `READY` can send messages.
@@ -4593,6 +4989,11 @@ components:
             - `SEND_REFUSED` (422): WhatsApp rejected the request for another reason; see `whatsapp_code`
             - `SEND_FAILED` (500): The message wasn't sent, or reached none of the recipient's devices
             - `WHATSAPP_UNAVAILABLE` (503): WhatsApp is unreachable or didn't respond
+            - `OUTBOX_ITEM_NOT_FOUND` (404): The account's outbox has no item with this ID
+            - `OUTBOX_ALREADY_SENT` (409): The item is being sent or may have been sent, so it can't be canceled
+            - `OUTBOX_FULL` (429): The account has 100,000 queued items, or 256 MB of queued files
+            - `NEW_CHAT_LIMIT` (429): The message would start a chat beyond the setting `new_chats_per_day`
+            - `RECIPIENT_OPTED_OUT` (403): The recipient is on the account's opt-out list
             - `INVALID_WEBHOOK` (400): A webhook field has an invalid value
             - `WEBHOOK_NOT_VERIFIED` (400): The endpoint didn't echo the challenge for a new `verify_token`; `message` has its response
             - `WEBHOOK_NOT_FOUND` (404): The webhook doesn't exist for this key and account
@@ -4614,7 +5015,7 @@ components:
     EventName:
       type: string
       description: An event name, or `*` for the default set. Later releases add names.
-      pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|pinned|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|[*])$"
+      pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|pinned|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|outbox[.]failed|contact[.](opted_out|opted_in)|[*])$"
     FileData:
       type: object
       description: A file included in the request.
@@ -4757,6 +5158,7 @@ components:
       properties:
         id: {type: string}
         state: {type: string, description: "`requested` means that an admin must approve the request.", enum: [joined, requested]}
+    Keyword: {type: string, description: A word or a short phrase. It can't be in both lists., minLength: 1, maxLength: 50}
     LIDMapping:
       type: object
       required: [lid, phone]
@@ -4848,6 +5250,32 @@ components:
       type: object
       required: [node]
       properties: {node: {type: string, minLength: 1}}
+    NewChatLock:
+      type: object
+      required: [active, type, until]
+      properties:
+        active: {type: boolean, description: Whether WhatsApp blocks new chats.}
+        type: {type: [string, "null"], description: "WhatsApp's name for the lock, such as `RESTRICT_ALL_COMPANIONS`."}
+        until: {type: [string, "null"], format: date-time, description: "When the lock ends, if WhatsApp says so."}
+    NewChatQuota:
+      type: object
+      required: [total, used, status, cycle_ends_at]
+      properties:
+        total: {type: [integer, "null"], description: "How many chats the account may start in this cycle, or `null` if there is no quota."}
+        used: {type: integer, description: How many of them it has started.}
+        status: {type: [string, "null"], description: "`NONE`, `FIRST_WARNING`, `SECOND_WARNING` or `CAPPED`."}
+        cycle_ends_at: {type: [string, "null"], format: date-time, description: When the quota is reset.}
+    NewChatUsage:
+      type: object
+      required: [allowed, used, next_at, paused_until]
+      properties:
+        allowed: {type: [integer, "null"], description: "The setting `new_chats_per_day`, or `null` if there is no limit."}
+        used: {type: [integer, "null"], description: "The chats started in the last 24 hours, or `null` if there is no limit."}
+        next_at: {type: [string, "null"], format: date-time, description: "When the limit allows another chat, or `null` if it does now."}
+        paused_until:
+          type: [string, "null"]
+          format: date-time
+          description: Until when the outbox starts no chat because of a restriction by WhatsApp, or `null` if there is none.
     NewPoll:
       type: object
       additionalProperties: false
@@ -4861,6 +5289,68 @@ components:
           minimum: 0
           maximum: 12
         multiple: {type: [boolean, "null"], description: "`true` is the same as setting `selectable` to 0."}
+    OptOut:
+      type: object
+      required: [phone, lid, source, created_at]
+      properties:
+        phone: {type: [string, "null"], description: "The person's number, in digits, or `null` if it is unknown."}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
+        source: {$ref: "#/components/schemas/OptOutSource"}
+        created_at: {type: string, format: date-time, description: When the person was added to the list.}
+    OptOutList:
+      type: object
+      required: [opt_outs, next_cursor]
+      properties:
+        opt_outs: {type: array, items: {$ref: "#/components/schemas/OptOut"}}
+        next_cursor: {type: [string, "null"], description: "The `cursor` of the next page, or `null` on the last page."}
+    OptOutSource:
+      description: "`keyword` for a message from the person, and `api` for a request to this API."
+      type: string
+      enum: [keyword, api]
+    OutboxCancellation:
+      type: object
+      required: [canceled]
+      properties:
+        canceled: {type: integer, description: The number of items that this request canceled.}
+    OutboxError:
+      type: object
+      required: [code, message]
+      properties:
+        code: {type: string, description: "The error code that `POST /send` would have returned, or a code that starts with `OUTBOX_`."}
+        message: {type: string, description: An explanation for people. Don't parse it.}
+    OutboxItem:
+      type: object
+      required: [id, state, to, tag, created_at, send_at, expires_at, waiting_for, message_id, error]
+      properties:
+        id: {type: string, description: The item's ID. Treat it as opaque.}
+        state: {$ref: "#/components/schemas/OutboxState"}
+        to: {type: string, description: The recipient that you passed.}
+        tag: {type: [string, "null"]}
+        created_at: {type: string, format: date-time}
+        send_at: {type: string, format: date-time}
+        expires_at: {type: string, format: date-time}
+        waiting_for:
+          type: [string, "null"]
+          description: Why an unfinished item hasn't been sent yet. `account` means that the account isn't `READY`.
+          enum: [send_at, account, pace, sending_hours, new_chat_limit, restriction, retry, null]
+        message_id: {type: [string, "null"], description: "The message's ID, from the time that the item is `sending`."}
+        error:
+          description: Why the item failed or expired, or why its last attempt was postponed.
+          anyOf: [{$ref: "#/components/schemas/OutboxError"}, {type: "null"}]
+    OutboxItemList:
+      type: object
+      required: [items, next_cursor]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/OutboxItem"}}
+        next_cursor: {type: [string, "null"], description: "The `cursor` of the next page, or `null` on the last page."}
+    OutboxState:
+      type: string
+      description: An item can be canceled only while it is `queued`. The states other than `queued` and `sending` are final.
+      enum: [queued, sending, sent, failed, expired, canceled]
+    OutboxTag:
+      type: string
+      description: Your name for a batch of items, by which you can list or cancel them.
+      pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]{0,128}$"
     PairingCode:
       type: object
       required: [code, expires_at]
@@ -5026,12 +5516,12 @@ components:
         convert: {$ref: "#/components/schemas/Convert"}
         reply_to: {$ref: "#/components/schemas/ReplyTarget"}
         mentions: {$ref: "#/components/schemas/Mentions"}
-        typing_ms:
+        typing_ms: &typingMs
           type: [number, "null"]
           description: How long to show a typing indicator before sending, in milliseconds.
           minimum: 0
           maximum: 10000
-        expires_in_seconds:
+        expires_in_seconds: &expiresInSeconds
           type: [integer, "null"]
           description: When the message disappears. `0` means never. Defaults to the chat's timer.
           enum: [0, 86400, 604800, 7776000, null]
@@ -5044,7 +5534,7 @@ components:
       properties:
         to: {$ref: "#/components/schemas/Recipient"}
         type: {type: string, const: contact}
-        contacts:
+        contacts: &contactCards
           type: array
           minItems: 1
           maxItems: 100
@@ -5070,25 +5560,25 @@ components:
       required: [to, type]
       properties:
         to: {$ref: "#/components/schemas/ChatAddress"}
-        type:
+        type: &formType
           type: string
           description: How phones show the file. A `gif` is a silent video that loops, and a `video_note` is a round video.
           enum: [image, video, gif, video_note, document, sticker, audio, voice, album]
         file: {type: string, format: binary, description: "The file to send, of up to 100 MB by default (`--media-max`).", minLength: 1}
-        caption: {type: string, description: "The text to show with an `image`, `video`, `gif` or `document`."}
-        mimetype:
+        caption: &formCaption {type: string, description: "The text to show with an `image`, `video`, `gif` or `document`."}
+        mimetype: &formMimetype
           type: string
           description: >-
             A document's media type. If it is missing or generic, such as `application/octet-stream`, it is detected from the name and
             content.
-        filename: {type: string, description: A document's file name. A missing or wrong extension is corrected.}
-        view_once: {type: boolean, description: "Lets the recipient open an `image`, `video` or `voice` note only once."}
-        convert:
+        filename: &formFilename {type: string, description: A document's file name. A missing or wrong extension is corrected.}
+        view_once: &formViewOnce {type: boolean, description: "Lets the recipient open an `image`, `video` or `voice` note only once."}
+        convert: &formConvert
           type: boolean
           description: >-
             By default, a file is converted only if phones can't play it. `true` also re-encodes HEVC video as H.264. `false` sends the
             bytes unchanged, including their metadata.
-        items:
+        items: &formItems
           type: array
           description: The items of an `album`.
           minItems: 2
@@ -5099,21 +5589,21 @@ components:
           description: The files of an `album`, in the order of its items. They can have up to 100 MB in total by default (`--media-max`).
           maxItems: 30
           items: {type: string, format: binary}
-        reply_to:
+        reply_to: &formReplyTo
           anyOf:
             - {type: string, pattern: "^[A-Za-z0-9-]{0,63}[A-DF-Za-df-z][A-Za-z0-9-]{0,64}$"}
             - {$ref: "#/components/schemas/ReplyToMessage"}
           description: The ID of the message to quote, or an object. An ID that looks like a number must be passed in an object.
-        mentions:
+        mentions: &formMentions
           type: array
           items: {type: string, pattern: "^(all|(\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid)$"}
           description: The people to mention. Each takes one part, and a form must have fewer than 100 parts.
-        typing_ms:
+        typing_ms: &formTypingMs
           type: integer
           description: How long to show a typing indicator before sending, in milliseconds.
           minimum: 0
           maximum: 10000
-        expires_in_seconds:
+        expires_in_seconds: &formExpiresInSeconds
           type: integer
           description: When the message disappears. `0` means never. Defaults to the chat's timer.
           enum: [0, 86400, 604800, 7776000]
@@ -5126,25 +5616,27 @@ components:
       required: [to, type, file]
       properties:
         to: {$ref: "#/components/schemas/Recipient"}
-        type:
+        type: &fileType
           type: string
           description: How phones show the file. A `gif` is a silent video that loops, and a `video_note` is a round video.
           enum: [image, video, gif, video_note, document, sticker, audio, voice]
-        file:
-          description: The file to send, of up to 100 MB by default (`--media-max`).
+        file: &fileSource
+          description: The file to send, of up to 100 MB by default (`--media-max`). The outbox accepts 16 MiB as base64.
           anyOf:
             - {$ref: "#/components/schemas/FileURL"}
             - {$ref: "#/components/schemas/FileData"}
             - {$ref: "#/components/schemas/FileFromMessage"}
             - {$ref: "#/components/schemas/FileFromMediaID"}
-        caption: {type: [string, "null"], description: "The text to show with an `image`, `video`, `gif` or `document`."}
-        mimetype:
+        caption: &fileCaption {type: [string, "null"], description: "The text to show with an `image`, `video`, `gif` or `document`."}
+        mimetype: &fileMimetype
           type: [string, "null"]
           description: >-
             A document's media type. If it is missing or generic, such as `application/octet-stream`, it is detected from the name and
             content.
-        filename: {type: [string, "null"], description: A document's file name. A missing or wrong extension is corrected.}
-        view_once: {type: [boolean, "null"], description: "Lets the recipient open an `image`, `video` or `voice` note only once."}
+        filename: &fileFilename {type: [string, "null"], description: A document's file name. A missing or wrong extension is corrected.}
+        view_once: &fileViewOnce
+          type: [boolean, "null"]
+          description: Lets the recipient open an `image`, `video` or `voice` note only once.
         convert: {$ref: "#/components/schemas/Convert"}
         reply_to: {$ref: "#/components/schemas/ReplyTarget"}
         mentions: {$ref: "#/components/schemas/Mentions"}
@@ -5158,9 +5650,37 @@ components:
           description: When the message disappears. `0` means never. Defaults to the chat's timer.
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
-        choices: {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
+        choices: &fileChoices {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
       if: {properties: {type: {enum: [video_note, sticker, audio, voice]}}}
       then: {properties: {caption: {maxLength: 0}}}
+    SendingHours:
+      type: object
+      description: A daily window in local time. If `to` is earlier than `from`, the window ends on the next day. They can't be equal.
+      additionalProperties: false
+      required: [from, to, timezone]
+      properties:
+        from: {type: string, description: "When the window opens, such as `09:00`.", pattern: "^([01][0-9]|2[0-3]):[0-5][0-9]$"}
+        to: {type: string, description: "When the window closes, such as `20:00`.", pattern: "^(([01][0-9]|2[0-3]):[0-5][0-9]|24:00)$"}
+        timezone: {type: string, description: "An IANA time zone, such as `America/Argentina/Buenos_Aires`."}
+        days:
+          type: array
+          description: The days on which the window opens. Defaults to every day.
+          minItems: 1
+          items: {type: string, enum: [mon, tue, wed, thu, fri, sat, sun]}
+    SendingLimits:
+      type: object
+      required: [send_pace_ms, outbox_pace_ms, new_chats, quota, lock, checked_at]
+      properties:
+        send_pace_ms: {type: integer, description: "The longer of the setting `send_pace_ms` and the node's `--send-pace`."}
+        outbox_pace_ms: {type: integer, description: The setting `outbox_pace_ms`.}
+        new_chats: {$ref: "#/components/schemas/NewChatUsage"}
+        quota:
+          description: WhatsApp's quota of new chats, or `null` if it is unknown.
+          anyOf: [{$ref: "#/components/schemas/NewChatQuota"}, {type: "null"}]
+        lock:
+          description: WhatsApp's lock on new chats, or `null` if it is unknown.
+          anyOf: [{$ref: "#/components/schemas/NewChatLock"}, {type: "null"}]
+        checked_at: {type: [string, "null"], format: date-time, description: When the node last asked WhatsApp.}
     SendLocationRequest:
       type: object
       description: A location.
@@ -5266,6 +5786,157 @@ components:
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         choices: {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
+    # The requests of POST /outbox. allOf can't extend a schema that rejects unknown fields, so these repeat its fields as YAML aliases.
+    OutboxRequest:
+      description: A message to queue. It has the fields of `SendRequest`, plus `send_at`, `expires_at` and `tag`.
+      anyOf:
+        - {$ref: "#/components/schemas/OutboxTextRequest"}
+        - {$ref: "#/components/schemas/OutboxFileRequest"}
+        - {$ref: "#/components/schemas/OutboxAlbumRequest"}
+        - {$ref: "#/components/schemas/OutboxLocationRequest"}
+        - {$ref: "#/components/schemas/OutboxContactsRequest"}
+        - {$ref: "#/components/schemas/OutboxPollRequest"}
+    OutboxTextRequest:
+      description: A text message.
+      allOf:
+        - {$ref: "#/components/schemas/SendTextRequest"}
+        - type: object
+          properties:
+            send_at: &sendAt
+              type: [string, "null"]
+              format: date-time
+              description: The earliest time to send the message, with an offset, and at most 90 days ahead. Defaults to now.
+            expires_at: &expiresAt
+              type: [string, "null"]
+              format: date-time
+              description: When the item expires if it hasn't been sent. Defaults to 24 hours after `send_at`.
+            tag: &tag {anyOf: [{$ref: "#/components/schemas/OutboxTag"}, {type: "null"}]}
+    OutboxAlbumRequest:
+      type: object
+      description: An album. Uploaded files can have 16 MiB in total.
+      additionalProperties: false
+      required: [to, type, items]
+      properties:
+        to: {$ref: "#/components/schemas/Recipient"}
+        type: {type: string, const: album}
+        items: {type: array, minItems: 2, maxItems: 30, items: {$ref: "#/components/schemas/AlbumItem"}}
+        convert: {$ref: "#/components/schemas/Convert"}
+        reply_to: {$ref: "#/components/schemas/ReplyTarget"}
+        mentions: {$ref: "#/components/schemas/Mentions"}
+        typing_ms: *typingMs
+        expires_in_seconds: *expiresInSeconds
+        callback_data: {$ref: "#/components/schemas/CallbackData"}
+        send_at: *sendAt
+        expires_at: *expiresAt
+        tag: *tag
+    OutboxContactsRequest:
+      type: object
+      description: One or more contact cards.
+      additionalProperties: false
+      required: [to, type, contacts]
+      properties:
+        to: {$ref: "#/components/schemas/Recipient"}
+        type: {type: string, const: contact}
+        contacts: *contactCards
+        reply_to: {$ref: "#/components/schemas/ReplyTarget"}
+        mentions: {$ref: "#/components/schemas/Mentions"}
+        typing_ms: *typingMs
+        expires_in_seconds: *expiresInSeconds
+        callback_data: {$ref: "#/components/schemas/CallbackData"}
+        send_at: *sendAt
+        expires_at: *expiresAt
+        tag: *tag
+    OutboxFileForm:
+      type: object
+      description: A file upload of up to 16 MiB, or an album of that size in total. See `SendFileForm`.
+      additionalProperties: false
+      required: [to, type]
+      properties:
+        to: {$ref: "#/components/schemas/ChatAddress"}
+        type: *formType
+        file: {type: string, format: binary, description: "The file to send, of up to 16 MiB.", minLength: 1}
+        caption: *formCaption
+        mimetype: *formMimetype
+        filename: *formFilename
+        view_once: *formViewOnce
+        convert: *formConvert
+        items: *formItems
+        files:
+          type: array
+          description: The files of an `album`, in the order of its items. They can have up to 16 MiB in total.
+          maxItems: 30
+          items: {type: string, format: binary}
+        reply_to: *formReplyTo
+        mentions: *formMentions
+        typing_ms: *formTypingMs
+        expires_in_seconds: *formExpiresInSeconds
+        callback_data: {type: string, maxLength: 512}
+        choices: {$ref: "#/components/schemas/Choices"}
+        send_at: {type: string, format: date-time, description: As in `OutboxTextRequest`.}
+        expires_at: {type: string, format: date-time, description: As in `OutboxTextRequest`.}
+        tag: {$ref: "#/components/schemas/OutboxTag"}
+    OutboxFileRequest:
+      type: object
+      description: A file. As base64, it can have up to 16 MiB before encoding.
+      additionalProperties: false
+      required: [to, type, file]
+      properties:
+        to: {$ref: "#/components/schemas/Recipient"}
+        type: *fileType
+        file: *fileSource
+        caption: *fileCaption
+        mimetype: *fileMimetype
+        filename: *fileFilename
+        view_once: *fileViewOnce
+        convert: {$ref: "#/components/schemas/Convert"}
+        reply_to: {$ref: "#/components/schemas/ReplyTarget"}
+        mentions: {$ref: "#/components/schemas/Mentions"}
+        typing_ms: *typingMs
+        expires_in_seconds: *expiresInSeconds
+        callback_data: {$ref: "#/components/schemas/CallbackData"}
+        choices: *fileChoices
+        send_at: *sendAt
+        expires_at: *expiresAt
+        tag: *tag
+      if: {properties: {type: {enum: [video_note, sticker, audio, voice]}}}
+      then: {properties: {caption: {maxLength: 0}}}
+    OutboxLocationRequest:
+      type: object
+      description: A location.
+      additionalProperties: false
+      required: [to, type, latitude, longitude]
+      properties:
+        to: {$ref: "#/components/schemas/Recipient"}
+        type: {type: string, const: location}
+        latitude: {type: number, minimum: -90, maximum: 90}
+        longitude: {type: number, minimum: -180, maximum: 180}
+        name: {type: [string, "null"]}
+        address: {type: [string, "null"]}
+        reply_to: {$ref: "#/components/schemas/ReplyTarget"}
+        mentions: {$ref: "#/components/schemas/Mentions"}
+        typing_ms: *typingMs
+        expires_in_seconds: *expiresInSeconds
+        callback_data: {$ref: "#/components/schemas/CallbackData"}
+        send_at: *sendAt
+        expires_at: *expiresAt
+        tag: *tag
+    OutboxPollRequest:
+      type: object
+      description: A poll.
+      additionalProperties: false
+      required: [to, type, poll]
+      properties:
+        to: {$ref: "#/components/schemas/Recipient"}
+        type: {type: string, const: poll}
+        poll: {$ref: "#/components/schemas/NewPoll"}
+        reply_to: {$ref: "#/components/schemas/ReplyTarget"}
+        mentions: {$ref: "#/components/schemas/Mentions"}
+        typing_ms: *typingMs
+        expires_in_seconds: *expiresInSeconds
+        callback_data: {$ref: "#/components/schemas/CallbackData"}
+        send_at: *sendAt
+        expires_at: *expiresAt
+        tag: *tag
     SetGroupPictureForm:
       type: object
       required: [file]
@@ -5341,6 +6012,35 @@ components:
           type: [string, "null"]
           description: Your own name for the account, of up to 100 characters.
           pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]{0,100}$"
+        outbox_pace_ms:
+          type: [integer, "null"]
+          description: The minimum time between two messages of the outbox, in milliseconds. Up to 50% random jitter is added.
+          minimum: 0
+          maximum: 3600000
+        sending_hours:
+          description: When the outbox sends. `null` means at any time.
+          anyOf: [{$ref: "#/components/schemas/SendingHours"}, {type: "null"}]
+        new_chats_per_day:
+          type: [integer, "null"]
+          description: How many chats with new people the account may start in any 24 hours. `null` and `0` mean no limit.
+          minimum: 0
+          maximum: 100000
+        opt_out_keywords:
+          type: [array, "null"]
+          description: >-
+            A private message that is just one of these words adds its sender to the opt-out list. Case, accents and punctuation are
+            ignored.
+          maxItems: 50
+          items: {$ref: "#/components/schemas/Keyword"}
+        opt_in_keywords:
+          type: [array, "null"]
+          description: A private message that is just one of these words removes its sender from the opt-out list.
+          maxItems: 50
+          items: {$ref: "#/components/schemas/Keyword"}
+        opt_out_reply:
+          type: [string, "null"]
+          description: A text to send once to a person who opts out with a keyword. If it is empty, nothing is sent.
+          maxLength: 4096
     UpdateWebhookRequest:
       type: object
       additionalProperties: false
@@ -5500,6 +6200,9 @@ components:
         - {$ref: "#/components/schemas/CallReceivedEvent"}
         - {$ref: "#/components/schemas/CallEndedEvent"}
         - {$ref: "#/components/schemas/ChatPresenceEvent"}
+        - {$ref: "#/components/schemas/OutboxFailedEvent"}
+        - {$ref: "#/components/schemas/ContactOptedOutEvent"}
+        - {$ref: "#/components/schemas/ContactOptedInEvent"}
         - {$ref: "#/components/schemas/WebhookTestEvent"}
         - {$ref: "#/components/schemas/UnknownEvent"}
       discriminator:
@@ -5526,6 +6229,9 @@ components:
           call.received: "#/components/schemas/CallReceivedEvent"
           call.ended: "#/components/schemas/CallEndedEvent"
           chat.presence: "#/components/schemas/ChatPresenceEvent"
+          outbox.failed: "#/components/schemas/OutboxFailedEvent"
+          contact.opted_out: "#/components/schemas/ContactOptedOutEvent"
+          contact.opted_in: "#/components/schemas/ContactOptedInEvent"
           webhook.test: "#/components/schemas/WebhookTestEvent"
           unknown: "#/components/schemas/UnknownEvent"
     EventFrame:
@@ -6203,6 +6909,84 @@ components:
             lid: "585720288172606@lid"
             state: "typing"
             last_seen: null
+    OutboxFailedEvent:
+      description: >-
+        An outbox item failed or expired, and won't be tried again. A canceled item produces no event.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: outbox.failed}
+            payload: {$ref: "#/components/schemas/OutboxFailedPayload"}
+      examples:
+        - id: "evt_01mavp3k7d2xq9w4h6tz8c5bne"
+          event: "outbox.failed"
+          timestamp: "2026-12-27T12:00:00.412Z"
+          cliente_id: 51
+          sequence: 31
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "out_51_65ae1f0c3b2d4"
+            state: "failed"
+            to: "5491199999999"
+            chat: "5491199999999@s.whatsapp.net"
+            tag: "reminders-12-27"
+            send_at: "2026-12-27T12:00:00.000Z"
+            expires_at: "2026-12-28T12:00:00.000Z"
+            message_id: null
+            error: {code: "NOT_ON_WHATSAPP", message: "This number is not on WhatsApp; check its country code and area code"}
+    ContactOptedOutEvent:
+      description: >-
+        A person was added to the opt-out list, because they sent one of the `opt_out_keywords` or you called `PUT /opt-outs/{number}`.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: contact.opted_out}
+            payload: {$ref: "#/components/schemas/OptOutPayload"}
+      examples:
+        - id: "evt_01mavp9r2f6ks3y7d0mj4g8xqa"
+          event: "contact.opted_out"
+          timestamp: "2026-12-27T12:03:10.086Z"
+          cliente_id: 51
+          sequence: 34
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            phone: "5491100000002"
+            lid: "584620776544395@lid"
+            source: "keyword"
+            keyword: "Stop!"
+    ContactOptedInEvent:
+      description: >-
+        A person was removed from the opt-out list, because they sent one of the `opt_in_keywords` or you called
+        `DELETE /opt-outs/{number}`.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: contact.opted_in}
+            payload: {$ref: "#/components/schemas/OptOutPayload"}
+      examples:
+        - id: "evt_01mavq1c8h5nw2e9r7vb3k6tzd"
+          event: "contact.opted_in"
+          timestamp: "2026-12-27T12:16:02.731Z"
+          cliente_id: 51
+          sequence: 37
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            phone: "5491100000002"
+            lid: "584620776544395@lid"
+            source: "api"
+            keyword: null
     WebhookTestEvent:
       description: >-
         You called `POST /webhooks/{id}/test`. Only that webhook receives the event, whatever its `events` are. `node` and `epoch` are
@@ -6238,7 +7022,8 @@ components:
               not:
                 enum: [message, message.sent, message.ack, message.reaction, message.edited, message.revoked, message.pinned,
                   message.undecryptable, poll.vote, session.status, session.qr, session.passkey, session.restriction, group.joined,
-                  group.left, group.participants, group.update, group.join_request, call.received, call.ended, chat.presence, webhook.test]
+                  group.left, group.participants, group.update, group.join_request, call.received, call.ended, chat.presence, outbox.failed,
+                  contact.opted_out, contact.opted_in, webhook.test]
             payload: {$ref: "#/components/schemas/EventData"}
     MessageHeader:
       description: The fields of every event about a message, except `message.ack`.
@@ -6338,6 +7123,7 @@ components:
           properties:
             type: {type: string, description: "The message's type, as in the `message` event."}
             choices: {$ref: "#/components/schemas/OfferedChoices", description: "The `choices` of the request that sent the message."}
+            outbox_id: {type: string, description: "The ID of the outbox item, if the message came from the outbox."}
     MessageAckPayload:
       description: The delivery status of a message that the account sent.
       type: object
@@ -6603,6 +7389,30 @@ components:
           format: date-time
           description: When an offline person was last online. `null` if they hide it, and in other states.
     ChatPresenceState: {description: What a person is doing., type: string, enum: [typing, recording, paused, online, offline]}
+    OutboxFailedPayload:
+      description: An outbox item that failed or expired.
+      type: object
+      required: [id, state, to, chat, tag, send_at, expires_at, message_id, error]
+      properties:
+        id: {type: string, description: The item's ID.}
+        state: {$ref: "#/components/schemas/OutboxFailedState", description: The item's final state.}
+        to: {type: string, description: The recipient that you passed.}
+        chat: {type: string, description: The recipient's JID.}
+        tag: {type: [string, "null"], description: The item's `tag`.}
+        send_at: {type: string, format: date-time, description: When the item was due.}
+        expires_at: {type: string, format: date-time, description: The item's `expires_at`.}
+        message_id: {type: [string, "null"], description: "The message's ID, or `null` if sending never began."}
+        error: {$ref: "#/components/schemas/OutboxError", description: Why the item failed or expired.}
+    OutboxFailedState: {description: The final state of an item that failed or expired., type: string, enum: [failed, expired]}
+    OptOutPayload:
+      description: A change to the opt-out list.
+      type: object
+      required: [phone, lid, source, keyword]
+      properties:
+        phone: {type: [string, "null"], description: "The person's number, or `null` if it is hidden."}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
+        source: {$ref: "#/components/schemas/OptOutSource", description: Whether the person's message or your request changed the list.}
+        keyword: {type: [string, "null"], description: "The text of the person's message, or `null` if `source` is `api`."}
     WebhookTestPayload: {description: An empty object., type: object}
     QuotedMessage:
       description: A message that another one refers to.
@@ -7220,6 +8030,12 @@ components:
       description: The key doesn't cover this account or lacks a scope, or WhatsApp doesn't allow the action.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    SendForbidden:
+      description: >-
+        The recipient has opted out (`RECIPIENT_OPTED_OUT`), the key doesn't cover this account or lacks a scope, or WhatsApp doesn't allow
+        the message.
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     NotFound:
       description: The resource doesn't exist, or isn't available yet.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
@@ -7266,6 +8082,16 @@ components:
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     RateLimited:
       description: A rate limit was reached. Retry after `Retry-After`.
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, Retry-After: {$ref: "#/components/headers/RetryAfter"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    SendLimited:
+      description: >-
+        Nothing was sent because of the account's pace or a rate limit (`RATE_LIMITED`), the setting `new_chats_per_day` (`NEW_CHAT_LIMIT`),
+        or a limit of WhatsApp (`REACHOUT_LOCKED`, `WHATSAPP_RATE_LIMITED`). Retry after `Retry-After`.
+      headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, Retry-After: {$ref: "#/components/headers/RetryAfter"}}
+      content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
+    OutboxLimited:
+      description: The outbox is full (`OUTBOX_FULL`), or a rate limit was reached. Retry after `Retry-After`.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, Retry-After: {$ref: "#/components/headers/RetryAfter"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     InternalError:

@@ -5,11 +5,14 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/getkin/kin-openapi/openapi3"
 	"github.com/getkin/kin-openapi/openapi3filter"
@@ -132,6 +135,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	f.requestMessageRoutes(n, c)
 	f.requestGroupRoutes(n, c)
 	f.requestCloudRoutes(n, c)
+	f.requestOutboxRoutes(n, c)
 	must(204, "DELETE", "/contacts/"+f.ana+"/data", c, nil, nil)
 
 	var hook struct{ ID string }
@@ -177,6 +181,38 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 			if _, seen := f.operations.Load(operation.OperationID); !seen && path != "/events" { // an endless stream; see events_test.go
 				t.Errorf("the test doesn't request %s %s", method, path)
 			}
+		}
+	}
+}
+
+// The document lists the fields of a message once for POST /send and once for POST /outbox, so a new field can be missed in one.
+func TestOpenAPIOutboxTakesEveryFieldOfSend(t *testing.T) {
+	t.Parallel()
+	if err := spec.load(); err != nil {
+		t.Fatal(err)
+	}
+	schemas := spec.doc.Components.Schemas
+	fields := func(name string) []string {
+		var names []string
+		for _, part := range append(slices.Clone(schemas[name].Value.AllOf), schemas[name]) {
+			names = slices.AppendSeq(names, maps.Keys(part.Value.Properties))
+		}
+		return names
+	}
+	kinds := []string{"FileForm"}
+	for _, request := range schemas["SendRequest"].Value.AnyOf {
+		kinds = append(kinds, strings.TrimPrefix(request.Ref, "#/components/schemas/Send"))
+	}
+	for _, kind := range kinds {
+		if schemas["Outbox"+kind] == nil {
+			t.Errorf("the schema Outbox%s is missing", kind)
+			continue
+		}
+		got, want := fields("Outbox"+kind), append(fields("Send"+kind), "send_at", "expires_at", "tag")
+		slices.Sort(got)
+		slices.Sort(want)
+		if !slices.Equal(got, want) {
+			t.Errorf("Outbox%s has the fields %q, want %q", kind, got, want)
 		}
 	}
 }
@@ -236,6 +272,41 @@ func (f *fixture) requestGroupRoutes(n *cluster.Node, c ownership.Cliente) {
 	f.mustDo(n, "GET", "/groups/invite/"+link.Code, c, nil, 200, nil)
 	f.mustDo(n, "POST", path+"/leave", c, nil, 204, nil)
 	f.mustDo(n, "POST", "/groups/join", c, object{"code": link.Code}, 200, nil)
+}
+
+// requestOutboxRoutes requests the routes of the outbox, the opt-out list and the limits.
+func (f *fixture) requestOutboxRoutes(n *cluster.Node, c ownership.Cliente) {
+	f.t.Helper()
+	f.mustDo(n, "GET", "/session/limits", c, nil, 200, nil)
+	f.mustDo(n, "PATCH", "/session/settings", c, object{
+		"outbox_pace_ms": 0, "new_chats_per_day": 50, "opt_out_keywords": []string{"stop"}, "opt_in_keywords": []string{"start"},
+		"opt_out_reply": "OK", "sending_hours": object{
+			"from": "00:00", "to": "24:00", "timezone": "UTC", "days": []string{"mon", "tue", "wed", "thu", "fri", "sat", "sun"}},
+	}, 200, nil)
+	f.mustDo(n, "GET", "/session/limits", c, nil, 200, nil)
+
+	var sent, failed, later cluster.OutboxItem
+	tomorrow := time.Now().Add(24 * time.Hour)
+	f.mustDo(n, "POST", "/outbox", c, object{"to": f.ana, "message": "now"}, 202, &sent)
+	f.mustDo(n, "POST", "/outbox", c, object{"to": "5491199999999", "message": "not on WhatsApp"}, 202, &failed)
+	f.mustDo(n, "POST", "/outbox", c, object{"to": f.ana, "type": "location", "latitude": 1, "longitude": 2,
+		"send_at": tomorrow, "expires_at": tomorrow.Add(time.Hour), "tag": "later"}, 202, &later)
+	testwait.Eventually(f.t, "the due items to finish", func() bool {
+		f.mustDo(n, "GET", "/outbox/"+sent.ID, c, nil, 200, &sent)
+		f.mustDo(n, "GET", "/outbox/"+failed.ID, c, nil, 200, &failed)
+		return sent.State == "sent" && failed.State == "failed"
+	})
+	f.mustDo(n, "GET", "/outbox?limit=1&cursor="+sent.ID, c, nil, 200, nil)
+	f.mustDo(n, "GET", "/outbox?state=queued&tag=later", c, nil, 200, nil)
+	f.mustDo(n, "DELETE", "/outbox/"+sent.ID, c, nil, 409, nil)
+	f.mustDo(n, "DELETE", "/outbox/"+later.ID, c, nil, 200, nil)
+	f.mustDo(n, "DELETE", "/outbox?tag=later", c, nil, 200, nil)
+
+	f.mustDo(n, "PUT", "/opt-outs/"+f.ana, c, nil, 200, nil)
+	f.mustDo(n, "GET", "/opt-outs", c, nil, 200, nil)
+	f.mustDo(n, "POST", "/send", c, object{"to": f.ana, "message": "unwanted"}, 403, nil)
+	f.mustDo(n, "POST", "/outbox", c, object{"to": f.ana, "message": "unwanted"}, 403, nil)
+	f.mustDo(n, "DELETE", "/opt-outs/"+f.ana, c, nil, 204, nil)
 }
 
 // requestCloudRoutes requests the routes of the Cloud API. TestCloudAPIFiles covers a successful upload and download.
