@@ -118,6 +118,14 @@ groups:
         annotations:
           summary: "WhatsApp is rejecting {{ $value | humanizePercentage }} of outgoing messages"
           row: WhatsApp rejects messages
+      # Every node reports the whole cluster, and counts an account after 5 minutes.
+      - alert: SessionManagerOutboxStuck
+        expr: max by (job) (session_manager_outbox_stuck_accounts) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Accounts whose outbox has due messages that no node is sending: {{ $value }}"
+          row: Outbox is stuck
 
       - alert: SessionManagerWebhooksLag
         expr: max by (job) (session_manager_webhook_lag_seconds) > 300

@@ -144,16 +144,19 @@ func TestBalancersForwardLargeUploads(t *testing.T) {
 				received <- fmt.Sprint(r.Method, " ", r.RequestURI, " ", size)
 			}))}
 			t.Cleanup(n.Server.Close)
-			resp, err := http.Post("http://"+startBalancer(t, program, n)+"/send", "", strings.NewReader(strings.Repeat("a", 20<<20)))
-			if err != nil {
-				t.Fatal(err)
-			}
-			defer resp.Body.Close()
-			if resp.StatusCode != http.StatusOK {
-				t.Fatal(resp.Status)
-			}
-			if got := <-received; got != "POST /send 20971520" {
-				t.Error(got)
+			addr := startBalancer(t, program, n)
+			for _, path := range []string{"/send", "/outbox"} {
+				resp, err := http.Post("http://"+addr+path, "", strings.NewReader(strings.Repeat("a", 20<<20)))
+				if err != nil {
+					t.Fatal(err)
+				}
+				_ = resp.Body.Close()
+				if resp.StatusCode != http.StatusOK {
+					t.Fatal(path, resp.Status)
+				}
+				if got := <-received; got != "POST "+path+" 20971520" {
+					t.Error(got)
+				}
 			}
 		})
 	}
@@ -242,7 +245,7 @@ func TestBalancersDoNotRetryWrites(t *testing.T) {
 	t.Parallel()
 	for _, program := range []string{"haproxy", "nginx"} {
 		for _, request := range []string{"POST /chats/1/presence", "PUT /chats/1/presence", "PATCH /chats/1/presence", "DELETE /chats/1/presence",
-			"POST /51/messages", "DELETE /v22.0/51/subscribed_apps"} {
+			"POST /51/messages", "DELETE /v22.0/51/subscribed_apps", "POST /outbox", "DELETE /outbox?tag=a"} {
 			t.Run(program+" "+request, func(t *testing.T) {
 				t.Parallel()
 				var sent atomic.Int32

@@ -23,6 +23,7 @@ tests:
       - {series: 'session_manager_sends_total{job="session-manager", instance="n1", outcome="sent"}', values: 0+100x120}
       - {series: 'session_manager_sends_total{job="session-manager", instance="n1", outcome="failed"}', values: 0+1x120}
       - {series: 'session_manager_sends_total{job="session-manager", instance="n1", outcome="refused"}', values: 0+1x120}
+      - {series: 'session_manager_outbox_stuck_accounts{job="session-manager", instance="n1"}', values: 0x30 1x3 0x90} # a short outage
       - {series: 'session_manager_webhook_lag_seconds{job="session-manager", instance="n1"}', values: 2x120}
       - {series: 'session_manager_webhook_dead_total{job="session-manager", instance="n1"}', values: 5x120}
     promql_expr_test:
@@ -59,6 +60,8 @@ tests:
       - {series: 'session_manager_sends_total{job="session-manager", instance="n1", outcome="sent"}', values: 0+60x120}
       - {series: 'session_manager_sends_total{job="session-manager", instance="n1", outcome="store_unavailable"}', values: 0+30x120}
       - {series: 'session_manager_sends_total{job="session-manager", instance="n1", outcome="refused"}', values: 0+10x120}
+      - {series: 'session_manager_outbox_stuck_accounts{job="session-manager", instance="n1"}', values: 2x120}
+      - {series: 'session_manager_outbox_stuck_accounts{job="session-manager", instance="n2"}', values: 2x120}
       - {series: 'session_manager_webhook_lag_seconds{job="session-manager", instance="n1"}', values: 0+60x120}
       - {series: 'session_manager_webhook_dead_total{job="session-manager", instance="n1"}', values: 0+1x120}
     promql_expr_test:
@@ -173,6 +176,13 @@ tests:
             exp_annotations:
               summary: "WhatsApp is rejecting 10% of outgoing messages"
               row: "WhatsApp rejects messages"
+      - alertname: SessionManagerOutboxStuck
+        eval_time: 2h
+        exp_alerts:
+          - exp_labels: {severity: critical, job: session-manager}
+            exp_annotations:
+              summary: "Accounts whose outbox has due messages that no node is sending: 2"
+              row: "Outbox is stuck"
       - alertname: SessionManagerWebhooksLag
         eval_time: 2h
         exp_alerts:
