@@ -150,11 +150,12 @@ func TestOnlyConnDependsOnWhatsmeowsInternals(t *testing.T) {
 	}
 }
 
+// The only exception is golang.org/x/text, whose Unicode tables do no I/O.
 func TestImportsOfThePureRulesAreStandardLibraryOnly(t *testing.T) {
 	packages := productPackages(t)
 	for _, pkg := range []string{"node/ownership", "node/account", "node/session/internal/lifecycle"} {
 		for _, dep := range packages[pkg].deps {
-			if host, _, _ := strings.Cut(dep, "/"); strings.Contains(host, ".") {
+			if host, _, _ := strings.Cut(dep, "/"); strings.Contains(host, ".") && !strings.HasPrefix(dep, "golang.org/x/text/") {
 				t.Errorf("%s depends on %s", pkg, dep)
 			}
 		}

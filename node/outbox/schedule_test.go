@@ -203,3 +203,19 @@ func TestLongBacklogsDontStarveAnotherAccount(t *testing.T) {
 		}
 	})
 }
+
+func TestSendingHoursEndInTheMiddleOfATurn(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		a.set(func() {
+			a.settings.Rules.Hours = account.SendingHours{From: "00:00", To: "00:01", Timezone: "UTC"}
+			a.after = func(*account.Message) error {
+				time.Sleep(turnTime / 2)
+				return nil
+			}
+		})
+		a.add("a1", time.Minute-time.Millisecond)
+		a.add("a2", time.Minute-time.Millisecond)
+		time.Sleep(time.Hour)
+		a.wantDelivered("a1")
+	})
+}
