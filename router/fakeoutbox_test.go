@@ -160,7 +160,7 @@ func (o *fakeOutbox) IsOptedOut(_ context.Context, _ ownership.Cliente, jids []s
 
 // parseChat mimics session.ParseChat.
 func parseChat(text string) ([]string, error) {
-	if strings.Contains(text, "@") {
+	if text = strings.TrimSuffix(text, "@s.whatsapp.net"); strings.Contains(text, "@") {
 		return []string{text}, nil
 	}
 	if _, err := strconv.ParseUint(text, 10, 64); err != nil {

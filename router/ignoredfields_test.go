@@ -64,6 +64,17 @@ func TestDroppedPartsAreRejectedExceptInRetries(t *testing.T) {
 	}
 }
 
+func TestSendPointsToTheOutboxForAFutureTime(t *testing.T) {
+	t.Parallel()
+	nodes, session := sendingNodes(t)
+	for _, fields := range []string{`"message":"a"`, `"type":"image",` + anyFile, `"type":"location","latitude":1,"longitude":2`} {
+		a := fetch(t, "POST", nodes[0]+nativeSend, sendBody(fields+`,"send_at":"2999-01-01T09:00:00Z"`), cliente)
+		if a.code != 400 || !strings.Contains(a.body, "use POST /outbox") || len(session.messages()) > 0 {
+			t.Errorf("%s: %d %s", fields, a.code, a.body)
+		}
+	}
+}
+
 func TestCaptionsThatPhonesDoNotShowAreRejected(t *testing.T) {
 	t.Parallel()
 	nodes, session := sendingNodes(t)

@@ -5,6 +5,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/router/api"
 	"session-manager/router/api/outbox"
 )
 
@@ -25,8 +26,8 @@ func (r *Router) canSendOutbox(ctx context.Context, c ownership.Cliente) (bool, 
 	if at.Owner == "" || at.Missing&account.Outbox != 0 || sessions == nil {
 		return false, nil
 	}
-	found, _, _, err := sessions.Get(ctx, c)
-	return found.State == account.Ready, err
+	found, _, err := sessions.List(ctx, c-1, 1, func(*api.Account) bool { return true }) // Get would also count the account's queues
+	return len(found) == 1 && found[0].Cliente == c && found[0].State == account.Ready, err
 }
 
 // wakeOutbox makes an account's owner look at its outbox again.

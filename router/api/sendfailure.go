@@ -14,7 +14,7 @@ import (
 )
 
 // retryAdvice matches the part of an error message that tells the caller to retry.
-var retryAdvice = regexp.MustCompile(`(;|,| -) (retry|repeat|wait for Retry-After)\b[^.]*`)
+var retryAdvice = regexp.MustCompile(`(;|,| -) (then )?(retry|repeat|wait for Retry-After)\b[^.]*`)
 
 // DescribeSendError describes the error of an account.SendMessage as POST /send would report it, for a sender that retries by itself. ok is
 // false if err means that this node no longer owns the account.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
@@ -40,7 +41,7 @@ func (h *handler) add(ctx context.Context, req *call.Request, stores Stores, r *
 		return h.rejectUnlessRetry(ctx, req, stores, r, rejected)
 	}
 	if !api.IsGroupJID(jids[0]) {
-		if jids, err = stores.Addresses.BothAddresses(ctx, req.Cliente, jids); err != nil {
+		if jids, err = h.allAddresses(ctx, req, stores, jids); err != nil {
 			return h.reject(req, err)
 		}
 		if isListed, err := stores.OptOuts.IsOptedOut(ctx, req.Cliente, jids); err != nil {
@@ -58,6 +59,19 @@ func (h *handler) add(ctx context.Context, req *call.Request, stores Stores, r *
 		return h.rejectWrite(req, err, "look for the item with GET /outbox, because a retry without an Idempotency-Key may add it twice")
 	}
 	return h.rejectWrite(req, err, "repeat the request with the same Idempotency-Key")
+}
+
+// allAddresses adds a person's other addresses to jids. The result is the same whether the caller named the person by LID or by number, so
+// that their items share a chat.
+func (h *handler) allAddresses(ctx context.Context, req *call.Request, stores Stores, jids []string) ([]string, error) {
+	known, err := stores.Addresses.BothAddresses(ctx, req.Cliente, jids)
+	for _, jid := range known {
+		if !slices.Contains(jids, jid) {
+			forms, _ := h.api.Chat(jid) // the store knows only the national form that WhatsApp uses
+			jids = append(jids, forms...)
+		}
+	}
+	return jids, err
 }
 
 // rejectUnlessRetry returns rejected, unless an earlier attempt at the request was accepted. A check can begin to fail after that, and the

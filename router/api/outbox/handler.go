@@ -19,7 +19,8 @@ import (
 	"session-manager/router/keys"
 )
 
-// Store holds the outboxes of all accounts. The comments name errors of package account.
+// Store holds the outboxes of all accounts. The comments name errors of package account. A write that fails but may have been committed
+// returns ownership.ErrUnknownOutcome.
 type Store interface {
 	// Accept adds an item, or returns the one that has the request's idempotency key. It fails with ErrNoAccount, ErrKeyReused,
 	// ErrOutboxFull or ErrExpiresEarly.
@@ -96,7 +97,7 @@ func (h *handler) withStores(
 	}
 }
 
-// errorTable maps the errors after which nothing has changed to their codes. A code without a text uses the error's.
+// errorTable maps the errors of Store to their codes. A code without a text uses the error's.
 var errorTable = []struct {
 	err  error
 	code *codes.Code
@@ -110,37 +111,29 @@ var errorTable = []struct {
 	{account.ErrExpiresEarly, codes.InvalidRequest},
 }
 
-// rejectKnown returns the response to an error that is in errorTable.
-func rejectKnown(req *call.Request, err error) (resp call.Response, ok bool) {
+// reject returns the response to an error after which nothing has changed.
+func (h *handler) reject(req *call.Request, err error) call.Response {
 	for _, row := range errorTable {
 		switch {
 		case !errors.Is(err, row.err):
 		case row.code.Text == "":
-			return req.Reject(row.code, err.Error()), true
+			return req.Reject(row.code, err.Error())
 		default:
-			return req.Reject(row.code), true
+			return req.Reject(row.code)
 		}
 	}
-	return resp, false
-}
-
-// reject returns the response to an invalid request or a failed read.
-func (h *handler) reject(req *call.Request, err error) call.Response {
-	if resp, ok := rejectKnown(req, err); ok {
-		return resp
+	if errors.Is(err, account.ErrValueRejected) {
+		err = rest.InvalidError("The request contains a value that the database can't store")
 	}
 	return rest.RejectError(h.api.Log, req, err)
 }
 
-// rejectWrite returns the response to a failed write. The database may have committed a write whose confirmation was lost, so an
-// unexpected error is never a 503, which promises that nothing was done. advice tells the caller how to learn the outcome.
+// rejectWrite returns the response to a failed write. One that may have been committed is not a 503, which promises that nothing was done.
+// advice tells the caller how to learn its outcome.
 func (h *handler) rejectWrite(req *call.Request, err error, advice string) call.Response {
-	if resp, ok := rejectKnown(req, err); ok {
-		return resp
+	if !errors.Is(err, ownership.ErrUnknownOutcome) {
+		return h.reject(req, err)
 	}
-	if errors.Is(err, account.ErrValueRejected) {
-		return req.Reject(codes.InvalidRequest, "The request contains a value that the database can't store")
-	}
-	h.api.Log.Warn("writing to the outbox failed", "cliente", req.Cliente, "err", err, "request_id", req.RequestID)
+	h.api.Log.Warn("a change to the outbox has an unknown outcome", "cliente", req.Cliente, "err", err, "request_id", req.RequestID)
 	return req.Reject(codes.OutcomeUnknown, "The database did not confirm the change, so the outcome is unknown; "+advice)
 }
