@@ -58,3 +58,21 @@ func (c *Content) readFlowResponse(text string, flow *waE2E.InteractiveResponseM
 		c.choose(account.ButtonChoices, option)
 	}
 }
+
+// Answers returns what a text, or a tap on a button or list row, says: its text, and the title of the option that it chose. It returns nil
+// for any other message.
+func (m *Message) Answers() (texts []string) {
+	switch m.Type {
+	case "text", kinds["buttonsResponseMessage"].typ, kinds["listResponseMessage"].typ, kinds["templateButtonReplyMessage"].typ,
+		kinds["interactiveResponseMessage"].typ:
+	default:
+		return nil
+	}
+	if m.Text != nil {
+		texts = append(texts, *m.Text)
+	}
+	if m.Choice != nil {
+		texts = append(texts, m.Choice.Title)
+	}
+	return texts
+}

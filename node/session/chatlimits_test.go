@@ -18,6 +18,7 @@ import (
 func (acct *fakeAccount) ChatLimits(context.Context) (account.ChatLimits, error) {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
+	acct.ruleQueries++
 	return maps.Clone(acct.limits), nil
 }
 

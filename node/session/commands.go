@@ -59,6 +59,23 @@ var handlers = handlersByType(
 		return s.media.Upload(ctx, c)
 	}),
 
+	// Limits and opt-outs.
+	on(usesSettings, func(ctx context.Context, s *Session, c *account.ReadLimits) (err error) {
+		c.Limits, err = s.readLimits(ctx)
+		return err
+	}),
+	on(usesSettings, func(ctx context.Context, s *Session, c *account.NextNewChat) (err error) {
+		c.At, err = s.newChats.Next(ctx)
+		return err
+	}),
+	on(usesSettings, func(ctx context.Context, s *Session, c *account.AddOptOut) (err error) {
+		c.Entry, err = s.optOuts.Add(ctx, c.Who)
+		return err
+	}),
+	on(usesSettings, func(ctx context.Context, s *Session, c *account.RemoveOptOut) error {
+		return s.optOuts.Remove(ctx, c.Who)
+	}),
+
 	// Pairing.
 	on(plain, func(ctx context.Context, s *Session, _ *account.RenewQR) error {
 		return s.pairer.RenewQR(ctx)
@@ -182,6 +199,8 @@ const (
 	admitted handlerFlags = 1 << iota
 	// chatLimited commands add the account's limit on new chats, if one applies, to a rejection by WhatsApp.
 	chatLimited
+	// usesSettings commands run in any state, and need the settings, which a session that isn't READY may not have loaded.
+	usesSettings
 
 	plain handlerFlags = 0
 )
@@ -199,6 +218,11 @@ func (h handler) call(ctx context.Context, s *Session, command account.Command) 
 			return err
 		}
 		defer s.conn.Leave()
+	}
+	if h.flags&usesSettings != 0 && s.state.current() != account.Ready {
+		if _, err := s.stores.Settings.ReadSettings(ctx); err != nil {
+			return err
+		}
 	}
 	return h.run(ctx, s, command)
 }

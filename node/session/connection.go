@@ -43,6 +43,7 @@ func (s *Session) load(probe bool) lifecycle.Event {
 		}
 		s.history.Load()
 		s.rosters.Reset()
+		s.limits.Reset()
 		s.conn.SetClient(s.client, device.PushName)
 	}
 	last := s.stores.Device.LastSnapshot()

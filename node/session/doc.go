@@ -12,6 +12,8 @@
 //	conn       the current client, admission, queries, and all use of whatsmeow's internals
 //	resolve    recipients, group members and disappearing-message timers
 //	chatlimit  WhatsApp's limits on new chats
+//	newchat    whether a message may start a chat
+//	optout     the people who must get no messages
 //	media      uploads and downloads
 //	send       building, queuing, pacing and retrying messages
 //	contacts   profiles, blocks, presence and the address book

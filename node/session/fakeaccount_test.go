@@ -60,6 +60,11 @@ type fakeAccount struct {
 	chunks          map[string][]byte // history chunk notifications, by priority and ID
 	names           map[types.JID]string
 	limits          account.ChatLimits
+	optOuts         []account.OptOut
+	newChats        []newChat // oldest first
+	withdrawn       string    // the outbox item that can't be claimed
+	ruleQueries     int       // reads and writes of the opt-outs, the new chats and the limits
+	failOptOuts     int       // number of upcoming PutOptOut calls that fail
 }
 
 func newFakeAccount(t *testing.T) *fakeAccount {
@@ -128,7 +133,7 @@ func (acct *fakeAccount) BeginSend(ctx context.Context, send account.Send, reser
 	ctx, cancel := context.WithCancel(ctx)
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
-	if _, exists := acct.sends[send.Key]; exists && reserve {
+	if _, exists := acct.sends[send.Key]; reserve && (exists || acct.withdrawn != "" && acct.withdrawn == send.Annotations.OutboxID) {
 		cancel()
 		return ctx, func() ([]string, bool) { return nil, true }
 	}
@@ -242,7 +247,12 @@ func (acct *fakeAccount) Put(ctx context.Context, event string, at time.Time, pa
 	if ctx.Err() != nil || acct.unavailable {
 		return account.ErrStoreUnavailable
 	}
-	acct.add(event, at, payload)
+	isSame := func(e account.Event) bool {
+		return e.Name == event && e.At.Equal(at) && string(e.Payload) == string(payload)
+	}
+	if !slices.ContainsFunc(acct.log, isSame) {
+		acct.add(event, at, payload)
+	}
 	return nil
 }
 
@@ -277,7 +287,10 @@ func (acct *fakeAccount) Settings() account.Settings {
 }
 
 func (acct *fakeAccount) ReadSettings(context.Context) (account.Settings, error) {
-	return acct.Settings(), nil
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	acct.settings.HasOptOuts = len(acct.optOuts) > 0
+	return acct.settings, nil
 }
 
 func (acct *fakeAccount) setPace(d time.Duration) {

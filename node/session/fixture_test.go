@@ -20,6 +20,8 @@ import (
 	"session-manager/node/session/internal/groups"
 	"session-manager/node/session/internal/history"
 	"session-manager/node/session/internal/media"
+	"session-manager/node/session/internal/newchat"
+	"session-manager/node/session/internal/optout"
 	"session-manager/node/session/internal/receive"
 	"session-manager/node/session/internal/resolve"
 	"session-manager/node/session/internal/send"
@@ -164,6 +166,8 @@ type fullStore interface {
 	SettingsStore
 	EventStore
 	chatlimit.Store
+	newchat.Store
+	optout.Store
 	resolve.FormStore
 	resolve.TimerStore
 	media.Store
@@ -186,6 +190,8 @@ func storeOf(acct fullStore) Store {
 		Settings:    acct,
 		Events:      acct,
 		ChatLimits:  acct,
+		NewChats:    acct,
+		OptOuts:     acct,
 		Forms:       acct,
 		Timers:      acct,
 		Files:       acct,

@@ -20,6 +20,8 @@ import (
 	"session-manager/node/session/internal/history"
 	"session-manager/node/session/internal/lifecycle"
 	"session-manager/node/session/internal/media"
+	"session-manager/node/session/internal/newchat"
+	"session-manager/node/session/internal/optout"
 	"session-manager/node/session/internal/receive"
 	"session-manager/node/session/internal/resolve"
 	"session-manager/node/session/internal/send"
@@ -37,6 +39,8 @@ type Session struct {
 	operator   *operator
 	pairer     *pairer
 	limits     *chatlimit.Tracker
+	newChats   *newchat.Gate
+	optOuts    *optout.List
 	recipients *resolve.Recipients
 	rosters    *resolve.Rosters
 	media      *media.Service
@@ -86,12 +90,15 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 
 	timers := resolve.NewTimers(c, stores.Timers)
 	s.limits = chatlimit.NewTracker(c, stores.ChatLimits, stores.Events)
-	s.recipients = resolve.NewRecipients(c, stores.Forms, e.numbers)
+	s.recipients = resolve.NewRecipients(c, stores.Forms, e.numbers, s.limits.Pause)
+	s.newChats = newchat.NewGate(c, stores.NewChats, s.limits, s.recipients)
+	s.optOuts = optout.NewList(c, stores.OptOuts, stores.Events)
 	s.rosters = resolve.NewRosters(c, timers)
 	s.media = media.New(c, stores.Files, e.media)
 	s.sender = send.New(c, send.Config{
 		Store: stores.Sends, Ratchets: stores.Ratchets, Messages: stores.Messages, Fence: stores.Fence,
-		Recipients: s.recipients, Rosters: s.rosters, Timers: timers, Limits: s.limits, Media: s.media, MinPause: e.cfg.SendPace,
+		Recipients: s.recipients, Rosters: s.rosters, Timers: timers, Limits: s.limits, NewChats: s.newChats, OptOuts: s.optOuts,
+		Media: s.media, MinPause: e.cfg.SendPace,
 	})
 	s.contacts = contacts.New(c, contacts.Config{
 		AddressBook: stores.AddressBook, Purge: stores.Purge, Recipients: s.recipients, Pictures: e.pictures,
@@ -102,7 +109,7 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 		Store: stores.Groups, Recipients: s.recipients, Rosters: s.rosters, Timers: timers,
 		Media: s.media, Contacts: s.contacts, Sender: s.sender, Lists: e.groupLists,
 	})
-	s.receiver = receive.New(c, stores.Incoming, timers, s.media)
+	s.receiver = receive.New(c, stores.Incoming, timers, s.media, s.optOuts, s.sender)
 	s.calls = receive.NewCalls(c, stores.Calls, s.sender)
 	s.history = history.NewImporter(c, stores.History, e.history, timers, s.receiver)
 	return s

@@ -28,6 +28,8 @@ import (
 	"session-manager/node/store/device"
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/newchats"
+	"session-manager/node/store/optouts"
 	"session-manager/node/store/purge"
 	"session-manager/node/store/settings"
 )
@@ -292,8 +294,10 @@ func joinParts(a *store.Account) fullStore {
 		*purge.Account
 		*admin.Reporter
 		*admin.Restrictions
+		*optouts.List
+		*newchats.Counter
 	}{
 		a.Guard, a.NumberForms, a.Settings, a.Log, a.Messages, a.Files, a.Sends, a.Questions, a.Container, a.Inbox, a.History, a.Timers,
-		a.Purge, a.Reporter, a.Restrictions,
+		a.Purge, a.Reporter, a.Restrictions, a.OptOuts, a.NewChats,
 	}
 }

@@ -95,3 +95,12 @@ func ParsePerson(text string) (string, error) {
 	}
 	return jid.String(), err
 }
+
+// Strings returns JIDs in the form that the store expects.
+func Strings(jids []types.JID) []string {
+	texts := make([]string, len(jids))
+	for i, jid := range jids {
+		texts[i] = jid.String()
+	}
+	return texts
+}

@@ -10,30 +10,12 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"session-manager/node/account"
 )
 
 // Querier sends a GraphQL query of the namespace w:mex, and returns the data of the response. It may return both data and an error.
 type Querier func(ctx context.Context, queryID string, variables any) (json.RawMessage, error)
-
-// Lock is the state of the lock on new chats.
-type Lock struct {
-	Active bool
-	Until  time.Time // zero if WhatsApp names no end
-	Type   string    // such as RESTRICT_ALL_COMPANIONS
-}
-
-// Quota is the state of the quota of new chats.
-type Quota struct {
-	Total    int // -1 if there is no quota
-	Used     int
-	CycleEnd time.Time // zero if WhatsApp names none
-	Status   string    // NONE, FIRST_WARNING, SECOND_WARNING or CAPPED; "" if WhatsApp names none
-}
-
-// Exhausted reports whether the account may start no more chats in this cycle.
-func (q Quota) Exhausted() bool {
-	return q.Status == "CAPPED" || q.Status == "" && q.Total > 0 && q.Used >= q.Total
-}
 
 const lockQuery = "23983697327930364"
 
@@ -44,20 +26,20 @@ var quotaQueries = []struct{ id, inputType string }{
 }
 
 // QueryLock asks WhatsApp for the lock on new chats.
-func QueryLock(ctx context.Context, query Querier) (Lock, error) {
+func QueryLock(ctx context.Context, query Querier) (account.Lock, error) {
 	var lock struct {
 		Active bool   `json:"is_active"`
 		Ends   number `json:"time_enforcement_ends"`
 		Type   string `json:"enforcement_type"`
 	}
 	if err := query.field(ctx, lockQuery, struct{}{}, "xwa2_fetch_account_reachout_timelock", &lock); err != nil {
-		return Lock{}, err
+		return account.Lock{}, err
 	}
-	return Lock{Active: lock.Active, Until: lock.Ends.time(), Type: lock.Type}, nil
+	return account.Lock{Active: lock.Active, Until: lock.Ends.time(), Type: lock.Type}, nil
 }
 
 // QueryQuota asks WhatsApp for the quota of new chats.
-func QueryQuota(ctx context.Context, query Querier) (Quota, error) {
+func QueryQuota(ctx context.Context, query Querier) (account.Quota, error) {
 	var errs []error
 	for _, q := range quotaQueries {
 		info := struct {
@@ -69,13 +51,13 @@ func QueryQuota(ctx context.Context, query Querier) (Quota, error) {
 		variables := map[string]any{"input": map[string]string{"type": q.inputType}}
 		err := query.field(ctx, q.id, variables, "xwa2_message_capping_info", &info)
 		if err == nil {
-			return Quota{Total: int(info.Total), Used: int(info.Used), CycleEnd: info.End.time(), Status: info.Status}, nil
+			return account.Quota{Total: int(info.Total), Used: int(info.Used), CycleEnd: info.End.time(), Status: info.Status}, nil
 		}
 		if errs = append(errs, err); ctx.Err() != nil {
 			break
 		}
 	}
-	return Quota{}, errors.Join(errs...)
+	return account.Quota{}, errors.Join(errs...)
 }
 
 // field sends a query, and decodes the named field of its data into result. It ignores an error that comes with that field.

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"testing"
 	"time"
+
+	"session-manager/node/account"
 )
 
 func stubQuerier(data string, err error) Querier {
@@ -16,14 +18,17 @@ func TestQuotaIsReadInAllItsForms(t *testing.T) {
 	end := time.Unix(1800000000, 0)
 	for _, c := range []struct {
 		info      string
-		want      Quota
+		want      account.Quota
 		exhausted bool
 	}{
-		{`{"total_quota":9,"used_quota":9,"cycle_end_timestamp":1800000000,"capping_status":"CAPPED"}`, Quota{9, 9, end, "CAPPED"}, true},
-		{`{"total_quota":"9","used_quota":"9","cycle_end_timestamp":"1800000000"}`, Quota{9, 9, end, ""}, true},
-		{`{"total_quota":9,"used_quota":8,"capping_status":"SECOND_WARNING"}`, Quota{Total: 9, Used: 8, Status: "SECOND_WARNING"}, false},
-		{`{"total_quota":null,"cycle_end_timestamp":"0"}`, Quota{Total: -1}, false},
-		{`{}`, Quota{Total: -1}, false},
+		{`{"total_quota":9,"used_quota":9,"cycle_end_timestamp":1800000000,"capping_status":"CAPPED"}`,
+			account.Quota{Total: 9, Used: 9, CycleEnd: end, Status: "CAPPED"}, true},
+		{`{"total_quota":"9","used_quota":"9","cycle_end_timestamp":"1800000000"}`,
+			account.Quota{Total: 9, Used: 9, CycleEnd: end}, true},
+		{`{"total_quota":9,"used_quota":8,"capping_status":"SECOND_WARNING"}`,
+			account.Quota{Total: 9, Used: 8, Status: "SECOND_WARNING"}, false},
+		{`{"total_quota":null,"cycle_end_timestamp":"0"}`, account.Quota{Total: -1}, false},
+		{`{}`, account.Quota{Total: -1}, false},
 	} {
 		got, err := QueryQuota(t.Context(), stubQuerier(`{"xwa2_message_capping_info":`+c.info+`}`, nil))
 		if err != nil || got != c.want || got.Exhausted() != c.exhausted {
@@ -35,7 +40,7 @@ func TestQuotaIsReadInAllItsForms(t *testing.T) {
 func TestResponseCountsOnlyIfItHasTheField(t *testing.T) {
 	partial := errors.New("graphql error")
 	lock, err := QueryLock(t.Context(), stubQuerier(`{"xwa2_fetch_account_reachout_timelock":{"is_active":true}}`, partial))
-	if err != nil || lock != (Lock{Active: true}) {
+	if err != nil || lock != (account.Lock{Active: true}) {
 		t.Errorf("data with an error: %+v, %v", lock, err)
 	}
 	for _, data := range []string{``, `null`, `{}`, `{"xwa2_fetch_account_reachout_timelock":null}`,

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"go.mau.fi/whatsmeow/types/events"
@@ -19,8 +19,7 @@ import (
 )
 
 // WhatsApp rejects a new chat with 463 both if the account is limited and if the recipient accepts no strangers. Only
-// the first case is temporary, so callers must be able to tell them apart. The store has the known limits, and is read
-// only after such a rejection.
+// the first case is temporary, so callers must be able to tell them apart. The store has the known limits.
 
 // Store stores WhatsApp's limits on the account's new chats.
 type Store interface {
@@ -43,8 +42,14 @@ type Tracker struct {
 	store  Store
 	events EventStore
 
-	queries   singleflight.Group // queries for the limits, keyed by the rejection's code
-	lastQuery atomic.Int64       // when the queries were last sent, in Unix seconds
+	queries singleflight.Group // queries for the limits, keyed by their cause
+
+	mu          sync.Mutex          // guards the caches, below; see cache.go
+	stored      *account.ChatLimits // nil if the store must be read
+	generation  int                 // grows whenever stored is dropped, so that a read in flight doesn't restore it
+	report      Report
+	announcedAt time.Time // when WhatsApp last announced a change of the lock
+	resetAt     time.Time
 }
 
 // NewTracker returns the Tracker of an account.
@@ -68,7 +73,15 @@ func (t *Tracker) HandleLock(connCtx context.Context, e *events.NotifyAccountRea
 	if end := e.TimeEnforcementEnds.Time; e.IsActive && end.Unix() > 0 {
 		change.until = end
 	}
-	return t.conn.Persist(func() error { return t.putLimit(connCtx, change, cmp.Or(e.Mex.Timestamp, time.Now())) })
+	t.recordLock(account.Lock{Active: change.active, Until: change.until, Type: change.reason})
+	return t.conn.Persist(func() error {
+		if !change.active { // before the event, which wakes the outbox
+			if err := t.storeLimit(connCtx, account.ChatPause, time.Time{}); err != nil {
+				return err
+			}
+		}
+		return t.putLimit(connCtx, change, cmp.Or(e.Mex.Timestamp, time.Now()))
+	})
 }
 
 // limitChange is the state of one limit as reported by WhatsApp.
@@ -89,7 +102,7 @@ func (c limitChange) end() time.Time {
 
 // putLimit stores a limit and its session.restriction event.
 func (t *Tracker) putLimit(ctx context.Context, c limitChange, at time.Time) error {
-	if err := t.store.PutChatLimit(ctx, c.kind, c.end()); err != nil {
+	if err := t.storeLimit(ctx, c.kind, c.end()); err != nil {
 		return err
 	}
 	t.conn.Log.Warn("limit on new chats changed",
@@ -124,9 +137,10 @@ func (t *Tracker) limitsEnd(ctx context.Context, code int) (time.Time, error) {
 		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-conn.ResponseTime))
 		defer cancel()
 	}
-	known, storeErr := t.store.ChatLimits(ctx)
+	stored, storeErr := t.storedLimits(ctx)
+	known := withoutPause(stored)
 	end := known.End(time.Now())
-	if !end.IsZero() && time.Since(time.Unix(t.lastQuery.Load(), 0)) < limitsTTL {
+	if !end.IsZero() && time.Since(t.lastReport().CheckedAt) < limitsTTL {
 		return end, nil
 	}
 	select {
@@ -137,13 +151,12 @@ func (t *Tracker) limitsEnd(ctx context.Context, code int) (time.Time, error) {
 	}
 }
 
-// refreshLimits queries both limits after a rejection with code, stores what has changed, and returns the limits. It
-// also returns an error if a query got no response.
+// refreshLimits queries both limits after a rejection with code, or with 0 for a report. It stores what has changed, and returns the
+// limits. It also returns an error if a query got no response.
 func (t *Tracker) refreshLimits(known account.ChatLimits, code int) (account.ChatLimits, error) {
 	changes, err := t.queryLimits(code)
 	now := time.Now()
-	t.lastQuery.Store(now.Unix())
-	limits := account.ChatLimits{account.ChatLock: known[account.ChatLock], account.ChatQuota: known[account.ChatQuota]}
+	limits := maps.Clone(known)
 	for _, c := range changes {
 		wasActive := known[c.kind].After(now)
 		if !c.until.After(now) {
@@ -166,12 +179,20 @@ func (t *Tracker) refreshLimits(known account.ChatLimits, code int) (account.Cha
 func (t *Tracker) queryLimits(code int) (changes []limitChange, err error) {
 	ctx, cancel := context.WithTimeout(t.conn.Context(), limitsTimeout)
 	defer cancel()
-	var lock Lock
+	report := Report{CheckedAt: time.Now()}
+	var lock account.Lock
 	var lockErr error
 	var lockQuery sync.WaitGroup
 	lockQuery.Go(func() { lock, lockErr = QueryLock(ctx, t.conn.QueryMex) })
 	quota, quotaErr := QueryQuota(ctx, t.conn.QueryMex)
 	lockQuery.Wait()
+	if lockErr == nil {
+		report.Lock = &lock
+	}
+	if quotaErr == nil {
+		report.Quota = &quota
+	}
+	t.recordReport(report)
 	if lock.Active {
 		changes = append(changes, limitChange{account.ChatLock, true, lock.Until, lock.Type})
 	}

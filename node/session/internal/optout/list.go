@@ -1,10 +1,19 @@
-// Package optout keeps the list of people who must get no messages from an account.
+// Package optout keeps the list of people who must get no messages from an account. Callers edit the list through the API (list.go), and
+// people edit their own entry by writing a keyword (keyword.go). Package send enforces it.
 package optout
 
 import (
 	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/conn"
 )
 
 // Store stores an account's opt-out list. jids are the addresses of one person without devices, the likeliest first.
@@ -15,4 +24,117 @@ type Store interface {
 	PutOptOut(ctx context.Context, jids []string, source account.OptOutSource) (account.OptOut, error)
 	// DeleteOptOut removes a person, if they are listed.
 	DeleteOptOut(ctx context.Context, jids []string) error
+}
+
+// EventStore stores the events that report a change of the list.
+type EventStore interface {
+	// Put stores an event that doesn't belong to a message, unless one with the same name, time and payload is stored.
+	Put(ctx context.Context, event string, at time.Time, payload []byte) error
+}
+
+// List is the opt-out list of one account. It is safe for concurrent use.
+type List struct {
+	conn   *conn.Conn
+	store  Store
+	events EventStore
+
+	busy    chan struct{} // capacity 1; held during a change, and guards version
+	version int
+}
+
+// NewList returns the List of an account.
+func NewList(c *conn.Conn, store Store, events EventStore) *List {
+	return &List{conn: c, store: store, events: events, busy: make(chan struct{}, 1)}
+}
+
+// Version waits for a change in progress, and returns a number that grows with each change. Call it before Check, so that a send that
+// responds to the event of a change sees that change.
+func (l *List) Version(ctx context.Context) (int, error) {
+	if err := l.lock(ctx); err != nil {
+		return 0, err
+	}
+	defer l.unlock()
+	return l.version, nil
+}
+
+// Check returns ErrOptedOut if the person with these addresses is listed.
+func (l *List) Check(ctx context.Context, jids []string) error {
+	_, found, err := l.store.OptOut(ctx, jids)
+	if err == nil && found {
+		return account.ErrOptedOut
+	}
+	return err
+}
+
+// Add lists the person with a phone number or JID, and returns the entry. It stores contact.opted_out unless they were listed already.
+func (l *List) Add(ctx context.Context, who string) (entry account.OptOut, err error) {
+	jids, err := parsePerson(who)
+	if err != nil {
+		return entry, err
+	}
+	err = l.change(ctx, jids, func(_ account.OptOut, listed bool) (err error) {
+		ctx := l.conn.Context() // a caller that gives up must not separate the change from its event
+		if entry, err = l.store.PutOptOut(ctx, jids, account.OptOutByAPI); err != nil || listed {
+			return err
+		}
+		return l.events.Put(ctx, account.EventOptedOut, time.Now(), payload.OptOutByAPI(entry))
+	})
+	return entry, err
+}
+
+// Remove takes the person with a phone number or JID off the list. It stores contact.opted_in if they were listed.
+func (l *List) Remove(ctx context.Context, who string) error {
+	jids, err := parsePerson(who)
+	if err != nil {
+		return err
+	}
+	return l.change(ctx, jids, func(entry account.OptOut, listed bool) error {
+		if !listed {
+			return nil
+		}
+		ctx := l.conn.Context() // as in Add
+		if err := l.store.DeleteOptOut(ctx, jids); err != nil {
+			return err
+		}
+		return l.events.Put(ctx, account.EventOptedIn, time.Now(), payload.OptOutByAPI(entry))
+	})
+}
+
+// change calls apply with a person's current entry. Changes run one at a time, so that each has one event, in the right order.
+func (l *List) change(ctx context.Context, jids []string, apply func(entry account.OptOut, listed bool) error) error {
+	if err := l.lock(ctx); err != nil {
+		return err
+	}
+	defer l.unlock()
+	entry, listed, err := l.store.OptOut(ctx, jids)
+	if err != nil {
+		return err
+	}
+	l.version++ // even a write that fails may have taken effect
+	return apply(entry, listed)
+}
+
+func (l *List) lock(ctx context.Context) error {
+	select {
+	case l.busy <- struct{}{}: // a free lock wins over a context that has ended
+		return nil
+	default:
+	}
+	select {
+	case l.busy <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return account.ErrBusy
+	}
+}
+
+func (l *List) unlock() { <-l.busy }
+
+// parsePerson returns the addresses that a phone number or a person's JID stands for.
+func parsePerson(who string) ([]string, error) {
+	jids, err := addr.ParseChat(who)
+	if err == nil && strings.HasSuffix(jids[0], "@"+types.GroupServer) {
+		return nil, fmt.Errorf("%w: expected a person, not a group", account.ErrInvalidRecipient)
+	}
+	return jids, err
 }

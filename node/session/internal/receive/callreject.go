@@ -15,7 +15,7 @@ import (
 
 // A call is rejected through the API, or automatically if the account's settings say so.
 
-// replyTimeout bounds the sending of the reply to a rejected caller.
+// replyTimeout bounds the sending of the reply to a rejected caller, or to an opt-out.
 const replyTimeout = time.Minute
 
 // Reject rejects a ringing call. It fails with ErrNoCall, ErrNotReady, or a store or ownership error.
@@ -89,7 +89,8 @@ func (cs *Calls) Reply(c *payload.Call, text string) {
 			To: c.From, Text: text, Key: replyKey(c, hour), BodyHash: sha256.Sum256([]byte(text)), MaxPaceWait: replyTimeout,
 		})
 	}
-	if err != nil && !errors.Is(err, account.ErrKeyReused) { // ErrKeyReused means that the text was changed within the hour
+	// ErrKeyReused means that the text was changed within the hour.
+	if err != nil && !errors.Is(err, account.ErrKeyReused) && !errors.Is(err, account.ErrOptedOut) {
 		cs.conn.Log.Warn("replying to a rejected caller failed", "err", err)
 	}
 }

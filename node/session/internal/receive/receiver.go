@@ -18,7 +18,9 @@ import (
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/media"
+	"session-manager/node/session/internal/optout"
 	"session-manager/node/session/internal/resolve"
+	"session-manager/node/session/internal/send"
 )
 
 // Store stores incoming messages and receipts, and reads the messages that they refer to.
@@ -45,20 +47,21 @@ type Store interface {
 
 // Receiver stores the incoming messages and receipts of one account. It is safe for concurrent use.
 type Receiver struct {
-	conn   *conn.Conn
-	store  Store
-	timers *resolve.Timers
-	media  *media.Service
+	conn    *conn.Conn
+	store   Store
+	timers  *resolve.Timers
+	media   *media.Service
+	optOuts *optout.List
+	sender  *send.Sender
 }
 
 // New returns the Receiver of an account.
-func New(c *conn.Conn, store Store, timers *resolve.Timers, media *media.Service) *Receiver {
-	return &Receiver{conn: c, store: store, timers: timers, media: media}
+func New(c *conn.Conn, store Store, timers *resolve.Timers, media *media.Service, optOuts *optout.List, sender *send.Sender) *Receiver {
+	return &Receiver{conn: c, store: store, timers: timers, media: media, optOuts: optOuts, sender: sender}
 }
 
 // HandleMessage stores a message, or a change to one, before it is acknowledged.
 func (rc *Receiver) HandleMessage(connCtx context.Context, client *whatsmeow.Client, e *events.Message) bool {
-
 	people := addr.People(connCtx, client)
 	if !rc.timers.SaveFromMessage(connCtx, people, &e.Info, e.Message) {
 		return false
@@ -83,11 +86,18 @@ func (rc *Receiver) HandleMessage(connCtx context.Context, client *whatsmeow.Cli
 	if !rc.matchChoice(connCtx, e.Info.Timestamp, event, &p) {
 		return false
 	}
+	keyword := rc.findKeyword(e.Info.Timestamp, event, &p)
+	if keyword != nil && !rc.conn.Persist(func() error { return rc.applyKeyword(connCtx, keyword) }) {
+		return false
+	}
 	message, err := proto.Marshal(e.Message)
 	if err != nil { // can't happen: the message was just unmarshaled, and the event has the text anyway
 		rc.conn.Log.Error("marshaling an incoming message failed", "err", err)
 	}
 	if !rc.media.RecordReceived(connCtx, &e.Info, &p) || !rc.put(connCtx, &e.Info, event, &p, message) {
+		return false
+	}
+	if keyword != nil && rc.confirmOptOut(connCtx, keyword, p.From) != nil {
 		return false
 	}
 	if event == account.EventMessage {

@@ -37,7 +37,22 @@ func (l lookupSource) Query(ctx context.Context, numbers []string) (results map[
 		results, err = lookup.Read(resp, numbers)
 		return err
 	})
+	l.reportThrottling(results, err)
 	return results, err
+}
+
+// reportThrottling tells the session if WhatsApp has throttled a query, or one of its numbers.
+func (l lookupSource) reportThrottling(results map[string]lookup.Result, err error) {
+	errs := []error{err}
+	for _, result := range results {
+		errs = append(errs, result.Err)
+	}
+	for _, err := range errs {
+		if rejected, ok := errors.AsType[*lookup.RejectedError](err); ok && rejected.Code == conn.CodeRateOverLimit {
+			l.recipients.throttled(rejected.Backoff)
+			return
+		}
+	}
 }
 
 // translateRateLimit turns a 429 for the whole query into a *lookup.RejectedError, and returns other errors unchanged.

@@ -23,14 +23,16 @@ type FormStore interface {
 
 // Recipients resolves the phone numbers and LIDs that an account's callers name. It is safe for concurrent use.
 type Recipients struct {
-	conn    *conn.Conn
-	store   FormStore
-	lookups *lookup.Resolver
+	conn      *conn.Conn
+	store     FormStore
+	lookups   *lookup.Resolver
+	throttled func(backoff time.Duration)
 }
 
-// NewRecipients returns the Recipients of an account. All accounts of a node share the cache.
-func NewRecipients(c *conn.Conn, store FormStore, cache *lookup.Cache) *Recipients {
-	r := &Recipients{conn: c, store: store}
+// NewRecipients returns the Recipients of an account. All accounts of a node share the cache. throttled is called when WhatsApp throttles a
+// lookup, with the backoff that it has named, or 0.
+func NewRecipients(c *conn.Conn, store FormStore, cache *lookup.Cache, throttled func(backoff time.Duration)) *Recipients {
+	r := &Recipients{conn: c, store: store, throttled: throttled}
 	r.lookups = lookup.NewResolver(cache, lookupSource{r})
 	return r
 }

@@ -103,6 +103,7 @@ func (s *Sender) sendItems(
 		}
 		if err != nil {
 			d.recordFailure(err)
+			d.pauseNewChats()
 			return account.Sent{}, incompleteAlbum(fmt.Errorf("items[%d]: %w", i, err))
 		}
 		sent.ItemIDs, sent.Replayed = append(sent.ItemIDs, item.MessageID), sent.Replayed && item.Replayed
@@ -115,8 +116,8 @@ func (s *Sender) sendItems(
 func (s *Sender) replayAlbum(ctx context.Context, m *account.Message, sent account.Sent, cause error) (account.Sent, error) {
 	last, ok, err := s.store.StoredSend(ctx, s.itemSend(m, sent.MessageID, len(m.Album)-1).Key)
 	if err != nil || !ok || !last.Acked {
-		if cause == nil {
-			return account.Sent{}, nil
+		if cause == nil || err == nil && reportsCause(m, cause) {
+			return account.Sent{}, cause
 		}
 		return account.Sent{}, incompleteAlbum(cause)
 	}

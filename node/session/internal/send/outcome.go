@@ -29,6 +29,7 @@ var outcomes = []struct {
 	{account.ErrEditClosed, "edit_closed"}, {account.ErrNotAdmin, "not_admin"}, {account.ErrNoRecipientDevice, "reached_nobody"},
 	{account.ErrNotOnWhatsApp, "not_on_whatsapp"}, {account.ErrLIDUnknown, "not_on_whatsapp"},
 	{account.ErrGroupUnknown, "group_unknown"}, {account.ErrNotInGroup, "not_in_group"}, {account.ErrAdminsOnly, "admins_only"},
+	{account.ErrOptedOut, "opted_out"}, {account.ErrOutboxItemGone, "withdrawn"},
 	{account.ErrNoResponse, "no_answer"}, {account.ErrKeyReused, "key_reused"},
 	{account.ErrStoreFailed, "store_failed"}, {account.ErrStoreUnavailable, "store_unavailable"}, {account.ErrBusy, "busy"},
 }
@@ -38,6 +39,7 @@ const (
 	outcomeRejected  = "refused"
 	outcomeThrottled = "throttled"
 	outcomePaced     = "paced"
+	outcomeNewChat   = "new_chat_limit"
 	outcomeFailed    = "failed"
 )
 
@@ -53,6 +55,8 @@ func outcome(err error) string {
 		return outcomeThrottled
 	case errors.As(err, &paced):
 		return outcomePaced
+	case errors.As(err, new(*account.NewChatError)):
+		return outcomeNewChat
 	}
 	for _, o := range outcomes {
 		if errors.Is(err, o.err) {
@@ -81,7 +85,7 @@ func (s *Sender) recordAck(res attemptResult, id types.MessageID, err error) {
 
 // OutcomeLabels returns every label under which a send can be counted.
 func OutcomeLabels() []string {
-	labels := []string{outcomeRejected, outcomeThrottled, outcomePaced, outcomeFailed}
+	labels := []string{outcomeRejected, outcomeThrottled, outcomePaced, outcomeNewChat, outcomeFailed}
 	for _, o := range outcomes {
 		labels = append(labels, o.label)
 	}

@@ -20,6 +20,7 @@ func TestOutcomeLabelsErrors(t *testing.T) {
 		want string
 	}{
 		{errors.New("it broke"), "failed"}, {&account.PacedError{Remaining: time.Second}, "paced"},
+		{account.ErrOptedOut, "opted_out"}, {account.ErrOutboxItemGone, "withdrawn"}, {&account.NewChatError{}, "new_chat_limit"},
 		{account.ErrStopped, "not_ready"}, {account.ErrDeleted, "not_ready"},
 		{ownership.ErrReleased, "moved"}, {ownership.ErrHandedOver, "moved"}, {ownership.ErrNotOwner, "moved"},
 		{fmt.Errorf("%w: %w", ownership.ErrDraining, errors.New("cut off")), "moved"},

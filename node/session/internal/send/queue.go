@@ -68,16 +68,19 @@ func (s *Sender) Unlock() { <-s.lock }
 
 // pace returns how long the message must still wait for the account's pace. The first call reserves a slot and stores
 // it in slot, so that messages are sent in order of arrival. pace returns a *PacedError if the slot is later than the
-// caller's maximum wait or deadline. A retry doesn't wait, because it may have been sent already. The caller holds the
+// caller's maximum wait or deadline. A direct retry doesn't wait, because its caller needs the outcome. The caller holds the
 // send lock.
 func (s *Sender) pace(ctx context.Context, m *account.Message, slot *time.Time) (time.Duration, error) {
-	interval, now := s.minInterval(), time.Now()
+	interval, now := s.MinInterval(), time.Now()
 	next := s.nextSlot(interval)
 	if wait := next.Sub(now); slot.IsZero() && wait > 0 && interval > 0 {
+		if m.OutboxID != "" { // it reserves no future slot, so that direct sends go first
+			return 0, &account.PacedError{Remaining: wait}
+		}
 		if retry, err := s.IsRetry(ctx, m); retry || err != nil {
 			return 0, err
 		}
-		if deadline, ok := ctx.Deadline(); wait > m.MaxPaceWait || ok && next.Add(conn.MinAttempt+conn.ResponseTime).After(deadline) {
+		if deadline, ok := ctx.Deadline(); !s.mayWait(m, wait) || ok && next.Add(conn.MinAttempt+conn.ResponseTime).After(deadline) {
 			return 0, &account.PacedError{Remaining: wait}
 		}
 		*slot = next
@@ -88,13 +91,21 @@ func (s *Sender) pace(ctx context.Context, m *account.Message, slot *time.Time) 
 		*slot = now
 	}
 	if slot.After(s.lastSlot) {
-		s.lastSlot, s.jitter = *slot, rand.Float64()
+		s.lastSlot, s.jitter, s.slotIsOutbox = *slot, rand.Float64(), m.OutboxID != ""
 	}
 	if wait := max(slot.Sub(now), s.lastSend.Add(interval).Sub(now)); wait > 0 && interval > 0 { // a slow send may have overrun its slot
 		return wait, nil
 	}
 	s.lastSend = now
 	return 0, nil
+}
+
+// mayWait reports whether a message may wait that long for the next slot. A direct send always waits out the pause after a message from
+// the outbox; otherwise a busy outbox would make every direct send fail.
+func (s *Sender) mayWait(m *account.Message, wait time.Duration) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return m.OutboxID == "" && (wait <= m.MaxPaceWait || s.slotIsOutbox)
 }
 
 // LastSlot returns the latest slot that a message has reserved, or the zero time if none has.
@@ -117,15 +128,15 @@ func (s *Sender) nextSlot(interval time.Duration) time.Time {
 
 // checkPace rejects a message that pace would reject, to avoid preparing it for nothing.
 func (s *Sender) checkPace(m *account.Message) error {
-	interval := s.minInterval()
-	if wait := time.Until(s.nextSlot(interval)); interval > 0 && wait > m.MaxPaceWait {
+	interval := s.MinInterval()
+	if wait := time.Until(s.nextSlot(interval)); interval > 0 && wait > 0 && !s.mayWait(m, wait) {
 		return &account.PacedError{Remaining: wait}
 	}
 	return nil
 }
 
-// minInterval returns the minimum time between two new messages: the larger of the account's and the node's setting. Up
+// MinInterval returns the minimum time between two new messages: the larger of the account's and the node's setting. Up
 // to 50% random jitter is added to it.
-func (s *Sender) minInterval() time.Duration {
+func (s *Sender) MinInterval() time.Duration {
 	return max(s.minPause, time.Duration(s.conn.Settings().SendPace)*time.Millisecond)
 }

@@ -63,12 +63,16 @@ func (s *Sender) replayStored(ctx context.Context, m *account.Message, cause err
 	}
 	existing, ok, err := s.store.StoredSend(ctx, m.Key)
 	switch {
+	case err != nil && isRuleError(cause): // the message may have been delivered
+		return account.Sent{}, err
 	case err != nil || !ok:
 		return account.Sent{}, cause
 	case existing.BodyHash != m.BodyHash:
 		return account.Sent{}, account.ErrKeyReused
 	case !existing.Acked && cause == nil:
 		return account.Sent{}, nil
+	case !existing.Acked && reportsCause(m, cause):
+		return account.Sent{}, cause
 	case !existing.Acked:
 		return account.Sent{}, fmt.Errorf("%w: %v", ownership.ErrUnknownOutcome, cause)
 	}

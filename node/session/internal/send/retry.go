@@ -23,9 +23,14 @@ type delivery struct {
 
 	send      account.Send // the record to store, or the one already stored under the key
 	stored    bool         // the record is in the store
+	hasRecord bool         // the message may have a file record
 	maybeSent bool         // a frame may have been transmitted
 
-	failure *attemptResult // the last attempt, if it was transmitted and failed
+	// maybeArrived reports whether WhatsApp may have accepted one of this request's attempts. Unlike maybeSent, it ignores earlier requests.
+	maybeArrived bool
+
+	failure   *attemptResult         // the last attempt, if it was transmitted and failed
+	rejection *account.RejectedError // WhatsApp's response to the last attempt, if that was a rejection
 }
 
 // recordFile records the message's file, if it has one. A view-once file gets no record, so that it can't be downloaded or sent again.
@@ -33,6 +38,7 @@ func (d *delivery) recordFile(ctx context.Context) error {
 	if isViewOnce(d.content) {
 		return nil
 	}
+	d.hasRecord = true
 	return d.sender.media.RecordSent(ctx, d.to, d.send.MessageID, d.content)
 }
 
@@ -47,6 +53,9 @@ func (d *delivery) run(ctx context.Context) (account.Sent, error) {
 		}
 		res := d.sender.attempt(d.to, d.content, d.send, !d.stored, deadline)
 		d.stored = d.stored || res.stored || res.duplicate
+		if res.stored && conn.MessageErrorCode(res.err) == 0 && !errors.Is(res.err, account.ErrNoRecipientDevice) {
+			d.maybeArrived = true
+		}
 		switch {
 		case res.err == nil:
 			d.sender.store.MarkAcked(d.send.Key, res.sent.Timestamp)
@@ -86,6 +95,12 @@ func (d *delivery) loadExisting() (sent account.Sent, retry bool, err error) {
 		return account.Sent{}, false, fmt.Errorf("%w: look up the idempotency key: %v", ownership.ErrUnknownOutcome, err)
 	case err != nil:
 		return account.Sent{}, false, fmt.Errorf("look up the idempotency key: %w", err)
+	case !ok && d.send.Annotations.OutboxID != "": // the store couldn't claim the item
+		d.stored = false
+		if d.hasRecord {
+			d.sender.media.EraseSent(d.send.MessageID)
+		}
+		return account.Sent{}, false, account.ErrOutboxItemGone
 	case !ok: // it has expired and was deleted
 		d.stored = false
 		return account.Sent{}, true, nil
@@ -109,6 +124,7 @@ func (d *delivery) finalError(res attemptResult) error {
 		return fmt.Errorf("%w: %v", account.ErrNoResponse, res.err)
 	}
 	err := d.sender.conn.SendError(res.err)
+	d.rejection, _ = errors.AsType[*account.RejectedError](err)
 	if res.stored { // otherwise an earlier attempt may still have been delivered
 		res.err = err
 		d.failure = &res
@@ -120,8 +136,16 @@ func (d *delivery) finalError(res attemptResult) error {
 // message.ack event.
 func (d *delivery) reportFailure(ctx context.Context, err error) error {
 	err = d.sender.limits.Explain(ctx, err)
+	d.pauseNewChats()
 	d.recordFailure(err)
 	return err
+}
+
+// pauseNewChats keeps the outbox from starting chats if WhatsApp's rejection of the message calls for that.
+func (d *delivery) pauseNewChats() {
+	if d.rejection != nil {
+		d.sender.limits.HandleRejection(d.rejection)
+	}
 }
 
 // recordFailure reports the last attempt in a message.ack event, if it was transmitted and failed with err.

@@ -18,6 +18,8 @@ import (
 	"session-manager/node/session/internal/chatlimit"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/media"
+	"session-manager/node/session/internal/newchat"
+	"session-manager/node/session/internal/optout"
 	"session-manager/node/session/internal/resolve"
 )
 
@@ -35,6 +37,8 @@ type Config struct {
 	Rosters    *resolve.Rosters
 	Timers     *resolve.Timers
 	Limits     *chatlimit.Tracker
+	NewChats   *newchat.Gate
+	OptOuts    *optout.List
 	Media      *media.Service
 	MinPause   time.Duration // the node's minimum pause between two messages of an account; 0 for none
 }
@@ -52,6 +56,8 @@ type Sender struct {
 	rosters    *resolve.Rosters
 	timers     *resolve.Timers
 	limits     *chatlimit.Tracker
+	newChats   *newchat.Gate
+	optOuts    *optout.List
 	media      *media.Service
 	builder    builder
 	minPause   time.Duration
@@ -59,17 +65,19 @@ type Sender struct {
 	lock        chan struct{}               // the send lock; capacity 1, held by the message that is being sent
 	pendingName atomic.Pointer[pendingName] // nil unless sends wait for the name of a newly linked device
 
-	mu       sync.Mutex // guards the pace, below
-	lastSend time.Time  // when the last message was sent; zero if none was
-	lastSlot time.Time  // the latest slot that a message has reserved
-	jitter   float64    // 0 to 1: the random part of the pause after that slot
+	mu           sync.Mutex // guards the pace, below
+	lastSend     time.Time  // when the last message was sent; zero if none was
+	lastSlot     time.Time  // the latest slot that a message has reserved
+	jitter       float64    // 0 to 1: the random part of the pause after that slot
+	slotIsOutbox bool       // a message from the outbox took that slot
 }
 
 // New returns the Sender of an account.
 func New(c *conn.Conn, cfg Config) *Sender {
 	s := &Sender{
 		conn: c, store: cfg.Store, ratchets: cfg.Ratchets, fence: cfg.Fence, recipients: cfg.Recipients, rosters: cfg.Rosters,
-		timers: cfg.Timers, limits: cfg.Limits, media: cfg.Media, minPause: cfg.MinPause, lock: make(chan struct{}, 1),
+		timers: cfg.Timers, limits: cfg.Limits, newChats: cfg.NewChats, optOuts: cfg.OptOuts, media: cfg.Media, minPause: cfg.MinPause,
+		lock: make(chan struct{}, 1),
 	}
 	s.builder = builder{
 		conn: c, store: cfg.Messages, recipients: cfg.Recipients, rosters: cfg.Rosters, media: cfg.Media, isRetry: s.IsRetry,
@@ -84,6 +92,9 @@ func New(c *conn.Conn, cfg Config) *Sender {
 // ErrNoRecipientDevice, the server may have accepted the message, but no device receives it. After
 // ownership.ErrUnknownOutcome, the message may have been sent, and it is safe to retry with the same key. The same is
 // true of the other ownership errors, but the retry must go to the next owner.
+//
+// For a message from the outbox, ErrOptedOut, *account.NewChatError and *account.PacedError say nothing about earlier requests with
+// the same key, except that none is known to be complete. ErrOutboxItemGone means that its item was withdrawn, and nothing was sent.
 func (s *Sender) Send(ctx context.Context, m account.Message) (account.Sent, error) {
 	if m.OutboxID == "" {
 		s.conn.Node.LastDirectSend.Store(new(time.Now()))
@@ -115,6 +126,10 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 		}()
 	}
 	requested := to
+	rules := ruleCheck{sender: s, message: &m, to: requested}
+	if err := rules.beforeLookup(ctx); err != nil {
+		return s.replayOrReject(ctx, &m, err)
+	}
 	if to, err = s.recipients.Resolve(ctx, requested); err != nil {
 		return s.replayStored(ctx, &m, err)
 	}
@@ -123,13 +138,18 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 			s.recipients.Invalidate(requested, to)
 		}
 	}()
+	if err := rules.checkOptOut(ctx); err != nil { // the lookup may have revealed a listed LID
+		return s.replayOrReject(ctx, &m, err)
+	}
 	client := s.conn.Current().Client
 	// Fetch a group's members before taking the send lock, so that other messages don't wait for the query.
 	if err := s.rosters.Prepare(ctx, client, to); err != nil && !conn.IsDisconnect(err) {
 		return s.replayStored(ctx, &m, s.conn.SendError(err))
 	}
-	if m.File != nil || m.Album != nil || m.LinkPreview != nil {
-		if err := s.checkPace(&m); err != nil {
+	if m.File != nil || m.Album != nil || m.LinkPreview != nil || m.OutboxID != "" {
+		if err := s.checkPace(&m); err != nil && m.OutboxID != "" {
+			return s.replayStored(ctx, &m, err)
+		} else if err != nil {
 			if retry, retryErr := s.IsRetry(ctx, &m); retryErr != nil || !retry {
 				return account.Sent{}, cmp.Or(retryErr, err)
 			}
@@ -147,7 +167,9 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 	case err != nil:
 		return s.replayOrReject(ctx, &m, err)
 	}
-	if err := s.waitInQueue(ctx, &m); err != nil {
+	if err := s.waitInQueue(ctx, &m); m.OutboxID != "" && errors.As(err, new(*account.PacedError)) {
+		return s.replayStored(ctx, &m, err)
+	} else if err != nil {
 		return account.Sent{}, err
 	}
 	defer s.Unlock()
@@ -160,7 +182,22 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 		m.Key = body.keys[0]
 		defer func() { s.Unconfirmed.End(body, d.stored, err) }() // err is the named result
 	}
-	d.send = s.newSend(m.Key, &m)
+	return d.deliver(ctx, &m, &rules, items)
+}
+
+// deliver sends a message that has been built, followed by its items if it is an album. The caller holds the send lock.
+func (d *delivery) deliver(ctx context.Context, m *account.Message, rules *ruleCheck, items []*waE2E.Message) (account.Sent, error) {
+	s := d.sender
+	counted, err := rules.beforeAttempt(ctx)
+	if err != nil {
+		return s.replayStored(ctx, m, err)
+	}
+	defer func() {
+		if counted != nil && !d.maybeArrived {
+			s.newChats.Release(counted)
+		}
+	}()
+	d.send = s.newSend(m.Key, m)
 	if err := d.continueNumbering(ctx); err != nil {
 		return account.Sent{}, err
 	}
@@ -169,10 +206,11 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 			return account.Sent{}, err
 		}
 	}
-	if sent, err = d.run(ctx); err != nil || m.Album == nil {
+	sent, err := d.run(ctx)
+	if err != nil || m.Album == nil {
 		return sent, err
 	}
-	return s.sendItems(ctx, to, &m, sent, items)
+	return s.sendItems(ctx, d.to, m, sent, items)
 }
 
 // isCostlyToBuild reports whether building a message may take longer than checking whether it was already sent.

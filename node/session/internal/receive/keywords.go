@@ -1,0 +1,82 @@
+package receive
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/payload"
+	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/optout"
+)
+
+// A keyword changes the opt-out list before its message is stored. So a bot that answers the message is already rejected, and a stored
+// message proves that its keyword has been applied.
+
+// findKeyword returns the opt-out or opt-in keyword that a live message consists of, or nil.
+func (rc *Receiver) findKeyword(written time.Time, event string, p *payload.Message) *optout.Keyword {
+	rules := rc.conn.Settings().Rules
+	if rules.OptOutKeywords == "" && rules.OptInKeywords == "" || event != account.EventMessage || p.Group || p.FromMe {
+		return nil
+	}
+	var jids []string
+	if p.Phone != nil {
+		jids = addr.Strings(addr.Forms(types.NewJID(*p.Phone, types.DefaultUserServer)))
+	}
+	if p.LID != nil {
+		jids = append(jids, *p.LID)
+	}
+	for _, text := range p.Answers() {
+		if optOut := rules.OptOutKeywords.Match(text); jids != nil && (optOut || rules.OptInKeywords.Match(text)) {
+			return &optout.Keyword{OptOut: optOut, Text: text, MessageID: p.ID, At: written, Person: p.Person, JIDs: jids}
+		}
+	}
+	return nil
+}
+
+// applyKeyword applies a keyword unless its message is a redelivery, which must not undo a later change.
+func (rc *Receiver) applyKeyword(ctx context.Context, k *optout.Keyword) error {
+	stored, err := rc.store.EventsWithID(ctx, k.MessageID, k.JIDs...)
+	if err != nil || slices.ContainsFunc(stored, isLiveMessage) {
+		return err
+	}
+	return rc.optOuts.Apply(ctx, k)
+}
+
+// isLiveMessage reports whether an event is an incoming message that wasn't imported from the history.
+func isLiveMessage(e account.Event) bool {
+	var p payload.Message
+	return e.Name == account.EventMessage && json.Unmarshal(e.Payload, &p) == nil && !p.History
+}
+
+// confirmOptOut starts sending the reply to an opt-out keyword, if the account has one. It also runs for a redelivery, because the previous
+// owner may have died before it replied.
+func (rc *Receiver) confirmOptOut(connCtx context.Context, k *optout.Keyword, to string) error {
+	text := rc.conn.Settings().Rules.OptOutReply
+	if !k.OptOut || text == "" {
+		return nil
+	}
+	key, err := rc.optOuts.ReplyKey(connCtx, k)
+	if key == "" {
+		return err
+	}
+	rc.conn.Node.Work.Go(func() {
+		ctx, cancel := context.WithTimeout(rc.conn.Context(), replyTimeout)
+		defer cancel()
+		m := account.Message{To: to, Text: text, Key: key, BodyHash: sha256.Sum256([]byte(text)), MaxPaceWait: replyTimeout}
+		err := account.ErrNotReady
+		for errors.Is(err, account.ErrNotReady) && rc.conn.WaitReady(ctx, true) { // the offline queue arrives before the session is READY
+			_, err = rc.sender.Send(ctx, m)
+		}
+		if err != nil && !errors.Is(err, account.ErrKeyReused) { // ErrKeyReused means that an earlier text was sent
+			rc.conn.Log.Warn("replying to an opt-out failed", "err", err)
+		}
+	})
+	return nil
+}
