@@ -142,7 +142,7 @@ func TestErase(t *testing.T) {
 		purgeDevices(t, s)
 		for _, table := range []string{"clientes", "events", "outbox", "sends", "deliveries", "dead_letters", "webhooks", "crashes", "states",
 			"files", "questions", "whatsmeow_device", "whatsmeow_sessions", "whatsmeow_privacy_tokens", "whatsmeow_retry_buffer",
-			"whatsmeow_identity_keys"} {
+			"whatsmeow_identity_keys", "settings", "outbox_queues", "outbox_items", "outbox_files", "outbox_item_files", "opt_outs", "new_chats"} {
 			if rows := queryColumn(t, s, "SELECT count(*) FROM "+table); rows[0] != "0" {
 				t.Errorf("%s rows are left in %s; the tables had:\n%s", rows[0], table, before)
 			}

@@ -3,6 +3,8 @@ package store
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
+	"errors"
 	"iter"
 	"maps"
 	"slices"
@@ -22,6 +24,8 @@ var keyedTables = map[string]string{
 	"expired":       "cliente",
 	"fences":        "cliente",
 	"known_numbers": "cliente lid",
+	"opt_outs":      "cliente phone lid",
+	"outbox_queues": "cliente",
 	"portings":      "jid",
 	"settings":      "cliente",
 	"states":        "cliente",
@@ -39,8 +43,10 @@ var keyedTables = map[string]string{
 	"whatsmeow_sessions":          "our_jid their_id",
 }
 
-// cappedTables keep a limited number of rows for each device or contact. The value is the test that exceeds the limit.
+// cappedTables keep a limited number of rows for each account, device or contact. The value is the test that exceeds the limit.
 var cappedTables = map[string]func(*testing.T){
+	"outbox_files":                      TestFilesOfTheOutboxAreCapped,
+	"outbox_item_files":                 TestFilesOfTheOutboxAreCapped,
 	"whatsmeow_app_state_mutation_macs": TestOnlyTheLatestMACOfAnAppStateEntryIsKept,
 	"whatsmeow_pre_keys":                TestSweepDeletesLeftovers,
 }
@@ -88,7 +94,9 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 		"forgotten_devices": {"", inBatches(s.Eraser.PruneDevices)},
 		"notes":             {"noted_at = 1, touched_at = 1", unbatched(s.Pruner.PruneHeartbeats)},
 		"number_forms":      {"checked_at = 1", putForm},
-		"outbox":            {"", putEvent}, // only old releases inserted rows, and the owner moves them to events
+		"new_chats":         {"started_at = 1", inBatches(s.Pruner.PruneNewChats)},
+		"outbox_items":      {"finished_at = 1", inBatches(s.Outbox.Prune)},
+		"outbox":            {"", putEvent}, // legacy messages, which the owner moves to events
 		"probes":            {"", sweep},
 		"questions":         {"asked_at = 1", inBatches(s.Pruner.PruneQuestions)},
 		"sends":             {"created_at = 1, sent_at = 1", inBatches(s.Pruner.PruneSends)},
@@ -101,6 +109,11 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 
 // rowsToExpire adds rows to the expiring tables that loadSchema20 leaves empty.
 const rowsToExpire = `
+INSERT INTO settings (cliente, settings) VALUES (5, '{}') ON CONFLICT DO NOTHING;
+INSERT INTO new_chats (cliente, phone, other_phone, lid, started_at) VALUES (5, 'p', '', '', 1);
+INSERT INTO outbox_queues (cliente, due_at, version, paced_until, max_open) VALUES (5, 1, 1, 0, 0);
+INSERT INTO outbox_items (cliente, id, key, body_hash, state, recipient, chat, tag, phone, api_key, created_at, send_at, expires_at,
+	deadline) VALUES (5, 'out_1', 'key', 'h', 'sent', '1@lid', '1@lid', '', '', '', 1, 1, 2, 2);
 INSERT INTO probes (incarnation, payload) VALUES ('dead', 'x');
 INSERT INTO outbox (cliente, message_id, chat, sender, sent_at, kind, payload, created_at)
 	VALUES (5, 'OLD', '900000000002@lid', '900000000002@lid', 1, 'text', 'x', 1);
@@ -137,6 +150,29 @@ func TestEveryTableIsBounded(t *testing.T) {
 			if err := expiring[table].clean(testContext(t)); err != nil || countOld(table) != "0" {
 				t.Errorf("%s still has %s old rows: %v", table, countOld(table), err)
 			}
+		}
+	})
+}
+
+// TestFilesOfTheOutboxAreCapped checks that files take limited space, and that their rows go when their items are finished.
+func TestFilesOfTheOutboxAreCapped(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		s.Outbox.MaxBytes = 10
+		acquire(t, s, 5, 10)
+		for content, want := range map[string]error{"small": nil, "far too large": account.ErrOutboxFull} {
+			file := account.File{Content: strings.NewReader(content), Size: int64(len(content)), SHA256: sha256.Sum256([]byte(content))}
+			_, _, err := s.Outbox.Accept(ctx, 5, account.OutboxRequest{Message: account.Message{Key: content, File: &file}, Tag: "all"})
+			if !errors.Is(err, want) {
+				t.Errorf("%s: got %v, want %v", content, err, want)
+			}
+		}
+		const countSQL = "SELECT count(*) FROM outbox_files UNION ALL SELECT count(*) FROM outbox_item_files"
+		before := queryColumn(t, s, countSQL)
+		_, err := s.Outbox.CancelTag(ctx, 5, "all")
+		if got := slices.Concat(before, queryColumn(t, s, countSQL)); err != nil || !slices.Equal(got, []string{"1", "1", "0", "0"}) {
+			t.Errorf("rows before and after the cancellation: %v, %v", got, err)
 		}
 	})
 }

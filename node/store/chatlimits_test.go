@@ -13,11 +13,11 @@ func TestChatLimitsLastAsLongAsTheirDevice(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
-		expect := func(when string, lock, quota time.Time) {
+		expect := func(when string, lock, quota, pause time.Time) {
 			t.Helper()
 			got, err := a.Restrictions.ChatLimits(ctx)
-			if err != nil || !got[account.ChatLock].Equal(lock) || !got[account.ChatQuota].Equal(quota) {
-				t.Errorf("%s: got %v (%v), want a lock until %v and a quota until %v", when, got, err, lock, quota)
+			if err != nil || !got[account.ChatLock].Equal(lock) || !got[account.ChatQuota].Equal(quota) || !got[account.ChatPause].Equal(pause) {
+				t.Errorf("%s: got %v (%v), want a lock until %v, a quota until %v and a pause until %v", when, got, err, lock, quota, pause)
 			}
 		}
 		must := func(errs ...error) {
@@ -26,16 +26,17 @@ func TestChatLimitsLastAsLongAsTheirDevice(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		lock, quota, none := time.Unix(1800000000, 0), time.Unix(1900000000, 0), time.Time{}
-		must(a.Restrictions.PutChatLimit(ctx, account.ChatLock, lock), a.Restrictions.PutChatLimit(ctx, account.ChatQuota, quota))
+		lock, pause, quota, none := time.Unix(1800000000, 0), time.Unix(1850000000, 0), time.Unix(1900000000, 0), time.Time{}
+		must(a.Restrictions.PutChatLimit(ctx, account.ChatLock, lock), a.Restrictions.PutChatLimit(ctx, account.ChatQuota, quota),
+			a.Restrictions.PutChatLimit(ctx, account.ChatPause, pause))
 		a, _, _ = pairedAccount(t, s, 5, 11, "5491100000001")
-		expect("after a takeover", lock, quota)
+		expect("after a takeover", lock, quota, pause)
 		must(a.Restrictions.PutChatLimit(ctx, account.ChatLock, none))
-		expect("after the lock was lifted", none, quota)
+		expect("after the lock was lifted", none, quota, pause)
 		must(a.Purge.Unlink(ctx, account.Restriction{}))
 		a, _, _ = pairedAccount(t, s, 5, 12, "5491100000002")
-		expect("with another number", none, none)
+		expect("with another number", none, none, none)
 		must(a.Restrictions.PutChatLimit(ctx, account.ChatLock, lock))
-		expect("after the new number was locked", lock, none)
+		expect("after the new number was locked", lock, none, none)
 	})
 }

@@ -71,18 +71,21 @@ func TestRule11LifecycleWritesOfAStaleOwnerChangeNothing(t *testing.T) {
 var otherMethods = map[string][]string{
 	// These write nothing.
 	"NumberForms":  {"KnownForm"},
-	"Settings":     {"Settings", "ReadSettings", "ReadLocked", "BeginRead", "EndRead", "Restore"},
+	"Settings":     {"Settings", "ReadSettings", "ReadLocked", "BeginRead", "EndRead", "Restore", "MayHaveOptOuts", "MarkOptOuts"},
 	"Messages":     {"Messages", "EventsWithID", "Changes", "RecentMessages", "Acks", "Choices", "RingingCall"},
 	"Files":        {"File", "ResolveMediaID"},
 	"Questions":    {"Question", "Restore", "Evict", "Clear"},
 	"History":      {"HasChunks", "NextChunk", "HasAddressBook"},
 	"Timers":       {"Timer"},
+	"Outbox":       {"Status", "DueItems", "Overdue", "Unreported", "File"},
+	"OptOuts":      {"OptOut"},
+	"NewChats":     {"HasWritten", "NewChats", "HasNewChat"},
 	"Restrictions": {"ChatLimits"},
 	"Container": {"Device", "LastSnapshot", "LastStatus", "NeverLoggedIn", "SharedUntil", "SetLoggingOut", "EvictPerson", "Inbox",
 		"History"},
 
 	// Snapshots, updates of sends and receipts are written in the background: see the test above. Append, AppendOnce, Insert and
-	// Reserve are steps of the listed writes. Restore and Listen may move the outbox, in a fenced transaction.
+	// Reserve are steps of the listed writes. Restore and Listen may move legacy messages, in a fenced transaction.
 	"Reporter": {"SaveSnapshot", "FlushSnapshots"},
 	"Sends":    {"MarkAcked", "MarkResponseDelivered", "Reserve", "Open", "Restore"},
 	"Log":      {"RecordReceipt", "Append", "AppendOnce", "Insert", "Restore", "Listen", "Events", "Announce"},

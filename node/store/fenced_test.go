@@ -200,6 +200,26 @@ func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx conte
 		"ErasePerson": func(ctx context.Context) error {
 			return a.Purge.ErasePerson(ctx, []string{them.String()}, func([]byte) {})
 		},
+		"PutOptOut": func(ctx context.Context) error {
+			_, err := a.OptOuts.PutOptOut(ctx, []string{lid.String()}, account.OptOutByAPI)
+			return err
+		},
+		"KeepAddresses": func(ctx context.Context) error {
+			return a.OptOuts.KeepAddresses(ctx, []string{them.String(), lid.String()})
+		},
+		"DeleteOptOut":  func(ctx context.Context) error { return a.OptOuts.DeleteOptOut(ctx, []string{them.String()}) },
+		"PutNewChat":    func(ctx context.Context) error { return a.NewChats.PutNewChat(ctx, []string{lid.String()}, time.Now()) },
+		"DeleteNewChat": func(ctx context.Context) error { return a.NewChats.DeleteNewChat(ctx, []string{them.String()}) },
+		"MarkReported":  func(ctx context.Context) error { return a.Outbox.MarkReported(ctx, []string{seededItem}) },
+		"Release":       func(ctx context.Context) error { return a.Outbox.Release(ctx, []string{"seeded@lid"}) },
+		"EraseChats":    func(ctx context.Context) error { return a.Outbox.EraseChats(ctx, []string{them.String()}) },
+		"EndTurn": func(ctx context.Context) error {
+			return a.Outbox.EndTurn(ctx, account.OutboxTurn{PacedUntil: time.Now()})
+		},
+		"Claiming an outbox item": func(ctx context.Context) error {
+			_, err := reserve(ctx, a, s, account.Send{Key: "late item", MessageID: "I", Annotations: account.Annotations{OutboxID: seededItem}})
+			return err
+		},
 		"PutNames": func(ctx context.Context) error { return a.History.PutNames(ctx, map[types.JID]string{them: "late"}) },
 		"Put":      func(ctx context.Context) error { return a.Log.Put(ctx, "late", time.Now(), []byte("{}")) },
 		"Sending an event": func(ctx context.Context) error {
@@ -233,6 +253,28 @@ func reserve(ctx context.Context, a *Account, s *allStores, send account.Send) (
 	return send, nil
 }
 
+// seededItem is the ID of a queued outbox item that seed stores.
+const seededItem = "out_seeded"
+
+// seedOutbox stores two held items with a file. One is seededItem, and the other is in the given chat.
+func seedOutbox(t *testing.T, a *Account, chat string) {
+	t.Helper()
+	for _, statement := range []string{
+		"INSERT INTO settings (cliente, settings) VALUES ($1, '{}') ON CONFLICT DO NOTHING",
+		"INSERT INTO outbox_queues (cliente, due_at, version, paced_until, max_open) VALUES ($1, 1, 1, 0, 2)",
+		`INSERT INTO outbox_items (cliente, id, key, body_hash, state, recipient, chat, tag, phone, api_key, created_at, send_at, expires_at,
+			deadline, retry_at, held, unreported)
+		SELECT $1::bigint, id, id, 'h', 'queued', chat, chat, '', '', '', 1, 1, 9e15, 9e15, 1, true, true
+		FROM (SELECT '` + seededItem + `' AS id, 'seeded@lid' AS chat UNION ALL SELECT 'out_other', '` + chat + `') AS items`,
+		"INSERT INTO outbox_files (cliente, sha256, size, content) VALUES ($1, 'f', 1, 'x')",
+		"INSERT INTO outbox_item_files (cliente, item, sha256) SELECT cliente, id, 'f' FROM outbox_items WHERE cliente = $1",
+	} {
+		if _, err := a.Guard.DB.Exec(testContext(t), statement, int64(a.Guard.Hold.Cliente())); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 // seed stores data for each deleting write to delete.
 func seed(t *testing.T, a *Account, device *wastore.Device) {
 	t.Helper()
@@ -241,7 +283,10 @@ func seed(t *testing.T, a *Account, device *wastore.Device) {
 	them := types.JID{User: "5491100000009", Server: types.DefaultUserServer}
 	_, keysErr := s.GetOrGenPreKeys(ctx, 5)
 	_, sendErr := reserve(ctx, a, s, account.Send{Key: "before", MessageID: "B"})
-	if err := errors.Join(keysErr, sendErr,
+	_, optOutErr := a.OptOuts.PutOptOut(ctx, []string{them.String()}, account.OptOutByAPI)
+	seedOutbox(t, a, them.String())
+	if err := errors.Join(keysErr, sendErr, optOutErr,
+		a.NewChats.PutNewChat(ctx, []string{them.String()}, time.Now()),
 		s.PutIdentity(ctx, "them:1", [32]byte{1}),
 		s.PutManySessions(ctx, map[string][]byte{"them:1": []byte("one"), "5491100000009:0": []byte("two")}),
 		s.PutAppStateVersion(ctx, "old", 3, [128]byte{}),

@@ -9,8 +9,9 @@ import (
 )
 
 // largeTable matches the tables that may have hundreds of thousands of rows, and their aliases.
-var largeTable = regexp.MustCompile(`\b(events|sends|dead_letters|files|outbox|known_numbers|whatsmeow_(?:contacts|retry_buffer|lid_map|` +
-	`event_buffer|message_secrets|sessions|sender_keys|identity_keys|pre_keys|privacy_tokens))\b(?:\s+(?:AS\s+)?([a-z]\w*))?`)
+var largeTable = regexp.MustCompile(`\b(events|sends|dead_letters|files|outbox|outbox_items|opt_outs|new_chats|known_numbers|` +
+	`whatsmeow_(?:contacts|retry_buffer|lid_map|event_buffer|message_secrets|sessions|sender_keys|identity_keys|pre_keys|privacy_tokens))` +
+	`\b(?:\s+(?:AS\s+)?([a-z]\w*))?`)
 
 var comment = regexp.MustCompile(`--.*`)
 
@@ -24,7 +25,7 @@ var wholeLog = regexp.MustCompile(`^SEARCH \w+ USING INDEX sqlite_autoindex_even
 
 // postgresOnly lists the statements that never run on SQLite.
 var postgresOnly = map[string]bool{
-	"send.sql": true, "put_decrypted.sql": true, "prefetch.sql": true, "await_writes.sql": true, "move_outbox.postgres.sql": true,
+	"send.sql": true, "put_decrypted.sql": true, "prefetch.sql": true, "await_writes.sql": true, "move_legacy.postgres.sql": true,
 }
 
 // TestSQLiteReadsNoWholeTable checks that no statement scans the whole of a growing table, which would block other reads or writes for

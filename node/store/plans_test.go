@@ -14,7 +14,7 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"put_event": {sqlOf("device.putEventSQL"), "7, 1, 1, 'a', 'b', NULL, 'ID', 501, 'evt', 'message', 1, '{}', NULL, 'n1', false"},
 	"add_event": {sqlOf("eventlog.addEventSQL"), "7, 1, 1, 501, 'evt', 'e', 'once', 1, '{}', 'n1'"},
 	"send": {sqlOf("device.sendSQL"), "7, 1, 1, 'jid', '{a:1}', '{x}', true, 'key', 'ID', 'h', 1, 'c', 'ID', 'f', 't', 1, " +
-		"501, 'evt', '{}', 'n1', 'message.sent'"},
+		"501, 'evt', '{}', 'n1', 'message.sent', 'out_1', 1"},
 	"add_acks": {sqlOf("eventlog.addAcksSQL"),
 		"'{7,8}', '{1,1}', '{1,1}', '{501,501}', '{a,b}', '{ID,ID}', '{2,3}', '{1,1}', '{x,y}', 'n1'"},
 	"events":       {sqlOf("eventlog.eventsSQL"), "7, 490, 100"},
@@ -71,13 +71,22 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"met pairs":    {sqlOf("contacts.legacyPairsSQL"), "7, '7', '5490001@s.whatsapp.net', 50"},
 	"pair":         {sqlOf("contacts.pairSQL"), "7, '7', '9000001', '{5490001}'"},
 	"ringing call": {sqlOf("eventlog.ringingCallSQL"), "7, 'ID'"},
-	"events of":    {sqlOf("purge.eventsOfSQL"), "7, 1, 500, '%549%', '%900%', 50"},
+	"events of":    {sqlOf("purge.eventsOfSQL"), "7, 1, 500, '%549%', '%900%', 50, true"},
 	"drop letters": {sqlOf("purge.deleteDeadLettersSQL"), "7, '{1,2}'"},
 	"place_cursor": {sqlOf("webhooks.placeCursorsSQL"), "'wh_2', 0, 0"},
 	"since":        {sqlOf("webhooks.cursorsSinceSQL"), "0, 400000"},
 	"gone webhook": {sqlOf("purge.deletedWebhookSQL"), ""},
 	"erase gone":   {sqlOf("purge.eraseDeadLettersSQL"), "'wh_1', 100"},
 	"marked":       {sqlOf("webhooks.markedSQL"), "'{7,8}'"},
+	"has written":  {sqlOf("newchats.hasWrittenSQL"), "7, '9000001@lid', '9000001@lie'"},
+	"new chat":     {sqlOf("newchats.matchesSQL"), "7, '{1,2}', '{3}'"},
+	"new chats":    {sqlOf("newchats.startsSQL"), "7, 1"},
+	"reschedule":   {sqlOf("outbox.rescheduleSQL"), "7, 100, 200"},
+	"opt-out":      {sqlOf("optouts.matchesSQL"), "7, '{1,2}', '{3}'"},
+	"opt-outs":     {sqlOf("optouts.pageSQL"), "7, '1', '', 50"},
+	"due items":    {sqlOf("outbox.dueItemsSQL"), "7, 100, false, false, 20"},
+	"queue status": {sqlOf("outbox.statusSQL"), "7"},
+	"need owner":   {sqlOf("outbox.needingOwnerSQL"), "0, 100"},
 	"next marked":  {sqlOf("webhooks.nextMarkedSQL"), "'wh_1', 7, 5, 100"},
 }
 
@@ -116,7 +125,7 @@ func TestNewDatabasesReadNoWholeLog(t *testing.T) {
 	defer conn.Close(context.WithoutCancel(ctx))
 	whole := regexp.MustCompile(`(?m)on events\w*(?: \w+)? .*\n +(Index|Recheck) Cond: \(cliente = [\w.$]+\)$`)
 	for _, name := range []string{
-		"put_event", "add_event", "send", "add_acks", "acks", "sent", "messages", "remarks", "changes", "by identity", "recent",
+		"put_event", "add_event", "send", "add_acks", "acks", "sent", "messages", "remarks", "changes", "by identity", "recent", "has written",
 	} {
 		if plan := planOf(t, conn, "force_generic_plan", frequentStatements[name]); whole.MatchString(plan) {
 			t.Errorf("%s reads all events of the account:\n%s", name, plan)
@@ -163,9 +172,19 @@ func TestFrequentStatementsUseIndexes(t *testing.T) {
 		FROM generate_series(1, 200) c, generate_series(1, 500) n;
 		INSERT INTO files (cliente, id, sender, chat, mine, sent_at, message, created_at) SELECT c, n, 'a@lid', 'a@lid', false, n, 'm', n * 1000
 		FROM generate_series(1, 200) c, generate_series(1, 200) n`)
+	exec(`INSERT INTO settings (cliente, settings) SELECT c, '{}' FROM generate_series(1, 200) c;
+		INSERT INTO opt_outs (cliente, phone, other_phone, lid, source, created_at) SELECT c, n, -n, 9000000 + n, 'api', 1
+		FROM generate_series(1, 200) c, generate_series(1, 100) n;
+		INSERT INTO new_chats (cliente, phone, other_phone, lid, started_at) SELECT cliente, phone, other_phone, lid, phone::bigint * 1000
+		FROM opt_outs;
+		INSERT INTO outbox_queues (cliente, due_at, version, paced_until, max_open) SELECT c, c * 100, 1, 0, 0 FROM generate_series(1, 200) c;
+		INSERT INTO outbox_items (cliente, id, key, body_hash, state, recipient, chat, tag, phone, api_key, created_at, send_at, expires_at,
+			deadline, finished_at)
+		SELECT c, 'out_' || n, n, '', CASE WHEN n % 2 = 0 THEN 'queued' ELSE 'sent' END, n, n, '', '', '', n, n, 1000 + n, 1000 + n, n % 2
+		FROM generate_series(1, 200) c, generate_series(1, 100) n`)
 	exec("ANALYZE")
-	all := regexp.MustCompile(
-		"Seq Scan on (events|dead_letters|sends|whatsmeow_contacts|whatsmeow_retry_buffer|whatsmeow_lid_map|known_numbers|files)")
+	all := regexp.MustCompile("Seq Scan on (events|dead_letters|sends|whatsmeow_contacts|whatsmeow_retry_buffer|whatsmeow_lid_map|" +
+		"known_numbers|files|opt_outs|new_chats|outbox_items)")
 	for name, c := range frequentStatements {
 		for _, mode := range []string{"force_generic_plan", "force_custom_plan"} {
 			if plan := planOf(t, conn, mode, c); all.MatchString(plan) {

@@ -2,10 +2,12 @@ package store
 
 import (
 	"errors"
+	"reflect"
 	"sync"
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/ownership"
 )
 
 // TestSettings checks that settings can exist before their account does, survive the cleanup of an unpaired account,
@@ -66,6 +68,28 @@ func TestSettings(t *testing.T) {
 		}
 		if set, err := s.Settings.Settings(ctx, 6); err != nil || set != (account.Settings{}) {
 			t.Errorf("after a deletion there are %+v, %v", set, err)
+		}
+	})
+}
+
+func TestSendingRulesSurviveWritesOfThePreviousRelease(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		pairedAccount(t, s, 5, 10, "5491100000001")
+		want := account.SendingRules{OutboxPaceMillis: new(0), NewChatsPerDay: 20, OptOutKeywords: "stop\nbaja", OptOutReply: `"Bye"`}
+		for _, c := range []ownership.Cliente{5, 6} { // with and without a device
+			if _, err := s.Settings.ChangeSettings(ctx, c, func(set *account.Settings) error { set.Rules = want; return nil }); err != nil {
+				t.Fatal(err)
+			}
+			mustExec(t, s, "UPDATE settings SET settings = '{}', online = false, watched = ''")
+			if got, err := s.Settings.Settings(ctx, c); err != nil || !reflect.DeepEqual(got.Rules, want) {
+				t.Errorf("account %d has %+v, %v", c, got.Rules, err)
+			}
+			a, _ := acquire(t, s, c, 11)
+			if _, err := a.Container.Device(ctx); err != nil || !reflect.DeepEqual(a.Settings.Settings().Rules, want) {
+				t.Errorf("the owner of account %d loads %+v, %v", c, a.Settings.Settings().Rules, err)
+			}
 		}
 	})
 }

@@ -89,7 +89,11 @@ var exemptWrites = map[string]int{
 	"eventlog.Delete":                     2,
 	"purge.MarkDeviceDeleted":             1,
 	"purge.eraseBulky":                    4,
-	"purge.eraseAccount":                  6,
+	"outbox.Queue.MarkReported":           1,
+	"outbox.Queue.Release":                1,
+	"outbox.Queue.putResults":             3,
+	"outbox.EraseStatements":              3,
+	"purge.eraseAccount":                  8,
 	"purge.eraseEventsSQL":                1,
 	"purge.erasePersonOfAccount":          4,
 	"purge.erasePersonOfDevice":           4,
@@ -119,6 +123,7 @@ var exemptWrites = map[string]int{
 
 	// These depend on the age or number of rows, not on the owner.
 	"contacts.NumberForms.PutForm": 1,
+	"outbox.Store.Prune":           1,
 	"purge.Pruner.PruneCrashes":    1,
 	"purge.Pruner.PruneHeartbeats": 1,
 	"purge.Pruner.PruneQuestions":  1,
@@ -127,6 +132,7 @@ var exemptWrites = map[string]int{
 	"purge.pruneDeadLettersSQL":    1,
 	"purge.pruneEventsSQL":         1,
 	"purge.pruneFilesSQL":          1,
+	"purge.pruneNewChatsSQL":       1,
 	"purge.pruneSecretsSQL":        1,
 	"purge.pruneSendsSQL":          1,
 	"purge.pruneTextsSQL":          1,
@@ -145,7 +151,8 @@ var exemptWrites = map[string]int{
 	"admin.Keys.PutKey":               1,
 	"admin.WebVersions.PutWebVersion": 1,
 	"eventlog.Store.DeleteUpload":     1,
-	"settings.Store.ChangeSettings":   2,
+	"settings.Lock":                   1,
+	"settings.Store.ChangeSettings":   1,
 	"settings.Store.DeleteSettings":   1,
 	"webhooks.Store.ChangeWebhook":    2,
 	"webhooks.Store.DeleteWebhook":    2,
@@ -155,6 +162,17 @@ var exemptWrites = map[string]int{
 	"webhooks.placeCursorsSQL":        1,
 	"webhooks.redriveSQL":             1,
 
+	// Any node may add and cancel outbox items. The owner runs the last four only in fenced transactions.
+	"outbox.Store.Cancel":            1,
+	"outbox.Store.cancel":            1,
+	"outbox.Store.insert":            2,
+	"outbox.Store.lockOrCreateQueue": 2,
+	"outbox.Store.putFiles":          2,
+	"outbox.freeRoom":                1,
+	"outbox.lockQueue":               1,
+	"outbox.releaseFiles":            2,
+	"outbox.rescheduleSQL":           1,
+
 	// Backups concern the whole store.
 	"dump.Backups.AcceptBackup":      4,
 	"dump.Backups.CheckFile":         1,
@@ -162,6 +180,7 @@ var exemptWrites = map[string]int{
 	"dump.Backups.recordFile":        1,
 	"dump.Backups.skipPreKeys":       2,
 	"dump.markBackupSQL":             1,
+	"outbox.FailRestored":            4,
 
 	// Imports and exports lock the fence, or raise it, instead of holding a token.
 	"dump.Exporter.BeginExport":   1,

@@ -35,7 +35,9 @@ func NewStore(db *database.Client, directory *contacts.Directory) *Store {
 
 // OptOuts returns up to limit entries, ordered by phone number. cursor is "" for the first page, and otherwise the previous result's
 // next. next is "" after the last page.
-func (s *Store) OptOuts(ctx context.Context, c ownership.Cliente, cursor string, limit int) (list []account.OptOut, next string, err error) {
+func (s *Store) OptOuts(
+	ctx context.Context, c ownership.Cliente, cursor string, limit int,
+) (list []account.OptOut, next string, err error) {
 	phone, lid, _ := strings.Cut(cursor, "-")
 	entries, err := s.query(ctx, pageSQL, int64(c), phone, lid, limit+1) // the extra row shows whether there are more
 	if err != nil {

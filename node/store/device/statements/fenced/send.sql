@@ -12,12 +12,14 @@
 -- If the key is taken, nothing is stored, so that one key means one message. whatsmeow then gets an error and sends
 -- nothing. The same happens if the item can't be claimed. The item is locked first and changed last, so it stays as it
 -- is if the key is taken, and a concurrent cancellation either comes before the lock or finds the item claimed.
+-- "$22 IS NOT NULL" keeps a direct send from reading outbox_items at all, whichever index Postgres has chosen.
 -- One statement saves round trips and is atomic: after a ratchet step without its send, the message could not be
 -- retried.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 ), item AS MATERIALIZED (
-	SELECT 1 AS one FROM outbox_items WHERE cliente = $1 AND id = (SELECT $22::text FROM f WHERE $7::boolean)
+	SELECT 1 AS one FROM outbox_items
+	WHERE $7::boolean AND $22::text IS NOT NULL AND EXISTS (SELECT 1 FROM f) AND cliente = $1 AND id = $22::text
 		AND (state = 'sending' OR state = 'queued' AND deadline > (extract(epoch FROM clock_timestamp()) * 1000000)::bigint)
 	FOR UPDATE
 ), reserved AS (
@@ -30,7 +32,7 @@ WITH f AS MATERIALIZED (
 	UPDATE outbox_items SET state = 'sending', message_id = COALESCE(NULLIF(message_id, ''), $9::text),
 		deadline = CASE WHEN state = 'queued'
 			THEN GREATEST(deadline, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint + $23::bigint) ELSE deadline END
-	WHERE cliente = $1 AND id = (SELECT $22::text FROM reserved)
+	WHERE $22::text IS NOT NULL AND EXISTS (SELECT 1 FROM reserved) AND cliente = $1 AND id = $22::text
 ), stands AS (
 	SELECT one FROM reserved UNION ALL SELECT one FROM f WHERE NOT $7::boolean
 ), kept AS (
