@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
@@ -38,7 +39,8 @@ func (s *Store) Accept(
 	switch {
 	case err == nil:
 		return item, false, nil
-	case errors.Is(err, errKeyTaken), errors.Is(err, account.ErrOutboxFull), errors.Is(err, account.ErrExpiresEarly):
+	case errors.Is(err, errKeyTaken), errors.Is(err, account.ErrOutboxFull), errors.Is(err, account.ErrExpiresEarly),
+		errors.Is(err, account.ErrNoAccount): // items outlast an abandoned pairing, so even this error must not hide one from a retry
 		earlier, keyErr := s.ItemByKey(ctx, c, r.Message.Key, r.Message.BodyHash)
 		if !errors.Is(keyErr, account.ErrNoOutboxItem) {
 			return earlier, keyErr == nil, keyErr
@@ -51,26 +53,20 @@ func (s *Store) Accept(
 func (s *Store) insert(
 	ctx context.Context, c ownership.Cliente, r *account.OutboxRequest, message []byte, files map[string][]byte,
 ) (item account.OutboxItem, err error) {
-	phone, err := s.phoneOf(ctx, c)
-	if err != nil {
-		return item, err
-	}
 	q, err := s.lockOrCreateQueue(ctx, c)
 	if err != nil {
 		return item, err
 	}
-	now := database.FromMicros(q.now)
-	item = account.OutboxItem{
-		ID: fmt.Sprintf("out_%d_%013x", q.cliente, q.version), State: account.OutboxQueued, To: r.Message.To, Chat: r.Chat, Tag: r.Tag,
-		CreatedAt: now, SendAt: cmp.Or(r.SendAt.UTC(), now),
-	}
-	item.ExpiresAt = cmp.Or(r.ExpiresAt.UTC(), item.SendAt.Add(account.DefaultOutboxTTL))
-	if !item.ExpiresAt.After(item.SendAt) || !item.ExpiresAt.After(now) {
-		return item, rejection{account.ErrExpiresEarly}
-	}
-	open, err := s.countOpen(ctx, q)
+	// The account is read after the lock, so that an erasure that finished in between can't leave a new outbox behind.
+	phone, err := s.phoneOf(ctx, c)
 	if err != nil {
 		return item, err
+	}
+	if item, err = newItem(q, r); err != nil {
+		return item, rejection{err}
+	}
+	if q.open >= s.MaxItems {
+		return item, rejection{fmt.Errorf("%w: an account can have at most %d queued items", account.ErrOutboxFull, s.MaxItems)}
 	}
 	sendAt := database.Micros(item.SendAt)
 	n, err := database.RowsAffected(s.db.Exec(ctx, `INSERT INTO outbox_items
@@ -81,12 +77,32 @@ func (s *Store) insert(
 	if err != nil || n == 0 {
 		return item, cmp.Or[error](err, rejection{errKeyTaken})
 	}
-	if err := s.putFiles(ctx, q, item.ID, files); err != nil {
+	added, err := s.putFiles(ctx, q, item.ID, files)
+	if err != nil {
 		return item, err
 	}
-	_, err = s.db.Exec(ctx, "UPDATE outbox_queues SET due_at = $2, max_open = $3 WHERE cliente = $1",
-		q.cliente, min(q.dueAt, max(sendAt, q.now)), open+1)
+	_, err = s.db.Exec(ctx, "UPDATE outbox_queues SET due_at = $2, max_open = max_open + 1, file_bytes = file_bytes + $3 WHERE cliente = $1",
+		q.cliente, min(q.dueAt, max(sendAt, q.now)), added)
 	return item, err
+}
+
+// newItem returns the item for a request, or ErrExpiresEarly. Its times have the precision of the database, so that a replay shows the same
+// ones.
+func newItem(q lockedQueue, r *account.OutboxRequest) (account.OutboxItem, error) {
+	now := database.FromMicros(q.now)
+	item := account.OutboxItem{
+		ID: fmt.Sprintf("out_%d_%013x", q.cliente, q.version), State: account.OutboxQueued, To: r.Message.To, Chat: r.Chat, Tag: r.Tag,
+		CreatedAt: now, SendAt: cmp.Or(database.FromMicros(database.Micros(r.SendAt)), now),
+	}
+	due := item.SendAt
+	if due.Before(now) {
+		due = now
+	}
+	item.ExpiresAt = cmp.Or(r.ExpiresAt.UTC().Truncate(time.Microsecond), due.Add(account.DefaultOutboxTTL))
+	if !item.ExpiresAt.After(due) {
+		return item, account.ErrExpiresEarly
+	}
+	return item, nil
 }
 
 // phoneOf returns the number that an account is or was last linked to, or "" if there is none.
@@ -121,17 +137,4 @@ func (s *Store) lockOrCreateQueue(ctx context.Context, c ownership.Cliente) (loc
 		err = rejection{account.ErrNoAccount}
 	}
 	return q, err
-}
-
-// countOpen returns an upper bound on the unfinished items, or ErrOutboxFull if there is no room for another. Only acceptance maintains
-// the bound, so no other statement can make it wrong.
-func (s *Store) countOpen(ctx context.Context, q lockedQueue) (open int64, err error) {
-	if q.maxOpen < s.MaxItems {
-		return q.maxOpen, nil
-	}
-	err = s.db.QueryRow(ctx, "SELECT count(*) FROM outbox_items WHERE cliente = $1 AND finished_at = 0", q.cliente).Scan(&open)
-	if err == nil && open >= s.MaxItems {
-		err = rejection{fmt.Errorf("%w: an account can have at most %d queued items", account.ErrOutboxFull, s.MaxItems)}
-	}
-	return open, err
 }

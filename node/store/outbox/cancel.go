@@ -1,11 +1,8 @@
 package outbox
 
 import (
-	"cmp"
 	"context"
 	"errors"
-
-	"go.mau.fi/util/dbutil"
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
@@ -39,7 +36,7 @@ func (s *Store) Cancel(ctx context.Context, c ownership.Cliente, id string) (acc
 		switch item, err = s.readItem(ctx, c, id); {
 		case errors.Is(err, account.ErrNoOutboxItem):
 			return rejection{err}
-		case item.MessageID != "" || item.Error.Code == codes.OutboxRestored.Name:
+		case item.State == account.OutboxSent || item.MessageID != "" || item.Error.Code == codes.OutboxRestored.Name:
 			return rejection{account.ErrOutboxItemSent}
 		}
 		return err
@@ -54,47 +51,49 @@ func (s *Store) Cancel(ctx context.Context, c ownership.Cliente, id string) (acc
 // canceled; the error then wraps ownership.ErrUnknownOutcome.
 func (s *Store) CancelTag(ctx context.Context, c ownership.Cliente, tag string) (canceled int, err error) {
 	for after := ""; ; {
-		var ids, done []string
-		err := s.transact(ctx, func(ctx context.Context) error {
-			q, found, err := lockQueue(ctx, s.db, c)
-			if !found {
-				return err
-			}
-			ids, err = queryIDs(ctx, s.db, `SELECT id FROM outbox_items WHERE cliente = $1 AND tag <> '' AND tag = $2 AND id > $3
-				AND state = 'queued' ORDER BY id LIMIT $4`, q.cliente, tag, after, batchSize)
-			if err == nil {
-				done, err = s.cancel(ctx, q, ids)
-			}
-			return err
-		})
-		if err != nil {
-			if canceled > 0 {
-				err = errors.Join(ownership.ErrUnknownOutcome, err)
-			}
-			return canceled, err
+		// The search may pass many finished items, so it runs outside the transaction.
+		ids, err := queryColumn[string](ctx, s.db, `SELECT id FROM outbox_items WHERE cliente = $1 AND tag <> '' AND tag = $2 AND id > $3
+			AND state = 'queued' ORDER BY id LIMIT $4`, int64(c), tag, after, batchSize)
+		var n int
+		if err = s.db.WrapError(err); err == nil && len(ids) > 0 {
+			n, err = s.cancelBatch(ctx, c, ids)
 		}
-		if canceled += len(done); len(ids) < batchSize {
-			return canceled, nil
+		if err != nil && canceled > 0 {
+			err = errors.Join(ownership.ErrUnknownOutcome, err)
+		}
+		if canceled += n; err != nil || len(ids) < batchSize {
+			return canceled, err
 		}
 		after = ids[len(ids)-1]
 	}
 }
 
-// cancel cancels those of the items that are queued, and returns their IDs.
-func (s *Store) cancel(ctx context.Context, q lockedQueue, ids []string) ([]string, error) {
-	if len(ids) == 0 {
-		return nil, nil
+// cancelBatch runs cancel in a transaction of its own.
+func (s *Store) cancelBatch(ctx context.Context, c ownership.Cliente, ids []string) (int, error) {
+	var n int
+	err := s.transact(ctx, func(ctx context.Context) error {
+		q, _, err := lockQueue(ctx, s.db, c)
+		if err == nil {
+			n, err = s.cancel(ctx, q, ids)
+		}
+		return err
+	})
+	if err != nil {
+		return 0, err
 	}
-	canceled, err := queryIDs(database.Typed(ctx), s.db, `UPDATE outbox_items SET state = 'canceled', error_code = '', error_message = '', `+
-		setFinished+` WHERE cliente = $1::bigint AND id = ANY ($2::text[]) AND state = 'queued' AND deadline > `+nowSQL+` RETURNING id`,
-		q.cliente, ids)
-	if err != nil || len(canceled) == 0 {
-		return nil, err
-	}
-	return canceled, cmp.Or(releaseFiles(ctx, s.db, q.cliente, canceled), wake(ctx, s.db, q))
+	return n, nil
 }
 
-func queryIDs(ctx context.Context, db *database.Client, query string, args ...any) ([]string, error) {
-	rows, err := db.Query(ctx, query, args...)
-	return dbutil.ConvertRowFn[string](dbutil.ScanSingleColumn[string]).NewRowIter(rows, err).AsList()
+// cancel cancels those of the items that are queued, and returns their number.
+func (s *Store) cancel(ctx context.Context, q lockedQueue, ids []string) (int, error) {
+	canceled, err := queryColumn[string](database.Typed(ctx), s.db, `UPDATE outbox_items SET state = 'canceled', error_code = '',
+		error_message = '', `+setFinished+`
+		WHERE cliente = $1::bigint AND id = ANY ($2::text[]) AND state = 'queued' AND deadline > `+nowSQL+` RETURNING id`, q.cliente, ids)
+	if err != nil || len(canceled) == 0 {
+		return 0, err
+	}
+	if err := freeRoom(ctx, s.db, q.cliente, canceled); err != nil {
+		return 0, err
+	}
+	return len(canceled), wake(ctx, s.db, q)
 }

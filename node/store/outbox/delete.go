@@ -1,12 +1,13 @@
 package outbox
 
 import (
-	"cmp"
 	"context"
+	"database/sql"
 	"time"
 
 	"session-manager/node/codes"
 	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
 )
 
 // EraseStatements delete the large parts of account $1's outbox, up to $2 rows each. The rest goes with the account's settings.
@@ -27,24 +28,49 @@ func (s *Store) Prune(ctx context.Context, age time.Duration, limit int) (int64,
 // EraseChats deletes the items, in any state, whose chat is one of jids.
 func (q *Queue) EraseChats(ctx context.Context, jids []string) error {
 	db := q.guard.DB
-	for more := true; more; {
-		err := q.guard.Transact(ctx, func(ctx context.Context) error {
-			locked, found, err := lockQueue(ctx, db, q.guard.Hold.Cliente())
-			if more = found; !found {
-				return err
-			}
-			ids, err := queryIDs(database.Typed(ctx), db, `DELETE FROM outbox_items WHERE cliente = $1::bigint AND id IN (SELECT id
-				FROM outbox_items WHERE cliente = $1::bigint AND chat = ANY ($2::text[]) LIMIT $3::bigint) RETURNING id`, q.cliente, jids, batchSize)
-			if more = len(ids) == batchSize; err != nil || len(ids) == 0 {
-				return err
-			}
-			return cmp.Or(releaseFiles(ctx, db, q.cliente, ids), wake(ctx, db, locked))
+	for after := ""; ; {
+		// No index has the chats of all items, so the search runs outside the transaction.
+		ids, err := fence.Read(ctx, q.guard, func(ctx context.Context) ([]string, error) {
+			return queryColumn[string](database.Typed(ctx), db, `SELECT id FROM outbox_items WHERE cliente = $1::bigint AND id > $2::text
+				AND chat = ANY ($3::text[]) ORDER BY id LIMIT $4::bigint`, q.cliente, after, jids, batchSize)
 		})
 		if err != nil {
 			return err
 		}
+		if err := q.erase(ctx, ids); err != nil || len(ids) < batchSize {
+			return err
+		}
+		after = ids[len(ids)-1]
 	}
-	return nil
+}
+
+// erase deletes items in any state.
+func (q *Queue) erase(ctx context.Context, ids []string) error {
+	db := q.guard.DB
+	return q.guard.Transact(ctx, func(ctx context.Context) error {
+		if len(ids) == 0 {
+			return nil
+		}
+		locked, _, err := lockQueue(ctx, db, q.guard.Hold.Cliente())
+		if err != nil {
+			return err
+		}
+		deleted, err := queryColumn[sql.NullString](database.Typed(ctx), db, `DELETE FROM outbox_items
+			WHERE cliente = $1::bigint AND id = ANY ($2::text[]) RETURNING CASE WHEN finished_at = 0 THEN id END`, q.cliente, ids)
+		if err != nil {
+			return err
+		}
+		var unfinished []string
+		for _, id := range deleted {
+			if id.Valid {
+				unfinished = append(unfinished, id.String)
+			}
+		}
+		if err := freeRoom(ctx, db, q.cliente, unfinished); err != nil {
+			return err
+		}
+		return wake(ctx, db, locked)
+	})
 }
 
 // FailRestored fails the due items of all accounts in a store that was restored from a backup, because they may have been sent after the
@@ -59,7 +85,10 @@ func FailRestored(ctx context.Context, db *database.Client) error {
 			WHERE i.cliente = outbox_item_files.cliente AND i.id = outbox_item_files.item AND i.finished_at > 0)`,
 		`DELETE FROM outbox_files WHERE NOT EXISTS (SELECT 1 FROM outbox_item_files u
 			WHERE u.cliente = outbox_files.cliente AND u.sha256 = outbox_files.sha256)`,
-		"UPDATE outbox_queues SET due_at = " + nowSQL + " WHERE cliente IN (SELECT cliente FROM outbox_items WHERE unreported)",
+		`UPDATE outbox_queues SET due_at = ` + nowSQL + `,
+			max_open = (SELECT count(*) FROM outbox_items i WHERE i.cliente = outbox_queues.cliente AND i.finished_at = 0),
+			file_bytes = (SELECT COALESCE(SUM(size), 0) FROM outbox_files f WHERE f.cliente = outbox_queues.cliente)
+			WHERE cliente IN (SELECT cliente FROM outbox_items WHERE unreported)`,
 	} {
 		if _, err := db.Exec(ctx, statement); err != nil {
 			return err

@@ -6,5 +6,6 @@
 //
 // Every transaction here first locks the account's row in outbox_queues. That prevents deadlocks between transactions that change several
 // items, and keeps a file from being deleted while a new item begins to use it. The row also says when the outbox is next due, so that a
-// node finds the work of all its accounts with one query.
+// node finds the work of all its accounts with one query. It counts the unfinished items and the bytes of their files, so whatever finishes or
+// deletes an unfinished item must call freeRoom.
 package outbox

@@ -8,8 +8,6 @@ import (
 	"fmt"
 	"io"
 
-	"go.mau.fi/util/dbutil"
-
 	"session-manager/node/account"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
@@ -28,50 +26,47 @@ func readUploads(m *account.Message) (map[string][]byte, error) {
 	return files, nil
 }
 
-// putFiles records that an item needs some files, and stores those that the account doesn't have yet.
-func (s *Store) putFiles(ctx context.Context, q lockedQueue, item string, files map[string][]byte) error {
+// putFiles records that an item needs some files, and stores those that the account doesn't have yet. It returns their total size.
+func (s *Store) putFiles(ctx context.Context, q lockedQueue, item string, files map[string][]byte) (added int64, _ error) {
 	for hash, content := range files {
 		_, err := s.db.Exec(ctx, "INSERT INTO outbox_item_files (cliente, item, sha256) VALUES ($1, $2, $3)", q.cliente, item, hash)
 		if err != nil {
-			return err
+			return 0, err
 		}
-		var size int64
-		err = s.db.QueryRow(ctx, "SELECT size FROM outbox_files WHERE cliente = $1 AND sha256 = $2", q.cliente, hash).Scan(&size)
-		if errors.Is(err, sql.ErrNoRows) {
-			err = s.insertFile(ctx, q, hash, content)
-		}
+		// Looking first saves sending the content to the database for each recipient.
+		known, err := queryColumn[int64](ctx, s.db, "SELECT 1 FROM outbox_files WHERE cliente = $1 AND sha256 = $2", q.cliente, hash)
 		if err != nil {
-			return err
+			return 0, err
+		}
+		if len(known) > 0 {
+			continue
+		}
+		if added += int64(len(content)); q.fileBytes+added > s.MaxBytes {
+			return 0, rejection{fmt.Errorf("%w: an account can have at most %d MiB of queued files", account.ErrOutboxFull, s.MaxBytes>>20)}
+		}
+		if _, err := s.db.Exec(ctx, "INSERT INTO outbox_files (cliente, sha256, size, content) VALUES ($1, $2, $3, $4)",
+			q.cliente, hash, len(content), content); err != nil {
+			return 0, err
 		}
 	}
-	return nil
+	return added, nil
 }
 
-func (s *Store) insertFile(ctx context.Context, q lockedQueue, hash string, content []byte) error {
-	var used int64
-	err := s.db.QueryRow(ctx, "SELECT CAST(COALESCE(SUM(size), 0) AS BIGINT) FROM outbox_files WHERE cliente = $1", q.cliente).Scan(&used)
-	if err != nil {
-		return err
-	}
-	if used+int64(len(content)) > s.MaxBytes {
-		return rejection{fmt.Errorf("%w: an account can have at most %d MB of queued files", account.ErrOutboxFull, s.MaxBytes>>20)}
-	}
-	_, err = s.db.Exec(ctx, "INSERT INTO outbox_files (cliente, sha256, size, content) VALUES ($1, $2, $3, $4)",
-		q.cliente, hash, len(content), content)
-	return err
-}
-
-// releaseFiles deletes the files that only these items need. The caller has locked the account's row.
-func releaseFiles(ctx context.Context, db *database.Client, cliente int64, items []string) error {
-	rows, err := db.Query(database.Typed(ctx),
+// releaseFiles deletes the files that only these items need, and returns their total size.
+func releaseFiles(ctx context.Context, db *database.Client, cliente int64, items []string) (freed int64, _ error) {
+	hashes, err := queryColumn[string](database.Typed(ctx), db,
 		"DELETE FROM outbox_item_files WHERE cliente = $1::bigint AND item = ANY ($2::text[]) RETURNING sha256", cliente, items)
-	hashes, err := dbutil.ConvertRowFn[string](dbutil.ScanSingleColumn[string]).NewRowIter(rows, err).AsList()
 	if err != nil || len(hashes) == 0 {
-		return err
+		return 0, err
 	}
-	_, err = db.Exec(database.Typed(ctx), `DELETE FROM outbox_files WHERE cliente = $1::bigint AND sha256 = ANY ($2::text[])
-		AND NOT EXISTS (SELECT 1 FROM outbox_item_files u WHERE u.cliente = $1::bigint AND u.sha256 = outbox_files.sha256)`, cliente, hashes)
-	return err
+	sizes, err := queryColumn[int64](database.Typed(ctx), db, `DELETE FROM outbox_files WHERE cliente = $1::bigint
+		AND sha256 = ANY ($2::text[])
+		AND (SELECT 1 FROM outbox_item_files u WHERE u.cliente = $1::bigint AND u.sha256 = outbox_files.sha256 LIMIT 1) IS NULL
+		RETURNING size`, cliente, hashes)
+	for _, size := range sizes {
+		freed += size
+	}
+	return freed, err
 }
 
 // File returns the content of an uploaded file. It returns ErrOutboxItemGone if no unfinished item needs the file anymore.

@@ -19,7 +19,8 @@ const (
 	shownState = "CASE WHEN i.state = 'queued' AND i.deadline <= " + nowSQL + " THEN 'expired' ELSE i.state END"
 	// shownReason is why an item waits. An item behind a postponed one in its chat waits for the same reason.
 	shownReason = `CASE WHEN i.waiting_for <> '' OR i.finished_at > 0 THEN i.waiting_for ELSE COALESCE((SELECT p.waiting_for
-		FROM outbox_items p WHERE p.cliente = i.cliente AND p.chat = i.chat AND p.retry_at > 0 AND p.send_at <= i.send_at LIMIT 1), '') END`
+		FROM outbox_items p WHERE p.cliente = i.cliente AND p.chat = i.chat AND p.retry_at > 0
+		AND (p.send_at < i.send_at OR p.send_at = i.send_at AND p.id < i.id) LIMIT 1), '') END`
 	// itemColumns are what scanItem reads between the state and the reason to wait.
 	itemColumns = `i.recipient, i.chat, i.tag, i.created_at, i.send_at, i.expires_at, i.finished_at, i.message_id, i.error_code,
 		i.error_message`

@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -13,7 +14,7 @@ import (
 type storedMessage struct {
 	Message      account.Message      `json:"message"`
 	LinkPreview  *account.LinkPreview `json:"link_preview,omitempty"`
-	Files        []storedFile         `json:"files,omitempty"`          // in the order of Message.Files
+	Files        []storedFile         `json:"files,omitempty"`          // in the order of filesOf
 	NameFromCard []bool               `json:"name_from_card,omitempty"` // in the order of Message.Contacts
 	QuoteOwnOnly bool                 `json:"quote_own_only,omitempty"`
 }
@@ -23,9 +24,18 @@ type storedFile struct {
 	OwnOnly     bool   `json:"own_only,omitempty"`
 }
 
+// filesOf returns the files of a message, followed by the image of its link preview.
+func filesOf(m *account.Message) []*account.File {
+	files := slices.Collect(m.Files())
+	if m.LinkPreview != nil && m.LinkPreview.Image != nil {
+		files = append(files, m.LinkPreview.Image)
+	}
+	return files
+}
+
 func encodeMessage(m *account.Message) ([]byte, error) {
 	s := storedMessage{Message: *m, LinkPreview: m.LinkPreview, QuoteOwnOnly: m.ReplyTo != nil && m.ReplyTo.OwnOnly}
-	for f := range m.Files() {
+	for _, f := range filesOf(m) {
 		s.Files = append(s.Files, storedFile{[]byte(f.Disposition), f.OwnOnly})
 	}
 	for _, card := range m.Contacts {
@@ -36,12 +46,15 @@ func encodeMessage(m *account.Message) ([]byte, error) {
 
 func decodeMessage(data []byte) (account.Message, error) {
 	var s storedMessage
-	err := json.Unmarshal(data, &s)
-	m, files := &s.Message, slices.Collect(s.Message.Files())
-	if err != nil || len(files) != len(s.Files) || len(m.Contacts) != len(s.NameFromCard) {
-		return account.Message{}, fmt.Errorf("an outbox item has an invalid message: %v", err)
+	if err := json.Unmarshal(data, &s); err != nil {
+		return account.Message{}, fmt.Errorf("decode the message of an outbox item: %w", err)
 	}
+	m := &s.Message
 	m.LinkPreview = s.LinkPreview
+	files := filesOf(m)
+	if len(files) != len(s.Files) || len(m.Contacts) != len(s.NameFromCard) {
+		return account.Message{}, errors.New("the message of an outbox item doesn't match the details of its files or cards")
+	}
 	for i, f := range files {
 		f.Disposition, f.OwnOnly = string(s.Files[i].Disposition), s.Files[i].OwnOnly
 	}

@@ -120,6 +120,9 @@ func (q *Queue) EndTurn(ctx context.Context, t account.OutboxTurn) error {
 		var version, dueAt, now int64
 		err := q.guard.DB.QueryRow(ctx, "UPDATE outbox_queues SET paced_until = $2 WHERE cliente = $1 RETURNING version, due_at, "+nowSQL,
 			q.cliente, database.Micros(t.PacedUntil)).Scan(&version, &dueAt, &now)
+		if errors.Is(err, sql.ErrNoRows) { // the outbox was deleted with the account's settings
+			return nil
+		}
 		if err != nil {
 			return err
 		}
@@ -164,13 +167,13 @@ func (q *Queue) putResults(ctx context.Context, results []account.OutboxResult) 
 		}
 	}
 	if len(sent) > 0 {
-		if _, err := q.guard.DB.Exec(database.Typed(ctx), `UPDATE outbox_items SET state = 'sent', error_code = '', error_message = '', `+
-			setFinished+` WHERE cliente = $1::bigint AND id = ANY ($2::text[]) AND state IN ('queued', 'sending')`, q.cliente, sent); err != nil {
+		ids, err := queryColumn[string](database.Typed(ctx), q.guard.DB, `UPDATE outbox_items SET state = 'sent', error_code = '',
+			error_message = '', `+setFinished+`
+			WHERE cliente = $1::bigint AND id = ANY ($2::text[]) AND state IN ('queued', 'sending') RETURNING id`, q.cliente, sent)
+		if err != nil {
 			return err
 		}
+		finished = append(finished, ids...)
 	}
-	if finished = append(finished, sent...); len(finished) == 0 {
-		return nil
-	}
-	return releaseFiles(ctx, q.guard.DB, q.cliente, finished)
+	return freeRoom(ctx, q.guard.DB, q.cliente, finished)
 }

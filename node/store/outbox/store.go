@@ -57,8 +57,7 @@ func (s *Store) NeedingOwner(ctx context.Context, only ownership.Cliente) ([]own
 	if err != nil {
 		return nil, err
 	}
-	rows, err := s.db.Query(ctx, needingOwnerSQL, int64(only), database.Micros(now))
-	all, err := dbutil.ConvertRowFn[ownership.Cliente](dbutil.ScanSingleColumn[ownership.Cliente]).NewRowIter(rows, err).AsList()
+	all, err := queryColumn[ownership.Cliente](ctx, s.db, needingOwnerSQL, int64(only), database.Micros(now))
 	return all, s.db.WrapError(err)
 }
 
@@ -105,18 +104,20 @@ func (s *Store) transact(ctx context.Context, fn func(ctx context.Context) error
 
 // lockedQueue is an account's row in outbox_queues, which the current transaction has locked.
 type lockedQueue struct {
-	cliente int64
-	version int64
-	dueAt   int64
-	maxOpen int64
-	now     int64 // when the lock was acquired
+	cliente   int64
+	version   int64
+	dueAt     int64
+	open      int64 // the number of unfinished items
+	fileBytes int64
+	now       int64 // when the lock was acquired
 }
 
 // lockQueue locks the account's row, and raises its version so that the owner can't overlook the change that follows.
 func lockQueue(ctx context.Context, db *database.Client, c ownership.Cliente) (q lockedQueue, found bool, err error) {
 	q.cliente = int64(c)
 	err = db.QueryRow(ctx, `UPDATE outbox_queues SET version = CASE WHEN version < `+nowSQL+` THEN `+nowSQL+` ELSE version END + 1
-		WHERE cliente = $1 RETURNING version, due_at, max_open, `+nowSQL, q.cliente).Scan(&q.version, &q.dueAt, &q.maxOpen, &q.now)
+		WHERE cliente = $1 RETURNING version, due_at, max_open, file_bytes, `+nowSQL, q.cliente).
+		Scan(&q.version, &q.dueAt, &q.open, &q.fileBytes, &q.now)
 	if errors.Is(err, sql.ErrNoRows) {
 		return q, false, nil
 	}
@@ -128,4 +129,25 @@ func lockQueue(ctx context.Context, db *database.Client, c ownership.Cliente) (q
 func wake(ctx context.Context, db *database.Client, q lockedQueue) error {
 	_, err := db.Exec(ctx, rescheduleSQL, q.cliente, min(q.dueAt, q.now), int64(never))
 	return err
+}
+
+// freeRoom gives back the room of items that the current transaction has just finished, or has deleted while they were unfinished. The
+// caller has locked the account's row.
+func freeRoom(ctx context.Context, db *database.Client, cliente int64, items []string) error {
+	if len(items) == 0 {
+		return nil
+	}
+	freed, err := releaseFiles(ctx, db, cliente, items)
+	if err != nil {
+		return err
+	}
+	_, err = db.Exec(ctx, "UPDATE outbox_queues SET max_open = max_open - $2, file_bytes = file_bytes - $3 WHERE cliente = $1",
+		cliente, len(items), freed)
+	return err
+}
+
+// queryColumn runs a statement that returns one column.
+func queryColumn[T any](ctx context.Context, db *database.Client, query string, args ...any) ([]T, error) {
+	rows, err := db.Query(ctx, query, args...)
+	return dbutil.ConvertRowFn[T](dbutil.ScanSingleColumn[T]).NewRowIter(rows, err).AsList()
 }
