@@ -18,7 +18,7 @@ const module = "session-manager/"
 var layers = [][]string{
 	// Libraries and shared types.
 	{"ring", "node", "node/ownership", "node/codes", "node/media/confine", "node/media/cpulimit", "node/media/scrub"},
-	{"node/lib/autokey", "node/lib/bubble", "node/lib/contactcard", "node/lib/lograte", "node/lib/notify"},
+	{"node/lib/autokey", "node/lib/bubble", "node/lib/contactcard", "node/lib/lograte", "node/lib/notify", "node/lib/numberform"},
 	{"node/lib/syncbuffer", "node/lib/testwait", "node/lib/textfile", "node/lib/tick"},
 	{"node/lib/certificate", "node/lib/netguard", "ring/gossip"},
 	{"node/media/cache", "node/media/inspect", "node/media/linkpreview", "node/media/spool", "node/media/transfer"},

@@ -38,6 +38,13 @@ func (acct *fakeAccount) PutFile(_ context.Context, f account.FileRecord) error 
 	return nil
 }
 
+func (acct *fakeAccount) DeleteSentFile(_ context.Context, id string) error {
+	acct.update(func() {
+		acct.files = slices.DeleteFunc(acct.files, func(f account.FileRecord) bool { return f.Mine && f.MessageID == id })
+	})
+	return nil
+}
+
 func (acct *fakeAccount) File(_ context.Context, id string, people ...string) (account.FileRecord, bool, error) {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()

@@ -15,8 +15,8 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/referee"
 	"session-manager/node/account"
+	"session-manager/node/lib/numberform"
 	"session-manager/node/ownership"
-	"session-manager/node/session/internal/lookup"
 )
 
 // stranger adds the nth of several people whom the account doesn't know.
@@ -81,7 +81,7 @@ func TestFullWindowHoldsOnlyNewPeople(t *testing.T) {
 	if n := fx.lookups() - before; n > 0 {
 		t.Errorf("held messages caused %d lookups", n)
 	}
-	for _, to := range []string{friend, lookup.Other(friend), writer, lookup.Other(trusting), mine, fx.addFriendsGroup()} {
+	for _, to := range []string{friend, numberform.Other(friend), writer, numberform.Other(trusting), mine, fx.addFriendsGroup()} {
 		fx.wantSend(s, textTo(to, "free"), nil)
 	}
 	if got := fx.readLimits(s); got.NewChatsUsed != 1 || got.NewChatsAllowed != 1 || got.NextNewChat.IsZero() {

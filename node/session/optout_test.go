@@ -15,7 +15,7 @@ import (
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
 	"session-manager/node/lib/autokey"
-	"session-manager/node/session/internal/lookup"
+	"session-manager/node/lib/numberform"
 )
 
 var keywordRules = account.SendingRules{OptOutKeywords: "stop", OptInKeywords: "start"}
@@ -54,7 +54,7 @@ func TestListedNumberIsRejectedWithoutALookup(t *testing.T) {
 	before := fx.lookups()
 	keyless := textTo(neighbor, "keyless")
 	keyless.Key = autokey.NewKey()
-	for _, m := range []account.Message{textTo(neighbor, "a"), textTo(lookup.Other(neighbor), "b"), queuedTo(neighbor, "c"), keyless} {
+	for _, m := range []account.Message{textTo(neighbor, "a"), textTo(numberform.Other(neighbor), "b"), queuedTo(neighbor, "c"), keyless} {
 		fx.wantSend(s, m, account.ErrOptedOut)
 	}
 	if n := fx.lookups() - before; n > 0 {

@@ -102,12 +102,8 @@ func TestWithdrawnMessageLeavesNothing(t *testing.T) {
 		t.Errorf("got events %q and messages %+v", events, inbox)
 	}
 	acct.update(func() {
-		if len(acct.sends)+len(acct.receipts)+len(acct.newChats) > 0 {
-			t.Errorf("got sends %v, receipts %v and new chats %v", acct.sends, acct.receipts, acct.newChats)
-		}
-		if first, last := acct.files[0], acct.files[len(acct.files)-1]; last.MessageID != first.MessageID || last.Sender != first.Sender ||
-			last.Chat != "" || len(last.Message) > 0 {
-			t.Errorf("the file record is %+v, want it emptied", last)
+		if len(acct.sends)+len(acct.receipts)+len(acct.newChats)+len(acct.files) > 0 {
+			t.Errorf("got sends %v, receipts %v, new chats %v and files %v", acct.sends, acct.receipts, acct.newChats, acct.files)
 		}
 	})
 }
@@ -120,8 +116,8 @@ func TestWithdrawnFileCannotBeFound(t *testing.T) {
 	m := queuedTo(friend, "out_51_0")
 	m.File = fileOf("image", grayPNG(t))
 	fx.wantSend(ours.Session, m, account.ErrOutboxItemGone)
-	f, _, err := ours.stored.Files.File(t.Context(), send.MessageID(ours.cliente, m.Key, m.BodyHash))
-	if err != nil || f.Chat != "" || len(f.Message) > 0 {
+	f, found, err := ours.stored.Files.File(t.Context(), send.MessageID(ours.cliente, m.Key, m.BodyHash))
+	if err != nil || found {
 		t.Errorf("got %+v, %v; want no file", f, err)
 	}
 	fx.wantSend(ours.Session, textTo(friend, "the next message"), nil)

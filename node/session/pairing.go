@@ -12,10 +12,10 @@ import (
 	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/numberform"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/lifecycle"
-	"session-manager/node/session/internal/lookup"
 )
 
 // pairer runs the commands that link an account. The user either scans a QR code or types a code into the phone. For
@@ -60,7 +60,7 @@ func (p *pairer) PairByCode(ctx context.Context, phone string) (account.Pairing,
 	}
 	code, err := p.requestCode(ctx, client, number)
 	var rejection *account.RejectedError
-	if other := lookup.Other(number); errors.As(err, &rejection) && rejection.Code != conn.CodeRateOverLimit && other != "" {
+	if other := numberform.Other(number); errors.As(err, &rejection) && rejection.Code != conn.CodeRateOverLimit && other != "" {
 		// WhatsApp may know the account by the other national form, and only linked devices can look that up.
 		otherCode, otherErr := p.requestCode(ctx, client, other)
 		if second := (*account.RejectedError)(nil); !errors.As(otherErr, &second) || second.Code == conn.CodeRateOverLimit {

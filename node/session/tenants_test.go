@@ -20,8 +20,8 @@ import (
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
 	"session-manager/node/events/chats"
+	"session-manager/node/lib/numberform"
 	"session-manager/node/ownership"
-	"session-manager/node/session/internal/lookup"
 	"session-manager/node/store"
 	"session-manager/node/store/admin"
 	"session-manager/node/store/contacts"
@@ -217,7 +217,7 @@ func TestAnAccountLearnsNothingFromAnotherAccount(t *testing.T) {
 			number := addPhone(t, fx, fmt.Sprintf("54911555%d%04d", j, i))
 			fx.must(fx.emu.HideNumber(number, []string{friend}))
 			id, _ := ours.receive(number, phone.SendRequest{Type: "document", File: &phone.Attachment{Data: []byte(number), Filename: "a.txt"}})
-			subjects[i][j] = subject{number, lookup.Other(number), server.LIDOf(number) + "@lid", id}
+			subjects[i][j] = subject{number, numberform.Other(number), server.LIDOf(number) + "@lid", id}
 		}
 		customers = append(customers, subjects[i][0].otherForm)
 	}
@@ -261,7 +261,7 @@ func TestSendingToAnotherAccountsCustomers(t *testing.T) {
 	group, err := fx.emu.AddGroup("shop", []string{mine, member})
 	fx.must(err)
 	for number, chat := range map[string]string{
-		byNumber: byNumber, byOtherForm: lookup.Other(byOtherForm), byLID: server.LIDOf(byLID) + "@lid", member: group,
+		byNumber: byNumber, byOtherForm: numberform.Other(byOtherForm), byLID: server.LIDOf(byLID) + "@lid", member: group,
 	} {
 		if got := fx.waitShown(number, fx.mustSend(ours.Session, number, account.Message{To: chat, Text: "ours"})); got.Text != "ours" {
 			t.Errorf("a message to %s shows %+v", chat, got)

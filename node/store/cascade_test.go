@@ -67,6 +67,11 @@ func TestEraseLeavesLittleToTheCascade(t *testing.T) {
 
 func TestForgettingAPersonDeletesTheirOutboxItemsAndEvents(t *testing.T) {
 	t.Parallel()
+	t.Run("by number", func(t *testing.T) { testForgettingEva(t, evaByPhone) })
+	t.Run("by LID", func(t *testing.T) { testForgettingEva(t, []string{eva.lid.String()}) })
+}
+
+func testForgettingEva(t *testing.T, jids []string) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
@@ -85,7 +90,7 @@ func TestForgettingAPersonDeletesTheirOutboxItemsAndEvents(t *testing.T) {
 		put(account.EventOptedOut, `{"phone":null,"lid":%q,"source":"keyword","keyword":"stop"}`, eva.lid)
 		put(account.EventOptedIn, `{"phone":%q,"lid":%q,"source":"keyword","keyword":"start"}`, eva.pn.User, eva.lid)
 		put(account.EventMessage, `{"chat":%q}`, evaTyped) // from someone else, whose number has the other form
-		if err := a.Purge.ErasePerson(ctx, evaByPhone, func([]byte) {}); err != nil {
+		if err := a.Purge.ErasePerson(ctx, jids, func([]byte) {}); err != nil {
 			t.Fatal(err)
 		}
 		if left := queryColumn(t, s, "SELECT chat FROM outbox_items"); !slices.Equal(left, []string{leo.pn.String()}) {

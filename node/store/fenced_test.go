@@ -187,6 +187,7 @@ func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx conte
 			remarks := account.Annotations{Choices: &account.Choices{}}
 			return a.Questions.RecordSend(ctx, &account.Send{EventName: account.EventSent, Chat: [2]string{"late"}, Annotations: remarks})
 		},
+		"DeleteSentFile": func(ctx context.Context) error { return a.Files.DeleteSentFile(ctx, "LATE") },
 		"PutFile": func(ctx context.Context) error {
 			return a.Files.PutFile(ctx, account.FileRecord{MessageID: "LATE", Message: []byte("p")})
 		},

@@ -18,8 +18,12 @@ import (
 // File keys are needed for as long as WhatsApp keeps the files. Events are deleted earlier, so the keys have their own
 // table.
 
-//go:embed statements/fenced/put_file.sql
-var putFileSQL string
+var (
+	//go:embed statements/fenced/put_file.sql
+	putFileSQL string
+	//go:embed statements/fenced/delete_sent_file.sql
+	deleteSentFileSQL string
+)
 
 // Files stores and finds the locations and keys of one account's files, for its owner.
 type Files struct {
@@ -35,6 +39,12 @@ func NewFiles(guard *fence.Guard, store *Store) *Files { return &Files{guard: gu
 func (fs *Files) PutFile(ctx context.Context, f account.FileRecord) error {
 	_, err := fs.guard.ExecChecked(ctx, putFileSQL, database.SafeKey(f.MessageID), contacts.PlainJID(f.Sender),
 		contacts.PlainJID(f.Chat), f.Mine, database.Micros(f.At), f.Message, f.KeepFirst)
+	return err
+}
+
+// DeleteSentFile deletes the record of one of the account's own messages. It fails with ErrStoreUnavailable.
+func (fs *Files) DeleteSentFile(ctx context.Context, id string) error {
+	_, err := fs.guard.ExecChecked(ctx, deleteSentFileSQL, database.SafeKey(id))
 	return err
 }
 

@@ -9,6 +9,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/numberform"
 	"session-manager/node/ownership"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
@@ -51,7 +52,7 @@ func (p person) jids() (jids []string) {
 // others. jids are the addresses that the caller may mean: the first one with a known pair is used, or else the first.
 // onFile is called with the protobuf of each deleted message, or part of one, that may have a file.
 //
-// The person's outbox items are deleted under all of jids. An opt-out stays, with both addresses.
+// The person's outbox items are deleted under both national forms of their number. An opt-out stays, with both addresses.
 //
 // Each transaction deletes one batch, so a long log doesn't block other writers. After an interruption, another call
 // deletes the rest.
@@ -71,18 +72,19 @@ func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(me
 	if err := a.parts.OptOuts.KeepAddresses(ctx, p.jids()); err != nil {
 		return err
 	}
-	all := slices.Concat(jids, p.jids())
+	all, otherForm := slices.Concat(jids, p.jids()), numberform.Other(p.pn.User)
+	if otherForm != "" {
+		all = append(all, types.NewJID(otherForm, types.DefaultUserServer).String())
+	}
 	if err := a.parts.Outbox.EraseChats(ctx, all); err != nil { // before the events, because an item that fails adds one
 		return err
 	}
 	if err := a.eraseEventsOf(ctx, redact.NewPerson(p.pn.User, p.lid.User), allEvents, onFile); err != nil {
 		return err
 	}
-	for _, jid := range jids {
-		if other := personOf([]string{jid}).pn; !other.IsEmpty() && other != p.pn {
-			if err := a.eraseEventsOf(ctx, redact.NewPerson(other.User, ""), eventsOfEitherForm, onFile); err != nil {
-				return err
-			}
+	if otherForm != "" {
+		if err := a.eraseEventsOf(ctx, redact.NewPerson(otherForm, ""), eventsOfEitherForm, onFile); err != nil {
+			return err
 		}
 	}
 	if err := a.eraseFilesOf(ctx, p, onFile); err != nil {

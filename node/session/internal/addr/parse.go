@@ -7,7 +7,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/session/internal/lookup"
+	"session-manager/node/lib/numberform"
 )
 
 // errNotRecipient means that a text is not a recipient.
@@ -56,7 +56,7 @@ func ParseChat(text string) ([]string, error) {
 		return nil, err
 	}
 	names := []string{jid.String()}
-	if other := lookup.Other(jid.User); other != "" && jid.Server == types.DefaultUserServer {
+	if other := numberform.Other(jid.User); other != "" && jid.Server == types.DefaultUserServer {
 		names = append(names, types.NewJID(other, types.DefaultUserServer).String())
 	}
 	return names, nil
@@ -72,7 +72,7 @@ func Forms(number types.JID) []types.JID {
 	if number.Server != types.DefaultUserServer {
 		return nil
 	}
-	if other := lookup.Other(number.User); other != "" {
+	if other := numberform.Other(number.User); other != "" {
 		return []types.JID{number, types.NewJID(other, types.DefaultUserServer)}
 	}
 	return []types.JID{number}

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"slices"
 	"time"
+
+	"session-manager/node/lib/numberform"
 )
 
 // request is a number waiting to be looked up.
@@ -170,7 +172,7 @@ func (r *Resolver) runQuery(caller context.Context) {
 			res = Result{Err: &queryError{err}}
 		}
 		res.Err = r.throttleLocked(res.Err)
-		other := Other(q.number)
+		other := numberform.Other(q.number)
 		if res.Err == nil && !res.Exists() && q.form == q.number && other != "" {
 			q.form = other
 			r.pending = append(r.pending, q)

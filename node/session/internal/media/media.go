@@ -72,6 +72,8 @@ func (sh *Shared) Close() { sh.cache.Close() }
 type Store interface {
 	// PutFile stores or updates the record of a message's file. It fails with ErrValueRejected or ErrStoreUnavailable.
 	PutFile(ctx context.Context, f account.FileRecord) error
+	// DeleteSentFile deletes the record of one of the account's own messages.
+	DeleteSentFile(ctx context.Context, id string) error
 	// File returns the file of the message with an ID from one of these people, each a JID, or from any sender. The
 	// account's own message wins, otherwise the oldest. ok is false if there is none.
 	File(ctx context.Context, id string, people ...string) (f account.FileRecord, ok bool, err error)

@@ -43,16 +43,10 @@ func (s *Service) RecordSent(ctx context.Context, to types.JID, id types.Message
 	return s.store.PutFile(ctx, f)
 }
 
-// EraseSent empties the record that RecordSent has stored for a message that will never be sent. The empty record names neither the chat
-// nor the file, and is pruned like any other.
-func (s *Service) EraseSent(id types.MessageID) {
-	own := s.conn.Current().Own
-	if len(own) == 0 {
-		return
-	}
-	empty := account.FileRecord{MessageID: id, Sender: own[0].ToNonAD().String(), Mine: true, At: time.Now(), Message: []byte{}}
-	if err := s.store.PutFile(s.conn.Context(), empty); err != nil {
-		s.conn.Log.Warn("erasing the file record of a withdrawn message failed", "err", err)
+// DeleteSent undoes RecordSent for a message that will never be sent.
+func (s *Service) DeleteSent(id types.MessageID) {
+	if err := s.store.DeleteSentFile(s.conn.Context(), id); err != nil {
+		s.conn.Log.Warn("deleting the file record of a withdrawn message failed", "err", err)
 	}
 }
 

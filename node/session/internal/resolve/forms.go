@@ -12,7 +12,7 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// A caller may write a number in either national form (lookup.Other), and WhatsApp knows one of them. A recipient is looked up if
+// A caller may write a number in either national form (numberform.Other), and WhatsApp knows one of them. A recipient is looked up if
 // necessary. Every other number in a request resolves through the account's own data alone, because WhatsApp bans accounts that look up
 // many strangers.
 
@@ -41,7 +41,7 @@ func (r *Recipients) KnownForms(
 		forms := addr.Forms(person)
 		if i := slices.IndexFunc(forms, isKnown); i >= 0 { // if both forms have an account, the one that was written wins
 			known[person] = forms[i]
-		} else if len(forms) > 0 && reads < addr.MaxLookups { // an earlier lookup may have returned a form that lookup.Other doesn't know
+		} else if len(forms) > 0 && reads < addr.MaxLookups { // an earlier lookup may have returned a form that numberform.Other doesn't know
 			reads++
 			phone, err := r.storedForm(ctx, person.User)
 			if err != nil {

@@ -98,7 +98,7 @@ func (d *delivery) loadExisting() (sent account.Sent, retry bool, err error) {
 	case !ok && d.send.Annotations.OutboxID != "": // the store couldn't claim the item
 		d.stored = false
 		if d.hasRecord {
-			d.sender.media.EraseSent(d.send.MessageID)
+			d.sender.media.DeleteSent(d.send.MessageID)
 		}
 		return account.Sent{}, false, account.ErrOutboxItemGone
 	case !ok: // it has expired and was deleted

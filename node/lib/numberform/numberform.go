@@ -1,4 +1,5 @@
-package lookup
+// Package numberform converts between the two forms that mobile numbers have in some countries.
+package numberform
 
 import "strings"
 
