@@ -91,7 +91,7 @@ var exemptWrites = map[string]int{
 	"purge.eraseBulky":                    4,
 	"outbox.Queue.MarkReported":           1,
 	"outbox.Queue.Release":                1,
-	"outbox.Queue.putResults":             3,
+	"outbox.Queue.putResults":             2,
 	"outbox.EraseStatements":              3,
 	"purge.eraseAccount":                  8,
 	"purge.eraseEventsSQL":                1,

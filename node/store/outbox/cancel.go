@@ -13,6 +13,10 @@ import (
 // batchSize is the number of items that one transaction cancels or deletes.
 const batchSize = 500
 
+// inBatch selects the items of account $1 whose IDs are in the sorted list $2, which runs from $3 to $4. Without that range, Postgres may
+// read all items of the account.
+const inBatch = "cliente = $1::bigint AND id = ANY ($2::text[]) AND id BETWEEN $3::text AND $4::text"
+
 // setFinished has the assignments that all final states share.
 const setFinished = "finished_at = " + nowSQL + ", message = NULL, retry_at = 0, held = false, waiting_for = ''"
 
@@ -84,11 +88,11 @@ func (s *Store) cancelBatch(ctx context.Context, c ownership.Cliente, ids []stri
 	return n, nil
 }
 
-// cancel cancels those of the items that are queued, and returns their number.
+// cancel cancels those of the items that are queued, and returns their number. ids is sorted and not empty.
 func (s *Store) cancel(ctx context.Context, q lockedQueue, ids []string) (int, error) {
 	canceled, err := queryColumn[string](database.Typed(ctx), s.db, `UPDATE outbox_items SET state = 'canceled', error_code = '',
-		error_message = '', `+setFinished+`
-		WHERE cliente = $1::bigint AND id = ANY ($2::text[]) AND state = 'queued' AND deadline > `+nowSQL+` RETURNING id`, q.cliente, ids)
+		error_message = '', `+setFinished+` WHERE `+inBatch+` AND state = 'queued' AND deadline > `+nowSQL+` RETURNING id`,
+		q.cliente, ids, ids[0], ids[len(ids)-1])
 	if err != nil || len(canceled) == 0 {
 		return 0, err
 	}

@@ -13,7 +13,7 @@ import (
 // EraseStatements delete the large parts of account $1's outbox, up to $2 rows each. The rest goes with the account's settings.
 var EraseStatements = []string{
 	database.BatchDelete("outbox_items", "cliente = $1", "cliente, id"),
-	database.BatchDelete("outbox_item_files", "cliente = $1", "cliente, item, sha256"),
+	database.BatchDelete("outbox_item_files", "cliente = $1", "cliente, sha256, item"),
 	database.BatchDelete("outbox_files", "cliente = $1", "cliente, sha256"),
 }
 
@@ -44,7 +44,7 @@ func (q *Queue) EraseChats(ctx context.Context, jids []string) error {
 	}
 }
 
-// erase deletes items in any state.
+// erase deletes items in any state. ids is sorted.
 func (q *Queue) erase(ctx context.Context, ids []string) error {
 	db := q.guard.DB
 	return q.guard.Transact(ctx, func(ctx context.Context) error {
@@ -56,7 +56,7 @@ func (q *Queue) erase(ctx context.Context, ids []string) error {
 			return err
 		}
 		deleted, err := queryColumn[sql.NullString](database.Typed(ctx), db, `DELETE FROM outbox_items
-			WHERE cliente = $1::bigint AND id = ANY ($2::text[]) RETURNING CASE WHEN finished_at = 0 THEN id END`, q.cliente, ids)
+			WHERE `+inBatch+` RETURNING CASE WHEN finished_at = 0 THEN id END`, q.cliente, ids, ids[0], ids[len(ids)-1])
 		if err != nil {
 			return err
 		}

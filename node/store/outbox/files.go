@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"session-manager/node/account"
 	"session-manager/node/store/database"
@@ -55,18 +56,22 @@ func (s *Store) putFiles(ctx context.Context, q lockedQueue, item string, files 
 // releaseFiles deletes the files that only these items need, and returns their total size.
 func releaseFiles(ctx context.Context, db *database.Client, cliente int64, items []string) (freed int64, _ error) {
 	hashes, err := queryColumn[string](database.Typed(ctx), db,
-		"DELETE FROM outbox_item_files WHERE cliente = $1::bigint AND item = ANY ($2::text[]) RETURNING sha256", cliente, items)
-	if err != nil || len(hashes) == 0 {
+		"DELETE FROM outbox_item_files WHERE cliente + 0 = $1::bigint AND item = ANY ($2::text[]) RETURNING sha256", cliente, items)
+	if err != nil {
 		return 0, err
 	}
-	sizes, err := queryColumn[int64](database.Typed(ctx), db, `DELETE FROM outbox_files WHERE cliente = $1::bigint
-		AND sha256 = ANY ($2::text[])
-		AND (SELECT 1 FROM outbox_item_files u WHERE u.cliente = $1::bigint AND u.sha256 = outbox_files.sha256 LIMIT 1) IS NULL
-		RETURNING size`, cliente, hashes)
-	for _, size := range sizes {
+	slices.Sort(hashes)
+	for _, hash := range slices.Compact(hashes) {
+		var size int64
+		err := db.QueryRow(ctx, `DELETE FROM outbox_files WHERE cliente = $1 AND sha256 = $2
+			AND (SELECT item FROM outbox_item_files WHERE cliente = $1 AND sha256 = $2 ORDER BY item LIMIT 1) IS NULL RETURNING size`,
+			cliente, hash).Scan(&size)
+		if err != nil && !errors.Is(err, sql.ErrNoRows) {
+			return 0, err
+		}
 		freed += size
 	}
-	return freed, err
+	return freed, nil
 }
 
 // File returns the content of an uploaded file. It returns ErrOutboxItemGone if no unfinished item needs the file anymore.

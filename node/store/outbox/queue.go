@@ -73,8 +73,8 @@ func (q *Queue) dueItems(ctx context.Context, now time.Time, held, withHeld bool
 // Overdue returns up to limit unfinished items whose deadline has passed at the time now.
 func (q *Queue) Overdue(ctx context.Context, now time.Time, limit int) ([]account.OutboxItem, error) {
 	return fence.Read(ctx, q.guard, func(ctx context.Context) ([]account.OutboxItem, error) {
-		return queryItems(ctx, q.guard.DB, selectStored+` FROM outbox_items i WHERE i.cliente = $1 AND i.finished_at = 0 AND i.deadline <= $2
-			ORDER BY i.deadline LIMIT $3`, q.cliente, database.Micros(now), limit)
+		return queryItems(ctx, q.guard.DB, selectStored+` FROM outbox_items i WHERE i.cliente = $1 AND i.message IS NOT NULL
+			AND i.deadline <= $2 ORDER BY i.deadline LIMIT $3`, q.cliente, database.Micros(now), limit)
 	})
 }
 
@@ -89,9 +89,13 @@ func (q *Queue) Unreported(ctx context.Context, limit int) ([]account.OutboxItem
 // MarkReported records that the events of items are stored.
 func (q *Queue) MarkReported(ctx context.Context, ids []string) error {
 	return q.transact(ctx, func(ctx context.Context) error {
-		_, err := q.guard.DB.Exec(database.Typed(ctx),
-			"UPDATE outbox_items SET unreported = false WHERE cliente = $1::bigint AND id = ANY ($2::text[])", q.cliente, ids)
-		return err
+		for _, id := range ids {
+			_, err := q.guard.DB.Exec(ctx, "UPDATE outbox_items SET unreported = false WHERE cliente = $1 AND id = $2", q.cliente, id)
+			if err != nil {
+				return err
+			}
+		}
+		return nil
 	})
 }
 
@@ -99,7 +103,7 @@ func (q *Queue) MarkReported(ctx context.Context, ids []string) error {
 func (q *Queue) Release(ctx context.Context, chats []string) error {
 	return q.transact(ctx, func(ctx context.Context) error {
 		_, err := q.guard.DB.Exec(database.Typed(ctx), `UPDATE outbox_items SET held = false, retry_at = 0, waiting_for = ''
-			WHERE cliente = $1::bigint AND chat = ANY ($2::text[]) AND retry_at > 0 AND held`, q.cliente, chats)
+			WHERE cliente + 0 = $1::bigint AND chat = ANY ($2::text[]) AND retry_at > 0 AND held`, q.cliente, chats)
 		return err
 	})
 }
@@ -143,37 +147,30 @@ func (q *Queue) EndTurn(ctx context.Context, t account.OutboxTurn) error {
 }
 
 func (q *Queue) putResults(ctx context.Context, results []account.OutboxResult) error {
-	var sent, finished []string
+	var finished []string
 	for _, r := range results {
-		var n int64
-		var err error
-		switch r.State {
-		case account.OutboxSent: // the usual case, which takes one statement for all items
-			sent = append(sent, r.ID)
-		case account.OutboxFailed, account.OutboxExpired:
-			n, err = database.RowsAffected(q.guard.DB.Exec(ctx, `UPDATE outbox_items SET state = $3, error_code = $4, error_message = $5,
-				unreported = true, `+setFinished+` WHERE cliente = $1 AND id = $2 AND (state = 'queued' OR state = 'sending' AND $3 = 'failed')`,
-				q.cliente, r.ID, string(r.State), r.Error.Code, r.Error.Message))
-		default:
-			_, err = q.guard.DB.Exec(ctx, `UPDATE outbox_items SET retry_at = $3, waiting_for = $4, attempts = $5, held = $6, error_code = $7,
+		if r.State == "" {
+			if _, err := q.guard.DB.Exec(ctx, `UPDATE outbox_items SET retry_at = $3, waiting_for = $4, attempts = $5, held = $6, error_code = $7,
 				error_message = $8 WHERE cliente = $1 AND id = $2 AND state IN ('queued', 'sending')`,
-				q.cliente, r.ID, database.Micros(r.RetryAt), string(r.WaitingFor), r.Attempts, r.Held, r.Error.Code, r.Error.Message)
+				q.cliente, r.ID, database.Micros(r.RetryAt), string(r.WaitingFor), r.Attempts, r.Held, r.Error.Code, r.Error.Message); err != nil {
+				return err
+			}
+			continue
 		}
+		if r.State == account.OutboxSent {
+			r.Error = account.ErrorInfo{}
+		}
+		// An item whose send is reserved can't expire, because its message may have arrived.
+		n, err := database.RowsAffected(q.guard.DB.Exec(ctx, `UPDATE outbox_items SET state = $3, error_code = $4, error_message = $5,
+			unreported = ($3 <> 'sent'), `+setFinished+`
+			WHERE cliente = $1 AND id = $2 AND (state = 'queued' OR state = 'sending' AND $3 <> 'expired')`,
+			q.cliente, r.ID, string(r.State), r.Error.Code, r.Error.Message))
 		if err != nil {
 			return err
 		}
 		if n > 0 {
 			finished = append(finished, r.ID)
 		}
-	}
-	if len(sent) > 0 {
-		ids, err := queryColumn[string](database.Typed(ctx), q.guard.DB, `UPDATE outbox_items SET state = 'sent', error_code = '',
-			error_message = '', `+setFinished+`
-			WHERE cliente = $1::bigint AND id = ANY ($2::text[]) AND state IN ('queued', 'sending') RETURNING id`, q.cliente, sent)
-		if err != nil {
-			return err
-		}
-		finished = append(finished, ids...)
 	}
 	return freeRoom(ctx, q.guard.DB, q.cliente, finished)
 }

@@ -49,11 +49,16 @@ CREATE TABLE outbox_items (
 	message       BLOB, -- JSON; NULL once the item is finished
 	PRIMARY KEY (cliente, id)
 );
-CREATE UNIQUE INDEX outbox_items_key ON outbox_items (cliente, key);
+-- A planner that doesn't know how long an account's queue is takes any index that begins with cliente. So the indexes begin with another
+-- column, or have different conditions even where they cover the same rows. A statement selects one by repeating its condition.
+CREATE UNIQUE INDEX outbox_items_key ON outbox_items (key, cliente);
+-- Unfinished items.
 CREATE INDEX outbox_items_order ON outbox_items (cliente, held, send_at, id) WHERE finished_at = 0;
-CREATE INDEX outbox_items_deadline ON outbox_items (cliente, deadline) WHERE finished_at = 0;
-CREATE INDEX outbox_items_postponed ON outbox_items (cliente, chat) WHERE retry_at > 0;
-CREATE INDEX outbox_items_retry ON outbox_items (cliente, retry_at) WHERE retry_at > 0;
+CREATE INDEX outbox_items_deadline ON outbox_items (cliente, deadline) WHERE message IS NOT NULL;
+-- Postponed items.
+CREATE INDEX outbox_items_postponed ON outbox_items (chat, cliente) WHERE retry_at > 0;
+CREATE INDEX outbox_items_retry ON outbox_items (cliente, retry_at) WHERE waiting_for <> '';
+-- Items in any state.
 CREATE INDEX outbox_items_tag ON outbox_items (cliente, tag, id) WHERE tag <> '';
 CREATE INDEX outbox_items_unreported ON outbox_items (cliente, id) WHERE unreported;
 CREATE INDEX outbox_items_finished ON outbox_items (finished_at) WHERE finished_at > 0;
@@ -72,9 +77,9 @@ CREATE TABLE outbox_item_files (
 	cliente BIGINT NOT NULL REFERENCES outbox_queues ON DELETE CASCADE,
 	item    TEXT   NOT NULL,
 	sha256  TEXT   NOT NULL,
-	PRIMARY KEY (cliente, item, sha256)
+	PRIMARY KEY (cliente, sha256, item)
 );
-CREATE INDEX outbox_item_files_file ON outbox_item_files (cliente, sha256);
+CREATE INDEX outbox_item_files_item ON outbox_item_files (item);
 
 -- People who must get no messages from an account. Addresses are digits, or '' if they are unknown.
 CREATE TABLE opt_outs (

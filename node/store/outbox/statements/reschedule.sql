@@ -3,8 +3,8 @@
 -- An outbox must not be due without work, because an account without an owner would then count as stuck.
 UPDATE outbox_queues SET due_at = COALESCE((
 	SELECT CASE WHEN MIN(at) <= $2::bigint THEN $2::bigint ELSE MIN(at) END FROM (
-		SELECT MIN(send_at) AS at FROM outbox_items WHERE cliente = $1 AND finished_at = 0 AND held = false
-		UNION ALL SELECT 0 WHERE EXISTS (SELECT 1 FROM outbox_items WHERE cliente = $1 AND finished_at = 0 AND held = true)
+		SELECT (SELECT send_at FROM outbox_items WHERE cliente = $1 AND finished_at = 0 AND held = false ORDER BY send_at LIMIT 1) AS at
+		UNION ALL SELECT (SELECT 0 FROM outbox_items WHERE cliente = $1 AND finished_at = 0 AND held = true ORDER BY send_at LIMIT 1)
 		UNION ALL SELECT 0 WHERE EXISTS (SELECT 1 FROM outbox_items WHERE cliente = $1 AND unreported)
 	) AS times
 ), $3::bigint)
