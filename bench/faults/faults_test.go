@@ -297,3 +297,16 @@ func TestScenarioDefinitionsAndSelection(t *testing.T) {
 func TestGroupCreate(t *testing.T) {
 	runUntilActive(t, "group-create", harness.Options{Rounds: 4}, map[string]float64{"groups": 4, "requests in flight at a kill": 1})
 }
+
+// Outbox items arrive once, in order and not early, although their owners are stopped while they send them.
+func TestOutboxKill(t *testing.T) {
+	runUntilActive(t, "outbox-kill", harness.Options{Clientes: 9, Many: 500, Rounds: 2, WarmUp: time.Second},
+		map[string]float64{"items": 500, "kills": 2, "items being sent at a fault": 2})
+}
+
+// The response to a cancellation matches what the recipient gets. The scenario itself fails unless both responses are frequent.
+func TestOutboxCancel(t *testing.T) {
+	if r := runSlow(t, "outbox-cancel", harness.Options{Clientes: 2, Many: 80}); r.figure(t, "cancellations") != 80 {
+		t.Errorf("too little activity: %s", r)
+	}
+}

@@ -8,11 +8,14 @@ import (
 	"session-manager/bench/faults/internal/messages"
 	"session-manager/bench/faults/internal/nodes"
 	"session-manager/bench/faults/internal/outages"
+	"session-manager/bench/faults/internal/outbox"
 	"session-manager/bench/faults/internal/overload"
 )
 
 // subjects lists the scenarios of each subject. Their names are unique across all subjects.
-var subjects = []map[string]harness.Scenario{accounts.Scenarios, messages.Scenarios, nodes.Scenarios, outages.Scenarios, overload.Scenarios}
+var subjects = []map[string]harness.Scenario{
+	accounts.Scenarios, messages.Scenarios, nodes.Scenarios, outages.Scenarios, outbox.Scenarios, overload.Scenarios,
+}
 
 // scenarios holds all scenarios by name.
 var scenarios = func() map[string]harness.Scenario {

@@ -14,15 +14,17 @@ import (
 // fence. The connection's application name identifies the process. A fenced write locks the fence until its transaction
 // ends, so the trigger sees the same fence as the write did, unless the write skipped the check.
 //
-// There are two exceptions. A fence that has never been raised, as after an import, excludes no one. And the node that
-// creates a webhook inserts the first cursors for all accounts.
+// There are three exceptions. A fence that has never been raised, as after an import, excludes no one. The node that
+// creates a webhook inserts the first cursors for all accounts. And any node may add to an outbox or cancel its items.
 type Audit struct{ DB *sql.DB }
 
 // notAudited lists the tables that belong to a node, or that are append-only and shared by all accounts. Fences are
-// exempt because a node raises a fence before it holds it.
+// exempt because a node raises a fence before it holds it, and settings and the outbox's queues and files because any node may
+// write them.
 var notAudited = map[string]bool{
 	"birth": true, "notes": true, "probes": true, "crashes": true, "goose_db_version": true, "fences": true, "clientes": true,
 	"audit": true, "audit_count": true, "whatsmeow_lid_map": true, "whatsmeow_version": true,
+	"settings": true, "outbox_queues": true, "outbox_files": true, "outbox_item_files": true,
 }
 
 const auditSetup = `
@@ -53,6 +55,9 @@ CREATE TRIGGER audited AFTER INSERT OR UPDATE OR DELETE ON %[1]s FOR EACH ROW EX
 const firstCursorException = ` AND NOT (TG_OP = 'INSERT' AND
 		EXISTS (SELECT 1 FROM webhooks WHERE id = line.webhook AND xmin = pg_current_xact_id()::xid))`
 
+// outboxItemException leaves the changes that only an owner may make: reserving an item's send, and recording its success.
+const outboxItemException = ` AND TG_OP = 'UPDATE' AND NEW.state <> OLD.state AND NEW.state IN ('sending', 'sent')`
+
 func newAudit(ctx context.Context, url string) (*Audit, error) {
 	db, err := sql.Open("pgx", url)
 	if err != nil {
@@ -82,8 +87,11 @@ func (a *Audit) setUp(ctx context.Context) error {
 		if column != "cliente" {
 			accountExpr = fmt.Sprintf("(SELECT cliente FROM clientes WHERE jid = line.%s)", column)
 		}
-		if table == "deliveries" {
+		switch table {
+		case "deliveries":
 			except = firstCursorException
+		case "outbox_items":
+			except = outboxItemException
 		}
 		if !notAudited[table] {
 			statements = append(statements, fmt.Sprintf(auditTable, table, accountExpr, except))

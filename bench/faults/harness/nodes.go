@@ -64,11 +64,18 @@ func (fx *Fixture) AwaitReady(ctx context.Context, r *Result) {
 	fx.notReady += len(notReady)
 }
 
-// RestartAll restarts the nodes one at a time with SIGTERM, calling beforeStop before each. It returns the number of
-// nonzero exit codes.
-func (fx *Fixture) RestartAll(ctx context.Context, r *Result, beforeStop func()) (badExits int, err error) {
+// BeforeStop is called just before a node is stopped or killed, so that a scenario can choose the moment.
+type BeforeStop func(n *cluster.Node) error
+
+// Immediately is the BeforeStop of scenarios for which any moment will do.
+func Immediately(*cluster.Node) error { return nil }
+
+// RestartAll restarts the nodes one at a time with SIGTERM. It returns the number of nonzero exit codes.
+func (fx *Fixture) RestartAll(ctx context.Context, r *Result, before BeforeStop) (badExits int, err error) {
 	for _, n := range fx.Nodes() {
-		beforeStop()
+		if err := before(n); err != nil {
+			return badExits, err
+		}
 		stopping := time.Now()
 		stopCtx, cancel := context.WithTimeout(ctx, RecoveryTimeout)
 		code, err := n.Terminate(stopCtx)
@@ -101,7 +108,7 @@ const killInterval = 6 * time.Second
 
 // KillRepeatedly kills and restarts a random owner in each round. A round starts after the previous node has rejoined,
 // and at least killInterval after the previous kill.
-func (fx *Fixture) KillRepeatedly(ctx context.Context, r *Result) error {
+func (fx *Fixture) KillRepeatedly(ctx context.Context, r *Result, before BeforeStop) error {
 	rng := rand.New(rand.NewPCG(fx.Opts.Seed, 0))
 	r.Record("seed", float64(fx.Opts.Seed), "")
 	died := 0
@@ -115,6 +122,9 @@ func (fx *Fixture) KillRepeatedly(ctx context.Context, r *Result) error {
 			return err
 		}
 		n := owners[rng.IntN(len(owners))]
+		if err := before(n); err != nil {
+			return err
+		}
 		next := time.Now().Add(killInterval)
 		n.Kill()
 		fx.Opts.Logf("kill %d: %s", round+1, n.Name())

@@ -48,7 +48,7 @@ func events(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 	if err := testkit.Sleep(ctx, fx.Opts.WarmUp); err != nil {
 		return err
 	}
-	if err := fx.KillRepeatedly(ctx, r); err != nil {
+	if err := fx.KillRepeatedly(ctx, r, harness.Immediately); err != nil {
 		return err
 	}
 	paused, err := killWithBacklog(ctx, fx, r, created.ID)

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"session-manager/bench/faults/harness"
+	"session-manager/bench/testkit/cluster"
 )
 
 // filesKill sends files from the accounts of one node, and kills that node halfway through.
@@ -37,7 +38,10 @@ func filesRolling(ctx context.Context, fx *harness.Fixture, r *harness.Result) e
 		return err
 	}
 	minInFlight := f.inFlight()
-	badExits, err := fx.RestartAll(ctx, r, func() { minInFlight = min(minInFlight, f.inFlight()) })
+	badExits, err := fx.RestartAll(ctx, r, func(*cluster.Node) error {
+		minInFlight = min(minInFlight, f.inFlight())
+		return nil
+	})
 	if err != nil {
 		return err
 	}

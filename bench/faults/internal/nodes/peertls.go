@@ -36,7 +36,7 @@ func peerTLS(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 		for _, n := range fx.Nodes() {
 			n.SetExtraArgs("--peer-tls-cert-file", cert, "--peer-tls-key-file", key, "--peer-tls-ca-file", authority.File, "--peer-tls", step)
 		}
-		n, err := fx.RestartAll(ctx, r, func() {})
+		n, err := fx.RestartAll(ctx, r, harness.Immediately)
 		if err != nil {
 			return err
 		}

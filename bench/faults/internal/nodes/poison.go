@@ -58,7 +58,7 @@ func poison(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 		return err
 	}
 	r.AtMost("crashing accounts not quarantined", float64(1-len(quarantined)), "", 0)
-	if err := fx.KillRepeatedly(ctx, r); err != nil {
+	if err := fx.KillRepeatedly(ctx, r, harness.Immediately); err != nil {
 		return err
 	}
 	wronglyQuarantined, err := inState(ctx, fx, "ERROR", fx.Accounts...)

@@ -16,7 +16,7 @@ func rolling(ctx context.Context, fx *harness.Fixture, r *harness.Result) error 
 	}
 	start, badExits := time.Now(), 0
 	for range fx.Opts.Rounds {
-		n, err := fx.RestartAll(ctx, r, func() {})
+		n, err := fx.RestartAll(ctx, r, harness.Immediately)
 		if err != nil {
 			return err
 		}
