@@ -10,6 +10,7 @@ import (
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/growth"
+	"session-manager/bench/measure/outbox"
 	"session-manager/bench/measure/placement"
 	"session-manager/bench/measure/report"
 	"session-manager/bench/measure/sessions"
@@ -46,6 +47,11 @@ type measureCommand struct {
 	Webhook sessions.Webhook `embed:"" prefix:"webhook-" group:"webhook"`
 	Events  sessions.Events  `embed:"" prefix:"events-" group:"events"`
 
+	OutboxDelay outbox.Delay `embed:"" prefix:"outbox-delay-" group:"outbox-delay"`
+	OutboxDrain outbox.Drain `embed:"" prefix:"outbox-drain-" group:"outbox-drain"`
+	OutboxBurst outbox.Burst `embed:"" prefix:"outbox-burst-" group:"outbox-burst"`
+	OutboxIdle  outbox.Idle  `embed:"" prefix:"outbox-idle-" group:"outbox-idle"`
+
 	Placement placement.Placement `embed:"" prefix:"placement-" group:"placement"`
 
 	Failover growth.Failover `embed:"" prefix:"failover-" group:"failover"`
@@ -58,8 +64,8 @@ type measureCommand struct {
 // scenarios returns all scenarios in the order in which they run.
 func (c *measureCommand) scenarios() []measure.Scenario {
 	return []measure.Scenario{&c.Status, &c.Send, &c.Cloud, &c.Files, &c.FilesMemory, &c.FilesTexts, &c.FilesCPU, &c.FilesFaults,
-		&c.Conversions, &c.Groups, &c.Receive, &c.Webhook, &c.Events, &c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff,
-		&c.Scale, &c.Placement, &c.Soak}
+		&c.Conversions, &c.Groups, &c.Receive, &c.Webhook, &c.Events, &c.OutboxDelay, &c.OutboxDrain, &c.OutboxBurst, &c.OutboxIdle,
+		&c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale, &c.Placement, &c.Soak}
 }
 
 // Run runs the benchmarks and writes the report. A missed threshold is not an error.

@@ -29,8 +29,8 @@ type Accounts struct {
 
 const friends = 16 // number of recipient phones; a single one would be the bottleneck
 
-// NewAccounts seeds and connects count accounts on each side. It warms each up with two texts, so that the extra cost
-// of a first text isn't measured.
+// NewAccounts seeds and connects count accounts on each side, or only on the product's if there is no rival. It warms each up with two
+// texts, so that the extra cost of a first text isn't measured.
 func (tb *Testbed) NewAccounts(ctx context.Context, count int) (*Accounts, error) {
 	numbers, err := tb.addFriends(ctx, friends)
 	if err != nil {
@@ -39,11 +39,13 @@ func (tb *Testbed) NewAccounts(ctx context.Context, count int) (*Accounts, error
 	if err := tb.SeedAccounts(ctx, 1, count); err != nil {
 		return nil, err
 	}
-	if err := tb.SeedRival(ctx, 1, count); err != nil {
-		return nil, err
-	}
-	if err := tb.Rival.Connect(ctx); err != nil {
-		return nil, err
+	if tb.Rival != nil {
+		if err := tb.SeedRival(ctx, 1, count); err != nil {
+			return nil, err
+		}
+		if err := tb.Rival.Connect(ctx); err != nil {
+			return nil, err
+		}
 	}
 	if err := tb.AwaitReady(ctx, count); err != nil {
 		return nil, err
@@ -52,6 +54,9 @@ func (tb *Testbed) NewAccounts(ctx context.Context, count int) (*Accounts, error
 	var discarded Samples
 	if err := a.SendTexts(ctx, count, 2, &discarded); err != nil {
 		return nil, err
+	}
+	if tb.Rival == nil {
+		return a, nil
 	}
 	return a, a.SendRivalTexts(ctx, count, 2, &discarded)
 }

@@ -64,6 +64,13 @@ func (tb *Testbed) CountStatements(ctx context.Context, what string, ops float64
 	return [2]StatementCounts{{(queries - idleQueries) / ops, (control - idleControl) / ops}, {bareQueries / ops, bareControl / ops}}, nil
 }
 
+// IdleStatements counts the statements that the product runs during d. It returns their number per minute, and a list of them.
+func (tb *Testbed) IdleStatements(ctx context.Context, d time.Duration) (perMinute float64, list string, err error) {
+	log, err := tb.logged(ctx, func() error { return testkit.Sleep(ctx, d) })
+	queries, control := log.count(productDatabase)
+	return (queries + control) / d.Minutes(), log.list(productDatabase, d.Minutes()), err
+}
+
 // logged runs work with statement logging enabled, and returns the logged statements.
 func (tb *Testbed) logged(ctx context.Context, work func() error) (statementLog, error) {
 	conn, err := pgx.Connect(ctx, tb.server.URL())
@@ -109,7 +116,7 @@ var (
 	statementLine  = regexp.MustCompile(`^@([^@]*)@ LOG:  (?:statement|execute [^:]*): (.*)$`)
 	controlPattern = regexp.MustCompile(`(?i)^(begin|commit|rollback|savepoint|release|start transaction|end)\b`)
 	writePattern   = regexp.MustCompile(`(?i)\b(?:INTO|UPDATE|DELETE FROM) (\w+)`)
-	readPattern    = regexp.MustCompile(`(?i)\bFROM (\w+)`)
+	readPattern    = regexp.MustCompile(`(?i)\bFROM (\w+)(?:[^\w(]|$)`) // a table, not a function
 )
 
 // readStatements parses a Postgres log. A statement may span several lines.
