@@ -2,8 +2,7 @@
 //
 // Start with Resolver, which queries WhatsApp on behalf of one account. It batches concurrent lookups, paces background
 // ones, and stops while WhatsApp throttles the account (queue.go). A Cache holds the results, separately for each
-// account. query.go builds and parses the
-// stanzas.
+// account. query.go builds and parses the stanzas.
 package lookup
 
 import (
