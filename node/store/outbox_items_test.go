@@ -174,7 +174,8 @@ func TestOutboxPrunesOldItemsOnceTheyAreReported(t *testing.T) {
 		for _, name := range []string{"queued", "unreported", "recent", "old", "oldest"} {
 			f.add(name, sendingAt(inHours(-48)))
 		}
-		f.endTurn(f.finished("unreported", account.OutboxFailed), f.finished("recent", account.OutboxSent), f.finished("old", account.OutboxSent))
+		f.endTurn(f.finished("unreported", account.OutboxFailed))
+		f.endTurn(f.finished("recent", account.OutboxSent), f.finished("old", account.OutboxSent))
 		f.cancel("oldest")
 		f.set("unreported", "finished_at = 1")
 		f.set("oldest", "finished_at = 2")

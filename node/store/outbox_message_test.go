@@ -123,7 +123,8 @@ func TestOutboxReadsTheStoredFormat(t *testing.T) {
 		f.wantMessage(account.Message{
 			To: "+5491100000002", Text: "See https://example.com",
 			File: &account.File{
-				Type: "document", Mimetype: "text/csv", Filename: "b.csv", Convert: new(false), Disposition: "a/b.csv", Size: 3, SHA256: [32]byte{7},
+				Type: "document", Mimetype: "text/csv", Filename: "b.csv", Convert: new(false),
+				Disposition: "a/b.csv", Size: 3, SHA256: [32]byte{7},
 			},
 			Location:    &account.Location{Latitude: 1.5, Longitude: -2, Name: "n", Address: "a"},
 			Contacts:    []account.Card{{Name: "Eva", VCard: "BEGIN:VCARD", NameFromCard: true}},

@@ -62,7 +62,8 @@ func idleOutboxesSQL(accounts, itemsEach int) string {
 
 // outboxBacklogSQL gives account 5 items with a file each.
 func outboxBacklogSQL(backlog string, items int) string {
-	return insertOutboxItems + `'queued', '{"message":{}}', 0, ` + backlog + " FROM outbox_queues, " + numbersUpTo(items) + ` WHERE cliente = 5;
+	return insertOutboxItems + `'queued', '{"message":{}}', 0, ` + backlog + " FROM outbox_queues, " + numbersUpTo(items) + `
+		WHERE cliente = 5;
 		INSERT INTO outbox_files (cliente, sha256, size, content) SELECT cliente, key, 1, 'x' FROM outbox_items WHERE cliente = 5;
 		INSERT INTO outbox_item_files (cliente, item, sha256) SELECT cliente, id, key FROM outbox_items WHERE cliente = 5`
 }

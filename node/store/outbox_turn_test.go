@@ -104,7 +104,8 @@ func TestOutboxStatusSummarizesUnfinishedItems(t *testing.T) {
 
 		want = account.OutboxStatus{PacedUntil: inHours(1), HasUnreported: true}
 		f.check(f.account.Outbox.EndTurn(f.ctx, account.OutboxTurn{
-			Results: []account.OutboxResult{f.finished("a1", account.OutboxFailed), f.finished("b1", account.OutboxSent)}, PacedUntil: want.PacedUntil,
+			Results:    []account.OutboxResult{f.finished("a1", account.OutboxFailed), f.finished("b1", account.OutboxSent)},
+			PacedUntil: want.PacedUntil,
 		}))
 		wantStatus("with a failed item")
 	})
@@ -147,7 +148,8 @@ func TestOutboxTurnStoresItsResults(t *testing.T) {
 				t.Errorf("a %s item with the result %q is %+v", c.before, c.result, got)
 			}
 		}
-		if kept := queryColumn(t, f.store, "SELECT state FROM outbox_items WHERE message IS NOT NULL"); !slices.Equal(kept, []string{"sending"}) {
+		kept := queryColumn(t, f.store, "SELECT state FROM outbox_items WHERE message IS NOT NULL")
+		if !slices.Equal(kept, []string{"sending"}) {
 			t.Errorf("items in the states %v keep their message", kept)
 		}
 		f.wantItems("1 3")(f.account.Outbox.Unreported(f.ctx, 2))
@@ -249,7 +251,8 @@ func TestOutboxesAreListedMostOverdueFirst(t *testing.T) {
 			f.check(err)
 		}
 		due, err := f.store.Outbox.Due(f.ctx, 2*time.Hour)
-		if err != nil || len(due) != 2 || due[0].Cliente != 7 || due[0].Wait > 0 || due[1].Cliente != 5 || due[1].Version != f.status().Version {
+		if err != nil || len(due) != 2 || due[0].Cliente != 7 || due[0].Wait > 0 ||
+			due[1].Cliente != 5 || due[1].Version != f.status().Version {
 			t.Errorf("got %+v, %v", due, err)
 		}
 	})
