@@ -17,18 +17,28 @@ var nodeTables = map[string]bool{
 	"birth": true, "notes": true, "probes": true, "crashes": true, "goose_db_version": true, "sqlite_sequence": true,
 }
 
-// dump returns all rows of account state as sorted lines.
-func dump(ctx context.Context, t *testing.T, url string) string {
+// openDatabase opens a cluster's database for reading.
+func openDatabase(t *testing.T, url string) *sql.DB {
 	t.Helper()
-	driver, source, list := "pgx", url, "SELECT table_name FROM information_schema.tables WHERE table_schema = current_schema()"
+	driver, source := "pgx", url
 	if file, ok := strings.CutPrefix(url, "sqlite:"); ok {
 		driver, source = "sqlite", "file:"+file+"?mode=ro&_pragma=busy_timeout(5000)"
-		list = "SELECT name FROM sqlite_master WHERE type = 'table'"
 	}
 	db, err := sql.Open(driver, source)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return db
+}
+
+// dump returns all rows of account state as sorted lines.
+func dump(ctx context.Context, t *testing.T, url string) string {
+	t.Helper()
+	list := "SELECT table_name FROM information_schema.tables WHERE table_schema = current_schema()"
+	if strings.HasPrefix(url, "sqlite:") {
+		list = "SELECT name FROM sqlite_master WHERE type = 'table'"
+	}
+	db := openDatabase(t, url)
 	defer db.Close()
 	var lines []string
 	tables := column(ctx, t, db, list)

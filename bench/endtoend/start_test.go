@@ -93,26 +93,34 @@ func startPrivate(t *testing.T, o cluster.Options) *cluster.Cluster {
 
 // sharedCluster is a cluster that starts on first use and runs until all tests have ended.
 type sharedCluster struct {
-	nodes int
+	options cluster.Options
 
 	once    sync.Once
 	cluster *cluster.Cluster
 	err     error
 }
 
-// sharedClusters has one cluster for each database.
-var sharedClusters = map[string]*sharedCluster{cluster.Postgres: {nodes: 3}, cluster.SQLite: {nodes: 2}}
+// singleNode names the shared cluster that consists of one node with SQLite and without an etcd server.
+const singleNode = "single node"
 
-// joinShared pairs the given number of new accounts in the shared cluster of a database. The test must not disturb other tests: it may
+// sharedClusters has one cluster for each database, and the single node.
+var sharedClusters = map[string]*sharedCluster{
+	cluster.Postgres: {options: cluster.Options{Nodes: 3, Store: cluster.Postgres}},
+	cluster.SQLite:   {options: cluster.Options{Nodes: 2, Store: cluster.SQLite}},
+	singleNode:       {options: cluster.Options{Nodes: 1, Store: cluster.SQLite, Embedded: true}},
+}
+
+// joinShared pairs the given number of new accounts in one of sharedClusters. The test must not disturb other tests: it may
 // use only its own accounts and phones, and must not stop processes, drain nodes or inject faults for all numbers.
 //
 // The accounts of one test have the same owner, so that a test can see whether a node leaks data from one account to another.
-func joinShared(t *testing.T, store string, accounts int) *fixture {
+func joinShared(t *testing.T, name string, accounts int) *fixture {
 	t.Helper()
-	s, bin := sharedClusters[store], built.Dir(t)
+	s, bin := sharedClusters[name], built.Dir(t)
 	s.once.Do(func() {
-		s.cluster, s.err = cluster.Start(testCtx(t), withDefaults(cluster.Options{Nodes: s.nodes, Store: store, BinDir: bin, FewPrekeys: true,
-			NodeArgs: []string{cluster.AllowPrivate, cluster.FilesPrivate, "--webhook-defer", "500ms"}}))
+		o := s.options
+		o.BinDir, o.FewPrekeys, o.NodeArgs = bin, true, []string{cluster.AllowPrivate, cluster.FilesPrivate, "--webhook-defer", "500ms"}
+		s.cluster, s.err = cluster.Start(testCtx(t), withDefaults(o))
 		if s.err == nil {
 			s.err = waitForRing(waitCtx(t), s.cluster)
 		}
