@@ -5809,7 +5809,7 @@ components:
             expires_at: &expiresAt
               type: [string, "null"]
               format: date-time
-              description: When the item expires if it hasn't been sent. Defaults to 24 hours after `send_at`.
+              description: When the item expires if it hasn't been sent. Defaults to 24 hours after it is due.
             tag: &tag {anyOf: [{$ref: "#/components/schemas/OutboxTag"}, {type: "null"}]}
     OutboxAlbumRequest:
       type: object
@@ -6932,7 +6932,7 @@ components:
             id: "out_51_65ae1f0c3b2d4"
             state: "failed"
             to: "5491199999999"
-            chat: "5491199999999@s.whatsapp.net"
+            chat: "541199999999@s.whatsapp.net"
             tag: "reminders-12-27"
             send_at: "2026-12-27T12:00:00.000Z"
             expires_at: "2026-12-28T12:00:00.000Z"
@@ -7397,7 +7397,7 @@ components:
         id: {type: string, description: The item's ID.}
         state: {$ref: "#/components/schemas/OutboxFailedState", description: The item's final state.}
         to: {type: string, description: The recipient that you passed.}
-        chat: {type: string, description: The recipient's JID.}
+        chat: {type: string, description: "The recipient's JID. For a number with two national forms, it can differ from `to`."}
         tag: {type: [string, "null"], description: The item's `tag`.}
         send_at: {type: string, format: date-time, description: When the item was due.}
         expires_at: {type: string, format: date-time, description: The item's `expires_at`.}

@@ -127,12 +127,11 @@ var (
 	fileRequest   = regexp.MustCompile(`(?m)^    SendFileRequest:$`)
 	formRequired  = regexp.MustCompile(`required: \[to, type\]`)
 	formAlbum     = regexp.MustCompile(`, album\]`)
-	keyword       = regexp.MustCompile(`(?m)^    Keyword: \{`)
 	// No schema can state the rules of these fields: a preview's link must be in the text, an album needs one part for each item, and
-	// native buttons depend on the rest of the message. Sending hours need a real time zone and two different times, and an opt-in
-	// keyword can't also opt out. The document's examples still cover previews. A field may have a YAML anchor or be an alias.
+	// native buttons depend on the rest of the message. Sending hours need a real time zone and two different times, and a keyword
+	// must be visible and in only one list. The document's examples still cover previews. A field may have a YAML anchor or be an alias.
 	dependentFields = regexp.MustCompile(
-		`(?m)^ {8}(link_preview|items|files|native|sending_hours|opt_in_keywords):( [&*]\w+)?\n( {10}.*\n)*`)
+		`(?m)^ {8}(link_preview|items|files|native|sending_hours|opt_(in|out)_keywords):( [&*]\w+)?\n( {10}.*\n)*`)
 )
 
 // narrowDocument writes a copy of the document to dir in which URLs and proxies point to a server in this process, so
@@ -164,7 +163,6 @@ func narrowDocument(document, dir string) (copied string, stop func(), err error
 		fileRequest:     "    SendFileRequest:\n      " + viewOnceRule,
 		formRequired:    "required: [to, type, file]",
 		formAlbum:       "]",
-		keyword:         `    Keyword: {pattern: "^[a-z]+$", `, // a keyword can't be blank
 		dependentFields: "",
 	} {
 		if !pattern.Match(text) {
