@@ -108,6 +108,7 @@ func TestImportedHistoryOptsNobodyOut(t *testing.T) {
 // A keyword that arrives while the account is stopped must be applied before the items that have been waiting for the start.
 func TestKeywordFromTheOfflineQueueStopsWaitingItems(t *testing.T) {
 	t.Parallel()
+	testbin.Slow(t)
 	f := joinShared(t, cluster.Postgres, 1).withOutbox()
 	f.set(settings{"opt_out_keywords": []string{"stop"}})
 	f.deliver(f.ana, "the first reminder")

@@ -55,6 +55,7 @@ func TestOutboxSurvivesTheLossOfANode(t *testing.T) {
 
 func TestSendingRulesSurviveFailover(t *testing.T) {
 	t.Parallel()
+	testbin.Slow(t)
 	f := startCluster(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres}).withOutbox()
 	ben, eva, leo := f.addPhone("Ben"), f.addPhone("Eva"), f.addPhone("Leo")
 	f.set(settings{"opt_out_keywords": []string{"stop"}, "new_chats_per_day": 2})
