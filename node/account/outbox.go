@@ -33,7 +33,7 @@ var (
 	// ErrOutboxItemGone means that a message was not sent because its item was canceled, has expired or was deleted.
 	ErrOutboxItemGone = errors.New("the outbox item is no longer queued")
 	// ErrExpiresEarly means that an item would expire before it can be sent.
-	ErrExpiresEarly = errors.New("expires_at must be later than send_at, and in the future")
+	ErrExpiresEarly = errors.New("expires_at must be later than send_at and in the future; by default, it is 24 hours after send_at")
 	// ErrNoAccount means that an account doesn't exist.
 	ErrNoAccount = errors.New("the account does not exist")
 )

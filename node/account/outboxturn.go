@@ -10,6 +10,9 @@ import (
 // The types in this file pass between the store and the owner that works on an outbox. Their times are by the database's clock, so that
 // all nodes agree on what is due.
 
+// OutboxKeyPrefix and an item's ID form the idempotency key of its send. A caller's key can't contain a space.
+const OutboxKeyPrefix = "outbox "
+
 // DueOutbox is an outbox that needs its owner now or soon.
 type DueOutbox struct {
 	Cliente ownership.Cliente
@@ -45,7 +48,7 @@ type OutboxResult struct {
 
 	// These fields describe a postponed item.
 	RetryAt    time.Time
-	WaitingFor WaitReason
+	WaitingFor WaitReason // never empty
 	Attempts   int
 	Held       bool // after RetryAt, the item still waits until the account may start chats again
 }

@@ -49,6 +49,10 @@ type Account struct {
 	working   atomic.Bool // a goroutine runs the turns
 	holdsNone atomic.Bool // no item is held, and no turn is in progress that could hold one
 
+	// Only the goroutine that runs the turns uses these fields.
+	wasRateLimited bool      // WhatsApp has rejected a message with a rate limit, and accepted none since
+	throttledUntil time.Time // by the database's clock
+
 	mu      sync.Mutex // guards the fields below
 	writers []string   // the chats of the people who have written since the last turn began
 	parked  parking

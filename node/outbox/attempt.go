@@ -58,7 +58,7 @@ func (t *turn) deliver(ctx context.Context, item *account.DueItem) error {
 		}
 	}
 	send := account.SendMessage{Message: item.Message}
-	send.Key, send.OutboxID = "outbox "+item.ID, item.ID // a caller's key can't contain a space
+	send.Key, send.OutboxID = account.OutboxKeyPrefix+item.ID, item.ID
 	release, err := t.loadUploads(ctx, &send.Message)
 	if err != nil {
 		return err
@@ -116,10 +116,9 @@ func (t *turn) resultOf(item *account.DueItem, err error) (r account.OutboxResul
 		return failed(&item.OutboxItem, codes.RecipientOptedOut, codes.RecipientOptedOut.Text), true
 	}
 
-	rules := t.parts.Settings().Rules
-	pace := rules.OutboxPace()
-	t.pause(pace + time.Duration(rand.Float64()*float64(pace)/2))
+	t.pause(t.pace(rand.Float64()))
 	if err == nil {
+		t.wasRateLimited = false
 		return account.OutboxResult{ID: item.ID, State: account.OutboxSent}, true
 	}
 	f, isOwner := t.scheduler.cfg.Describe(err)
@@ -137,8 +136,20 @@ func (t *turn) resultOf(item *account.DueItem, err error) (r account.OutboxResul
 	case codes.WhatsAppLimited:
 		r.WaitingFor = account.WaitRestriction
 		t.pause(minBackoff)
+		if _, isRejected := errors.AsType[*account.RejectedError](err); isRejected {
+			t.throttle(f.RetryAfter)
+		}
 	}
 	return r, true
+}
+
+// throttle handles a message that WhatsApp has rejected with a rate limit. One rejection may concern only that chat. After a second one
+// the account waits, because each further attempt would harm the number, and reserve an item that then can't be canceled.
+func (t *turn) throttle(backoff time.Duration) {
+	if t.wasRateLimited {
+		t.throttledUntil = t.now().Add(backoff)
+	}
+	t.wasRateLimited = true
 }
 
 // pause keeps the account from sending its next item for some time.

@@ -26,6 +26,7 @@ type fakeItem struct {
 	account.DueItem
 	deadline, retryAt time.Time
 	held, unreported  bool
+	acked             bool
 }
 
 // now returns the time by the database's clock.
@@ -126,7 +127,15 @@ func (q *fakeQueue) matching(limit int, match func(*fakeItem) bool) (items []acc
 }
 
 func (q *fakeQueue) Overdue(_ context.Context, now time.Time, limit int) ([]account.OutboxItem, error) {
-	return q.matching(limit, func(i *fakeItem) bool { return !i.State.IsFinal() && !i.deadline.After(now) }), nil
+	items := q.matching(limit, func(i *fakeItem) bool { return !i.State.IsFinal() && !i.deadline.After(now) })
+	q.with(func() {
+		for n := range items {
+			if q.find(items[n].ID).acked {
+				items[n].State = account.OutboxSent
+			}
+		}
+	})
+	return items, nil
 }
 
 func (q *fakeQueue) Unreported(_ context.Context, limit int) ([]account.OutboxItem, error) {

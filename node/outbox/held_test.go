@@ -111,3 +111,23 @@ func TestRateLimitedItemWaitsForWhatsAppsBackoff(t *testing.T) {
 		a.wantDelivered("b1 a1")
 	})
 }
+
+func TestAccountWaitsAfterTwoRateLimitedMessages(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		a.set(func() {
+			a.after = func(*account.Message) error { return &account.RejectedError{Code: 429, Backoff: 10 * time.Minute} }
+		})
+		a.add("a1", 0)
+		a.add("b1", 0)
+		last := a.add("c1", 0)
+		time.Sleep(5 * time.Minute)
+		a.queue.change(func() {})
+		time.Sleep(4 * time.Minute)
+		if state, n := a.item(last).State, len(a.attempts()); state != account.OutboxQueued || n != 2 {
+			t.Errorf("after %d attempts, the last item is %s; want 2, and an item that can be canceled", n, state)
+		}
+		a.set(func() { a.after = nil })
+		time.Sleep(2 * time.Minute)
+		a.wantDelivered("a1 b1 c1")
+	})
+}

@@ -219,3 +219,34 @@ func TestSendingHoursEndInTheMiddleOfATurn(t *testing.T) {
 		a.wantDelivered("a1")
 	})
 }
+
+func TestLowerPaceAppliesToTheCurrentPause(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		a.set(func() { a.settings.Rules.OutboxPaceMillis = new(3_600_000) })
+		a.add("a1", 0)
+		a.add("a2", 0)
+		time.Sleep(time.Minute)
+		a.queue.change(func() {})
+		time.Sleep(time.Minute)
+		a.wantDelivered("a1")
+		a.set(func() { a.settings.Rules.OutboxPaceMillis = nil })
+		a.queue.change(func() {})
+		time.Sleep(2 * account.DefaultOutboxPace)
+		a.wantDelivered("a1 a2")
+	})
+}
+
+func TestOfflineAccountIsNotStuckOutsideItsSendingHours(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		a.set(func() {
+			a.phone, a.settings.Rules.Hours = "", account.SendingHours{From: "09:00", To: "20:00", Timezone: "UTC"}
+		})
+		a.add("a1", 0)
+		time.Sleep(9 * time.Hour)
+		atNight := a.fx.stuck()
+		time.Sleep(time.Hour)
+		if inTheMorning := a.fx.stuck(); atNight != 0 || inTheMorning != 1 {
+			t.Errorf("the gauge is %v at night and %v in the morning", atNight, inTheMorning)
+		}
+	})
+}

@@ -108,6 +108,10 @@ func (t *turn) expire(ctx context.Context) error {
 	}
 	items, err := t.parts.Queue.Overdue(ctx, t.status.Now, batchSize)
 	for _, item := range items {
+		if item.State == account.OutboxSent {
+			t.results = append(t.results, account.OutboxResult{ID: item.ID, State: account.OutboxSent})
+			continue
+		}
 		r := failed(&item, codes.OutboxExpired, codes.OutboxExpired.Text)
 		if item.State == account.OutboxQueued {
 			r.State = account.OutboxExpired
@@ -123,14 +127,19 @@ func (t *turn) expire(ctx context.Context) error {
 
 // send sends due items for as long as the pace, the sending hours and turnTime allow.
 func (t *turn) send(ctx context.Context) error {
-	if _, online := t.parts.Session.Online(); !online {
+	_, online := t.parts.Session.Online()
+	now := t.now()
+	if online { // the pace may have been lowered since the last message
+		t.pacedUntil = earliest(latest(t.pacedUntil, now), now.Add(max(t.pace(1), minBackoff)))
+	}
+	if t.firstSlot(now).After(now) {
+		t.expect(now)
+		return nil
+	}
+	if !online {
 		items, err := t.parts.Queue.DueItems(ctx, t.status.Now, t.status.HasHeld, 1)
 		t.blocked = len(items) > 0
 		return err
-	}
-	if now := t.now(); t.firstSlot(now).After(now) {
-		t.expect(now)
-		return nil
 	}
 	items, err := t.dueItems(ctx)
 	if err != nil {
@@ -165,9 +174,15 @@ func (t *turn) send(ctx context.Context) error {
 	return nil
 }
 
-// firstSlot returns the first time from the given one at which the pace and the sending hours allow a message.
+// pace returns the pause after a message. jitter is between 0 and 1, and adds up to 50%.
+func (t *turn) pace(jitter float64) time.Duration {
+	rules := t.parts.Settings().Rules
+	return time.Duration(float64(rules.OutboxPace()) * (1 + jitter/2))
+}
+
+// firstSlot returns the first time from the given one at which the pace, WhatsApp's rate limit and the sending hours allow a message.
 func (t *turn) firstSlot(from time.Time) time.Time {
-	return t.parts.Settings().Rules.Hours.NextOpen(latest(from, t.pacedUntil))
+	return t.parts.Settings().Rules.Hours.NextOpen(latest(from, latest(t.pacedUntil, t.throttledUntil)))
 }
 
 // dueItems returns the items to send. Held items are among them only if the account may start chats.

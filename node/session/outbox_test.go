@@ -79,6 +79,11 @@ func TestOnlineOnlyWhileReady(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)
 	s := fx.pair(newFakeAccount(t))
+	s.conn.CatchingUp.Store(true)
+	if _, ok := s.Online(); ok {
+		t.Error("online before the offline queue has arrived")
+	}
+	s.conn.CatchingUp.Store(false)
 	if phone, ok := s.Online(); !ok || phone != "+"+mine {
 		t.Errorf("got %q, %v; want the account's number", phone, ok)
 	}

@@ -233,13 +233,17 @@ func (s *Session) Paired() bool {
 	return false
 }
 
-// Online reports whether the session is READY and not stopping, and if so returns the account's number, such as "+549…". It doesn't mark
-// the state as seen by a caller.
+// maxCatchUp is how long Online waits for the end of the messages that WhatsApp queued while the account was offline.
+const maxCatchUp = 2 * time.Minute
+
+// Online reports whether the outbox may send, and if so returns the account's number, such as "+549…". The session must be READY and
+// have received its queued messages, because one of them may be an opt-out. Online doesn't mark the state as seen by a caller.
 func (s *Session) Online() (phone string, ok bool) {
-	if current := s.conn.Current(); current.State == account.Ready && current.Stopping == nil {
-		return current.Phone, true
+	current := s.conn.Current()
+	if current.State != account.Ready || current.Stopping != nil || s.conn.CatchingUp.Load() && time.Since(current.ConnectedAt) < maxCatchUp {
+		return "", false
 	}
-	return "", false
+	return current.Phone, true
 }
 
 // Unpaired reports whether the account is known to have no credentials and is waiting to be linked.

@@ -111,7 +111,7 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 const rowsToExpire = `
 INSERT INTO settings (cliente, settings) VALUES (5, '{}') ON CONFLICT DO NOTHING;
 INSERT INTO new_chats (cliente, phone, other_phone, lid, started_at) VALUES (5, 'p', '', '', 1);
-INSERT INTO outbox_queues (cliente, due_at, version, paced_until, max_open) VALUES (5, 1, 1, 0, 0);
+INSERT INTO outbox_queues (cliente, due_at, version, paced_until, open_items) VALUES (5, 1, 1, 0, 0);
 INSERT INTO outbox_items (cliente, id, key, body_hash, state, recipient, chat, tag, phone, api_key, created_at, send_at, expires_at,
 	deadline) VALUES (5, 'out_1', 'key', 'h', 'sent', '1@lid', '1@lid', '', '', '', 1, 1, 2, 2);
 INSERT INTO probes (incarnation, payload) VALUES ('dead', 'x');

@@ -262,7 +262,7 @@ func seedOutbox(t *testing.T, a *Account, chat string) {
 	t.Helper()
 	for _, statement := range []string{
 		"INSERT INTO settings (cliente, settings) VALUES ($1, '{}') ON CONFLICT DO NOTHING",
-		"INSERT INTO outbox_queues (cliente, due_at, version, paced_until, max_open) VALUES ($1, 1, 1, 0, 2)",
+		"INSERT INTO outbox_queues (cliente, due_at, version, paced_until, open_items) VALUES ($1, 1, 1, 0, 2)",
 		`INSERT INTO outbox_items (cliente, id, key, body_hash, state, recipient, chat, tag, phone, api_key, created_at, send_at, expires_at,
 			deadline, retry_at, held, unreported)
 		SELECT $1::bigint, id, id, 'h', 'queued', chat, chat, '', '', '', 1, 1, 9e15, 9e15, 1, true, true

@@ -30,9 +30,9 @@ func TestOutboxItemIsDueNowAndLastsADayByDefault(t *testing.T) {
 		if got.SendAt != later || got.ExpiresAt != later.Add(oneDay) || got != f.item("a2") {
 			t.Errorf("a scheduled item is %+v", got)
 		}
-		past := inHours(-48)
-		if got = f.add("a3", sendingAt(past)); got.SendAt != past || got.ExpiresAt != got.CreatedAt.Add(oneDay) {
-			t.Errorf("an item with a past send_at is %+v, want a day from now to send it", got)
+		past := inHours(-2)
+		if got = f.add("a3", sendingAt(past)); got.SendAt != past || got.ExpiresAt != past.Add(oneDay) {
+			t.Errorf("an item with a past send_at is %+v", got)
 		}
 	})
 }
@@ -42,7 +42,7 @@ func TestOutboxRejectsAnItemThatExpiresEarly(t *testing.T) {
 		later := inHours(2)
 		for name, times := range map[string][2]time.Time{
 			"in the past": {{}, inHours(-1)}, "after a past send_at": {inHours(-2), inHours(-1)}, "at the start of 1970": {{}, time.Unix(0, 0)},
-			"before send_at": {later, inHours(1)}, "at send_at": {later, later},
+			"before send_at": {later, inHours(1)}, "at send_at": {later, later}, "by default, after a send_at of last week": {inHours(-168), {}},
 		} {
 			if _, err := f.tryAdd(name, sendingAt(times[0]), expiringAt(times[1])); !errors.Is(err, account.ErrExpiresEarly) {
 				t.Errorf("%s: got %v", name, err)

@@ -31,8 +31,8 @@ func onOutbox(t *testing.T, test func(t *testing.T, f *outboxFixture)) {
 		f := &outboxFixture{t: t, ctx: testContext(t), url: url, store: openStore(t, url, "n1"), ids: map[string]string{}}
 		f.account, _, _ = pairedAccount(t, f.store, 5, 10, "5491100000001")
 		test(t, f)
-		if wrong := queryColumn(t, f.store, `SELECT max_open || ' items and ' || file_bytes || ' bytes' FROM outbox_queues q
-			WHERE max_open <> (SELECT count(*) FROM outbox_items WHERE cliente = q.cliente AND finished_at = 0)
+		if wrong := queryColumn(t, f.store, `SELECT open_items || ' items and ' || file_bytes || ' bytes' FROM outbox_queues q
+			WHERE open_items <> (SELECT count(*) FROM outbox_items WHERE cliente = q.cliente AND finished_at = 0)
 			OR file_bytes <> (SELECT COALESCE(SUM(size), 0) FROM outbox_files WHERE cliente = q.cliente)`); len(wrong) > 0 {
 			t.Errorf("the counters don't match the rows: %v", wrong)
 		}
@@ -92,7 +92,7 @@ func (f *outboxFixture) addCopies(name string, n int) {
 	mustExec(f.t, f.store, fmt.Sprintf(`INSERT INTO outbox_items (id, key, %[1]s)
 		WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r WHERE n < %[2]d)
 		SELECT id || n, key || '-' || n, %[1]s FROM outbox_items, r WHERE id = $1`, same, n), f.ids[name])
-	mustExec(f.t, f.store, "UPDATE outbox_queues SET max_open = max_open + $1 WHERE cliente = 5", n)
+	mustExec(f.t, f.store, "UPDATE outbox_queues SET open_items = open_items + $1 WHERE cliente = 5", n)
 }
 
 func (f *outboxFixture) item(name string) account.OutboxItem {

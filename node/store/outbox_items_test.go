@@ -172,7 +172,7 @@ func TestOutboxErasesAChatInBatches(t *testing.T) {
 func TestOutboxPrunesOldItemsOnceTheyAreReported(t *testing.T) {
 	onOutbox(t, func(t *testing.T, f *outboxFixture) {
 		for _, name := range []string{"queued", "unreported", "recent", "old", "oldest"} {
-			f.add(name, sendingAt(inHours(-48)))
+			f.add(name, sendingAt(inHours(-48)), expiringAt(inHours(1)))
 		}
 		f.endTurn(f.finished("unreported", account.OutboxFailed))
 		f.endTurn(f.finished("recent", account.OutboxSent), f.finished("old", account.OutboxSent))

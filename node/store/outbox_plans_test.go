@@ -55,7 +55,7 @@ func numbersUpTo(total int) string {
 // idleOutboxesSQL creates the outbox of account 5, and those of other accounts that have only sent items.
 func idleOutboxesSQL(accounts, itemsEach int) string {
 	return "INSERT INTO settings (cliente, settings) SELECT n + 4, '{}' FROM " + numbersUpTo(accounts+1) + `;
-		INSERT INTO outbox_queues (cliente, due_at, version, paced_until, max_open)
+		INSERT INTO outbox_queues (cliente, due_at, version, paced_until, open_items)
 		SELECT cliente, CASE cliente WHEN 5 THEN 1 ELSE 9223372036854775807 END, 1, 0, 0 FROM settings;` +
 		insertOutboxItems + "'sent', NULL, 1, n, 0, '', false FROM outbox_queues, " + numbersUpTo(itemsEach) + " WHERE cliente > 5"
 }

@@ -1,8 +1,10 @@
 package store
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"testing"
@@ -10,6 +12,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store/eventlog"
 )
 
 func TestOutboxItemsAreDueInTheOrderOfSendAtAndAcceptance(t *testing.T) {
@@ -286,5 +289,35 @@ func TestOutboxNeedsAnOwnerOnlyToExpireOrReport(t *testing.T) {
 		wantNeeded("after an abandoned pairing", 0, 5)
 		f.check(f.account.Outbox.MarkReported(f.ctx, []string{f.ids["a1"]}))
 		wantNeeded("after the report", 0)
+	})
+}
+
+func TestOverdueOutboxItemCountsAsSentIfWhatsAppAcknowledgedIt(t *testing.T) {
+	onOutbox(t, func(t *testing.T, f *outboxFixture) {
+		want := make(map[string]account.OutboxState)
+		for name, send := range map[string]struct{ acked, hasEvent bool }{"acked": {true, true}, "lost": {false, true}, "album": {true, false}} {
+			id := f.add(name).ID
+			f.set(name, "state = 'sending', message_id = '"+name+"'")
+			mustExec(t, f.store,
+				"INSERT INTO sends (cliente, key, message_id, body_hash, done, sent_at, created_at) VALUES (5, $1, $2, $3, $4, 1, 1)",
+				account.OutboxKeyPrefix+id, name, []byte{1}, send.acked)
+			if send.hasEvent {
+				e := account.Event{Name: account.EventSent, At: time.Now(), Payload: []byte("{}")}
+				f.check(f.account.Log.AppendOnce(f.ctx, e, func(ctx context.Context, e account.Event) (int64, error) {
+					return f.account.Log.Insert(ctx, e, eventlog.SentIdentity(name))
+				}))
+			}
+			want[id] = account.OutboxSending
+		}
+		want[f.ids["acked"]] = account.OutboxSent
+		items, err := f.account.Outbox.Overdue(f.ctx, inHours(48), 10)
+		f.check(err)
+		got := make(map[string]account.OutboxState)
+		for _, item := range items {
+			got[item.ID] = item.State
+		}
+		if !maps.Equal(got, want) {
+			t.Errorf("got %v, want %v", got, want)
+		}
 	})
 }

@@ -177,7 +177,8 @@ func TestFrequentStatementsUseIndexes(t *testing.T) {
 		FROM generate_series(1, 200) c, generate_series(1, 100) n;
 		INSERT INTO new_chats (cliente, phone, other_phone, lid, started_at) SELECT cliente, phone, other_phone, lid, phone::bigint * 1000
 		FROM opt_outs;
-		INSERT INTO outbox_queues (cliente, due_at, version, paced_until, max_open) SELECT c, c * 100, 1, 0, 0 FROM generate_series(1, 200) c;
+		INSERT INTO outbox_queues (cliente, due_at, version, paced_until, open_items)
+			SELECT c, c * 100, 1, 0, 0 FROM generate_series(1, 200) c;
 		INSERT INTO outbox_items (cliente, id, key, body_hash, state, recipient, chat, tag, phone, api_key, created_at, send_at, expires_at,
 			deadline, finished_at)
 		SELECT c, 'out_' || n, n, '', CASE WHEN n % 2 = 0 THEN 'queued' ELSE 'sent' END, n, n, '', '', '', n, n, 1000 + n, 1000 + n, n % 2

@@ -71,11 +71,11 @@ var ruleSetters = map[string]func(r *account.SendingRules, name string, value js
 	},
 }
 
-// namesRule reports whether a patch of the settings has a field of account.SendingRules.
-func namesRule(patch []byte) bool {
+// affectsOutbox reports whether a patch of the settings may let waiting items go.
+func affectsOutbox(patch []byte) bool {
 	fields, _ := jsonbody.Object(patch) // an invalid patch has no fields
 	for name := range fields {
-		if ruleSetters[name] != nil {
+		if ruleSetters[name] != nil || name == "send_pace_ms" {
 			return true
 		}
 	}

@@ -157,7 +157,7 @@ func (h *Handler) ChangeSettings(ctx context.Context, req *call.Request) call.Re
 	resp := h.UpdateSettings(ctx, req, change, Settings)
 	// Waiting items are scheduled by the old rules. The request counts rather than the difference that it made, so that a caller can
 	// repeat it after a failure.
-	if resp.Status == http.StatusOK && namesRule(req.Body) {
+	if resp.Status == http.StatusOK && affectsOutbox(req.Body) {
 		if err := h.WakeOutbox(ctx, req.Cliente); err != nil {
 			h.Log.Warn("waking the outbox failed", "cliente", req.Cliente, "err", err, "request_id", req.RequestID)
 			return req.Reject(codes.SettingsNotApplied)

@@ -136,7 +136,7 @@ func (f *fixture) fill(ctx context.Context, each int) error {
 		FROM outbox_items i, generate_series(1::bigint, %d) n, jsonb_populate_record(i, jsonb_build_object(
 			'id', i.id || lpad(to_hex(n), 5, '0'), 'key', i.key || '-' || n,
 			'send_at', i.send_at + n * 1000000, 'expires_at', i.expires_at + n * 1000000, 'deadline', i.deadline + n * 1000000)) copied`, each-1),
-		fmt.Sprintf("UPDATE outbox_queues SET max_open = %d", each))
+		fmt.Sprintf("UPDATE outbox_queues SET open_items = %d", each))
 	if err != nil {
 		return err
 	}

@@ -81,7 +81,8 @@ func (s *Store) insert(
 	if err != nil {
 		return item, err
 	}
-	_, err = s.db.Exec(ctx, "UPDATE outbox_queues SET due_at = $2, max_open = max_open + 1, file_bytes = file_bytes + $3 WHERE cliente = $1",
+	_, err = s.db.Exec(ctx,
+		"UPDATE outbox_queues SET due_at = $2, open_items = open_items + 1, file_bytes = file_bytes + $3 WHERE cliente = $1",
 		q.cliente, min(q.dueAt, max(sendAt, q.now)), added)
 	return item, err
 }
@@ -94,12 +95,8 @@ func newItem(q lockedQueue, r *account.OutboxRequest) (account.OutboxItem, error
 		ID: fmt.Sprintf("out_%d_%013x", q.cliente, q.version), State: account.OutboxQueued, To: r.Message.To, Chat: r.Chat, Tag: r.Tag,
 		CreatedAt: now, SendAt: cmp.Or(database.FromMicros(database.Micros(r.SendAt)), now),
 	}
-	due := item.SendAt
-	if due.Before(now) {
-		due = now
-	}
-	item.ExpiresAt = cmp.Or(r.ExpiresAt.UTC().Truncate(time.Microsecond), due.Add(account.DefaultOutboxTTL))
-	if !item.ExpiresAt.After(due) {
+	item.ExpiresAt = cmp.Or(r.ExpiresAt.UTC().Truncate(time.Microsecond), item.SendAt.Add(account.DefaultOutboxTTL))
+	if !item.ExpiresAt.After(item.SendAt) || !item.ExpiresAt.After(now) {
 		return item, account.ErrExpiresEarly
 	}
 	return item, nil
@@ -129,7 +126,7 @@ func (s *Store) lockOrCreateQueue(ctx context.Context, c ownership.Cliente) (loc
 	if _, err := s.db.Exec(ctx, "INSERT INTO settings (cliente, settings) VALUES ($1, '{}') ON CONFLICT DO NOTHING", int64(c)); err != nil {
 		return q, err
 	}
-	if _, err := s.db.Exec(ctx, `INSERT INTO outbox_queues (cliente, due_at, version, paced_until, max_open) VALUES ($1, $2, 0, 0, 0)
+	if _, err := s.db.Exec(ctx, `INSERT INTO outbox_queues (cliente, due_at, version, paced_until, open_items) VALUES ($1, $2, 0, 0, 0)
 		ON CONFLICT DO NOTHING`, int64(c), int64(never)); err != nil {
 		return q, err
 	}

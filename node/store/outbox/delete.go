@@ -86,7 +86,7 @@ func FailRestored(ctx context.Context, db *database.Client) error {
 		`DELETE FROM outbox_files WHERE NOT EXISTS (SELECT 1 FROM outbox_item_files u
 			WHERE u.cliente = outbox_files.cliente AND u.sha256 = outbox_files.sha256)`,
 		`UPDATE outbox_queues SET due_at = ` + nowSQL + `,
-			max_open = (SELECT count(*) FROM outbox_items i WHERE i.cliente = outbox_queues.cliente AND i.finished_at = 0),
+			open_items = (SELECT count(*) FROM outbox_items i WHERE i.cliente = outbox_queues.cliente AND i.finished_at = 0),
 			file_bytes = (SELECT COALESCE(SUM(size), 0) FROM outbox_files f WHERE f.cliente = outbox_queues.cliente)
 			WHERE cliente IN (SELECT cliente FROM outbox_items WHERE unreported)`,
 	} {

@@ -70,11 +70,18 @@ func (q *Queue) dueItems(ctx context.Context, now time.Time, held, withHeld bool
 	})
 }
 
-// Overdue returns up to limit unfinished items whose deadline has passed at the time now.
+// ackedState is an item's state, or sent if WhatsApp has acknowledged its message and the turn ended before it could store that. An
+// album has no event of its own, so its first acknowledgement doesn't count.
+const ackedState = `CASE WHEN i.state = 'sending'
+	AND (SELECT s.done FROM sends s WHERE s.cliente = $1 AND s.key = '` + account.OutboxKeyPrefix + `' || i.id)
+	AND (SELECT true FROM events e WHERE e.cliente = $1 AND e.identity = 'sent:' || i.message_id) THEN 'sent' ELSE i.state END`
+
+// Overdue returns up to limit unfinished items whose deadline has passed at the time now. One that turns out to have been sent has
+// that state.
 func (q *Queue) Overdue(ctx context.Context, now time.Time, limit int) ([]account.OutboxItem, error) {
 	return fence.Read(ctx, q.guard, func(ctx context.Context) ([]account.OutboxItem, error) {
-		return queryItems(ctx, q.guard.DB, selectStored+` FROM outbox_items i WHERE i.cliente = $1 AND i.message IS NOT NULL
-			AND i.deadline <= $2 ORDER BY i.deadline LIMIT $3`, q.cliente, database.Micros(now), limit)
+		return queryItems(ctx, q.guard.DB, "SELECT i.id, "+ackedState+", "+itemColumns+`, i.waiting_for FROM outbox_items i
+			WHERE i.cliente = $1 AND i.message IS NOT NULL AND i.deadline <= $2 ORDER BY i.deadline LIMIT $3`, q.cliente, database.Micros(now), limit)
 	})
 }
 

@@ -116,7 +116,7 @@ type lockedQueue struct {
 func lockQueue(ctx context.Context, db *database.Client, c ownership.Cliente) (q lockedQueue, found bool, err error) {
 	q.cliente = int64(c)
 	err = db.QueryRow(ctx, `UPDATE outbox_queues SET version = CASE WHEN version < `+nowSQL+` THEN `+nowSQL+` ELSE version END + 1
-		WHERE cliente = $1 RETURNING version, due_at, max_open, file_bytes, `+nowSQL, q.cliente).
+		WHERE cliente = $1 RETURNING version, due_at, open_items, file_bytes, `+nowSQL, q.cliente).
 		Scan(&q.version, &q.dueAt, &q.open, &q.fileBytes, &q.now)
 	if errors.Is(err, sql.ErrNoRows) {
 		return q, false, nil
@@ -141,7 +141,7 @@ func freeRoom(ctx context.Context, db *database.Client, cliente int64, items []s
 	if err != nil {
 		return err
 	}
-	_, err = db.Exec(ctx, "UPDATE outbox_queues SET max_open = max_open - $2, file_bytes = file_bytes - $3 WHERE cliente = $1",
+	_, err = db.Exec(ctx, "UPDATE outbox_queues SET open_items = open_items - $2, file_bytes = file_bytes - $3 WHERE cliente = $1",
 		cliente, len(items), freed)
 	return err
 }

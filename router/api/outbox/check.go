@@ -34,7 +34,7 @@ func (h *handler) check(ctx context.Context, req *call.Request, r *account.Outbo
 
 // uploadedSize returns the size in bytes of the files that came with a message.
 func uploadedSize(m *account.Message) (size int64) {
-	for f := range m.Files() {
+	for f := range m.Uploads() {
 		size += f.Size
 	}
 	return size

@@ -2,7 +2,6 @@ package outbox
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"regexp"
 	"slices"
@@ -32,9 +31,7 @@ func (h *handler) list(ctx context.Context, req *call.Request, stores Stores) ca
 		return h.reject(req, errCursor)
 	}
 	items, err := stores.Outbox.Items(ctx, req.Cliente, filter, after, limit+1) // the extra item shows whether there is another page
-	if errors.Is(err, account.ErrNoOutboxItem) {
-		err = errCursor
-	} else if err == nil && len(items) == 0 {
+	if err == nil && len(items) == 0 {
 		err = h.checkExists(ctx, req)
 	}
 	if err != nil {

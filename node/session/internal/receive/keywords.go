@@ -71,7 +71,7 @@ func (rc *Receiver) confirmOptOut(connCtx context.Context, k *optout.Keyword, to
 		defer cancel()
 		m := account.Message{To: to, Text: text, Key: key, BodyHash: sha256.Sum256([]byte(text)), MaxPaceWait: replyTimeout}
 		err := account.ErrNotReady
-		for errors.Is(err, account.ErrNotReady) && rc.conn.WaitReady(ctx, true) { // the offline queue arrives before the session is READY
+		for errors.Is(err, account.ErrNotReady) && rc.conn.WaitReady(ctx, true) { // a queued keyword may arrive before READY
 			_, err = rc.sender.Send(ctx, m)
 		}
 		if err != nil && !errors.Is(err, account.ErrKeyReused) { // ErrKeyReused means that an earlier text was sent

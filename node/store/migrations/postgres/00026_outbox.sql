@@ -16,7 +16,7 @@ CREATE TABLE outbox_queues (
 	due_at        BIGINT NOT NULL, -- when the owner must look at the items next; the largest BIGINT: never
 	version       BIGINT NOT NULL, -- the time of the last change by a caller, raised if necessary so that it always grows
 	paced_until   BIGINT NOT NULL, -- no item is sent before this time
-	max_open      BIGINT NOT NULL, -- the number of unfinished items, kept here so that acceptance need not count them
+	open_items    BIGINT NOT NULL, -- the number of unfinished items, kept here so that acceptance need not count them
 	file_bytes    BIGINT NOT NULL DEFAULT 0 -- the total size of the account's rows in outbox_files, for the same reason
 );
 CREATE INDEX outbox_queues_due ON outbox_queues (due_at);
