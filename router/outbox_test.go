@@ -121,6 +121,8 @@ func TestOutboxRejectsInvalidRequests(t *testing.T) {
 		text + `"tag":"` + strings.Repeat("ñ", 129) + `"`:                   "tag must be",
 		text + `"tag":"a\nb"`:                                               "tag must be",
 		text + `"sendAt":"2030-01-01T09:00:00Z"`:                            "no field sendAt here: use send_at",
+		text + `"snd_at":"2100-01-01T09:00:00Z"`:                            "snd_at has a future time",
+		`"type":"image","when":"later",` + anyFile:                          "filename, send_at, expires_at, tag",
 		text + `"schedule_at":"tomorrow"`:                                   "use send_at",
 		text + `"scheduled_at":1893456000`:                                  "use send_at",
 		text + `"expiresAt":"2030-01-01T09:00:00Z"`:                         "use expires_at",

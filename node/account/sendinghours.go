@@ -106,9 +106,9 @@ func (h SendingHours) parse() (window, error) {
 	problem := ""
 	switch {
 	case !fromOK || from == fullDay:
-		problem = `from must be a time from "00:00" to "23:59"`
+		problem = `from is required, as HH:MM from "00:00" to "23:59"`
 	case !toOK:
-		problem = `to must be a time from "00:00" to "24:00"`
+		problem = `to is required, as HH:MM from "00:00" to "24:00"`
 	case from == to:
 		problem = `from and sending_hours.to must differ; a whole day is from "00:00" to "24:00"`
 	case !zoneOK:

@@ -12,8 +12,9 @@ import (
 )
 
 const (
-	// attemptTimeout limits one attempt. No caller is waiting, so a download or a conversion gets more time than in a direct send.
+	// attemptTimeout limits one attempt. fileTimeout applies instead if it may download or convert a file, as in a direct send.
 	attemptTimeout = time.Minute
+	fileTimeout    = 5 * time.Minute
 	// minBackoff is the wait after the first temporary error. It doubles with each further one, up to maxBackoff.
 	minBackoff = time.Second
 	maxBackoff = 5 * time.Minute
@@ -33,7 +34,11 @@ func (t *turn) attempt(ctx context.Context, item *account.DueItem) (r account.Ou
 	if now := t.now(); t.firstSlot(now).After(now) {
 		return r, false
 	}
-	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
+	timeout := attemptTimeout
+	if item.Message.File != nil || item.Message.Album != nil {
+		timeout = fileTimeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	r, proceed = t.resultOf(item, t.deliver(ctx, item))
 	if proceed {

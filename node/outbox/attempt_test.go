@@ -191,3 +191,16 @@ func TestAcknowledgedItemOfAStoppedAccountIsNotGivenUp(t *testing.T) {
 		}
 	})
 }
+
+func TestFailureNamesTheChatAsTheCallerDid(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		id := a.add("a1", 0, func(i *fakeItem) { i.To, i.APIKey = "other form", revokedKey })
+		time.Sleep(2 * pollInterval)
+		a.wantFailed(id, account.OutboxFailed, "OUTBOX_KEY_REVOKED")
+		a.set(func() {
+			if chat := a.failures[0].Chat; chat != "other form" {
+				t.Errorf("the event has the chat %q", chat)
+			}
+		})
+	})
+}

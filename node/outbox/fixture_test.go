@@ -61,8 +61,8 @@ type delivery struct {
 
 // failure is the payload of outbox.failed.
 type failure struct {
-	ID, State string
-	Error     struct{ Code, Message string }
+	ID, State, Chat string
+	Error           struct{ Code, Message string }
 }
 
 // withAccount runs a test on a node with one account.
@@ -198,7 +198,7 @@ func (a *fakeAccount) add(text string, delay time.Duration, options ...func(*fak
 	q, i := a.queue, &fakeItem{}
 	q.change(func() {
 		i.ID, i.State, i.Chat, i.SendAt = fmt.Sprint("out_", len(q.items)), account.OutboxQueued, text[:1], q.now().Add(delay)
-		i.Message, i.Phone, i.deadline = account.Message{To: i.Chat, Text: text}, ownPhone, i.SendAt.Add(account.DefaultOutboxTTL)
+		i.To, i.Message, i.Phone, i.deadline = i.Chat, account.Message{To: i.Chat, Text: text}, ownPhone, i.SendAt.Add(account.DefaultOutboxTTL)
 		for _, option := range options {
 			option(i)
 		}

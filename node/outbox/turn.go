@@ -92,6 +92,9 @@ func (t *turn) report(ctx context.Context) error {
 	}
 	var ids []string
 	for _, item := range items {
+		if jids, err := t.scheduler.cfg.ParseChat(item.To); err == nil {
+			item.Chat = jids[0] // the stored key may be the number's other national form, which the caller wouldn't recognize
+		}
 		if err := t.parts.PutEvent(ctx, account.EventOutboxFailed, item.FinishedAt, payload.OutboxFailed(&item)); err != nil {
 			return err
 		}

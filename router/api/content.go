@@ -51,7 +51,7 @@ func isEmpty(raw json.RawMessage) bool {
 }
 
 // parseContent parses everything beyond a plain text into m. A response with a nonzero status rejects the request.
-func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.Message) (rejected call.Response) {
+func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.Message, routeFields []string) (rejected call.Response) {
 	r := Fields{Raw: in}
 	kind := "text"
 	if !isTextType(in["type"]) {
@@ -77,7 +77,7 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 			if jsonbody.IsFutureTime(in["send_at"], time.Now()) {
 				r.Fail(call.CannotSchedule)
 			}
-			r.only(slices.Concat([]string{"to", "cliente_id"}, sharedFields, own))
+			r.only(slices.Concat([]string{"to", "cliente_id"}, sharedFields, own, routeFields))
 		}
 		r.shared(m)
 	}

@@ -58,8 +58,11 @@ func (h *Handler) Send(ctx context.Context, req *call.Request, s account.Session
 
 // ParseMessage parses the fields of POST /send for another route that accepts them, and sets m.BodyHash. ignored names the fields that have
 // no effect. A response with a nonzero status rejects the request; that includes those that POST /send accepts only as retries.
-func ParseMessage(req *call.Request, in map[string]json.RawMessage) (m account.Message, ignored []string, rejected call.Response) {
-	if m, rejected = parseSend(req, in); rejected.Status != 0 {
+// routeFields are the fields that the caller has removed from in, for the error about an unknown field.
+func ParseMessage(
+	req *call.Request, in map[string]json.RawMessage, routeFields []string,
+) (m account.Message, ignored []string, rejected call.Response) {
+	if m, rejected = parseSend(req, in, routeFields...); rejected.Status != 0 {
 		return m, nil, rejected
 	}
 	preview := Fields{Raw: in}
@@ -183,7 +186,7 @@ func decodeSend(req *call.Request) (in map[string]json.RawMessage, rejected call
 
 // parseSend parses the fields of POST /send. Field names are case-sensitive, and an integer is accepted in place of a
 // string.
-func parseSend(req *call.Request, in map[string]json.RawMessage) (m account.Message, rejected call.Response) {
+func parseSend(req *call.Request, in map[string]json.RawMessage, routeFields ...string) (m account.Message, rejected call.Response) {
 	invalid := func(message string) (account.Message, call.Response) {
 		return account.Message{}, req.Reject(codes.InvalidRequest, message)
 	}
@@ -223,7 +226,7 @@ func parseSend(req *call.Request, in map[string]json.RawMessage) (m account.Mess
 		return invalid("cliente_id does not match X-Cliente-Id")
 	}
 	if m.IncludeChat {
-		if invalidContent := parseContent(req, in, &m); invalidContent.Status != 0 {
+		if invalidContent := parseContent(req, in, &m, routeFields); invalidContent.Status != 0 {
 			return account.Message{}, invalidContent
 		}
 	}

@@ -78,7 +78,7 @@ func TestInvalidSendingRulesAreExplained(t *testing.T) {
 		`"new_chats_per_day":100001`:                    "new_chats_per_day must be between 1 and 100000",
 		`"new_chats_per_day":0.5`:                       "new_chats_per_day must be a whole number",
 		`"sending_hours":"9-20"`:                        "sending_hours must be an object",
-		`"sending_hours":{}`:                            "sending_hours.from must be a time",
+		`"sending_hours":{}`:                            "sending_hours.from is required, as HH:MM",
 		`"sending_hours":{"from":9}`:                    "sending_hours.from must be a string",
 		`"sending_hours":{"from":"09:00","to":"20:00"}`: "sending_hours.timezone must be an IANA time zone",
 		hours + `"Days":["mon"]}`:                       `unknown field "Days"`,

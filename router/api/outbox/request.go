@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/json"
 	"maps"
@@ -42,8 +43,14 @@ func parseRequest(req *call.Request) (r account.OutboxRequest, ignored []string,
 	for _, name := range ownFields {
 		delete(in, name)
 	}
-	if r.Message, ignored, rejected = api.ParseMessage(req, in); rejected.Status != 0 {
+	if r.Message, ignored, rejected = api.ParseMessage(req, in, ownFields); rejected.Status != 0 {
 		return r, nil, rejected
+	}
+	for _, name := range ignored {
+		if r.SendAt.IsZero() && isFutureDate(in[name]) {
+			return r, nil, req.Reject(codes.InvalidRequest, "The unknown field "+name+" has a future time, but send_at is missing; "+
+				"use send_at to schedule the message, or set it to the current time to send the message now")
+		}
 	}
 	hashed.Message, hashed.Tag = r.Message.BodyHash, r.Tag
 	if p := r.Message.LinkPreview; p != nil {
@@ -81,6 +88,11 @@ func checkNames(f *api.Fields) {
 			}
 		}
 	}
+}
+
+// isFutureDate reports whether a value is a future time that starts with a date. Numbers don't count, because most are IDs.
+func isFutureDate(raw json.RawMessage) bool {
+	return bytes.Contains(raw, []byte("-")) && jsonbody.IsFutureTime(raw, time.Now())
 }
 
 const wantTime = `a time in RFC 3339 with an offset, such as "2030-01-31T09:00:00-03:00"`
