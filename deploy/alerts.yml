@@ -119,10 +119,11 @@ groups:
           summary: "WhatsApp is rejecting {{ $value | humanizePercentage }} of outgoing messages"
           row: WhatsApp rejects messages
       # Every node reports the whole cluster, and counts an account after 5 minutes.
+      # This is only a warning, because one tenant's stopped account shouldn't page anyone.
       - alert: SessionManagerOutboxStuck
         expr: max by (job) (session_manager_outbox_stuck_accounts) > 0
         for: 5m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "Accounts whose outbox has due messages that no node is sending: {{ $value }}"
           row: Outbox is stuck

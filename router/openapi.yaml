@@ -803,7 +803,15 @@ paths:
         Stores a message, which the account sends at `send_at` or as soon after as its pace, sending hours and limits allow. The body is
         that of `POST /send`, plus `send_at`, `expires_at` and `tag`. The account must exist, but it can be offline or stopped.
 
-        Uploaded files can have 16 MiB per item. A file given by URL is downloaded when the message is sent.
+        A text ignores unknown fields, and `X-Ignored-Fields` names them. Without `send_at`, however, an unknown field whose value is a
+        future time gets 400.
+
+        Uploads are limited to 16 MiB per item. A file given by URL is downloaded when the message is sent. An attempt to send times out
+        after 1 minute, or after 5 minutes with a file.
+
+        After a reconnection, the outbox waits up to 2 minutes for the messages that WhatsApp queued, so that an opt-out among them counts.
+        After two consecutive rate-limit rejections from WhatsApp (429 or 420), the whole outbox waits for the backoff that WhatsApp names,
+        or for a minute if it names none.
 
         If you repeat the request with the same `Idempotency-Key`, you get the item in its current state. These keys are separate from those
         of `POST /send`, and last as long as the item.
@@ -4349,11 +4357,11 @@ components:
         label: {type: [string, "null"], description: "Your own name for the account, of up to 100 characters."}
         outbox_pace_ms:
           type: integer
-          description: The minimum time between two messages of the outbox, in milliseconds. Up to 50% random jitter is added.
+          description: The minimum time between outbox messages, in milliseconds, plus up to 50% jitter. A lower value applies at once.
           minimum: 0
           maximum: 3600000
         sending_hours:
-          description: When the outbox sends. `null` means at any time.
+          description: When the outbox sends. `null` means at any time. An update replaces the whole object.
           anyOf: [{$ref: "#/components/schemas/SendingHours"}, {type: "null"}]
         new_chats_per_day:
           type: [integer, "null"]
@@ -5809,7 +5817,9 @@ components:
             expires_at: &expiresAt
               type: [string, "null"]
               format: date-time
-              description: When the item expires if it hasn't been sent. Defaults to 24 hours after it is due.
+              description: >-
+                When the item expires if it hasn't been sent. Defaults to 24 hours after `send_at`, so a `send_at` more than 24 hours ago
+                gets 400 without this field.
             tag: &tag {anyOf: [{$ref: "#/components/schemas/OutboxTag"}, {type: "null"}]}
     OutboxAlbumRequest:
       type: object
@@ -6014,11 +6024,11 @@ components:
           pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]{0,100}$"
         outbox_pace_ms:
           type: [integer, "null"]
-          description: The minimum time between two messages of the outbox, in milliseconds. Up to 50% random jitter is added.
+          description: The minimum time between outbox messages, in milliseconds, plus up to 50% jitter. A lower value applies at once.
           minimum: 0
           maximum: 3600000
         sending_hours:
-          description: When the outbox sends. `null` means at any time.
+          description: When the outbox sends. `null` means at any time. An update replaces the whole object.
           anyOf: [{$ref: "#/components/schemas/SendingHours"}, {type: "null"}]
         new_chats_per_day:
           type: [integer, "null"]
@@ -6932,7 +6942,7 @@ components:
             id: "out_51_65ae1f0c3b2d4"
             state: "failed"
             to: "5491199999999"
-            chat: "541199999999@s.whatsapp.net"
+            chat: "5491199999999@s.whatsapp.net"
             tag: "reminders-12-27"
             send_at: "2026-12-27T12:00:00.000Z"
             expires_at: "2026-12-28T12:00:00.000Z"
@@ -7397,7 +7407,7 @@ components:
         id: {type: string, description: The item's ID.}
         state: {$ref: "#/components/schemas/OutboxFailedState", description: The item's final state.}
         to: {type: string, description: The recipient that you passed.}
-        chat: {type: string, description: "The recipient's JID. For a number with two national forms, it can differ from `to`."}
+        chat: {type: string, description: "The recipient's JID, with the number in the form that you used in `to`."}
         tag: {type: [string, "null"], description: The item's `tag`.}
         send_at: {type: string, format: date-time, description: When the item was due.}
         expires_at: {type: string, format: date-time, description: The item's `expires_at`.}

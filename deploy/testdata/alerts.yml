@@ -179,7 +179,7 @@ tests:
       - alertname: SessionManagerOutboxStuck
         eval_time: 2h
         exp_alerts:
-          - exp_labels: {severity: critical, job: session-manager}
+          - exp_labels: {severity: warning, job: session-manager}
             exp_annotations:
               summary: "Accounts whose outbox has due messages that no node is sending: 2"
               row: "Outbox is stuck"
