@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -250,5 +251,18 @@ func TestOutboxKeepsAFileThatIsAcceptedWhileItsLastItemIsCanceled(t *testing.T) 
 			f.wantFiles("file")
 			last = next.ID
 		}
+	})
+}
+
+func TestOutboxStoresALargeFileInParts(t *testing.T) {
+	onOutbox(t, func(t *testing.T, f *outboxFixture) {
+		content := strings.Repeat("not a power of two", 100_000)
+		f.add("a1", uploading(content))
+		got, err := f.account.Outbox.File(f.ctx, sha256.Sum256([]byte(content)))
+		if parts := queryColumn(t, f.store, "SELECT part FROM outbox_files"); string(got) != content || len(parts) < 2 || err != nil {
+			t.Errorf("got %d of %d bytes from %d parts: %v", len(got), len(content), len(parts), err)
+		}
+		f.cancel("a1")
+		f.wantFiles()
 	})
 }

@@ -14,7 +14,7 @@ import (
 var EraseStatements = []string{
 	database.BatchDelete("outbox_items", "cliente = $1", "cliente, id"),
 	database.BatchDelete("outbox_item_files", "cliente = $1", "cliente, sha256, item"),
-	database.BatchDelete("outbox_files", "cliente = $1", "cliente, sha256"),
+	database.BatchDelete("outbox_files", "cliente = $1", "cliente, sha256, part"),
 }
 
 // Prune deletes up to limit items that were finished more than age ago, and returns their number.

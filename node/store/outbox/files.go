@@ -2,9 +2,7 @@ package outbox
 
 import (
 	"context"
-	"database/sql"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -13,6 +11,10 @@ import (
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 )
+
+// partSize is the number of bytes that one statement stores. Postgres counts the transfer of a statement as idle time, and ends a
+// transaction that is idle for 1.5 s.
+const partSize = 512 << 10
 
 // readUploads returns the contents of a message's uploaded files by their hash in hex.
 func readUploads(m *account.Message) (map[string][]byte, error) {
@@ -45,9 +47,11 @@ func (s *Store) putFiles(ctx context.Context, q lockedQueue, item string, files 
 		if added += int64(len(content)); q.fileBytes+added > s.MaxBytes {
 			return 0, rejection{fmt.Errorf("%w: an account can have at most %d MiB of queued files", account.ErrOutboxFull, s.MaxBytes>>20)}
 		}
-		if _, err := s.db.Exec(ctx, "INSERT INTO outbox_files (cliente, sha256, size, content) VALUES ($1, $2, $3, $4)",
-			q.cliente, hash, len(content), content); err != nil {
-			return 0, err
+		for n, part := range slices.Collect(slices.Chunk(content, partSize)) {
+			if _, err := s.db.Exec(ctx, "INSERT INTO outbox_files (cliente, sha256, part, size, content) VALUES ($1, $2, $3, $4, $5)",
+				q.cliente, hash, n, len(part), part); err != nil {
+				return 0, err
+			}
 		}
 	}
 	return added, nil
@@ -62,27 +66,27 @@ func releaseFiles(ctx context.Context, db *database.Client, cliente int64, items
 	}
 	slices.Sort(hashes)
 	for _, hash := range slices.Compact(hashes) {
-		var size int64
-		err := db.QueryRow(ctx, `DELETE FROM outbox_files WHERE cliente = $1 AND sha256 = $2
+		sizes, err := queryColumn[int64](ctx, db, `DELETE FROM outbox_files WHERE cliente = $1 AND sha256 = $2
 			AND (SELECT item FROM outbox_item_files WHERE cliente = $1 AND sha256 = $2 ORDER BY item LIMIT 1) IS NULL RETURNING size`,
-			cliente, hash).Scan(&size)
-		if err != nil && !errors.Is(err, sql.ErrNoRows) {
+			cliente, hash)
+		if err != nil {
 			return 0, err
 		}
-		freed += size
+		for _, size := range sizes {
+			freed += size
+		}
 	}
 	return freed, nil
 }
 
 // File returns the content of an uploaded file. It returns ErrOutboxItemGone if no unfinished item needs the file anymore.
 func (q *Queue) File(ctx context.Context, sha256 [32]byte) ([]byte, error) {
-	content, err := fence.Read(ctx, q.guard, func(ctx context.Context) (content []byte, err error) {
-		err = q.guard.DB.QueryRow(ctx, "SELECT content FROM outbox_files WHERE cliente = $1 AND sha256 = $2",
-			q.cliente, hex.EncodeToString(sha256[:])).Scan(&content)
-		return content, err
+	parts, err := fence.Read(ctx, q.guard, func(ctx context.Context) ([][]byte, error) {
+		return queryColumn[[]byte](ctx, q.guard.DB, "SELECT content FROM outbox_files WHERE cliente = $1 AND sha256 = $2 ORDER BY part",
+			q.cliente, hex.EncodeToString(sha256[:]))
 	})
-	if errors.Is(err, sql.ErrNoRows) {
-		return nil, account.ErrOutboxItemGone
+	if err == nil && len(parts) == 0 {
+		err = account.ErrOutboxItemGone
 	}
-	return content, err
+	return slices.Concat(parts...), err
 }

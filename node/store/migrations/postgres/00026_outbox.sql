@@ -63,13 +63,14 @@ CREATE INDEX outbox_items_tag ON outbox_items (cliente, tag, id) WHERE tag <> ''
 CREATE INDEX outbox_items_unreported ON outbox_items (cliente, id) WHERE unreported;
 CREATE INDEX outbox_items_finished ON outbox_items (finished_at) WHERE finished_at > 0;
 
--- The uploaded files of unfinished items, once per account.
+-- The uploaded files of unfinished items, once per account, in parts.
 CREATE TABLE outbox_files (
 	cliente BIGINT NOT NULL REFERENCES outbox_queues ON DELETE CASCADE,
-	sha256  TEXT   NOT NULL, -- hex
-	size    BIGINT NOT NULL,
+	sha256  TEXT   NOT NULL, -- of the whole file, in hex
+	part    BIGINT NOT NULL DEFAULT 0,
+	size    BIGINT NOT NULL, -- of this part
 	content BYTEA  NOT NULL,
-	PRIMARY KEY (cliente, sha256)
+	PRIMARY KEY (cliente, sha256, part)
 );
 
 -- Which unfinished item needs which file. A file is deleted with its last row here.
