@@ -14,8 +14,10 @@ import (
 func (a *app) buildOutbox() {
 	a.outbox = outbox.New(outbox.Config{
 		Store: a.store.Outbox, Describe: api.DescribeSendError, ParseChat: session.ParseChat, LastDirectSend: a.engine.LastDirectSend,
-		IsRevoked: func(ctx context.Context, key string) (bool, error) { return a.apiKeys.IsRevoked(ctx, a.store.Keys, key) },
-		Metrics:   a.registry, Log: a.opts.Log,
+		IsRevoked: func(ctx context.Context, key string) (bool, error) {
+			return a.apiKeys.IsRevoked(ctx, a.store.Keys, key)
+		},
+		Metrics: a.registry, Log: a.opts.Log,
 	})
 }
 
