@@ -191,7 +191,7 @@ func TestLongBacklogsDontStarveAnotherAccount(t *testing.T) {
 					return nil
 				}
 			})
-			for range 40 {
+			for range 100 {
 				busy.add("a", 0)
 			}
 		}

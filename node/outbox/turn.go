@@ -15,8 +15,8 @@ const (
 	// batchSize is the number of items that a turn reads for each of its steps.
 	batchSize = 32
 	// turnTime is the time after which a turn starts no more sends. Callers see the results only when the turn ends, and other accounts
-	// may be waiting for theirs.
-	turnTime = 250 * time.Millisecond
+	// may be waiting for theirs. With much shorter turns, a busy node would spend a large share of its time on storing results.
+	turnTime = time.Second
 	// noTurn is the wait of an outbox that only a poll can give another turn.
 	noTurn = time.Duration(math.MaxInt64)
 )

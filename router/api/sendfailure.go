@@ -16,8 +16,8 @@ import (
 // retryAdvice matches the part of an error message that tells the caller to retry.
 var retryAdvice = regexp.MustCompile(`(;|,| -) (then )?(retry|repeat|wait for Retry-After)\b[^.]*`)
 
-// DescribeSendError describes the error of an account.SendMessage as POST /send would report it, for a sender that retries by itself. ok is
-// false if err means that this node no longer owns the account.
+// DescribeSendError describes the error of an account.SendMessage as POST /send would report it, for the outbox, which does the retrying.
+// ok is false if err means that this node no longer owns the account.
 func DescribeSendError(err error) (f account.SendFailure, ok bool) {
 	// Reading the response keeps the two from ever disagreeing. The empty action selects the error format that has all fields.
 	resp := rejectSend(&call.Request{Action: new(call.Action)}, err)

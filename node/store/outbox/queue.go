@@ -81,7 +81,8 @@ const ackedState = `CASE WHEN i.state = 'sending'
 func (q *Queue) Overdue(ctx context.Context, now time.Time, limit int) ([]account.OutboxItem, error) {
 	return fence.Read(ctx, q.guard, func(ctx context.Context) ([]account.OutboxItem, error) {
 		return queryItems(ctx, q.guard.DB, "SELECT i.id, "+ackedState+", "+itemColumns+`, i.waiting_for FROM outbox_items i
-			WHERE i.cliente = $1 AND i.message IS NOT NULL AND i.deadline <= $2 ORDER BY i.deadline LIMIT $3`, q.cliente, database.Micros(now), limit)
+			WHERE i.cliente = $1 AND i.message IS NOT NULL AND i.deadline <= $2 ORDER BY i.deadline LIMIT $3`,
+			q.cliente, database.Micros(now), limit)
 	})
 }
 
