@@ -39,6 +39,10 @@ func TestRule12FailureIsReportedFirst(t *testing.T) {
 	var lines bytes.Buffer
 	s.DB.Logger = slog.New(slog.NewTextHandler(&lines, nil))
 	a, device, hold := pairedAccount(t, s, 5, 10, "5491100000001")
+	// KeepAddresses runs no statement while the opt-out list is known to be empty.
+	if _, err := a.OptOuts.PutOptOut(testContext(t), []string{"5491100000009@s.whatsapp.net"}, account.OptOutByAPI); err != nil {
+		t.Fatal(err)
+	}
 	if err := s.DB.Pool.Close(); err != nil {
 		t.Fatal(err)
 	}
