@@ -254,10 +254,16 @@ func (v *simView) Owner(c ownership.Cliente) (etcd.Owner, bool) {
 	return o, ok
 }
 
-func (v *simView) Owners() map[ownership.Cliente]etcd.Owner {
+func (v *simView) OwnedUnder(lease int64) map[ownership.Cliente]int64 {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	return maps.Clone(v.owners)
+	revisions := make(map[ownership.Cliente]int64)
+	for c, o := range v.owners {
+		if o.Lease == lease {
+			revisions[c] = o.Revision
+		}
+	}
+	return revisions
 }
 
 func (v *simView) Member(name string) (etcd.Member, bool) {

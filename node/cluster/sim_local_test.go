@@ -75,5 +75,11 @@ func (l *simLocal) all() (map[ownership.Cliente]etcd.Owner, map[string]etcd.Memb
 	for _, m := range v.Members() {
 		members[m.Name] = m
 	}
-	return v.Owners(), members
+	owners := make(map[ownership.Cliente]etcd.Owner)
+	for c := ownership.Cliente(1); c <= max(simAccounts, simUnpaired); c++ {
+		if o, ok := v.Owner(c); ok {
+			owners[c] = o
+		}
+	}
+	return owners, members
 }

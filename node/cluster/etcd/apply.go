@@ -40,23 +40,19 @@ func (v *View) apply(revision int64, changes []*clientv3.Event) {
 				events = append(events, Event{Kind: MemberSet, Member: m})
 			}
 		case deleted:
-			if o, existed := v.owners[c]; existed {
-				delete(v.owners, c)
+			if o, existed := v.owners.remove(c); existed {
 				name, with := deletions[memberDeletion{e.Kv.ModRevision, o.Lease}]
 				events = append(events, Event{Kind: OwnerGone, Cliente: c, Owner: o, WithMember: with && name == o.Process.Node})
 			}
 		default:
 			if o, ok := v.readOwner(e.Kv); ok {
-				v.owners[c] = o
+				v.owners.set(c, o)
 				events = append(events, Event{Kind: OwnerSet, Cliente: c, Owner: o})
 			}
 		}
 	}
 	v.remember(events)
 	v.revision, v.confirmed = max(v.revision, revision), time.Now()
-	if len(events) > 0 {
-		v.snapshot = nil
-	}
 	if len(events) > 0 || directiveChanged {
 		v.broadcast()
 	}

@@ -20,8 +20,7 @@ func TestViewCatchesUp(t *testing.T) {
 		c := connect()
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 		defer cancel()
-		v := &View{client: c, events: newEventQueue(), changed: make(chan struct{}), former: make(map[ownership.Cliente]Former),
-			directives: newDirectives()}
+		v := newView(c)
 		defer v.events.close()
 		if err := v.list(ctx); err != nil {
 			t.Fatal(err)
@@ -59,7 +58,7 @@ func TestViewCatchesUp(t *testing.T) {
 		ended := make(chan error, 1)
 		go func() { ended <- v.watch(watching) }()
 		testwait.Eventually(t, "the view to catch up", func() bool { return v.Revision() >= last.Header.Revision })
-		if got := len(v.Owners()); got != n-2 {
+		if got := ownerCount(v); got != n-2 {
 			t.Errorf("%d owners, want %d", got, n-2)
 		}
 		stop()

@@ -152,6 +152,12 @@ func watch(t *testing.T, c *Client) *View {
 	return v
 }
 
+func ownerCount(v *View) int {
+	v.mu.RLock()
+	defer v.mu.RUnlock()
+	return v.owners.len()
+}
+
 // next reads one event.
 func next(t *testing.T, v *View) Event {
 	t.Helper()

@@ -273,7 +273,7 @@ func TestCloseEndsViews(t *testing.T) {
 	if err := c.Close(); err != nil {
 		t.Error(err)
 	}
-	if len(v.Owners()) != 0 || len(v.Members()) != 0 {
+	if ownerCount(v) != 0 || len(v.Members()) != 0 {
 		t.Error("Close changed the view")
 	}
 }

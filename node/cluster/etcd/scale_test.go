@@ -80,8 +80,8 @@ func TestViewSeesManyKeysDeleted(t *testing.T) {
 			}
 		}
 		t.Logf("seen by the other node after %v", time.Since(start))
-		if len(seen) != 0 || len(v.Owners()) != 0 {
-			t.Errorf("%d deletions were not seen, %d owners are left", len(seen), len(v.Owners()))
+		if len(seen) != 0 || ownerCount(v) != 0 {
+			t.Errorf("%d deletions were not seen, %d owners are left", len(seen), ownerCount(v))
 		}
 	})
 }

@@ -19,8 +19,7 @@ type View struct {
 	events *eventQueue
 
 	mu         sync.RWMutex // guards the fields below
-	owners     map[ownership.Cliente]Owner
-	snapshot   map[ownership.Cliente]Owner // copy of owners that Owners returns; nil after a change
+	owners     *ownerTable
 	members    map[string]Member
 	former     map[ownership.Cliente]Former // see remember
 	pruned     time.Time                    // when former was last pruned
@@ -32,11 +31,17 @@ type View struct {
 	needProgress chan struct{} // capacity 1: a renewal has reported a different revision
 }
 
+func newView(c *Client) *View {
+	return &View{
+		client: c, events: newEventQueue(), owners: newOwnerTable(), former: make(map[ownership.Cliente]Former), directives: newDirectives(),
+		changed: make(chan struct{}), needProgress: make(chan struct{}, 1),
+	}
+}
+
 // Watch reads all keys and follows them until ctx ends or the client is closed. It waits up to Timing.TTL for the
 // initial read, whose keys are also delivered as events.
 func (c *Client) Watch(ctx context.Context) (*View, error) {
-	v := &View{client: c, events: newEventQueue(), changed: make(chan struct{}), former: make(map[ownership.Cliente]Former),
-		directives: newDirectives(), needProgress: make(chan struct{}, 1)}
+	v := newView(c)
 	if err := v.list(ctx); err != nil {
 		v.events.close()
 		return nil, fmt.Errorf("read ownership from etcd: %w", err)
@@ -56,18 +61,7 @@ func (c *Client) Watch(ctx context.Context) (*View, error) {
 func (v *View) Owner(c ownership.Cliente) (Owner, bool) {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
-	o, ok := v.owners[c]
-	return o, ok
-}
-
-// Owners returns the owners of all accounts. The caller must not modify the map.
-func (v *View) Owners() map[ownership.Cliente]Owner {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if v.snapshot == nil {
-		v.snapshot = maps.Clone(v.owners)
-	}
-	return v.snapshot
+	return v.owners.get(c)
 }
 
 // Member returns the record of the named node.

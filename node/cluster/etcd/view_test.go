@@ -63,8 +63,8 @@ func TestViewFollows(t *testing.T) {
 				t.Error("WithMember is false for a key that was deleted with its node")
 			}
 		}
-		if !kinds[OwnerGone] || !kinds[MemberGone] || len(v.Owners())+len(v.Members()) != 0 {
-			t.Errorf("after the lease: %v, %v, %v", kinds, v.Owners(), v.Members())
+		if !kinds[OwnerGone] || !kinds[MemberGone] || ownerCount(v)+len(v.Members()) != 0 {
+			t.Errorf("after the lease: %v, %v, %v", kinds, v.OwnedCounts(), v.Members())
 		}
 	})
 }
@@ -140,8 +140,8 @@ func TestUnreadableKeys(t *testing.T) {
 		if ev := next(t, v); ev.Kind != OwnerSet || ev.Cliente != 3 {
 			t.Errorf("%+v", ev)
 		}
-		if len(v.Owners()) != 1 || len(v.Members()) != 0 {
-			t.Errorf("%v, %v", v.Owners(), v.Members())
+		if ownerCount(v) != 1 || len(v.Members()) != 0 {
+			t.Errorf("%v, %v", v.OwnedCounts(), v.Members())
 		}
 		if _, _, err := c.Member(ctx, "n1"); err == nil {
 			t.Error("no error for an invalid node key")

@@ -11,7 +11,6 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"session-manager/node/lib/tick"
-	"session-manager/node/ownership"
 )
 
 // follow keeps the view current until ctx ends. When a watch breaks, it reads all keys again.
@@ -137,7 +136,7 @@ func (v *View) list(ctx context.Context) error {
 	if err != nil {
 		return call.failed(err)
 	}
-	owners, members, directives := make(map[ownership.Cliente]Owner), make(map[string]Member), newDirectives()
+	owners, members, directives := newOwnerTable(), make(map[string]Member), newDirectives()
 	for _, kv := range r.Kvs {
 		if directives.apply(strings.TrimPrefix(string(kv.Key), v.client.prefix), string(kv.Value)) {
 			continue
@@ -150,7 +149,7 @@ func (v *View) list(ctx context.Context) error {
 			}
 		default:
 			if o, ok := v.readOwner(kv); ok {
-				owners[c] = o
+				owners.set(c, o)
 			}
 		}
 	}
@@ -158,7 +157,7 @@ func (v *View) list(ctx context.Context) error {
 	events := v.difference(owners, members)
 	v.remember(events)
 	previous := v.revision
-	v.owners, v.snapshot, v.members, v.revision, v.confirmed = owners, nil, members, r.Header.Revision, time.Now()
+	v.owners, v.members, v.revision, v.confirmed = owners, members, r.Header.Revision, time.Now()
 	if len(events) > 0 || !reflect.DeepEqual(directives, v.directives) {
 		v.broadcast()
 	}
@@ -175,7 +174,7 @@ func (v *View) list(ctx context.Context) error {
 // difference returns the events that lead from the view to a later listing. A node's key and its ownership keys may
 // have been deleted in different revisions meanwhile, so WithMember is set if they shared a lease that is gone. The
 // caller holds v.mu.
-func (v *View) difference(owners map[ownership.Cliente]Owner, members map[string]Member) []Event {
+func (v *View) difference(owners *ownerTable, members map[string]Member) []Event {
 	var events []Event
 	gone := make(map[int64]string) // names of the deleted members, by lease
 	for name, m := range v.members {
@@ -189,14 +188,14 @@ func (v *View) difference(owners map[ownership.Cliente]Owner, members map[string
 			events = append(events, Event{Kind: MemberSet, Member: m})
 		}
 	}
-	for c, o := range v.owners {
-		if current, ok := owners[c]; !ok || current.Revision != o.Revision {
+	for c, o := range v.owners.all() {
+		if current, ok := owners.get(c); !ok || current.Revision != o.Revision {
 			name, with := gone[o.Lease]
 			events = append(events, Event{Kind: OwnerGone, Cliente: c, Owner: o, WithMember: with && name == o.Process.Node})
 		}
 	}
-	for c, o := range owners {
-		if v.owners[c] != o {
+	for c, o := range owners.all() {
+		if previous, _ := v.owners.get(c); previous != o {
 			events = append(events, Event{Kind: OwnerSet, Cliente: c, Owner: o})
 		}
 	}

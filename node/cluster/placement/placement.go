@@ -24,7 +24,7 @@ type Membership interface {
 // Records is the view of nodes and owners in etcd, kept current by a watch.
 type Records interface {
 	Owner(c ownership.Cliente) (etcd.Owner, bool)
-	Owners() map[ownership.Cliente]etcd.Owner
+	OwnedUnder(lease int64) map[ownership.Cliente]int64
 	Member(name string) (etcd.Member, bool)
 	Members() []etcd.Member
 	Changed() <-chan struct{}

@@ -25,14 +25,14 @@ func (r *Reconciler) deleteStrays() {
 		return
 	}
 	found := make(map[ownership.Cliente]int64)
-	for c, owner := range r.Records.Owners() {
-		if owner.Lease != lease.ID() || r.Keeper.Manages(c) {
+	for c, revision := range r.Records.OwnedUnder(lease.ID()) {
+		if r.Keeper.Manages(c) {
 			continue
 		}
-		if r.maybeStrays[c] == owner.Revision {
-			r.Keeper.Stray(c, lease, owner.Revision)
+		if r.maybeStrays[c] == revision {
+			r.Keeper.Stray(c, lease, revision)
 		} else {
-			found[c] = owner.Revision
+			found[c] = revision
 		}
 	}
 	r.maybeStrays = found

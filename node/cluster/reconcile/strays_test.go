@@ -25,7 +25,15 @@ type staticView struct {
 	owners map[ownership.Cliente]etcd.Owner
 }
 
-func (s staticView) Owners() map[ownership.Cliente]etcd.Owner { return s.owners }
+func (s staticView) OwnedUnder(lease int64) map[ownership.Cliente]int64 {
+	revisions := make(map[ownership.Cliente]int64)
+	for c, o := range s.owners {
+		if o.Lease == lease {
+			revisions[c] = o.Revision
+		}
+	}
+	return revisions
+}
 
 func (s staticView) Owner(c ownership.Cliente) (etcd.Owner, bool) {
 	o, ok := s.owners[c]
@@ -81,10 +89,10 @@ type countingView struct {
 	searches atomic.Int64
 }
 
-func (c *countingView) Owners() map[ownership.Cliente]etcd.Owner {
+func (c *countingView) OwnedUnder(lease int64) map[ownership.Cliente]int64 {
 	c.searches.Add(1)
-	if o := c.five.Load(); o != nil {
-		return map[ownership.Cliente]etcd.Owner{5: *o}
+	if o := c.five.Load(); o != nil && o.Lease == lease {
+		return map[ownership.Cliente]int64{5: o.Revision}
 	}
 	return nil
 }

@@ -61,11 +61,7 @@ const (
 
 // clusterInfo describes the cluster from the etcd view and gossip. This node's own session count comes from its keeper.
 func (a *app) clusterInfo() clusterInfo {
-	type process struct{ node, incarnation string }
-	owned := make(map[process]int)
-	for _, o := range a.view.Owners() {
-		owned[process{o.Process.Node, o.Process.Incarnation}]++
-	}
+	owned := a.view.OwnedCounts()
 	alive := make(map[string]bool)
 	for _, m := range a.gossip.Alive() {
 		alive[m.Name] = true
@@ -84,7 +80,7 @@ func (a *app) clusterInfo() clusterInfo {
 		}
 	}
 	for _, m := range a.view.Members() {
-		info.Nodes = append(info.Nodes, a.nodeInfo(m, owned[process{m.Name, m.Incarnation}], alive[m.Name]))
+		info.Nodes = append(info.Nodes, a.nodeInfo(m, owned[ownership.Process{Node: m.Name, Incarnation: m.Incarnation}], alive[m.Name]))
 	}
 	return info
 }
