@@ -176,7 +176,8 @@ type fixture struct {
 	note         string // a temporary limitation of this node
 	known        bool
 	failFastErr  error
-	sessionCalls int // calls of Session
+	sessionCalls int                // calls of Session
+	priority     ownership.Priority // of the last one
 	placements   []string
 	placementErr error
 	events       *fakeEvents
@@ -231,10 +232,11 @@ func (w *fixture) Running(c ownership.Cliente) (account.Session, ownership.Token
 	return w.session, ownership.Token{Generation: 1, Revision: 7}, true
 }
 
-func (w *fixture) Session(context.Context, ownership.Cliente) (account.Session, ownership.Token, error) {
+func (w *fixture) Session(_ context.Context, _ ownership.Cliente, p ownership.Priority) (account.Session, ownership.Token, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.sessionCalls++
+	w.priority = p
 	return w.session, ownership.Token{Generation: 1, Revision: 7}, w.localErr
 }
 

@@ -23,9 +23,9 @@ type Directory interface {
 	FailFast() error
 	// Running returns the account's session if it runs on this node, which implies that this node owns the account.
 	Running(c ownership.Cliente) (s account.Session, epoch ownership.Token, ok bool)
-	// Session returns the account's session on this node, and starts it if this node may own the account. It waits
-	// until ctx is done at most. An error means that the request had no effect.
-	Session(ctx context.Context, c ownership.Cliente) (s account.Session, epoch ownership.Token, err error)
+	// Session returns the account's session on this node, and starts it with priority p if this node may own the
+	// account. It waits until ctx is done at most. An error means that the request had no effect.
+	Session(ctx context.Context, c ownership.Cliente, p ownership.Priority) (s account.Session, epoch ownership.Token, err error)
 }
 
 // outcome is the result of one attempt at a request. It determines whether the request is retried:
@@ -193,7 +193,7 @@ func (r *Router) startAndRun(req *call.Request) call.Response {
 			return resp
 		}
 	}
-	s, epoch, err := r.directory().Session(ctx, req.Cliente)
+	s, epoch, err := r.directory().Session(ctx, req.Cliente, startPriority(req.Action))
 	if err != nil {
 		if h, ok := errors.AsType[*account.UnavailableError](err); ok { // waiting won't help
 			return req.RejectFor(h.RetryAfter, h.Code)
@@ -201,6 +201,15 @@ func (r *Router) startAndRun(req *call.Request) call.Response {
 		return call.NotStarted(err.Error())
 	}
 	return r.run(ctx, req, s, epoch)
+}
+
+// startPriority returns how urgently an action needs its account to start. Dashboards and event streams ask for every account of a
+// failed node at once, and sends must not wait behind them.
+func startPriority(action *call.Action) ownership.Priority {
+	if action.Flags&(call.Quick|call.Streaming) != 0 {
+		return ownership.Polled
+	}
+	return ownership.Urgent
 }
 
 // run serves a request with a session that runs on this node.

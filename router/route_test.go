@@ -12,6 +12,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/lib/testwait"
+	"session-manager/node/ownership"
 )
 
 // ownedBy returns a fixture in which the node at the peer address owns account 51.
@@ -49,6 +50,26 @@ func TestForwardToTheOwner(t *testing.T) {
 	}
 	if m := second.fixture.session.(*fakeSession).messages(); len(m) != 1 || m[0].Key != "mine" || m[0].Text != "hola" {
 		t.Errorf("%+v", m)
+	}
+}
+
+func TestSendsStartAccountsMoreUrgentlyThanPolls(t *testing.T) {
+	t.Parallel()
+	second := startOwner(t, nil)
+	second.fixture.mu.Lock()
+	second.fixture.locations[51] = account.OwnerLocation{Placement: "n2", PlacementMine: true}
+	second.fixture.mu.Unlock()
+	first := start(t, ownedBy(second.peer), nil)
+	for _, tt := range []struct {
+		method, path, body string
+		want               ownership.Priority
+	}{{"GET", "/status", "", ownership.Polled}, {"POST", "/send", body, ownership.Urgent}} {
+		got := fetch(t, tt.method, "http://"+first.public+tt.path, tt.body, cliente)
+		second.fixture.mu.Lock()
+		if got.code != 200 || second.fixture.priority != tt.want {
+			t.Errorf("%s: got %d and priority %d, want 200 and %d", tt.path, got.code, second.fixture.priority, tt.want)
+		}
+		second.fixture.mu.Unlock()
 	}
 }
 

@@ -55,7 +55,7 @@ func (*starting) Running(ownership.Cliente) (account.Session, ownership.Token, b
 
 var errStarting = errors.New("this node is starting")
 
-func (*starting) Session(context.Context, ownership.Cliente) (account.Session, ownership.Token, error) {
+func (*starting) Session(context.Context, ownership.Cliente, ownership.Priority) (account.Session, ownership.Token, error) {
 	return nil, ownership.Token{}, errStarting
 }
 

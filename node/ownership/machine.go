@@ -17,6 +17,9 @@ func (p Phase) String() string {
 	return [...]string{"free", "creating", "reading", "raising", "running", "ending", "deleting"}[p]
 }
 
+// Acquiring reports whether the phase lies between Free and Running.
+func (p Phase) Acquiring() bool { return p == Creating || p == Reading || p == Raising }
+
 // Machine takes one account from Free to Running and back. Each call of Step takes an Event and returns the Effects to
 // run, whose outcomes are the next Events.
 //

@@ -51,7 +51,7 @@ func TestAcquisitionBacksOffDuringOutage(t *testing.T) {
 					for c := ownership.Cliente(1); c <= 50; c++ {
 						k.Restore(c)
 					}
-					_, _, err := k.Session(k.ctx, 51)
+					_, _, err := k.Session(k.ctx, 51, ownership.Urgent)
 					var backoff *BackoffError
 					if !errors.As(err, &backoff) || FailureSource(backoff) != h.by {
 						t.Fatalf("%v", err)
@@ -72,7 +72,7 @@ func TestAcquisitionBacksOffDuringOutage(t *testing.T) {
 				testwait.Eventually(t, "account 1 to be acquired", func() bool { k.Restore(1); return k.Manages(1) && k.RecentFailure() == nil })
 				wait(t, "the recovery signal", recovered)
 				for c := ownership.Cliente(1); c <= 51; c++ {
-					if _, _, err := k.Session(k.ctx, c); err != nil {
+					if _, _, err := k.Session(k.ctx, c, ownership.Urgent); err != nil {
 						t.Errorf("account %s: %v", c, err)
 					}
 				}
@@ -86,16 +86,16 @@ func TestOneFailingAccountDoesNotBlockOthers(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		k := newKeeperTest(t)
 		k.fences.Fail(fmt.Errorf("%w: lock timeout", account.ErrStoreUnavailable))
-		if _, _, err := k.Session(k.ctx, 1); err == nil {
+		if _, _, err := k.Session(k.ctx, 1, ownership.Urgent); err == nil {
 			t.Fatal("no error")
 		}
 		k.fences.Fail(nil)
-		if _, _, err := k.Session(k.ctx, 2); err != nil {
+		if _, _, err := k.Session(k.ctx, 2, ownership.Urgent); err != nil {
 			t.Errorf("another account: %v", err)
 		}
-		if _, _, err := k.Session(k.ctx, 1); err == nil {
+		if _, _, err := k.Session(k.ctx, 1, ownership.Urgent); err == nil {
 			t.Error("the account was retried without a backoff")
 		}
-		testwait.Eventually(t, "account 1 to be acquired", func() bool { _, _, err := k.Session(k.ctx, 1); return err == nil })
+		testwait.Eventually(t, "account 1 to be acquired", func() bool { _, _, err := k.Session(k.ctx, 1, ownership.Urgent); return err == nil })
 	})
 }

@@ -36,11 +36,11 @@ func TestFullNodeRejectsExcessAccounts(t *testing.T) {
 	if n := k.Keeper.Count(); n != 2 {
 		t.Errorf("%d accounts are kept, want 2", n)
 	}
-	_, _, err := k.Keeper.Session(t.Context(), 9)
+	_, _, err := k.Keeper.Session(t.Context(), 9, ownership.Urgent)
 	if !errors.Is(err, full) || !strings.Contains(err.Error(), "ulimit -n") {
 		t.Errorf("new account: got %v, want ErrFull with advice", err)
 	}
-	if _, err := k.Keeper.request(1, ownership.Requested); err != nil {
+	if _, err := k.Keeper.request(1, ownership.Urgent); err != nil {
 		t.Errorf("account that is already kept: %v", err)
 	}
 }

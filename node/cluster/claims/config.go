@@ -23,9 +23,9 @@ type Authority interface {
 
 // Fences enforces ownership. It is implemented by the store.
 type Fences interface {
-	// Raise raises the fence to the token and waits until no former owner can run. It returns ownership.ErrFenced if the fence is
-	// not smaller than the token.
-	Raise(ctx context.Context, c ownership.Cliente, t ownership.Token) error
+	// Raise raises the fence to the token and waits until no former owner can run. It calls onWait before each pause of that
+	// wait. It returns ownership.ErrFenced if the fence is not smaller than the token.
+	Raise(ctx context.Context, c ownership.Cliente, t ownership.Token, onWait func()) error
 	// Swap moves the fence of a running session from its old token to a new one.
 	Swap(ctx context.Context, c ownership.Cliente, old, t ownership.Token) error
 	// MarkStopped records that the session under the token has ended, for a successor that waits for it.

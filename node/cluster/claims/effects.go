@@ -38,7 +38,12 @@ func (k *Keeper) call(en *entry, e ownership.Effect) ownership.Event {
 		// fence again.
 		ctx, cancel := context.WithTimeout(k.ctx, k.timing.TTL+k.timing.RevokedTakeoverDelay())
 		defer cancel()
-		if err := k.fences.Raise(ctx, en.cliente, e.Token); err != nil {
+		onWait := func() { // the wait takes seconds and costs little, so the other accounts of that owner must not queue behind it
+			k.mu.Lock()
+			defer k.mu.Unlock()
+			k.makeRoom(en)
+		}
+		if err := k.fences.Raise(ctx, en.cliente, e.Token, onWait); err != nil {
 			cause := k.recordFailure(en, fmt.Errorf("acquire %s: %w", en.cliente, err))
 			k.warn(cause, "raising fence failed; releasing account", "cliente", en.cliente, "token", e.Token.String(), "err", err)
 			return ownership.RaiseFailed{Cause: cause}

@@ -44,6 +44,7 @@ type Keeper struct {
 	unpaired         unpaired
 	backoff          backoff
 	queue            *ownership.Queue
+	lastUrgent       time.Time        // when an urgent request last had to wait for an account
 	lease            *ownership.Lease // current lease, or nil
 	generation       int64            // etcd generation that the lease belongs to
 	unreachableSince time.Time        // without a lease: last renewal of the previous one, or the keeper's start
@@ -104,6 +105,9 @@ func (k *Keeper) step(en *entry, e ownership.Event) []ownership.Effect {
 	effects := en.machine.Step(e)
 	if after := en.machine.Phase(); after != before {
 		k.log.Debug("ownership", "cliente", en.cliente, "state", after.String(), "token", en.machine.Token().String())
+		if before.Acquiring() && !after.Acquiring() {
+			k.makeRoom(en)
+		}
 	}
 	return effects
 }

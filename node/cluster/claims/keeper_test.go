@@ -18,7 +18,7 @@ func TestConcurrentRequestsStartOneSession(t *testing.T) {
 	var all sync.WaitGroup
 	for range 50 {
 		all.Go(func() {
-			_, token, err := k.Session(k.ctx, 5)
+			_, token, err := k.Session(k.ctx, 5, ownership.Urgent)
 			if want := (ownership.Token{Generation: 1, Revision: 101}); err != nil || token != want {
 				t.Errorf("got token %v, err %v, want %v", token, err, want)
 			}
@@ -33,7 +33,7 @@ func TestConcurrentRequestsStartOneSession(t *testing.T) {
 func TestAccountOwnedElsewhereIsNotAcquired(t *testing.T) {
 	k := newKeeperTest(t)
 	k.etcd.Keys[5] = fake.Key{Lease: 99, Revision: 50}
-	if _, _, err := k.Session(k.ctx, 5); !errors.Is(err, ownership.ErrNotOwner) {
+	if _, _, err := k.Session(k.ctx, 5, ownership.Urgent); !errors.Is(err, ownership.ErrNotOwner) {
 		t.Errorf("got %v", err)
 	}
 	if k.Manages(5) || k.sessions.Count() != 0 {
@@ -44,7 +44,7 @@ func TestAccountOwnedElsewhereIsNotAcquired(t *testing.T) {
 func TestRule3aKeyIsReadBack(t *testing.T) {
 	k := newKeeperTest(t)
 	k.etcd.LoseReply = 1
-	if _, _, err := k.Session(k.ctx, 5); err != nil {
+	if _, _, err := k.Session(k.ctx, 5, ownership.Urgent); err != nil {
 		t.Fatal(err)
 	}
 	k.etcd.Mu.Lock()
@@ -62,9 +62,10 @@ type slowFences struct {
 	wait time.Duration
 }
 
-func (f slowFences) Raise(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
+func (f slowFences) Raise(ctx context.Context, c ownership.Cliente, t ownership.Token, onWait func()) error {
+	onWait()
 	time.Sleep(f.wait)
-	return f.Fences.Raise(ctx, c, t)
+	return f.Fences.Raise(ctx, c, t, onWait)
 }
 
 // The key is created first. The session starts only after the fence has been raised and the takeover delay is over.
@@ -87,7 +88,7 @@ func TestRule3dStartIsLast(t *testing.T) {
 func TestFailedRaiseDeletesKey(t *testing.T) {
 	k := newKeeperTest(t)
 	k.fences.Err = ownership.ErrFenced
-	if _, _, err := k.Session(k.ctx, 5); !errors.Is(err, ownership.ErrFenced) {
+	if _, _, err := k.Session(k.ctx, 5, ownership.Urgent); !errors.Is(err, ownership.ErrFenced) {
 		t.Errorf("got %v", err)
 	}
 	if k.etcd.HasKey(5) || k.sessions.Count() != 0 {
@@ -98,7 +99,7 @@ func TestFailedRaiseDeletesKey(t *testing.T) {
 func TestRule6ReleaseEndsTheSessionBeforeTheKey(t *testing.T) {
 	k := newKeeperTest(t)
 	k.sessions.Stuck = true
-	if _, _, err := k.Session(k.ctx, 5); err != nil {
+	if _, _, err := k.Session(k.ctx, 5, ownership.Urgent); err != nil {
 		t.Fatal(err)
 	}
 	gone := k.Release(5, ownership.ErrDraining)
@@ -117,15 +118,15 @@ func TestRule6ReleaseEndsTheSessionBeforeTheKey(t *testing.T) {
 
 func TestRequestDuringReleaseStartsNewSession(t *testing.T) {
 	k := newKeeperTest(t)
-	if _, _, err := k.Session(k.ctx, 5); err != nil {
+	if _, _, err := k.Session(k.ctx, 5, ownership.Urgent); err != nil {
 		t.Fatal(err)
 	}
 	k.sessions.Mu.Lock()
 	k.sessions.Started[0].End(account.ErrPairingExpired)
 	k.sessions.Mu.Unlock()
-	_, token, err := k.Session(k.ctx, 5)
+	_, token, err := k.Session(k.ctx, 5, ownership.Urgent)
 	for err == nil && token.Revision == 101 { // until the keeper notices the end
-		_, token, err = k.Session(k.ctx, 5)
+		_, token, err = k.Session(k.ctx, 5, ownership.Urgent)
 	}
 	if err != nil || token.Revision != 102 {
 		t.Errorf("got token %v, err %v", token, err)
@@ -135,7 +136,7 @@ func TestRequestDuringReleaseStartsNewSession(t *testing.T) {
 func TestLeaseLostEndsHoldsImmediately(t *testing.T) {
 	k := newKeeperTest(t)
 	k.sessions.Stuck = true
-	if _, _, err := k.Session(k.ctx, 5); err != nil {
+	if _, _, err := k.Session(k.ctx, 5, ownership.Urgent); err != nil {
 		t.Fatal(err)
 	}
 	s := k.sessions.Started[0]
@@ -162,18 +163,18 @@ func TestNothingIsTakenWithoutALease(t *testing.T) {
 	k := newKeeperTest(t)
 	k.LeaseLost(k.lease)
 	k.SetRejection(ErrNoLease)
-	if _, _, err := k.Session(k.ctx, 5); !errors.Is(err, ErrNoLease) {
+	if _, _, err := k.Session(k.ctx, 5, ownership.Urgent); !errors.Is(err, ErrNoLease) {
 		t.Errorf("got %v", err)
 	}
 	k.grant(8)
-	if _, _, err := k.Session(k.ctx, 5); err != nil {
+	if _, _, err := k.Session(k.ctx, 5, ownership.Urgent); err != nil {
 		t.Errorf("got %v", err)
 	}
 }
 
 func TestKeyGoneStopsTheSession(t *testing.T) {
 	k := newKeeperTest(t)
-	_, token, err := k.Session(k.ctx, 5)
+	_, token, err := k.Session(k.ctx, 5, ownership.Urgent)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -206,11 +207,11 @@ func TestStrayIsDeleted(t *testing.T) {
 func TestDrainIdleFirst(t *testing.T) {
 	k := newKeeperTest(t)
 	for _, c := range []ownership.Cliente{1, 2, 3} {
-		if _, _, err := k.Session(k.ctx, c); err != nil {
+		if _, _, err := k.Session(k.ctx, c, ownership.Urgent); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if _, _, err := k.Session(k.ctx, 1); err != nil { // 1 is now the most recently used
+	if _, _, err := k.Session(k.ctx, 1, ownership.Urgent); err != nil { // 1 is now the most recently used
 		t.Fatal(err)
 	}
 	if order := k.LeastRecentlyUsed(); order[0] != 2 || order[1] != 3 || order[2] != 1 {
@@ -220,7 +221,7 @@ func TestDrainIdleFirst(t *testing.T) {
 	if left := k.Drain(k.ctx, 0); left != 0 {
 		t.Errorf("%d left", left)
 	}
-	if _, _, err := k.Session(k.ctx, 1); !errors.Is(err, ownership.ErrDraining) {
+	if _, _, err := k.Session(k.ctx, 1, ownership.Urgent); !errors.Is(err, ownership.ErrDraining) {
 		t.Errorf("got %v", err)
 	}
 }

@@ -7,6 +7,13 @@ import (
 	"session-manager/node/ownership"
 )
 
+const (
+	// urgentWindow is how long other starts back off after an urgent request. The request needs about that long for its login and send.
+	urgentWindow = time.Second
+	// renewalSlack is how long a lease renewal may take before it counts as late.
+	renewalSlack = 250 * time.Millisecond
+)
+
 // wakeUp makes Run check the queue.
 func (k *Keeper) wakeUp() {
 	select {
@@ -37,15 +44,16 @@ func (k *Keeper) Run(ctx context.Context) {
 	}
 }
 
-// startNext starts acquiring the next queued account. It returns how long to wait before the next call: 0 if there is
-// nothing to start, and a negative value to continue immediately.
+// startNext starts acquiring the next queued account. It returns how long to wait before the next call: 0 to wait
+// for wakeUp, and a negative value to continue immediately.
 func (k *Keeper) startNext() time.Duration {
 	k.mu.Lock()
 	if k.lease == nil || k.lease.EndedAtEtcd() {
 		k.mu.Unlock()
 		return 0
 	}
-	c, ok, wait := k.queue.Pop(time.Now())
+	now := time.Now()
+	c, ok, wait := k.queue.Pop(now, k.shouldBackOff(now))
 	if !ok {
 		k.mu.Unlock()
 		return wait
@@ -56,4 +64,16 @@ func (k *Keeper) startNext() time.Duration {
 	k.mu.Unlock()
 	k.runEffects(en, do)
 	return -1
+}
+
+// shouldBackOff reports whether a send is waiting for its account, or a lease renewal is late. Both compete with starts for the CPU.
+// The caller holds k.mu.
+func (k *Keeper) shouldBackOff(now time.Time) bool {
+	return now.Sub(k.lastUrgent) < urgentWindow || now.Sub(k.lastRenewed(k.lease)) > k.timing.Renew+renewalSlack
+}
+
+// makeRoom lets the next queued account take the place of one that was being acquired. The caller holds k.mu.
+func (k *Keeper) makeRoom(en *entry) {
+	k.queue.Done(en.cliente)
+	k.wakeUp()
 }

@@ -12,15 +12,15 @@ import (
 
 // This file serves requests for sessions and queries about what this node owns.
 
-// Session returns the account's session, and starts it if this node may own the account. It waits until ctx ends, or
-// until etcd has been unreachable for too long (ErrEtcdUnreachable). It returns ownership.ErrNotOwner if another node
-// owns the account.
-func (k *Keeper) Session(ctx context.Context, c ownership.Cliente) (Session, ownership.Token, error) {
+// Session returns the account's session, and starts it with priority p if this node may own the account. It waits until
+// ctx ends, or until etcd has been unreachable for too long (ErrEtcdUnreachable). It returns ownership.ErrNotOwner if
+// another node owns the account.
+func (k *Keeper) Session(ctx context.Context, c ownership.Cliente, p ownership.Priority) (Session, ownership.Token, error) {
 	var before error // why the account was released while this request waited
 	for {
-		en, err := k.request(c, ownership.Requested)
+		en, err := k.request(c, p)
 		if errors.Is(err, ErrTooManyUnpaired) {
-			en, err = k.admit(ctx, c)
+			en, err = k.admit(ctx, c, p)
 		}
 		if err != nil {
 			return nil, ownership.Token{}, err
@@ -104,6 +104,9 @@ func (k *Keeper) entryFor(c ownership.Cliente, p ownership.Priority, paired bool
 		}
 		k.entries[c] = en
 		k.updateCapacity()
+	}
+	if p == ownership.Urgent {
+		k.lastUrgent = time.Now()
 	}
 	if en.lease == nil {
 		k.queue.Push(c, p, k.random(c))

@@ -41,9 +41,9 @@ func (k *Keeper) atUnpairedLimit() bool {
 
 // admit handles a request that was rejected with ErrTooManyUnpaired: there may be room by now, and a paired account
 // needs none.
-func (k *Keeper) admit(ctx context.Context, c ownership.Cliente) (*entry, error) {
+func (k *Keeper) admit(ctx context.Context, c ownership.Cliente, p ownership.Priority) (*entry, error) {
 	k.refreshUnpaired()
-	en, err := k.request(c, ownership.Requested)
+	en, err := k.request(c, p)
 	if !errors.Is(err, ErrTooManyUnpaired) {
 		return en, err
 	}
@@ -55,7 +55,7 @@ func (k *Keeper) admit(ctx context.Context, c ownership.Cliente) (*entry, error)
 		k.metrics.unpairedRejected.Inc()
 		return nil, ErrTooManyUnpaired
 	}
-	return k.entryFor(c, ownership.Requested, true)
+	return k.entryFor(c, p, true)
 }
 
 // refreshUnpaired finds accounts that have been paired in the meantime.

@@ -21,37 +21,37 @@ func TestUnpairedAccountsAreLimited(t *testing.T) {
 	var storeErr error
 	k.unpaired.paired = func(_ context.Context, c ownership.Cliente) (bool, error) { return paired[c], storeErr }
 	for c := ownership.Cliente(1); c <= 3; c++ {
-		if _, _, err := k.Session(k.ctx, c); err != nil {
+		if _, _, err := k.Session(k.ctx, c, ownership.Urgent); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for c := ownership.Cliente(4); c < 50; c++ {
-		if _, _, err := k.Session(k.ctx, c); !errors.Is(err, ErrTooManyUnpaired) {
+		if _, _, err := k.Session(k.ctx, c, ownership.Urgent); !errors.Is(err, ErrTooManyUnpaired) {
 			t.Fatalf("account %s: got %v, want ErrTooManyUnpaired", c, err)
 		}
 	}
-	if _, _, err := k.Session(k.ctx, 2); err != nil {
+	if _, _, err := k.Session(k.ctx, 2, ownership.Urgent); err != nil {
 		t.Errorf("account that is already running: %v", err)
 	}
-	if _, _, err := k.Session(k.ctx, 100); err != nil {
+	if _, _, err := k.Session(k.ctx, 100, ownership.Urgent); err != nil {
 		t.Errorf("paired account: %v", err)
 	}
 	k.Restore(101) // restored accounts are paired according to the store
 	if storeErr = errors.New("store is away"); true {
-		if _, _, err := k.Session(k.ctx, 5); !errors.Is(err, storeErr) {
+		if _, _, err := k.Session(k.ctx, 5, ownership.Urgent); !errors.Is(err, storeErr) {
 			t.Errorf("store unavailable: got %v, want the store's error", err)
 		}
 	}
 	storeErr = nil
 	k.sessions.At(0).Linked.Store(true)
-	if _, _, err := k.Session(k.ctx, 6); err != nil {
+	if _, _, err := k.Session(k.ctx, 6, ownership.Urgent); err != nil {
 		t.Errorf("after one was paired: %v", err)
 	}
-	if _, _, err := k.Session(k.ctx, 7); !errors.Is(err, ErrTooManyUnpaired) {
+	if _, _, err := k.Session(k.ctx, 7, ownership.Urgent); !errors.Is(err, ErrTooManyUnpaired) {
 		t.Errorf("next account: got %v, want ErrTooManyUnpaired", err)
 	}
 	wait(t, "the release", k.Release(6, ownership.ErrReleased))
-	if _, _, err := k.Session(k.ctx, 7); err != nil {
+	if _, _, err := k.Session(k.ctx, 7, ownership.Urgent); err != nil {
 		t.Errorf("after one has ended: %v", err)
 	}
 }
@@ -67,7 +67,7 @@ func (k *keeperTest) runs(c ownership.Cliente) bool {
 // An account whose user is signing with a passkey stays until that is over, even without requests.
 func TestLinkingAccountIsNotReleased(t *testing.T) {
 	k := newKeeperTest(t)
-	if _, _, err := k.Session(k.ctx, 1); err != nil {
+	if _, _, err := k.Session(k.ctx, 1, ownership.Urgent); err != nil {
 		t.Fatal(err)
 	}
 	k.mu.Lock()
@@ -91,7 +91,7 @@ func TestIdleUnpairedAccountIsReleased(t *testing.T) {
 	k := newKeeperTest(t)
 	start := time.Now()
 	for c := ownership.Cliente(1); c <= 3; c++ {
-		if _, _, err := k.Session(k.ctx, c); err != nil {
+		if _, _, err := k.Session(k.ctx, c, ownership.Urgent); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -125,7 +125,7 @@ func TestIdleUnpairedAccountIsReleased(t *testing.T) {
 	})
 	// If the codes expire while requests still come, the row stays and the account starts again.
 	k.sessions.At(2).End(account.ErrPairingExpired)
-	if _, _, err := k.Session(k.ctx, 3); err != nil {
+	if _, _, err := k.Session(k.ctx, 3, ownership.Urgent); err != nil {
 		t.Error(err)
 	}
 	if k.fences.Mu.Lock(); len(k.fences.DeletedUnpaired) != 1 {
@@ -147,7 +147,7 @@ func TestIdleUnpairedAccountIsReleased(t *testing.T) {
 func TestRestoredAccountWithoutCredentialsIsReleased(t *testing.T) {
 	k := newKeeperTest(t)
 	k.Restore(1)
-	if _, _, err := k.Session(k.ctx, 2); err != nil {
+	if _, _, err := k.Session(k.ctx, 2, ownership.Urgent); err != nil {
 		t.Fatal(err)
 	}
 	k.mu.Lock()

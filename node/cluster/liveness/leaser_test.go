@@ -146,7 +146,7 @@ func TestRule8NodeRestsAfterThreeLosses(t *testing.T) {
 		if m.State != liveness.StateResting {
 			t.Errorf("state %q", m.State)
 		}
-		if _, _, err := l.Keeper.Session(context.Background(), 5); !errors.Is(err, liveness.ErrFlapping) {
+		if _, _, err := l.Keeper.Session(context.Background(), 5, ownership.Urgent); !errors.Is(err, liveness.ErrFlapping) {
 			t.Errorf("got %v, want ErrFlapping", err)
 		}
 		time.Sleep(2 * l.Timing.FlapUnit)
@@ -186,7 +186,7 @@ func TestDrainingNodeTakesNothing(t *testing.T) {
 		if m, _, _ := l.Etcd.Member(context.Background(), "n1"); m.State != liveness.StateDraining {
 			t.Errorf("state %q", m.State)
 		}
-		if _, _, err := l.Keeper.Session(context.Background(), 6); !errors.Is(err, ownership.ErrDraining) {
+		if _, _, err := l.Keeper.Session(context.Background(), 6, ownership.Urgent); !errors.Is(err, ownership.ErrDraining) {
 			t.Errorf("got %v, want ErrDraining", err)
 		}
 		if err := s.Hold.Check(time.Now()); err != nil {

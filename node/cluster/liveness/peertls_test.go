@@ -8,6 +8,7 @@ import (
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/cluster/liveness/livenesstest"
+	"session-manager/node/ownership"
 )
 
 func TestTLSMismatchesBySetting(t *testing.T) {
@@ -91,7 +92,7 @@ func TestNodeWithTLSMismatchTakesNothing(t *testing.T) {
 		if m, _, _ := l.Etcd.Member(t.Context(), "n1"); m.State != liveness.StateResting {
 			t.Errorf("state %q", m.State)
 		}
-		if _, _, err := l.Keeper.Session(t.Context(), 5); !errors.Is(err, liveness.ErrPeerTLS) {
+		if _, _, err := l.Keeper.Session(t.Context(), 5, ownership.Urgent); !errors.Is(err, liveness.ErrPeerTLS) {
 			t.Errorf("got %v, want ErrPeerTLS", err)
 		}
 		if err := l.Barred(); !errors.Is(err, liveness.ErrPeerTLS) || !liveness.Unusable(err) || !l.HasTLSMismatch() {

@@ -130,9 +130,9 @@ func (d *Directory) Running(c ownership.Cliente) (account.Session, ownership.Tok
 	return s, token, true
 }
 
-// Session returns the account's session at this node, and starts it if necessary.
-func (d *Directory) Session(ctx context.Context, c ownership.Cliente) (account.Session, ownership.Token, error) {
-	s, token, err := d.Keeper.Session(ctx, c)
+// Session returns the account's session at this node, and starts it with priority p if necessary.
+func (d *Directory) Session(ctx context.Context, c ownership.Cliente, p ownership.Priority) (account.Session, ownership.Token, error) {
+	s, token, err := d.Keeper.Session(ctx, c, p)
 	var backoff *claims.BackoffError
 	switch {
 	case err == nil:

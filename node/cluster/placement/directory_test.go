@@ -96,7 +96,7 @@ func TestNodeWithoutALease(t *testing.T) {
 		}
 		l.CutEtcd(true)
 		start := time.Now()
-		if _, _, err := d.Session(context.Background(), c); !errors.Is(err, ownership.ErrNotOwner) {
+		if _, _, err := d.Session(context.Background(), c, ownership.Urgent); !errors.Is(err, ownership.ErrNotOwner) {
 			t.Errorf("got %v", err)
 		}
 		if elapsed := time.Since(start); elapsed > l.Timing.Failover() {
@@ -160,14 +160,14 @@ func TestOnlyUnownedAccountsFailDuringEtcdOutage(t *testing.T) {
 		five := l.Own(t, 5)
 		l.CutEtcd(true)
 		start := time.Now()
-		if _, _, err := d.Session(context.Background(), 7); !errors.Is(err, claims.ErrEtcdUnreachable) {
+		if _, _, err := d.Session(context.Background(), 7, ownership.Urgent); !errors.Is(err, claims.ErrEtcdUnreachable) {
 			t.Errorf("got %v", err)
 		}
 		if elapsed := time.Since(start); elapsed < l.Timing.Failover()-l.Timing.Renew || elapsed > l.Timing.Failover()+l.Timing.Poll {
 			t.Errorf("waited %v", elapsed)
 		}
 		start = time.Now()
-		if _, _, err := d.Session(context.Background(), 7); !errors.Is(err, claims.ErrEtcdUnreachable) || time.Since(start) > 0 {
+		if _, _, err := d.Session(context.Background(), 7, ownership.Urgent); !errors.Is(err, claims.ErrEtcdUnreachable) || time.Since(start) > 0 {
 			t.Errorf("the next one: %v after %v", err, time.Since(start))
 		}
 		d.checkFailFast(t, "riding", "cannot renew its etcd lease")
@@ -175,12 +175,12 @@ func TestOnlyUnownedAccountsFailDuringEtcdOutage(t *testing.T) {
 		if at := d.Locate(8); at.PlacementMine || at.Placement != "" {
 			t.Errorf("account without an owner: %+v", at)
 		}
-		if _, _, err := d.Session(context.Background(), 5); err != nil || !five.Runs() || !d.Locate(5).Mine {
+		if _, _, err := d.Session(context.Background(), 5, ownership.Urgent); err != nil || !five.Runs() || !d.Locate(5).Mine {
 			t.Errorf("running account: %v, runs %v, %+v", err, five.Runs(), d.Locate(5))
 		}
 		l.CutEtcd(false)
 		time.Sleep(2 * l.Timing.Renew)
-		if _, _, err := d.Session(context.Background(), 7); err != nil || d.FailFast() != nil {
+		if _, _, err := d.Session(context.Background(), 7, ownership.Urgent); err != nil || d.FailFast() != nil {
 			t.Errorf("after etcd is back: %v, fail fast %v", err, d.FailFast())
 		}
 	})
@@ -240,7 +240,7 @@ func TestUnpairedLimitFailsRequestsImmediately(t *testing.T) {
 		d := directoryOf(l, bothReady())
 		l.Own(t, 1)
 		start := time.Now()
-		_, _, err := d.Session(t.Context(), 2)
+		_, _, err := d.Session(t.Context(), 2, ownership.Urgent)
 		var unavailable *account.UnavailableError
 		if !errors.As(err, &unavailable) || unavailable.Code != codes.TooManyUnpaired || unavailable.RetryAfter <= 0 || time.Since(start) > 0 {
 			t.Errorf("%v after %v", err, time.Since(start))
@@ -256,7 +256,7 @@ func TestFailedAcquisitionFailsRequestsImmediately(t *testing.T) {
 		withDirectory(t, map[string]string{"n1": liveness.StateReady}, func(t *testing.T, l *livenesstest.Node, d *Directory) {
 			l.Keys.SetCreateError(cause)
 			start := time.Now()
-			_, _, err := d.Session(t.Context(), 51)
+			_, _, err := d.Session(t.Context(), 51, ownership.Urgent)
 			var unavailable *account.UnavailableError
 			if !errors.As(err, &unavailable) || unavailable.Code != code || unavailable.RetryAfter <= 0 || time.Since(start) > 0 {
 				t.Errorf("%s: %v after %v", code.Name, err, time.Since(start))

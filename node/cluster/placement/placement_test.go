@@ -53,7 +53,7 @@ func TestFullNodeRejectsAndPublishesItsState(t *testing.T) {
 		l.Own(t, 1)
 		l.Own(t, 2)
 		start := time.Now()
-		_, _, err := d.Session(t.Context(), 3)
+		_, _, err := d.Session(t.Context(), 3, ownership.Urgent)
 		var unavailable *account.UnavailableError
 		if !errors.As(err, &unavailable) || unavailable.Code != codes.NodeFull || unavailable.RetryAfter <= 0 || time.Since(start) > 0 {
 			t.Errorf("%v after %v", err, time.Since(start))
@@ -72,7 +72,7 @@ func TestFullNodeRejectsAndPublishesItsState(t *testing.T) {
 		if m, _, _ := l.Etcd.Member(t.Context(), "n1"); m.State != liveness.StateReady {
 			t.Errorf("with room again: published state = %q, want ready", m.State)
 		}
-		if _, _, err := d.Session(context.Background(), 3); err != nil {
+		if _, _, err := d.Session(context.Background(), 3, ownership.Urgent); err != nil {
 			t.Errorf("with room again: %v", err)
 		}
 	})

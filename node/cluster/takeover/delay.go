@@ -42,9 +42,9 @@ type Delay struct {
 	Timing           ownership.Timing
 }
 
-// Raise raises the fence to the token and waits until no former owner can run. It returns ownership.ErrFenced if the fence is not
-// smaller than the token.
-func (d Delay) Raise(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
+// Raise raises the fence to the token and waits until no former owner can run. It calls onWait before each pause of that wait.
+// It returns ownership.ErrFenced if the fence is not smaller than the token.
+func (d Delay) Raise(ctx context.Context, c ownership.Cliente, t ownership.Token, onWait func()) error {
 	former, settled, err := d.Fences.Raise(ctx, c, t, d.ended())
 	if err != nil || settled {
 		return err
@@ -75,6 +75,7 @@ func (d Delay) Raise(ctx context.Context, c ownership.Cliente, t ownership.Token
 		if err != nil {
 			return err
 		}
+		onWait()
 		timer.Reset(d.Timing.TakeoverCheck)
 		select {
 		case <-changed:

@@ -37,6 +37,7 @@ type takeoverTest struct {
 	n1     *store.Store
 	ends   *fakeEnds
 	former ownership.Token
+	pauses int // reported by Raise
 }
 
 func newTakeoverTest(t *testing.T, revoked bool) *takeoverTest {
@@ -76,7 +77,7 @@ func (s *takeoverTest) timeRaise(t *testing.T, start time.Time) time.Duration {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
-	if err := s.Raise(ctx, 5, ownership.Token{Generation: 1, Revision: 20}); err != nil {
+	if err := s.Raise(ctx, 5, ownership.Token{Generation: 1, Revision: 20}, func() { s.pauses++ }); err != nil {
 		t.Fatal(err)
 	}
 	return time.Since(start)
@@ -87,6 +88,9 @@ func TestRule3cNoDelayWithoutHeartbeat(t *testing.T) {
 	s := newTakeoverTest(t, false)
 	s.Timing.Vouch, s.Timing.TakeoverDelay = time.Hour, time.Hour // too long to wait out
 	s.timeRaise(t, time.Now())
+	if s.pauses != 0 {
+		t.Errorf("Raise reported %d pauses, want none", s.pauses)
+	}
 }
 
 // Without this delay, the simulation in package cluster finds two owners running concurrently.
@@ -122,8 +126,8 @@ func TestRule3cDelayIsBounded(t *testing.T) {
 	elapsed := s.timeRaise(t, time.Now())
 	cancel()
 	<-done
-	if elapsed < s.Timing.TakeoverDelay {
-		t.Errorf("waited %v, want the full takeover delay", elapsed)
+	if elapsed < s.Timing.TakeoverDelay || s.pauses == 0 {
+		t.Errorf("waited %v and reported %d pauses, want the full takeover delay and some pauses", elapsed, s.pauses)
 	}
 }
 
@@ -175,7 +179,7 @@ func TestDelayFailsIfFenceIsRaisedAgain(t *testing.T) {
 	time.AfterFunc(50*time.Millisecond, func() { // a third node takes over meanwhile
 		_, _, _ = s.n1.Fences.Raise(context.Background(), 5, ownership.Token{Generation: 1, Revision: 30}, nil)
 	})
-	if err := s.Raise(context.Background(), 5, ownership.Token{Generation: 1, Revision: 20}); !errors.Is(err, ownership.ErrFenced) {
+	if err := s.Raise(context.Background(), 5, ownership.Token{Generation: 1, Revision: 20}, func() {}); !errors.Is(err, ownership.ErrFenced) {
 		t.Errorf("got %v", err)
 	}
 }

@@ -124,7 +124,7 @@ type Fences struct {
 	Erased          []ownership.Cliente
 }
 
-func (f *Fences) Raise(context.Context, ownership.Cliente, ownership.Token) error {
+func (f *Fences) Raise(context.Context, ownership.Cliente, ownership.Token, func()) error {
 	f.Mu.Lock()
 	defer f.Mu.Unlock()
 	return f.Err

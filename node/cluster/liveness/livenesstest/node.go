@@ -95,7 +95,7 @@ func (l *Node) Own(t *testing.T, c ownership.Cliente) *fake.Session {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	if _, _, err := l.Keeper.Session(ctx, c); err != nil {
+	if _, _, err := l.Keeper.Session(ctx, c, ownership.Urgent); err != nil {
 		t.Fatal(err)
 	}
 	return l.Sessions.Started[len(l.Sessions.Started)-1]
