@@ -16,24 +16,12 @@ const (
 	// minGCPercent is GOGC for a large heap. Compared with 100, it saves 9 KB of 130 KB per session. In return, a busy
 	// large node collects four times as often.
 	minGCPercent = 25
-	// growingGCPercent is GOGC for a large heap that is growing. The long-lived objects of starting sessions are
-	// scattered among temporary ones, and lowering GOGC later doesn't free those pages: 5,000 idle sessions take 118 KB
-	// each with a value of 25, and 113 KB with 12. The cost is that starting them all at once takes 5 to 20% longer
-	// (the default --start-rate is slower than either), and that 3,000 sessions that begin to send at the same time use
-	// 7% more CPU.
-	growingGCPercent = 12
-	// minGrowth is the fraction by which the live heap must increase to count as growing.
-	minGrowth    = 1. / 20
 	maxGCPercent = 400
 )
 
-// gcPercent returns GOGC for the given live heap sizes after the latest collection and the one before it.
-func gcPercent(live, previous uint64) int {
-	floor := uint64(minGCPercent)
-	if float64(live) > float64(previous)*(1+minGrowth) {
-		floor = growingGCPercent
-	}
-	return int(min(max(minHeadroom*100/max(live, 1), floor), maxGCPercent))
+// gcPercent returns GOGC for the given size of the live heap.
+func gcPercent(live uint64) int {
+	return int(min(max(minHeadroom*100/max(live, 1), minGCPercent), maxGCPercent))
 }
 
 // tuneGC adjusts GOGC after each collection until ctx is done.
@@ -83,10 +71,9 @@ func releaseIdleMemory(ctx context.Context) {
 
 // gcTuner holds the state of tuneGC.
 type gcTuner struct {
-	ctx      context.Context
-	live     []metrics.Sample
-	previous uint64 // live bytes after the previous collection
-	percent  int
+	ctx     context.Context
+	live    []metrics.Sample
+	percent int
 }
 
 // arm allocates an unreachable object whose cleanup calls onCollection after the next collection.
@@ -101,9 +88,7 @@ func (t *gcTuner) onCollection() {
 	}
 	defer t.arm()
 	metrics.Read(t.live)
-	live := t.live[0].Value.Uint64()
-	next := gcPercent(live, t.previous)
-	t.previous = live
+	next := gcPercent(t.live[0].Value.Uint64())
 	if change := next - t.percent; change > t.percent/8 || -change > t.percent/8 { // each change stops the world, so skip small ones
 		debug.SetGCPercent(next)
 		t.percent = next

@@ -13,16 +13,9 @@ import (
 
 func TestGCPercent(t *testing.T) {
 	const mb = 1 << 20
-	for _, tt := range []struct {
-		live, before uint64
-		want         int
-	}{
-		{0, 0, 400}, {mb, mb, 400}, {16 * mb, mb, 400}, {32 * mb, 0, 200}, {64 * mb, 64 * mb, 100}, {128 * mb, mb, 50},
-		{256 * mb, 256 * mb, 25}, {8192 * mb, 8192 * mb, 25}, {8192 * mb, 8000 * mb, 25}, {512 * mb, 1024 * mb, 25},
-		{400 * mb, 350 * mb, 16}, {8192 * mb, 7700 * mb, 12}, // growing heaps
-	} {
-		if got := gcPercent(tt.live, tt.before); got != tt.want {
-			t.Errorf("gcPercent(%d, %d) = %d, want %d", tt.live, tt.before, got, tt.want)
+	for live, want := range map[uint64]int{0: 400, 1: 400, 16: 400, 32: 200, 64: 100, 128: 50, 256: 25, 8192: 25} {
+		if got := gcPercent(live * mb); got != want {
+			t.Errorf("gcPercent(%d MB) = %d, want %d", live, got, want)
 		}
 	}
 }
