@@ -10,6 +10,7 @@ import (
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/growth"
+	"session-manager/bench/measure/large"
 	"session-manager/bench/measure/outbox"
 	"session-manager/bench/measure/placement"
 	"session-manager/bench/measure/report"
@@ -52,6 +53,9 @@ type measureCommand struct {
 	OutboxBurst outbox.Burst `embed:"" prefix:"outbox-burst-" group:"outbox-burst"`
 	OutboxIdle  outbox.Idle  `embed:"" prefix:"outbox-idle-" group:"outbox-idle"`
 
+	Takeover  large.Takeover  `embed:"" prefix:"takeover-" group:"takeover"`
+	MassStart large.MassStart `embed:"" prefix:"mass-start-" group:"mass-start"`
+
 	Placement placement.Placement `embed:"" prefix:"placement-" group:"placement"`
 
 	Failover growth.Failover `embed:"" prefix:"failover-" group:"failover"`
@@ -65,7 +69,8 @@ type measureCommand struct {
 func (c *measureCommand) scenarios() []measure.Scenario {
 	return []measure.Scenario{&c.Status, &c.Send, &c.Cloud, &c.Files, &c.FilesMemory, &c.FilesTexts, &c.FilesCPU, &c.FilesFaults,
 		&c.Conversions, &c.Groups, &c.Receive, &c.Webhook, &c.Events, &c.OutboxDelay, &c.OutboxDrain, &c.OutboxBurst, &c.OutboxIdle,
-		&c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale, &c.Placement, &c.Soak}
+		&c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale,
+		&c.Takeover, &c.MassStart, &c.Placement, &c.Soak}
 }
 
 // Run runs the benchmarks and writes the report. A missed threshold is not an error.

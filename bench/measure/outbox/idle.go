@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/jackc/pgx/v5"
 	"golang.org/x/sync/errgroup"
 
 	"session-manager/bench/measure"
@@ -77,7 +76,7 @@ func (i *Idle) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 		return g.Wait()
 	}
 	// Otherwise Postgres would do this work during the measurement.
-	if err := both(func(s *idleSide) error { return s.exec(ctx, "VACUUM ANALYZE", "CHECKPOINT") }); err != nil {
+	if err := both(func(s *idleSide) error { return s.Exec(ctx, "VACUUM ANALYZE", "CHECKPOINT") }); err != nil {
 		return err
 	}
 	for round := range rounds {
@@ -132,7 +131,7 @@ func (f *fixture) fill(ctx context.Context, each int) error {
 		return err
 	}
 	// The copies are due a second apart. jsonb_populate_record takes all columns that it isn't given from the original.
-	err := f.exec(ctx, fmt.Sprintf(`INSERT INTO outbox_items SELECT copied.*
+	err := f.Exec(ctx, fmt.Sprintf(`INSERT INTO outbox_items SELECT copied.*
 		FROM outbox_items i, generate_series(1::bigint, %d) n, jsonb_populate_record(i, jsonb_build_object(
 			'id', i.id || lpad(to_hex(n), 5, '0'), 'key', i.key || '-' || n,
 			'send_at', i.send_at + n * 1000000, 'expires_at', i.expires_at + n * 1000000, 'deadline', i.deadline + n * 1000000)) copied`, each-1),
@@ -145,21 +144,6 @@ func (f *fixture) fill(ctx context.Context, each int) error {
 		err = fmt.Errorf("account %s lists %d queued items, want %d", first[0].account, len(queued), each)
 	}
 	return err
-}
-
-// exec runs statements in the product's database.
-func (f *fixture) exec(ctx context.Context, statements ...string) error {
-	conn, err := pgx.Connect(ctx, f.Store.URL())
-	if err != nil {
-		return err
-	}
-	defer conn.Close(context.WithoutCancel(ctx))
-	for _, s := range statements {
-		if _, err := conn.Exec(ctx, s); err != nil {
-			return fmt.Errorf("%.40s: %w", s, err)
-		}
-	}
-	return nil
 }
 
 // restart restarts the node, so that earlier work doesn't affect its memory, and waits until it has settled.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"session-manager/bench/measure"
+	"session-manager/bench/measure/releases"
 	"session-manager/bench/measure/report"
 	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/cluster"
@@ -54,14 +55,14 @@ func (f *FilesCPU) Run(ctx context.Context, env measure.Env, into *report.Scenar
 	}
 	into.Note("A photo has %d × %d pixels and %d KB. All files differ, so no upload is reused. CPU is that of the node and its child "+
 		"processes, with SQLite.", photoWidth, photoHeight, len(photo)/1000)
-	return compareReleases(env, into, trial{"documents and photos", func(program string, record func(comparison, float64)) error {
+	return releases.Compare(env, into, releases.Trial{Name: "files", Run: func(program string, record releases.Record) error {
 		return o.measure(ctx, env, program, photo, record)
 	}})
 }
 
 // measure sends documents and then photos through a new node that runs a program.
 func (f *FilesCPU) measure(
-	ctx context.Context, env measure.Env, program string, photo []byte, record func(comparison, float64),
+	ctx context.Context, env measure.Env, program string, photo []byte, record releases.Record,
 ) (err error) {
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.SQLite, Nodes: 1, Program: program, Standalone: true})
 	if err != nil {
@@ -90,8 +91,8 @@ func (f *FilesCPU) measure(
 		}
 		sent += s.Count * each
 	}
-	record(comparison{name: "CPU per document", unit: "ms", withinSpread: true}, documents.CPU[1])
-	record(comparison{name: "CPU per photo", unit: "ms", withinSpread: true}, photos.CPU[1])
+	record(releases.Figure{Name: "CPU per document", Unit: "ms", WithinSpread: true}, documents.CPU[1])
+	record(releases.Figure{Name: "CPU per photo", Unit: "ms", WithinSpread: true}, photos.CPU[1])
 	for _, fileType := range []string{"document", "image"} {
 		if err := s.checkShown(ctx, fileType, sent); err != nil {
 			return err

@@ -10,6 +10,7 @@ import (
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/load"
+	"session-manager/bench/measure/releases"
 	"session-manager/bench/measure/report"
 	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/cluster"
@@ -19,7 +20,7 @@ import (
 )
 
 // Former compares this build with any other one, side by side. The main figures are the CPU per sent text, the CPU per received message
-// and the memory per idle account. No threshold depends on a particular build: a ratio has either none, or that of withinSpread.
+// and the memory per idle account. No threshold depends on a particular build: a ratio has either none, or that of WithinSpread.
 type Former struct {
 	Clientes int           `default:"100" help:"Number of accounts in the single-node tests."`
 	Each     int           `default:"40" help:"Messages that each account sends, and receives, in a burst."`
@@ -55,26 +56,26 @@ func (f *Former) Run(ctx context.Context, env measure.Env, into *report.Scenario
 		env.Rounds, o.Clientes, o.Each, o.Cluster = 1, min(o.Clientes, 20), min(o.Each, 10), min(o.Cluster, 30)
 		o.For, o.Load, o.Idle = min(o.For, 2*time.Second), min(o.Load, 500*time.Millisecond), min(o.Idle, 100)
 	}
-	storeTrial := func(store string) trial {
-		return trial{testbed.DatabaseName(store), func(program string, record func(comparison, float64)) error {
+	storeTrial := func(store string) releases.Trial {
+		return releases.Trial{Name: testbed.DatabaseName(store), Run: func(program string, record releases.Record) error {
 			return o.measureStore(ctx, env, store, program, record)
 		}}
 	}
-	trials := []trial{storeTrial(cluster.SQLite), storeTrial(cluster.Postgres)}
+	trials := []releases.Trial{storeTrial(cluster.SQLite), storeTrial(cluster.Postgres)}
 	if o.Idle > 0 {
-		trials = append(trials, trial{"idle accounts", func(program string, record func(comparison, float64)) error {
+		trials = append(trials, releases.Trial{Name: "idle accounts", Run: func(program string, record releases.Record) error {
 			return o.idleMemory(ctx, env, program, record)
 		}})
 	}
-	trials = append(trials, trial{"failover", func(program string, record func(comparison, float64)) error {
+	trials = append(trials, releases.Trial{Name: "failover", Run: func(program string, record releases.Record) error {
 		return o.failover(ctx, env, program, record)
 	}})
 	into.Note("The target for a ratio is the spread: the worst ratio between two rounds of the same build. Smaller differences may be noise.")
-	return compareReleases(env, into, trials...)
+	return releases.Compare(env, into, trials...)
 }
 
 // measureStore measures a single node: texts with any store, and statuses and incoming messages with SQLite only.
-func (f *Former) measureStore(ctx context.Context, env measure.Env, store, program string, record func(comparison, float64)) (err error) {
+func (f *Former) measureStore(ctx context.Context, env measure.Env, store, program string, record releases.Record) (err error) {
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: store, Nodes: 1, Program: program, Standalone: true,
 		NodeArgs: []string{cluster.AllowPrivate}})
 	if err != nil {
@@ -90,8 +91,9 @@ func (f *Former) measureStore(ctx context.Context, env measure.Env, store, progr
 		return err
 	}
 	prefix := fmt.Sprintf("%s, %d concurrent senders: ", testbed.DatabaseName(store), f.Clientes)
-	record(comparison{name: prefix + "throughput", unit: "1/s", higherIsBetter: true, withinSpread: true}, texts.Rate[0])
-	record(comparison{name: prefix + "CPU per message including the database", unit: "ms", withinSpread: true}, testbed.TotalCPU(texts)[0])
+	record(releases.Figure{Name: prefix + "throughput", Unit: "1/s", HigherIsBetter: true, WithinSpread: true}, texts.Rate[0])
+	record(releases.Figure{Name: prefix + "CPU per message including the database", Unit: "ms", WithinSpread: true},
+		testbed.TotalCPU(texts)[0])
 	if store == cluster.SQLite {
 		if err := errors.Join(f.statuses(ctx, a, record), f.received(ctx, a, record)); err != nil {
 			return err
@@ -101,7 +103,7 @@ func (f *Former) measureStore(ctx context.Context, env measure.Env, store, progr
 }
 
 // idleMemory measures the memory per idle account: the growth of a restarted node over an empty one, both after garbage collection.
-func (f *Former) idleMemory(ctx context.Context, env measure.Env, program string, record func(comparison, float64)) (err error) {
+func (f *Former) idleMemory(ctx context.Context, env measure.Env, program string, record releases.Record) (err error) {
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.SQLite, Nodes: 1, Program: program, Standalone: true})
 	if err != nil {
 		return err
@@ -118,13 +120,13 @@ func (f *Former) idleMemory(ctx context.Context, env measure.Env, program string
 	if err != nil {
 		return err
 	}
-	record(comparison{name: fmt.Sprintf("%d idle accounts: memory per account", f.Idle), unit: "KB", withinSpread: true},
+	record(releases.Figure{Name: fmt.Sprintf("%d idle accounts: memory per account", f.Idle), Unit: "KB", WithinSpread: true},
 		loaded.Less(empty).PerSession())
 	return tb.CheckReferee(ctx)
 }
 
 // statuses measures the CPU of a status request at the owner.
-func (f *Former) statuses(ctx context.Context, a *testbed.Accounts, record func(comparison, float64)) error {
+func (f *Former) statuses(ctx context.Context, a *testbed.Accounts, record releases.Record) error {
 	requests := make([][]byte, a.Count)
 	for i := range requests {
 		requests[i] = load.Status(ownership.Cliente(i + 1).String())
@@ -145,42 +147,42 @@ func (f *Former) statuses(ctx context.Context, a *testbed.Accounts, record func(
 	}
 	o.For = f.Load
 	used, _, err := testbed.CPUDuring([]int{a.FirstNode().PID()}, nil, runLoad)
-	record(comparison{name: "GET /status: CPU per request", unit: "us"}, 1000*used/float64(succeeded))
+	record(releases.Figure{Name: "GET /status: CPU per request", Unit: "us"}, 1000*used/float64(succeeded))
 	return err
 }
 
 // received measures messages from phones to a webhook, in a burst and at steady rates.
-func (f *Former) received(ctx context.Context, a *testbed.Accounts, record func(comparison, float64)) error {
+func (f *Former) received(ctx context.Context, a *testbed.Accounts, record releases.Record) error {
 	var burst testbed.Samples
 	rate, err := a.ReceiveAtWebhook(ctx, a.Count, f.Each, &burst)
 	if err != nil {
 		return err
 	}
 	prefix := fmt.Sprintf("burst of %d incoming messages to a webhook: ", a.Count*f.Each)
-	record(comparison{name: prefix + "throughput", unit: "1/s", higherIsBetter: true}, rate)
-	record(comparison{name: prefix + "CPU per message", unit: "ms", withinSpread: true}, burst.CPU[0])
+	record(releases.Figure{Name: prefix + "throughput", Unit: "1/s", HigherIsBetter: true}, rate)
+	record(releases.Figure{Name: prefix + "CPU per message", Unit: "ms", WithinSpread: true}, burst.CPU[0])
 	return a.WithWebhook(ctx, receiver.Behavior{}, func(hook *receiver.Receiver) error {
 		// measured separately, since a new webhook takes a moment to take effect
 		first, err := a.SharedEndpoint(hook).MeasureLatency(ctx, a.Count, time.Second)
 		if err != nil {
 			return err
 		}
-		record(comparison{name: "first second of a new webhook: maximum phone-to-webhook latency", unit: "ms"}, slices.Max(first))
+		record(releases.Figure{Name: "first second of a new webhook: maximum phone-to-webhook latency", Unit: "ms"}, slices.Max(first))
 		for _, perSecond := range f.Rates {
 			waits, err := a.SharedEndpoint(hook).MeasureLatency(ctx, perSecond, f.For)
 			if err != nil {
 				return err
 			}
 			prefix := fmt.Sprintf("%d incoming messages/s: ", perSecond)
-			record(comparison{name: prefix + "median phone-to-webhook latency", unit: "ms"}, quantile.Of(waits, 0.5))
-			record(comparison{name: prefix + "phone-to-webhook latency p99", unit: "ms"}, quantile.Of(waits, 0.99))
+			record(releases.Figure{Name: prefix + "median phone-to-webhook latency", Unit: "ms"}, quantile.Of(waits, 0.5))
+			record(releases.Figure{Name: prefix + "phone-to-webhook latency p99", Unit: "ms"}, quantile.Of(waits, 0.99))
 		}
 		return nil
 	})
 }
 
 // failover measures how long the accounts of a killed node are offline.
-func (f *Former) failover(ctx context.Context, env measure.Env, program string, record func(comparison, float64)) (err error) {
+func (f *Former) failover(ctx context.Context, env measure.Env, program string, record releases.Record) (err error) {
 	tb, err := threeNodes(ctx, env, program, f.Cluster)
 	if err != nil {
 		return err
@@ -191,7 +193,7 @@ func (f *Former) failover(ctx context.Context, env measure.Env, program string, 
 	if err := tb.AwaitReadyAt(ctx, f.Cluster, tb.Clients[1:]...); err != nil {
 		return err
 	}
-	record(comparison{name: fmt.Sprintf("failover, 1 of 3 nodes killed: time until all %d accounts are READY", f.Cluster), unit: "ms",
-		withinSpread: true}, testbed.Millis(time.Since(killed)))
+	record(releases.Figure{Name: fmt.Sprintf("failover, 1 of 3 nodes killed: time until all %d accounts are READY", f.Cluster), Unit: "ms",
+		WithinSpread: true}, testbed.Millis(time.Since(killed)))
 	return tb.CheckReferee(ctx)
 }

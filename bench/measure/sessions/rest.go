@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"session-manager/bench/measure"
+	"session-manager/bench/measure/releases"
 	"session-manager/bench/measure/report"
 	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit"
@@ -48,21 +49,22 @@ func (r *Rest) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 		env.Rounds, o.Settle, o.Watch = 1, min(o.Settle, time.Second), min(o.Watch, 2*time.Second)
 		o.Sessions = o.Sessions[:min(len(o.Sessions), 2)]
 	}
-	var trials []trial
+	var trials []releases.Trial
 	for _, n := range o.Sessions {
-		trials = append(trials, trial{fmt.Sprintf("%d accounts", n), func(program string, record func(comparison, float64)) error {
+		name := fmt.Sprintf("%d accounts", n)
+		trials = append(trials, releases.Trial{Name: name, Run: func(program string, record releases.Record) error {
 			return o.singleNode(ctx, env, program, n, record)
 		}})
 	}
-	trials = append(trials, trial{"three nodes", func(program string, record func(comparison, float64)) error {
+	trials = append(trials, releases.Trial{Name: "three nodes", Run: func(program string, record releases.Record) error {
 		return o.smallCluster(ctx, env, program, record)
 	}})
 	into.Note("Memory is the anonymous memory of the node and its crash-reporting child process, plus file-backed pages counted once.")
-	return compareReleases(env, into, trials...)
+	return releases.Compare(env, into, trials...)
 }
 
 // singleNode measures one node after a restart with n accounts.
-func (r *Rest) singleNode(ctx context.Context, env measure.Env, program string, n int, record func(comparison, float64)) (err error) {
+func (r *Rest) singleNode(ctx context.Context, env measure.Env, program string, n int, record releases.Record) (err error) {
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.SQLite, Nodes: 1, Program: program, Standalone: true})
 	if err != nil {
 		return err
@@ -77,22 +79,22 @@ func (r *Rest) singleNode(ctx context.Context, env measure.Env, program string, 
 	}
 	prefix := fmt.Sprintf("%d accounts: ", n)
 	if n > 0 {
-		record(comparison{name: prefix + "time from restart until all are READY", unit: "ms"}, took[0])
-		record(comparison{name: prefix + "startup CPU per account", unit: "ms"}, cpu[0])
+		record(releases.Figure{Name: prefix + "time from restart until all are READY", Unit: "ms"}, took[0])
+		record(releases.Figure{Name: prefix + "startup CPU per account", Unit: "ms"}, cpu[0])
 	}
 	spent, err := r.idleCPU(ctx, tb, n, tb.FirstNode().PID())
 	if err != nil {
 		return err
 	}
-	record(comparison{name: fmt.Sprintf("%sidle CPU time over %v", prefix, r.Watch), unit: "ms"}, spent)
+	record(releases.Figure{Name: fmt.Sprintf("%sidle CPU time over %v", prefix, r.Watch), Unit: "ms"}, spent)
 	anonymous, files, err := process.Memory(tb.FirstNode().PID())
-	record(comparison{name: prefix + "resident memory", unit: "MB"}, float64(anonymous+files)/(1<<20))
-	record(comparison{name: prefix + "resident memory excluding mapped files", unit: "MB"}, float64(anonymous)/(1<<20))
+	record(releases.Figure{Name: prefix + "resident memory", Unit: "MB"}, float64(anonymous+files)/(1<<20))
+	record(releases.Figure{Name: prefix + "resident memory excluding mapped files", Unit: "MB"}, float64(anonymous)/(1<<20))
 	return err
 }
 
 // smallCluster measures three nodes, with etcd and Postgres.
-func (r *Rest) smallCluster(ctx context.Context, env measure.Env, program string, record func(comparison, float64)) (err error) {
+func (r *Rest) smallCluster(ctx context.Context, env measure.Env, program string, record releases.Record) (err error) {
 	tb, err := threeNodes(ctx, env, program, r.Cluster)
 	if err != nil {
 		return err
@@ -106,8 +108,8 @@ func (r *Rest) smallCluster(ctx context.Context, env measure.Env, program string
 		pids = append(pids, e.PID())
 	}
 	spent, err := r.idleCPU(ctx, tb, r.Cluster, pids...)
-	record(comparison{name: fmt.Sprintf("3 nodes, %d accounts: idle CPU time over %v including etcd and Postgres", r.Cluster, r.Watch),
-		unit: "ms"}, spent)
+	record(releases.Figure{Name: fmt.Sprintf("3 nodes, %d accounts: idle CPU time over %v including etcd and Postgres", r.Cluster, r.Watch),
+		Unit: "ms"}, spent)
 	return err
 }
 
@@ -125,4 +127,24 @@ func (r *Rest) idleCPU(ctx context.Context, tb *testbed.Testbed, accounts int, p
 	}
 	used, _, err := testbed.CPUDuring(pids, nil, func() error { return testkit.Sleep(ctx, r.Watch) })
 	return used, err
+}
+
+// threeNodes starts three nodes of a program, with etcd and Postgres, and waits until the accounts are READY. The
+// caller closes the result.
+func threeNodes(ctx context.Context, env measure.Env, program string, accounts int) (*testbed.Testbed, error) {
+	tb, err := testbed.Start(ctx, env, testbed.Config{Store: cluster.Postgres, Nodes: 3, Program: program, Standalone: true,
+		EtcdArgs: testbed.EtcdDefaults})
+	if err != nil {
+		return nil, err
+	}
+	if err = tb.AwaitRing(ctx); err == nil {
+		err = tb.SeedAccounts(ctx, 1, accounts)
+	}
+	if err == nil {
+		err = tb.AwaitReady(ctx, accounts)
+	}
+	if err != nil {
+		return nil, tb.CloseAfter(err)
+	}
+	return tb, nil
 }

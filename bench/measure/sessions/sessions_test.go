@@ -187,22 +187,6 @@ func TestFormer(t *testing.T) {
 		"failover, 1 of 3 nodes killed: time until all 6 accounts are READY, relative to the other release")
 }
 
-// The threshold of a withinSpread comparison is the worst ratio between two rounds of one release.
-func TestSpreadOfReleases(t *testing.T) {
-	for _, test := range []struct {
-		higherIsBetter bool
-		want           float64
-	}{{true, 0.5}, {false, 2}} {
-		into := &report.Scenario{}
-		v := comparison{name: "it", higherIsBetter: test.higherIsBetter, withinSpread: true, rounds: [2][]float64{{3, 4}, {10, 5}}}
-		v.record(into)
-		f := into.Figures[2]
-		if f.Threshold == nil || f.Threshold.Value != test.want || f.Threshold.AtLeast != test.higherIsBetter || f.Values[0] != 0.3 {
-			t.Errorf("got %+v with threshold %+v", f, f.Threshold)
-		}
-	}
-}
-
 func TestSoak(t *testing.T) {
 	s := runSlow(t, &Soak{Store: "postgres", Nodes: 2, Clientes: 6, For: 4 * time.Second, Sends: 20, Letters: 10, Statuses: 20, Drops: 1})
 	wantPositive(t, s, 1, "outgoing messages", "incoming messages", "status requests", "dropped connections")

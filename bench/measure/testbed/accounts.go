@@ -32,7 +32,7 @@ const friends = 16 // number of recipient phones; a single one would be the bott
 // NewAccounts seeds and connects count accounts on each side, or only on the product's if there is no rival. It warms each up with two
 // texts, so that the extra cost of a first text isn't measured.
 func (tb *Testbed) NewAccounts(ctx context.Context, count int) (*Accounts, error) {
-	numbers, err := tb.addFriends(ctx, friends)
+	numbers, err := tb.AddFriends(ctx)
 	if err != nil {
 		return nil, err
 	}

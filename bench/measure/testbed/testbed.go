@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/jackc/pgx/v5"
+
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/baseline"
 	"session-manager/bench/testkit/cluster"
@@ -24,7 +26,11 @@ type Config struct {
 	EtcdArgs   []string // extra flags for etcd
 	Program    string   // the nodes' program; empty for this release
 	Standalone bool     // runs without the rival; a single node runs without --etcd
+	Paced      bool     // keeps the default --start-rate
 }
+
+// EtcdDefaults are the values of Config.EtcdArgs that restore etcd's own timing. The test configuration wakes twice as often.
+var EtcdDefaults = []string{"--heartbeat-interval", "100", "--election-timeout", "1000"}
 
 // Testbed is a cluster of the product and a bare whatsmeow process, each with a store of the same kind.
 type Testbed struct {
@@ -65,12 +71,14 @@ func Start(ctx context.Context, env measure.Env, cfg Config) (_ *Testbed, err er
 	default:
 		return nil, fmt.Errorf("unsupported database %q: want %s or %s", cfg.Store, cluster.SQLite, cluster.Postgres)
 	}
+	args := []string{"--rebalance-rate", "0", "--pprof-listen", "127.0.0.1:0"}
+	if !cfg.Paced {
+		args = append(args, "--start-rate", "0")
+	}
 	tb.Cluster, err = cluster.Start(ctx, cluster.Options{
 		Nodes: cfg.Nodes, BinDir: env.BinDir, Program: cfg.Program, Embedded: cfg.Standalone && cfg.Nodes == 1,
 		Dir: dir, Store: tb.store, Emulator: true,
-		FewPrekeys: !cfg.AllPrekeys, EtcdArgs: cfg.EtcdArgs,
-		// Disable start throttling and rebalancing.
-		NodeArgs: append([]string{"--start-rate", "0", "--rebalance-rate", "0", "--pprof-listen", "127.0.0.1:0"}, cfg.NodeArgs...), Log: env.Log,
+		FewPrekeys: !cfg.AllPrekeys, EtcdArgs: cfg.EtcdArgs, NodeArgs: append(args, cfg.NodeArgs...), Log: env.Log,
 	})
 	if err != nil {
 		return nil, err
@@ -111,6 +119,21 @@ func (tb *Testbed) PostgresPIDs() []int {
 		return nil
 	}
 	return []int{tb.server.PID()}
+}
+
+// Exec runs statements in the product's Postgres database.
+func (tb *Testbed) Exec(ctx context.Context, statements ...string) error {
+	conn, err := pgx.Connect(ctx, tb.store)
+	if err != nil {
+		return err
+	}
+	defer conn.Close(context.WithoutCancel(ctx))
+	for _, s := range statements {
+		if _, err := conn.Exec(ctx, s); err != nil {
+			return fmt.Errorf("%.40s: %w", s, err)
+		}
+	}
+	return nil
 }
 
 // Close stops the cluster, the rival and Postgres.
@@ -174,9 +197,9 @@ func RivalNumber(n int) string { return fmt.Sprintf("54922%08d", n) }
 // friendNumber returns the number of the n-th phone that belongs to neither side.
 func friendNumber(n int) string { return fmt.Sprintf("54933%08d", n) }
 
-// addFriends adds n phones that belong to neither side, and returns their numbers.
-func (tb *Testbed) addFriends(ctx context.Context, n int) (numbers []string, err error) {
-	for i := range n {
+// AddFriends adds the phones that the accounts chat with, and returns their numbers.
+func (tb *Testbed) AddFriends(ctx context.Context) (numbers []string, err error) {
+	for i := range friends {
 		numbers = append(numbers, friendNumber(i))
 		if _, err := tb.Emulator.AddPhone(ctx, friendNumber(i), fmt.Sprintf("Friend %d", i)); err != nil {
 			return nil, err

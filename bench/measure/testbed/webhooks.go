@@ -20,7 +20,7 @@ const EventTimeout = 60 * time.Second
 // NewReceivers seeds and connects n accounts of the product only. It warms each up with an incoming message, because
 // the first consumes a prekey.
 func (tb *Testbed) NewReceivers(ctx context.Context, n int) (*Accounts, error) {
-	numbers, err := tb.addFriends(ctx, friends)
+	numbers, err := tb.AddFriends(ctx)
 	if err != nil {
 		return nil, err
 	}
