@@ -13,9 +13,8 @@ import (
 // apply applies a watch response: the changes of one or more revisions, or none if the response only confirms that the
 // view is complete up to revision. etcd never splits a revision across responses.
 func (v *View) apply(revision int64, changes []*clientv3.Event) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
 	deletions := v.memberDeletions(changes)
+	v.mu.Lock()
 	var events []Event
 	directiveChanged := false
 	for _, e := range changes {
@@ -51,18 +50,19 @@ func (v *View) apply(revision int64, changes []*clientv3.Event) {
 			}
 		}
 	}
-	v.remember(events)
+	v.former.record(events, time.Now())
 	v.revision, v.confirmed = max(v.revision, revision), time.Now()
 	if len(events) > 0 || directiveChanged {
 		v.broadcast()
 	}
+	v.mu.Unlock()
 	v.events.add(events)
 }
 
 // memberDeletion identifies the deletion of a node's key by its revision and the key's lease.
 type memberDeletion struct{ revision, lease int64 }
 
-// memberDeletions returns the names of the nodes whose keys the changes delete. The caller holds v.mu.
+// memberDeletions returns the names of the nodes whose keys the changes delete.
 func (v *View) memberDeletions(changes []*clientv3.Event) map[memberDeletion]string {
 	deletions := make(map[memberDeletion]string)
 	for _, e := range changes {

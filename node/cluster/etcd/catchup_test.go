@@ -20,11 +20,11 @@ func TestViewCatchesUp(t *testing.T) {
 		c := connect()
 		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 		defer cancel()
-		v := newView(c)
-		defer v.events.close()
-		if err := v.list(ctx); err != nil {
+		v, err := newView(ctx, c)
+		if err != nil {
 			t.Fatal(err)
 		}
+		defer v.events.close()
 		lease := grant(t, c)
 		const n = 1500
 		var all errgroup.Group

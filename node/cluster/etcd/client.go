@@ -18,9 +18,9 @@
 // Every request has a timeout of Timing.RenewTimeout. A failed write returns ownership.ErrUnknownOutcome unless it was
 // definitely not applied; see call.outcome.
 //
-// The View follows the prefix with one watch. It requests a progress notification unless a lease renewal has confirmed
-// its revision, and replaces a watch that is silent for two Renew intervals. After a broken watch it reads all keys
-// again and applies the difference.
+// The View reads all keys in pages at one revision, and then follows the prefix with one watch. It requests a progress
+// notification unless a lease renewal has confirmed its revision, and replaces a watch that is silent for two Renew
+// intervals. After a broken watch it reads all keys again and applies the difference.
 //
 // Start reading at Client.CreateOwner and Client.Watch.
 package etcd
@@ -88,6 +88,9 @@ type Client struct {
 	prefix  string
 	timing  ownership.Timing
 	log     *slog.Logger
+	// pageSize is the number of keys that a view reads with one request. It is 0, meaning all, for a local.Authority, which
+	// keeps no earlier revisions and doesn't copy the keys that it returns.
+	pageSize int64
 
 	renewals renewals
 	view     atomic.Pointer[View] // the latest view, which renewals confirm
@@ -138,6 +141,7 @@ func Open(cfg Config) (*Client, error) {
 	}
 	auth.open.Store(true)
 	c.kv, c.remote, c.watcher = remote, remote, func() clientv3.Watcher { return clientv3.NewWatcher(remote) }
+	c.pageSize = defaultPageSize
 	return c, nil
 }
 

@@ -1,6 +1,7 @@
 package etcd
 
 import (
+	"maps"
 	"time"
 
 	"session-manager/node/ownership"
@@ -19,8 +20,12 @@ type Former struct {
 func (v *View) Former(c ownership.Cliente) (Former, bool) {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
-	f, ok := v.former[c]
-	return f, ok && time.Since(f.Gone) < v.client.timing.GraceMax
+	o, ok := v.former.keys.get(c)
+	if !ok {
+		return Former{}, false
+	}
+	end := v.former.ends[o.Lease]
+	return Former{Owner: o, Member: end.member, Gone: end.at}, time.Since(end.at) < v.former.keep
 }
 
 // Reachable returns the registered nodes and the nodes of former owners, which may still be running on heartbeats. Each
@@ -33,8 +38,9 @@ func (v *View) Reachable() []Member {
 	for _, m := range members {
 		seen[m.Incarnation] = true
 	}
-	for _, f := range v.former {
-		if m := f.Member; m.Address != "" && !seen[m.Incarnation] && time.Since(f.Gone) < v.client.timing.GraceMax {
+	for _, g := range v.former.keys.groups {
+		end := v.former.ends[g.lease]
+		if m := end.member; m.Address != "" && !seen[m.Incarnation] && time.Since(end.at) < v.former.keep {
 			seen[m.Incarnation] = true
 			members = append(members, m)
 		}
@@ -46,33 +52,57 @@ func (v *View) Reachable() []Member {
 func (v *View) AnyFormer() bool {
 	v.mu.RLock()
 	defer v.mu.RUnlock()
-	return len(v.former) > 0
+	return v.former.keys.len() > 0
 }
 
-// remember records former owners and drops expired ones. The caller holds v.mu while it changes the owners too, so that
-// readers never see an account with neither an owner nor its former owner.
-func (v *View) remember(events []Event) {
-	now := time.Now()
-	if now.Sub(v.pruned) > v.client.timing.GraceMax {
-		v.pruned = now
-		for c, f := range v.former {
-			if now.Sub(f.Gone) >= v.client.timing.GraceMax {
-				delete(v.former, c)
-			}
-		}
+// formerOwners holds the ownership keys that were deleted with their node, until the account has a new owner or the
+// record expires. The view changes it together with the owners, so that readers never see an account with neither an
+// owner nor its former owner.
+type formerOwners struct {
+	keep time.Duration
+	keys *ownerTable
+	ends map[int64]leaseEnd // by lease
+}
+
+// leaseEnd is the last record of a node whose lease ended, and when the view saw that.
+type leaseEnd struct {
+	member Member
+	at     time.Time
+}
+
+func newFormerOwners(keep time.Duration) *formerOwners {
+	return &formerOwners{keep: keep, keys: newOwnerTable(), ends: make(map[int64]leaseEnd)}
+}
+
+func (f *formerOwners) clone() *formerOwners {
+	clone := &formerOwners{keep: f.keep, keys: newOwnerTable(), ends: maps.Clone(f.ends)}
+	for c, o := range f.keys.all() {
+		clone.keys.set(c, o)
 	}
-	dead := make(map[int64]Member) // by lease
-	for _, e := range events {
-		if e.Kind == MemberGone {
-			dead[e.Member.Lease] = e.Member
+	return clone
+}
+
+// record drops expired records and applies the events.
+func (f *formerOwners) record(events []Event, now time.Time) {
+	for lease, end := range f.ends {
+		if now.Sub(end.at) >= f.keep {
+			for c := range f.keys.under(lease) {
+				f.keys.remove(c)
+			}
+			delete(f.ends, lease)
 		}
 	}
 	for _, e := range events {
 		switch {
+		case e.Kind == MemberGone:
+			f.ends[e.Member.Lease] = leaseEnd{e.Member, now}
 		case e.Kind == OwnerSet, e.Kind == OwnerGone && !e.WithMember:
-			delete(v.former, e.Cliente)
+			f.keys.remove(e.Cliente)
 		case e.Kind == OwnerGone:
-			v.former[e.Cliente] = Former{Owner: e.Owner, Member: dead[e.Owner.Lease], Gone: now}
+			f.keys.set(e.Cliente, e.Owner)
+			if _, ok := f.ends[e.Owner.Lease]; !ok { // the node's event comes later, or its record was unreadable
+				f.ends[e.Owner.Lease] = leaseEnd{at: now}
+			}
 		}
 	}
 }

@@ -91,9 +91,6 @@ func TestViewThroughACutWithCompaction(t *testing.T) {
 	}
 	start := time.Now()
 	v := watch(t, c)
-	for range 4 {
-		next(t, v)
-	}
 	if v.Age() > time.Since(start) {
 		t.Error("the initial read did not confirm the view")
 	}

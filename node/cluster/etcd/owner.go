@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"unique"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -84,15 +83,13 @@ func (c *Client) OwnerRevision(ctx context.Context, cliente ownership.Cliente, l
 	return owner.Revision, owner.Lease == lease, nil
 }
 
-// parseOwner parses an ownership key. It interns the strings, because with 100,000 owners copies would take most of the
-// view's memory.
+// parseOwner parses an ownership key.
 func parseOwner(kv *mvccpb.KeyValue) (Owner, error) {
 	var rec ownerRecord
 	if err := json.Unmarshal(kv.Value, &rec); err != nil {
 		return Owner{}, fmt.Errorf("etcd key %s: %w", kv.Key, err)
 	}
-	p := ownership.Process{Node: unique.Make(rec.Node).Value(), Incarnation: unique.Make(rec.Incarnation).Value()}
-	return Owner{Process: p, Lease: kv.Lease, Revision: kv.CreateRevision}, nil
+	return Owner{Process: ownership.Process(rec), Lease: kv.Lease, Revision: kv.CreateRevision}, nil
 }
 
 // DeleteOwner deletes owners/<cliente> if it was created at revision. It returns nil if that key no longer exists,

@@ -99,13 +99,10 @@ func (t *ownerTable) all() iter.Seq2[ownership.Cliente, Owner] {
 	}
 }
 
-// OwnedUnder returns the create revisions of the ownership keys under a lease. Its cost doesn't depend on the keys of
-// other leases.
-func (v *View) OwnedUnder(lease int64) map[ownership.Cliente]int64 {
-	v.mu.RLock()
-	defer v.mu.RUnlock()
+// under returns the create revisions of the keys under a lease.
+func (t *ownerTable) under(lease int64) map[ownership.Cliente]int64 {
 	revisions := make(map[ownership.Cliente]int64)
-	for _, g := range v.owners.groups {
+	for _, g := range t.groups {
 		if g.lease == lease {
 			for _, k := range g.keys {
 				revisions[k.cliente] = k.revision
@@ -113,6 +110,14 @@ func (v *View) OwnedUnder(lease int64) map[ownership.Cliente]int64 {
 		}
 	}
 	return revisions
+}
+
+// OwnedUnder returns the create revisions of the ownership keys under a lease. Its cost doesn't depend on the keys of
+// other leases.
+func (v *View) OwnedUnder(lease int64) map[ownership.Cliente]int64 {
+	v.mu.RLock()
+	defer v.mu.RUnlock()
+	return v.owners.under(lease)
 }
 
 // OwnedCounts returns the number of ownership keys of each process that has any.

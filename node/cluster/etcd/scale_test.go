@@ -55,7 +55,6 @@ func TestViewSeesManyKeysDeleted(t *testing.T) {
 		}
 		t.Logf("%d keys written in %v", n, time.Since(start))
 		seen := make(map[ownership.Cliente]bool)
-		next(t, v) // the node's own key
 		for range n {
 			ev := next(t, v)
 			if ev.Kind != OwnerSet || seen[ev.Cliente] {

@@ -18,11 +18,14 @@ type View struct {
 	client *Client
 	events *eventQueue
 
-	mu         sync.RWMutex // guards the fields below
+	listed time.Time // when the last read of all keys ended; used only by follow
+
+	// mu guards the fields below. Only the goroutine that runs follow changes them, except for confirmed, so it reads them
+	// without mu.
+	mu         sync.RWMutex
 	owners     *ownerTable
 	members    map[string]Member
-	former     map[ownership.Cliente]Former // see remember
-	pruned     time.Time                    // when former was last pruned
+	former     *formerOwners
 	directives directives
 	revision   int64
 	confirmed  time.Time // when etcd last confirmed that the view is complete up to revision
@@ -31,19 +34,23 @@ type View struct {
 	needProgress chan struct{} // capacity 1: a renewal has reported a different revision
 }
 
-func newView(c *Client) *View {
-	return &View{
-		client: c, events: newEventQueue(), owners: newOwnerTable(), former: make(map[ownership.Cliente]Former), directives: newDirectives(),
-		changed: make(chan struct{}), needProgress: make(chan struct{}, 1),
+// newView reads all keys into a view that doesn't follow them yet.
+func newView(ctx context.Context, c *Client) (*View, error) {
+	v := &View{client: c, former: newFormerOwners(c.timing.GraceMax), changed: make(chan struct{}), needProgress: make(chan struct{}, 1)}
+	l, err := v.list(ctx)
+	if err != nil {
+		return nil, err
 	}
+	v.install(l)
+	v.events = newEventQueue()
+	return v, nil
 }
 
-// Watch reads all keys and follows them until ctx ends or the client is closed. It waits up to Timing.TTL for the
-// initial read, whose keys are also delivered as events.
+// Watch reads all keys and follows them until ctx ends or the client is closed. It waits up to Timing.TTL for each page
+// of the initial read. Only later changes are delivered as events.
 func (c *Client) Watch(ctx context.Context) (*View, error) {
-	v := newView(c)
-	if err := v.list(ctx); err != nil {
-		v.events.close()
+	v, err := newView(ctx, c)
+	if err != nil {
 		return nil, fmt.Errorf("read ownership from etcd: %w", err)
 	}
 	c.view.Store(v)

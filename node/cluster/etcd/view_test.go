@@ -28,9 +28,6 @@ func TestViewFollows(t *testing.T) {
 		if m, ok := v.Member("n1"); !ok || m != member {
 			t.Errorf("initial member: %+v, %v", m, ok)
 		}
-		if e := next(t, v); e.Kind != MemberSet {
-			t.Errorf("%+v", e)
-		}
 		revision, err := c.CreateOwner(ctx, 5, lease, me)
 		if err != nil {
 			t.Fatal(err)

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"reflect"
-	"strings"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
@@ -32,7 +30,7 @@ func (v *View) follow(ctx context.Context) {
 				return
 			case <-time.After(time.Until(start.Add(v.client.timing.Renew))): // limits the rate if etcd rejects each watch immediately
 			}
-			isRead = v.list(ctx) == nil
+			isRead = v.reload(ctx) == nil
 		}
 		v.client.log.Info("etcd view is in sync again", "revision", v.Revision())
 	}
@@ -53,7 +51,7 @@ func (v *View) watch(ctx context.Context) error {
 	// A new watcher has its own stream, so progress reported for an earlier watch can't be attributed to this one.
 	w := v.client.watcher()
 	defer w.Close()
-	opening := time.AfterFunc(max(v.client.timing.Renew, v.client.timing.TTL-v.Age()), cancel)
+	opening := time.AfterFunc(max(v.client.timing.Renew, v.client.timing.TTL-v.silence()), cancel)
 	stream := w.Watch(ctx, v.client.prefix, clientv3.WithPrefix(), clientv3.WithPrevKV(),
 		clientv3.WithRev(v.Revision()), clientv3.WithProgressNotify())
 	if !opening.Stop() {
@@ -69,8 +67,8 @@ func (v *View) watch(ctx context.Context) error {
 		<-requesterDone
 	}()
 	maxSilence := 2 * v.client.timing.Renew
-	silence := time.NewTimer(maxSilence)
-	defer silence.Stop()
+	quiet := time.NewTimer(maxSilence)
+	defer quiet.Stop()
 	for {
 		select {
 		case r, ok := <-stream:
@@ -80,12 +78,12 @@ func (v *View) watch(ctx context.Context) error {
 			if err := r.Err(); err != nil {
 				return err
 			}
-			silence.Reset(maxSilence)
+			quiet.Reset(maxSilence)
 			v.apply(completeUpTo(r), r.Events)
-		case <-silence.C:
-			switch age := v.Age(); {
+		case <-quiet.C:
+			switch age := v.silence(); {
 			case age < maxSilence: // nothing has changed
-				silence.Reset(tick.Second().Within(maxSilence))
+				quiet.Reset(tick.Second().Within(maxSilence))
 				continue
 			case age < v.client.timing.TTL:
 				return errWatchSilent
@@ -94,6 +92,10 @@ func (v *View) watch(ctx context.Context) error {
 		}
 	}
 }
+
+// silence returns the time since etcd last confirmed the view or sent a page of keys. Unlike Age, it leaves a new watch
+// its full time after a long read.
+func (v *View) silence() time.Duration { return min(v.Age(), time.Since(v.listed)) }
 
 var errWatchSilent = errors.New("watch is silent")
 
@@ -126,78 +128,4 @@ func (v *View) requestProgress(ctx context.Context, w clientv3.Watcher) {
 		_ = w.RequestProgress(requestCtx) // Age and watch notice a missing response
 		cancel()
 	}
-}
-
-// list reads all keys, with a timeout of TTL, and applies the difference to the view.
-func (v *View) list(ctx context.Context) error {
-	ctx, call, done := v.client.beginWithin(ctx, v.client.timing.TTL)
-	defer done()
-	r, err := v.client.kv.Get(ctx, v.client.prefix, clientv3.WithPrefix())
-	if err != nil {
-		return call.failed(err)
-	}
-	owners, members, directives := newOwnerTable(), make(map[string]Member), newDirectives()
-	for _, kv := range r.Kvs {
-		if directives.apply(strings.TrimPrefix(string(kv.Key), v.client.prefix), string(kv.Value)) {
-			continue
-		}
-		switch c, name, ok := v.parseKey(kv.Key); {
-		case !ok:
-		case name != "":
-			if m, ok := v.readMember(name, kv); ok {
-				members[name] = m
-			}
-		default:
-			if o, ok := v.readOwner(kv); ok {
-				owners.set(c, o)
-			}
-		}
-	}
-	v.mu.Lock()
-	events := v.difference(owners, members)
-	v.remember(events)
-	previous := v.revision
-	v.owners, v.members, v.revision, v.confirmed = owners, members, r.Header.Revision, time.Now()
-	if len(events) > 0 || !reflect.DeepEqual(directives, v.directives) {
-		v.broadcast()
-	}
-	v.directives = directives
-	v.events.add(events) // under mu, to keep events in order
-	v.mu.Unlock()
-	if r.Header.Revision < previous {
-		// The response came from the leader, so it isn't stale. Rule 1 keeps such an etcd from being used.
-		v.client.log.Error("etcd revision went backward; it was restored from an old copy", "revision", r.Header.Revision, "seen", previous)
-	}
-	return nil
-}
-
-// difference returns the events that lead from the view to a later listing. A node's key and its ownership keys may
-// have been deleted in different revisions meanwhile, so WithMember is set if they shared a lease that is gone. The
-// caller holds v.mu.
-func (v *View) difference(owners *ownerTable, members map[string]Member) []Event {
-	var events []Event
-	gone := make(map[int64]string) // names of the deleted members, by lease
-	for name, m := range v.members {
-		if current, ok := members[name]; !ok || current.Lease != m.Lease {
-			gone[m.Lease] = name
-			events = append(events, Event{Kind: MemberGone, Member: m})
-		}
-	}
-	for name, m := range members {
-		if v.members[name] != m {
-			events = append(events, Event{Kind: MemberSet, Member: m})
-		}
-	}
-	for c, o := range v.owners.all() {
-		if current, ok := owners.get(c); !ok || current.Revision != o.Revision {
-			name, with := gone[o.Lease]
-			events = append(events, Event{Kind: OwnerGone, Cliente: c, Owner: o, WithMember: with && name == o.Process.Node})
-		}
-	}
-	for c, o := range owners.all() {
-		if previous, _ := v.owners.get(c); previous != o {
-			events = append(events, Event{Kind: OwnerSet, Cliente: c, Owner: o})
-		}
-	}
-	return events
 }
