@@ -47,9 +47,12 @@ func TestRule12FailureIsReportedFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	calls := accountWrites(a, device)
-	putSecret, clear := calls["PutMessageSecret"], calls["ClearBufferedEventPlaintext"]
-	calls["PutMessageSecret"] = func(ctx context.Context) error { // whatsmeow calls the other one next, if no event is stored
-		return errors.Join(putSecret(ctx), clear(ctx))
+	clear := calls["ClearBufferedEventPlaintext"]
+	for _, name := range []string{"PutMessageSecret", "A decryption in one statement"} {
+		put := calls[name]
+		calls[name] = func(ctx context.Context) error { // whatsmeow calls the other one next, if no event is stored
+			return errors.Join(put(ctx), clear(ctx))
+		}
 	}
 	delete(calls, "ClearBufferedEventPlaintext") // runs in the background and is retried
 	for _, target := range []reflect.Value{reflect.ValueOf(stores(device)), reflect.ValueOf(device.LIDs)} {

@@ -4,7 +4,7 @@
 // replaces whatsmeow's stores with those in stores.go, one type for each group of tables.
 //
 // Sending or receiving a message takes as few statements as possible. A send stores its ratchets, its idempotency key
-// and its event together, before its frame is sent (sending.go). A decryption stores its ratchet step together with the
-// plaintext (eventbuffer.go), and Inbox then stores the event. ratchets.go explains how concurrent messages are kept
-// from reusing a key.
+// and its event together, before its frame is sent (sending.go). Inbox stores a received message's ratchet step,
+// plaintext, secret and event together, before it is acknowledged (decryption.go). ratchets.go explains how concurrent
+// messages are kept from reusing a key.
 package device

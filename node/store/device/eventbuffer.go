@@ -3,20 +3,11 @@ package device
 import (
 	"cmp"
 	"context"
-	_ "embed"
-	"slices"
 	"time"
 
 	wastore "go.mau.fi/whatsmeow/store"
 
 	"session-manager/node/store/fence"
-)
-
-var (
-	//go:embed statements/fenced/put_decrypted.sql
-	putDecryptedSQL string
-	//go:embed statements/fenced/put_sender_key.sql
-	putSenderKeySQL string
 )
 
 // eventBuffer implements whatsmeow's EventBuffer: the plaintexts of incoming messages until they are handled (this file), and
@@ -35,30 +26,12 @@ func (b *eventBuffer) GetBufferedEvent(ctx context.Context, hash [32]byte) (*was
 	})
 }
 
-// decryption collects what whatsmeow stores while it decrypts one message. Usually that is a step of one ratchet or of
-// a group's sender key, and the plaintext. They are stored together afterwards, so that no transaction lasts as long as a decryption.
-type decryption struct {
-	ratchets   map[string][]byte // by Signal address
-	senderKey  []any             // group, member and sender key; nil if no sender key has advanced
-	plaintext  []any             // hash, plaintext, times; nil if there is none
-	overflowed bool              // there is more to store, which needs a transaction
-}
-
-// Overflow implements fence.Collector.
-func (d *decryption) Overflow() { d.overflowed = true }
-
-// decryptionOf returns the single-statement decryption that ctx belongs to, or nil.
-func decryptionOf(ctx context.Context, guard *fence.Guard) *decryption {
-	d, _ := guard.Collector(ctx).(*decryption)
-	return d
-}
-
-// DoDecryptionTxn runs a decryption. It stores the ratchet's step and the plaintext atomically.
+// DoDecryptionTxn runs a decryption. The ratchet's step and the plaintext are stored atomically, usually later (decryption.go).
 func (b *eventBuffer) DoDecryptionTxn(ctx context.Context, fn func(context.Context) error) error {
 	return b.stores.sessions.withLock(ctx, func(ctx context.Context) error {
 		return b.guard.RunUninterrupted(ctx, func(ctx context.Context) error {
 			if !b.guard.InTransaction(ctx) {
-				if done, err := b.decryptAndStore(ctx, fn); done {
+				if done, err := b.decryptAndCollect(ctx, fn); done {
 					return err
 				}
 			}
@@ -67,10 +40,10 @@ func (b *eventBuffer) DoDecryptionTxn(ctx context.Context, fn func(context.Conte
 	})
 }
 
-// decryptAndStore runs fn and then stores what it has collected. If fn has more to store, decryptAndStore stores
+// decryptAndCollect runs fn, and stores what it has collected or leaves that pending. If fn has more to store, decryptAndCollect stores
 // nothing and returns done = false.
-func (b *eventBuffer) decryptAndStore(ctx context.Context, fn func(context.Context) error) (done bool, err error) {
-	d := &decryption{ratchets: make(map[string][]byte)}
+func (b *eventBuffer) decryptAndCollect(ctx context.Context, fn func(context.Context) error) (done bool, err error) {
+	d := &decryption{device: b.inner.JID, ratchets: make(map[string][]byte)}
 	defer func() {
 		if !done || err != nil {
 			b.stores.sessions.ratchets.clearCache()
@@ -82,35 +55,11 @@ func (b *eventBuffer) decryptAndStore(ctx context.Context, fn func(context.Conte
 	if d.overflowed || d.plaintext == nil {
 		return false, nil
 	}
-	if !b.guard.DB.HasWritableCTEs() {
-		return true, b.guard.Fail(ctx, b.guard.RunInGroup(ctx, func(ctx context.Context) error { return b.putDecrypted(ctx, d) }))
+	if !fence.HasFailureHandler(ctx) || d.isFromAccount(b.stores.device.Load()) {
+		return true, d.put(ctx, b.guard)
 	}
-	addresses, list := sortedRatchets(d.ratchets)
-	senderKey := d.senderKey
-	if senderKey == nil {
-		senderKey = []any{nil, nil, nil}
-	}
-	n, err := b.guard.Exec(ctx, putDecryptedSQL, slices.Concat([]any{b.inner.JID, addresses, list}, senderKey, d.plaintext)...)
-	if err == nil && n == 0 {
-		err = b.guard.MarkFenced()
-	}
-	return true, err
-}
-
-// putDecrypted is the equivalent of put_decrypted.sql for SQLite, which needs a statement for each table.
-func (b *eventBuffer) putDecrypted(ctx context.Context, d *decryption) error {
-	n, err := b.guard.ExecRaw(ctx, putBufferedSQL, append([]any{b.inner.JID}, d.plaintext...)...)
-	if err == nil && n == 0 {
-		err = b.guard.CheckFence(ctx)
-	}
-	if err == nil && len(d.ratchets) > 0 {
-		addresses, list := sortedRatchets(d.ratchets)
-		_, err = b.guard.ExecRaw(ctx, putRatchetsSQL, b.inner.JID, addresses, list)
-	}
-	if err == nil && d.senderKey != nil {
-		_, err = b.guard.ExecRaw(ctx, putSenderKeySQL, append([]any{b.inner.JID}, d.senderKey...)...)
-	}
-	return err
+	b.stores.sessions.ratchets.pending.Store(d)
+	return true, nil
 }
 
 // decryptInTxn runs fn in a transaction, and retries it after a conflict.
@@ -144,10 +93,17 @@ func (b *eventBuffer) PutBufferedEvent(ctx context.Context, hash [32]byte, plain
 	return b.guard.Transact(ctx, func(ctx context.Context) error { return b.inner.PutBufferedEvent(ctx, hash, plaintext, serverTime) })
 }
 
-// ClearBufferedEventPlaintext schedules the deletion of a handled message's plaintext. The record that the message was
-// handled stays. whatsmeow calls it before it acknowledges the message. It fails if the connection has ended (overlap.go).
+// ClearBufferedEventPlaintext stores what wasn't stored with an event, and schedules the deletion of the handled message's plaintext. The
+// record that the message was handled stays. whatsmeow calls it before it acknowledges the message. It fails if the connection has ended
+// (overlap.go).
 func (b *eventBuffer) ClearBufferedEventPlaintext(ctx context.Context, hash [32]byte) error {
-	if err := cmp.Or(b.guard.Check(), ctx.Err(), b.container.inbox.flushSecrets(ctx)); err != nil {
+	if err := cmp.Or(b.guard.Check(), ctx.Err()); err != nil {
+		return err
+	}
+	if err := b.stores.sessions.ratchets.flush(ctx); err != nil {
+		return err
+	}
+	if err := b.container.inbox.flushSecrets(ctx); err != nil {
 		return err
 	}
 	b.container.store.handled.add(b.guard, handledMessage{b.inner.JID, hash[:]})

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	_ "embed"
+	"errors"
+	"slices"
 
 	"go.mau.fi/whatsmeow/types"
 
@@ -18,10 +20,14 @@ import (
 // an event stored earlier under the phone number is still found. An undecryptable or provisional message has a separate
 // identity, and the readable message replaces it: see put_event.sql.
 
-//go:embed statements/fenced/put_event.sql
-var putEventSQL string
+var (
+	//go:embed statements/fenced/put_event.sql
+	putEventSQL string
+	//go:embed statements/fenced/put_received.sql
+	putReceivedSQL string
+)
 
-// Inbox stores the events that an account receives, together with their message secrets.
+// Inbox stores the events that an account receives, together with their message secrets and the pending decryption.
 type Inbox struct {
 	guard     *fence.Guard
 	container *Container
@@ -31,6 +37,35 @@ type Inbox struct {
 // PutIncoming stores an incoming event. Storing it again has no effect. It returns ErrValueRejected if the database
 // rejects the event.
 func (ib *Inbox) PutIncoming(ctx context.Context, in account.Incoming) error {
+	secret := ib.secrets.take(in.MessageID)
+	if secret != nil && isAnsweredLate(in) {
+		secret.ttl = PollSecretTTL
+	}
+	alone := secret == nil
+	err := ib.withPending(ctx, func(ctx context.Context, d *decryption) error {
+		alone = alone && d == nil
+		return ib.put(ctx, in, d, secret)
+	})
+	if err != nil && secret != nil {
+		ib.secrets.add(secret)
+	}
+	if errors.Is(err, account.ErrValueRejected) && !alone { // the event itself may be fine; the rest is stored before the acknowledgement
+		return ib.put(ctx, in, nil, nil)
+	}
+	return err
+}
+
+// withPending calls put with the decryption that it should store, which may be nil.
+func (ib *Inbox) withPending(ctx context.Context, put func(context.Context, *decryption) error) error {
+	s, err := ib.container.currentStores()
+	if err != nil {
+		return put(ctx, nil) // an account without a device has decrypted nothing
+	}
+	return s.sessions.ratchets.handOver(ctx, put)
+}
+
+// put stores an event, a decryption and a secret in one commit. d and secret may be nil.
+func (ib *Inbox) put(ctx context.Context, in account.Incoming, d *decryption, secret *messageSecret) error {
 	e := account.Event{Name: cmp.Or(in.Event, account.EventMessage), At: in.Timestamp, Payload: in.JSON}
 	if e.Payload == nil {
 		e.Payload = []byte("{}")
@@ -43,21 +78,27 @@ func (ib *Inbox) PutIncoming(ctx context.Context, in account.Incoming) error {
 		}
 		lid = known
 	}
-	secrets := ib.secrets.take(in.MessageID)
-	err := ib.container.parts.Log.AppendOnce(ctx, e, func(ctx context.Context, e account.Event) (int64, error) {
-		if err := ib.putSecrets(ctx, secrets); err != nil {
-			return 0, err
-		}
+	return ib.container.parts.Log.AppendOnce(ctx, e, func(ctx context.Context, e account.Event) (int64, error) {
 		if err := ib.extendSecret(ctx, in); err != nil {
 			return 0, err
 		}
-		return ib.guard.ExecRaw(ctx, putEventSQL, lid, pn, other, database.SafeKey(in.MessageID), e.Sequence, e.ID, e.Name, database.Micros(e.At),
-			string(e.Payload), in.Payload, e.Node, e.Name == account.EventUndecryptable || in.Provisional)
+		args := []any{lid, pn, other, database.SafeKey(in.MessageID), e.Sequence, e.ID, e.Name, database.Micros(e.At),
+			string(e.Payload), in.Payload, e.Node, e.Name == account.EventUndecryptable || in.Provisional}
+		if ib.guard.DB.HasWritableCTEs() {
+			return ib.guard.ExecRaw(ctx, putReceivedSQL, slices.Concat(args, d.args(), secret.args())...)
+		}
+		if d != nil {
+			if err := d.putInJob(ctx, ib.guard); err != nil {
+				return 0, err
+			}
+		}
+		if secret != nil {
+			if err := ib.putSecrets(ctx, secret); err != nil {
+				return 0, err
+			}
+		}
+		return ib.guard.ExecRaw(ctx, putEventSQL, args...)
 	})
-	if err != nil {
-		ib.secrets.add(secrets...)
-	}
-	return err
 }
 
 // knownLID returns the LID that the account knows for a phone number, or nil.

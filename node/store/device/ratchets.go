@@ -4,9 +4,12 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/golang-lru/v2/simplelru"
+
+	"session-manager/node/store/fence"
 )
 
 // ratchets is a lock that gives one caller at a time the ratchets of an account, from loading them until they are
@@ -21,9 +24,14 @@ import (
 //
 // The most recently used ratchets are cached. That is safe, because only the owner advances them, and every step is
 // stored before its frame is sent. A stale owner still fails at the fence.
+//
+// A decryption may release the lock before it is stored. The next holder then stores it first: see decryption.go.
 type ratchets struct {
+	guard *fence.Guard
 	sem   chan struct{}                  // the lock (capacity 1)
 	cache *simplelru.LRU[string, []byte] // stored ratchets by Signal address, nil for none; guarded by the lock
+
+	pending atomic.Pointer[decryption] // a decryption that may not be stored yet, or nil; only the lock's holder changes it
 
 	loanTimeout time.Duration // how long a loan lasts
 
@@ -49,22 +57,26 @@ const ratchetCacheSize = 16
 // canceled. This way WhatsApp redelivers the receipt.
 var ErrRatchetMoved = fmt.Errorf("the ratchet has moved on: %w", context.Canceled)
 
-func newRatchets(loanTimeout time.Duration) *ratchets {
+func newRatchets(guard *fence.Guard, loanTimeout time.Duration) *ratchets {
 	cache, err := simplelru.NewLRU[string, []byte](ratchetCacheSize, nil)
 	if err != nil {
 		panic(err) // the size is a constant above 0
 	}
-	return &ratchets{sem: make(chan struct{}, 1), cache: cache, loanTimeout: loanTimeout}
+	return &ratchets{guard: guard, sem: make(chan struct{}, 1), cache: cache, loanTimeout: loanTimeout}
 }
 
-// lock acquires the lock, unless ctx ends first.
+// lock acquires the lock and stores the pending decryption. If that fails or ctx ends first, the caller doesn't hold the lock.
 func (r *ratchets) lock(ctx context.Context) error {
 	select {
 	case r.sem <- struct{}{}:
-		return nil
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
+	err := r.putPending(ctx)
+	if err != nil {
+		r.unlock()
+	}
+	return err
 }
 
 func (r *ratchets) unlock() { <-r.sem }

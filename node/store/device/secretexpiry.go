@@ -55,10 +55,13 @@ func AddSecretExpiry(ctx context.Context, db *database.Client) error {
 	})
 }
 
-// extendSecret gives the secret of a received poll or event its longer lifetime, and does nothing for other messages. whatsmeow stores
-// a secret without saying what kind of message it belongs to.
+// isAnsweredLate reports whether a message is a poll or an event, whose secret needs PollSecretTTL. whatsmeow stores a secret without
+// saying what kind of message it belongs to.
+func isAnsweredLate(in account.Incoming) bool { return in.Kind == "poll" || in.Kind == "event" }
+
+// extendSecret gives the stored secret of a received poll or event its longer lifetime, and does nothing for other messages.
 func (ib *Inbox) extendSecret(ctx context.Context, in account.Incoming) error {
-	if in.Kind != "poll" && in.Kind != "event" {
+	if !isAnsweredLate(in) {
 		return nil
 	}
 	s, err := ib.container.currentStores()

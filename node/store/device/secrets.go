@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"slices"
 	"sync"
+	"time"
 
 	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types"
@@ -14,9 +15,9 @@ import (
 	"session-manager/node/store/fence"
 )
 
-// Each message has a secret, which decrypts later votes, reactions and edits. On SQLite, the secret of a received message is stored with
-// its event, so both wait for one commit. If there is no event, it is stored before whatsmeow acknowledges the message. A crash before that
-// loses nothing: WhatsApp redelivers the message, and the buffer of decrypted messages has the secret.
+// Each message has a secret, which decrypts later votes, reactions and edits. The secret of a received message is stored with its event,
+// so both wait for one commit. If there is no event, it is stored before whatsmeow acknowledges the message. A crash before that loses
+// nothing, because WhatsApp redelivers the message.
 
 //go:embed statements/fenced/put_message_secret.sql
 var putMessageSecretSQL string
@@ -63,32 +64,50 @@ func (s *secretStore) PutMessageSecrets(ctx context.Context, inserts []wastore.M
 // pendingSecrets holds the secrets of received messages that aren't stored yet.
 type pendingSecrets struct {
 	mu   sync.Mutex
-	list []messageSecret
+	list []*messageSecret
 }
 
 type messageSecret struct {
-	message types.MessageID
-	args    []any // of put_message_secret.sql
+	device, chat, sender string
+	message              types.MessageID
+	key                  []byte
+	ttl                  time.Duration
 }
 
-func (s *pendingSecrets) add(more ...messageSecret) {
+// args returns the arguments of put_message_secret.sql. They are all NULL if m is nil.
+func (m *messageSecret) args() []any {
+	if m == nil {
+		return make([]any, 6)
+	}
+	return []any{m.device, m.chat, m.sender, m.message, m.key, m.ttl.Microseconds()}
+}
+
+func (s *pendingSecrets) add(more ...*messageSecret) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.list = append(s.list, more...)
 }
 
-// take removes and returns the secrets of a message, or those of all messages if id is "".
-func (s *pendingSecrets) take(id types.MessageID) (taken []messageSecret) {
+// take removes and returns the secret of a message, or nil if there is none.
+func (s *pendingSecrets) take(id types.MessageID) *messageSecret {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.list = slices.DeleteFunc(s.list, func(m messageSecret) bool {
-		if id != "" && m.message != id {
-			return false
-		}
-		taken = append(taken, m)
-		return true
-	})
-	return taken
+	i := slices.IndexFunc(s.list, func(m *messageSecret) bool { return m.message == id })
+	if i < 0 {
+		return nil
+	}
+	m := s.list[i]
+	s.list = slices.Delete(s.list, i, i+1)
+	return m
+}
+
+// takeAll removes and returns all secrets.
+func (s *pendingSecrets) takeAll() []*messageSecret {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	all := s.list
+	s.list = nil
+	return all
 }
 
 // PutMessageSecret stores the secret of a message. It never replaces an existing one.
@@ -97,20 +116,19 @@ func (s *secretStore) PutMessageSecret(ctx context.Context, chat, sender types.J
 	if sendingOf(ctx) != nil { // a poll: package session derives the secrets of other sent messages
 		ttl = PollSecretTTL
 	}
-	m := messageSecret{id, []any{s.inner.JID, chat.ToNonAD().String(), sender.ToNonAD().String(), id, secret, ttl.Microseconds()}}
+	m := &messageSecret{s.inner.JID, chat.ToNonAD().String(), sender.ToNonAD().String(), id, secret, ttl}
 	// whatsmeow acknowledges messages from channels and bots without calling the store first.
-	if s.guard.DB.HasWritableCTEs() || sendingOf(ctx) != nil || !fence.HasFailureHandler(ctx) ||
-		chat.Server == types.NewsletterServer || sender.IsBot() {
-		return s.container.inbox.putSecrets(ctx, []messageSecret{m})
+	if sendingOf(ctx) != nil || !fence.HasFailureHandler(ctx) || chat.Server == types.NewsletterServer || sender.IsBot() {
+		return s.container.inbox.putSecrets(ctx, m)
 	}
 	s.container.inbox.secrets.add(m)
 	return s.guard.Check()
 }
 
 // putSecrets stores secrets. It skips those that the database rejects.
-func (ib *Inbox) putSecrets(ctx context.Context, list []messageSecret) error {
+func (ib *Inbox) putSecrets(ctx context.Context, list ...*messageSecret) error {
 	for _, m := range list {
-		if _, err := ib.guard.ExecChecked(ctx, putMessageSecretSQL, m.args...); database.IgnoreRejected(err) != nil {
+		if _, err := ib.guard.ExecChecked(ctx, putMessageSecretSQL, m.args()...); database.IgnoreRejected(err) != nil {
 			return err
 		}
 	}
@@ -119,8 +137,8 @@ func (ib *Inbox) putSecrets(ctx context.Context, list []messageSecret) error {
 
 // flushSecrets stores the secrets that weren't stored with an event.
 func (ib *Inbox) flushSecrets(ctx context.Context) error {
-	list := ib.secrets.take("")
-	err := ib.putSecrets(ctx, list)
+	list := ib.secrets.takeAll()
+	err := ib.putSecrets(ctx, list...)
 	if err != nil {
 		ib.secrets.add(list...)
 	}

@@ -13,8 +13,12 @@ import (
 	"session-manager/node/store/internal/signalrecord"
 )
 
-//go:embed statements/fenced/put_ratchets.sql
-var putRatchetsSQL string
+var (
+	//go:embed statements/fenced/put_ratchets.sql
+	putRatchetsSQL string
+	//go:embed statements/fenced/put_sender_key.sql
+	putSenderKeySQL string
+)
 
 // sessionStore implements whatsmeow's SessionStore and SenderKeyStore.
 type sessionStore struct {
@@ -194,11 +198,22 @@ func (s *sessionStore) MigratePNToLID(ctx context.Context, pn, lid types.JID) er
 	return err
 }
 
+// HasSession reports whether there is a ratchet for an address. A decryption loads that ratchet next, so it gets the answer from the cache.
 func (s *sessionStore) HasSession(ctx context.Context, address string) (bool, error) {
+	if s.holdsLock(ctx) {
+		found, err := s.load(ctx, []string{address})
+		return found[address] != nil, err
+	}
+	if err := s.ratchets.flush(ctx); err != nil {
+		return false, err
+	}
 	return fence.Read(ctx, s.guard, func(ctx context.Context) (bool, error) { return s.inner.HasSession(ctx, address) })
 }
 
 func (s *sessionStore) GetSenderKey(ctx context.Context, group, user string) ([]byte, error) {
+	if err := s.ratchets.flush(ctx); err != nil {
+		return nil, err
+	}
 	return fence.Read(ctx, s.guard, func(ctx context.Context) ([]byte, error) { return s.inner.GetSenderKey(ctx, group, user) })
 }
 
@@ -207,6 +222,9 @@ func (s *sessionStore) PutSenderKey(ctx context.Context, group, user string, ses
 	if d := decryptionOf(ctx, s.guard); d != nil && d.senderKey == nil {
 		d.senderKey = []any{group, user, session}
 		return s.guard.Check()
+	}
+	if err := s.ratchets.flush(ctx); err != nil {
+		return err
 	}
 	_, err := s.guard.ExecChecked(ctx, putSenderKeySQL, s.inner.JID, group, user, session)
 	return err

@@ -3,6 +3,7 @@ package device
 import (
 	"errors"
 	"math/rand/v2"
+	"sync/atomic"
 	"time"
 
 	wastore "go.mau.fi/whatsmeow/store"
@@ -22,11 +23,12 @@ type scope struct {
 }
 
 // stores implements whatsmeow's stores for one device, with every write fenced. Writes on the path of a message (sending.go,
-// eventbuffer.go) take one statement each. The rest run whatsmeow's own statements in a transaction that checks the fence
+// incoming.go) take one statement each. The rest run whatsmeow's own statements in a transaction that checks the fence
 // first. No store embeds whatsmeow's, so a method that a new version adds doesn't compile until it is written here.
 type stores struct {
 	scope
-	jid types.JID
+	jid    types.JID
+	device atomic.Pointer[wastore.Device] // the latest copy that these stores were assigned to
 
 	identities identityStore
 	sessions   sessionStore
@@ -43,7 +45,7 @@ func newStores(c *Container, jid types.JID) *stores {
 	s := &stores{jid: jid}
 	s.scope = scope{guard: c.guard, inner: sqlstore.NewSQLStore(c.inner, jid), stores: s, container: c}
 	s.identities = identityStore{scope: &s.scope}
-	s.sessions = sessionStore{scope: &s.scope, ratchets: newRatchets(c.store.LoanTimeout)}
+	s.sessions = sessionStore{scope: &s.scope, ratchets: newRatchets(c.guard, c.store.LoanTimeout)}
 	s.preKeys = preKeyStore{scope: &s.scope}
 	s.appState = appStateStore{scope: &s.scope}
 	s.contacts = contactStore{scope: &s.scope}
@@ -56,6 +58,7 @@ func newStores(c *Container, jid types.JID) *stores {
 
 // assignTo replaces all stores of device.
 func (s *stores) assignTo(device *wastore.Device) {
+	s.device.Store(device)
 	device.Identities = &s.identities
 	device.Sessions, device.SenderKeys = &s.sessions, &s.sessions
 	device.PreKeys = &s.preKeys

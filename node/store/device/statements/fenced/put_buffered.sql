@@ -1,5 +1,5 @@
--- Stores the announcement $6 of a history chunk for device $4 under key $5. $7 and $8 are the current time in seconds
--- and milliseconds.
+-- Stores $6, a plaintext or the announcement of a history chunk, for device $4 under key $5. $7 is its time in seconds,
+-- and $8 the current time in milliseconds.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )

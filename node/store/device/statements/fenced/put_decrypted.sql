@@ -1,4 +1,5 @@
--- Stores the result of decrypting one message, and returns one row. $4: device; $5, $6: addresses and their ratchets;
+-- Stores the result of decrypting one message. A repeat has no effect.
+-- $4: device; $5, $6: addresses and their ratchets;
 -- $7, $8, $9: group, member and sender key, or NULL; $10: hash of the ciphertext; $11: plaintext; $12: send time in
 -- seconds; $13: current time in milliseconds.
 --
@@ -17,3 +18,4 @@ WITH f AS MATERIALIZED (
 )
 INSERT INTO whatsmeow_event_buffer (our_jid, ciphertext_hash, plaintext, server_timestamp, insert_timestamp)
 SELECT $4::text, $10::bytea, $11::bytea, $12::bigint, $13::bigint FROM f WHERE true
+ON CONFLICT (our_jid, ciphertext_hash) DO NOTHING

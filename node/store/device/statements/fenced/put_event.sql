@@ -1,7 +1,7 @@
 -- Stores an incoming event, unless it is already stored. $4, $5, $6: the sender's LID, phone number and other address,
 -- each NULL if unknown; $7: the sender's message ID; $8: sequence number; $9: event ID; $10: event name; $11: time of
 -- the event; $12: JSON payload; $13: protobuf message; $14: this node; $15: the message is undecryptable or
--- provisional.
+-- provisional. put_received.sql contains a copy of this statement.
 --
 -- The identity consists of the sender and the message ID. It omits the chat, which has two addresses. It uses the LID
 -- if that is known; "former" finds an event that was stored under the phone number before that.

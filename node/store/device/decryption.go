@@ -1,0 +1,150 @@
+package device
+
+import (
+	"context"
+	_ "embed"
+	"errors"
+	"slices"
+	"strings"
+
+	wastore "go.mau.fi/whatsmeow/store"
+
+	"session-manager/node/account"
+	"session-manager/node/store/fence"
+)
+
+// A decryption isn't stored immediately. It stays pending, so that it can share the commit of its message's event. An account has at most
+// one pending decryption, which the first of these stores:
+//
+//   - the next incoming event (handOver). That is usually the message's own, but nothing depends on it, because the plaintext is stored too;
+//   - the next holder of the ratchet lock, and anyone who uses a sender key (lock, flush). So no send, and no lookup of a redelivered
+//     message, sees a step that isn't stored;
+//   - ClearBufferedEventPlaintext, which whatsmeow calls before it acknowledges a message, with or without an event.
+//
+// A crash before that is harmless: the message wasn't acknowledged, and the next owner decrypts it again from the stored ratchet. After a
+// failed write the decryption stays pending, and storing it twice has no effect.
+//
+// whatsmeow skips ClearBufferedEventPlaintext for a plaintext that it can't parse. If that step is lost, the ratchet treats the message as
+// one that never arrived.
+//
+// Three kinds of decryption are stored immediately: one that writes more than a step, such as the first message from a device; one without
+// a failure handler, because only that can stop the acknowledgement (rule 12); and one of a message from the account's own devices, because
+// whatsmeow confirms their protocol messages before any handler runs.
+
+//go:embed statements/fenced/put_decrypted.sql
+var putDecryptedSQL string
+
+// decryption collects what whatsmeow stores while it decrypts one message. Usually that is a step of one ratchet or of
+// a group's sender key, and the plaintext. They are stored together afterwards, so that no transaction lasts as long as a decryption.
+type decryption struct {
+	device     string            // JID of the device that received the message
+	ratchets   map[string][]byte // by Signal address
+	senderKey  []any             // group, member and sender key; nil if no sender key has advanced
+	plaintext  []any             // hash, plaintext, times; nil if there is none
+	overflowed bool              // there is more to store, which needs a transaction
+}
+
+// Overflow implements fence.Collector.
+func (d *decryption) Overflow() { d.overflowed = true }
+
+// decryptionOf returns the single-statement decryption that ctx belongs to, or nil.
+func decryptionOf(ctx context.Context, guard *fence.Guard) *decryption {
+	d, _ := guard.Collector(ctx).(*decryption)
+	return d
+}
+
+// isFromAccount reports whether the message is a direct one from another device of the receiving account.
+func (d *decryption) isFromAccount(receiver *wastore.Device) bool {
+	for address := range d.ratchets {
+		user, _, _ := strings.Cut(address, ":")
+		if user == receiver.GetJID().SignalAddressUser() || user == receiver.GetLID().SignalAddressUser() {
+			return true
+		}
+	}
+	return false
+}
+
+// args returns the arguments of put_decrypted.sql. They are all NULL if d is nil.
+func (d *decryption) args() []any {
+	if d == nil {
+		return make([]any, 10)
+	}
+	addresses, list := sortedRatchets(d.ratchets)
+	senderKey := d.senderKey
+	if senderKey == nil {
+		senderKey = make([]any, 3)
+	}
+	return slices.Concat([]any{d.device, addresses, list}, senderKey, d.plaintext)
+}
+
+// put stores the decryption in a commit without an event.
+func (d *decryption) put(ctx context.Context, guard *fence.Guard) error {
+	if !guard.DB.HasWritableCTEs() {
+		return guard.Fail(ctx, guard.RunInGroup(ctx, func(ctx context.Context) error { return d.putInJob(ctx, guard) }))
+	}
+	_, err := guard.ExecChecked(ctx, putDecryptedSQL, d.args()...)
+	return err
+}
+
+// putInJob is the equivalent of put_decrypted.sql for SQLite, which needs a statement for each table. It returns errors untranslated.
+func (d *decryption) putInJob(ctx context.Context, guard *fence.Guard) error {
+	n, err := guard.ExecRaw(ctx, putBufferedSQL, append([]any{d.device}, d.plaintext...)...)
+	if err == nil && n == 0 {
+		err = guard.CheckFence(ctx)
+	}
+	if err == nil && len(d.ratchets) > 0 {
+		addresses, list := sortedRatchets(d.ratchets)
+		_, err = guard.ExecRaw(ctx, putRatchetsSQL, d.device, addresses, list)
+	}
+	if err == nil && d.senderKey != nil {
+		_, err = guard.ExecRaw(ctx, putSenderKeySQL, append([]any{d.device}, d.senderKey...)...)
+	}
+	return err
+}
+
+// putPending stores the pending decryption, if there is one. The caller holds the lock.
+func (r *ratchets) putPending(ctx context.Context) error {
+	d := r.pending.Load()
+	if d == nil {
+		return nil
+	}
+	err := r.guard.RunUninterrupted(ctx, func(ctx context.Context) error { return d.put(ctx, r.guard) })
+	if errors.Is(err, account.ErrValueRejected) { // keeping it would block the account's ratchets for good
+		r.clearCache()
+	} else if err != nil {
+		return err
+	}
+	r.pending.Store(nil)
+	return nil
+}
+
+// flush returns when no decryption is pending. The lock's holder may call it too, because nothing is pending for it.
+func (r *ratchets) flush(ctx context.Context) error {
+	if r.pending.Load() == nil {
+		return nil
+	}
+	err := r.lock(ctx)
+	if err == nil {
+		r.unlock()
+	}
+	return err
+}
+
+// handOver calls put with the pending decryption, which counts as stored if put succeeds. It doesn't wait for the lock: put gets nil if
+// nothing is pending, or if the lock has a holder, who stores the decryption instead.
+func (r *ratchets) handOver(ctx context.Context, put func(context.Context, *decryption) error) error {
+	if r.pending.Load() == nil {
+		return put(ctx, nil)
+	}
+	select {
+	case r.sem <- struct{}{}:
+		defer r.unlock()
+	default:
+		return put(ctx, nil)
+	}
+	err := r.guard.RunUninterrupted(ctx, func(ctx context.Context) error { return put(ctx, r.pending.Load()) })
+	if err == nil {
+		r.pending.Store(nil)
+	}
+	return err
+}
