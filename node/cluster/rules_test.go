@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/node/cluster/reconcile"
 	"session-manager/node/lib/bubble"
 	"session-manager/node/ownership"
 )
@@ -25,10 +26,7 @@ func TestRule10Sweep(t *testing.T) {
 		defer s.start()()
 		time.Sleep(6 * time.Second) // the others run by then
 		before := s.runs()
-		const paired = simAccounts + 1
-		s.store.mu.Lock()
-		s.store.paired = append(s.store.paired, paired)
-		s.store.mu.Unlock()
+		paired := s.store.importAccount()
 		time.Sleep(ownership.DefaultTiming().Sweep)
 		after := s.runs()
 		if after[paired] == nil {
@@ -42,5 +40,36 @@ func TestRule10Sweep(t *testing.T) {
 	})
 	if t.Failed() {
 		t.Logf("trace:\n%s", &s.trace)
+	}
+}
+
+// A node that misses events of its view or changes of the store strands accounts, which shows that the simulation depends on both. The
+// next full pass starts those accounts.
+func TestRule10FullPassRepairsLosses(t *testing.T) {
+	for _, mutant := range []string{"events lost", "changes lost"} {
+		t.Run(mutant, func(t *testing.T) {
+			for seed := range uint64(100) {
+				s, exposed := newSimulation(seed, mutant), false
+				bubble.Test(t, func(t *testing.T) {
+					defer s.start()()
+					s.injectFaultsAndHeal()
+					if exposed = len(s.stranded()) > 0; !exposed {
+						return
+					}
+					for end := time.Now().Add(reconcile.FullPassInterval * 5 / 4); len(s.stranded()) > 0; time.Sleep(time.Second) {
+						if time.Now().After(end) {
+							t.Fatalf("seed %d: accounts %v don't run after a full pass", seed, s.stranded())
+						}
+					}
+				})
+				for _, violation := range append(s.overlaps, s.store.stale...) {
+					t.Errorf("seed %d: %s", seed, violation)
+				}
+				if exposed {
+					return
+				}
+			}
+			t.Error("no account was stranded in 100 runs")
+		})
 	}
 }

@@ -184,6 +184,7 @@ type simView struct {
 	confirmed time.Time
 	changed   *notify.Change
 	events    chan etcd.Event
+	lossy     bool // a mutant drops the events of ownership keys
 }
 
 // follow brings the view up to date until ctx ends.
@@ -231,8 +232,14 @@ func (v *simView) update(ctx context.Context, owners map[ownership.Cliente]etcd.
 		}
 		events = append(events, etcd.Event{Kind: etcd.OwnerGone, Cliente: c, Owner: o, WithMember: with})
 	}
-	for c := range owners {
+	for _, c := range slices.Sorted(maps.Keys(owners)) {
 		delete(v.former, c)
+		if owners[c] != v.owners[c] {
+			events = append(events, etcd.Event{Kind: etcd.OwnerSet, Cliente: c, Owner: owners[c]})
+		}
+	}
+	if v.lossy {
+		events = slices.DeleteFunc(events, func(e etcd.Event) bool { return e.Cliente != 0 })
 	}
 	v.owners, v.members, v.confirmed = owners, members, time.Now()
 	v.mu.Unlock()

@@ -76,7 +76,7 @@ func (l *simLocal) all() (map[ownership.Cliente]etcd.Owner, map[string]etcd.Memb
 		members[m.Name] = m
 	}
 	owners := make(map[ownership.Cliente]etcd.Owner)
-	for c := ownership.Cliente(1); c <= max(simAccounts, simUnpaired); c++ {
+	for c := ownership.Cliente(1); c <= simAccounts+simImports; c++ {
 		if o, ok := v.Owner(c); ok {
 			owners[c] = o
 		}

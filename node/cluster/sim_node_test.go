@@ -133,6 +133,7 @@ func (n *simNode) boot(incarnation int) {
 	log := slog.New(simLog{n, n.process.Incarnation})
 	client, db := simClient{n.sim.etcd, n}, simDB{n.sim.store, n}
 	view := &simView{changed: &notify.Change{}, events: make(chan etcd.Event), former: make(map[ownership.Cliente]etcd.Former)}
+	view.lossy = n.sim.mutant == "events lost"
 	changed := &notify.Change{}
 	wasMine := func(incarnation string) bool {
 		n.mu.Lock()

@@ -23,7 +23,7 @@ type simStore struct {
 	latest     map[ownership.Cliente]ownership.Token // highest token that each fence has ever had
 	stale      []string                              // raises to a token below latest
 	heartbeats map[string]*simHeartbeat
-	paired     []ownership.Cliente // accounts paired during the run
+	imported   []ownership.Cliente // accounts that were added during the run, in ascending order
 }
 
 type simFence struct {
@@ -242,20 +242,4 @@ func (d simDB) RunningOnHeartbeats(ctx context.Context, fresh time.Duration) (ma
 		}
 		return nil
 	})
-}
-
-func (d simDB) NeedingOwner(ctx context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error) {
-	all := len(of) == 0
-	for c := range simAccounts {
-		if all {
-			of = append(of, c+1)
-		}
-	}
-	err := d.call(ctx, "Wanted", func() error {
-		if all {
-			of = append(of, d.paired...)
-		}
-		return nil
-	})
-	return of, err
 }

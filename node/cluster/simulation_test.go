@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -27,6 +28,7 @@ import (
 const (
 	simNodes    = 3
 	simAccounts = ownership.Cliente(6)
+	simImports  = 2 // accounts that are added during the faults
 	simLength   = 90 * time.Second
 )
 
@@ -109,21 +111,46 @@ func simulate(t *testing.T, seed uint64, mutant string, useLocal bool) *simulati
 	}
 	bubble.Test(t, func(t *testing.T) {
 		defer s.start()()
-		time.Sleep(5 * time.Second)
-		start := time.Now()
-		for incarnation := 1; time.Since(start) < simLength; incarnation++ {
-			s.injectFault(incarnation)
-		}
-		s.heal()
-		time.Sleep(time.Minute)
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		delete(s.running, simUnpaired) // it is released and restored all the time
-		if left := int(simAccounts) - 1 - len(s.running); left > 0 && mutant == "" {
-			t.Errorf("seed %d: %d accounts don't run after all faults were healed", seed, left)
+		s.injectFaultsAndHeal()
+		if stranded := s.stranded(); len(stranded) > 0 && mutant == "" {
+			t.Errorf("seed %d: accounts %v don't run after all faults were healed; trace:\n%s", seed, stranded, &s.trace)
 		}
 	})
 	return s
+}
+
+// injectFaultsAndHeal injects random faults and imports accounts meanwhile. It then gives the cluster a minute to recover, which is too
+// short for a regular full pass to hide a mistake of the sweeps.
+func (s *simulation) injectFaultsAndHeal() {
+	time.Sleep(5 * time.Second)
+	var imports sync.WaitGroup
+	for i := range simImports {
+		imports.Go(func() {
+			time.Sleep(time.Duration(s.chance.of(int(simLength), "import", strconv.Itoa(i))))
+			s.trace.add("cliente %s is imported", s.store.importAccount())
+		})
+	}
+	start := time.Now()
+	for incarnation := 1; time.Since(start) < simLength; incarnation++ {
+		s.injectFault(incarnation)
+	}
+	imports.Wait()
+	s.heal()
+	time.Sleep(time.Minute)
+}
+
+// stranded returns the accounts that should run and don't.
+func (s *simulation) stranded() (accounts []ownership.Cliente) {
+	s.store.mu.Lock()
+	last := s.store.lastAccount()
+	s.store.mu.Unlock()
+	running := s.runs()
+	for c := ownership.Cliente(1); c <= last; c++ {
+		if running[c] == nil && c != simUnpaired { // that one is released and restored all the time
+			accounts = append(accounts, c)
+		}
+	}
+	return accounts
 }
 
 // jitter sleeps for up to a millisecond, so that the next step doesn't coincide with a node's timer. The order of
@@ -267,7 +294,7 @@ func TestSimulationFindsMutants(t *testing.T) {
 		"no heartbeat":                    {5, false},
 		"revocations ignored":             {17, true},
 		"lease trusted too long":          {0, true},
-		"fence deleted with the rows":     {11, false},
+		"fence deleted with the rows":     {15, false},
 		"key deleted before session ends": {0, false},
 	} {
 		t.Run(mutant, func(t *testing.T) {

@@ -145,7 +145,7 @@ func (g *gateway) Put(_ context.Context, _ types.JID, read func(put func(importe
 // runsHere reports whether a node would start the account.
 func runsHere(t *testing.T, s *store.Store) bool {
 	t.Helper()
-	wanted, err := s.Accounts.NeedingOwner(t.Context())
+	wanted, _, err := s.Accounts.ScanNeedingOwner(t.Context(), 0, 1000)
 	if err != nil {
 		t.Fatal(err)
 	}

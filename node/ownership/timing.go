@@ -21,7 +21,7 @@ type Timing struct {
 	TakeoverCheck time.Duration // interval between checks whether the former owner has stopped
 	Grace         time.Duration // no takeover for this long from a live node that lost its lease (rule 7)
 	GraceMax      time.Duration // limit of that period while the node's heartbeat is fresh
-	Sweep         time.Duration // interval between comparisons of wanted and owned accounts
+	Sweep         time.Duration // interval between searches for accounts that need an owner
 	RingSettle    time.Duration // how long the ring must be stable before accounts are rebalanced
 	SweepDebounce time.Duration // delay of a sweep triggered by an event, to batch related events
 	OrphanCheck   time.Duration // minimum interval between checks for strays and orphans (rule 6)

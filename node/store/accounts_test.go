@@ -41,7 +41,7 @@ func TestDesiredStateSurvivesATakeover(t *testing.T) {
 			if _, err := next.Container.Device(ctx); !row.ok(err) {
 				t.Errorf("%s: %v", row.want, err)
 			}
-			if all, err := s.Accounts.NeedingOwner(ctx); err != nil || len(all) != row.wanted {
+			if all, _, err := s.Accounts.ScanNeedingOwner(ctx, 0, 100); err != nil || len(all) != row.wanted {
 				t.Errorf("%s: wanted %v, %v", row.want, all, err)
 			}
 			a = next
@@ -66,7 +66,7 @@ func TestDeletedAccountRejectsNewData(t *testing.T) {
 			t.Fatal(err)
 		}
 		backlog := func() int {
-			all, err := s.Accounts.WithBacklog(ctx, 0)
+			all, err := s.Accounts.WithBacklog(ctx, 5)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -225,7 +225,7 @@ func TestPairingCancelsAPendingDeletion(t *testing.T) {
 			t.Fatal(err)
 		}
 		pairAs(t, device, "549110000")
-		if wanted, err := s.Accounts.NeedingOwner(ctx); err != nil || len(wanted) != 1 {
+		if wanted, _, err := s.Accounts.ScanNeedingOwner(ctx, 0, 100); err != nil || len(wanted) != 1 {
 			t.Errorf("got %v, %v", wanted, err)
 		}
 		if known, err := s.Accounts.Exists(ctx, 5); !known || err != nil {

@@ -209,7 +209,7 @@ func TestImportIntoAnAccountInUse(t *testing.T) {
 		if err := a.Container.SetDesired(ctx, account.Running); err == nil || hold.Context().Err() == nil {
 			t.Errorf("the former session was not fenced: %v", err)
 		}
-		if got, err := s.Accounts.NeedingOwner(ctx, 51); err != nil || !slices.Equal(got, []ownership.Cliente{51}) {
+		if got, err := s.Accounts.NeedingOwner(ctx, []ownership.Cliente{51}); err != nil || !slices.Equal(got, []ownership.Cliente{51}) {
 			t.Errorf("got %v, %v", got, err)
 		}
 	})

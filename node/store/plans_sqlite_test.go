@@ -17,7 +17,9 @@ var comment = regexp.MustCompile(`--.*`)
 
 // allowedScans maps statements to an index that they may scan, because they stop after a limited number of rows.
 var allowedScans = map[string]string{
-	"tail.sql": "events_created",
+	"tail.sql":        "events_created",
+	"trim":            "events_created",
+	"trim_events.sql": "events_created",
 }
 
 // wholeLog finds a step that reads all rows of an account's events. A covering index would mean that only numbers are read.
@@ -25,7 +27,9 @@ var wholeLog = regexp.MustCompile(`^SEARCH \w+ USING INDEX sqlite_autoindex_even
 
 // postgresOnly lists the statements that never run on SQLite.
 var postgresOnly = map[string]bool{
-	"send.sql": true, "put_decrypted.sql": true, "prefetch.sql": true, "await_writes.sql": true, "move_legacy.postgres.sql": true,
+	"send.sql": true, "put_decrypted.sql": true, "put_received.sql": true, "prefetch.sql": true, "await_writes.sql": true,
+	"move_legacy.postgres.sql": true,
+	"changes.postgres.sql":     true,
 }
 
 // TestSQLiteReadsNoWholeTable checks that no statement scans the whole of a growing table, which would block other reads or writes for
@@ -43,7 +47,8 @@ func TestSQLiteReadsNoWholeTable(t *testing.T) {
 		}
 	}
 	for name, text := range statements {
-		if postgresOnly[name] || strings.Contains(text, "pg_") || strings.Contains(text, "FOR UPDATE") || text == sqlOf("device.sendSQL") {
+		if postgresOnly[name] || strings.Contains(text, "pg_") || strings.Contains(text, "FOR UPDATE") ||
+			text == sqlOf("device.sendSQL") || text == sqlOf("device.putReceivedSQL") {
 			continue
 		}
 		names := map[string]bool{}

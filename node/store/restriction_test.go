@@ -32,7 +32,7 @@ func TestRestrictionSurvivesATakeover(t *testing.T) {
 		}
 		// The account still needs an owner, so that it reports its restriction after a failover. An old release sees a
 		// JID without a device row, and doesn't pair the account again.
-		if all, err := s.Accounts.NeedingOwner(ctx); err != nil || len(all) != 1 {
+		if all, _, err := s.Accounts.ScanNeedingOwner(ctx, 0, 100); err != nil || len(all) != 1 {
 			t.Errorf("wanted: %v, %v", all, err)
 		}
 		for range 2 {

@@ -63,7 +63,7 @@ func TestPairedDeviceSurvivesATakeover(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
-		if w, err := s.Accounts.NeedingOwner(ctx); err != nil || !slices.Equal(w, []ownership.Cliente{5}) {
+		if w, _, err := s.Accounts.ScanNeedingOwner(ctx, 0, 100); err != nil || !slices.Equal(w, []ownership.Cliente{5}) {
 			t.Errorf("wanted: %v, %v", w, err)
 		}
 		_, again, _ := pairedAccount(t, openStore(t, url, "n2"), 5, 11, "")
@@ -73,7 +73,7 @@ func TestPairedDeviceSurvivesATakeover(t *testing.T) {
 		if err := again.Delete(ctx); err != nil {
 			t.Fatal(err)
 		}
-		if w, _ := s.Accounts.NeedingOwner(ctx); len(w) != 0 {
+		if w, _, _ := s.Accounts.ScanNeedingOwner(ctx, 0, 100); len(w) != 0 {
 			t.Errorf("wanted after logout: %v", w)
 		}
 		a, _ := acquire(t, s, 5, 12)

@@ -67,7 +67,7 @@ func TestOnlyNeverPairedAccountsAreDeleted(t *testing.T) {
 		if err := device.Save(ctx); err != nil {
 			t.Fatal(err)
 		}
-		if wanted, err := s.Accounts.NeedingOwner(ctx, 5); err != nil || len(wanted) != 1 {
+		if wanted, err := s.Accounts.NeedingOwner(ctx, []ownership.Cliente{5}); err != nil || len(wanted) != 1 {
 			t.Errorf("paired without a row: %v, %v", wanted, err)
 		}
 		acquire(t, s, 8, 30)

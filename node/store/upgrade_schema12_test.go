@@ -62,7 +62,7 @@ func checkEntries(ctx context.Context, t *testing.T, s *Store) {
 			t.Errorf("account %+v, want %+v", got, want)
 		}
 	}
-	if wanted, err := s.Accounts.NeedingOwner(ctx); err != nil ||
+	if wanted, _, err := s.Accounts.ScanNeedingOwner(ctx, 0, 100); err != nil ||
 		!slices.Equal(slices.Sorted(slices.Values(wanted)), []ownership.Cliente{5, 7}) {
 		t.Errorf("wanted %v, %v", wanted, err)
 	}

@@ -47,7 +47,7 @@ func TestDataOfSchema4Opens(t *testing.T) {
 		if b, err := s.Identity.ReadIdentity(ctx); err != nil || !b.Bootstrapped || b.Identity.Generation != 1 || b.Revision != 9 {
 			t.Errorf("identity %+v, %v", b, err)
 		}
-		if wanted, err := s.Accounts.NeedingOwner(ctx); err != nil || !slices.Equal(wanted, []ownership.Cliente{5}) {
+		if wanted, _, err := s.Accounts.ScanNeedingOwner(ctx, 0, 100); err != nil || !slices.Equal(wanted, []ownership.Cliente{5}) {
 			t.Errorf("wanted %v, %v", wanted, err)
 		}
 		if known, err := s.Accounts.Exists(ctx, 6); err != nil || !known {

@@ -3,6 +3,7 @@ package reconcile
 import (
 	"context"
 	"log/slog"
+	"maps"
 	"time"
 
 	"session-manager/node/account"
@@ -36,7 +37,7 @@ type Rebalancer struct {
 	Log     *slog.Logger
 	Metrics *Metrics
 
-	balanced time.Time // when a search last found no misplaced account; zero if a key has changed since
+	balanced time.Time // when a search last found no misplaced account; zero if this node's share may have changed since
 }
 
 // Run hands accounts over until ctx ends.
@@ -44,12 +45,18 @@ func (r *Rebalancer) Run(ctx context.Context) {
 	tick := time.NewTimer(r.Timing.Renew)
 	defer tick.Stop()
 	ring, since := r.Placement.Ring(), time.Now() // time of the last change of the ring
+	var targets map[ownership.Cliente]string
+	var count int
 	for {
 		tick.Reset(r.Schedule.Within(r.Timing.Renew))
 		changed := r.Records.Changed()
-		r.applyDirectives(ctx)
+		// Most changes of the view concern other nodes' keys, and don't justify another search of this node's accounts.
+		if t, n := r.Records.Targets(), r.Keeper.Count(); n != count || !maps.Equal(t, targets) {
+			targets, count, r.balanced = t, n, time.Time{}
+		}
+		r.applyDirectives(ctx, targets)
 		if current := r.Placement.Ring(); current != ring {
-			ring, since = current, time.Now()
+			ring, since, r.balanced = current, time.Now(), time.Time{}
 		}
 		if r.handOverIfCutOff(ctx) {
 			since = time.Now() // the ring changes when this node is back
@@ -61,14 +68,13 @@ func (r *Rebalancer) Run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-changed:
-			r.balanced = time.Time{}
 		case <-tick.C:
 		}
 	}
 }
 
 // applyDirectives applies the operator's drains and moves. It also drains a node with a TLS mismatch.
-func (r *Rebalancer) applyDirectives(ctx context.Context) {
+func (r *Rebalancer) applyDirectives(ctx context.Context, targets map[ownership.Cliente]string) {
 	if drain := r.Records.Drained(r.Node); r.Leaser.SetDrained(ctx, drain) && drain {
 		r.Log.Info("draining at operator's request", "node", r.Node)
 		r.Keeper.Drain(ctx, r.DrainRate())
@@ -78,7 +84,7 @@ func (r *Rebalancer) applyDirectives(ctx context.Context) {
 		r.Keeper.Drain(ctx, r.DrainRate())
 		return
 	}
-	for c := range r.Records.Targets() {
+	for c := range targets {
 		to, ok := r.Placement.Pinned(c)
 		if _, runs := r.Keeper.Owned(c); runs && ok && to != r.Node {
 			r.handOver(ctx, c, to)
@@ -106,7 +112,7 @@ func (r *Rebalancer) handOverIfCutOff(ctx context.Context) bool {
 }
 
 // rebalance hands over up to one second's worth of misplaced accounts. It returns false if no node took over one of
-// them. A search scans all accounts, so one that found nothing isn't repeated for Timing.Sweep.
+// them. A search scans all of this node's accounts, so one that found nothing isn't repeated for Timing.Sweep.
 func (r *Rebalancer) rebalance(ctx context.Context) bool {
 	if r.Rate == 0 || time.Since(r.balanced) < r.Timing.Sweep || !r.isStable() {
 		return true

@@ -34,6 +34,7 @@ type rebalancerTest struct {
 	mu      sync.Mutex // guards the fields below
 	targets map[ownership.Cliente]string
 	drained bool
+	lookups int // calls of Target, which a search makes for each account
 	changed *notify.Change
 }
 
@@ -53,7 +54,10 @@ func (m *rebalancerTest) Targets() map[ownership.Cliente]string {
 }
 
 func (m *rebalancerTest) Target(c ownership.Cliente) (string, bool) {
-	to, ok := m.Targets()[c]
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.lookups++
+	to, ok := m.targets[c]
 	return to, ok
 }
 
@@ -155,6 +159,23 @@ func TestRebalance(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		if m.serving() != share {
 			t.Errorf("%d are left, the ring places %d here", m.serving(), share)
+		}
+	})
+}
+
+// Changes of other nodes' keys cause no search for misplaced accounts.
+func TestOtherNodesKeysCauseNoSearch(t *testing.T) {
+	withRebalancer(t, func(t *testing.T, m *rebalancerTest) {
+		time.Sleep(m.Timing.RingSettle + m.Timing.Renew)
+		synctest.Wait()
+		m.update(func() { m.lookups = 0 })
+		for range 10 {
+			time.Sleep(100 * time.Millisecond)
+			m.changed.Broadcast()
+		}
+		synctest.Wait()
+		if m.lookups != 0 {
+			t.Errorf("%d accounts were looked up", m.lookups)
 		}
 	})
 }

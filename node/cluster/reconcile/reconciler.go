@@ -15,14 +15,16 @@ import (
 	"session-manager/node/ownership"
 )
 
-// Store is the part of the store that the reconciler needs. Its method returns the accounts that should run.
+// Store is the part of the store that the reconciler needs. admin.Accounts implements it and documents the methods.
 type Store interface {
-	NeedingOwner(ctx context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error)
+	NeedingOwner(ctx context.Context, among []ownership.Cliente) ([]ownership.Cliente, error)
+	ScanNeedingOwner(ctx context.Context, after ownership.Cliente, limit int) (needing []ownership.Cliente, next ownership.Cliente, err error)
+	Changes(ctx context.Context, cursor string, limit int) (changed []ownership.Cliente, next string, err error)
 }
 
 // Reconciler starts accounts that should run here and don't: every Timing.Sweep, and soon after an owner or a node has gone (rule
 // 10). It also cleans up (rule 6) this node's strays, which are keys without a session, and orphans, which are sessions without a
-// key.
+// key. Its work is in proportion to what changes, apart from a rare full pass. Only Run's goroutine uses the unexported fields.
 type Reconciler struct {
 	Timing      ownership.Timing
 	Schedule    tick.Schedule // of regular sweeps
@@ -49,6 +51,13 @@ type Reconciler struct {
 	Log             *slog.Logger
 	throttle        lograte.Limiter
 
+	unowned accountSet       // accounts that need an owner and have none; normally empty
+	unsure  accountSet       // accounts that the store must be asked about
+	lease   *ownership.Lease // the lease at the last sweep
+	cursor  string           // position in the store's changes; empty before the first read under a lease
+	pass    fullPass
+
+	checkedCount int                             // the keeper's number of entries at the last check
 	lastBacklog  time.Time                       // time of the last call of Backlog
 	maybeStrays  map[ownership.Cliente]int64     // keys without a session at the last check, by revision
 	maybeOrphans map[ownership.Cliente]int64     // sessions without a key at the last check, by revision
@@ -56,8 +65,8 @@ type Reconciler struct {
 }
 
 // Run reconciles until ctx ends. Work that is due comes before the next event, because many events may arrive together,
-// and each may wait for the store. After a check for strays and orphans has found nothing, checks pause until a key or
-// an entry of the keeper changes, or until the next sweep.
+// and each may wait for the store. After a check for strays and orphans has found nothing, checks pause until one of this
+// node's keys or the keeper's number of entries changes, or until the next sweep.
 func (r *Reconciler) Run(ctx context.Context) {
 	sweep, check := time.Now(), time.Now().Add(r.Timing.OrphanCheck) // when the next ones are due
 	soon := false                                                    // the next sweep was triggered by an event
@@ -76,7 +85,9 @@ func (r *Reconciler) Run(ctx context.Context) {
 			capacity = r.Keeper.CapacityChanged()
 			soon, sweep = true, now.Add(r.Timing.SweepDebounce)
 		case isClosed(settled):
-			settled = nil
+			if settled = r.Changed.Wait(); r.Keeper.Count() != r.checkedCount {
+				settled = nil
+			}
 		case settled == nil && !now.Before(check):
 			check, settled = now.Add(r.Timing.OrphanCheck), r.check()
 		case !now.Before(sweep):
@@ -93,8 +104,13 @@ func (r *Reconciler) Run(ctx context.Context) {
 			} else {
 				sweep = time.Now().Add(r.Schedule.Within(r.Timing.Sweep))
 			}
+		case !soon && r.pass.isReading() && !now.Before(r.pass.nextPage): // a failover's sweep doesn't wait for a page
+			r.readPage(ctx)
 		default:
 			wait := sweep.Sub(now)
+			if !soon && r.pass.isReading() {
+				wait = min(wait, r.pass.nextPage.Sub(now))
+			}
 			if settled == nil {
 				wait = min(wait, check.Sub(now))
 			}
@@ -106,7 +122,9 @@ func (r *Reconciler) Run(ctx context.Context) {
 			case <-settled:
 			case <-due.C:
 			case e := <-r.Events:
-				settled = nil
+				if e.Owner.Process.Node == r.Node {
+					settled = nil
+				}
 				if r.handle(ctx, e) && !soon {
 					soon, sweep = true, time.Now().Add(r.Timing.SweepDebounce)
 				}
@@ -120,8 +138,11 @@ func (r *Reconciler) handle(ctx context.Context, e etcd.Event) (sweep bool) {
 	switch {
 	case e.Kind == etcd.OwnerGone && !e.WithMember:
 		r.Keeper.KeyGone(e.Cliente, e.Owner.Revision)
+		r.unsure.add(e.Cliente)
 		r.handedOver(ctx, e.Cliente)
 		return false
+	case e.Kind == etcd.OwnerGone:
+		r.unsure.add(e.Cliente)
 	case e.Kind == etcd.MemberGone && e.Member.Name == r.Node:
 		r.VerifyLease() // the lease may be gone with all its keys; the leaser checks that
 	}
@@ -135,126 +156,4 @@ func isClosed(changed <-chan struct{}) bool {
 	default:
 		return false
 	}
-}
-
-func (r *Reconciler) sweep(ctx context.Context) {
-	if r.Keeper.Lease() == nil {
-		r.Metrics.unowned.Set(0) // only nodes with a lease report this
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, r.Timing.Sweep)
-	defer cancel()
-	r.restore(ctx)
-	if r.PendingDeletion != nil {
-		r.resumeDeletions(ctx, time.Now())
-	}
-	if r.Backlog != nil && time.Since(r.lastBacklog) >= backlogInterval {
-		r.lastBacklog = time.Now()
-		r.startDeliveryOnly(ctx)
-	}
-}
-
-// resumeDeletions acquires deleted accounts whose owner died before it could erase them. A healthy owner erases its
-// account within moments, so resumeDeletions first waits for one sweep interval. Otherwise the next owner would find no
-// data and create the account again.
-func (r *Reconciler) resumeDeletions(ctx context.Context, now time.Time) {
-	clientes, err := r.PendingDeletion(ctx)
-	if err != nil {
-		r.throttle.Log(r.Log, slog.LevelWarn, "listing accounts pending deletion failed; retrying", err)
-		return
-	}
-	since := make(map[ownership.Cliente]time.Time, len(clientes))
-	for _, c := range clientes {
-		since[c] = now
-		if seen, ok := r.deletionSeen[c]; ok {
-			since[c] = seen
-		}
-		if now.Sub(since[c]) >= r.Timing.Sweep-r.Schedule.Every && r.shouldStart(c) {
-			r.Keeper.Restore(c)
-		}
-	}
-	r.deletionSeen = since
-}
-
-// backlogInterval is the interval between calls of Backlog. No request depends on it, and each account costs a query of
-// its own.
-const backlogInterval = time.Minute
-
-// startDeliveryOnly acquires accounts that need an owner only to deliver their remaining events.
-func (r *Reconciler) startDeliveryOnly(ctx context.Context) {
-	clientes, err := r.Backlog(ctx)
-	if err != nil {
-		r.throttle.Log(r.Log, slog.LevelWarn, "listing accounts with undelivered events failed; retrying", err)
-		return
-	}
-	for _, c := range clientes {
-		if r.shouldStart(c) {
-			r.MarkDeliveryOnly(c)
-			r.Keeper.Restore(c)
-		}
-	}
-}
-
-// handedOver starts an account that its owner has just released, without waiting for the next sweep, since requests may be waiting
-// for it. If it can't be taken now, a later sweep does it.
-func (r *Reconciler) handedOver(ctx context.Context, c ownership.Cliente) {
-	if node, ok := r.Placement.Of(c); !ok || node != r.Node || r.Keeper.Lease() == nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, r.Timing.Renew)
-	defer cancel()
-	r.restore(ctx, c)
-}
-
-// restore starts accounts that should run, have no owner, and are placed here. Without arguments it considers all accounts.
-func (r *Reconciler) restore(ctx context.Context, of ...ownership.Cliente) {
-	clientes, err := r.Store.NeedingOwner(ctx, of...)
-	if err != nil {
-		r.throttle.Log(r.Log, slog.LevelWarn, "listing accounts that should run failed; retrying", err)
-		return
-	}
-	unowned := 0
-	var halted []ownership.Cliente
-	for _, c := range clientes {
-		if s, here := r.Keeper.Peek(c); here && s.Halted() {
-			halted = append(halted, c)
-		}
-		if _, owned := r.Records.Owner(c); !owned {
-			unowned++
-		}
-		if r.shouldStart(c) {
-			r.Keeper.Restore(c)
-		}
-	}
-	if len(of) == 0 {
-		r.Metrics.unowned.Set(float64(unowned))
-	}
-	if len(halted) > 0 {
-		r.restartHalted(ctx, halted)
-	}
-}
-
-// restartHalted releases accounts that are stopped here but should run, because an import has stored them since. Their
-// next owner loads them again. It queries the store a second time, because an account may have been stopped after the
-// first query.
-func (r *Reconciler) restartHalted(ctx context.Context, halted []ownership.Cliente) {
-	clientes, err := r.Store.NeedingOwner(ctx, halted...)
-	if err != nil {
-		return // the next sweep retries
-	}
-	for _, c := range clientes {
-		r.Keeper.Release(c, ownership.ErrReleased)
-	}
-}
-
-// shouldStart reports whether the account has no owner, is placed here, and isn't in its former owner's grace period.
-func (r *Reconciler) shouldStart(c ownership.Cliente) bool {
-	if _, owned := r.Records.Owner(c); owned {
-		return false
-	}
-	if node, ok := r.Placement.Of(c); !ok || node != r.Node {
-		return false
-	}
-	_, inGrace := r.Grace.Applies(c)
-	return !inGrace
 }

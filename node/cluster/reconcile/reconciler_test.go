@@ -23,22 +23,12 @@ type noFormers struct{ takeover.FormerOwners }
 func (noFormers) Former(ownership.Cliente) (etcd.Former, bool) { return etcd.Former{}, false }
 func (noFormers) AnyFormer() bool                              { return false }
 
-// wanted is a store with the given paired accounts.
-type wanted []ownership.Cliente
-
-func (w wanted) NeedingOwner(_ context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error) {
-	if len(of) == 0 {
-		return w, nil
-	}
-	return slices.DeleteFunc(of, func(c ownership.Cliente) bool { return !slices.Contains(w, c) }), nil
-}
-
 // An unpaired account with undelivered events gets an owner to deliver them. Such accounts are looked up only at long intervals.
 func TestBacklogGetsDeliveryOnlyOwner(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		queries, deliveryOnly := 0, []ownership.Cliente(nil)
 		r := &Reconciler{
-			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: wanted(nil), Grace: &takeover.Grace{Records: noFormers{}},
+			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: newCountingStore(), Grace: &takeover.Grace{Records: noFormers{}},
 			Placement: &placement.Placement{Config: placement.Config{Targets: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
 			Records:   staticView{owners: map[ownership.Cliente]etcd.Owner{6: {Lease: 1, Revision: 42}}}, // another node delivers for 6
 			Metrics:   NewMetrics(prometheus.NewRegistry()),
@@ -76,7 +66,7 @@ func TestImportedAccountRuns(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		owned := staticView{owners: map[ownership.Cliente]etcd.Owner{}}
 		r := &Reconciler{
-			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: wanted{5, 6}, Grace: &takeover.Grace{Records: noFormers{}},
+			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: newCountingStore(5, 6), Grace: &takeover.Grace{Records: noFormers{}},
 			Placement: &placement.Placement{Config: placement.Config{Targets: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
 			Records:   owned, Metrics: NewMetrics(prometheus.NewRegistry()),
 		}
@@ -95,36 +85,10 @@ func TestImportedAccountRuns(t *testing.T) {
 	})
 }
 
-// Paired accounts that no node owns are counted, wherever they are placed.
-func TestUnownedAreCounted(t *testing.T) {
-	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
-		registry := prometheus.NewRegistry()
-		r := &Reconciler{
-			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: wanted{5, 6, 7}, Metrics: NewMetrics(registry),
-			Placement: &placement.Placement{Config: placement.Config{Targets: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
-			Records:   staticView{owners: map[ownership.Cliente]etcd.Owner{6: {Lease: 1, Revision: 42}}},
-		}
-		r.Placement.Place([]string{"n2"}, nil)
-		r.sweep(t.Context())
-		families, err := registry.Gather()
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, f := range families {
-			if got := f.GetMetric()[0].GetGauge().GetValue(); f.GetName() == "session_manager_clientes_unowned" && got != 2 {
-				t.Errorf("%v are unowned, want 2", got)
-			}
-		}
-	})
-}
+// hanging is a store that hangs on a query for specific accounts.
+type hanging struct{ *countingStore }
 
-// hanging is a store that lists all accounts that should run, but hangs on a query for specific ones.
-type hanging struct{ wanted }
-
-func (h hanging) NeedingOwner(ctx context.Context, of ...ownership.Cliente) ([]ownership.Cliente, error) {
-	if len(of) == 0 {
-		return h.wanted, nil
-	}
+func (hanging) NeedingOwner(ctx context.Context, _ []ownership.Cliente) ([]ownership.Cliente, error) {
 	<-ctx.Done()
 	return nil, ctx.Err()
 }
@@ -136,9 +100,10 @@ func TestSweepsComeBeforeEvents(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		events, last, longest, sweeps := make(chan etcd.Event), time.Now(), time.Duration(0), 0
 		r := &Reconciler{
-			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: hanging{}, Grace: &takeover.Grace{Records: noFormers{}},
+			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: hanging{newCountingStore()}, Grace: &takeover.Grace{Records: noFormers{}},
 			Placement: &placement.Placement{Config: placement.Config{Targets: &rebalancerTest{Node: l, changed: &notify.Change{}}}},
-			Records:   staticView{}, Events: events, Exits: &rebalancerTest{changed: &notify.Change{}}, Changed: &notify.Change{},
+			Records:   staticView{owners: map[ownership.Cliente]etcd.Owner{5: {}}}, // so the sweeps themselves don't ask about the account
+			Events:    events, Exits: &rebalancerTest{changed: &notify.Change{}}, Changed: &notify.Change{},
 			Synced: func() bool { return false }, Recheck: func(context.Context) {},
 			Publish: func(context.Context) {
 				longest, last, sweeps = max(longest, time.Since(last)), time.Now(), sweeps+1

@@ -9,7 +9,7 @@ import (
 // check looks for strays and orphans. If there are definitely none, it returns a channel that is closed when routes may
 // have changed, as when the keeper drops an entry. Otherwise it returns nil.
 func (r *Reconciler) check() (settled <-chan struct{}) {
-	settled = r.Changed.Wait()
+	settled, r.checkedCount = r.Changed.Wait(), r.Keeper.Count()
 	r.deleteStrays()
 	if !r.endOrphans() || len(r.maybeStrays)+len(r.maybeOrphans) > 0 {
 		return nil

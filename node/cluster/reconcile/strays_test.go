@@ -82,7 +82,7 @@ func TestRule6OrphanSessionIsStopped(t *testing.T) {
 	})
 }
 
-// countingView is a view of etcd that counts the scans of its keys. It has at most one key, for account 5.
+// countingView is a view of etcd that counts the scans of its keys. A scan finds at most one key, for account 5.
 type countingView struct {
 	placement.Records
 	five     atomic.Pointer[etcd.Owner]
@@ -97,14 +97,19 @@ func (c *countingView) OwnedUnder(lease int64) map[ownership.Cliente]int64 {
 	return nil
 }
 
-// While nothing changes, only sweeps look for strays. A key is checked as soon as it is new or its entry has gone, and
+// While only other nodes' keys change, only sweeps look for strays. A key is checked as soon as it is new or an entry has gone, and
 // again after Timing.OrphanCheck.
 func TestChecksPauseUntilAChange(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
 		ctx, cancel := context.WithCancel(t.Context())
-		events, view := make(chan etcd.Event), &countingView{}
+		l.Own(t, 7)
+		token, _ := l.Keeper.Owned(7)
+		events := make(chan etcd.Event)
+		view := &countingView{Records: staticView{owners: map[ownership.Cliente]etcd.Owner{
+			7: {Lease: l.Keeper.Lease().ID(), Revision: token.Revision},
+		}}}
 		r := &Reconciler{
-			Timing: l.Timing, Keeper: l.Keeper, Store: wanted(nil), Grace: &takeover.Grace{Records: noFormers{}}, Records: view,
+			Node: "n1", Timing: l.Timing, Keeper: l.Keeper, Store: newCountingStore(), Grace: &takeover.Grace{Records: noFormers{}}, Records: view,
 			Events: events, Exits: &rebalancerTest{changed: &notify.Change{}}, Changed: &notify.Change{},
 			Synced: func() bool { return true }, Recheck: func(context.Context) {}, Publish: func(context.Context) {},
 			Metrics: NewMetrics(prometheus.NewRegistry()),
@@ -113,14 +118,27 @@ func TestChecksPauseUntilAChange(t *testing.T) {
 		loop.Go(func() { r.Run(ctx) })
 		defer loop.Wait()
 		defer cancel()
-		time.Sleep(10*r.Timing.Sweep + r.Timing.OrphanCheck)
+		for range 10 * r.Timing.Sweep / time.Second {
+			time.Sleep(time.Second / 2)
+			events <- etcd.Event{Kind: etcd.OwnerSet, Cliente: 6, Owner: etcd.Owner{Process: ownership.Process{Node: "n2"}}}
+			r.Changed.Broadcast()
+			time.Sleep(time.Second / 2)
+		}
+		time.Sleep(r.Timing.OrphanCheck)
 		synctest.Wait()
 		if n := view.searches.Load(); n != 11 {
 			t.Errorf("%d searches with 11 sweeps", n)
 		}
 
 		lease := l.Keeper.Lease().ID()
-		for _, change := range []func(){func() { events <- etcd.Event{Kind: etcd.OwnerSet, Cliente: 5} }, r.Changed.Broadcast} {
+		keyAppears := func() {
+			events <- etcd.Event{Kind: etcd.OwnerSet, Cliente: 5, Owner: etcd.Owner{Process: ownership.Process{Node: "n1"}}}
+		}
+		entryGoes := func() {
+			<-l.Keeper.Release(7, ownership.ErrReleased)
+			r.Changed.Broadcast()
+		}
+		for _, change := range []func(){keyAppears, entryGoes} {
 			l.Keys.Keys[5] = fake.Key{Lease: lease, Revision: 42}
 			view.five.Store(&etcd.Owner{Lease: lease, Revision: 42})
 			change()

@@ -20,8 +20,8 @@ var (
 	accountsSQL string
 	//go:embed statements/queues.sql
 	queuesSQL string
-	//go:embed statements/backlog.sql
-	backlogSQL string
+	//go:embed statements/not_ready.sql
+	notReadySQL string
 )
 
 // Accounts lists the cluster's accounts, with their desired state and the state that their sessions have reported.
@@ -41,20 +41,25 @@ func (a *Accounts) Close() { a.snapshots.Close() }
 
 // Accounts returns up to limit accounts whose ID is greater than after, in order.
 func (a *Accounts) Accounts(ctx context.Context, after ownership.Cliente, limit int) ([]account.Record, error) {
-	return a.queryEntries(ctx, int64(after), 0, limit)
+	return a.queryEntries(ctx, accountsSQL, int64(after), 0, limit)
+}
+
+// NotReady returns the accounts that are restricted, or whose last reported state isn't READY.
+func (a *Accounts) NotReady(ctx context.Context) ([]account.Record, error) {
+	return a.queryEntries(ctx, notReadySQL)
 }
 
 // Entry returns one account, or false if it doesn't exist.
 func (a *Accounts) Entry(ctx context.Context, c ownership.Cliente) (account.Record, bool, error) {
-	all, err := a.queryEntries(ctx, int64(c)-1, int64(c), 1)
+	all, err := a.queryEntries(ctx, accountsSQL, int64(c)-1, int64(c), 1)
 	if err != nil || len(all) == 0 {
 		return account.Record{}, false, err
 	}
 	return all[0], true, nil
 }
 
-func (a *Accounts) queryEntries(ctx context.Context, after, only int64, limit int) ([]account.Record, error) {
-	rows, err := a.db.Query(ctx, accountsSQL, after, only, limit)
+func (a *Accounts) queryEntries(ctx context.Context, query string, args ...any) ([]account.Record, error) {
+	rows, err := a.db.Query(ctx, query, args...)
 	all, err := dbutil.ConvertRowFn[account.Record](func(row dbutil.Scannable) (e account.Record, err error) {
 		var jid, snapshot string
 		var since int64
@@ -81,42 +86,6 @@ func (a *Accounts) Queues(ctx context.Context, c ownership.Cliente) (q account.Q
 	}
 	q.DisabledWebhooks, err = a.webhooks.CountDisabled(ctx, c)
 	return q, err
-}
-
-const needsOwner = "(jid IS NOT NULL AND desired = 'running')"
-
-// NeedingOwner returns the accounts that need an owner: those that are paired and neither stopped nor deleted. If only
-// isn't empty, it considers just those accounts.
-func (a *Accounts) NeedingOwner(ctx context.Context, only ...ownership.Cliente) ([]ownership.Cliente, error) {
-	var rows dbutil.Rows
-	var err error
-	if len(only) == 0 {
-		rows, err = a.db.Query(ctx, "SELECT cliente FROM clientes WHERE "+needsOwner)
-	} else {
-		list := make([]int64, len(only))
-		for i, c := range only {
-			list[i] = int64(c)
-		}
-		rows, err = a.db.Query(ctx, "SELECT cliente FROM clientes WHERE "+needsOwner+" AND cliente = ANY ($1::bigint[])", list)
-	}
-	scan := dbutil.ConvertRowFn[ownership.Cliente](dbutil.ScanSingleColumn[ownership.Cliente])
-	all, err := scan.NewRowIter(rows, err).AsList()
-	return all, a.db.WrapError(err)
-}
-
-// PendingDeletion returns the accounts that an operator has deleted and whose data hasn't been completely erased.
-func (a *Accounts) PendingDeletion(ctx context.Context) ([]ownership.Cliente, error) {
-	rows, err := a.db.Query(ctx, "SELECT cliente FROM clientes WHERE desired = 'deleted'")
-	all, err := dbutil.ConvertRowFn[ownership.Cliente](dbutil.ScanSingleColumn[ownership.Cliente]).NewRowIter(rows, err).AsList()
-	return all, a.db.WrapError(err)
-}
-
-// WithBacklog returns the accounts that are unpaired or stopped but have undelivered events for a webhook. They need an
-// owner, too. If only isn't 0, it considers just that account.
-func (a *Accounts) WithBacklog(ctx context.Context, only ownership.Cliente) ([]ownership.Cliente, error) {
-	rows, err := a.db.Query(ctx, backlogSQL, int64(only))
-	all, err := dbutil.ConvertRowFn[ownership.Cliente](dbutil.ScanSingleColumn[ownership.Cliente]).NewRowIter(rows, err).AsList()
-	return all, a.db.WrapError(err)
 }
 
 // Paired reports whether the account has a device.
