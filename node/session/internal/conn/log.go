@@ -51,6 +51,7 @@ func isFailedResend(msg string) bool {
 }
 
 // SilentSignalLog is a logger for libsignal that drops every line. libsignal returns the same information as errors.
+// It formats each line before it calls the logger, and has no setting that would save that work.
 type SilentSignalLog struct{}
 
 func (SilentSignalLog) Debug(string, string) {}
