@@ -32,6 +32,7 @@ type measureCommand struct {
 	Status      status.Status        `embed:"" prefix:"status-" group:"status"`
 	Send        sessions.Send        `embed:"" prefix:"send-" group:"send"`
 	Receive     sessions.Receive     `embed:"" prefix:"receive-" group:"receive"`
+	ReceiveCost sessions.ReceiveCost `embed:"" prefix:"receive-cost-" group:"receive-cost"`
 	Files       sessions.Files       `embed:"" prefix:"files-" group:"files"`
 	FilesMemory sessions.FilesMemory `embed:"" prefix:"files-memory-" group:"files-memory"`
 	FilesTexts  sessions.FilesTexts  `embed:"" prefix:"files-texts-" group:"files-texts"`
@@ -55,6 +56,7 @@ type measureCommand struct {
 
 	Takeover  large.Takeover  `embed:"" prefix:"takeover-" group:"takeover"`
 	MassStart large.MassStart `embed:"" prefix:"mass-start-" group:"mass-start"`
+	Neighbors large.Neighbors `embed:"" prefix:"neighbors-" group:"neighbors"`
 
 	Placement placement.Placement `embed:"" prefix:"placement-" group:"placement"`
 
@@ -68,9 +70,9 @@ type measureCommand struct {
 // scenarios returns all scenarios in the order in which they run.
 func (c *measureCommand) scenarios() []measure.Scenario {
 	return []measure.Scenario{&c.Status, &c.Send, &c.Cloud, &c.Files, &c.FilesMemory, &c.FilesTexts, &c.FilesCPU, &c.FilesFaults,
-		&c.Conversions, &c.Groups, &c.Receive, &c.Webhook, &c.Events, &c.OutboxDelay, &c.OutboxDrain, &c.OutboxBurst, &c.OutboxIdle,
-		&c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale,
-		&c.Takeover, &c.MassStart, &c.Placement, &c.Soak}
+		&c.Conversions, &c.Groups, &c.Receive, &c.ReceiveCost, &c.Webhook, &c.Events, &c.OutboxDelay, &c.OutboxDrain, &c.OutboxBurst,
+		&c.OutboxIdle, &c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale, &c.Takeover, &c.MassStart, &c.Neighbors,
+		&c.Placement, &c.Soak}
 }
 
 // Run runs the benchmarks and writes the report. A missed threshold is not an error.

@@ -15,8 +15,8 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// fixture is a cluster on Postgres with paired accounts. Its nodes run only during their build's turn, so that they don't disturb the
-// measurements of the other build.
+// fixture is a cluster with etcd, Postgres and paired accounts. Its nodes run only during their build's turn, so that they don't disturb
+// the measurements of the other build.
 type fixture struct {
 	*testbed.Testbed
 	accounts int
@@ -24,7 +24,7 @@ type fixture struct {
 
 // newFixture seeds the accounts, and leaves the nodes stopped. The caller closes the fixture.
 func newFixture(ctx context.Context, env measure.Env, cfg testbed.Config, accounts int) (*fixture, error) {
-	cfg.Store, cfg.Standalone, cfg.EtcdArgs = cluster.Postgres, true, testbed.EtcdDefaults
+	cfg.Store, cfg.Standalone, cfg.WithEtcd, cfg.EtcdArgs = cluster.Postgres, true, true, testbed.EtcdDefaults
 	tb, err := testbed.Start(ctx, env, cfg) // the nodes create the schema
 	if err != nil {
 		return nil, err
@@ -83,7 +83,8 @@ func (f *fixture) sum(metric string) (sum float64, err error) {
 }
 
 const (
-	readyMetric = `session_manager_sessions{state="READY"}`
+	leasesLostMetric = "session_manager_leases_lost_total"
+	readyMetric      = `session_manager_sessions{state="READY"}`
 	// readyInterval is the time between two reads of readyMetric. It is long, because they load the nodes during the measurement.
 	readyInterval = 100 * time.Millisecond
 )

@@ -82,7 +82,7 @@ func (f *fixture) startAll(ctx context.Context, record releases.Record, note fun
 		code, _ := n.Wait(ctx) // returns immediately
 		note(fmt.Sprintf("%s exited with code %d. Its log ends with:\n\n```\n%s\n```", n.Name(), code, n.Tail()))
 	}
-	lost, err1 := f.sum("session_manager_leases_lost_total")
+	lost, err1 := f.sum(leasesLostMetric)
 	failed, err2 := f.sum(`session_manager_lease_renewals_total{outcome="failed"}`)
 	polls, err3 := f.sum(`session_manager_store_polls_total{outcome="ok"}`)
 	if err := errors.Join(err1, err2, err3); err != nil {

@@ -187,6 +187,14 @@ func TestFormer(t *testing.T) {
 		"failover, 1 of 3 nodes killed: time until all 6 accounts are READY, relative to the other release")
 }
 
+func TestReceiveCost(t *testing.T) {
+	s := runSlow(t, &ReceiveCost{Clientes: 4, Each: 5, Rate: 20, For: time.Second, Distance: 1300 * time.Microsecond, Alone: 10})
+	wantPositive(t, s, 1, "Postgres, burst: CPU per message including the database, relative to the other release",
+		"distant Postgres: throughput of one account, relative to the other release",
+		"SQLite, 20 messages/s: CPU per message, relative to the other release")
+	wantFigures(t, s, 1, "distant Postgres: time added to a round trip: session-manager")
+}
+
 func TestSoak(t *testing.T) {
 	s := runSlow(t, &Soak{Store: "postgres", Nodes: 2, Clientes: 6, For: 4 * time.Second, Sends: 20, Letters: 10, Statuses: 20, Drops: 1})
 	wantPositive(t, s, 1, "outgoing messages", "incoming messages", "status requests", "dropped connections")

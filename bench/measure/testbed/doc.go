@@ -1,5 +1,5 @@
-// Package testbed runs the product and its rival side by side, and measures both in the same way. The scenarios of packages sessions and
-// outbox are built on it.
+// Package testbed runs the product and its rival side by side, and measures both in the same way. The scenarios of packages sessions,
+// outbox and large are built on it.
 //
 // [Start] returns a [Testbed]: a cluster of the real programs, and the rival, which is bare whatsmeow in one process ("bench floor") with
 // a store of the same kind and durability. Both talk to one emulator, whose cost isn't counted. [Testbed.NewAccounts] connects accounts

@@ -39,6 +39,9 @@ func (a *Accounts) Receive(ctx context.Context, n, each int, number func(i int) 
 	return a.AwaitQuiet(ctx)
 }
 
+// writerTo returns the phone that writes to the i-th account. It isn't the recipient of SendText, so that messages don't cross.
+func (a *Accounts) writerTo(i int) string { return a.Friends[(i+1)%len(a.Friends)] }
+
 // write has the friends write to the accounts, and returns the number of the emulator's last event.
 func (a *Accounts) write(ctx context.Context, n, each int, number func(i int) string) (last int64, err error) {
 	g, gctx := errgroup.WithContext(ctx)
@@ -46,8 +49,7 @@ func (a *Accounts) write(ctx context.Context, n, each int, number func(i int) st
 	for i := range n {
 		g.Go(func() error {
 			for m := range each {
-				from := a.Friends[(i+1)%len(a.Friends)] // not the account's recipient, so that messages don't cross
-				if _, err := a.Emulator.SendMessage(gctx, from, number(i), fmt.Sprintf("letter %d", m)); err != nil {
+				if _, err := a.Emulator.SendMessage(gctx, a.writerTo(i), number(i), fmt.Sprintf("letter %d", m)); err != nil {
 					return err
 				}
 			}

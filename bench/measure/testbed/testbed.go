@@ -1,12 +1,14 @@
 package testbed
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -14,6 +16,7 @@ import (
 	"session-manager/bench/measure/baseline"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/postgres"
+	"session-manager/bench/testkit/proxy"
 	"session-manager/node/ownership"
 )
 
@@ -26,7 +29,10 @@ type Config struct {
 	EtcdArgs   []string // extra flags for etcd
 	Program    string   // the nodes' program; empty for this release
 	Standalone bool     // runs without the rival; a single node runs without --etcd
+	WithEtcd   bool     // gives a standalone single node an etcd too
 	Paced      bool     // keeps the default --start-rate
+	// StoreDelay is added to each round trip between the nodes and Postgres. See [Testbed.AddedRoundTrip].
+	StoreDelay time.Duration
 }
 
 // EtcdDefaults are the values of Config.EtcdArgs that restore etcd's own timing. The test configuration wakes twice as often.
@@ -35,12 +41,14 @@ var EtcdDefaults = []string{"--heartbeat-interval", "100", "--election-timeout",
 // Testbed is a cluster of the product and a bare whatsmeow process, each with a store of the same kind.
 type Testbed struct {
 	*cluster.Cluster
-	Env        measure.Env
-	server     *postgres.Server // hosts both stores; nil with SQLite
-	store      string           // the product's store
-	rivalStore string
-	Rival      *baseline.Process
-	Clients    []*Client // one per node, in the order of Nodes
+	Env          measure.Env
+	server       *postgres.Server // hosts both stores; nil with SQLite
+	store        string           // the product's store
+	relay        *proxy.Relay     // between the nodes and Postgres; nil without Config.StoreDelay
+	relayedStore string           // store, through the relay
+	rivalStore   string
+	Rival        *baseline.Process
+	Clients      []*Client // one per node, in the order of Nodes
 }
 
 // Start starts the cluster and the rival, both with empty stores. The caller closes the testbed.
@@ -71,13 +79,18 @@ func Start(ctx context.Context, env measure.Env, cfg Config) (_ *Testbed, err er
 	default:
 		return nil, fmt.Errorf("unsupported database %q: want %s or %s", cfg.Store, cluster.SQLite, cluster.Postgres)
 	}
+	if cfg.StoreDelay > 0 {
+		if err := tb.startRelay(ctx, cfg.StoreDelay); err != nil {
+			return nil, err
+		}
+	}
 	args := []string{"--rebalance-rate", "0", "--pprof-listen", "127.0.0.1:0"}
 	if !cfg.Paced {
 		args = append(args, "--start-rate", "0")
 	}
 	tb.Cluster, err = cluster.Start(ctx, cluster.Options{
-		Nodes: cfg.Nodes, BinDir: env.BinDir, Program: cfg.Program, Embedded: cfg.Standalone && cfg.Nodes == 1,
-		Dir: dir, Store: tb.store, Emulator: true,
+		Nodes: cfg.Nodes, BinDir: env.BinDir, Program: cfg.Program, Embedded: cfg.Standalone && cfg.Nodes == 1 && !cfg.WithEtcd,
+		Dir: dir, Store: cmp.Or(tb.relayedStore, tb.store), Emulator: true,
 		FewPrekeys: !cfg.AllPrekeys, EtcdArgs: cfg.EtcdArgs, NodeArgs: append(args, cfg.NodeArgs...), Log: env.Log,
 	})
 	if err != nil {
@@ -147,6 +160,9 @@ func (tb *Testbed) Close() error {
 	}
 	if tb.Cluster != nil {
 		errs = append(errs, tb.Cluster.Close())
+	}
+	if tb.relay != nil {
+		tb.relay.Close()
 	}
 	if tb.server != nil {
 		tb.server.Close()

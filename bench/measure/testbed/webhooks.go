@@ -35,6 +35,23 @@ func (tb *Testbed) NewReceivers(ctx context.Context, n int) (*Accounts, error) {
 	return a, a.Receive(ctx, n, 1, ProductOf, tb.FirstNode().PID(), &discarded)
 }
 
+// NewConversations is like NewReceivers, but each account also replies to its phone. Until then, a phone repeats the key exchange in
+// every message.
+func (tb *Testbed) NewConversations(ctx context.Context, n int) (*Accounts, error) {
+	a, err := tb.NewReceivers(ctx, n)
+	if err != nil {
+		return nil, err
+	}
+	var discarded Samples
+	err = a.SendConcurrently(ctx, n, 1, &discarded, func(_ context.Context, i, _ int) (time.Duration, error) {
+		return a.FirstClient().Send(ownership.Cliente(i+1), a.writerTo(i), "reply", "reply")
+	})
+	if err != nil {
+		return nil, err
+	}
+	return a, a.Receive(ctx, n, 1, ProductOf, tb.FirstNode().PID(), &discarded) // the first message after a reply derives new keys
+}
+
 // ProductOf returns the phone number of the product's i-th account, counting from 0.
 func ProductOf(i int) string { return ProductNumber(ownership.Cliente(i + 1)) }
 
@@ -133,7 +150,7 @@ func (e *Endpoints) MeasureLatency(ctx context.Context, perSecond int, d time.Du
 		<-tick.C
 		i := n % len(e.Hooks)
 		wg.Go(func() {
-			id, err1 := e.Emulator.SendMessage(ctx, e.Friends[(i+1)%len(e.Friends)], ProductOf(i), receiver.Stamp("letter"))
+			id, err1 := e.Emulator.SendMessage(ctx, e.writerTo(i), ProductOf(i), receiver.Stamp("letter"))
 			mu.Lock()
 			defer mu.Unlock()
 			if err1 != nil {

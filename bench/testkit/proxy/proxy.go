@@ -1,5 +1,5 @@
-// Package proxy provides a proxy server for tests. It speaks SOCKS5 (RFC 1928 and 1929) and HTTP CONNECT on one
-// loopback port.
+// Package proxy provides proxy servers for tests. A [Proxy] speaks SOCKS5 (RFC 1928 and 1929) and HTTP CONNECT on one
+// loopback port. A [Relay] makes a server seem far away.
 package proxy
 
 import (
