@@ -97,6 +97,13 @@ level=WARN msg="renewing lease failed" lease=7 left=512ms err="context deadline 
 	}
 }
 
+func TestLastProblemsOmitInfoLines(t *testing.T) {
+	const problem = "time=1 level=ERROR msg=exiting\n"
+	if got := lastProblems(problem + strings.Repeat("time=2 level=INFO msg=session\n", 100)); got != problem {
+		t.Errorf("got %q, want %q", got, problem)
+	}
+}
+
 func TestNeighbors(t *testing.T) {
 	f := runSlow(t, &Neighbors{Clientes: 500, Nodes: 3, Moves: 5, Settle: time.Second, Watch: 2 * time.Second, LeaseTTL: 20 * time.Second})
 	f.wantPositive(t, 1, "at rest: CPU of the node and Postgres"+ratio, "at rest: memory of the node"+ratio,

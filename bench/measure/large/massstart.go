@@ -7,6 +7,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"session-manager/bench/measure"
@@ -80,7 +81,7 @@ func (f *fixture) startAll(ctx context.Context, record releases.Record, note fun
 	exited := f.exited()
 	for _, n := range exited {
 		code, _ := n.Wait(ctx) // returns immediately
-		note(fmt.Sprintf("%s exited with code %d. Its log ends with:\n\n```\n%s\n```", n.Name(), code, n.Tail()))
+		note(fmt.Sprintf("%s exited with code %d. Its last warnings and errors:\n\n```\n%s```", n.Name(), code, lastProblems(n.Log())))
 	}
 	lost, err1 := f.sum(leasesLostMetric)
 	failed, err2 := f.sum(`session_manager_lease_renewals_total{outcome="failed"}`)
@@ -97,6 +98,13 @@ func (f *fixture) startAll(ctx context.Context, record releases.Record, note fun
 		return err
 	}
 	return f.killNodes(ctx)
+}
+
+// lastProblems returns the end of a log without its info lines, of which every login adds several.
+func lastProblems(log string) string {
+	const maxLines = 30
+	lines := slices.DeleteFunc(slices.Collect(strings.Lines(log)), func(line string) bool { return strings.Contains(line, " level=INFO ") })
+	return strings.Join(lines[max(0, len(lines)-maxLines):], "")
 }
 
 // logs returns the logs of all runs of all nodes.
