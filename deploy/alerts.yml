@@ -52,6 +52,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B free for its {{ $labels.directory }} directory"
           row: Disk is almost full
+      # A burst of traffic can put the cleanup behind for some hours, a week later.
+      - alert: SessionManagerCleanupBehind
+        expr: max by (job, table) (session_manager_cleanup_behind_seconds) > 6 * 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cleanup of {{ $labels.table }} is {{ $value | humanizeDuration }} behind, so the database is growing"
+          row: Cleanup is behind
       - alert: SessionManagerCertificateEnds
         expr: session_manager_certificate_expires_seconds - time() < 14 * 86400
         for: 1h

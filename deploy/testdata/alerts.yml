@@ -13,6 +13,7 @@ tests:
       - {series: 'session_manager_whatsapp_reachable{job="session-manager", instance="n1"}', values: 1x120}
       - {series: 'session_manager_cut_off{job="session-manager", instance="n1", from="store"}', values: 0x120}
       - {series: 'session_manager_disk_free_bytes{job="session-manager", instance="n1", directory="data"}', values: 9e9x120}
+      - {series: 'session_manager_cleanup_behind_seconds{job="session-manager", instance="n1", table="events"}', values: 0+60x120}
       - {series: 'session_manager_certificate_expires_seconds{job="session-manager", instance="n1", port="public"}', values: 9e6x120}
       - {series: 'session_manager_clientes_unowned{job="session-manager", instance="n1"}', values: 0x30 7x2 0x90} # a failover
       - {series: 'session_manager_accounts_to_pair{job="session-manager", instance="n1", why="unlinked"}', values: 0x120}
@@ -50,6 +51,7 @@ tests:
       - {series: 'session_manager_disk_free_bytes{job="session-manager", instance="n1", directory="data"}', values: 1073741824x120}
       - {series: 'session_manager_disk_free_bytes{job="session-manager", instance="n1", directory="media"}', values: 1073741824x120}
       - {series: 'session_manager_certificate_expires_seconds{job="session-manager", instance="n1", port="public"}', values: 93600x120}
+      - {series: 'session_manager_cleanup_behind_seconds{job="session-manager", instance="n1", table="events"}', values: 25200x120}
       - {series: 'session_manager_clientes_unowned{job="session-manager", instance="n1"}', values: 7x120}
       - {series: 'session_manager_clientes_unowned{job="session-manager", instance="n2"}', values: 7x120}
       - {series: 'session_manager_accounts_to_pair{job="session-manager", instance="n1", why="unlinked"}', values: 2x120}
@@ -120,6 +122,13 @@ tests:
             exp_annotations:
               summary: "n1 has 1GiB free for its media directory"
               row: "Disk is almost full"
+      - alertname: SessionManagerCleanupBehind
+        eval_time: 2h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: session-manager, table: events}
+            exp_annotations:
+              summary: "The cleanup of events is 7h 0m 0s behind, so the database is growing"
+              row: "Cleanup is behind"
       - alertname: SessionManagerCertificateEnds
         eval_time: 2h
         exp_alerts:

@@ -184,8 +184,8 @@ func TestUploadsAreSentFromTheStore(t *testing.T) {
 func TestAcknowledgedItemOfAStoppedAccountIsNotGivenUp(t *testing.T) {
 	withAccount(t, func(t *testing.T, a *fakeAccount) {
 		a.set(func() { a.phone = "" })
-		id := a.add("a1", 0, func(i *fakeItem) { i.State, i.acked = account.OutboxSending, true })
-		time.Sleep(2 * day)
+		id := a.add("a1", 0, expiresAfter(time.Minute), func(i *fakeItem) { i.State, i.acked = account.OutboxSending, true })
+		time.Sleep(2 * time.Minute)
 		if item := a.item(id); item.State != account.OutboxSent {
 			t.Errorf("the item is %s with %+v, want sent", item.State, item.Error)
 		}

@@ -34,6 +34,8 @@ type fixture struct {
 	mu         sync.Mutex // guards the fields below, and the fields of all accounts
 	accounts   []*fakeAccount
 	lastDirect time.Time
+	polls      int
+	polledRows int
 }
 
 // fakeAccount is an account with its session. It is online, and has no pace unless a test sets one.
@@ -94,18 +96,27 @@ func (fx *fixture) with(f func()) {
 	f()
 }
 
-func (fx *fixture) Due(_ context.Context, within time.Duration) (due []account.DueOutbox, _ error) {
+func (fx *fixture) Due(_ context.Context, within, maxOverdue time.Duration) (due []account.DueOutbox, _ error) {
 	fx.with(func() {
+		defer func() { fx.polls, fx.polledRows = fx.polls+1, fx.polledRows+len(due) }()
 		for n, a := range fx.accounts {
 			q := a.queue
 			q.with(func() {
-				if wait := q.dueAt.Sub(q.now()); !q.dueAt.IsZero() && wait <= within {
+				if wait := q.dueAt.Sub(q.now()); !q.dueAt.IsZero() && wait <= within && wait >= -maxOverdue {
 					due = append(due, account.DueOutbox{Cliente: ownership.Cliente(n + 1), Version: q.version, Wait: wait})
 				}
 			})
 		}
 	})
 	return due, nil
+}
+
+// pollsDuring sleeps, and returns the number of polls in that time and the rows that they have read.
+func (fx *fixture) pollsDuring(d time.Duration) (polls, rows int) {
+	fx.with(func() { fx.polls, fx.polledRows = 0, 0 })
+	time.Sleep(d)
+	fx.with(func() { polls, rows = fx.polls, fx.polledRows })
+	return polls, rows
 }
 
 // stuck returns the value of the gauge of stuck accounts.
@@ -192,6 +203,13 @@ func (a *fakeAccount) putEvent(_ context.Context, name string, _ time.Time, payl
 
 // set changes the account's fields.
 func (a *fakeAccount) set(change func()) { a.fx.with(change) }
+
+// skip lets d pass on the database's clock, of which only the last minute is simulated, because hours of polls take seconds. Use it
+// only while no turn is expected before that minute.
+func (a *fakeAccount) skip(d time.Duration) {
+	a.queue.with(func() { a.queue.skew += d - time.Minute })
+	time.Sleep(time.Minute)
+}
 
 // add accepts a text that is due after delay, and returns the item's ID. The text's first letter names its chat.
 func (a *fakeAccount) add(text string, delay time.Duration, options ...func(*fakeItem)) string {

@@ -23,7 +23,7 @@ func (a *fakeAccount) limitNewChats(until time.Time, known ...string) {
 
 func TestHeldItemsCostNothingUntilTheLimitEnds(t *testing.T) {
 	withAccount(t, func(t *testing.T, a *fakeAccount) {
-		end := time.Now().Add(time.Hour)
+		end := time.Now().Add(10 * time.Minute)
 		a.set(func() { a.settings.Rules.OutboxPaceMillis = nil })
 		a.limitNewChats(end, "k")
 		id := a.add("a1", time.Second)
@@ -85,7 +85,8 @@ func TestItemRejectedByALockIsRetriedWhenTheLockIsLifted(t *testing.T) {
 			a.nextNewChat, a.after = end, failText("a1", &account.RejectedError{Code: account.RejectedReachout, Until: end})
 		})
 		id := a.add("a1", 0)
-		time.Sleep(time.Hour)
+		time.Sleep(time.Minute)
+		a.skip(time.Hour)
 		if item, n := a.item(id), len(a.attempts()); item.State != account.OutboxSending || item.WaitingFor != account.WaitRestriction || n != 1 {
 			t.Errorf("after %d attempts, the item is %s and waits for %q", n, item.State, item.WaitingFor)
 		}

@@ -8,15 +8,16 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/ownership"
 )
 
 func TestItemIsSentAtItsTimeByTheDatabasesClock(t *testing.T) {
 	for _, skew := range []time.Duration{0, time.Minute, -time.Minute} {
 		withAccount(t, func(t *testing.T, a *fakeAccount) {
 			a.queue.with(func() { a.queue.skew = skew })
-			const delay = time.Hour + 123*time.Millisecond
+			const delay = 5*time.Minute + 123*time.Millisecond
 			start, id := time.Now(), a.add("a1", delay)
-			time.Sleep(2 * time.Hour)
+			time.Sleep(2 * delay)
 			a.wantDelivered("a1")
 			if d := a.deliveries()[0]; d.at.Sub(start) != delay || d.OutboxID != id || d.Key != "outbox "+id {
 				t.Errorf("skew %v: sent after %v as %q with the key %q", skew, d.at.Sub(start), d.OutboxID, d.Key)
@@ -111,10 +112,14 @@ func TestSendingHoursFollowDaylightSavingTime(t *testing.T) {
 		})
 		a.add("a1", time.Second)
 		a.add("a2", time.Second)
-		time.Sleep(15 * time.Hour)
+		time.Sleep(time.Minute)
+		a.wantDelivered("a1")
+		const skipped = 14*time.Hour - 2*time.Minute
+		a.queue.with(func() { a.queue.skew += skipped })
+		time.Sleep(2 * time.Minute)
 		a.wantDelivered("a1 a2")
 		sent := a.deliveries()
-		if night := sent[1].at.Sub(sent[0].at); night != 14*time.Hour+time.Second {
+		if night := sent[1].at.Sub(sent[0].at) + skipped; night != 14*time.Hour+time.Second {
 			t.Errorf("the night lasted %v, want 13 hours and the repeated one", night)
 		}
 		if turns := a.turns(); turns != 2 {
@@ -128,7 +133,7 @@ func TestWakeAppliesNewSendingHours(t *testing.T) {
 		a.set(func() { a.settings.Rules.Hours = account.SendingHours{From: "09:00", To: "20:00", Timezone: "UTC"} })
 		a.add("a1", 0)
 		short := a.add("b1", 0, expiresAfter(time.Minute))
-		time.Sleep(time.Hour)
+		time.Sleep(5 * time.Minute)
 		a.wantDelivered("")
 		a.wantFailed(short, account.OutboxExpired, "OUTBOX_EXPIRED")
 		a.set(func() { a.settings.Rules.Hours = account.SendingHours{} })
@@ -146,15 +151,38 @@ func TestOfflineAccountCountsAsStuckAndTakesNoTurns(t *testing.T) {
 		time.Sleep(stuckAfter - time.Second)
 		a.wantFailed(short, account.OutboxExpired, "OUTBOX_EXPIRED")
 		before, turns := a.fx.stuck(), a.turns()
-		time.Sleep(time.Hour)
+		time.Sleep(stuckAfter)
 		if after := a.fx.stuck(); before != 0 || after != 1 || a.turns() != turns {
 			t.Errorf("the gauge went from %v to %v, during %d turns", before, after, a.turns()-turns)
 		}
 		a.set(func() { a.phone = ownPhone })
-		time.Sleep(3 * pollInterval)
+		time.Sleep(stuckPollInterval + pollInterval)
 		a.wantDelivered("a1")
+		time.Sleep(stuckPollInterval)
 		if n := a.fx.stuck(); n != 0 {
 			t.Errorf("%v accounts still count as stuck", n)
+		}
+	})
+}
+
+func TestStuckOutboxesAreReadLessOften(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		a.set(func() { a.phone = "" })
+		a.add("a1", 0)
+		time.Sleep(stuckAfter + time.Second + time.Millisecond)
+		if polls, rows := a.fx.pollsDuring(time.Minute); polls != 120 || rows != 12 {
+			t.Errorf("%d polls in a minute read %d rows, want 120 and 12", polls, rows)
+		}
+	})
+}
+
+func TestNodeWithoutAccountsPollsOnlyToCountStuckOutboxes(t *testing.T) {
+	withAccount(t, func(t *testing.T, a *fakeAccount) {
+		a.hold.End(ownership.ErrReleased)
+		time.Sleep(time.Millisecond)
+		a.add("a1", 0)
+		if polls, _ := a.fx.pollsDuring(6 * time.Minute); polls != 6*12 || a.fx.stuck() != 1 {
+			t.Errorf("%d polls in 6 minutes found %v stuck accounts, want 72 and 1", polls, a.fx.stuck())
 		}
 	})
 }
@@ -215,7 +243,7 @@ func TestSendingHoursEndInTheMiddleOfATurn(t *testing.T) {
 		})
 		a.add("a1", time.Minute-time.Millisecond)
 		a.add("a2", time.Minute-time.Millisecond)
-		time.Sleep(time.Hour)
+		time.Sleep(5 * time.Minute)
 		a.wantDelivered("a1")
 	})
 }
@@ -242,9 +270,10 @@ func TestOfflineAccountIsNotStuckOutsideItsSendingHours(t *testing.T) {
 			a.phone, a.settings.Rules.Hours = "", account.SendingHours{From: "09:00", To: "20:00", Timezone: "UTC"}
 		})
 		a.add("a1", 0)
-		time.Sleep(9 * time.Hour)
+		time.Sleep(time.Minute)
+		a.skip(9*time.Hour - time.Minute)
 		atNight := a.fx.stuck()
-		time.Sleep(time.Hour)
+		time.Sleep(2 * stuckAfter)
 		if inTheMorning := a.fx.stuck(); atNight != 0 || inTheMorning != 1 {
 			t.Errorf("the gauge is %v at night and %v in the morning", atNight, inTheMorning)
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"maps"
+	"math"
 	"runtime"
 	"sync"
 	"time"
@@ -26,6 +27,9 @@ const (
 	pollTimeout = 5 * time.Second
 	// stuckAfter is how long an outbox must be overdue to count as stuck. A failover or a reconnection takes far less.
 	stuckAfter = 5 * time.Minute
+	// stuckPollInterval is how often a poll also reads the stuck outboxes. A large cluster has many, and they stay stuck for hours. It is
+	// the longest delay when the account of such an outbox comes back online.
+	stuckPollInterval = 5 * time.Second
 
 	// maxTurns limits the accounts that work on their outbox at a time. If WhatsApp takes 200 ms, it allows 300 messages per second.
 	maxTurns = 64
@@ -40,8 +44,9 @@ const (
 
 // Store finds the outboxes that have work.
 type Store interface {
-	// Due returns the outboxes of all accounts that need their owner within the given time, the most overdue first.
-	Due(ctx context.Context, within time.Duration) ([]account.DueOutbox, error)
+	// Due returns the outboxes of all accounts that need their owner within the given time, the most overdue first. It leaves out those
+	// that are overdue by more than maxOverdue.
+	Due(ctx context.Context, within, maxOverdue time.Duration) ([]account.DueOutbox, error)
 }
 
 // Config holds the dependencies of a Scheduler.
@@ -68,6 +73,8 @@ type Scheduler struct {
 	fileMemory *semaphore.Weighted
 	yield      *rate.Limiter
 	workers    sync.WaitGroup // one goroutine for each account that is due
+
+	nextStuckPoll time.Time // only Run uses it
 
 	mu       sync.Mutex // guards the fields below
 	accounts map[ownership.Cliente]*Account
@@ -101,10 +108,19 @@ func (s *Scheduler) Run(ctx context.Context) {
 
 // poll starts a worker for each of this node's accounts that is due. An outbox stays due until a turn has ended, so the next poll makes
 // up for a worker that was about to stop, or that failed.
+//
+// The query returns other nodes' outboxes too, because looking up their owners would cost the database more than returning them.
 func (s *Scheduler) poll(ctx context.Context) {
+	now, maxOverdue := time.Now(), stuckAfter
+	withStuck := !now.Before(s.nextStuckPoll)
+	if withStuck {
+		maxOverdue = math.MaxInt64
+	} else if !s.hasAccounts() {
+		return
+	}
 	queryCtx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
-	due, err := s.cfg.Store.Due(queryCtx, pollInterval)
+	due, err := s.cfg.Store.Due(queryCtx, pollInterval, maxOverdue)
 	if err != nil {
 		if ctx.Err() == nil {
 			s.logLimiter.Log(s.cfg.Log, slog.LevelWarn, "looking for due outbox items failed; retrying", err)
@@ -120,7 +136,10 @@ func (s *Scheduler) poll(ctx context.Context) {
 			s.start(ctx, a, d.Wait)
 		}
 	}
-	s.metrics.stuck.Set(float64(stuck))
+	if withStuck {
+		s.nextStuckPoll = now.Add(stuckPollInterval)
+		s.metrics.stuck.Set(float64(stuck))
+	}
 	for a := range s.takeNudged() {
 		if !s.start(ctx, a, 0) {
 			s.nudge(a)
@@ -151,6 +170,12 @@ func (s *Scheduler) yieldToDirectSends(ctx context.Context) error {
 		return nil
 	}
 	return s.yield.Wait(ctx)
+}
+
+func (s *Scheduler) hasAccounts() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.accounts) > 0
 }
 
 func (s *Scheduler) account(c ownership.Cliente) *Account {

@@ -73,6 +73,10 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 	unbatched := func(forget func(context.Context, time.Duration) (int64, error)) func(context.Context) error {
 		return func(ctx context.Context) error { _, err := forget(ctx, time.Hour); return err }
 	}
+	pruneTexts := func(ctx context.Context) error {
+		_, _, err := s.Pruner.PruneTexts(ctx, new(""), time.Hour, 100)
+		return err
+	}
 	sweep := func(context.Context) error { sweepAll(t, s, 100); return nil }
 	putAuditEntry := func(ctx context.Context) error { return s.Audit.PutAuditEntry(ctx, account.AuditEntry{At: time.Now()}) }
 	putForm := func(ctx context.Context) error { return a.NumberForms.PutForm(ctx, "541100000003", "5491100000003") }
@@ -103,7 +107,7 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 
 		"whatsmeow_event_buffer":    {"insert_timestamp = 1", forgetHashes},
 		"whatsmeow_message_secrets": {"expires_at = 1", sweep},
-		"whatsmeow_retry_buffer":    {"timestamp = 1", inBatches(s.Pruner.PruneTexts)},
+		"whatsmeow_retry_buffer":    {"timestamp = 1", pruneTexts},
 	}
 }
 

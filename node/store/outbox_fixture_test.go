@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -187,7 +188,7 @@ const neverDue = 1000 * oneDay
 // wantWait checks the time until the outbox is due, to within a few minutes.
 func (f *outboxFixture) wantWait(when string, want time.Duration) {
 	f.t.Helper()
-	due, err := f.store.Outbox.Due(f.ctx, neverDue)
+	due, err := f.store.Outbox.Due(f.ctx, neverDue, math.MaxInt64)
 	f.check(err)
 	got := neverDue
 	if len(due) > 0 {

@@ -30,7 +30,7 @@ var outboxStatements = []struct{ name, args, indexes string }{
 	{"Store.readItem#1", "5, 'out_1001'", "1 postponed"},
 	{"Store.ItemByKey#1", "5, '1001'", "key postponed"},
 	{"Store.cancel#1", "5, '{out_1001,out_1002}', 'out_1001', 'out_1002'", "1"},
-	{"Store.Due#1", "500000", ""},
+	{"Store.Due#1", "500000, 300000000", ""},
 	{"needingOwnerSQL", "0, 1000000", "deadline unreported"},
 }
 
@@ -73,8 +73,11 @@ var rowsOfStep = regexp.MustCompile(`actual rows=([\d.]+) loops=(\d+)|Rows Remov
 // mostRowsRead runs a statement without keeping its changes. It returns the plan, and the most rows that a step has read in all its loops.
 func mostRowsRead(t *testing.T, conn *pgx.Conn, statement, args string) (plan string, most float64) {
 	t.Helper()
+	if args != "" {
+		args = "(" + args + ")"
+	}
 	results, err := conn.PgConn().Exec(t.Context(), "DEALLOCATE ALL; BEGIN; PREPARE p AS "+statement+
-		"; EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF) EXECUTE p("+args+"); ROLLBACK").ReadAll()
+		"; EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF) EXECUTE p"+args+"; ROLLBACK").ReadAll()
 	if err != nil {
 		t.Fatalf("%s: %v", statement, err)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"sync"
 	"testing"
@@ -253,10 +254,22 @@ func TestOutboxesAreListedMostOverdueFirst(t *testing.T) {
 			_, _, err := f.store.Outbox.Accept(f.ctx, c, outboxRequest("a1", sendingAt(at)))
 			f.check(err)
 		}
-		due, err := f.store.Outbox.Due(f.ctx, 2*time.Hour)
+		due, err := f.store.Outbox.Due(f.ctx, 2*time.Hour, time.Hour)
 		if err != nil || len(due) != 2 || due[0].Cliente != 7 || due[0].Wait > 0 ||
 			due[1].Cliente != 5 || due[1].Version != f.status().Version {
 			t.Errorf("got %+v, %v", due, err)
+		}
+	})
+}
+
+func TestLongOverdueOutboxesCanBeLeftOut(t *testing.T) {
+	onOutbox(t, func(t *testing.T, f *outboxFixture) {
+		f.add("a1")
+		mustExec(t, f.store, "UPDATE outbox_queues SET due_at = due_at - $1", (2 * time.Hour).Microseconds())
+		for maxOverdue, want := range map[time.Duration]int{time.Hour: 0, 3 * time.Hour: 1, math.MaxInt64: 1} {
+			if due, err := f.store.Outbox.Due(f.ctx, 0, maxOverdue); len(due) != want || err != nil {
+				t.Errorf("overdue by at most %v: got %+v, %v; want %d", maxOverdue, due, err, want)
+			}
 		}
 	})
 }

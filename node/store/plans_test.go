@@ -12,6 +12,8 @@ import (
 // frequentStatements are the statements that run for each event or delivery, with sample arguments.
 var frequentStatements = map[string]struct{ statement, args string }{
 	"put_event": {sqlOf("device.putEventSQL"), "7, 1, 1, 'a', 'b', NULL, 'ID', 501, 'evt', 'message', 1, '{}', NULL, 'n1', false"},
+	"received": {sqlOf("device.putReceivedSQL"), "7, 1, 1, 'a', 'b', NULL, 'ID', 501, 'evt', 'message', 1, '{}', NULL, 'n1', false, " +
+		"'jid', '{a:1}', '{x}', NULL, NULL, NULL, 'h', 't', 1, 1, 'jid', 'c', 's', 'ID', 'k', 1"},
 	"add_event": {sqlOf("eventlog.addEventSQL"), "7, 1, 1, 501, 'evt', 'e', 'once', 1, '{}', 'n1'"},
 	"send": {sqlOf("device.sendSQL"), "7, 1, 1, 'jid', '{a:1}', '{x}', true, 'key', 'ID', 'h', 1, 'c', 'ID', 'f', 't', 1, " +
 		"501, 'evt', '{}', 'n1', 'message.sent', 'out_1', 1"},
@@ -40,7 +42,7 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"recent":       {sqlOf("eventlog.recentMessagesSQL"), "7, 10000000, '%a%', '%b%'"},
 	"find_message": {sqlOf("eventlog.findMessageSQL"), "7, 'ID'"},
 	"put_cursors":  {sqlOf("webhooks.putCursorsSQL"), "'{7,8}', '{1,1}', '{1,1}', '{wh_1,wh_1}', '{5,6}'"},
-	"forget":       {sqlOf("purge.pruneEventsSQL"), "2000, 500"},
+	"forget":       {sqlOf("purge.pruneEventsSQL"), "2000, 500, 0"},
 	"trim":         {sqlOf("purge.trimEventsSQL"), "400, 500"},
 	"erase":        {sqlOf("purge.eraseEventsSQL"), "7, 100"},
 	"erase sends":  {sqlOf("purge.eraseAccount[0]"), "7, 100"},
@@ -55,14 +57,14 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"remarks":      {sqlOf("eventlog.annotationsSQL"), "'{7,8}', '{sent:ID,sent:ID}'"},
 	"put_file":     {sqlOf("eventlog.putFileSQL"), "7, 1, 1, 'ID', 'a@lid', 'a@lid', false, 1, 'm', true"},
 	"files":        {sqlOf("eventlog.filesSQL"), "7, 'ID'"},
-	"forget files": {sqlOf("purge.pruneFilesSQL"), "2000, 500"},
+	"forget files": {sqlOf("purge.pruneFilesSQL"), "2000, 500, 0"},
 	"forget texts": {sqlOf("purge.pruneTextsSQL"), "1, 500, '{7,8}'"},
-	"old texts":    {sqlOf("purge.oldTextsSQL"), "1, 100"},
+	"old texts":    {sqlOf("purge.devicesWithTextsSQL"), "'1', 100"},
 	"trim texts":   {sqlOf("device.trimTextsSQL"), "7, 1, 1, '7', 100, 500"},
 	"measure":      {sqlOf("device.measureTextsSQL"), "'7', 400, 100"},
 	"contacts":     {sqlOf("purge.eraseDeletedDevice[3]"), "'7', 100"},
 	"queues":       {sqlOf("admin.queuesSQL"), "7, 1, 100"},
-	"backlog":      {sqlOf("admin.backlogSQL"), "0"},
+	"backlog":      {sqlOf("admin.backlogSQL"), "'{7,8}'"},
 	"count":        {sqlOf("webhooks.countWebhookSQL"), "'wh_1', 7, '{message}', 100"},
 	"count all":    {sqlOf("webhooks.countWebhookSQL"), "'wh_1', 0, '{message}', 100"},
 	"behind":       {sqlOf("webhooks.measureWebhookSQL"), "'wh_1', 0, 100"},
@@ -126,6 +128,7 @@ func TestNewDatabasesReadNoWholeLog(t *testing.T) {
 	whole := regexp.MustCompile(`(?m)on events\w*(?: \w+)? .*\n +(Index|Recheck) Cond: \(cliente = [\w.$]+\)$`)
 	for _, name := range []string{
 		"put_event", "add_event", "send", "add_acks", "acks", "sent", "messages", "remarks", "changes", "by identity", "recent", "has written",
+		"received",
 	} {
 		if plan := planOf(t, conn, "force_generic_plan", frequentStatements[name]); whole.MatchString(plan) {
 			t.Errorf("%s reads all events of the account:\n%s", name, plan)

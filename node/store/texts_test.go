@@ -37,7 +37,7 @@ func TestOldTextsArePruned(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i, want := range []int64{4, 2, 0} {
-			if n, err := s.Pruner.PruneTexts(ctx, 24*time.Hour, 4); n != want || err != nil {
+			if n, _, err := s.Pruner.PruneTexts(ctx, new(""), 24*time.Hour, 4); n != want || err != nil {
 				t.Errorf("call %d: pruned %d, %v; want %d", i, n, err, want)
 			}
 		}

@@ -266,7 +266,11 @@ func TestBacklog(t *testing.T) {
 		putEvents(t, a, 2)
 		want := func(what string, want ...ownership.Cliente) {
 			t.Helper()
-			if got, err := s.Accounts.WithBacklog(ctx, 0); err != nil || !slices.Equal(got, want) {
+			notRunning, err := s.Accounts.NotRunning(ctx)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got, err := s.Accounts.WithBacklog(ctx, notRunning...); err != nil || !slices.Equal(got, want) {
 				t.Errorf("%s: %v, %v", what, got, err)
 			}
 		}

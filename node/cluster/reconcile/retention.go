@@ -2,7 +2,6 @@ package reconcile
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"time"
 
@@ -16,13 +15,16 @@ import (
 
 // Limits of the cleanup. It isn't part of the ownership protocol, and nothing depends on its timing.
 const (
-	cleanInterval  = time.Minute
-	cleanBatch     = 500                   // rows per statement; takes some milliseconds, in which a send may wait
-	cleanPause     = 50 * time.Millisecond // pause between statements; allows up to 5,000 rows per second, more than are sent
-	cleanTimeout   = 10 * time.Second      // timeout of a statement
-	cleanLogRows   = 10_000                // deleted rows that are worth a log line
-	crashMaxAge    = 7 * 24 * time.Hour    // how long crash records are kept; they don't matter after the quarantine
-	unpairedMaxAge = time.Hour             // age at which an account without an owner that was never paired is deleted
+	cleanInterval = time.Minute
+	// textInterval is longer, because deleting texts takes a pass over all devices that have any.
+	textInterval = time.Hour
+	// The store's sweep reads every message secret, so it runs once a day. Its first pass should not compete with the logins after a restart.
+	sweepInterval  = 24 * time.Hour
+	sweepDelay     = time.Hour
+	cleanBatch     = 500                // rows per statement; takes some milliseconds, in which a send may wait
+	cleanLogRows   = 10_000             // deleted rows that are worth a log line
+	crashMaxAge    = 7 * 24 * time.Hour // how long crash records are kept; they don't matter after the quarantine
+	unpairedMaxAge = time.Hour          // age at which an account without an owner that was never paired is deleted
 	// maxEvents is how many events the log of one account keeps, some 500 MB. An account with more than one event per second keeps
 	// less than Retention.Events.
 	maxEvents       = 1_000_000
@@ -54,7 +56,7 @@ type Retention struct {
 	Placement *placement.Placement
 	Owned     func(c ownership.Cliente) bool // reports whether any node owns the account
 	Store     interface {
-		PruneTexts(ctx context.Context, age time.Duration, limit int) (int64, error)
+		PruneTexts(ctx context.Context, after *string, age time.Duration, limit int) (n int64, more bool, err error)
 		PruneSends(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneEvents(ctx context.Context, age time.Duration, limit int) (int64, error)
 		TrimEvents(ctx context.Context, maxEvents int64, limit int) (int64, error)
@@ -72,151 +74,110 @@ type Retention struct {
 	}
 	Log     *slog.Logger
 	Metrics *Metrics
-
-	sweepAt  purge.Sweep // the current pass
-	sweepDue time.Time   // when that pass starts
 }
 
-// Run cleans every cleanInterval until ctx ends.
-func (r *Retention) Run(ctx context.Context) {
-	tick := time.NewTicker(cleanInterval)
-	defer tick.Stop()
-	r.sweepDue = time.Now().Add(sweepDelay)
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-		if err := errors.Join(r.clean(ctx), r.sweep(ctx)); err != nil && ctx.Err() == nil {
-			r.Log.Warn("database cleanup failed; retrying", "err", err)
-		}
-	}
-}
-
-// clean deletes all expired data, if this node is the one that cleans.
-func (r *Retention) clean(ctx context.Context) error {
-	if !r.isCleaner() {
-		return nil
-	}
-	heartbeats, err := r.batch(ctx, func(ctx context.Context) (int64, error) { return r.Store.PruneHeartbeats(ctx, heartbeatMaxAge) })
-	r.Metrics.cleaned.WithLabelValues("notes").Add(float64(heartbeats))
-	if err != nil {
-		return err
-	}
-	crashes, err := r.batch(ctx, func(ctx context.Context) (int64, error) { return r.Store.PruneCrashes(ctx, crashMaxAge) })
-	r.Metrics.cleaned.WithLabelValues("crashes").Add(float64(crashes))
-	if err != nil {
-		return err
-	}
-	if err := r.deleteUnpaired(ctx); err != nil {
-		return err
-	}
-	if _, err := r.batches(ctx, "devices", 0, r.Store.PruneDevices); err != nil {
-		return err
-	}
-	if r.Events > 0 {
-		if _, err := r.batches(ctx, "events", r.Events, r.Store.PruneEvents); err != nil {
-			return err
-		}
-		if _, err := r.batches(ctx, "outbox_items", r.Events, r.Store.PruneOutbox); err != nil {
-			return err
-		}
-	}
-	// Dead letters of deleted events can't be redelivered, nor those of deleted webhooks.
-	if _, err := r.batches(ctx, "dead_letters", r.Events, r.Store.PruneDeadLetters); err != nil {
-		return err
-	}
-	trim := func(ctx context.Context, _ time.Duration, limit int) (int64, error) {
+// jobs returns everything that the cleanup does.
+func (r *Retention) jobs() []*job {
+	trimEvents := func(ctx context.Context, _ time.Duration, limit int) (int64, error) {
 		return r.Store.TrimEvents(ctx, maxEvents, limit)
 	}
-	if _, err := r.batches(ctx, "events", 0, trim); err != nil {
-		return err
+	jobs := []*job{
+		unbatchedJob("notes", heartbeatMaxAge, r.Store.PruneHeartbeats),
+		unbatchedJob("crashes", crashMaxAge, r.Store.PruneCrashes),
+		r.unpairedJob(),
+		batchedJob("devices", 0, r.Store.PruneDevices),
+		// Dead letters of deleted events can't be redelivered, nor those of deleted webhooks.
+		batchedJob("dead_letters", r.Events, r.Store.PruneDeadLetters),
+		batchedJob("events", 0, trimEvents),
+		batchedJob("files", fileMaxAge, r.Store.PruneFiles),
+		batchedJob("questions", eventlog.QuestionTTL, r.Store.PruneQuestions),
+		batchedJob("new_chats", account.NewChatWindow, r.Store.PruneNewChats),
+		r.textsJob(),
+		r.sweepJob(),
 	}
-	if _, err := r.batches(ctx, "files", fileMaxAge, r.Store.PruneFiles); err != nil {
-		return err
+	if r.Events > 0 {
+		jobs = append(jobs, batchedJob("events", r.Events, r.Store.PruneEvents), batchedJob("outbox_items", r.Events, r.Store.PruneOutbox))
 	}
-	if _, err := r.batches(ctx, "questions", eventlog.QuestionTTL, r.Store.PruneQuestions); err != nil {
-		return err
+	if r.Keep > 0 {
+		jobs = append(jobs, r.sendsJob())
 	}
-	if _, err := r.batches(ctx, "new_chats", account.NewChatWindow, r.Store.PruneNewChats); err != nil {
-		return err
-	}
-	if _, err := r.batches(ctx, "texts", TextRetention, r.Store.PruneTexts); err != nil || r.Keep == 0 {
-		return err
-	}
-	total, err := r.batches(ctx, "sends", r.Keep, r.Store.PruneSends)
-	if total >= cleanLogRows {
-		r.Log.Info("deleted old idempotency keys", "rows", total, "older_than", r.Keep.String())
-	}
-	return err
+	return jobs
 }
 
-// batches deletes the rows of a table that are older than age, one batch at a time, and returns their number.
-func (r *Retention) batches(
-	ctx context.Context, table string, age time.Duration, prune func(context.Context, time.Duration, int) (int64, error),
-) (total int64, err error) {
-	for r.isCleaner() {
-		n, err := r.batch(ctx, func(ctx context.Context) (int64, error) { return prune(ctx, age, cleanBatch) })
-		r.Metrics.cleaned.WithLabelValues(table).Add(float64(n))
-		total += n
-		if err != nil || n < cleanBatch {
-			return total, err
-		}
-		select {
-		case <-ctx.Done():
-			return total, nil
-		case <-time.After(cleanPause):
-		}
-	}
-	return total, nil
+// unbatchedJob deletes the rows of a small table that are older than age.
+func unbatchedJob(table string, age time.Duration, prune func(context.Context, time.Duration) (int64, error)) *job {
+	return &job{table: table, interval: cleanInterval, step: func(ctx context.Context) (int64, bool, error) {
+		n, err := prune(ctx, age)
+		return n, false, err
+	}}
 }
 
-// deleteUnpaired deletes accounts that were never paired and have no owner. They are left over when a node dies, or
-// when requests still came after the last QR code had expired.
-func (r *Retention) deleteUnpaired(ctx context.Context) error {
-	for last := ownership.Cliente(0); r.isCleaner(); {
-		n, err := r.batch(ctx, func(ctx context.Context) (int64, error) {
-			page, err := r.deleteUnpairedPage(ctx, last)
-			if len(page) > 0 {
-				last = page[len(page)-1].Cliente
+// batchedJob deletes the rows of a table that are older than age, until a batch isn't full.
+func batchedJob(table string, age time.Duration, prune func(context.Context, time.Duration, int) (int64, error)) *job {
+	return &job{table: table, interval: cleanInterval, step: func(ctx context.Context) (int64, bool, error) {
+		n, err := prune(ctx, age, cleanBatch)
+		return n, n >= cleanBatch, err
+	}}
+}
+
+// sendsJob deletes old idempotency keys, and logs it if they were many.
+func (r *Retention) sendsJob() *job {
+	var total int64
+	return batchedJob("sends", r.Keep, func(ctx context.Context, age time.Duration, limit int) (int64, error) {
+		n, err := r.Store.PruneSends(ctx, age, limit)
+		if total += n; n < int64(limit) {
+			if total >= cleanLogRows {
+				r.Log.Info("deleted old idempotency keys", "rows", total, "older_than", age.String())
 			}
-			return int64(len(page)), err
-		})
-		if err != nil || n < cleanBatch {
-			return err
+			total = 0
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-time.After(cleanPause):
-		}
-	}
-	return nil
+		return n, err
+	})
 }
 
-// deleteUnpairedPage returns the next accounts after last that were never paired, and deletes those without an owner.
-func (r *Retention) deleteUnpairedPage(ctx context.Context, last ownership.Cliente) ([]purge.Unpaired, error) {
-	page, err := r.Store.NeverPaired(ctx, unpairedMaxAge, last, cleanBatch)
-	if err != nil {
-		return nil, err
-	}
-	for _, u := range page {
-		if r.Owned(u.Cliente) {
-			continue
-		}
-		if err := r.Store.DeleteUnpaired(ctx, u.Cliente, u.Token); err != nil {
-			return nil, err
-		}
-		r.Metrics.cleaned.WithLabelValues("clientes").Inc()
-	}
-	return page, nil
+func (r *Retention) textsJob() *job {
+	var after string
+	return &job{table: "texts", interval: textInterval, step: func(ctx context.Context) (int64, bool, error) {
+		return r.Store.PruneTexts(ctx, &after, TextRetention, cleanBatch)
+	}}
 }
 
-func (r *Retention) batch(ctx context.Context, prune func(context.Context) (int64, error)) (int64, error) {
-	ctx, cancel := context.WithTimeout(ctx, cleanTimeout)
-	defer cancel()
-	return prune(ctx)
+// sweepJob runs the store's sweep, which deletes message secrets and prekeys.
+func (r *Retention) sweepJob() *job {
+	var at purge.Sweep
+	return &job{table: "message_secrets", interval: sweepInterval, wait: sweepDelay, step: func(ctx context.Context) (int64, bool, error) {
+		if at.Done {
+			at = purge.Sweep{}
+		}
+		swept, err := r.Store.Sweep(ctx, &at, cleanBatch)
+		r.Metrics.cleaned.WithLabelValues("pre_keys").Add(float64(swept.PreKeys))
+		return swept.Secrets, !at.Done, err
+	}}
+}
+
+// unpairedJob deletes accounts that were never paired and have no owner. They are left over when a node dies, or when requests still came
+// after the last QR code had expired.
+func (r *Retention) unpairedJob() *job {
+	var after ownership.Cliente
+	return &job{table: "clientes", interval: cleanInterval, step: func(ctx context.Context) (deleted int64, more bool, err error) {
+		page, err := r.Store.NeverPaired(ctx, unpairedMaxAge, after, cleanBatch)
+		if err != nil {
+			return 0, false, err
+		}
+		for _, u := range page {
+			if after = u.Cliente; r.Owned(u.Cliente) {
+				continue
+			}
+			if err := r.Store.DeleteUnpaired(ctx, u.Cliente, u.Token); err != nil {
+				return deleted, false, err
+			}
+			deleted++
+		}
+		if more = len(page) == cleanBatch; !more {
+			after = 0
+		}
+		return deleted, more, nil
+	}}
 }
 
 // isCleaner reports whether this node is the one that cleans.

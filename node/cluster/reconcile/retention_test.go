@@ -26,15 +26,16 @@ type fakeStore struct {
 	sends       int64
 	texts       int64
 	heartbeats  int64
-	events      int64 // older than a week
-	excess      int64 // events above an account's limit
-	deadLetters int64 // dead letters older than a week
-	devices     int64 // rows of logged-out devices
-	files       int64 // keys of files older than 35 days
-	outbox      int64 // outbox items that were finished over a week ago
-	newChats    int64 // chats that were started over a day ago
-	secrets     int64 // expired message secrets
-	err         error
+	events      int64         // older than a week
+	excess      int64         // events above an account's limit
+	deadLetters int64         // dead letters older than a week
+	devices     int64         // rows of logged-out devices
+	files       int64         // keys of files older than 35 days
+	outbox      int64         // outbox items that were finished over a week ago
+	newChats    int64         // chats that were started over a day ago
+	secrets     int64         // expired message secrets
+	err         error         // of sends and heartbeats
+	eventsTime  time.Duration // how long it takes to delete a batch of events
 	calls       int
 	keep        time.Duration
 }
@@ -44,9 +45,12 @@ func (f *fakeStore) PruneSends(_ context.Context, age time.Duration, limit int) 
 	defer f.mu.Unlock()
 	f.calls++
 	f.keep = age
+	if f.err != nil {
+		return 0, f.err
+	}
 	n := min(f.sends, int64(limit))
 	f.sends -= n
-	return n, f.err
+	return n, nil
 }
 
 func (f *fakeStore) PruneDevices(_ context.Context, _ time.Duration, limit int) (int64, error) {
@@ -54,29 +58,19 @@ func (f *fakeStore) PruneDevices(_ context.Context, _ time.Duration, limit int) 
 	defer f.mu.Unlock()
 	n := min(f.devices, int64(limit))
 	f.devices -= n
-	return n, f.err
+	return n, nil
 }
 
-func (f *fakeStore) PruneTexts(_ context.Context, age time.Duration, limit int) (int64, error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if age != TextRetention {
-		return 0, nil
-	}
-	n := min(f.texts, int64(limit))
-	f.texts -= n
-	return n, nil
+func (f *fakeStore) PruneTexts(_ context.Context, _ *string, age time.Duration, limit int) (int64, bool, error) {
+	n := f.prune(&f.texts, age == TextRetention, limit)
+	return n, n == int64(limit), nil
 }
 
 func (f *fakeStore) PruneEvents(_ context.Context, age time.Duration, limit int) (int64, error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	if age != 7*24*time.Hour {
-		return 0, nil
-	}
-	n := min(f.events, int64(limit))
-	f.events -= n
-	return n, nil
+	var takes time.Duration
+	f.with(func() { takes = f.eventsTime })
+	time.Sleep(takes)
+	return f.prune(&f.events, age == 7*24*time.Hour, limit), nil
 }
 
 func (f *fakeStore) TrimEvents(_ context.Context, maxEvents int64, limit int) (int64, error) {
@@ -149,6 +143,18 @@ func (f *fakeStore) PruneHeartbeats(context.Context, time.Duration) (int64, erro
 	n := f.heartbeats
 	f.heartbeats = 0
 	return n, f.err
+}
+
+func (f *fakeStore) Sweep(_ context.Context, at *purge.Sweep, limit int) (purge.SweepResult, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if at.Done {
+		return purge.SweepResult{}, nil
+	}
+	n := min(f.secrets, int64(limit))
+	f.secrets -= n
+	at.Done = f.secrets == 0
+	return purge.SweepResult{Secrets: n}, nil
 }
 
 func (f *fakeStore) with(change func()) {
@@ -286,12 +292,20 @@ func TestOnlyOneNodeCleans(t *testing.T) {
 }
 
 func TestFailedCleanupIsRetried(t *testing.T) {
-	withRetention(t, time.Hour, func(t *testing.T, _ *livenesstest.Node, _ *Retention, f *fakeStore, log func() string) {
+	withRetention(t, time.Hour, func(t *testing.T, _ *livenesstest.Node, c *Retention, f *fakeStore, log func() string) {
 		f.with(func() { f.err = fake.ErrInjected })
 		time.Sleep(2*cleanInterval + time.Second)
-		if n := strings.Count(log(), fake.ErrInjected.Error()); n != 2 {
+		if n := strings.Count(log(), "table=sends"); n != 2 {
 			t.Errorf("%d errors logged, want 2: %s", n, log())
 		}
+		f.with(func() {
+			if f.texts != 0 {
+				t.Errorf("the failure of other tables has left %d texts", f.texts)
+			}
+		})
+		wantBehind(t, c, "sends", 0)
+		time.Sleep(time.Minute)
+		wantBehind(t, c, "sends", time.Minute)
 		f.with(func() { f.err = nil })
 		time.Sleep(2 * cleanInterval)
 		f.with(func() {

@@ -26,7 +26,8 @@ const never = math.MaxInt64
 //
 // If the database fails during a write, the error wraps ownership.ErrUnknownOutcome unless the write certainly had no effect.
 type Store struct {
-	db *database.Client
+	db     *database.Client
+	pruned database.AgeCursor
 
 	// MaxItems and MaxBytes are the limits of one account. They must not change once the Store is in use.
 	MaxItems, MaxBytes int64
@@ -37,10 +38,12 @@ func NewStore(db *database.Client) *Store {
 	return &Store{db: db, MaxItems: account.MaxOutboxItems, MaxBytes: account.MaxOutboxBytes}
 }
 
-// Due returns the outboxes of all accounts that need their owner within the given time, the most overdue first.
-func (s *Store) Due(ctx context.Context, within time.Duration) ([]account.DueOutbox, error) {
+// Due returns the outboxes of all accounts that need their owner within the given time, the most overdue first. It leaves out those that
+// are overdue by more than maxOverdue.
+func (s *Store) Due(ctx context.Context, within, maxOverdue time.Duration) ([]account.DueOutbox, error) {
 	rows, err := s.db.Query(ctx, `SELECT cliente, version, due_at - `+nowSQL+` FROM outbox_queues
-		WHERE due_at <= (SELECT `+nowSQL+` + $1) ORDER BY due_at`, within.Microseconds())
+		WHERE due_at BETWEEN (SELECT `+nowSQL+` - $2) AND (SELECT `+nowSQL+` + $1) ORDER BY due_at`,
+		within.Microseconds(), maxOverdue.Microseconds())
 	all, err := dbutil.ConvertRowFn[account.DueOutbox](func(row dbutil.Scannable) (d account.DueOutbox, err error) {
 		var wait int64
 		err = row.Scan(&d.Cliente, &d.Version, &wait)

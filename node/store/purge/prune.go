@@ -19,10 +19,6 @@ var (
 	pruneFilesSQL string
 	//go:embed statements/prune_new_chats.sql
 	pruneNewChatsSQL string
-	//go:embed statements/prune_texts.sql
-	pruneTextsSQL string
-	//go:embed statements/old_texts.sql
-	oldTextsSQL string
 	//go:embed statements/prune_sends.sql
 	pruneSendsSQL string
 	//go:embed statements/prune_events.sql
@@ -36,7 +32,10 @@ var (
 )
 
 // Pruner deletes the expired rows of all accounts.
-type Pruner struct{ db *database.Client }
+type Pruner struct {
+	db                   *database.Client
+	events, sends, files database.AgeCursor
+}
 
 // NewPruner returns a Pruner for db.
 func NewPruner(db *database.Client) *Pruner { return &Pruner{db: db} }
@@ -62,64 +61,23 @@ func (p *Pruner) PruneNewChats(ctx context.Context, age time.Duration, limit int
 
 // PruneFiles deletes at most limit files that were stored longer ago than age, by the database's clock, and returns how many.
 func (p *Pruner) PruneFiles(ctx context.Context, age time.Duration, limit int) (int64, error) {
+	return p.pruneOldest(ctx, &p.files, pruneFilesSQL, age, limit)
+}
+
+// pruneOldest deletes the next batch of rows that are older than age by the database's clock.
+func (p *Pruner) pruneOldest(ctx context.Context, at *database.AgeCursor, statement string, age time.Duration, limit int) (int64, error) {
 	now, err := p.db.Now(ctx)
 	if err != nil {
 		return 0, err
 	}
-	n, err := database.RowsAffected(p.db.Exec(ctx, pruneFilesSQL, database.Micros(now.Add(-age)), limit))
+	n, err := at.Delete(ctx, p.db, statement, database.Micros(now.Add(-age)), limit)
 	return n, p.db.WrapError(err)
-}
-
-// maxDevicesPerBatch is the maximum number of devices whose texts one statement deletes.
-const maxDevicesPerBatch = 100
-
-// PruneTexts deletes at most limit texts that are older than age by the database's clock. The rows in sends stay, with
-// their hashes.
-func (p *Pruner) PruneTexts(ctx context.Context, age time.Duration, limit int) (deleted int64, err error) {
-	now, err := p.db.Now(ctx)
-	if err != nil {
-		return 0, err
-	}
-	for before := now.Add(-age).UnixMilli(); deleted < int64(limit); {
-		devices, err := p.devicesWithOldTexts(ctx, before)
-		if err != nil || len(devices) == 0 {
-			return deleted, p.db.WrapError(err)
-		}
-		n, err := database.RowsAffected(p.db.Exec(database.Typed(ctx), pruneTextsSQL, before, int64(limit)-deleted, devices))
-		if err != nil || n == 0 {
-			return deleted, p.db.WrapError(err)
-		}
-		deleted += n
-	}
-	return deleted, nil
-}
-
-// devicesWithOldTexts returns some devices that have texts older than before.
-func (p *Pruner) devicesWithOldTexts(ctx context.Context, before int64) (devices []string, err error) {
-	rows, err := p.db.Query(ctx, oldTextsSQL, before, maxDevicesPerBatch)
-	if err != nil {
-		return nil, err
-	}
-	defer rows.Close()
-	for rows.Next() {
-		var device string
-		if err := rows.Scan(&device); err != nil {
-			return nil, err
-		}
-		devices = append(devices, device)
-	}
-	return devices, rows.Err()
 }
 
 // PruneSends deletes at most limit sends, and returns how many. It selects sends that were stored, and acknowledged if
 // at all, longer ago than age, by the database's clock. Sends with an unknown outcome are kept just as long.
 func (p *Pruner) PruneSends(ctx context.Context, age time.Duration, limit int) (int64, error) {
-	result, err := p.db.Exec(ctx, pruneSendsSQL, age.Microseconds(), limit)
-	if err != nil {
-		return 0, p.db.WrapError(err)
-	}
-	n, err := result.RowsAffected()
-	return n, p.db.WrapError(err)
+	return p.pruneOldest(ctx, &p.sends, pruneSendsSQL, age, limit)
 }
 
 // PruneHeartbeats deletes the heartbeats of processes that have been silent for longer than age, and returns how many.
@@ -137,15 +95,11 @@ func (p *Pruner) PruneHeartbeats(ctx context.Context, age time.Duration) (int64,
 // PruneEvents deletes at most limit events that were stored longer ago than age, by the database's clock, whether they
 // were delivered or not. Sequence numbers aren't reused.
 func (p *Pruner) PruneEvents(ctx context.Context, age time.Duration, limit int) (int64, error) {
-	now, err := p.db.Now(ctx)
-	if err != nil {
-		return 0, err
-	}
-	n, err := database.RowsAffected(p.db.Exec(ctx, pruneEventsSQL, database.Micros(now.Add(-age)), limit))
-	return n, p.db.WrapError(err)
+	return p.pruneOldest(ctx, &p.events, pruneEventsSQL, age, limit)
 }
 
-// TrimEvents deletes at most limit events from the longest log, if that spans more than maxLength sequence numbers.
+// TrimEvents deletes at most limit events from the longest of the logs that have grown most recently, if that log spans more than
+// maxLength sequence numbers.
 func (p *Pruner) TrimEvents(ctx context.Context, maxLength int64, limit int) (int64, error) {
 	n, err := database.RowsAffected(p.db.Exec(ctx, trimEventsSQL, maxLength, limit))
 	return n, p.db.WrapError(err)

@@ -51,7 +51,7 @@ func (b *backend) Sessions() api.Sessions {
 	return a.accounts()
 }
 
-func (a *app) accounts() api.Sessions {
+func (a *app) accounts() accountLister {
 	return accountLister{a.store, a.view, a.keeper.Token, errors.Is(a.reason.Get(), ownership.ErrOldStore)}
 }
 

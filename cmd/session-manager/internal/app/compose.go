@@ -115,7 +115,7 @@ func (a *app) buildPlacement() {
 		Timing: o.Timing, Schedule: tick.Second(), Node: o.Name, Keeper: a.keeper, Placement: a.placement, Records: a.view,
 		Events: a.view.Events(), Store: a.store.Accounts, Grace: a.grace, Exits: a.detector, Changed: a.changed, Synced: a.view.Synced,
 		VerifyLease: a.leaser.VerifyLease, Recheck: a.leaser.Recheck, Publish: a.leaser.Publish, Log: o.Log,
-		Backlog:          func(ctx context.Context) ([]ownership.Cliente, error) { return a.withBacklog(ctx, 0) },
+		Backlog:          a.withBacklog,
 		MarkDeliveryOnly: a.deliveryOnly.add,
 		PendingDeletion:  a.store.Accounts.PendingDeletion, Metrics: moves,
 	}
@@ -129,7 +129,7 @@ func (a *app) buildPlacement() {
 		Log: o.Log, Metrics: moves,
 		Owned: func(c ownership.Cliente) bool { _, ok := a.view.Owner(c); return ok },
 	}
-	a.offline = newOfflineCounter(a.registry, a.accounts, func() bool {
+	a.offline = newOfflineCounter(a.registry, a.notReadyAccounts, func() bool {
 		node, ok := a.placement.Home(0)
 		return ok && node == o.Name && a.keeper.Accepting()
 	})

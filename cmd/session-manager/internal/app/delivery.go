@@ -28,8 +28,7 @@ func (a *app) startSession(hold *ownership.Hold) claims.Session {
 	}
 	if a.deliveryOnly.take(hold.Cliente()) {
 		s = startDeliveryOnly(hold, guardedLog{stored.Log, stored.Guard}, func(ctx context.Context) (bool, error) {
-			backlog, err := a.withBacklog(ctx, hold.Cliente())
-			return len(backlog) > 0, err
+			return a.hasBacklog(ctx, hold.Cliente())
 		})
 	} else {
 		s = a.engine.Start(hold, sessionStore(stored))

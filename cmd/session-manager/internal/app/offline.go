@@ -8,7 +8,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/node/account"
-	"session-manager/node/ownership"
 	"session-manager/router/api"
 )
 
@@ -17,7 +16,7 @@ const (
 	offlineCountInterval = 10 * time.Minute
 	// offlineCountDelay postpones the first count until the ring is known and accounts have owners.
 	offlineCountDelay = time.Minute
-	// offlineCountTimeout limits one count. Counting 10,000 accounts takes a second.
+	// offlineCountTimeout limits one count.
 	offlineCountTimeout = time.Minute
 )
 
@@ -38,14 +37,16 @@ const (
 // Such accounts may have no owner, so the counts come from the store. As with retention, only the node where the ring
 // places account 0 does the work. The others report 0, so that the sum over all nodes is correct.
 type offlineCounter struct {
-	accounts      func() api.Sessions
+	notReady      func(context.Context) ([]api.Account, error)
 	isResponsible func() bool
 	count         *prometheus.GaugeVec // by days offline
 	toPair        *prometheus.GaugeVec // by reason
 }
 
-func newOfflineCounter(r prometheus.Registerer, accounts func() api.Sessions, isResponsible func() bool) *offlineCounter {
-	o := &offlineCounter{accounts: accounts, isResponsible: isResponsible, count: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+func newOfflineCounter(
+	r prometheus.Registerer, notReady func(context.Context) ([]api.Account, error), isResponsible func() bool,
+) *offlineCounter {
+	o := &offlineCounter{notReady: notReady, isResponsible: isResponsible, count: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 		Name: "session_manager_offline_accounts",
 		Help: "Linked accounts offline for at least 1, 7, 12, 20 or 27 days. One node counts for the cluster, every 10 minutes.",
 	}, []string{"days"}), toPair: prometheus.NewGaugeVec(prometheus.GaugeOpts{
@@ -78,8 +79,12 @@ func (o *offlineCounter) update(ctx context.Context) {
 	if o.isResponsible() {
 		ctx, cancel := context.WithTimeout(ctx, offlineCountTimeout)
 		defer cancel()
+		accounts, err := o.notReady(ctx)
+		if err != nil {
+			return
+		}
 		now := time.Now()
-		add := func(a *api.Account) bool {
+		for _, a := range accounts {
 			for i, days := range offlineDays {
 				if !a.OfflineSince.IsZero() && now.Sub(a.OfflineSince) >= time.Duration(days)*24*time.Hour {
 					counts[i]++
@@ -90,13 +95,6 @@ func (o *offlineCounter) update(ctx context.Context) {
 				banned++
 			case a.Unlinked.Code == account.LoggedOut.Code && a.Unlinked != account.LoggedOut && !a.Stopped:
 				unlinked++
-			}
-			return false
-		}
-		for after, more := ownership.Cliente(0), true; more; more = after != 0 {
-			var err error
-			if _, after, err = o.accounts().List(ctx, after, listBatchSize, add); err != nil {
-				return
 			}
 		}
 	}
@@ -109,4 +107,14 @@ func (o *offlineCounter) set(counts []int, unlinked, banned int) {
 	}
 	o.toPair.WithLabelValues(whyUnlinked).Set(float64(unlinked))
 	o.toPair.WithLabelValues(whyBanned).Set(float64(banned))
+}
+
+// notReadyAccounts returns the accounts that an offlineCounter may have to count.
+func (a *app) notReadyAccounts(ctx context.Context) ([]api.Account, error) {
+	entries, err := a.store.Accounts.NotReady(ctx)
+	lister, accounts := a.accounts(), make([]api.Account, len(entries))
+	for i := range entries {
+		accounts[i] = lister.describe(&entries[i])
+	}
+	return accounts, err
 }

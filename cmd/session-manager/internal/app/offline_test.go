@@ -9,23 +9,12 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/node/account"
-	"session-manager/node/ownership"
 	"session-manager/router/api"
 )
 
-// fakeLister lists one account per page.
 type fakeLister []api.Account
 
-func (all fakeLister) List(
-	_ context.Context, after ownership.Cliente, _ int, want func(*api.Account) bool,
-) (found []api.Account, next ownership.Cliente, err error) {
-	want(&all[after])
-	return nil, (after + 1) % ownership.Cliente(len(all)), nil
-}
-
-func (fakeLister) Get(context.Context, ownership.Cliente) (api.Account, account.Queues, bool, error) {
-	panic("unexpected call to Get")
-}
+func (all fakeLister) list(context.Context) ([]api.Account, error) { return all, nil }
 
 // gauges returns the values of a metric by its only label.
 func gauges(t *testing.T, r *prometheus.Registry, name string) map[string]int {
@@ -54,7 +43,7 @@ func TestOfflineAccountsAreCounted(t *testing.T) {
 		}
 		all = append(all, info)
 	}
-	o := newOfflineCounter(registry, func() api.Sessions { return all }, func() bool { return isResponsible })
+	o := newOfflineCounter(registry, all.list, func() bool { return isResponsible })
 	o.update(t.Context())
 	const name = "session_manager_offline_accounts"
 	if got, want := gauges(t, registry, name), map[string]int{"1": 4, "7": 3, "12": 3, "20": 2, "27": 2}; !maps.Equal(got, want) {
@@ -79,7 +68,7 @@ func TestAccountsToPairAreCounted(t *testing.T) {
 		{Snapshot: account.Snapshot{State: account.DisconnectedBanned, Restriction: account.Restriction{Code: 406}}},
 		{Snapshot: account.Snapshot{State: account.Ready}},
 	}
-	newOfflineCounter(registry, func() api.Sessions { return all }, func() bool { return true }).update(t.Context())
+	newOfflineCounter(registry, all.list, func() bool { return true }).update(t.Context())
 	got := gauges(t, registry, "session_manager_accounts_to_pair")
 	if want := map[string]int{whyUnlinked: 2, whyBanned: 1}; !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)

@@ -22,13 +22,13 @@ func TestOldStoreIsReported(t *testing.T) {
 		b := &backend{reason: l.Reason}
 		b.app.Store(a)
 		entry := &account.Record{Cliente: 5, Phone: "+5491100000001", Desired: account.Running}
-		if info := a.accounts().(accountLister).describe(entry); info.LastError.Code != "" {
+		if info := a.accounts().describe(entry); info.LastError.Code != "" {
 			t.Errorf("before: %+v", info.LastError)
 		}
 		l.Binding.Store(&livenesstest.Binding{Err: fmt.Errorf("%w (a backup)", ownership.ErrOldStore)})
 		l.Recheck(t.Context())
 		time.Sleep(2 * l.Timing.Renew)
-		info := a.accounts().(accountLister).describe(entry)
+		info := a.accounts().describe(entry)
 		if s.Runs() || info.LastError.Code != codes.StoreOldCopy.Name {
 			t.Errorf("got running = %v and error %+v, want a stopped session and the old-store error", s.Runs(), info.LastError)
 		}

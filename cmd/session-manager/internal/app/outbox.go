@@ -21,14 +21,31 @@ func (a *app) buildOutbox() {
 	})
 }
 
-// withBacklog returns the accounts that are unpaired or stopped, but need an owner to deliver events or to expire outbox items. Unless
-// only is 0, it considers just that account.
-func (a *app) withBacklog(ctx context.Context, only ownership.Cliente) ([]ownership.Cliente, error) {
-	// The outbox is read first, because reporting an item turns it into an event to deliver.
-	expiring, err := a.store.Outbox.NeedingOwner(ctx, only)
+// withBacklog returns accounts that are unpaired or stopped, but need an owner to deliver events or to expire outbox items. It reads the
+// logs of only the accounts that are placed here, so that more nodes don't mean more work for the database.
+func (a *app) withBacklog(ctx context.Context) ([]ownership.Cliente, error) {
+	expiring, err := a.store.Outbox.NeedingOwner(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
-	delivering, err := a.store.Accounts.WithBacklog(ctx, only)
+	notRunning, err := a.store.Accounts.NotRunning(ctx)
+	if err != nil {
+		return nil, err
+	}
+	placedHere := slices.DeleteFunc(notRunning, func(c ownership.Cliente) bool {
+		node, ok := a.placement.Of(c)
+		return !ok || node != a.opts.Name
+	})
+	delivering, err := a.store.Accounts.WithBacklog(ctx, placedHere...)
 	return slices.Compact(slices.Sorted(slices.Values(append(expiring, delivering...)))), err
+}
+
+// hasBacklog reports whether an unpaired or stopped account still needs its owner to deliver events or to expire outbox items.
+func (a *app) hasBacklog(ctx context.Context, c ownership.Cliente) (bool, error) {
+	// The outbox is read first, because reporting an item turns it into an event to deliver.
+	if expiring, err := a.store.Outbox.NeedingOwner(ctx, c); err != nil || len(expiring) > 0 {
+		return len(expiring) > 0, err
+	}
+	delivering, err := a.store.Accounts.WithBacklog(ctx, c)
+	return len(delivering) > 0, err
 }

@@ -27,7 +27,7 @@ func TestRetryReceiptIsServedAfterDays(t *testing.T) {
 		stop()
 		const away = 3 * 24 * time.Hour
 		// prune as retention would three days later
-		if _, err := f.store.Pruner.PruneTexts(f.ctx, reconcile.TextRetention-away, 500); err != nil {
+		if _, _, err := f.store.Pruner.PruneTexts(f.ctx, new(""), reconcile.TextRetention-away, 500); err != nil {
 			t.Fatal(err)
 		}
 		if err := f.emu.ForgetSessions(friendPhone); err != nil {

@@ -1,8 +1,9 @@
--- Reads the accounts that are unpaired or stopped and still have something to deliver to an active webhook: an event,
--- or a dead letter marked for redelivery. Unless $1 is 0, it checks only that account.
+-- Reads those of the accounts $1 that are unpaired or stopped and still have something to deliver to an active webhook: an event, or a
+-- dead letter marked for redelivery.
 --
 -- The || '' makes the planner use the index of marked dead letters instead of the index of all.
-SELECT c.cliente FROM clientes c WHERE (c.jid IS NULL AND c.desired <> 'deleted' OR c.desired = 'stopped') AND $1::bigint IN (0, c.cliente) AND EXISTS (
+SELECT c.cliente FROM clientes c WHERE c.cliente = ANY ($1::bigint[])
+AND (c.jid IS NULL AND c.desired <> 'deleted' OR c.desired = 'stopped') AND EXISTS (
 	SELECT 1 FROM webhooks w WHERE w.active AND w.cliente IN (0, c.cliente) AND (EXISTS (
 		SELECT 1 FROM events e WHERE e.cliente = c.cliente AND length(e.id) < 36 AND e.sequence > COALESCE(
 			(SELECT d.sequence FROM deliveries d WHERE d.cliente = c.cliente AND d.webhook = w.id), 0)

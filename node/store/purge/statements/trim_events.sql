@@ -1,11 +1,14 @@
--- Deletes up to $2 of the oldest events of the account with the longest log, if that log spans more than $1 sequence
--- numbers. It records their highest sequence number.
+-- Deletes up to $2 of the oldest events of the longest log that is growing, if that log spans more than $1 sequence numbers. It records
+-- their highest sequence number.
 --
--- It handles a single account so that the index is used, whatever the table statistics say.
-WITH logs AS MATERIALIZED (
-	SELECT cliente, (SELECT MIN(sequence) FROM events e WHERE e.cliente = f.cliente) AS lowest,
-		(SELECT MAX(sequence) FROM events e WHERE e.cliente = f.cliente) AS highest
-	FROM fences f
+-- A log is growing if it has one of the latest 5,000 events, so the cost doesn't depend on the number of accounts. The faster a log grows,
+-- the more often it is among them. The deletion handles a single account so that the index is used, whatever the table statistics say.
+WITH growing AS MATERIALIZED (
+	SELECT cliente, MAX(sequence) AS highest FROM (
+		SELECT cliente, sequence FROM events ORDER BY created_at DESC LIMIT 5000
+	) AS latest WHERE sequence > $1::bigint GROUP BY cliente
+), logs AS MATERIALIZED (
+	SELECT cliente, (SELECT MIN(sequence) FROM events e WHERE e.cliente = growing.cliente) AS lowest, highest FROM growing
 ), longest AS MATERIALIZED (
 	SELECT cliente, highest - $1::bigint AS cut FROM logs WHERE highest - lowest >= $1::bigint ORDER BY highest - lowest DESC LIMIT 1
 ), old AS MATERIALIZED (
