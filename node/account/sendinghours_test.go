@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"session-manager/bench/testkit/testbin"
 )
 
 func mustHours(t *testing.T, from, to, zone string, days ...string) SendingHours {
@@ -82,7 +84,8 @@ func isOpenAt(h SendingHours, c wallClock) bool {
 
 func TestNextOpenFollowsTheWallClockThroughClockChanges(t *testing.T) {
 	t.Parallel()
-	const minutesPerDay = 24 * 60
+	// All edges of the windows and all clock changes are at multiples of 15 minutes, so each quarter of an hour is open or closed as a whole.
+	const quartersPerDay = 24 * 4
 	clocks := []string{"00:00", "00:30", "01:45", "02:00", "02:15", "03:00", "23:30", "24:00"}
 	for zone, dates := range map[string][]string{
 		"America/New_York":    {"2027-03-14", "2027-11-07"},
@@ -97,13 +100,25 @@ func TestNextOpenFollowsTheWallClockThroughClockChanges(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		want := func(h SendingHours, now, open time.Time) {
+			if got := h.NextOpen(now); !got.Equal(open) {
+				t.Fatalf("%+v at %v: got %v, want %v", h, now.In(location), got.In(location), open.In(location))
+			}
+		}
 		for _, date := range dates {
 			start := mustTime(t, date+"T00:00:00Z").AddDate(0, 0, -2)
-			minute := func(i int) time.Time { return start.Add(time.Duration(i) * time.Minute) }
-			wall := make([]wallClock, 13*minutesPerDay)
+			quarter := func(i int) time.Time { return start.Add(time.Duration(i) * 15 * time.Minute) }
+			wall, offsets := make([]wallClock, 13*quartersPerDay), make([]int, 13*quartersPerDay)
 			for i := range wall {
-				local := minute(i).In(location)
+				local := quarter(i).In(location)
 				wall[i] = wallClock{local.Format("15:04"), local.Weekday()}
+				_, offsets[i] = local.Zone()
+			}
+			// The gate checks the quarters beside an edge of the window, those within two hours of a clock change, and a sample of the rest.
+			isNearAChange := func(h SendingHours, i int) bool {
+				before, after := max(i-1, 0), i+1
+				return isOpenAt(h, wall[before]) != isOpenAt(h, wall[after]) || isOpenAt(h, wall[i]) != isOpenAt(h, wall[after]) ||
+					offsets[max(i-8, 0)] != offsets[i+8]
 			}
 			check := func(h SendingHours) {
 				next := -1
@@ -111,11 +126,12 @@ func TestNextOpenFollowsTheWallClockThroughClockChanges(t *testing.T) {
 					if isOpenAt(h, wall[i]) {
 						next = i
 					}
-					if i > 4*minutesPerDay || i%15 != 0 && next != i+1 { // all edges are at multiples of 15 minutes
+					if i > 4*quartersPerDay || !testbin.All() && !isNearAChange(h, i) && i%16 != 0 {
 						continue
 					}
-					if got := h.NextOpen(minute(i)); !got.Equal(minute(next)) {
-						t.Fatalf("%+v at %v: got %v, want %v", h, minute(i).In(location), got.In(location), minute(next).In(location))
+					want(h, quarter(i), quarter(next))
+					if next == i+1 {
+						want(h, quarter(next).Add(-time.Minute), quarter(next))
 					}
 				}
 			}
