@@ -145,19 +145,29 @@ func upgradeUnderLoad(t *testing.T, previous, current string) {
 	f.wantNoViolations(0)
 }
 
+// startWithOldOwner starts two nodes with one account. Its owner runs the previous program, and the other node is upgraded.
+func startWithOldOwner(t *testing.T, previous, current string) (f *fixture, old, upgraded *cluster.Node) {
+	t.Helper()
+	f = startClusterWith(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{rebalanceRate, "0"}}, previous)
+	old, upgraded = f.owner(f.accounts[0]), f.nonOwner(f.accounts[0])
+	f.switchProgram(upgraded, current)
+	return f, old, upgraded
+}
+
+// switchProgram stops a node, and starts it again with another program.
+func (f *fixture) switchProgram(n *cluster.Node, program string) {
+	f.t.Helper()
+	_, err := n.Terminate(testCtx(f.t))
+	f.must(err)
+	n.SetProgram(program)
+	f.must(n.Start(testCtx(f.t)))
+}
+
 // sendNewTypesToOldOwner checks that a new node doesn't forward what an old owner would send only in part, or reject for good.
 func sendNewTypesToOldOwner(t *testing.T, previous, current string) {
 	t.Helper()
-	f := startClusterWith(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{rebalanceRate, "0"}}, previous)
+	f, old, upgraded := startWithOldOwner(t, previous, current)
 	c := f.accounts[0]
-	upgrade := func(n *cluster.Node) {
-		_, err := n.Terminate(testCtx(t))
-		f.must(err)
-		n.SetProgram(current)
-		f.must(n.Start(testCtx(t)))
-	}
-	old, upgraded := f.owner(c), f.nonOwner(c)
-	upgrade(upgraded)
 	f.send(f.Client(old), c, "plain")
 	text := object{"to": f.ana, "message": "See https://example.com", "link_preview": object{"title": "Example"}}
 	album := albumOf(f.ana, 2)
@@ -165,7 +175,7 @@ func sendNewTypesToOldOwner(t *testing.T, previous, current string) {
 		f.mustDo(upgraded, "POST", "/send", c, body, http.StatusServiceUnavailable, nil)
 	}
 	f.mustDo(upgraded, "POST", "/messages/3EB0/pin", c, object{"chat": f.ana}, http.StatusServiceUnavailable, nil)
-	upgrade(old)
+	f.switchProgram(old, current)
 	_, err := f.Client().WaitReady(testCtx(t), c)
 	f.must(err)
 	f.mustDo(upgraded, "POST", "/send", c, text, http.StatusOK, nil)

@@ -17,16 +17,8 @@ func TestOutboxWaitsForOwnerOf03a8744c(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
 	previous, current := buildRelease(t, "03a8744c"), filepath.Join(built.Dir(t), "session-manager")
-	f := startClusterWith(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{rebalanceRate, "0"}}, previous)
+	f, old, upgraded := startWithOldOwner(t, previous, current)
 	c := f.accounts[0]
-	upgrade := func(n *cluster.Node) {
-		_, err := n.Terminate(testCtx(t))
-		f.must(err)
-		n.SetProgram(current)
-		f.must(n.Start(testCtx(t)))
-	}
-	old, upgraded := f.owner(c), f.nonOwner(c)
-	upgrade(upgraded)
 	items := func() []cluster.OutboxItem {
 		all, err := upgraded.Client().OutboxItems(waitCtx(t), c, cluster.OutboxFilter{})
 		f.must(err)
@@ -63,7 +55,7 @@ func TestOutboxWaitsForOwnerOf03a8744c(t *testing.T) {
 		t.Fatalf("before the upgrade, the phone shows %q, want %q", got, want)
 	}
 
-	upgrade(old)
+	f.switchProgram(old, current)
 	want = append(want, "first", "second")
 	testwait.Eventually(t, "the items to be sent", func() bool {
 		return !slices.ContainsFunc(items(), func(it cluster.OutboxItem) bool { return it.State != "sent" }) && len(shown()) >= len(want)
