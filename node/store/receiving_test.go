@@ -235,8 +235,8 @@ func TestSenderKeyInAGroupMessageIsKept(t *testing.T) {
 		t.Fatal(err)
 	}
 	distribution, err := groups.NewGroupSessionBuilder(r.contact.Device, serializer).Create(t.Context(), r.senderKeyName())
-	if err := errors.Join(err, steps[0](), groups.NewGroupSessionBuilder(r.device, serializer).Process(r.conn, r.senderKeyName(), distribution),
-		runSteps(steps[1:])); err != nil {
+	builder := groups.NewGroupSessionBuilder(r.device, serializer)
+	if err := errors.Join(err, steps[0](), builder.Process(r.conn, r.senderKeyName(), distribution), runSteps(steps[1:])); err != nil {
 		t.Fatal(err)
 	}
 	r.deliver(r.seal(messageKind{group: true}))

@@ -50,6 +50,7 @@ func openSQLite(cfg Config) (*DB, error) {
 		return nil, err
 	}
 	reads.SetMaxOpenConns(readConns)
+	reads.SetMaxIdleConns(readConns) // a new connection parses the whole schema
 	return &DB{
 		DB: db, Reads: reads, Kind: "sqlite", File: File(file),
 		otherNodes: func(context.Context) ([]string, error) { return users.others() },

@@ -93,3 +93,25 @@ func TestListStatementRollsBackAfterCancel(t *testing.T) {
 	}
 	assertCommits(t, db)
 }
+
+func TestSQLiteKeepsItsReadConnectionsOpen(t *testing.T) {
+	db, err := Open(t.Context(), Config{URL: "sqlite:" + t.TempDir() + "/store.db"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	var release []func() error
+	for range readConns {
+		conn, err := db.Reads.Conn(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		release = append(release, conn.Close)
+	}
+	for _, release := range release {
+		_ = release()
+	}
+	if idle := db.Reads.Stats().Idle; idle != readConns {
+		t.Errorf("%d connections stay open, want %d", idle, readConns)
+	}
+}

@@ -16,7 +16,7 @@ import (
 // A decryption isn't stored immediately. It stays pending, so that it can share the commit of its message's event. An account has at most
 // one pending decryption, which the first of these stores:
 //
-//   - the next incoming event (handOver). That is usually the message's own, but nothing depends on it, because the plaintext is stored too;
+//   - the next incoming event (handOver). That is usually the message's own, but any will do, because the plaintext is stored too;
 //   - the next holder of the ratchet lock, and anyone who uses a sender key (lock, flush). So no send, and no lookup of a redelivered
 //     message, sees a step that isn't stored;
 //   - ClearBufferedEventPlaintext, which whatsmeow calls before it acknowledges a message, with or without an event.

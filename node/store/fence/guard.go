@@ -172,8 +172,14 @@ func (g *Guard) ExecRaw(ctx context.Context, statement string, args ...any) (int
 	token, release := g.PinToken(ctx)
 	defer release()
 	limit, trial := g.DB.Breaker.Begin(g.DB.Timeout)
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
+	if try := g.currentAttempt(ctx); try != nil && try.isJob {
+		// The job holds SQLite's write lock, so its small statements wait for nothing. A cancelable context costs each a goroutine.
+		ctx = context.WithoutCancel(ctx)
+	} else {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, limit)
+		defer cancel()
+	}
 	result, err := g.DB.Exec(database.Typed(ctx), statement,
 		append([]any{int64(g.Hold.Cliente()), token.Generation, token.Revision}, args...)...)
 	g.DB.Breaker.End(err, trial)

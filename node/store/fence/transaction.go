@@ -35,7 +35,7 @@ func (g *Guard) runJob(ctx context.Context, j *database.Job) error {
 	g.BeginWrite()
 	_, release := g.Hold.PinToken()
 	run := j.Run
-	j.Run = func(ctx context.Context) error { return run(context.WithValue(ctx, txnKey{g}, new(attempt))) }
+	j.Run = func(ctx context.Context) error { return run(context.WithValue(ctx, txnKey{g}, &attempt{isJob: true})) }
 	j.OnDone = func() { release(); g.EndWrite() }
 	return g.DB.RunJob(ctx, j)
 }
@@ -102,6 +102,7 @@ func (g *Guard) ReadOnly(ctx context.Context, fn func(ctx context.Context) error
 type attempt struct {
 	firstErr error // first error of a statement; Postgres rejects all later statements
 	conflict bool  // aborted by a conflict, and must be retried
+	isJob    bool  // part of a group commit
 }
 
 // record records an error of a statement and returns its root cause.
