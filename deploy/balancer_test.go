@@ -54,12 +54,7 @@ func (n *fakeNode) address() string { return strings.TrimPrefix(n.URL, "http://"
 // startBalancer runs haproxy or nginx with the shipped configuration in front of nodes, and returns its address.
 func startBalancer(t *testing.T, program string, nodes ...*fakeNode) string {
 	t.Helper()
-	path, err := exec.LookPath(program)
-	if err != nil {
-		if path = "/usr/sbin/" + program; exec.Command(path, "-v").Run() != nil {
-			t.Fatal(program, "is not installed: deploy/install.sh", program)
-		}
-	}
+	path := balancerPath(t, program)
 	dir := t.TempDir()
 	port, err := ports.Reserve("127.0.0.1") // reserved, but the balancer can still bind it
 	if err != nil {
@@ -95,6 +90,24 @@ func startBalancer(t *testing.T, program string, nodes ...*fakeNode) string {
 			"scgi_temp_path "+dir+"/s;\n"+text+"}\n")
 		command = exec.Command(path, "-c", file, "-e", "stderr")
 	}
+	runBalancer(t, command, addr)
+	return addr
+}
+
+func balancerPath(t *testing.T, program string) string {
+	t.Helper()
+	path, err := exec.LookPath(program)
+	if err != nil {
+		if path = "/usr/sbin/" + program; exec.Command(path, "-v").Run() != nil {
+			t.Fatal(program, "is not installed: deploy/install.sh", program)
+		}
+	}
+	return path
+}
+
+// runBalancer runs a balancer until the test ends, and waits until it is ready at addr.
+func runBalancer(t *testing.T, command *exec.Cmd, addr string) {
+	t.Helper()
 	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	var stderr strings.Builder
 	command.Stderr = &stderr
@@ -106,11 +119,11 @@ func startBalancer(t *testing.T, program string, nodes ...*fakeNode) string {
 	t.Cleanup(func() { _ = command.Process.Signal(syscall.SIGTERM); <-exited })
 	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(20 * time.Millisecond) {
 		if code, _ := roundTrip(addr, http.MethodGet, "/readyz"); code == http.StatusOK {
-			return addr
+			return
 		}
 		if time.Now().After(deadline) {
 			_ = command.Process.Kill()
-			t.Fatal(program, "did not become ready")
+			t.Fatal(command.Path, "did not become ready")
 		}
 	}
 }

@@ -43,6 +43,12 @@ contents:
   - src: deploy/haproxy.cfg
     dst: /usr/share/doc/session-manager/examples/haproxy.cfg
     file_info: {mode: 0644}
+  - src: deploy/haproxy-clusters.cfg
+    dst: /usr/share/doc/session-manager/examples/haproxy-clusters.cfg
+    file_info: {mode: 0644}
+  - src: deploy/clusters.map
+    dst: /usr/share/doc/session-manager/examples/clusters.map
+    file_info: {mode: 0644}
   - src: deploy/nginx.conf
     dst: /usr/share/doc/session-manager/examples/nginx.conf
     file_info: {mode: 0644}

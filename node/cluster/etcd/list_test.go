@@ -157,7 +157,9 @@ func TestKeysChangeBetweenPages(t *testing.T) {
 	ended := make(chan error, 1)
 	go func() { ended <- v.watch(watching) }()
 	defer func() { stop(); <-ended }()
-	changes := []Event{{Kind: OwnerGone, Cliente: 12}, {Kind: OwnerGone, Cliente: 40}, {Kind: OwnerSet, Cliente: 10}, {Kind: OwnerSet, Cliente: 70}}
+	changes := []Event{
+		{Kind: OwnerGone, Cliente: 12}, {Kind: OwnerGone, Cliente: 40}, {Kind: OwnerSet, Cliente: 10}, {Kind: OwnerSet, Cliente: 70},
+	}
 	for _, want := range changes {
 		if e := next(t, v); e.Kind != want.Kind || e.Cliente != want.Cliente {
 			t.Errorf("got %+v, want kind %d for account %d", e, want.Kind, want.Cliente)
