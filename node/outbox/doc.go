@@ -1,8 +1,8 @@
 // Package outbox sends the messages that callers have queued, on the node that owns their account.
 //
 // The database holds all state, so a new owner simply continues. Each account has one row that says when its outbox is next due, and the
-// Scheduler reads the due rows of all accounts with one query. An account that has nothing due costs neither a query nor a goroutine. Rows that
-// have been overdue for minutes, mostly because their account is offline, are read less often.
+// Scheduler reads the due rows of all accounts with one query. An account that has nothing due costs neither a query nor a goroutine.
+// Rows that have been overdue for minutes, mostly because their account is offline, are read less often.
 //
 // The work on an outbox proceeds in turns (turn.go). A turn reports failed items, expires old ones, sends a few, and then stores the
 // results and the time of the next turn in one transaction. attempt.go sends one item and decides what its error means.
