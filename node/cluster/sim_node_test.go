@@ -69,6 +69,7 @@ type simNode struct {
 	done                                 chan struct{}
 	keeper                               *claims.Keeper
 	leaser                               *liveness.Leaser
+	startRate                            int // of the next process
 
 	mu          sync.Mutex      // guards the fields below
 	ended       map[string]bool // incarnations that this node has seen exit
@@ -117,6 +118,19 @@ func (g simGossip) Alive() []gossip.Member {
 func (g simGossip) Changed() <-chan struct{} { return g.changed }
 func (g simGossip) SeedsChanged()            {}
 
+// request asks the node for an account's session in the background, as the router does for a caller.
+func (n *simNode) request(c ownership.Cliente, p ownership.Priority) {
+	if n.crashed() {
+		return
+	}
+	keeper := n.keeper
+	n.sim.sessions.Go(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
+		defer cancel()
+		_, _, _ = keeper.Session(ctx, c, p) // the simulation checks the sessions, not the responses
+	})
+}
+
 // boot starts a process of the node.
 func (n *simNode) boot(incarnation int) {
 	ctx, crash := context.WithCancel(context.Background())
@@ -145,7 +159,7 @@ func (n *simNode) boot(incarnation int) {
 		wasRevoked = func(context.Context, string) (bool, error) { return false, nil }
 	}
 	n.keeper = claims.New(ctx, claims.Config{
-		Timing: timing, Process: n.process, Authority: client,
+		Timing: timing, Process: n.process, Authority: client, StartRate: n.startRate,
 		Fences: takeover.Delay{Fences: db, WasRevoked: wasRevoked, Exits: n, PastIncarnations: n.Ended, Process: n.process, Timing: timing},
 		Start:  n.Start, UnpairedIdle: 300 * time.Millisecond,
 		Random:  func(c ownership.Cliente) uint64 { return uint64(n.sim.chance.of(1<<62, n.name, c.String())) },

@@ -235,10 +235,20 @@ func (s *simulation) injectFault(incarnation int) {
 	case 9:
 		n.setGossipCut(true)
 	}
+	s.requestAccounts(other, incarnation)
 	time.Sleep(duration)
 	if s.random(3) > 0 { // otherwise the next fault adds to this one
 		s.heal()
 		time.Sleep(time.Duration(s.random(int(5 * time.Second))))
+	}
+}
+
+// requestAccounts sends a node a poll and a send for random accounts, which change the order and pace of its starts.
+func (s *simulation) requestAccounts(n *simNode, round int) {
+	for _, p := range []ownership.Priority{ownership.Polled, ownership.Urgent} {
+		key := fmt.Sprint(round, " ", p)
+		time.Sleep(time.Duration(1 + s.chance.of(1_000_000, "request time", key))) // see jitter
+		n.request(ownership.Cliente(1+s.chance.of(int(simUnpaired)-1, "requested account", key)), p)
 	}
 }
 

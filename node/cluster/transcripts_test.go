@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"session-manager/node/lib/bubble"
+	"session-manager/node/ownership"
 )
 
 // The transcripts in testdata show how a cluster of three nodes with accounts 1 to 5 behaves under faults. A sixth,
@@ -21,7 +22,9 @@ import (
 //	cut n1 whatsapp                cut n1 off from WhatsApp
 //	heal                           restore all connections
 //	kill n1 [unseen]               kill its process; unseen: no peer notices, as after a power loss
-//	boot n1                        start a new process of the node
+//	boot n1 [paced]                start a new process of the node; paced: it starts one account per second
+//	send n1 cliente=3              a send for the account reaches the node
+//	poll n1 cliente=3              a status request does
 //	accuse n1                      revoke its lease, as a peer that wrongly takes it for dead
 //	etcd [down|up|wiped]           change etcd for all nodes
 func TestTranscripts(t *testing.T) {
@@ -40,7 +43,7 @@ func TestTranscripts(t *testing.T) {
 					}
 				}
 				incarnations++
-				if err := s.command(d, incarnations); err != nil {
+				if err := s.command(t, d, incarnations); err != nil {
 					d.Fatalf(t, "%v", err)
 				}
 				time.Sleep(pass)
@@ -54,7 +57,7 @@ func TestTranscripts(t *testing.T) {
 	})
 }
 
-func (s *simulation) command(d *datadriven.TestData, incarnation int) error {
+func (s *simulation) command(t *testing.T, d *datadriven.TestData, incarnation int) error {
 	var n *simNode
 	rest := make(map[string]bool)
 	for _, arg := range d.CmdArgs {
@@ -85,7 +88,14 @@ func (s *simulation) command(d *datadriven.TestData, incarnation int) error {
 	case "kill":
 		n.end(!rest["unseen"])
 	case "boot":
+		if rest["paced"] {
+			n.startRate = 1
+		}
 		n.boot(incarnation)
+	case "send", "poll":
+		var c int
+		d.ScanArgs(t, "cliente", &c)
+		n.request(ownership.Cliente(c), map[string]ownership.Priority{"send": ownership.Urgent, "poll": ownership.Polled}[d.Cmd])
 	case "accuse":
 		s.etcd.revokePeer(n.name)
 	case "etcd":
