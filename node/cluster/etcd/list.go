@@ -133,7 +133,7 @@ func (v *View) reload(ctx context.Context) error {
 
 // install makes the listing the view's content. The caller holds v.mu if the view is in use.
 func (v *View) install(l *listing) {
-	v.owners, v.members, v.directives = l.owners, l.members, l.directives
+	v.owners, v.members, v.directives = *l.owners, l.members, l.directives
 	v.revision, v.confirmed, v.listed = l.revision, l.at, time.Now()
 }
 

@@ -12,7 +12,7 @@ import (
 func TestOwnerTableBehavesLikeAMap(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(1, 2))
-	v, model := &View{owners: newOwnerTable()}, make(map[ownership.Cliente]Owner)
+	v, model := &View{owners: *newOwnerTable()}, make(map[ownership.Cliente]Owner)
 	processes := []ownership.Process{me, {Node: "n1", Incarnation: "i2"}}
 	for revision := range int64(3000) {
 		c, lease := ownership.Cliente(1+random.IntN(20)), random.Int64N(3)

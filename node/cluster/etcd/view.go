@@ -23,7 +23,7 @@ type View struct {
 	// mu guards the fields below. Only the goroutine that runs follow changes them, except for confirmed, so it reads them
 	// without mu.
 	mu         sync.RWMutex
-	owners     *ownerTable
+	owners     ownerTable
 	members    map[string]Member
 	former     *formerOwners
 	directives directives
