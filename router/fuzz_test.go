@@ -28,7 +28,9 @@ func (a *recordingDirectory) Running(c ownership.Cliente) (account.Session, owne
 	return a.session, ownership.Token{}, true
 }
 
-func (a *recordingDirectory) Session(_ context.Context, c ownership.Cliente, _ ownership.Priority) (account.Session, ownership.Token, error) {
+func (a *recordingDirectory) Session(
+	_ context.Context, c ownership.Cliente, _ ownership.Priority,
+) (account.Session, ownership.Token, error) {
 	a.list = append(a.list, c)
 	return a.session, ownership.Token{}, nil
 }

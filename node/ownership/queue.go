@@ -20,9 +20,9 @@ const (
 const (
 	// maxAcquiring keeps a crowd of starts from filling the node's run queues, in which lease renewals would have to wait too.
 	maxAcquiring = 32
-	// maxAcquiringBackedOff applies to accounts that aren't Urgent, while other work needs the node more. It still allows 100 starts per
-	// second if an acquisition takes 20 ms.
-	maxAcquiringBackedOff = 2
+	// maxAcquiringBackedOff applies to accounts that aren't Urgent, while other work needs the node more. They then start only when
+	// nothing else is being acquired, which is up to 100 times per second if an acquisition takes 10 ms.
+	maxAcquiringBackedOff = 1
 )
 
 // Queue decides which account starts next, and when. Requested accounts start by Priority and then in order of arrival, and Restored

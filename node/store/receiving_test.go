@@ -24,7 +24,7 @@ type cost struct{ reads, writes, commits int }
 // costCounter is a database logger that counts statements and commits.
 type costCounter struct {
 	dbutil.DatabaseLogger
-	postgres bool // each write commits by itself
+	postgres bool // each write is its own commit
 
 	mu sync.Mutex // guards cost
 	cost

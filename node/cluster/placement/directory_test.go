@@ -167,7 +167,8 @@ func TestOnlyUnownedAccountsFailDuringEtcdOutage(t *testing.T) {
 			t.Errorf("waited %v", elapsed)
 		}
 		start = time.Now()
-		if _, _, err := d.Session(context.Background(), 7, ownership.Urgent); !errors.Is(err, claims.ErrEtcdUnreachable) || time.Since(start) > 0 {
+		_, _, err := d.Session(context.Background(), 7, ownership.Urgent)
+		if !errors.Is(err, claims.ErrEtcdUnreachable) || time.Since(start) > 0 {
 			t.Errorf("the next one: %v after %v", err, time.Since(start))
 		}
 		d.checkFailFast(t, "riding", "cannot renew its etcd lease")

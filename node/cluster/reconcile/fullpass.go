@@ -19,12 +19,12 @@ const (
 // fullPass is the progress of reading all accounts, one page at a time. A pass finds the unowned accounts that the store's changes don't
 // report: those from before the lease, and those of a bulk change. Regular passes are only a safety net.
 type fullPass struct {
-	due      time.Time         // when the next pass begins; zero: as soon as no other is under way
-	after    ownership.Cliente // the last account that was read; 0: no pass is under way
+	due      time.Time         // when the next pass begins; zero: as soon as no other is in progress
+	after    ownership.Cliente // the last account that was read; 0: no pass is in progress
 	nextPage time.Time         // earliest time for the next page
 }
 
-// request asks for another pass. One that is under way continues first, so that repeated requests can't keep it from the last accounts.
+// request asks for another pass. A pass in progress finishes first, so that repeated requests cannot keep it from the last accounts.
 func (p *fullPass) request() { p.due = time.Time{} }
 
 func (p *fullPass) isReading() bool { return p.after != 0 }
