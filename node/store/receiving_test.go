@@ -15,6 +15,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
 
@@ -209,6 +210,45 @@ func TestSendFailsIfThePendingDecryptionDoes(t *testing.T) {
 		}
 		r.checkStored(m, "after a failed send")
 	})
+}
+
+// A write that timed out may still commit its ratchet. No later step may be stored until it has ended.
+func TestRepeatedDecryptionWaitsForTheAbandonedWrite(t *testing.T) {
+	t.Parallel()
+	r := newReceiving(t, newPostgres(t), "contact")
+	steps := r.steps(r.seal(messageKind{}))
+	if err := steps[0](); err != nil {
+		t.Fatal(err)
+	}
+	flush := func() error { _, err := r.device.Sessions.HasSession(t.Context(), "them:1"); return err }
+	withoutTable(r, "whatsmeow_event_buffer", func() {
+		if flush() == nil {
+			t.Error("the first write succeeded")
+		}
+	})
+	pool := r.a.Guard.DB.Pool
+	abandoned, err := pool.BeginTx(t.Context(), nil) // holds the lock that a running write would
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = abandoned.Rollback() }()
+	if _, err := abandoned.Exec("SET LOCAL idle_in_transaction_session_timeout = 0; SELECT 1 FROM fences FOR SHARE"); err != nil {
+		t.Fatal(err)
+	}
+	done := make(chan error, 1)
+	go func() { done <- flush() }()
+	testwait.Eventually(t, "the repeat to wait or return", func() bool {
+		var waiting bool
+		err := pool.QueryRow(`SELECT count(*) > 0 FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`).
+			Scan(&waiting)
+		return err == nil && waiting || len(done) > 0
+	})
+	if len(done) > 0 {
+		t.Error("the repeat did not wait")
+	}
+	if err := errors.Join(abandoned.Rollback(), <-done); err != nil {
+		t.Error(err)
+	}
 }
 
 // TestAnotherEventMayStoreTheDecryption checks that a message survives a crash after an unrelated event, such as one from the history.

@@ -17,7 +17,7 @@ import (
 // initSQL makes commits wait for the disk, whatever the default is: a ratchet step undone by a crash would be used
 // twice. It keeps remote_apply, which is stricter. It also returns the timeout that setAfterConnect verifies.
 //
-// It turns off JIT compilation, which estimates on large tables trigger, and which adds 300 ms or more to a statement that takes 10.
+// It also disables JIT compilation, which on large tables adds at least 300 ms to a statement that takes 10 ms.
 const initSQL = `SELECT current_setting('idle_in_transaction_session_timeout'), set_config('synchronous_commit',
 	CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, false),
 	set_config('jit', 'off', false)`

@@ -22,7 +22,7 @@ import (
 //   - ClearBufferedEventPlaintext, which whatsmeow calls before it acknowledges a message, with or without an event.
 //
 // A crash before that is harmless: the message wasn't acknowledged, and the next owner decrypts it again from the stored ratchet. After a
-// failed write the decryption stays pending, and storing it twice has no effect.
+// failed write the decryption stays pending. Repeating the write has no effect, as long as no later step is stored in between (write).
 //
 // whatsmeow skips ClearBufferedEventPlaintext for a plaintext that it can't parse. If that step is lost, the ratchet treats the message as
 // one that never arrived.
@@ -42,6 +42,7 @@ type decryption struct {
 	senderKey  []any             // group, member and sender key; nil if no sender key has advanced
 	plaintext  []any             // hash, plaintext, times; nil if there is none
 	overflowed bool              // there is more to store, which needs a transaction
+	failed     bool              // a write of it has failed, and may still be running
 }
 
 // Overflow implements fence.Collector.
@@ -108,7 +109,7 @@ func (r *ratchets) putPending(ctx context.Context) error {
 	if d == nil {
 		return nil
 	}
-	err := r.guard.RunUninterrupted(ctx, func(ctx context.Context) error { return d.put(ctx, r.guard) })
+	err := r.write(ctx, d, func(ctx context.Context, d *decryption) error { return d.put(ctx, r.guard) })
 	if errors.Is(err, account.ErrValueRejected) { // keeping it would block the account's ratchets for good
 		r.clearCache()
 	} else if err != nil {
@@ -116,6 +117,21 @@ func (r *ratchets) putPending(ctx context.Context) error {
 	}
 	r.pending.Store(nil)
 	return nil
+}
+
+// write stores d with put. The caller holds the lock. On Postgres, a statement that timed out may still commit, and would then undo all
+// later steps of its ratchet. So a repeat first waits until that statement has ended.
+func (r *ratchets) write(ctx context.Context, d *decryption, put func(context.Context, *decryption) error) error {
+	return r.guard.RunUninterrupted(ctx, func(ctx context.Context) error {
+		if d.failed && r.guard.DB.HasWritableCTEs() {
+			if err := r.guard.AwaitWrites(ctx); err != nil {
+				return err
+			}
+		}
+		err := put(ctx, d)
+		d.failed = err != nil
+		return err
+	})
 }
 
 // flush returns when no decryption is pending. The lock's holder may call it too, because nothing is pending for it.
@@ -142,7 +158,11 @@ func (r *ratchets) handOver(ctx context.Context, put func(context.Context, *decr
 	default:
 		return put(ctx, nil)
 	}
-	err := r.guard.RunUninterrupted(ctx, func(ctx context.Context) error { return put(ctx, r.pending.Load()) })
+	d := r.pending.Load()
+	if d == nil { // the previous holder has stored it
+		return put(ctx, nil)
+	}
+	err := r.write(ctx, d, put)
 	if err == nil {
 		r.pending.Store(nil)
 	}

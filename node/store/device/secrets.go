@@ -88,7 +88,7 @@ func (s *pendingSecrets) add(more ...*messageSecret) {
 	s.list = append(s.list, more...)
 }
 
-// take removes and returns the secret of a message, or nil if there is none.
+// take removes the secret of a message and returns a copy, or nil if there is none.
 func (s *pendingSecrets) take(id types.MessageID) *messageSecret {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -96,18 +96,22 @@ func (s *pendingSecrets) take(id types.MessageID) *messageSecret {
 	if i < 0 {
 		return nil
 	}
-	m := s.list[i]
+	m := *s.list[i]
 	s.list = slices.Delete(s.list, i, i+1)
-	return m
+	return &m
 }
 
-// takeAll removes and returns all secrets.
-func (s *pendingSecrets) takeAll() []*messageSecret {
+// all returns the secrets without removing them.
+func (s *pendingSecrets) all() []*messageSecret {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	all := s.list
-	s.list = nil
-	return all
+	return slices.Clone(s.list)
+}
+
+func (s *pendingSecrets) remove(stored []*messageSecret) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.list = slices.DeleteFunc(s.list, func(m *messageSecret) bool { return slices.Contains(stored, m) })
 }
 
 // PutMessageSecret stores the secret of a message. It never replaces an existing one.
@@ -135,12 +139,13 @@ func (ib *Inbox) putSecrets(ctx context.Context, list ...*messageSecret) error {
 	return nil
 }
 
-// flushSecrets stores the secrets that weren't stored with an event.
+// flushSecrets stores the secrets that weren't stored with an event. They stay pending until then, so that a concurrent call before an
+// acknowledgement doesn't take them for stored.
 func (ib *Inbox) flushSecrets(ctx context.Context) error {
-	list := ib.secrets.takeAll()
+	list := ib.secrets.all()
 	err := ib.putSecrets(ctx, list...)
-	if err != nil {
-		ib.secrets.add(list...)
+	if err == nil {
+		ib.secrets.remove(list)
 	}
 	return err
 }
