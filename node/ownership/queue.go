@@ -18,7 +18,7 @@ const (
 // so it takes longer when they or this node are busy, and the limit then slows the starts down. Limiting logins instead would also slow
 // them down on an idle node that is far from WhatsApp.
 const (
-	// maxAcquiring keeps a crowd of starts from filling the node's run queues, in which lease renewals would have to wait too.
+	// maxAcquiring keeps thousands of starts from delaying the node's lease renewals.
 	maxAcquiring = 32
 	// maxAcquiringBackedOff applies to accounts that aren't Urgent, while other work needs the node more. They then start only when
 	// nothing else is being acquired, which is up to 100 times per second if an acquisition takes 10 ms.

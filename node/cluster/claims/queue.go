@@ -12,6 +12,8 @@ const (
 	urgentWindow = time.Second
 	// renewalSlack is how long a lease renewal may take before it counts as late.
 	renewalSlack = 250 * time.Millisecond
+	// backOffCheck is the interval at which a queue that has backed off checks whether it still must. Nothing signals that.
+	backOffCheck = 100 * time.Millisecond
 )
 
 // wakeUp makes Run check the queue.
@@ -53,8 +55,12 @@ func (k *Keeper) startNext() time.Duration {
 		return 0
 	}
 	now := time.Now()
-	c, ok, wait := k.queue.Pop(now, k.shouldBackOff(now))
+	backOff := k.shouldBackOff(now)
+	c, ok, wait := k.queue.Pop(now, backOff)
 	if !ok {
+		if wait == 0 && backOff && k.queue.Len() > 0 {
+			wait = backOffCheck
+		}
 		k.mu.Unlock()
 		return wait
 	}

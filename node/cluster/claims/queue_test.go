@@ -155,3 +155,31 @@ func TestFailedAcquisitionsMakeRoom(t *testing.T) {
 		}
 	})
 }
+
+// stuckFences blocks the raise of one account.
+type stuckFences struct {
+	Fences
+	stuck ownership.Cliente
+}
+
+func (f stuckFences) Raise(ctx context.Context, c ownership.Cliente, _ ownership.Token, _ func()) error {
+	if c == f.stuck {
+		<-ctx.Done()
+	}
+	return ctx.Err()
+}
+
+func TestStuckAcquisitionDoesNotProlongTheBackOff(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		k := newKeeperTest(t)
+		k.Keeper.fences = stuckFences{k.fences, 999}
+		if _, err := k.request(999, ownership.Urgent); err != nil {
+			t.Fatal(err)
+		}
+		k.restoreMany(10)
+		time.Sleep(urgentWindow + 2*backOffCheck)
+		if n := k.sessions.Count(); n != 10 {
+			t.Errorf("%d sessions after the back-off, want 10", n)
+		}
+	})
+}

@@ -41,8 +41,8 @@ func (r *Reconciler) readChanges(ctx context.Context) {
 	}
 }
 
-// startUnowned brings the set of unowned accounts up to date, and starts those that are placed here. An account is never started on the
-// strength of an earlier sweep's query, because acquiring one that was deleted since would create it again.
+// startUnowned brings the set of unowned accounts up to date, and starts those that are placed here. It queries each account again
+// before starting it, because acquiring a deleted account would create it again.
 func (r *Reconciler) startUnowned(ctx context.Context) {
 	stillUnowned := accountSet(nil) // a new map, because one that was large once stays slow to iterate
 	for c := range r.unowned {
