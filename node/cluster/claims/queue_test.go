@@ -85,6 +85,8 @@ func TestSendsStartBeforePollsAndPollsBeforeTheRest(t *testing.T) {
 			time.Sleep(time.Second)
 		}
 		requests.Wait()
+		fences.mu.Lock()
+		defer fences.mu.Unlock()
 		if want := []ownership.Cliente{1, 21, 3, 20, 12, 11, 10, 2}; !slices.Equal(fences.raised, want) {
 			t.Errorf("accounts started in the order %v, want %v", fences.raised, want)
 		}

@@ -30,6 +30,7 @@ func (r *Retention) Run(ctx context.Context) {
 	tick := time.NewTicker(cleanInterval)
 	defer tick.Stop()
 	jobs := r.jobs()
+	r.reportDelays(jobs)        // so that the series exist from the start
 	var queue []*job            // the jobs that wait for their next step
 	var paused <-chan time.Time // fires when the next step may start; nil until the next tick if there is none
 	for {
