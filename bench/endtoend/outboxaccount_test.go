@@ -105,6 +105,8 @@ func TestOutboxHonorsAPIKeys(t *testing.T) {
 		client := f.Client()
 		client.APIKey, err = ops.CreateKey(ctx, name, accounts, scopes)
 		f.must(err)
+		// A node waits only briefly for a key that it hasn't loaded. Once it accepts this key, it also knows of all earlier revocations.
+		testwait.Eventually(t, "the key "+name+" to be accepted", func() bool { return client.Command(ctx, "GET", "/key", 0) == nil })
 		return client
 	}
 	enqueue := func(client *cluster.Client, text string) string {
@@ -149,9 +151,6 @@ func TestOutboxHonorsAPIKeys(t *testing.T) {
 	enqueue(ops, "by a key from the file")
 	f.must(ops.PatchSettings(ctx, f.c, settings{"sending_hours": nil}))
 	f.wantChat(f.ana, "by its successor", "by a key from the file")
-	for id, want := range map[string]string{revoked: "failed OUTBOX_KEY_REVOKED", leak.ID: "failed FORBIDDEN"} {
-		if item, err := ops.OutboxItem(ctx, f.c, id); err != nil || summarize(item) != want {
-			t.Errorf("item %s is %s (%v), want %s", id, summarize(item), err, want)
-		}
-	}
+	f.waitItemVia(ops, revoked, "failed OUTBOX_KEY_REVOKED")
+	f.waitItemVia(ops, leak.ID, "failed FORBIDDEN")
 }

@@ -220,11 +220,19 @@ func summarize(item cluster.OutboxItem) string {
 }
 
 // waitItem waits until an item's summary starts with want. It fails as soon as the item has finished in another way.
-func (f *outboxFixture) waitItem(id, want string) (item cluster.OutboxItem) {
+func (f *outboxFixture) waitItem(id, want string) cluster.OutboxItem {
+	f.t.Helper()
+	item := f.waitItemVia(f.node.Client(), id, want)
+	f.item(id) // validates the response against the OpenAPI document
+	return item
+}
+
+// waitItemVia is like waitItem, but uses the given client, which may have an API key.
+func (f *outboxFixture) waitItemVia(client *cluster.Client, id, want string) (item cluster.OutboxItem) {
 	f.t.Helper()
 	f.must(testkit.Await(waitCtx(f.t), "item "+id+" to be "+want, func(ctx context.Context) (bool, string, error) {
 		var err error
-		if item, err = f.node.Client().OutboxItem(ctx, f.c, id); err != nil {
+		if item, err = client.OutboxItem(ctx, f.c, id); err != nil {
 			return false, "", err
 		}
 		summary := summarize(item)
@@ -234,11 +242,11 @@ func (f *outboxFixture) waitItem(id, want string) (item cluster.OutboxItem) {
 		}
 		return done, summary, err
 	}))
-	f.item(id) // validates the response against the OpenAPI document
 	return item
 }
 
-// wantItem checks, without waiting, that an item's summary starts with want.
+// wantItem checks, without waiting, that an item's summary starts with want. A message on a phone doesn't imply any result,
+// because the outbox stores results only at the end of a turn.
 func (f *outboxFixture) wantItem(id, want string) {
 	f.t.Helper()
 	if got := summarize(f.item(id)); !strings.HasPrefix(got, want) {
@@ -293,7 +301,8 @@ func (f *outboxFixture) hear(from, text string) string {
 	return f.receive(f.c, from, phone.SendRequest{To: cluster.NumberOf(f.c), Text: text})
 }
 
-// eventsSoFar returns the account's stored events of one type. An incoming message from a new phone marks the end of the log.
+// eventsSoFar returns the account's stored events of one type. An incoming message from a new phone marks the end of the log. An item's
+// outbox.failed is stored a turn later than its state, so call waitFailure first if the result must include it.
 func (f *outboxFixture) eventsSoFar(name string) (events []envelope) {
 	f.t.Helper()
 	last := f.hear(f.addPhone("Marker"), "the end")

@@ -28,13 +28,14 @@ func TestOutboxWaitsForAStoppedAccount(t *testing.T) {
 		f.enqueue(textTo(f.ana+"@s.whatsapp.net", "3", earlier))
 		f.enqueue(textTo("+54 9 11 2222-"+f.ana[9:], "1", ago(2)))
 		f.waitItem(last.ID, "queued account")
-		f.waitItem(f.enqueueExpiring(f.ana, "too late", "").ID, "expired OUTBOX_EXPIRED")
+		expired := f.waitItem(f.enqueueExpiring(f.ana, "too late", "").ID, "expired OUTBOX_EXPIRED")
 		if account := f.getAccount(f.node, f.c); account.Desired != "stopped" || len(f.inbox(f.ana)) > 0 {
 			t.Errorf("the outbox has started the account: %+v", account)
 		}
 		f.call("POST", "/session/start", nil, http.StatusOK, nil)
 		f.deliver(f.ana, "5")
 		f.wantChat(f.ana, "1", "2", "3", "4", "5")
+		f.waitFailure(expired.ID, "expired", "OUTBOX_EXPIRED")
 		if events := f.eventsSoFar("outbox.failed"); len(events) != 1 {
 			t.Errorf("got the events %v, want one for the expired item", events)
 		}
@@ -209,7 +210,8 @@ func TestLoweredPaceAppliesToWaitingItems(t *testing.T) {
 			f.deliver(f.ana, "first")
 			second := f.enqueue(textTo(f.ana, "second"))
 			f.waitFailure(f.enqueueExpiring(f.ana, "too late", "").ID, "expired", "OUTBOX_EXPIRED") // the owner has looked at the outbox
-			f.wantItem(second.ID, "queued pace")
+			// Another node shows the reason "account" until the owner has stored the state READY.
+			f.waitItem(second.ID, "queued pace")
 			f.set(settings{setting: 0})
 			f.sendVia(f.node, "POST", "/send", f.c, textTo(f.addPhone("Ben"), "direct"))
 			f.waitItem(second.ID, "sent")

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -85,7 +86,10 @@ func withAccount(t *testing.T, test func(t *testing.T, a *fakeAccount)) {
 		var running sync.WaitGroup
 		defer running.Wait()
 		defer cancel()
-		running.Go(func() { fx.scheduler.Run(ctx) })
+		running.Go(func() {
+			synctest.Wait() // until the test first sleeps, so that the first poll sees all of its setup
+			fx.scheduler.Run(ctx)
+		})
 		test(t, fx.addAccount())
 	})
 }

@@ -106,12 +106,13 @@ func TestSendingHoursFollowDaylightSavingTime(t *testing.T) {
 			t.Fatal(err)
 		}
 		evening := time.Date(2000, time.March, 25, 19, 59, 59, 0, zone)
-		a.queue.with(func() { a.queue.skew = time.Until(evening) - time.Second })
+		const delay = time.Second + pollInterval/2 // a poll that coincides with a turn may start an extra one
+		a.queue.with(func() { a.queue.skew = time.Until(evening) - delay })
 		a.set(func() {
 			a.settings.Rules = account.SendingRules{Hours: account.SendingHours{From: "09:00", To: "20:00", Timezone: zone.String()}}
 		})
-		a.add("a1", time.Second)
-		a.add("a2", time.Second)
+		a.add("a1", delay)
+		a.add("a2", delay)
 		time.Sleep(time.Minute)
 		a.wantDelivered("a1")
 		const skipped = 14*time.Hour - 2*time.Minute

@@ -163,12 +163,15 @@ func TestOnlyChatsThatMayHaveStartedCount(t *testing.T) {
 		wantUsed("after a rejection", 0)
 	}
 
-	unknown := textTo(fx.stranger(2), "unknown")
+	unknown, logins := textTo(fx.stranger(2), "unknown"), fx.loginAttempts()
 	fx.engine.node.AckTimeout.Set(shortTimeout)
 	fx.setFault(fault.Fault{Kind: fault.LoseAck, Count: 1})
 	fx.wantSend(s, unknown, ownership.ErrUnknownOutcome)
 	wantUsed("after an unknown outcome", 1)
 	fx.engine.node.AckTimeout.Set(time.Minute)
+	fx.eventually("the reconnection after the lost ack", func() bool { return fx.loginAttempts() > logins })
+	fx.waitState(s, account.Ready)
+	fx.emu.ClearFaults() // the old connection may have closed before the emulator read the message
 	fx.eventually("the retry", func() bool { return fx.sendErr(s, unknown) == nil })
 	wantUsed("after its retry", 1)
 	fx.heldUntil(s, textTo(friend, "rejected"), account.WaitNewChatLimit)
@@ -296,6 +299,7 @@ func TestFailedLimitQueriesAreSharedAndNotRepeated(t *testing.T) {
 	}
 	reads.Wait()
 	read()
+	fx.eventually("the queries to arrive", func() bool { return fx.countEvents(referee.KindUnheard) >= 2 })
 	if n := fx.countEvents(referee.KindUnheard); n != 2 {
 		t.Errorf("got %d queries, want one for the lock and one for the quota", n)
 	}

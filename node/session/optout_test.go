@@ -218,7 +218,9 @@ func TestRedeliveredKeywordTakesEffectOnce(t *testing.T) {
 		}
 	}
 	fx.handle(s, acct, stop)
-	fx.eventually("the reply", func() bool { return len(fx.inbox(friend)) == 1 })
+	fx.eventually("the reply to arrive and be counted", func() bool {
+		return len(fx.inbox(friend)) == 1 && fx.counter("session_manager_sends_total") > 0
+	})
 	awaitFetches(t, s)
 	stopNow(t, s)
 	s = fx.start(acct)

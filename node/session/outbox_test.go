@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/emulator/phone"
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/session/internal/send"
@@ -78,14 +79,17 @@ func TestOutboxIDReachesTheEvents(t *testing.T) {
 func TestOnlineOnlyWhileReady(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)
-	s := fx.pair(newFakeAccount(t))
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	// The end of the offline queue clears CatchingUp, and may be handled after READY. A new message arrives behind it.
+	fx.receiveMessage(acct, friend, phone.SendRequest{To: mine, Text: "hola"})
 	s.conn.CatchingUp.Store(true)
 	if _, ok := s.Online(); ok {
 		t.Error("online before the offline queue has arrived")
 	}
 	s.conn.CatchingUp.Store(false)
-	if phone, ok := s.Online(); !ok || phone != "+"+mine {
-		t.Errorf("got %q, %v; want the account's number", phone, ok)
+	if number, ok := s.Online(); !ok || number != "+"+mine {
+		t.Errorf("got %q, %v; want the account's number", number, ok)
 	}
 	s.Stop(ownership.ErrReleased)
 	if _, ok := s.Online(); ok {

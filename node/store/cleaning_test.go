@@ -23,6 +23,12 @@ func TestPeriodicStatementsReadLittleOfALargeCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close(context.Background())
+	for _, table := range []string{"clientes", "fences", "states", "webhooks", "deliveries", "events", "sends"} {
+		// A vacuum changes the cost of index-only scans, so the plans would depend on when it runs.
+		if _, err := conn.Exec(t.Context(), "ALTER TABLE "+table+" SET (autovacuum_enabled = false)"); err != nil {
+			t.Fatal(err)
+		}
+	}
 	if _, err := conn.Exec(t.Context(), `INSERT INTO clientes (cliente, jid, created_at, paired, desired)
 		SELECT n, n, 1, true, CASE WHEN n < 10 THEN 'stopped' ELSE 'running' END FROM `+numbersUpTo(accounts)+`;
 		INSERT INTO fences (cliente, generation, revision, node, incarnation) SELECT cliente, 1, 1, 'n1', 'i' FROM clientes;

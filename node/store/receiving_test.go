@@ -251,6 +251,46 @@ func TestRepeatedDecryptionWaitsForTheAbandonedWrite(t *testing.T) {
 	}
 }
 
+// secretWriteHook is a database logger that calls a function once, after a write of a message secret and before its caller has the result.
+type secretWriteHook struct {
+	dbutil.DatabaseLogger
+	call func()
+}
+
+func (h *secretWriteHook) QueryTiming(_ context.Context, _, query string, _ []any, _ int, _ time.Duration, _ error) {
+	if strings.Contains(query, "INSERT INTO whatsmeow_message_secrets") && h.call != nil {
+		call := h.call
+		h.call = nil
+		call()
+	}
+}
+
+// TestMessageIsNotAcknowledgedWhileALookupWritesItsSecret checks that a secret stays pending during a write that may fail. Any lookup of
+// a secret writes the pending ones first. WhatsApp doesn't redeliver an acknowledged message, so a crash would then lose the secret.
+func TestMessageIsNotAcknowledgedWhileALookupWritesItsSecret(t *testing.T) {
+	t.Parallel()
+	r := newReceiving(t, newPostgres(t), "contact")
+	m := r.seal(messageKind{noEvent: true})
+	steps := r.steps(m)
+	if err := runSteps(steps[:deliverySteps-1]); err != nil {
+		t.Fatal(err)
+	}
+	var acknowledged bool
+	hook := &secretWriteHook{dbutil.NoopLogger, func() { acknowledged = steps[deliverySteps-1]() == nil }}
+	r.s.DB.Log = hook
+	withoutTable(r, "whatsmeow_message_secrets", func() {
+		if _, _, err := r.device.MsgSecrets.GetMessageSecret(t.Context(), leo.lid, leo.lid, "other"); err == nil || hook.call != nil {
+			t.Fatalf("the lookup returned %v, want a failed write of the pending secret", err)
+		}
+	})
+	if acknowledged {
+		t.Fatal("the message was acknowledged before its secret was stored")
+	}
+	r.takeOver()
+	r.deliver(m)
+	r.checkStored(m, "after a crash")
+}
+
 // TestAnotherEventMayStoreTheDecryption checks that a message survives a crash after an unrelated event, such as one from the history.
 func TestAnotherEventMayStoreTheDecryption(t *testing.T) {
 	t.Parallel()

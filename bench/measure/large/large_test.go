@@ -113,7 +113,8 @@ func TestNeighbors(t *testing.T) {
 
 func TestNeighborhoodNoticesARevokedLease(t *testing.T) {
 	ctx, env := slowEnv(t)
-	f, err := newFixture(ctx, env, testbed.Config{Nodes: 1}, 0)
+	// The node must keep its own lease even if the machine stalls.
+	f, err := newFixture(ctx, env, testbed.Config{Nodes: 1, NodeArgs: []string{"--lease-ttl", "20s"}}, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -126,8 +126,23 @@ func TestRule3cDelayIsBounded(t *testing.T) {
 	elapsed := s.timeRaise(t, time.Now())
 	cancel()
 	<-done
-	if elapsed < s.Timing.TakeoverDelay || s.pauses == 0 {
-		t.Errorf("waited %v and reported %d pauses, want the full takeover delay and some pauses", elapsed, s.pauses)
+	if elapsed < s.Timing.TakeoverDelay {
+		t.Errorf("waited %v, want the full takeover delay", elapsed)
+	}
+}
+
+func TestDelayReportsItsPauses(t *testing.T) {
+	t.Parallel()
+	s := newTakeoverTest(t, false)
+	s.Timing.Vouch, s.Timing.TakeoverDelay = time.Hour, time.Hour // too long to wait out
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
+	defer cancel()
+	if _, err := s.n1.Heartbeats.Poll(ctx); err != nil {
+		t.Fatal(err)
+	}
+	err := s.Raise(ctx, 5, ownership.Token{Generation: 1, Revision: 20}, cancel)
+	if !errors.Is(ctx.Err(), context.Canceled) {
+		t.Errorf("Raise returned %v without reporting a pause", err)
 	}
 }
 
