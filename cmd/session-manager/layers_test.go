@@ -19,7 +19,7 @@ var layers = [][]string{
 	// Libraries and shared types.
 	{"ring", "node", "node/ownership", "node/codes", "node/media/confine", "node/media/cpulimit", "node/media/scrub"},
 	{"node/lib/autokey", "node/lib/bubble", "node/lib/contactcard", "node/lib/lograte", "node/lib/notify", "node/lib/numberform"},
-	{"node/lib/syncbuffer", "node/lib/testwait", "node/lib/textfile", "node/lib/tick"},
+	{"node/lib/fair", "node/lib/syncbuffer", "node/lib/testwait", "node/lib/textfile", "node/lib/tick"},
 	{"node/lib/certificate", "node/lib/netguard", "ring/gossip"},
 	{"node/media/cache", "node/media/inspect", "node/media/linkpreview", "node/media/spool", "node/media/transfer"},
 	{"node/media/convert"},
@@ -28,7 +28,7 @@ var layers = [][]string{
 	{"node/cloudapi"},
 
 	// The store.
-	{"node/store/database", "node/store/redact", "node/store/internal/signalrecord"},
+	{"node/store/database", "node/store/redact", "node/store/schema", "node/store/internal/signalrecord"},
 	{"node/store/fence"},
 	{"node/store/contacts", "node/store/settings"},
 	{"node/store/eventlog", "node/store/newchats", "node/store/optouts", "node/store/outbox"},
