@@ -76,6 +76,7 @@ type serveCmd struct {
 	MaxUnpaired      int           `group:"whatsapp" default:"200"`
 
 	Events       time.Duration `group:"events" name:"events-retention" default:"168h"`
+	Storage      byteSize      `group:"events" name:"account-storage" default:"0"`
 	Webhook      webhookFlags  `group:"events" embed:"" prefix:"webhook-"`
 	Media        mediaFlags    `group:"events" embed:"" prefix:"media-"`
 	FilesPrivate bool          `group:"events" name:"files-allow-private"`
@@ -163,7 +164,7 @@ func (c *serveCmd) options(s streams) (app.Options, error) {
 		Timing: ownership.DefaultTiming(), DrainTimeout: c.DrainTimeout, DrainGrace: c.DrainGrace, StartRate: c.StartRate,
 		RebalanceRate: c.Rebalance, MaxUnpaired: c.MaxUnpaired, MaxSessions: c.MaxSessions, SendPace: c.SendPace,
 		AccessLog: c.AccessLog, RateLimit: c.RateLimit, Retention: c.Retention, EventsRetention: c.Events,
-		Webhooks: c.Webhook.options(), Media: c.Media.options(c.FilesPrivate), Version: version,
+		Webhooks: c.Webhook.options(), Media: c.Media.options(c.FilesPrivate), Version: version, AccountStorage: int64(c.Storage),
 	}
 	if c.Default != 0 {
 		var err error
@@ -311,6 +312,9 @@ func (c *serveCmd) checkStore(*app.Options) error {
 	return errors.New("--store: expected postgres://USER@HOST/DATABASE or sqlite:FILE")
 }
 
+// minAccountStorage holds one text of the maximum length. It also catches a size whose unit was forgotten.
+const minAccountStorage = 1e6
+
 func (c *serveCmd) checkLimits(*app.Options) error {
 	switch {
 	case c.MaxSessions < 0:
@@ -321,6 +325,8 @@ func (c *serveCmd) checkLimits(*app.Options) error {
 		return fmt.Errorf("--rate-limit: must be 0 or greater, got %v", c.RateLimit)
 	case c.SendPace < 0 || c.SendPace > account.MaxSendPace:
 		return fmt.Errorf("--send-pace: must be between 0s and %v, got %v", account.MaxSendPace, c.SendPace)
+	case c.Storage != 0 && c.Storage < minAccountStorage:
+		return fmt.Errorf("--account-storage: must be 0 or at least 1MB, got %d bytes", c.Storage)
 	}
 	return nil
 }

@@ -91,6 +91,8 @@ type Options struct {
 	RateLimit float64
 	// Retention is how long an idempotency key is kept after its last use. 0 means forever.
 	Retention time.Duration
+	// AccountStorage limits the bytes that one account stores in the database. 0 means unlimited.
+	AccountStorage int64
 	// EventsRetention is how long events are kept, delivered or not. 0 means forever.
 	EventsRetention time.Duration
 	Webhooks        Webhooks
