@@ -18,9 +18,12 @@ import (
 // keyedTables are bounded by the number of accounts, contacts and chats. Each has one row per value of the given
 // primary key.
 var keyedTables = map[string]string{
+	"account_keys":  "cliente",
+	"encryption":    "id", // always 1
 	"birth":         "id", // always 1
 	"clientes":      "cliente",
 	"deliveries":    "cliente webhook",
+	"erasures":      "cliente",
 	"expired":       "cliente",
 	"fences":        "cliente",
 	"known_numbers": "cliente lid",
@@ -54,6 +57,7 @@ var cappedTables = map[string]func(*testing.T){
 // manualTables don't grow with messages or sends. The value says what adds a row.
 var manualTables = map[string]string{
 	"goose_db_version":              "a migration",
+	"key_holders":                   "an operator who starts a node with a new name; a clean shutdown or a later start deletes it",
 	"webhooks":                      "an operator who creates a webhook",
 	"whatsmeow_app_state_sync_keys": "a phone that rotates its key, which is rare; old keys are needed to read old settings",
 	"whatsmeow_version":             "the first start",

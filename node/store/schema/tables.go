@@ -8,12 +8,16 @@ var Tables = []Table{
 	{Name: "birth", Shared: "the identity and generation of the store"},
 	{Name: "notes", Shared: "the heartbeats of nodes"},
 	{Name: "probes", Shared: "test writes of nodes", Plain: []string{"payload"}},
+	{Name: "encryption", Shared: "whether the store is encrypted", Plain: []string{"marker"}},
+	{Name: "key_holders", Shared: "the reports of nodes that have a key file"},
 	{Name: "api_keys", Shared: "the hashes and grants of API keys"},
 	{Name: "acts", Shared: "the audit log"},
 
 	// Accounts.
 	{Name: "clientes", Account: "cliente"},
 	{Name: "fences", Account: "cliente", Kept: "a paused former owner must never write again"},
+	{Name: "account_keys", Account: "cliente", Plain: []string{"wrapped"}}, // already encrypted by a master key
+	{Name: "erasures", Account: "cliente", Kept: "the time of the deletion tells every node to drop the account's cached files"},
 	{Name: "states", Account: "cliente"},
 	{Name: "crashes", Account: "cliente"},
 	{Name: "portings", Account: "cliente"},
@@ -43,7 +47,7 @@ var Tables = []Table{
 
 	// Phone numbers.
 	{Name: "known_numbers", Account: "cliente"},
-	{Name: "number_forms", Shared: "the forms in which WhatsApp knows phone numbers"},
+	{Name: "number_forms", Shared: "the forms in which WhatsApp knows phone numbers; the key begins with the account that asked"},
 	{Name: "whatsmeow_lid_map", Shared: "pairs of a phone number and a LID"},
 
 	// Devices.
