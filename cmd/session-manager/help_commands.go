@@ -50,6 +50,7 @@ Examples:
 		"Run this when the nodes ask for it: after etcd was wiped or restored from an old snapshot,\nor after a move to another database."},
 	"backup":        {"Back up a SQLite database while the node runs.", "For Postgres, it prints the pg_dump command to use and fails."},
 	"accept-backup": {"Resume the cluster with a database that was restored from a backup.", ""},
+	"migrate":       {"Move a stopped node's data from SQLite to Postgres.", migrateHelp},
 	"import":        {"Import accounts from another gateway without linking them again.", importHelp},
 	"export":        {"Export accounts to another gateway without linking them again.", exportHelp},
 	"health":        {"Exit with code 0 if a node is ready. Use it for container health checks.", ""},
@@ -66,6 +67,13 @@ Examples:
 
 const logoutHelp = `The phone's owner must link the account again before it can send or receive messages. Its webhooks
 and settings are kept. To disconnect an account and keep it linked, use 'accounts stop'.`
+
+const migrateHelp = `Stop the node first, and create an empty Postgres database. The command copies and verifies all
+data, and then marks the SQLite file so that no node starts on it. Accounts stay linked. If the
+command is interrupted, run it again.
+
+Example:
+  session-manager migrate --data /var/lib/session-manager --to postgres://app@10.0.0.9/whatsapp`
 
 const importHelp = `Stop the other gateway first, without logging out. Without --as, the command lists the accounts it
 finds. Each imported account is deleted from the source. If the command is interrupted, run it
@@ -100,6 +108,7 @@ var valueDocs = map[string]valueDoc{
 
 	"--store":               {"URL", "Database: postgres://USER@HOST/DATABASE or sqlite:FILE.", "SQLite in --data"},
 	"--store-password-file": {"FILE", "File that contains the Postgres password.", "the URL's password or a libpq passfile"},
+	"--store-key-file":      {"FILE", "Master keys that encrypt the credentials in the database. Keep the file outside --data.", ""},
 	"--data":                {"DIR", "The node's data directory.", ""},
 
 	"ACCOUNT":               {"", "Account ID, such as 51.", ""},
@@ -132,6 +141,12 @@ var valueDocs = map[string]valueDoc{
 	"new-generation --yes": {"", "Confirm that all accounts will briefly disconnect.", ""},
 	"backup FILE":          {"", "Path of the backup. The file must not exist.", ""},
 	"accept-backup --yes":  {"", "Confirm that the database was restored on purpose.", ""},
+
+	"migrate --store":                {"URL", "The source, as sqlite:FILE.", "SQLite in --data"},
+	"migrate --to":                   {"URL", "An empty database: postgres://USER@HOST/DATABASE.", ""},
+	"migrate --to-password-file":     {"FILE", "File that contains the password for --to.", "the URL's password or a libpq passfile"},
+	"migrate --replace-invalid-text": {"", "Replace NUL and invalid UTF-8 in texts with U+FFFD instead of failing.", ""},
+	"migrate --undo":                 {"", "Go back to SQLite, provided that the Postgres database was never used.", ""},
 
 	"import --from":               {"URL", "The source: sqlite:FILE, postgres://USER@HOST/DATABASE or baileys:DIR.", ""},
 	"import --from-password-file": {"FILE", "File with the password for --from and --keys-from.", "the URL's password or a libpq passfile"},

@@ -29,15 +29,16 @@ var layers = [][]string{
 
 	// The store.
 	{"node/store/database", "node/store/redact", "node/store/schema", "node/store/internal/signalrecord"},
+	{"node/store/seal"},
 	{"node/store/fence"},
 	{"node/store/contacts", "node/store/settings"},
 	{"node/store/eventlog", "node/store/newchats", "node/store/optouts", "node/store/outbox"},
-	{"node/store/device"},
+	{"node/store/device", "node/store/usage"},
 	{"node/store/purge"},
 	{"node/store/webhooks", "node/store/dump"},
 	{"node/store/admin"},
 	{"node/store"},
-	{"node/importexport/baileys", "node/importexport/whatsmeowdb"},
+	{"node/importexport/baileys", "node/importexport/topostgres", "node/importexport/whatsmeowdb"},
 
 	// One account's session.
 	{"node/session/webversion", "node/session/internal/lifecycle", "node/session/internal/lookup", "node/session/internal/groupchat"},

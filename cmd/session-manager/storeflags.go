@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"session-manager/node/ownership"
 	"session-manager/node/store"
+	"session-manager/node/store/seal"
 )
 
 // storeFlags locate the credential store for commands that don't need a running node.
@@ -19,6 +19,9 @@ type storeFlags struct {
 	Store             string
 	StorePasswordFile string `type:"path"`
 	Data              string `default:"./data"`
+
+	masterKeys   *seal.MasterKeys // set by keyedStoreFlags
+	needsSecrets bool
 }
 
 // url returns the store's URL, which defaults to a SQLite file in the data directory.
@@ -44,8 +47,12 @@ func (f *storeFlags) open(ctx context.Context) (*store.Store, error) {
 
 // connect opens the store, creating it if necessary.
 func (f *storeFlags) connect(ctx context.Context) (*store.Store, error) {
-	return store.Open(ctx, store.Config{URL: f.url(), PasswordFile: f.StorePasswordFile,
-		Process: ownership.Process{Node: "operator", Incarnation: "operator"}, Log: slog.New(slog.DiscardHandler)})
+	st, err := store.Open(ctx, store.Config{URL: f.url(), PasswordFile: f.StorePasswordFile, MasterKeys: f.masterKeys,
+		NeedsSecrets: f.needsSecrets, Process: seal.CommandProcess, Log: slog.New(slog.DiscardHandler)})
+	if seal.IsKeyFileError(err) {
+		return nil, usageError{err}
+	}
+	return st, err
 }
 
 // openInitialized opens a store that a node has already initialized.

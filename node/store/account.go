@@ -45,7 +45,7 @@ type Account struct {
 
 // Account returns the state of the account that hold owns. listener receives its events and may be nil.
 func (s *Store) Account(hold *ownership.Hold, listener eventlog.Listener) *Account {
-	guard := fence.NewGuard(s.DB, s.Probe, hold)
+	guard := fence.NewGuard(s.DB, s.Probe, s.Keyring, hold)
 	a := &Account{
 		Guard:        guard,
 		NumberForms:  contacts.NewNumberForms(guard),

@@ -26,7 +26,7 @@ func TestCounterAdvancesWhenDue(t *testing.T) {
 			}
 			if want == 0 {
 				shift := map[int]string{1: "- 10001000", 3: "+ 3600000000"}[step] // SQLite's clock has millisecond resolution
-				if _, err := s.DB.Exec(ctx, "UPDATE birth SET counted_at = counted_at "+shift); err != nil {
+				if _, err := s.DB.Exec(ctx, "UPDATE birth SET advanced_at = advanced_at "+shift); err != nil {
 					t.Fatal(err)
 				}
 			}

@@ -7,6 +7,7 @@
 // those listed before them:
 //
 //   - database: connections, error classes, and the differences between Postgres and SQLite
+//   - seal: encryption of credentials and secrets
 //   - fence: fences, heartbeats, and the Guard through which an owner writes
 //   - contacts: the people an account knows, and their phone numbers and LIDs
 //   - settings: the settings of accounts

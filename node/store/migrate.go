@@ -13,13 +13,17 @@ import (
 
 	"session-manager/node/store/database"
 	"session-manager/node/store/device"
+	"session-manager/node/store/seal"
 )
 
 //go:embed migrations
 var migrations embed.FS
 
+// UpgradeSchema brings the schema up to date as Open does, for a command that works on whole tables and needs no Store.
+func UpgradeSchema(ctx context.Context, db *database.Client) error { return migrate(ctx, db, nil) }
+
 // migrate brings whatsmeow's schema and ours up to date. It only goes forward, and one process runs it at a time.
-func migrate(ctx context.Context, db *database.Client) error {
+func migrate(ctx context.Context, db *database.Client, masters *seal.MasterKeys) error {
 	dialects := map[string]goose.Dialect{"postgres": goose.DialectPostgres, "sqlite": goose.DialectSQLite3}
 	files, err := fs.Sub(migrations, "migrations/"+db.Kind())
 	if err != nil {
@@ -32,6 +36,9 @@ func migrate(ctx context.Context, db *database.Client) error {
 		options = append(options, goose.WithSessionLocker(lockTimeout{}))
 	}
 	return db.Pool.WithMigrationLock(ctx, func() error {
+		if err := db.Pool.CheckNotBlocked(ctx); err != nil {
+			return err
+		}
 		ours, err := goose.NewProvider(dialects[db.Kind()], db.Pool.DB, files, options...)
 		if err != nil {
 			return err
@@ -44,6 +51,9 @@ func migrate(ctx context.Context, db *database.Client) error {
 		}
 		if err := device.AddSecretExpiry(ctx, db); err != nil {
 			return fmt.Errorf("add an expiry to message secrets: %w", err)
+		}
+		if err := seal.Prepare(ctx, db, masters); err != nil {
+			return fmt.Errorf("prepare encryption: %w", err)
 		}
 		return nil
 	})

@@ -185,7 +185,7 @@ func TestOwnerNeverOverlooksTheOptOutList(t *testing.T) {
 			t.Error("an account without opt-outs reads its list")
 		}
 		putOptOut(t, a, evaByLID, account.OptOutByAPI)
-		if err := a.Settings.Restore(sql.NullString{}); err != nil { // a read that began before the opt-out ends after it
+		if err := a.Settings.Restore(t.Context(), sql.NullString{}); err != nil { // a read that began before the opt-out ends after it
 			t.Fatal(err)
 		}
 		set, err := s.Settings.ChangeSettings(ctx, 5, func(set *account.Settings) error { *set = account.Settings{}; return nil })

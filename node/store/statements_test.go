@@ -101,6 +101,20 @@ var exemptWrites = map[string]int{
 	// This runs only if deleteUnpairedSQL, which locks the fence, has deleted a row in the same transaction.
 	"purge.Eraser.DeleteUnpaired": 1,
 
+	// Keys and the encryption mode don't depend on the owner. Only a fenced erasure calls DeleteKey.
+	"seal.DeleteKey":                1,
+	"seal.Keyring.Follow":           1,
+	"seal.Keyring.SetMode":          1,
+	"seal.Keyring.deleteOldReports": 1,
+	"seal.Keyring.keyForWriting":    1,
+	"seal.Keyring.nextToRotate":     1,
+	"seal.Keyring.putReport":        1,
+	"seal.Keyring.rewrap":           1,
+	"seal.LockOut":                  2,
+	"seal.Prepare":                  1,
+	"seal.lockState":                1,
+	"seal.writeMode":                1,
+
 	// These are the ownership protocol itself.
 	"fence.Fences.MarkStopped":             1,
 	"fence.Fences.Swap":                    1,

@@ -17,6 +17,7 @@ import (
 	"session-manager/node/store/optouts"
 	"session-manager/node/store/outbox"
 	"session-manager/node/store/purge"
+	"session-manager/node/store/seal"
 	"session-manager/node/store/settings"
 	"session-manager/node/store/webhooks"
 )
@@ -32,12 +33,17 @@ type Config struct {
 	MaxConns     int // maximum connections to Postgres; 0 means 16. SQLite has one for writes and two for reads
 	// OnRejected, if set, is called for each value of an account that the database rejects.
 	OnRejected func()
+	// MasterKeys is the content of the key file, or nil. A store that has never been used is encrypted if it is set.
+	MasterKeys *seal.MasterKeys
+	// NeedsSecrets makes Open fail before it changes anything if the store is encrypted and MasterKeys is nil. Wrong keys always do.
+	NeedsSecrets bool
 }
 
 // Store holds the parts of the shared database that any node may use, whoever owns an account. All of them are safe for
 // concurrent use.
 type Store struct {
-	DB *database.Client
+	DB      *database.Client
+	Keyring *seal.Keyring
 
 	Fences     *fence.Fences
 	Heartbeats *fence.Heartbeats
@@ -84,8 +90,18 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	db.OnRejected = cfg.OnRejected
 
 	var identity *fence.IdentityStore
-	if err = pool.CheckVersion(ctx); err == nil {
-		err = migrate(ctx, db)
+	var keyring *seal.Keyring
+	if err = pool.CheckVersion(ctx); err == nil && (cfg.NeedsSecrets || cfg.MasterKeys != nil) {
+		err = seal.Check(ctx, db, cfg.MasterKeys)
+	}
+	if err == nil {
+		err = migrate(ctx, db, cfg.MasterKeys)
+	}
+	if err == nil && (cfg.NeedsSecrets || cfg.MasterKeys != nil) {
+		err = seal.Check(ctx, db, cfg.MasterKeys) // another process may have been the first to use the store meanwhile
+	}
+	if err == nil {
+		keyring, err = seal.OpenKeyring(ctx, db, cfg.MasterKeys)
 	}
 	if err == nil {
 		identity, err = fence.OpenIdentityStore(ctx, db)
@@ -95,6 +111,9 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	}
 	if err != nil {
 		_ = db.Close()
+		if seal.IsKeyFileError(err) {
+			return nil, err
+		}
 		if database.IsUnusable(err) {
 			return nil, fmt.Errorf("%w: store %s: %w", database.ErrMisconfigured, pool.Address, err)
 		}
@@ -105,23 +124,24 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	if db.Kind() == "sqlite" {
 		db.EnableGroupCommit()
 	}
-	return newStore(db, identity), nil
+	return newStore(db, identity, keyring), nil
 }
 
 // newStore connects the parts and starts their background writers.
-func newStore(db *database.Client, identity *fence.IdentityStore) *Store {
+func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.Keyring) *Store {
 	s := &Store{
 		DB:          db,
+		Keyring:     keyring,
 		Fences:      fence.NewFences(db),
 		Heartbeats:  fence.NewHeartbeats(db, identity),
 		Identity:    identity,
 		Probe:       fence.NewProbe(db),
 		Contacts:    contacts.NewDirectory(db),
-		Settings:    settings.NewStore(db),
+		Settings:    settings.NewStore(db, keyring),
 		Devices:     device.NewStore(db),
 		Outbox:      outbox.NewStore(db),
 		Pruner:      purge.NewPruner(db),
-		Webhooks:    webhooks.NewStore(db),
+		Webhooks:    webhooks.NewStore(db, keyring),
 		Deliveries:  webhooks.NewDeliveries(db),
 		Keys:        admin.NewKeys(db),
 		Audit:       admin.NewAuditLog(db),

@@ -43,7 +43,7 @@ func (c *Container) Device(ctx context.Context) (*wastore.Device, error) {
 	}
 	c.parts.Log.Restore(extras.lastEvent, extras.hasLegacy)
 	c.setStatus(extras.status)
-	if err := c.parts.Settings.Restore(extras.settings); err != nil {
+	if err := c.parts.Settings.Restore(ctx, extras.settings); err != nil {
 		return nil, fmt.Errorf("settings of account %s: %w", c.guard.Hold.Cliente(), err)
 	}
 	if err := c.parts.Timers.restore(extras.timers); err != nil {
@@ -90,7 +90,7 @@ func (c *Container) loadWithoutRow(ctx context.Context) (*wastore.Device, error)
 		if _, err := c.parts.Settings.ReadLocked(ctx); err != nil {
 			return nil, err
 		}
-	} else if err := c.parts.Settings.Restore(settings); err != nil {
+	} else if err := c.parts.Settings.Restore(ctx, settings); err != nil {
 		return nil, fmt.Errorf("settings of account %s: %w", c.guard.Hold.Cliente(), err)
 	}
 	stopped := account.StoppedError{Phone: contacts.PhoneOf(jid.String), Unconfirmed: c.LastSnapshot().Unconfirmed}

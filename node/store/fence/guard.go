@@ -14,15 +14,20 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
+	"session-manager/node/store/seal"
 )
 
 // Guard runs the statements of one ownership. A write through it commits only if the account's fence holds the token of
 // Hold.
 type Guard struct {
 	// DB is for reads, and for the statements within Transact. Any other write on it bypasses the fence.
-	DB    *database.Client
-	Hold  *ownership.Hold
-	probe *Probe
+	DB     *database.Client
+	Hold   *ownership.Hold
+	Sealer *seal.Sealer // seals and opens the account's secrets
+	probe  *Probe
+
+	// OnWrite, if set, receives the arguments of each statement that Exec and its variants have run. It must not block.
+	OnWrite func(args []any)
 
 	mu         sync.Mutex    // guards the fields below
 	inProgress int           // number of writes in progress
@@ -30,8 +35,8 @@ type Guard struct {
 }
 
 // NewGuard returns the guard for an ownership whose fence has been raised.
-func NewGuard(db *database.Client, probe *Probe, hold *ownership.Hold) *Guard {
-	return &Guard{DB: db, Hold: hold, probe: probe}
+func NewGuard(db *database.Client, probe *Probe, keyring *seal.Keyring, hold *ownership.Hold) *Guard {
+	return &Guard{DB: db, Hold: hold, Sealer: keyring.Sealer(hold.Cliente()), probe: probe}
 }
 
 // BeginWrite counts a write as in progress, so that Quiesce waits for it. The caller must call EndWrite.
@@ -185,6 +190,9 @@ func (g *Guard) ExecRaw(ctx context.Context, statement string, args ...any) (int
 	g.DB.Breaker.End(err, trial)
 	if err != nil {
 		return 0, err
+	}
+	if g.OnWrite != nil {
+		g.OnWrite(args)
 	}
 	return result.RowsAffected()
 }

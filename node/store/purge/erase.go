@@ -16,6 +16,7 @@ import (
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/outbox"
+	"session-manager/node/store/seal"
 	"session-manager/node/store/settings"
 )
 
@@ -91,6 +92,9 @@ func (e *Eraser) Erase(ctx context.Context, c ownership.Cliente, token ownership
 		// The device of an unfinished import or export isn't assigned to the account, so mark it separately.
 		if _, err := e.db.Exec(ctx, `INSERT INTO forgotten_devices (jid) SELECT jid FROM portings
 			WHERE cliente = $1 AND stage IN ('copying', 'stored', 'exporting') ON CONFLICT DO NOTHING`, int64(c)); err != nil {
+			return err
+		}
+		if err := seal.DeleteKey(ctx, e.db, c); err != nil {
 			return err
 		}
 		for _, table := range []string{"portings", "outbox", "deliveries", "webhooks", "crashes", "states", "settings", "timers", "clientes"} {

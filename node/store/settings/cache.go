@@ -83,7 +83,7 @@ func (c *Cache) ReadSettings(ctx context.Context) (account.Settings, error) {
 // ReadLocked is like ReadSettings, for a caller that has called BeginRead.
 func (c *Cache) ReadLocked(ctx context.Context) (account.Settings, error) {
 	set, err := fence.Read(ctx, c.guard, func(ctx context.Context) (account.Settings, error) {
-		return read(ctx, c.guard.DB, c.guard.Hold.Cliente())
+		return read(ctx, c.guard.DB, c.guard.Sealer, c.guard.Hold.Cliente())
 	})
 	if err != nil {
 		return set, err
@@ -94,7 +94,7 @@ func (c *Cache) ReadLocked(ctx context.Context) (account.Settings, error) {
 
 // Restore fills the cache from the JSON array [settings, online, watched, link_previews, sending_rules, has_opt_outs] that was read with
 // the device.
-func (c *Cache) Restore(data sql.NullString) (err error) {
+func (c *Cache) Restore(ctx context.Context, data sql.NullString) (err error) {
 	var set account.Settings
 	if data.Valid {
 		var row [6]any
@@ -103,7 +103,7 @@ func (c *Cache) Restore(data sql.NullString) (err error) {
 		}
 		text, _ := row[0].(string)
 		rules, _ := row[4].(string)
-		if set, err = decode(text, rules); err != nil {
+		if set, err = decode(ctx, c.guard.Sealer, text, rules); err != nil {
 			return err
 		}
 		set.Online = row[1] == 1.0

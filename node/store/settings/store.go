@@ -10,21 +10,27 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/seal"
 )
 
 // Store reads and changes the settings of any account.
-type Store struct{ db *database.Client }
+type Store struct {
+	db      *database.Client
+	keyring *seal.Keyring
+}
 
 // NewStore returns the settings in db.
-func NewStore(db *database.Client) *Store { return &Store{db: db} }
+func NewStore(db *database.Client, keyring *seal.Keyring) *Store {
+	return &Store{db: db, keyring: keyring}
+}
 
 // Settings returns the settings of an account. Without any, it returns the zero Settings.
 func (s *Store) Settings(ctx context.Context, c ownership.Cliente) (account.Settings, error) {
-	set, err := read(ctx, s.db, c)
+	set, err := read(ctx, s.db, s.keyring.Sealer(c), c)
 	return set, s.db.WrapError(err)
 }
 
-func read(ctx context.Context, db *database.Client, c ownership.Cliente) (set account.Settings, err error) {
+func read(ctx context.Context, db *database.Client, sealer *seal.Sealer, c ownership.Cliente) (set account.Settings, err error) {
 	var text, rules string
 	var online, linkPreviews, hasOptOuts bool
 	var watched, label string
@@ -34,17 +40,9 @@ func read(ctx context.Context, db *database.Client, c ownership.Cliente) (set ac
 		return set, nil
 	}
 	if err == nil {
-		set, err = decode(text, rules)
+		set, err = decode(ctx, sealer, text, rules)
 	}
 	set.Online, set.Watched, set.Label, set.LinkPreviews, set.HasOptOuts = online, watched, label, linkPreviews, hasOptOuts
-	return set, err
-}
-
-// decode returns the settings that are stored as JSON, in the columns settings and sending_rules.
-func decode(text, rules string) (set account.Settings, err error) {
-	if err = json.Unmarshal([]byte(text), &set); err == nil {
-		err = json.Unmarshal([]byte(rules), &set.Rules)
-	}
 	return set, err
 }
 
@@ -67,10 +65,15 @@ func (s *Store) ChangeSettings(
 		if err := fence.CheckNotDeleted(ctx, s.db, c); err != nil {
 			return err
 		}
+		w, err := s.keyring.Sealer(c).Begin(ctx) // locks the account's key before the settings, in the same order as an erasure
+		if err != nil {
+			return err
+		}
+		defer w.End()
 		if err := Lock(ctx, s.db, c); err != nil {
 			return err
 		}
-		if set, err = read(ctx, s.db, c); err != nil {
+		if set, err = read(ctx, s.db, w.Sealer(), c); err != nil {
 			return err
 		}
 		hasOptOuts := set.HasOptOuts
@@ -78,7 +81,7 @@ func (s *Store) ChangeSettings(
 			return changeErr
 		}
 		set.HasOptOuts = hasOptOuts
-		text, err := json.Marshal(set)
+		text, err := encode(w, set)
 		if err != nil {
 			return err
 		}
@@ -87,7 +90,7 @@ func (s *Store) ChangeSettings(
 			return err
 		}
 		_, err = s.db.Exec(ctx, `UPDATE settings SET settings = $2, online = $3, watched = $4, label = $5, link_previews = $6, sending_rules = $7
-			WHERE cliente = $1`, int64(c), string(text), set.Online, set.Watched, set.Label, set.LinkPreviews, string(rules))
+			WHERE cliente = $1`, int64(c), text, set.Online, set.Watched, set.Label, set.LinkPreviews, string(rules))
 		return err
 	})
 	if changeErr != nil {

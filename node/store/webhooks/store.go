@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	_ "embed"
-	"encoding/json"
 	"errors"
 	"slices"
 	"time"
@@ -16,6 +15,7 @@ import (
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/purge"
+	"session-manager/node/store/seal"
 )
 
 // Webhooks are independent of ownership: any node may change them.
@@ -32,64 +32,36 @@ var (
 )
 
 // Store reads and changes the configuration of webhooks.
-type Store struct{ db *database.Client }
+type Store struct {
+	db      *database.Client
+	keyring *seal.Keyring
+}
 
 // NewStore returns the webhooks in db.
-func NewStore(db *database.Client) *Store { return &Store{db: db} }
+func NewStore(db *database.Client, keyring *seal.Keyring) *Store {
+	return &Store{db: db, keyring: keyring}
+}
 
-const webhookColumns = "SELECT config, failing_since, last_answer, max_attempts, user_id_in_from FROM webhooks "
+const webhookColumns = "SELECT cliente, config, failing_since, last_answer, max_attempts, user_id_in_from FROM webhooks "
 
 // Webhooks returns all webhooks, including paused and disabled ones.
 func (s *Store) Webhooks(ctx context.Context) ([]account.Webhook, error) {
-	rows, err := s.db.Query(ctx, webhookColumns+"ORDER BY id")
-	all, err := dbutil.ConvertRowFn[account.Webhook](scanWebhook).NewRowIter(rows, err).AsList()
+	all, err := s.queryWebhooks(ctx, webhookColumns+"ORDER BY id")
 	return all, s.db.WrapError(err)
 }
 
 // Webhook returns one webhook, or account.ErrNoWebhook.
 func (s *Store) Webhook(ctx context.Context, id string) (account.Webhook, error) {
-	w, err := scanWebhook(s.db.QueryRow(ctx, webhookColumns+"WHERE id = $1", id))
+	w, err := s.queryWebhook(ctx, webhookColumns+"WHERE id = $1", id)
 	if errors.Is(err, sql.ErrNoRows) {
 		return w, account.ErrNoWebhook
 	}
 	return w, s.db.WrapError(err)
 }
 
-func scanWebhook(row dbutil.Scannable) (w account.Webhook, err error) {
-	var config string
-	var since int64
-	if err := row.Scan(&config, &since, &w.LastError, &w.MaxAttempts, &w.UserIDInFrom); err != nil {
-		return w, err
-	}
-	stored := storedWebhook{Webhook: w}
-	err = json.Unmarshal([]byte(config), &stored)
-	stored.FailingSince, stored.Enabled = database.FromMicros(since), stored.Enabled || stored.IsCloudEnabled
-	return stored.Webhook, err
-}
-
-// storedWebhook is a webhook's configuration as it is stored. A webhook in the format "cloud" is stored as disabled, and
-// cloud_enabled has its real state. Release 03a8744c reads and writes this form, so it must stay.
-type storedWebhook struct {
-	account.Webhook
-	IsCloudEnabled bool `json:"cloud_enabled,omitempty"`
-}
-
-func encodeWebhook(w account.Webhook) (string, error) {
-	stored := storedWebhook{Webhook: w}
-	if w.Format == account.FormatCloud {
-		stored.Enabled, stored.IsCloudEnabled = false, w.Enabled
-	}
-	config, err := json.Marshal(stored)
-	return string(config), err
-}
-
 // PutWebhook stores a new webhook and its cursors. Delivery starts at from. It fails with account.ErrDeleted while the
 // data of its account is being deleted.
-func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.StartPoint) error {
-	config, err := encodeWebhook(w)
-	if err != nil {
-		return err
-	}
+func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.StartPoint) (err error) {
 	for n := int64(database.DeleteBatchSize); n >= database.DeleteBatchSize; { // a deleted webhook with this ID may have left dead letters
 		if n, err = purge.DeleteDeadLetters(ctx, s.db, w.ID, database.DeleteBatchSize); err != nil {
 			return s.db.WrapError(err)
@@ -108,7 +80,11 @@ func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.
 		if err := fence.CheckNotDeleted(ctx, s.db, ownership.Cliente(w.Cliente)); err != nil {
 			return err
 		}
-		_, err := s.db.Exec(ctx, `INSERT INTO webhooks (id, cliente, active, config, max_attempts, user_id_in_from)
+		config, err := s.encodeWebhook(ctx, w)
+		if err != nil {
+			return err
+		}
+		_, err = s.db.Exec(ctx, `INSERT INTO webhooks (id, cliente, active, config, max_attempts, user_id_in_from)
 			VALUES ($1, $2, $3, $4, $5, $6)`, w.ID, w.Cliente, w.Enabled && !w.Paused, config, w.MaxAttempts, w.UserIDInFrom)
 		if err != nil {
 			return err
@@ -154,13 +130,13 @@ func (s *Store) ChangeWebhook(ctx context.Context, id string, change func(*accou
 			changeErr = account.ErrNoWebhook
 			return err
 		}
-		if w, err = scanWebhook(s.db.QueryRow(ctx, webhookColumns+"WHERE id = $1", id)); err != nil {
+		if w, err = s.queryWebhook(ctx, webhookColumns+"WHERE id = $1", id); err != nil {
 			return err
 		}
 		if changeErr = change(&w); changeErr != nil {
 			return nil
 		}
-		config, err := encodeWebhook(w)
+		config, err := s.encodeWebhook(ctx, w)
 		if err != nil {
 			return err
 		}
@@ -233,8 +209,7 @@ const MaxCount = 10_000
 
 // CountDisabled returns how many of the webhooks that apply to an account are disabled.
 func (s *Store) CountDisabled(ctx context.Context, c ownership.Cliente) (n int, err error) {
-	rows, err := s.db.Query(ctx, webhookColumns+"WHERE cliente IN (0, $1)", int64(c))
-	all, err := dbutil.ConvertRowFn[account.Webhook](scanWebhook).NewRowIter(rows, err).AsList()
+	all, err := s.queryWebhooks(ctx, webhookColumns+"WHERE cliente IN (0, $1)", int64(c))
 	for _, w := range all {
 		if !w.Enabled {
 			n++

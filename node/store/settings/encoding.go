@@ -1,0 +1,61 @@
+package settings
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"session-manager/node/account"
+	"session-manager/node/store/seal"
+)
+
+const sealedColumn seal.Column = "settings.settings"
+
+// storedSettings is the JSON in the column settings. In an encrypted store, SealedProxy replaces Proxy.
+type storedSettings struct {
+	account.Settings
+	SealedProxy []byte `json:"sealed_proxy,omitempty"`
+}
+
+// decode returns the settings that are stored as JSON, in the columns settings and sending_rules.
+func decode(ctx context.Context, sealer *seal.Sealer, text, rules string) (account.Settings, error) {
+	var stored storedSettings
+	if err := json.Unmarshal([]byte(text), &stored); err != nil {
+		return account.Settings{}, err
+	}
+	if stored.SealedProxy != nil {
+		proxy, err := sealer.OpenSealed(ctx, sealedColumn, stored.SealedProxy)
+		if err != nil {
+			return account.Settings{}, err
+		}
+		stored.Proxy = string(proxy)
+	}
+	err := json.Unmarshal([]byte(rules), &stored.Rules)
+	return stored.Settings, err
+}
+
+// encode returns the value of the column settings.
+func encode(w seal.Write, set account.Settings) (string, error) {
+	stored := storedSettings{Settings: set}
+	if w.Seals() && set.Proxy != "" {
+		stored.Proxy, stored.SealedProxy = "", w.Seal(sealedColumn, []byte(set.Proxy))
+	}
+	text, err := json.Marshal(stored)
+	return string(text), err
+}
+
+// Reseal converts a value of the column settings to the form of w, and reports whether it had the other form.
+func Reseal(ctx context.Context, w seal.Write, text string) (converted string, changed bool, err error) {
+	var stored storedSettings
+	if err := json.Unmarshal([]byte(text), &stored); err != nil {
+		return "", false, fmt.Errorf("%w: %s: %w", seal.ErrCorrupt, sealedColumn, err)
+	}
+	if w.Seals() && stored.Proxy == "" || !w.Seals() && stored.SealedProxy == nil {
+		return text, false, nil
+	}
+	set, err := decode(ctx, w.Sealer(), text, "{}")
+	if err == nil {
+		converted, err = encode(w, set)
+	}
+	return converted, err == nil, err
+}

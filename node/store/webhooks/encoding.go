@@ -1,0 +1,135 @@
+package webhooks
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+	"session-manager/node/store/seal"
+)
+
+const sealedColumn seal.Column = "webhooks.config"
+
+// storedWebhook is a webhook's configuration as it is stored. A webhook in the format "cloud" is stored as disabled, and
+// cloud_enabled has its real state. Release 03a8744c reads and writes this form, so it must stay.
+type storedWebhook struct {
+	account.Webhook
+	IsCloudEnabled bool `json:"cloud_enabled,omitempty"`
+}
+
+// sealedConfig is the column config in an encrypted store. The whole storedWebhook is sealed, because its URL and headers may hold
+// credentials too.
+type sealedConfig struct {
+	Sealed []byte `json:"sealed"`
+}
+
+func isSealed(config string) bool { return strings.HasPrefix(config, `{"sealed":`) }
+
+// webhookRow is a row that webhookColumns has selected.
+type webhookRow struct {
+	cliente ownership.Cliente
+	config  string
+	columns account.Webhook // the fields that have their own columns
+}
+
+func scanRow(row dbutil.Scannable) (r webhookRow, err error) {
+	var since int64
+	err = row.Scan(&r.cliente, &r.config, &since, &r.columns.LastError, &r.columns.MaxAttempts, &r.columns.UserIDInFrom)
+	r.columns.FailingSince = database.FromMicros(since)
+	return r, err
+}
+
+// queryWebhook returns the webhook that a query selects with webhookColumns, or sql.ErrNoRows. It returns errors untranslated.
+func (s *Store) queryWebhook(ctx context.Context, query string, args ...any) (account.Webhook, error) {
+	row, err := scanRow(s.db.QueryRow(ctx, query, args...))
+	if err != nil {
+		return account.Webhook{}, err
+	}
+	return s.decodeWebhook(ctx, row)
+}
+
+// queryWebhooks returns the webhooks that a query selects with webhookColumns. It reads all rows before it decodes any, because decoding
+// may need the connection. It returns errors untranslated.
+func (s *Store) queryWebhooks(ctx context.Context, query string, args ...any) ([]account.Webhook, error) {
+	rows, err := s.db.Query(ctx, query, args...)
+	list, err := dbutil.ConvertRowFn[webhookRow](scanRow).NewRowIter(rows, err).AsList()
+	if err != nil {
+		return nil, err
+	}
+	var webhooks []account.Webhook
+	for _, row := range list {
+		w, err := s.decodeWebhook(ctx, row)
+		if err != nil {
+			return nil, err
+		}
+		webhooks = append(webhooks, w)
+	}
+	return webhooks, nil
+}
+
+func (s *Store) decodeWebhook(ctx context.Context, row webhookRow) (account.Webhook, error) {
+	config, err := openConfig(ctx, s.keyring.Sealer(row.cliente), row.config)
+	if err != nil {
+		return account.Webhook{}, err
+	}
+	stored := storedWebhook{Webhook: row.columns}
+	err = json.Unmarshal(config, &stored)
+	stored.FailingSince, stored.Enabled = row.columns.FailingSince, stored.Enabled || stored.IsCloudEnabled
+	return stored.Webhook, err
+}
+
+// encodeWebhook returns the value of the column config. It must run in the transaction that stores the value, so that the account's key
+// can't be deleted in between.
+func (s *Store) encodeWebhook(ctx context.Context, w account.Webhook) (string, error) {
+	stored := storedWebhook{Webhook: w}
+	if w.Format == account.FormatCloud {
+		stored.Enabled, stored.IsCloudEnabled = false, w.Enabled
+	}
+	config, err := json.Marshal(stored)
+	if err != nil {
+		return "", err
+	}
+	write, err := s.keyring.Sealer(ownership.Cliente(w.Cliente)).Begin(ctx)
+	if err != nil {
+		return "", err
+	}
+	defer write.End() // a change of the mode also waits for open transactions
+	return sealConfig(write, config)
+}
+
+func sealConfig(w seal.Write, config []byte) (string, error) {
+	if !w.Seals() {
+		return string(config), nil
+	}
+	text, err := json.Marshal(sealedConfig{w.Seal(sealedColumn, config)})
+	return string(text), err
+}
+
+func openConfig(ctx context.Context, sealer *seal.Sealer, config string) ([]byte, error) {
+	if !isSealed(config) {
+		return []byte(config), nil
+	}
+	var stored sealedConfig
+	if err := json.Unmarshal([]byte(config), &stored); err != nil {
+		return nil, fmt.Errorf("%w: %s: %w", seal.ErrCorrupt, sealedColumn, err)
+	}
+	return sealer.OpenSealed(ctx, sealedColumn, stored.Sealed)
+}
+
+// Reseal converts a value of the column config to the form of w, and reports whether it had the other form.
+func Reseal(ctx context.Context, w seal.Write, config string) (converted string, changed bool, err error) {
+	if isSealed(config) == w.Seals() {
+		return config, false, nil
+	}
+	plaintext, err := openConfig(ctx, w.Sealer(), config)
+	if err == nil {
+		converted, err = sealConfig(w, plaintext)
+	}
+	return converted, err == nil, err
+}
