@@ -19,7 +19,10 @@ var ErrTooLarge = errors.New("the reservation is larger than the pool")
 
 // Pool is a limited number of units that holders share. It is safe for concurrent use.
 type Pool struct {
-	size int64
+	size         int64
+	keyLimit     int64
+	accountLimit int64
+	noReserve    bool
 
 	mu        sync.Mutex // guards the fields below
 	used      int64
@@ -33,12 +36,39 @@ type Pool struct {
 type waiter struct {
 	n       int64
 	arrival uint64
+	place   uint64        // in the line of holders who have equal amounts; equals arrival until sendToBack changes it
 	granted chan struct{} // closed when the units are reserved
+}
+
+func (w *waiter) isBefore(other *waiter) bool {
+	return w.place < other.place || w.place == other.place && w.arrival < other.arrival
 }
 
 // NewPool returns a pool of size units.
 func NewPool(size int64) *Pool {
-	return &Pool{size: size, byKey: make(map[string]int64), byAccount: make(map[int64]int64), waiting: make(map[Holder][]*waiter)}
+	return &Pool{
+		size: size, keyLimit: size, accountLimit: size,
+		byKey: make(map[string]int64), byAccount: make(map[int64]int64), waiting: make(map[Holder][]*waiter),
+	}
+}
+
+// WithKeyLimit limits each API key to n units, even if its share is larger. It returns p, which must not be in use yet.
+func (p *Pool) WithKeyLimit(n int64) *Pool {
+	p.keyLimit = n
+	return p
+}
+
+// WithAccountLimit is like WithKeyLimit, for each account.
+func (p *Pool) WithAccountLimit(n int64) *Pool {
+	p.accountLimit = n
+	return p
+}
+
+// WithoutReserve lets one holder take the whole pool, so that only the order of waiting holders is fair. It suits a few slots for work
+// that is certain to end, where a reserve would leave CPUs idle. It returns p, which must not be in use yet.
+func (p *Pool) WithoutReserve() *Pool {
+	p.noReserve = true
+	return p
 }
 
 // TryAcquire reserves n units for h if its share allows that now, and reports whether it did.
@@ -48,8 +78,20 @@ func (p *Pool) TryAcquire(h Holder, n int64) bool {
 	return p.takeNow(h, n)
 }
 
-// Acquire reserves n units for h, and waits until its share allows that. The waiting holder that has the least goes first, and
-// one holder's calls are served in order. If Acquire returns an error, it has reserved nothing.
+// TryAcquireUpTo is like TryAcquire, but ignores h's share if h would then hold at most allowance units. It lets a single request
+// finish even if it needs most of the pool.
+func (p *Pool) TryAcquireUpTo(h Holder, n, allowance int64) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.held(h)+n > allowance || p.used+n > p.size {
+		return p.takeNow(h, n)
+	}
+	p.add(h, n)
+	return true
+}
+
+// Acquire reserves n units for h, and waits until its share allows that. The waiting holder that has the least goes first, holders
+// with equal amounts take turns, and one holder's calls are served in order. If Acquire returns an error, it has reserved nothing.
 func (p *Pool) Acquire(ctx context.Context, h Holder, n int64) error {
 	if n > p.size {
 		return ErrTooLarge
@@ -60,7 +102,7 @@ func (p *Pool) Acquire(ctx context.Context, h Holder, n int64) error {
 		return nil
 	}
 	p.arrivals++
-	w := &waiter{n: n, arrival: p.arrivals, granted: make(chan struct{})}
+	w := &waiter{n: n, arrival: p.arrivals, place: p.arrivals, granted: make(chan struct{})}
 	p.waiting[h] = append(p.waiting[h], w)
 	p.mu.Unlock()
 
@@ -97,7 +139,7 @@ func (p *Pool) InUse() int64 {
 
 // takeNow reserves n units for h unless it must wait.
 func (p *Pool) takeNow(h Holder, n int64) bool {
-	if len(p.waiting[h]) > 0 || !p.allows(h, n) {
+	if len(p.waiting[h]) > 0 || !p.allows(h, n) || p.held(h) > 0 && p.hasEmptyHandedWaiter() {
 		return false
 	}
 	p.add(h, n)
@@ -107,10 +149,26 @@ func (p *Pool) takeNow(h Holder, n int64) bool {
 // allows applies the rule in the package comment. It grows stricter with the amount held, so only the larger share matters.
 func (p *Pool) allows(h Holder, n int64) bool {
 	free, held := p.size-p.used-n, p.held(h)
-	if held == 0 {
+	switch {
+	case held == 0:
+		return free >= 0
+	case h.Key != "" && p.byKey[h.Key]+n > p.keyLimit, h.Account != 0 && p.byAccount[h.Account]+n > p.accountLimit:
+		return false
+	case p.noReserve:
 		return free >= 0
 	}
 	return held+n <= shareFactor*free && free >= p.size/reserveDivisor
+}
+
+// hasEmptyHandedWaiter reports whether a holder that has nothing is waiting. The others then get no more, because a steady flow of their
+// small reservations would keep a large one waiting forever.
+func (p *Pool) hasEmptyHandedWaiter() bool {
+	for h := range p.waiting {
+		if p.held(h) == 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // held returns the larger of the amounts that h's key and account hold.
@@ -124,16 +182,28 @@ func (p *Pool) grant() {
 		var least int64
 		for h, queue := range p.waiting {
 			w, held := queue[0], p.held(h)
-			if (next == nil || held < least || held == least && w.arrival < next.arrival) && p.allows(h, w.n) {
+			if (next == nil || held < least || held == least && w.isBefore(next)) && p.allows(h, w.n) {
 				next, holder, least = w, h, held
 			}
 		}
-		if next == nil {
+		if next == nil || least > 0 && p.hasEmptyHandedWaiter() {
 			return
 		}
 		p.dequeue(holder, 0)
 		p.add(holder, next.n)
 		close(next.granted)
+		p.sendToBack(holder)
+	}
+}
+
+// sendToBack puts the next call of a holder that was just served, and those of its key's other accounts, behind all others. Without
+// that, a holder with a long queue would win every tie in a pool of one slot.
+func (p *Pool) sendToBack(served Holder) {
+	p.arrivals++
+	for h, queue := range p.waiting {
+		if h == served || h.Key != "" && h.Key == served.Key {
+			queue[0].place = p.arrivals
+		}
 	}
 }
 
