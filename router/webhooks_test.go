@@ -27,7 +27,7 @@ func (w *fixture) webhooks() (admin.Webhooks, admin.Deliveries) {
 	return &w.fakeWebhooks, &w.fakeWebhooks
 }
 
-func (s *fakeWebhooks) List(_ context.Context, c ownership.Cliente) (own []account.Webhook, err error) {
+func (s *fakeWebhooks) List(_ context.Context, c ownership.Cliente, offset int64, limit int) (own []account.Webhook, more bool, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, w := range s.all {
@@ -35,7 +35,8 @@ func (s *fakeWebhooks) List(_ context.Context, c ownership.Cliente) (own []accou
 			own = append(own, w)
 		}
 	}
-	return own, s.err
+	own = own[min(offset, int64(len(own))):]
+	return own[:min(limit, len(own))], len(own) > limit, s.err
 }
 
 func (s *fakeWebhooks) Get(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error) {

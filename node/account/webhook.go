@@ -2,8 +2,12 @@ package account
 
 import (
 	"errors"
+	"fmt"
 	"time"
 )
+
+// MaxWebhooks limits the webhooks of one account, and separately those for all accounts.
+const MaxWebhooks = 100
 
 // Webhook is an endpoint that receives the events of one account, or of all accounts.
 type Webhook struct {
@@ -55,6 +59,11 @@ var (
 	ErrNoWebhook = errors.New("webhook not found")
 	// ErrInvalidWebhook means that a webhook's configuration is invalid. The wrapping error gives the reason.
 	ErrInvalidWebhook = errors.New("invalid webhook")
+	// ErrTooManyWebhooks means that an account has MaxWebhooks already. It wraps ErrInvalidWebhook.
+	ErrTooManyWebhooks = fmt.Errorf("%w: the limit of %d webhooks is reached; delete one before you create another",
+		ErrInvalidWebhook, MaxWebhooks)
+	// ErrTooManyTests means that a test event or a challenge wasn't sent, because too many others are in flight.
+	ErrTooManyTests = errors.New("too many webhook tests and verifications are in progress; retry")
 	// ErrUnverified means that an endpoint didn't echo the verification challenge. The wrapping error gives the reason.
 	ErrUnverified = errors.New("the endpoint failed webhook verification")
 )

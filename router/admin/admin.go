@@ -68,6 +68,8 @@ func (h *Handler) reject(req *call.Request, err error) call.Response {
 		return req.Reject(codes.InvalidRequest, err.Error())
 	case errors.Is(err, account.ErrUnverified):
 		return req.Reject(codes.WebhookUnverified, err.Error())
+	case errors.Is(err, account.ErrTooManyTests):
+		return req.Reject(codes.ServerBusy, err.Error())
 	case errors.Is(err, account.ErrNoWebhook):
 		return req.Reject(codes.WebhookNotFound)
 	case errors.Is(err, errExpired):

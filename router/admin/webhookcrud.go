@@ -216,22 +216,21 @@ func (q *WebhookRequest) Create(ctx context.Context) (resp call.Response, err er
 
 // List handles GET /webhooks.
 func (q *WebhookRequest) List(ctx context.Context) (resp call.Response, err error) {
-	limit, after, err := q.page()
+	limit, offset, err := q.page()
 	if err != nil {
 		return resp, err
 	}
-	all, err := q.webhooks.List(ctx, q.Cliente)
+	webhooks, more, err := q.webhooks.List(ctx, q.Cliente, offset, limit)
 	if err != nil {
 		return resp, err
 	}
-	page, next := []webhookBody{}, (*string)(nil)
-	for i := int(after); i < len(all); i++ {
-		if len(page) == limit {
-			cursor := strconv.Itoa(i)
-			next = &cursor
-			break
-		}
-		page = append(page, webhookBodyOf(&all[i]))
+	page, next := make([]webhookBody, len(webhooks)), (*string)(nil)
+	for i := range webhooks {
+		page[i] = webhookBodyOf(&webhooks[i])
+	}
+	if more {
+		cursor := strconv.FormatInt(offset+int64(limit), 10)
+		next = &cursor
 	}
 	return call.JSON(http.StatusOK, struct {
 		Webhooks []webhookBody `json:"webhooks"`

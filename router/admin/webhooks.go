@@ -32,8 +32,8 @@ func (h *Handler) webhookRoutes() []call.Action {
 // Webhooks manages webhook definitions for the whole cluster. Each method takes the account whose webhooks the caller
 // may access, or 0 for all, and returns account.ErrNoWebhook for any other webhook.
 type Webhooks interface {
-	// List returns an account's webhooks or, for 0, the webhooks that cover all accounts.
-	List(ctx context.Context, c ownership.Cliente) ([]account.Webhook, error)
+	// List returns a page of an account's webhooks or, for 0, of the webhooks that cover all accounts. more reports whether others follow.
+	List(ctx context.Context, c ownership.Cliente, offset int64, limit int) (page []account.Webhook, more bool, err error)
 	Get(ctx context.Context, c ownership.Cliente, id string) (account.Webhook, error)
 	// Create and Change return an error that wraps account.ErrInvalidWebhook for invalid input.
 	Create(ctx context.Context, w account.Webhook, from account.StartPoint) (account.Webhook, error)

@@ -45,11 +45,11 @@ func (c *Client) putDirective(ctx context.Context, key, value string) error {
 type directives struct {
 	targets  map[ownership.Cliente]string
 	drains   map[string]bool
-	versions map[string]string // by topic; see notify.go
+	versions map[string][]string // by topic; see notify.go
 }
 
 func newDirectives() directives {
-	return directives{targets: make(map[ownership.Cliente]string), drains: make(map[string]bool), versions: make(map[string]string)}
+	return directives{targets: make(map[ownership.Cliente]string), drains: make(map[string]bool), versions: make(map[string][]string)}
 }
 
 // apply records a key's value, which is empty if the key was deleted. It reports whether the key is a directive or a
@@ -76,7 +76,8 @@ func (d directives) apply(key, value string) bool {
 		return true
 	}
 	if topic, ok := strings.CutPrefix(key, "told/"); ok {
-		d.versions[topic] = value
+		versions := append(d.versions[topic], value)
+		d.versions[topic] = versions[max(len(versions)-keptVersions, 0):]
 		return true
 	}
 	return false

@@ -11,11 +11,12 @@ import (
 const (
 	// maxQueue limits the events of a backlog in memory, and the events per read of the log.
 	maxQueue = 64
+	// maxBatchBytes limits the size of these events, unless there is only one. A worker keeps its batch while a call hangs.
+	maxBatchBytes = 256 << 10
+	// firstReadLimit is how many events a backlog reads before it knows their size.
+	firstReadLimit = 4
 	// maxTransient limits the transient events that wait for one webhook. Further ones are dropped.
 	maxTransient = 16
-	// maxQueuedBytes limits the total size of the events queued in memory. Further events are read from the log when
-	// needed.
-	maxQueuedBytes = 8 << 20
 	// transientMaxAge is how long a transient event stays useful: a QR code expires after 20 s.
 	transientMaxAge = 20 * time.Second
 )
@@ -48,6 +49,7 @@ type backlog struct {
 	after     int64 // sequence of the last event that was delivered, skipped, deferred or dead-lettered
 	read      int64
 	queue     []account.Event
+	queueSize int64 // bytes that queue has reserved
 	transient []account.Event
 	deferred  dueHeap[*deferredEvent]
 	retries   map[int64]*deferredEvent // the events in deferred, by sequence
@@ -67,6 +69,7 @@ type backlog struct {
 	backoffEnd time.Time // end of the lane's pause after a failed call
 
 	// The fields below are used only by the worker.
+	readLimit  int   // how many events the next read of the log asks for; 0: firstReadLimit
 	probes     int   // number of later events sent as probes because the next one keeps failing
 	searched   int64 // searchHook wants none of the later events up to this sequence
 	searchHook *hook
@@ -108,23 +111,35 @@ func (b *backlog) expedite(due time.Time) {
 
 // enqueue adds an event that was just stored. before is the sequence of the previous event.
 func (b *backlog) enqueue(e account.Event, before int64) {
-	d := b.owner.dispatcher
-	if b.read < before || b.read >= e.Sequence || b.tries > 0 || len(b.queue) == maxQueue || d.queuedBytes+eventSize(&e) > maxQueuedBytes {
+	if b.read < before || b.read >= e.Sequence || b.tries > 0 {
 		return // it will be read from the log, or already was
+	}
+	size := int64(eventSize(&e))
+	isFull := len(b.queue) == maxQueue || len(b.queue) > 0 && b.queueSize+size > maxBatchBytes
+	if isFull || !b.owner.dispatcher.pools.queuedBytes.TryAcquire(b.owner.holder(), size) {
+		return
 	}
 	if b.after == before {
 		b.oldest = e.StoredAt
 	}
 	b.queue, b.read = append(b.queue, e), e.Sequence
-	d.queuedBytes += eventSize(&e)
+	b.queueSize += size
+}
+
+// takeQueue empties the queue and returns its events.
+func (b *backlog) takeQueue() []account.Event {
+	queue := b.queue
+	if b.queueSize > 0 {
+		b.owner.dispatcher.pools.queuedBytes.Release(b.owner.holder(), b.queueSize)
+	}
+	b.queue, b.queueSize = nil, 0
+	return queue
 }
 
 // dropQueue discards the events in memory. They are still in the log.
 func (b *backlog) dropQueue() {
-	for i := range b.queue {
-		b.owner.dispatcher.queuedBytes -= eventSize(&b.queue[i])
-	}
-	b.queue, b.read = nil, b.after
+	b.takeQueue()
+	b.read = b.after
 }
 
 // isEmpty reports whether nothing is left to deliver.

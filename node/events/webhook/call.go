@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
 )
@@ -22,9 +23,8 @@ import (
 const (
 	// maxResponseBytes is how much of a response body is read and discarded so that the connection can be reused.
 	maxResponseBytes = 64 << 10
-	// drainTimeout limits the time for draining one body, and maxDrains the number of bodies drained concurrently.
-	// Further bodies are closed along with their connection.
-	drainTimeout, maxDrains = time.Second, 64
+	// drainTimeout limits the time for draining one body.
+	drainTimeout = time.Second
 	// dialTimeout is the timeout for connecting, and for the TLS handshake.
 	dialTimeout = 5 * time.Second
 	// idleTimeout is how long an idle connection is kept open.
@@ -129,7 +129,7 @@ func (d *Dispatcher) post(ctx context.Context, h *hook, id ownership.Cliente, e 
 	if err := sign(request.Header, &h.Webhook, e.ID, time.Now(), body, tries); err != nil {
 		return callResult{err: err, unsent: true}
 	}
-	return d.send(ctx, request, h.timeout(d.timing))
+	return d.send(ctx, h, request)
 }
 
 // newRequest returns a request to the endpoint, with the webhook's custom headers.
@@ -151,8 +151,8 @@ func (h *hook) newRequest(ctx context.Context, method string, body io.Reader) (*
 }
 
 // send sends a request. It returns as soon as the status arrives, without waiting for the body.
-func (d *Dispatcher) send(ctx context.Context, request *http.Request, timeout time.Duration) callResult {
-	callCtx, cancel := context.WithTimeout(d.ctx, timeout) // draining the body may outlast ctx
+func (d *Dispatcher) send(ctx context.Context, h *hook, request *http.Request) callResult {
+	callCtx, cancel := context.WithTimeout(d.ctx, h.timeout(d.timing)) // draining the body may outlast ctx
 	defer context.AfterFunc(ctx, cancel)()
 	var connected atomic.Bool
 	traced := httptrace.WithClientTrace(callCtx, &httptrace.ClientTrace{
@@ -164,21 +164,19 @@ func (d *Dispatcher) send(ctx context.Context, request *http.Request, timeout ti
 		cancel()
 		return callResult{err: cmp.Or(ctx.Err(), err), unsent: !connected.Load()}
 	}
-	d.drain(response.Body, cancel)
+	d.drain(h.holder(), response.Body, cancel)
 	return callResult{status: response.StatusCode, retryAfter: parseRetryAfter(response.Header.Get("Retry-After"), time.Now())}
 }
 
 // drain reads a body in the background, so that its connection can be reused, and closes it. Then it calls done.
-func (d *Dispatcher) drain(body io.ReadCloser, done func()) {
-	select {
-	case d.drains <- struct{}{}:
-	default:
+func (d *Dispatcher) drain(holder fair.Holder, body io.ReadCloser, done func()) {
+	if !d.pools.drains.TryAcquire(holder, 1) {
 		_ = body.Close()
 		done()
 		return
 	}
 	go func() { // Run waits for its slot
-		defer func() { <-d.drains }()
+		defer d.pools.drains.Release(holder, 1)
 		defer done()
 		defer body.Close()
 		defer time.AfterFunc(drainTimeout, done).Stop()

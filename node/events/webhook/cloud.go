@@ -57,13 +57,19 @@ func validateCloud(w, old *account.Webhook) error {
 }
 
 // verify makes the endpoint echo a challenge if the webhook has a verify token and either the token or the URL is new.
-// The error wraps account.ErrUnverified.
+// If the endpoint fails, the error wraps account.ErrUnverified.
 func (s *Service) verify(ctx context.Context, w, old *account.Webhook) error {
 	if w.VerifyToken == "" || w.VerifyToken == old.VerifyToken && w.URL == old.URL {
 		return nil
 	}
+	h := &hook{Webhook: *w}
+	release, err := s.Dispatcher.acquireTestSlot(ctx, h)
+	if err != nil {
+		return err
+	}
+	defer release()
 	challenge := strconv.Itoa(minChallenge + rand.IntN(maxChallenge-minChallenge))
-	if reason := s.Dispatcher.challenge(ctx, &hook{Webhook: *w}, challenge); reason != "" {
+	if reason := s.Dispatcher.challenge(ctx, h, challenge); reason != "" {
 		return fmt.Errorf("%w: %s", account.ErrUnverified, reason)
 	}
 	return nil

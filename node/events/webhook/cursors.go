@@ -2,7 +2,6 @@ package webhook
 
 import (
 	"context"
-	"encoding/json"
 	"log/slog"
 	"slices"
 	"time"
@@ -17,69 +16,6 @@ const (
 	// maxCursorReads is how many accounts' cursors one query reads.
 	maxCursorReads = 500
 )
-
-// setWebhooks replaces the set of webhooks and updates the backlogs that it affects.
-func (d *Dispatcher) setWebhooks(webhooks []account.Webhook) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	before := d.hooks
-	next := newHookIndex(webhooks, before, d.version+1, d.maxCalls)
-	wasFailing := d.failing
-	d.failing = make(map[string]failure)
-	unchanged := make(map[string]bool)
-	for id, h := range next.byID {
-		if old := before.byID[id]; old != nil && sameWebhook(&old.Webhook, &h.Webhook) {
-			unchanged[id] = true
-		}
-		if !h.FailingSince.IsZero() {
-			d.failing[id] = failure{h.FailingSince, h.LastError}
-		} else if !wasFailing[id].since.IsZero() { // another node has seen the endpoint recover
-			d.resume(id, false)
-		}
-	}
-	if d.version > 0 && len(unchanged) == len(next.byID) && len(unchanged) == len(before.byID) {
-		return
-	}
-	d.version++
-	d.hooks = next
-	for q := range d.queues {
-		for _, b := range q.backlogs {
-			if !unchanged[b.webhook] {
-				b.pauseEnd, b.holdUntil = time.Time{}, time.Time{}
-			}
-			q.updateBacklog(b, next.byID[b.webhook])
-		}
-	}
-	for k, e := range d.endpoints {
-		e.down = e.down && next.byID[k.webhook] != nil
-		if !unchanged[k.webhook] {
-			d.resume(k.webhook, false)
-			e.reset()
-		}
-	}
-	notify(d.staleCursors)
-}
-
-// sameWebhook reports whether two versions of a webhook are equal.
-func sameWebhook(a, b *account.Webhook) bool {
-	x, _ := json.Marshal(a) // neither can fail: they hold only strings and times
-	y, _ := json.Marshal(b)
-	return slices.Equal(x, y) && a.MaxAttempts == b.MaxAttempts && a.UserIDInFrom == b.UserIDInFrom
-}
-
-// updateBacklog points a backlog at the current version of its webhook. h is nil if the webhook was deleted.
-func (q *AccountQueue) updateBacklog(b *backlog, h *hook) {
-	if h == nil || !h.active() {
-		b.hook = nil
-		if !b.busy {
-			b.dropQueue()
-			b.endpoint.remove(b)
-			delete(q.backlogs, b.laneKey)
-		}
-		return
-	}
-	b.hook = h
-}
 
 // readCursors reads the delivery positions of newly acquired accounts and newly activated webhooks, until ctx ends.
 func (d *Dispatcher) readCursors(ctx context.Context) {
@@ -175,11 +111,7 @@ func (q *AccountQueue) openBacklogs(cursors []account.Cursor, marked []string, v
 		}
 	}
 	q.readVersion = version
-	early := q.early
-	q.early = nil
-	for _, e := range early {
-		q.publishTransient(e)
-	}
+	q.publishEarly()
 }
 
 // sleep waits for d or until ctx ends.

@@ -136,7 +136,7 @@ func (w *worker) readMarked(h *hook) error {
 	}
 	w.mu.Unlock()
 	var letters []account.DeadLetter
-	err := w.withReadSlot(func() (err error) {
+	err := w.withStoreSlot(func() (err error) {
 		letters, err = w.deliveries.NextMarked(w.ctx, b.owner.hold.Cliente(), b.webhook, after, maxDeferred)
 		return err
 	})
@@ -159,7 +159,11 @@ func (w *worker) readMarked(h *hook) error {
 
 // retryOne sends a deferred event once. It reports whether the worker may continue without a pause.
 func (w *worker) retryOne(h *hook, ev *deferredEvent) bool {
-	found, err := w.backlog.owner.log.Events(w.ctx, ev.Sequence-1, 1)
+	var found []account.Event
+	err := w.withStoreSlot(func() (err error) {
+		found, err = w.backlog.owner.log.Events(w.ctx, ev.Sequence-1, 1)
+		return err
+	})
 	if err != nil {
 		w.postpone(ev, storeRetry)
 		return false

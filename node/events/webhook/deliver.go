@@ -145,7 +145,7 @@ func (w *worker) probe(h *hook, e *account.Event, res callResult, rest []account
 }
 
 // nextWanted returns the first n events that the webhook wants, from rest and then from the log after upTo. It returns
-// fewer if n batches of the log hold no more, and none only if there are none at all.
+// fewer if n batches of the log hold no more, and none only if there are none at all. Only the last one has its payload.
 func (w *worker) nextWanted(h *hook, rest []account.Event, upTo int64, n int) (found []account.Event, err error) {
 	b := w.backlog
 	if b.searchHook != h {
@@ -154,6 +154,9 @@ func (w *worker) nextWanted(h *hook, rest []account.Event, upTo int64, n int) (f
 	for batch := 1; ; batch++ {
 		for i := range rest {
 			if e := &rest[i]; e.Sequence > b.searched && h.wants(e) {
+				if len(found) > 0 {
+					found[len(found)-1].Payload = nil
+				}
 				if found = append(found, *e); len(found) == n {
 					return found, nil
 				}
@@ -301,7 +304,7 @@ func (w *worker) reportStatus(h *hook, since time.Time, response string) {
 	if unchanged {
 		return
 	}
-	if err := w.registry.store.ReportWebhook(w.ctx, h.ID, since, response); err != nil {
+	if err := w.withStoreSlot(func() error { return w.registry.store.ReportWebhook(w.ctx, h.ID, since, response) }); err != nil {
 		if w.ctx.Err() == nil {
 			w.throttle.Log(w.log, slog.LevelWarn, "saving webhook failure status failed", err, "webhook", h.ID)
 		}
@@ -309,7 +312,7 @@ func (w *worker) reportStatus(h *hook, since time.Time, response string) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if response == "" {
+	if response == "" || w.hooks.byID[h.ID] == nil {
 		delete(w.failing, h.ID)
 		return
 	}

@@ -11,14 +11,11 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"session-manager/node/lib/fair"
 	"session-manager/node/lib/lograte"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
 )
-
-// maxReads limits how many backlogs read the log concurrently, so that a large backlog leaves the store responsive for
-// sessions.
-const maxReads = 4
 
 // Config holds the dependencies and settings of a Dispatcher.
 type Config struct {
@@ -46,20 +43,18 @@ type Dispatcher struct {
 	ctx          context.Context // parent of all calls
 	cancel       context.CancelFunc
 	workers      sync.WaitGroup // running workers
-	slots        chan struct{}  // one per running worker
-	readSlots    chan struct{}  // one per running read of the log
-	drains       chan struct{}  // one per response body that is being read
 	staleCursors chan struct{}  // capacity 1: signals that cursors may have to be read
+	pools        pools
 
-	mu          sync.Mutex // guards the fields below, and all queues, backlogs and endpoints
-	closed      bool
-	queues      map[*AccountQueue]struct{}
-	endpoints   map[laneKey]*endpoint // only those with waiting events or a pause
-	failing     map[string]failure    // the stored failure state, by webhook ID
-	hooks       *hookIndex
-	version     int // counts changes of hooks
-	queuedBytes int // bytes of events queued in memory
-	unsaved     unsavedState
+	mu        sync.Mutex // guards the fields below, and all queues, backlogs and endpoints
+	closed    bool
+	queues    map[*AccountQueue]struct{}
+	endpoints map[laneKey]*endpoint // only those with waiting events or a pause
+	failing   map[string]failure    // the stored failure state, by webhook ID
+	urlPools  map[urlLane]*urlPool  // only those that a worker uses
+	hooks     hookIndex
+	version   int // counts changes of hooks
+	unsaved   unsavedState
 }
 
 // New returns a Dispatcher. Call Run to start delivery.
@@ -68,10 +63,9 @@ func New(cfg Config) *Dispatcher {
 	calls := max(conns/2, 1)
 	d := &Dispatcher{
 		deliveries: cfg.Deliveries, registry: cfg.Registry, transport: cfg.Transport, timing: cfg.Timing.withDefaults(), log: cfg.Log,
-		slots: make(chan struct{}, calls), readSlots: make(chan struct{}, maxReads), staleCursors: make(chan struct{}, 1),
-		queues: make(map[*AccountQueue]struct{}), endpoints: make(map[laneKey]*endpoint), hooks: new(hookIndex), unsaved: newUnsavedState(),
-		failing:  make(map[string]failure),
-		maxCalls: max(calls/8, 1), drains: make(chan struct{}, maxDrains),
+		maxCalls: max(calls/8, 1), staleCursors: make(chan struct{}, 1), pools: newPools(calls),
+		queues: make(map[*AccountQueue]struct{}), endpoints: make(map[laneKey]*endpoint), failing: make(map[string]failure),
+		urlPools: make(map[urlLane]*urlPool), hooks: newHookIndex(), unsaved: newUnsavedState(),
 	}
 	if d.transport == nil {
 		d.transport = newTransport(cfg.Guard, conns-calls)
@@ -84,7 +78,7 @@ func New(cfg Config) *Dispatcher {
 // Run delivers events until ctx ends. It returns when no call is in flight.
 func (d *Dispatcher) Run(ctx context.Context) {
 	var loops sync.WaitGroup
-	loops.Go(func() { d.registry.watch(ctx, d.setWebhooks) })
+	loops.Go(func() { d.registry.watch(ctx, d) })
 	loops.Go(func() { d.readCursors(ctx) })
 	loops.Go(func() { d.writeLoop(ctx) })
 	<-ctx.Done()
@@ -97,9 +91,8 @@ func (d *Dispatcher) Run(ctx context.Context) {
 	d.cancel()
 	d.workers.Wait()
 	loops.Wait()
-	for range maxDrains { // wait for running drains, and leave no slot for later ones
-		d.drains <- struct{}{}
-	}
+	// This waits for running drains, and leaves no slot for later ones. It can't fail without a deadline.
+	_ = d.pools.drains.Acquire(context.Background(), fair.Holder{}, maxDrains)
 	if t, ok := d.transport.(*http.Transport); ok {
 		t.CloseIdleConnections()
 	}

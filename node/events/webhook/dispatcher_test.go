@@ -232,7 +232,7 @@ func TestIdleAccountsUseNoResources(t *testing.T) {
 			t.Errorf("got %d calls, want one per account", len(c.received()))
 		}
 		n.Dispatcher.mu.Lock()
-		backlogs, endpoints, queued := 0, len(n.endpoints), n.queuedBytes
+		backlogs, endpoints, queued := 0, len(n.endpoints)+len(n.urlPools), n.pools.queuedBytes.InUse()
 		for p := range n.queues {
 			backlogs += len(p.backlogs)
 		}

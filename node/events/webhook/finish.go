@@ -115,7 +115,7 @@ func (q *AccountQueue) end() {
 	for _, b := range q.backlogs {
 		b.cancel()
 	}
-	delete(q.dispatcher.queues, q)
+	q.dispatcher.removeQueue(q)
 	for _, f := range q.onDone {
 		go f()
 	}

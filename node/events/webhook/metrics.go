@@ -29,7 +29,8 @@ func newMetrics(r prometheus.Registerer, d *Dispatcher) *metrics {
 			Name: "session_manager_webhook_lag_seconds", Help: "Age of the oldest undelivered webhook event on this node.",
 		}, func() float64 { return d.lag().Seconds() }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-			Name: "session_manager_webhooks_disabled", Help: "Webhooks in the cluster that were disabled because their endpoint returned 410.",
+			Name: "session_manager_webhooks_disabled",
+			Help: "Webhooks for this node's accounts that were disabled because their endpoint returned 410.",
 		}, func() float64 { return float64(d.countDisabled()) }))
 	return m
 }

@@ -23,7 +23,7 @@ type AccountQueue struct {
 	lastKnown   bool            // last is valid
 	last        int64           // highest sequence known to be in the log
 	readVersion int             // Dispatcher.version up to which cursors have been read
-	early       []account.Event // transient events that arrived before the cursors were read
+	early       []account.Event // transient events that arrived before the webhooks and their cursors were read
 	backlogs    map[laneKey]*backlog
 	skips       int                        // unwanted events since the cursors of idle webhooks were last stored
 	cursors     map[string]int64           // to be stored, by webhook ID
@@ -37,7 +37,7 @@ type AccountQueue struct {
 func (q *AccountQueue) Attach(log events.Log) {
 	q.log = log
 	q.dispatcher.mu.Lock()
-	q.dispatcher.queues[q] = struct{}{}
+	q.dispatcher.addQueue(q)
 	q.dispatcher.mu.Unlock()
 	context.AfterFunc(q.hold.Context(), q.Finish)
 }
@@ -111,17 +111,19 @@ func (q *AccountQueue) offer(before int64, e *account.Event) {
 	}
 }
 
-// publishTransient passes a transient event to the webhooks that subscribe to it by name, or keeps it until their cursors are
-// known.
+// publishTransient passes a transient event to the webhooks that subscribe to it by name, or keeps it until the webhooks and
+// their cursors are known.
 func (q *AccountQueue) publishTransient(e account.Event) {
+	if !q.dispatcher.hooks.isLoaded(q.hold.Cliente()) {
+		q.keepEarly(e)
+		return
+	}
 	var named []*hook
 	for _, h := range q.dispatcher.hooks.forAccount(q.hold.Cliente()) {
 		switch {
 		case !h.active() || !h.Reads(e.Name):
 		case h.activeVersion > q.readVersion:
-			if len(q.early) < maxTransient {
-				q.early = append(q.early, e)
-			}
+			q.keepEarly(e)
 			return
 		default:
 			named = append(named, h)
@@ -133,6 +135,24 @@ func (q *AccountQueue) publishTransient(e account.Event) {
 			b.transient = append(b.transient, e)
 		}
 		b.schedule()
+	}
+}
+
+// keepEarly keeps a transient event for publishEarly, if there is room.
+func (q *AccountQueue) keepEarly(e account.Event) {
+	if len(q.early) < maxTransient {
+		q.early = append(q.early, e)
+	}
+}
+
+// publishEarly publishes the transient events that were kept. Those that still can't be delivered are kept again.
+func (q *AccountQueue) publishEarly() {
+	early := q.early
+	if q.early = nil; q.closing {
+		return
+	}
+	for _, e := range early {
+		q.publishTransient(e)
 	}
 }
 

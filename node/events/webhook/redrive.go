@@ -16,8 +16,8 @@ const (
 	redriveWait = 3 * time.Second
 	// maxRedriveFailures is how many consecutive batches may fail before the rest is left to the next call.
 	maxRedriveFailures = 30
-	// redriveNotifyBatches is the number of batches between notifications of the owners. Each one makes all nodes
-	// reload the webhooks.
+	// redriveNotifyBatches is the number of batches between notifications of the owners. Each one makes them
+	// reload the webhook.
 	redriveNotifyBatches = 20
 )
 

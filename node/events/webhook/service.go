@@ -22,19 +22,16 @@ type Service struct {
 	Guard           netguard.Guard
 }
 
-// List returns the webhooks of an account, or with 0 the webhooks that receive the events of every account.
-func (s *Service) List(ctx context.Context, c ownership.Cliente) ([]account.Webhook, error) {
-	all, err := s.Registry.store.Webhooks(ctx)
-	var own []account.Webhook
-	for _, w := range all {
-		if w.Cliente == int64(c) {
-			own = append(own, w)
-		}
+// List returns a page of the webhooks of an account, or with 0 of the webhooks that receive the events of every account. more reports
+// whether others follow.
+func (s *Service) List(ctx context.Context, c ownership.Cliente, offset int64, limit int) (page []account.Webhook, more bool, err error) {
+	if page, err = s.Registry.store.ListWebhooks(ctx, c, offset, limit+1); err != nil {
+		return nil, false, err
 	}
-	if err == nil {
-		err = s.Registry.store.CountWebhooks(ctx, own)
+	if more = len(page) > limit; more {
+		page = page[:limit]
 	}
-	return own, err
+	return page, more, s.Registry.store.CountWebhooks(ctx, page)
 }
 
 // find returns one webhook without its counts, which may take long to read.
@@ -65,8 +62,8 @@ func checkOwner(c ownership.Cliente, w *account.Webhook) error {
 	return nil
 }
 
-// Create stores a new webhook, and generates its ID and secret if they are empty. If a setting is invalid, the error
-// wraps account.ErrInvalidWebhook.
+// Create stores a new webhook, and generates its ID and secret if they are empty. If a setting is invalid or the account
+// has too many webhooks, the error wraps account.ErrInvalidWebhook.
 func (s *Service) Create(ctx context.Context, w account.Webhook, from account.StartPoint) (account.Webhook, error) {
 	if err := s.validate(&w, new(account.Webhook)); err != nil {
 		return w, err
@@ -100,12 +97,12 @@ func (s *Service) Change(
 		if err := checkOwner(c, w); err != nil {
 			return err
 		}
-		previous := w.Secret
+		previous := *w
 		change(w)
-		if w.Secret != previous {
-			retireSecret(w, previous)
+		if w.Secret != previous.Secret {
+			retireSecret(w, previous.Secret)
 		}
-		return nil
+		return validateSize(w, &previous) // a concurrent change may have enlarged another field
 	})
 	changed.Waiting, changed.Dead = w.Waiting, w.Dead
 	return changed, err
@@ -113,10 +110,11 @@ func (s *Service) Change(
 
 // Delete deletes a webhook and drops its undelivered events.
 func (s *Service) Delete(ctx context.Context, c ownership.Cliente, id string) error {
-	if _, err := s.find(ctx, c, id); err != nil {
+	w, err := s.find(ctx, c, id)
+	if err != nil {
 		return err
 	}
-	return s.Registry.Delete(ctx, id)
+	return s.Registry.Delete(ctx, w)
 }
 
 // Rotate gives a webhook a new secret. Calls are signed with both secrets for secretOverlap.
@@ -151,6 +149,12 @@ func (s *Service) Test(ctx context.Context, c ownership.Cliente, id, phone strin
 	if err != nil {
 		return 0, "", err
 	}
+	h := &hook{Webhook: w}
+	release, err := s.Dispatcher.acquireTestSlot(ctx, h)
+	if err != nil {
+		return 0, "", err
+	}
+	defer release()
 	now := time.Now()
 	e := account.Event{ID: "evt_" + ulid.Make().String(), Name: "webhook.test", At: now, Payload: []byte(`{}`)}
 	switch w.Format {
@@ -159,6 +163,6 @@ func (s *Service) Test(ctx context.Context, c ownership.Cliente, id, phone strin
 	case account.FormatCloud:
 		e.Name, e.Payload = "message", cloudTestPayload(e.ID, phone)
 	}
-	res := s.Dispatcher.post(ctx, &hook{Webhook: w}, ownership.Cliente(w.Cliente), &e, 0)
+	res := s.Dispatcher.post(ctx, h, ownership.Cliente(w.Cliente), &e, 0)
 	return res.status, res.reason(), nil
 }

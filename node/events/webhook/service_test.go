@@ -3,7 +3,10 @@ package webhook
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
+	"strings"
+	"sync"
 	"testing"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -32,4 +35,53 @@ func TestRedriveAndDeleteDoNotCountBacklog(t *testing.T) {
 	if err := d.Delete(t.Context(), 51, "wh_1"); err != nil {
 		t.Errorf("delete: %v", err)
 	}
+}
+
+// longValues returns n entries of about 1 KB each, for headers or metadata.
+func longValues(n int) map[string]string {
+	values := make(map[string]string)
+	for i := range n {
+		values[fmt.Sprint("x-", i)] = strings.Repeat("x", maxText)
+	}
+	return values
+}
+
+func TestWebhookSizeIsLimited(t *testing.T) {
+	withCluster(t, func(t *testing.T, c *cluster) {
+		n, ctx := c.start(Timing{}), t.Context()
+		defer n.stop()
+		expect := func(what string, err error, isRejected bool) {
+			t.Helper()
+			tooLarge := errors.Is(err, account.ErrInvalidWebhook) && strings.Contains(err.Error(), "the limit is 65536")
+			if tooLarge != isRejected || !isRejected && err != nil {
+				t.Errorf("%s: got %v, want a rejection: %t", what, err, isRejected)
+			}
+		}
+		w := n.addWebhook(51, hubURL, func(w *account.Webhook) { w.Headers = longValues(40) })
+		change := func(change func(*account.Webhook)) error {
+			_, err := n.service.Change(ctx, 51, w.ID, change)
+			return err
+		}
+		expect("growing past the limit", change(func(w *account.Webhook) { w.Metadata = longValues(40) }), true)
+		_, err := n.service.Create(ctx, account.Webhook{Cliente: 51, URL: hubURL, Events: w.Events, Signature: "none", Format: "event",
+			Media: "link", Ignore: []string{strings.Repeat("x", maxSize)}}, account.StartPoint{})
+		expect("creating a large one", err, true)
+
+		setIgnore := func(size int) { // bypasses the limit, like a node of an earlier release
+			_, _ = c.ChangeWebhook(ctx, w.ID, func(w *account.Webhook) error { w.Ignore = []string{strings.Repeat("x", size)}; return nil })
+		}
+		var concurrently sync.Once
+		expect("growing together with a concurrent change", change(func(w *account.Webhook) {
+			concurrently.Do(func() { setIgnore(15 << 10) })
+			w.Metadata = longValues(15)
+		}), true)
+
+		setIgnore(1 << 20)
+		expect("pausing an old one", change(func(w *account.Webhook) { w.Paused = true }), false)
+		_, err = n.service.Rotate(ctx, 51, w.ID)
+		expect("rotating its secret", err, false)
+		expect("shrinking it", change(func(w *account.Webhook) { w.Headers = longValues(39) }), false)
+		expect("growing it", change(func(w *account.Webhook) { w.URL += "x" }), true)
+		expect("deleting it", n.service.Delete(ctx, 51, w.ID), false)
+	})
 }

@@ -10,13 +10,15 @@ import (
 
 // Store stores the webhooks.
 type Store interface {
-	// Webhooks returns all webhooks, including disabled and paused ones.
-	Webhooks(ctx context.Context) ([]account.Webhook, error)
+	// Webhooks returns the webhooks of the given accounts, including disabled and paused ones. Account 0 has those for all accounts.
+	Webhooks(ctx context.Context, accounts []ownership.Cliente) ([]account.Webhook, error)
+	// ListWebhooks returns up to limit webhooks of one account, ordered by ID, after skipping offset of them.
+	ListWebhooks(ctx context.Context, c ownership.Cliente, offset int64, limit int) ([]account.Webhook, error)
 	// Webhook returns one webhook, or account.ErrNoWebhook.
 	Webhook(ctx context.Context, id string) (account.Webhook, error)
 	// PutWebhook stores a new webhook. Delivery starts after the current end of each account's log, or at the position
 	// given by from; the cursors are created in the same transaction. An account without a cursor hasn't delivered
-	// anything to the webhook yet.
+	// anything to the webhook yet. If the account has account.MaxWebhooks already, the error is account.ErrTooManyWebhooks.
 	PutWebhook(ctx context.Context, w account.Webhook, from account.StartPoint) error
 	// ChangeWebhook applies change to the stored webhook under a lock and returns the result. If change fails, nothing is stored
 	// and its error is returned. A missing webhook is account.ErrNoWebhook.

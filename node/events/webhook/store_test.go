@@ -3,8 +3,8 @@ package webhook
 import (
 	"context"
 	"errors"
-	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -20,15 +20,15 @@ type fakeStore struct {
 	webhooks   map[string]account.Webhook
 	cursors    map[ownership.Cliente]map[string]int64
 	letters    []account.DeadLetter
-	number     int64  // Number of the last dead letter
-	maxBatch   int    // largest number of dead letters in one statement
-	appendOnly bool   // skip the search for a dead letter to replace, which is slow with many
-	diskFull   bool   // PutDeadLetters fails
-	reports    int    // calls of ReportWebhook
-	writes     int    // statements that stored cursors
-	reads      int    // reads of logs
-	err        error  // returned by every call
-	version    string // the last published version
+	number     int64    // Number of the last dead letter
+	maxBatch   int      // largest number of dead letters in one statement
+	appendOnly bool     // skip the search for a dead letter to replace, which is slow with many
+	diskFull   bool     // PutDeadLetters fails
+	reports    int      // calls of ReportWebhook
+	writes     int      // statements that stored cursors
+	reads      int      // reads of logs
+	err        error    // returned by every call
+	versions   []string // the published versions
 	changed    chan struct{}
 }
 
@@ -55,10 +55,22 @@ func (l accountLog) Events(_ context.Context, after int64, limit int) ([]account
 	return slices.Clone(events[from:min(from+limit, len(events))]), l.err
 }
 
-func (s *fakeStore) Webhooks(context.Context) ([]account.Webhook, error) {
+func (s *fakeStore) Webhooks(_ context.Context, accounts []ownership.Cliente) (found []account.Webhook, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.Collect(maps.Values(s.webhooks)), s.err
+	for _, w := range s.webhooks {
+		if slices.Contains(accounts, ownership.Cliente(w.Cliente)) {
+			found = append(found, w)
+		}
+	}
+	slices.SortFunc(found, func(a, b account.Webhook) int { return strings.Compare(a.ID, b.ID) })
+	return found, s.err
+}
+
+func (s *fakeStore) ListWebhooks(ctx context.Context, c ownership.Cliente, offset int64, limit int) ([]account.Webhook, error) {
+	own, err := s.Webhooks(ctx, []ownership.Cliente{c})
+	own = own[min(offset, int64(len(own))):]
+	return own[:min(limit, len(own))], err
 }
 
 func (s *fakeStore) Webhook(_ context.Context, id string) (account.Webhook, error) {
@@ -268,10 +280,10 @@ func (s *fakeStore) Redrive(_ context.Context, webhook string, _, after, upTo in
 }
 
 // The next three methods implement Notifier.
-func (s *fakeStore) NotifiedVersion(string) string {
+func (s *fakeStore) NotifiedVersions(string) []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.version
+	return slices.Clone(s.versions)
 }
 
 func (s *fakeStore) Changed() <-chan struct{} {
@@ -285,7 +297,7 @@ func (s *fakeStore) Synced() bool { return true }
 func (s *fakeStore) publish(_ context.Context, _, version string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.version = version
+	s.versions = append(s.versions, version)
 	close(s.changed)
 	s.changed = make(chan struct{})
 	return nil

@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,6 +18,8 @@ const (
 	// maxList limits the number of entries in events, headers, metadata and ignore. maxName limits the names in metadata, and
 	// maxText the values of metadata and headers, in characters.
 	maxList, maxName, maxText = 50, 256, 1024
+	// maxSize limits the total size of a webhook's settings in bytes; see settingsSize.
+	maxSize = 64 << 10
 	// maxTimeout is the upper bound of timeout_seconds.
 	maxTimeout = 60
 	// maxAttemptsLimit is the upper bound of max_attempts.
@@ -56,6 +59,9 @@ func (s *Service) validate(w, old *account.Webhook) error {
 	case len(w.Events) > maxList || len(w.Headers) > maxList || len(w.Metadata) > maxList || len(w.Ignore) > maxList:
 		return invalid("events, headers, metadata and ignore can each have at most %d entries", maxList)
 	}
+	if err := validateSize(w, old); err != nil {
+		return err
+	}
 	if err := validateCloud(w, old); err != nil {
 		return err
 	}
@@ -84,6 +90,25 @@ func (s *Service) validate(w, old *account.Webhook) error {
 		return invalid("url: %w; use a public URL, or start the nodes with --webhook-allow-private", err)
 	}
 	return nil
+}
+
+// validateSize rejects a webhook that exceeds maxSize. One that was stored before the limit existed may be changed if it doesn't grow.
+func validateSize(w, old *account.Webhook) error {
+	if size := settingsSize(w); size > maxSize && size > settingsSize(old) {
+		return invalid("url, events, headers, metadata, ignore and verify_token take %d bytes as JSON, and the limit is %d in total",
+			size, maxSize)
+	}
+	return nil
+}
+
+// settingsSize returns the stored size of the settings that a caller can make large. It leaves out the others, so that pausing a webhook
+// or rotating its secret never counts as growth.
+func settingsSize(w *account.Webhook) (size int) {
+	for _, setting := range []any{w.URL, w.Events, w.Headers, w.Metadata, w.Ignore, w.VerifyToken} {
+		text, _ := json.Marshal(setting) // can't fail: the settings hold only strings
+		size += len(text)
+	}
+	return size
 }
 
 func invalid(format string, args ...any) error {

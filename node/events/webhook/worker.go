@@ -1,12 +1,15 @@
 package webhook
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 )
 
 // worker delivers one batch of a backlog, event by event, in its own goroutine.
@@ -14,6 +17,7 @@ type worker struct {
 	*Dispatcher
 	backlog  *backlog
 	endpoint *endpoint
+	holder   fair.Holder
 	mayCall  bool // false while the endpoint is paused; the worker then only turns expired events into dead letters
 	ctx      context.Context
 	complete bool // the whole batch was delivered or skipped
@@ -26,13 +30,16 @@ func (d *Dispatcher) work(b *backlog, e *endpoint, mayCall bool) {
 	d.mu.Lock()
 	b.abort = cancel
 	b.due = time.Time{}
-	h := b.hook
-	d.mu.Unlock()
 	w := &worker{Dispatcher: d, backlog: b, endpoint: e, mayCall: mayCall, ctx: ctx}
-	if h != nil {
-		w.runWithSlots(h.slots[b.lane], d.slots)
+	if h := b.hook; h != nil {
+		w.holder = h.holder()
+		url := urlLane{h.URL, b.lane}
+		urlPool := d.joinURLPool(url)
+		d.mu.Unlock()
+		w.runWithSlots(urlPool, d.pools.calls)
+		d.mu.Lock()
+		d.leaveURLPool(url)
 	}
-	d.mu.Lock()
 	defer d.mu.Unlock()
 	b.busy, b.abort = false, nil
 	e.busy--
@@ -43,15 +50,13 @@ func (d *Dispatcher) work(b *backlog, e *endpoint, mayCall bool) {
 	e.dispatch()
 }
 
-// runWithSlots acquires a slot from each of the semaphores and then runs the worker.
-func (w *worker) runWithSlots(slots ...chan struct{}) {
-	for _, slot := range slots {
-		select {
-		case slot <- struct{}{}:
-			defer func() { <-slot }()
-		case <-w.ctx.Done():
+// runWithSlots acquires a slot from each of the pools and then runs the worker.
+func (w *worker) runWithSlots(pools ...*fair.Pool) {
+	for _, pool := range pools {
+		if pool.Acquire(w.ctx, w.holder, 1) != nil {
 			return
 		}
+		defer pool.Release(w.holder, 1)
 	}
 	switch w.backlog.lane {
 	case ordered:
@@ -132,11 +137,7 @@ func (w *worker) hook() *hook {
 func (w *worker) next() (batch []account.Event, upTo int64, err error) {
 	b := w.backlog
 	w.mu.Lock()
-	batch, upTo = b.queue, b.read
-	for i := range batch {
-		w.queuedBytes -= eventSize(&batch[i])
-	}
-	b.queue = nil
+	batch, upTo = b.takeQueue(), b.read
 	w.mu.Unlock()
 	if len(batch) > 0 {
 		return batch, upTo, nil
@@ -159,15 +160,19 @@ func (w *worker) read(after int64) (batch []account.Event, upTo int64, err error
 	if after >= last {
 		return nil, after, nil
 	}
-	err = w.withReadSlot(func() (err error) {
-		batch, err = q.log.Events(w.ctx, after, maxQueue)
+	limit := cmp.Or(w.backlog.readLimit, firstReadLimit)
+	err = w.withStoreSlot(func() (err error) {
+		batch, err = q.log.Events(w.ctx, after, limit)
 		return err
 	})
-	if err != nil {
-		return nil, 0, err
+	if err != nil || len(batch) == 0 {
+		return nil, last, err
 	}
-	if len(batch) == maxQueue {
-		last = min(last, batch[maxQueue-1].Sequence)
+	fit, total := measureBatch(batch)
+	w.backlog.readLimit = min(max(maxBatchBytes*len(batch)/total, 1), maxQueue)
+	if fit < len(batch) || len(batch) == limit {
+		batch = slices.Delete(batch, fit, len(batch))
+		last = min(last, batch[fit-1].Sequence)
 	}
 	for len(batch) > 0 && batch[len(batch)-1].Sequence > last { // Publish will report it in a moment
 		batch = batch[:len(batch)-1]
@@ -175,15 +180,14 @@ func (w *worker) read(after int64) (batch []account.Event, upTo int64, err error
 	return batch, last, nil
 }
 
-// withReadSlot runs a long read of the store once a slot is free.
-func (w *worker) withReadSlot(read func() error) error {
-	select {
-	case w.readSlots <- struct{}{}:
-		defer func() { <-w.readSlots }()
-		return read()
-	case <-w.ctx.Done():
-		return w.ctx.Err()
+// measureBatch returns how many of the first events fit into maxBatchBytes, but at least one, and the size of all events.
+func measureBatch(batch []account.Event) (fit, total int) {
+	for i := range batch {
+		if total += eventSize(&batch[i]); total <= maxBatchBytes || i == 0 {
+			fit++
+		}
 	}
+	return fit, total
 }
 
 // retryIn sets when the backlog is due again.

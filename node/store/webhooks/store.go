@@ -44,10 +44,18 @@ func NewStore(db *database.Client, keyring *seal.Keyring) *Store {
 
 const webhookColumns = "SELECT cliente, config, failing_since, last_answer, max_attempts, user_id_in_from FROM webhooks "
 
-// Webhooks returns all webhooks, including paused and disabled ones.
-func (s *Store) Webhooks(ctx context.Context) ([]account.Webhook, error) {
-	all, err := s.queryWebhooks(ctx, webhookColumns+"ORDER BY id")
-	return all, s.db.WrapError(err)
+// Webhooks returns the webhooks of the given accounts, including paused and disabled ones. Account 0 has those for all accounts.
+func (s *Store) Webhooks(ctx context.Context, clientes []ownership.Cliente) ([]account.Webhook, error) {
+	found, err := s.queryWebhooks(ctx, webhookColumns+"WHERE cliente = ANY ($1::bigint[]) ORDER BY cliente, id", database.ClienteList(clientes))
+	return found, s.db.WrapError(err)
+}
+
+// ListWebhooks returns up to limit webhooks of one account, ordered by ID, after skipping offset of them.
+func (s *Store) ListWebhooks(ctx context.Context, c ownership.Cliente, offset int64, limit int) ([]account.Webhook, error) {
+	// The subquery sorts only IDs, which is cheaper than sorting the configurations.
+	page, err := s.queryWebhooks(ctx, webhookColumns+`WHERE id IN (
+		SELECT id FROM webhooks WHERE cliente = $1 ORDER BY id LIMIT $2 OFFSET $3) ORDER BY id`, int64(c), limit, offset)
+	return page, s.db.WrapError(err)
 }
 
 // Webhook returns one webhook, or account.ErrNoWebhook.
@@ -60,7 +68,7 @@ func (s *Store) Webhook(ctx context.Context, id string) (account.Webhook, error)
 }
 
 // PutWebhook stores a new webhook and its cursors. Delivery starts at from. It fails with account.ErrDeleted while the
-// data of its account is being deleted.
+// data of its account is being deleted, and with account.ErrTooManyWebhooks if the account has reached its limit.
 func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.StartPoint) (err error) {
 	for n := int64(database.DeleteBatchSize); n >= database.DeleteBatchSize; { // a deleted webhook with this ID may have left dead letters
 		if n, err = purge.DeleteDeadLetters(ctx, s.db, w.ID, database.DeleteBatchSize); err != nil {
@@ -80,6 +88,9 @@ func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.
 		if err := fence.CheckNotDeleted(ctx, s.db, ownership.Cliente(w.Cliente)); err != nil {
 			return err
 		}
+		if err := s.checkRoom(ctx, w.Cliente); err != nil {
+			return err
+		}
 		config, err := s.encodeWebhook(ctx, w)
 		if err != nil {
 			return err
@@ -91,6 +102,24 @@ func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.
 		}
 		return putCursors(ctx)
 	}))
+}
+
+// lockAccountSQL serializes the creation of one account's webhooks until the transaction ends. The account may have no row that
+// could be locked instead. Accounts whose IDs give the same lock only wait for each other.
+const lockAccountSQL = "SELECT pg_advisory_xact_lock('webhooks'::regclass::int, ($1::bigint % 2147483647)::int)"
+
+// checkRoom returns account.ErrTooManyWebhooks unless the current transaction may add a webhook to the account.
+func (s *Store) checkRoom(ctx context.Context, cliente int64) error {
+	if s.db.Dialect == dbutil.Postgres { // SQLite runs one writing transaction at a time
+		if _, err := s.db.Exec(ctx, lockAccountSQL, cliente); err != nil {
+			return err
+		}
+	}
+	full, err := s.db.Exists(ctx, "SELECT 1 FROM webhooks WHERE cliente = $1 LIMIT 1 OFFSET $2", cliente, account.MaxWebhooks-1)
+	if err == nil && full {
+		return account.ErrTooManyWebhooks
+	}
+	return err
 }
 
 // cursorsSince finds the position of a time in each log, and returns a function that stores these cursors. The search
@@ -209,7 +238,7 @@ const MaxCount = 10_000
 
 // CountDisabled returns how many of the webhooks that apply to an account are disabled.
 func (s *Store) CountDisabled(ctx context.Context, c ownership.Cliente) (n int, err error) {
-	all, err := s.queryWebhooks(ctx, webhookColumns+"WHERE cliente IN (0, $1)", int64(c))
+	all, err := s.queryWebhooks(ctx, webhookColumns+"WHERE cliente IN (0, $1) AND NOT active", int64(c))
 	for _, w := range all {
 		if !w.Enabled {
 			n++

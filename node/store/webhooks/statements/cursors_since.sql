@@ -7,7 +7,7 @@ WITH RECURSIVE places (cliente, sequence, span) AS (
 	SELECT f.cliente, (SELECT MIN(e.sequence) - 1 FROM events e WHERE e.cliente = f.cliente),
 		COALESCE((SELECT MAX(e.sequence) FROM events e WHERE e.cliente = f.cliente)
 			- (SELECT MIN(e.sequence) - 1 FROM events e WHERE e.cliente = f.cliente), 0)
-	FROM fences f WHERE $1::bigint IN (0, f.cliente)
+	FROM fences f WHERE f.cliente BETWEEN $1::bigint AND CASE WHEN $1::bigint = 0 THEN 9223372036854775807 ELSE $1::bigint END
 	UNION ALL
 	SELECT p.cliente, CASE WHEN (
 		SELECT e.created_at FROM events e WHERE e.cliente = p.cliente AND e.sequence <= p.sequence + (p.span + 1) / 2

@@ -8,5 +8,5 @@ SELECT cliente, $1::text, CASE WHEN $3::bigint BETWEEN 1 AND present THEN $3::bi
 FROM (
 	SELECT f.cliente, COALESCE((SELECT MAX(e.sequence) FROM events e WHERE e.cliente = f.cliente),
 		(SELECT x.sequence FROM expired x WHERE x.cliente = f.cliente), 0) AS present
-	FROM fences f WHERE $2::bigint IN (0, f.cliente)
+	FROM fences f WHERE f.cliente BETWEEN $2::bigint AND CASE WHEN $2::bigint = 0 THEN 9223372036854775807 ELSE $2::bigint END
 ) AS logs

@@ -1,0 +1,186 @@
+package webhook
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+)
+
+// allAccounts is the account of the webhooks that receive the events of every account.
+const allAccounts ownership.Cliente = 0
+
+// hookIndex holds the webhooks that this node delivers to: those of the accounts that it owns, and those for all accounts.
+// Dispatcher.mu guards it.
+type hookIndex struct {
+	byAccount map[ownership.Cliente]*accountHooks // has an entry for allAccounts, and for each account with a queue
+	byID      map[string]*hook
+}
+
+// accountHooks holds the webhooks of one account.
+type accountHooks struct {
+	list   []*hook // replaced, never modified
+	loaded bool    // list has been read from the store
+	queues int     // two if the account was acquired again before its previous queue ended
+}
+
+func newHookIndex() hookIndex {
+	return hookIndex{byAccount: map[ownership.Cliente]*accountHooks{allAccounts: {}}, byID: make(map[string]*hook)}
+}
+
+// forAccount returns the webhooks for an account. Callers must not modify the slice.
+func (x *hookIndex) forAccount(c ownership.Cliente) []*hook {
+	own, global := x.byAccount[c], x.byAccount[allAccounts].list
+	if own == nil || len(own.list) == 0 {
+		return global
+	}
+	return slices.Concat(own.list, global)
+}
+
+// isLoaded reports whether all webhooks for an account are known.
+func (x *hookIndex) isLoaded(c ownership.Cliente) bool {
+	own := x.byAccount[c]
+	return own != nil && own.loaded && x.byAccount[allAccounts].loaded
+}
+
+// addQueue registers the queue of a newly acquired account, and has its webhooks loaded. The caller must hold mu.
+func (d *Dispatcher) addQueue(q *AccountQueue) {
+	c := q.hold.Cliente()
+	d.queues[q] = struct{}{}
+	if d.hooks.byAccount[c] == nil {
+		d.hooks.byAccount[c] = new(accountHooks)
+	}
+	d.hooks.byAccount[c].queues++
+	d.registry.load(c)
+}
+
+// removeQueue removes a queue that has ended. The account's webhooks go with its last queue. The caller must hold mu.
+func (d *Dispatcher) removeQueue(q *AccountQueue) {
+	c := q.hold.Cliente()
+	delete(d.queues, q)
+	own := d.hooks.byAccount[c]
+	if own.queues--; own.queues > 0 {
+		return
+	}
+	delete(d.hooks.byAccount, c)
+	for _, id := range d.replaceHooks(own, nil) {
+		d.resetEndpoints(id)
+	}
+}
+
+// followed implements follower.
+func (d *Dispatcher) followed() []ownership.Cliente {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return slices.Collect(maps.Keys(d.hooks.byAccount))
+}
+
+// follows implements follower.
+func (d *Dispatcher) follows(c ownership.Cliente) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return d.hooks.byAccount[c] != nil
+}
+
+// setWebhooks implements follower. It also updates the backlogs that the changes affect.
+func (d *Dispatcher) setWebhooks(accounts []ownership.Cliente, webhooks []account.Webhook) {
+	byAccount := make(map[ownership.Cliente][]account.Webhook)
+	for _, w := range webhooks {
+		c := ownership.Cliente(w.Cliente)
+		byAccount[c] = append(byAccount[c], w)
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	changed, firstLoad := make(map[string]bool), false
+	for _, c := range accounts {
+		own := d.hooks.byAccount[c]
+		if own == nil { // the account was released during the read
+			continue
+		}
+		firstLoad, own.loaded = firstLoad || !own.loaded, true
+		for _, id := range d.replaceHooks(own, byAccount[c]) {
+			changed[id] = true
+		}
+	}
+	if len(changed) > 0 {
+		d.version++
+		d.updateBacklogs(changed)
+		notify(d.staleCursors)
+	}
+	if firstLoad {
+		for q := range d.queues {
+			q.publishEarly()
+		}
+	}
+}
+
+// replaceHooks replaces the webhooks of one account, and returns the IDs of those that were added, changed or removed. Their hooks
+// get the next Dispatcher.version. The caller must hold mu.
+func (d *Dispatcher) replaceHooks(own *accountHooks, webhooks []account.Webhook) (changed []string) {
+	list, kept := make([]*hook, len(webhooks)), make(map[string]bool, len(webhooks))
+	for i, w := range webhooks {
+		h := d.hooks.byID[w.ID]
+		if h == nil || !sameConfig(h.Webhook, w) {
+			h = newHook(w, h, d.version+1)
+			d.hooks.byID[w.ID], changed = h, append(changed, w.ID)
+		}
+		list[i], kept[w.ID] = h, true
+		if !w.FailingSince.IsZero() {
+			d.failing[w.ID] = failure{w.FailingSince, w.LastError}
+		} else if _, wasFailing := d.failing[w.ID]; wasFailing { // another node has seen the endpoint recover
+			delete(d.failing, w.ID)
+			d.resume(w.ID, false)
+		}
+	}
+	for _, h := range own.list {
+		if !kept[h.ID] {
+			delete(d.hooks.byID, h.ID)
+			delete(d.failing, h.ID)
+			changed = append(changed, h.ID)
+		}
+	}
+	own.list = list
+	return changed
+}
+
+// updateBacklogs ends the pauses of the changed webhooks, and points their backlogs at the current versions. The caller must hold mu.
+func (d *Dispatcher) updateBacklogs(changed map[string]bool) {
+	for q := range d.queues {
+		for _, b := range q.backlogs {
+			if changed[b.webhook] {
+				b.pauseEnd, b.holdUntil = time.Time{}, time.Time{}
+				q.updateBacklog(b, d.hooks.byID[b.webhook])
+			}
+		}
+	}
+	for id := range changed {
+		d.resetEndpoints(id)
+	}
+}
+
+// updateBacklog points a backlog at the current version of its webhook. h is nil if the webhook was deleted.
+func (q *AccountQueue) updateBacklog(b *backlog, h *hook) {
+	if h == nil || !h.active() {
+		b.hook = nil
+		if !b.busy {
+			b.dropQueue()
+			b.endpoint.remove(b)
+			delete(q.backlogs, b.laneKey)
+		}
+		return
+	}
+	b.hook = h
+}
+
+// resetEndpoints makes the backlogs of a changed webhook due, and lets the endpoints of a removed one end. The caller must hold mu.
+func (d *Dispatcher) resetEndpoints(webhook string) {
+	d.resume(webhook, false)
+	for ln := range transient + 1 {
+		if e := d.endpoints[laneKey{webhook, ln}]; e != nil {
+			e.down = e.down && d.hooks.byID[webhook] != nil
+			e.reset()
+		}
+	}
+}

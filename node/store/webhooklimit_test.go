@@ -1,0 +1,78 @@
+package store
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+)
+
+func TestWebhookLimitHoldsAcrossNodes(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		const full, room = ownership.MaxCliente, 2
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		put := func(c ownership.Cliente, id string) error {
+			return s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Cliente: int64(c)}, account.StartPoint{})
+		}
+		for i := range account.MaxWebhooks - room {
+			if err := put(full, fmt.Sprint("wh_", i)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		errs := make(chan error, 16) // each call has its own connection and transaction, as on different nodes
+		for i := range cap(errs) {
+			go func() { errs <- put(full, fmt.Sprint("wh_racing_", i)) }()
+		}
+		created := 0
+		for range cap(errs) {
+			if err := <-errs; err == nil {
+				created++
+			} else if !errors.Is(err, account.ErrTooManyWebhooks) || err.Error() != account.ErrTooManyWebhooks.Error() {
+				t.Errorf("got %v, want ErrTooManyWebhooks", err)
+			}
+		}
+		if created != room {
+			t.Errorf("%d webhooks were created, want %d", created, room)
+		}
+		if err := errors.Join(put(5, "wh_other"), put(0, "wh_all")); err != nil {
+			t.Errorf("other accounts: %v", err)
+		}
+		if err := errors.Join(s.Webhooks.DeleteWebhook(ctx, "wh_0"), put(full, "wh_new")); err != nil {
+			t.Errorf("after a deletion: %v", err)
+		}
+	})
+}
+
+func TestWebhooksAreReadByAccount(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		for id, c := range map[string]int64{"all": 0, "a": 5, "b": 5, "c": 5, "d": 5, "other": 6, "unreadable": 7} {
+			if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Cliente: c}, account.StartPoint{}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if _, err := s.db.Exec(ctx, "UPDATE webhooks SET config = 'not JSON' WHERE cliente = 7"); err != nil {
+			t.Fatal(err)
+		}
+		ids := func(webhooks []account.Webhook, err error) (ids []string) {
+			if err != nil {
+				t.Error(err)
+			}
+			for _, w := range webhooks {
+				ids = append(ids, w.ID)
+			}
+			return ids
+		}
+		if got := ids(s.Webhooks.Webhooks(ctx, []ownership.Cliente{0, 6})); !slices.Equal(got, []string{"all", "other"}) {
+			t.Errorf("accounts 0 and 6: got %v", got)
+		}
+		if got := ids(s.Webhooks.ListWebhooks(ctx, 5, 1, 2)); !slices.Equal(got, []string{"b", "c"}) {
+			t.Errorf("a page of account 5: got %v", got)
+		}
+	})
+}
