@@ -4271,7 +4271,7 @@ components:
             When WhatsApp will unlink the device unless it reconnects. WhatsApp also unlinks it once the phone has been offline for 14 days.
         label: {type: [string, "null"], description: "Your own name for the account, of up to 100 characters."}
     AccountDetails:
-      description: An account, with its linking progress, queues and webhook health.
+      description: An account, with its linking progress, queues, webhook health and storage.
       allOf:
         - {$ref: "#/components/schemas/Account"}
         - type: object
@@ -4280,6 +4280,7 @@ components:
             pairing: {$ref: "#/components/schemas/LinkingProgress"}
             queue: {$ref: "#/components/schemas/AccountQueue"}
             webhooks: {$ref: "#/components/schemas/AccountWebhookHealth"}
+            storage: {$ref: "#/components/schemas/AccountStorage"}
     AccountError:
       type: object
       description: The most recent reason why the account couldn't connect or was unlinked.
@@ -4388,6 +4389,15 @@ components:
       description: An account's connection state. Only `READY` can send messages.
       enum: [NOT_INITIALIZED, INITIALIZING, RECONNECTING, READY, QR_REQUIRED, AUTH_FAILURE, DISCONNECTED_RECOVERABLE, DISCONNECTED_LOGOUT,
         DISCONNECTED_BANNED, ERROR]
+    AccountStorage:
+      type: object
+      description: How much the account stores in the database, as last measured by the node that responds.
+      required: [used_bytes, limit_bytes, full, measured_at]
+      properties:
+        used_bytes: {type: [integer, "null"], description: "The account's usage, or `null` until it has been measured.", minimum: 0}
+        limit_bytes: {type: [integer, "null"], description: "The value of `--account-storage`, or `null` without a limit.", minimum: 1}
+        full: {type: boolean, description: Whether sends and new outbox items get `ACCOUNT_STORAGE_FULL`.}
+        measured_at: {type: [string, "null"], format: date-time, description: When the usage was measured.}
     AccountWebhookHealth:
       type: object
       description: The health of the account's webhooks. Counts are capped at 10,000.
@@ -8097,11 +8107,14 @@ components:
     SendLimited:
       description: >-
         Nothing was sent because of the account's pace or a rate limit (`RATE_LIMITED`), the setting `new_chats_per_day` (`NEW_CHAT_LIMIT`),
-        or a limit of WhatsApp (`REACHOUT_LOCKED`, `WHATSAPP_RATE_LIMITED`). Retry after `Retry-After`.
+        the account's storage limit (`ACCOUNT_STORAGE_FULL`), or a limit of WhatsApp (`REACHOUT_LOCKED`, `WHATSAPP_RATE_LIMITED`). Retry
+        after `Retry-After`.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, Retry-After: {$ref: "#/components/headers/RetryAfter"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     OutboxLimited:
-      description: The outbox is full (`OUTBOX_FULL`), or a rate limit was reached. Retry after `Retry-After`.
+      description: >-
+        The outbox is full (`OUTBOX_FULL`), the account's storage is full (`ACCOUNT_STORAGE_FULL`), or a rate limit was reached. Retry after
+        `Retry-After`.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}, Retry-After: {$ref: "#/components/headers/RetryAfter"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     InternalError:

@@ -197,6 +197,9 @@ var (
 		"The message would start a chat beyond the setting `new_chats_per_day`")
 	RecipientOptedOut = add("RECIPIENT_OPTED_OUT", 403, "The message was not sent because the recipient has opted out; see GET /opt-outs",
 		"The recipient is on the account's opt-out list")
+	AccountStorageFull = add("ACCOUNT_STORAGE_FULL", 429,
+		"Undelivered events and queued outbox items fill the account's storage; fix or delete its failing webhooks, or cancel items",
+		"The account's undelivered events and queued items have reached `--account-storage`")
 )
 
 // Codes of an outbox item and of the outbox.failed event. An item can also fail with any code of a send.

@@ -23,6 +23,15 @@ func (acct *fakeAccount) update(change func()) {
 	change()
 }
 
+func (acct *fakeAccount) CheckStorage(context.Context) error {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if acct.storageFull {
+		return account.ErrStorageFull
+	}
+	return nil
+}
+
 func (acct *fakeAccount) setRules(rules account.SendingRules) {
 	acct.update(func() { acct.settings.Rules = rules })
 }

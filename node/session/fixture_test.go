@@ -174,6 +174,7 @@ type fullStore interface {
 	send.MessageStore
 	send.Store
 	send.RatchetStore
+	send.StorageLimit
 	groups.Store
 	contacts.AddressBookStore
 	contacts.PurgeStore
@@ -198,6 +199,7 @@ func storeOf(acct fullStore) Store {
 		Messages:    acct,
 		Sends:       acct,
 		Ratchets:    acct,
+		Storage:     acct,
 		Groups:      acct,
 		AddressBook: acct,
 		Purge:       acct,

@@ -98,11 +98,12 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	s.sender = send.New(c, send.Config{
 		Store: stores.Sends, Ratchets: stores.Ratchets, Messages: stores.Messages, Fence: stores.Fence,
 		Recipients: s.recipients, Rosters: s.rosters, Timers: timers, Limits: s.limits, NewChats: s.newChats, OptOuts: s.optOuts,
-		Media: s.media, MinPause: e.cfg.SendPace,
+		Media: s.media, MinPause: e.cfg.SendPace, Storage: stores.Storage,
 	})
 	s.contacts = contacts.New(c, contacts.Config{
 		AddressBook: stores.AddressBook, Purge: stores.Purge, Recipients: s.recipients, Pictures: e.pictures,
-		SyncDelay: e.syncDelay, DropFile: e.media.Drop, ReloadSettings: s.ReadSettings,
+		SyncDelay: e.syncDelay, ReloadSettings: s.ReadSettings,
+		DropFile: func(message []byte) { e.media.Drop(hold.Cliente(), message) },
 	})
 	s.presence = contacts.NewPresence(c, s.recipients)
 	s.groups = groups.New(c, groups.Config{

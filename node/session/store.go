@@ -37,6 +37,7 @@ type Store struct {
 	Messages    send.MessageStore
 	Sends       send.Store
 	Ratchets    send.RatchetStore
+	Storage     send.StorageLimit
 	Groups      groups.Store
 	AddressBook contacts.AddressBookStore
 	Purge       contacts.PurgeStore

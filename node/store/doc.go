@@ -16,6 +16,7 @@
 //   - outbox: messages that callers have asked to send later
 //   - eventlog: events, receipts, sends and files
 //   - device: the WhatsApp device, and whatsmeow's stores
+//   - usage: how much each account stores, and its limit
 //   - purge: deletion of accounts, people and expired rows
 //   - webhooks: webhooks, their cursors and dead letters
 //   - dump: backups, imports and exports

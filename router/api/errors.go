@@ -60,6 +60,7 @@ var errorTable = []errorRow{
 	{account.ErrAdminsOnly, codes.RecipientRefused, "Only admins can send messages to this group"},
 	{account.ErrNoResponse, codes.WhatsAppUnavailable, "WhatsApp did not respond, and the message was not sent; retry"},
 	{err: account.ErrOptedOut, code: codes.RecipientOptedOut},
+	{err: account.ErrStorageFull, code: codes.AccountStorageFull},
 	{err: account.ErrKeyReused, code: codes.KeyReused},
 	{err: account.ErrStoreFailed, code: codes.StoreFailed},
 	{account.ErrStoreUnavailable, codes.StoreUnavailable, "Credential store unavailable, message not sent - retry"},
@@ -72,6 +73,9 @@ func rowOf(err error) errorRow {
 	return errorTable[slices.IndexFunc(errorTable, func(r errorRow) bool { return r.err == nil || errors.Is(err, r.err) })]
 }
 
+// storagePause is the Retry-After for an account at its storage limit. Nothing tells when its webhooks or its outbox will catch up.
+const storagePause = 10 * time.Second
+
 // RejectError returns the response that errorTable specifies for err.
 func RejectError(req *call.Request, err error) call.Response {
 	r := rowOf(err)
@@ -81,6 +85,8 @@ func RejectError(req *call.Request, err error) call.Response {
 		return call.NotStarted(reasonMoved + ": " + err.Error())
 	case r.code == codes.MediaFetchFailed && isFetch:
 		return rejectFetch(req, fetch)
+	case r.code == codes.AccountStorageFull:
+		return req.RejectFor(storagePause, r.code)
 	case r.message != "":
 		return req.Reject(r.code, r.message)
 	case r.code.Text != "":

@@ -124,22 +124,6 @@ func (h *Handler) Logout(ctx context.Context, req *call.Request, s account.Sessi
 
 const unlinkHint = "unlink the device on the phone if it is still listed there"
 
-// Delete handles DELETE /session.
-func (h *Handler) Delete(ctx context.Context, req *call.Request, s account.Session) call.Response {
-	if reason := awaitKnown(ctx, s); reason != "" {
-		return call.NotStarted(reason)
-	}
-	var remove account.Delete
-	if err := s.Do(ctx, &remove); err != nil {
-		return rejectLifecycle(req, err)
-	}
-	resp := call.NoContent
-	if !remove.Confirmed { // without the credentials, only the phone can unlink the device
-		resp.Reason = codes.LogoutNotConfirmed.Name + ": " + unlinkHint
-	}
-	return resp
-}
-
 // runAndShow runs a command and renders the resulting snapshot with show.
 func (h *Handler) runAndShow(
 	ctx context.Context, req *call.Request, s account.Session, command account.Command,
@@ -196,6 +180,8 @@ type Account struct {
 	account.Snapshot
 	Owner string // name of the owning node, if any
 	Epoch string // ownership epoch, if there is an owner
+
+	Storage account.Storage // set only by Sessions.Get
 }
 
 // List builds the response of GET /sessions. next is the cursor of the next page, or "" at the end.
@@ -210,12 +196,13 @@ func List(accounts []Account, next string) call.Response {
 	}{bodies, rest.OrNull(next)})
 }
 
-// accountDetailBody is an account with its pairing state and queue lengths.
+// accountDetailBody is an account with its pairing state, queue lengths and storage.
 type accountDetailBody struct {
 	accountBody
 	Pairing  pairingBody      `json:"pairing"`
 	Queue    queueBody        `json:"queue"`
 	Webhooks webhookStatsBody `json:"webhooks"`
+	Storage  storageBody      `json:"storage"`
 }
 
 type pairingBody struct {
@@ -246,7 +233,7 @@ func Detail(a *Account, q account.Queues) call.Response {
 		p.Stage, p.Expires = "code", rest.TimeOrNull(a.QRExpires)
 	}
 	return call.JSON(http.StatusOK, accountDetailBody{
-		accountOf(a), p, queueBody{q.Events, q.Sends}, webhookStatsBody{q.DisabledWebhooks, q.DeadLetters},
+		accountOf(a), p, queueBody{q.Events, q.Sends}, webhookStatsBody{q.DisabledWebhooks, q.DeadLetters}, storageOf(a.Storage),
 	})
 }
 
@@ -316,20 +303,4 @@ func (h *Handler) ForwardIfExists(ctx context.Context, req *call.Request) call.R
 		return req.Reject(codes.SessionNotFound)
 	}
 	return h.Forward(req)
-}
-
-// deleteIfExists handles DELETE /session. It also deletes settings that were stored before the account existed.
-func (h *Handler) deleteIfExists(ctx context.Context, req *call.Request) call.Response {
-	var resp call.Response
-	if h.IsOwned(req.Cliente) { // the owner may not know yet that the account was deleted
-		resp = h.Forward(req)
-	} else {
-		resp = h.ForwardIfExists(ctx, req)
-	}
-	if store := h.Settings(); resp.Status == http.StatusNotFound && store != nil {
-		if existed, err := store.DeleteSettings(ctx, req.Cliente); err == nil && existed {
-			return call.NoContent
-		}
-	}
-	return resp
 }

@@ -19,7 +19,7 @@ import (
 var errKeyTaken = errors.New("an item is already stored under this key")
 
 // Accept adds a message to an account's outbox. If its key already has an item, Accept returns that one, and replayed is true. It fails
-// with ErrNoAccount, ErrKeyReused, ErrOutboxFull or ErrExpiresEarly.
+// with ErrNoAccount, ErrKeyReused, ErrOutboxFull, ErrStorageFull or ErrExpiresEarly.
 func (s *Store) Accept(
 	ctx context.Context, c ownership.Cliente, r account.OutboxRequest,
 ) (_ account.OutboxItem, replayed bool, _ error) {
@@ -32,14 +32,18 @@ func (s *Store) Accept(
 		return account.OutboxItem{}, false, err
 	}
 	var item account.OutboxItem
-	err = s.transact(ctx, func(ctx context.Context) (err error) {
-		item, err = s.insert(ctx, c, &r, message, files)
-		return err
-	})
+	if err = s.Storage.Check(ctx, c); err == nil {
+		err = s.transact(ctx, func(ctx context.Context) (err error) {
+			item, err = s.insert(ctx, c, &r, message, files)
+			return err
+		})
+	}
 	switch {
 	case err == nil:
+		s.Storage.Add(c, itemSize(message, files))
 		return item, false, nil
 	case errors.Is(err, errKeyTaken), errors.Is(err, account.ErrOutboxFull), errors.Is(err, account.ErrExpiresEarly),
+		errors.Is(err, account.ErrStorageFull),
 		errors.Is(err, account.ErrNoAccount): // items outlast an abandoned pairing, so even this error must not hide one from a retry
 		earlier, keyErr := s.ItemByKey(ctx, c, r.Message.Key, r.Message.BodyHash)
 		if !errors.Is(keyErr, account.ErrNoOutboxItem) {

@@ -31,11 +31,13 @@ type Store struct {
 
 	// MaxItems and MaxBytes are the limits of one account. They must not change once the Store is in use.
 	MaxItems, MaxBytes int64
+	// Storage can reject new items too. It must not change either.
+	Storage StorageLimit
 }
 
 // NewStore returns the outboxes in db.
 func NewStore(db *database.Client) *Store {
-	return &Store{db: db, MaxItems: account.MaxOutboxItems, MaxBytes: account.MaxOutboxBytes}
+	return &Store{db: db, MaxItems: account.MaxOutboxItems, MaxBytes: account.MaxOutboxBytes, Storage: noStorageLimit{}}
 }
 
 // Due returns the outboxes of all accounts that need their owner within the given time, the most overdue first. It leaves out those that

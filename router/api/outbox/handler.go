@@ -11,6 +11,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
+	"session-manager/node/lib/fair"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
 	"session-manager/router/api"
@@ -23,7 +24,7 @@ import (
 // returns ownership.ErrUnknownOutcome.
 type Store interface {
 	// Accept adds an item, or returns the one that has the request's idempotency key. It fails with ErrNoAccount, ErrKeyReused,
-	// ErrOutboxFull or ErrExpiresEarly.
+	// ErrOutboxFull, ErrStorageFull or ErrExpiresEarly.
 	Accept(ctx context.Context, c ownership.Cliente, r account.OutboxRequest) (item account.OutboxItem, replayed bool, err error)
 	// ItemByKey returns the item that has an idempotency key. It fails with ErrNoOutboxItem or ErrKeyReused.
 	ItemByKey(ctx context.Context, c ownership.Cliente, key string, bodyHash [32]byte) (account.OutboxItem, error)
@@ -62,17 +63,18 @@ type Config struct {
 }
 
 // maxUploads limits the requests whose uploaded files are inspected and stored concurrently, because each holds its files in memory.
-const maxUploads = 4
+// One tenant gets four of these slots.
+const maxUploads = 6
 
 type handler struct {
 	Config
 	api     *api.Handler
-	uploads chan struct{} // a semaphore with maxUploads slots
+	uploads *fair.Pool
 }
 
 // Routes returns the rows of the route table for the outbox.
 func Routes(base *api.Handler, cfg Config) []call.Action {
-	h := &handler{Config: cfg, api: base, uploads: make(chan struct{}, maxUploads)}
+	h := &handler{Config: cfg, api: base, uploads: fair.NewPool(maxUploads)}
 	return []call.Action{
 		{Name: "outbox-add", Route: "POST /outbox", Scope: keys.Send,
 			Flags: call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile | call.AcceptsAlbum, Local: h.withStores(h.accept)},
@@ -121,6 +123,9 @@ func (h *handler) reject(req *call.Request, err error) call.Response {
 		default:
 			return req.Reject(row.code)
 		}
+	}
+	if errors.Is(err, account.ErrStorageFull) {
+		return api.RejectError(req, err)
 	}
 	if errors.Is(err, account.ErrValueRejected) {
 		err = rest.InvalidError("The request contains a value that the database can't store")

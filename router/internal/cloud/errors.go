@@ -71,7 +71,7 @@ var errorTable = []struct {
 	{metaOptedOut, []*codes.Code{codes.RecipientOptedOut}},
 	{metaUnknownGroup, []*codes.Code{codes.GroupUnknown}},
 	{metaSpamLimit, []*codes.Code{codes.ReachoutLocked, codes.NewChatLimit}},
-	{metaRateLimit, []*codes.Code{codes.WhatsAppLimited, codes.RateLimited, codes.OutboxFull}},
+	{metaRateLimit, []*codes.Code{codes.WhatsAppLimited, codes.RateLimited, codes.OutboxFull, codes.AccountStorageFull}},
 	{metaRejected, []*codes.Code{codes.SendRefused}},
 	{metaInternal, []*codes.Code{codes.InternalError, codes.CommandFailed, codes.SendFailed, codes.QRFailed}},
 	{metaUnknownOutcome, []*codes.Code{codes.OutcomeUnknown, codes.LogoutNotConfirmed, codes.SettingsNotApplied}},

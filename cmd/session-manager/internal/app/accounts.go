@@ -9,6 +9,7 @@ import (
 	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
+	"session-manager/node/store/usage"
 	"session-manager/router"
 	"session-manager/router/api"
 )
@@ -17,6 +18,7 @@ import (
 // which records the current owners.
 type accountLister struct {
 	store      *store.Store
+	usage      *usage.Tracker
 	view       *etcd.View
 	token      func(revision int64) ownership.Token
 	storeIsOld bool // the store is an outdated copy, so no account can start
@@ -30,7 +32,7 @@ func (b *backend) Stores() router.Stores {
 	}
 	return router.Stores{
 		Settings: a.store.Settings, Contacts: a.store.Contacts, LIDs: a.store.Contacts, Keys: a.store.Keys, Audit: a.store.Audit,
-		Outbox: a.store.Outbox, OptOuts: a.store.OptOuts, Addresses: a.store.Contacts,
+		Outbox: a.store.Outbox, OptOuts: a.store.OptOuts, Addresses: a.store.Contacts, Erasures: erasures{a.store.Eraser, a.webhooks.Registry},
 	}
 }
 
@@ -52,7 +54,7 @@ func (b *backend) Sessions() api.Sessions {
 }
 
 func (a *app) accounts() accountLister {
-	return accountLister{a.store, a.view, a.keeper.Token, errors.Is(a.reason.Get(), ownership.ErrOldStore)}
+	return accountLister{a.store, a.usage, a.view, a.keeper.Token, errors.Is(a.reason.Get(), ownership.ErrOldStore)}
 }
 
 // List returns up to limit accounts that match want, in ascending order, and the cursor of the next page or 0.
@@ -82,14 +84,19 @@ func (a accountLister) List(
 	return found, after, nil
 }
 
-// Get returns one account and the sizes of its queues.
+// Get returns one account, with its storage, and the sizes of its queues.
 func (a accountLister) Get(ctx context.Context, c ownership.Cliente) (api.Account, account.Queues, bool, error) {
 	entry, ok, err := a.store.Accounts.Entry(ctx, c)
 	if err != nil || !ok {
 		return api.Account{}, account.Queues{}, false, err
 	}
 	queues, err := a.store.Accounts.Queues(ctx, c)
-	return a.describe(&entry), queues, true, err
+	if err != nil {
+		return api.Account{}, account.Queues{}, false, err
+	}
+	info := a.describe(&entry)
+	info.Storage = a.usage.Usage(ctx, c)
+	return info, queues, true, nil
 }
 
 // describe returns the current state of an account. The stored snapshot is valid only while the process that saved it

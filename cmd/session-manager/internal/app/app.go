@@ -22,6 +22,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/session"
 	"session-manager/node/store"
+	"session-manager/node/store/usage"
 	"session-manager/ring/gossip"
 	"session-manager/router/keys"
 	"session-manager/router/peer"
@@ -38,6 +39,7 @@ type app struct {
 	reason     *liveness.Reason
 	changed    *notify.Change // signaled when routes may have changed
 	disconnect func(peer string)
+	fail       func(error) // drains the node, and makes Run return the error
 	peerAuth   *peer.Authenticator
 	secrets    peer.Secrets
 	apiKeys    *keys.File // nil if the public port requires no key
@@ -71,6 +73,9 @@ type app struct {
 	recovery       localRecovery     // set together with binding
 	leaseMetrics   *liveness.Metrics
 	rejectedValues prometheus.Counter // values that the store rejected
+	usage          *usage.Tracker
+
+	stopFollowing func() // ends followEncryption; set together with store
 
 	rootCtx     context.Context // parent of all sessions and of the etcd watch; canceled last
 	cancelRoot  context.CancelFunc
@@ -89,6 +94,7 @@ func (a *app) assemble(ctx context.Context, public, peerAddress string) error {
 	if err := a.join(ctx); err != nil {
 		return err
 	}
+	a.buildUsage()
 	a.buildWebhooks()
 	a.buildOutbox()
 	a.buildOwnership(public, peerAddress)
@@ -103,6 +109,7 @@ func (a *app) startLoops() {
 	for _, loop := range []func(context.Context){
 		a.placement.Run, a.keeper.Run, a.leaser.Run, a.reconciler.Run, a.rebalancer.Run, a.retention.Run,
 		a.detector.Run, a.health.Run, a.handleReloads, a.dispatcher.Run, a.outbox.Run, a.offline.Run, a.monitorWhatsApp,
+		a.store.Eraser.Run, a.dropErasedFiles,
 	} {
 		a.loops.Go(func() { loop(ctx) })
 	}
@@ -135,7 +142,11 @@ func (a *app) close() {
 			errs = append(errs, a.markCleanShutdown())
 		}
 	}
+	if a.usage != nil {
+		a.usage.Close()
+	}
 	if a.store != nil {
+		a.stopFollowing()
 		errs = append(errs, a.store.Close())
 	}
 	if err := errors.Join(errs...); err != nil {

@@ -18,6 +18,7 @@ import (
 	"session-manager/node/session"
 	"session-manager/node/store/outbox"
 	"session-manager/node/store/purge"
+	"session-manager/node/store/usage"
 	"session-manager/ring/gossip"
 	"session-manager/router/peer"
 )
@@ -60,6 +61,12 @@ func (a *app) seeds() []string {
 		}
 	}
 	return addresses
+}
+
+// buildUsage builds the tracker of the accounts' storage, and applies its limit to new outbox items.
+func (a *app) buildUsage() {
+	a.usage = usage.NewTracker(a.store.DB, a.opts.AccountStorage, a.registry)
+	a.store.Outbox.Storage = a.usage
 }
 
 // buildOwnership builds the components that acquire and keep accounts: the keeper, the leaser, and those that decide

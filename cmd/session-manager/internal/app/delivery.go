@@ -19,7 +19,9 @@ import (
 // deliveryOnlySession.
 func (a *app) startSession(hold *ownership.Hold) claims.Session {
 	feed, queue, items := a.feeds.Open(hold), a.dispatcher.Own(hold), a.outbox.Own(hold)
-	stored := a.store.Account(hold, events.Listeners{feed, queue, items})
+	meter := a.usage.Own(hold.Cliente(), queue.SaveCursors)
+	stored := a.store.Account(hold, events.Listeners{feed, queue, items, meter})
+	meter.Attach(stored.Guard)
 	feed.Attach(stored.Log)
 	queue.Attach(stored.Log)
 	var s interface {
@@ -31,7 +33,7 @@ func (a *app) startSession(hold *ownership.Hold) claims.Session {
 			return a.hasBacklog(ctx, hold.Cliente())
 		})
 	} else {
-		s = a.engine.Start(hold, sessionStore(stored))
+		s = a.engine.Start(hold, sessionStore(stored, meter))
 	}
 	items.Attach(outbox.Parts{Queue: stored.Outbox, Session: s, Settings: stored.Settings.Settings, PutEvent: stored.Log.Put})
 	return sessionWithDelivery{s, queue}
@@ -91,7 +93,7 @@ type fences struct {
 
 // Erase removes all stored data of a deleted account.
 func (f fences) Erase(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
-	defer f.webhooks.Registry.Invalidate() // some webhooks may be deleted even if Erase fails
+	defer f.webhooks.Registry.Invalidate(c) // some webhooks may be deleted even if Erase fails
 	return f.Eraser.Erase(ctx, c, t)
 }
 

@@ -17,6 +17,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/session"
 	"session-manager/node/store"
+	"session-manager/node/store/usage"
 )
 
 const (
@@ -74,6 +75,14 @@ func newFixture(t *testing.T, o emulator.Options, url string) *fixture {
 	return &fixture{t: t, ctx: ctx, emu: emu, engine: engine, store: s}
 }
 
+// unlimitedStore returns the store of a session on a node without --account-storage.
+func unlimitedStore(s *store.Store, hold *ownership.Hold) session.Store {
+	meter := usage.NewTracker(s.DB, 0, prometheus.NewRegistry()).Own(hold.Cliente(), func() {})
+	stored := s.Account(hold, meter)
+	meter.Attach(stored.Guard)
+	return sessionStore(stored, meter)
+}
+
 // start runs account 51 under a new fencing token until stop is called.
 func (f *fixture) start() (s *session.Session, stop func()) {
 	f.t.Helper()
@@ -83,7 +92,7 @@ func (f *fixture) start() (s *session.Session, stop func()) {
 		f.t.Fatal(err)
 	}
 	hold := ownership.NewHold(context.Background(), 51, token, ownership.NewLease(1, time.Now(), time.Hour, time.Second))
-	s = f.engine.Start(hold, sessionStore(f.store.Account(hold, nil)))
+	s = f.engine.Start(hold, unlimitedStore(f.store, hold))
 	return s, func() {
 		s.Stop(ownership.ErrReleased)
 		<-s.Done()

@@ -181,7 +181,7 @@ func TestStartAndFirstSendNeedFewRoundTrips(t *testing.T) {
 			t.Fatal(err)
 		}
 		hold := ownership.NewHold(context.Background(), 51, token, ownership.NewLease(1, time.Now(), time.Hour, time.Second))
-		sess := engine.Start(hold, sessionStore(s.Account(hold, nil)))
+		sess := engine.Start(hold, unlimitedStore(s, hold))
 		return sess, func() {
 			sess.Stop(ownership.ErrReleased)
 			<-sess.Done()

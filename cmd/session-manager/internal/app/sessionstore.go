@@ -7,10 +7,11 @@ import (
 	"session-manager/node/store/device"
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/purge"
+	"session-manager/node/store/usage"
 )
 
 // sessionStore connects each part of a session to the parts of the store that serve it.
-func sessionStore(a *store.Account) session.Store {
+func sessionStore(a *store.Account, meter *usage.Meter) session.Store {
 	messages := &struct {
 		*eventlog.MessageReader
 		*eventlog.Files
@@ -40,6 +41,7 @@ func sessionStore(a *store.Account) session.Store {
 		Messages:    messages,
 		Sends:       messages,
 		Ratchets:    a.Container,
+		Storage:     meter,
 		Groups:      a.Sends,
 		AddressBook: a.History,
 		Purge:       a.Purge,

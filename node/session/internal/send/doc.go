@@ -2,6 +2,7 @@
 //
 // Start with Sender.Send. A message passes through these steps:
 //   - sender.go admits it and resolves its recipient;
+//   - storage.go rejects it if the account is at its storage limit;
 //   - rules.go applies the opt-out list and the limits on new chats, before the lookup and again before the first attempt;
 //   - builder.go builds its content, including quotations, mentions, edits and files, and album.go the items of an album;
 //   - queue.go makes it wait for the send lock and for the account's pace;

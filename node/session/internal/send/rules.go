@@ -63,9 +63,9 @@ func (r *ruleCheck) mayStartChat() bool {
 	return r.to.Server != types.GroupServer && !optout.Exempts(r.message)
 }
 
-// isRuleError reports whether the opt-out list or a limit on new chats has rejected a message.
+// isRuleError reports whether the opt-out list, a limit on new chats or the storage limit has rejected a message.
 func isRuleError(err error) bool {
-	return errors.Is(err, account.ErrOptedOut) || errors.As(err, new(*account.NewChatError))
+	return errors.Is(err, account.ErrOptedOut) || errors.Is(err, account.ErrStorageFull) || errors.As(err, new(*account.NewChatError))
 }
 
 // reportsCause reports whether the retry of an incomplete send fails with cause instead of an unknown outcome. The outbox knows that its

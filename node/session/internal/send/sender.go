@@ -33,6 +33,7 @@ type Config struct {
 	Ratchets   RatchetStore
 	Messages   MessageStore
 	Fence      FailureReporter
+	Storage    StorageLimit
 	Recipients *resolve.Recipients
 	Rosters    *resolve.Rosters
 	Timers     *resolve.Timers
@@ -52,6 +53,7 @@ type Sender struct {
 	store      Store
 	ratchets   RatchetStore
 	fence      FailureReporter
+	storage    StorageLimit
 	recipients *resolve.Recipients
 	rosters    *resolve.Rosters
 	timers     *resolve.Timers
@@ -77,7 +79,7 @@ func New(c *conn.Conn, cfg Config) *Sender {
 	s := &Sender{
 		conn: c, store: cfg.Store, ratchets: cfg.Ratchets, fence: cfg.Fence, recipients: cfg.Recipients, rosters: cfg.Rosters,
 		timers: cfg.Timers, limits: cfg.Limits, newChats: cfg.NewChats, optOuts: cfg.OptOuts, media: cfg.Media, minPause: cfg.MinPause,
-		lock: make(chan struct{}, 1),
+		storage: cfg.Storage, lock: make(chan struct{}, 1),
 	}
 	s.builder = builder{
 		conn: c, store: cfg.Messages, recipients: cfg.Recipients, rosters: cfg.Rosters, media: cfg.Media, isRetry: s.IsRetry,
@@ -124,6 +126,9 @@ func (s *Sender) send(ctx context.Context, m account.Message) (sent account.Sent
 				s.setChatAddresses(ctx, to, &sent)
 			}
 		}()
+	}
+	if err := s.checkStorage(ctx, &m); err != nil {
+		return s.replayOrReject(ctx, &m, err)
 	}
 	requested := to
 	rules := ruleCheck{sender: s, message: &m, to: requested}

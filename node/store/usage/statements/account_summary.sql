@@ -1,0 +1,9 @@
+-- Reads, for account $1, its device, the sequence number that all of its webhooks have passed, and the size of its outbox's files.
+--
+-- Paused and disabled webhooks count too, because events queue for them. Without a webhook, the whole log counts as delivered.
+SELECT COALESCE(c.jid, ''), COALESCE(
+	(SELECT MIN(COALESCE(d.sequence, 0)) FROM webhooks w LEFT JOIN deliveries d ON d.webhook = w.id AND d.cliente = $1::bigint
+		WHERE w.cliente IN (0, $1::bigint)),
+	(SELECT MAX(e.sequence) FROM events e WHERE e.cliente = $1::bigint), 0
+), COALESCE((SELECT q.file_bytes FROM outbox_queues q WHERE q.cliente = $1::bigint), 0)
+FROM clientes c WHERE c.cliente = $1::bigint

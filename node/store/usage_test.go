@@ -1,0 +1,253 @@
+package store
+
+import (
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/cloudapi"
+	"session-manager/node/lib/testwait"
+	"session-manager/node/ownership"
+	"session-manager/node/store/usage"
+)
+
+const (
+	// unit is the size of the large values in these tests, and storageLimit is just above ten of them with their overhead.
+	unit         = 100_000
+	storageLimit = 1_010_000
+)
+
+var unitText = strings.Repeat("x", unit)
+
+// usageFixture fills account 5 without a limit, and then lets a node with a limit take it over.
+type usageFixture struct {
+	*outboxFixture
+	device *allStores
+}
+
+func onUsage(t *testing.T, test func(t *testing.T, f *usageFixture)) {
+	onOutbox(t, func(t *testing.T, f *outboxFixture) {
+		device, err := f.account.Container.Device(f.ctx)
+		f.check(err)
+		test(t, &usageFixture{f, stores(device)})
+	})
+}
+
+func (f *usageFixture) tracker(limit int64) *usage.Tracker {
+	tracker := usage.NewTracker(f.store.DB, limit, prometheus.NewRegistry())
+	f.t.Cleanup(tracker.Close)
+	return tracker
+}
+
+// own returns the tracker of a node that owns the account, and makes f.account write through its meter.
+func (f *usageFixture) own() (*usage.Tracker, *usage.Meter) {
+	tracker := f.tracker(storageLimit)
+	meter := tracker.Own(5, func() {})
+	f.account = f.store.Account(f.account.Guard.Hold, meter)
+	meter.Attach(f.account.Guard)
+	return tracker, meter
+}
+
+// waitUsage waits for a measurement that matches.
+func (f *usageFixture) waitUsage(tracker *usage.Tracker, match func(account.Storage) bool) (u account.Storage) {
+	f.t.Helper()
+	testwait.Eventually(f.t, "the expected usage", func() bool {
+		u = tracker.Usage(f.ctx, 5)
+		return !u.MeasuredAt.IsZero() && match(u)
+	})
+	return u
+}
+
+func isAny(account.Storage) bool           { return true }
+func isFull(u account.Storage) bool        { return u.Full }
+func isWithinLimit(u account.Storage) bool { return u.Used <= u.Limit }
+
+// receive stores the messages M<first> to M<last>, of one unit each.
+func (f *usageFixture) receive(first, last int) {
+	f.t.Helper()
+	for n := first; n <= last; n++ {
+		f.check(f.account.Inbox.PutIncoming(f.ctx, account.Incoming{
+			MessageID: fmt.Sprint("M", n), Sender: "900000000002@lid", Payload: []byte(unitText),
+		}))
+	}
+}
+
+// keepTexts stores the sent texts T1 to T<n>, of one unit each, a millisecond apart.
+func (f *usageFixture) keepTexts(n int) {
+	f.t.Helper()
+	for i := 1; i <= n; i++ {
+		f.check(f.device.AddOutgoingEvent(f.ctx, types.NewJID("2", types.HiddenUserServer), fmt.Sprint("T", i), "f", []byte(unitText)))
+	}
+	mustExec(f.t, f.store, "UPDATE whatsmeow_retry_buffer SET timestamp = CAST(substr(message_id, 2) AS INTEGER)")
+}
+
+// pausedWebhook adds a webhook that has received the events up to a sequence number.
+func (f *usageFixture) pausedWebhook(delivered int64) {
+	f.t.Helper()
+	f.check(f.store.Webhooks.PutWebhook(f.ctx, account.Webhook{ID: "wh_1", Cliente: 5, Enabled: true, Paused: true},
+		account.StartPoint{Sequence: delivered + 1}))
+}
+
+func (f *usageFixture) deadLetter(sequence int64, reason string) {
+	f.t.Helper()
+	letter := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: sequence, Reason: reason}
+	f.check(f.store.Deliveries.PutDeadLetters(f.ctx, lettersByHold{f.account.Guard.Hold: {letter}}))
+}
+
+// waitRows waits until a query returns the given values, separated by spaces.
+func (f *usageFixture) waitRows(query, want string) {
+	f.t.Helper()
+	testwait.Eventually(f.t, want+" from "+query, func() bool { return strings.Join(queryColumn(f.t, f.store, query), " ") == want })
+}
+
+const sequencesSQL = "SELECT sequence FROM events WHERE cliente = 5 ORDER BY sequence"
+
+func TestUsageCountsEverythingThatCanBeLarge(t *testing.T) {
+	onUsage(t, func(t *testing.T, f *usageFixture) {
+		neighbor, _, _ := pairedAccount(t, f.store, 6, 10, "5491100000006")
+		f.check(neighbor.Log.Put(f.ctx, "e", time.Now(), []byte(unitText)))
+		f.pausedWebhook(0)
+		for i, add := range []func(){
+			func() { f.check(f.account.Log.Put(f.ctx, "e", time.Now(), []byte(strings.Repeat("ñ", unit/2)))) },
+			func() { f.receive(1, 1) },
+			func() { f.keepTexts(1) },
+			func() { f.check(f.device.PutBufferedEvent(f.ctx, [32]byte{}, []byte(unitText), time.Now())) },
+			func() {
+				f.check(f.account.Files.PutFile(f.ctx, account.FileRecord{MessageID: "F", Message: []byte(unitText)}))
+			},
+			func() { f.deadLetter(1, unitText) },
+			func() { f.add("a1", func(r *account.OutboxRequest) { r.Message.Text = unitText }) },
+			func() { f.add("a2", uploading(unitText)) },
+		} {
+			add()
+			if got, want := f.waitUsage(f.tracker(0), isAny), int64(i+1)*unit; got.Used < want || got.Used > want+unit/10 || got.Full {
+				t.Fatalf("after %d values: got %+v, want about %d bytes", i+1, got, want)
+			}
+		}
+	})
+}
+
+func TestUsageIsReadAndPrunedAcrossPages(t *testing.T) {
+	onUsage(t, func(t *testing.T, f *usageFixture) {
+		mustExec(t, f.store, `INSERT INTO events (cliente, sequence, id, event, happened_at, payload, node, generation, revision, created_at)
+			WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r WHERE n < 2100)
+			SELECT 5, n, 'e', 'e', 1, '`+unitText[:700]+`', 'n', 1, 1, 1 FROM r`)
+		if got := f.waitUsage(f.tracker(0), isAny).Used; got != 2100*1000 {
+			t.Errorf("got %d bytes, want 1,000 per event", got)
+		}
+		tracker, _ := f.own()
+		f.waitUsage(tracker, isWithinLimit)
+		f.waitRows("SELECT count(*) || ' up to ' || MAX(sequence) FROM events", "909 up to 2100")
+	})
+}
+
+func TestStorageLimitPrunesTheOldestEventsAndTexts(t *testing.T) {
+	onUsage(t, func(t *testing.T, f *usageFixture) {
+		f.receive(1, 10)
+		f.keepTexts(10)
+		f.check(f.account.Sends.PutRequest(f.ctx, account.Send{Key: "first", MessageID: "T1"}))
+		if u := f.waitUsage(f.tracker(storageLimit), isAny); u.Full || u.Used < 20*unit {
+			t.Errorf("at a node that doesn't own the account: got %+v, want it neither full nor pruned", u)
+		}
+
+		tracker, meter := f.own()
+		f.waitUsage(tracker, isWithinLimit)
+		f.waitRows(sequencesSQL, "6 7 8 9 10")
+		f.waitRows("SELECT message_id FROM whatsmeow_retry_buffer ORDER BY timestamp", "T7 T8 T9 T10")
+		f.waitRows("SELECT key FROM sends", "first")
+		if expired, err := f.store.Events.Expired(f.ctx, 5); expired != 5 || err != nil {
+			t.Errorf("the gap ends at %d, %v; want 5", expired, err)
+		}
+		f.check(meter.CheckStorage(f.ctx))
+	})
+}
+
+func TestReceivingAloneTriggersPruning(t *testing.T) {
+	onUsage(t, func(t *testing.T, f *usageFixture) {
+		f.own()
+		f.receive(1, 15)
+		testwait.Eventually(t, "the log to shrink", func() bool { return len(queryColumn(t, f.store, sequencesSQL)) <= 11 })
+	})
+}
+
+func TestStorageLimitKeepsUndeliveredEvents(t *testing.T) {
+	onUsage(t, func(t *testing.T, f *usageFixture) {
+		f.receive(1, 3)
+		f.check(f.account.Log.Put(f.ctx, account.EventRevoked, time.Now(), []byte("{}")))
+		f.receive(5, 16)
+		f.pausedWebhook(6)
+		f.deadLetter(2, "rejected")
+		tracker, meter := f.own()
+		f.waitUsage(tracker, isFull)
+		f.waitRows(sequencesSQL, "2 4 7 8 9 10 11 12 13 14 15 16") // 4 may be the deletion of 2
+		if err := meter.CheckStorage(f.ctx); !errors.Is(err, account.ErrStorageFull) {
+			t.Errorf("got %v, want ErrStorageFull", err)
+		}
+		f.receive(17, 17)
+
+		f.check(f.store.Deliveries.AdvanceCursors(f.ctx, map[*ownership.Hold][]account.Cursor{
+			f.account.Guard.Hold: {{Webhook: "wh_1", Sequence: 17}},
+		}))
+		testwait.Eventually(t, "room for a send", func() bool { return meter.CheckStorage(f.ctx) == nil })
+	})
+}
+
+func TestStorageLimitKeepsWhatOutboxItemsNeed(t *testing.T) {
+	onUsage(t, func(t *testing.T, f *usageFixture) {
+		upload := cloudapi.NewUpload(5).String()
+		for _, id := range []string{"old", "resent", upload} {
+			f.check(f.account.Files.PutFile(f.ctx, account.FileRecord{MessageID: id, Message: []byte("p")}))
+		}
+		mustExec(t, f.store, "UPDATE files SET created_at = 1")
+		f.check(f.account.Files.PutFile(f.ctx, account.FileRecord{MessageID: "recent", Message: []byte("p")}))
+		f.receive(1, 12)
+		for i, m := range []account.Message{
+			{ReplyTo: &account.Reference{ID: "M1"}},
+			{File: &account.File{MediaID: cloudapi.MediaID{Cliente: 5, Number: 3}.String()}},
+			{File: &account.File{MediaID: upload}},
+			{Album: []account.AlbumItem{{File: account.File{Of: &account.Reference{ID: "resent"}}}}},
+		} {
+			m.Key = strconv.Itoa(i)
+			f.add(m.Key, func(r *account.OutboxRequest) { r.Message = m })
+		}
+		tracker, _ := f.own()
+		f.waitUsage(tracker, isWithinLimit)
+		f.waitRows(sequencesSQL, "1 3 6 7 8 9 10 11 12")
+		f.waitRows("SELECT id FROM files ORDER BY id", upload+" recent resent")
+	})
+}
+
+func TestFullAccountAcceptsOnlyRetriesIntoItsOutbox(t *testing.T) {
+	onUsage(t, func(t *testing.T, f *usageFixture) {
+		tracker := f.tracker(storageLimit)
+		f.store.Outbox.Storage = tracker
+		large := uploading(strings.Repeat(unitText, 11))
+		first := f.add("a1", large)
+		f.waitUsage(tracker, isFull)
+		if _, err := f.tryAdd("a2"); !errors.Is(err, account.ErrStorageFull) {
+			t.Errorf("got %v, want ErrStorageFull", err)
+		}
+		if again := f.add("a1", large); again.ID != first.ID {
+			t.Errorf("the retry got item %s, want %s", again.ID, first.ID)
+		}
+		f.cancel("a1")
+		testwait.Eventually(t, "room for an item", func() bool { _, err := f.tryAdd("a2"); return err == nil })
+	})
+}
+
+func TestRule11StaleOwnerPrunesNothing(t *testing.T) {
+	onUsage(t, func(t *testing.T, f *usageFixture) {
+		f.receive(1, 12)
+		tracker, _ := f.own()
+		acquire(t, f.store, 5, 20)
+		f.waitUsage(tracker, func(account.Storage) bool { return f.account.Guard.Check() != nil })
+		f.waitRows("SELECT count(*) FROM events UNION ALL SELECT count(*) FROM expired", "12 0")
+	})
+}
