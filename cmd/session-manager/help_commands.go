@@ -56,13 +56,17 @@ Examples:
 	"health":        {"Exit with code 0 if a node is ready. Use it for container health checks.", ""},
 	"cluster": {"Run a temporary cluster on this machine, for development.",
 		"Requires the programs that 'make build' puts in bin/. For a single node, use 'serve --emulator'."},
-	"keys":            {"Manage the API keys in a key file.", ""},
-	"keys make":       {"Create an API key and print it. The key is shown only once.", ""},
-	"keys list":       {"List the keys in a key file, with their accounts and scopes.", ""},
-	"keys revoke":     {"Revoke a key. Running nodes reject it within seconds.", ""},
-	"keys app-secret": {"Print a key's app secret, which verifies webhooks in the Cloud API format.", ""},
-	"version":         {"Print the version.", ""},
-	"licenses":        {"Print the license notices of all components.", ""},
+	"keys":             {"Manage the API keys in a key file.", ""},
+	"keys make":        {"Create an API key and print it. The key is shown only once.", ""},
+	"keys list":        {"List the keys in a key file, with their accounts and scopes.", ""},
+	"keys revoke":      {"Revoke a key. Running nodes reject it within seconds.", ""},
+	"keys app-secret":  {"Print a key's app secret, which verifies webhooks in the Cloud API format.", ""},
+	"store-key":        {"Manage the master keys that encrypt the database.", ""},
+	"store-key new":    {"Create a key file for --store-key-file.", "A new database is encrypted from its first start with this file. For an existing one, use 'encrypt'."},
+	"store-key add":    {"Add a master key to a key file, as the first step of a rotation.", ""},
+	"store-key rotate": {"Switch the database to the last master key in the key file.", rotateHelp},
+	"version":          {"Print the version.", ""},
+	"licenses":         {"Print the license notices of all components.", ""},
 }
 
 const logoutHelp = `The phone's owner must link the account again before it can send or receive messages. Its webhooks
@@ -74,6 +78,13 @@ command is interrupted, run it again.
 
 Example:
   session-manager migrate --data /var/lib/session-manager --to postgres://app@10.0.0.9/whatsapp`
+
+const rotateHelp = `Accounts keep running. If the command is interrupted, run it again.
+
+To replace a master key:
+  1. Add a key with 'store-key add', and put the file on every node.
+  2. Run this command. It refuses unless every running node has the new key.
+  3. Remove the old key's line from the file on every node.`
 
 const importHelp = `Stop the other gateway first, without logging out. Without --as, the command lists the accounts it
 finds. Each imported account is deleted from the source. If the command is interrupted, run it
@@ -162,6 +173,10 @@ var valueDocs = map[string]valueDoc{
 	"cluster --emulator":      {"", "Connect the nodes to an emulator instead of WhatsApp.", ""},
 	"cluster --api-keys-file": {"FILE", "Require an API key from this file.", ""},
 	"cluster --store":         {"KIND", "Database: sqlite, or postgres for a temporary server.", ""},
+
+	"store-key new --file":    {"FILE", "Path of the key file, outside the data directory. The file must not exist.", ""},
+	"store-key add --file":    {"FILE", "Key file, as passed to --store-key-file.", ""},
+	"store-key rotate --wait": {"DURATION", "How long to wait for the nodes to load the new key.", ""},
 
 	"keys make --file":           {"FILE", "Key file, as passed to --api-keys-file. It is created if necessary.", ""},
 	"keys make --name":           {"NAME", "Name of the key: letters, digits, dots, dashes and underscores.", ""},

@@ -61,11 +61,13 @@ type cli struct {
 	NewGeneration newGenerationCmd `cmd:""`
 	Backup        backupCmd        `cmd:""`
 	AcceptBackup  acceptBackupCmd  `cmd:""`
+	Migrate       migrateCmd       `cmd:""`
 	Import        importCmd        `cmd:""`
 	Export        exportCmd        `cmd:""`
 	Health        healthCmd        `cmd:""`
 	Cluster       clusterCmd       `cmd:""`
 	Keys          keysCmd          `cmd:""`
+	StoreKey      storeKeyCmd      `cmd:""`
 	ShowVersion   versionCmd       `name:"version" cmd:""`
 	Licenses      licensesCmd      `cmd:""`
 	Judge         crashWatcherCmd  `cmd:"" hidden:""`

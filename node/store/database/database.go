@@ -45,6 +45,7 @@ type DB struct {
 	openPolls  func() (*sql.DB, error)
 	lock       func(ctx context.Context, fn func() error) error
 	trimWAL    func(ctx context.Context) // nil for Postgres
+	users      *usersLock                // nil for Postgres
 }
 
 // Open checks for a pooler in front of Postgres and prepares the connections. Errors name the address, never the

@@ -156,9 +156,10 @@ func IsCode(err error, code string) bool {
 	return errors.As(err, &e) && e.Code == code
 }
 
-// IsUnusable reports whether an error at startup means that the file is damaged or isn't a database, or that Postgres is too old.
+// IsUnusable reports whether an error at startup means that the file is damaged or isn't a database, that Postgres is too old, or
+// that a migration blocks the database.
 func IsUnusable(err error) bool {
-	if errors.Is(err, errOldPostgres) {
+	if errors.Is(err, errOldPostgres) || errors.Is(err, ErrMigrated) || errors.Is(err, ErrMigrationIncomplete) {
 		return true
 	}
 	var lite *sqlite.Error

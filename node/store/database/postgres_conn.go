@@ -36,15 +36,15 @@ type connection struct{ *stdlib.Conn }
 func (c connection) CheckNamedValue(v *driver.NamedValue) error {
 	switch value := v.Value.(type) {
 	case string:
-		v.Value = sanitizeText(value)
+		v.Value = SanitizeText(value)
 	case *string:
 		if value != nil {
-			v.Value = sanitizeText(*value)
+			v.Value = SanitizeText(*value)
 		}
 	case []string:
 		clean := make([]string, len(value))
 		for i, text := range value {
-			clean[i] = sanitizeText(text)
+			clean[i] = SanitizeText(text)
 		}
 		v.Value = clean
 	case driver.Valuer: // such as a JID
@@ -56,14 +56,14 @@ func (c connection) CheckNamedValue(v *driver.NamedValue) error {
 			return err
 		}
 		if text, ok := inner.(string); ok {
-			v.Value = sanitizeText(text)
+			v.Value = SanitizeText(text)
 		}
 	}
 	return c.Conn.CheckNamedValue(v)
 }
 
-// sanitizeText replaces every NUL and every invalid UTF-8 byte, which Postgres would reject.
-func sanitizeText(text string) string {
+// SanitizeText replaces every NUL and every invalid UTF-8 byte, which Postgres would reject.
+func SanitizeText(text string) string {
 	if strings.IndexByte(text, 0) < 0 && utf8.ValidString(text) {
 		return text
 	}

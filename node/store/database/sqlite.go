@@ -22,7 +22,11 @@ const (
 	readConns = 2
 	// readCache limits the page cache of such a connection, which the next commit invalidates anyway. A negative size is in KiB.
 	readCache = "cache_size(-512)"
+	// lockWait is how long a statement waits for a lock that another connection holds.
+	lockWait = 5 * time.Second
 )
+
+func busyTimeout(d time.Duration) string { return fmt.Sprintf("busy_timeout(%d)", d.Milliseconds()) }
 
 // openSQLite opens a file. Each transaction starts with BEGIN IMMEDIATE, so what it reads cannot change before it
 // commits. Several processes may share the file, but one that is paused during a write blocks them all. That is why
@@ -52,7 +56,7 @@ func openSQLite(cfg Config) (*DB, error) {
 	reads.SetMaxOpenConns(readConns)
 	reads.SetMaxIdleConns(readConns) // a new connection parses the whole schema
 	return &DB{
-		DB: db, Reads: reads, Kind: "sqlite", File: File(file),
+		DB: db, Reads: reads, Kind: "sqlite", File: File(file), users: users,
 		otherNodes: func(context.Context) ([]string, error) { return users.others() },
 		openPolls:  func() (*sql.DB, error) { return connectSQLite(file, nil) },
 		lock:       func(ctx context.Context, fn func() error) error { return fileLock(ctx, file, fn) },
@@ -63,10 +67,11 @@ func openSQLite(cfg Config) (*DB, error) {
 // connectSQLite opens a file, with at most one connection. users may be nil; otherwise closing the result closes it.
 func connectSQLite(file string, users *usersLock, pragmas ...string) (*sql.DB, error) {
 	settings := url.Values{"_txlock": {"immediate"}, "_pragma": append([]string{
-		"busy_timeout(5000)",
+		busyTimeout(lockWait),
 		"journal_mode(WAL)",
 		"synchronous(FULL)", // if a power cut undid a commit, a ratchet step would be used twice
 		"foreign_keys(ON)",
+		"secure_delete(ON)",  // see sqlite_wipe.go
 		"temp_store(MEMORY)", // a container may have no writable temporary directory
 		"journal_size_limit(" + strconv.Itoa(maxWALSize) + ")", // the log shrinks again after a large transaction
 	}, pragmas...)}

@@ -31,6 +31,16 @@ func (u *usersLock) others() (names []string, err error) {
 	return names, errors.Join(err, syscall.Flock(int(u.Fd()), syscall.LOCK_SH))
 }
 
+// LockFile makes this process the only user of a SQLite file until Close, and reports false if another process has it open. Processes
+// that open the file later wait. Calling OtherNodes gives up the lock.
+func (d *DB) LockFile() (bool, error) {
+	err := syscall.Flock(int(d.users.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
+	if errors.Is(err, syscall.EWOULDBLOCK) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
 // openBeside opens or creates a file beside an SQLite database. Like SQLite's own files, it gets the database's owner if root creates it.
 func openBeside(database, suffix string) (*os.File, error) {
 	f, err := os.OpenFile(database+suffix, os.O_CREATE|os.O_RDWR, 0o600)

@@ -27,6 +27,18 @@ const (
 // CheckFile reports whether a SQLite store is a copy of a running node's store. Unless it is one, CheckFile records that this node now
 // runs on the file. For a copy, AcceptBackup records that. CheckFile returns SameFile on Postgres.
 func (b *Backups) CheckFile(ctx context.Context) (FileCheck, error) {
+	check, err := b.InspectFile(ctx)
+	if err != nil || check == CopiedWhileRunning || b.db.Pool.File == "" {
+		return check, err
+	}
+	if _, err := b.db.Exec(ctx, "UPDATE birth SET file_id_stable = $1", check == SameFile); err != nil {
+		return 0, b.db.WrapError(err)
+	}
+	return check, b.recordFile(ctx)
+}
+
+// InspectFile is like CheckFile, but records nothing.
+func (b *Backups) InspectFile(ctx context.Context) (FileCheck, error) {
 	file := b.db.Pool.File
 	if file == "" {
 		return SameFile, nil
@@ -52,11 +64,8 @@ func (b *Backups) CheckFile(ctx context.Context) (FileCheck, error) {
 	case !inUse:
 		stable = recorded == "" || id == recorded
 	}
-	if _, err := b.db.Exec(ctx, "UPDATE birth SET file_id_stable = $1", stable); err != nil {
-		return 0, b.db.WrapError(err)
-	}
-	if err := b.recordFile(ctx); err != nil || stable {
-		return SameFile, err
+	if stable {
+		return SameFile, nil
 	}
 	return Unverifiable, nil
 }

@@ -1,0 +1,68 @@
+package database
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+
+	"github.com/jackc/pgx/v5"
+)
+
+// MigrationTable exists only in a database that the migrate command has blocked: in the SQLite file whose data has moved, and in the
+// Postgres database until the data is complete. Package node/importexport/topostgres creates it.
+const MigrationTable = "store_migration"
+
+var (
+	// ErrMigrated means that the data of a SQLite file has moved to Postgres.
+	ErrMigrated = errors.New("this database was migrated to Postgres")
+	// ErrMigrationIncomplete means that a Postgres database is the target of a migration that hasn't finished.
+	ErrMigrationIncomplete = errors.New("the migration to this database is incomplete: wait for session-manager migrate, or run it again")
+)
+
+// CheckNotBlocked returns ErrMigrated or ErrMigrationIncomplete if the migrate command has blocked the database. IsUnusable is
+// true for both.
+func (d *DB) CheckNotBlocked(ctx context.Context) error {
+	query := "SELECT count(*) FROM sqlite_master WHERE name = $1"
+	if d.Kind == "postgres" {
+		query = "SELECT count(*) FROM pg_tables WHERE schemaname = current_schema() AND tablename = $1"
+	}
+	var found int
+	if err := d.QueryRowContext(ctx, query, MigrationTable).Scan(&found); err != nil || found == 0 {
+		return err
+	}
+	if d.Kind == "postgres" {
+		return ErrMigrationIncomplete
+	}
+	var target string
+	if err := d.QueryRowContext(ctx, "SELECT target FROM "+MigrationTable).Scan(&target); err != nil {
+		return err
+	}
+	return fmt.Errorf("%w: pass --store %s, or go back with session-manager migrate --undo", ErrMigrated, target)
+}
+
+// ConnectBulk opens one connection to Postgres for copying whole tables. It lacks the short timeouts of a node's connections, because
+// either side may be busy for longer than those allow.
+func ConnectBulk(ctx context.Context, cfg Config) (_ *pgx.Conn, err error) {
+	if cfg.pooler, err = detectPooler(ctx, cfg); err != nil {
+		return nil, err
+	}
+	pool, err := postgresConfig(cfg)
+	if err != nil {
+		return nil, err
+	}
+	c := pool.ConnConfig
+	c.ConnectTimeout, c.DialFunc = StatementTimeout, (&net.Dialer{Timeout: StatementTimeout}).DialContext
+	if err := cfg.setPassword(ctx, c); err != nil {
+		return nil, err
+	}
+	conn, err := pgx.ConnectConfig(ctx, c)
+	if err != nil {
+		return nil, Explain(err)
+	}
+	_, err = conn.Exec(ctx, "SET idle_in_transaction_session_timeout = 0; SET tcp_user_timeout = 0; SET statement_timeout = 0")
+	if err != nil {
+		return nil, errors.Join(err, conn.Close(ctx))
+	}
+	return conn, nil
+}
