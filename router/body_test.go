@@ -124,7 +124,7 @@ func TestBodiesInFlightAreLimited(t *testing.T) {
 	// Exactly four bodies fit, as each buffer doubles to 256 KiB. With more, several could be rejected at once, which would
 	// leave room for another.
 	conns := dialAndWrite(t, r.trusted, head+strings.Repeat(" ", 150000), 4)
-	testwait.Eventually(t, "the limit to be reached", func() bool { return r.bodies.Load() > 1<<20-128<<10 })
+	testwait.Eventually(t, "the limit to be reached", func() bool { return r.bodies.InUse() > 1<<20-128<<10 })
 	resp := make([]byte, 4096)
 	n, err := dialAndWrite(t, r.trusted, head+strings.Repeat(" ", 200000), 1)[0].Read(resp)
 	if got := string(resp[:n]); err != nil || !strings.HasPrefix(got, "HTTP/1.1 503") || !strings.Contains(got, "Retry-After: ") ||
@@ -137,7 +137,7 @@ func TestBodiesInFlightAreLimited(t *testing.T) {
 	for _, c := range conns {
 		_ = c.Close()
 	}
-	testwait.Eventually(t, "the memory to be released", func() bool { return r.bodies.Load() == 0 })
+	testwait.Eventually(t, "the memory to be released", func() bool { return r.bodies.InUse() == 0 })
 }
 
 func TestTruncatedBodyIsRejected(t *testing.T) {

@@ -21,7 +21,7 @@ func TestRequestsFollowAMove(t *testing.T) {
 	w := ownedBy(reservedAddress(t)) // the old owner is down
 	first := start(t, w, nil)
 	done := fetchAsync(t, "POST", "http://"+first.public+"/send", body, cliente)
-	testwait.Eventually(t, "the request to wait", func() bool { return first.waiting.Load() == 1 })
+	testwait.Eventually(t, "the request to wait", func() bool { return first.waiting.InUse() == 1 })
 	if len(done) > 0 {
 		t.Error("got a response before there was an owner")
 	}
@@ -84,7 +84,7 @@ func TestWaitingRequestsAreLimited(t *testing.T) {
 	t.Parallel()
 	r := start(t, newFixture(), func(c *Config) { c.Limits.SendTimeout, c.Limits.RequestTimeout, c.Limits.MaxWaiting = never, never, 1 })
 	first := fetchAsync(t, "GET", "http://"+r.public+"/status", "", cliente)
-	testwait.Eventually(t, "the first request to wait", func() bool { return r.waiting.Load() > 0 })
+	testwait.Eventually(t, "the first request to wait", func() bool { return r.waiting.InUse() > 0 })
 	if got := fetch(t, "GET", "http://"+r.public+"/status", "", cliente); got.code != 503 || len(first) > 0 {
 		t.Errorf("second request: got %d, first one already finished: %v; want 503 and false", got.code, len(first) > 0)
 	}

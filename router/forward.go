@@ -19,6 +19,7 @@ import (
 // forward sends a request to another node. Its response is final unless it reports that nothing was started.
 func (r *Router) forward(req *call.Request, address string) (resp call.Response, result outcome) {
 	req.ForwardScope()
+	req.ForwardTenant()
 	var err error
 	switch {
 	case req.Action.Flags&call.Streaming != 0:

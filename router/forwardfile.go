@@ -20,6 +20,11 @@ import (
 func (r *Router) forwardFile(req *call.Request, address string) (result call.Response, err error) {
 	ctx, cancel := context.WithDeadline(r.ctx, req.Deadline)
 	defer cancel()
+	holder := req.CallerHolder()
+	if r.filesOut.Acquire(ctx, holder, 1) != nil {
+		return req.Reject(codes.MediaBusy), nil
+	}
+	defer r.filesOut.Release(holder, 1)
 	request := req.HTTPRequest(time.Until(req.Deadline) - r.cfg.Limits.Reserve).WithContext(ctx)
 	if err := req.Attach(request); err != nil {
 		return result, err
@@ -57,7 +62,7 @@ func (r *Router) readForwarded(w http.ResponseWriter, request *http.Request, req
 	if at := r.directory().Locate(req.Cliente); !at.Mine && (at.Owner != "" || !at.PlacementMine) { // reject before reading the whole file
 		return reject(codes.NotOwner, "it does not own the account")
 	}
-	f, err := r.cfg.Spool.Open(req.Cliente.String())
+	f, err := r.cfg.Spool.Open(req.Holder())
 	if err == nil {
 		done = func() { _ = f.Close() }
 		err = req.ReadAttached(request.Body, r.cfg.Limits.MaxBody, f)

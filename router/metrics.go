@@ -7,9 +7,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"session-manager/node/lib/fair"
 	"session-manager/router/call"
 	"session-manager/router/internal/edge"
-	"session-manager/router/internal/quota"
 )
 
 type metrics struct {
@@ -41,7 +41,7 @@ const (
 	numTargets
 )
 
-func newMetrics(r prometheus.Registerer, waiting *quota.Shares) *metrics {
+func newMetrics(r prometheus.Registerer, waiting *fair.Pool) *metrics {
 	m := &metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "session_manager_http_requests_total", Help: "HTTP requests, by route and status."}, []string{"route", "status"}),
@@ -65,7 +65,7 @@ func newMetrics(r prometheus.Registerer, waiting *quota.Shares) *metrics {
 	}
 	r.MustRegister(m.requests, m.duration, attempts, m.panics, m.peerAuthFailures, prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "session_manager_requests_waiting", Help: "Requests waiting for their account to get an owner.",
-	}, func() float64 { return float64(waiting.Load()) }))
+	}, func() float64 { return float64(waiting.InUse()) }))
 	return m
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
@@ -47,17 +48,17 @@ func TestBusyAccountDoesNotBlockOthers(t *testing.T) {
 	}
 }
 
-// Waiting requests are counted per API key. A key that has used its share is rejected immediately, while another key
-// can still wait.
-func TestWaitingRequestsAreLimitedPerKey(t *testing.T) {
+// A tenant that has used its share of the waiting requests is rejected immediately, while another one can still wait.
+func TestWaitingRequestsAreLimitedPerTenant(t *testing.T) {
 	t.Parallel()
 	set, all, some := withKeys(t)
 	w := newFixture()
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
-	// each key's share is one request
-	r := start(t, w, func(c *Config) { c.Keys, c.Limits.MaxWaiting, c.Limits.RequestTimeout = set, 4, never })
+	// each share is one request
+	r := start(t, w, func(c *Config) { c.Keys, c.Limits.MaxWaiting, c.Limits.RequestTimeout = set, 2, never })
+	accounts := map[string]string{all: "51", some: "52"}
 	status := func(key string) response {
-		return fetch(t, "GET", "http://"+r.public+"/status", "", "X-Cliente-Id: 52", "X-API-Key: "+key)
+		return fetch(t, "GET", "http://"+r.public+"/status", "", "X-Cliente-Id: "+accounts[key], "X-API-Key: "+key)
 	}
 	var waiting sync.WaitGroup
 	defer waiting.Wait()
@@ -67,26 +68,27 @@ func TestWaitingRequestsAreLimitedPerKey(t *testing.T) {
 				t.Errorf("waiting request: got %d %s, want 200", got.code, got.body)
 			}
 		})
-		testwait.Eventually(t, "the request to wait", func() bool { return r.waiting.Load() == taken })
+		testwait.Eventually(t, "the request to wait", func() bool { return r.waiting.InUse() == taken })
 	}
 	startWaiting(all, 1)
 	if got := status(all); got.code != 503 || !strings.Contains(got.body, "too many requests are waiting") {
-		t.Errorf("second request with the same key: got %d %s, want 503", got.code, got.body)
+		t.Errorf("second request of the same tenant: got %d %s, want 503", got.code, got.body)
 	}
 	startWaiting(some, 2)
+	w.move(51, account.OwnerLocation{Owner: "n1", Mine: true})
 	w.move(52, account.OwnerLocation{Owner: "n1", Mine: true})
 }
 
 func TestOperatorRoutesHaveTheirOwnLimit(t *testing.T) {
 	t.Parallel()
 	r := start(t, newFixture(), func(c *Config) { c.Limits.MaxOperator = 1 })
-	r.operators.Take("", 1, 1, 1)
+	r.operators.TryAcquire(fair.Holder{}, 1)
 	for _, request := range [][2]string{{"GET", "/cluster"}, {"GET", "/metrics"}, {"GET", "/owners/51"}, {"PUT", "/drains/n1"}} {
 		if got := fetch(t, request[0], "http://"+r.public+request[1], ""); got.code != 503 || got.header.Get("Retry-After") == "" {
 			t.Errorf("%v: %d %s", request, got.code, got.body)
 		}
 	}
-	r.operators.Release("", 1)
+	r.operators.Release(fair.Holder{}, 1)
 	if got := fetch(t, "GET", "http://"+r.public+"/cluster", ""); got.code != 200 {
 		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}
@@ -97,7 +99,7 @@ func TestTenantCannotExhaustOperatorRoutes(t *testing.T) {
 	t.Parallel()
 	set, all, some := withKeys(t)
 	r := start(t, newFixture(), func(c *Config) { c.Keys, c.Limits.MaxOperator = set, 8 })
-	for r.tenants.Take("front", 1, 8, 2) { // use up the key's share
+	for r.tenants.TryAcquire(fair.Holder{Key: "front"}, 1) { // use up the key's share
 	}
 	for _, row := range []struct {
 		path, key string

@@ -109,7 +109,7 @@ func TestStreamRequestFollowsAMove(t *testing.T) {
 	r := startStreaming(t, second, nil)
 	second.fixture.move(51, account.OwnerLocation{Owner: "n3", Address: third.peer})
 	done := fetchAsync(t, "POST", "http://"+r.public+"/send", body, cliente)
-	testwait.Eventually(t, "the former owner to reject the request", func() bool { return r.waiting.Load() == 1 })
+	testwait.Eventually(t, "the former owner to reject the request", func() bool { return r.waiting.InUse() == 1 })
 	r.fixture.move(51, account.OwnerLocation{Owner: "n3", Address: third.peer})
 	if got := <-done; got.code != 200 || got.header.Get("X-Session-Owner") != "n3" {
 		t.Errorf("unexpected response: %d %s %v", got.code, got.body, got.header)

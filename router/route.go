@@ -9,7 +9,9 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/lib/autokey"
+	"session-manager/node/lib/fair"
 	"session-manager/node/ownership"
+	"session-manager/router/api"
 	"session-manager/router/call"
 	"session-manager/router/peer"
 )
@@ -71,7 +73,7 @@ func (r *Router) route(req *call.Request) call.Response {
 	waiting, broke := false, false
 	defer func() {
 		if waiting {
-			r.waiting.Release(req.KeyName(), 1)
+			r.waiting.Release(req.CallerHolder(), 1)
 		}
 	}()
 	for {
@@ -109,7 +111,7 @@ func (r *Router) route(req *call.Request) call.Response {
 			return r.giveUp(req, false, err.Error())
 		}
 		if !waiting {
-			if waiting = r.waiting.Take(req.KeyName(), 1, r.cfg.Limits.MaxWaiting, r.cfg.Limits.MaxWaiting/4); !waiting {
+			if waiting = r.waiting.TryAcquire(req.CallerHolder(), 1); !waiting {
 				return r.giveUp(req, lost, "too many requests are waiting for an owner")
 			}
 		}
@@ -217,7 +219,7 @@ func (r *Router) run(ctx context.Context, req *call.Request, s account.Session, 
 	flags := req.Action.Flags
 	if flags&call.Quick == 0 {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithDeadline(ctx, req.Deadline)
+		ctx, cancel = context.WithDeadline(fair.WithHolder(ctx, req.Holder()), req.Deadline)
 		defer cancel()
 	}
 	// Stop, logout and delete don't wake a session, since that would start a new pairing. But a delivery-only session
@@ -228,21 +230,18 @@ func (r *Router) run(ctx context.Context, req *call.Request, s account.Session, 
 	req.Epoch = epoch
 	resp := req.Action.Owner(ctx, req, s)
 	if flags&call.Deletes != 0 && resp.Status == http.StatusNoContent {
+		ctx, cancel := context.WithTimeout(ctx, api.EraseWait)
+		defer cancel()
 		r.waitReleased(ctx, req.Cliente, epoch)
+		resp = r.api.FinishDelete(ctx, req, resp)
 	}
 	resp.Owner, resp.Epoch = r.cfg.Node, epoch.String()
 	return resp
 }
 
-// releaseWait is how long the response to a deletion waits for the stored data to be deleted. The deletion continues
-// after that.
-const releaseWait = 10 * time.Second
-
-// waitReleased waits up to releaseWait until this node has released an account that it owned in epoch. Settings that
+// waitReleased waits until this node has released an account that it owned in epoch, or until ctx ends. Settings that
 // the caller stores after that are not deleted.
 func (r *Router) waitReleased(ctx context.Context, c ownership.Cliente, epoch ownership.Token) {
-	ctx, cancel := context.WithTimeout(ctx, releaseWait)
-	defer cancel()
 	for {
 		changed := r.directory().Changed()
 		if !r.directory().Locate(c).Mine {

@@ -31,6 +31,7 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"session-manager/node/codes"
+	"session-manager/node/lib/fair"
 	"session-manager/node/lib/lograte"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/media/spool"
@@ -98,6 +99,7 @@ type Stores struct {
 	LIDs     contacts.LIDStore
 	Keys     admin.KeyStore
 	Audit    admin.AuditStore
+	Erasures api.Erasures
 
 	Outbox    outbox.Store
 	OptOuts   api.OptOutStore
@@ -106,6 +108,7 @@ type Stores struct {
 
 // Router serves the public, the trusted and the peer port.
 type Router struct {
+	pools
 	cfg        Config
 	dir        atomic.Pointer[Directory] // see Open
 	log        *slog.Logger
@@ -118,10 +121,6 @@ type Router struct {
 	table      *call.Table
 	cloud      *call.Table // the Cloud API's routes
 	metrics    *metrics
-	bodies     quota.Shares // bytes of bodies in flight
-	operators  quota.Shares // requests to operator routes in flight
-	tenants    quota.Shares // equally expensive tenant requests in flight
-	waiting    quota.Shares // requests that wait for an owner
 	inFlight   *quota.InFlight
 	peerClient *peer.Client
 	peerServer *peer.Server
@@ -131,8 +130,6 @@ type Router struct {
 	receivers     *sse.Receivers
 	streamCtx     context.Context // canceled to end all event streams
 	cancelStreams context.CancelFunc
-	streamsOut    atomic.Int64 // event streams served to other nodes
-	streamsIn     atomic.Int64 // event streams received from other nodes
 
 	ctx          context.Context // canceled at Shutdown's deadline, which aborts requests in flight
 	cancel       context.CancelFunc
@@ -154,10 +151,11 @@ func New(cfg Config) (*Router, error) {
 		cfg.Spool = spool.New("", 20*l.MaxFile)
 	}
 	r := &Router{cfg: cfg, log: cfg.Log, accessLog: accesslog.New(cfg.Log, cfg.AccessLog), inFlight: quota.NewInFlight(l.MaxInFlight)}
+	r.pools = newPools(l)
 	r.setStarting()
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	r.streamCtx, r.cancelStreams = context.WithCancel(context.Background())
-	r.metrics = newMetrics(cfg.Registry, &r.waiting)
+	r.metrics = newMetrics(cfg.Registry, r.waiting)
 	r.receivers = sse.NewReceivers(func(p any) {
 		r.metrics.panics.Inc()
 		r.log.Error("panic in an event stream", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
@@ -182,9 +180,9 @@ func New(cfg Config) (*Router, error) {
 		Actions: r.table, Cloud: r.cloud, Serve: r.serve, Timeout: l.timeout, OnDelivered: r.sendReport, Audit: r.admin.RecordAudit,
 		Observe: r.metrics.served, OnPanic: r.onPanic, Keys: cfg.Keys, DefaultCliente: cfg.DefaultCliente, Origins: cfg.Origins,
 		BaseURL: cfg.PublicURL, RequestIDPrefix: cfg.Incarnation[max(0, len(cfg.Incarnation)-10):] + "-", // the end of a ULID is random
-		ReadTimeout: l.ReadTimeout, IdleTimeout: l.IdleTimeout, MaxHeader: l.MaxHeader, MaxBody: l.MaxBody, BodyMemory: l.BodyMemory,
-		MaxExpensive: l.MaxOperator, MaxStreams: r.maxPeerStreams(), UploadSlack: l.UploadSlack,
-		Bodies: &r.bodies, Operators: &r.operators, Tenants: &r.tenants, InFlight: r.inFlight, Rates: quota.NewRates(l.Rate),
+		ReadTimeout: l.ReadTimeout, IdleTimeout: l.IdleTimeout, MaxHeader: l.MaxHeader, MaxBody: l.MaxBody,
+		MaxStreamsPerKey: r.maxStreamsPerKey, UploadSlack: l.UploadSlack,
+		Bodies: r.bodies, Operators: r.operators, Tenants: r.tenants, InFlight: r.inFlight, Rates: quota.NewRates(l.Rate),
 		MaxFile: l.MaxFile, Spool: cfg.Spool, FileTimeout: l.FileTimeout, Receivers: r.receivers, Log: cfg.Log, AccessLog: r.accessLog,
 	})
 	return r, nil
@@ -231,7 +229,7 @@ func (r *Router) serve(req *call.Request) call.Response {
 	if req.Action.Local == nil {
 		return r.route(req)
 	}
-	ctx, cancel := context.WithDeadline(r.ctx, req.Deadline)
+	ctx, cancel := context.WithDeadline(fair.WithHolder(r.ctx, req.Holder()), req.Deadline)
 	defer cancel()
 	return req.Action.Local(ctx, req)
 }

@@ -173,25 +173,21 @@ func (r *Router) openStream(ctx context.Context, req *call.Request, _ account.Se
 
 const eventStream = "text/event-stream"
 
-// maxPeerStreams returns the limit on concurrent event streams from other nodes, and on those to other nodes. Each
-// takes a connection, and some connections must remain for other requests.
-func (r *Router) maxPeerStreams() int64 { return max(int64(r.cfg.Limits.MaxPeerConns)*3/4, 1) }
-
 const tooManyStreams = "Too many event streams are open between nodes; retry, or connect to the account's node"
 
 // forwardStream requests an event stream from another node.
 func (r *Router) forwardStream(req *call.Request, address string) (result call.Response, err error) {
-	ctx, cancel := context.WithCancel(context.Background())
-	end := sync.OnceFunc(func() {
-		cancel()
-		r.streamsIn.Add(-1)
-	})
-	if r.streamsIn.Add(1) > r.maxPeerStreams() {
-		end()
+	holder := req.CallerHolder()
+	if !r.streamsIn.TryAcquire(holder, 1) {
 		result = req.Reject(codes.ServerBusy, tooManyStreams)
 		result.Owner = r.cfg.Node
 		return result, nil
 	}
+	ctx, cancel := context.WithCancel(context.Background())
+	end := sync.OnceFunc(func() {
+		cancel()
+		r.streamsIn.Release(holder, 1)
+	})
 	timer := time.AfterFunc(time.Until(req.Deadline), end)
 	resp, err := r.peerClient.Follow(address, req.HTTPRequest(time.Until(req.Deadline)-r.cfg.Limits.Reserve).WithContext(ctx))
 	if !timer.Stop() && !errors.Is(err, peer.ErrUnsent) {
@@ -260,10 +256,12 @@ func (r *Router) serveExchange(w http.ResponseWriter, request *http.Request) {
 		http.NotFound(w, request)
 		return
 	}
-	isStream := req.Action.Flags&call.Streaming != 0
-	if isStream {
-		r.streamsOut.Add(1)
-		defer r.streamsOut.Add(-1)
+	hasRoom := true
+	if req.Action.Flags&call.Streaming != 0 {
+		holder := req.CallerHolder()
+		if hasRoom = r.streamsOut.TryAcquire(holder, 1); hasRoom {
+			defer r.streamsOut.Release(holder, 1)
+		}
 	}
 	var resp call.Response
 	done, rejected := r.readForwarded(w, request, req, attached)
@@ -271,7 +269,7 @@ func (r *Router) serveExchange(w http.ResponseWriter, request *http.Request) {
 	switch {
 	case rejected != nil:
 		resp = *rejected
-	case isStream && r.streamsOut.Load() > r.maxPeerStreams():
+	case !hasRoom:
 		resp = req.Reject(codes.ServerBusy, tooManyStreams)
 		resp.Owner = r.cfg.Node
 	default:

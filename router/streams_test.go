@@ -236,7 +236,7 @@ func TestEventStreamsBetweenNodesAreLimited(t *testing.T) {
 			t.Errorf("unexpected response: %d %s", got.code, got.body)
 		}
 		last.close()
-		testwait.Eventually(t, "one stream to end", func() bool { return first.streamsIn.Load() == 2 && second.streamsOut.Load() == 2 })
+		testwait.Eventually(t, "one stream to end", func() bool { return first.streamsIn.InUse() == 2 && second.streamsOut.InUse() == 2 })
 		listen(t, first.public, cliente)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 	"session-manager/node/ownership"
 )
 
@@ -50,6 +51,7 @@ type Account struct {
 	holdsNone atomic.Bool // no item is held, and no turn is in progress that could hold one
 
 	// Only the goroutine that runs the turns uses these fields.
+	slot           slot
 	wasRateLimited bool      // WhatsApp has rejected a message with a rate limit, and accepted none since
 	throttledUntil time.Time // by the database's clock
 
@@ -134,6 +136,11 @@ func (a *Account) isParked(version int64) bool {
 	return !online
 }
 
+// holder returns whose shares the account's work for an API key counts against.
+func (a *Account) holder(key string) fair.Holder {
+	return fair.Holder{Key: key, Account: int64(a.hold.Cliente())}
+}
+
 // work runs turns, the first one after wait, until the next turn is far enough away for a poll to start it.
 func (a *Account) work(ctx context.Context, wait time.Duration) error {
 	for wait <= pollInterval {
@@ -142,12 +149,12 @@ func (a *Account) work(ctx context.Context, wait time.Duration) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		}
-		if err := a.scheduler.turns.Acquire(ctx, 1); err != nil {
+		if err := a.slot.moveTo(ctx, a.scheduler.turns, a.holder(a.slot.holder.Key)); err != nil {
 			return err
 		}
 		var err error
 		wait, err = a.takeTurn(ctx)
-		a.scheduler.turns.Release(1)
+		a.slot.release()
 		if err != nil {
 			return err
 		}

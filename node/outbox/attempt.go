@@ -9,12 +9,15 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
+	"session-manager/node/lib/fair"
 )
 
 const (
 	// attemptTimeout limits one attempt. fileTimeout applies instead if it may download or convert a file, as in a direct send.
 	attemptTimeout = time.Minute
 	fileTimeout    = 5 * time.Minute
+	// slotTimeout limits an item's wait for a slot. The turn then ends, so that its results are stored and overdue items expire.
+	slotTimeout = 30 * time.Second
 	// minBackoff is the wait after the first temporary error. It doubles with each further one, up to maxBackoff.
 	minBackoff = time.Second
 	maxBackoff = 5 * time.Minute
@@ -28,23 +31,31 @@ var (
 
 // attempt tries to send an item. The result is zero if the item is unchanged. proceed is false if the turn must send nothing else.
 func (t *turn) attempt(ctx context.Context, item *account.DueItem) (r account.OutboxResult, proceed bool) {
-	if t.scheduler.yieldToDirectSends(ctx) != nil {
+	pool, timeout := t.scheduler.turns, attemptTimeout
+	if item.Message.File != nil || item.Message.Album != nil {
+		pool, timeout = t.scheduler.fileTurns, fileTimeout
+	}
+	holder := t.holder(t.scheduler.cfg.TenantOf(item.APIKey))
+	if !t.awaitSlot(ctx, pool, holder) || t.scheduler.yieldToDirectSends(ctx) != nil {
 		return r, false
 	}
 	if now := t.now(); t.firstSlot(now).After(now) {
 		return r, false
 	}
-	timeout := attemptTimeout
-	if item.Message.File != nil || item.Message.Album != nil {
-		timeout = fileTimeout
-	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	ctx, cancel := context.WithTimeout(fair.WithHolder(ctx, holder), timeout)
 	defer cancel()
 	r, proceed = t.resultOf(item, t.deliver(ctx, item))
 	if proceed {
 		t.scheduler.metrics.count(r, t.now().Sub(item.SendAt))
 	}
 	return r, proceed
+}
+
+// awaitSlot moves the turn to a pool, and reports whether it got a slot within slotTimeout.
+func (t *turn) awaitSlot(ctx context.Context, pool *fair.Pool, h fair.Holder) bool {
+	ctx, cancel := context.WithTimeout(ctx, slotTimeout)
+	defer cancel()
+	return t.slot.moveTo(ctx, pool, h) == nil
 }
 
 // deliver sends an item, unless it no longer may be sent.
@@ -78,14 +89,15 @@ func (t *turn) loadUploads(ctx context.Context, m *account.Message) (release fun
 	for f := range m.Uploads() {
 		size += f.Size
 	}
-	if size == 0 { // even an empty request would wait behind those for files
+	if size == 0 {
 		return func() {}, nil
 	}
 	size = min(size, maxFileMemory)
-	if t.scheduler.fileMemory.Acquire(ctx, size) != nil {
+	holder := fair.HolderOf(ctx)
+	if t.scheduler.fileMemory.Acquire(ctx, holder, size) != nil {
 		return nil, account.ErrMediaBusy
 	}
-	release = func() { t.scheduler.fileMemory.Release(size) }
+	release = func() { t.scheduler.fileMemory.Release(holder, size) }
 	for f := range m.Uploads() {
 		content, err := t.parts.Queue.File(ctx, f.SHA256)
 		if err != nil {

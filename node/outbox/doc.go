@@ -7,6 +7,9 @@
 // The work on an outbox proceeds in turns (turn.go). A turn reports failed items, expires old ones, sends a few, and then stores the
 // results and the time of the next turn in one transaction. attempt.go sends one item and decides what its error means.
 //
+// A turn needs a slot (slot.go), which counts against the share of the API key that created the item. Items with files have their own pool
+// of slots, so that slow URLs don't delay other accounts' texts.
+//
 // # Each message arrives once
 //
 // An item is sent like any other message, under an idempotency key that derives from its ID. The transaction that reserves the send also

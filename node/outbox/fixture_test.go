@@ -76,6 +76,7 @@ func withAccount(t *testing.T, test func(t *testing.T, a *fakeAccount)) {
 		fx.scheduler = New(Config{
 			Store: fx, Describe: api.DescribeSendError, Log: slog.New(slog.DiscardHandler),
 			IsRevoked: func(_ context.Context, key string) (bool, error) { return key == revokedKey, nil },
+			TenantOf:  func(key string) string { return key },
 			ParseChat: func(text string) ([]string, error) { return []string{text}, nil },
 			LastDirectSend: func() (at time.Time) {
 				fx.with(func() { at = fx.lastDirect })

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"golang.org/x/sync/semaphore"
 	"golang.org/x/time/rate"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 	"session-manager/node/lib/lograte"
 	"session-manager/node/lib/tick"
 	"session-manager/node/ownership"
@@ -33,6 +33,8 @@ const (
 
 	// maxTurns limits the accounts that work on their outbox at a time. If WhatsApp takes 200 ms, it allows 300 messages per second.
 	maxTurns = 64
+	// maxFileTurns limits the accounts that are sending a file, which can take minutes. They don't count toward maxTurns meanwhile.
+	maxFileTurns = 64
 	// maxFileMemory limits the bytes of the uploaded files that are being sent.
 	maxFileMemory = 4 * account.MaxOutboxFile
 	// yieldRate is how many items a node sends per second and CPU while it also serves direct sends. A first message to a person takes
@@ -56,6 +58,8 @@ type Config struct {
 	Describe func(err error) (f account.SendFailure, ok bool)
 	// IsRevoked reports whether the API key that created an item has been revoked.
 	IsRevoked func(ctx context.Context, key string) (bool, error)
+	// TenantOf returns the name of the API key that created an item, or "" if that key has no share of its own.
+	TenantOf func(key string) string
 	// ParseChat returns the JIDs that a phone number or JID may mean.
 	ParseChat func(text string) ([]string, error)
 	// LastDirectSend returns when this node last began to send a message for a waiting caller.
@@ -69,8 +73,9 @@ type Scheduler struct {
 	cfg        Config
 	metrics    *metrics
 	logLimiter lograte.Limiter
-	turns      *semaphore.Weighted // first come, first served, so that busy accounts alternate
-	fileMemory *semaphore.Weighted
+	turns      *fair.Pool
+	fileTurns  *fair.Pool
+	fileMemory *fair.Pool
 	yield      *rate.Limiter
 	workers    sync.WaitGroup // one goroutine for each account that is due
 
@@ -84,7 +89,8 @@ type Scheduler struct {
 // New returns a Scheduler, which does nothing until Run is called.
 func New(cfg Config) *Scheduler {
 	return &Scheduler{
-		cfg: cfg, metrics: newMetrics(cfg.Metrics), turns: semaphore.NewWeighted(maxTurns), fileMemory: semaphore.NewWeighted(maxFileMemory),
+		cfg: cfg, metrics: newMetrics(cfg.Metrics),
+		turns: fair.NewPool(maxTurns), fileTurns: fair.NewPool(maxFileTurns), fileMemory: fair.NewPool(maxFileMemory),
 		yield:    rate.NewLimiter(rate.Limit(yieldRate*runtime.GOMAXPROCS(0)), 1),
 		accounts: make(map[ownership.Cliente]*Account), nudged: make(map[*Account]struct{}),
 	}

@@ -16,6 +16,7 @@ import (
 	"go.mau.fi/whatsmeow"
 	wastore "go.mau.fi/whatsmeow/store"
 
+	"session-manager/node/lib/fair"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/media/convert"
 	"session-manager/node/media/spool"
@@ -72,7 +73,7 @@ type Engine struct {
 	pictures   *contacts.PictureCache
 	media      *media.Shared
 	history    *history.Shared
-	groupLists chan struct{} // semaphore that limits concurrent queries for the members of many groups
+	groupLists *fair.Pool // limits concurrent queries for the members of many groups
 
 	syncDelay   time.Duration // contacts.SyncDelay; tests change it
 	versionWait time.Duration // freshVersionWait; tests change it
@@ -106,7 +107,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	node.Metrics = metrics.New(cfg.Registerer, send.OutcomeLabels())
 	e := &Engine{
 		cfg: cfg, log: cfg.Log, metrics: node.Metrics, node: node, numbers: lookup.NewCache(), pictures: contacts.NewPictureCache(), media: files,
-		history: history.NewShared(cfg.Dir), groupLists: make(chan struct{}, groups.MaxConcurrentLists),
+		history: history.NewShared(cfg.Dir), groupLists: fair.NewPool(groups.MaxConcurrentLists),
 		syncDelay: contacts.SyncDelay, versionWait: freshVersionWait,
 	}
 	if cfg.Endpoint != "" {

@@ -72,7 +72,7 @@ func (req *Request) ReadAttached(from io.Reader, limit int, to interface {
 	if _, err := io.ReadFull(in, req.Body); err != nil {
 		return fmt.Errorf("%w: %v", errTruncated, err)
 	}
-	if _, err := io.CopyN(cpulimit.Writer(to), in, head.File.Size); errors.Is(err, io.EOF) {
+	if _, err := io.CopyN(cpulimit.Writer(req.Holder(), to), in, head.File.Size); errors.Is(err, io.EOF) {
 		return errTruncated
 	} else if err != nil {
 		return err

@@ -31,6 +31,33 @@ func (g *Grant) Reference() string {
 	return filePrefix + hex.EncodeToString(sum[:16])
 }
 
+// Tenant returns the name under which the key's requests for an account are counted in fair shares. It returns "" for a nil grant, and
+// for a key that covers all accounts, which serves many tenants.
+func (g *Grant) Tenant() string {
+	if g == nil || g.All {
+		return ""
+	}
+	return g.Name
+}
+
+// TenantOf returns Grant.Tenant of the key that Grant.Reference returned ref for, or "" if this node doesn't have that key in memory. f may
+// be nil.
+func (f *File) TenantOf(ref string) string {
+	if f == nil || ref == "" {
+		return ""
+	}
+	grants := *f.shared.Load()
+	if strings.HasPrefix(ref, filePrefix) {
+		grants = *f.set.Load()
+	}
+	for _, g := range grants {
+		if g.Reference() == ref {
+			return g.Tenant()
+		}
+	}
+	return ""
+}
+
 // clusterReference returns the reference to a key of the cluster. The creation time tells it apart from later keys with the same name.
 func clusterReference(k *account.Key) string {
 	var expires int64

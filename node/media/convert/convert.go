@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 
+	"session-manager/node/lib/fair"
 	"session-manager/node/media/inspect"
 	"session-manager/node/media/scrub"
 	"session-manager/node/media/spool"
@@ -34,7 +35,7 @@ type Request struct {
 	Content *io.SectionReader
 	Options inspect.Options
 	Mode    Mode
-	Owner   string // the account that spool space is charged to
+	Holder  fair.Holder // whose share of the spool the files count against
 
 	// Acquire waits until a program may run in a lane, or until ctx ends.
 	Acquire func(ctx context.Context, lane Lane) (release func(), err error)

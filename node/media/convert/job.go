@@ -79,11 +79,11 @@ func (j *job) openInput() (*spool.File, error) {
 	if j.input != nil {
 		return j.input, nil
 	}
-	f, err := j.Spool.OpenOnDisk(j.Owner)
+	f, err := j.Spool.OpenOnDisk(j.Holder)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := io.Copy(cpulimit.Writer(f), io.NewSectionReader(j.Content, 0, j.Content.Size())); err != nil {
+	if _, err := io.Copy(cpulimit.Writer(j.Holder, f), io.NewSectionReader(j.Content, 0, j.Content.Size())); err != nil {
 		_ = f.Close()
 		return nil, err
 	}
@@ -122,7 +122,7 @@ func (j *job) ffmpeg(lane Lane, in *spool.File, input []string, output string) c
 
 // produce runs a command and returns its output file.
 func (j *job) produce(ctx context.Context, c confine.Command) (*spool.File, error) {
-	out, err := j.Spool.OpenOnDisk(j.Owner)
+	out, err := j.Spool.OpenOnDisk(j.Holder)
 	if err != nil {
 		return nil, err
 	}

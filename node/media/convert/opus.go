@@ -22,7 +22,7 @@ const (
 // repack returns ffmpeg's Ogg Opus file with the packets that phones write. It closes in.
 func (j *job) repack(in *spool.File) (*spool.File, error) {
 	defer in.Close()
-	out, err := j.Spool.Open(j.Owner)
+	out, err := j.Spool.Open(j.Holder)
 	if err != nil {
 		return nil, err
 	}

@@ -3,29 +3,38 @@
 package cpulimit
 
 import (
+	"context"
 	"io"
 	"runtime"
+
+	"session-manager/node/lib/fair"
 )
 
-// slots is a semaphore with one slot for every two CPUs.
-var slots = make(chan struct{}, max(1, runtime.GOMAXPROCS(0)/2))
+// maxSlots allows one slot for every two CPUs.
+var maxSlots = int64(max(1, runtime.GOMAXPROCS(0)/2))
+
+// slots needs no reserve, because a slot is held for only one buffer at a time.
+var slots = fair.NewPool(maxSlots).WithoutReserve()
+
+func acquire(h fair.Holder) { _ = slots.Acquire(context.Background(), h, 1) } // fails only if the context ends
 
 // freeBytes is how many bytes of a file are processed without a slot.
 const freeBytes = 256 << 10
 
-// Writer returns a writer that holds a slot during each write to w. w should be the expensive step, such as a hash or a
+// Writer returns a writer that holds a slot for h during each write to w. w should be the expensive step, such as a hash or a
 // disk write.
-func Writer(w io.Writer) io.Writer { return &writer{w: w} }
+func Writer(h fair.Holder, w io.Writer) io.Writer { return &writer{holder: h, w: w} }
 
 type writer struct {
-	w io.Writer
-	n int // bytes so far
+	holder fair.Holder
+	w      io.Writer
+	n      int // bytes so far
 }
 
 func (t *writer) Write(b []byte) (int, error) {
 	if t.n += len(b); t.n > freeBytes {
-		slots <- struct{}{}
-		defer func() { <-slots }()
+		acquire(t.holder)
+		defer slots.Release(t.holder, 1)
 	}
 	return t.w.Write(b)
 }
@@ -33,6 +42,7 @@ func (t *writer) Write(b []byte) (int, error) {
 // Reader holds a slot from one Read to the next, while the caller processes the data. It must be closed.
 type Reader struct {
 	R         io.Reader
+	Holder    fair.Holder
 	n         int
 	holdsSlot bool
 }
@@ -41,7 +51,7 @@ type Reader struct {
 func (t *Reader) Read(b []byte) (int, error) {
 	t.Close()
 	if t.n > freeBytes {
-		slots <- struct{}{}
+		acquire(t.Holder)
 		t.holdsSlot = true
 	}
 	n, err := t.R.Read(b)
@@ -52,7 +62,7 @@ func (t *Reader) Read(b []byte) (int, error) {
 // Close releases the slot.
 func (t *Reader) Close() {
 	if t.holdsSlot {
-		<-slots
+		slots.Release(t.Holder, 1)
 		t.holdsSlot = false
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"session-manager/node/lib/fair"
 )
 
 // However many files arrive together, only a few are processed concurrently, and all complete.
@@ -22,10 +24,10 @@ func TestConcurrencyIsLimited(t *testing.T) {
 	}
 	file := bytes.Repeat([]byte("0123456789abcdef"), freeBytes/8)
 	var wg sync.WaitGroup
-	for range 4 * cap(slots) {
+	for range 4 * maxSlots {
 		wg.Go(func() {
 			var got bytes.Buffer
-			to := Writer(&got)
+			to := Writer(fair.Holder{Account: 51}, &got)
 			for at := 0; at < len(file); at += 4096 {
 				_, _ = to.Write(file[at : at+4096])
 			}
@@ -52,7 +54,7 @@ func TestConcurrencyIsLimited(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	if peak.Load() > int64(cap(slots)) || len(slots) > 0 {
-		t.Errorf("peak concurrency %d, want at most %d; %d slots still held", peak.Load(), cap(slots), len(slots))
+	if peak.Load() > maxSlots || slots.InUse() > 0 {
+		t.Errorf("peak concurrency %d, want at most %d; %d slots still held", peak.Load(), maxSlots, slots.InUse())
 	}
 }

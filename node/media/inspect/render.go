@@ -16,13 +16,14 @@ import (
 
 	"github.com/gabriel-vasile/mimetype"
 	"golang.org/x/image/draw"
-	"golang.org/x/sync/semaphore"
+
+	"session-manager/node/lib/fair"
 )
 
 // decodeTimeout stops decoding that could take hours: a JPEG may have any number of tiny scans that each cover the whole image.
 const decodeTimeout = 20 * time.Second
 
-var decodeMemory = semaphore.NewWeighted(maxMemory)
+var decodeMemory = fair.NewPool(maxMemory)
 
 // A layout selects a part of a stored image, and the size in pixels to which that part is scaled.
 type layout func(whole image.Rectangle) (part image.Rectangle, width, height int)
@@ -72,10 +73,11 @@ func renderFile(ctx context.Context, f io.ReaderAt, size int64, accepted picture
 
 // render decodes an image that isn't too large, and returns the part that choose selects: scaled, upright and on a white background.
 func (p picture) render(ctx context.Context, in *io.SectionReader, choose layout) (to *image.RGBA, err error) {
-	if err := decodeMemory.Acquire(ctx, p.cost); err != nil {
+	holder := fair.HolderOf(ctx)
+	if err := decodeMemory.Acquire(ctx, holder, p.cost); err != nil {
 		return nil, err
 	}
-	defer decodeMemory.Release(p.cost)
+	defer decodeMemory.Release(holder, p.cost)
 	ctx, cancel := context.WithTimeout(ctx, decodeTimeout)
 	defer cancel()
 	defer recoverDecoder(&err)

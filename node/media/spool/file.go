@@ -5,6 +5,8 @@ import (
 	"io"
 	"os"
 	"sync"
+
+	"session-manager/node/lib/fair"
 )
 
 // block is the buffer of a small file. Most pictures, voice notes and stickers fit into one.
@@ -17,9 +19,10 @@ var freeBlocks = sync.Pool{New: func() any { return new(block) }}
 
 // File is a temporary file that reserves space as it grows. Only one goroutine may write to it.
 type File struct {
-	spool    *Spool
-	owner    string
-	reserved int64
+	spool     *Spool
+	holder    fair.Holder
+	reserved  int64
+	allowance int64 // see AllowTotal
 
 	mu     sync.RWMutex // guards the fields below; an abandoned upload may still be reading when the file is closed
 	size   int64
@@ -30,23 +33,23 @@ type File struct {
 // reserveStep is how many bytes are reserved at a time.
 const reserveStep = 1 << 20
 
-// Open returns an empty file. owner is the account or API key that its space is charged to.
-func (s *Spool) Open(owner string) (*File, error) {
-	f := &File{spool: s, owner: owner}
-	select {
-	case s.blocks <- struct{}{}:
-		f.memory = freeBlocks.Get().(*block)
-		return f, nil
-	default:
-		return f, f.create()
+// Open returns an empty file. Its space counts against the shares of h.
+func (s *Spool) Open(h fair.Holder) (*File, error) {
+	if !s.blocks.TryAcquire(h, 1) {
+		return s.OpenOnDisk(h)
 	}
+	return &File{spool: s, holder: h, memory: freeBlocks.Get().(*block)}, nil
 }
 
 // OpenOnDisk is like Open, for a file that is shared with another process.
-func (s *Spool) OpenOnDisk(owner string) (*File, error) {
-	f := &File{spool: s, owner: owner}
+func (s *Spool) OpenOnDisk(h fair.Holder) (*File, error) {
+	f := &File{spool: s, holder: h}
 	return f, f.create()
 }
+
+// AllowTotal lets the file exceed its holder's share while all of the holder's files take no more than about n bytes. A file and its copy
+// then fit into a spool of twice the file's size.
+func (f *File) AllowTotal(n int64) { f.allowance = n + 2*reserveStep } // both files are rounded up
 
 // Disk returns the underlying file of a File from OpenOnDisk. After another process has written to it, call Refresh.
 func (f *File) Disk() *os.File { return f.disk }
@@ -65,8 +68,8 @@ func (f *File) Refresh() error {
 
 func (f *File) reserveUpTo(end int64) error {
 	for end > f.reserved {
-		if err := f.spool.reserve(f.owner, reserveStep); err != nil {
-			return err
+		if !f.spool.space.TryAcquireUpTo(f.holder, reserveStep, f.allowance) {
+			return ErrFull
 		}
 		f.reserved += reserveStep
 	}
@@ -92,7 +95,7 @@ func (f *File) releaseMemory() {
 	if f.memory != nil {
 		freeBlocks.Put(f.memory)
 		f.memory = nil
-		<-f.spool.blocks
+		f.spool.blocks.Release(f.holder, 1)
 	}
 }
 
@@ -173,7 +176,7 @@ func (f *File) Truncate(size int64) error {
 
 // Close deletes the file and releases its space.
 func (f *File) Close() error {
-	f.spool.release(f.owner, f.reserved)
+	f.spool.space.Release(f.holder, f.reserved)
 	f.reserved = 0
 	f.mu.Lock()
 	defer f.mu.Unlock()

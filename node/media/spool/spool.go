@@ -5,53 +5,24 @@ package spool
 
 import (
 	"errors"
-	"sync"
+
+	"session-manager/node/lib/fair"
 )
 
-// ErrFull means that the disk, the spool, or one owner's share of the spool is full. The condition is temporary.
+// ErrFull means that the disk, the spool, or one holder's share of the spool is full. The condition is temporary.
 var ErrFull = errors.New("no space for more files")
 
 // Spool is a directory for temporary files. It is safe for concurrent use.
 type Spool struct {
-	dir      string
-	maxBytes int64 // bytes
-
-	mu       sync.Mutex // guards the fields below
-	reserved int64
-	byOwner  map[string]int64
-
-	blocks chan struct{} // semaphore for the blocks in use
+	dir    string
+	space  *fair.Pool // bytes
+	blocks *fair.Pool // files that are in memory
 }
 
 // New returns a spool that holds up to space bytes in dir, or in the system's temporary directory if dir is "".
 func New(dir string, space int64) *Spool {
-	return &Spool{dir: dir, maxBytes: space, byOwner: make(map[string]int64), blocks: make(chan struct{}, maxBlocks)}
-}
-
-// reserve reserves n bytes. One owner may use three quarters of the space. The owner "" has no such limit.
-func (s *Spool) reserve(owner string, n int64) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.reserved+n > s.maxBytes || owner != "" && s.byOwner[owner]+n > s.maxBytes/4*3 {
-		return ErrFull
-	}
-	s.reserved += n
-	s.byOwner[owner] += n
-	return nil
-}
-
-func (s *Spool) release(owner string, n int64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.reserved -= n
-	if s.byOwner[owner] -= n; s.byOwner[owner] == 0 {
-		delete(s.byOwner, owner)
-	}
+	return &Spool{dir: dir, space: fair.NewPool(space), blocks: fair.NewPool(maxBlocks)}
 }
 
 // Reserved returns how many bytes are reserved for files.
-func (s *Spool) Reserved() int64 {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.reserved
-}
+func (s *Spool) Reserved() int64 { return s.space.InUse() }

@@ -7,13 +7,15 @@ import (
 	"math/rand/v2"
 	"os"
 	"testing"
+
+	"session-manager/node/lib/fair"
 )
 
 // A file has no directory entry, and its space is released once, however often it is closed.
 func TestCloseReleasesSpace(t *testing.T) {
 	dir := t.TempDir()
 	s := New(dir, 8*reserveStep)
-	f, err := s.Open("51")
+	f, err := s.Open(fair.Holder{Account: 51})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,11 +38,11 @@ func TestCloseReleasesSpace(t *testing.T) {
 	}
 }
 
-// One owner leaves a quarter of the space to the others, and the total never exceeds the limit.
+// One account leaves a quarter of the space to the others, and the total never exceeds the limit.
 func TestSpaceIsBounded(t *testing.T) {
 	s := New(t.TempDir(), 8*reserveStep)
-	write := func(owner string) (n int, err error) {
-		f, err := s.Open(owner)
+	write := func(account int64) (n int, err error) {
+		f, err := s.Open(fair.Holder{Account: account})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -51,17 +53,32 @@ func TestSpaceIsBounded(t *testing.T) {
 		return n - 1, err
 	}
 	for _, c := range []struct {
-		owner string
-		want  int
-	}{{"51", 6}, {"52", 2}, {"53", 0}} {
-		if n, err := write(c.owner); n != c.want || !errors.Is(err, ErrFull) {
-			t.Errorf("%s wrote %d chunks, want %d: %v", c.owner, n, c.want, err)
+		account int64
+		want    int
+	}{{51, 6}, {52, 1}, {53, 1}, {54, 0}} {
+		if n, err := write(c.account); n != c.want || !errors.Is(err, ErrFull) {
+			t.Errorf("account %d wrote %d chunks, want %d: %v", c.account, n, c.want, err)
+		}
+	}
+}
+
+func TestFileAndItsCopyMayFillTheSpool(t *testing.T) {
+	s, content := New(t.TempDir(), 8*reserveStep), make([]byte, 4*reserveStep-100)
+	for _, allowance := range []int64{0, 2 * int64(len(content))} {
+		f, err := s.Open(fair.Holder{Key: "shop", Account: 51})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer f.Close()
+		f.AllowTotal(allowance)
+		if _, err := f.Write(content); err != nil {
+			t.Error(err)
 		}
 	}
 }
 
 func TestMissingDirectory(t *testing.T) {
-	f, err := New(t.TempDir()+"/none", 2*reserveStep).Open("")
+	f, err := New(t.TempDir()+"/none", 2*reserveStep).Open(fair.Holder{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +92,7 @@ func TestMissingDirectory(t *testing.T) {
 func TestLargeFilesMoveToDisk(t *testing.T) {
 	s := New(t.TempDir(), 1000*reserveStep)
 	open := func() *File {
-		f, err := s.Open("")
+		f, err := s.Open(fair.Holder{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -113,7 +130,7 @@ func TestLargeFilesMoveToDisk(t *testing.T) {
 // A closed file can't be read, because its memory may belong to another file. Unwritten bytes are zero.
 func TestMemoryIsNotShared(t *testing.T) {
 	s := New(t.TempDir(), 10*reserveStep)
-	f, err := s.Open("")
+	f, err := s.Open(fair.Holder{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"session-manager/node/lib/fair"
 	"session-manager/node/media/cpulimit"
 )
 
@@ -124,12 +125,12 @@ func (c *Client) get(ctx context.Context, host string, d *decrypter) error {
 	if c.Limit > 0 && res.ContentLength > c.Limit+Overhead-d.received {
 		return fmt.Errorf("media host %s has more than %d bytes: %w", host, c.Limit, ErrTooLarge)
 	}
-	return c.readBody(host, res.Body, d)
+	return c.readBody(fair.HolderOf(r.Context()), host, res.Body, d)
 }
 
 // readBody reads a response body to its end.
-func (c *Client) readBody(host string, body io.Reader, d *decrypter) error {
-	buffer, to := make([]byte, 64<<10), cpulimit.Writer(d)
+func (c *Client) readBody(h fair.Holder, host string, body io.Reader, d *decrypter) error {
+	buffer, to := make([]byte, 64<<10), cpulimit.Writer(h, d)
 	for {
 		n, err := body.Read(buffer)
 		if _, err := to.Write(buffer[:n]); err != nil {

@@ -30,12 +30,11 @@ func (h *handler) add(ctx context.Context, req *call.Request, stores Stores, r *
 		return api.RejectError(req, err)
 	}
 	if uploadedSize(&r.Message) > 0 {
-		select {
-		case h.uploads <- struct{}{}:
-			defer func() { <-h.uploads }()
-		case <-ctx.Done():
+		holder := req.Holder()
+		if h.uploads.Acquire(ctx, holder, 1) != nil {
 			return req.Reject(codes.MediaBusy)
 		}
+		defer h.uploads.Release(holder, 1)
 	}
 	if rejected := h.check(ctx, req, r); rejected.Status != 0 {
 		return h.rejectUnlessRetry(ctx, req, stores, r, rejected)

@@ -42,9 +42,9 @@ func (b *bodyBuffer) readAttached(ctx *fasthttp.RequestCtx, req *call.Request) e
 	if ctx.Request.Header.ContentLength() > b.server.maxBodySize(req.Action) {
 		return tooLargeError(req.Action)
 	}
-	f := form.Form{Fields: fieldWriter{b}, Reserve: fieldWriter{b}.reserve, Open: func() (form.Storage, error) {
+	f := form.Form{Fields: fieldWriter{b}, Reserve: fieldWriter{b}.reserve, Holder: req.Holder(), Open: func() (form.Storage, error) {
 		var err error
-		b.file, err = b.server.cfg.Spool.Open(b.keyName)
+		b.file, err = b.server.cfg.Spool.Open(req.Holder())
 		return limitedFile{b.file, b.server.cfg.MaxFile}, err
 	}}
 	f.AcceptsAlbum = req.Action.Flags&call.AcceptsAlbum != 0

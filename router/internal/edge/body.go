@@ -12,20 +12,20 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"session-manager/node/codes"
+	"session-manager/node/lib/fair"
 	"session-manager/node/media/spool"
 	"session-manager/router/call"
 	"session-manager/router/internal/form"
-	"session-manager/router/internal/quota"
 )
 
 // bodyBuffer holds a request body, and counts against a memory limit for all bodies. It grows only as data arrives,
 // because a declared length costs the caller nothing.
 type bodyBuffer struct {
-	bytes   []byte
-	taken   int64  // bytes counted against the limit
-	keyName string // name of the API key
-	server  *Server
-	file    *spool.File // optional attachment
+	bytes  []byte
+	taken  int64 // bytes counted against the limit
+	holder fair.Holder
+	server *Server
+	file   *spool.File // optional attachment
 }
 
 const (
@@ -47,7 +47,7 @@ var (
 func (b *bodyBuffer) grow(limit int) error {
 	size := max(min(2*cap(b.bytes), limit), freeBodySize)
 	if more := int64(size) - freeBodySize - b.taken; more > 0 {
-		if limit := b.server.cfg.BodyMemory; !b.server.cfg.Bodies.Take(b.keyName, more, limit, quota.MaxShare(limit)) {
+		if !b.server.cfg.Bodies.TryAcquire(b.holder, more) {
 			return errBodiesFull
 		}
 		b.taken += more
@@ -61,7 +61,7 @@ func (b *bodyBuffer) grow(limit int) error {
 // release returns the buffer to the pool and closes its file. Neither may be used afterwards.
 func (b *bodyBuffer) release() {
 	if b.taken > 0 {
-		b.server.cfg.Bodies.Release(b.keyName, b.taken)
+		b.server.cfg.Bodies.Release(b.holder, b.taken)
 	}
 	if b.file != nil {
 		_ = b.file.Close()
@@ -127,7 +127,7 @@ func (s *Server) body(ctx *fasthttp.RequestCtx, req *call.Request) (b *bodyBuffe
 		return nil, req.Reject(codes.Encoding)
 	}
 	b = s.bodyBuffers.Get().(*bodyBuffer)
-	b.keyName = req.KeyName()
+	b.holder = req.CallerHolder()
 	from := ctx.RequestBodyStream()
 	if from == nil {
 		return b, rejected

@@ -4,14 +4,14 @@ import (
 	"strings"
 	"testing"
 
-	"session-manager/router/internal/quota"
+	"session-manager/node/lib/fair"
 )
 
 // One key can use at most three quarters of the memory for bodies.
 func TestOneKeyCannotUseAllBodyMemory(t *testing.T) {
-	all := &Server{cfg: Config{BodyMemory: 1 << 20, Bodies: new(quota.Shares)}}
+	all := &Server{cfg: Config{Bodies: fair.NewPool(1 << 20)}}
 	read := func(by string) error {
-		b := &bodyBuffer{server: all, keyName: by}
+		b := &bodyBuffer{server: all, holder: fair.Holder{Key: by}}
 		return b.read(strings.NewReader(strings.Repeat("a", 200<<10)), 200<<10, 1<<20)
 	}
 	for i := range 4 {

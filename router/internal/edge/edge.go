@@ -19,6 +19,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 	"session-manager/node/media/spool"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
@@ -50,16 +51,14 @@ type Config struct {
 
 	ReadTimeout, IdleTimeout time.Duration // for reading a whole request, and for an idle connection
 	MaxHeader, MaxBody       int           // size limits of a request's headers and body
-	BodyMemory               int64         // memory limit for all bodies together, not counting small ones
 	MaxFile                  int64         // size limit of an attached file
 	Spool                    *spool.Spool  // holds attached files
 	FileTimeout              time.Duration // timeout for a request with a file
 	UploadSlack              time.Duration // how far an upload may fall behind minUploadRate, and therefore also its longest pause
-	MaxExpensive             int64         // concurrency limit for expensive requests and those that span all accounts
-	MaxStreams               int64
-	Bodies                   *quota.Shares // tracks BodyMemory
-	Operators                *quota.Shares // tracks MaxExpensive for operator routes
-	Tenants                  *quota.Shares // tracks MaxExpensive for tenant routes
+	MaxStreamsPerKey         int64
+	Bodies                   *fair.Pool // bytes of the bodies in memory, not counting small ones
+	Operators                *fair.Pool // requests to operator routes, which tenants can't crowd out
+	Tenants                  *fair.Pool // tenants' expensive requests, and those that span all accounts
 	InFlight                 *quota.InFlight
 	Rates                    *quota.Rates
 	Receivers                *sse.Receivers

@@ -11,11 +11,11 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
+	"session-manager/node/lib/fair"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/accesslog"
 	"session-manager/router/internal/cloud"
-	"session-manager/router/internal/quota"
 	"session-manager/router/keys"
 )
 
@@ -101,14 +101,14 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 	}
 	isOperators := action.Scope&(keys.Operator|keys.Metrics) != 0
 	if isOperators || action.Scope == keys.Webhooks || action.Account == call.NoAccount || action.Flags&call.Expensive != 0 {
-		pool, share := s.cfg.Operators, s.cfg.MaxExpensive // operators have their own quota, which tenants can't exhaust
-		if !isOperators {
-			pool, share = s.cfg.Tenants, s.cfg.MaxExpensive/4
+		pool, holder := s.cfg.Tenants, req.CallerHolder()
+		if isOperators {
+			pool, holder = s.cfg.Operators, fair.Holder{}
 		}
-		if !pool.Take(req.KeyName(), 1, s.cfg.MaxExpensive, share) {
+		if !pool.TryAcquire(holder, 1) {
 			return req.Reject(codes.ServerBusy)
 		}
-		defer pool.Release(req.KeyName(), 1)
+		defer pool.Release(holder, 1)
 	}
 	if forOwner && req.Cliente != 0 {
 		counter := s.cfg.InFlight.Begin(req.Cliente)
@@ -118,7 +118,7 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 		defer counter.End()
 	}
 	if action.Flags&call.Streaming != 0 && req.Grant != nil &&
-		int64(s.cfg.Receivers.CountFor(req.KeyName())) >= quota.MaxShare(s.cfg.MaxStreams) {
+		int64(s.cfg.Receivers.CountFor(req.KeyName())) >= s.cfg.MaxStreamsPerKey {
 		return req.Reject(codes.ServerBusy,
 			"This key has too many event streams on this node; omit X-Cliente-Id to receive all accounts on one stream")
 	}
@@ -240,7 +240,7 @@ var invalidClientID = call.JSON(codes.InvalidClientID.Status, struct {
 
 // audit records a command and its result.
 func (s *Server) audit(ctx *fasthttp.RequestCtx, req *call.Request, resp *call.Response, start time.Time) {
-	path := string(ctx.Path())
+	path := cmp.Or(maskedPath(req), string(ctx.Path()))
 	if resp.Location != "" {
 		path = resp.Location
 	}
@@ -248,4 +248,21 @@ func (s *Server) audit(ctx *fasthttp.RequestCtx, req *call.Request, resp *call.R
 		At: time.Now().UTC(), Key: req.KeyName(), From: ctx.RemoteAddr().String(), Method: string(ctx.Method()), Path: path,
 		Cliente: int64(req.Cliente), Status: resp.Status, RequestID: req.RequestID,
 	})
+}
+
+// shownDigits is how much of a person's address the audit log keeps.
+const shownDigits = 4
+
+// maskedPath returns the path of a request that names a person, with only the last digits of their address, or "" for other requests.
+// The audit log and the node's log outlast the deletion of the person's data.
+func maskedPath(req *call.Request) string {
+	_, route, _ := strings.Cut(req.Action.Route, " ")
+	for _, name := range []string{"number", "chat"} {
+		if before, after, ok := strings.Cut(route, "{"+name+"}"); ok {
+			user, _, _ := strings.Cut(req.Arg(name), "@")
+			digits := slices.DeleteFunc([]byte(user), func(b byte) bool { return b < '0' || b > '9' })
+			return before + "*" + string(digits[max(0, len(digits)-shownDigits):]) + after
+		}
+	}
+	return ""
 }

@@ -18,6 +18,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
+	"session-manager/node/lib/fair"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/accesslog"
@@ -56,8 +57,7 @@ func startServer(t *testing.T, file *keys.File, log *accesslog.Log) *testServer 
 			return call.Response{Status: 500}
 		},
 		Keys: file, RequestIDPrefix: "n1-", ReadTimeout: time.Minute, IdleTimeout: time.Minute, MaxHeader: 4096, MaxBody: 4096,
-		BodyMemory: 1 << 20, MaxExpensive: 8,
-		Bodies: new(quota.Shares), Operators: new(quota.Shares), Tenants: new(quota.Shares), InFlight: r.inFlight,
+		Bodies: fair.NewPool(1 << 20), Operators: fair.NewPool(8), Tenants: fair.NewPool(8), InFlight: r.inFlight,
 		Receivers: sse.NewReceivers(func(any) {}), Log: slog.New(slog.DiscardHandler), AccessLog: log,
 	})
 	var all sync.WaitGroup

@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 	"session-manager/node/media/cpulimit"
 )
 
@@ -36,6 +37,7 @@ type Form struct {
 	Fields  io.Writer               // receives everything but the file, as JSON
 	Reserve func(n int) error       // optional; reserves memory for n bytes of fields in total
 	Open    func() (Storage, error) // called when a file is found
+	Holder  fair.Holder             // whose turn at the CPU a large file takes
 	File    *account.File           // set by Read; nil if the request has no file; for an album, it has Parts
 
 	// AcceptsAlbum treats the form parts named "files" and the strings items[].file.data as files. Otherwise they are ordinary fields.
@@ -94,7 +96,7 @@ func (f *Form) store(mimetype, filename string, write func(io.Writer) error) (er
 		}
 	}
 	s := sink{to: f.storage, sum: sha256.New()}
-	err = write(cpulimit.Writer(&s))
+	err = write(cpulimit.Writer(f.Holder, &s))
 	f.File = &account.File{Mimetype: mimetype, Filename: filename, Content: io.NewSectionReader(f.storage, f.stored, s.n), Size: s.n}
 	f.stored += s.n
 	s.sum.Sum(f.File.SHA256[:0])

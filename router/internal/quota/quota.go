@@ -1,5 +1,5 @@
-// Package quota prevents one caller or account from using all of a node. [Shares] divides a resource among API keys,
-// [InFlight] limits concurrent requests per account, and [Rates] limits requests per second.
+// Package quota has the limits that apply to each caller or account by itself. [InFlight] limits concurrent requests per account, and
+// [Rates] limits requests per second. Package fair divides the resources that they share.
 package quota
 
 import (
@@ -12,50 +12,6 @@ import (
 
 	"session-manager/node/ownership"
 )
-
-// Shares tracks the use of a resource, such as memory for bodies, in total and per API key. The zero value is ready to
-// use. It is safe for concurrent use.
-type Shares struct {
-	mu    sync.Mutex // guards the fields below
-	taken int64
-	byKey map[string]int64 // by key name; "" for callers without a key
-}
-
-// Take reserves n units, and reports false if that would exceed limit in total or share for the key. The empty key has
-// no share limit.
-func (s *Shares) Take(key string, n, limit, share int64) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.taken+n > limit || key != "" && s.byKey[key]+n > max(share, 1) {
-		return false
-	}
-	if s.byKey == nil {
-		s.byKey = make(map[string]int64)
-	}
-	s.taken += n
-	s.byKey[key] += n
-	return true
-}
-
-// Release returns units reserved by Take.
-func (s *Shares) Release(key string, n int64) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.taken -= n
-	if s.byKey[key] -= n; s.byKey[key] == 0 {
-		delete(s.byKey, key)
-	}
-}
-
-// Load returns the units in use.
-func (s *Shares) Load() int64 {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.taken
-}
-
-// MaxShare returns a key's share of a limit: three quarters, which leaves room for others.
-func MaxShare(all int64) int64 { return max(all*3/4, 1) }
 
 // InFlight limits the concurrent requests of each account. It is safe for concurrent use.
 type InFlight struct {

@@ -17,7 +17,7 @@ func (a *app) buildOutbox() {
 		IsRevoked: func(ctx context.Context, key string) (bool, error) {
 			return a.apiKeys.IsRevoked(ctx, a.store.Keys, key)
 		},
-		Metrics: a.registry, Log: a.opts.Log,
+		TenantOf: a.apiKeys.TenantOf, Metrics: a.registry, Log: a.opts.Log,
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 )
 
 const (
@@ -39,7 +40,7 @@ type Source interface {
 // callers share one list, and the members from a query are kept for the following pages. It is safe for concurrent use.
 type Lister struct {
 	source Source
-	slots  chan struct{} // semaphore for the large queries of all accounts of a node
+	slots  *fair.Pool    // for the large queries of all accounts of a node
 	lock   chan struct{} // capacity 1: held while a page is read
 
 	mu         sync.Mutex // guards the fields below
@@ -56,9 +57,8 @@ type list struct {
 	changes int // Lister.changes when the list was fetched
 }
 
-// NewLister returns a Lister that queries source. Large queries acquire the semaphore slots, which limits them per
-// node.
-func NewLister(source Source, slots chan struct{}) *Lister {
+// NewLister returns a Lister that queries source. A large query takes one of the node's slots on behalf of its context's holder.
+func NewLister(source Source, slots *fair.Pool) *Lister {
 	return &Lister{source: source, slots: slots, lock: make(chan struct{}, 1)}
 }
 
@@ -88,8 +88,10 @@ func (l *Lister) expire() {
 // Page returns the groups that c asks for, and sets c's other result fields. A page may have fewer groups than c.Limit.
 func (l *Lister) Page(ctx context.Context, c *account.ListGroups) ([]Group, error) {
 	start := time.Now()
-	if err := acquire(ctx, l.lock); err != nil {
-		return nil, err
+	select {
+	case l.lock <- struct{}{}:
+	case <-ctx.Done():
+		return nil, waitError(ctx)
 	}
 	defer func() { <-l.lock }()
 	all, err := l.list(ctx, c, start)
@@ -174,10 +176,11 @@ func (l *Lister) describe(ctx context.Context, groups []Group, from int) error {
 		ids, members = append(ids, g.info.ID), members+g.info.Size
 	}
 	if members > largeBatch {
-		if err := acquire(ctx, l.slots); err != nil {
-			return err
+		holder := fair.HolderOf(ctx)
+		if l.slots.Acquire(ctx, holder, 1) != nil {
+			return waitError(ctx)
 		}
-		defer func() { <-l.slots }()
+		defer l.slots.Release(holder, 1)
 		defer collectGarbage()
 	}
 	for i := range groups {
@@ -224,12 +227,7 @@ func (l *Lister) query(run func() ([]Group, error)) ([]Group, error) {
 	return groups, err
 }
 
-// acquire acquires a semaphore, or returns ErrNoResponse if ctx ends first.
-func acquire(ctx context.Context, slots chan struct{}) error {
-	select {
-	case slots <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return fmt.Errorf("%w: timed out behind other group queries: %w", account.ErrNoResponse, ctx.Err())
-	}
+// waitError returns the error of a query whose context has ended while it waited for others.
+func waitError(ctx context.Context) error {
+	return fmt.Errorf("%w: timed out behind other group queries: %w", account.ErrNoResponse, ctx.Err())
 }

@@ -12,6 +12,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/lib/bubble"
+	"session-manager/node/lib/fair"
 )
 
 // fakeSource is a Source that responds after a second.
@@ -100,7 +101,7 @@ func (src *fakeSource) takeQueries() string {
 func withLister(t *testing.T, src *fakeSource, test func(t *testing.T, l *Lister)) {
 	t.Helper()
 	bubble.Test(t, func(t *testing.T) {
-		l := NewLister(src, make(chan struct{}, 2))
+		l := NewLister(src, fair.NewPool(2))
 		defer l.Reset()
 		test(t, l)
 	})
@@ -266,7 +267,7 @@ func TestLargeQueriesAreLimitedPerNode(t *testing.T) {
 	for members, want := range map[int]int{6000: 2, 10: 6} {
 		src := newFakeSource(2, members)
 		bubble.Test(t, func(t *testing.T) {
-			slots := make(chan struct{}, 2)
+			slots := fair.NewPool(2)
 			var callers sync.WaitGroup
 			for range 6 {
 				callers.Go(func() {
@@ -288,7 +289,9 @@ func TestLargeQueriesAreLimitedPerNode(t *testing.T) {
 func TestPageTimesOutWaitingForASlot(t *testing.T) {
 	src := newFakeSource(2, 6000)
 	bubble.Test(t, func(t *testing.T) {
-		l := NewLister(src, make(chan struct{}))
+		full := fair.NewPool(1)
+		full.TryAcquire(fair.Holder{}, 1)
+		l := NewLister(src, full)
 		defer l.Reset()
 		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)
 		defer cancel()

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/contacts"
 	"session-manager/node/session/internal/groupchat"
@@ -36,7 +37,7 @@ type Config struct {
 	Media      *media.Service
 	Contacts   *contacts.Service // caches the pictures of groups
 	Sender     *send.Sender      // sends invitations
-	Lists      chan struct{}     // a semaphore of capacity MaxConcurrentLists, shared by all accounts of a node
+	Lists      *fair.Pool        // MaxConcurrentLists slots, shared by all accounts of a node
 }
 
 // Service runs one account's commands about groups. It is safe for concurrent use.

@@ -19,6 +19,8 @@ import (
 )
 
 const (
+	// maxDownloads is how many chunks a node downloads concurrently. An account downloads one at a time, so its slow proxy delays no others.
+	maxDownloads = 4
 	// maxFile limits the size of a chunk, in bytes. The download needs that much disk space.
 	maxFile = 1 << 30
 	// diskReserve is the disk space that a download leaves free, in bytes. The store and etcd may share the disk, and
@@ -54,11 +56,11 @@ func Download(
 }
 
 // downloadTo writes a chunk to f. It tries each host once, even after another one has lost the chunk. It doesn't wait for a host to
-// recover, because the downloads of other accounts would wait too; the Importer retries later.
+// recover, because it would keep a download slot from other accounts; the Importer retries later.
 func downloadTo(ctx context.Context, client *http.Client, hosts []string, chunk *waE2E.HistorySyncNotification, f *os.File) error {
 	dir, space := filepath.Dir(f.Name()), int64(maxFile)
 	if free, err := freeBytes(dir); err == nil { // try anyway if the free space is unknown
-		space = min(space, free-diskReserve)
+		space = min(space, (free-diskReserve)/maxDownloads)
 	}
 	errNoSpace := fmt.Errorf("not enough disk space in %s: %d MB must stay free", dir, diskReserve>>20)
 	if space <= transfer.Overhead {

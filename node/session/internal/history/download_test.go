@@ -167,7 +167,8 @@ func TestDownloadKeepsDiskReserve(t *testing.T) {
 		defer server.Close()
 		disk := freeBytes
 		defer func() { freeBytes = disk }()
-		for free, want := range map[int64]bool{diskReserve + int64(len(text)): true, diskReserve + int64(len(text)) - 1: false, 1000: false} {
+		enough := diskReserve + maxDownloads*int64(len(text))
+		for free, want := range map[int64]bool{enough: true, enough - 1: false, 1000: false} {
 			freeBytes = func(string) (int64, error) { return free, nil }
 			f, err := Download(t.Context(), server.Client(), []string{server.Listener.Addr().String()}, chunk, t.TempDir())
 			if (err == nil) != want || errors.Is(err, ErrGone) {

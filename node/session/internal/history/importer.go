@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/receive"
 	"session-manager/node/session/internal/resolve"
@@ -42,14 +43,14 @@ type Store interface {
 
 // Shared holds what the imports of all accounts of a node share.
 type Shared struct {
-	dir string
-	// Semaphores: the node downloads one chunk at a time, which may be slow, and parses one at a time.
-	downloads, parses chan struct{}
+	dir       string
+	downloads *fair.Pool
+	parses    *fair.Pool // has one slot, because parsing loads the CPU and the store
 }
 
 // NewShared returns a Shared that keeps downloads in dir, or in the system's temporary directory if dir is "".
 func NewShared(dir string) *Shared {
-	return &Shared{dir: dir, downloads: make(chan struct{}, 1), parses: make(chan struct{}, 1)}
+	return &Shared{dir: dir, downloads: fair.NewPool(maxDownloads), parses: fair.NewPool(1)}
 }
 
 // Importer imports the history of one account in the background. It has a goroutine only while there are chunks to import. It is safe
@@ -87,7 +88,7 @@ func (im *Importer) Load() {
 func (im *Importer) Resume() { im.start(false) }
 
 const (
-	// chunkTimeout bounds the import of one chunk. Downloads of other accounts wait for it.
+	// chunkTimeout bounds the import of one chunk, which holds a download slot until it ends.
 	chunkTimeout = 30 * time.Minute
 	// minBackoff and maxBackoff bound the delay after a failed download, which doubles each time.
 	minBackoff, maxBackoff = 10 * time.Second, 10 * time.Minute
@@ -222,14 +223,14 @@ func (im *Importer) importChunk(connCtx context.Context, client *whatsmeow.Clien
 		}
 	}()
 	inline := chunk.GetInitialHistBootstrapInlinePayload()
+	holder := fair.Holder{Account: int64(im.conn.Hold.Cliente())}
 	if inline == nil {
-		release, err := acquire(connCtx, im.shared.downloads)
-		if err != nil {
+		if err := im.shared.downloads.Acquire(connCtx, holder, 1); err != nil {
 			return err
 		}
-		defer release()
+		defer im.shared.downloads.Release(holder, 1)
 	}
-	ctx, cancel := context.WithTimeout(connCtx, chunkTimeout)
+	ctx, cancel := context.WithTimeout(fair.WithHolder(connCtx, holder), chunkTimeout)
 	defer cancel()
 	var in io.Reader = bytes.NewReader(inline)
 	if inline == nil {
@@ -240,22 +241,11 @@ func (im *Importer) importChunk(connCtx context.Context, client *whatsmeow.Clien
 		defer file.Close()
 		in = file
 	}
-	release, err := acquire(ctx, im.shared.parses)
-	if err != nil {
+	if err := im.shared.parses.Acquire(ctx, holder, 1); err != nil {
 		return err
 	}
-	defer release()
+	defer im.shared.parses.Release(holder, 1)
 	return im.readChunk(ctx, client, chunk, in)
-}
-
-// acquire takes the semaphore. The caller must call release.
-func acquire(ctx context.Context, sem chan struct{}) (release func(), err error) {
-	select {
-	case sem <- struct{}{}:
-		return func() { <-sem }, nil
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	}
 }
 
 func (im *Importer) download(ctx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification) (io.ReadCloser, error) {

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 	"session-manager/node/media/cache"
 	"session-manager/node/media/spool"
 	"session-manager/node/media/transfer"
@@ -44,10 +45,11 @@ func (sh *Shared) Fetch(ctx context.Context, c ownership.Cliente, settings accou
 	if att == nil || att.GetDirectPath() == "" {
 		return nil, account.ErrNoFile
 	}
-	key := cacheKey(att)
+	key := cacheKey(c, att)
+	holder := fair.HolderOf(withAccount(ctx, c)) // the download outlives ctx
 	source := settings.Proxy + " " + att.GetDirectPath()
 	f, err := sh.cache.Get(ctx, key, source, func(ctx context.Context) (cache.Source, error) {
-		return sh.download(ctx, c, settings, att)
+		return sh.download(fair.WithHolder(ctx, holder), settings, att)
 	})
 	switch {
 	case err != nil && ctx.Err() != nil:
@@ -75,23 +77,35 @@ func Describe(message []byte) (*account.ReceivedFile, error) {
 	}, nil
 }
 
-// Drop deletes the file of a message from the cache.
-func (sh *Shared) Drop(message []byte) {
+// Drop deletes the file of an account's message from the cache.
+func (sh *Shared) Drop(c ownership.Cliente, message []byte) {
 	if att := parseAttachment(message); att != nil {
-		sh.cache.Drop(cacheKey(att))
+		sh.cache.Drop(cacheKey(c, att))
 	}
 }
 
+// DropFilesOf deletes all files of the accounts from the cache.
+func (sh *Shared) DropFilesOf(accounts []ownership.Cliente) {
+	ids := make([]int64, len(accounts))
+	for i, c := range accounts {
+		ids[i] = int64(c)
+	}
+	sh.cache.DropAccounts(ids)
+}
+
+// HasCachedFiles reports whether any file is cached or being downloaded.
+func (sh *Shared) HasCachedFiles() bool { return !sh.cache.IsEmpty() }
+
 // cacheKey returns the cache key of a message's file.
-func cacheKey(att attachment) cache.Key {
-	return cache.KeyOf(att.GetMediaKey(), att.GetFileSHA256(), att.GetFileEncSHA256())
+func cacheKey(c ownership.Cliente, att attachment) cache.Key {
+	return cache.KeyOf(int64(c), att.GetMediaKey(), att.GetFileSHA256(), att.GetFileEncSHA256())
 }
 
 // download gets a file from WhatsApp's media hosts.
-func (sh *Shared) download(ctx context.Context, c ownership.Cliente, settings account.Settings, att attachment) (cache.Source, error) {
-	release, err := sh.downloads.acquire(ctx, c)
+func (sh *Shared) download(ctx context.Context, settings account.Settings, att attachment) (cache.Source, error) {
+	release, err := acquire(ctx, sh.downloads)
 	if err != nil {
-		return nil, account.ErrMediaBusy
+		return nil, err
 	}
 	defer release()
 	transport := sh.node.HTTP.Transport
@@ -106,7 +120,7 @@ func (sh *Shared) download(ctx context.Context, c ownership.Cliente, settings ac
 	if settings.Proxy != "" {
 		defer httpClient.CloseIdleConnections()
 	}
-	local, err := sh.Config.Spool.Open(c.String())
+	local, err := sh.Config.Spool.Open(fair.HolderOf(ctx))
 	if err != nil {
 		return nil, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/media/cpulimit"
 	"session-manager/node/media/inspect"
@@ -61,13 +62,13 @@ func (sh *Shared) get(ctx context.Context, u *url.URL, accept string) (*http.Res
 	return response, nil
 }
 
-// fetch downloads a file from a URL on behalf of an account.
-func (sh *Shared) fetch(ctx context.Context, rawURL, owner string) (fetchedFile, error) {
-	return sh.fetchUpTo(ctx, rawURL, owner, sh.Config.MaxSize)
+// fetch downloads a file from a URL on behalf of the context's holder.
+func (sh *Shared) fetch(ctx context.Context, rawURL string) (fetchedFile, error) {
+	return sh.fetchUpTo(ctx, rawURL, sh.Config.MaxSize)
 }
 
 // fetchUpTo is like fetch, for a file of at most maxSize bytes.
-func (sh *Shared) fetchUpTo(ctx context.Context, rawURL, owner string, maxSize int64) (f fetchedFile, err error) {
+func (sh *Shared) fetchUpTo(ctx context.Context, rawURL string, maxSize int64) (f fetchedFile, err error) {
 	u, err := account.ParseURL(rawURL)
 	if err != nil {
 		return f, fmt.Errorf("%w: file: url %v", account.ErrInvalidMessage, err)
@@ -81,7 +82,8 @@ func (sh *Shared) fetchUpTo(ctx context.Context, rawURL, owner string, maxSize i
 	if f.name = inspect.NameInDisposition(response.Header.Get("Content-Disposition")); f.name == "" {
 		f.name = inspect.NameInURLs(u, response.Request.URL)
 	}
-	if f.File, err = sh.Config.Spool.Open(owner); err != nil {
+	holder := fair.HolderOf(ctx)
+	if f.File, err = sh.Config.Spool.Open(holder); err != nil {
 		return f, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
 	}
 	defer func() {
@@ -90,7 +92,7 @@ func (sh *Shared) fetchUpTo(ctx context.Context, rawURL, owner string, maxSize i
 		}
 	}()
 	sum := sha256.New()
-	size, err := io.Copy(cpulimit.Writer(io.MultiWriter(f, sum)), io.LimitReader(response.Body, maxSize+1))
+	size, err := io.Copy(cpulimit.Writer(holder, io.MultiWriter(f, sum)), io.LimitReader(response.Body, maxSize+1))
 	switch {
 	case size > maxSize:
 		return f, account.ErrFileTooLarge

@@ -40,7 +40,7 @@ func TestFetchIdentifiesItself(t *testing.T) {
 		}
 	}))
 	defer server.Close()
-	f, err := sh.fetch(t.Context(), server.URL+"/moved", "51")
+	f, err := sh.fetch(t.Context(), server.URL+"/moved")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +70,7 @@ func TestFetchErrorsArePermanentOrTemporary(t *testing.T) {
 	defer untrusted.Close()
 	check := func(url string, permanent bool) {
 		t.Helper()
-		_, err := sh.fetch(t.Context(), url, "51")
+		_, err := sh.fetch(t.Context(), url)
 		if got, ok := errors.AsType[*account.FetchError](err); !ok || got.Permanent != permanent {
 			t.Errorf("%s: %#v, want permanent: %t", url, err, permanent)
 		}

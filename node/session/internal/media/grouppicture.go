@@ -17,7 +17,7 @@ const GroupPictureSize = 640
 // next owner can retry.
 func (s *Service) GroupPicture(ctx context.Context, f *account.File) ([]byte, error) {
 	var square []byte
-	_, err := s.withUploadSlot(ctx, func(ctx context.Context) (_ upload, err error) {
+	_, err := s.withFile(ctx, f, func(ctx context.Context, f *account.File, _ inspect.Options) (_ upload, err error) {
 		square, err = s.squarePicture(ctx, *f)
 		return upload{}, err
 	})
@@ -25,14 +25,6 @@ func (s *Service) GroupPicture(ctx context.Context, f *account.File) ([]byte, er
 }
 
 func (s *Service) squarePicture(ctx context.Context, f account.File) ([]byte, error) {
-	if f.URL != "" {
-		local, err := s.shared.fetch(ctx, f.URL, s.conn.Hold.Cliente().String())
-		if err != nil {
-			return nil, err
-		}
-		defer local.Close()
-		f.Content, f.Size = local, local.Size()
-	}
 	if id, err := inspect.Identify(ctx, f.Content, f.Size); err == nil && convert.IsOtherPicture(id.Mimetype) {
 		converted, err := s.prepare(ctx, &f, inspect.Options{Type: inspect.Image})
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
+	"session-manager/node/lib/fair"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/media/cache"
 	"session-manager/node/media/convert"
@@ -34,11 +35,12 @@ type Shared struct {
 
 	node      *conn.Node
 	uploaded  *uploadCache
-	uploads   *limiter
-	downloads *limiter
+	fetches   *fair.Pool
+	uploads   *fair.Pool
+	downloads *fair.Pool
 	converter *convert.Converter
-	lanes     map[convert.Lane]*limiter // for running converters
-	cache     *cache.Cache              // downloaded files
+	lanes     map[convert.Lane]*fair.Pool // for running converters
+	cache     *cache.Cache                // downloaded files
 }
 
 // NewShared opens the cache of received files. The caller must call Close.
@@ -56,14 +58,16 @@ func NewShared(node *conn.Node, cfg Config) (*Shared, error) {
 	}
 	return &Shared{
 		Config: cfg, Fetcher: NewFetcher(cfg.Guard), node: node, uploaded: newUploadCache(), cache: received,
-		uploads: newLimiter(maxUploads, MaxUploadsPerAccount), downloads: newLimiter(maxDownloads, maxDownloadsPerAccount),
-		Previews: newPreviews(), lanes: newLanes(),
+		fetches:   fair.NewPool(maxFetches).WithAccountLimit(maxFetchesPerAccount),
+		uploads:   fair.NewPool(maxUploads).WithAccountLimit(MaxUploadsPerAccount),
+		downloads: fair.NewPool(maxDownloads).WithAccountLimit(maxDownloadsPerAccount),
+		Previews:  newPreviews(), lanes: newLanes(),
 		converter: &convert.Converter{Programs: cfg.Converters, Spool: cfg.Spool, MaxSize: cfg.MaxSize, Dir: cmp.Or(cfg.Dir, os.TempDir())},
 	}, nil
 }
 
 // Uploading returns how many uploads are in flight.
-func (sh *Shared) Uploading() int { return len(sh.uploads.all) }
+func (sh *Shared) Uploading() int { return int(sh.uploads.InUse()) }
 
 // Close closes the cache of received files.
 func (sh *Shared) Close() { sh.cache.Close() }

@@ -50,7 +50,7 @@ func (s *Service) Upload(ctx context.Context, c *account.Upload) error {
 // picture or a video, it is uploaded as a document, so that buildFromMediaID doesn't reuse the upload for those types.
 func (s *Service) uploadOriginal(ctx context.Context, client *whatsmeow.Client, f account.File) (upload, error) {
 	opts := inspectOptions(&f)
-	wouldChange, err := s.shared.converter.WouldChange(ctx, s.convertRequest(&f, opts))
+	wouldChange, err := s.shared.converter.WouldChange(ctx, s.convertRequest(ctx, &f, opts))
 	if err != nil {
 		return upload{}, fileError(err)
 	}

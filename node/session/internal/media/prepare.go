@@ -5,24 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"runtime"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 	"session-manager/node/media/convert"
 	"session-manager/node/media/inspect"
 	"session-manager/node/media/spool"
 	"session-manager/node/session/internal/metrics"
 )
-
-// newLanes returns the limits on concurrent converters. Each uses one CPU and up to a few hundred megabytes. An account may use all slots
-// of a lane, but only that many of its requests are queued at a time, so accounts take turns.
-func newLanes() map[convert.Lane]*limiter {
-	half := runtime.GOMAXPROCS(0) / 2
-	quick, video := min(max(half, 2), 4), min(max(half, 1), 4)
-	return map[convert.Lane]*limiter{
-		convert.Quick: newLimiter(quick, quick), convert.LongAudio: newLimiter(1, 1), convert.Video: newLimiter(video, video),
-	}
-}
 
 // modeOf returns how much a request allows its file to be changed.
 func modeOf(f *account.File) convert.Mode {
@@ -35,9 +25,9 @@ func modeOf(f *account.File) convert.Mode {
 	return convert.Never
 }
 
-// prepare returns a file in the form in which it is uploaded. ctx must come from withUploadSlot. The caller must close the result.
+// prepare returns a file in the form in which it is uploaded. ctx must come from withSlots. The caller must close the result.
 func (s *Service) prepare(ctx context.Context, f *account.File, opts inspect.Options) (*convert.File, error) {
-	request, hasRunProgram := s.convertRequest(f, opts), false
+	request, hasRunProgram := s.convertRequest(ctx, f, opts), false
 	request.Acquire = func(ctx context.Context, lane convert.Lane) (func(), error) {
 		hasRunProgram = true
 		return s.acquireLane(ctx, lane)
@@ -56,29 +46,29 @@ func (s *Service) prepare(ctx context.Context, f *account.File, opts inspect.Opt
 		outcomes.WithLabelValues(metrics.ConversionSkipped).Inc()
 		s.conn.Log.Info("sending a video without conversion", "reason", prepared.Skipped)
 	}
-	if err := slotOf(ctx).acquire(ctx); err != nil {
+	if err := slotsOf(ctx).upload.acquire(ctx); err != nil {
 		prepared.Close()
 		return nil, err
 	}
 	return prepared, nil
 }
 
-func (s *Service) convertRequest(f *account.File, opts inspect.Options) convert.Request {
+func (s *Service) convertRequest(ctx context.Context, f *account.File, opts inspect.Options) convert.Request {
 	return convert.Request{
-		Content: io.NewSectionReader(f.Content, 0, f.Size), Options: opts, Mode: modeOf(f), Owner: s.conn.Hold.Cliente().String(),
+		Content: io.NewSectionReader(f.Content, 0, f.Size), Options: opts, Mode: modeOf(f), Holder: fair.HolderOf(ctx),
 		Acquire: s.acquireLane,
 	}
 }
 
-// acquireLane waits until the account may run a converter. Before a long wait, it gives up the request's upload slot.
+// acquireLane waits until the account may run a converter. Before a long wait, it gives up the request's other slots.
 func (s *Service) acquireLane(ctx context.Context, lane convert.Lane) (release func(), err error) {
 	if lane != convert.Quick {
-		slotOf(ctx).release()
+		slotsOf(ctx).release()
 	}
 	waiting := s.conn.Node.Metrics.ConversionsWaiting
 	waiting.Inc()
 	defer waiting.Dec()
-	return s.shared.lanes[lane].acquire(ctx, s.conn.Hold.Cliente())
+	return acquire(ctx, s.shared.lanes[lane])
 }
 
 // isOverload reports whether a conversion failed only because the node was busy.

@@ -12,6 +12,7 @@ import (
 	"go.mau.fi/whatsmeow/proto/waE2E"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 	"session-manager/node/media/linkpreview"
 	"session-manager/node/session/internal/conn"
 )
@@ -26,7 +27,7 @@ const (
 type Previews struct {
 	Timeout conn.TimeoutOverride // replaces previewTimeout in tests
 
-	slots *limiter // separate from those of uploads, so that slow sites don't delay files
+	slots *fair.Pool // separate from those of uploads, so that slow sites don't delay files
 	// Pictures are cached apart from pages, because personalized links often share a picture.
 	pages    *previewCache[linkpreview.Page]
 	pictures *previewCache[previewPicture]
@@ -34,7 +35,7 @@ type Previews struct {
 
 func newPreviews() *Previews {
 	return &Previews{
-		slots: newLimiter(maxPreviews, maxPreviewsPerAccount),
+		slots: fair.NewPool(maxPreviews).WithAccountLimit(maxPreviewsPerAccount),
 		pages: newPreviewCache[linkpreview.Page](), pictures: newPreviewCache[previewPicture](),
 	}
 }
@@ -46,7 +47,7 @@ func (s *Service) AddPreview(ctx context.Context, client *whatsmeow.Client, p *a
 	if link == "" || !strings.Contains(m.GetText(), link) { // phones show a preview only for a link in the text
 		return
 	}
-	ctx, stop := s.conn.UntilStop(ctx)
+	ctx, stop := s.conn.UntilStop(withAccount(ctx, s.conn.Hold.Cliente()))
 	defer stop()
 	ctx, cancel := context.WithTimeout(ctx, previewTime(ctx, s.shared.Previews.Timeout.Or(previewTimeout)))
 	defer cancel()
@@ -86,9 +87,9 @@ func previewTime(ctx context.Context, limit time.Duration) time.Duration {
 func (s *Service) previewPage(ctx context.Context, rawURL string) (linkpreview.Page, error) {
 	previews, cliente := s.shared.Previews, s.conn.Hold.Cliente()
 	return previews.pages.do(ctx, previewKey{cliente, sha256.Sum256([]byte(rawURL))}, func() (linkpreview.Page, error) {
-		release, err := previews.slots.acquire(ctx, cliente)
+		release, err := acquire(ctx, previews.slots)
 		if err != nil {
-			return linkpreview.Page{}, account.ErrMediaBusy
+			return linkpreview.Page{}, err
 		}
 		defer release()
 		return s.shared.fetchPage(ctx, rawURL)

@@ -12,6 +12,7 @@ import (
 	"go.mau.fi/whatsmeow/proto/waE2E"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 	"session-manager/node/media/inspect"
 	"session-manager/node/media/transfer"
 )
@@ -50,9 +51,9 @@ func (s *Service) previewPicture(ctx context.Context, client *whatsmeow.Client, 
 		key.sum = sha256.Sum256([]byte(image.URL))
 	}
 	return previews.pictures.do(ctx, key, func() (previewPicture, error) {
-		release, err := previews.slots.acquire(ctx, key.cliente)
+		release, err := acquire(ctx, previews.slots)
 		if err != nil {
-			return previewPicture{}, account.ErrMediaBusy
+			return previewPicture{}, err
 		}
 		defer release()
 		return s.loadPreviewPicture(ctx, client, image)
@@ -62,7 +63,7 @@ func (s *Service) previewPicture(ctx context.Context, client *whatsmeow.Client, 
 func (s *Service) loadPreviewPicture(ctx context.Context, client *whatsmeow.Client, image *account.File) (p previewPicture, err error) {
 	content, size := image.Content, image.Size
 	if image.URL != "" {
-		local, err := s.shared.fetchUpTo(ctx, image.URL, s.conn.Hold.Cliente().String(), min(maxPreviewImageSize, s.shared.Config.MaxSize))
+		local, err := s.shared.fetchUpTo(ctx, image.URL, min(maxPreviewImageSize, s.shared.Config.MaxSize))
 		if err != nil {
 			return p, err
 		}
@@ -96,7 +97,7 @@ func inlineThumbnail(ctx context.Context, jpeg []byte) ([]byte, error) {
 }
 
 func (s *Service) uploadPreviewPicture(ctx context.Context, client *whatsmeow.Client, jpeg []byte) (transfer.File, error) {
-	storage, err := s.shared.Config.Spool.Open(s.conn.Hold.Cliente().String())
+	storage, err := s.shared.Config.Spool.Open(fair.HolderOf(ctx))
 	if err != nil {
 		return transfer.File{}, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
 	}

@@ -10,6 +10,7 @@ import (
 	"go.mau.fi/whatsmeow/proto/waE2E"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fair"
 	"session-manager/node/media/cpulimit"
 	"session-manager/node/media/inspect"
 	"session-manager/node/media/spool"
@@ -36,20 +37,8 @@ func (s *Service) BuildMessage(
 	if f.MediaID != "" {
 		return s.buildFromMediaID(ctx, client, f, caption, info)
 	}
-	u, err := s.withUploadSlot(ctx, func(ctx context.Context) (upload, error) {
-		if f.URL == "" {
-			return s.uploadOnce(ctx, client, f, inspectOptions(f))
-		}
-		local, err := s.shared.fetch(ctx, f.URL, s.conn.Hold.Cliente().String())
-		if err != nil {
-			return upload{}, err
-		}
-		defer local.Close()
-		fetched := *f
-		fetched.Content, fetched.Size, fetched.SHA256 = local, local.Size(), local.sum
-		opts := inspectOptions(f)
-		opts.SourceName, opts.SourceType = local.name, local.mimetype
-		return s.uploadOnce(ctx, client, &fetched, opts)
+	u, err := s.withFile(ctx, f, func(ctx context.Context, f *account.File, opts inspect.Options) (upload, error) {
+		return s.uploadOnce(ctx, client, f, opts)
 	})
 	if err != nil {
 		return nil, err
@@ -66,18 +55,19 @@ func (s *Service) uploadKey(f *account.File, opts inspect.Options) uploadKey {
 	return uploadKey{s.conn.Hold.Cliente(), f.SHA256, opts, modeOf(f)}
 }
 
-// upload prepares and encrypts a file, and uploads it to WhatsApp's media hosts. ctx must come from withUploadSlot.
+// upload prepares and encrypts a file, and uploads it to WhatsApp's media hosts. ctx must come from withSlots.
 func (s *Service) upload(ctx context.Context, client *whatsmeow.Client, f *account.File, opts inspect.Options) (upload, error) {
 	prepared, err := s.prepare(ctx, f, opts)
 	if err != nil {
 		return upload{}, err
 	}
 	defer prepared.Close()
-	encrypted, err := s.shared.Config.Spool.Open(s.conn.Hold.Cliente().String())
+	encrypted, err := s.shared.Config.Spool.Open(fair.HolderOf(ctx))
 	if err != nil {
 		return upload{}, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
 	}
 	defer encrypted.Close()
+	encrypted.AllowTotal(f.Size + prepared.Content.Size() + transfer.Overhead)
 	file, err := encrypt(ctx, uploadKinds[prepared.Info.Type], prepared.Content, encrypted)
 	if errors.Is(err, spool.ErrFull) {
 		return upload{}, fmt.Errorf("%w: %v", account.ErrMediaBusy, err)
@@ -98,7 +88,7 @@ func (s *Service) upload(ctx context.Context, client *whatsmeow.Client, f *accou
 }
 
 func encrypt(ctx context.Context, kind transfer.Kind, f *io.SectionReader, to transfer.Storage) (*transfer.EncryptedFile, error) {
-	plain := cpulimit.Reader{R: io.NewSectionReader(f, 0, f.Size())}
+	plain := cpulimit.Reader{R: io.NewSectionReader(f, 0, f.Size()), Holder: fair.HolderOf(ctx)}
 	defer plain.Close()
 	return transfer.Encrypt(ctx, kind, &plain, to)
 }

@@ -74,7 +74,7 @@ func (c *cachedUpload) wait(ctx context.Context) (upload, error) {
 	return upload{}, errOtherUploadFailed
 }
 
-// do calls run, unless the cache has the upload. It then returns that as pending, for withUploadSlot to wait for, so that a waiting
+// do calls run, unless the cache has the upload. It then returns that as pending, for withSlots to wait for, so that a waiting
 // request holds neither a slot nor its own copy of the file.
 func (u *uploadCache) do(ctx context.Context, key uploadKey, run func() (upload, error)) (upload, error) {
 	if ctx.Err() != nil {

@@ -5,55 +5,59 @@ import (
 	"errors"
 
 	"session-manager/node/account"
-	"session-manager/node/ownership"
+	"session-manager/node/lib/fair"
+	"session-manager/node/media/inspect"
 )
 
-// uploadSlot is a request's share of the limit on concurrent uploads. The request gives it up during long waits, so that a queue of videos
-// doesn't block other files.
-type uploadSlot struct {
-	limiter *limiter
-	cliente ownership.Cliente
-	free    func() // nil unless the slot is held
+// slot is a request's place in a pool, which it may give up and acquire again.
+type slot struct {
+	pool *fair.Pool
+	free func() // nil unless the slot is held
 }
 
 // acquire waits for the slot, unless it is already held.
-func (s *uploadSlot) acquire(ctx context.Context) (err error) {
+func (s *slot) acquire(ctx context.Context) (err error) {
 	if s.free == nil {
-		if s.free, err = s.limiter.acquire(ctx, s.cliente); err != nil {
-			return account.ErrMediaBusy
-		}
+		s.free, err = acquire(ctx, s.pool)
 	}
-	return nil
+	return err
 }
 
 // release gives up the slot, if it is held.
-func (s *uploadSlot) release() {
+func (s *slot) release() {
 	if s.free != nil {
 		s.free()
 		s.free = nil
 	}
 }
 
-type slotKey struct{}
+// slots are what a request holds while it sends a file. The request gives them up during long waits, so that a queue of videos doesn't
+// block other files.
+type slots struct{ fetch, upload slot }
 
-// slotOf returns the slot of a context from withUploadSlot.
-func slotOf(ctx context.Context) *uploadSlot { return ctx.Value(slotKey{}).(*uploadSlot) }
+func (s *slots) release() {
+	s.upload.release()
+	s.fetch.release()
+}
 
-// withUploadSlot waits for an upload slot and calls run. If run finds that another request is uploading the same file, withUploadSlot
-// waits for that upload without a slot, and calls run again if it fails. All of this is canceled when the session stops.
-func (s *Service) withUploadSlot(ctx context.Context, run func(ctx context.Context) (upload, error)) (upload, error) {
-	ctx, cancel := s.conn.UntilStop(ctx)
+type slotsKey struct{}
+
+// slotsOf returns the slots of a context from withSlots.
+func slotsOf(ctx context.Context) *slots { return ctx.Value(slotsKey{}).(*slots) }
+
+// withSlots calls run, which acquires the slots that it needs, and releases them afterwards. If run finds that another request is uploading
+// the same file, withSlots waits for that upload without a slot, and calls run again if it fails. All of this is canceled when the session
+// stops.
+func (s *Service) withSlots(ctx context.Context, run func(ctx context.Context) (upload, error)) (upload, error) {
+	ctx, cancel := s.conn.UntilStop(withAccount(ctx, s.conn.Hold.Cliente()))
 	defer cancel()
-	slot := &uploadSlot{limiter: s.shared.uploads, cliente: s.conn.Hold.Cliente()}
-	defer slot.release()
-	ctx = context.WithValue(ctx, slotKey{}, slot)
+	held := &slots{fetch: slot{pool: s.shared.fetches}, upload: slot{pool: s.shared.uploads}}
+	defer held.release()
+	ctx = context.WithValue(ctx, slotsKey{}, held)
 	for {
-		if err := slot.acquire(ctx); err != nil {
-			return upload{}, s.conn.OrStopped(ctx, err)
-		}
 		u, err := run(ctx)
 		if u.pending != nil {
-			slot.release()
+			held.release()
 			u, err = u.pending.wait(ctx)
 		}
 		switch {
@@ -63,4 +67,40 @@ func (s *Service) withUploadSlot(ctx context.Context, run func(ctx context.Conte
 			return upload{}, s.conn.OrStopped(ctx, err)
 		}
 	}
+}
+
+// withUploadSlot is like withSlots, but waits for an upload slot before each call of run.
+func (s *Service) withUploadSlot(ctx context.Context, run func(ctx context.Context) (upload, error)) (upload, error) {
+	return s.withSlots(ctx, func(ctx context.Context) (upload, error) {
+		if err := slotsOf(ctx).upload.acquire(ctx); err != nil {
+			return upload{}, err
+		}
+		return run(ctx)
+	})
+}
+
+// withFile is like withUploadSlot, and passes run a file that has its content, along with the options to inspect it. A file with a URL is
+// fetched before the upload slot is acquired, so that a slow server delays no uploads.
+func (s *Service) withFile(
+	ctx context.Context, f *account.File, run func(context.Context, *account.File, inspect.Options) (upload, error),
+) (upload, error) {
+	return s.withSlots(ctx, func(ctx context.Context) (upload, error) {
+		file, opts := *f, inspectOptions(f)
+		if f.URL != "" {
+			if err := slotsOf(ctx).fetch.acquire(ctx); err != nil {
+				return upload{}, err
+			}
+			local, err := s.shared.fetch(ctx, f.URL)
+			if err != nil {
+				return upload{}, err
+			}
+			defer local.Close()
+			file.Content, file.Size, file.SHA256 = local, local.Size(), local.sum
+			opts.SourceName, opts.SourceType = local.name, local.mimetype
+		}
+		if err := slotsOf(ctx).upload.acquire(ctx); err != nil {
+			return upload{}, err
+		}
+		return run(ctx, &file, opts)
+	})
 }
