@@ -113,9 +113,8 @@ func TestExportCoversWhatsmeowsTables(t *testing.T) {
 		columns := queryColumn(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"')")
 		key := queryColumn(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"') WHERE pk > 0 ORDER BY pk")
 		flags := queryColumn(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"') WHERE lower(type) = 'boolean'")
-		if table.Name == "message_secrets" { // the expiry is our own column, which other gateways don't have
-			columns = slices.DeleteFunc(columns, func(name string) bool { return name == "expires_at" })
-		}
+		// Other gateways don't have our own columns.
+		columns = slices.DeleteFunc(columns, func(name string) bool { return name == "expires_at" || name == "sealed" })
 		slices.Sort(columns)
 		same := slices.Equal(columns, slices.Sorted(slices.Values(table.Columns)))
 		if !same || !slices.Equal(key, table.Key) || !slices.Equal(flags, table.Flags) {

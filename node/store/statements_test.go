@@ -93,9 +93,9 @@ var exemptWrites = map[string]int{
 	"outbox.Queue.Release":                1,
 	"outbox.Queue.putResults":             2,
 	"outbox.EraseStatements":              3,
-	"purge.eraseAccount":                  8,
+	"purge.eraseAccount":                  7,
 	"purge.eraseEventsSQL":                1,
-	"purge.erasePersonOfAccount":          4,
+	"purge.erasePersonOfAccount":          3,
 	"purge.erasePersonOfDevice":           4,
 
 	// This runs only if deleteUnpairedSQL, which locks the fence, has deleted a row in the same transaction.
@@ -114,6 +114,14 @@ var exemptWrites = map[string]int{
 	"seal.Prepare":                  1,
 	"seal.lockState":                1,
 	"seal.writeMode":                1,
+
+	// These end a deletion. They concern accounts that don't exist, pairs that no account knows, and unused bytes.
+	"contacts.deleteUnknownMarksSQL": 1,
+	"contacts.deleteUnknownPairsSQL": 1,
+	"database.DB.clearPages":         1,
+	"purge.Eraser.EraseRemains":      1,
+	"purge.Eraser.Finish":            1,
+	"purge.recordErasure":            1,
 
 	// These are the ownership protocol itself.
 	"fence.Fences.MarkStopped":             1,
@@ -167,7 +175,6 @@ var exemptWrites = map[string]int{
 	"eventlog.Store.DeleteUpload":     1,
 	"settings.Lock":                   1,
 	"settings.Store.ChangeSettings":   1,
-	"settings.Store.DeleteSettings":   1,
 	"webhooks.Store.ChangeWebhook":    2,
 	"webhooks.Store.DeleteWebhook":    2,
 	"webhooks.Store.PutWebhook":       1,
@@ -213,8 +220,8 @@ var exemptWrites = map[string]int{
 	"dump.transfer.lockState":     3,
 
 	// A migration, and the template of other statements.
-	"database.BatchDelete":   1,
-	"device.AddSecretExpiry": 1,
+	"database.BatchDelete": 1,
+	"device.addColumn":     1,
 }
 
 // TestSQLiteTranslationMatchesGoldenFile shows reviewers what SQLite runs, because the translation happens at run time.

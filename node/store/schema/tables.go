@@ -52,12 +52,13 @@ var Tables = []Table{
 
 	// Devices.
 	{Name: "forgotten_devices", Device: "jid"},
+	// In these two tables, encryption moves the secret columns into the column sealed: see device.PackedKeys.
 	{
 		Name: "whatsmeow_device", Device: "jid",
 		Secret: []string{"noise_key", "identity_key", "signed_pre_key", "adv_key"},
-		Plain:  []string{"signed_pre_key_sig", "adv_details", "adv_account_sig", "adv_account_sig_key", "adv_device_sig"},
+		Plain:  []string{"signed_pre_key_sig", "adv_details", "adv_account_sig", "adv_account_sig_key", "adv_device_sig", "sealed"},
 	},
-	{Name: "whatsmeow_pre_keys", Device: "jid", Secret: []string{"key"}},
+	{Name: "whatsmeow_pre_keys", Device: "jid", Secret: []string{"key"}, Plain: []string{"sealed"}},
 	{Name: "whatsmeow_identity_keys", Device: "our_jid", Plain: []string{"identity"}},
 	{Name: "whatsmeow_sessions", Device: "our_jid", Secret: []string{"session"}},
 	{Name: "whatsmeow_sender_keys", Device: "our_jid", Secret: []string{"sender_key"}},

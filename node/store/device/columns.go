@@ -1,0 +1,51 @@
+package device
+
+import (
+	"context"
+	"fmt"
+
+	"session-manager/node/store/database"
+)
+
+// AddColumns adds our own columns to whatsmeow's tables if they are missing. This can't be one of our migrations: those run before
+// whatsmeow creates its tables, and they would not run again if whatsmeow rebuilt one. Neither database rewrites a table for it.
+func AddColumns(ctx context.Context, db *database.Client) error {
+	// SQLite allows only constant defaults here. purge.Pruner.Sweep replaces NULL.
+	binary, expiry := "BLOB", "BIGINT"
+	if db.Kind() == "postgres" {
+		// Postgres evaluates now() once for all existing rows.
+		binary, expiry = "BYTEA", fmt.Sprintf("BIGINT DEFAULT (extract(epoch FROM now()) * 1000000)::bigint + %d", PollSecretTTL.Microseconds())
+	}
+	for _, c := range []struct{ table, name, definition string }{
+		// This column has no index, because building one on a large table would block incoming messages on all nodes.
+		{"whatsmeow_message_secrets", "expires_at", expiry},
+		{DeviceKeys.Table, "sealed", binary},
+		{PreKeys.Table, "sealed", binary},
+	} {
+		if err := addColumn(ctx, db, c.table, c.name, c.definition); err != nil {
+			return fmt.Errorf("%s.%s: %w", c.table, c.name, err)
+		}
+	}
+	return nil
+}
+
+func addColumn(ctx context.Context, db *database.Client, table, name, definition string) error {
+	exists := "SELECT count(*) FROM pragma_table_info($1) WHERE name = $2"
+	if db.Kind() == "postgres" {
+		exists = "SELECT count(*) FROM pg_attribute WHERE attrelid = to_regclass($1) AND attname = $2"
+	}
+	var found int
+	if err := db.QueryRow(ctx, exists, table, name).Scan(&found); err != nil || found > 0 {
+		return err
+	}
+	return db.DoTxn(ctx, nil, func(ctx context.Context) error {
+		if db.Kind() == "postgres" {
+			// Incoming messages queue up behind a waiting ALTER TABLE. The node tries again.
+			if _, err := db.Exec(ctx, "SET LOCAL lock_timeout = '1s'"); err != nil {
+				return err
+			}
+		}
+		_, err := db.Exec(ctx, "ALTER TABLE "+table+" ADD COLUMN "+name+" "+definition)
+		return err
+	})
+}
