@@ -8,6 +8,7 @@ listen: 127.0.0.1:3001
 # Keep secrets in /etc/session-manager, readable only by root (0600). When the service starts, systemd copies /etc/session-manager/NAME to
 # /run/credentials/session-manager.service/secrets_NAME. Uncomment the lines that you need.
 #api-keys-file: /run/credentials/session-manager.service/secrets_api_keys
+#store-key-file: /run/credentials/session-manager.service/secrets_store_keys
 #tls-cert-file: /run/credentials/session-manager.service/secrets_cert
 #tls-key-file: /run/credentials/session-manager.service/secrets_key
 
