@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+
+	"session-manager/node/store/seal"
 )
 
 type backupCmd struct {
@@ -19,22 +21,44 @@ func (c *backupCmd) Run(ctx context.Context, s streams) error {
 		return err
 	}
 	defer st.Close()
+	masters, err := st.Keyring.NeededMasters(ctx)
+	if err != nil {
+		return err
+	}
 	if st.DB.Kind() == "postgres" {
 		command, err := st.Backups.DumpCommand(ctx, c.File)
 		if err != nil {
 			return err
 		}
-		return usageError{fmt.Errorf("no backup was made, because this command supports only SQLite. For Postgres, run %s", command)}
+		return usageError{fmt.Errorf("no backup was made, because this command supports only SQLite.%s For Postgres, run %s",
+			mastersAdvice(masters), command)}
 	}
 	if err := st.Backups.Backup(ctx, c.File); err != nil {
 		return fmt.Errorf("backup failed: %w", err)
 	}
-	_, err = fmt.Fprintf(s.out, "Saved the backup to %s. It contains the accounts' encryption keys, so keep it private.\n", c.File)
+	content := "the accounts' encryption keys"
+	if st.Keyring.State().Mode == seal.Encrypted {
+		content = "unencrypted messages"
+	}
+	_, err = fmt.Fprintf(s.out, "Saved the backup to %s. It contains %s, so keep it private.%s\n", c.File, content, mastersAdvice(masters))
 	return err
 }
 
+// mastersAdvice returns the sentences that name the master keys which a backup needs, after a space. It returns "" if it needs none.
+func mastersAdvice(masters []seal.MasterID) string {
+	if len(masters) == 0 {
+		return ""
+	}
+	noun := "key"
+	if len(masters) > 1 {
+		noun = "keys"
+	}
+	return fmt.Sprintf(" Restoring a backup of this database requires master %s %s. Keep a copy of the key file apart from the backups.",
+		noun, seal.JoinIDs(masters))
+}
+
 type acceptBackupCmd struct {
-	storeFlags
+	keyedStoreFlags
 	Yes bool
 }
 

@@ -14,7 +14,7 @@ type exportCmd struct {
 	Clientes       []string `arg:"" name:"account"`
 	To             string   `required:""`
 	ToPasswordFile string   `type:"path"`
-	storeFlags
+	keyedStoreFlags
 }
 
 // Help returns the detailed help text.

@@ -18,7 +18,7 @@ type importCmd struct {
 	FromPasswordFile string `type:"path"`
 	KeysFrom         string
 	As               []string `sep:"none"`
-	storeFlags
+	keyedStoreFlags
 	Yes        bool
 	KeepSource bool
 }

@@ -220,8 +220,11 @@ func (src *source) find(pkg string, node ast.Node, inTransaction bool) (found []
 	return found
 }
 
-// isFencedTransaction reports whether call is one of the functions of package fence that lock the fence first.
+// isFencedTransaction reports whether call is one of the functions that lock the fence first.
 func isFencedTransaction(call *ast.CallExpr) bool {
+	if fn, ok := call.Fun.(*ast.Ident); ok {
+		return fn.Name == "transactSealing"
+	}
 	fn, ok := call.Fun.(*ast.SelectorExpr)
 	return ok && (fn.Sel.Name == "Transact" || fn.Sel.Name == "TransactRaw")
 }

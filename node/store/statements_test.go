@@ -199,7 +199,8 @@ var exemptWrites = map[string]int{
 	"dump.Backups.CheckFile":         1,
 	"dump.Backups.MarkCleanShutdown": 1,
 	"dump.Backups.recordFile":        1,
-	"dump.Backups.skipPreKeys":       2,
+	"dump.Backups.addPreKey":         1,
+	"dump.Backups.skipPreKeys":       1,
 	"dump.markBackupSQL":             1,
 	"outbox.FailRestored":            4,
 

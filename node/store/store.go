@@ -147,14 +147,14 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 		Audit:       admin.NewAuditLog(db),
 		Quarantine:  admin.NewQuarantineStore(db.Pool),
 		WebVersions: admin.NewWebVersions(db),
-		Backups:     dump.NewBackups(db, identity),
-		Importer:    dump.NewImporter(db),
+		Backups:     dump.NewBackups(db, identity, keyring),
+		Importer:    dump.NewImporter(db, keyring),
 	}
 	s.Events = eventlog.NewStore(db, s.Contacts)
 	s.OptOuts = optouts.NewStore(db, s.Contacts)
 	s.Eraser = purge.NewEraser(db, s.Contacts, s.Settings, s.Events)
 	s.Accounts = admin.NewAccounts(db, s.Webhooks)
-	s.Exporter = dump.NewExporter(db, s.Contacts)
+	s.Exporter = dump.NewExporter(db, keyring, s.Contacts)
 	return s
 }
 

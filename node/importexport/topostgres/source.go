@@ -128,7 +128,7 @@ func (s *source) prepare(ctx context.Context, check func(context.Context, owners
 	if err != nil {
 		return err
 	}
-	file, err := dump.NewBackups(s.db, identity).InspectFile(ctx)
+	file, err := dump.NewBackups(s.db, identity, nil).InspectFile(ctx)
 	switch {
 	case err != nil:
 		return err

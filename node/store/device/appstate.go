@@ -15,13 +15,18 @@ import (
 
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/seal"
 )
 
 // appStateStore implements whatsmeow's AppStateStore and AppStateSyncKeyStore.
 type appStateStore struct{ *scope }
 
 func (s *appStateStore) PutAppStateSyncKey(ctx context.Context, id []byte, key wastore.AppStateSyncKey) error {
-	return s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutAppStateSyncKey(ctx, id, key) })
+	return transactSealing(ctx, s.guard, func(ctx context.Context, w seal.Write) error {
+		stored := key
+		stored.Data = w.Seal(syncKeyColumn, key.Data)
+		return s.inner.PutAppStateSyncKey(ctx, id, stored)
+	})
 }
 
 func (s *appStateStore) PutAppStateVersion(ctx context.Context, name string, version uint64, hash [128]byte) error {
@@ -34,7 +39,14 @@ func (s *appStateStore) DeleteAppStateVersion(ctx context.Context, name string) 
 
 func (s *appStateStore) GetAppStateSyncKey(ctx context.Context, id []byte) (*wastore.AppStateSyncKey, error) {
 	return fence.Read(ctx, s.guard, func(ctx context.Context) (*wastore.AppStateSyncKey, error) {
-		return s.inner.GetAppStateSyncKey(ctx, id)
+		key, err := s.inner.GetAppStateSyncKey(ctx, id)
+		if key == nil || err != nil {
+			return nil, err
+		}
+		if key.Data, err = s.guard.Sealer.Open(ctx, syncKeyColumn, key.Data); err != nil {
+			return nil, err
+		}
+		return key, nil
 	})
 }
 
@@ -43,7 +55,21 @@ func (s *appStateStore) GetLatestAppStateSyncKeyID(ctx context.Context) ([]byte,
 }
 
 func (s *appStateStore) GetAllAppStateSyncKeys(ctx context.Context) ([]*wastore.AppStateSyncKey, error) {
-	return fence.Read(ctx, s.guard, s.inner.GetAllAppStateSyncKeys)
+	return fence.Read(ctx, s.guard, s.readSyncKeys)
+}
+
+// readSyncKeys returns all app state sync keys. It returns errors untranslated.
+func (s *appStateStore) readSyncKeys(ctx context.Context) ([]*wastore.AppStateSyncKey, error) {
+	keys, err := s.inner.GetAllAppStateSyncKeys(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, key := range keys {
+		if key.Data, err = s.guard.Sealer.Open(ctx, syncKeyColumn, key.Data); err != nil {
+			return nil, err
+		}
+	}
+	return keys, nil
 }
 
 func (s *appStateStore) GetAppStateVersion(ctx context.Context, name string) (version uint64, hash [128]byte, err error) {
@@ -98,7 +124,7 @@ func (s *appStateStore) clearDeletedContacts(ctx context.Context, indexMACs [][]
 	for _, mac := range indexMACs {
 		deleted[string(mac)] = true
 	}
-	keys, err := s.inner.GetAllAppStateSyncKeys(ctx)
+	keys, err := s.readSyncKeys(ctx)
 	if err != nil {
 		return err
 	}

@@ -2,10 +2,12 @@ package device
 
 import (
 	"context"
+	_ "embed"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/google/uuid"
 	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/store/sqlstore"
 	"go.mau.fi/whatsmeow/types"
@@ -15,8 +17,12 @@ import (
 	"session-manager/node/store/database"
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/seal"
 	"session-manager/node/store/settings"
 )
+
+//go:embed statements/put_device.sql
+var putDeviceSQL string
 
 // Parts are the other parts of an account that a Container uses. It fills their caches from the statement that loads the
 // device, and stores a send and its event together with the ratchets.
@@ -72,7 +78,11 @@ func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error
 	if first && c.deleting.Load() { // the phone scanned the code a moment too late
 		return account.ErrDeleted
 	}
-	err := c.guard.Transact(ctx, func(ctx context.Context) error {
+	err := transactSealing(ctx, c.guard, func(ctx context.Context, w seal.Write) error {
+		args, err := deviceArgs(w, device)
+		if err != nil {
+			return err
+		}
 		if first {
 			if err := c.deleteFormerDevice(ctx, *device.ID); err != nil {
 				return err
@@ -81,24 +91,38 @@ func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error
 				return err
 			}
 		}
-		if err := c.inner.PutDevice(ctx, device); err != nil {
+		if _, err := c.guard.DB.Exec(ctx, putDeviceSQL, args...); err != nil {
 			return err
 		}
 		// The row may have been deleted since the raise: see purge.Eraser.DeleteUnpaired. Pairing an account whose
 		// deletion hasn't finished cancels that deletion.
-		_, err := c.guard.DB.Exec(ctx, `INSERT INTO clientes (cliente, jid, created_at, paired) VALUES ($1, $2, $3, true)
+		_, err = c.guard.DB.Exec(ctx, `INSERT INTO clientes (cliente, jid, created_at, paired) VALUES ($1, $2, $3, true)
 			ON CONFLICT (cliente) DO UPDATE SET jid = excluded.jid, paired = true, restriction = 0,
 				desired = CASE WHEN $4 AND clientes.desired = 'deleted' THEN 'running' ELSE clientes.desired END`,
 			int64(c.guard.Hold.Cliente()), device.ID.String(), database.Micros(time.Now()), first)
 		return err
 	})
 	if first {
-		// whatsmeow's PutDevice has installed its own stores, even if it failed. Replace them only now: later saves
-		// don't install any, and other goroutines read the fields.
+		// Like whatsmeow, install the stores even if the save has failed. Later saves must not, because other goroutines read the fields.
 		c.install(device, true)
 		c.clearChatState()
 	}
 	return err
+}
+
+// deviceArgs returns the arguments of put_device.sql.
+func deviceArgs(w seal.Write, d *wastore.Device) ([]any, error) {
+	stored, err := DeviceKeys.Seal(w, d.NoiseKey.Priv[:], d.IdentityKey.Priv[:], d.SignedPreKey.Priv[:], d.AdvSecretKey)
+	if err != nil {
+		return nil, err
+	}
+	return []any{
+		d.ID, d.LID, d.RegistrationID, stored.Columns[0], stored.Columns[1], stored.Columns[2], stored.Columns[3], stored.Sealed,
+		d.SignedPreKey.KeyID, d.SignedPreKey.Signature[:],
+		d.Account.Details, d.Account.AccountSignature, d.Account.AccountSignatureKey, d.Account.DeviceSignature,
+		d.Platform, d.BusinessName, d.PushName, uuid.NullUUID{UUID: d.FacebookUUID, Valid: d.FacebookUUID != uuid.Nil},
+		d.LIDMigrationTimestamp, d.CompanionMetaNonce,
+	}, nil
 }
 
 // DeleteChatState deletes the chat data of an account's former device, because the next device may belong to another

@@ -6,11 +6,13 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	wastore "go.mau.fi/whatsmeow/store"
 
 	"session-manager/node/account"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/seal"
 )
 
 // A decryption isn't stored immediately. It stays pending, so that it can share the commit of its message's event. An account has at most
@@ -39,10 +41,35 @@ var putDecryptedSQL string
 type decryption struct {
 	device     string            // JID of the device that received the message
 	ratchets   map[string][]byte // by Signal address
-	senderKey  []any             // group, member and sender key; nil if no sender key has advanced
-	plaintext  []any             // hash, plaintext, times; nil if there is none
+	senderKey  *senderKey        // nil if no sender key has advanced
+	plaintext  *bufferedEvent    // nil if there is none
 	overflowed bool              // there is more to store, which needs a transaction
 	failed     bool              // a write of it has failed, and may still be running
+}
+
+// senderKey is the sender key of a group's member.
+type senderKey struct {
+	group, member string
+	key           []byte
+}
+
+// args returns the arguments of put_sender_key.sql that follow the device. They are all NULL if k is nil.
+func (k *senderKey) args(w seal.Write) []any {
+	if k == nil {
+		return make([]any, 3)
+	}
+	return []any{k.group, k.member, w.Seal(senderKeyColumn, k.key)}
+}
+
+// bufferedEvent is a row of whatsmeow_event_buffer.
+type bufferedEvent struct {
+	key, plaintext   []byte
+	sentAt, storedAt time.Time
+}
+
+// args returns the arguments of put_buffered.sql that follow the device.
+func (e *bufferedEvent) args(w seal.Write) []any {
+	return []any{e.key, w.Seal(bufferedColumn, e.plaintext), e.sentAt.Unix(), e.storedAt.UnixMilli()}
 }
 
 // Overflow implements fence.Collector.
@@ -66,39 +93,37 @@ func (d *decryption) isFromAccount(receiver *wastore.Device) bool {
 }
 
 // args returns the arguments of put_decrypted.sql. They are all NULL if d is nil.
-func (d *decryption) args() []any {
+func (d *decryption) args(w seal.Write) []any {
 	if d == nil {
 		return make([]any, 10)
 	}
-	addresses, list := sortedRatchets(d.ratchets)
-	senderKey := d.senderKey
-	if senderKey == nil {
-		senderKey = make([]any, 3)
-	}
-	return slices.Concat([]any{d.device, addresses, list}, senderKey, d.plaintext)
+	addresses, list := sealRatchets(w, d.ratchets)
+	return slices.Concat([]any{d.device, addresses, list}, d.senderKey.args(w), d.plaintext.args(w))
 }
 
 // put stores the decryption in a commit without an event.
 func (d *decryption) put(ctx context.Context, guard *fence.Guard) error {
-	if !guard.DB.HasWritableCTEs() {
-		return guard.Fail(ctx, guard.RunInGroup(ctx, func(ctx context.Context) error { return d.putInJob(ctx, guard) }))
-	}
-	_, err := guard.ExecChecked(ctx, putDecryptedSQL, d.args()...)
-	return err
+	return withSealing(ctx, guard, func(w seal.Write) error {
+		if !guard.DB.HasWritableCTEs() {
+			return guard.Fail(ctx, guard.RunInGroup(ctx, func(ctx context.Context) error { return d.putInJob(ctx, guard, w) }))
+		}
+		_, err := guard.ExecChecked(ctx, putDecryptedSQL, d.args(w)...)
+		return err
+	})
 }
 
 // putInJob is the equivalent of put_decrypted.sql for SQLite, which needs a statement for each table. It returns errors untranslated.
-func (d *decryption) putInJob(ctx context.Context, guard *fence.Guard) error {
-	n, err := guard.ExecRaw(ctx, putBufferedSQL, append([]any{d.device}, d.plaintext...)...)
+func (d *decryption) putInJob(ctx context.Context, guard *fence.Guard, w seal.Write) error {
+	n, err := guard.ExecRaw(ctx, putBufferedSQL, append([]any{d.device}, d.plaintext.args(w)...)...)
 	if err == nil && n == 0 {
 		err = guard.CheckFence(ctx)
 	}
 	if err == nil && len(d.ratchets) > 0 {
-		addresses, list := sortedRatchets(d.ratchets)
+		addresses, list := sealRatchets(w, d.ratchets)
 		_, err = guard.ExecRaw(ctx, putRatchetsSQL, d.device, addresses, list)
 	}
 	if err == nil && d.senderKey != nil {
-		_, err = guard.ExecRaw(ctx, putSenderKeySQL, append([]any{d.device}, d.senderKey...)...)
+		_, err = guard.ExecRaw(ctx, putSenderKeySQL, append([]any{d.device}, d.senderKey.args(w)...)...)
 	}
 	return err
 }

@@ -7,4 +7,6 @@
 // and its event together, before its frame is sent (sending.go). Inbox stores a received message's ratchet step,
 // plaintext, secret and event together, before it is acknowledged (decryption.go). ratchets.go explains how concurrent
 // messages are kept from reusing a key.
+//
+// In an encrypted store, every secret is sealed on its way to the database (sealing.go, packedkeys.go).
 package device

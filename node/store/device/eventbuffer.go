@@ -8,6 +8,7 @@ import (
 	wastore "go.mau.fi/whatsmeow/store"
 
 	"session-manager/node/store/fence"
+	"session-manager/node/store/seal"
 )
 
 // eventBuffer implements whatsmeow's EventBuffer: the plaintexts of incoming messages until they are handled (this file), and
@@ -22,7 +23,14 @@ func (b *eventBuffer) GetBufferedEvent(ctx context.Context, hash [32]byte) (*was
 		return nil, err
 	}
 	return fence.Read(ctx, b.guard, func(ctx context.Context) (*wastore.BufferedEvent, error) {
-		return b.inner.GetBufferedEvent(ctx, hash)
+		event, err := b.inner.GetBufferedEvent(ctx, hash)
+		if event == nil || err != nil {
+			return nil, err
+		}
+		if event.Plaintext, err = b.guard.Sealer.Open(ctx, bufferedColumn, event.Plaintext); err != nil {
+			return nil, err
+		}
+		return event, nil
 	})
 }
 
@@ -87,10 +95,12 @@ func (b *eventBuffer) decryptInTxn(ctx context.Context, fn func(context.Context)
 
 func (b *eventBuffer) PutBufferedEvent(ctx context.Context, hash [32]byte, plaintext []byte, serverTime time.Time) error {
 	if d := decryptionOf(ctx, b.guard); d != nil && d.plaintext == nil {
-		d.plaintext = []any{hash[:], plaintext, serverTime.Unix(), time.Now().UnixMilli()}
+		d.plaintext = &bufferedEvent{hash[:], plaintext, serverTime, time.Now()}
 		return b.guard.Check()
 	}
-	return b.guard.Transact(ctx, func(ctx context.Context) error { return b.inner.PutBufferedEvent(ctx, hash, plaintext, serverTime) })
+	return transactSealing(ctx, b.guard, func(ctx context.Context, w seal.Write) error {
+		return b.inner.PutBufferedEvent(ctx, hash, w.Seal(bufferedColumn, plaintext), serverTime)
+	})
 }
 
 // ClearBufferedEventPlaintext stores what wasn't stored with an event, and schedules the deletion of the handled message's plaintext. The

@@ -18,6 +18,7 @@ import (
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/seal"
 )
 
 // A phone sends its contacts and chats to a new device in chunks. A message announces each chunk, which is then
@@ -83,8 +84,11 @@ func (h *History) PutChunk(ctx context.Context, p account.HistoryChunk) error {
 	if err != nil {
 		return err
 	}
-	_, err = s.guard.ExecChecked(ctx, putBufferedSQL, s.inner.JID, chunkKey(p), p.Announcement, time.Now().Unix(), time.Now().UnixMilli())
-	return err
+	e := bufferedEvent{chunkKey(p), p.Announcement, time.Now(), time.Now()}
+	return withSealing(ctx, s.guard, func(w seal.Write) error {
+		_, err := s.guard.ExecChecked(ctx, putBufferedSQL, append([]any{s.inner.JID}, e.args(w)...)...)
+		return err
+	})
 }
 
 // NextChunk returns the announcement that follows the key after, and its own key. If after is nil, it returns the
@@ -98,7 +102,7 @@ func (h *History) NextChunk(ctx context.Context, after []byte) (key, announcemen
 	if after != nil {
 		first = after
 	}
-	announcement, err = fence.Read(ctx, s.guard, func(ctx context.Context) (announcement []byte, err error) {
+	announcement, err = readSecret(ctx, s.guard, bufferedColumn, func(ctx context.Context) (announcement []byte, err error) {
 		err = s.guard.DB.QueryRow(ctx, `SELECT ciphertext_hash, plaintext FROM whatsmeow_event_buffer
 			WHERE our_jid = $1 AND ciphertext_hash > $2 AND ciphertext_hash < $3 AND plaintext IS NOT NULL
 			ORDER BY ciphertext_hash LIMIT 1`, s.inner.JID, first, last).Scan(&key, &announcement)

@@ -13,6 +13,7 @@ import (
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/seal"
 )
 
 // An incoming event is identified by its sender and the message ID that the sender chose. The chat isn't part of the
@@ -43,14 +44,16 @@ func (ib *Inbox) PutIncoming(ctx context.Context, in account.Incoming) error {
 	}
 	alone := secret == nil
 	err := ib.withPending(ctx, func(ctx context.Context, d *decryption) error {
-		alone = alone && d == nil
-		return ib.put(ctx, in, d, secret)
+		if alone = alone && d == nil; alone {
+			return ib.put(ctx, seal.Write{}, in, nil, nil)
+		}
+		return withSealing(ctx, ib.guard, func(w seal.Write) error { return ib.put(ctx, w, in, d, secret) })
 	})
 	if err != nil && secret != nil {
 		ib.secrets.add(secret)
 	}
 	if errors.Is(err, account.ErrValueRejected) && !alone { // the event itself may be fine; the rest is stored before the acknowledgement
-		return ib.put(ctx, in, nil, nil)
+		return ib.put(ctx, seal.Write{}, in, nil, nil)
 	}
 	return err
 }
@@ -64,8 +67,8 @@ func (ib *Inbox) withPending(ctx context.Context, put func(context.Context, *dec
 	return s.sessions.ratchets.handOver(ctx, put)
 }
 
-// put stores an event, a decryption and a secret in one commit. d and secret may be nil.
-func (ib *Inbox) put(ctx context.Context, in account.Incoming, d *decryption, secret *messageSecret) error {
+// put stores an event, a decryption and a secret in one commit. d and secret may be nil; w is needed only for them.
+func (ib *Inbox) put(ctx context.Context, w seal.Write, in account.Incoming, d *decryption, secret *messageSecret) error {
 	e := account.Event{Name: cmp.Or(in.Event, account.EventMessage), At: in.Timestamp, Payload: in.JSON}
 	if e.Payload == nil {
 		e.Payload = []byte("{}")
@@ -85,15 +88,15 @@ func (ib *Inbox) put(ctx context.Context, in account.Incoming, d *decryption, se
 		args := []any{lid, pn, other, database.SafeKey(in.MessageID), e.Sequence, e.ID, e.Name, database.Micros(e.At),
 			string(e.Payload), in.Payload, e.Node, e.Name == account.EventUndecryptable || in.Provisional}
 		if ib.guard.DB.HasWritableCTEs() {
-			return ib.guard.ExecRaw(ctx, putReceivedSQL, slices.Concat(args, d.args(), secret.args())...)
+			return ib.guard.ExecRaw(ctx, putReceivedSQL, slices.Concat(args, d.args(w), secret.args(w))...)
 		}
 		if d != nil {
-			if err := d.putInJob(ctx, ib.guard); err != nil {
+			if err := d.putInJob(ctx, ib.guard, w); err != nil {
 				return 0, err
 			}
 		}
 		if secret != nil {
-			if err := ib.putSecrets(ctx, secret); err != nil {
+			if err := ib.putSecret(ctx, w, secret); err != nil {
 				return 0, err
 			}
 		}

@@ -31,6 +31,9 @@ func (c *Container) Device(ctx context.Context) (*wastore.Device, error) {
 	}
 	defer c.parts.Settings.EndRead()
 	device, extras, err := c.store.reader.read(ctx, c.guard.Hold.Cliente())
+	if err == nil {
+		err = c.openKeys(ctx, device, extras.keys)
+	}
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
 		return c.loadWithoutRow(ctx)
@@ -66,6 +69,20 @@ func (c *Container) Device(ctx context.Context) (*wastore.Device, error) {
 		return nil, fmt.Errorf("open sends of account %s: %w", c.guard.Hold.Cliente(), err)
 	}
 	return device, nil
+}
+
+// openKeys gives a device its private keys. This isn't part of the batch, because it may have to read the account's key. It returns errors
+// untranslated.
+func (c *Container) openKeys(ctx context.Context, device *wastore.Device, stored StoredKeys) error {
+	ctx, cancel := context.WithTimeout(ctx, c.guard.DB.Timeout)
+	defer cancel()
+	private, err := DeviceKeys.Open(ctx, c.guard.Sealer, stored)
+	if err != nil {
+		return fmt.Errorf("device %s: %w", device.ID, err)
+	}
+	pairs := deriveKeyPairs([][32]byte{[32]byte(private[0]), [32]byte(private[1]), [32]byte(private[2])})
+	device.NoiseKey, device.IdentityKey, device.SignedPreKey.KeyPair, device.AdvSecretKey = &pairs[0], &pairs[1], pairs[2], private[3]
+	return nil
 }
 
 // loadWithoutRow returns a new device for an account that has no device row. It fails if there should be a row, or if

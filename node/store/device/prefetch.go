@@ -46,7 +46,10 @@ func (s *sessionStore) prefetch(ctx context.Context, addresses []string) (map[st
 				return nil, err
 			}
 		}
-		return p, rows.Err()
+		if err := rows.Err(); err != nil {
+			return nil, err
+		}
+		return p, s.openRatchets(ctx, p.sessions) // the last call of Next has closed the rows
 	})
 	if err != nil {
 		return nil, err
@@ -56,13 +59,21 @@ func (s *sessionStore) prefetch(ctx context.Context, addresses []string) (map[st
 			s.stores.identities.keys.PutIfCurrent(identities, address, [32]byte(key))
 		}
 	}
+	// A message can do without a token or the salt. If one doesn't open, it isn't cached, and its own read reports the error.
+	ctx, cancel := context.WithTimeout(ctx, s.guard.DB.Timeout)
+	defer cancel()
 	for lid, pn := range users {
 		token := newer(read.tokens[lid.String()], read.tokens[pn.String()])
+		if token, err = s.stores.tokens.open(ctx, token); err != nil {
+			continue
+		}
 		for _, user := range []types.JID{lid, pn} {
 			s.stores.tokens.byUser.PutIfCurrent(tokens, user, withUser(token, user))
 		}
 	}
-	s.stores.tokens.salt.PutIfCurrent(salts, struct{}{}, &read.salt)
+	if salt, err := s.guard.Sealer.Open(ctx, saltColumn, read.salt); err == nil {
+		s.stores.tokens.salt.PutIfCurrent(salts, struct{}{}, &salt)
+	}
 	return read.sessions, nil
 }
 

@@ -13,9 +13,9 @@ import (
 	"go.mau.fi/util/random"
 	"go.mau.fi/whatsmeow/util/keys"
 
-	"session-manager/node/account"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/seal"
 )
 
 var (
@@ -55,25 +55,42 @@ func (s *preKeyStore) withPreKeys(ctx context.Context, fn func() ([]*keys.PreKey
 
 // fillPreKeys implements GetOrGenPreKeys. It runs within withPreKeys, and returns errors untranslated.
 func (s *preKeyStore) fillPreKeys(ctx context.Context, count uint32) ([]*keys.PreKey, error) {
-	rows, err := s.guard.DB.Query(ctx, `SELECT key_id, key FROM whatsmeow_pre_keys
-		WHERE jid = $1 AND uploaded = false ORDER BY key_id LIMIT $2`, s.inner.JID, count)
-	scan := dbutil.ConvertRowFn[*keys.PreKey](func(row dbutil.Scannable) (*keys.PreKey, error) {
-		var id uint32
-		var private []byte
-		if err := row.Scan(&id, &private); err != nil {
-			return nil, err
-		}
-		if len(private) != 32 {
-			return nil, fmt.Errorf("prekey %d has %d bytes: %w", id, len(private), account.ErrCorrupt)
-		}
-		return &keys.PreKey{KeyPair: deriveKeyPairs([][32]byte{[32]byte(private)})[0], KeyID: id}, nil
-	})
-	list, err := scan.NewRowIter(rows, err).AsList()
+	list, err := s.queryPreKeys(ctx, `SELECT key_id, key, sealed FROM whatsmeow_pre_keys
+		WHERE jid = $1 AND uploaded = false ORDER BY key_id LIMIT $2`, count)
 	if err != nil {
 		return nil, err
 	}
 	generated, err := s.generatePreKeys(ctx, int(count)-len(list), false)
 	return append(list, generated...), err
+}
+
+// queryPreKeys runs a query for the columns key_id, key and sealed. $1 is the device, and $2 is arg. It returns errors untranslated.
+func (s *preKeyStore) queryPreKeys(ctx context.Context, query string, arg uint32) ([]*keys.PreKey, error) {
+	type row struct {
+		id          uint32
+		key, sealed []byte
+	}
+	rows, err := s.guard.DB.Query(ctx, query, s.inner.JID, arg)
+	stored, err := dbutil.ConvertRowFn[row](func(from dbutil.Scannable) (r row, err error) {
+		err = from.Scan(&r.id, &r.key, &r.sealed)
+		return r, err
+	}).NewRowIter(rows, err).AsList()
+	if err != nil || len(stored) == 0 {
+		return nil, err
+	}
+	private := make([][32]byte, len(stored))
+	for i, r := range stored {
+		opened, err := PreKeys.Open(ctx, s.guard.Sealer, StoredKeys{Columns: [][]byte{r.key}, Sealed: r.sealed})
+		if err != nil {
+			return nil, fmt.Errorf("prekey %d: %w", r.id, err)
+		}
+		private[i] = [32]byte(opened[0])
+	}
+	list := make([]*keys.PreKey, len(stored))
+	for i, pair := range deriveKeyPairs(private) {
+		list[i] = &keys.PreKey{KeyPair: pair, KeyID: stored[i].id}
+	}
+	return list, nil
 }
 
 // GenOnePreKey generates one prekey and marks it as uploaded, because it goes out in a retry receipt.
@@ -96,19 +113,30 @@ func (s *preKeyStore) generatePreKeys(ctx context.Context, n int, uploaded bool)
 		return nil, err
 	}
 	generated := make([]*keys.PreKey, n)
-	private := make([]byte, 0, 32*n) // one value, which the statement splits: 1,624 parameters would be slow
 	for i, pair := range newKeyPairs(n) {
 		generated[i] = &keys.PreKey{KeyPair: pair, KeyID: last + uint32(i) + 1}
-		private = append(private, generated[i].Priv[:]...)
 	}
-	stored, err := s.guard.ExecRaw(ctx, addPreKeysSQL, s.inner.JID, int64(last)+1, private, uploaded, n)
-	if err != nil {
+	if err := withSealing(ctx, s.guard, func(w seal.Write) error { return s.addPreKeys(ctx, w, generated, uploaded) }); err != nil {
 		return nil, err
 	}
-	if stored != int64(n) {
-		return nil, s.guard.MarkFenced()
-	}
 	return generated, nil
+}
+
+// addPreKeys stores prekeys with consecutive IDs. It returns errors untranslated.
+func (s *preKeyStore) addPreKeys(ctx context.Context, w seal.Write, list []*keys.PreKey, uploaded bool) error {
+	var private, sealed []byte // one value each, which the statement splits: 1,624 parameters would be slow
+	for _, key := range list {
+		stored, err := PreKeys.Seal(w, key.Priv[:])
+		if err != nil {
+			return err
+		}
+		private, sealed = append(private, stored.Columns[0]...), append(sealed, stored.Sealed...)
+	}
+	n, err := s.guard.ExecRaw(ctx, addPreKeysSQL, s.inner.JID, int64(list[0].KeyID), private, uploaded, len(list), sealed, len(sealed)/len(list))
+	if err == nil && n != int64(len(list)) {
+		err = s.guard.MarkFenced()
+	}
+	return err
 }
 
 // newKeyPairs generates n key pairs like keys.NewKeyPair, at a third of the cost.
@@ -160,7 +188,13 @@ func (s *preKeyStore) MarkPreKeysAsUploaded(ctx context.Context, upToID uint32) 
 }
 
 func (s *preKeyStore) GetPreKey(ctx context.Context, id uint32) (*keys.PreKey, error) {
-	return fence.Read(ctx, s.guard, func(ctx context.Context) (*keys.PreKey, error) { return s.inner.GetPreKey(ctx, id) })
+	return fence.Read(ctx, s.guard, func(ctx context.Context) (*keys.PreKey, error) {
+		list, err := s.queryPreKeys(ctx, "SELECT key_id, key, sealed FROM whatsmeow_pre_keys WHERE jid = $1 AND key_id = $2", id)
+		if len(list) == 0 {
+			return nil, err
+		}
+		return list[0], nil
+	})
 }
 
 func (s *preKeyStore) UploadedPreKeyCount(ctx context.Context) (int, error) {

@@ -29,6 +29,7 @@ var deviceSQL string
 
 // deviceExtras is what device.sql returns along with the device.
 type deviceExtras struct {
+	keys        StoredKeys
 	prekeys     int
 	lastEvent   int64
 	hasLegacy   bool
@@ -43,27 +44,26 @@ type deviceExtras struct {
 	questions   []byte
 }
 
-// scanDevice returns the device in a row of device.sql, without stores. A test compares it with what whatsmeow's own
-// store reads from that row. It returns the account even with an error.
+// scanDevice returns the device in a row of device.sql, without stores or private keys. A test compares the loaded device with what
+// whatsmeow's own store reads from that row. It returns the account even with an error.
 func scanDevice(row dbutil.Scannable) (c ownership.Cliente, device *wastore.Device, extras deviceExtras, err error) {
 	d := wastore.Device{Log: waLog.Noop, SignedPreKey: &keys.PreKey{}, Account: &waAdv.ADVSignedDeviceIdentity{}}
-	var noise, identity, signed, signature []byte
+	var noise, identity, signed, adv, signature []byte
 	var facebook uuid.NullUUID
 	err = row.Scan(&c, &d.ID, &d.LID, &d.RegistrationID, &noise, &identity,
 		&signed, &d.SignedPreKey.KeyID, &signature,
-		&d.AdvSecretKey, &d.Account.Details, &d.Account.AccountSignature, &d.Account.AccountSignatureKey, &d.Account.DeviceSignature,
-		&d.Platform, &d.BusinessName, &d.PushName, &facebook, &d.LIDMigrationTimestamp, &d.CompanionMetaNonce,
+		&adv, &d.Account.Details, &d.Account.AccountSignature, &d.Account.AccountSignatureKey, &d.Account.DeviceSignature,
+		&d.Platform, &d.BusinessName, &d.PushName, &facebook, &d.LIDMigrationTimestamp, &d.CompanionMetaNonce, &extras.keys.Sealed,
 		&extras.prekeys, &extras.lastEvent, &extras.hasLegacy, &extras.status, &extras.openSends,
 		&extras.quarantine.left, &extras.quarantine.cause, &extras.desired, &extras.settings, &extras.timers, &extras.hasChunks,
 		&extras.sharedUntil, &extras.questions)
 	if err != nil {
 		return c, nil, extras, err
 	}
-	if len(noise) != 32 || len(identity) != 32 || len(signed) != 32 || len(signature) != 64 {
+	if len(signature) != 64 {
 		return c, nil, extras, fmt.Errorf("device %s: %w", d.ID, sqlstore.ErrInvalidLength)
 	}
-	pairs := deriveKeyPairs([][32]byte{[32]byte(noise), [32]byte(identity), [32]byte(signed)})
-	d.NoiseKey, d.IdentityKey, d.SignedPreKey.KeyPair = &pairs[0], &pairs[1], pairs[2]
+	extras.keys.Columns = [][]byte{noise, identity, signed, adv}
 	d.SignedPreKey.Signature = (*[64]byte)(signature)
 	d.FacebookUUID = facebook.UUID
 	return c, &d, extras, nil
@@ -103,7 +103,7 @@ func newBatchReader(db *database.Client, timeout *time.Duration) *batchReader {
 	return d
 }
 
-// read returns the device of an account, without stores.
+// read returns the device of an account, without stores or private keys.
 func (d *batchReader) read(ctx context.Context, c ownership.Cliente) (*wastore.Device, deviceExtras, error) {
 	r := &deviceRequest{cliente: c, done: make(chan struct{})}
 	d.mu.Lock()

@@ -13,6 +13,7 @@ import (
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/seal"
 )
 
 // Each message has a secret, which decrypts later votes, reactions and edits. The secret of a received message is stored with its event,
@@ -31,7 +32,7 @@ func (s *secretStore) GetMessageSecret(
 	if err := s.container.inbox.flushSecrets(ctx); err != nil {
 		return nil, types.EmptyJID, err
 	}
-	secret, err = fence.Read(ctx, s.guard, func(ctx context.Context) (secret []byte, err error) {
+	secret, err = readSecret(ctx, s.guard, messageSecretColumn, func(ctx context.Context) (secret []byte, err error) {
 		secret, realSender, err = s.inner.GetMessageSecret(ctx, chat, sender, id)
 		return secret, err
 	})
@@ -42,12 +43,15 @@ func (s *secretStore) GetMessageSecret(
 func (s *secretStore) PutMessageSecrets(ctx context.Context, inserts []wastore.MessageSecretInsert) error {
 	for batch := range slices.Chunk(inserts, contacts.WriteBatchSize) {
 		err := database.PutSkippingRejected(batch, func(batch []wastore.MessageSecretInsert) error {
-			chats, senders, ids, secrets := make([]string, len(batch)), make([]string, len(batch)), make([]string, len(batch)),
-				make([][]byte, len(batch))
+			chats, senders, ids := make([]string, len(batch)), make([]string, len(batch)), make([]string, len(batch))
 			for i, m := range batch {
-				chats[i], senders[i], ids[i], secrets[i] = m.Chat.ToNonAD().String(), m.Sender.ToNonAD().String(), m.ID, m.Secret
+				chats[i], senders[i], ids[i] = m.Chat.ToNonAD().String(), m.Sender.ToNonAD().String(), m.ID
 			}
-			return s.guard.Transact(ctx, func(ctx context.Context) error {
+			return transactSealing(ctx, s.guard, func(ctx context.Context, w seal.Write) error {
+				secrets := make([][]byte, len(batch))
+				for i, m := range batch {
+					secrets[i] = w.Seal(messageSecretColumn, m.Secret)
+				}
 				_, err := s.guard.DB.Exec(database.Typed(ctx), `INSERT INTO whatsmeow_message_secrets (our_jid, chat_jid, sender_jid, message_id, key)
 					SELECT $1::text, chat, sender, id, secret FROM unnest($2::text[], $3::text[], $4::text[], $5::bytea[]) AS v (chat, sender, id, secret)
 					WHERE true ON CONFLICT (our_jid, chat_jid, sender_jid, message_id) DO NOTHING`, s.inner.JID, chats, senders, ids, secrets)
@@ -75,11 +79,11 @@ type messageSecret struct {
 }
 
 // args returns the arguments of put_message_secret.sql. They are all NULL if m is nil.
-func (m *messageSecret) args() []any {
+func (m *messageSecret) args(w seal.Write) []any {
 	if m == nil {
 		return make([]any, 6)
 	}
-	return []any{m.device, m.chat, m.sender, m.message, m.key, m.ttl.Microseconds()}
+	return []any{m.device, m.chat, m.sender, m.message, w.Seal(messageSecretColumn, m.key), m.ttl.Microseconds()}
 }
 
 func (s *pendingSecrets) add(more ...*messageSecret) {
@@ -132,11 +136,16 @@ func (s *secretStore) PutMessageSecret(ctx context.Context, chat, sender types.J
 // putSecrets stores secrets. It skips those that the database rejects.
 func (ib *Inbox) putSecrets(ctx context.Context, list ...*messageSecret) error {
 	for _, m := range list {
-		if _, err := ib.guard.ExecChecked(ctx, putMessageSecretSQL, m.args()...); database.IgnoreRejected(err) != nil {
+		if err := withSealing(ctx, ib.guard, func(w seal.Write) error { return ib.putSecret(ctx, w, m) }); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (ib *Inbox) putSecret(ctx context.Context, w seal.Write, m *messageSecret) error {
+	_, err := ib.guard.ExecChecked(ctx, putMessageSecretSQL, m.args(w)...)
+	return database.IgnoreRejected(err)
 }
 
 // flushSecrets stores the secrets that weren't stored with an event. They stay pending until then, so that a concurrent call before an

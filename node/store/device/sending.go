@@ -14,6 +14,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/store/database"
 	"session-manager/node/store/eventlog"
+	"session-manager/node/store/seal"
 )
 
 // This file covers an outgoing message from loading its ratchets until everything is stored. Only then is its frame
@@ -130,7 +131,7 @@ func (s *sessionStore) PutManySessions(ctx context.Context, sessions map[string]
 	}
 	defer sending.unlock()
 	return s.withLock(ctx, func(ctx context.Context) error {
-		err := s.putSending(ctx, sending, sessions)
+		err := withSealing(ctx, s.guard, func(w seal.Write) error { return s.putSending(ctx, w, sending, sessions) })
 		sending.mu.Lock()
 		defer sending.mu.Unlock()
 		if err != nil {
@@ -148,7 +149,7 @@ func (s *sessionStore) PutManySessions(ctx context.Context, sessions map[string]
 }
 
 // putSending stores the ratchets of a send. If the send must be reserved, it stores that and its event, too.
-func (s *sessionStore) putSending(ctx context.Context, sending *sending, sessions map[string][]byte) (err error) {
+func (s *sessionStore) putSending(ctx context.Context, w seal.Write, sending *sending, sessions map[string][]byte) (err error) {
 	put := s.putInGroup
 	if s.guard.DB.HasWritableCTEs() {
 		put = s.putInStatement
@@ -156,9 +157,9 @@ func (s *sessionStore) putSending(ctx context.Context, sending *sending, session
 	if sending.reserve && sending.send.Event != "" {
 		e := account.Event{Name: cmp.Or(sending.send.EventName, account.EventSent), At: time.Now(), Payload: []byte(sending.send.Event)}
 		_, err = s.container.parts.Log.Append(ctx, e, func(ctx context.Context, e account.Event) (bool, error) {
-			return put(ctx, sending, sessions, &e)
+			return put(ctx, w, sending, sessions, &e)
 		})
-	} else if _, err = put(ctx, sending, sessions, nil); !errors.Is(err, eventlog.ErrKeyTaken) {
+	} else if _, err = put(ctx, w, sending, sessions, nil); !errors.Is(err, eventlog.ErrKeyTaken) {
 		err = s.guard.Fail(ctx, err)
 	}
 	if err != nil {
@@ -171,13 +172,13 @@ func (s *sessionStore) putSending(ctx context.Context, sending *sending, session
 // putInStatement stores everything in one statement, which requires writable CTEs. event may be nil; the result reports
 // whether it was stored. It returns errors untranslated.
 func (s *sessionStore) putInStatement(
-	ctx context.Context, sending *sending, sessions map[string][]byte, event *account.Event,
+	ctx context.Context, w seal.Write, sending *sending, sessions map[string][]byte, event *account.Event,
 ) (bool, error) {
-	addresses, list := sortedRatchets(sessions)
+	addresses, list := sealRatchets(w, sessions)
 	var chat, id, format any // NULL if there is no text to keep
 	var text []byte
 	if e := sending.event; e != nil {
-		chat, id, format, text = e.chat, e.id, e.format, e.plaintext
+		chat, id, format, text = e.chat, e.id, e.format, w.Seal(textColumn, e.plaintext)
 	}
 	now := time.Now()
 	if event != nil {
@@ -207,7 +208,9 @@ func (s *sessionStore) putInStatement(
 }
 
 // putInGroup is the equivalent of putInStatement for SQLite. It uses a group commit.
-func (s *sessionStore) putInGroup(ctx context.Context, sending *sending, sessions map[string][]byte, event *account.Event) (bool, error) {
+func (s *sessionStore) putInGroup(
+	ctx context.Context, w seal.Write, sending *sending, sessions map[string][]byte, event *account.Event,
+) (bool, error) {
 	var added atomic.Int64 // atomic, because the job may still run after ctx has ended
 	err := s.guard.RunInGroup(ctx, func(ctx context.Context) error {
 		if sending.reserve {
@@ -230,11 +233,11 @@ func (s *sessionStore) putInGroup(ctx context.Context, sending *sending, session
 			added.Store(n)
 		}
 		if e := sending.event; e != nil {
-			if _, err := s.guard.ExecRaw(ctx, putTextSQL, s.inner.JID, e.chat, e.id, e.format, e.plaintext, time.Now().UnixMilli()); err != nil {
+			if _, err := s.guard.ExecRaw(ctx, putTextSQL, e.args(w, s.inner.JID)...); err != nil {
 				return err
 			}
 		}
-		addresses, list := sortedRatchets(sessions)
+		addresses, list := sealRatchets(w, sessions)
 		n, err := s.guard.ExecRaw(ctx, putRatchetsSQL, s.inner.JID, addresses, list)
 		if err == nil && n != int64(len(sessions)) {
 			err = s.guard.MarkFenced()
@@ -244,11 +247,12 @@ func (s *sessionStore) putInGroup(ctx context.Context, sending *sending, session
 	return added.Load() > 0, err
 }
 
-// sortedRatchets returns ratchets and their addresses, sorted by address so that statements lock rows in the same order.
-func sortedRatchets(sessions map[string][]byte) (addresses []string, ratchets [][]byte) {
+// sealRatchets returns ratchets in the form that w writes, and their addresses. They are sorted by address, so that statements lock rows
+// in the same order.
+func sealRatchets(w seal.Write, sessions map[string][]byte) (addresses []string, ratchets [][]byte) {
 	addresses = slices.Sorted(maps.Keys(sessions))
 	for _, address := range addresses {
-		ratchets = append(ratchets, sessions[address])
+		ratchets = append(ratchets, w.Seal(sessionColumn, sessions[address]))
 	}
 	return addresses, ratchets
 }

@@ -11,6 +11,7 @@ import (
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/internal/signalrecord"
+	"session-manager/node/store/seal"
 )
 
 var (
@@ -58,8 +59,22 @@ func (s *sessionStore) readSessions(ctx context.Context, addresses []string) (ma
 		return s.prefetch(ctx, addresses)
 	}
 	return fence.Read(ctx, s.guard, func(ctx context.Context) (map[string][]byte, error) {
-		return s.inner.GetManySessions(ctx, addresses)
+		sessions, err := s.inner.GetManySessions(ctx, addresses)
+		if err != nil {
+			return nil, err
+		}
+		return sessions, s.openRatchets(ctx, sessions)
 	})
+}
+
+// openRatchets replaces stored ratchets with their plaintexts. It returns errors untranslated.
+func (s *sessionStore) openRatchets(ctx context.Context, sessions map[string][]byte) (err error) {
+	for address, stored := range sessions {
+		if sessions[address], err = s.guard.Sealer.Open(ctx, sessionColumn, stored); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // GetManySessions loads ratchets. A send keeps the lock until it has stored them.
@@ -145,11 +160,14 @@ func (s *sessionStore) putSessions(ctx context.Context, sessions map[string][]by
 		s.cacheRatchets(sessions)
 		return s.guard.Check()
 	}
-	addresses, list := sortedRatchets(sessions)
-	n, err := s.guard.Exec(ctx, putRatchetsSQL, s.inner.JID, addresses, list)
-	if err == nil && n != int64(len(sessions)) {
-		err = s.guard.MarkFenced()
-	}
+	err := withSealing(ctx, s.guard, func(w seal.Write) error {
+		addresses, list := sealRatchets(w, sessions)
+		n, err := s.guard.Exec(ctx, putRatchetsSQL, s.inner.JID, addresses, list)
+		if err == nil && n != int64(len(sessions)) {
+			err = s.guard.MarkFenced()
+		}
+		return err
+	})
 	if err != nil {
 		s.ratchets.clearCache()
 		return err
@@ -214,18 +232,23 @@ func (s *sessionStore) GetSenderKey(ctx context.Context, group, user string) ([]
 	if err := s.ratchets.flush(ctx); err != nil {
 		return nil, err
 	}
-	return fence.Read(ctx, s.guard, func(ctx context.Context) ([]byte, error) { return s.inner.GetSenderKey(ctx, group, user) })
+	return readSecret(ctx, s.guard, senderKeyColumn, func(ctx context.Context) ([]byte, error) {
+		return s.inner.GetSenderKey(ctx, group, user)
+	})
 }
 
 // PutSenderKey stores the sender key of a group member.
 func (s *sessionStore) PutSenderKey(ctx context.Context, group, user string, session []byte) error {
+	key := &senderKey{group, user, session}
 	if d := decryptionOf(ctx, s.guard); d != nil && d.senderKey == nil {
-		d.senderKey = []any{group, user, session}
+		d.senderKey = key
 		return s.guard.Check()
 	}
 	if err := s.ratchets.flush(ctx); err != nil {
 		return err
 	}
-	_, err := s.guard.ExecChecked(ctx, putSenderKeySQL, s.inner.JID, group, user, session)
-	return err
+	return withSealing(ctx, s.guard, func(w seal.Write) error {
+		_, err := s.guard.ExecChecked(ctx, putSenderKeySQL, append([]any{s.inner.JID}, key.args(w)...)...)
+		return err
+	})
 }

@@ -10,9 +10,10 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/store/fence"
+	"session-manager/node/store/seal"
 )
 
-// Sent texts are kept unencrypted, because a recipient that cannot decrypt a message requests it again, perhaps days
+// Sent texts are kept in full, because a recipient that cannot decrypt a message requests it again, perhaps days
 // later. They are deleted when they are old (purge.Pruner.PruneTexts). If the texts of one account exceed MaxTextBytes,
 // the oldest are deleted earlier. The owner measures them whenever it has added TrimThreshold bytes.
 
@@ -26,7 +27,7 @@ var (
 func (b *eventBuffer) GetOutgoingEvent(
 	ctx context.Context, chat, altChat types.JID, id types.MessageID,
 ) (format string, plaintext []byte, err error) {
-	plaintext, err = fence.Read(ctx, b.guard, func(ctx context.Context) (plaintext []byte, err error) {
+	plaintext, err = readSecret(ctx, b.guard, textColumn, func(ctx context.Context) (plaintext []byte, err error) {
 		format, plaintext, err = b.inner.GetOutgoingEvent(ctx, chat, altChat, id)
 		return plaintext, err
 	})
@@ -37,6 +38,11 @@ func (b *eventBuffer) GetOutgoingEvent(
 type outgoing struct {
 	chat, id, format string
 	plaintext        []byte
+}
+
+// args returns the arguments of put_text.sql.
+func (e *outgoing) args(w seal.Write, device string) []any {
+	return []any{device, e.chat, e.id, e.format, w.Seal(textColumn, e.plaintext), time.Now().UnixMilli()}
 }
 
 // AddOutgoingEvent keeps a message for retry receipts. During a send, the message is stored later, together with its
@@ -50,7 +56,10 @@ func (b *eventBuffer) AddOutgoingEvent(ctx context.Context, chat types.JID, id t
 		sending.event = &e
 		return b.guard.Check()
 	}
-	_, err := b.guard.ExecChecked(ctx, putTextSQL, b.inner.JID, e.chat, e.id, e.format, e.plaintext, time.Now().UnixMilli())
+	err := withSealing(ctx, b.guard, func(w seal.Write) error {
+		_, err := b.guard.ExecChecked(ctx, putTextSQL, e.args(w, b.inner.JID)...)
+		return err
+	})
 	if err == nil {
 		b.countText(plaintext)
 	}

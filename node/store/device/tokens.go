@@ -3,6 +3,7 @@ package device
 import (
 	"context"
 	_ "embed"
+	"slices"
 	"sync"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/seal"
 )
 
 //go:embed statements/fenced/prune_privacy_tokens.sql
@@ -37,12 +39,28 @@ func (s *tokenStore) GetPrivacyToken(ctx context.Context, user types.JID) (*wast
 	}
 	generation := s.byUser.Generation()
 	token, err := fence.Read(ctx, s.guard, func(ctx context.Context) (*wastore.PrivacyToken, error) {
-		return s.inner.GetPrivacyToken(ctx, user)
+		stored, err := s.inner.GetPrivacyToken(ctx, user)
+		if err != nil {
+			return nil, err
+		}
+		return s.open(ctx, stored)
 	})
 	if err == nil {
 		s.byUser.PutIfCurrent(generation, user.ToNonAD(), token)
 	}
 	return token, err
+}
+
+// open returns a copy of a stored token with its plaintext, or nil if stored is nil. It returns errors untranslated.
+func (s *tokenStore) open(ctx context.Context, stored *wastore.PrivacyToken) (_ *wastore.PrivacyToken, err error) {
+	if stored == nil {
+		return nil, nil
+	}
+	token := *stored
+	if token.Token, err = s.guard.Sealer.Open(ctx, tokenColumn, stored.Token); err != nil {
+		return nil, err
+	}
+	return &token, nil
 }
 
 // GetNCTSalt returns the account's salt. whatsmeow calls it for each send without a privacy token.
@@ -51,7 +69,7 @@ func (s *tokenStore) GetNCTSalt(ctx context.Context) ([]byte, error) {
 		return *salt, s.guard.Check()
 	}
 	generation := s.salt.Generation()
-	salt, err := fence.Read(ctx, s.guard, s.inner.GetNCTSalt)
+	salt, err := readSecret(ctx, s.guard, saltColumn, s.inner.GetNCTSalt)
 	if err == nil {
 		s.salt.PutIfCurrent(generation, struct{}{}, &salt)
 	}
@@ -61,13 +79,21 @@ func (s *tokenStore) GetNCTSalt(ctx context.Context) ([]byte, error) {
 func (s *tokenStore) PutPrivacyTokens(ctx context.Context, tokens ...wastore.PrivacyToken) error {
 	defer s.byUser.Clear()
 	return database.PutSkippingRejected(tokens, func(batch []wastore.PrivacyToken) error {
-		return s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutPrivacyTokens(ctx, batch...) })
+		return transactSealing(ctx, s.guard, func(ctx context.Context, w seal.Write) error {
+			stored := slices.Clone(batch)
+			for i := range stored {
+				stored[i].Token = w.Seal(tokenColumn, stored[i].Token)
+			}
+			return s.inner.PutPrivacyTokens(ctx, stored...)
+		})
 	})
 }
 
 func (s *tokenStore) PutNCTSalt(ctx context.Context, salt []byte) error {
 	defer s.salt.Clear()
-	return s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutNCTSalt(ctx, salt) })
+	return transactSealing(ctx, s.guard, func(ctx context.Context, w seal.Write) error {
+		return s.inner.PutNCTSalt(ctx, w.Seal(saltColumn, salt))
+	})
 }
 
 func (s *tokenStore) DeleteNCTSalt(ctx context.Context) error {

@@ -13,8 +13,10 @@ import (
 
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
+	"session-manager/node/store/device"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/outbox"
+	"session-manager/node/store/seal"
 )
 
 // An old copy of the store must not be used like the store itself: the ratchets have advanced since, so its accounts
@@ -25,16 +27,17 @@ import (
 type Backups struct {
 	db       *database.Client
 	identity *fence.IdentityStore
+	keyring  *seal.Keyring
 }
 
-// NewBackups returns a Backups for db.
-func NewBackups(db *database.Client, identity *fence.IdentityStore) *Backups {
-	return &Backups{db: db, identity: identity}
+// NewBackups returns a Backups for db. Only AcceptBackup needs keyring.
+func NewBackups(db *database.Client, identity *fence.IdentityStore, keyring *seal.Keyring) *Backups {
+	return &Backups{db: db, identity: identity, keyring: keyring}
 }
 
 // AcceptBackup prepares a store that was restored from a backup for use, and starts a new generation of the cluster.
 // Accounts lose their Signal sessions and sender keys, and continue with new ones. They stay linked. Outbox items that are
-// due fail, because they may have been sent since the backup was made.
+// due fail, because they may have been sent since the backup was made. An encrypted store needs its master keys.
 func (b *Backups) AcceptBackup(ctx context.Context) (id ownership.Identity, err error) {
 	err = b.db.DoTxn(ctx, nil, func(ctx context.Context) error {
 		if id, err = b.identity.NewGeneration(ctx); err != nil {
@@ -72,14 +75,19 @@ const (
 // skipPreKeys advances the prekey IDs of all devices past those that may have been used since the backup was made. It
 // keeps the uploaded prekeys, because WhatsApp may still hand them out.
 func (b *Backups) skipPreKeys(ctx context.Context) error {
-	type device struct {
-		jid  string
-		last int64
+	type linked struct {
+		jid     string
+		cliente ownership.Cliente
+		last    int64
 	}
-	rows, err := b.db.Query(ctx, `SELECT d.jid, COALESCE(MAX(k.key_id), 0) FROM whatsmeow_device d
-		LEFT JOIN whatsmeow_pre_keys k ON k.jid = d.jid GROUP BY d.jid`)
-	devices, err := dbutil.ConvertRowFn[device](func(row dbutil.Scannable) (d device, err error) {
-		return d, row.Scan(&d.jid, &d.last)
+	// A device that neither has an account nor is being moved was logged out.
+	rows, err := b.db.Query(ctx, `SELECT d.jid, COALESCE(c.cliente, p.cliente),
+			(SELECT COALESCE(MAX(k.key_id), 0) FROM whatsmeow_pre_keys k WHERE k.jid = d.jid)
+		FROM whatsmeow_device d LEFT JOIN clientes c ON c.jid = d.jid
+		LEFT JOIN portings p ON p.jid = d.jid AND p.stage IN ('copying', 'stored', 'exporting')
+		WHERE c.cliente IS NOT NULL OR p.cliente IS NOT NULL`)
+	devices, err := dbutil.ConvertRowFn[linked](func(row dbutil.Scannable) (d linked, err error) {
+		return d, row.Scan(&d.jid, &d.cliente, &d.last)
 	}).NewRowIter(rows, err).AsList()
 	if err != nil {
 		return err
@@ -88,13 +96,27 @@ func (b *Backups) skipPreKeys(ctx context.Context) error {
 		return err
 	}
 	for _, d := range devices {
-		next := min(d.last+SkippedPreKeys, (d.last+maxPreKeyID)/2)
-		if _, err := b.db.Exec(ctx, "INSERT INTO whatsmeow_pre_keys (jid, key_id, key, uploaded) VALUES ($1, $2, $3, false)",
-			d.jid, next, random.Bytes(32)); err != nil {
+		if err := b.addPreKey(ctx, d.cliente, d.jid, min(d.last+SkippedPreKeys, (d.last+maxPreKeyID)/2)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// addPreKey gives the device jid of account c a new prekey with the given ID.
+func (b *Backups) addPreKey(ctx context.Context, c ownership.Cliente, jid string, id int64) error {
+	w, err := beginWrite(ctx, b.keyring, c)
+	if err != nil {
+		return err
+	}
+	defer w.End()
+	stored, err := device.PreKeys.Seal(w, random.Bytes(32))
+	if err != nil {
+		return err
+	}
+	_, err = b.db.Exec(ctx, "INSERT INTO whatsmeow_pre_keys (jid, key_id, key, sealed, uploaded) VALUES ($1, $2, $3, $4, false)",
+		jid, id, stored.Columns[0], stored.Sealed)
+	return err
 }
 
 // markBackupSQL returns the statement that marks a copy of the store as a backup. Its tables are in schema.

@@ -10,6 +10,7 @@ import (
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
 	"session-manager/node/store/purge"
+	"session-manager/node/store/seal"
 )
 
 // Exporter hands accounts over to another gateway. It implements importexport.ExportStore.
@@ -19,8 +20,8 @@ type Exporter struct {
 }
 
 // NewExporter returns an Exporter for db.
-func NewExporter(db *database.Client, directory *contacts.Directory) *Exporter {
-	return &Exporter{transfer{db}, directory}
+func NewExporter(db *database.Client, keyring *seal.Keyring, directory *contacts.Directory) *Exporter {
+	return &Exporter{transfer{db, keyring}, directory}
 }
 
 // FindExport completes m with the JID of the device to export. stage is importexport.Exporting or importexport.Exported

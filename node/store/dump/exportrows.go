@@ -10,11 +10,12 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/importexport"
+	"session-manager/node/store/device"
 )
 
 // ReadRows calls put with all rows of a device, in batches, each table after those that it refers to. It reads outside
-// of a transaction, because Postgres would end one that waits for the other gateway's database. Nothing writes the rows
-// in the meantime.
+// of a transaction, because Postgres would end one that waits for the other gateway's database. Nothing changes the rows'
+// plaintexts in the meantime.
 func (ex *Exporter) ReadRows(ctx context.Context, m importexport.Move, put func(importexport.Rows) error) error {
 	for _, t := range importexport.Tables {
 		var err error
@@ -30,7 +31,12 @@ func (ex *Exporter) ReadRows(ctx context.Context, m importexport.Move, put func(
 	return nil
 }
 
-func (ex *Exporter) readTable(ctx context.Context, m importexport.Move, t importexport.Table, put func(importexport.Rows) error) error {
+// readTable calls put with the rows of m's device in one table, with their secrets opened.
+func (tr *transfer) readTable(ctx context.Context, m importexport.Move, t importexport.Table, put func(importexport.Rows) error) error {
+	if _, isPacked := device.PackedKeysOf("whatsmeow_" + t.Name); isPacked {
+		t.Columns = append(slices.Clip(t.Columns), sealedColumn)
+	}
+	sealer := tr.keyring.Sealer(m.Cliente)
 	columns := strings.Join(t.Columns, ", ")
 	key := t.Key[1:] // the first column is the owner
 	page := fmt.Sprintf("SELECT %s FROM whatsmeow_%s WHERE %s = $1", columns, t.Name, t.Owner)
@@ -41,9 +47,12 @@ func (ex *Exporter) readTable(ctx context.Context, m importexport.Move, t import
 		if last != nil {
 			query += fmt.Sprintf(" AND (%s) > (%s)", strings.Join(key, ", "), placeholders(2, len(key)))
 		}
-		rows, err := ex.readPage(ctx, t, query+order, append([]any{m.JID.String()}, last...))
+		rows, err := tr.readPage(ctx, t, query+order, append([]any{m.JID.String()}, last...))
+		if err == nil {
+			err = openRows(ctx, sealer, &rows)
+		}
 		if err != nil {
-			return ex.db.WrapError(err)
+			return tr.db.WrapError(err)
 		}
 		if len(rows.Values) == 0 {
 			return nil
@@ -67,9 +76,9 @@ func placeholders(first, n int) string {
 	return strings.Join(list, ", ")
 }
 
-func (ex *Exporter) readPage(ctx context.Context, t importexport.Table, query string, args []any) (importexport.Rows, error) {
+func (tr *transfer) readPage(ctx context.Context, t importexport.Table, query string, args []any) (importexport.Rows, error) {
 	page := importexport.Rows{Table: t.Name, Columns: t.Columns}
-	found, err := ex.db.Query(ctx, query, args...)
+	found, err := tr.db.Query(ctx, query, args...)
 	if err != nil {
 		return page, err
 	}

@@ -11,13 +11,16 @@ import (
 	"session-manager/node/store/database"
 	"session-manager/node/store/device"
 	"session-manager/node/store/purge"
+	"session-manager/node/store/seal"
 )
 
 // Importer stores accounts that come from another gateway. It implements importexport.ImportStore.
 type Importer struct{ transfer }
 
 // NewImporter returns an Importer for db.
-func NewImporter(db *database.Client) *Importer { return &Importer{transfer{db}} }
+func NewImporter(db *database.Client, keyring *seal.Keyring) *Importer {
+	return &Importer{transfer{db, keyring}}
+}
 
 // FindMove returns the move of a device, by its phone number or its whole JID. Among several devices it prefers one
 // whose move is unfinished, and then one that is assigned to an account. The stage is importexport.None if there is no
@@ -107,7 +110,10 @@ func (im *Importer) StartImported(ctx context.Context, m importexport.Move, shar
 		if n == 0 {
 			return errTakenOver(m)
 		}
-		if state.target != m.Cliente { // an earlier command stored the known pairs under another account
+		if state.target != m.Cliente { // an earlier command stored the device and its known pairs for another account
+			if err := im.resealDevice(ctx, m, state.target); err != nil {
+				return err
+			}
 			if _, err := im.db.Exec(ctx, `INSERT INTO known_numbers (cliente, lid, pn) SELECT $1, k.lid, k.pn FROM known_numbers k
 				WHERE k.cliente = $2 ON CONFLICT (cliente, lid) DO NOTHING`, int64(m.Cliente), int64(state.target)); err != nil {
 				return err

@@ -11,6 +11,7 @@ import (
 
 	"session-manager/node/importexport"
 	"session-manager/node/store/database"
+	"session-manager/node/store/seal"
 )
 
 var (
@@ -26,8 +27,7 @@ func (im *Importer) PutRows(ctx context.Context, m importexport.Move, rows impor
 	if len(rows.Values) == 0 {
 		return nil
 	}
-	statement, err := insertRows(rows)
-	if err != nil {
+	if err := checkRows(rows); err != nil {
 		return err
 	}
 	start := time.Now()
@@ -39,9 +39,23 @@ func (im *Importer) PutRows(ctx context.Context, m importexport.Move, rows impor
 		if rows.Table == importexport.LIDMap {
 			return im.addPairs(ctx, m, rows)
 		}
-		_, err := im.db.Exec(ctx, statement, slices.Concat(rows.Values...)...)
-		return err
+		w, err := beginWrite(ctx, im.keyring, m.Cliente)
+		if err != nil {
+			return err
+		}
+		defer w.End()
+		return im.insert(ctx, w, rows)
 	})
+}
+
+// insert stores rows that checkRows accepts, in the form that w writes.
+func (im *Importer) insert(ctx context.Context, w seal.Write, rows importexport.Rows) error {
+	stored, err := sealRows(w, rows)
+	if err != nil {
+		return err
+	}
+	_, err = im.db.Exec(ctx, insertRows(stored), slices.Concat(stored.Values...)...)
+	return err
 }
 
 // yieldToWriters pauses on SQLite for as long as the last batch took. Writers in other processes only poll for the
@@ -56,23 +70,30 @@ func (im *Importer) yieldToWriters(ctx context.Context, took time.Duration) {
 	}
 }
 
-// insertRows returns the statement that inserts rows. It rejects tables and columns that whatsmeow doesn't have.
-func insertRows(rows importexport.Rows) (string, error) {
+// checkRows rejects tables and columns that whatsmeow doesn't have, and rows that don't match their columns.
+func checkRows(rows importexport.Rows) error {
 	at := slices.IndexFunc(importexport.Tables, func(t importexport.Table) bool { return t.Name == rows.Table })
 	if at < 0 {
-		return "", fmt.Errorf("whatsmeow has no table %q", rows.Table)
+		return fmt.Errorf("whatsmeow has no table %q", rows.Table)
 	}
 	for _, column := range rows.Columns {
 		if !slices.Contains(importexport.Tables[at].Columns, column) {
-			return "", fmt.Errorf("whatsmeow's table %s has no column %q", rows.Table, column)
+			return fmt.Errorf("whatsmeow's table %s has no column %q", rows.Table, column)
 		}
 	}
+	for _, values := range rows.Values {
+		if len(values) != len(rows.Columns) {
+			return fmt.Errorf("a row of %s has %d values for %d columns", rows.Table, len(values), len(rows.Columns))
+		}
+	}
+	return nil
+}
+
+// insertRows returns the statement that inserts rows.
+func insertRows(rows importexport.Rows) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "INSERT INTO whatsmeow_%s (%s) VALUES ", rows.Table, strings.Join(rows.Columns, ", "))
 	for row, values := range rows.Values {
-		if len(values) != len(rows.Columns) {
-			return "", fmt.Errorf("a row of %s has %d values for %d columns", rows.Table, len(values), len(rows.Columns))
-		}
 		for i := range values {
 			switch {
 			case i > 0:
@@ -86,7 +107,7 @@ func insertRows(rows importexport.Rows) (string, error) {
 		}
 	}
 	b.WriteString(")")
-	return b.String(), nil
+	return b.String()
 }
 
 // addPairs adds pairs of LIDs and phone numbers to those that all accounts share.

@@ -11,6 +11,7 @@ import (
 	"session-manager/node/importexport"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
+	"session-manager/node/store/seal"
 )
 
 // A device that is imported from another gateway, or exported to one, has a row in portings. Its rows in whatsmeow's
@@ -18,7 +19,10 @@ import (
 // between, not even a node of the previous release.
 
 // transfer has the steps that imports and exports share.
-type transfer struct{ db *database.Client }
+type transfer struct {
+	db      *database.Client
+	keyring *seal.Keyring
+}
 
 // moveState is the stored state of an account and of the device that is being moved.
 type moveState struct {

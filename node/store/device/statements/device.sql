@@ -12,7 +12,7 @@
 SELECT c.cliente, d.jid, d.lid, d.registration_id, d.noise_key, d.identity_key,
 	d.signed_pre_key, d.signed_pre_key_id, d.signed_pre_key_sig,
 	d.adv_key, d.adv_details, d.adv_account_sig, d.adv_account_sig_key, d.adv_device_sig,
-	d.platform, d.business_name, d.push_name, d.facebook_uuid, d.lid_migration_ts, d.companion_meta_nonce,
+	d.platform, d.business_name, d.push_name, d.facebook_uuid, d.lid_migration_ts, d.companion_meta_nonce, d.sealed,
 	(SELECT count(*) FROM whatsmeow_pre_keys p WHERE p.jid = d.jid AND p.uploaded = true),
 	(SELECT COALESCE(MAX(number), 0) FROM (
 		SELECT MAX(e.sequence) AS number FROM events e WHERE e.cliente = c.cliente
