@@ -19,7 +19,8 @@
 //   - payload converts WhatsApp's messages to the JSON of events.
 //   - cloudapi converts events to the format of Meta's Cloud API.
 //
-// Package importexport moves accounts from and to other gateways, and lib holds small general-purpose helpers.
+// Package importexport moves accounts from and to other gateways, importexport/topostgres moves a whole store from SQLite to
+// Postgres, and lib holds small general-purpose helpers.
 //
 // Imports run one way, cmd → router → node → ring. The full order is the list in cmd/session-manager/layers_test.go.
 package node
