@@ -193,7 +193,9 @@ func newFixture() *fixture {
 
 func (w *fixture) stores() Stores {
 	s := &w.fakeStore
-	return Stores{Settings: s, Contacts: s, LIDs: s, Keys: s, Audit: s, Outbox: &w.outbox, OptOuts: &w.outbox, Addresses: &w.outbox}
+	return Stores{
+		Settings: s, Contacts: s, LIDs: s, Keys: s, Audit: s, Erasures: s, Outbox: &w.outbox, OptOuts: &w.outbox, Addresses: &w.outbox,
+	}
 }
 
 func (w *fixture) Locate(c ownership.Cliente) account.OwnerLocation {

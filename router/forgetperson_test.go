@@ -46,7 +46,7 @@ func TestForgetPerson(t *testing.T) {
 		t.Errorf("unknown account: got %d %s, want 404", got.code, got.body)
 	}
 	r.admin.Wait()
-	if len(w.fakeStore.audit) != 2 || w.fakeStore.audit[0].Method != "DELETE" {
+	if len(w.fakeStore.audit) != 2 || w.fakeStore.audit[0].Method != "DELETE" || w.fakeStore.audit[0].Path != "/contacts/*0001/data" {
 		t.Errorf("got the audit entries %+v", w.fakeStore.audit)
 	}
 }

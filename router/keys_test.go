@@ -26,6 +26,7 @@ type fakeStore struct {
 	change   int64
 	used     []string
 	settings map[ownership.Cliente]account.Settings
+	eraseErr error // the result of erasing an account
 }
 
 func (b *fakeStore) Settings(_ context.Context, c ownership.Cliente) (account.Settings, error) {
@@ -48,12 +49,18 @@ func (b *fakeStore) ChangeSettings(_ context.Context, c ownership.Cliente, chang
 	return set, nil
 }
 
-func (b *fakeStore) DeleteSettings(_ context.Context, c ownership.Cliente) (bool, error) {
+func (b *fakeStore) Resume(context.Context, ownership.Cliente, ownership.Token) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.eraseErr
+}
+
+func (b *fakeStore) EraseRemains(_ context.Context, c ownership.Cliente) (bool, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	_, ok := b.settings[c]
 	delete(b.settings, c)
-	return ok, nil
+	return ok, b.eraseErr
 }
 
 func (b *fakeStore) Keys(context.Context) ([]account.Key, error) {

@@ -130,14 +130,19 @@ paths:
       tags: [accounts]
       summary: Delete an account
       description: |-
-        Logs the account out and deletes its stored data, except for the sequence number of its last event. Deletion can continue briefly
-        after the response.
+        Logs the account out and deletes its stored data, except for the sequence number of its last event and its audit entries.
+
+        API keys that name the account stay valid, and work for the next account with this ID. Revoke them before you give the ID to
+        someone else.
 
         Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
       responses:
-        "204": {description: "The account is being deleted. If WhatsApp didn't confirm the logout, the `X-Session-Error` header says so."}
+        "204":
+          description: |-
+            The account is deleted. The `X-Session-Error` header contains `LOGOUT_NOT_CONFIRMED` if WhatsApp didn't confirm the logout, and
+            `ERASURE_PENDING` if data is still being erased. Repeat the request to check on that.
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -2425,10 +2430,10 @@ paths:
       summary: Delete a person's data
       description: |-
         Deletes what the account has stored about a person: messages to and from them, their messages in groups, references to them in other
-        events, files, names, outbox items and undelivered webhook events. Cached files are removed within a day.
+        events, files, names, outbox items and undelivered webhook events. Cached files are removed within seconds.
 
-        These are kept: the encryption keys and privacy tokens needed to read the person's next message, idempotency keys, audit entries
-        that contain the number (for 90 days), the account's own group messages (for 7 days), and the person's entry in the opt-out list.
+        These are kept: the encryption keys and privacy tokens needed to read the person's next message, idempotency keys, the account's
+        own group messages (for 7 days), and the person's entry in the opt-out list.
 
         A 504 means that deletion is still running. Repeat the request until it returns 204.
 

@@ -43,7 +43,7 @@ func TestOptOutsAreChangedOnTheOwner(t *testing.T) {
 	}
 	testwait.Eventually(t, "the removal is audited", func() bool {
 		entries, _ := w.AuditEntries(t.Context(), "", 9)
-		return len(entries) == 1 && entries[0].Method == "DELETE" && entries[0].Path == "/opt-outs/5491100000002"
+		return len(entries) == 1 && entries[0].Method == "DELETE" && entries[0].Path == "/opt-outs/*0002"
 	})
 
 	for err, want := range map[error]int{

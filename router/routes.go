@@ -37,6 +37,7 @@ func (r *Router) newHandlers() {
 		ActionByNumber: func(n uint8) *call.Action { return r.table.ByNumber(n) },
 		Settings:       func() api.SettingsStore { return cfg.Stores().Settings },
 		OptOuts:        func() api.OptOutStore { return cfg.Stores().OptOuts },
+		Erasures:       func() api.Erasures { return cfg.Stores().Erasures },
 	}
 	r.media = media.New(r.api, cfg.Files)
 	r.admin = admin.New(admin.Config{

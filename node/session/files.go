@@ -15,7 +15,13 @@ func (e *Engine) Fetch(ctx context.Context, c ownership.Cliente, settings accoun
 }
 
 // Drop removes the file of a protobuf-encoded message from the cache.
-func (e *Engine) Drop(message []byte) { e.media.Drop(message) }
+func (e *Engine) Drop(c ownership.Cliente, message []byte) { e.media.Drop(c, message) }
+
+// DropFilesOf removes all files of the accounts from the cache.
+func (e *Engine) DropFilesOf(accounts []ownership.Cliente) { e.media.DropFilesOf(accounts) }
+
+// HasCachedFiles reports whether any file is cached or being downloaded.
+func (e *Engine) HasCachedFiles() bool { return e.media.HasCachedFiles() }
 
 // Describe returns the metadata of the file in a protobuf-encoded message, or ErrNoFile.
 func Describe(message []byte) (*account.ReceivedFile, error) { return media.Describe(message) }

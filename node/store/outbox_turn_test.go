@@ -165,7 +165,7 @@ func TestOutboxTurnStoresItsResults(t *testing.T) {
 func TestOutboxTurnEndsQuietlyIfTheOutboxIsGone(t *testing.T) {
 	onOutbox(t, func(t *testing.T, f *outboxFixture) {
 		f.add("a1")
-		f.check(errorOf(f.store.Settings.DeleteSettings(f.ctx, 5)))
+		mustExec(t, f.store, "DELETE FROM settings WHERE cliente = 5")
 		f.endTurn(f.finished("a1", account.OutboxSent))
 	})
 }

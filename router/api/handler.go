@@ -39,6 +39,7 @@ type Handler struct {
 	Sends    func() Sends
 	ChatLog  func() chats.Log
 	OptOuts  func() OptOutStore
+	Erasures func() Erasures
 
 	// Exists reports whether an account exists, and IsOwned whether it has an owner.
 	Exists  func(ctx context.Context, c ownership.Cliente) (bool, error)

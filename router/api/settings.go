@@ -131,8 +131,6 @@ type SettingsStore interface {
 	Settings(ctx context.Context, c ownership.Cliente) (account.Settings, error)
 	// ChangeSettings applies change to the settings and returns the result. If change fails, nothing is stored.
 	ChangeSettings(ctx context.Context, c ownership.Cliente, change func(*account.Settings) error) (account.Settings, error)
-	// DeleteSettings deletes the settings and reports whether there were any.
-	DeleteSettings(ctx context.Context, c ownership.Cliente) (bool, error)
 }
 
 // ShowSettings handles GET /session/settings. The account need not exist yet.

@@ -13,25 +13,30 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 )
 
-// Key identifies a file. Computing it requires the file's decryption key, so a sender can't read another account's
-// cached file by claiming its hash.
-type Key [sha256.Size]byte
+// Key identifies a file of one account. Computing it requires the file's decryption key, so a sender can't read another
+// cached file by claiming its hash. Accounts don't share entries, so that each one's files can be deleted with it.
+type Key struct {
+	account int64
+	hash    [sha256.Size]byte
+}
 
-// KeyOf returns the key of a file, given all attributes that its message has for it.
-func KeyOf(parts ...[]byte) Key {
+// KeyOf returns the key of an account's file, given all attributes that its message has for it.
+func KeyOf(account int64, parts ...[]byte) Key {
 	h := sha256.New()
+	_ = binary.Write(h, binary.BigEndian, account)
 	for _, part := range parts {
 		_ = binary.Write(h, binary.BigEndian, uint64(len(part)))
 		_, _ = h.Write(part)
 	}
-	return Key(h.Sum(nil))
+	return Key{account, [sha256.Size]byte(h.Sum(nil))}
 }
 
-// ttl is how long a file is cached. It bounds the life of a copy whose deletion was requested at another node.
+// ttl is how long a file is cached.
 const ttl = 24 * time.Hour
 
 // fetchTimeout bounds a fetch. A fetch continues after its callers have given up, since they are likely to retry.
@@ -133,7 +138,8 @@ type fetch struct {
 	file Source
 	err  error
 
-	readers int // guarded by Cache.mu
+	readers int  // guarded by Cache.mu
+	dropped bool // the file must not be cached; guarded by Cache.mu
 }
 
 // run fetches a file and caches it if there is room.
@@ -148,7 +154,7 @@ func (c *Cache) run(from fetchKey, f *fetch, get Fetch) {
 	}
 	close(f.done)
 	defer (&reader{f, c}).Close()
-	c.store(from.key, f.file)
+	c.store(from.key, f)
 	c.removeFetch(from)
 }
 
@@ -169,8 +175,8 @@ func (c *Cache) removeFetch(from fetchKey) {
 }
 
 // store copies a file into the cache, unless it is too large or the disk is full.
-func (c *Cache) store(key Key, from Source) {
-	size := from.Size()
+func (c *Cache) store(key Key, f *fetch) {
+	size := f.file.Size()
 	if size > c.maxBytes || c.maxBytes == 0 {
 		return
 	}
@@ -179,11 +185,11 @@ func (c *Cache) store(key Key, from Source) {
 		c.dropLocked(c.lru.Back())
 	}
 	c.mu.Unlock()
-	copied, err := c.write(from)
+	copied, err := c.write(f.file)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.entries[key] != nil { // already cached from another origin
-		err = errors.Join(err, os.Remove(copied), errAlreadyCached)
+	if f.dropped || c.entries[key] != nil { // the latter if it was cached from another origin
+		err = errors.Join(err, os.Remove(copied), errNotWanted)
 	}
 	if err == nil {
 		err = os.Rename(copied, c.path(key))
@@ -204,9 +210,33 @@ func (c *Cache) Drop(key Key) {
 	}
 }
 
-var errAlreadyCached = errors.New("file is already cached")
+// DropAccounts removes all files of the accounts from the cache. Their fetches in flight continue, but aren't cached.
+func (c *Cache) DropAccounts(accounts []int64) {
+	if len(accounts) == 0 {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for from, f := range c.fetches {
+		f.dropped = f.dropped || slices.Contains(accounts, from.key.account)
+	}
+	for key, e := range c.entries {
+		if slices.Contains(accounts, key.account) {
+			c.dropLocked(e)
+		}
+	}
+}
 
-func (c *Cache) path(key Key) string { return filepath.Join(c.dir, hex.EncodeToString(key[:])) }
+// IsEmpty reports whether no file is cached or being fetched.
+func (c *Cache) IsEmpty() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.entries)+len(c.fetches) == 0
+}
+
+var errNotWanted = errors.New("the file was dropped, or is already cached")
+
+func (c *Cache) path(key Key) string { return filepath.Join(c.dir, hex.EncodeToString(key.hash[:])) }
 
 // write copies a file into the directory and returns the path of the copy.
 func (c *Cache) write(from Source) (name string, err error) {

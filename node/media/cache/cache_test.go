@@ -41,7 +41,7 @@ func open(t *testing.T, dir string, maxBytes int64) *Cache {
 func read(t *testing.T, c *Cache, name string, size int) (isFetched bool) {
 	t.Helper()
 	content := bytes.Repeat([]byte(name), size)
-	f, err := c.Get(t.Context(), KeyOf([]byte(name)), "", func(context.Context) (Source, error) {
+	f, err := c.Get(t.Context(), KeyOf(1, []byte(name)), "", func(context.Context) (Source, error) {
 		isFetched = true
 		return fakeFile{bytes.NewReader(content), new(atomic.Int32)}, nil
 	})
@@ -151,11 +151,11 @@ func TestErrorsAreNotCached(t *testing.T) {
 	c := open(t, filepath.Join(t.TempDir(), "cache"), 100)
 	for i := range 1000 {
 		gone := fmt.Errorf("gone %d", i)
-		if _, err := c.Get(t.Context(), KeyOf([]byte("a")), "", func(context.Context) (Source, error) { return nil, gone }); err != gone {
+		if _, err := c.Get(t.Context(), KeyOf(1, []byte("a")), "", func(context.Context) (Source, error) { return nil, gone }); err != gone {
 			t.Fatalf("try %d: %v", i, err)
 		}
 	}
-	if _, err := c.Get(t.Context(), KeyOf([]byte("a")), "", func(context.Context) (Source, error) { panic("on purpose") }); err == nil {
+	if _, err := c.Get(t.Context(), KeyOf(1, []byte("a")), "", func(context.Context) (Source, error) { panic("on purpose") }); err == nil {
 		t.Error("Get returned no error after a panic")
 	}
 	if !read(t, c, "a", 4) {
@@ -200,7 +200,7 @@ func TestOriginsAreFetchedIndependently(t *testing.T) {
 
 // Keys differ even if the concatenation of their parts is equal.
 func TestKeyOfSeparatesParts(t *testing.T) {
-	if KeyOf([]byte("ab"), []byte("c")) == KeyOf([]byte("a"), []byte("bc")) {
+	if KeyOf(1, []byte("ab"), []byte("c")) == KeyOf(1, []byte("a"), []byte("bc")) {
 		t.Error("two files have one key")
 	}
 }
@@ -211,12 +211,39 @@ func TestDrop(t *testing.T) {
 	c := open(t, dir, 100)
 	read(t, c, "a", 4)
 	waitCached(c)
-	c.Drop(KeyOf([]byte("a")))
-	c.Drop(KeyOf([]byte("b")))
+	c.Drop(KeyOf(1, []byte("a")))
+	c.Drop(KeyOf(1, []byte("b")))
 	if files, err := os.ReadDir(dir); err != nil || len(files) != 0 || c.used != 0 {
 		t.Errorf("%v, %d bytes: %v", files, c.used, err)
 	}
 	if !read(t, c, "a", 4) {
 		t.Error("the dropped file was still cached")
+	}
+}
+
+func TestDropAccountsRemovesTheirFilesAndDownloads(t *testing.T) {
+	dir := t.TempDir()
+	c := open(t, dir, 100)
+	get := func(account int64, name string, during func()) {
+		t.Helper()
+		f, err := c.Get(t.Context(), KeyOf(account, []byte(name)), "", func(context.Context) (Source, error) {
+			during()
+			return fakeFile{bytes.NewReader([]byte(name)), new(atomic.Int32)}, nil
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = f.Close()
+		c.wg.Wait()
+	}
+	get(1, "shared", func() {})
+	get(2, "shared", func() {})
+	get(1, "in flight", func() { c.DropAccounts([]int64{1}) })
+	files, err := os.ReadDir(dir)
+	if err != nil || len(files) != 1 || c.entries[KeyOf(2, []byte("shared"))] == nil {
+		t.Errorf("got the files %v, %v; want only that of account 2", files, err)
+	}
+	if c.DropAccounts([]int64{2}); !c.IsEmpty() || c.used != 0 {
+		t.Errorf("%d bytes are still in use", c.used)
 	}
 }

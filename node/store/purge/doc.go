@@ -4,4 +4,6 @@
 // Eraser deletes a whole account under its fence, and the rows of devices that were logged out. Account deletes on
 // behalf of the owner: the device after a logout or a ban, or everything about one person. Pruner deletes expired rows
 // of all accounts and doesn't check the fence, because age doesn't depend on the owner.
+//
+// The deletion of an account or a person ends with Eraser.Finish, which removes the copies of deleted rows from a SQLite file.
 package purge

@@ -39,11 +39,16 @@ type Eraser struct {
 	contacts *contacts.Directory
 	settings *settings.Store
 	events   *eventlog.Store
+
+	finishing chan struct{} // holds a token while Finish runs
+	erased    chan struct{} // wakes Run
 }
 
 // NewEraser returns an Eraser for db.
 func NewEraser(db *database.Client, directory *contacts.Directory, set *settings.Store, events *eventlog.Store) *Eraser {
-	return &Eraser{db: db, contacts: directory, settings: set, events: events}
+	return &Eraser{
+		db: db, contacts: directory, settings: set, events: events, finishing: make(chan struct{}, 1), erased: make(chan struct{}, 1),
+	}
 }
 
 // eraseAccount deletes the rows of account $1 in the tables that may have many, except those of the outbox.
@@ -52,13 +57,14 @@ var eraseAccount = []string{
 	database.BatchDelete("sends", "cliente = $1", "cliente, key"),
 	database.BatchDelete("dead_letters", "cliente = $1 AND webhook IN (SELECT id FROM webhooks WHERE cliente IN (0, $1))",
 		"webhook, cliente, sequence"),
-	database.BatchDelete("known_numbers", "cliente = $1", "cliente, lid"),
 	database.BatchDelete("files", "cliente = $1", "cliente, id, sender"),
 	database.BatchDelete("questions", "cliente = $1", "cliente, chat"),
 	database.BatchDelete("number_forms", contacts.OwnFormCondition, "asked"),
 	database.BatchDelete("opt_outs", "cliente = $1", "cliente, phone, lid"),
 	database.BatchDelete("new_chats", "cliente = $1", "cliente, phone, lid"),
 }
+
+var eraseKnownNumbersSQL = database.BatchDelete("known_numbers", "cliente = $1", "cliente, lid")
 
 // eraseBulky deletes the largest data of device $1, which is about to be deleted. If that deletion fails, the device
 // still works without this data.
@@ -72,9 +78,12 @@ var eraseBulky = []string{
 // Erase deletes everything stored for an account except its fence and the last sequence of its log, which continue if
 // the account is used again. If the fence doesn't hold token, it deletes nothing and returns ownership.ErrFenced; the
 // next owner will do it. A long log is deleted in batches, so a call that runs out of time leaves less for the next
-// one.
+// one. Finish removes what is left of its device, and the copies in a SQLite file.
 func (e *Eraser) Erase(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
 	if err := e.eraseInBatches(ctx, c, token, slices.Concat(outbox.EraseStatements, eraseAccount), int64(c)); err != nil {
+		return err
+	}
+	if err := e.eraseKnownNumbers(ctx, c, token); err != nil {
 		return err
 	}
 	var device sql.NullString
@@ -102,12 +111,27 @@ func (e *Eraser) Erase(ctx context.Context, c ownership.Cliente, token ownership
 				return err
 			}
 		}
-		return nil
+		return recordErasure(ctx, e.db, c)
 	})
 	if err == nil {
 		DeleteDeviceBriefly(ctx, e.db, device)
+		e.wake()
 	}
 	return err
+}
+
+// eraseKnownNumbers deletes the account's known numbers, with the pairs that no other account knows.
+func (e *Eraser) eraseKnownNumbers(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
+	for deleted := int64(contacts.WriteBatchSize); deleted == contacts.WriteBatchSize; {
+		err := fence.Transact(ctx, e.db, c, token, func(ctx context.Context) (err error) {
+			deleted, err = contacts.ForgetKnown(ctx, e.db, eraseKnownNumbersSQL, int64(c), contacts.WriteBatchSize)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // eraseInBatches repeats each statement until it deletes no more. key is the statements' $1.

@@ -30,7 +30,6 @@ var (
 	erasePersonOfAccount = []string{
 		database.BatchDelete("timers", "cliente = $1 AND chat IN ($3, $4)", "cliente, chat"),
 		database.BatchDelete("questions", "cliente = $1 AND chat IN ($3, $4)", "cliente, chat"),
-		database.BatchDelete("known_numbers", "cliente = $1 AND (lid || '@lid' = $3 OR pn || '@s.whatsapp.net' = $4)", "cliente, lid"),
 		database.BatchDelete("number_forms", contacts.OwnFormCondition+" AND known || '@s.whatsapp.net' IN ($3, $4)", "asked"),
 	}
 )
@@ -55,7 +54,7 @@ func (p person) jids() (jids []string) {
 // The person's outbox items are deleted under both national forms of their number. An opt-out stays, with both addresses.
 //
 // Each transaction deletes one batch, so a long log doesn't block other writers. After an interruption, another call
-// deletes the rest.
+// deletes the rest. On SQLite, ErasePerson returns only after the file is wiped.
 func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(message []byte)) error {
 	p, err := fence.Read(ctx, a.guard, func(ctx context.Context) (person, error) {
 		return a.eraser.identify(ctx, a.guard.Hold.Cliente(), jids)
@@ -97,8 +96,27 @@ func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(me
 		p.lid.String(), p.pn.String()); err != nil {
 		return err
 	}
-	a.parts.Container.EvictPerson(p.lid.String(), p.pn.String())
-	return a.unwatch(ctx, all)
+	if err := a.unwatch(ctx, all); err != nil {
+		return err
+	}
+	if err := a.erasePairOf(ctx, p); err != nil {
+		return err
+	}
+	return a.eraser.Finish(ctx, a.guard.Hold.Cliente())
+}
+
+// erasePairOf deletes the person's pair of addresses. It comes last, because a repeated call needs the pair to find the other data.
+func (a *Account) erasePairOf(ctx context.Context, p person) error {
+	defer a.parts.Container.EvictPerson(p.lid.String(), p.pn.String()) // a transaction that fails may still have committed
+	return a.guard.Transact(ctx, func(ctx context.Context) error {
+		c := a.guard.Hold.Cliente()
+		_, err := contacts.ForgetKnown(ctx, a.guard.DB, "DELETE FROM known_numbers WHERE cliente = $1 AND (lid = $2 OR pn = $3)",
+			int64(c), p.lid.User, p.pn.User)
+		if err != nil {
+			return err
+		}
+		return recordErasure(ctx, a.guard.DB, c)
+	})
 }
 
 // identify returns both addresses of the first JID whose pair the account knows, or else just the first JID.

@@ -9,6 +9,7 @@ import (
 
 	"go.mau.fi/util/dbutil"
 
+	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
 	"session-manager/node/store/device"
 )
@@ -31,6 +32,9 @@ type Sweep struct {
 	started bool
 	devices []string  // the remaining devices, starting with the current one
 	after   [3]string // the chat, sender and ID of the current device's last secret that was read
+
+	afterLID  string // the last pair that was read; the pairs follow the devices
+	pairsDone bool
 }
 
 // SweepResult counts the rows that one step of a sweep has deleted.
@@ -49,8 +53,10 @@ func (p *Pruner) Sweep(ctx context.Context, pos *Sweep, limit int) (result Sweep
 		if result.PreKeys, err = p.trimPreKeys(ctx, pos.devices[0], limit); err == nil && result.PreKeys < int64(limit) {
 			pos.devices, pos.after = pos.devices[1:], [3]string{}
 		}
+	default:
+		err = p.sweepPairs(ctx, pos, limit)
 	}
-	pos.Done = pos.started && len(pos.devices) == 0
+	pos.Done = pos.pairsDone
 	return result, p.db.WrapError(err)
 }
 
@@ -130,4 +136,29 @@ func (p *Pruner) trimPreKeys(ctx context.Context, device string, limit int) (int
 		return 0, err
 	}
 	return database.RowsAffected(p.db.Exec(ctx, trimPreKeysSQL, device, limit, newest))
+}
+
+// pairsPageSQL reads up to $2 LIDs after $1 whose pairs have a row for account 0, and whether an account knows each pair.
+const pairsPageSQL = `SELECT z.lid,
+	(SELECT 1 FROM known_numbers k WHERE k.cliente <> 0 AND k.lid = z.lid AND k.pn = z.pn LIMIT 1) IS NOT NULL
+	FROM known_numbers z WHERE z.cliente = 0 AND z.lid > $1 ORDER BY z.lid LIMIT $2`
+
+// sweepPairs reads the next page of pairs, and deletes those that no account knows. Deletions by earlier releases have left them behind.
+func (p *Pruner) sweepPairs(ctx context.Context, pos *Sweep, limit int) error {
+	var unknown []string
+	last := pos.afterLID
+	rows, err := p.db.Query(ctx, pairsPageSQL, pos.afterLID, limit)
+	page, err := dbutil.NewRowIterWithError(rows, func(row dbutil.Scannable) (known bool, err error) {
+		if err = row.Scan(&last, &known); !known {
+			unknown = append(unknown, last)
+		}
+		return known, err
+	}, err).AsList()
+	if err == nil && len(unknown) > 0 {
+		err = p.db.DoTxn(ctx, nil, func(ctx context.Context) error { return contacts.DeleteUnknownPairs(ctx, p.db, unknown) })
+	}
+	if err == nil {
+		pos.afterLID, pos.pairsDone = last, len(page) < limit
+	}
+	return err
 }

@@ -98,14 +98,3 @@ func (s *Store) ChangeSettings(
 	}
 	return set, s.db.WrapError(err)
 }
-
-// DeleteSettings deletes an account's settings, and reports whether there were any. It is only for deleting an account, because the
-// outbox, the opt-outs and the count of new chats are deleted with them.
-func (s *Store) DeleteSettings(ctx context.Context, c ownership.Cliente) (bool, error) {
-	result, err := s.db.Exec(ctx, "DELETE FROM settings WHERE cliente = $1", int64(c))
-	if err != nil {
-		return false, s.db.WrapError(err)
-	}
-	n, err := result.RowsAffected()
-	return n > 0, s.db.WrapError(err)
-}

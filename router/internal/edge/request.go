@@ -2,7 +2,9 @@ package edge
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 	"time"

@@ -65,7 +65,7 @@ func (b *backend) Drop(ctx context.Context, id cloudapi.MediaID) error {
 	if err != nil {
 		return err
 	}
-	a.engine.Drop(f.Message)
+	a.engine.Drop(id.Cliente, f.Message)
 	if id.IsUpload {
 		return a.store.Events.DeleteUpload(ctx, id)
 	}

@@ -1,0 +1,64 @@
+package app
+
+import (
+	"context"
+	"time"
+
+	"session-manager/node/events/webhook"
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+	"session-manager/node/store/purge"
+)
+
+// erasures implements api.Erasures. Erasing an account also deletes its webhooks, and other nodes must be notified of that.
+type erasures struct {
+	eraser   *purge.Eraser
+	webhooks *webhook.Registry
+}
+
+// Resume continues to erase an account that this node has released.
+func (e erasures) Resume(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
+	defer e.webhooks.Invalidate()
+	return e.eraser.Resume(ctx, c, t)
+}
+
+// EraseRemains deletes what is stored for an account that doesn't exist.
+func (e erasures) EraseRemains(ctx context.Context, c ownership.Cliente) (bool, error) {
+	found, err := e.eraser.EraseRemains(ctx, c)
+	if found {
+		e.webhooks.Invalidate()
+	}
+	return found, err
+}
+
+const (
+	// erasurePoll is how often a node that has cached files looks for deletions.
+	erasurePoll = time.Second
+	// erasureOverlap is how far each poll reaches back before the previous one. It covers a deletion that commits late, and a download
+	// that starts just after the deletion.
+	erasureOverlap = database.StatementTimeout + 2*time.Second
+)
+
+// dropErasedFiles drops an account's cached files after the account or one of its contacts was deleted at any node, until ctx ends.
+func (a *app) dropErasedFiles(ctx context.Context) {
+	tick := time.NewTicker(erasurePoll)
+	defer tick.Stop()
+	for checked := time.Now(); ; {
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return
+		}
+		start := time.Now()
+		if a.engine.HasCachedFiles() {
+			pollCtx, cancel := context.WithTimeout(ctx, database.StatementTimeout)
+			erased, err := a.store.Eraser.RecentlyErased(pollCtx, time.Since(checked)+erasureOverlap)
+			cancel()
+			if err != nil { // the health check reports an unavailable store, and the next poll covers this one
+				continue
+			}
+			a.engine.DropFilesOf(erased)
+		}
+		checked = start
+	}
+}

@@ -1,0 +1,281 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	wastore "go.mau.fi/whatsmeow/store"
+
+	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
+	"session-manager/node/ownership"
+	"session-manager/node/store/contacts"
+	"session-manager/node/store/schema"
+)
+
+// ownerOf returns the column that assigns the rows of a table to an account or its device, and the value for this account.
+func ownerOf(table schema.Table, c ownership.Cliente, device *wastore.Device) (column string, value any) {
+	if table.Account != "" {
+		return table.Account, int64(c)
+	}
+	return table.Device, device.ID.String()
+}
+
+// countOwnRows returns the number of an account's rows in each table that has rows of accounts or devices.
+func countOwnRows(t *testing.T, s *Store, c ownership.Cliente, device *wastore.Device) map[string]int {
+	t.Helper()
+	counts := make(map[string]int)
+	for _, table := range schema.Tables {
+		if column, value := ownerOf(table, c, device); column != "" {
+			var n int
+			if err := s.DB.RawDB.QueryRow("SELECT count(*) FROM "+table.Name+" WHERE "+column+" = $1", value).Scan(&n); err != nil {
+				t.Fatal(table.Name, err)
+			}
+			counts[table.Name] = n
+		}
+	}
+	return counts
+}
+
+// insertAnyRow inserts a row of an account, with an arbitrary value of the right type in each other column.
+func insertAnyRow(t *testing.T, s *Store, table schema.Table, c ownership.Cliente, device *wastore.Device) {
+	t.Helper()
+	rows, err := s.DB.RawDB.Query("SELECT * FROM " + table.Name + " LIMIT 0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	columns, err := rows.ColumnTypes()
+	if err := errors.Join(err, rows.Close()); err != nil {
+		t.Fatal(err)
+	}
+	owner, ownerValue := ownerOf(table, c, device)
+	var values []any
+	var parameters []string
+	for i, column := range columns {
+		var value any = 1
+		switch kind := strings.ToUpper(column.DatabaseTypeName()); {
+		case column.Name() == owner:
+			value = ownerValue
+		case kind == "TEXT":
+			value = "of " + c.String()
+		case kind == "BYTEA", kind == "BLOB":
+			value = make([]byte, 32)
+		case strings.HasPrefix(kind, "BOOL"):
+			value = false
+		}
+		values, parameters = append(values, value), append(parameters, fmt.Sprint("$", i+1))
+	}
+	if _, err := s.DB.RawDB.Exec("INSERT INTO "+table.Name+" VALUES ("+strings.Join(parameters, ", ")+")", values...); err != nil {
+		t.Fatalf("%s needs a row that this test can't make up; add one to seed: %v", table.Name, err)
+	}
+}
+
+// accountInEveryTable returns a paired account that has a row in every table of accounts and devices.
+func accountInEveryTable(t *testing.T, s *Store, c ownership.Cliente) (*wastore.Device, ownership.Token) {
+	t.Helper()
+	a, device, hold := pairedAccount(t, s, c, 1, phoneNumber(9000+int(c)).User)
+	seed(t, a, device)
+	learnPairs(t, device, int(c))
+	if err := a.NumberForms.PutForm(testContext(t), "541100000003", "5491100000003"); err != nil {
+		t.Fatal(err)
+	}
+	hold.End(ownership.ErrReleased)
+	a.Guard.Quiesce()
+	counts := countOwnRows(t, s, c, device)
+	for _, table := range schema.Tables {
+		// A row in forgotten_devices would mark the device for deletion. Erase adds that row itself.
+		if n, ok := counts[table.Name]; ok && n == 0 && table.Kept == "" && table.Name != "forgotten_devices" {
+			insertAnyRow(t, s, table, c, device)
+		}
+	}
+	return device, hold.Token()
+}
+
+func learnPairs(t *testing.T, device *wastore.Device, people ...int) {
+	t.Helper()
+	var pairs []wastore.LIDMapping
+	for _, i := range people {
+		pairs = append(pairs, wastore.LIDMapping{LID: lidNumber(i), PN: phoneNumber(i)})
+	}
+	if err := device.LIDs.PutManyLIDMappings(testContext(t), pairs); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// wantPairs checks that exactly these people have a pair, and are named in known_numbers.
+func wantPairs(t *testing.T, s *Store, people ...int) {
+	t.Helper()
+	var want []string
+	for _, i := range people {
+		want = append(want, phoneNumber(i).User)
+	}
+	for _, table := range []string{"whatsmeow_lid_map", "known_numbers"} {
+		if got := queryColumn(t, s, "SELECT DISTINCT pn FROM "+table+" ORDER BY pn"); !slices.Equal(got, want) {
+			t.Errorf("%s has the numbers %v, want %v", table, got, want)
+		}
+	}
+}
+
+// A new table fails this test until Erase deletes its rows, or schema.Tables says why they stay.
+func TestEraseLeavesNoRowInAnyTable(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		device, token := accountInEveryTable(t, s, 5)
+		otherDevice, _ := accountInEveryTable(t, s, 6)
+		otherBefore := countOwnRows(t, s, 6, otherDevice)
+		if err := errors.Join(s.Eraser.Erase(ctx, 5, token), s.Eraser.Finish(ctx, 5)); err != nil {
+			t.Fatal(err)
+		}
+		left, other := countOwnRows(t, s, 5, device), countOwnRows(t, s, 6, otherDevice)
+		for _, table := range schema.Tables {
+			if n := left[table.Name]; table.Shared == "" && (n > 0) != (table.Kept != "") {
+				t.Errorf("%s has %d rows of the erased account; the reason to keep any is %q", table.Name, n, table.Kept)
+			}
+			if other[table.Name] != otherBefore[table.Name] {
+				t.Errorf("%s has %d rows of the other account, want %d", table.Name, other[table.Name], otherBefore[table.Name])
+			}
+		}
+		wantPairs(t, s, 6)
+		if got := queryColumn(t, s, "SELECT asked FROM number_forms"); !slices.Equal(got, []string{"6/541100000003"}) {
+			t.Errorf("number_forms has %v, want only the other account's row", got)
+		}
+	})
+}
+
+func TestPairIsDeletedWithTheLastAccountThatKnowsIt(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		_, first, hold := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
+		a, second, _ := pairedAccount(t, s, 52, 10, phoneNumber(9002).User)
+		many := make([]int, contacts.WriteBatchSize+10)
+		for i := range many {
+			many[i] = 1 + i
+		}
+		learnPairs(t, first, many...)
+		learnPairs(t, second, 1, 2)
+		if err := s.Eraser.Erase(ctx, 51, hold.Token()); err != nil {
+			t.Fatal(err)
+		}
+		wantPairs(t, s, 1, 2)
+		if err := a.Purge.ErasePerson(ctx, []string{phoneNumber(1).String()}, nil); err != nil {
+			t.Fatal(err)
+		}
+		wantPairs(t, s, 2)
+		if got := visiblePhone(t, second, lidNumber(1)); got != "" {
+			t.Errorf("the number %s is still cached", got)
+		}
+		learnPairs(t, second, 1) // the cache must not take the pair for stored
+		wantPairs(t, s, 1, 2)
+	})
+}
+
+func TestPairWithoutARecordOfWhoKnowsItStays(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		s := openStore(t, url, "n1")
+		_, device, hold := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
+		mustExec(t, s, fmt.Sprintf("INSERT INTO whatsmeow_lid_map (lid, pn) VALUES ('%s', '%s')", lidNumber(1).User, phoneNumber(1).User))
+		learnPairs(t, device, 1)
+		if err := s.Eraser.Erase(testContext(t), 51, hold.Token()); err != nil {
+			t.Fatal(err)
+		}
+		if got := queryColumn(t, s, "SELECT pn FROM whatsmeow_lid_map"); len(got) != 1 {
+			t.Errorf("got the pairs %v, want the one that other accounts may know", got)
+		}
+	})
+}
+
+// Without its row for account 0, the pair would count as a legacy pair, which more accounts can see and no deletion removes.
+func TestPairThatIsLearnedDuringItsDeletionStaysPrivate(t *testing.T) {
+	t.Parallel()
+	s, ctx := openStore(t, newPostgres(t), "n1"), testContext(t)
+	_, first, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
+	_, second, _ := pairedAccount(t, s, 52, 10, phoneNumber(9002).User)
+	learnPairs(t, first, 1)
+	learned := make(chan error, 1)
+	err := s.DB.DoTxn(ctx, nil, func(txCtx context.Context) error {
+		_, err := s.DB.Exec(txCtx, "SET LOCAL idle_in_transaction_session_timeout = 0")
+		_, forgetErr := contacts.ForgetKnown(txCtx, s.DB, "DELETE FROM known_numbers WHERE cliente = 51")
+		go func() { learned <- second.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)) }()
+		testwait.Eventually(t, "the other account to wait for the deletion", func() bool {
+			return len(queryColumn(t, s, "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'")) > 0
+		})
+		return errors.Join(err, forgetErr)
+	})
+	if err := errors.Join(err, <-learned); err != nil {
+		t.Fatal(err)
+	}
+	wantPairs(t, s, 1)
+	if got := queryColumn(t, s, "SELECT cliente FROM known_numbers ORDER BY cliente"); !slices.Equal(got, []string{"0", "52"}) {
+		t.Errorf("got rows for the accounts %v, want 0 and 52", got)
+	}
+}
+
+func TestSweepDeletesPairsThatNoAccountKnows(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		s := openStore(t, url, "n1")
+		_, first, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
+		_, second, _ := pairedAccount(t, s, 52, 10, phoneNumber(9002).User)
+		learnPairs(t, first, 1, 2, 3, 4, 5)
+		learnPairs(t, second, 3)
+		mustExec(t, s, "DELETE FROM known_numbers WHERE cliente = 51") // as the previous release erases an account
+		sweepAll(t, s, 2)
+		wantPairs(t, s, 3)
+	})
+}
+
+func TestErasureIsAnnouncedAndFinishedByAnyNode(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		s, other, ctx := openStore(t, url, "n1"), openStore(t, url, "n2"), testContext(t)
+		a, _, hold := pairedAccount(t, s, 5, 10, phoneNumber(9001).User)
+		before := dumpTables(t, s)
+		if found, err := other.Eraser.EraseRemains(ctx, 5); found || err != nil || dumpTables(t, s) != before {
+			t.Errorf("for an account that exists: got %v, %v; want false and no change", found, err)
+		}
+		if err := a.Container.SetDesired(ctx, account.Deleted); err != nil {
+			t.Fatal(err)
+		}
+		if found, err := other.Eraser.EraseRemains(ctx, 5); !found || err == nil {
+			t.Errorf("before the account is erased: got %v, %v; want true and an error", found, err)
+		}
+		if err := s.Eraser.Erase(ctx, 5, hold.Token()); err != nil {
+			t.Fatal(err)
+		}
+		if erased, err := other.Eraser.RecentlyErased(ctx, time.Hour); err != nil || !slices.Equal(erased, []ownership.Cliente{5}) {
+			t.Errorf("got the erased accounts %v, %v", erased, err)
+		}
+		for _, want := range []bool{true, false} {
+			if found, err := other.Eraser.EraseRemains(ctx, 5); found != want || err != nil {
+				t.Errorf("got %v, %v; want %v", found, err, want)
+			}
+		}
+	})
+}
+
+func TestResumeErasesOnlyADeletedAccount(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, hold := pairedAccount(t, s, 5, 10, phoneNumber(9001).User)
+		for _, step := range []struct {
+			desired account.Desired
+			rows    int
+		}{{account.Stopped, 1}, {account.Deleted, 0}} {
+			if err := errors.Join(a.Container.SetDesired(ctx, step.desired), s.Eraser.Resume(ctx, 5, hold.Token())); err != nil {
+				t.Fatal(err)
+			}
+			if got := queryColumn(t, s, "SELECT jid FROM whatsmeow_device"); len(got) != step.rows {
+				t.Errorf("a %s account has the devices %v, want %d", step.desired, got, step.rows)
+			}
+		}
+	})
+}

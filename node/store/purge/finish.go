@@ -1,0 +1,165 @@
+package purge
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"slices"
+	"time"
+
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+	"session-manager/node/store/seal"
+)
+
+// The deletion of an account or a person ends with a row in the table erasures. The row tells every node to drop the account's cached
+// files, and lasts through a crash as a reminder of the work that Finish does.
+
+// finishInterval is how often a node looks for erasures that were interrupted.
+const finishInterval = time.Minute
+
+// erasure is a row of the table erasures.
+type erasure struct {
+	cliente ownership.Cliente
+	at      int64
+}
+
+// recordErasure must run in the last transaction of a deletion.
+func recordErasure(ctx context.Context, db *database.Client, c ownership.Cliente) error {
+	_, err := db.Exec(ctx, `INSERT INTO erasures (cliente, erased_at, finished)
+		VALUES ($1, (extract(epoch FROM clock_timestamp()) * 1000000)::bigint, false) ON CONFLICT (cliente) DO UPDATE SET finished = false,
+		erased_at = CASE WHEN excluded.erased_at > erasures.erased_at THEN excluded.erased_at ELSE erasures.erased_at + 1 END`, int64(c))
+	return err
+}
+
+// RecentlyErased returns the accounts that were deleted, or have deleted a person's data, less than age ago.
+func (e *Eraser) RecentlyErased(ctx context.Context, age time.Duration) ([]ownership.Cliente, error) {
+	now, err := e.db.Now(ctx)
+	if err != nil {
+		return nil, err
+	}
+	rows, err := e.db.Query(ctx, "SELECT cliente FROM erasures WHERE erased_at > $1", database.Micros(now.Add(-age)))
+	all, err := dbutil.NewRowIterWithError(rows, dbutil.ScanSingleColumn[ownership.Cliente], err).AsList()
+	return all, e.db.WrapError(err)
+}
+
+// Finish completes the latest deletion for account c: it deletes the rows of devices that are no longer used, and wipes a SQLite file.
+// One such pass serves all deletions that precede it, so concurrent callers share the work. If c is 0, any unfinished deletion starts a
+// pass.
+func (e *Eraser) Finish(ctx context.Context, c ownership.Cliente) error {
+	select {
+	case e.finishing <- struct{}{}:
+		defer func() { <-e.finishing }()
+	case <-ctx.Done():
+		return e.db.WrapError(ctx.Err())
+	}
+	rows, err := e.db.Query(ctx, "SELECT cliente, erased_at FROM erasures WHERE NOT finished")
+	unfinished, err := dbutil.NewRowIterWithError(rows, func(row dbutil.Scannable) (u erasure, err error) {
+		err = row.Scan(&u.cliente, &u.at)
+		return u, err
+	}, err).AsList()
+	if err != nil || !slices.ContainsFunc(unfinished, func(u erasure) bool { return c == 0 || u.cliente == c }) {
+		return e.db.WrapError(err)
+	}
+	// A device that was logged out earlier no longer names its account, so all of them must go.
+	for deleted := int64(database.DeleteBatchSize); deleted == database.DeleteBatchSize; {
+		if deleted, err = e.PruneDevices(ctx, 0, database.DeleteBatchSize); err != nil {
+			return err
+		}
+	}
+	if err := e.db.Pool.Wipe(ctx); err != nil {
+		return e.db.WrapError(err)
+	}
+	for _, u := range unfinished {
+		_, err := e.db.Exec(ctx, "UPDATE erasures SET finished = true WHERE cliente = $1 AND erased_at = $2", int64(u.cliente), u.at)
+		if err != nil {
+			return e.db.WrapError(err)
+		}
+	}
+	return nil
+}
+
+// Run finishes the deletions that no request waits for, until ctx ends.
+func (e *Eraser) Run(ctx context.Context) {
+	tick := time.NewTicker(finishInterval)
+	defer tick.Stop()
+	for {
+		if err := e.Finish(ctx, 0); err != nil && ctx.Err() == nil {
+			e.db.Logger.Warn("removing deleted data failed; retrying", "err", err)
+		}
+		select {
+		case <-tick.C:
+		case <-e.erased:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// wake makes Run look for unfinished deletions.
+func (e *Eraser) wake() {
+	select {
+	case e.erased <- struct{}{}:
+	default:
+	}
+}
+
+// Resume continues to erase a deleted account that its owner has released, and returns nil when nothing of it is left. token is that
+// owner's. If another node has acquired the account in order to erase the rest, Resume returns ownership.ErrFenced.
+func (e *Eraser) Resume(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
+	err := fence.CheckNotDeleted(ctx, e.db, c)
+	if errors.Is(err, account.ErrDeleted) {
+		err = e.Erase(ctx, c, token)
+	}
+	if err != nil {
+		return err
+	}
+	return e.Finish(ctx, c)
+}
+
+// errExists rolls back EraseRemains for an account that has just been created.
+var errExists = errors.New("the account exists")
+
+// EraseRemains deletes what is stored under the ID of an account that doesn't exist: the settings and webhooks of one that was never
+// linked, or the rest of an unfinished deletion. found reports whether there was anything. If so, an error means that it isn't gone yet.
+func (e *Eraser) EraseRemains(ctx context.Context, c ownership.Cliente) (found bool, err error) {
+	err = e.db.DoTxn(ctx, nil, func(ctx context.Context) error {
+		// The key goes first. That waits for the transactions that use it, so the check sees an account that one of them has created.
+		if err := seal.DeleteKey(ctx, e.db, c); err != nil {
+			return err
+		}
+		var desired account.Desired
+		switch err := e.db.QueryRow(ctx, "SELECT desired FROM clientes WHERE cliente = $1", int64(c)).Scan(&desired); {
+		case desired == account.Deleted: // only an owner may erase it
+			return account.ErrDeleted
+		case err == nil:
+			return errExists
+		case !errors.Is(err, sql.ErrNoRows):
+			return err
+		}
+		for _, table := range []string{"deliveries", "webhooks", "settings"} {
+			n, err := database.RowsAffected(e.db.Exec(ctx, "DELETE FROM "+table+" WHERE cliente = $1", int64(c)))
+			if err != nil {
+				return err
+			}
+			found = found || n > 0
+		}
+		if found {
+			return recordErasure(ctx, e.db, c)
+		}
+		found, err = e.db.Exists(ctx, "SELECT 1 FROM erasures WHERE cliente = $1 AND NOT finished", c)
+		return err
+	})
+	if errors.Is(err, errExists) {
+		return false, nil
+	}
+	if err != nil || !found {
+		return errors.Is(err, account.ErrDeleted), e.db.WrapError(err)
+	}
+	defer e.wake() // in case ctx ends first
+	return true, e.Finish(ctx, c)
+}

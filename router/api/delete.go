@@ -1,0 +1,85 @@
+package api
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/codes"
+	"session-manager/node/ownership"
+	"session-manager/router/call"
+)
+
+// Erasures removes the stored data of deleted accounts.
+type Erasures interface {
+	// Resume continues to erase an account that this node has owned in epoch, and returns nil when nothing of it is left.
+	Resume(ctx context.Context, c ownership.Cliente, epoch ownership.Token) error
+	// EraseRemains deletes what is stored for an account that doesn't exist, and reports whether there was anything. If so, an error means
+	// that it isn't gone yet.
+	EraseRemains(ctx context.Context, c ownership.Cliente) (found bool, err error)
+}
+
+// EraseWait is how long the response to a deletion waits for the stored data to be erased. Erasing continues after that.
+const EraseWait = 10 * time.Second
+
+// erasurePending is reported in a header, because callers of earlier releases expect 204 once the account is deleted.
+const erasurePending = "ERASURE_PENDING: the account is deleted, but some of its data is still being erased"
+
+// Delete handles DELETE /session.
+func (h *Handler) Delete(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	if reason := awaitKnown(ctx, s); reason != "" {
+		return call.NotStarted(reason)
+	}
+	var remove account.Delete
+	if err := s.Do(ctx, &remove); err != nil {
+		return rejectLifecycle(req, err)
+	}
+	resp := call.NoContent
+	if !remove.Confirmed { // without the credentials, only the phone can unlink the device
+		resp.Reason = codes.LogoutNotConfirmed.Name + ": " + unlinkHint
+	}
+	return resp
+}
+
+// FinishDelete erases the rest of an account's data, and notes in the response of Delete if some is left. This node must have released the
+// account, unless ctx has ended.
+func (h *Handler) FinishDelete(ctx context.Context, req *call.Request, resp call.Response) call.Response {
+	if store := h.Erasures(); store != nil && ctx.Err() == nil && store.Resume(ctx, req.Cliente, req.Epoch) == nil {
+		return resp
+	}
+	return withErasurePending(resp)
+}
+
+func withErasurePending(resp call.Response) call.Response {
+	if resp.Reason != "" {
+		resp.Reason += "; "
+	}
+	resp.Reason += erasurePending
+	return resp
+}
+
+// deleteIfExists handles DELETE /session. It also deletes settings and webhooks that were stored before the account existed.
+func (h *Handler) deleteIfExists(ctx context.Context, req *call.Request) call.Response {
+	var resp call.Response
+	if h.IsOwned(req.Cliente) { // the owner may not know yet that the account was deleted
+		resp = h.Forward(req)
+	} else {
+		resp = h.ForwardIfExists(ctx, req)
+	}
+	store := h.Erasures()
+	if resp.Status != http.StatusNotFound || store == nil {
+		return resp
+	}
+	ctx, cancel := context.WithTimeout(ctx, EraseWait)
+	defer cancel()
+	switch found, err := store.EraseRemains(ctx, req.Cliente); {
+	case found && err != nil:
+		return withErasurePending(call.NoContent)
+	case found:
+		return call.NoContent
+	case err != nil:
+		return req.Reject(codes.StoreUnavailable)
+	}
+	return resp
+}
