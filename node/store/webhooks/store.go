@@ -115,8 +115,9 @@ func (s *Store) checkRoom(ctx context.Context, cliente int64) error {
 			return err
 		}
 	}
-	full, err := s.db.Exists(ctx, "SELECT 1 FROM webhooks WHERE cliente = $1 LIMIT 1 OFFSET $2", cliente, account.MaxWebhooks-1)
-	if err == nil && full {
+	var n int
+	err := s.db.QueryRow(ctx, "SELECT count(*) FROM webhooks WHERE cliente = $1", cliente).Scan(&n)
+	if err == nil && n >= account.MaxWebhooks {
 		return account.ErrTooManyWebhooks
 	}
 	return err
