@@ -20,6 +20,7 @@
 //   - purge: deletion of accounts, people and expired rows
 //   - webhooks: webhooks, their cursors and dead letters
 //   - dump: backups, imports and exports
+//   - reseal: conversion of a running store to and from encryption
 //   - admin: the list of accounts, API keys, the audit log and quarantines
 //
 // Statements are written for Postgres. Those that enforce a guarantee or are longer than a few lines have a file in

@@ -123,6 +123,9 @@ var exemptWrites = map[string]int{
 	"purge.Eraser.Finish":            1,
 	"purge.recordErasure":            1,
 
+	// This changes only the form of a value, by compare-and-swap.
+	"reseal.table.swap": 1,
+
 	// These are the ownership protocol itself.
 	"fence.Fences.MarkStopped":             1,
 	"fence.Fences.Swap":                    1,
