@@ -56,7 +56,7 @@ func TestWebhooksAreReadByAccount(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if _, err := s.db.Exec(ctx, "UPDATE webhooks SET config = 'not JSON' WHERE cliente = 7"); err != nil {
+		if _, err := s.DB.Exec(ctx, "UPDATE webhooks SET config = 'not JSON' WHERE cliente = 7"); err != nil {
 			t.Fatal(err)
 		}
 		ids := func(webhooks []account.Webhook, err error) (ids []string) {
