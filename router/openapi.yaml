@@ -2910,6 +2910,9 @@ paths:
         Registers an endpoint that receives events as signed `POST` requests. Each stored event is delivered at least once. Save `secret`
         from the response, because it isn't shown again.
 
+        An account can have 100 webhooks, and there can be 100 for all accounts. A webhook's `url`, `events`, `headers`, `metadata`,
+        `ignore` and `verify_token` can take 64 KiB in total, as JSON. Beyond either limit, the response is 400 `INVALID_WEBHOOK`.
+
         Required scope: `webhooks`.
       parameters:
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
@@ -3004,7 +3007,8 @@ paths:
       tags: [webhooks]
       summary: Update a webhook
       description: |-
-        Updates the fields that you pass. Changes normally reach all nodes within a second.
+        Updates the fields that you pass. Changes normally reach all nodes within a second. A change that makes the webhook grow beyond
+        64 KiB gets 400 `INVALID_WEBHOOK`.
 
         Required scope: `webhooks`.
       parameters:
@@ -3074,7 +3078,7 @@ paths:
       summary: Test a webhook
       description: |-
         Sends one `webhook.test` event, without retries, and reports the result. The request waits at most 24 seconds, even if
-        `timeout_seconds` is higher.
+        `timeout_seconds` is higher. If too many tests are in progress, nothing is sent and the response is 503 `SERVER_BUSY`.
 
         Required scope: `webhooks`.
       parameters:

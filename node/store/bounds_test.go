@@ -58,7 +58,7 @@ var cappedTables = map[string]func(*testing.T){
 var manualTables = map[string]string{
 	"goose_db_version":              "a migration",
 	"key_holders":                   "an operator who starts a node with a new name; a clean shutdown or a later start deletes it",
-	"webhooks":                      "an operator who creates a webhook",
+	"webhooks":                      "a caller who creates a webhook, up to account.MaxWebhooks for each account",
 	"whatsmeow_app_state_sync_keys": "a phone that rotates its key, which is rare; old keys are needed to read old settings",
 	"whatsmeow_version":             "the first start",
 }

@@ -16,16 +16,6 @@ func (c *Client) Notify(ctx context.Context, topic, version string) error {
 	return c.putDirective(ctx, "told/"+topic, version)
 }
 
-// NotifiedVersion returns the version last passed to Notify for the topic, or "" if there is none.
-func (v *View) NotifiedVersion(topic string) string {
-	v.mu.RLock()
-	defer v.mu.RUnlock()
-	if versions := v.directives.versions[topic]; len(versions) > 0 {
-		return versions[len(versions)-1]
-	}
-	return ""
-}
-
 // NotifiedVersions returns the latest versions of the topic, oldest first and without gaps. After the view has read all keys
 // again, the list starts with the version that it found.
 func (v *View) NotifiedVersions(topic string) []string {
