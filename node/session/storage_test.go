@@ -1,11 +1,16 @@
 package session
 
 import (
+	"context"
 	"testing"
 
 	"session-manager/node/account"
 	"session-manager/node/lib/autokey"
 )
+
+type noStorageLimit struct{}
+
+func (noStorageLimit) CheckStorage(context.Context) error { return nil }
 
 func TestFullAccountSendsOnlyRetriesDeletionsAndOutboxItems(t *testing.T) {
 	t.Parallel()

@@ -296,8 +296,9 @@ func joinParts(a *store.Account) fullStore {
 		*admin.Restrictions
 		*optouts.List
 		*newchats.Counter
+		noStorageLimit
 	}{
 		a.Guard, a.NumberForms, a.Settings, a.Log, a.Messages, a.Files, a.Sends, a.Questions, a.Container, a.Inbox, a.History, a.Timers,
-		a.Purge, a.Reporter, a.Restrictions, a.OptOuts, a.NewChats,
+		a.Purge, a.Reporter, a.Restrictions, a.OptOuts, a.NewChats, noStorageLimit{},
 	}
 }
