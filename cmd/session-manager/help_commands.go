@@ -65,6 +65,8 @@ Examples:
 	"store-key new":    {"Create a key file for --store-key-file.", "A new database is encrypted from its first start with this file. For an existing one, use 'encrypt'."},
 	"store-key add":    {"Add a master key to a key file, as the first step of a rotation.", ""},
 	"store-key rotate": {"Switch the database to the last master key in the key file.", rotateHelp},
+	"encrypt":          {"Encrypt the credentials and secrets in an existing database.", encryptHelp},
+	"decrypt":          {"Turn off the encryption of the database.", decryptHelp},
 	"version":          {"Print the version.", ""},
 	"licenses":         {"Print the license notices of all components.", ""},
 }
@@ -85,6 +87,16 @@ To replace a master key:
   1. Add a key with 'store-key add', and put the file on every node.
   2. Run this command. It refuses unless every running node has the new key.
   3. Remove the old key's line from the file on every node.`
+
+const encryptHelp = `Accounts keep running, on Postgres and on SQLite. Every running node must have this release and
+the same --store-key-file. If the command is interrupted, run it again.
+
+Examples:
+  session-manager encrypt --data /var/lib/session-manager --store-key-file FILE --yes
+  session-manager encrypt --store URL --etcd URL --store-key-file FILE --yes`
+
+const decryptHelp = `Accounts keep running. Afterwards the nodes need no key file, and earlier releases can run on the
+database again. If the command is interrupted, run it again.`
 
 const importHelp = `Stop the other gateway first, without logging out. Without --as, the command lists the accounts it
 finds. Each imported account is deleted from the source. If the command is interrupted, run it
@@ -177,6 +189,11 @@ var valueDocs = map[string]valueDoc{
 	"store-key new --file":    {"FILE", "Path of the key file, outside the data directory. The file must not exist.", ""},
 	"store-key add --file":    {"FILE", "Key file, as passed to --store-key-file.", ""},
 	"store-key rotate --wait": {"DURATION", "How long to wait for the nodes to load the new key.", ""},
+
+	"encrypt --etcd": {"URL,...", "The cluster's etcd, which also reveals nodes that can't reach the database now.", ""},
+	"encrypt --yes":  {"", "Confirm that you have a copy of the key file.", ""},
+	"decrypt --etcd": {"URL,...", "The cluster's etcd, which also reveals nodes that can't reach the database now.", ""},
+	"decrypt --yes":  {"", "Confirm that credentials will be stored unencrypted.", ""},
 
 	"keys make --file":           {"FILE", "Key file, as passed to --api-keys-file. It is created if necessary.", ""},
 	"keys make --name":           {"NAME", "Name of the key: letters, digits, dots, dashes and underscores.", ""},

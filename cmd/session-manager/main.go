@@ -68,6 +68,8 @@ type cli struct {
 	Cluster       clusterCmd       `cmd:""`
 	Keys          keysCmd          `cmd:""`
 	StoreKey      storeKeyCmd      `cmd:""`
+	Encrypt       encryptCmd       `cmd:""`
+	Decrypt       decryptCmd       `cmd:""`
 	ShowVersion   versionCmd       `name:"version" cmd:""`
 	Licenses      licensesCmd      `cmd:""`
 	Judge         crashWatcherCmd  `cmd:"" hidden:""`

@@ -2,8 +2,6 @@ package main
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -41,13 +39,9 @@ type serveCmd struct {
 
 	Data              string `group:"store" default:"./data"`
 	StorePasswordFile string `group:"store" type:"path"`
+	StoreKeyFile      string `group:"store" type:"path"`
 	StoreConnections  int    `group:"store" default:"16"`
-	EtcdPrefix        string `group:"store" default:"/session-manager/"`
-	EtcdCA            string `group:"store" type:"path" name:"etcd-ca-file"`
-	EtcdCert          string `group:"store" type:"path" name:"etcd-cert-file"`
-	EtcdKey           string `group:"store" type:"path" name:"etcd-key-file"`
-	EtcdUser          string `group:"store"`
-	EtcdPasswordFile  string `group:"store" type:"path"`
+	etcdFlags         `group:"store"`
 
 	TLS                     tlsFlags      `embed:""`
 	PublicURL               string        `group:"callers" name:"public-url"`
@@ -159,7 +153,6 @@ func (c *serveCmd) options(s streams) (app.Options, error) {
 		StorePasswordFile: c.StorePasswordFile, StoreConnections: c.StoreConnections,
 		AllowedHosts: c.AllowedHost, CORSOrigins: c.CORSOrigin,
 		MaxConnections: c.MaxConnections, MaxConnectionsPerSource: c.MaxConnectionsPerSource, IdleTimeout: c.IdleTimeout,
-		Etcd:             app.Etcd{Endpoints: c.Etcd, Prefix: c.EtcdPrefix, Username: c.EtcdUser},
 		WhatsAppEndpoint: c.WhatsappEndpoint, DeviceName: c.DeviceName, Proxy: c.Proxy, APIKeysFile: c.APIKeysFile,
 		Timing: ownership.DefaultTiming(), DrainTimeout: c.DrainTimeout, DrainGrace: c.DrainGrace, StartRate: c.StartRate,
 		RebalanceRate: c.Rebalance, MaxUnpaired: c.MaxUnpaired, MaxSessions: c.MaxSessions, SendPace: c.SendPace,
@@ -178,8 +171,8 @@ func (c *serveCmd) options(s streams) (app.Options, error) {
 	}
 	o.Timing.TTL = c.LeaseTTL
 	for _, check := range []func(*app.Options) error{
-		c.checkEmulator, c.checkAddresses, c.loadSecrets, c.TLS.load, c.configureEtcd, c.checkStore, c.configureWhatsApp, c.checkLimits,
-		c.Media.check, c.findConverters, c.checkTiming, c.configureLoopbackWebhooks,
+		c.checkEmulator, c.checkAddresses, c.loadSecrets, c.TLS.load, c.configureEtcd, c.checkStore, c.loadStoreKeys, c.configureWhatsApp,
+		c.checkLimits, c.Media.check, c.findConverters, c.checkTiming, c.configureLoopbackWebhooks,
 	} {
 		if err := check(&o); err != nil {
 			return app.Options{}, err
@@ -232,64 +225,9 @@ func (c *serveCmd) readClusterSecrets() ([][]byte, error) {
 	return secrets, nil
 }
 
-func (c *serveCmd) configureEtcd(o *app.Options) error {
-	for _, endpoint := range c.Etcd {
-		address := strings.TrimPrefix(strings.TrimPrefix(endpoint, "https://"), "http://")
-		if strings.Contains(address, "/") {
-			return fmt.Errorf("--etcd: %q is not http://HOST:PORT", endpoint)
-		}
-		if err := checkHostPort(address); err != nil {
-			return fmt.Errorf("--etcd: expected http://HOST:PORT: %w", err)
-		}
-	}
-	if !strings.HasSuffix(c.EtcdPrefix, "/") {
-		return fmt.Errorf("--etcd-prefix: %q must end with a slash", c.EtcdPrefix)
-	}
-	if (c.EtcdUser == "") != (c.EtcdPasswordFile == "") {
-		return errors.New("--etcd-user, --etcd-password-file: both must be set")
-	}
-	if err := requireAllOrNone([]flagValue{{"--etcd-cert-file", c.EtcdCert}, {"--etcd-key-file", c.EtcdKey}}); err != nil {
-		return err
-	}
-	if len(c.Etcd) == 0 && (c.EtcdUser != "" || c.EtcdCA != "" || c.EtcdCert != "") {
-		return errors.New("--etcd: required with --etcd-user, --etcd-ca-file and --etcd-cert-file")
-	}
-	if c.EtcdPasswordFile != "" {
-		if _, err := textfile.Read(c.EtcdPasswordFile); err != nil {
-			return fmt.Errorf("--etcd-password-file: %w", err)
-		}
-		o.Etcd.PasswordFile = c.EtcdPasswordFile
-	}
-	if c.EtcdCA == "" && c.EtcdCert == "" {
-		return nil
-	}
-	o.Etcd.TLS = &tls.Config{MinVersion: tls.VersionTLS12}
-	if c.EtcdCA != "" {
-		pem, err := textfile.Read(c.EtcdCA)
-		if err != nil {
-			return fmt.Errorf("--etcd-ca-file: %w", err)
-		}
-		o.Etcd.TLS.RootCAs = x509.NewCertPool()
-		if !o.Etcd.TLS.RootCAs.AppendCertsFromPEM(pem) {
-			return fmt.Errorf("--etcd-ca-file: no certificate found in %s", c.EtcdCA)
-		}
-	}
-	if c.EtcdCert != "" {
-		cert, err := textfile.Read(c.EtcdCert)
-		if err != nil {
-			return fmt.Errorf("--etcd-cert-file: %w", err)
-		}
-		key, err := textfile.Read(c.EtcdKey)
-		if err != nil {
-			return fmt.Errorf("--etcd-key-file: %w", err)
-		}
-		pair, err := tls.X509KeyPair(cert, key)
-		if err != nil {
-			return fmt.Errorf("--etcd-cert-file, --etcd-key-file: %w", err)
-		}
-		o.Etcd.TLS.Certificates = []tls.Certificate{pair}
-	}
-	return nil
+func (c *serveCmd) configureEtcd(o *app.Options) (err error) {
+	o.Etcd, err = c.etcdFlags.load(c.Etcd)
+	return err
 }
 
 func (c *serveCmd) checkStore(*app.Options) error {

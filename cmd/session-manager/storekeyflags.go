@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"session-manager/cmd/session-manager/internal/app"
 	"session-manager/node/store"
 	"session-manager/node/store/seal"
 )
@@ -31,7 +32,9 @@ func (f *keyedStoreFlags) withKeys() (*storeFlags, error) {
 	return &flags, nil
 }
 
-func (f *keyedStoreFlags) openWith(ctx context.Context, open func(*storeFlags, context.Context) (*store.Store, error)) (*store.Store, error) {
+func (f *keyedStoreFlags) openWith(
+	ctx context.Context, open func(*storeFlags, context.Context) (*store.Store, error),
+) (*store.Store, error) {
 	flags, err := f.withKeys()
 	if err != nil {
 		return nil, err
@@ -52,6 +55,13 @@ func (f *keyedStoreFlags) connect(ctx context.Context) (*store.Store, error) {
 // openInitialized opens a store that a node has already initialized.
 func (f *keyedStoreFlags) openInitialized(ctx context.Context) (*store.Store, error) {
 	return f.openWith(ctx, (*storeFlags).openInitialized)
+}
+
+func (c *serveCmd) loadStoreKeys(o *app.Options) (err error) {
+	if o.StoreKeyFile = c.StoreKeyFile; c.StoreKeyFile != "" {
+		o.StoreKeys, err = readStoreKeys(c.StoreKeyFile, c.Data)
+	}
+	return err
 }
 
 // readStoreKeys reads the file of --store-key-file, which must be outside the data directory.

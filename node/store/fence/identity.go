@@ -9,6 +9,7 @@ import (
 
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
+	"session-manager/node/store/seal"
 )
 
 var (
@@ -43,6 +44,8 @@ type IdentityRecord struct {
 
 	Recorded, Current ownership.Lineage // the recorded and the actual identity of the database
 	Copy              ownership.Copy
+
+	Master seal.MasterID // the master key that a node needs; empty if the database isn't encrypted
 }
 
 // ReadIdentity reads the identity row. It returns the zero IdentityRecord if there is none.
@@ -51,7 +54,7 @@ func (s *IdentityStore) ReadIdentity(ctx context.Context) (IdentityRecord, error
 	var countedAt int64
 	err := s.db.QueryRow(ctx, s.lineage.identity).Scan(&b.Identity.UUID, &b.Identity.Generation, &b.Bootstrapped, &b.Revision,
 		&b.Recorded.System, &b.Recorded.Timeline, &b.Current.System, &b.Current.Timeline,
-		&b.Copy.Counter, &countedAt, &b.Copy.Backup)
+		&b.Copy.Counter, &countedAt, &b.Copy.Backup, &b.Master)
 	b.Copy.At = database.FromMicros(countedAt)
 	if errors.Is(err, sql.ErrNoRows) {
 		return IdentityRecord{}, nil

@@ -119,8 +119,8 @@ func (k *Keyring) keyForWriting(ctx context.Context, c ownership.Cliente) (key *
 			if err != nil {
 				return err
 			}
-			_, err = k.db.Exec(ctx, "INSERT INTO account_keys (cliente, id, master, wrapped) VALUES ($1, $2, $3, $4) ON CONFLICT (cliente) DO NOTHING",
-				int64(c), ref.id, string(state.Master), wrapped)
+			_, err = k.db.Exec(ctx, `INSERT INTO account_keys (cliente, id, master, wrapped) VALUES ($1, $2, $3, $4)
+				ON CONFLICT (cliente) DO NOTHING`, int64(c), ref.id, string(state.Master), wrapped)
 			if err != nil {
 				return err
 			}

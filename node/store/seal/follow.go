@@ -80,7 +80,7 @@ func (k *Keyring) putReport(ctx context.Context, r report) error {
 
 // deleteOldReports deletes the reports of nodes that were killed more than a day ago and never came back.
 func (k *Keyring) deleteOldReports(ctx context.Context) error {
-	_, err := k.db.Exec(ctx, "DELETE FROM key_holders WHERE reported_at < (extract(epoch FROM clock_timestamp()) * 1000000)::bigint - $1::bigint",
-		(24 * time.Hour).Microseconds())
+	_, err := k.db.Exec(ctx, `DELETE FROM key_holders
+		WHERE reported_at < (extract(epoch FROM clock_timestamp()) * 1000000)::bigint - $1::bigint`, (24 * time.Hour).Microseconds())
 	return err
 }

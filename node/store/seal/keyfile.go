@@ -94,7 +94,13 @@ func (m *MasterKeys) IDs() []MasterID {
 // Last returns the ID of the newest key.
 func (m *MasterKeys) Last() MasterID { return m.ids[len(m.ids)-1] }
 
-// cipher returns the cipher of a master key, or an error that wraps ErrNoKeyFile or ErrWrongKeyFile.
+// Require returns an error that wraps ErrNoKeyFile or ErrWrongKeyFile if a master key is missing.
+func (m *MasterKeys) Require(id MasterID) error {
+	_, err := m.cipher(id)
+	return err
+}
+
+// cipher returns the cipher of a master key, or the error of Require.
 func (m *MasterKeys) cipher(id MasterID) (cipher.AEAD, error) {
 	if m == nil {
 		return nil, fmt.Errorf("%w; pass --store-key-file with the file that has master key %s", ErrNoKeyFile, id)
@@ -102,7 +108,7 @@ func (m *MasterKeys) cipher(id MasterID) (cipher.AEAD, error) {
 	if c, ok := m.ciphers[id]; ok {
 		return c, nil
 	}
-	return nil, fmt.Errorf("%w: the database needs master key %s, but the file has only %s", ErrWrongKeyFile, id, JoinIDs(m.ids))
+	return nil, fmt.Errorf("%w: the database needs master key %s, but --store-key-file has only %s", ErrWrongKeyFile, id, JoinIDs(m.ids))
 }
 
 // JoinIDs lists master keys for a message.
@@ -139,12 +145,18 @@ func AppendKey(path string) (*MasterKeys, error) {
 	return ReadKeyFile(path)
 }
 
+// writeKeyFile adds text to a file. If that fails, it removes the incomplete line, which would make the whole file invalid.
 func writeKeyFile(path string, flag int, text string) error {
 	f, err := os.OpenFile(path, os.O_WRONLY|flag, 0o600)
 	if err != nil {
 		return err
 	}
-	_, err = f.WriteString(text)
+	info, err := f.Stat()
+	if err == nil {
+		if _, err = f.WriteString(text); err != nil {
+			err = errors.Join(err, f.Truncate(info.Size()))
+		}
+	}
 	return errors.Join(err, f.Sync(), f.Close())
 }
 

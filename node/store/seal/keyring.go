@@ -58,7 +58,17 @@ func Prepare(ctx context.Context, db *database.Client, masters *MasterKeys) erro
 	if state.Mode == Plain && masters != nil && !isUsed {
 		return db.DoTxn(ctx, nil, func(ctx context.Context) error { return writeMode(ctx, db, Encrypted, masters.Last()) })
 	}
-	return LockOut(ctx, db, state.Mode != Plain)
+	if locked, err := isLockedOut(ctx, db); err != nil || locked == (state.Mode != Plain) {
+		return err
+	}
+	// The state was copied from another database, or a command has changed the mode between the two reads.
+	return db.DoTxn(ctx, nil, func(ctx context.Context) error {
+		state, err := lockState(ctx, db)
+		if err != nil {
+			return err
+		}
+		return LockOut(ctx, db, state.Mode != Plain)
+	})
 }
 
 // OpenKeyring returns the keyring of a store that has been prepared. masters may be nil. It returns errors untranslated.
@@ -95,7 +105,7 @@ func Check(ctx context.Context, db *database.Client, masters *MasterKeys) error 
 		return err
 	}
 	for _, id := range needed {
-		if _, err := masters.cipher(id); err != nil {
+		if err := masters.Require(id); err != nil {
 			return err
 		}
 	}

@@ -13,7 +13,7 @@ import (
 // LockOut makes older releases unable or able to run on the store. It does nothing if that is already so. SetMode and Prepare call it, so
 // only code that copies the encryption state from another database needs to. It returns errors untranslated.
 func LockOut(ctx context.Context, db *database.Client, locked bool) error {
-	isLocked, err := hasColumn(ctx, db, "birth", "locked_by_encryption")
+	isLocked, err := isLockedOut(ctx, db)
 	if err != nil || isLocked == locked {
 		return err
 	}
@@ -31,6 +31,10 @@ func LockOut(ctx context.Context, db *database.Client, locked bool) error {
 		_, err := db.Exec(ctx, rename)
 		return err
 	})
+}
+
+func isLockedOut(ctx context.Context, db *database.Client) (bool, error) {
+	return hasColumn(ctx, db, "birth", "locked_by_encryption")
 }
 
 // hasColumn reports whether a table exists and has a column.

@@ -59,14 +59,14 @@ func (k *Keyring) nextToRotate(ctx context.Context, master MasterID, after owner
 	if state.Mode == Plain {
 		return nil, fmt.Errorf("%w: the database is not encrypted", ErrModeConflict)
 	}
-	if _, err := k.Masters().cipher(state.Master); err != nil { // another rotation has selected a newer key
+	if err := k.Masters().Require(state.Master); err != nil { // another rotation has selected a newer key
 		return nil, unavailable(err)
 	}
 	if _, err := k.db.Exec(ctx, "UPDATE encryption SET master = $1", string(master)); err != nil {
 		return nil, err
 	}
-	rows, err := k.db.Query(ctx, "SELECT cliente, id, master, wrapped FROM account_keys WHERE cliente > $1 AND master <> $2 ORDER BY cliente LIMIT $3",
-		int64(after), string(master), rotateBatchSize)
+	rows, err := k.db.Query(ctx, `SELECT cliente, id, master, wrapped FROM account_keys
+		WHERE cliente > $1 AND master <> $2 ORDER BY cliente LIMIT $3`, int64(after), string(master), rotateBatchSize)
 	return dbutil.ConvertRowFn[wrappedKey](scanKey).NewRowIter(rows, err).AsList()
 }
 

@@ -3,6 +3,7 @@ package webhooks
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -54,9 +55,17 @@ func (s *Store) queryWebhook(ctx context.Context, query string, args ...any) (ac
 	return s.decodeWebhook(ctx, row)
 }
 
-// queryWebhooks returns the webhooks that a query selects with webhookColumns. It reads all rows before it decodes any, because decoding
-// may need the connection. It returns errors untranslated.
+// queryWebhooks returns the webhooks that a query selects with webhookColumns. It returns errors untranslated.
 func (s *Store) queryWebhooks(ctx context.Context, query string, args ...any) ([]account.Webhook, error) {
+	webhooks, err := s.readWebhooks(ctx, query, args)
+	if errors.Is(err, seal.ErrCorrupt) { // an account may have been erased between reading its webhook and reading its key
+		return s.readWebhooks(ctx, query, args)
+	}
+	return webhooks, err
+}
+
+// readWebhooks reads all rows before it decodes any, because decoding may need the connection.
+func (s *Store) readWebhooks(ctx context.Context, query string, args []any) ([]account.Webhook, error) {
 	rows, err := s.db.Query(ctx, query, args...)
 	list, err := dbutil.ConvertRowFn[webhookRow](scanRow).NewRowIter(rows, err).AsList()
 	if err != nil {
@@ -76,7 +85,7 @@ func (s *Store) queryWebhooks(ctx context.Context, query string, args ...any) ([
 func (s *Store) decodeWebhook(ctx context.Context, row webhookRow) (account.Webhook, error) {
 	config, err := openConfig(ctx, s.keyring.Sealer(row.cliente), row.config)
 	if err != nil {
-		return account.Webhook{}, err
+		return account.Webhook{}, fmt.Errorf("a webhook of account %d: %w", int64(row.cliente), err)
 	}
 	stored := storedWebhook{Webhook: row.columns}
 	err = json.Unmarshal(config, &stored)

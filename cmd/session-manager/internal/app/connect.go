@@ -17,6 +17,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/store"
 	"session-manager/node/store/database"
+	"session-manager/node/store/seal"
 )
 
 // connect opens the store and etcd and verifies that they belong together. It waits for as long as either is
@@ -40,10 +41,16 @@ func (a *app) connect(ctx context.Context) error {
 func (a *app) openStore(ctx context.Context) (err error) {
 	a.store, err = store.Open(ctx, store.Config{
 		URL: a.opts.Store, PasswordFile: a.opts.StorePasswordFile, Process: a.process, Log: a.opts.Log,
-		MaxConns: a.fds.store, OnRejected: a.rejectedValues.Inc,
+		MaxConns: a.fds.store, OnRejected: a.rejectedValues.Inc, MasterKeys: a.opts.StoreKeys, NeedsSecrets: true,
 	})
 	if errors.Is(err, database.ErrMisconfigured) {
 		return configError(fmt.Errorf("--store: %w", err))
+	}
+	if seal.IsKeyFileError(err) {
+		return ConfigError{err}
+	}
+	if err == nil {
+		a.stopFollowing = a.followEncryption()
 	}
 	return err
 }
@@ -98,7 +105,8 @@ func (a *app) establishSecrets(ctx context.Context) (err error) {
 // bind verifies that this etcd and this store belong together (rule 1).
 func (a *app) bind(ctx context.Context) error {
 	if a.binding == nil {
-		a.binding = &liveness.Binding{Etcd: a.etcd, Store: a.store.Identity, Log: a.opts.Log, Metrics: a.leaseMetrics}
+		identity := keyedIdentity{a.store.Identity, a.store.Keyring, a.fail}
+		a.binding = &liveness.Binding{Etcd: a.etcd, Store: identity, Log: a.opts.Log, Metrics: a.leaseMetrics}
 		a.recovery = localRecovery{others: a.store.DB.OtherNodes, wait: a.opts.Timing.Failover(), newGeneration: func(ctx context.Context) error {
 			_, err := a.store.Identity.NewGeneration(ctx)
 			return err

@@ -19,6 +19,7 @@ import (
 	"session-manager/node/media/convert"
 	"session-manager/node/ownership"
 	"session-manager/node/session/webversion"
+	"session-manager/node/store/seal"
 	"session-manager/router/peer"
 )
 
@@ -39,6 +40,9 @@ type Options struct {
 	Etcd  Etcd
 
 	StorePasswordFile string // Postgres password, read for each connection; optional
+
+	StoreKeyFile string           // master keys of the store's encryption, polled for changes; optional
+	StoreKeys    *seal.MasterKeys // the content of StoreKeyFile at startup
 
 	StoreConnections int // size of the Postgres pool; defaults to 16
 

@@ -7,7 +7,7 @@ import (
 )
 
 // handleReloads rereads the cluster secrets and triggers a check of the WhatsApp Web version on each reload request,
-// until ctx is done. API keys and certificates need no request, because their files are polled every two seconds.
+// until ctx is done. API keys, store keys and certificates need no request, because their files are polled every two seconds.
 func (a *app) handleReloads(ctx context.Context) {
 	for {
 		select {

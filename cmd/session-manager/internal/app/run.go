@@ -37,6 +37,10 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err := o.complete(); err != nil {
 		return err
 	}
+	process := ownership.Process{Node: o.Name, Incarnation: ulid.Make().String()}
+	if err := o.checkStoreKeys(ctx, process); err != nil {
+		return err
+	}
 	var data *dataDir
 	err = o.retryStartup(ctx, func() (err error) {
 		if data, err = openDataDir(o.Data); err != nil {
@@ -48,7 +52,6 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer data.Close()
-	process := ownership.Process{Node: o.Name, Incarnation: ulid.Make().String()}
 	if err := data.Remember(process.Incarnation); err != nil {
 		return dataError(o.Data, err)
 	}
@@ -147,7 +150,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	//  3. Build the components, waiting for their dependencies as needed.
 	a := &app{
 		opts: o, process: process, data: data, spool: mediaSpool, fds: fds, registry: registry, reason: reason,
-		disconnect: r.Disconnect, peerAuth: peerAuth, secrets: secrets, apiKeys: apiKeys}
+		disconnect: r.Disconnect, fail: fail, peerAuth: peerAuth, secrets: secrets, apiKeys: apiKeys}
 	err = a.assemble(running, publicAddress, peerAddress)
 	start := time.Now()
 	if err == nil {

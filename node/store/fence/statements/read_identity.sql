@@ -2,5 +2,5 @@
 SELECT uuid, generation, born, revision, system_id, timeline,
 	(SELECT system_identifier::text FROM pg_control_system()),
 	('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint,
-	counter, advanced_at, backup
+	counter, advanced_at, backup, COALESCE((SELECT master FROM encryption), '')
 FROM birth WHERE id = 1
