@@ -5021,6 +5021,7 @@ components:
             - `OUTBOX_FULL` (429): The account has 100,000 queued items, or 256 MB of queued files
             - `NEW_CHAT_LIMIT` (429): The message would start a chat beyond the setting `new_chats_per_day`
             - `RECIPIENT_OPTED_OUT` (403): The recipient is on the account's opt-out list
+            - `ACCOUNT_STORAGE_FULL` (429): The account's undelivered events and queued items have reached `--account-storage`
             - `INVALID_WEBHOOK` (400): A webhook field has an invalid value
             - `WEBHOOK_NOT_VERIFIED` (400): The endpoint didn't echo the challenge for a new `verify_token`; `message` has its response
             - `WEBHOOK_NOT_FOUND` (404): The webhook doesn't exist for this key and account
