@@ -77,7 +77,8 @@ func (f *traceFixture) chatWithEva() {
 	for _, n := range f.Nodes() {
 		f.mustDo(n, "GET", "/messages/"+file+"/media", f.c, nil, 200, nil)
 		testwait.Eventually(f.t, "the file to be cached", func() bool {
-			return slices.ContainsFunc(f.findTraces(), func(found string) bool { return strings.Contains(found, n.Name()+"/media-cache") })
+			cached, err := filepath.Glob(filepath.Join(f.Dir(), n.Name(), "media-cache", "[0-9a-f]*"))
+			return err == nil && len(cached) > 0
 		})
 	}
 	poll := f.receive(f.c, f.eva, phone.SendRequest{To: own, Type: "poll",
@@ -121,6 +122,9 @@ func (f *traceFixture) findTraces() (found []string) {
 	f.t.Helper()
 	f.must(filepath.WalkDir(f.Dir(), func(path string, entry fs.DirEntry, err error) error {
 		var content []byte
+		if err == nil && entry.IsDir() && entry.Name() == "etcd1" { // large, and not a node's directory
+			return fs.SkipDir
+		}
 		if err == nil && entry.Type().IsRegular() && !strings.HasPrefix(entry.Name(), "emulator") {
 			content, err = os.ReadFile(path)
 		}

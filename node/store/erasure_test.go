@@ -45,27 +45,24 @@ func countOwnRows(t *testing.T, s *Store, c ownership.Cliente, device *wastore.D
 // insertAnyRow inserts a row of an account, with an arbitrary value of the right type in each other column.
 func insertAnyRow(t *testing.T, s *Store, table schema.Table, c ownership.Cliente, device *wastore.Device) {
 	t.Helper()
-	rows, err := s.DB.RawDB.Query("SELECT * FROM " + table.Name + " LIMIT 0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	columns, err := rows.ColumnTypes()
-	if err := errors.Join(err, rows.Close()); err != nil {
-		t.Fatal(err)
+	query := `SELECT column_name || ' ' || data_type FROM information_schema.columns
+		WHERE table_schema = 'public' AND table_name = '%s' ORDER BY ordinal_position`
+	if s.DB.Kind() == "sqlite" {
+		query = "SELECT name || ' ' || type FROM pragma_table_info('%s') ORDER BY cid"
 	}
 	owner, ownerValue := ownerOf(table, c, device)
 	var values []any
 	var parameters []string
-	for i, column := range columns {
+	for i, column := range queryColumn(t, s, fmt.Sprintf(query, table.Name)) {
 		var value any = 1
-		switch kind := strings.ToUpper(column.DatabaseTypeName()); {
-		case column.Name() == owner:
+		switch name, kind, _ := strings.Cut(strings.ToLower(column), " "); {
+		case name == owner:
 			value = ownerValue
-		case kind == "TEXT":
+		case kind == "text":
 			value = "of " + c.String()
-		case kind == "BYTEA", kind == "BLOB":
+		case kind == "bytea", kind == "blob":
 			value = make([]byte, 32)
-		case strings.HasPrefix(kind, "BOOL"):
+		case strings.HasPrefix(kind, "bool"):
 			value = false
 		}
 		values, parameters = append(values, value), append(parameters, fmt.Sprint("$", i+1))

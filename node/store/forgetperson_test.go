@@ -192,6 +192,7 @@ func TestForgettingAnUnknownPersonChangesNothing(t *testing.T) {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
+		mustExec(t, s, "DELETE FROM erasures") // has only the time of the request
 		if after := dumpTables(t, s); after != before {
 			t.Errorf("rows have changed")
 		}
