@@ -95,7 +95,7 @@ func (c *copier) copy(ctx context.Context, t table) error {
 	if _, err := c.dst.conn.Exec(ctx, "ANALYZE "+quote(t.name)); err != nil {
 		return err
 	}
-	c.report("Copied %s: %d rows", t.name, n)
+	c.report("Copied %s (rows: %d)", t.name, n)
 	return nil
 }
 

@@ -3,9 +3,12 @@ package topostgres
 import (
 	"strings"
 	"testing"
+
+	"session-manager/bench/testkit/testbin"
 )
 
 func TestValuesOfOtherTypesLoseNothing(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	f.exec(f.from, `DELETE FROM events;
 		INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, message, node, generation, revision, created_at) VALUES
@@ -19,6 +22,8 @@ func TestValuesOfOtherTypesLoseNothing(t *testing.T) {
 }
 
 func TestValuesThatDoNotFitAreNamed(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
 	for _, c := range []struct{ table, column, value string }{
 		{"sends", "done", "2"},
 		{"sends", "sent_at", "1.5"},
@@ -43,6 +48,8 @@ func TestValuesThatDoNotFitAreNamed(t *testing.T) {
 }
 
 func TestInvalidTextIsReplacedOnRequest(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
 	f := newFixture(t)
 	f.ReplaceInvalidText = true
 	f.exec(f.from, "INSERT INTO acts VALUES ('a' || char(0), ''), ('a' || x'ff', '')")
@@ -59,6 +66,7 @@ func TestInvalidTextIsReplacedOnRequest(t *testing.T) {
 }
 
 func TestVerificationComparesContents(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	f.Progress = func(line string) {
 		if strings.HasPrefix(line, "Verifying") {
@@ -70,6 +78,8 @@ func TestVerificationComparesContents(t *testing.T) {
 }
 
 func TestSequencesAdvance(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
 	f := newFixture(t)
 	f.exec(f.from, "ALTER TABLE acts ADD COLUMN number BIGINT DEFAULT 41")
 	f.exec(f.to, "ALTER TABLE acts ADD COLUMN number BIGINT GENERATED ALWAYS AS IDENTITY")

@@ -136,16 +136,19 @@ func (m *Migration) undo(ctx context.Context, src *source, dst *target) (Result,
 
 // checkUnused locks the target's tables, and returns ErrTargetUsed if a node has started on them or a command has changed them.
 func (m *Migration) checkUnused(ctx context.Context, src *source, dst *target) error {
-	if err := dst.lockTables(ctx); err != nil {
+	checkIdentity := func(ctx context.Context) error {
+		var unused bool
+		err := dst.conn.QueryRow(ctx, "SELECT NOT born AND generation = $1 FROM birth", src.identity.Generation+1).Scan(&unused)
+		if err == nil && !unused {
+			return ErrTargetUsed
+		}
 		return err
 	}
-	var unused bool
-	err := dst.conn.QueryRow(ctx, "SELECT NOT born AND generation = $1 FROM birth", src.identity.Generation+1).Scan(&unused)
-	if err != nil {
-		return err
-	}
-	if !unused {
-		return ErrTargetUsed
+	// The first check keeps the locks from stalling a cluster that is running.
+	for _, step := range []func(context.Context) error{checkIdentity, dst.lockTables, checkIdentity} {
+		if err := step(ctx); err != nil {
+			return err
+		}
 	}
 	c := &copier{Migration: &Migration{ReplaceInvalidText: true, Progress: m.Progress}, src: src, dst: dst}
 	for _, name := range dataTables() {

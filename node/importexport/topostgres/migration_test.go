@@ -1,6 +1,7 @@
 package topostgres
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -8,12 +9,15 @@ import (
 	"path/filepath"
 	"testing"
 
+	"session-manager/bench/testkit/testbin"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
 	"session-manager/node/store/database"
 )
 
 func TestEveryTableIsCopied(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	f = fixtureFor(t, f.File, databases.URL(t))
 	f.run()
@@ -35,8 +39,12 @@ func TestEveryTableIsCopied(t *testing.T) {
 }
 
 func TestInterruptedRunCanBeRepeated(t *testing.T) {
+	t.Parallel()
 	for step := 1; step <= 5; step++ {
 		t.Run(fmt.Sprint("after step ", step), func(t *testing.T) {
+			if step != 3 {
+				testbin.Slow(t)
+			}
 			t.Parallel()
 			f := newFixture(t)
 			f.runUntil(step)
@@ -56,6 +64,8 @@ func TestInterruptedRunCanBeRepeated(t *testing.T) {
 }
 
 func TestRepeatAfterSuccessChangesNothing(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
 	f := newFixture(t)
 	f.run()
 	f.exec(f.to, "UPDATE birth SET born = true; UPDATE whatsmeow_sessions SET session = 'newer'")
@@ -67,6 +77,8 @@ func TestRepeatAfterSuccessChangesNothing(t *testing.T) {
 }
 
 func TestSourceMovesToOnlyOneTarget(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
 	stale := newFixture(t)
 	stale.runUntil(3)
 	fixtureFor(t, stale.File, newTarget(t)).run()
@@ -80,6 +92,8 @@ func TestSourceMovesToOnlyOneTarget(t *testing.T) {
 }
 
 func TestTargetWithOtherDataIsUntouched(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
 	t.Run("another application", func(t *testing.T) {
 		f := fixtureFor(t, newFixture(t).File, databases.URL(t))
 		f.exec(f.to, "CREATE TABLE invoices (id int)")
@@ -110,6 +124,7 @@ func TestTargetWithOtherDataIsUntouched(t *testing.T) {
 }
 
 func TestRunningNodesAreRejected(t *testing.T) {
+	t.Parallel()
 	f := newFixture(t)
 	for url, want := range map[string]string{"sqlite:" + f.File: ErrSourceInUse.Error(), f.To: "connected to the target (n1)"} {
 		t.Run(url[:6], func(t *testing.T) {
@@ -125,6 +140,8 @@ func TestRunningNodesAreRejected(t *testing.T) {
 }
 
 func TestUnsuitableSourceIsRejected(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
 	for _, c := range []struct{ change, want string }{
 		{"CREATE TABLE extra (id INTEGER)", "unknown table extra"},
 		{"ALTER TABLE events ADD COLUMN extra TEXT", "events.extra"},
@@ -141,6 +158,8 @@ func TestUnsuitableSourceIsRejected(t *testing.T) {
 }
 
 func TestOlderSchemaIsUpgradedFirst(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
 	f := fixtureFor(t, filepath.Join(t.TempDir(), "store.db"), newTarget(t))
 	dump, err := os.ReadFile("../../store/testdata/700ff08/sqlite.sql")
 	f.must(err)
@@ -151,6 +170,8 @@ func TestOlderSchemaIsUpgradedFirst(t *testing.T) {
 }
 
 func TestUndoReturnsToTheSource(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
 	for _, step := range []int{4, 5} {
 		f := newFixture(t)
 		f.runUntil(step)
@@ -168,10 +189,24 @@ func TestUndoReturnsToTheSource(t *testing.T) {
 }
 
 func TestUndoRejectsAUsedTarget(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
 	f := newFixture(t)
 	f.run()
+	writer, err := f.to.Begin() // a running cluster must not be locked, so Undo must not wait for its transactions
+	f.must(err)
+	defer writer.Rollback()
+	_, err = writer.Exec("DELETE FROM sends")
+	f.must(err)
+	f.exec(f.to, "UPDATE birth SET born = true")
+	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
+	defer cancel()
+	if _, err := f.Undo(ctx); !errors.Is(err, ErrTargetUsed) {
+		t.Errorf("after a node has started: got %v, want ErrTargetUsed", err)
+	}
+	f.must(writer.Rollback())
+
 	for _, use := range []string{
-		"UPDATE birth SET born = true",
 		"UPDATE birth SET born = false, generation = 9",
 		"UPDATE birth SET generation = 8; UPDATE whatsmeow_sessions SET session = 'newer'",
 	} {
