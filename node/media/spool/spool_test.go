@@ -151,7 +151,7 @@ func TestMemoryIsNotShared(t *testing.T) {
 	if n, err := f.ReadAt(b, 0); n != 0 || !errors.Is(err, os.ErrClosed) {
 		t.Errorf("%d bytes of a closed file, %v", n, err)
 	}
-	if len(s.blocks) > 0 {
-		t.Errorf("%d blocks are in use", len(s.blocks))
+	if s.blocks.InUse() > 0 {
+		t.Errorf("%d blocks are in use", s.blocks.InUse())
 	}
 }

@@ -12,7 +12,11 @@ func TestOneKeyCannotUseAllBodyMemory(t *testing.T) {
 	all := &Server{cfg: Config{Bodies: fair.NewPool(1 << 20)}}
 	read := func(by string) error {
 		b := &bodyBuffer{server: all, holder: fair.Holder{Key: by}}
-		return b.read(strings.NewReader(strings.Repeat("a", 200<<10)), 200<<10, 1<<20)
+		err := b.read(strings.NewReader(strings.Repeat("a", 200<<10)), 200<<10, 1<<20)
+		if err != nil {
+			b.release()
+		}
+		return err
 	}
 	for i := range 4 {
 		if err := read("greedy"); (err == nil) != (i < 3) {
