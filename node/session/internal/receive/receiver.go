@@ -11,7 +11,6 @@ import (
 	"go.mau.fi/whatsmeow/proto/waE2E"
 	"go.mau.fi/whatsmeow/types"
 	"go.mau.fi/whatsmeow/types/events"
-	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
 	"session-manager/node/payload"
@@ -90,7 +89,7 @@ func (rc *Receiver) HandleMessage(connCtx context.Context, client *whatsmeow.Cli
 	if keyword != nil && !rc.conn.Persist(func() error { return rc.applyKeyword(connCtx, keyword) }) {
 		return false
 	}
-	message, err := proto.Marshal(e.Message)
+	message, err := storedForm(e.Message)
 	if err != nil { // can't happen: the message was just unmarshaled, and the event has the text anyway
 		rc.conn.Log.Error("marshaling an incoming message failed", "err", err)
 	}
@@ -116,7 +115,7 @@ func (rc *Receiver) StoreHistorical(ctx context.Context, client *whatsmeow.Clien
 	if !ok || event == "" {
 		return ok
 	}
-	raw, _ := proto.Marshal(m.Message) // never fails, as in HandleMessage
+	raw, _ := storedForm(m.Message) // never fails, as in HandleMessage
 	return rc.media.RecordReceived(ctx, &m.Info, &p) && rc.put(ctx, &m.Info, event, &p, raw)
 }
 
