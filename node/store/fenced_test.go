@@ -273,9 +273,8 @@ func acquireWithoutRaise(s *Store, c ownership.Cliente, revision int64) (*Accoun
 
 func TestCurrentOwnerMayMakeEveryWrite(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := pruneAlways(openStore(t, url, "n1"))
-		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	onBothInBothForms(t, func(t *testing.T, s *Store) {
+		a, device, _ := pairedAccount(t, pruneAlways(s), 5, 10, "5491100000001")
 		seed(t, a, device)
 		all := accountWrites(a, device)
 		for name, write := range all {

@@ -75,6 +75,18 @@ func onBoth(t *testing.T, test func(t *testing.T, url string)) {
 	onEach(t, newPostgres, newSQLite, test)
 }
 
+// onBothInBothForms is like onBoth, and runs the test on a plain and on an encrypted store of each kind.
+func onBothInBothForms(t *testing.T, test func(t *testing.T, s *Store)) {
+	t.Run("plain", func(t *testing.T) {
+		t.Parallel()
+		onBoth(t, func(t *testing.T, url string) { test(t, openStore(t, url, "n1")) })
+	})
+	t.Run("encrypted", func(t *testing.T) {
+		t.Parallel()
+		onBoth(t, func(t *testing.T, url string) { test(t, openEncrypted(t, url)) })
+	})
+}
+
 // onEmpty runs a test on a Postgres database and on a SQLite file that have no tables.
 func onEmpty(t *testing.T, test func(t *testing.T, url string)) {
 	onEach(t,

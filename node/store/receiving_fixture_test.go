@@ -38,7 +38,11 @@ var messageKinds = []messageKind{{}, {group: true}, {noEvent: true}, {group: tru
 
 // newReceiving returns an account whose contact has the Signal user from.
 func newReceiving(t *testing.T, url, from string) *receiving {
-	r := &receiving{t: t, s: openStore(t, url, "n1"), from: protocol.NewSignalAddress(from, 0)}
+	return newReceivingOn(t, openStore(t, url, "n1"), from)
+}
+
+func newReceivingOn(t *testing.T, s *Store, from string) *receiving {
+	r := &receiving{t: t, s: s, from: protocol.NewSignalAddress(from, 0)}
 	_, contact, _ := pairedAccount(t, r.s, 6, 1, "5491100000002")
 	r.contact = &signalPeer{contact, t, protocol.NewSignalAddress("account", 0)}
 	r.takeOver()
@@ -206,9 +210,14 @@ func (r *receiving) stored(m sealedMessage) (counts [3]int) {
 	r.t.Helper()
 	hash := sha256.Sum256(m.ciphertext)
 	if err := r.s.DB.RawDB.QueryRow(`SELECT (SELECT count(*) FROM whatsmeow_event_buffer WHERE ciphertext_hash = $1),
-		(SELECT count(*) FROM whatsmeow_message_secrets WHERE key = $2), (SELECT count(*) FROM events WHERE message = $2)`,
-		hash[:], []byte(m.id)).Scan(&counts[0], &counts[1], &counts[2]); err != nil {
+		(SELECT count(*) FROM events WHERE message = $2)`, hash[:], []byte(m.id)).Scan(&counts[0], &counts[2]); err != nil {
 		r.t.Fatal(err)
+	}
+	for _, stored := range queryColumn(r.t, r.s, "SELECT key FROM whatsmeow_message_secrets") {
+		secret, err := r.s.Keyring.Sealer(5).Open(r.t.Context(), "whatsmeow_message_secrets.key", []byte(stored))
+		if err == nil && string(secret) == m.id {
+			counts[1]++
+		}
 	}
 	return counts
 }

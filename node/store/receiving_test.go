@@ -48,8 +48,8 @@ func (c *costCounter) QueryTiming(_ context.Context, method, query string, _ []a
 
 func TestReceivedMessageTakesOneCommit(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		r := newReceiving(t, url, "contact")
+	onBothInBothForms(t, func(t *testing.T, s *Store) {
+		r := newReceivingOn(t, s, "contact")
 		counter := &costCounter{DatabaseLogger: dbutil.NoopLogger, postgres: r.s.DB.Kind() == "postgres"}
 		// The reads are the lookup of a redelivery, and a group's sender key.
 		wants := map[messageKind]cost{{}: {1, 4, 1}, {group: true}: {2, 4, 1}}
@@ -89,8 +89,8 @@ func forEachStep(r *receiving, test func(m sealedMessage, rest []func() error, w
 
 func TestCrashBeforeTheAcknowledgementLosesNoMessage(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		r := newReceiving(t, url, "contact")
+	onBothInBothForms(t, func(t *testing.T, s *Store) {
+		r := newReceivingOn(t, s, "contact")
 		forEachStep(r, func(m sealedMessage, rest []func() error, when string) {
 			if len(rest) == 0 {
 				r.checkStored(m, "at the acknowledgement")
@@ -107,8 +107,8 @@ func TestCrashBeforeTheAcknowledgementLosesNoMessage(t *testing.T) {
 // would be unreadable after a crash, or its commit would undo the send's step, and the next send would reuse a key.
 func TestSendDuringADeliveryKeepsBothSteps(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		r := newReceiving(t, url, "contact")
+	onBothInBothForms(t, func(t *testing.T, s *Store) {
+		r := newReceivingOn(t, s, "contact")
 		for _, crash := range []bool{false, true} {
 			forEachStep(r, func(m sealedMessage, rest []func() error, when string) {
 				r.reply()
