@@ -68,8 +68,12 @@ func TestWebhooksAreReadByAccount(t *testing.T) {
 			}
 			return ids
 		}
-		if got := ids(s.Webhooks.Webhooks(ctx, []ownership.Cliente{0, 6})); !slices.Equal(got, []string{"all", "other"}) {
-			t.Errorf("accounts 0 and 6: got %v", got)
+		got := ids(s.Webhooks.Webhooks(ctx, []ownership.Cliente{0, 6}, []string{"b", "other"}))
+		if slices.Sort(got); !slices.Equal(got, []string{"all", "b", "other"}) {
+			t.Errorf("two accounts and two IDs: got %v", got)
+		}
+		if got := ids(s.Webhooks.Webhooks(ctx, nil, []string{"b"})); !slices.Equal(got, []string{"b"}) {
+			t.Errorf("one ID: got %v", got)
 		}
 		if got := ids(s.Webhooks.ListWebhooks(ctx, 5, 1, 2)); !slices.Equal(got, []string{"b", "c"}) {
 			t.Errorf("a page of account 5: got %v", got)

@@ -111,7 +111,7 @@ func TestWebhookChangesAreAtomic(t *testing.T) {
 			func(w *account.Webhook) error { w.URL = ""; return errRejected }); !errors.Is(err, errRejected) {
 			t.Errorf("a rejected change: %v", err)
 		}
-		all, err := s.Webhooks.Webhooks(ctx, []ownership.Cliente{0})
+		all, err := s.Webhooks.Webhooks(ctx, []ownership.Cliente{0}, nil)
 		if err != nil || len(all) != 1 || len(all[0].Events) != 1+cap(errs) || all[0].URL != w.URL {
 			t.Errorf("got %+v, %v", all, err)
 		}

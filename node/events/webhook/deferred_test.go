@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/ownership"
 )
 
 // rejectEvent returns a handler that always fails one event with the given status. With status 0 the call hangs.
@@ -214,7 +213,7 @@ func TestEventDeferredDuringShutdownIsSaved(t *testing.T) {
 			if pauses {
 				paused, _ := n.service.Get(t.Context(), 51, w.ID)
 				paused.Paused = true
-				n.setWebhooks([]ownership.Cliente{51}, []account.Webhook{paused})
+				n.setWebhooks([]target{targetOf(&paused)}, []account.Webhook{paused})
 				time.Sleep(time.Second)
 				n.Dispatcher.mu.Lock()
 				defer n.Dispatcher.mu.Unlock()

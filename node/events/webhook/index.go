@@ -1,7 +1,6 @@
 package webhook
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -53,7 +52,7 @@ func (d *Dispatcher) addQueue(q *AccountQueue) {
 		d.hooks.byAccount[c] = new(accountHooks)
 	}
 	d.hooks.byAccount[c].queues++
-	d.registry.load(c)
+	d.registry.load(target{cliente: c})
 }
 
 // removeQueue removes a queue that has ended. The account's webhooks go with its last queue. The caller must hold mu.
@@ -65,16 +64,19 @@ func (d *Dispatcher) removeQueue(q *AccountQueue) {
 		return
 	}
 	delete(d.hooks.byAccount, c)
-	for _, id := range d.replaceHooks(own, nil) {
+	for _, id := range d.replaceHooks(own, targetSet{{cliente: c}: {}}, nil) {
 		d.resetEndpoints(id)
 	}
 }
 
 // followed implements follower.
-func (d *Dispatcher) followed() []ownership.Cliente {
+func (d *Dispatcher) followed() (all []target) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return slices.Collect(maps.Keys(d.hooks.byAccount))
+	for c := range d.hooks.byAccount {
+		all = append(all, target{cliente: c})
+	}
+	return all
 }
 
 // follows implements follower.
@@ -85,8 +87,11 @@ func (d *Dispatcher) follows(c ownership.Cliente) bool {
 }
 
 // setWebhooks implements follower. It also updates the backlogs that the changes affect.
-func (d *Dispatcher) setWebhooks(accounts []ownership.Cliente, webhooks []account.Webhook) {
-	byAccount := make(map[ownership.Cliente][]account.Webhook)
+func (d *Dispatcher) setWebhooks(targets []target, webhooks []account.Webhook) {
+	read, byAccount := make(targetSet), make(map[ownership.Cliente][]account.Webhook)
+	for _, t := range targets {
+		read[t], byAccount[t.cliente] = struct{}{}, nil
+	}
 	for _, w := range webhooks {
 		c := ownership.Cliente(w.Cliente)
 		byAccount[c] = append(byAccount[c], w)
@@ -94,13 +99,15 @@ func (d *Dispatcher) setWebhooks(accounts []ownership.Cliente, webhooks []accoun
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	changed, firstLoad := make(map[string]bool), false
-	for _, c := range accounts {
+	for c, found := range byAccount {
 		own := d.hooks.byAccount[c]
 		if own == nil { // the account was released during the read
 			continue
 		}
-		firstLoad, own.loaded = firstLoad || !own.loaded, true
-		for _, id := range d.replaceHooks(own, byAccount[c]) {
+		if !own.loaded && read.covers(target{cliente: c}) {
+			own.loaded, firstLoad = true, true
+		}
+		for _, id := range d.replaceHooks(own, read, found) {
 			changed[id] = true
 		}
 	}
@@ -116,17 +123,17 @@ func (d *Dispatcher) setWebhooks(accounts []ownership.Cliente, webhooks []accoun
 	}
 }
 
-// replaceHooks replaces the webhooks of one account, and returns the IDs of those that were added, changed or removed. Their hooks
-// get the next Dispatcher.version. The caller must hold mu.
-func (d *Dispatcher) replaceHooks(own *accountHooks, webhooks []account.Webhook) (changed []string) {
-	list, kept := make([]*hook, len(webhooks)), make(map[string]bool, len(webhooks))
+// replaceHooks replaces those webhooks of one account that were read, and returns the IDs of the ones that were added, changed or
+// removed. Their hooks get the next Dispatcher.version. The caller must hold mu.
+func (d *Dispatcher) replaceHooks(own *accountHooks, read targetSet, webhooks []account.Webhook) (changed []string) {
+	list, found := make([]*hook, len(webhooks)), make(map[string]bool, len(webhooks))
 	for i, w := range webhooks {
 		h := d.hooks.byID[w.ID]
 		if h == nil || !sameConfig(h.Webhook, w) {
 			h = newHook(w, h, d.version+1)
 			d.hooks.byID[w.ID], changed = h, append(changed, w.ID)
 		}
-		list[i], kept[w.ID] = h, true
+		list[i], found[w.ID] = h, true
 		if !w.FailingSince.IsZero() {
 			d.failing[w.ID] = failure{w.FailingSince, w.LastError}
 		} else if _, wasFailing := d.failing[w.ID]; wasFailing { // another node has seen the endpoint recover
@@ -135,7 +142,11 @@ func (d *Dispatcher) replaceHooks(own *accountHooks, webhooks []account.Webhook)
 		}
 	}
 	for _, h := range own.list {
-		if !kept[h.ID] {
+		switch {
+		case found[h.ID]:
+		case !read.covers(targetOf(&h.Webhook)):
+			list = append(list, h)
+		default:
 			delete(d.hooks.byID, h.ID)
 			delete(d.failing, h.ID)
 			changed = append(changed, h.ID)

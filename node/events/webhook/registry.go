@@ -4,13 +4,11 @@ import (
 	"context"
 	"log/slog"
 	"maps"
+	"math/bits"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"time"
 
-	"github.com/oklog/ulid/v2"
 	"golang.org/x/time/rate"
 
 	"session-manager/node/account"
@@ -30,10 +28,8 @@ const (
 	// apart, so that creating a thousand webhooks doesn't cause a thousand reads.
 	readBurst    = 8
 	readInterval = 200 * time.Millisecond
-	// maxReadAccounts is how many accounts' webhooks one query reads.
-	maxReadAccounts = 500
-	// maxNamedAccounts is how many accounts a notification may name. One that names none applies to all.
-	maxNamedAccounts = 500
+	// maxReadTargets is how many webhooks or accounts one query reads.
+	maxReadTargets = 500
 )
 
 // Notifier reports changes to webhooks made by any node. It is this node's view of etcd.
@@ -48,19 +44,14 @@ const topic = "webhooks"
 
 // follower holds a copy of the webhooks of some accounts. Account 0 has the webhooks for all accounts.
 type follower interface {
-	followed() []ownership.Cliente
+	followed() []target // one for each account
 	follows(c ownership.Cliente) bool
-	// setWebhooks replaces the webhooks of the given accounts.
-	setWebhooks(accounts []ownership.Cliente, webhooks []account.Webhook)
+	// setWebhooks replaces the webhooks that the targets name.
+	setWebhooks(targets []target, webhooks []account.Webhook)
 }
 
-// accountSet is a set of accounts.
-type accountSet map[ownership.Cliente]struct{}
-
-// Registry keeps every node's copy of its accounts' webhooks current. All changes to webhooks go through it.
-//
-// A notification names the accounts whose webhooks have changed, so that only their owners read the store. Its version is a unique ID
-// followed by these accounts, separated by spaces. Nodes of earlier releases publish only an ID, and treat any version as opaque.
+// Registry keeps every node's copy of its accounts' webhooks current. All changes to webhooks go through it. A notification names
+// the webhooks that have changed, so that only the owners of their accounts read the store, and read nothing else.
 type Registry struct {
 	poll     time.Duration // pollInterval, except in tests
 	store    Store
@@ -68,11 +59,12 @@ type Registry struct {
 	publish  func(ctx context.Context, topic, version string) error // sets a topic's version for all nodes
 	log      *slog.Logger
 	throttle lograte.Limiter
+	failures int           // consecutive failed passes, each of which halves the next batch; used only by watch
 	wake     chan struct{} // capacity 1: signals that stale has grown
 
 	mu          sync.Mutex // guards the fields below
-	stale       accountSet // accounts whose webhooks must be read if this node follows them
-	unpublished accountSet // accounts with changes that the other nodes don't know about
+	stale       targetSet  // what must be read, if this node follows its account
+	unpublished targetSet  // changes that the other nodes don't know about
 }
 
 // NewRegistry returns a Registry. publish sets a topic's version, which every node then sees through its Notifier.
@@ -81,23 +73,23 @@ func NewRegistry(
 ) *Registry {
 	return &Registry{
 		poll: pollInterval, store: store, notifier: notifier, publish: publish, log: log, wake: make(chan struct{}, 1),
-		stale: make(accountSet), unpublished: make(accountSet),
+		stale: make(targetSet), unpublished: make(targetSet),
 	}
 }
 
 // Put stores a new webhook.
 func (r *Registry) Put(ctx context.Context, w account.Webhook, from account.StartPoint) error {
-	defer r.Invalidate(ownership.Cliente(w.Cliente)) // even after an error, because the webhook may have been stored
+	defer r.invalidate(targetOf(&w)) // even after an error, because the webhook may have been stored
 	return r.store.PutWebhook(ctx, w, from)
 }
 
 // Change applies change to a stored webhook and returns the result. After a pause, or with a new URL, the webhook doesn't count as failing
 // until it has been tried.
 func (r *Registry) Change(ctx context.Context, id string, change func(*account.Webhook) error) (account.Webhook, error) {
-	var changed []ownership.Cliente
-	defer func() { r.Invalidate(changed...) }()
+	var changed []target
+	defer func() { r.invalidate(changed...) }()
 	return r.store.ChangeWebhook(ctx, id, func(w *account.Webhook) error {
-		changed = append(changed, ownership.Cliente(w.Cliente))
+		changed = append(changed, targetOf(w))
 		old := hook{Webhook: *w}
 		err := change(w)
 		if now := (&hook{Webhook: *w}); now.active() && !old.active() || now.URL != old.URL {
@@ -109,37 +101,40 @@ func (r *Registry) Change(ctx context.Context, id string, change func(*account.W
 
 // Delete deletes a webhook.
 func (r *Registry) Delete(ctx context.Context, w account.Webhook) error {
-	defer r.Invalidate(ownership.Cliente(w.Cliente))
+	defer r.invalidate(targetOf(&w))
 	return r.store.DeleteWebhook(ctx, w.ID)
 }
 
-// Invalidate tells all nodes that the stored webhooks of the accounts have changed, for example because an account was deleted.
-func (r *Registry) Invalidate(accounts ...ownership.Cliente) {
-	r.add(r.unpublished, accounts...)
-	r.load(accounts...)
+// Invalidate tells all nodes that webhooks were deleted directly in the store, along with their account.
+func (r *Registry) Invalidate(c ownership.Cliente) { r.invalidate(target{cliente: c}) }
+
+// invalidate tells all nodes that the targets have changed.
+func (r *Registry) invalidate(targets ...target) {
+	r.add(r.unpublished, targets...)
+	r.load(targets...)
 }
 
-// load has watch read the webhooks of the accounts.
-func (r *Registry) load(accounts ...ownership.Cliente) {
-	r.add(r.stale, accounts...)
+// load has watch read the targets.
+func (r *Registry) load(targets ...target) {
+	r.add(r.stale, targets...)
 	notify(r.wake)
 }
 
-// add adds accounts to one of the registry's sets.
-func (r *Registry) add(set accountSet, accounts ...ownership.Cliente) {
+// add adds targets to one of the registry's sets.
+func (r *Registry) add(set targetSet, targets ...target) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, c := range accounts {
-		set[c] = struct{}{}
+	for _, t := range targets {
+		set[t] = struct{}{}
 	}
 }
 
-// take empties one of the registry's sets and returns its accounts.
-func (r *Registry) take(set accountSet) []ownership.Cliente {
+// take empties one of the registry's sets and returns its targets.
+func (r *Registry) take(set targetSet) []target {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	defer clear(set)
-	return slices.Sorted(maps.Keys(set))
+	return slices.Collect(maps.Keys(set))
 }
 
 // hasWork reports whether there is something to read or to publish.
@@ -151,19 +146,19 @@ func (r *Registry) hasWork() bool {
 
 // watch keeps the webhooks of f current, until ctx ends.
 func (r *Registry) watch(ctx context.Context, f follower) {
-	var seen string // the last version whose accounts were marked as stale
+	var seen string // the last version whose targets were marked as stale
 	var lastRefresh time.Time
 	limiter := rate.NewLimiter(rate.Every(readInterval), readBurst)
 	for ctx.Err() == nil {
 		changed, versions := r.notifier.Changed(), r.notifier.NotifiedVersions(topic)
-		accounts, complete := changedSince(versions, seen)
+		targets, complete := changedSince(versions, seen)
 		if len(versions) > 0 {
 			seen = versions[len(versions)-1]
 		}
 		if !complete || !r.notifier.Synced() || time.Since(lastRefresh) > refreshInterval {
-			accounts, lastRefresh = f.followed(), time.Now()
+			targets, lastRefresh = f.followed(), time.Now()
 		}
-		r.add(r.stale, slices.DeleteFunc(accounts, func(c ownership.Cliente) bool { return !f.follows(c) })...)
+		r.add(r.stale, onlyFollowed(f, targets)...)
 		if r.hasWork() {
 			sleep(ctx, limiter.Reserve().Delay())
 			r.readStale(ctx, f)
@@ -180,21 +175,38 @@ func (r *Registry) watch(ctx context.Context, f follower) {
 	}
 }
 
-// readStale reads the webhooks of the stale accounts that f follows. Accounts that can't be read stay stale.
+// onlyFollowed removes the targets whose accounts f doesn't follow.
+func onlyFollowed(f follower, targets []target) []target {
+	return slices.DeleteFunc(targets, func(t target) bool { return !f.follows(t.cliente) })
+}
+
+// readStale reads the stale targets that f follows. Those that can't be read stay stale. Batches shrink after a failure, because the
+// webhooks of a few accounts may be too large to read in time, and must not keep the others from loading.
 func (r *Registry) readStale(ctx context.Context, f follower) {
-	stale := slices.DeleteFunc(r.take(r.stale), func(c ownership.Cliente) bool { return !f.follows(c) })
+	stale := onlyFollowed(f, r.take(r.stale))
 	for len(stale) > 0 {
-		accounts := stale[:min(len(stale), maxReadAccounts)]
-		webhooks, err := r.store.Webhooks(ctx, accounts)
+		batch := stale[:min(len(stale), max(maxReadTargets>>r.failures, 1))]
+		var accounts []ownership.Cliente
+		var ids []string
+		for _, t := range batch {
+			if t.id == "" {
+				accounts = append(accounts, t.cliente)
+			} else {
+				ids = append(ids, t.id)
+			}
+		}
+		webhooks, err := r.store.Webhooks(ctx, accounts, ids)
 		if err != nil {
+			r.failures = min(r.failures+1, bits.Len(maxReadTargets))
 			if r.add(r.stale, stale...); ctx.Err() == nil {
 				r.throttle.Log(r.log, slog.LevelWarn, "loading webhooks failed; keeping the previous set and retrying", err)
 			}
 			return
 		}
-		f.setWebhooks(accounts, webhooks)
-		stale = stale[len(accounts):]
+		f.setWebhooks(batch, webhooks)
+		stale = stale[len(batch):]
 	}
+	r.failures = 0
 }
 
 // publishChanges notifies all nodes of the changes that were made through this one.
@@ -202,39 +214,13 @@ func (r *Registry) publishChanges(ctx context.Context) {
 	if !r.notifier.Synced() { // without etcd the attempt would only delay the next read
 		return
 	}
-	accounts := r.take(r.unpublished)
-	if len(accounts) == 0 {
+	targets := r.take(r.unpublished)
+	if len(targets) == 0 {
 		return
 	}
-	words := []string{ulid.Make().String()}
-	if len(accounts) <= maxNamedAccounts {
-		for _, c := range accounts {
-			words = append(words, c.String())
-		}
-	}
-	if err := r.publish(ctx, topic, strings.Join(words, " ")); err != nil {
-		if r.add(r.unpublished, accounts...); ctx.Err() == nil {
+	if err := r.publish(ctx, topic, newVersion(targets)); err != nil {
+		if r.add(r.unpublished, targets...); ctx.Err() == nil {
 			r.throttle.Log(r.log, slog.LevelWarn, "notifying other nodes of a webhook change failed; retrying", err)
 		}
 	}
-}
-
-// changedSince returns the accounts that the versions after seen name. complete is false if any account may have changed, because
-// versions were missed or one names no accounts.
-func changedSince(versions []string, seen string) (accounts []ownership.Cliente, complete bool) {
-	last := slices.Index(versions, seen)
-	if last < 0 {
-		return nil, len(versions) == 0
-	}
-	for _, version := range versions[last+1:] {
-		_, named, _ := strings.Cut(version, " ")
-		for word := range strings.SplitSeq(named, " ") {
-			c, err := strconv.ParseUint(word, 10, 63)
-			if err != nil {
-				return nil, false
-			}
-			accounts = append(accounts, ownership.Cliente(c))
-		}
-	}
-	return accounts, true
 }

@@ -1,11 +1,13 @@
 package webhook
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -21,36 +23,53 @@ type fakeFollower struct {
 	*Registry
 	accounts []ownership.Cliente
 
-	mu    sync.Mutex // guards the fields below
-	known int        // webhooks in the last read
-	reads map[ownership.Cliente]int
+	mu      sync.Mutex // guards the fields below
+	known   map[string]bool
+	reads   int
+	targets map[string]bool // what was read, in the form of a notification
 }
 
-func startFollower(t *testing.T, store *fakeStore, accounts ...ownership.Cliente) *fakeFollower {
+// notifyingStore is a fake of both the store and etcd.
+type notifyingStore interface {
+	Store
+	Notifier
+	publish(ctx context.Context, topic, version string) error
+}
+
+func startFollower(t *testing.T, store notifyingStore, accounts ...ownership.Cliente) *fakeFollower {
 	f := &fakeFollower{Registry: NewRegistry(store, store, store.publish, slog.New(slog.DiscardHandler)), accounts: accounts,
-		reads: make(map[ownership.Cliente]int)}
+		known: make(map[string]bool), targets: make(map[string]bool)}
 	go f.watch(t.Context(), f)
 	return f
 }
 
-func (f *fakeFollower) followed() []ownership.Cliente    { return slices.Clone(f.accounts) }
+func (f *fakeFollower) followed() (all []target) {
+	for _, c := range f.accounts {
+		all = append(all, target{cliente: c})
+	}
+	return all
+}
+
 func (f *fakeFollower) follows(c ownership.Cliente) bool { return slices.Contains(f.accounts, c) }
 
-func (f *fakeFollower) setWebhooks(accounts []ownership.Cliente, webhooks []account.Webhook) {
+func (f *fakeFollower) setWebhooks(targets []target, webhooks []account.Webhook) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.known = len(webhooks)
-	for _, c := range accounts {
-		f.reads[c]++
+	f.reads++
+	for _, w := range webhooks {
+		f.known[w.ID] = true
+	}
+	for _, t := range targets {
+		f.targets[fmt.Sprint(t.cliente, "/", t.id)] = true
 	}
 }
 
-// takeReads returns the accounts that were read since the last call.
-func (f *fakeFollower) takeReads() []ownership.Cliente {
+// takeTargets returns what was read since the last call.
+func (f *fakeFollower) takeTargets() string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	defer clear(f.reads)
-	return slices.Sorted(maps.Keys(f.reads))
+	defer clear(f.targets)
+	return strings.Join(slices.Sorted(maps.Keys(f.targets)), " ")
 }
 
 // A change takes effect without delay, at the node that made it and at others. A flood of changes costs few reads.
@@ -67,8 +86,8 @@ func TestRegistryFollowsChanges(t *testing.T) {
 		}
 		expectAll := func() {
 			t.Helper()
-			if synctest.Wait(); local.known != created || remote.known != created {
-				t.Fatalf("the nodes have %d and %d webhooks, want %d", local.known, remote.known, created)
+			if synctest.Wait(); len(local.known) != created || len(remote.known) != created {
+				t.Fatalf("the nodes have %d and %d webhooks, want %d", len(local.known), len(remote.known), created)
 			}
 		}
 		for range 3 {
@@ -82,35 +101,37 @@ func TestRegistryFollowsChanges(t *testing.T) {
 		}
 		time.Sleep(3 * readInterval)
 		expectAll()
-		if max(local.reads[0], remote.reads[0]) > 20 {
-			t.Errorf("the nodes read the store %d and %d times, want at most 20", local.reads[0], remote.reads[0])
+		if max(local.reads, remote.reads) > 20 {
+			t.Errorf("the nodes read the store %d and %d times, want at most 20", local.reads, remote.reads)
 		}
 	})
 }
 
-func TestChangeIsReadOnlyForItsAccount(t *testing.T) {
+func TestOnlyTheOwnerReadsAChangedWebhook(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		store, ctx := newFakeStore(), t.Context()
 		store.versions = []string{"FIRST"}
 		owner, other := startFollower(t, store, 0, 51, 52), startFollower(t, store, 0, 53)
-		expect := func(what string, err error, atOwner, atOther []ownership.Cliente) {
+		expect := func(what string, err error, atOwner, atOther string) {
 			t.Helper()
 			time.Sleep(time.Second)
-			if a, b := owner.takeReads(), other.takeReads(); err != nil || !slices.Equal(a, atOwner) || !slices.Equal(b, atOther) {
-				t.Errorf("%s: the nodes read the accounts %v and %v, want %v and %v; error: %v", what, a, b, atOwner, atOther, err)
+			if a, b := owner.takeTargets(), other.takeTargets(); err != nil || a != atOwner || b != atOther {
+				t.Errorf("%s: the nodes read %q and %q, want %q and %q; error: %v", what, a, b, atOwner, atOther, err)
 			}
 		}
-		expect("startup", nil, owner.accounts, other.accounts)
-		w, only51 := account.Webhook{ID: "wh_1", Cliente: 51}, []ownership.Cliente{51}
-		expect("creation", other.Put(ctx, w, account.StartPoint{}), only51, nil)
+		expect("startup", nil, "0/ 51/ 52/", "0/ 53/")
+		w := account.Webhook{ID: "wh_1", Cliente: 51}
+		expect("creation", other.Put(ctx, w, account.StartPoint{}), "51/wh_1", "")
 		_, err := other.Change(ctx, w.ID, func(*account.Webhook) error { return nil })
-		expect("change", err, only51, nil)
-		expect("deletion", other.Delete(ctx, w), only51, nil)
-		expect("change by an earlier release", store.publish(ctx, topic, "01MAS2QNSRF7X4ZJJJ3D658WQZ"), owner.accounts, other.accounts)
+		expect("change", err, "51/wh_1", "")
+		expect("deletion", other.Delete(ctx, w), "51/wh_1", "")
+		other.Invalidate(52)
+		expect("deletion of an account", nil, "52/", "")
+		expect("change by an earlier release", store.publish(ctx, topic, "01MAS2QNSRF7X4ZJJJ3D658WQZ"), "0/ 51/ 52/", "0/ 53/")
 		store.mu.Lock()
 		store.versions = nil
 		store.mu.Unlock()
-		expect("missed notifications", store.publish(ctx, topic, "LAST 51"), owner.accounts, other.accounts)
+		expect("missed notifications", store.publish(ctx, topic, "LAST 51/wh_1"), "0/ 51/ 52/", "0/ 53/")
 	})
 }
 
@@ -161,6 +182,26 @@ func TestEventsWaitForTheWebhooksOfANewAccount(t *testing.T) {
 		time.Sleep(time.Minute)
 		if calls := c.received(); len(calls) != 2 {
 			t.Errorf("got %d calls, want the QR code and the message", len(calls))
+		}
+	})
+}
+
+// timeoutStore can't read the webhooks of several accounts in time.
+type timeoutStore struct{ *fakeStore }
+
+func (s timeoutStore) Webhooks(ctx context.Context, accounts []ownership.Cliente, ids []string) ([]account.Webhook, error) {
+	if len(accounts) > 1 {
+		return nil, context.DeadlineExceeded
+	}
+	return s.fakeStore.Webhooks(ctx, accounts, ids)
+}
+
+func TestReadsShrinkAfterTimeouts(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		f := startFollower(t, timeoutStore{newFakeStore()}, 0, 51, 52)
+		time.Sleep(refreshInterval / 2)
+		if got := f.takeTargets(); got != "0/ 51/ 52/" {
+			t.Errorf("got %q, want all three accounts", got)
 		}
 	})
 }

@@ -10,8 +10,9 @@ import (
 
 // Store stores the webhooks.
 type Store interface {
-	// Webhooks returns the webhooks of the given accounts, including disabled and paused ones. Account 0 has those for all accounts.
-	Webhooks(ctx context.Context, accounts []ownership.Cliente) ([]account.Webhook, error)
+	// Webhooks returns all webhooks of the given accounts and those with the given IDs, including disabled and paused ones. Account 0
+	// has the webhooks for all accounts.
+	Webhooks(ctx context.Context, accounts []ownership.Cliente, ids []string) ([]account.Webhook, error)
 	// ListWebhooks returns up to limit webhooks of one account, ordered by ID, after skipping offset of them.
 	ListWebhooks(ctx context.Context, c ownership.Cliente, offset int64, limit int) ([]account.Webhook, error)
 	// Webhook returns one webhook, or account.ErrNoWebhook.

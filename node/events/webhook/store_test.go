@@ -55,11 +55,11 @@ func (l accountLog) Events(_ context.Context, after int64, limit int) ([]account
 	return slices.Clone(events[from:min(from+limit, len(events))]), l.err
 }
 
-func (s *fakeStore) Webhooks(_ context.Context, accounts []ownership.Cliente) (found []account.Webhook, err error) {
+func (s *fakeStore) Webhooks(_ context.Context, accounts []ownership.Cliente, ids []string) (found []account.Webhook, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, w := range s.webhooks {
-		if slices.Contains(accounts, ownership.Cliente(w.Cliente)) {
+		if slices.Contains(accounts, ownership.Cliente(w.Cliente)) || slices.Contains(ids, w.ID) {
 			found = append(found, w)
 		}
 	}
@@ -68,7 +68,7 @@ func (s *fakeStore) Webhooks(_ context.Context, accounts []ownership.Cliente) (f
 }
 
 func (s *fakeStore) ListWebhooks(ctx context.Context, c ownership.Cliente, offset int64, limit int) ([]account.Webhook, error) {
-	own, err := s.Webhooks(ctx, []ownership.Cliente{c})
+	own, err := s.Webhooks(ctx, []ownership.Cliente{c}, nil)
 	own = own[min(offset, int64(len(own))):]
 	return own[:min(limit, len(own))], err
 }

@@ -44,9 +44,11 @@ func NewStore(db *database.Client, keyring *seal.Keyring) *Store {
 
 const webhookColumns = "SELECT cliente, config, failing_since, last_answer, max_attempts, user_id_in_from FROM webhooks "
 
-// Webhooks returns the webhooks of the given accounts, including paused and disabled ones. Account 0 has those for all accounts.
-func (s *Store) Webhooks(ctx context.Context, clientes []ownership.Cliente) ([]account.Webhook, error) {
-	found, err := s.queryWebhooks(ctx, webhookColumns+"WHERE cliente = ANY ($1::bigint[]) ORDER BY cliente, id", database.ClienteList(clientes))
+// Webhooks returns all webhooks of the given accounts and those with the given IDs, including paused and disabled ones. Account 0 has
+// the webhooks for all accounts.
+func (s *Store) Webhooks(ctx context.Context, clientes []ownership.Cliente, ids []string) ([]account.Webhook, error) {
+	found, err := s.queryWebhooks(ctx, webhookColumns+"WHERE cliente = ANY ($1::bigint[]) OR id = ANY ($2::text[])",
+		database.ClienteList(clientes), append([]string{}, ids...))
 	return found, s.db.WrapError(err)
 }
 
