@@ -18,7 +18,7 @@ type erasures struct {
 
 // Resume continues to erase an account that this node has released.
 func (e erasures) Resume(ctx context.Context, c ownership.Cliente, t ownership.Token) error {
-	defer e.webhooks.Invalidate()
+	defer e.webhooks.Invalidate(c)
 	return e.eraser.Resume(ctx, c, t)
 }
 
@@ -26,7 +26,7 @@ func (e erasures) Resume(ctx context.Context, c ownership.Cliente, t ownership.T
 func (e erasures) EraseRemains(ctx context.Context, c ownership.Cliente) (bool, error) {
 	found, err := e.eraser.EraseRemains(ctx, c)
 	if found {
-		e.webhooks.Invalidate()
+		e.webhooks.Invalidate(c)
 	}
 	return found, err
 }
