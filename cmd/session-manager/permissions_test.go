@@ -29,9 +29,10 @@ func TestExposedSecretsAreLogged(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := serveCmd{
-		ClusterSecretFile: file("secret", 0o644), EtcdPasswordFile: file("password", 0o600), EtcdKey: file("etcd-key", 0o666),
-		APIKeysFile: file("closed/keys", 0o644),
-		Store:       "postgres://me:hunter2@h/d?passfile=" + file("pgpass", 0o604),
+		ClusterSecretFile: file("secret", 0o644),
+		etcdFlags:         etcdFlags{EtcdPasswordFile: file("password", 0o600), EtcdKey: file("etcd-key", 0o666)},
+		APIKeysFile:       file("closed/keys", 0o644),
+		Store:             "postgres://me:hunter2@h/d?passfile=" + file("pgpass", 0o604),
 	}
 	var log bytes.Buffer
 	c.warnExposed(app.Options{Data: data, Store: c.Store}, []string{"serve", "--store", c.Store}, slog.New(slog.NewTextHandler(&log, nil)))

@@ -4,9 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"session-manager/node/ownership"
 )
 
 // Member is a node's record, the value of nodes/<name>.
@@ -107,6 +110,25 @@ func (c *Client) Member(ctx context.Context, name string) (Member, bool, error) 
 		return Member{}, false, fmt.Errorf("etcd key %s: %w", key, err)
 	}
 	return m, true, nil
+}
+
+// Processes reads the process of every member. It is for commands, which keep no View.
+func (c *Client) Processes(ctx context.Context) ([]ownership.Process, error) {
+	ctx, call, done := c.begin(ctx)
+	defer done()
+	r, err := c.kv.Get(ctx, c.memberKey(""), clientv3.WithPrefix())
+	if err != nil {
+		return nil, fmt.Errorf("list the nodes in etcd: %w", call.failed(err))
+	}
+	var processes []ownership.Process
+	for _, kv := range r.Kvs {
+		m, err := parseMember(strings.TrimPrefix(string(kv.Key), c.memberKey("")), kv)
+		if err != nil {
+			return nil, fmt.Errorf("etcd key %s: %w", kv.Key, err)
+		}
+		processes = append(processes, ownership.Process{Node: m.Name, Incarnation: m.Incarnation})
+	}
+	return processes, nil
 }
 
 // parseMember parses a node's key. The name and lease come from the key rather than its value, because the key's lease
