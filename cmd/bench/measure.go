@@ -16,6 +16,7 @@ import (
 	"session-manager/bench/measure/report"
 	"session-manager/bench/measure/sessions"
 	"session-manager/bench/measure/status"
+	"session-manager/bench/measure/tenants"
 )
 
 type measureCommand struct {
@@ -33,6 +34,7 @@ type measureCommand struct {
 	Send        sessions.Send        `embed:"" prefix:"send-" group:"send"`
 	Receive     sessions.Receive     `embed:"" prefix:"receive-" group:"receive"`
 	ReceiveCost sessions.ReceiveCost `embed:"" prefix:"receive-cost-" group:"receive-cost"`
+	Encryption  sessions.Encryption  `embed:"" prefix:"encryption-" group:"encryption"`
 	Files       sessions.Files       `embed:"" prefix:"files-" group:"files"`
 	FilesMemory sessions.FilesMemory `embed:"" prefix:"files-memory-" group:"files-memory"`
 	FilesTexts  sessions.FilesTexts  `embed:"" prefix:"files-texts-" group:"files-texts"`
@@ -58,6 +60,8 @@ type measureCommand struct {
 	MassStart large.MassStart `embed:"" prefix:"mass-start-" group:"mass-start"`
 	Neighbors large.Neighbors `embed:"" prefix:"neighbors-" group:"neighbors"`
 
+	Tenants tenants.Tenants `embed:"" prefix:"tenants-" group:"tenants"`
+
 	Placement placement.Placement `embed:"" prefix:"placement-" group:"placement"`
 
 	Failover growth.Failover `embed:"" prefix:"failover-" group:"failover"`
@@ -72,7 +76,7 @@ func (c *measureCommand) scenarios() []measure.Scenario {
 	return []measure.Scenario{&c.Status, &c.Send, &c.Cloud, &c.Files, &c.FilesMemory, &c.FilesTexts, &c.FilesCPU, &c.FilesFaults,
 		&c.Conversions, &c.Groups, &c.Receive, &c.ReceiveCost, &c.Webhook, &c.Events, &c.OutboxDelay, &c.OutboxDrain, &c.OutboxBurst,
 		&c.OutboxIdle, &c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale, &c.Takeover, &c.MassStart, &c.Neighbors,
-		&c.Placement, &c.Soak}
+		&c.Tenants, &c.Encryption, &c.Placement, &c.Soak}
 }
 
 // Run runs the benchmarks and writes the report. A missed threshold is not an error.

@@ -21,6 +21,7 @@ import (
 // CPU of net/http's client, and unlike fasthttp's client it leaves no goroutines behind.
 type Client struct {
 	base, Host string
+	APIKey     string // sent as X-API-Key unless empty
 
 	mu   sync.Mutex // guards idle
 	idle []*pooledConn
@@ -90,6 +91,9 @@ func (c *Client) Do(method, path string, account ownership.Cliente, key string, 
 	req.SetRequestURI(c.base + path)
 	if account != 0 {
 		req.Header.Set("X-Cliente-Id", strconv.FormatInt(int64(account), 10))
+	}
+	if c.APIKey != "" {
+		req.Header.Set("X-API-Key", c.APIKey)
 	}
 	if key != "" {
 		req.Header.Set("Idempotency-Key", key)
