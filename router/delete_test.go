@@ -17,7 +17,9 @@ func TestDeleteSaysWhetherDataIsLeft(t *testing.T) {
 		w.move(51, account.OwnerLocation{Mine: true})
 	}
 	unknown := func(w *fixture) { w.known = false }
-	onlySettings := func(w *fixture) { w.known, w.fakeStore.settings = false, map[ownership.Cliente]account.Settings{51: {}} }
+	onlySettings := func(w *fixture) {
+		w.known, w.fakeStore.settings = false, map[ownership.Cliente]account.Settings{51: {}}
+	}
 	for name, c := range map[string]struct {
 		prepare func(*fixture)
 		err     error

@@ -92,7 +92,8 @@ func (f *traceFixture) chatWithEva() {
 
 	tomorrow := time.Now().Add(24 * time.Hour)
 	f.enqueue(object{"to": f.eva, "message": f.trace("a queued text"), "send_at": tomorrow})
-	f.enqueue(object{"to": f.eva, "type": "document", "file": object{"data": []byte(samplePDF + f.trace("a queued file"))}, "send_at": tomorrow})
+	queuedFile := object{"data": []byte(samplePDF + f.trace("a queued file"))}
+	f.enqueue(object{"to": f.eva, "type": "document", "file": queuedFile, "send_at": tomorrow})
 	f.call("PUT", "/opt-outs/"+f.eva, nil, 200, nil)
 	f.call("DELETE", "/opt-outs/"+f.eva, nil, 204, nil)
 	testwait.Eventually(f.t, "the commands to be in the audit log", func() bool {
@@ -212,13 +213,16 @@ func TestDeletingAnAccountLeavesNoTraceOnDisk(t *testing.T) {
 
 func TestDeletingAContactLeavesNoTraceOnDisk(t *testing.T) {
 	t.Parallel()
+	testbin.Slow(t)
 	f := startTraces(t)
 	f.chatWithEva()
+	f.call("POST", "/session/stop", nil, 200, nil) // a late receipt from Eva would store her number again
 	f.wantTracesGone(func() {
 		testwait.Eventually(t, "the deletion to finish", func() bool {
 			status, _, err := f.do(f.Nodes()[0], http.MethodDelete, "/contacts/"+f.eva+"/data", f.c)
 			return err == nil && status == http.StatusNoContent
 		})
 	})
+	f.call("POST", "/session/start", nil, 200, nil)
 	f.receive(f.c, f.eva, phone.SendRequest{To: cluster.NumberOf(f.c), Text: "Eva can still write"})
 }
