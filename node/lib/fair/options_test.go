@@ -10,7 +10,7 @@ import (
 
 func TestLimitsApplyBelowTheShare(t *testing.T) {
 	p := NewPool(100).WithAccountLimit(8).WithKeyLimit(10)
-	got := []int64{fill(p, Holder{Key: "a", Account: 1}), fill(p, Holder{Key: "a", Account: 2}), fill(p, Holder{Account: 3}), fill(p, Holder{})}
+	got := []int64{fill(p, Holder{"a", 1}), fill(p, Holder{"a", 2}), fill(p, Holder{Account: 3}), fill(p, Holder{})}
 	if want := []int64{8, 2, 8, 82}; !slices.Equal(got, want) {
 		t.Errorf("the holders got %v units, want %v", got, want)
 	}
