@@ -66,7 +66,8 @@ func TestNodeWithAWrongOrMissingKeyFileExitsAndChangesNothing(t *testing.T) {
 
 	data := filepath.Join(f.Dir(), node.Name())
 	before := hashFiles(t, storeDir, data)
-	serve := []string{"serve", "--emulator", "--listen", "127.0.0.1:0", "--emulator-listen", "127.0.0.1:0", "--data", data, "--store", f.Store.URL()}
+	serve := []string{"serve", "--listen", "127.0.0.1:0", "--data", data, "--store", f.Store.URL(),
+		"--whatsapp-endpoint", "ws" + strings.TrimPrefix(f.EmulatorURL(), "http") + "/ws/chat", "--whatsapp-root-key", strings.Repeat("0", 64)}
 	wantExitCode(t, 2, "the database is encrypted, but no key file was given", serve...)
 	wantExitCode(t, 2, "wrong key file: the database needs master key 1:", append(serve, "--store-key-file", createKeyFile(t))...)
 	wantExitCode(t, 2, "does not exist", append(serve, "--store-key-file", keys+".missing")...)

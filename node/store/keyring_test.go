@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/store/seal"
 	"session-manager/node/store/settings"
@@ -311,4 +312,31 @@ func TestModesConvertBothWaysAndStartOverWithNewKeys(t *testing.T) {
 			t.Errorf("the encrypted store has:\n%s", stored)
 		}
 	})
+}
+
+// An account may be created while the settings that were stored under its ID are being deleted, together with their key.
+func TestNewOwnerDoesNotKeepAKeyThatIsBeingDeleted(t *testing.T) {
+	t.Parallel()
+	ctx, url, masters := testContext(t), newPostgres(t), parseMasters(t, 1, "a")
+	s := openWithMasters(t, url, "n1", masters)
+	putProxyAndWebhook(t, s, 5, "creates the key")
+	sealed := make(chan []byte, 1)
+	mustSucceed(t, s.DB.DoTxn(ctx, nil, func(deletion context.Context) error {
+		_, err := s.DB.Exec(deletion, "SET LOCAL idle_in_transaction_session_timeout = 0")
+		mustSucceed(t, errors.Join(err, seal.DeleteKey(deletion, s.DB, 5)))
+		go func() {
+			w, err := s.Keyring.Sealer(5).Begin(ctx)
+			if err != nil {
+				t.Error(err)
+			}
+			defer w.End()
+			sealed <- w.Seal(anyColumn, []byte("secret"))
+		}()
+		testwait.Eventually(t, "the owner to read the key", func() bool {
+			const waiting = "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'"
+			return len(sealed) > 0 || len(queryColumn(t, s, waiting)) > 0
+		})
+		return nil
+	}))
+	wantOpens(t, openWithMasters(t, url, "n2", masters).Keyring.Sealer(5), <-sealed, "secret")
 }

@@ -101,7 +101,7 @@ var exemptWrites = map[string]int{
 	// This runs only if deleteUnpairedSQL, which locks the fence, has deleted a row in the same transaction.
 	"purge.Eraser.DeleteUnpaired": 1,
 
-	// Keys and the encryption mode don't depend on the owner. Only a fenced erasure calls DeleteKey.
+	// Keys and the encryption mode don't depend on the owner. Only erasures call DeleteKey.
 	"seal.DeleteKey":                1,
 	"seal.Keyring.Follow":           1,
 	"seal.Keyring.SetMode":          1,

@@ -99,7 +99,8 @@ func (k *Keyring) keyForReading(ctx context.Context, ref keyRef) (*accountKey, e
 // Within a transaction, the key can't be deleted before that ends.
 func (k *Keyring) keyForWriting(ctx context.Context, c ownership.Cliente) (key *accountKey, err error) {
 	if !k.inTransaction(ctx) {
-		if key, err = k.queryKey(ctx, selectKeySQL, c); !errors.Is(err, sql.ErrNoRows) {
+		// The lock waits for a deletion that began before the account existed. The caller would otherwise keep a key that is about to go.
+		if key, err = k.queryKey(ctx, lockKeySQL, c); !errors.Is(err, sql.ErrNoRows) {
 			return key, err
 		}
 	}

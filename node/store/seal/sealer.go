@@ -27,8 +27,8 @@ type Column string
 
 // Sealer seals and opens the values of one account. It is safe for concurrent use.
 //
-// A Sealer keeps the key that Begin has read outside a transaction. Only an account's owner may rely on that, because no one else erases
-// the account. Other writers must call Begin within the transaction that stores the values.
+// A Sealer keeps the key that Begin has read outside a transaction. Only an account's owner may rely on that, because no one else deletes
+// the key of an account that exists. Other writers must call Begin within the transaction that stores the values.
 type Sealer struct {
 	keyring *Keyring
 	cliente ownership.Cliente

@@ -61,7 +61,7 @@ func (a *app) followEncryption() (stop func()) {
 }
 
 // keyedIdentity stops a node that lacks the store's master key. The key was checked at startup, but the store may have been encrypted or
-// restored since. Nodes read the identity before each lease and every few seconds, so the check needs no statement of its own.
+// restored since. Nodes read the identity before each lease and every 10 to 15 s, so the check needs no statement of its own.
 type keyedIdentity struct {
 	*fence.IdentityStore
 	keyring *seal.Keyring
