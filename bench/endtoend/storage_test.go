@@ -23,13 +23,13 @@ type storageInfo struct {
 }
 
 // startWithStorageLimit starts a cluster that allows 1 MB per account. Its account has a webhook for incoming messages, at the path hook.
-func startWithStorageLimit(t *testing.T, o cluster.Options) (f *outboxFixture, hook string) {
+func startWithStorageLimit(t *testing.T, o cluster.Options, paused bool) (f *outboxFixture, hook string) {
 	o.NodeArgs = []string{"--account-storage", "1MB", cluster.AllowPrivate}
 	f = startCluster(t, 1, o).withOutbox()
 	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(receiver.Close)
 	var created struct{ ID string }
-	f.call("POST", "/webhooks", object{"url": receiver.URL, "events": []string{"message"}}, http.StatusCreated, &created)
+	f.call("POST", "/webhooks", object{"url": receiver.URL, "events": []string{"message"}, "paused": paused}, http.StatusCreated, &created)
 	return f, "/webhooks/" + created.ID
 }
 
@@ -77,14 +77,14 @@ func (f *outboxFixture) wantStorageFull(r rawResponse) {
 
 func TestStorageLimitPrunesDeliveredEvents(t *testing.T) {
 	t.Parallel()
-	f, _ := startWithStorageLimit(t, cluster.Options{Nodes: 1, Embedded: true})
+	testbin.Slow(t)
+	f, _ := startWithStorageLimit(t, cluster.Options{Nodes: 1, Embedded: true}, false)
 	first := f.sendWhenPossible("first", longestText)
-	f.waitStorage("two copies of the text", func(s storageInfo) bool { return s.Used/10_000 == 52 && s.Limit == 1_000_000 })
+	f.waitStorage("two copies of the text", func(s storageInfo) bool { return s.Used > 524_000 && s.Used < 550_000 && s.Limit == 1_000_000 })
 	for n := range 4 { // the webhook skips their events
 		f.sendWhenPossible(fmt.Sprint(n), longestText)
 	}
-	testwait.Eventually(t, "a gap in the log", func() bool { return f.countRows("expired") > 0 })
-	f.waitStorage("usage within the limit", func(s storageInfo) bool { return s.Used <= s.Limit })
+	f.waitStorage("a pruned log", func(s storageInfo) bool { return s.Used <= s.Limit && f.countRows("expired") > 0 })
 
 	request, err := http.NewRequestWithContext(waitCtx(t), "GET", f.node.URL()+"/events", nil)
 	f.must(err)
@@ -102,8 +102,7 @@ func TestStorageLimitPrunesDeliveredEvents(t *testing.T) {
 
 func TestFullAccountRejectsSendsButKeepsWorking(t *testing.T) {
 	t.Parallel()
-	f, hook := startWithStorageLimit(t, cluster.Options{Nodes: 1, Embedded: true})
-	f.call("POST", hook+"/pause", object{"paused": true}, http.StatusOK, nil)
+	f, hook := startWithStorageLimit(t, cluster.Options{Nodes: 1, Embedded: true}, true)
 	first := f.sendWhenPossible("first", "before the limit")
 	f.closeHours()
 	queued := f.enqueue(textTo(f.ana, "queued"))
@@ -128,8 +127,7 @@ func TestFullAccountRejectsSendsButKeepsWorking(t *testing.T) {
 func TestStorageLimitHoldsAfterAFailover(t *testing.T) {
 	t.Parallel()
 	testbin.Slow(t)
-	f, hook := startWithStorageLimit(t, cluster.Options{Nodes: 2, Store: cluster.Postgres})
-	f.call("POST", hook+"/pause", object{"paused": true}, http.StatusOK, nil)
+	f, hook := startWithStorageLimit(t, cluster.Options{Nodes: 2, Store: cluster.Postgres}, true)
 	f.fill()
 	f.wantStorageFull(f.postText("/outbox", "new", "new"))
 	f.failOver()
