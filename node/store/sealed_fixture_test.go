@@ -103,7 +103,8 @@ func secretPaths(a *Account, d *wastore.Device) map[string]secretPath {
 		}, buffered(5)},
 		"decryption in a transaction": {func(ctx context.Context, secret []byte) error {
 			return s.DoDecryptionTxn(ctx, func(ctx context.Context) error {
-				return errors.Join(s.RemovePreKey(ctx, 999), s.PutSession(ctx, "D2:1", secret), s.PutBufferedEvent(ctx, [32]byte{6}, secret, time.Now()))
+				return errors.Join(s.RemovePreKey(ctx, 999), s.PutSession(ctx, "D2:1", secret),
+					s.PutBufferedEvent(ctx, [32]byte{6}, secret, time.Now()))
 			})
 		}, buffered(6)},
 		"history chunk": {func(ctx context.Context, secret []byte) error {

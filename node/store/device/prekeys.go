@@ -132,7 +132,8 @@ func (s *preKeyStore) addPreKeys(ctx context.Context, w seal.Write, list []*keys
 		}
 		private, sealed = append(private, stored.Columns[0]...), append(sealed, stored.Sealed...)
 	}
-	n, err := s.guard.ExecRaw(ctx, addPreKeysSQL, s.inner.JID, int64(list[0].KeyID), private, uploaded, len(list), sealed, len(sealed)/len(list))
+	first, sealedSize := int64(list[0].KeyID), len(sealed)/len(list)
+	n, err := s.guard.ExecRaw(ctx, addPreKeysSQL, s.inner.JID, first, private, uploaded, len(list), sealed, sealedSize)
 	if err == nil && n != int64(len(list)) {
 		err = s.guard.MarkFenced()
 	}
