@@ -3,6 +3,7 @@ package endtoend_test
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -71,6 +72,24 @@ func TestMigrateSurvivesKills(t *testing.T) {
 	m.run("The migration is complete")
 	m.wantEqual(before)
 	m.checkCluster(2)
+}
+
+// startPreviousOnMigratedStore checks that the previous release, which doesn't know the mark of a migrated store, can't run on one.
+func startPreviousOnMigratedStore(t *testing.T, previous string) {
+	m := startMigration(t, 1, false)
+	m.stopSource()
+	m.run("The migration is complete")
+	node := m.source.Nodes()[0]
+	node.SetProgram(previous)
+	ctx, cancel := context.WithCancel(testCtx(t))
+	defer cancel()
+	started := make(chan error, 1)
+	go func() { started <- node.Start(ctx) }()
+	testwait.Eventually(t, "the node to miss its identity", func() bool { return strings.Contains(node.Log(), "no such table: birth") })
+	cancel()
+	if <-started == nil {
+		t.Error("the node became ready")
+	}
 }
 
 // migration is a single node on SQLite whose accounts have data of all kinds, and a cluster without nodes that will replace it.

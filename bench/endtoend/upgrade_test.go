@@ -57,6 +57,10 @@ func TestUpgradeFrom03a8744c(t *testing.T) {
 		t.Parallel()
 		upgradeUnderLoad(t, previous, current)
 	})
+	t.Run("a migrated store stays unused", func(t *testing.T) {
+		t.Parallel()
+		startPreviousOnMigratedStore(t, previous)
+	})
 	t.Run("new message types wait for a new owner", func(t *testing.T) {
 		t.Parallel()
 		sendNewTypesToOldOwner(t, previous, current)

@@ -16,7 +16,9 @@ func TestEncryptedStoreMigratesWithoutItsKey(t *testing.T) {
 	f := fixtureFor(t, filepath.Join(dir, "store.db"), newTarget(t))
 	masters, err := seal.CreateKeyFile(filepath.Join(dir, "key"))
 	f.must(err)
-	cfg := store.Config{URL: "sqlite:" + f.File, Process: operator, Log: slog.New(slog.DiscardHandler), MasterKeys: masters, NeedsSecrets: true}
+	cfg := store.Config{
+		URL: "sqlite:" + f.File, Process: operator, Log: slog.New(slog.DiscardHandler), MasterKeys: masters, NeedsSecrets: true,
+	}
 	source, err := store.Open(ctx, cfg)
 	f.must(err)
 	f.must(source.Identity.PutIdentity(ctx, ownership.Identity{UUID: "u", Generation: 1}))
