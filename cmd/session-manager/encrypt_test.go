@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"path/filepath"
 	"testing"
 
@@ -25,17 +26,15 @@ func TestEncryptAndDecryptCommands(t *testing.T) {
 		expect(2, "--etcd: required with", command, "--store-key-file", file, "--yes", "--etcd-ca-file", file)
 	}
 
-	node := openStore(t, data)
-	if err := node.Identity.PutIdentity(t.Context(), ownership.Identity{UUID: "u", Generation: 1}); err != nil {
-		t.Fatal(err)
-	}
-	if err := node.Webhooks.PutWebhook(t.Context(), account.Webhook{ID: "wh", URL: "https://example.com"}, account.StartPoint{}); err != nil {
-		t.Fatal(err)
-	}
-	expect(1, "Nothing was changed", "encrypt", "--store-key-file", file, "--yes")
-	if err := node.Close(); err != nil {
-		t.Fatal(err)
-	}
+	t.Run("while a node without the key file runs", func(t *testing.T) {
+		node := openStore(t, data)
+		err := errors.Join(node.Identity.PutIdentity(t.Context(), ownership.Identity{UUID: "u", Generation: 1}),
+			node.Webhooks.PutWebhook(t.Context(), account.Webhook{ID: "wh", URL: "https://example.com"}, account.StartPoint{}))
+		if err != nil {
+			t.Fatal(err)
+		}
+		expect(1, "Nothing was changed", "encrypt", "--store-key-file", file, "--yes")
+	})
 
 	expect(0, "webhooks: 1 read, 1 converted", "encrypt", "--store-key-file", file, "--yes")
 	expect(0, "is encrypted. Rows converted: 0.", "encrypt", "--store-key-file", file, "--yes")
