@@ -195,6 +195,12 @@ func TestReceiveCost(t *testing.T) {
 	wantFigures(t, s, 1, "distant Postgres: time added to a round trip: session-manager")
 }
 
+func TestEncryption(t *testing.T) {
+	s := runSlow(t, &Encryption{Stores: []string{"sqlite", "postgres"}, Clientes: 4, Each: 10})
+	wantPositive(t, s, 2, "SQLite: CPU per sent message, relative to an unencrypted store",
+		"Postgres: CPU per received message, relative to an unencrypted store")
+}
+
 func TestSoak(t *testing.T) {
 	s := runSlow(t, &Soak{Store: "postgres", Nodes: 2, Clientes: 6, For: 4 * time.Second, Sends: 20, Letters: 10, Statuses: 20, Drops: 1})
 	wantPositive(t, s, 1, "outgoing messages", "incoming messages", "status requests", "dropped connections")
