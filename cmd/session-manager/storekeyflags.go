@@ -42,11 +42,6 @@ func (f *keyedStoreFlags) openWith(
 	return open(flags, ctx)
 }
 
-// open opens an existing store.
-func (f *keyedStoreFlags) open(ctx context.Context) (*store.Store, error) {
-	return f.openWith(ctx, (*storeFlags).open)
-}
-
 // connect opens the store, creating it if necessary. A new store is encrypted if there is a key file.
 func (f *keyedStoreFlags) connect(ctx context.Context) (*store.Store, error) {
 	return f.openWith(ctx, (*storeFlags).connect)
