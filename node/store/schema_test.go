@@ -44,7 +44,9 @@ func TestSchemaListsEveryTable(t *testing.T) {
 				t.Errorf("The table %s does not exist, or is listed twice.", table.Name)
 				continue
 			}
-			read := func(query string) []string { return queryColumn(t, s, strings.ReplaceAll(query, "{table}", table.Name)) }
+			read := func(query string) []string {
+				return queryColumn(t, s, strings.ReplaceAll(query, "{table}", table.Name))
+			}
 			checkTableColumns(t, table, read(queries.columns), read(queries.binaryColumns))
 			for _, parent := range read(queries.parents) {
 				if !slices.Contains(earlier, parent) {
