@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 	"testing/synctest"
+
+	"session-manager/node/lib/bubble"
 )
 
 // fill takes single units for h until the pool refuses, and returns their number.
@@ -64,7 +66,7 @@ func TestFirstReservationMayTakeTheWholePool(t *testing.T) {
 }
 
 func TestWaiterThatHoldsLeastGoesFirst(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		p := NewPool(32)
 		p.TryAcquire(Holder{Account: 1}, 2)
 		p.TryAcquire(Holder{Account: 2}, 1)
@@ -93,7 +95,7 @@ func TestWaiterThatHoldsLeastGoesFirst(t *testing.T) {
 }
 
 func TestCanceledWaiterMakesWayForTheNext(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		p, h := NewPool(32), Holder{Account: 1}
 		p.TryAcquire(h, 20)
 		ctx, cancel := context.WithCancel(t.Context())
