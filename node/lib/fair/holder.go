@@ -9,6 +9,14 @@ type Holder struct {
 	Account int64
 }
 
+// tenant returns the holder that stands for all accounts of h's key, or h if it has no key.
+func (h Holder) tenant() Holder {
+	if h.Key != "" {
+		h.Account = 0
+	}
+	return h
+}
+
 type holderKey struct{}
 
 // WithHolder returns a context that carries h to the pools that a request uses.

@@ -3,6 +3,7 @@ package fair
 import (
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"sync"
 )
@@ -29,26 +30,23 @@ type Pool struct {
 	byKey     map[string]int64
 	byAccount map[int64]int64
 	waiting   map[Holder][]*waiter // each list is in order of arrival, and is never empty
-	arrivals  uint64
+	// The waiting holders are ordered too, so that a release needn't look at each of thousands.
+	line    []Holder            // the tenants that wait, in the order of their turns
+	members map[Holder][]Holder // the waiting holders of each of those tenants, in the order of their turns
 }
 
 // waiter is a call to Acquire that is waiting for its units.
 type waiter struct {
 	n       int64
-	arrival uint64
-	place   uint64        // in the line of holders who have equal amounts; equals arrival until sendToBack changes it
 	granted chan struct{} // closed when the units are reserved
-}
-
-func (w *waiter) isBefore(other *waiter) bool {
-	return w.place < other.place || w.place == other.place && w.arrival < other.arrival
 }
 
 // NewPool returns a pool of size units.
 func NewPool(size int64) *Pool {
 	return &Pool{
 		size: size, keyLimit: size, accountLimit: size,
-		byKey: make(map[string]int64), byAccount: make(map[int64]int64), waiting: make(map[Holder][]*waiter),
+		byKey: make(map[string]int64), byAccount: make(map[int64]int64),
+		waiting: make(map[Holder][]*waiter), members: make(map[Holder][]Holder),
 	}
 }
 
@@ -101,9 +99,8 @@ func (p *Pool) Acquire(ctx context.Context, h Holder, n int64) error {
 		p.mu.Unlock()
 		return nil
 	}
-	p.arrivals++
-	w := &waiter{n: n, arrival: p.arrivals, place: p.arrivals, granted: make(chan struct{})}
-	p.waiting[h] = append(p.waiting[h], w)
+	w := &waiter{n: n, granted: make(chan struct{})}
+	p.enqueue(h, w)
 	p.mu.Unlock()
 
 	select {
@@ -163,12 +160,10 @@ func (p *Pool) allows(h Holder, n int64) bool {
 // hasEmptyHandedWaiter reports whether a holder that has nothing is waiting. The others then get no more, because a steady flow of their
 // small reservations would keep a large one waiting forever.
 func (p *Pool) hasEmptyHandedWaiter() bool {
-	for h := range p.waiting {
-		if p.held(h) == 0 {
-			return true
-		}
-	}
-	return false
+	isEmptyHanded := func(h Holder) bool { return p.held(h) == 0 }
+	return slices.ContainsFunc(p.line, func(tenant Holder) bool {
+		return isEmptyHanded(tenant) && slices.ContainsFunc(p.members[tenant], isEmptyHanded)
+	})
 }
 
 // held returns the larger of the amounts that h's key and account hold.
@@ -177,40 +172,78 @@ func (p *Pool) held(h Holder) int64 { return max(p.byKey[h.Key], p.byAccount[h.A
 // grant serves waiting holders until none is allowed what it asks for.
 func (p *Pool) grant() {
 	for p.used < p.size {
-		var next *waiter
-		var holder Holder
-		var least int64
-		for h, queue := range p.waiting {
-			w, held := queue[0], p.held(h)
-			if (next == nil || held < least || held == least && w.isBefore(next)) && p.allows(h, w.n) {
-				next, holder, least = w, h, held
-			}
-		}
-		if next == nil || least > 0 && p.hasEmptyHandedWaiter() {
+		h, found := p.next()
+		if !found || p.held(h) > 0 && p.hasEmptyHandedWaiter() {
 			return
 		}
-		p.dequeue(holder, 0)
-		p.add(holder, next.n)
-		close(next.granted)
-		p.sendToBack(holder)
+		w := p.waiting[h][0]
+		p.dequeue(h, 0)
+		p.sendToBack(h)
+		p.add(h, w.n)
+		close(w.granted)
 	}
 }
 
-// sendToBack puts the next call of a holder that was just served, and those of its key's other accounts, behind all others. Without
-// that, a holder with a long queue would win every tie in a pool of one slot.
-func (p *Pool) sendToBack(served Holder) {
-	p.arrivals++
-	for h, queue := range p.waiting {
-		if h == served || h.Key != "" && h.Key == served.Key {
-			queue[0].place = p.arrivals
+// next returns the waiting holder that has the least among those who are allowed what they ask for. A tie goes to the first in line.
+func (p *Pool) next() (best Holder, found bool) {
+	least := int64(math.MaxInt64)
+	for _, tenant := range p.line {
+		if least == 0 {
+			break
 		}
+		if !p.allows(tenant, 1) {
+			continue
+		}
+		for _, h := range p.members[tenant] {
+			if least <= p.held(tenant) { // no member has less than its key
+				break
+			}
+			if held := p.held(h); held < least && p.allows(h, p.waiting[h][0].n) {
+				best, least, found = h, held, true
+			}
+		}
+	}
+	return best, found
+}
+
+// sendToBack puts a holder that was just served, and its tenant, behind all others. Without that, a holder with a long queue would win
+// every tie in a pool of one slot.
+func (p *Pool) sendToBack(h Holder) {
+	tenant := h.tenant()
+	if len(p.members[tenant]) > 0 {
+		p.line = append(without(p.line, tenant), tenant)
+	}
+	if len(p.waiting[h]) > 0 {
+		p.members[tenant] = append(without(p.members[tenant], h), h)
+	}
+}
+
+func (p *Pool) enqueue(h Holder, w *waiter) {
+	if p.waiting[h] = append(p.waiting[h], w); len(p.waiting[h]) > 1 {
+		return
+	}
+	tenant := h.tenant()
+	if p.members[tenant] = append(p.members[tenant], h); len(p.members[tenant]) == 1 {
+		p.line = append(p.line, tenant)
 	}
 }
 
 func (p *Pool) dequeue(h Holder, i int) {
-	if p.waiting[h] = slices.Delete(p.waiting[h], i, i+1); len(p.waiting[h]) == 0 {
-		delete(p.waiting, h)
+	if p.waiting[h] = slices.Delete(p.waiting[h], i, i+1); len(p.waiting[h]) > 0 {
+		return
 	}
+	delete(p.waiting, h)
+	tenant := h.tenant()
+	if p.members[tenant] = without(p.members[tenant], h); len(p.members[tenant]) == 0 {
+		delete(p.members, tenant)
+		p.line = without(p.line, tenant)
+	}
+}
+
+// without removes h from a list that contains it.
+func without(list []Holder, h Holder) []Holder {
+	i := slices.Index(list, h)
+	return slices.Delete(list, i, i+1)
 }
 
 func (p *Pool) add(h Holder, n int64) {

@@ -133,7 +133,29 @@ func TestNothingLeaksWhenCancellationsRaceWithReleases(t *testing.T) {
 		})
 	}
 	workers.Wait()
-	if p.InUse() != 0 || len(p.byKey)+len(p.byAccount)+len(p.waiting) != 0 {
+	if p.InUse() != 0 || len(p.byKey)+len(p.byAccount)+len(p.waiting)+len(p.line)+len(p.members) != 0 {
 		t.Errorf("the idle pool has %d units in use, holders %v %v and waiters %v", p.InUse(), p.byKey, p.byAccount, p.waiting)
+	}
+}
+
+// BenchmarkTenThousandWaitingAccounts measures how long a pool takes to serve each of them once.
+func BenchmarkTenThousandWaitingAccounts(b *testing.B) {
+	for name, key := range map[string]string{"without a key": "", "of one key": "a"} {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				p := NewPool(64)
+				p.TryAcquire(Holder{}, 64)
+				waiters := make([]*waiter, 10_000)
+				for i := range waiters {
+					waiters[i] = &waiter{n: 1, granted: make(chan struct{})}
+					p.enqueue(Holder{key, int64(i + 1)}, waiters[i])
+				}
+				p.Release(Holder{}, 64)
+				for i, w := range waiters {
+					<-w.granted
+					p.Release(Holder{key, int64(i + 1)}, 1)
+				}
+			}
+		})
 	}
 }
