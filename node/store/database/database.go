@@ -46,6 +46,7 @@ type DB struct {
 	lock       func(ctx context.Context, fn func() error) error
 	trimWAL    func(ctx context.Context) // nil for Postgres
 	users      *usersLock                // nil for Postgres
+	wipes      wipeBudget
 }
 
 // Open checks for a pooler in front of Postgres and prepares the connections. Errors name the address, never the

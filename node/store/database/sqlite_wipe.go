@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"math"
+	"sync"
 	"time"
 )
 
@@ -20,12 +21,47 @@ import (
 const (
 	// wipeBatch is the number of pages that one statement reads or one transaction rewrites, which takes a few milliseconds.
 	wipeBatch = 256
-	// truncateRetry is the pause after readers have kept the log from being truncated. Writes run meanwhile.
-	truncateRetry = time.Second
+	// Each attempt to truncate the log blocks writes while it waits for readers. The pause between attempts doubles, so that a long read,
+	// such as a backup, doesn't slow down all accounts.
+	minTruncateRetry, maxTruncateRetry = time.Second, 30 * time.Second
+
+	// Any tenant can start a wipe by deleting something. So wipes may take only one part in wipeShare of the time, after they have used up
+	// an allowance of wipeBurst.
+	wipeShare = 4
+	wipeBurst = 30 * time.Second
 
 	pagesSQL = `WITH RECURSIVE n (i) AS (SELECT $1 UNION ALL SELECT i + 1 FROM n WHERE i < $2)
 		SELECT pgno, data FROM n CROSS JOIN sqlite_dbpage ON pgno = i`
 )
+
+// wipeBudget limits the time that wipes spend reading and rewriting the file.
+type wipeBudget struct {
+	mu     sync.Mutex // guards fullAt
+	fullAt time.Time  // when the whole allowance is available again
+}
+
+// spend records work that has lasted from start to end.
+func (b *wipeBudget) spend(start, end time.Time) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.fullAt.Before(start) {
+		b.fullAt = start
+	}
+	b.fullAt = b.fullAt.Add(wipeShare * end.Sub(start))
+}
+
+// delay returns how long after now the next wipe may start.
+func (b *wipeBudget) delay(now time.Time) time.Duration {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if due := b.fullAt.Add(-wipeShare * wipeBurst); due.After(now) {
+		return due.Sub(now)
+	}
+	return 0
+}
+
+// WipeDelay returns how long to wait before the next call of Wipe, so that repeated deletions don't keep a CPU and the disk busy.
+func (d *DB) WipeDelay() time.Duration { return d.wipes.delay(time.Now()) }
 
 // Wipe removes what is left of deleted rows from a SQLite file and its log. It reads the whole file, but other statements run meanwhile.
 // It waits for readers that still use the log, until ctx ends. On Postgres it does nothing.
@@ -33,6 +69,17 @@ func (d *DB) Wipe(ctx context.Context) error {
 	if d.Kind != "sqlite" {
 		return nil
 	}
+	start := time.Now()
+	err := d.clearAllPages(ctx)
+	d.wipes.spend(start, time.Now())
+	if err != nil {
+		return err
+	}
+	return d.emptyWAL(ctx)
+}
+
+// clearAllPages zeroes the unused bytes of the whole file.
+func (d *DB) clearAllPages(ctx context.Context) error {
 	var l layout
 	err := inTransaction(ctx, d.Reads, &sql.TxOptions{ReadOnly: true}, func(tx *sql.Tx) (err error) {
 		l, err = readLayout(ctx, tx, 0, math.MaxUint32)
@@ -54,7 +101,7 @@ func (d *DB) Wipe(ctx context.Context) error {
 			dirty = dirty[:0]
 		}
 	}
-	return d.emptyWAL(ctx)
+	return nil
 }
 
 // appendDirtyPages appends the pages from first to last whose unused bytes aren't all zero.
@@ -112,12 +159,12 @@ func inTransaction(ctx context.Context, db *sql.DB, options *sql.TxOptions, fn f
 
 // emptyWAL copies the log into the file and truncates it.
 func (d *DB) emptyWAL(ctx context.Context) error {
-	for {
+	for pause := minTruncateRetry; ; pause = min(2*pause, maxTruncateRetry) {
 		if done, err := d.tryTruncateWAL(ctx); done || err != nil {
 			return err
 		}
 		select {
-		case <-time.After(truncateRetry):
+		case <-time.After(pause):
 		case <-ctx.Done():
 			return errors.Join(errors.New("a reader of the SQLite file keeps its log from being truncated"), ctx.Err())
 		}

@@ -144,3 +144,22 @@ func TestWipeRejectsAFileWithPagesThatItDoesNotKnow(t *testing.T) {
 		t.Errorf("got %v, want %v", err, errPageFormat)
 	}
 }
+
+func TestRepeatedWipesGetAQuarterOfTheTime(t *testing.T) {
+	t.Parallel()
+	const pass = 4 * time.Second
+	var budget wipeBudget
+	start := time.Now()
+	now, busy := start, time.Duration(0)
+	for ; now.Sub(start) < time.Hour; busy += pass {
+		delay := budget.delay(now)
+		if busy < wipeBurst && delay > 0 {
+			t.Fatalf("a wipe waits %v after only %v of work", delay, busy)
+		}
+		now = now.Add(delay + pass)
+		budget.spend(now.Add(-pass), now)
+	}
+	if busy < 15*time.Minute || busy > 16*time.Minute {
+		t.Errorf("wipes ran for %v of an hour", busy)
+	}
+}

@@ -57,12 +57,8 @@ func (e *Eraser) Finish(ctx context.Context, c ownership.Cliente) error {
 	case <-ctx.Done():
 		return e.db.WrapError(ctx.Err())
 	}
-	rows, err := e.db.Query(ctx, "SELECT cliente, erased_at FROM erasures WHERE NOT finished")
-	unfinished, err := dbutil.NewRowIterWithError(rows, func(row dbutil.Scannable) (u erasure, err error) {
-		err = row.Scan(&u.cliente, &u.at)
-		return u, err
-	}, err).AsList()
-	if err != nil || !slices.ContainsFunc(unfinished, func(u erasure) bool { return c == 0 || u.cliente == c }) {
+	unfinished, err := e.awaitPass(ctx, c)
+	if err != nil || len(unfinished) == 0 {
 		return e.db.WrapError(err)
 	}
 	// A device that was logged out earlier no longer names its account, so all of them must go.
@@ -81,6 +77,29 @@ func (e *Eraser) Finish(ctx context.Context, c ownership.Cliente) error {
 		}
 	}
 	return nil
+}
+
+// awaitPass waits until the next pass may start, and returns the deletions that it will finish. It returns none if c needs no pass.
+func (e *Eraser) awaitPass(ctx context.Context, c ownership.Cliente) ([]erasure, error) {
+	for {
+		rows, err := e.db.Query(ctx, "SELECT cliente, erased_at FROM erasures WHERE NOT finished")
+		unfinished, err := dbutil.NewRowIterWithError(rows, func(row dbutil.Scannable) (u erasure, err error) {
+			err = row.Scan(&u.cliente, &u.at)
+			return u, err
+		}, err).AsList()
+		if err != nil || !slices.ContainsFunc(unfinished, func(u erasure) bool { return c == 0 || u.cliente == c }) {
+			return nil, err
+		}
+		delay := e.db.Pool.WipeDelay()
+		if delay == 0 {
+			return unfinished, nil
+		}
+		select {
+		case <-time.After(delay): // the pass also serves the deletions that arrive meanwhile
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
 }
 
 // Run finishes the deletions that no request waits for, until ctx ends.
