@@ -32,27 +32,27 @@ func (ex *Exporter) ReadRows(ctx context.Context, m importexport.Move, put func(
 }
 
 // readTable calls put with the rows of m's device in one table, with their secrets opened.
-func (tr *transfer) readTable(ctx context.Context, m importexport.Move, t importexport.Table, put func(importexport.Rows) error) error {
-	if _, isPacked := device.PackedKeysOf("whatsmeow_" + t.Name); isPacked {
-		t.Columns = append(slices.Clip(t.Columns), sealedColumn)
+func (t *transfer) readTable(ctx context.Context, m importexport.Move, table importexport.Table, put func(importexport.Rows) error) error {
+	if _, isPacked := device.PackedKeysOf("whatsmeow_" + table.Name); isPacked {
+		table.Columns = append(slices.Clip(table.Columns), sealedColumn)
 	}
-	sealer := tr.keyring.Sealer(m.Cliente)
-	columns := strings.Join(t.Columns, ", ")
-	key := t.Key[1:] // the first column is the owner
-	page := fmt.Sprintf("SELECT %s FROM whatsmeow_%s WHERE %s = $1", columns, t.Name, t.Owner)
-	order := fmt.Sprintf(" ORDER BY %s LIMIT %d", strings.Join(t.Key, ", "), importexport.MaxBatchRows)
+	sealer := t.keyring.Sealer(m.Cliente)
+	columns := strings.Join(table.Columns, ", ")
+	key := table.Key[1:] // the first column is the owner
+	page := fmt.Sprintf("SELECT %s FROM whatsmeow_%s WHERE %s = $1", columns, table.Name, table.Owner)
+	order := fmt.Sprintf(" ORDER BY %s LIMIT %d", strings.Join(table.Key, ", "), importexport.MaxBatchRows)
 	var last []any
 	for {
 		query := page
 		if last != nil {
 			query += fmt.Sprintf(" AND (%s) > (%s)", strings.Join(key, ", "), placeholders(2, len(key)))
 		}
-		rows, err := tr.readPage(ctx, t, query+order, append([]any{m.JID.String()}, last...))
+		rows, err := t.readPage(ctx, table, query+order, append([]any{m.JID.String()}, last...))
 		if err == nil {
 			err = openRows(ctx, sealer, &rows)
 		}
 		if err != nil {
-			return tr.db.WrapError(err)
+			return t.db.WrapError(err)
 		}
 		if len(rows.Values) == 0 {
 			return nil
@@ -63,7 +63,7 @@ func (tr *transfer) readTable(ctx context.Context, m importexport.Move, t import
 		if len(rows.Values) < importexport.MaxBatchRows || len(key) == 0 {
 			return nil
 		}
-		last = rows.Values[len(rows.Values)-1][1:len(t.Key)]
+		last = rows.Values[len(rows.Values)-1][1:len(table.Key)]
 	}
 }
 
@@ -76,15 +76,15 @@ func placeholders(first, n int) string {
 	return strings.Join(list, ", ")
 }
 
-func (tr *transfer) readPage(ctx context.Context, t importexport.Table, query string, args []any) (importexport.Rows, error) {
-	page := importexport.Rows{Table: t.Name, Columns: t.Columns}
-	found, err := tr.db.Query(ctx, query, args...)
+func (t *transfer) readPage(ctx context.Context, table importexport.Table, query string, args []any) (importexport.Rows, error) {
+	page := importexport.Rows{Table: table.Name, Columns: table.Columns}
+	found, err := t.db.Query(ctx, query, args...)
 	if err != nil {
 		return page, err
 	}
 	defer found.Close()
 	for found.Next() {
-		row := make([]any, len(t.Columns))
+		row := make([]any, len(table.Columns))
 		dest := make([]any, len(row))
 		for i := range row {
 			dest[i] = &row[i]
@@ -92,8 +92,8 @@ func (tr *transfer) readPage(ctx context.Context, t importexport.Table, query st
 		if err := found.Scan(dest...); err != nil {
 			return page, err
 		}
-		for i, column := range t.Columns {
-			if n, isNumber := row[i].(int64); isNumber && slices.Contains(t.Flags, column) { // SQLite has no booleans
+		for i, column := range table.Columns {
+			if n, isNumber := row[i].(int64); isNumber && slices.Contains(table.Flags, column) { // SQLite has no booleans
 				row[i] = n != 0
 			}
 		}
