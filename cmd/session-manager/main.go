@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"strings"
 
 	"github.com/alecthomas/kong"
@@ -155,7 +156,13 @@ func reportExit(s streams, err error) int {
 	return 1
 }
 
-func oneLine(err error) string { return strings.Join(strings.Fields(err.Error()), " ") }
+// databasePassword matches the password in a Postgres URL, after the user or as a parameter. Cleaning it as a path leaves one slash.
+var databasePassword = regexp.MustCompile(`(postgres(?:ql)?:/+[^\s:/@]*:)\S*(@)|([?&](?:ssl)?password=)[^\s&"]*`)
+
+// oneLine formats an error for the terminal. It hides database passwords, because errors quote misplaced arguments.
+func oneLine(err error) string {
+	return databasePassword.ReplaceAllString(strings.Join(strings.Fields(err.Error()), " "), "${1}${3}xxxxx${2}")
+}
 
 func hostname() string {
 	name, err := os.Hostname()

@@ -64,7 +64,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	case strings.HasPrefix(cfg.URL, "sqlite:"):
 		open = openSQLite
 	default:
-		return nil, fmt.Errorf("invalid store %q; use postgres://... or sqlite:FILE", address)
+		return nil, errors.New("invalid store; use postgres://... or sqlite:FILE") // a password could be anywhere in it
 	}
 	db, err := open(cfg)
 	if err != nil {
