@@ -88,7 +88,7 @@ func (c *copier) columns(ctx context.Context, name string) (from []string, to ta
 }
 
 // copyLockout gives the columns of the target's birth the names that they have in the source, because an encrypted store locks out older
-// releases by renaming one (see seal.LockOut). Both databases have run the same migrations, so the columns have the same order.
+// releases by renaming one (see package seal). Both databases have run the same migrations, so the columns have the same order.
 func (c *copier) copyLockout(ctx context.Context) error {
 	from, to, err := c.columns(ctx, "birth")
 	if err != nil || len(from) != len(to.columns) { // describe reports a different number

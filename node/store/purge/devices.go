@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"session-manager/node/ownership"
 	"session-manager/node/store/database"
 )
 
@@ -34,6 +35,14 @@ func MarkDeviceDeleted(ctx context.Context, db *database.Client, device sql.Null
 		return nil
 	}
 	_, err := db.Exec(ctx, "INSERT INTO forgotten_devices (jid) VALUES ($1) ON CONFLICT DO NOTHING", device.String)
+	return err
+}
+
+// markMovingDevicesDeleted marks the devices of an account's unfinished imports and exports, which aren't assigned to the account. The
+// caller's transaction must also delete the account's rows in portings.
+func markMovingDevicesDeleted(ctx context.Context, db *database.Client, c ownership.Cliente) error {
+	_, err := db.Exec(ctx, `INSERT INTO forgotten_devices (jid) SELECT jid FROM portings
+		WHERE cliente = $1 AND stage IN ('copying', 'stored', 'exporting') ON CONFLICT DO NOTHING`, int64(c))
 	return err
 }
 

@@ -98,9 +98,7 @@ func (e *Eraser) Erase(ctx context.Context, c ownership.Cliente, token ownership
 		if err := eventlog.Delete(ctx, e.db, c); err != nil {
 			return err
 		}
-		// The device of an unfinished import or export isn't assigned to the account, so mark it separately.
-		if _, err := e.db.Exec(ctx, `INSERT INTO forgotten_devices (jid) SELECT jid FROM portings
-			WHERE cliente = $1 AND stage IN ('copying', 'stored', 'exporting') ON CONFLICT DO NOTHING`, int64(c)); err != nil {
+		if err := markMovingDevicesDeleted(ctx, e.db, c); err != nil {
 			return err
 		}
 		if err := seal.DeleteKey(ctx, e.db, c); err != nil {

@@ -143,8 +143,9 @@ func (e *Eraser) Resume(ctx context.Context, c ownership.Cliente, token ownershi
 // errExists rolls back EraseRemains for an account that has just been created.
 var errExists = errors.New("the account exists")
 
-// EraseRemains deletes what is stored under the ID of an account that doesn't exist: the settings and webhooks of one that was never
-// linked, or the rest of an unfinished deletion. found reports whether there was anything. If so, an error means that it isn't gone yet.
+// EraseRemains deletes what is stored under the ID of an account that doesn't exist: the settings, webhooks and unfinished import of
+// one that was never linked, or the rest of an unfinished deletion. found reports whether there was anything. If so, an error means that it
+// isn't gone yet.
 func (e *Eraser) EraseRemains(ctx context.Context, c ownership.Cliente) (found bool, err error) {
 	err = e.db.DoTxn(ctx, nil, func(ctx context.Context) error {
 		// The key goes first. That waits for the transactions that use it, so the check sees an account that one of them has created.
@@ -160,7 +161,10 @@ func (e *Eraser) EraseRemains(ctx context.Context, c ownership.Cliente) (found b
 		case !errors.Is(err, sql.ErrNoRows):
 			return err
 		}
-		for _, table := range []string{"deliveries", "webhooks", "settings"} {
+		if err := markMovingDevicesDeleted(ctx, e.db, c); err != nil {
+			return err
+		}
+		for _, table := range []string{"portings", "deliveries", "webhooks", "settings"} {
 			n, err := database.RowsAffected(e.db.Exec(ctx, "DELETE FROM "+table+" WHERE cliente = $1", int64(c)))
 			if err != nil {
 				return err

@@ -67,7 +67,7 @@ func Prepare(ctx context.Context, db *database.Client, masters *MasterKeys) erro
 		if err != nil {
 			return err
 		}
-		return LockOut(ctx, db, state.Mode != Plain)
+		return lockOut(ctx, db, state.Mode != Plain)
 	})
 }
 

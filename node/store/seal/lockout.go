@@ -10,9 +10,9 @@ import (
 // check a flag, but it reads birth.counted_at before it takes a lease. This release doesn't use that column, so renaming it stops only
 // the older one.
 
-// LockOut makes older releases unable or able to run on the store. It does nothing if that is already so. SetMode and Prepare call it, so
-// only code that copies the encryption state from another database needs to. It returns errors untranslated.
-func LockOut(ctx context.Context, db *database.Client, locked bool) error {
+// lockOut makes older releases unable or able to run on the store. It does nothing if that is already so. It returns errors
+// untranslated.
+func lockOut(ctx context.Context, db *database.Client, locked bool) error {
 	isLocked, err := isLockedOut(ctx, db)
 	if err != nil || isLocked == locked {
 		return err

@@ -116,5 +116,5 @@ func writeMode(ctx context.Context, db *database.Client, mode Mode, master Maste
 	if _, err := db.Exec(ctx, "UPDATE encryption SET mode = $1, master = $2, epoch = epoch + 1", string(mode), string(master)); err != nil {
 		return err
 	}
-	return LockOut(ctx, db, mode != Plain)
+	return lockOut(ctx, db, mode != Plain)
 }

@@ -93,9 +93,9 @@ func (s *Store) decodeWebhook(ctx context.Context, row webhookRow) (account.Webh
 	return stored.Webhook, err
 }
 
-// encodeWebhook returns the value of the column config. It must run in the transaction that stores the value, so that the account's key
-// can't be deleted in between.
-func (s *Store) encodeWebhook(ctx context.Context, w account.Webhook) (string, error) {
+// encodeWebhook returns the value of the column config. write must have begun in the transaction that stores the value, so that the
+// account's key can't be deleted in between.
+func encodeWebhook(write seal.Write, w account.Webhook) (string, error) {
 	stored := storedWebhook{Webhook: w}
 	if w.Format == account.FormatCloud {
 		stored.Enabled, stored.IsCloudEnabled = false, w.Enabled
@@ -104,11 +104,6 @@ func (s *Store) encodeWebhook(ctx context.Context, w account.Webhook) (string, e
 	if err != nil {
 		return "", err
 	}
-	write, err := s.keyring.Sealer(ownership.Cliente(w.Cliente)).Begin(ctx)
-	if err != nil {
-		return "", err
-	}
-	defer write.End() // a change of the mode also waits for open transactions
 	return sealConfig(write, config)
 }
 

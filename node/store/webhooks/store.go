@@ -93,7 +93,12 @@ func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.
 		if err := s.checkRoom(ctx, w.Cliente); err != nil {
 			return err
 		}
-		config, err := s.encodeWebhook(ctx, w)
+		write, err := s.keyring.Sealer(ownership.Cliente(w.Cliente)).Begin(ctx)
+		if err != nil {
+			return err
+		}
+		defer write.End() // a change of the mode also waits for open transactions
+		config, err := encodeWebhook(write, w)
 		if err != nil {
 			return err
 		}
@@ -154,21 +159,34 @@ func (s *Store) cursorsSince(
 // stored and its error is returned. change may be called more than once. If there is no such webhook, the error is
 // account.ErrNoWebhook.
 func (s *Store) ChangeWebhook(ctx context.Context, id string, change func(*account.Webhook) error) (w account.Webhook, err error) {
+	if w, err = s.Webhook(ctx, id); err != nil {
+		return account.Webhook{}, err
+	}
+	cliente := w.Cliente
 	var changeErr error
 	err = s.db.DoTxn(ctx, nil, func(ctx context.Context) error {
 		changeErr = nil
-		// The update locks the row.
-		if n, err := database.RowsAffected(s.db.Exec(ctx, "UPDATE webhooks SET active = active WHERE id = $1", id)); err != nil || n == 0 {
-			changeErr = account.ErrNoWebhook
+		// Begin locks the account's key, and the update locks the webhook. An erasure locks them in the same order.
+		write, err := s.keyring.Sealer(ownership.Cliente(cliente)).Begin(ctx)
+		if err != nil {
 			return err
+		}
+		defer write.End()
+		n, err := database.RowsAffected(s.db.Exec(ctx, "UPDATE webhooks SET active = active WHERE id = $1 AND cliente = $2", id, cliente))
+		if err != nil {
+			return err
+		}
+		if n == 0 {
+			changeErr = account.ErrNoWebhook
+			return changeErr // rolls back a key that Begin has created for an erased account
 		}
 		if w, err = s.queryWebhook(ctx, webhookColumns+"WHERE id = $1", id); err != nil {
 			return err
 		}
 		if changeErr = change(&w); changeErr != nil {
-			return nil
+			return changeErr
 		}
-		config, err := s.encodeWebhook(ctx, w)
+		config, err := encodeWebhook(write, w)
 		if err != nil {
 			return err
 		}
@@ -177,10 +195,13 @@ func (s *Store) ChangeWebhook(ctx context.Context, id string, change func(*accou
 			id, w.Enabled && !w.Paused, config, database.Micros(w.FailingSince), w.LastError, w.MaxAttempts, w.UserIDInFrom)
 		return err
 	})
+	if changeErr != nil {
+		return account.Webhook{}, changeErr
+	}
 	if err != nil {
 		return account.Webhook{}, s.db.WrapError(err)
 	}
-	return w, changeErr
+	return w, nil
 }
 
 // ReportWebhook stores the time since which a webhook has been failing, and its last response. Zero values mean that it
