@@ -91,3 +91,6 @@ type DeadLetter struct {
 	Attempts     int
 	FirstAttempt time.Time
 }
+
+// IsGone reports whether the webhook is disabled because its endpoint returned 410 Gone.
+func (w Webhook) IsGone() bool { return !w.Enabled && w.Reason != "" }

@@ -80,3 +80,23 @@ func TestWebhooksAreReadByAccount(t *testing.T) {
 		}
 	})
 }
+
+func TestGoneWebhooksAreCountedAcrossPages(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		webhooks := []account.Webhook{{Cliente: 5, Enabled: true}, {Cliente: 5, Enabled: true, Paused: true}, {Cliente: 5}}
+		for i := range int64(102) {
+			webhooks = append(webhooks, account.Webhook{Cliente: 5 + i%2, Reason: "410"})
+		}
+		for i, w := range webhooks {
+			w.ID = fmt.Sprint("wh_", i)
+			if err := s.Webhooks.PutWebhook(ctx, w, account.StartPoint{}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got, err := s.Webhooks.CountGone(ctx); err != nil || len(got) != 2 || got[5] != 51 || got[6] != 51 {
+			t.Errorf("got %v, %v; want 51 for each of two accounts", got, err)
+		}
+	})
+}

@@ -49,9 +49,10 @@ type Dispatcher struct {
 	mu        sync.Mutex // guards the fields below, and all queues, backlogs and endpoints
 	closed    bool
 	queues    map[*AccountQueue]struct{}
-	endpoints map[laneKey]*endpoint // only those with waiting events or a pause
-	failing   map[string]failure    // the stored failure state, by webhook ID
-	urlPools  map[urlLane]*urlPool  // only those that a worker uses
+	endpoints map[laneKey]*endpoint     // only those with waiting events or a pause
+	failing   map[string]failure        // the stored failure state, by webhook ID
+	urlPools  map[urlLane]*urlPool      // only those that a worker uses
+	gone      map[ownership.Cliente]int // the numbers of disabled webhooks, which are used for accounts that hooks lacks
 	hooks     hookIndex
 	version   int // counts changes of hooks
 	unsaved   unsavedState
@@ -81,6 +82,7 @@ func (d *Dispatcher) Run(ctx context.Context) {
 	loops.Go(func() { d.registry.watch(ctx, d) })
 	loops.Go(func() { d.readCursors(ctx) })
 	loops.Go(func() { d.writeLoop(ctx) })
+	loops.Go(func() { d.watchGone(ctx) })
 	<-ctx.Done()
 	d.mu.Lock()
 	d.closed = true

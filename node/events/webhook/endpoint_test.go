@@ -242,6 +242,22 @@ func TestRetryAfterIsHonored(t *testing.T) {
 	})
 }
 
+func TestEveryNodeCountsTheDisabledWebhooksOfTheCluster(t *testing.T) {
+	withCluster(t, func(t *testing.T, c *cluster) {
+		n, other := c.start(Timing{}), c.start(Timing{})
+		defer n.stop()
+		defer other.stop()
+		o := n.own(51)
+		n.addWebhook(51, hubURL, nil)
+		c.setHandler(func(*call, context.Context) (int, []string) { return 410, nil })
+		o.store("message", 0)
+		time.Sleep(2 * refreshInterval)
+		if n.countDisabled() != 1 || other.countDisabled() != 1 {
+			t.Errorf("the owner counts %d disabled webhooks and another node %d, want 1", n.countDisabled(), other.countDisabled())
+		}
+	})
+}
+
 func TestStatusGoneDisablesWebhook(t *testing.T) {
 	withCluster(t, func(t *testing.T, c *cluster) {
 		n, other := c.start(Timing{}), c.start(Timing{})

@@ -1,6 +1,11 @@
 package webhook
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"context"
+	"log/slog"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
 
 type metrics struct {
 	delivered        prometheus.Counter
@@ -30,7 +35,7 @@ func newMetrics(r prometheus.Registerer, d *Dispatcher) *metrics {
 		}, func() float64 { return d.lag().Seconds() }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "session_manager_webhooks_disabled",
-			Help: "Webhooks for this node's accounts that were disabled because their endpoint returned 410.",
+			Help: "Webhooks in the whole cluster that were disabled because their endpoint returned 410.",
 		}, func() float64 { return float64(d.countDisabled()) }))
 	return m
 }
@@ -40,9 +45,28 @@ func (d *Dispatcher) countDisabled() (n int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, h := range d.hooks.byID {
-		if !h.Enabled && h.Reason != "" {
+		if h.IsGone() {
 			n++
 		}
 	}
+	for c, gone := range d.gone {
+		if d.hooks.byAccount[c] == nil {
+			n += gone
+		}
+	}
 	return n
+}
+
+// watchGone keeps the counts of the other nodes' disabled webhooks current, until ctx ends.
+func (d *Dispatcher) watchGone(ctx context.Context) {
+	for ; ctx.Err() == nil; sleep(ctx, refreshInterval) {
+		gone, err := d.registry.store.CountGone(ctx)
+		if err == nil {
+			d.mu.Lock()
+			d.gone = gone
+			d.mu.Unlock()
+		} else if ctx.Err() == nil {
+			d.throttle.Log(d.log, slog.LevelWarn, "counting disabled webhooks failed; retrying", err)
+		}
+	}
 }

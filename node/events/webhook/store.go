@@ -29,6 +29,8 @@ type Store interface {
 	// ReportWebhook stores since when a webhook has been failing and its last response, or zero values once it accepts
 	// events again. A webhook that was already failing keeps its start time.
 	ReportWebhook(ctx context.Context, id string, since time.Time, response string) error
+	// CountGone returns, for each account, how many of its webhooks are disabled because their endpoint is gone.
+	CountGone(ctx context.Context) (map[ownership.Cliente]int, error)
 	// CountWebhooks sets Waiting and Dead of webhooks.
 	CountWebhooks(ctx context.Context, webhooks []account.Webhook) error
 }

@@ -67,6 +67,18 @@ func (s *fakeStore) Webhooks(_ context.Context, accounts []ownership.Cliente, id
 	return found, s.err
 }
 
+func (s *fakeStore) CountGone(context.Context) (map[ownership.Cliente]int, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	counts := make(map[ownership.Cliente]int)
+	for _, w := range s.webhooks {
+		if w.IsGone() {
+			counts[ownership.Cliente(w.Cliente)]++
+		}
+	}
+	return counts, nil
+}
+
 func (s *fakeStore) ListWebhooks(ctx context.Context, c ownership.Cliente, offset int64, limit int) ([]account.Webhook, error) {
 	own, err := s.Webhooks(ctx, []ownership.Cliente{c}, nil)
 	own = own[min(offset, int64(len(own))):]
