@@ -30,8 +30,8 @@ type encryptCmd struct{ conversionFlags }
 // Run encrypts the credentials and secrets in an existing store.
 func (c *encryptCmd) Run(ctx context.Context, s streams) error {
 	if !c.Yes {
-		return usageError{errors.New("after encrypt, losing the key file means linking every account again, and releases before 1.0.0 can't " +
-			"run on the database. Keep a copy of the key file apart from your backups, then pass --yes")}
+		return usageError{errors.New("after encrypt, losing the key file means linking every account again, " +
+			"and releases before 1.0.0 can't run on the database. Keep a copy of the key file apart from your backups, then pass --yes")}
 	}
 	return c.withConverter(ctx, s, func(converter *reseal.Converter) error {
 		n, err := converter.Encrypt(ctx)
@@ -40,7 +40,8 @@ func (c *encryptCmd) Run(ctx context.Context, s streams) error {
 		}
 		next := "Take a new backup, and destroy the earlier ones, which are not encrypted."
 		if converter.DB.Kind() == "postgres" {
-			next = "Unencrypted copies remain in Postgres's files until you run VACUUM (FULL, ANALYZE), which blocks each table for a while.\n" + next
+			next = "Unencrypted copies remain in Postgres's files until you run VACUUM (FULL, ANALYZE), " +
+				"which blocks each table for a while.\n" + next
 		}
 		_, err = fmt.Fprintf(s.out, "The database is encrypted. Rows converted: %d.\n%s\n", n, next)
 		return err
@@ -52,7 +53,8 @@ type decryptCmd struct{ conversionFlags }
 // Run reverses encrypt.
 func (c *decryptCmd) Run(ctx context.Context, s streams) error {
 	if !c.Yes {
-		return usageError{errors.New("after decrypt, anyone who has the database or a new backup can act as your accounts. To confirm, pass --yes")}
+		return usageError{errors.New("after decrypt, anyone who has the database or a new backup can act as your accounts. " +
+			"To confirm, pass --yes")}
 	}
 	return c.withConverter(ctx, s, func(converter *reseal.Converter) error {
 		n, err := converter.Decrypt(ctx)
@@ -98,8 +100,10 @@ func openClusterEtcd(ctx context.Context, settings app.Etcd, st *store.Store) (*
 	if err != nil {
 		return nil, err
 	}
-	client, err := etcd.Open(etcd.Config{Endpoints: settings.Endpoints, Prefix: settings.Prefix, TLS: settings.TLS, Username: settings.Username,
-		PasswordFile: settings.PasswordFile, Timing: ownership.DefaultTiming(), Log: slog.New(slog.DiscardHandler)})
+	client, err := etcd.Open(etcd.Config{
+		Endpoints: settings.Endpoints, Prefix: settings.Prefix, TLS: settings.TLS, Username: settings.Username,
+		PasswordFile: settings.PasswordFile, Timing: ownership.DefaultTiming(), Log: slog.New(slog.DiscardHandler),
+	})
 	if err != nil {
 		return nil, usageError{fmt.Errorf("--etcd: %w", err)}
 	}
@@ -119,7 +123,8 @@ func explainConversion(keyring *seal.Keyring, command string, err error) error {
 	case mode == seal.Encrypting || mode == seal.Decrypting:
 		return fmt.Errorf("%w. The database is partly encrypted, and nodes that have the key file keep working. Run %s again", err, command)
 	case errors.Is(err, seal.ErrNodesNotReady):
-		return fmt.Errorf("%w. Nothing was changed. Upgrade every node and restart it with --store-key-file, then run %s again", err, command)
+		return fmt.Errorf("%w. Nothing was changed. Upgrade every node and restart it with --store-key-file, then run %s again",
+			err, command)
 	}
 	return err
 }

@@ -77,7 +77,9 @@ func (e *Encryption) compare(ctx context.Context, env measure.Env, i int, into *
 	name := testbed.DatabaseName(e.Stores[i])
 	for round := range env.Rounds {
 		env.Step(i*env.Rounds+round, len(e.Stores)*env.Rounds, name)
-		err := testbed.Alternate(round, func() error { return encrypted.exchange(ctx, e.Each) }, func() error { return plain.exchange(ctx, e.Each) })
+		err := testbed.Alternate(round,
+			func() error { return encrypted.exchange(ctx, e.Each) },
+			func() error { return plain.exchange(ctx, e.Each) })
 		if err != nil {
 			return err
 		}

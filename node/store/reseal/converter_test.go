@@ -120,14 +120,19 @@ func TestWritesOfARunningNodeAreKept(t *testing.T) {
 		n := 0
 		write := func() error {
 			_, err := node.Settings.ChangeSettings(f.ctx, 51, func(s *account.Settings) error {
-				if n > 0 && s.Proxy != proxyOf(n) {
+				if n > 0 && s.Proxy != proxyOf(n) && s.Proxy != proxyOf(n+1) { // the latter if this write is a retry
 					return fmt.Errorf("got proxy %s after write %d", s.Proxy, n)
 				}
 				s.Proxy = proxyOf(n + 1)
 				return nil
 			})
-			n++
-			return errors.Join(err, putSession(f.ctx, node, 51, fmt.Sprint(n)))
+			if err == nil {
+				err = node.DB.WrapError(putSession(f.ctx, node, 51, fmt.Sprint(n+1)))
+			}
+			if err == nil {
+				n++
+			}
+			return err
 		}
 		for i, convert := range []func() int64{f.encrypt, f.decrypt} {
 			func() {
@@ -137,7 +142,9 @@ func TestWritesOfARunningNodeAreKept(t *testing.T) {
 				defer close(stop)
 				writing.Go(func() {
 					for {
-						if err := write(); err != nil {
+						if err := write(); errors.Is(err, account.ErrStoreUnavailable) && f.ctx.Err() == nil {
+							continue
+						} else if err != nil {
 							t.Error(err)
 						}
 						select {
@@ -240,7 +247,8 @@ func TestDamagedValueKeepsTheStoreFromBecomingPlain(t *testing.T) {
 		f.addAccount(51)
 		f.addAccount(52)
 		f.encrypt()
-		f.exec("UPDATE whatsmeow_nct_salt SET salt = $2 WHERE our_jid = $1", jidOf(51), append(slices.Clone(f.Keyring.Marker()), "damaged"...))
+		damaged := append(slices.Clone(f.Keyring.Marker()), "damaged"...)
+		f.exec("UPDATE whatsmeow_nct_salt SET salt = $2 WHERE our_jid = $1", jidOf(51), damaged)
 		if _, err := f.converter().Decrypt(f.ctx); !errors.Is(err, seal.ErrCorrupt) || !strings.Contains(err.Error(), ": 51.") {
 			t.Errorf("got %v, want an error that names only account 51", err)
 		}

@@ -92,7 +92,8 @@ func newFixture(t *testing.T, url string) *fixture {
 
 func (f *fixture) open(process ownership.Process, keys *seal.MasterKeys) *store.Store {
 	f.t.Helper()
-	s, err := store.Open(f.ctx, store.Config{URL: f.url, Process: process, MasterKeys: keys, MaxConns: 2, Log: slog.New(slog.DiscardHandler)})
+	s, err := store.Open(f.ctx, store.Config{URL: f.url, Process: process, MasterKeys: keys, MaxConns: 2,
+		Log: slog.New(slog.DiscardHandler)})
 	f.must(err)
 	f.t.Cleanup(func() { _ = s.Close() })
 	return s
@@ -204,13 +205,15 @@ func (f *fixture) addDevice(jid string) {
 		"INSERT INTO whatsmeow_message_secrets (our_jid, chat_jid, sender_jid, message_id, key) VALUES ($1, 'ana', 'ana', 'm', $2)",
 		"INSERT INTO whatsmeow_privacy_tokens (our_jid, their_jid, token, timestamp) VALUES ($1, 'ana', $2, 1)",
 		"INSERT INTO whatsmeow_nct_salt (our_jid, salt) VALUES ($1, $2)",
-		"INSERT INTO whatsmeow_retry_buffer (our_jid, chat_jid, message_id, format, plaintext, timestamp) VALUES ($1, 'ana', 'm', 'wa', $2, 1)",
+		`INSERT INTO whatsmeow_retry_buffer (our_jid, chat_jid, message_id, format, plaintext, timestamp)
+			VALUES ($1, 'ana', 'm', 'wa', $2, 1)`,
 	} {
 		f.exec(statement, jid, f.secret())
 	}
 	for _, statement := range []string{
 		"INSERT INTO whatsmeow_app_state_sync_keys (jid, key_id, key_data, timestamp, fingerprint) VALUES ($1, $3, $2, 1, $3)",
-		"INSERT INTO whatsmeow_event_buffer (our_jid, ciphertext_hash, plaintext, server_timestamp, insert_timestamp) VALUES ($1, $3, $2, 1, 1)",
+		`INSERT INTO whatsmeow_event_buffer (our_jid, ciphertext_hash, plaintext, server_timestamp, insert_timestamp)
+			VALUES ($1, $3, $2, 1, 1)`,
 	} {
 		f.exec(statement, jid, f.secret(), public)
 	}
@@ -219,13 +222,11 @@ func (f *fixture) addDevice(jid string) {
 // addSessions gives an account n more sessions.
 func (f *fixture) addSessions(c ownership.Cliente, n int) {
 	f.t.Helper()
-	f.must(f.DB.DoTxn(f.ctx, nil, func(ctx context.Context) (err error) {
-		for i := 0; i < n && err == nil; i++ {
-			_, err = f.DB.Exec(ctx, "INSERT INTO whatsmeow_sessions (our_jid, their_id, session) VALUES ($1, $2, $3)",
-				jidOf(c), fmt.Sprint("contact", i), f.secret())
-		}
-		return err
-	}))
+	rows, args := make([]string, n), []any{jidOf(c)}
+	for i := range rows {
+		rows[i], args = fmt.Sprintf("($1, 'contact%d', $%d)", i, i+2), append(args, f.secret())
+	}
+	f.exec("INSERT INTO whatsmeow_sessions (our_jid, their_id, session) VALUES "+strings.Join(rows, ", "), args...)
 }
 
 const sessionColumn = "whatsmeow_sessions.session"

@@ -16,6 +16,8 @@ const (
 	// stepTimeout is how long one step of a pass is retried while the database is busy or unreachable.
 	stepTimeout = 30 * time.Second
 	retryDelay  = 100 * time.Millisecond
+	// maxPause is the longest interval at which SQLite polls for a lock.
+	maxPause = 100 * time.Millisecond
 )
 
 // pass reads all tables once, and converts the rows that have the former form.
@@ -80,8 +82,12 @@ func (p *pass) convertPage(ctx context.Context, t *table, page []row) error {
 		for n < len(rows) && rows[n].owner == rows[0].owner {
 			n++
 		}
+		start := time.Now()
 		if err := p.retry(ctx, func(ctx context.Context) error { return p.convertRows(ctx, t, rows[:n]) }); err != nil {
 			return err
+		}
+		if p.DB.Kind() == "sqlite" { // a node polls for the write lock, and would rarely find it free without this pause
+			time.Sleep(min(time.Since(start), maxPause))
 		}
 		rows = rows[n:]
 	}

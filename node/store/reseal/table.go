@@ -1,6 +1,7 @@
 package reseal
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -71,9 +72,9 @@ func (t *table) readPage(ctx context.Context, db *database.Client, after []any) 
 		}
 		where = fmt.Sprintf("WHERE (%s) > (%s)", key, strings.Join(parameters, ", "))
 	}
-	columns := slices.Concat([]string{t.Account + t.Device}, t.key, t.format.columns)
-	rows, err := db.Query(ctx, fmt.Sprintf("SELECT %s FROM %s %s ORDER BY %s LIMIT %d", strings.Join(columns, ", "), t.Name, where, key, pageRows),
-		after...)
+	columns := slices.Concat([]string{cmp.Or(t.Account, t.Device)}, t.key, t.format.columns)
+	query := fmt.Sprintf("SELECT %s FROM %s %s ORDER BY %s LIMIT %d", strings.Join(columns, ", "), t.Name, where, key, pageRows)
+	rows, err := db.Query(ctx, query, after...)
 	if err != nil {
 		return nil, err
 	}
