@@ -50,3 +50,17 @@ func TestForgetPerson(t *testing.T) {
 		t.Errorf("got the audit entries %+v", w.fakeStore.audit)
 	}
 }
+
+func TestForgetPersonSaysWhetherCopiesAreLeft(t *testing.T) {
+	t.Parallel()
+	for err, pending := range map[error]bool{nil: false, account.ErrStoreUnavailable: true} {
+		w := newFixture()
+		w.fakeStore.eraseErr = err
+		w.move(51, account.OwnerLocation{Mine: true})
+		w.session = &funcSession{newFakeSession(account.Snapshot{State: account.Ready}), func(account.Command) error { return nil }}
+		got := fetch(t, "DELETE", "http://"+start(t, w, nil).public+"/contacts/5491155550001/data", "", "X-Cliente-Id: 51")
+		if reason := got.header.Get("X-Session-Error"); got.code != 204 || strings.Contains(reason, "ERASURE_PENDING") != pending {
+			t.Errorf("%v: got %d with %q, want 204 and pending = %v", err, got.code, reason, pending)
+		}
+	}
+}

@@ -55,6 +55,12 @@ func (b *fakeStore) Resume(context.Context, ownership.Cliente, ownership.Token) 
 	return b.eraseErr
 }
 
+func (b *fakeStore) Finish(context.Context, ownership.Cliente) error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.eraseErr
+}
+
 func (b *fakeStore) EraseRemains(_ context.Context, c ownership.Cliente) (bool, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -2447,7 +2447,10 @@ paths:
           schema: {$ref: "#/components/schemas/PersonAddress"}
           example: "5491100000001"
       responses:
-        "204": {description: The data is deleted.}
+        "204":
+          description: |-
+            The data is deleted. The `X-Session-Error` header contains `ERASURE_PENDING` if copies in a SQLite file are still being erased.
+            That continues in the background, so don't repeat the request.
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}

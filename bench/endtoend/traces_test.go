@@ -172,8 +172,14 @@ func (f *traceFixture) wantTracesGone(remove func()) {
 // deleteAccount repeats DELETE /session until the account's data is gone.
 func (f *traceFixture) deleteAccount(c ownership.Cliente) {
 	f.t.Helper()
+	f.deleteUntilErased(c, "/session")
+}
+
+// deleteUntilErased repeats a DELETE request until it reports that nothing is left.
+func (f *traceFixture) deleteUntilErased(c ownership.Cliente, path string) {
+	f.t.Helper()
 	testwait.Eventually(f.t, "the deletion to finish", func() bool {
-		request, err := http.NewRequestWithContext(waitCtx(f.t), http.MethodDelete, f.Nodes()[0].URL()+"/session", nil)
+		request, err := http.NewRequestWithContext(waitCtx(f.t), http.MethodDelete, f.Nodes()[0].URL()+path, nil)
 		f.must(err)
 		request.Header.Set("X-Cliente-Id", c.String())
 		response, err := http.DefaultClient.Do(request)
@@ -217,12 +223,7 @@ func TestDeletingAContactLeavesNoTraceOnDisk(t *testing.T) {
 	f := startTraces(t)
 	f.chatWithEva()
 	f.call("POST", "/session/stop", nil, 200, nil) // a late receipt from Eva would store her number again
-	f.wantTracesGone(func() {
-		testwait.Eventually(t, "the deletion to finish", func() bool {
-			status, _, err := f.do(f.Nodes()[0], http.MethodDelete, "/contacts/"+f.eva+"/data", f.c)
-			return err == nil && status == http.StatusNoContent
-		})
-	})
+	f.wantTracesGone(func() { f.deleteUntilErased(f.c, "/contacts/"+f.eva+"/data") })
 	f.call("POST", "/session/start", nil, 200, nil)
 	f.receive(f.c, f.eva, phone.SendRequest{To: cluster.NumberOf(f.c), Text: "Eva can still write"})
 }

@@ -126,6 +126,7 @@ func TestEraseLeavesNoRowInAnyTable(t *testing.T) {
 		device, token := accountInEveryTable(t, s, 5)
 		otherDevice, _ := accountInEveryTable(t, s, 6)
 		otherBefore := countOwnRows(t, s, 6, otherDevice)
+		runEraser(t, s)
 		if err := errors.Join(s.Eraser.Erase(ctx, 5, token), s.Eraser.Finish(ctx, 5)); err != nil {
 			t.Fatal(err)
 		}
@@ -250,10 +251,10 @@ func TestErasureIsAnnouncedAndFinishedByAnyNode(t *testing.T) {
 		if erased, err := other.Eraser.RecentlyErased(ctx, time.Hour); err != nil || !slices.Equal(erased, []ownership.Cliente{5}) {
 			t.Errorf("got the erased accounts %v, %v", erased, err)
 		}
-		for _, want := range []bool{true, false} {
-			if found, err := other.Eraser.EraseRemains(ctx, 5); found != want || err != nil {
-				t.Errorf("got %v, %v; want %v", found, err, want)
-			}
+		runEraser(t, other)
+		mustSucceed(t, other.Eraser.Finish(ctx, 5))
+		if found, err := other.Eraser.EraseRemains(ctx, 5); found || err != nil {
+			t.Errorf("after the deletion has finished: got %v, %v; want false", found, err)
 		}
 	})
 }
@@ -263,6 +264,7 @@ func TestResumeErasesOnlyADeletedAccount(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, _, hold := pairedAccount(t, s, 5, 10, phoneNumber(9001).User)
+		runEraser(t, s)
 		for _, step := range []struct {
 			desired account.Desired
 			rows    int

@@ -33,6 +33,7 @@ func TestErasingRemainsDeletesAnUnfinishedImportWithItsKey(t *testing.T) {
 		_, err := s.DB.Exec(ctx, "UPDATE clientes SET desired = 'running'")
 		mustSucceed(t, errors.Join(err, s.Eraser.DeleteUnpaired(ctx, m.Cliente, hold.Token())))
 
+		runEraser(t, s)
 		if found, err := s.Eraser.EraseRemains(ctx, m.Cliente); !found || err != nil {
 			t.Errorf("got %v, %v; want the import to be found", found, err)
 		}

@@ -121,7 +121,7 @@ var exemptWrites = map[string]int{
 	"contacts.deleteUnknownPairsSQL": 1,
 	"database.DB.clearPages":         1,
 	"purge.Eraser.EraseRemains":      1,
-	"purge.Eraser.Finish":            1,
+	"purge.Eraser.runPass":           1,
 	"purge.recordErasure":            1,
 
 	// This changes only the form of a value, by compare-and-swap.

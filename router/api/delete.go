@@ -11,20 +11,25 @@ import (
 	"session-manager/router/call"
 )
 
-// Erasures removes the stored data of deleted accounts.
+// Erasures removes the stored data of deleted accounts and people.
 type Erasures interface {
 	// Resume continues to erase an account that this node has owned in epoch, and returns nil when nothing of it is left.
 	Resume(ctx context.Context, c ownership.Cliente, epoch ownership.Token) error
 	// EraseRemains deletes what is stored for an account that doesn't exist, and reports whether there was anything. If so, an error means
 	// that it isn't gone yet.
 	EraseRemains(ctx context.Context, c ownership.Cliente) (found bool, err error)
+	// Finish waits until no copies are left of the rows that were last deleted for an account. The work continues if ctx ends first.
+	Finish(ctx context.Context, c ownership.Cliente) error
 }
 
 // EraseWait is how long the response to a deletion waits for the stored data to be erased. Erasing continues after that.
 const EraseWait = 10 * time.Second
 
-// erasurePending is reported in a header, because callers of earlier releases expect 204 once the account is deleted.
-const erasurePending = "ERASURE_PENDING: the account is deleted, but some of its data is still being erased"
+// These are reported in a header, because callers of earlier releases expect 204 once the account or the person is deleted.
+const (
+	erasurePending       = "ERASURE_PENDING: the account is deleted, but some of its data is still being erased"
+	personErasurePending = "ERASURE_PENDING: the person's data is deleted, but copies in the database file are still being erased"
+)
 
 // Delete handles DELETE /session.
 func (h *Handler) Delete(ctx context.Context, req *call.Request, s account.Session) call.Response {
@@ -49,6 +54,17 @@ func (h *Handler) FinishDelete(ctx context.Context, req *call.Request, resp call
 		return resp
 	}
 	return withErasurePending(resp)
+}
+
+// FinishForget returns the response to a request that has deleted a person's rows. It waits a limited time for their copies to be erased.
+func (h *Handler) FinishForget(ctx context.Context, req *call.Request) call.Response {
+	ctx, cancel := context.WithTimeout(ctx, min(EraseWait, time.Until(req.Deadline)/2)) // the response must arrive before the deadline
+	defer cancel()
+	resp := call.NoContent
+	if store := h.Erasures(); store == nil || store.Finish(ctx, req.Cliente) != nil {
+		resp.Reason = personErasurePending
+	}
+	return resp
 }
 
 func withErasurePending(resp call.Response) call.Response {

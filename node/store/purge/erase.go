@@ -6,6 +6,7 @@ import (
 	_ "embed"
 	"errors"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"go.mau.fi/util/dbutil"
@@ -40,15 +41,15 @@ type Eraser struct {
 	settings *settings.Store
 	events   *eventlog.Store
 
-	finishing chan struct{} // holds a token while Finish runs
-	erased    chan struct{} // wakes Run
+	pass   atomic.Pointer[pass] // the pass in progress, or else the next one
+	erased chan struct{}        // wakes Run
 }
 
 // NewEraser returns an Eraser for db.
 func NewEraser(db *database.Client, directory *contacts.Directory, set *settings.Store, events *eventlog.Store) *Eraser {
-	return &Eraser{
-		db: db, contacts: directory, settings: set, events: events, finishing: make(chan struct{}, 1), erased: make(chan struct{}, 1),
-	}
+	e := &Eraser{db: db, contacts: directory, settings: set, events: events, erased: make(chan struct{}, 1)}
+	e.pass.Store(newPass())
+	return e
 }
 
 // eraseAccount deletes the rows of account $1 in the tables that may have many, except those of the outbox.
@@ -78,7 +79,7 @@ var eraseBulky = []string{
 // Erase deletes everything stored for an account except its fence and the last sequence of its log, which continue if
 // the account is used again. If the fence doesn't hold token, it deletes nothing and returns ownership.ErrFenced; the
 // next owner will do it. A long log is deleted in batches, so a call that runs out of time leaves less for the next
-// one. Finish removes what is left of its device, and the copies in a SQLite file.
+// one. Run removes what is left of its device, and the copies in a SQLite file.
 func (e *Eraser) Erase(ctx context.Context, c ownership.Cliente, token ownership.Token) error {
 	if err := e.eraseInBatches(ctx, c, token, slices.Concat(outbox.EraseStatements, eraseAccount), int64(c)); err != nil {
 		return err

@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"slices"
 	"time"
 
 	"go.mau.fi/util/dbutil"
@@ -17,7 +16,7 @@ import (
 )
 
 // The deletion of an account or a person ends with a row in the table erasures. The row tells every node to drop the account's cached
-// files, and lasts through a crash as a reminder of the work that Finish does.
+// files, and lasts through a crash as a reminder of the work that Run does.
 
 // finishInterval is how often a node looks for erasures that were interrupted.
 const finishInterval = time.Minute
@@ -47,17 +46,40 @@ func (e *Eraser) RecentlyErased(ctx context.Context, age time.Duration) ([]owner
 	return all, e.db.WrapError(err)
 }
 
-// Finish completes the latest deletion for account c: it deletes the rows of devices that are no longer used, and wipes a SQLite file.
-// One such pass serves all deletions that precede it, so concurrent callers share the work. If c is 0, any unfinished deletion starts a
-// pass.
+// pass is one attempt of Run to finish all deletions that precede it, so concurrent deletions share the work.
+type pass struct {
+	done chan struct{} // closed when the pass has ended
+	err  error         // set before done is closed
+}
+
+func newPass() *pass { return &pass{done: make(chan struct{})} }
+
+// Finish waits until Run has finished the latest deletion for account c, or until a pass fails. The work continues if ctx ends first.
 func (e *Eraser) Finish(ctx context.Context, c ownership.Cliente) error {
-	select {
-	case e.finishing <- struct{}{}:
-		defer func() { <-e.finishing }()
-	case <-ctx.Done():
-		return e.db.WrapError(ctx.Err())
+	for {
+		p := e.pass.Load()
+		if unfinished, err := e.isUnfinished(ctx, c); err != nil || !unfinished {
+			return e.db.WrapError(err)
+		}
+		e.wake()
+		select {
+		case <-p.done: // it may have started before the deletion
+			if p.err != nil {
+				return p.err
+			}
+		case <-ctx.Done():
+			return e.db.WrapError(ctx.Err())
+		}
 	}
-	unfinished, err := e.awaitPass(ctx, c)
+}
+
+func (e *Eraser) isUnfinished(ctx context.Context, c ownership.Cliente) (bool, error) {
+	return e.db.Exists(ctx, "SELECT 1 FROM erasures WHERE cliente = $1 AND NOT finished", c)
+}
+
+// runPass deletes the rows of devices that are no longer used and wipes a SQLite file, if any deletion is unfinished.
+func (e *Eraser) runPass(ctx context.Context) error {
+	unfinished, err := e.awaitPass(ctx)
 	if err != nil || len(unfinished) == 0 {
 		return e.db.WrapError(err)
 	}
@@ -79,15 +101,15 @@ func (e *Eraser) Finish(ctx context.Context, c ownership.Cliente) error {
 	return nil
 }
 
-// awaitPass waits until the next pass may start, and returns the deletions that it will finish. It returns none if c needs no pass.
-func (e *Eraser) awaitPass(ctx context.Context, c ownership.Cliente) ([]erasure, error) {
+// awaitPass waits until the next pass may start, and returns the deletions that it will finish.
+func (e *Eraser) awaitPass(ctx context.Context) ([]erasure, error) {
 	for {
 		rows, err := e.db.Query(ctx, "SELECT cliente, erased_at FROM erasures WHERE NOT finished")
 		unfinished, err := dbutil.NewRowIterWithError(rows, func(row dbutil.Scannable) (u erasure, err error) {
 			err = row.Scan(&u.cliente, &u.at)
 			return u, err
 		}, err).AsList()
-		if err != nil || !slices.ContainsFunc(unfinished, func(u erasure) bool { return c == 0 || u.cliente == c }) {
+		if err != nil || len(unfinished) == 0 {
 			return nil, err
 		}
 		delay := e.db.Pool.WipeDelay()
@@ -102,12 +124,16 @@ func (e *Eraser) awaitPass(ctx context.Context, c ownership.Cliente) ([]erasure,
 	}
 }
 
-// Run finishes the deletions that no request waits for, until ctx ends.
+// Run finishes deletions until ctx ends. Requests only wait for it, because wiping a large file takes longer than they last.
 func (e *Eraser) Run(ctx context.Context) {
 	tick := time.NewTicker(finishInterval)
 	defer tick.Stop()
 	for {
-		if err := e.Finish(ctx, 0); err != nil && ctx.Err() == nil {
+		err := e.runPass(ctx)
+		p := e.pass.Swap(newPass())
+		p.err = err
+		close(p.done)
+		if err != nil && ctx.Err() == nil {
 			e.db.Logger.Warn("removing deleted data failed; retrying", "err", err)
 		}
 		select {
@@ -174,7 +200,7 @@ func (e *Eraser) EraseRemains(ctx context.Context, c ownership.Cliente) (found b
 		if found {
 			return recordErasure(ctx, e.db, c)
 		}
-		found, err = e.db.Exists(ctx, "SELECT 1 FROM erasures WHERE cliente = $1 AND NOT finished", c)
+		found, err = e.isUnfinished(ctx, c)
 		return err
 	})
 	if errors.Is(err, errExists) {

@@ -54,7 +54,7 @@ func (p person) jids() (jids []string) {
 // The person's outbox items are deleted under both national forms of their number. An opt-out stays, with both addresses.
 //
 // Each transaction deletes one batch, so a long log doesn't block other writers. After an interruption, another call
-// deletes the rest. On SQLite, ErasePerson returns only after the file is wiped.
+// deletes the rest. Eraser.Run then wipes a SQLite file in the background.
 func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(message []byte)) error {
 	p, err := fence.Read(ctx, a.guard, func(ctx context.Context) (person, error) {
 		return a.eraser.identify(ctx, a.guard.Hold.Cliente(), jids)
@@ -99,10 +99,8 @@ func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(me
 	if err := a.unwatch(ctx, all); err != nil {
 		return err
 	}
-	if err := a.erasePairOf(ctx, p); err != nil {
-		return err
-	}
-	return a.eraser.Finish(ctx, a.guard.Hold.Cliente())
+	defer a.eraser.wake()
+	return a.erasePairOf(ctx, p)
 }
 
 // erasePairOf deletes the person's pair of addresses. It comes last, because a repeated call needs the pair to find the other data.

@@ -164,7 +164,7 @@ func (h *handler) Blocked(ctx context.Context, req *call.Request, s account.Sess
 func (h *handler) ForgetPerson(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	switch err := s.Do(ctx, &account.ForgetPerson{Who: req.Arg("number")}); {
 	case err == nil:
-		return call.NoContent
+		return h.api.FinishForget(ctx, req)
 	case errors.Is(err, ownership.ErrUnknownOutcome):
 		return req.Reject(codes.OutcomeUnknown, "The deletion is still in progress; repeat the request until it returns 204")
 	case errors.Is(err, account.ErrStoreUnavailable):

@@ -31,6 +31,11 @@ func (e erasures) EraseRemains(ctx context.Context, c ownership.Cliente) (bool, 
 	return found, err
 }
 
+// Finish waits until the latest deletion for an account is finished.
+func (e erasures) Finish(ctx context.Context, c ownership.Cliente) error {
+	return e.eraser.Finish(ctx, c)
+}
+
 const (
 	// erasurePoll is how often a node that has cached files looks for deletions.
 	erasurePoll = time.Second

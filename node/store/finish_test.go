@@ -1,0 +1,66 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"testing"
+
+	"session-manager/node/lib/testwait"
+)
+
+// runEraser finishes deletions in the background, as a node does, until the test ends.
+func runEraser(t *testing.T, s *Store) {
+	var run sync.WaitGroup
+	run.Go(func() { s.Eraser.Run(t.Context()) })
+	t.Cleanup(run.Wait)
+}
+
+func TestFailingWipeDoesNotFailADeletion(t *testing.T) {
+	t.Parallel()
+	s, ctx := openStore(t, newSQLite(t), "n1"), testContext(t)
+	mustExec(t, s, "PRAGMA auto_vacuum = FULL; VACUUM")
+	a, _, hold := pairedAccount(t, s, 5, 10, phoneNumber(9001).User)
+	runEraser(t, s)
+	if err := a.Purge.ErasePerson(ctx, []string{phoneNumber(1).String()}, nil); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.Eraser.Finish(ctx, 5); err == nil || ctx.Err() != nil {
+		t.Errorf("got %v, want the error of the wipe", err)
+	}
+	if err := s.Eraser.Erase(ctx, 5, hold.Token()); err != nil {
+		t.Fatal(err)
+	}
+	if found, err := s.Eraser.EraseRemains(ctx, 5); !found || err == nil {
+		t.Errorf("for the deleted account: got %v, %v; want true and an error", found, err)
+	}
+}
+
+func TestWipeContinuesAfterItsRequestHasEnded(t *testing.T) {
+	t.Parallel()
+	s, ctx := openStore(t, newSQLite(t), "n1"), testContext(t)
+	a, _, _ := pairedAccount(t, s, 5, 10, phoneNumber(9001).User)
+	runEraser(t, s)
+	reader, err := s.DB.Pool.Reads.QueryContext(ctx, "SELECT cliente FROM clientes") // keeps the wipe from ending
+	if err != nil || !reader.Next() {
+		t.Fatal("starting a read:", err)
+	}
+	defer reader.Close()
+	request, end := context.WithCancel(ctx)
+	defer end()
+	if err := a.Purge.ErasePerson(request, []string{phoneNumber(1).String()}, nil); err != nil {
+		t.Fatal(err)
+	}
+	finished := make(chan error, 1)
+	go func() { finished <- s.Eraser.Finish(request, 5) }()
+	end()
+	if err := <-finished; err == nil {
+		t.Error("the deletion is reported as finished during the read")
+	}
+	if err := errors.Join(reader.Err(), reader.Close()); err != nil {
+		t.Fatal(err)
+	}
+	testwait.Eventually(t, "the wipe to end", func() bool {
+		return len(queryColumn(t, s, "SELECT cliente FROM erasures WHERE finished")) == 1
+	})
+}
