@@ -98,7 +98,7 @@ func TestRotationNeedsTheNewKeyOnEveryNode(t *testing.T) {
 	both, err := os.ReadFile(next)
 	f.must(err)
 	install(both)
-	for _, text := range []string{"You can now remove 1:", "wrapped again: 0"} {
+	for _, text := range []string{"You can now remove 1:", "Re-encrypted 0 account keys"} {
 		wantExitCode(t, 0, text, append(rotate, "--wait", testwait.Timeout.String())...)
 	}
 	install(both[len(old):])

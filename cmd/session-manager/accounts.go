@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dustin/go-humanize"
+
 	"session-manager/node/ownership"
 )
 
@@ -58,6 +60,28 @@ type accountInfo struct {
 		Events int `json:"events"`
 		Sends  int `json:"sends"`
 	} `json:"queue"`
+	Storage struct {
+		Used  *int64 `json:"used_bytes"`
+		Limit int64  `json:"limit_bytes"`
+		Full  bool   `json:"full"`
+	} `json:"storage"`
+}
+
+// storage describes the account's usage. It is empty if there is neither a measurement nor a limit.
+func (a accountInfo) storage() string {
+	size := func(n int64) string { return humanize.SIWithDigits(float64(n), 2, "B") }
+	switch s := a.Storage; {
+	case s.Used == nil && s.Limit == 0:
+		return ""
+	case s.Used == nil:
+		return "not measured yet (the limit is " + size(s.Limit) + ")"
+	case s.Limit == 0:
+		return size(*s.Used)
+	case s.Full:
+		return size(*s.Used) + " of " + size(s.Limit) + " (full; sends are rejected)"
+	default:
+		return size(*s.Used) + " of " + size(s.Limit)
+	}
 }
 
 func (a accountInfo) state() string {
@@ -127,7 +151,7 @@ func (c *accountsShowCmd) Run(ctx context.Context, s streams) error {
 			{"Last phone:", a.LastPhone}, {"Name:", a.Name}, {"Node:", a.Owner}, {"Connected at:", a.ConnectedAt},
 			{"Offline since:", a.OfflineSince}, {"Linked until:", a.LinkedUntil},
 			{"Last error:", strings.TrimSuffix(a.LastError.Code+": "+a.LastError.Message, ": ")}, {"Restriction:", a.Restriction.Reason},
-			{"Queued events:", strconv.Itoa(a.Queue.Events)}, {"Queued sends:", strconv.Itoa(a.Queue.Sends)},
+			{"Queued events:", strconv.Itoa(a.Queue.Events)}, {"Queued sends:", strconv.Itoa(a.Queue.Sends)}, {"Storage:", a.storage()},
 		}, func(row []string) bool { return row[1] == "" }))
 	})
 }

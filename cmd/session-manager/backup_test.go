@@ -59,6 +59,20 @@ func TestBackupAndRestore(t *testing.T) {
 	}
 }
 
+func TestCommandsCreateNoTablesInAnEmptyDatabase(t *testing.T) {
+	file, keys := writeFile(t, "store.db", ""), filepath.Join(t.TempDir(), "keys")
+	wantStoreKeyOutput(t, 0, "Created", "store-key", "new", "--file", keys)
+	for _, args := range [][]string{
+		{"encrypt", "--yes", "--store-key-file", keys}, {"decrypt", "--yes", "--store-key-file", keys},
+		{"store-key", "rotate", "--store-key-file", keys}, {"accept-backup", "--yes"}, {"backup", file + ".backup"}, {"new-generation", "--yes"},
+	} {
+		wantStoreKeyOutput(t, 2, "no node has ever used this database. Nothing was changed.", append(args, "--store", "sqlite:"+file)...)
+	}
+	if content, err := os.ReadFile(file); err != nil || bytes.Contains(content, []byte("CREATE TABLE")) {
+		t.Errorf("the database has tables, or can't be read: %v", err)
+	}
+}
+
 func openStore(t *testing.T, data string) *store.Store {
 	t.Helper()
 	st, err := (&storeFlags{Store: "sqlite:" + filepath.Join(data, "store.db")}).connect(context.Background())

@@ -103,6 +103,21 @@ func TestCommandsManageAnAccount(t *testing.T) {
 	eventually(`Last phone: +5491100000051`, "accounts", "show", "51")
 }
 
+func TestAccountsShowPrintsTheStorage(t *testing.T) {
+	for storage, pattern := range map[string]string{
+		`{"used_bytes": 1043210, "limit_bytes": 1000000, "full": true}`: `Storage: +1\.04 MB of 1 MB \(full; sends are rejected\)\n`,
+		`{"used_bytes": 0, "limit_bytes": 500000000}`:                   `Storage: +0 B of 500 MB\n`,
+		`{"used_bytes": 2500, "limit_bytes": null}`:                     `Storage: +2\.5 kB\n`,
+		`{"used_bytes": null, "limit_bytes": 1000000}`:                  `Storage: +not measured yet \(the limit is 1 MB\)\n`,
+		`{"used_bytes": null, "limit_bytes": null}`:                     `Queued sends: +0\n$`,
+	} {
+		url := fakeNode(t, func(w http.ResponseWriter, _ *http.Request) {
+			fmt.Fprintf(w, `{"cliente_id": 51, "storage": %s}`, storage)
+		})
+		expectOutput(t, url, 0, pattern, "accounts", "show", "51")
+	}
+}
+
 func TestListsFollowTheCursor(t *testing.T) {
 	t.Parallel()
 	url := fakeNode(t, func(w http.ResponseWriter, r *http.Request) {

@@ -29,6 +29,9 @@ type encryptCmd struct{ conversionFlags }
 
 // Run encrypts the credentials and secrets in an existing store.
 func (c *encryptCmd) Run(ctx context.Context, s streams) error {
+	if c.StoreKeyFile == "" {
+		return usageError{errors.New("--store-key-file: required. Pass the nodes' key file; 'store-key new' creates one")}
+	}
 	if !c.Yes {
 		return usageError{errors.New("after encrypt, losing the key file means linking every account again, " +
 			"and releases before 1.0.0 can't run on the database. Keep a copy of the key file apart from your backups, then pass --yes")}
@@ -40,10 +43,11 @@ func (c *encryptCmd) Run(ctx context.Context, s streams) error {
 		}
 		next := "Take a new backup, and destroy the earlier ones, which are not encrypted."
 		if converter.DB.Kind() == "postgres" {
-			next = "Unencrypted copies remain in Postgres's files until you run VACUUM (FULL, ANALYZE), " +
-				"which blocks each table for a while.\n" + next
+			next = "Unencrypted copies remain in Postgres's files until you run VACUUM (FULL, ANALYZE). " +
+				"It blocks each table for a while, so stop the nodes first.\n" + next
 		}
-		_, err = fmt.Fprintf(s.out, "The database is encrypted. Rows converted: %d.\n%s\n", n, next)
+		_, err = fmt.Fprintf(s.out, "The database is encrypted with master key %s from %s. Rows converted: %d.\n%s\n",
+			converter.Keyring.State().Master, c.StoreKeyFile, n, next)
 		return err
 	})
 }
@@ -52,6 +56,9 @@ type decryptCmd struct{ conversionFlags }
 
 // Run reverses encrypt.
 func (c *decryptCmd) Run(ctx context.Context, s streams) error {
+	if c.StoreKeyFile == "" {
+		return usageError{errors.New("--store-key-file: required. Pass the file that the database was encrypted with")}
+	}
 	if !c.Yes {
 		return usageError{errors.New("after decrypt, anyone who has the database or a new backup can act as your accounts. " +
 			"To confirm, pass --yes")}
@@ -69,9 +76,6 @@ func (c *decryptCmd) Run(ctx context.Context, s streams) error {
 
 // withConverter connects to the store, and to etcd if the flags name one, and calls convert.
 func (c *conversionFlags) withConverter(ctx context.Context, s streams, convert func(*reseal.Converter) error) error {
-	if c.StoreKeyFile == "" {
-		return usageError{errors.New("--store-key-file: required. Pass the nodes' key file; 'store-key new' creates one")}
-	}
 	settings, err := c.etcdFlags.load(c.Etcd)
 	if err != nil {
 		return usageError{err}
@@ -123,8 +127,8 @@ func explainConversion(keyring *seal.Keyring, command string, err error) error {
 	case mode == seal.Encrypting || mode == seal.Decrypting:
 		return fmt.Errorf("%w. The database is partly encrypted, and nodes that have the key file keep working. Run %s again", err, command)
 	case errors.Is(err, seal.ErrNodesNotReady):
-		return fmt.Errorf("%w. Nothing was changed. Upgrade every node and restart it with --store-key-file, then run %s again",
-			err, command)
+		return fmt.Errorf("%w. Nothing was changed. Every running node needs the same --store-key-file as this command. "+
+			"Stop or upgrade any node that runs an older release. Then run %s again", err, command)
 	}
 	return err
 }
@@ -142,7 +146,7 @@ type conversionPrinter struct {
 var conversionStages = map[reseal.Stage]string{
 	reseal.Waiting:    "Waiting for the nodes to confirm the change...",
 	reseal.Converting: "Converting...",
-	reseal.Verifying:  "Checking that no row is left...",
+	reseal.Verifying:  "Checking that every row is converted...",
 	reseal.Wiping:     "Removing unencrypted copies from the database file...",
 }
 

@@ -21,10 +21,12 @@ func TestEncryptAndDecryptCommands(t *testing.T) {
 	}
 	for _, command := range []string{"encrypt", "decrypt"} {
 		expect(2, "pass --yes", command, "--store-key-file", file)
-		expect(2, "--store-key-file: required", command, "--yes")
+		expect(2, "--store-key-file: required", command)
 		expect(2, "database not found", command, "--store-key-file", file, "--yes")
 		expect(2, "--etcd: required with", command, "--store-key-file", file, "--yes", "--etcd-ca-file", file)
 	}
+
+	expect(2, "the file that the database was encrypted with", "decrypt")
 
 	t.Run("while a node without the key file runs", func(t *testing.T) {
 		node := openStore(t, data)
@@ -37,7 +39,8 @@ func TestEncryptAndDecryptCommands(t *testing.T) {
 	})
 
 	expect(0, "webhooks: 1 read, 1 converted", "encrypt", "--store-key-file", file, "--yes")
-	expect(0, "is encrypted. Rows converted: 0.", "encrypt", "--store-key-file", file, "--yes")
+	expect(0, "is encrypted with master key 1:", "encrypt", "--store-key-file", file, "--yes")
+	expect(0, "from "+file+". Rows converted: 0.", "encrypt", "--store-key-file", file, "--yes")
 	expect(2, "wrong key file", "decrypt", "--store-key-file", other, "--yes")
 	expect(0, "is not encrypted. Rows converted: 1.", "decrypt", "--store-key-file", file, "--yes")
 	expect(0, "is not encrypted. Rows converted: 0.", "decrypt", "--store-key-file", file, "--yes")

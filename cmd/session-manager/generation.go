@@ -19,7 +19,7 @@ func (c *newGenerationCmd) Run(ctx context.Context, s streams) error {
 		return usageError{errors.New("new-generation briefly disconnects all accounts. " +
 			"Check that the nodes ask for it and that their --etcd and --store are correct, then pass --yes")}
 	}
-	st, err := c.open(ctx)
+	st, err := c.openInitialized(ctx)
 	if err != nil {
 		return err
 	}

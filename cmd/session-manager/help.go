@@ -67,6 +67,16 @@ func flagSyntax(command *kong.Node, f *kong.Flag) string {
 	return "--" + f.Name + "=" + valueDocOf(command, f.Value).placeholder
 }
 
+// setPlaceholders makes kong's error about a missing flag use the same placeholder as the help.
+func setPlaceholders(k *kong.Kong) error {
+	for _, command := range k.Model.Leaves(true) {
+		for _, f := range command.Flags {
+			f.PlaceHolder = strings.TrimSuffix(valueDocOf(command, f.Value).placeholder, ",...") // kong adds this for a list
+		}
+	}
+	return nil
+}
+
 // flagDefault describes the value of a flag that isn't set.
 func flagDefault(command *kong.Node, f *kong.Flag) string {
 	switch value := cmp.Or(valueDocOf(command, f.Value).fallback, f.Default); {

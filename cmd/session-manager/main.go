@@ -85,6 +85,7 @@ func newParser(c *cli, options ...kong.Option) (*kong.Kong, error) {
 		kong.Name("session-manager"),
 		kong.Vars{"hostname": hostname(), "version": "session-manager " + version},
 		kong.Help(printHelp),
+		kong.PostBuild(setPlaceholders),
 		kong.Configuration(loadConfig),
 		kong.DefaultEnvars(envPrefix),
 	}, options...)...)

@@ -51,6 +51,8 @@ func (c *migrateCmd) Run(ctx context.Context, s streams) error {
 	switch {
 	case err != nil && ctx.Err() != nil:
 		return errors.New("interrupted; run the same command again")
+	case errors.Is(err, topostgres.ErrTargetUsed):
+		return fmt.Errorf("%w. Nothing was changed. Keep using Postgres, or restore the backup from before the migration", err)
 	case err != nil:
 		return err
 	}

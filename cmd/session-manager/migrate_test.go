@@ -36,6 +36,7 @@ func TestMigrateExplainsBadInputWithoutThePassword(t *testing.T) {
 	if err := st.Close(); err != nil {
 		t.Fatal(err)
 	}
+	expect(2, "missing flags: --to=URL")
 	expect(2, "--to: expected", "--to", "postgres:app:hunter2@"+closed)
 	expect(2, "percent-encode", "--to", "postgres://"+closed+"/hunter2@"+closed+"/db")
 	expect(2, "must be sqlite:FILE", "--to", to, "--store", to)

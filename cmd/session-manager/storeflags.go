@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"session-manager/node/store"
+	"session-manager/node/store/database"
 	"session-manager/node/store/seal"
 )
 
@@ -22,6 +23,7 @@ type storeFlags struct {
 
 	masterKeys   *seal.MasterKeys // set by keyedStoreFlags
 	needsSecrets bool
+	mustBeUsed   bool // set by openInitialized
 }
 
 // url returns the store's URL, which defaults to a SQLite file in the data directory.
@@ -35,39 +37,28 @@ func (f *storeFlags) sqliteFile() (path string, ok bool) {
 	return strings.TrimPrefix(path, "//"), ok
 }
 
-// open opens an existing store.
-func (f *storeFlags) open(ctx context.Context) (*store.Store, error) {
+// openInitialized opens a store that a node has already initialized. It leaves any other as it is, so that a backup can be restored there.
+func (f *storeFlags) openInitialized(ctx context.Context) (*store.Store, error) {
 	if file, ok := f.sqliteFile(); ok {
 		if _, err := os.Stat(file); err != nil {
 			return nil, usageError{fmt.Errorf("database not found: %w. Pass the same --store or --data as the nodes", err)}
 		}
 	}
-	return f.connect(ctx)
+	flags := *f
+	flags.mustBeUsed = true
+	return flags.connect(ctx)
 }
 
 // connect opens the store, creating it if necessary.
 func (f *storeFlags) connect(ctx context.Context) (*store.Store, error) {
 	st, err := store.Open(ctx, store.Config{URL: f.url(), PasswordFile: f.StorePasswordFile, MasterKeys: f.masterKeys,
-		NeedsSecrets: f.needsSecrets, Process: seal.CommandProcess, Log: slog.New(slog.DiscardHandler)})
+		NeedsSecrets: f.needsSecrets, MustBeUsed: f.mustBeUsed, Process: seal.CommandProcess, Log: slog.New(slog.DiscardHandler)})
+	if errors.Is(err, database.ErrNeverUsed) {
+		return nil, usageError{fmt.Errorf("%w. Nothing was changed. Pass the same --store or --data as the nodes. "+
+			"If you are restoring a backup, do that first", err)}
+	}
 	if seal.IsKeyFileError(err) {
 		return nil, usageError{err}
 	}
 	return st, err
-}
-
-// openInitialized opens a store that a node has already initialized.
-func (f *storeFlags) openInitialized(ctx context.Context) (*store.Store, error) {
-	st, err := f.open(ctx)
-	if err != nil {
-		return nil, err
-	}
-	bootstrap, err := st.Identity.ReadIdentity(ctx)
-	if err == nil && bootstrap.Identity.UUID == "" {
-		err = usageError{errors.New("no node has ever used this database. Pass the same --store or --data as the nodes. " +
-			"If you are restoring a backup, do that first")}
-	}
-	if err != nil {
-		return nil, errors.Join(err, st.Close())
-	}
-	return st, nil
 }

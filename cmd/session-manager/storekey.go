@@ -82,7 +82,11 @@ func (c *storeKeyRotateCmd) Run(ctx context.Context, s streams) error {
 		next = fmt.Sprintf("You can now remove %s from the key file on every node. Keep a copy for as long as you keep earlier backups.",
 			seal.JoinIDs(older))
 	}
-	_, err = fmt.Fprintf(s.out, "The database needs only master key %s. Account keys wrapped again: %d.\n%s\n", last, rotated, next)
+	noun := "keys"
+	if rotated == 1 {
+		noun = "key"
+	}
+	_, err = fmt.Fprintf(s.out, "Switched to master key %s. Re-encrypted %d account %s.\n%s\n", last, rotated, noun, next)
 	return err
 }
 

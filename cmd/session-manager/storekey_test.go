@@ -21,6 +21,7 @@ func wantStoreKeyOutput(t *testing.T, code int, text string, args ...string) {
 
 func TestStoreKeyCommandsRejectMistakes(t *testing.T) {
 	data, file := t.TempDir(), filepath.Join(t.TempDir(), "keys")
+	wantStoreKeyOutput(t, 2, "missing flags: --file=FILE", "store-key", "new")
 	wantStoreKeyOutput(t, 2, "no such file", "store-key", "add", "--file", file)
 	wantStoreKeyOutput(t, 2, "no such file", "store-key", "new", "--file", filepath.Join(file, "keys"))
 	wantStoreKeyOutput(t, 0, "master key 1:", "store-key", "new", "--file", file)

@@ -198,7 +198,8 @@ var (
 	RecipientOptedOut = add("RECIPIENT_OPTED_OUT", 403, "The message was not sent because the recipient has opted out; see GET /opt-outs",
 		"The recipient is on the account's opt-out list")
 	AccountStorageFull = add("ACCOUNT_STORAGE_FULL", 429,
-		"Undelivered events and queued outbox items fill the account's storage; fix or delete its failing webhooks, or cancel items",
+		"The account's storage is full of undelivered events or outbox items. Resume, fix or delete the webhook that is behind, "+
+			"which may be a webhook for all accounts, or cancel outbox items.",
 		"The account's undelivered events and queued items have reached `--account-storage`")
 )
 

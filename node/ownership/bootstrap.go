@@ -80,7 +80,7 @@ var (
 	ErrOtherStore = errors.New("this etcd belongs to a different database (their cluster records don't match): check " +
 		"--etcd and --store")
 	// ErrWiped means that etcd has lost its data, so new tokens would be lower than the existing fences.
-	ErrWiped = errors.New("etcd is empty, but the database already belongs to a cluster: check --etcd; if etcd was " +
+	ErrWiped = errors.New("etcd is empty, but the database already belongs to a cluster: check --etcd; if etcd is new or was " +
 		"wiped, run session-manager new-generation, or accept-backup if the database was restored from a backup")
 	// ErrOtherDatabase means that the store's data was written to a different database.
 	ErrOtherDatabase = errors.New("this is not the database that the cluster last used: check --store; " +

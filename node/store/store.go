@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 
@@ -37,6 +38,8 @@ type Config struct {
 	MasterKeys *seal.MasterKeys
 	// NeedsSecrets makes Open fail before it changes anything if the store is encrypted and MasterKeys is nil. Wrong keys always do.
 	NeedsSecrets bool
+	// MustBeUsed makes Open fail with database.ErrNeverUsed, before it creates any table, unless a node has used the store.
+	MustBeUsed bool
 }
 
 // Store holds the parts of the shared database that any node may use, whoever owns an account. All of them are safe for
@@ -91,7 +94,10 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 
 	var identity *fence.IdentityStore
 	var keyring *seal.Keyring
-	if err = pool.CheckVersion(ctx); err == nil && (cfg.NeedsSecrets || cfg.MasterKeys != nil) {
+	if err = pool.CheckVersion(ctx); err == nil && cfg.MustBeUsed {
+		err = pool.CheckUsed(ctx)
+	}
+	if err == nil && (cfg.NeedsSecrets || cfg.MasterKeys != nil) {
 		err = seal.Check(ctx, db, cfg.MasterKeys)
 	}
 	if err == nil {
@@ -111,7 +117,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	}
 	if err != nil {
 		_ = db.Close()
-		if seal.IsKeyFileError(err) {
+		if seal.IsKeyFileError(err) || errors.Is(err, database.ErrNeverUsed) {
 			return nil, err
 		}
 		if database.IsUnusable(err) {

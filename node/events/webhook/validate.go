@@ -56,8 +56,14 @@ func (s *Service) validate(w, old *account.Webhook) error {
 		return invalid("timeout_seconds must be 1 to %d, or 0 for the default", maxTimeout)
 	case w.MaxAttempts < 0 || w.MaxAttempts > maxAttemptsLimit:
 		return invalid("max_attempts must be 1 to %d, or 0 for the default", maxAttemptsLimit)
-	case len(w.Events) > maxList || len(w.Headers) > maxList || len(w.Metadata) > maxList || len(w.Ignore) > maxList:
-		return invalid("events, headers, metadata and ignore can each have at most %d entries", maxList)
+	case len(w.Events) > maxList:
+		return invalid("events can have at most %d entries", maxList)
+	case len(w.Headers) > maxList:
+		return invalid("headers can have at most %d entries", maxList)
+	case len(w.Metadata) > maxList:
+		return invalid("metadata can have at most %d entries", maxList)
+	case len(w.Ignore) > maxList:
+		return invalid("ignore can have at most %d entries", maxList)
 	}
 	if err := validateSize(w, old); err != nil {
 		return err
@@ -66,8 +72,11 @@ func (s *Service) validate(w, old *account.Webhook) error {
 		return err
 	}
 	for name, value := range w.Headers {
-		if !httpguts.ValidHeaderFieldName(name) || !httpguts.ValidHeaderFieldValue(value) || utf8.RuneCountInString(value) > maxText {
+		if !httpguts.ValidHeaderFieldName(name) || !httpguts.ValidHeaderFieldValue(value) {
 			return invalid("headers: %q has an invalid name or value", name)
+		}
+		if utf8.RuneCountInString(value) > maxText {
+			return invalid("headers: the value of %s must be at most %d characters", name, maxText)
 		}
 		if slices.Contains(reservedHeaders, strings.ToLower(name)) {
 			return invalid("headers: %s is reserved and can't be set", name)

@@ -25,6 +25,8 @@ func TestInvalidWebhooks(t *testing.T) {
 		"events must":                  func(w *account.Webhook) { w.Events = nil },
 		"signature must":               func(w *account.Webhook) { w.Signature = "sha1" },
 		"format must":                  func(w *account.Webhook) { w.Format = "xml" },
+		"X must be at most 1024":       func(w *account.Webhook) { w.Headers = map[string]string{"X": strings.Repeat("a", 1025)} },
+		"ignore can have at most 50":   func(w *account.Webhook) { w.Ignore = strings.Fields(strings.Repeat("a ", 51)) },
 		"is reserved":                  func(w *account.Webhook) { w.Headers = map[string]string{"Webhook-Id": "1"} },
 		"has an invalid name or value": func(w *account.Webhook) { w.Headers = map[string]string{"X": "a\r\nY: b"} },
 	} {

@@ -104,7 +104,7 @@ func TestTargetWithOtherDataIsUntouched(t *testing.T) {
 	t.Run("another cluster", func(t *testing.T) {
 		f := newFixture(t)
 		f.exec(f.to, "INSERT INTO birth (id, uuid, generation, born, revision) VALUES (1, 'other', 1, true, 1)")
-		f.wantRunFails(ErrTargetNotEmpty.Error())
+		f.wantRunFails("a node has already used this database")
 		f.want(f.to, "SELECT uuid FROM birth", "other")
 	})
 	t.Run("a row that arrives during the run", func(t *testing.T) {

@@ -104,6 +104,8 @@ func (t *target) checkFreeFor(ctx context.Context, uuid string) error {
 		return nil
 	case t.blocked:
 		return fmt.Errorf("%w (it has an unfinished migration of another store)", ErrTargetNotEmpty)
+	case t.identity.UUID != "":
+		return fmt.Errorf("%w (a node has already used this database)", ErrTargetNotEmpty)
 	}
 	return t.checkEmpty(ctx)
 }
