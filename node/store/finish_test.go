@@ -3,10 +3,13 @@ package store
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"testing"
+	"time"
 
 	"session-manager/node/lib/testwait"
+	"session-manager/node/ownership"
 )
 
 // runEraser finishes deletions in the background, as a node does, until the test ends.
@@ -62,5 +65,23 @@ func TestWipeContinuesAfterItsRequestHasEnded(t *testing.T) {
 	}
 	testwait.Eventually(t, "the wipe to end", func() bool {
 		return len(queryColumn(t, s, "SELECT cliente FROM erasures WHERE finished")) == 1
+	})
+}
+
+func TestRecentlyDeletedOmitsAccountsThatOnlyDeletedAPerson(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, _, _ := pairedAccount(t, s, 5, 10, phoneNumber(9001).User)
+		_, deleted := acquire(t, s, 6, 10)
+		_, reused := acquire(t, s, 7, 10)
+		mustExec(t, s, "UPDATE clientes SET created_at = 1")
+		mustSucceed(t, errors.Join(a.Purge.ErasePerson(ctx, []string{phoneNumber(1).String()}, nil),
+			s.Eraser.Erase(ctx, 6, deleted.Token()), s.Eraser.Erase(ctx, 7, reused.Token())))
+		acquire(t, s, 7, 11)
+		got, err := s.Eraser.RecentlyDeleted(ctx, time.Hour)
+		if slices.Sort(got); err != nil || !slices.Equal(got, []ownership.Cliente{6, 7}) {
+			t.Errorf("got the accounts %v, %v; want 6 and 7", got, err)
+		}
 	})
 }

@@ -16,7 +16,7 @@ import (
 )
 
 // The deletion of an account or a person ends with a row in the table erasures. The row tells every node to drop the account's cached
-// files, and lasts through a crash as a reminder of the work that Run does.
+// files and a deleted account's usage, and lasts through a crash as a reminder of the work that Run does.
 
 // finishInterval is how often a node looks for erasures that were interrupted.
 const finishInterval = time.Minute
@@ -37,11 +37,22 @@ func recordErasure(ctx context.Context, db *database.Client, c ownership.Cliente
 
 // RecentlyErased returns the accounts that were deleted, or have deleted a person's data, less than age ago.
 func (e *Eraser) RecentlyErased(ctx context.Context, age time.Duration) ([]ownership.Cliente, error) {
+	return e.listSince(ctx, age, "SELECT cliente FROM erasures WHERE erased_at > $1")
+}
+
+// RecentlyDeleted is like RecentlyErased, but omits the accounts that have existed all that time, which have only deleted a person's data.
+func (e *Eraser) RecentlyDeleted(ctx context.Context, age time.Duration) ([]ownership.Cliente, error) {
+	return e.listSince(ctx, age, `SELECT cliente FROM erasures e WHERE erased_at > $1
+		AND NOT EXISTS (SELECT 1 FROM clientes c WHERE c.cliente = e.cliente AND c.created_at <= $1)`)
+}
+
+// listSince runs a query for accounts, whose $1 is the database's time minus age.
+func (e *Eraser) listSince(ctx context.Context, age time.Duration, query string) ([]ownership.Cliente, error) {
 	now, err := e.db.Now(ctx)
 	if err != nil {
 		return nil, err
 	}
-	rows, err := e.db.Query(ctx, "SELECT cliente FROM erasures WHERE erased_at > $1", database.Micros(now.Add(-age)))
+	rows, err := e.db.Query(ctx, query, database.Micros(now.Add(-age)))
 	all, err := dbutil.NewRowIterWithError(rows, dbutil.ScanSingleColumn[ownership.Cliente], err).AsList()
 	return all, e.db.WrapError(err)
 }

@@ -64,6 +64,7 @@ type entry struct {
 	current bool  // false until the first measurement, and again once this node has acquired the account
 	added   int64 // estimated bytes that this node has written since that measurement began
 	owner   *Meter
+	resets  int // the number of calls to Forget, each of which voids the measurement in progress
 
 	running chan struct{} // closed when the update in progress ends; nil if there is none
 	started time.Time     // when that update began
@@ -152,6 +153,25 @@ func (t *Tracker) Add(c ownership.Cliente, n int64) {
 	}
 }
 
+// IsEmpty reports whether the Tracker knows no account.
+func (t *Tracker) IsEmpty() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.accounts) == 0
+}
+
+// Forget discards the measurements of deleted accounts, so that the next account with the same ID doesn't inherit one.
+func (t *Tracker) Forget(accounts []ownership.Cliente) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, c := range accounts {
+		if e := t.accounts[c]; e != nil { // the entry stays, because the next account may already have an owner
+			e.usage, e.current = account.Storage{Limit: t.limit}, false
+			e.resets++
+		}
+	}
+}
+
 // step returns after how many written bytes an account is measured again.
 func (t *Tracker) step(e *entry) int64 {
 	if !e.current {
@@ -191,9 +211,9 @@ func (t *Tracker) start(c ownership.Cliente, e *entry) {
 		return
 	}
 	e.running, e.started = make(chan struct{}), time.Now()
-	owner, added := e.owner, e.added
+	owner, added, resets := e.owner, e.added, e.resets
 	t.updates.Go(func() {
-		err := t.update(c, e, owner, added)
+		err := t.update(c, e, owner, added, resets)
 		if err != nil && !errors.Is(err, errNoAccount) && t.ctx.Err() == nil && (owner == nil || owner.guard.Check() == nil) {
 			t.failureLog.Log(t.db.Logger, slog.LevelWarn, "measuring or pruning an account's storage failed", err, "cliente", c)
 		}
@@ -215,8 +235,8 @@ func (t *Tracker) start(c ownership.Cliente, e *entry) {
 }
 
 // update measures an account, and prunes it if it exceeds the limit and owner isn't nil. added is the part of e.added that the measurement
-// includes.
-func (t *Tracker) update(c ownership.Cliente, e *entry, owner *Meter, added int64) error {
+// includes, and resets is e.resets at its start.
+func (t *Tracker) update(c ownership.Cliente, e *entry, owner *Meter, added int64, resets int) error {
 	if owner != nil {
 		owner.saveCursors()
 	}
@@ -226,6 +246,10 @@ func (t *Tracker) update(c ownership.Cliente, e *entry, owner *Meter, added int6
 	}
 	usage := account.Storage{Used: m.used, Limit: t.limit, Full: t.limit > 0 && m.kept >= t.limit, MeasuredAt: time.Now()}
 	t.mu.Lock()
+	if e.resets != resets {
+		t.mu.Unlock()
+		return nil
+	}
 	wasFull := e.usage.Full
 	e.usage, e.rows, e.current, e.added = usage, m.rows, e.owner == owner, e.added-added
 	t.mu.Unlock()

@@ -37,15 +37,15 @@ func (e erasures) Finish(ctx context.Context, c ownership.Cliente) error {
 }
 
 const (
-	// erasurePoll is how often a node that has cached files looks for deletions.
+	// erasurePoll is how often a node that has cached files or storage measurements looks for deletions.
 	erasurePoll = time.Second
 	// erasureOverlap is how far each poll reaches back before the previous one. It covers a deletion that commits late, and a download
 	// that starts just after the deletion.
 	erasureOverlap = database.StatementTimeout + 2*time.Second
 )
 
-// dropErasedFiles drops an account's cached files after the account or one of its contacts was deleted at any node, until ctx ends.
-func (a *app) dropErasedFiles(ctx context.Context) {
+// watchErasures drops what this node has cached about the accounts and people that any node has deleted, until ctx ends.
+func (a *app) watchErasures(ctx context.Context) {
 	tick := time.NewTicker(erasurePoll)
 	defer tick.Stop()
 	for checked := time.Now(); ; {
@@ -55,15 +55,26 @@ func (a *app) dropErasedFiles(ctx context.Context) {
 			return
 		}
 		start := time.Now()
-		if a.engine.HasCachedFiles() {
-			pollCtx, cancel := context.WithTimeout(ctx, database.StatementTimeout)
-			erased, err := a.store.Eraser.RecentlyErased(pollCtx, time.Since(checked)+erasureOverlap)
-			cancel()
-			if err != nil { // the health check reports an unavailable store, and the next poll covers this one
-				continue
+		if a.engine.HasCachedFiles() || !a.usage.IsEmpty() {
+			if a.dropErased(ctx, time.Since(checked)+erasureOverlap) != nil {
+				continue // the health check reports an unavailable store, and the next poll covers this one
 			}
-			a.engine.DropFilesOf(erased)
 		}
 		checked = start
 	}
+}
+
+// dropErased applies the deletions that are more recent than age. An account that has only deleted a person keeps its measurement, because
+// it could otherwise evade its storage limit by repeating that.
+func (a *app) dropErased(ctx context.Context, age time.Duration) error {
+	ctx, cancel := context.WithTimeout(ctx, database.StatementTimeout)
+	defer cancel()
+	erased, err := a.store.Eraser.RecentlyErased(ctx, age)
+	if err != nil || len(erased) == 0 {
+		return err
+	}
+	a.engine.DropFilesOf(erased)
+	deleted, err := a.store.Eraser.RecentlyDeleted(ctx, age)
+	a.usage.Forget(deleted)
+	return err
 }
