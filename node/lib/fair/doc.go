@@ -7,4 +7,8 @@
 //
 // One busy holder thus gets three quarters of a pool, and busy holders together get seven eighths. The rest is kept for those who
 // hold nothing. The rule needs no configuration and no list of tenants, and the pool never takes back what it has granted.
+//
+// While a holder that has nothing waits, those that have something get no more. Others that have nothing still get what is free, because
+// one tenant could otherwise stall them all by asking for the whole pool. So a reservation of nearly the whole pool can wait for as long
+// as their reservations overlap.
 package fair

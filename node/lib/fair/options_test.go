@@ -52,7 +52,7 @@ func TestKeysTakeTurnsInAPoolWithoutReserve(t *testing.T) {
 	})
 }
 
-func TestSmallReservationsDoNotStarveALargeOne(t *testing.T) {
+func TestBusyHolderDoesNotStarveALargeReservation(t *testing.T) {
 	bubble.Test(t, func(t *testing.T) {
 		p, busy := NewPool(32), Holder{Account: 1}
 		fill(p, busy)
