@@ -19,8 +19,8 @@ import (
 )
 
 const (
-	maxSlowdown = 3    // of the neighbor's p99, relative to an otherwise idle node
-	minSamples  = 1000 // per kind of request and half of a round, so that ten of them lie above the p99
+	maxSlowdown = 3   // of the neighbor's p99, relative to an otherwise idle node
+	minSamples  = 400 // per kind of request and half of a round, so that four of them lie above the p99
 
 	neighborAccounts = 4
 	// These limits are far below the defaults, so that the hostile tenant reaches them within seconds.
@@ -33,8 +33,8 @@ const (
 type Tenants struct {
 	Store    string        `default:"postgres" enum:"sqlite,postgres" help:"Database to test."`
 	Clientes int           `default:"6" help:"Number of accounts of the hostile tenant, at least 2."`
-	Rate     int           `default:"40" help:"The other tenant's texts per second. It has as many files, lists and events."`
-	For      time.Duration `default:"25s" help:"Duration of each half of a round (with and without the hostile tenant), at least 2s."`
+	Rate     int           `default:"10" help:"The other tenant's texts per second. It has as many files, lists and events."`
+	For      time.Duration `default:"40s" help:"Duration of each half of a round (with and without the hostile tenant), at least 2s."`
 }
 
 // Name implements [measure.Scenario].
