@@ -1,6 +1,7 @@
 package importexport_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -65,7 +66,7 @@ func openStore(t *testing.T) *store.Store {
 
 // accountRows returns the rows of an account, with enough contacts for two batches and a ratchet at the given step.
 func accountRows(jid types.JID, steps int) []importexport.Rows {
-	key := func(n int) []byte { return make([]byte, n) }
+	key := func(n int) []byte { return bytes.Repeat([]byte{1}, n) }
 	device := importexport.Rows{Table: "device", Columns: []string{"jid", "lid", "registration_id", "noise_key",
 		"identity_key", "signed_pre_key",
 		"signed_pre_key_id", "signed_pre_key_sig", "adv_key", "adv_details", "adv_account_sig", "adv_account_sig_key", "adv_device_sig"},
