@@ -133,16 +133,24 @@ func (e *Eraser) eraseKnownNumbers(ctx context.Context, c ownership.Cliente, tok
 	return nil
 }
 
+// firstEraseBatch is the size from which batches double. SQLite overwrites what it deletes, so a full batch of very long texts may time
+// out. Starting small lets every attempt make progress.
+const firstEraseBatch = database.DeleteBatchSize / 16
+
 // eraseInBatches repeats each statement until it deletes no more. key is the statements' $1.
 func (e *Eraser) eraseInBatches(ctx context.Context, c ownership.Cliente, token ownership.Token, statements []string, key any) error {
 	for _, statement := range statements {
-		for deleted := int64(database.DeleteBatchSize); deleted == database.DeleteBatchSize; {
+		for limit := int64(firstEraseBatch); ; limit = min(2*limit, database.DeleteBatchSize) {
+			var deleted int64
 			err := fence.Transact(ctx, e.db, c, token, func(ctx context.Context) (err error) {
-				deleted, err = database.RowsAffected(e.db.Exec(ctx, statement, key, database.DeleteBatchSize))
+				deleted, err = database.RowsAffected(e.db.Exec(ctx, statement, key, limit))
 				return err
 			})
 			if err != nil {
 				return err
+			}
+			if deleted < limit {
+				break
 			}
 		}
 	}
