@@ -31,7 +31,8 @@ var kindNames = [...]string{texts: "texts", files: "files", lists: "lists", even
 
 const (
 	// maxInFlight limits the neighbor's concurrent requests of one kind, so that a pause of the node doesn't push it over its own share.
-	maxInFlight = 4
+	// Even a tiny file reserves 2 MiB with its encrypted copy, and the hostile tenant leaves it an eighth of mediaSpace.
+	maxInFlight = 2
 	// requestTimeout is the time after which a request counts as failed.
 	requestTimeout = 10 * time.Second
 )
