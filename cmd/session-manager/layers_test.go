@@ -19,7 +19,7 @@ var layers = [][]string{
 	// Libraries and shared types.
 	{"ring", "node", "node/ownership", "node/codes", "node/media/confine", "node/media/scrub"},
 	{"node/lib/autokey", "node/lib/bubble", "node/lib/contactcard", "node/lib/lograte", "node/lib/notify", "node/lib/numberform"},
-	{"node/lib/fair", "node/lib/syncbuffer", "node/lib/testwait", "node/lib/textfile", "node/lib/tick"},
+	{"node/lib/fair", "node/lib/fold", "node/lib/syncbuffer", "node/lib/testwait", "node/lib/textfile", "node/lib/tick"},
 	{"node/lib/certificate", "node/lib/netguard", "node/media/cpulimit", "ring/gossip"},
 	{"node/media/cache", "node/media/inspect", "node/media/linkpreview", "node/media/spool", "node/media/transfer"},
 	{"node/media/convert"},

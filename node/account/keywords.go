@@ -6,8 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/cases"
-	"golang.org/x/text/unicode/norm"
+	"session-manager/node/lib/fold"
 )
 
 const (
@@ -94,40 +93,14 @@ type foldedText struct {
 	split  string // punctuation and symbols count as spaces
 }
 
-// caseFolder is stateless, and so safe for concurrent use.
-var caseFolder = cases.Fold()
-
 func foldKeyword(text string) foldedText {
 	const gap = '-' // stands for any punctuation or symbol
-	visible := strings.Map(func(r rune) rune {
-		if unicode.In(r, unicode.Cf, unicode.Variation_Selector) || r == '\u0640' { // the Arabic tatweel only stretches a word
-			return -1
-		}
-		return r
-	}, text)
-	// Symbols go before the decomposition, which would turn some of them into letters, such as ™ into TM.
 	letters := strings.Map(func(r rune) rune {
-		if unicode.IsSymbol(r) || r == 'ℹ' { // Unicode classifies this emoji as a letter
-			return gap
-		}
-		return r
-	}, visible)
-	var base rune // the character to which a mark belongs
-	letters = strings.Map(func(r rune) rune {
-		if unicode.IsMark(r) {
-			if isAccent(base, r) {
-				return -1
-			}
-			return r
-		}
-		switch base = r; {
-		case r == 'ı': // Turkish has it as the lower case of I
-			return 'i'
-		case unicode.IsLetter(r) || unicode.IsNumber(r) || unicode.IsSpace(r):
+		if !fold.IsSymbol(r) && (unicode.In(r, unicode.Letter, unicode.Mark, unicode.Number) || unicode.IsSpace(r)) {
 			return r
 		}
 		return gap
-	}, caseFolder.String(norm.NFKD.String(letters)))
+	}, fold.Text(text))
 
 	words := func(gapAs string) string {
 		return strings.Join(strings.Fields(strings.ReplaceAll(letters, string(gap), gapAs)), " ")
@@ -135,15 +108,6 @@ func foldKeyword(text string) foldedText {
 	if joined := words(""); joined != "" {
 		return foldedText{joined: joined, split: words(" ")}
 	}
-	symbols := strings.Join(strings.Fields(visible), "")
+	symbols := strings.Join(strings.Fields(fold.Visible(text)), "")
 	return foldedText{joined: symbols, split: symbols}
-}
-
-// isAccent reports whether people may omit a mark from a base character and still mean the same word. In scripts such as Devanagari, Thai
-// and Japanese, marks are vowels, tones or voicing, and distinguish words.
-func isAccent(base, mark rune) bool {
-	if unicode.Is(unicode.Cyrillic, base) {
-		return mark != '\u0306' // й and ў are letters of their own
-	}
-	return !unicode.IsLetter(base) || unicode.In(base, unicode.Latin, unicode.Greek, unicode.Arabic, unicode.Hebrew)
 }
