@@ -55,6 +55,9 @@ contents:
   - src: deploy/alerts.yml
     dst: /usr/share/doc/session-manager/examples/alerts.yml
     file_info: {mode: 0644}
+  - src: deploy/grafana-dashboard.json
+    dst: /usr/share/doc/session-manager/examples/grafana-dashboard.json
+    file_info: {mode: 0644}
 
 scripts:
   postinstall: deploy/package/installed.sh
