@@ -34,6 +34,7 @@ type measureCommand struct {
 	Send        sessions.Send        `embed:"" prefix:"send-" group:"send"`
 	Receive     sessions.Receive     `embed:"" prefix:"receive-" group:"receive"`
 	ReceiveCost sessions.ReceiveCost `embed:"" prefix:"receive-cost-" group:"receive-cost"`
+	IndexCost   sessions.IndexCost   `embed:"" prefix:"index-cost-" group:"index-cost"`
 	Encryption  sessions.Encryption  `embed:"" prefix:"encryption-" group:"encryption"`
 	Files       sessions.Files       `embed:"" prefix:"files-" group:"files"`
 	FilesMemory sessions.FilesMemory `embed:"" prefix:"files-memory-" group:"files-memory"`
@@ -74,7 +75,8 @@ type measureCommand struct {
 // scenarios returns all scenarios in the order in which they run.
 func (c *measureCommand) scenarios() []measure.Scenario {
 	return []measure.Scenario{&c.Status, &c.Send, &c.Cloud, &c.Files, &c.FilesMemory, &c.FilesTexts, &c.FilesCPU, &c.FilesFaults,
-		&c.Conversions, &c.Groups, &c.Receive, &c.ReceiveCost, &c.Webhook, &c.Events, &c.OutboxDelay, &c.OutboxDrain, &c.OutboxBurst,
+		&c.Conversions, &c.Groups, &c.Receive, &c.ReceiveCost, &c.IndexCost, &c.Webhook, &c.Events,
+		&c.OutboxDelay, &c.OutboxDrain, &c.OutboxBurst,
 		&c.OutboxIdle, &c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale, &c.Takeover, &c.MassStart, &c.Neighbors,
 		&c.Tenants, &c.Encryption, &c.Placement, &c.Soak}
 }

@@ -195,6 +195,12 @@ func TestReceiveCost(t *testing.T) {
 	wantFigures(t, s, 1, "distant Postgres: time added to a round trip: session-manager")
 }
 
+func TestIndexCost(t *testing.T) {
+	s := runSlow(t, &IndexCost{Clientes: 2, Each: 100})
+	wantPositive(t, s, 1, "SQLite: disk space per message, relative to the other release",
+		"Postgres: CPU per sent message, relative to the other release")
+}
+
 func TestEncryption(t *testing.T) {
 	s := runSlow(t, &Encryption{Stores: []string{"sqlite", "postgres"}, Clientes: 4, Each: 10})
 	wantPositive(t, s, 2, "SQLite: CPU per sent message, relative to an unencrypted store",

@@ -22,6 +22,8 @@ type Accounts struct {
 	Friends      []string
 	Batch        int  // counter that keeps idempotency keys unique
 	PhonesOnline bool // let phones decrypt while texts are timed
+	// Words, if not nil, returns what is appended to the n-th text that the i-th account sends or receives.
+	Words func(i, n int) string
 	// afterAcks, if not nil, is an additional condition to wait for after the acknowledgements. It gets the time at
 	// which the messages were released.
 	afterAcks func(since time.Time) error
@@ -121,7 +123,14 @@ func (a *Accounts) SendText(ctx context.Context, client *Client, i, n int) (time
 		return 0, err
 	}
 	key := fmt.Sprintf("%d-%d-%d", a.Batch, i, n)
-	return client.Send(ownership.Cliente(i+1), a.Friends[i%len(a.Friends)], "text "+key, key)
+	return client.Send(ownership.Cliente(i+1), a.Friends[i%len(a.Friends)], a.withWords("text "+key, i, n), key)
+}
+
+func (a *Accounts) withWords(text string, i, n int) string {
+	if a.Words == nil {
+		return text
+	}
+	return text + a.Words(i, n)
 }
 
 // SendRivalTexts is like SendTexts, for the rival's accounts.

@@ -49,7 +49,7 @@ func (a *Accounts) write(ctx context.Context, n, each int, number func(i int) st
 	for i := range n {
 		g.Go(func() error {
 			for m := range each {
-				if _, err := a.Emulator.SendMessage(gctx, a.writerTo(i), number(i), fmt.Sprintf("letter %d", m)); err != nil {
+				if _, err := a.Emulator.SendMessage(gctx, a.writerTo(i), number(i), a.withWords(fmt.Sprintf("letter %d", m), i, m)); err != nil {
 					return err
 				}
 			}
