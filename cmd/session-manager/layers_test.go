@@ -32,6 +32,7 @@ var layers = [][]string{
 	{"node/store/seal"},
 	{"node/store/fence"},
 	{"node/store/contacts", "node/store/settings"},
+	{"node/store/chatindex"},
 	{"node/store/eventlog", "node/store/newchats", "node/store/optouts", "node/store/outbox"},
 	{"node/store/device", "node/store/usage"},
 	{"node/store/purge"},

@@ -13,10 +13,10 @@ import (
 var frequentStatements = map[string]struct{ statement, args string }{
 	"put_event": {sqlOf("device.putEventSQL"), "7, 1, 1, 'a', 'b', NULL, 'ID', 501, 'evt', 'message', 1, '{}', NULL, 'n1', false"},
 	"received": {sqlOf("device.putReceivedSQL"), "7, 1, 1, 'a', 'b', NULL, 'ID', 501, 'evt', 'message', 1, '{}', NULL, 'n1', false, " +
-		"'jid', '{a:1}', '{x}', NULL, NULL, NULL, 'h', 't', 1, 1, 'jid', 'c', 's', 'ID', 'k', 1"},
-	"add_event": {sqlOf("eventlog.addEventSQL"), "7, 1, 1, 501, 'evt', 'e', 'once', 1, '{}', 'n1'"},
+		"'jid', '{a:1}', '{x}', NULL, NULL, NULL, 'h', 't', 1, 1, 'jid', 'c', 's', 'ID', 'k', 1, 'c', 'ID', 0, false, false"},
+	"add_event": {sqlOf("eventlog.addEventSQL"), "7, 1, 1, 501, 'evt', 'e', 'once', 1, '{}', 'n1', true"},
 	"send": {sqlOf("device.sendSQL"), "7, 1, 1, 'jid', '{a:1}', '{x}', true, 'key', 'ID', 'h', 1, 'c', 'ID', 'f', 't', 1, " +
-		"501, 'evt', '{}', 'n1', 'message.sent', 'out_1', 1"},
+		"501, 'evt', '{}', 'n1', 'message.sent', 'out_1', 1, 'c', 'ID', 1, true, false"},
 	"add_acks": {sqlOf("eventlog.addAcksSQL"),
 		"'{7,8}', '{1,1}', '{1,1}', '{501,501}', '{a,b}', '{ID,ID}', '{2,3}', '{1,1}', '{x,y}', 'n1'"},
 	"events":       {sqlOf("eventlog.eventsSQL"), "7, 490, 100"},

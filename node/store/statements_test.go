@@ -124,6 +124,13 @@ var exemptWrites = map[string]int{
 	"purge.Eraser.runPass":           1,
 	"purge.recordErasure":            1,
 
+	// The backfill derives its rows from stored events, so any node may run it.
+	"chatindex.backfillMessagesSQL": 1,
+	"chatindex.backfillReadSQL":     1,
+	"chatindex.backfillSubjectSQL":  1,
+	"chatindex.deleteRangeSQL":      1,
+	"chatindex.shrinkRangeSQL":      1,
+
 	// This changes only the form of a value, by compare-and-swap.
 	"reseal.table.swap": 1,
 

@@ -9,12 +9,14 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/store/admin"
+	"session-manager/node/store/chatindex"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
 	"session-manager/node/store/device"
 	"session-manager/node/store/dump"
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/links"
 	"session-manager/node/store/optouts"
 	"session-manager/node/store/outbox"
 	"session-manager/node/store/purge"
@@ -56,9 +58,11 @@ type Store struct {
 	Contacts *contacts.Directory
 	Settings *settings.Store
 	Events   *eventlog.Store
+	Index    *chatindex.Index
 	Devices  *device.Store
 	OptOuts  *optouts.Store
 	Outbox   *outbox.Store
+	Links    *links.Store
 
 	Eraser *purge.Eraser
 	Pruner *purge.Pruner
@@ -144,8 +148,10 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 		Probe:       fence.NewProbe(db),
 		Contacts:    contacts.NewDirectory(db),
 		Settings:    settings.NewStore(db, keyring),
+		Index:       chatindex.New(db),
 		Devices:     device.NewStore(db),
 		Outbox:      outbox.NewStore(db),
+		Links:       links.NewStore(db),
 		Pruner:      purge.NewPruner(db),
 		Webhooks:    webhooks.NewStore(db, keyring),
 		Deliveries:  webhooks.NewDeliveries(db),

@@ -1,6 +1,7 @@
 package topostgres
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"database/sql"
@@ -26,7 +27,12 @@ type sourceRows struct {
 }
 
 func (c *copier) read(ctx context.Context, t table) (*sourceRows, error) {
-	rows, err := c.src.db.RawDB.QueryContext(ctx, "SELECT rowid, "+quoteAll(t.columnNames())+" FROM "+quote(t.name))
+	// A table without a rowid has no number by which an error could name a row.
+	rowID, err := c.src.names(ctx, "SELECT CASE WHEN wr THEN 'NULL' ELSE 'rowid' END FROM pragma_table_list($1)", t.name)
+	if err != nil || len(rowID) == 0 {
+		return nil, cmp.Or(err, fmt.Errorf("SQLite has no table %s", t.name))
+	}
+	rows, err := c.src.db.RawDB.QueryContext(ctx, "SELECT "+rowID[0]+", "+quoteAll(t.columnNames())+" FROM "+quote(t.name))
 	return &sourceRows{Rows: rows, table: t, replace: c.ReplaceInvalidText}, err
 }
 
@@ -35,7 +41,7 @@ func (r *sourceRows) next() ([]any, error) {
 	if !r.Next() {
 		return nil, r.Err()
 	}
-	var rowID int64
+	var rowID sql.NullInt64
 	row := make([]any, len(r.table.columns))
 	into := []any{&rowID}
 	for i := range row {
@@ -46,8 +52,10 @@ func (r *sourceRows) next() ([]any, error) {
 	}
 	for i, column := range r.table.columns {
 		var err error
-		if row[i], err = r.convert(row[i], column.Type); err != nil {
-			return nil, fmt.Errorf("column %s of the row with rowid %d: %w", column.Name, rowID, err)
+		if row[i], err = r.convert(row[i], column.Type); err != nil && rowID.Valid {
+			return nil, fmt.Errorf("column %s of the row with rowid %d: %w", column.Name, rowID.Int64, err)
+		} else if err != nil {
+			return nil, fmt.Errorf("column %s: %w", column.Name, err)
 		}
 	}
 	return row, nil

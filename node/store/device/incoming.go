@@ -10,6 +10,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/store/chatindex"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
@@ -67,7 +68,8 @@ func (ib *Inbox) withPending(ctx context.Context, put func(context.Context, *dec
 	return s.sessions.ratchets.handOver(ctx, put)
 }
 
-// put stores an event, a decryption and a secret in one commit. d and secret may be nil; w is needed only for them.
+// put stores an event, its entry in the index, a decryption and a secret in one commit. d and secret may be nil; w is needed only for
+// them.
 func (ib *Inbox) put(ctx context.Context, w seal.Write, in account.Incoming, d *decryption, secret *messageSecret) error {
 	e := account.Event{Name: cmp.Or(in.Event, account.EventMessage), At: in.Timestamp, Payload: in.JSON}
 	if e.Payload == nil {
@@ -81,6 +83,7 @@ func (ib *Inbox) put(ctx context.Context, w seal.Write, in account.Incoming, d *
 		}
 		lid = known
 	}
+	entry := chatindex.EntryOf(e.Name, e.Payload)
 	return ib.container.parts.Log.AppendOnce(ctx, e, func(ctx context.Context, e account.Event) (int64, error) {
 		if err := ib.extendSecret(ctx, in); err != nil {
 			return 0, err
@@ -88,7 +91,7 @@ func (ib *Inbox) put(ctx context.Context, w seal.Write, in account.Incoming, d *
 		args := []any{lid, pn, other, database.SafeKey(in.MessageID), e.Sequence, e.ID, e.Name, database.Micros(e.At),
 			string(e.Payload), in.Payload, e.Node, e.Name == account.EventUndecryptable || in.Provisional}
 		if ib.guard.DB.HasWritableCTEs() {
-			return ib.guard.ExecRaw(ctx, putReceivedSQL, slices.Concat(args, d.args(w), secret.args(w))...)
+			return ib.guard.ExecRaw(ctx, putReceivedSQL, slices.Concat(args, d.args(w), secret.args(w), entry.Args())...)
 		}
 		if d != nil {
 			if err := d.putInJob(ctx, ib.guard, w); err != nil {
@@ -100,7 +103,11 @@ func (ib *Inbox) put(ctx context.Context, w seal.Write, in account.Incoming, d *
 				return 0, err
 			}
 		}
-		return ib.guard.ExecRaw(ctx, putEventSQL, args...)
+		n, err := ib.guard.ExecRaw(ctx, putEventSQL, args...)
+		if err != nil || n == 0 {
+			return 0, err
+		}
+		return n, entry.Put(ctx, ib.guard, e.Sequence)
 	})
 }
 

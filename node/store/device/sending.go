@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/store/chatindex"
 	"session-manager/node/store/database"
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/seal"
@@ -186,8 +187,10 @@ func (s *sessionStore) putInStatement(
 	}
 	args := []any{s.inner.JID, addresses, list, sending.reserve, sending.send.Key, sending.send.MessageID, sending.send.BodyHash[:],
 		database.Micros(now), chat, id, format, text, now.UnixMilli()}
+	var entry *chatindex.Entry
 	if event != nil {
 		args = append(args, event.Sequence, event.ID, string(event.Payload), event.Node, event.Name)
+		entry = chatindex.EntryOf(event.Name, event.Payload)
 	} else {
 		args = append(args, nil, nil, nil, nil, nil)
 	}
@@ -195,7 +198,7 @@ func (s *sessionStore) putInStatement(
 	if id := sending.send.Annotations.OutboxID; id != "" {
 		item = id
 	}
-	n, err := s.guard.ExecRaw(ctx, sendSQL, append(args, item, claimGrace.Microseconds())...)
+	n, err := s.guard.ExecRaw(ctx, sendSQL, slices.Concat(args, []any{item, claimGrace.Microseconds()}, entry.Args())...)
 	switch {
 	case err != nil:
 		return false, err
@@ -226,7 +229,7 @@ func (s *sessionStore) putInGroup(
 			}
 		}
 		if event != nil {
-			n, err := s.container.parts.Log.Insert(ctx, *event, eventlog.SentIdentity(sending.send.MessageID))
+			n, err := s.container.parts.Log.InsertSent(ctx, *event, sending.send.MessageID)
 			if err != nil {
 				return err
 			}

@@ -12,6 +12,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store/chatindex"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 )
@@ -55,9 +56,23 @@ func (l *Log) Put(ctx context.Context, name string, at time.Time, payload []byte
 // SentIdentity returns the identity of the event of a sent message. send.sql builds it too.
 func SentIdentity(messageID string) string { return "sent:" + messageID }
 
-// Insert stores an event without a message, and returns the number of rows written.
+// Insert stores an event that isn't a message, and returns the number of rows written.
 func (l *Log) Insert(ctx context.Context, e account.Event, identity string) (int64, error) {
-	return l.guard.ExecRaw(ctx, addEventSQL, e.Sequence, e.ID, e.Name, identity, database.Micros(e.At), string(e.Payload), e.Node)
+	return l.insert(ctx, e, identity, false)
+}
+
+// InsertSent stores and indexes the event of a sent message on SQLite, and returns the number of events written. ctx must belong to a
+// transaction.
+func (l *Log) InsertSent(ctx context.Context, e account.Event, messageID string) (int64, error) {
+	n, err := l.insert(ctx, e, SentIdentity(messageID), true)
+	if err != nil || n == 0 {
+		return 0, err
+	}
+	return n, chatindex.EntryOf(e.Name, e.Payload).Put(ctx, l.guard, e.Sequence)
+}
+
+func (l *Log) insert(ctx context.Context, e account.Event, identity string, indexed bool) (int64, error) {
+	return l.guard.ExecRaw(ctx, addEventSQL, e.Sequence, e.ID, e.Name, identity, database.Micros(e.At), string(e.Payload), e.Node, indexed)
 }
 
 // Announce publishes an event to the listener without storing it.

@@ -25,6 +25,9 @@ var Tables = []Table{
 
 	// Messages and events.
 	{Name: "events", Account: "cliente", Plain: []string{"message"}},
+	{Name: "messages", Account: "cliente"},
+	{Name: "chats", Account: "cliente"},
+	{Name: "unindexed_events", Account: "cliente"},
 	{Name: "expired", Account: "cliente", Kept: "sequence numbers continue if the ID is used again"},
 	{Name: "outbox", Account: "cliente", Plain: []string{"payload"}},
 	{Name: "sends", Account: "cliente", Plain: []string{"body_hash"}},

@@ -109,7 +109,7 @@ func (a *app) startLoops() {
 	for _, loop := range []func(context.Context){
 		a.placement.Run, a.keeper.Run, a.leaser.Run, a.reconciler.Run, a.rebalancer.Run, a.retention.Run,
 		a.detector.Run, a.health.Run, a.handleReloads, a.dispatcher.Run, a.outbox.Run, a.offline.Run, a.monitorWhatsApp,
-		a.store.Eraser.Run, a.watchErasures,
+		a.store.Eraser.Run, a.store.Index.Run, a.watchErasures,
 	} {
 		a.loops.Go(func() { loop(ctx) })
 	}

@@ -11,9 +11,9 @@ WITH f AS MATERIALIZED (
 	JOIN fences ON fences.cliente = l.cliente AND fences.generation = l.generation AND fences.revision = l.revision
 	FOR SHARE OF fences
 )
-INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, node, generation, revision, created_at)
+INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, node, generation, revision, created_at, indexed)
 SELECT cliente, sequence, id, 'message.ack', 'ack:' || message || ':' || ack, happened_at, payload, $10::text, generation, revision,
-	(extract(epoch FROM clock_timestamp()) * 1000000)::bigint
+	(extract(epoch FROM clock_timestamp()) * 1000000)::bigint, true
 FROM f WHERE coalesce(
 	(SELECT 1 FROM events e WHERE e.cliente = f.cliente AND e.identity = 'ack:' || f.message || ':' || (f.ack + 1)),
 	(SELECT 1 FROM events e WHERE e.cliente = f.cliente AND e.identity = 'ack:' || f.message || ':' || (f.ack + 2)),

@@ -1,7 +1,7 @@
 -- Stores an incoming event, unless it is already stored. $4, $5, $6: the sender's LID, phone number and other address,
 -- each NULL if unknown; $7: the sender's message ID; $8: sequence number; $9: event ID; $10: event name; $11: time of
 -- the event; $12: JSON payload; $13: protobuf message; $14: this node; $15: the message is undecryptable or
--- provisional. put_received.sql contains a copy of this statement.
+-- provisional. put_received.sql contains a copy of this statement. The caller indexes the event in the same transaction.
 --
 -- The identity consists of the sender and the message ID. It omits the chat, which has two addresses. It uses the LID
 -- if that is known; "former" finds an event that was stored under the phone number before that.
@@ -28,10 +28,10 @@ WITH f AS MATERIALIZED (
 	DELETE FROM events WHERE cliente = $1
 		AND identity IN ((SELECT '?' || identity FROM k WHERE NOT unread), (SELECT '?' || former FROM k WHERE NOT unread))
 )
-INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, message, node, generation, revision, created_at)
+INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, message, node, generation, revision, created_at, indexed)
 SELECT $1::bigint, $8::bigint, $9::text, $10::text, CASE WHEN unread THEN '?' ELSE '' END || identity,
 	$11::bigint, $12::text, $13::bytea, $14::text, $2::bigint, $3::bigint,
-	(extract(epoch FROM clock_timestamp()) * 1000000)::bigint
+	(extract(epoch FROM clock_timestamp()) * 1000000)::bigint, true
 FROM k
 WHERE (SELECT 1 FROM events e WHERE e.cliente = $1 AND e.identity = k.former) IS NULL
 	AND (SELECT 1 FROM events e WHERE e.cliente = $1 AND e.identity = CASE WHEN k.unread THEN k.identity END) IS NULL

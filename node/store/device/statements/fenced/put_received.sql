@@ -1,9 +1,10 @@
--- Stores everything for one incoming message in one round trip and one commit. It combines three statements, which
+-- Stores everything for one incoming message in one round trip and one commit. It combines four statements, which
 -- explain their parameters, and counts only the event's row. The other rows are written even if the event is a duplicate.
 --
 -- $4 to $15: the event, as in put_event.sql.
 -- $16 to $25: the decryption, as $4 to $13 in put_decrypted.sql, or NULL.
 -- $26 to $31: the message's secret, as $4 to $9 in put_message_secret.sql, or NULL.
+-- $32 to $36: the event's entry in the index, as $5 to $9 in add_message.sql, or NULL.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 ), stepped AS (
@@ -36,12 +37,20 @@ WITH f AS MATERIALIZED (
 ), given_way AS (
 	DELETE FROM events WHERE cliente = $1
 		AND identity IN ((SELECT '?' || identity FROM k WHERE NOT unread), (SELECT '?' || former FROM k WHERE NOT unread))
+), stored AS (
+	INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, message, node, generation, revision, created_at, indexed)
+	SELECT $1::bigint, $8::bigint, $9::text, $10::text, CASE WHEN unread THEN '?' ELSE '' END || identity,
+		$11::bigint, $12::text, $13::bytea, $14::text, $2::bigint, $3::bigint,
+		(extract(epoch FROM clock_timestamp()) * 1000000)::bigint, true
+	FROM k
+	WHERE (SELECT 1 FROM events e WHERE e.cliente = $1 AND e.identity = k.former) IS NULL
+		AND (SELECT 1 FROM events e WHERE e.cliente = $1 AND e.identity = CASE WHEN k.unread THEN k.identity END) IS NULL
+	ON CONFLICT (cliente, identity) DO NOTHING
+	RETURNING created_at
+), indexed AS (
+	INSERT INTO messages (cliente, sequence, chat, message_id, kind, seen, position)
+	SELECT $1::bigint, $8::bigint, $32::text, $33::text, $34::bigint, $35::boolean,
+		CASE WHEN $36::boolean THEN LEAST($11::bigint, created_at) ELSE created_at END
+	FROM stored WHERE $32::text IS NOT NULL
 )
-INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, message, node, generation, revision, created_at)
-SELECT $1::bigint, $8::bigint, $9::text, $10::text, CASE WHEN unread THEN '?' ELSE '' END || identity,
-	$11::bigint, $12::text, $13::bytea, $14::text, $2::bigint, $3::bigint,
-	(extract(epoch FROM clock_timestamp()) * 1000000)::bigint
-FROM k
-WHERE (SELECT 1 FROM events e WHERE e.cliente = $1 AND e.identity = k.former) IS NULL
-	AND (SELECT 1 FROM events e WHERE e.cliente = $1 AND e.identity = CASE WHEN k.unread THEN k.identity END) IS NULL
-ON CONFLICT (cliente, identity) DO NOTHING
+SELECT 1 FROM stored

@@ -9,6 +9,7 @@
 -- event name.
 -- Outbox item that a reserved send claims, as in claim_item.sql, unless $22 is NULL: $22: item ID; $23: time to finish
 -- the send, in microseconds.
+-- The event's entry in the index, unless $24 is NULL: $24 to $28, as $5 to $9 in add_message.sql.
 -- If the key is taken, nothing is stored, so that one key means one message. whatsmeow then gets an error and sends
 -- nothing. The same happens if the item can't be claimed. The item is locked first and changed last, so it stays as it
 -- is if the key is taken, and a concurrent cancellation either comes before the lock or finds the item claimed.
@@ -41,12 +42,17 @@ WITH f AS MATERIALIZED (
 	ON CONFLICT (our_jid, chat_jid, message_id) DO UPDATE
 		SET format = excluded.format, plaintext = excluded.plaintext, timestamp = excluded.timestamp
 ), sent AS (
-	INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, node, generation, revision, created_at)
+	INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, node, generation, revision, created_at, indexed)
 	SELECT $1::bigint, $17::bigint, $18::text, $21::text, 'sent:' || $9::text, $11::bigint, $19::text, $20::text, $2::bigint, $3::bigint,
-		(extract(epoch FROM clock_timestamp()) * 1000000)::bigint
+		(extract(epoch FROM clock_timestamp()) * 1000000)::bigint, true
 	FROM reserved WHERE $18::text IS NOT NULL
 	ON CONFLICT (cliente, identity) DO NOTHING
-	RETURNING 1 AS one
+	RETURNING 1 AS one, created_at
+), indexed AS (
+	INSERT INTO messages (cliente, sequence, chat, message_id, kind, seen, position)
+	SELECT $1::bigint, $17::bigint, $24::text, $25::text, $26::bigint, $27::boolean,
+		CASE WHEN $28::boolean THEN LEAST($11::bigint, created_at) ELSE created_at END
+	FROM sent WHERE $24::text IS NOT NULL
 ), stepped AS (
 	INSERT INTO whatsmeow_sessions (our_jid, their_id, session)
 	SELECT $4::text, address, ratchet FROM stands, unnest($5::text[], $6::bytea[]) AS v (address, ratchet)

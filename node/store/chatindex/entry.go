@@ -1,0 +1,101 @@
+package chatindex
+
+import (
+	"context"
+	_ "embed"
+	"encoding/json"
+	"strings"
+
+	"session-manager/node/account"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+//go:embed statements/fenced/add_message.sql
+var addMessageSQL string
+
+// Kind says what a row of the table messages stands for. The values are stored, and statements select messages with "kind < 2".
+type Kind int64
+
+// The kinds of messages, and then those of changes to a message.
+const (
+	Incoming Kind = iota
+	Outgoing
+	Edit
+	Revocation
+	Reaction
+	Vote
+	Pin
+)
+
+// kinds has the events that are indexed. The trigger events_unindexed and unindexed_events.sql list them too.
+var kinds = map[string]Kind{
+	account.EventMessage: Incoming, account.EventSent: Outgoing, account.EventEdited: Edit, account.EventRevoked: Revocation,
+	account.EventReaction: Reaction, account.EventVote: Vote, account.EventPinned: Pin,
+}
+
+// Entry is what the index stores about an event. Its texts have passed through database.SafeKey.
+type Entry struct {
+	Chat      string // a JID: for a person, the LID if the event has it
+	MessageID string // for a change, the ID of its target
+	Kind      Kind
+	Seen      bool // the chat counts as read up to this event
+	Imported  bool // the event is from the phone's history, so its own time is its position
+}
+
+// EntryOf returns the entry of an event, given its name and payload. It returns nil unless the event is a message or a change to one.
+func EntryOf(event string, payload []byte) *Entry {
+	kind, ok := kinds[event]
+	if !ok {
+		return nil
+	}
+	var p struct {
+		ID       string `json:"id"`
+		Chat     string `json:"chat"`
+		FromMe   bool   `json:"from_me"`
+		Phone    string `json:"phone"`
+		LID      string `json:"lid"`
+		History  bool   `json:"history"`
+		RefersTo struct {
+			ID string `json:"id"`
+		} `json:"refers_to"`
+	}
+	if json.Unmarshal(payload, &p) != nil || p.Chat == "" {
+		return nil
+	}
+	if kind > Outgoing {
+		if p.ID = p.RefersTo.ID; p.ID == "" {
+			return nil
+		}
+	}
+	switch {
+	case strings.HasSuffix(p.Chat, "@g.us"), strings.HasSuffix(p.Chat, "@broadcast"): // the person is only the sender
+	case p.LID != "":
+		p.Chat = p.LID
+	case p.Phone != "":
+		p.Chat = p.Phone + "@s.whatsapp.net"
+	}
+	return &Entry{
+		Chat: database.SafeKey(p.Chat), MessageID: database.SafeKey(p.ID), Kind: kind, Imported: p.History,
+		Seen: kind == Outgoing || p.FromMe || p.History && kind == Incoming,
+	}
+}
+
+// Args returns the arguments with which a statement stores the entry: its chat, message ID, kind, Seen and Imported. They are all NULL if e
+// is nil.
+func (e *Entry) Args() []any {
+	if e == nil {
+		return make([]any, 5)
+	}
+	return []any{e.Chat, e.MessageID, int64(e.Kind), e.Seen, e.Imported}
+}
+
+// Put stores the entry of the event with a sequence number on SQLite, in the transaction that has just stored that event. On Postgres, the
+// event's own statement does that. Put does nothing if e is nil, and returns errors untranslated.
+func (e *Entry) Put(ctx context.Context, guard *fence.Guard, sequence int64) error {
+	if e == nil {
+		return nil
+	}
+	_, err := guard.ExecRaw(ctx, addMessageSQL, append([]any{sequence}, e.Args()...)...)
+	return err
+}
