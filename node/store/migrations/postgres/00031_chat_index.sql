@@ -8,13 +8,13 @@ ALTER TABLE events ADD COLUMN indexed BOOLEAN;
 
 -- One row for each message, and for each change to one.
 CREATE TABLE messages (
-	cliente    BIGINT   NOT NULL,
-	sequence   BIGINT   NOT NULL, -- of the event
-	position   BIGINT   NOT NULL, -- orders a chat, before sequence: the time of storing, or an imported message's own time
-	kind       SMALLINT NOT NULL, -- chatindex.Kind: 0 is an incoming message, 1 an outgoing one, and the others are changes
-	seen       BOOLEAN  NOT NULL, -- the chat counts as read up to here, because the event is the account's own or was imported
-	chat       TEXT     NOT NULL, -- a JID: for a person, the LID if the event has it; empty for a legacy message
-	message_id TEXT     NOT NULL, -- for a change, the ID of its target
+	cliente    BIGINT  NOT NULL,
+	sequence   BIGINT  NOT NULL, -- of the event
+	position   BIGINT  NOT NULL, -- orders a chat, before sequence: the time of storing, or an imported message's own time
+	kind       INTEGER NOT NULL, -- chatindex.Kind: 0 is an incoming message, 1 an outgoing one, and the others are changes
+	seen       BOOLEAN NOT NULL, -- the chat counts as read up to here, because the event is the account's own or was imported
+	chat       TEXT    NOT NULL, -- a JID: for a person, the LID if the event has it; empty for a legacy message
+	message_id TEXT    NOT NULL, -- for a change, the ID of its target
 	PRIMARY KEY (cliente, sequence),
 	FOREIGN KEY (cliente, sequence) REFERENCES events (cliente, sequence) ON DELETE CASCADE
 );
