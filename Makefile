@@ -69,10 +69,12 @@ cloud-client: build
 	cd bench/interop/cloudclient/js && npm ci --ignore-scripts
 	$(BIN)/bench cloud-client --bin-dir $(BIN)
 
-# Generates the TypeScript client, and checks it and its test program with tsc in strict mode and with ESLint. Needs Node.js 20 and npm.
+# Generates the TypeScript client, and checks it, its test program and the console with tsc in strict mode and with ESLint.
+# Needs Node.js 20 and npm.
 check-typescript:
 	deploy/install.sh npm
 	cd bench/interop/clients/typescript && npm ci --loglevel=error && npm run --silent build
+	cd router/internal/console && npm ci --loglevel=error && npm run --silent check
 
 # Runs the clients that are generated from the OpenAPI document for Python and TypeScript. Needs Python 3.11.
 clients: build check-typescript

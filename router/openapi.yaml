@@ -3716,12 +3716,12 @@ paths:
       operationId: getScriptPart
       tags: [console]
       summary: Get a console module
-      description: Returns a JavaScript module that the console imports.
+      description: Returns a JavaScript module or a style sheet of the console. The path may contain slashes.
       security: []
       parameters:
-        - {name: file, in: path, description: The file's name., required: true, schema: {type: string}, example: dom.js}
+        - {name: file, in: path, description: The file's path., required: true, schema: {type: string}, example: base.css}
       responses:
-        "200": {description: The module., content: {text/javascript: {schema: {type: string}}}}
+        "200": {description: The file., content: {text/javascript: {schema: {type: string}}, text/css: {schema: {type: string}}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}

@@ -100,7 +100,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 		f.mustDo(n, method, path, c, body, status, out)
 	}
 	for _, path := range []string{
-		"/console/dom.js", "/docs", "/docs/docs.js", "/key",
+		"/console/base.css", "/docs", "/docs/docs.js", "/key",
 		"/health", "/livez", "/readyz", "/", "/console.js", "/console.css", "/openapi.yaml", "/metrics", "/cluster", "/owners/N",
 		"/sessions", "/session", "/session/settings", "/status", "/passkey", "/webhooks", "/keys", "/audit",
 		"/api/session-manager/sessions/sender_N", "/api/whatsapp/N/status",

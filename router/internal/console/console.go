@@ -1,38 +1,60 @@
-// Package console embeds the web console at /, which shows accounts and the cluster, and the API reference at /docs.
-// Both use only the public API.
+// Package console embeds the web console at / and the API reference at /docs. Both use only the public API.
 //
-// The console is page.html, page.js and page.css, and parts/ holds the modules that page.js imports. docs/ is the page
-// around Swagger UI, which comes from a Go module.
+// The console is a Preact application without a build step. page.html loads shell/, which signs the user in and routes the URL to an
+// area, such as inbox/. An area is a directory with an index.js, its styles, and its Spanish texts in es.js. lib/ holds what the areas
+// share, base.css the design tokens, and thirdparty/ the copies of Preact and htm. docs/ is the page around Swagger UI, which comes from
+// a Go module.
 package console
 
 import (
 	"embed"
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 
 	swagger "github.com/swaggest/swgui/v5/static"
 )
 
-// The embedded pages, and the console's script and stylesheet.
+// The embedded pages.
 var (
 	//go:embed page.html
 	Page []byte
-	//go:embed page.js
-	Script []byte
-	//go:embed page.css
-	Style []byte
 	//go:embed docs/docs.html
 	Docs []byte
 )
 
-//go:embed parts docs/docs.js docs/docs.css
+// Script is served as /console.js. It only imports the entry point, so that all modules have the same relative paths in the browser as
+// in this directory.
+var Script = []byte(`import "./console/shell/index.js";` + "\n")
+
+// Style is served as /console.css. It joins all stylesheets, so that a view never appears before its styles.
+var Style = joinStyles()
+
+//go:embed base.css */*.js */*.css
 var files embed.FS
 
+// joinStyles puts the shared styles first, so that an area's rules override them.
+func joinStyles() []byte {
+	names := []string{"base.css", "lib/style.css", "shell/style.css"}
+	areas, _ := fs.Glob(files, "*/*.css") // the pattern is valid
+	for _, name := range areas {
+		if !slices.Contains(names, name) && path.Dir(name) != "docs" {
+			names = append(names, name)
+		}
+	}
+	var joined []byte
+	for _, name := range names {
+		f, _ := Part(name)
+		joined = append(joined, f.Body...)
+	}
+	return joined
+}
+
 // Policy is the pages' Content-Security-Policy. It allows only their own scripts and styles, requests to the same
-// origin, and generated images.
+// origin, and generated images and media.
 const Policy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data: blob:; " +
-	"base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+	"media-src blob:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 // File is a file that a page loads.
 type File struct {
@@ -41,8 +63,8 @@ type File struct {
 	Body     []byte
 }
 
-// Part returns a module of the console, and reports whether it exists.
-func Part(name string) (File, bool) { return read(files, "parts/"+name, "") }
+// Part returns a module or a stylesheet of the console by its path, and reports whether it exists.
+func Part(name string) (File, bool) { return read(files, name, "") }
 
 // DocsPart returns a file that /docs loads, and reports whether it exists. Swagger UI's files are precompressed.
 func DocsPart(name string) (File, bool) {

@@ -1,0 +1,62 @@
+// Names, labels and advice for accounts and their states.
+import {formatDate} from "./format.js";
+import {t} from "./i18n.js";
+
+/** @typedef {import("#api").Account} Account */
+/** @typedef {"ready" | "busy" | "link" | "trouble" | "stopped"} Kind */
+
+/** The kinds group the states for filters and charts. @type {Record<Kind, {label: string, tone: import("./layout.js").Tone}>} */
+export const kinds = {
+  ready: {label: t("Connected"), tone: "good"},
+  busy: {label: t("Connecting"), tone: "info"},
+  link: {label: t("Not linked"), tone: "warn"},
+  trouble: {label: t("Failing|accounts"), tone: "bad"},
+  stopped: {label: t("Stopped"), tone: "neutral"},
+};
+
+const linkAdvice = t("Link a phone to start sending and receiving messages.");
+
+/** Each state has a kind, a label and optional advice. @type {Record<string, [Kind, string, string?]>} */
+const states = {
+  READY: ["ready", t("Connected")],
+  INITIALIZING: ["busy", t("Connecting")],
+  RECONNECTING: ["busy", t("Reconnecting")],
+  DISCONNECTED_RECOVERABLE: ["busy", t("Connection lost"), t("The account will reconnect automatically.")],
+  QR_REQUIRED: ["link", t("Not linked"), linkAdvice],
+  AUTH_FAILURE: ["link", t("Linking failed"), linkAdvice],
+  DISCONNECTED_LOGOUT: ["link", t("Unlinked"), t("This device was unlinked from the phone or by WhatsApp. Link the phone again.")],
+  DISCONNECTED_BANNED: ["trouble", t("Banned"), t("WhatsApp has banned or locked this number. Restart the account to link it again.")],
+  ERROR: ["trouble", t("Error"), t("The account couldn't connect and will retry later. Restart it to retry now.")],
+  NOT_INITIALIZED: ["stopped", t("Not started"), t("This account isn't running. Start it to connect or to link a phone.")],
+};
+
+/** Advice for error codes that are more specific than the state. @type {Record<string, string>} */
+const codes = {
+  PROXY_FAILED: t("Check the proxy in this account's settings."),
+  CLIENT_OUTDATED: t("WhatsApp no longer accepts this client version. Nodes check for a newer one every 10 minutes."),
+  TOO_MANY_LOGINS: t("Too many connection attempts. The account will retry automatically."),
+  CRASHED: t("Data sent to this account crashed a node, so the account is paused. Other accounts keep running."),
+  PAIRING_INTERRUPTED: t("Linking was interrupted by a node or network failure. Link the phone again."),
+  STREAM_REPLACED: t("Another program is using this account's credentials. Stop that program."),
+  LOGOUT_NOT_CONFIRMED: t("If this device still appears under Linked devices on the phone, remove it there."),
+  STORE_OLD_COPY: t("The database is an old copy. An operator must accept it, as described in the backup guide."),
+};
+
+/**
+ * stateOf describes an account's connection. The reason is the node's own text.
+ * @param {Partial<Omit<Account, "state">> & {state: string}} account
+ * @returns {{kind: Kind, tone: import("./layout.js").Tone, label: string, reason: string, advice: string}}
+ */
+export function stateOf({state, desired, linked_until: until, restriction, last_error: error}) {
+  if (desired === "stopped") {
+    const deadline = until ? ` ${t("If it stays offline, WhatsApp will unlink it on {day}.", {day: formatDate(until)})}` : "";
+    return {kind: "stopped", ...kinds.stopped, reason: "", advice: t("Start this account to send and receive messages.") + deadline};
+  }
+  const [kind, label, advice = ""] = states[state] ?? ["trouble", state];
+  const {tone} = kinds[kind];
+  if (kind === "ready") return {kind, tone, label, reason: "", advice};
+  return {kind, tone, label, reason: restriction?.reason ?? error?.message ?? "", advice: codes[error?.code ?? ""] ?? advice};
+}
+
+/** nameOf returns an account's label, or else its WhatsApp name or its ID. @param {Partial<Account>} account */
+export const nameOf = account => account.label || account.name || t("Account {n}", {n: account.cliente_id});

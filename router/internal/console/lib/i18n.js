@@ -1,0 +1,26 @@
+// Localization. English texts are inline in the code, and each directory's es.js has their Spanish translations.
+export const language = navigator.language.toLowerCase().startsWith("es") ? "es" : "en";
+
+const directories = [
+  "lib", "shell", "overview", "cluster", "accounts", "account", "inbox", "outbox", "webhooks", "settings", "keys", "audit", "link",
+];
+
+/** @type {Map<string, string>} */
+const translations = new Map();
+if (language !== "en") {
+  // If a file fails to load, its texts stay in English.
+  for (const file of await Promise.allSettled(directories.map(name => import(`../${name}/${language}.js`)))) {
+    if (file.status === "rejected") continue;
+    for (const [english, translated] of Object.entries(file.value.default)) translations.set(english, translated);
+  }
+}
+
+/**
+ * t translates a text and fills in its {placeholders}. The text must be a string literal, so that a test can find it. A suffix such as
+ * "|scope" is never shown. It distinguishes texts that are the same in English but not in Spanish.
+ * @param {string} text
+ * @param {Record<string, string | number | null | undefined>} [values]
+ */
+export function t(text, values = {}) {
+  return (translations.get(text) ?? text.replace(/\|\w+$/, "")).replace(/\{(\w+)\}/g, (whole, name) => String(values[name] ?? whole));
+}

@@ -1,0 +1,58 @@
+// The console's entry point. It signs the user in, and then shows the shell.
+import {hasKey, hasStatus, request, setKey} from "../lib/api.js";
+import {useLoad, useWindowEvent} from "../lib/hooks.js";
+import {language, t} from "../lib/i18n.js";
+import {html, render, useState} from "../lib/preact.js";
+import {Toasts} from "../lib/toast.js";
+import {ErrorState} from "../lib/ui.js";
+import {Shell} from "./shell.js";
+import {SignIn} from "./signin.js";
+
+/** identify returns the current key's permissions, or null if the key is missing or invalid. @returns {Promise<Me | null>} */
+async function identify() {
+  try {
+    /** @type {import("#api").CurrentKey} */
+    const key = await request("GET", "key");
+    const all = key.clientes === "*", scopes = key.scopes.split(",");
+    return {name: key.name, all, accounts: all ? [] : key.clientes.split(","), may: scope => scopes.includes(scope)};
+  } catch (e) {
+    if (!hasStatus(e, 401, 403)) throw e;
+    setKey("");
+    return null;
+  }
+}
+
+function App() {
+  const [me, setMe] = useState(/** @type {Me | null | undefined} */ (undefined));
+  const [reason, setReason] = useState("");
+  const expired = t("Your API key is no longer valid. Sign in with another key.");
+  const start = useLoad(async () => {
+    const hadKey = hasKey(), found = await identify();
+    if (hadKey && !found) setReason(expired);
+    setMe(found);
+  }, [], {every: me === undefined ? 2000 : 0});
+
+  /** @param {string} why */
+  function signOut(why) {
+    setKey("");
+    setReason(why);
+    setMe(null);
+  }
+  useWindowEvent("unauthorized", () => me && signOut(expired));
+
+  /** @param {string} key */
+  async function signIn(key) {
+    setReason("");
+    setKey(key);
+    const found = await identify();
+    if (!found) throw new Error(t("This API key is not valid. Check it, or ask your operator for a new one."));
+    setMe(found);
+  }
+
+  if (me) return html`<${Shell} me=${me} onSignOut=${hasKey() ? () => signOut("") : null} /><${Toasts} />`;
+  if (me === null) return html`<${SignIn} reason=${reason} onSubmit=${signIn} />`;
+  return start.error && html`<main class="centered"><${ErrorState} error=${start.error} retry=${start.reload} /></main>`;
+}
+
+document.documentElement.lang = language;
+render(html`<${App} />`, /** @type {HTMLElement} */ (document.getElementById("app")));

@@ -1,0 +1,24 @@
+// The sign-in form, which asks for an API key.
+import {t} from "../lib/i18n.js";
+import {Title} from "../lib/layout.js";
+import {html, useEffect} from "../lib/preact.js";
+import {Card, Field, Form, Icon, Notice} from "../lib/ui.js";
+
+export const Brand = () => html`<span class="logo"><${Icon} name="chat" /></span>session-manager`;
+
+/** @param {{reason: string, onSubmit: (key: string) => Promise<void>}} props */
+export function SignIn({reason, onSubmit}) {
+  useEffect(() => document.getElementById("key")?.focus(), []);
+  return html`<main class="centered">
+    <p class="brand"><${Brand} /></p>
+    <${Card} class="sign-in">
+      <${Title} text=${t("Sign in")} />
+      ${reason && html`<${Notice} tone="warn" role="alert">${reason}<//>`}
+      <${Form} id="login" submit=${t("Sign in")} onSubmit=${(/** @type {FormData} */ data) => onSubmit(String(data.get("key")).trim())}>
+        <${Field} label=${t("API key")} hint=${t("Ask your operator for a key. It is stored only until you close this tab.")}>
+          <input id="key" name="key" type="password" required pattern="\\s*[!-~]+\\s*" autocomplete="off" />
+        <//>
+      <//>
+    <//>
+  </main>`;
+}

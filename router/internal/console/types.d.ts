@@ -1,0 +1,38 @@
+// Types that all modules share. The API's own types are generated from the OpenAPI document, and are imported from "#api".
+
+/** Anything that a template can show. */
+type Children = import("preact").ComponentChildren;
+
+/** The API key that the user signed in with. */
+interface Me {
+  /** The key's name, or null if this port requires no key. */
+  name: string | null;
+  /** Whether the key covers all accounts. */
+  all: boolean;
+  /** The key's accounts. It is empty if the key covers all accounts. */
+  accounts: string[];
+  /** Reports whether the key has a scope. */
+  may(scope: string): boolean;
+}
+
+/** The props of an area's main component. */
+interface ViewProps {
+  me: Me;
+  /** The account's ID, or "" outside an account. */
+  cliente: string;
+  /** The decoded segments of the URL that follow the view's own name. */
+  path: string[];
+  /** The parameters that follow "?" in the URL's fragment. */
+  query: URLSearchParams;
+}
+
+/** The props of an account's tab. */
+interface TabProps extends ViewProps {
+  /** The account's status, or null if the account doesn't exist yet or the key can't read it. */
+  account: import("#api").AccountDetails | null;
+  /** Reloads the account's status. */
+  refresh(): Promise<void>;
+}
+
+/** Swagger UI, which the API reference loads as a classic script. */
+declare function SwaggerUIBundle(options: object): void;
