@@ -84,6 +84,32 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /overview:
+    get:
+      operationId: getOverview
+      tags: [accounts]
+      summary: Get an overview
+      description: |-
+        Returns the number of accounts in each state, the messages of the last 24 hours, and the problems that need attention. Without
+        `X-Cliente-Id`, it covers all of the key's accounts.
+
+        Required scope: `read`.
+      parameters:
+        - name: limit
+          in: query
+          description: The maximum number of items for each kind of problem.
+          schema: {type: integer, minimum: 1, maximum: 500, default: 50}
+        - {$ref: "#/components/parameters/AccountOrAllHeader"}
+      responses:
+        "200":
+          description: The overview.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Overview"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /session:
     get:
       operationId: getSession
@@ -1447,7 +1473,8 @@ paths:
       tags: [chats]
       summary: Mark messages as read
       description: |-
-        Sends read receipts for incoming messages in a chat.
+        Sends read receipts for incoming messages in a chat, and lowers the chat's `unread` count. Without `message_ids`, it marks all
+        unread messages of the chat.
 
         Required scope: `send`.
       parameters:
@@ -1458,11 +1485,10 @@ paths:
           required: true
           schema: {$ref: "#/components/schemas/ChatAddress"}
       requestBody:
-        required: true
         content:
           application/json: {schema: {$ref: "#/components/schemas/MarkReadRequest"}, example: {message_ids: ["3EB0C4D1E2F3A4B5C6D7E8"]}}
       responses:
-        "204": {description: The read receipts were sent.}
+        "204": {description: "The read receipts were sent, or no message was unread."}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -3656,6 +3682,48 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /cluster/missing:
+    get:
+      operationId: listMissingNodes
+      tags: [operator]
+      summary: List missing nodes
+      description: |-
+        Returns the nodes that left the cluster without shutting down cleanly. A node stays listed until it returns, is dismissed, or has
+        been gone for a day.
+
+        Required scope: `operator`.
+      responses:
+        "200":
+          description: The missing nodes.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/MissingNodeList"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /cluster/missing/{node}:
+    delete:
+      operationId: dismissMissingNode
+      tags: [operator]
+      summary: Dismiss a missing node
+      description: |-
+        Stops listing a node that won't return.
+
+        Required scope: `operator`.
+      parameters:
+        - {name: node, in: path, description: The node's name., required: true, schema: {type: string, minLength: 1}}
+      responses:
+        "200":
+          description: The node was dismissed.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/CommandAccepted"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /metrics:
     get:
       operationId: getMetrics
@@ -4685,6 +4753,99 @@ components:
           description: >-
             Experimental. Also shows up to 3 options as reply buttons. Only for a text without `link_preview`. If WhatsApp rejects the
             buttons, the text is sent without them.
+    Overview:
+      type: object
+      description: A summary of the accounts that a request covers.
+      required: [as_of, accounts, messages, attention]
+      properties:
+        as_of: {type: string, format: date-time, description: When the figures were read. A large cluster reuses them for up to 30 seconds.}
+        accounts:
+          type: object
+          description: The accounts that `GET /sessions` lists.
+          required: [total, states]
+          properties:
+            total: {type: integer, description: The number of accounts.}
+            states:
+              type: object
+              description: The number of accounts by state. States without accounts are left out.
+              additionalProperties: {type: integer}
+        messages:
+          type: array
+          description: The last 24 hours, oldest first. The last one is still in progress.
+          items: {$ref: "#/components/schemas/HourlyMessages"}
+        attention:
+          type: object
+          description: The problems, by kind.
+          required: [unlinked_accounts, restricted_accounts, offline_accounts, stuck_outboxes, failing_webhooks, missing_nodes]
+          properties:
+            unlinked_accounts: {$ref: "#/components/schemas/AccountProblems"}
+            restricted_accounts: {$ref: "#/components/schemas/AccountProblems"}
+            offline_accounts: {$ref: "#/components/schemas/AccountProblems"}
+            stuck_outboxes: {$ref: "#/components/schemas/AccountProblems"}
+            failing_webhooks:
+              type: [object, "null"]
+              description: Webhooks that are failing, or that a 410 has disabled. Null if the key lacks the `webhooks` scope.
+              required: [total, items]
+              properties:
+                total: {type: integer, description: The number of such webhooks.}
+                items: {type: array, description: The first of them., items: {$ref: "#/components/schemas/FailingWebhook"}}
+            missing_nodes:
+              type: [object, "null"]
+              description: Nodes that have died. Null if the key lacks the `operator` scope, or the request names an account.
+              required: [total, items]
+              properties:
+                total: {type: integer, description: The number of such nodes.}
+                items: {type: array, description: The first of them., items: {$ref: "#/components/schemas/MissingNode"}}
+    HourlyMessages:
+      type: object
+      description: The messages of one hour.
+      required: [hour, sent, failed, received]
+      properties:
+        hour: {type: string, format: date-time, description: The start of the hour.}
+        sent: {type: integer, description: Messages from the API and the outbox that WhatsApp accepted.}
+        failed: {type: integer, description: "Sends that failed, and outbox items that failed or expired."}
+        received: {type: integer, description: "Incoming messages, without imported history."}
+    AccountProblems:
+      type: object
+      description: The accounts that have one kind of problem.
+      required: [total, items]
+      properties:
+        total: {type: integer, description: The number of such accounts.}
+        items: {type: array, description: The first of them., items: {$ref: "#/components/schemas/AccountProblem"}}
+    AccountProblem:
+      type: object
+      description: An account that needs attention.
+      required: [cliente_id, label, reason, since]
+      properties:
+        cliente_id: {type: integer, format: int64, description: The account's ID.}
+        label: {type: [string, "null"], description: The account's label.}
+        reason: {type: [string, "null"], description: "The cause, if it is known."}
+        since: {type: [string, "null"], format: date-time, description: "When the problem began, if that is known."}
+        waiting: {type: integer, description: "For a stuck outbox, the number of its unfinished items."}
+    FailingWebhook:
+      type: object
+      description: A webhook that needs attention.
+      required: [id, cliente_id, url, reason, since, disabled]
+      properties:
+        id: {type: string, description: The webhook's ID.}
+        cliente_id: {type: [integer, "null"], format: int64, description: The webhook's account. Null for a webhook for all accounts.}
+        url: {type: string, description: The webhook's URL.}
+        reason: {type: [string, "null"], description: The last failure.}
+        since: {type: [string, "null"], format: date-time, description: When deliveries began to fail.}
+        disabled: {type: boolean, description: Whether a 410 has disabled the webhook.}
+    MissingNode:
+      type: object
+      description: A node that left the cluster without shutting down cleanly.
+      required: [name, last_seen_at]
+      properties:
+        name: {type: string, description: The node's name.}
+        last_seen_at: {type: string, format: date-time, description: "The node's last sign of life, which it gives every 30 seconds."}
+    MissingNodeList:
+      type: object
+      description: The missing nodes.
+      required: [nodes]
+      properties:
+        nodes: {type: array, description: "The nodes, by name.", items: {$ref: "#/components/schemas/MissingNode"}}
     Cluster:
       type: object
       required: [nodes, ring]
@@ -5237,9 +5398,14 @@ components:
     MarkReadRequest:
       type: object
       additionalProperties: false
-      required: [message_ids]
+      dependentRequired: {sender: [message_ids]}
       properties:
-        message_ids: {type: array, minItems: 1, maxItems: 256, items: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}}
+        message_ids:
+          type: array
+          description: The messages to mark. Earlier messages of the chat stop counting as unread too. Omit it to mark the whole chat.
+          minItems: 1
+          maxItems: 256
+          items: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
         sender:
           $ref: "#/components/schemas/PersonAddress"
           description: The sender of the messages. Required in a group if they are no longer stored.

@@ -104,6 +104,7 @@ type Stores struct {
 	Outbox    outbox.Store
 	OptOuts   api.OptOutStore
 	Addresses outbox.AddressStore
+	Overviews admin.Overviews
 }
 
 // Router serves the public, the trusted and the peer port.

@@ -45,7 +45,7 @@ func (r *Router) newHandlers() {
 		Keys: cfg.Keys, Phone: r.phone, MaxAuditWrites: int(l.MaxOperator), StoreTimeout: l.RequestTimeout, Log: cfg.Log,
 		Stores: func() admin.Stores {
 			s := cfg.Stores()
-			return admin.Stores{Keys: s.Keys, Audit: s.Audit}
+			return admin.Stores{Keys: s.Keys, Audit: s.Audit, Overviews: s.Overviews}
 		},
 	})
 }

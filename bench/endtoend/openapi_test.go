@@ -156,6 +156,10 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	must(200, "DELETE", "/owners/N/target", c, nil, nil)
 	must(200, "PUT", "/drains/"+n.Name(), c, nil, nil)
 	must(200, "DELETE", "/drains/"+n.Name(), c, nil, nil)
+	must(200, "GET", "/overview", c, nil, nil)
+	must(200, "GET", "/overview?limit=1", 0, nil, nil)
+	must(200, "GET", "/cluster/missing", c, nil, nil)
+	must(404, "DELETE", "/cluster/missing/"+n.Name(), c, nil, nil)
 
 	for _, path := range []string{"/qr-code", "/qr", "/session/qr"} {
 		testwait.Eventually(t, path+" to return a code", func() bool { // WhatsApp replaces the code periodically

@@ -37,7 +37,7 @@ var layers = [][]string{
 	{"node/store/device", "node/store/usage"},
 	{"node/store/purge"},
 	{"node/store/webhooks", "node/store/dump"},
-	{"node/store/admin", "node/store/reseal"},
+	{"node/store/admin", "node/store/overview", "node/store/reseal"},
 	{"node/store"},
 	{"node/importexport/baileys", "node/importexport/topostgres", "node/importexport/whatsmeowdb"},
 

@@ -149,10 +149,10 @@ func TestOfflineAccountCountsAsStuckAndTakesNoTurns(t *testing.T) {
 		a.set(func() { a.phone = "" })
 		a.add("a1", 0)
 		short := a.add("b1", 0, expiresAfter(time.Minute))
-		time.Sleep(stuckAfter - time.Second)
+		time.Sleep(StuckAfter - time.Second)
 		a.wantFailed(short, account.OutboxExpired, "OUTBOX_EXPIRED")
 		before, turns := a.fx.stuck(), a.turns()
-		time.Sleep(stuckAfter)
+		time.Sleep(StuckAfter)
 		if after := a.fx.stuck(); before != 0 || after != 1 || a.turns() != turns {
 			t.Errorf("the gauge went from %v to %v, during %d turns", before, after, a.turns()-turns)
 		}
@@ -170,7 +170,7 @@ func TestStuckOutboxesAreReadLessOften(t *testing.T) {
 	withAccount(t, func(t *testing.T, a *fakeAccount) {
 		a.set(func() { a.phone = "" })
 		a.add("a1", 0)
-		time.Sleep(stuckAfter + time.Second + time.Millisecond)
+		time.Sleep(StuckAfter + time.Second + time.Millisecond)
 		if polls, rows := a.fx.pollsDuring(time.Minute); polls != 120 || rows != 12 {
 			t.Errorf("%d polls in a minute read %d rows, want 120 and 12", polls, rows)
 		}
@@ -274,7 +274,7 @@ func TestOfflineAccountIsNotStuckOutsideItsSendingHours(t *testing.T) {
 		time.Sleep(time.Minute)
 		a.skip(9*time.Hour - time.Minute)
 		atNight := a.fx.stuck()
-		time.Sleep(2 * stuckAfter)
+		time.Sleep(2 * StuckAfter)
 		if inTheMorning := a.fx.stuck(); atNight != 0 || inTheMorning != 1 {
 			t.Errorf("the gauge is %v at night and %v in the morning", atNight, inTheMorning)
 		}

@@ -25,8 +25,8 @@ const (
 	pollInterval = 500 * time.Millisecond
 	// pollTimeout limits one poll.
 	pollTimeout = 5 * time.Second
-	// stuckAfter is how long an outbox must be overdue to count as stuck. A failover or a reconnection takes far less.
-	stuckAfter = 5 * time.Minute
+	// StuckAfter is how long an outbox must be overdue to count as stuck. A failover or a reconnection takes far less.
+	StuckAfter = 5 * time.Minute
 	// stuckPollInterval is how often a poll also reads the stuck outboxes. A large cluster has many, and they stay stuck for hours. It is
 	// the longest delay when the account of such an outbox comes back online.
 	stuckPollInterval = 5 * time.Second
@@ -117,7 +117,7 @@ func (s *Scheduler) Run(ctx context.Context) {
 //
 // The query returns other nodes' outboxes too, because looking up their owners would cost the database more than returning them.
 func (s *Scheduler) poll(ctx context.Context) {
-	now, maxOverdue := time.Now(), stuckAfter
+	now, maxOverdue := time.Now(), StuckAfter
 	withStuck := !now.Before(s.nextStuckPoll)
 	if withStuck {
 		maxOverdue = math.MaxInt64
@@ -135,7 +135,7 @@ func (s *Scheduler) poll(ctx context.Context) {
 	}
 	stuck := 0
 	for _, d := range due {
-		if d.Wait <= -stuckAfter {
+		if d.Wait <= -StuckAfter {
 			stuck++
 		}
 		if a := s.account(d.Cliente); a != nil && !a.isParked(d.Version) {

@@ -16,6 +16,7 @@ import (
 	"go.mau.fi/whatsmeow"
 	wastore "go.mau.fi/whatsmeow/store"
 
+	"session-manager/node/account"
 	"session-manager/node/lib/fair"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/media/convert"
@@ -54,6 +55,9 @@ type Config struct {
 	MaxFileSize      int64              // maximum file size in bytes; defaults to 100 MB
 	CacheSize        int64              // size in bytes of the cache of received files in Dir; 0 disables it
 	Converters       convert.Programs   // programs that convert outgoing files; optional
+
+	// CountMessages is told of sent and failed messages, and must not block. It is optional.
+	CountMessages func(ownership.Cliente, account.MessageCounts)
 }
 
 // MaxReconnections is the default of Config.MaxReconnections. The API calls it max_reconnection_attempts.
@@ -94,7 +98,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	if cfg.MaxReconnections == 0 {
 		cfg.MaxReconnections = MaxReconnections
 	}
-	node := &conn.Node{Guard: cfg.ProxyGuard, PublicURL: cfg.PublicURL, KeepAlives: conn.NewKeepAliveSchedule()}
+	node := &conn.Node{Guard: cfg.ProxyGuard, PublicURL: cfg.PublicURL, KeepAlives: conn.NewKeepAliveSchedule(), CountMessages: cfg.CountMessages}
 	files, err := media.NewShared(node, media.Config{
 		Dir: cfg.Dir, Spool: cfg.Spool, MaxSize: cfg.MaxFileSize, CacheSize: cfg.CacheSize, Guard: cfg.FileGuard, Converters: cfg.Converters,
 	})

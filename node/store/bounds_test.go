@@ -13,26 +13,30 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/ownership"
 )
 
 // keyedTables are bounded by the number of accounts, contacts and chats. Each has one row per value of the given
 // primary key.
 var keyedTables = map[string]string{
-	"account_keys":  "cliente",
-	"encryption":    "id", // always 1
-	"birth":         "id", // always 1
-	"clientes":      "cliente",
-	"deliveries":    "cliente webhook",
-	"erasures":      "cliente",
-	"expired":       "cliente",
-	"fences":        "cliente",
-	"known_numbers": "cliente lid",
-	"opt_outs":      "cliente phone lid",
-	"outbox_queues": "cliente",
-	"portings":      "jid",
-	"settings":      "cliente",
-	"states":        "cliente",
-	"timers":        "cliente chat",
+	"account_keys":   "cliente",
+	"encryption":     "id", // always 1
+	"birth":          "id", // always 1
+	"chats":         "cliente chat",
+	"clientes":       "cliente",
+	"deliveries":     "cliente webhook",
+	"erasures":       "cliente",
+	"expired":        "cliente",
+	"fences":         "cliente",
+	"known_numbers":  "cliente lid",
+	"message_counts": "cliente slot",
+	"message_totals": "slot",
+	"opt_outs":       "cliente phone lid",
+	"outbox_queues":  "cliente",
+	"portings":       "jid",
+	"settings":       "cliente",
+	"states":         "cliente",
+	"timers":         "cliente chat",
 
 	"whatsmeow_app_state_version": "jid name", // a device has five collections
 	"whatsmeow_chat_settings":     "our_jid chat_jid",
@@ -85,6 +89,12 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 	putAuditEntry := func(ctx context.Context) error { return s.Audit.PutAuditEntry(ctx, account.AuditEntry{At: time.Now()}) }
 	putForm := func(ctx context.Context) error { return a.NumberForms.PutForm(ctx, "541100000003", "5491100000003") }
 	putEvent := func(ctx context.Context) error { return a.Log.Put(ctx, "call.received", time.Now(), []byte("{}")) }
+	backfill := func(ctx context.Context) (err error) {
+		for c := ownership.Cliente(5); c <= 9 && err == nil; c++ {
+			_, err = s.Index.CatchUp(ctx, c)
+		}
+		return err
+	}
 	forgetHashes := func(ctx context.Context) error {
 		device, err := a.Container.Device(ctx)
 		if err != nil {
@@ -100,6 +110,8 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 		"events":            {"created_at = 1", inBatches(s.Pruner.PruneEvents)},
 		"files":             {"created_at = 1", inBatches(s.Pruner.PruneFiles)},
 		"forgotten_devices": {"", inBatches(s.Eraser.PruneDevices)},
+		"nodes":             {"seen_at = 1", s.Nodes.Renew},
+		"messages":          {"", inBatches(s.Pruner.PruneEvents)}, // with their events
 		"notes":             {"noted_at = 1, touched_at = 1", unbatched(s.Pruner.PruneHeartbeats)},
 		"number_forms":      {"checked_at = 1", putForm},
 		"new_chats":         {"started_at = 1", inBatches(s.Pruner.PruneNewChats)},
@@ -108,6 +120,7 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 		"probes":            {"", sweep},
 		"questions":         {"asked_at = 1", inBatches(s.Pruner.PruneQuestions)},
 		"sends":             {"created_at = 1, sent_at = 1", inBatches(s.Pruner.PruneSends)},
+		"unindexed_events":  {"", backfill},
 
 		"whatsmeow_event_buffer":    {"insert_timestamp = 1", forgetHashes},
 		"whatsmeow_message_secrets": {"expires_at = 1", sweep},
@@ -122,6 +135,8 @@ INSERT INTO new_chats (cliente, phone, other_phone, lid, started_at) VALUES (5, 
 INSERT INTO outbox_queues (cliente, due_at, version, paced_until, open_items) VALUES (5, 1, 1, 0, 0);
 INSERT INTO outbox_items (cliente, id, key, body_hash, state, recipient, chat, tag, phone, api_key, created_at, send_at, expires_at,
 	deadline) VALUES (5, 'out_1', 'key', 'h', 'sent', '1@lid', '1@lid', '', '', '', 1, 1, 2, 2);
+INSERT INTO nodes (name, incarnation, seen_at) VALUES ('dead', 'dead', 1);
+INSERT INTO messages (cliente, sequence, position, kind, seen, chat, message_id) VALUES (5, 4, 1, 0, false, '1@lid', 'IN1');
 INSERT INTO probes (incarnation, payload) VALUES ('dead', 'x');
 INSERT INTO outbox (cliente, message_id, chat, sender, sent_at, kind, payload, created_at)
 	VALUES (5, 'OLD', '900000000002@lid', '900000000002@lid', 1, 'text', 'x', 1);

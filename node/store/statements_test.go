@@ -205,6 +205,13 @@ var exemptWrites = map[string]int{
 	"outbox.releaseFiles":            2,
 	"outbox.rescheduleSQL":           1,
 
+	// No decision depends on the overview's counters and records.
+	"overview.Nodes.Delete": 1,
+	"overview.Nodes.Leave":  1,
+	"overview.Nodes.Renew":  2,
+	"overview.addCountsSQL": 1,
+	"overview.addTotalsSQL": 1,
+
 	// Backups concern the whole store.
 	"dump.Backups.AcceptBackup":      4,
 	"dump.Backups.CheckFile":         1,

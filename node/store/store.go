@@ -19,6 +19,7 @@ import (
 	"session-manager/node/store/links"
 	"session-manager/node/store/optouts"
 	"session-manager/node/store/outbox"
+	"session-manager/node/store/overview"
 	"session-manager/node/store/purge"
 	"session-manager/node/store/seal"
 	"session-manager/node/store/settings"
@@ -75,6 +76,10 @@ type Store struct {
 	Audit       *admin.AuditLog
 	Quarantine  *admin.QuarantineStore
 	WebVersions *admin.WebVersions
+
+	Counters *overview.Counters
+	Nodes    *overview.Nodes
+	Problems *overview.Problems
 
 	Backups  *dump.Backups
 	Importer *dump.Importer
@@ -166,6 +171,7 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 	s.OptOuts = optouts.NewStore(db, s.Contacts)
 	s.Eraser = purge.NewEraser(db, s.Contacts, s.Settings, s.Events)
 	s.Accounts = admin.NewAccounts(db, s.Webhooks)
+	s.Counters, s.Nodes, s.Problems = overview.NewCounters(db), overview.NewNodes(db), overview.NewProblems(db)
 	s.Exporter = dump.NewExporter(db, keyring, s.Contacts)
 	return s
 }
@@ -175,5 +181,6 @@ func (s *Store) Close() error {
 	s.Events.Close()
 	s.Accounts.Close()
 	s.Devices.Close()
+	s.Counters.Close()
 	return s.DB.Close()
 }

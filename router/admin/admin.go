@@ -1,5 +1,6 @@
-// Package admin serves the routes that manage the cluster, API keys, the audit log and webhooks, and the console's pages. Any node
-// responds to them from the store and etcd, without an account's owner. Each resource's file starts with its rows of the route table.
+// Package admin serves the routes that manage the cluster, API keys, the audit log and webhooks, the overview, and the console's pages.
+// Any node responds to them from the store and etcd, without an account's owner. Each resource's file starts with its rows of the route
+// table.
 package admin
 
 import (
@@ -35,10 +36,11 @@ type Config struct {
 	Log            *slog.Logger
 }
 
-// Stores are the parts of the store that this package uses. Both fields are nil while the node is starting.
+// Stores are the parts of the store that this package uses. All fields are nil while the node is starting.
 type Stores struct {
-	Keys  KeyStore
-	Audit AuditStore
+	Keys      KeyStore
+	Audit     AuditStore
+	Overviews Overviews
 }
 
 // Handler serves the routes that need only the store and etcd.
@@ -82,7 +84,7 @@ func (h *Handler) reject(req *call.Request, err error) call.Response {
 
 // Routes returns this package's rows of the route table.
 func (h *Handler) Routes() []call.Action {
-	return slices.Concat(h.clusterRoutes(), h.keyRoutes(), h.auditRoutes(), h.webhookRoutes(), pageRoutes(h.cfg.OpenAPI))
+	return slices.Concat(h.clusterRoutes(), h.overviewRoutes(), h.keyRoutes(), h.auditRoutes(), h.webhookRoutes(), pageRoutes(h.cfg.OpenAPI))
 }
 
 // handlerFunc serves a request at the node that received it.

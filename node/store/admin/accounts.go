@@ -18,6 +18,8 @@ import (
 var (
 	//go:embed statements/accounts.sql
 	accountsSQL string
+	//go:embed statements/among.sql
+	amongSQL string
 	//go:embed statements/queues.sql
 	queuesSQL string
 	//go:embed statements/not_ready.sql
@@ -42,6 +44,11 @@ func (a *Accounts) Close() { a.snapshots.Close() }
 // Accounts returns up to limit accounts whose ID is greater than after, in order.
 func (a *Accounts) Accounts(ctx context.Context, after ownership.Cliente, limit int) ([]account.Record, error) {
 	return a.queryEntries(ctx, accountsSQL, int64(after), 0, limit)
+}
+
+// Among returns those of the given accounts that exist, in order.
+func (a *Accounts) Among(ctx context.Context, clientes []ownership.Cliente) ([]account.Record, error) {
+	return a.queryEntries(ctx, amongSQL, database.ClienteList(clientes))
 }
 
 // NotReady returns the accounts that are restricted, or whose last reported state isn't READY.

@@ -10,6 +10,8 @@ var Tables = []Table{
 	{Name: "probes", Shared: "test writes of nodes", Plain: []string{"payload"}},
 	{Name: "encryption", Shared: "whether the store is encrypted", Plain: []string{"marker"}},
 	{Name: "key_holders", Shared: "the reports of nodes that have a key file"},
+	{Name: "nodes", Shared: "the nodes that have not shut down cleanly"},
+	{Name: "message_totals", Shared: "hourly numbers of messages"},
 	{Name: "api_keys", Shared: "the hashes and grants of API keys"},
 	{Name: "acts", Shared: "the audit log"},
 
@@ -34,6 +36,7 @@ var Tables = []Table{
 	{Name: "files", Account: "cliente", Plain: []string{"message"}},
 	{Name: "questions", Account: "cliente"},
 	{Name: "timers", Account: "cliente"},
+	{Name: "message_counts", Account: "cliente"},
 
 	// Webhooks.
 	{Name: "webhooks", Account: "cliente", Secret: []string{"config"}},

@@ -76,6 +76,9 @@ func isAllowed(req *call.Request) bool {
 	if req.Action.Flags&call.AnyKey != 0 && req.Grant.Scopes&^keys.Metrics != 0 {
 		return true
 	}
+	if req.Action.Flags&call.OwnAccounts != 0 && req.Cliente == 0 {
+		return req.Grant.HasScope(scope)
+	}
 	return req.Grant.HasScope(scope) && (req.Grant.All || scope == keys.Metrics || req.Cliente != 0 && req.Grant.Allows(req.Cliente))
 }
 
@@ -91,6 +94,7 @@ func (s *Server) authorize(ctx *fasthttp.RequestCtx, req *call.Request) (resp ca
 		reason = "API key is not valid for operator routes"
 	case scope == keys.Metrics:
 		reason = "API key is not valid for metrics; use a key created with --scopes metrics"
+	case req.Cliente == 0 && req.Action.Flags&call.OwnAccounts != 0: // only the scope can be missing
 	case req.Cliente == 0 && !req.Grant.All:
 		reason = "API key is not valid for all accounts; specify an account in X-Cliente-Id"
 	case !req.Grant.All && !req.Grant.Allows(req.Cliente):

@@ -74,20 +74,22 @@ type app struct {
 	leaseMetrics   *liveness.Metrics
 	rejectedValues prometheus.Counter // values that the store rejected
 	usage          *usage.Tracker
+	overviews      overviewCache
 
 	stopFollowing func() // ends followEncryption; set together with store
 
-	rootCtx     context.Context // parent of all sessions and of the etcd watch; canceled last
-	cancelRoot  context.CancelFunc
-	loops       sync.WaitGroup
-	cancelLoops context.CancelFunc // nil until startLoops
+	rootCtx       context.Context // parent of all sessions and of the etcd watch; canceled last
+	cancelRoot    context.CancelFunc
+	loops         sync.WaitGroup
+	cancelLoops   context.CancelFunc // nil until startLoops
+	stopRequested bool               // the node stops on request, not because of an error; set before cancelLoops is called
 }
 
 // assemble builds the components in dependency order. It fails only if ctx is done or on an error that retrying can't
 // fix.
 func (a *app) assemble(ctx context.Context, public, peerAddress string) error {
 	a.rootCtx, a.cancelRoot = context.WithCancel(context.Background())
-	a.changed = &notify.Change{}
+	a.changed, a.overviews = &notify.Change{}, newOverviewCache()
 	if err := a.connect(ctx); err != nil {
 		return err
 	}
@@ -109,7 +111,7 @@ func (a *app) startLoops() {
 	for _, loop := range []func(context.Context){
 		a.placement.Run, a.keeper.Run, a.leaser.Run, a.reconciler.Run, a.rebalancer.Run, a.retention.Run,
 		a.detector.Run, a.health.Run, a.handleReloads, a.dispatcher.Run, a.outbox.Run, a.offline.Run, a.monitorWhatsApp,
-		a.store.Eraser.Run, a.store.Index.Run, a.watchErasures,
+		a.store.Eraser.Run, a.store.Index.Run, a.watchErasures, a.keepNodeRecord,
 	} {
 		a.loops.Go(func() { loop(ctx) })
 	}

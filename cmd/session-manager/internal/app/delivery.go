@@ -12,6 +12,7 @@ import (
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/purge"
+	"session-manager/node/store/overview"
 	"session-manager/router/admin"
 )
 
@@ -20,7 +21,8 @@ import (
 func (a *app) startSession(hold *ownership.Hold) claims.Session {
 	feed, queue, items := a.feeds.Open(hold), a.dispatcher.Own(hold), a.outbox.Own(hold)
 	meter := a.usage.Own(hold.Cliente(), queue.SaveCursors)
-	stored := a.store.Account(hold, events.Listeners{feed, queue, items, meter})
+	counter := overview.EventCounter{Counters: a.store.Counters, Cliente: hold.Cliente()}
+	stored := a.store.Account(hold, events.Listeners{feed, queue, items, meter, counter})
 	meter.Attach(stored.Guard)
 	feed.Attach(stored.Log)
 	queue.Attach(stored.Log)

@@ -162,7 +162,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		a.startLoops()
 		a.announceReady(running, ports.public.Addr().String(), ports.peer.Addr().String())
 		<-running.Done()
-		start = time.Now()
+		start, a.stopRequested = time.Now(), ctx.Err() != nil
 		//  4. Shut down. The peer port closes only after all sessions have ended, because other nodes take its closing
 		//     as evidence of that.
 		r.DisableKeepAlive()

@@ -29,6 +29,8 @@ type Node struct {
 	Metrics    *metrics.Metrics
 	Work       sync.WaitGroup // background goroutines, which the engine waits for when it closes
 
+	CountMessages func(ownership.Cliente, account.MessageCounts) // may be nil
+
 	LastDirectSend atomic.Pointer[time.Time] // when a send that is not from an outbox last began; nil if none has
 
 	QueryTimeout, AckTimeout TimeoutOverride // replace the constants of the same names in tests

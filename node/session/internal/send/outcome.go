@@ -66,6 +66,31 @@ func outcome(err error) string {
 	return outcomeFailed
 }
 
+// count records the result of a send in the metrics and for the overview.
+func (s *Sender) count(m *account.Message, sent *account.Sent, err error) {
+	node, label := s.conn.Node, outcome(err)
+	node.Metrics.Sends.WithLabelValues(label).Inc()
+	if counts := countsOf(m, sent, label); counts != (account.MessageCounts{}) && node.CountMessages != nil {
+		node.CountMessages(s.conn.Hold.Cliente(), counts)
+	}
+}
+
+// countsOf returns what a send with the given outcome adds to the overview.
+func countsOf(m *account.Message, sent *account.Sent, label string) account.MessageCounts {
+	switch label {
+	case "sent":
+		if !sent.Replayed {
+			return account.MessageCounts{Sent: 1}
+		}
+	case "unknown", "fenced", "lease_lost", "moved", outcomePaced: // the router or the caller repeats the request
+	default:
+		if m.OutboxID == "" { // an item of the outbox is retried, and counts when it has failed for good
+			return account.MessageCounts{Failed: 1}
+		}
+	}
+	return account.MessageCounts{}
+}
+
 // recordAck queues a receipt with the server's verdict on a transmitted message. It does nothing if the outcome is
 // unknown.
 func (s *Sender) recordAck(res attemptResult, id types.MessageID, err error) {

@@ -32,11 +32,13 @@ type Config struct {
 	Store      Store
 	Ratchets   RatchetStore
 	Messages   MessageStore
+	Reads      ReadStore
 	Fence      FailureReporter
 	Storage    StorageLimit
 	Recipients *resolve.Recipients
 	Rosters    *resolve.Rosters
 	Timers     *resolve.Timers
+	Subjects   *resolve.Subjects
 	Limits     *chatlimit.Tracker
 	NewChats   *newchat.Gate
 	OptOuts    *optout.List
@@ -52,11 +54,13 @@ type Sender struct {
 	conn       *conn.Conn
 	store      Store
 	ratchets   RatchetStore
+	reads      ReadStore
 	fence      FailureReporter
 	storage    StorageLimit
 	recipients *resolve.Recipients
 	rosters    *resolve.Rosters
 	timers     *resolve.Timers
+	subjects   *resolve.Subjects
 	limits     *chatlimit.Tracker
 	newChats   *newchat.Gate
 	optOuts    *optout.List
@@ -79,7 +83,7 @@ func New(c *conn.Conn, cfg Config) *Sender {
 	s := &Sender{
 		conn: c, store: cfg.Store, ratchets: cfg.Ratchets, fence: cfg.Fence, recipients: cfg.Recipients, rosters: cfg.Rosters,
 		timers: cfg.Timers, limits: cfg.Limits, newChats: cfg.NewChats, optOuts: cfg.OptOuts, media: cfg.Media, minPause: cfg.MinPause,
-		storage: cfg.Storage, lock: make(chan struct{}, 1),
+		storage: cfg.Storage, reads: cfg.Reads, subjects: cfg.Subjects, lock: make(chan struct{}, 1),
 	}
 	s.builder = builder{
 		conn: c, store: cfg.Messages, recipients: cfg.Recipients, rosters: cfg.Rosters, media: cfg.Media, isRetry: s.IsRetry,
@@ -102,7 +106,7 @@ func (s *Sender) Send(ctx context.Context, m account.Message) (account.Sent, err
 		s.conn.Node.LastDirectSend.Store(new(time.Now()))
 	}
 	sent, err := s.send(ctx, m)
-	s.conn.Node.Metrics.Sends.WithLabelValues(outcome(err)).Inc()
+	s.count(&m, &sent, err)
 	return sent, err
 }
 
@@ -212,6 +216,9 @@ func (d *delivery) deliver(ctx context.Context, m *account.Message, rules *ruleC
 		}
 	}
 	sent, err := d.run(ctx)
+	if d.stored {
+		s.subjects.MessageStored(d.to)
+	}
 	if err != nil || m.Album == nil {
 		return sent, err
 	}
