@@ -17,21 +17,20 @@ var addMessageSQL string
 // Kind says what a row of the table messages stands for. The values are stored, and statements select messages with "kind < 2".
 type Kind int64
 
-// The kinds of messages, and then those of changes to a message.
+// The kinds of messages, and then those of changes to a message. The rare changes come last, so that a backward scan of messages_by_id
+// finds them before any number of reactions.
 const (
 	Incoming Kind = iota
 	Outgoing
+	Reaction
 	Edit
 	Revocation
-	Reaction
-	Vote
-	Pin
 )
 
 // kinds has the events that are indexed. The trigger events_unindexed and unindexed_events.sql list them too.
 var kinds = map[string]Kind{
 	account.EventMessage: Incoming, account.EventSent: Outgoing, account.EventEdited: Edit, account.EventRevoked: Revocation,
-	account.EventReaction: Reaction, account.EventVote: Vote, account.EventPinned: Pin,
+	account.EventReaction: Reaction,
 }
 
 // Entry is what the index stores about an event. Its texts have passed through database.SafeKey.

@@ -6,7 +6,7 @@
 -- True if the node that stored the event has also stored its row in messages, or knew that it needs none. Older nodes leave it NULL.
 ALTER TABLE events ADD COLUMN indexed BOOLEAN;
 
--- One row for each message, and for each change to one.
+-- One row for each message, and for each reaction to, edit of or deletion of one.
 CREATE TABLE messages (
 	cliente    BIGINT  NOT NULL,
 	sequence   BIGINT  NOT NULL, -- of the event
@@ -19,7 +19,7 @@ CREATE TABLE messages (
 	FOREIGN KEY (cliente, sequence) REFERENCES events (cliente, sequence) ON DELETE CASCADE
 );
 CREATE INDEX messages_by_chat ON messages (cliente, chat, position, sequence) WHERE kind < 2;
-CREATE INDEX messages_by_id ON messages (cliente, message_id);
+CREATE INDEX messages_by_id ON messages (cliente, message_id, kind, sequence);
 
 -- One row for each chat that has a message, except broadcast lists and statuses. A person may have a row under each address.
 CREATE TABLE chats (
@@ -47,7 +47,7 @@ INSERT INTO unindexed_events (cliente, first_sequence, last_sequence) SELECT cli
 -- +goose StatementBegin
 CREATE FUNCTION queue_unindexed_event() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
-	IF NEW.event IN ('message', 'message.sent', 'message.edited', 'message.revoked', 'message.reaction', 'message.pinned', 'poll.vote') THEN
+	IF NEW.event IN ('message', 'message.sent', 'message.edited', 'message.revoked', 'message.reaction') THEN
 		INSERT INTO unindexed_events AS u (cliente, first_sequence, last_sequence)
 		VALUES (NEW.cliente, NEW.sequence - NEW.sequence % 256, NEW.sequence)
 		ON CONFLICT (cliente, first_sequence) DO UPDATE SET last_sequence = GREATEST(u.last_sequence, excluded.last_sequence);

@@ -6,7 +6,7 @@
 -- True if the node that stored the event has also stored its row in messages, or knew that it needs none. Older nodes leave it NULL.
 ALTER TABLE events ADD COLUMN indexed BOOLEAN;
 
--- One row for each message, and for each change to one.
+-- One row for each message, and for each reaction to, edit of or deletion of one.
 CREATE TABLE messages (
 	cliente    BIGINT  NOT NULL,
 	sequence   BIGINT  NOT NULL, -- of the event
@@ -19,7 +19,7 @@ CREATE TABLE messages (
 	FOREIGN KEY (cliente, sequence) REFERENCES events (cliente, sequence) ON DELETE CASCADE
 ) WITHOUT ROWID;
 CREATE INDEX messages_by_chat ON messages (cliente, chat, position, sequence) WHERE kind < 2;
-CREATE INDEX messages_by_id ON messages (cliente, message_id);
+CREATE INDEX messages_by_id ON messages (cliente, message_id, kind, sequence);
 
 -- One row for each chat that has a message, except broadcast lists and statuses. A person may have a row under each address.
 CREATE TABLE chats (
@@ -46,7 +46,7 @@ INSERT INTO unindexed_events (cliente, first_sequence, last_sequence) SELECT cli
 
 -- +goose StatementBegin
 CREATE TRIGGER events_unindexed AFTER INSERT ON events WHEN NEW.indexed IS NULL
-	AND NEW.event IN ('message', 'message.sent', 'message.edited', 'message.revoked', 'message.reaction', 'message.pinned', 'poll.vote')
+	AND NEW.event IN ('message', 'message.sent', 'message.edited', 'message.revoked', 'message.reaction')
 BEGIN
 	INSERT INTO unindexed_events (cliente, first_sequence, last_sequence)
 	VALUES (NEW.cliente, NEW.sequence - NEW.sequence % 256, NEW.sequence)
