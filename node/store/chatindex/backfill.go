@@ -195,23 +195,25 @@ func (x *Index) putRows(ctx context.Context, c ownership.Cliente, rows []row) er
 	if _, err := x.db.Exec(ctx, backfillMessagesSQL, int64(c), sequences, chats, ids, kinds, seen, positions); err != nil {
 		return err
 	}
-	return x.applyOwnChanges(ctx, c, ids)
+	return x.applyOwnChanges(ctx, c, slices.Min(sequences), slices.Max(sequences))
 }
 
-// applyOwnChanges marks chats as read up to the account's own changes to the messages with these IDs. The trigger can't do that for a
+// applyOwnChanges marks chats as read up to the account's own changes to a range of messages. The trigger can't do that for a
 // change that is indexed before any message of its chat.
-func (x *Index) applyOwnChanges(ctx context.Context, c ownership.Cliente, ids []string) error {
+func (x *Index) applyOwnChanges(ctx context.Context, c ownership.Cliente, first, last int64) error {
 	type change struct {
 		chat     string
-		position int64
+		position sql.NullInt64
 	}
-	rows, err := x.db.Query(ctx, ownChangesSQL, int64(c), ids)
+	rows, err := x.db.Query(ctx, ownChangesSQL, int64(c), first, last)
 	changes, err := dbutil.ConvertRowFn[change](func(row dbutil.Scannable) (ch change, err error) {
 		err = row.Scan(&ch.chat, &ch.position)
 		return ch, err
 	}).NewRowIter(rows, err).AsList()
 	for i := 0; err == nil && i < len(changes); i++ {
-		_, err = x.db.Exec(ctx, backfillReadSQL, int64(c), changes[i].chat, changes[i].position)
+		if ch := changes[i]; ch.position.Valid {
+			_, err = x.db.Exec(ctx, backfillReadSQL, int64(c), ch.chat, ch.position.Int64)
+		}
 	}
 	return err
 }
