@@ -10,7 +10,9 @@ const (
 	RichMessages Abilities = 1 << iota
 	// Outbox covers sending the items of the outbox, and the settings in SendingRules.
 	Outbox
+	// ChatReads covers marking a whole chat as read.
+	ChatReads
 
 	// AllAbilities are those of this release.
-	AllAbilities = RichMessages | Outbox
+	AllAbilities = RichMessages | Outbox | ChatReads
 )

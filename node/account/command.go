@@ -34,7 +34,7 @@ type (
 	// RemoveOptOut takes a person off the opt-out list, if they are on it. It needs no connection to WhatsApp.
 	RemoveOptOut struct{ Who string }
 	// MarkRead marks messages in a chat as read. Sender is their author, and is required for group messages that aren't
-	// in the event log.
+	// in the event log. Without IDs, it marks the chat's unread messages.
 	MarkRead struct {
 		Chat, Sender string
 		IDs          []string

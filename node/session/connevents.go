@@ -93,6 +93,7 @@ func (s *Session) translate(event any) lifecycle.Event {
 	case *events.PairSuccess:
 		s.recipients.Reset()
 		s.groups.Reset()
+		s.subjects.MarkOutdated()
 		s.limits.Reset()
 		s.sender.ExpectName()
 		return lifecycle.Scanned{}

@@ -27,6 +27,7 @@ func (s *Session) newClient(device *wastore.Device) (client *whatsmeow.Client) {
 		GroupsOutdated: func() {
 			s.groups.InvalidateList()
 			s.rosters.Reset()
+			s.subjects.MarkOutdated()
 		},
 		DeviceSaved:  s.onDeviceSaved,
 		LoginPayload: func() *waWa6.ClientPayload { return s.clientPayload(device) },
@@ -61,7 +62,7 @@ func (s *Session) handleEvent(client *whatsmeow.Client, event any) (ok bool) {
 	case *events.UndecryptableMessage:
 		return addr.IsPublic(e.Info.Chat) || s.receiver.HandleUndecryptable(connCtx, client, e)
 	case *events.Receipt:
-		s.receiver.HandleReceipt(connCtx, client, e)
+		return s.receiver.HandleReceipt(connCtx, client, e)
 	case *events.OfflineSyncPreview:
 		s.conn.CatchingUp.Store(true)
 	case *events.OfflineSyncCompleted:
@@ -107,10 +108,13 @@ func (s *Session) handleNotification(connCtx context.Context, client *whatsmeow.
 	switch e := event.(type) {
 	case *events.JoinedGroup:
 		s.groups.InvalidateList()
+		if !s.subjects.HandleChange(connCtx, e.JID, e.Name) {
+			return false
+		}
 		toStore = append(toStore, payload.Joined(e, people, time.Now()))
 	case *events.GroupInfo:
 		s.groups.InvalidateList()
-		if !s.rosters.HandleChange(connCtx, e) {
+		if !s.rosters.HandleChange(connCtx, e) || e.Name != nil && !s.subjects.HandleChange(connCtx, e.JID, e.Name.Name) {
 			return false
 		}
 		toStore = payload.Changed(e, people)
@@ -129,6 +133,8 @@ func (s *Session) handleNotification(connCtx context.Context, client *whatsmeow.
 		return s.limits.HandleLock(connCtx, e)
 	case *events.Picture:
 		s.contacts.HandlePictureChange(connCtx, client, e)
+	case *events.MarkChatAsRead:
+		s.receiver.HandleChatMark(connCtx, client, e)
 	case *events.AppStateSyncError:
 		s.contacts.RepairAppState(connCtx, client, e)
 	case *events.MediaRetry:

@@ -86,3 +86,32 @@ func (acct *fakeAccount) PutForm(_ context.Context, number, known string) error 
 	acct.forms[number] = known
 	return nil
 }
+
+// The tests of package store and the end-to-end tests cover unread counts, which need the real index.
+
+func (*fakeAccount) MarkRead(context.Context, account.ReadMark) error                   { return nil }
+func (*fakeAccount) MarkAllRead(context.Context) error                                  { return nil }
+func (*fakeAccount) MarkImportedUnread(context.Context, []string, time.Time, int) error { return nil }
+
+func (*fakeAccount) UnreadMessages(context.Context, []string) ([]account.UnreadMessage, error) {
+	return nil, nil
+}
+
+func (acct *fakeAccount) Subject(_ context.Context, group string) (subject string, listed bool, err error) {
+	acct.update(func() {
+		acct.subjectReads++
+		subject, listed = acct.subjects[group]
+	})
+	return subject, listed, nil
+}
+
+func (acct *fakeAccount) PutSubjects(_ context.Context, subjects map[string]string) error {
+	acct.update(func() {
+		for group, subject := range subjects {
+			if _, listed := acct.subjects[group]; listed {
+				acct.subjects[group] = subject
+			}
+		}
+	})
+	return nil
+}

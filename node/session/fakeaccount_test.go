@@ -56,6 +56,8 @@ type fakeAccount struct {
 	last            account.Snapshot  // the previous session's snapshot; set before the session starts
 	forms           map[string]string // national forms of numbers
 	timers          map[string]account.ChatTimer
+	subjects        map[string]string // by the JID of each listed group
+	subjectReads    int
 	questions       map[string]account.Question
 	files           []account.FileRecord
 	chunks          map[string][]byte // history chunk notifications, by priority and ID

@@ -181,6 +181,7 @@ type fullStore interface {
 	receive.Store
 	receive.CallStore
 	history.Store
+	ChatStore
 }
 
 func storeOf(acct fullStore) Store {
@@ -206,6 +207,7 @@ func storeOf(acct fullStore) Store {
 		Incoming:    acct,
 		Calls:       acct,
 		History:     acct,
+		Chats:       acct,
 	}
 }
 

@@ -43,6 +43,7 @@ type Session struct {
 	optOuts    *optout.List
 	recipients *resolve.Recipients
 	rosters    *resolve.Rosters
+	subjects   *resolve.Subjects
 	media      *media.Service
 	sender     *send.Sender
 	contacts   *contacts.Service
@@ -93,12 +94,13 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	s.recipients = resolve.NewRecipients(c, stores.Forms, e.numbers, s.limits.Pause)
 	s.newChats = newchat.NewGate(c, stores.NewChats, s.limits, s.recipients)
 	s.optOuts = optout.NewList(c, stores.OptOuts, stores.Events)
-	s.rosters = resolve.NewRosters(c, timers)
+	s.subjects = resolve.NewSubjects(c, stores.Chats)
+	s.rosters = resolve.NewRosters(c, timers, s.subjects)
 	s.media = media.New(c, stores.Files, e.media)
 	s.sender = send.New(c, send.Config{
 		Store: stores.Sends, Ratchets: stores.Ratchets, Messages: stores.Messages, Fence: stores.Fence,
 		Recipients: s.recipients, Rosters: s.rosters, Timers: timers, Limits: s.limits, NewChats: s.newChats, OptOuts: s.optOuts,
-		Media: s.media, MinPause: e.cfg.SendPace, Storage: stores.Storage,
+		Media: s.media, MinPause: e.cfg.SendPace, Storage: stores.Storage, Reads: stores.Chats, Subjects: s.subjects,
 	})
 	s.contacts = contacts.New(c, contacts.Config{
 		AddressBook: stores.AddressBook, Purge: stores.Purge, Recipients: s.recipients, Pictures: e.pictures,
@@ -107,12 +109,16 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	})
 	s.presence = contacts.NewPresence(c, s.recipients)
 	s.groups = groups.New(c, groups.Config{
-		Store: stores.Groups, Recipients: s.recipients, Rosters: s.rosters, Timers: timers,
+		Store: stores.Groups, Recipients: s.recipients, Rosters: s.rosters, Timers: timers, Subjects: s.subjects,
 		Media: s.media, Contacts: s.contacts, Sender: s.sender, Lists: e.groupLists,
 	})
-	s.receiver = receive.New(c, stores.Incoming, timers, s.media, s.optOuts, s.sender)
+	s.receiver = receive.New(c, receive.Config{
+		Store: stores.Incoming, Reads: stores.Chats, Timers: timers, Subjects: s.subjects, Media: s.media, OptOuts: s.optOuts, Sender: s.sender,
+	})
 	s.calls = receive.NewCalls(c, stores.Calls, s.sender)
-	s.history = history.NewImporter(c, stores.History, e.history, timers, s.receiver)
+	s.history = history.NewImporter(c, history.Config{
+		Store: stores.History, Chats: stores.Chats, Shared: e.history, Timers: timers, Subjects: s.subjects, Receiver: s.receiver,
+	})
 	return s
 }
 

@@ -14,11 +14,16 @@ import (
 // from the next connection, and the device name from the next pairing. An account whose previous proxy failed
 // reconnects immediately.
 func (s *Session) ReadSettings(ctx context.Context) error {
-	if _, err := s.stores.Settings.ReadSettings(ctx); err != nil {
+	before := s.stores.Settings.Settings()
+	settings, err := s.stores.Settings.ReadSettings(ctx)
+	if err != nil {
 		return err
 	}
 	s.presence.ApplySettings()
 	s.operator.retryWithNewProxy()
+	if before.MarkRead && !settings.MarkRead { // automatic receipts store no mark, which would take a second commit for each message
+		return s.stores.Chats.MarkAllRead(ctx)
+	}
 	return nil
 }
 

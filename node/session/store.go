@@ -44,6 +44,17 @@ type Store struct {
 	Incoming    receive.Store
 	Calls       receive.CallStore
 	History     history.Store
+	Chats       ChatStore
+}
+
+// ChatStore stores what the list of chats shows apart from messages: how far the account has read, and the subjects of groups.
+type ChatStore interface {
+	send.ReadStore
+	receive.ReadStore
+	history.ChatStore
+	resolve.SubjectStore
+	// MarkAllRead marks the messages of all chats as read.
+	MarkAllRead(ctx context.Context) error
 }
 
 // FenceStore reports whether the store accepts this owner's writes.

@@ -24,6 +24,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/store"
 	"session-manager/node/store/admin"
+	"session-manager/node/store/chatindex"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/device"
 	"session-manager/node/store/eventlog"
@@ -296,9 +297,10 @@ func joinParts(a *store.Account) fullStore {
 		*admin.Restrictions
 		*optouts.List
 		*newchats.Counter
+		*chatindex.Writer
 		noStorageLimit
 	}{
 		a.Guard, a.NumberForms, a.Settings, a.Log, a.Messages, a.Files, a.Sends, a.Questions, a.Container, a.Inbox, a.History, a.Timers,
-		a.Purge, a.Reporter, a.Restrictions, a.OptOuts, a.NewChats, noStorageLimit{},
+		a.Purge, a.Reporter, a.Restrictions, a.OptOuts, a.NewChats, a.Chats, noStorageLimit{},
 	}
 }

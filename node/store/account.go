@@ -3,6 +3,7 @@ package store
 import (
 	"session-manager/node/ownership"
 	"session-manager/node/store/admin"
+	"session-manager/node/store/chatindex"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/device"
 	"session-manager/node/store/eventlog"
@@ -27,6 +28,7 @@ type Account struct {
 	Files     *eventlog.Files
 	Sends     *eventlog.Sends
 	Questions *eventlog.Questions
+	Chats     *chatindex.Writer
 
 	Container *device.Container
 	Inbox     *device.Inbox
@@ -55,6 +57,7 @@ func (s *Store) Account(hold *ownership.Hold, listener eventlog.Listener) *Accou
 		Files:        eventlog.NewFiles(guard, s.Events),
 		Sends:        eventlog.NewSends(guard, s.Events),
 		Questions:    eventlog.NewQuestions(guard),
+		Chats:        chatindex.NewWriter(guard, s.Index),
 		Timers:       device.NewTimers(guard),
 		Outbox:       outbox.NewQueue(guard),
 		NewChats:     newchats.NewCounter(guard, s.Contacts),

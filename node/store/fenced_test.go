@@ -132,6 +132,13 @@ func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx conte
 			remarks := account.Annotations{Choices: &account.Choices{}}
 			return a.Questions.RecordSend(ctx, &account.Send{EventName: account.EventSent, Chat: [2]string{"late"}, Annotations: remarks})
 		},
+		"MarkRead": func(ctx context.Context) error {
+			return a.Chats.MarkRead(ctx, account.ReadMark{Chat: []string{them.String()}, Until: time.Now()})
+		},
+		"MarkAllRead": a.Chats.MarkAllRead,
+		"MarkImportedUnread": func(ctx context.Context) error {
+			return a.Chats.MarkImportedUnread(ctx, []string{them.String()}, time.Now(), 1)
+		},
 		"DeleteSentFile": func(ctx context.Context) error { return a.Files.DeleteSentFile(ctx, "LATE") },
 		"PutFile": func(ctx context.Context) error {
 			return a.Files.PutFile(ctx, account.FileRecord{MessageID: "LATE", Message: []byte("p")})
@@ -218,7 +225,7 @@ func seed(t *testing.T, a *Account, device *wastore.Device) {
 		s.PutNCTSalt(ctx, []byte("salt")),
 		s.PutBufferedEvent(ctx, [32]byte{1}, []byte("plain"), time.Now()),
 		s.PutPrivacyTokens(ctx, wastore.PrivacyToken{User: them, Token: []byte("t"), Timestamp: time.Unix(1, 0)}),
-		a.Inbox.PutIncoming(ctx, account.Incoming{MessageID: "IN", Payload: []byte("p")}),
+		a.Inbox.PutIncoming(ctx, account.Incoming{MessageID: "IN", JSON: []byte(`{"id":"IN","chat":"1@g.us"}`), Payload: []byte("p")}),
 		a.History.PutChunk(ctx, account.HistoryChunk{ID: "HISTORY", Priority: 2, Announcement: []byte("p")}),
 	); err != nil {
 		t.Fatal(err)

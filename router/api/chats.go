@@ -19,7 +19,8 @@ func (h *Handler) chatRoutes() []call.Action {
 	return []call.Action{
 		{Name: "chats", Route: "GET /chats", Scope: keys.Read, Query: "limit cursor", Flags: call.Expensive, Local: h.Chats},
 		{Name: "chats", Route: "GET /chats/{chat}/messages", Scope: keys.Read, Query: "limit cursor", Flags: call.Expensive, Local: h.Messages},
-		{Name: "read", Route: "POST /chats/{chat}/read", Scope: keys.Send, Number: 26, Flags: call.HasBody, Owner: h.MarkRead},
+		{Name: "read", Route: "POST /chats/{chat}/read", Scope: keys.Send, Number: 26, Flags: call.HasBody, Needs: markReadNeeds,
+			Owner: h.MarkRead},
 		{Name: "typing", Route: "POST /chats/{chat}/typing", Scope: keys.Send, Number: 27, Flags: call.HasBody, Owner: h.ShowTyping},
 	}
 }
@@ -88,24 +89,6 @@ func (h *Handler) readChats(ctx context.Context, req *call.Request, read func(r 
 		return rest.RejectError(h.Log, req, err)
 	}
 	return call.JSON(http.StatusOK, body)
-}
-
-// maxRead limits the messages that one request marks as read.
-const maxRead = 256
-
-// MarkRead handles POST /chats/{chat}/read.
-func (h *Handler) MarkRead(ctx context.Context, req *call.Request, s account.Session) call.Response {
-	r := ReadFields(req, "message_ids", "sender")
-	mark := account.MarkRead{Chat: req.Arg("chat"), Sender: r.digits("sender"), IDs: r.Texts("message_ids", maxRead)}
-	for _, id := range mark.IDs {
-		if !account.IsMessageID(id) {
-			r.Fail("message_ids must be a list of message IDs")
-		}
-	}
-	if len(mark.IDs) == 0 {
-		r.Fail("message_ids is required")
-	}
-	return h.runIfValid(ctx, req, s, &r, &mark)
 }
 
 // ShowTyping handles POST /chats/{chat}/typing.

@@ -126,6 +126,11 @@ func (c *Client) Read(ctx context.Context, number string, r phone.ReadRequest) e
 	return c.call(ctx, http.MethodPost, phonePath(number, "read"), r, nil)
 }
 
+// MarkChat marks a chat as read or unread in a phone's list of chats.
+func (c *Client) MarkChat(ctx context.Context, number string, mark phone.ChatMark) error {
+	return c.call(ctx, http.MethodPost, phonePath(number, "mark"), mark, nil)
+}
+
 // Type sends a typing, recording or paused indicator from a phone.
 func (c *Client) Type(ctx context.Context, number string, t phone.Typing) error {
 	return c.call(ctx, http.MethodPost, phonePath(number, "typing"), t, nil)

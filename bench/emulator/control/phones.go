@@ -139,6 +139,13 @@ func (e API) routePhones(mux *http.ServeMux) {
 		}
 		return struct{}{}, e.Phones.Read(r.PathValue("number"), in)
 	}))
+	mux.HandleFunc("POST /phones/{number}/mark", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
+		var in phone.ChatMark
+		if err := decode(r, &in); err != nil {
+			return nil, err
+		}
+		return struct{}{}, e.Phones.MarkChat(r.PathValue("number"), in)
+	}))
 	mux.HandleFunc("POST /phones/{number}/typing", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in phone.Typing
 		if err := decode(r, &in); err != nil {

@@ -46,11 +46,16 @@ func (ps *Phones) SaveContacts(number string, contacts []AddressBookEntry) error
 			value: &waSyncAction.SyncActionValue{ContactAction: action},
 		})
 	}
+	return ps.publish(p, appstate.WAPatchCriticalUnblockLow, entries...)
+}
+
+// publish changes a collection of a phone's app state as one patch.
+func (ps *Phones) publish(p *Phone, name appstate.WAPatchName, entries ...entry) error {
 	p.mu.Lock()
 	isFirst := p.state == nil
-	_, err = p.stateLocked()
+	_, err := p.stateLocked()
 	if err == nil {
-		err = p.publishLocked(appstate.WAPatchCriticalUnblockLow, entries...)
+		err = p.publishLocked(name, entries...)
 	}
 	p.mu.Unlock()
 	if err != nil || !isFirst {

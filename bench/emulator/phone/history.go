@@ -13,8 +13,6 @@ import (
 	"go.mau.fi/whatsmeow/proto/waWeb"
 	"go.mau.fi/whatsmeow/types"
 	"google.golang.org/protobuf/proto"
-
-	"session-manager/bench/emulator/server"
 )
 
 // A phone sends its history to a new device in chunks: the most recent chats, then push names, then other data, then
@@ -91,6 +89,11 @@ func (p *Phone) history() []*waHistorySync.HistorySync {
 		names = append(names, &waHistorySync.Pushname{ID: &pn, Pushname: proto.String(person.Name)})
 		pairs = append(pairs, &waHistorySync.PhoneNumberToLIDMapping{PnJID: &pn, LidJID: &lid})
 	}
+	for id, chat := range chats {
+		if group, err := p.server.Group(id); err == nil {
+			chat.Name = &group.Subject
+		}
+	}
 	all := slices.SortedFunc(maps.Values(chats), func(a, b *waHistorySync.Conversation) int {
 		return cmp.Or(cmp.Compare(b.GetLastMsgTimestamp(), a.GetLastMsgTimestamp()), cmp.Compare(a.GetID(), b.GetID()))
 	})
@@ -114,11 +117,14 @@ func (p *Phone) chats() map[string]*waHistorySync.Conversation {
 	defer p.mu.Unlock()
 	chats := make(map[string]*waHistorySync.Conversation)
 	for _, m := range p.inbox {
-		chat, at := cmp.Or(m.Chat, server.LIDOf(m.From)+"@lid"), uint64(m.At.Unix())
+		chat, at := m.chatJID(), uint64(m.At.Unix())
 		if chats[chat] == nil {
 			chats[chat] = &waHistorySync.Conversation{ID: &chat}
 		}
-		chats[chat].LastMsgTimestamp = &at
+		chats[chat].LastMsgTimestamp, chats[chat].UnreadCount = &at, proto.Uint32(chats[chat].GetUnreadCount()+1)
+		if m.isRead {
+			chats[chat].UnreadCount = nil
+		}
 		chats[chat].Messages = append(chats[chat].Messages, &waHistorySync.HistorySyncMsg{Message: &waWeb.WebMessageInfo{
 			Key:     &waCommon.MessageKey{RemoteJID: &chat, FromMe: proto.Bool(false), ID: proto.String(m.ID)},
 			Message: &waE2E.Message{Conversation: proto.String(m.Text)}, MessageTimestamp: &at,

@@ -19,14 +19,16 @@ type ReadRequest struct {
 	To     string `json:"to,omitempty"`
 	Chat   string `json:"chat,omitempty"`
 	Sender string `json:"sender,omitempty"`
-	// Type is "read" or "played". If it is empty, all messages are read and voice notes are also played.
+	// Type is "read", "played" or "read-self", which only the phone's linked devices get, as if read receipts were turned off. If it is
+	// empty, all messages are read and voice notes are also played.
 	Type string `json:"type,omitempty"`
 }
 
 // Receipt types for user actions.
 const (
-	receiptRead   = "read"
-	receiptPlayed = "played"
+	receiptRead     = "read"
+	receiptReadSelf = "read-self"
+	receiptPlayed   = "played"
 )
 
 // Read marks messages as read on a phone and sends one receipt per chat and sender. It returns ErrConflict for the
@@ -35,8 +37,8 @@ func (ps *Phones) Read(number string, r ReadRequest) error {
 	if len(r.IDs) == 0 {
 		return fmt.Errorf("%w: ids is empty", server.ErrBadInput)
 	}
-	if r.Type != "" && r.Type != receiptRead && r.Type != receiptPlayed {
-		return fmt.Errorf("%w: type %q: want read or played", server.ErrBadInput, r.Type)
+	if r.Type != "" && r.Type != receiptRead && r.Type != receiptReadSelf && r.Type != receiptPlayed {
+		return fmt.Errorf("%w: type %q: want read, read-self or played", server.ErrBadInput, r.Type)
 	}
 	p, err := ps.find(number)
 	if err != nil {
@@ -62,6 +64,7 @@ func (ps *Phones) Read(number string, r ReadRequest) error {
 			return fmt.Errorf("%w: message %s is the phone's own", server.ErrConflict, id)
 		}
 		add(cmp.Or(r.Type, receiptRead), id, msg)
+		p.setRead(msg.target)
 		if r.Type == "" && p.isVoice(msg.target) {
 			add(receiptPlayed, id, msg)
 		}
@@ -71,6 +74,14 @@ func (ps *Phones) Read(number string, r ReadRequest) error {
 		p.server.Receipt(p.self, &receipt)
 	}
 	return nil
+}
+
+func (p *Phone) setRead(key messageKey) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if m := p.seen[key]; m != nil {
+		m.isRead = true
+	}
 }
 
 func (p *Phone) isVoice(key messageKey) bool {

@@ -48,5 +48,6 @@ func sessionStore(a *store.Account, meter *usage.Meter) session.Store {
 		Incoming:    messages,
 		Calls:       messages,
 		History:     a.History,
+		Chats:       a.Chats,
 	}
 }

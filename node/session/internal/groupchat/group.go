@@ -150,6 +150,17 @@ func (g *Group) For(people payload.People) account.Group {
 	return out
 }
 
+// Subjects returns the subjects of groups by JID. It omits groups for which WhatsApp has sent none.
+func Subjects(groups []Group) map[string]string {
+	subjects := make(map[string]string, len(groups))
+	for i := range groups {
+		if info := &groups[i].info; info.Subject != "" {
+			subjects[info.ID] = info.Subject
+		}
+	}
+	return subjects
+}
+
 // MissingAddresses returns the members and creators for whom WhatsApp has sent only a LID, and those for whom it has
 // sent only a phone number.
 func MissingAddresses(groups []Group) (lids, pns []types.JID) {

@@ -34,6 +34,7 @@ type Config struct {
 	Recipients *resolve.Recipients
 	Rosters    *resolve.Rosters
 	Timers     *resolve.Timers
+	Subjects   *resolve.Subjects
 	Media      *media.Service
 	Contacts   *contacts.Service // caches the pictures of groups
 	Sender     *send.Sender      // sends invitations
@@ -47,6 +48,7 @@ type Service struct {
 	recipients *resolve.Recipients
 	rosters    *resolve.Rosters
 	timers     *resolve.Timers
+	subjects   *resolve.Subjects
 	media      *media.Service
 	contacts   *contacts.Service
 	sender     *send.Sender
@@ -59,7 +61,7 @@ type Service struct {
 func New(c *conn.Conn, cfg Config) *Service {
 	s := &Service{
 		conn: c, store: cfg.Store, recipients: cfg.Recipients, rosters: cfg.Rosters, timers: cfg.Timers, media: cfg.Media,
-		contacts: cfg.Contacts, sender: cfg.Sender, keyedLock: make(chan struct{}, 1),
+		subjects: cfg.Subjects, contacts: cfg.Contacts, sender: cfg.Sender, keyedLock: make(chan struct{}, 1),
 	}
 	s.lister = groupchat.NewLister(s, cfg.Lists)
 	return s

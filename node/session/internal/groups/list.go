@@ -3,6 +3,7 @@ package groups
 import (
 	"context"
 	"errors"
+	"time"
 
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/types"
@@ -28,11 +29,16 @@ func (s *Service) ListGroups(ctx context.Context, c *account.ListGroups) error {
 
 // List queries WhatsApp for all groups. With Describe, it implements groupchat.Source.
 func (s *Service) List(ctx context.Context) ([]groupchat.Group, error) {
+	start := time.Now()
 	resp, err := s.queryGroups(ctx, types.GroupServerJID, groupchat.ListQuery())
 	if err != nil {
 		return nil, err
 	}
-	return groupchat.ReadMany(resp)
+	groups, err := groupchat.ReadMany(resp)
+	if err == nil {
+		_ = s.subjects.Save(ctx, groupchat.Subjects(groups), start) // the store logs a failure, and the list is valid anyway
+	}
+	return groups, err
 }
 
 // Describe queries groups with their members.

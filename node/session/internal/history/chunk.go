@@ -37,7 +37,9 @@ type Visitor struct {
 	Timer func(jid types.JID, seconds uint32, since int64) error
 	// Message receives the messages of all chats. If it is nil, they aren't decoded.
 	Message func(chat types.JID, m *waWeb.WebMessageInfo) error
-	Own     types.JID // the account, which is the sender of messages without one
+	// State receives the state of each chat that has a subject or unread messages. It may be nil.
+	State func(chat types.JID, state ChatState)
+	Own   types.JID // the account, which is the sender of messages without one
 }
 
 // errTooLarge means that a chunk exceeds maxChunk.
@@ -136,20 +138,24 @@ func (v Visitor) mapping(phone, lid string) error {
 
 // chat reads a Conversation. Its ID comes before its messages, and the other fields after them.
 func (v Visitor) chat(f *fields) error {
-	var id, phone, lid string
+	var id, phone, lid, name string
 	var token wastore.PrivacyToken
 	var secrets int
-	var timer, since uint64
+	var timer, since, unread uint64
 	if err := f.each(func(head field) (err error) {
 		switch head.number { // field numbers of Conversation
 		case 1:
 			id, err = f.text(head, maxJID)
 		case 2:
 			err = v.message(f.nested(head), id, &secrets)
+		case 6:
+			unread = head.value
 		case 9:
 			timer = head.value
 		case 10:
 			since = head.value
+		case 13:
+			name, err = f.text(head, maxName)
 		case 21:
 			token.Token, err = f.bytes(head, maxToken)
 		case 22:
@@ -165,6 +171,7 @@ func (v Visitor) chat(f *fields) error {
 	}); err != nil {
 		return err
 	}
+	v.state(id, name, unread)
 	jid, ok := parsePerson(id)
 	if !ok {
 		return nil
@@ -184,6 +191,21 @@ func (v Visitor) chat(f *fields) error {
 	}
 	token.User = jid
 	return v.Token(token)
+}
+
+// state reports a chat's state, unless it is empty.
+func (v Visitor) state(id, name string, unread uint64) {
+	chat, err := types.ParseJID(id)
+	if err != nil || v.State == nil {
+		return
+	}
+	state := ChatState{Unread: int(min(unread, maxOldMessages))}
+	if chat.Server == types.GroupServer {
+		state.Subject = name
+	}
+	if state != (ChatState{}) {
+		v.State(chat, state)
+	}
 }
 
 // parsePerson parses the JID of a person. It returns false for other JIDs.

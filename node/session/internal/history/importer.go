@@ -53,13 +53,25 @@ func NewShared(dir string) *Shared {
 	return &Shared{dir: dir, downloads: fair.NewPool(maxDownloads), parses: fair.NewPool(1)}
 }
 
+// Config holds the dependencies of an Importer.
+type Config struct {
+	Store    Store
+	Chats    ChatStore
+	Shared   *Shared
+	Timers   *resolve.Timers
+	Subjects *resolve.Subjects
+	Receiver *receive.Receiver
+}
+
 // Importer imports the history of one account in the background. It has a goroutine only while there are chunks to import. It is safe
 // for concurrent use.
 type Importer struct {
 	conn     *conn.Conn
 	store    Store
+	chats    ChatStore
 	shared   *Shared
 	timers   *resolve.Timers
+	subjects *resolve.Subjects
 	receiver *receive.Receiver
 
 	work sync.WaitGroup // the import goroutine
@@ -72,8 +84,11 @@ type Importer struct {
 }
 
 // NewImporter returns the Importer of an account.
-func NewImporter(c *conn.Conn, store Store, shared *Shared, timers *resolve.Timers, receiver *receive.Receiver) *Importer {
-	return &Importer{conn: c, store: store, shared: shared, timers: timers, receiver: receiver, wake: make(chan struct{}, 1)}
+func NewImporter(c *conn.Conn, cfg Config) *Importer {
+	return &Importer{
+		conn: c, store: cfg.Store, chats: cfg.Chats, shared: cfg.Shared, timers: cfg.Timers, subjects: cfg.Subjects, receiver: cfg.Receiver,
+		wake: make(chan struct{}, 1),
+	}
 }
 
 // Load checks whether a previous owner has left chunks to import. Call it after the device has been loaded.

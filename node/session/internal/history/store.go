@@ -50,6 +50,7 @@ func (im *Importer) readChunk(ctx context.Context, client *whatsmeow.Client, chu
 		},
 	}
 	var old messageHeap
+	states := make(map[types.JID]ChatState)
 	kind := chunk.GetSyncType()
 	if im.conn.Settings().History == account.HistoryRecent &&
 		(kind == waE2E.HistorySyncType_INITIAL_BOOTSTRAP || kind == waE2E.HistorySyncType_RECENT) {
@@ -59,12 +60,20 @@ func (im *Importer) readChunk(ctx context.Context, client *whatsmeow.Client, chu
 			}
 			return nil
 		}
+		visitor.State = func(chat types.JID, state ChatState) {
+			if len(states) < maxChatStates {
+				states[chat] = state
+			}
+		}
 	}
 	readErr := visitor.Read(ctx, in)
 	if err := b.flush(); err != nil {
 		return err
 	}
 	if err := im.storeOld(ctx, client, old); err != nil {
+		return err
+	}
+	if err := im.storeChats(ctx, client, states, old.all); err != nil && !errors.Is(err, account.ErrValueRejected) {
 		return err
 	}
 	if readErr != nil && !errors.Is(readErr, account.ErrStoreUnavailable) {

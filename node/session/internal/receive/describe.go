@@ -63,6 +63,7 @@ func (rc *Receiver) storeViewOnce(connCtx context.Context, client *whatsmeow.Cli
 	if !rc.matchChoice(connCtx, info.Timestamp, event, &p) || !rc.conn.Persist(func() error { return rc.store.PutIncoming(connCtx, in) }) {
 		return false
 	}
+	rc.subjects.MessageStored(info.Chat)
 	if event == account.EventMessage {
 		rc.markRead(connCtx, client, info)
 	}

@@ -44,19 +44,35 @@ type Store interface {
 	Choices(ctx context.Context, messageID string) (*account.Choices, error)
 }
 
+// Config holds the dependencies of a Receiver.
+type Config struct {
+	Store    Store
+	Reads    ReadStore
+	Timers   *resolve.Timers
+	Subjects *resolve.Subjects
+	Media    *media.Service
+	OptOuts  *optout.List
+	Sender   *send.Sender
+}
+
 // Receiver stores the incoming messages and receipts of one account. It is safe for concurrent use.
 type Receiver struct {
-	conn    *conn.Conn
-	store   Store
-	timers  *resolve.Timers
-	media   *media.Service
-	optOuts *optout.List
-	sender  *send.Sender
+	conn     *conn.Conn
+	store    Store
+	reads    ReadStore
+	timers   *resolve.Timers
+	subjects *resolve.Subjects
+	media    *media.Service
+	optOuts  *optout.List
+	sender   *send.Sender
 }
 
 // New returns the Receiver of an account.
-func New(c *conn.Conn, store Store, timers *resolve.Timers, media *media.Service, optOuts *optout.List, sender *send.Sender) *Receiver {
-	return &Receiver{conn: c, store: store, timers: timers, media: media, optOuts: optOuts, sender: sender}
+func New(c *conn.Conn, cfg Config) *Receiver {
+	return &Receiver{
+		conn: c, store: cfg.Store, reads: cfg.Reads, timers: cfg.Timers, subjects: cfg.Subjects, media: cfg.Media, optOuts: cfg.OptOuts,
+		sender: cfg.Sender,
+	}
 }
 
 // HandleMessage stores a message, or a change to one, before it is acknowledged.
@@ -96,6 +112,7 @@ func (rc *Receiver) HandleMessage(connCtx context.Context, client *whatsmeow.Cli
 	if !rc.media.RecordReceived(connCtx, &e.Info, &p) || !rc.put(connCtx, &e.Info, event, &p, message) {
 		return false
 	}
+	rc.subjects.MessageStored(e.Info.Chat)
 	if keyword != nil && rc.confirmOptOut(connCtx, keyword, p.From) != nil {
 		return false
 	}
@@ -194,15 +211,25 @@ func newIncoming(info *types.MessageInfo, event string, p *payload.Message, mess
 	}
 }
 
-// HandleReceipt records the delivery state of the account's messages. It skips receipts from the account's own devices,
-// which concern other people's messages. It also skips inactive receipts: they come from an idle linked device, the
-// phone sends its own, and apps show no check mark for them.
-func (rc *Receiver) HandleReceipt(connCtx context.Context, client *whatsmeow.Client, e *events.Receipt) {
+// HandleReceipt records what a receipt reports. It returns false if WhatsApp must deliver the receipt again.
+func (rc *Receiver) HandleReceipt(connCtx context.Context, client *whatsmeow.Client, e *events.Receipt) bool {
+	switch {
+	case e.Type == types.ReceiptTypeRetry:
+		rc.conn.Node.Metrics.Retries.Inc()
+	case addr.IsPublic(e.Chat):
+	case e.IsFromMe:
+		return rc.handleOwnReceipt(connCtx, client, e)
+	default:
+		rc.recordDelivery(connCtx, client, e)
+	}
+	return true
+}
+
+// recordDelivery records the delivery state of the account's messages. It skips inactive receipts: they come from an idle linked device,
+// the phone sends its own, and apps show no check mark for them.
+func (rc *Receiver) recordDelivery(connCtx context.Context, client *whatsmeow.Client, e *events.Receipt) {
 	r := account.Receipt{MessageIDs: e.MessageIDs, Group: e.IsGroup, At: e.Timestamp}
 	switch e.Type {
-	case types.ReceiptTypeRetry:
-		rc.conn.Node.Metrics.Retries.Inc()
-		return
 	case types.ReceiptTypeDelivered:
 		r.Ack = account.AckDevice
 	case types.ReceiptTypeRead:
@@ -210,9 +237,6 @@ func (rc *Receiver) HandleReceipt(connCtx context.Context, client *whatsmeow.Cli
 	case types.ReceiptTypePlayed:
 		r.Ack = account.AckPlayed
 	default:
-		return
-	}
-	if e.IsFromMe || addr.IsPublic(e.Chat) {
 		return
 	}
 	people := addr.People(connCtx, client)

@@ -22,17 +22,18 @@ import (
 // Rosters loads the members of groups into whatsmeow's cache, and remembers which groups the account may write to. It is safe for
 // concurrent use.
 type Rosters struct {
-	conn    *conn.Conn
-	timers  *Timers
-	queries singleflight.Group // keyed by group
+	conn     *conn.Conn
+	timers   *Timers
+	subjects *Subjects
+	queries  singleflight.Group // keyed by group
 
 	mu       sync.Mutex         // guards writable
 	writable map[types.JID]bool // groups that the current client has loaded, and that the account may write to
 }
 
 // NewRosters returns the Rosters of an account.
-func NewRosters(c *conn.Conn, timers *Timers) *Rosters {
-	return &Rosters{conn: c, timers: timers}
+func NewRosters(c *conn.Conn, timers *Timers, subjects *Subjects) *Rosters {
+	return &Rosters{conn: c, timers: timers, subjects: subjects}
 }
 
 // Prepare fetches a group before a client's first message to it. whatsmeow would fetch it automatically, but under a
@@ -64,10 +65,12 @@ func (r *Rosters) Refresh(ctx context.Context, client *whatsmeow.Client, group t
 func (r *Rosters) fetchGroup(client *whatsmeow.Client, group types.JID) error {
 	ctx, cancel := context.WithTimeout(r.conn.Context(), r.conn.Node.QueryTimeout.Or(conn.QueryTimeout))
 	defer cancel()
+	start := time.Now()
 	info, err := client.GetGroupInfo(ctx, group)
 	if err != nil {
 		return GroupError(err)
 	}
+	r.subjects.remember(group, info.Name, start)
 	t := account.ChatTimer{SetAt: time.Now()}
 	if info.IsEphemeral {
 		t.Seconds = info.DisappearingTimer

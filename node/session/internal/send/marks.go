@@ -2,43 +2,114 @@ package send
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/ownership"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/resolve"
 )
 
-// MarkRead tells the sender of messages that they were read. Its errors are those of Send.
+// ReadStore records how far the account has read its chats.
+type ReadStore interface {
+	// UnreadMessages returns the messages that count as unread in a chat, oldest first. A person's chat may have two JIDs.
+	UnreadMessages(ctx context.Context, chat []string) ([]account.UnreadMessage, error)
+	// MarkRead marks the incoming messages of a chat as read, up to the newest one that the mark covers.
+	MarkRead(ctx context.Context, mark account.ReadMark) error
+}
+
+// maxReceiptIDs limits the messages in one receipt, so that the stanza stays small.
+const maxReceiptIDs = 256
+
+// MarkRead tells the senders of messages that they were read, and stores that. Its errors are those of Send.
 func (s *Sender) MarkRead(ctx context.Context, m *account.MarkRead) error {
-	return s.inChat(ctx, m.Chat, func(client *whatsmeow.Client, chat types.JID) error {
-		if err := s.rosters.Prepare(ctx, client, chat); err != nil {
-			return err
+	var mark account.ReadMark
+	err := s.inChat(ctx, m.Chat, func(client *whatsmeow.Client, chat types.JID) (err error) {
+		mark.Chat = addr.OfChat(addr.People(ctx, client), chat, types.EmptyJID)
+		if len(m.IDs) == 0 {
+			mark.IDs, err = s.readChat(ctx, client, chat, mark.Chat)
+		} else {
+			mark.IDs, err = s.readMessages(ctx, client, chat, *m)
 		}
-		mark := *m
-		if err := s.recipients.CorrectForms(ctx, client, chat, &mark.Sender); err != nil {
-			return err
+		return err
+	})
+	if err != nil || len(mark.IDs) == 0 {
+		return err
+	}
+	// The mark is stored last, because a retry for the whole chat finds the messages only while they are unread.
+	if err = s.reads.MarkRead(ctx, mark); errors.Is(err, account.ErrStoreUnavailable) {
+		return fmt.Errorf("%w: the receipts were sent, but the chat may still count as unread: %v", ownership.ErrUnknownOutcome, err)
+	}
+	return err
+}
+
+// readChat sends receipts for the unread messages of a chat, which has these addresses. It returns the ID of the last one, if any.
+func (s *Sender) readChat(ctx context.Context, client *whatsmeow.Client, chat types.JID, addresses []string) (last []string, err error) {
+	unread, err := s.reads.UnreadMessages(ctx, addresses)
+	if err != nil || len(unread) == 0 {
+		return nil, err
+	}
+	last = []string{unread[len(unread)-1].ID}
+	switch err := s.prepareReceipts(ctx, client, chat); {
+	case errors.Is(err, account.ErrNotInGroup), errors.Is(err, account.ErrGroupUnknown): // nobody can be told, but the count must be reset
+		return last, nil
+	case err != nil:
+		return nil, err
+	}
+	byAuthor := make(map[types.JID][]types.MessageID)
+	for _, m := range unread {
+		if author, err := types.ParseJID(m.From); err == nil {
+			byAuthor[author] = append(byAuthor[author], m.ID)
 		}
-		people, byNumber := addr.People(ctx, client), resolve.UsesPhoneNumbers(client, chat)
-		byAuthor, err := s.builder.readByAuthor(ctx, people, chat, &mark)
-		if err != nil {
-			return err
-		}
-		if chat.Server != types.GroupServer {
-			chat = addr.Convert(people, chat, byNumber)
-		}
-		for author, ids := range byAuthor {
-			if err := client.MarkRead(ctx, ids, time.Now(), chat, addr.Convert(people, author, byNumber)); err != nil {
+	}
+	return last, sendReceipts(ctx, client, chat, byAuthor)
+}
+
+// readMessages sends receipts for the messages that m names, and returns their IDs.
+func (s *Sender) readMessages(ctx context.Context, client *whatsmeow.Client, chat types.JID, m account.MarkRead) ([]string, error) {
+	if err := s.prepareReceipts(ctx, client, chat); err != nil {
+		return nil, err
+	}
+	if err := s.recipients.CorrectForms(ctx, client, chat, &m.Sender); err != nil {
+		return nil, err
+	}
+	byAuthor, err := s.builder.readByAuthor(ctx, addr.People(ctx, client), chat, &m)
+	if err != nil {
+		return nil, err
+	}
+	return m.IDs, sendReceipts(ctx, client, chat, byAuthor)
+}
+
+// prepareReceipts finds out how a group addresses its members. A member may read a group in which only admins may write.
+func (s *Sender) prepareReceipts(ctx context.Context, client *whatsmeow.Client, chat types.JID) error {
+	if err := s.rosters.Prepare(ctx, client, chat); !errors.Is(err, account.ErrAdminsOnly) {
+		return err
+	}
+	return nil
+}
+
+// sendReceipts sends read receipts for messages of a chat.
+func sendReceipts(ctx context.Context, client *whatsmeow.Client, chat types.JID, byAuthor map[types.JID][]types.MessageID) error {
+	byNumber := resolve.UsesPhoneNumbers(client, chat)
+	if chat.Server != types.GroupServer {
+		chat = addr.Convert(addr.People(ctx, client), chat, byNumber)
+	}
+	for author, all := range byAuthor {
+		author = addr.Convert(addr.People(ctx, client), author, byNumber) // a group may have more authors than one People looks up
+		for ids := range slices.Chunk(all, maxReceiptIDs) {
+			if err := client.MarkRead(ctx, ids, time.Now(), chat, author); err != nil {
 				return err
 			}
 		}
-		return nil
-	})
+	}
+	return nil
 }
 
 // readByAuthor groups the messages of a read mark by author, because a receipt names only one. It skips the account's own messages, so

@@ -1,0 +1,16 @@
+package account
+
+import "time"
+
+// ReadMark says how far the account has read a chat: up to the newest incoming message that has one of IDs, or was stored by Until.
+type ReadMark struct {
+	Chat  []string // the chat's JIDs; a person may have two
+	IDs   []string
+	Until time.Time // zero if only IDs count
+}
+
+// UnreadMessage is an incoming message that the account hasn't read.
+type UnreadMessage struct {
+	ID   string
+	From string // the author's JID
+}
