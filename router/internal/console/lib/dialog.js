@@ -26,11 +26,11 @@ export function Dialog({title, description, wide, onClose, children, ...rest}) {
 
 /**
  * confirm asks before an action, and resolves to whether the user agreed. Cancel has the focus. If run is given, the dialog stays open
- * until run succeeds, and shows its error.
- * @param {{title: string, text: Children, action: string, danger?: boolean, run?: () => unknown}} question
+ * until run succeeds, and shows its error. dismiss replaces the label "Cancel", for an action that itself cancels something.
+ * @param {{title: string, text: Children, action: string, danger?: boolean, dismiss?: string, run?: () => unknown}} question
  * @returns {Promise<boolean>}
  */
-export function confirm({title, text, action, danger = true, run}) {
+export function confirm({title, text, action, danger = true, dismiss, run}) {
   return new Promise(resolve => {
     const host = document.body.appendChild(document.createElement("div"));
     const cancel = () => close(false);
@@ -47,7 +47,9 @@ export function confirm({title, text, action, danger = true, run}) {
     }
     addEventListener("hashchange", cancel);
     render(html`<${Dialog} title=${title} role="alertdialog" onClose=${cancel}>
-      <${Form} submit=${action} danger=${danger} onSubmit=${agree} onCancel=${cancel}><p class="muted">${text}</p><//>
+      <${Form} submit=${action} danger=${danger} dismiss=${dismiss} onSubmit=${agree} onCancel=${cancel}>
+        <p class="muted">${text}</p>
+      <//>
     <//>`, host);
   });
 }

@@ -10,9 +10,9 @@ import {cloneElement, html, useId, useState} from "./preact.js";
 /**
  * Form calls onSubmit with its data. It shows an error above its buttons, and keeps what the user typed.
  * @param {{submit: string, onSubmit: (data: FormData, form: HTMLFormElement) => unknown, onCancel?: () => void, danger?: boolean,
- *   class?: string, children?: Children}} props
+ *   dismiss?: string, class?: string, children?: Children}} props
  */
-export function Form({submit, onSubmit, onCancel, danger, class: extra = "", children, ...rest}) {
+export function Form({submit, onSubmit, onCancel, danger, dismiss = t("Cancel"), class: extra = "", children, ...rest}) {
   const [{busy, error}, setState] = useState({busy: false, error: ""});
 
   /** @param {SubmitEvent} event */
@@ -32,7 +32,7 @@ export function Form({submit, onSubmit, onCancel, danger, class: extra = "", chi
     ${children}
     ${error && html`<${Notice} tone="bad" role="alert">${error}<//>`}
     <div class="form-actions">
-      ${onCancel && html`<${Button} onClick=${onCancel}>${t("Cancel")}<//>`}
+      ${onCancel && html`<${Button} onClick=${onCancel}>${dismiss}<//>`}
       <${Button} type="submit" kind=${danger ? "danger" : "primary"} busy=${busy}>${submit}<//>
     </div>
   </form>`;
