@@ -1,0 +1,36 @@
+// The choice of the events that a webhook receives.
+import {t} from "../lib/i18n.js";
+import {html} from "../lib/preact.js";
+import {Checkbox} from "../lib/ui.js";
+
+const stored = [
+  "message", "message.sent", "message.ack", "message.reaction", "message.edited", "message.revoked", "message.pinned",
+  "message.undecryptable", "poll.vote", "outbox.failed", "contact.opted_out", "contact.opted_in", "session.status", "session.restriction",
+  "group.joined", "group.left", "group.participants", "group.update", "group.join_request", "call.received", "call.ended",
+];
+const live = ["chat.presence", "session.qr", "session.passkey"];
+const cloud = stored.slice(0, 6);
+
+/** @param {{chosen: string[], format: string, onChange: (chosen: string[]) => void}} props */
+export function EventPicker({chosen, format, onChange}) {
+  const isAll = chosen.includes("*"), isCloud = format === "cloud";
+  // The wildcard leaves out live events, and the account's own messages in the Cloud API's format.
+  const extra = isCloud ? ["message.sent"] : live;
+  const unknown = chosen.filter(name => name !== "*" && !stored.includes(name) && !live.includes(name)); // from a later release
+  const covered = [...(isCloud ? cloud : stored).filter(name => !extra.includes(name)), ...unknown];
+
+  /** @param {string} name */
+  const box = (name, label = name) => html`<${Checkbox} key=${name} label=${label} value=${name} checked=${chosen.includes(name)}
+    onChange=${() => onChange(chosen.includes(name) ? chosen.filter(other => other !== name) : [...chosen, name])} />`;
+  return html`
+    <fieldset>
+      <legend>${t("Events")}</legend>
+      ${box("*", t("All stored events"))}
+      ${!isAll && html`<div class="webhooks-events">${covered.map(name => box(name))}</div>`}
+    </fieldset>
+    <fieldset>
+      <legend>${isCloud ? t("Messages sent from the phone") : t("Live events")}</legend>
+      ${!isCloud && html`<small>${t("Live events are never queued or retried.")}</small>`}
+      <div class="webhooks-events">${extra.map(name => box(name))}</div>
+    </fieldset>`;
+}

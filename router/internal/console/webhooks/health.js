@@ -1,0 +1,24 @@
+// The cells that describe a webhook in the list.
+import {formatTime} from "../lib/format.js";
+import {t} from "../lib/i18n.js";
+import {html} from "../lib/preact.js";
+import {Badge} from "../lib/ui.js";
+
+/** Endpoint shows a webhook's URL and what it receives. @param {{webhook: import("#api").Webhook}} props */
+export function Endpoint({webhook: w}) {
+  const names = w.events.map(name => name === "*" ? t("All stored events") : name).join(", ");
+  const format = {event: "", cloud: t("Cloud API format"), hub: t("Legacy format")}[w.format];
+  return html`<strong class="break">${w.url}</strong><small>${[names, format].filter(Boolean).join(" · ")}</small>`;
+}
+
+/** Health shows whether a webhook delivers, and if not, why. @param {{webhook: import("#api").Webhook}} props */
+export function Health({webhook: w}) {
+  if (!w.enabled) {
+    return html`<${Badge} tone="bad">${t("Disabled|webhook")}<//>${w.reason && html`<small class="break">${w.reason}</small>`}`;
+  }
+  const failure = w.failing_since && html`<small class="break">
+    ${t("Failing since {time}: {why}", {time: formatTime(w.failing_since), why: w.last_answer ?? "?"})}
+  </small>`;
+  if (w.paused) return html`<${Badge} tone="neutral">${t("Paused|webhook")}<//>${failure}`;
+  return html`<${Badge} tone=${failure ? "bad" : "good"}>${failure ? t("Failing|webhook") : t("Active|webhook")}<//>${failure}`;
+}
