@@ -35,7 +35,49 @@ func installAxe(t *testing.T) string {
 	return string(script)
 }
 
-// No view has a serious accessibility violation, in either the light or the dark theme.
+// accessibleView is a state of the console that axe checks.
+type accessibleView struct {
+	name     string
+	fragment string // the URL's fragment, opened as an operator; account 51 is linked
+	visible  string // a selector that matches once the view has loaded
+	// prepare, if not nil, runs before the view is opened. It creates the view's data with an operator's client.
+	prepare func(b browser, ops *cluster.Client)
+	// act, if not nil, runs once the view has loaded. It opens a dialog, for example, and waits for it.
+	act func(b browser)
+}
+
+var accessibleViews = []accessibleView{
+	{name: "accounts", fragment: "#/accounts", visible: "#accounts a"},
+	{name: "adding an account", fragment: "#/accounts", visible: "#add-account", act: func(b browser) {
+		b.run(chromedp.Click("#add-account"), chromedp.WaitVisible("#new"))
+	}},
+	{name: "connection and the account's menu", fragment: "#/accounts/51/connection", visible: "#details", act: func(b browser) {
+		b.run(chromedp.Click("#commands [aria-haspopup]"), chromedp.WaitVisible("[role=menu]"))
+	}},
+	{name: "a confirmation", fragment: "#/accounts/51/connection", visible: "#details", act: func(b browser) {
+		b.chooseFromMenu(`*[@id="commands"]`, "Delete account")
+		b.run(chromedp.WaitVisible("dialog"))
+	}},
+	{name: "settings", fragment: "#/accounts/51/settings", visible: "#settings", act: func(b browser) {
+		b.run(chromedp.Click("#has_hours"), chromedp.WaitVisible("#timezone"))
+	}},
+	{name: "linking", fragment: "#/accounts/90/connection?new", visible: "#qr", act: func(b browser) {
+		b.run(chromedp.Click("#hosted [type=submit]"), chromedp.WaitVisible("#hosted-url"))
+	}},
+	{name: "outbox", fragment: "#/accounts/51/outbox", visible: "#outbox table", prepare: prepareOutbox},
+	{name: "scheduling a text", fragment: "#/accounts/51/outbox", visible: "#schedule", act: func(b browser) {
+		b.run(chromedp.Click("#schedule"), chromedp.WaitVisible("dialog"))
+	}},
+	{name: "webhooks", fragment: "#/accounts/51/webhooks", visible: ".webhooks-failed", prepare: prepareDeadLetter},
+	{name: "failed events", fragment: "#/accounts/51/webhooks", visible: ".webhooks-failed", prepare: prepareDeadLetter,
+		act: func(b browser) { b.run(chromedp.Click(".webhooks-failed"), chromedp.WaitVisible("#dead-letters table")) }},
+	{name: "adding a webhook", fragment: "#/webhooks", visible: "#add-webhook", act: func(b browser) {
+		b.run(chromedp.Click("#add-webhook"), chromedp.Click(`dialog [value="*"]`), chromedp.Click("dialog summary"))
+	}},
+	{name: "an unknown page", fragment: "#/nothing", visible: "main .empty"},
+}
+
+// No view has a serious accessibility violation in the light or the dark theme, or is wider than a phone's screen.
 func TestConsoleIsAccessible(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
@@ -49,42 +91,57 @@ func TestConsoleIsAccessible(t *testing.T) {
 	const c = ownership.Cliente(51)
 	_, err := cluster.Pair(waitCtx(t), ops, f.Emulator, c, cluster.NumberOf(c))
 	f.must(err)
-	b := f.browse(f.Nodes()[0], "/")
-	check := func(view string) {
-		t.Helper()
-		for _, scheme := range []string{"light", "dark"} {
-			b.run(chromedp.Func(func(ctx context.Context, _ *chromedp.Target) error {
-				_, err := chromedp.Call(ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
-					Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}})
-				return err
-			}))
-			found, err := chromedp.Run(b.ctx, chromedp.Evaluate[[]string](script+`;
-				axe.run().then(r => r.violations.filter(v => v.impact === "serious" || v.impact === "critical")
-					.map(v => v.help + ": " + v.nodes.map(n => n.html).join("  ")))`, chromedp.EvalAwaitPromise))
-			f.must(err)
-			if len(found) > 0 {
-				t.Errorf("%s, %s:\n%s", view, scheme, strings.Join(found, "\n"))
+
+	// Each view has its own browser, so that it doesn't depend on the others, and can be selected with -run.
+	run := func(name, path string, open func(b browser)) {
+		t.Run(name, func(t *testing.T) {
+			view := *f
+			view.t = t
+			b := view.browse(f.Nodes()[0], path)
+			open(b)
+			b.wantAccessible(script)
+		})
+	}
+	run("sign-in", "/", func(b browser) { b.run(chromedp.WaitVisible("#key")) })
+	for _, v := range accessibleViews {
+		run(v.name, "/"+v.fragment, func(b browser) {
+			if v.prepare != nil {
+				v.prepare(b, ops)
 			}
+			b.signIn(operator)
+			b.run(chromedp.WaitVisible(v.visible))
+			if v.act != nil {
+				v.act(b)
+			}
+		})
+	}
+	run("API reference", "/", func(b browser) {
+		b.signIn(operator)
+		b.run(chromedp.Click("#to-docs"), chromedp.Click("#operations-messages-send .opblock-summary-control"),
+			chromedp.WaitVisible(".execute"))
+	})
+}
+
+// wantAccessible checks the current page with axe, whose source is script: in the light theme on a desktop, and in the dark theme on a
+// phone.
+func (b browser) wantAccessible(script string) {
+	b.t.Helper()
+	for _, screen := range []struct {
+		scheme string
+		width  int64
+	}{{"light", 1280}, {"dark", 390}} {
+		b.run(chromedp.EmulateViewport(screen.width, 900), chromedp.Func(func(ctx context.Context, _ *chromedp.Target) error {
+			_, err := chromedp.Call(ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{
+				{Name: "prefers-color-scheme", Value: screen.scheme}, {Name: "prefers-reduced-motion", Value: "reduce"}}})
+			return err
+		}))
+		found, err := chromedp.Run(b.ctx, chromedp.Evaluate[[]string](script+`;
+			axe.run().then(r => r.violations.filter(v => v.impact === "serious" || v.impact === "critical")
+				.map(v => v.help + ": " + v.nodes.map(n => n.html).join("  "))
+				.concat(document.documentElement.scrollWidth > innerWidth ? ["The page scrolls sideways"] : []))`, chromedp.EvalAwaitPromise))
+		b.must(err)
+		if len(found) > 0 {
+			b.t.Errorf("%s theme, %d pixels:\n%s", screen.scheme, screen.width, strings.Join(found, "\n"))
 		}
 	}
-	b.run(chromedp.WaitVisible("#key"))
-	check("sign-in")
-	b.run(chromedp.SendKeys("#key", operator), chromedp.Click("#login button"))
-	b.waitText("accounts", cluster.NumberOf(c))
-	check("accounts")
-	b.run(chromedp.Click("#accounts a"))
-	b.waitText("state", "Ready")
-	b.run(chromedp.Click("summary"), chromedp.WaitVisible("#settings"))
-	check("account")
-	b.clickButton(`*[@id="commands"]`, "Delete")
-	b.run(chromedp.WaitVisible("dialog"))
-	check("a question")
-	b.clickButton("dialog", "Cancel")
-	b.startPairing(90)
-	check("pairing")
-	b.run(chromedp.Click("#to-cluster"), chromedp.WaitVisible("#nodes li"))
-	check("cluster")
-	b.run(chromedp.Click("#to-docs"), chromedp.Click("#operations-messages-send .opblock-summary-control"),
-		chromedp.WaitVisible(".execute"))
-	check("API documentation")
 }

@@ -64,6 +64,26 @@ func (b browser) clickButton(container, label string) {
 	b.run(chromedp.Click(fmt.Sprintf(`//%s//button[.=%q]`, container, label)))
 }
 
+// chooseFromMenu opens the menu inside container, which is an XPath step, and clicks the item with the given label.
+func (b browser) chooseFromMenu(container, label string) {
+	b.t.Helper()
+	b.run(chromedp.Click(fmt.Sprintf(`//%s//button[@aria-haspopup="menu"]`, container)))
+	b.clickButton(`*[@role="menu"]`, label)
+}
+
+// signIn enters an API key in the sign-in form.
+func (b browser) signIn(key string) {
+	b.t.Helper()
+	b.run(chromedp.WaitVisible("#key"), chromedp.SetValue("#key", key), chromedp.Click("#login button"))
+}
+
+// open shows the view with the given URL fragment, without loading the page again.
+func (b browser) open(fragment string) {
+	b.t.Helper()
+	_, err := chromedp.Run(b.ctx, chromedp.Evaluate[string](fmt.Sprintf("location.hash = %q", fragment)))
+	b.must(err)
+}
+
 // count returns the number of elements that match a selector.
 func (b browser) count(selector string) int {
 	b.t.Helper()
@@ -75,8 +95,8 @@ func (b browser) count(selector string) int {
 // startPairing creates an account and waits for its QR code.
 func (b browser) startPairing(c ownership.Cliente) {
 	b.t.Helper()
-	b.run(chromedp.Click("#to-accounts"), chromedp.SendKeys("#cliente", c.String()), chromedp.Click("#new button"),
-		chromedp.WaitVisible("#qr"))
+	b.run(chromedp.Click("#to-accounts"), chromedp.Click("#add-account"), chromedp.SendKeys("#cliente", c.String()),
+		chromedp.Click("#new [type=submit]"), chromedp.WaitVisible("#qr"))
 }
 
 // screenshot saves a picture of the page if SCREENSHOTS names a directory. To update the pictures in README.md, set
@@ -87,7 +107,7 @@ func (b browser) screenshot(name string) {
 	if dir == "" {
 		return
 	}
-	b.run(chromedp.WaitNotVisible("#done"))
+	b.run(chromedp.WaitNotPresent("#done .toast"))
 	screen, err := chromedp.Run(b.ctx, chromedp.CaptureScreenshot())
 	b.must(err)
 	b.must(os.WriteFile(filepath.Join(dir, name), screen, 0o600))

@@ -103,6 +103,9 @@ func TestEventNamesInSQLAndTheConsoleExist(t *testing.T) {
 	} {
 		found := 0
 		err := filepath.WalkDir(source.dir, func(path string, entry fs.DirEntry, err error) error {
+			if err == nil && entry.Name() == "node_modules" {
+				return fs.SkipDir
+			}
 			if err != nil || entry.IsDir() || filepath.Ext(path) != source.extension {
 				return err
 			}

@@ -1,104 +1,145 @@
 package console
 
 import (
+	"io/fs"
 	"os"
-	"path/filepath"
+	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// Every English text has a Spanish translation, and no translation is unused. Texts are arguments of t, or table
-// entries in certain files.
-func TestAllTextsHaveSpanishTranslations(t *testing.T) {
-	textCall := regexp.MustCompile(`\bt\((?:[\w.]+ \? "([^"]+)" : )?"([^"]+)"|data-text="([^"]+)"`)
-	table := regexp.MustCompile(`"([A-Z][a-z ][^"]*)"`)
-	tables := map[string]bool{"states.js": true, "troubleshooting.js": true, "messages.js": true, "cluster.js": true}
-	translations, err := os.ReadFile("parts/es.js")
-	if err != nil {
-		t.Fatal(err)
+// literal matches a JavaScript string in double quotes.
+const literal = `"((?:[^"\\]|\\.)+)"`
+
+var (
+	textCall    = regexp.MustCompile(`\bt\(\s*(?:` + literal + `\s*[,)])?`) // the group is empty unless the argument is one literal
+	translation = regexp.MustCompile(literal + `:\s+` + literal)
+	placeholder = regexp.MustCompile(`\{\w+}`)
+)
+
+func source(t *testing.T, name string) string {
+	t.Helper()
+	f, ok := Part(name)
+	if !ok {
+		t.Errorf("%s can't be loaded", name)
 	}
-	spanish := make(map[string]bool)
-	for _, m := range regexp.MustCompile(`"([^"]+)":`).FindAllSubmatch(translations, -1) {
-		spanish[string(m[1])] = false
+	return string(f.Body)
+}
+
+func glob(t *testing.T, pattern string) []string {
+	t.Helper()
+	names, err := fs.Glob(files, pattern)
+	if err != nil || len(names) == 0 {
+		t.Fatalf("found no files that match %s (error: %v)", pattern, err)
 	}
-	files, err := filepath.Glob("parts/*.js")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, file := range append(files, "page.js", "page.html") {
-		if filepath.Base(file) == "es.js" {
+	return names
+}
+
+// textsOf returns the English texts that a directory's modules pass to t.
+func textsOf(t *testing.T, dir string) map[string]bool {
+	t.Helper()
+	texts := make(map[string]bool)
+	for _, name := range glob(t, dir+"/*.js") {
+		if name == "lib/i18n.js" { // defines t
 			continue
 		}
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		found := textCall.FindAllSubmatch(text, -1)
-		if tables[filepath.Base(file)] {
-			found = append(found, table.FindAllSubmatch(text, -1)...)
-		}
-		for _, m := range found {
-			for _, english := range m[1:] {
-				if _, ok := spanish[string(english)]; !ok && len(english) > 0 {
-					t.Errorf("%s: %q has no Spanish text", file, english)
-				}
-				spanish[string(english)] = true
+		for _, m := range textCall.FindAllStringSubmatch(source(t, name), -1) {
+			if m[1] == "" {
+				t.Errorf("%s passes t something other than one string literal", name)
+				continue
 			}
+			texts[m[1]] = true
 		}
 	}
-	for english, used := range spanish {
-		if !used && !messageTypes[english] {
-			t.Errorf("%q is not used", english)
+	return texts
+}
+
+// Each directory translates exactly the texts that it uses. The browser merges all translations, so they must agree.
+func TestAllTextsHaveSpanishTranslations(t *testing.T) {
+	placeholders := func(text string) []string { return slices.Sorted(slices.Values(placeholder.FindAllString(text, -1))) }
+	type entry struct{ dir, spanish string }
+	merged := make(map[string]entry)
+	for _, index := range append(glob(t, "*/index.js"), "lib/ui.js") {
+		dir := path.Dir(index)
+		if !strings.Contains(source(t, "lib/i18n.js"), `"`+dir+`"`) {
+			t.Errorf("lib/i18n.js doesn't load the translations of %s", dir)
+		}
+		texts := textsOf(t, dir)
+		for _, m := range translation.FindAllStringSubmatch(source(t, dir+"/es.js"), -1) {
+			english, spanish := m[1], m[2]
+			if !texts[english] {
+				t.Errorf("%s: %q is unused or translated twice", dir, english)
+			}
+			if !slices.Equal(placeholders(english), placeholders(spanish)) {
+				t.Errorf("%s: %q and %q have different placeholders", dir, english, spanish)
+			}
+			if other, ok := merged[english]; ok && other.spanish != spanish {
+				t.Errorf("%q is %q in %s, but %q in %s", english, other.spanish, other.dir, spanish, dir)
+			}
+			merged[english] = entry{dir, spanish}
+			delete(texts, english)
+		}
+		for english := range texts {
+			t.Errorf("%s: %q has no Spanish text", dir, english)
 		}
 	}
 }
 
-// messageTypes are looked up by the names that the API returns.
-var messageTypes = map[string]bool{"audio": true, "contact": true, "document": true, "image": true, "location": true, "poll": true,
-	"sticker": true, "video": true, "voice": true}
-
 // The console's troubleshooting advice quotes the troubleshooting page. A quotation may span a row's cause and remedy.
 func TestAdviceMatchesGuide(t *testing.T) {
-	page, err := os.ReadFile("parts/troubleshooting.js")
-	if err != nil {
-		t.Fatal(err)
-	}
 	guide, err := os.ReadFile("../../../deploy/docs/troubleshooting.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	plain := strings.Join(strings.Fields(strings.NewReplacer("`", "", "|", " ").Replace(string(guide))), " ")
 	plain = regexp.MustCompile(`\[([^]]*)]\([^)]*\)`).ReplaceAllString(plain, "$1")
-	advice := regexp.MustCompile(`[:,]\s+"([^"]{20,})"`).FindAllSubmatch(page, -1)
+	advice := regexp.MustCompile(`\bt\(\s*"([^"{]{20,})"`).FindAllStringSubmatch(source(t, "cluster/troubleshooting.js"), -1)
 	if len(advice) < 15 {
 		t.Fatalf("found %d pieces of advice only", len(advice))
 	}
 	for _, m := range advice {
-		if !strings.Contains(plain, string(m[1])) {
+		if !strings.Contains(plain, m[1]) {
 			t.Errorf("the guide doesn't say %q", m[1])
 		}
 	}
 }
 
-// The console must stay small, because it may be opened on a phone during an incident.
+// The console must stay small, because it may be opened on a phone during an incident. A view loads the shared code and its own area.
 func TestPageIsSmall(t *testing.T) {
-	size := len(Page) + len(Script) + len(Style)
-	parts, err := files.ReadDir("parts")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, p := range parts {
-		f, ok := Part(p.Name())
-		if !ok {
-			t.Errorf("%s can't be loaded", p.Name())
+	sizes := make(map[string]int) // by directory, in English
+	for _, name := range glob(t, "*/*.js") {
+		if path.Base(name) != "es.js" {
+			sizes[path.Dir(name)] += len(source(t, name))
 		}
-		size += len(f.Body)
 	}
-	if size > 150_000 {
-		t.Errorf("the page loads %d bytes, want 150,000 at most", size)
+	shared := len(Page) + len(Style) + sizes["thirdparty"] + sizes["lib"] + sizes["shell"] + sizes["account"]
+	for _, index := range glob(t, "*/index.js") {
+		if size := shared + sizes[path.Dir(index)]; size > 300_000 {
+			t.Errorf("%s loads %d bytes, want 300,000 at most", index, size)
+		}
 	}
-	t.Logf("%d bytes", size)
+}
+
+// Without a build step, nothing else notices before a browser does that a module imports a file that the node doesn't serve.
+func TestImportedFilesAreServed(t *testing.T) {
+	imports := regexp.MustCompile(`(?m)(?:^import |} ?from ?|^import \w+ from )"([^"]+)"`)
+	for _, name := range glob(t, "*/*.js") {
+		for _, m := range imports.FindAllStringSubmatch(source(t, name), -1) {
+			if _, ok := Part(path.Join(path.Dir(name), m[1])); !ok {
+				t.Errorf("%s imports %s, which isn't served", name, m[1])
+			}
+		}
+	}
+	for _, m := range regexp.MustCompile(`console/([^"]+)"`).FindAllStringSubmatch(string(Page)+string(Script), -1) {
+		source(t, m[1])
+	}
+	for _, name := range []string{"", "lib", "lib/", "console.go", "package.json", "eslint.config.js", "lib/../base.css", "/base.css"} {
+		if _, ok := Part(name); ok {
+			t.Errorf("Part(%q) found a file", name)
+		}
+	}
 }
 
 // Every file that docs.html loads exists, and Swagger UI's files are compressed.

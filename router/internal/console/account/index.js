@@ -1,0 +1,89 @@
+// An account's page: its header and tabs. Most tabs are areas of their own.
+import {stateOf} from "../lib/accountstate.js";
+import {hasStatus, request} from "../lib/api.js";
+import {Area} from "../lib/area.js";
+import {problemFinder} from "../lib/health.js";
+import {useGet, useLoad} from "../lib/hooks.js";
+import {t} from "../lib/i18n.js";
+import {html, useEffect, useState} from "../lib/preact.js";
+import {href, navigate} from "../lib/route.js";
+import {Empty, Loading, Tabs, toast} from "../lib/ui.js";
+import {Connection} from "./connection.js";
+import {Header, Problems} from "./header.js";
+
+/** Each tab needs one of its scopes. */
+const allTabs = [
+  {name: "inbox", label: t("Inbox"), scopes: ["read", "send"]},
+  {name: "outbox", label: t("Outbox"), scopes: ["read", "send"]},
+  {name: "webhooks", label: t("Webhooks"), scopes: ["webhooks"]},
+  {name: "settings", label: t("Settings"), scopes: ["control"]},
+  {name: "connection", label: t("Connection"), scopes: ["read", "control"]},
+];
+
+/** @param {ViewProps} props */
+export default function Account({me, cliente, path: [name, ...path], query}) {
+  const mayRead = me.may("read");
+  /** @type {import("../lib/hooks.js").Loaded<import("#api").AccountDetails | null>} */
+  const status = useLoad(async signal => {
+    if (!mayRead) return null;
+    return request("GET", "session", {cliente, signal}).catch(e => hasStatus(e, 404) ? null : Promise.reject(e));
+  }, [cliente], {every: 2000});
+  const overview = useGet(mayRead ? "overview" : null, {cliente, query: {limit: 500}, every: 5000});
+  const [isDeleting, setDeleting] = useState(false);
+  const account = status.data ?? null, isMissing = mayRead && status.data === null;
+  const problems = account ? problemFinder(overview.data?.attention)(account) : [];
+  const changes = useChanges(account);
+
+  const tabs = allTabs.filter(tab => tab.scopes.some(me.may));
+  const current = tabs.find(tab => tab.name === name);
+  const first = isMissing || account && !account.phone ? "connection" : tabs[0]?.name;
+  useEffect(() => {
+    if (!current && first && !status.loading) navigate(href("accounts", cliente, first), {replace: true});
+  }, [current, first, status.loading]);
+
+  async function refresh() {
+    overview.reload();
+    await status.reload();
+  }
+
+  // The tab is closed first, because its next request for a QR code would create the account again.
+  async function remove() {
+    setDeleting(true);
+    try {
+      await request("DELETE", "session", {cliente});
+      await status.reload();
+      navigate(href("accounts"));
+      toast(t("Account deleted."));
+    } finally {
+      setDeleting(false);
+    }
+  }
+
+  const props = {me, cliente, path, query, account, refresh};
+  function content() {
+    if (!first) return html`<${Empty} icon="key" title=${t("Your API key has no scope for this account.")} />`;
+    if (status.loading || isDeleting || !current) return html`<${Loading} />`;
+    if (current.name === "connection") return html`<${Connection} ...${props} isMissing=${isMissing} changes=${changes} />`;
+    return html`<${Area} key=${current.name} name=${current.name} ...${props} />`;
+  }
+  return html`
+    <div class="account-top">
+      <${Header} me=${me} cliente=${cliente} status=${status} problems=${problems} refresh=${refresh} onDelete=${remove} />
+      <${Problems} cliente=${cliente} status=${status} problems=${problems} tabs=${tabs.map(tab => tab.name)} current=${name} />
+      <${Tabs} label=${t("Account")} tabs=${tabs.map(tab => (
+        {id: `tab-${tab.name}`, href: href("accounts", cliente, tab.name), label: tab.label, current: tab === current}))} />
+    </div>
+    ${content()}`;
+}
+
+/**
+ * useChanges returns the latest states of an account, newest first. A move to another node counts as a change.
+ * @param {import("#api").Account | null} account
+ */
+function useChanges(account) {
+  const [changes, setChanges] = useState(/** @type {import("./connection.js").Change[]} */ ([]));
+  const state = account && stateOf(account);
+  const text = [state?.label, account?.owner && t("on {node}", {node: account.owner}), state?.reason].filter(Boolean).join(" · ");
+  useEffect(() => setChanges(older => text ? [{at: Date.now(), text}, ...older.slice(0, 8)] : []), [text]);
+  return changes;
+}

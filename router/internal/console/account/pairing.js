@@ -1,0 +1,62 @@
+// Links a phone by QR code or pairing code, or by passkey if WhatsApp requires one.
+import {hasStatus, request} from "../lib/api.js";
+import {useLoad, useNow} from "../lib/hooks.js";
+import {t} from "../lib/i18n.js";
+import {html, useEffect, useState} from "../lib/preact.js";
+import {Card, Field, Form} from "../lib/ui.js";
+import {Passkey} from "./passkey.js";
+
+/** @param {{me: Me, cliente: string, progress?: import("#api").LinkingProgress, refresh(): Promise<void>}} props */
+export function Pairing({me, cliente, progress, refresh}) {
+  const needsPasskey = progress?.method === "passkey" && progress.stage !== "none";
+  return html`<${Card} id="link" title=${t("Link a phone")}>
+    ${needsPasskey ? html`<${Passkey} me=${me} cliente=${cliente} refresh=${refresh} />` : html`<div class="account-pairing">
+      <${QRCode} cliente=${cliente} refresh=${refresh} />
+      <div class="stack">
+        <h3>${t("Scan the QR code")}</h3>
+        <ol class="account-steps">
+          <li>${t("Open WhatsApp on your phone.")}</li>
+          <li>${t("Go to Settings > Linked devices > Link a device.")}</li>
+          <li>${t("Point your phone's camera at the QR code.")}</li>
+        </ol>
+        ${me.may("control") && html`<${PairingCode} cliente=${cliente} />`}
+      </div>
+    </div>`}
+  <//>`;
+}
+
+/** QRCode polls the code, which also keeps the node from dropping the unlinked account. @param {{cliente: string, refresh(): unknown}} props */
+function QRCode({cliente, refresh}) {
+  // Unlike /session/qr, this route returns the remaining time, so the countdown doesn't depend on the browser's clock.
+  const {data, error} = useLoad(signal => request("GET", "qr", {cliente, signal}).catch(e => hasStatus(e, 404, 409) ? null : Promise.reject(e)),
+    [cliente], {every: 1000});
+  const image = !error && data?.qr;
+  useEffect(() => { refresh(); }, [Boolean(image)]); // the code appears and disappears when the account's state changes
+  return html`<figure class="account-qr">
+    ${image ? html`<img id="qr" src=${image} alt=${t("QR code to scan in WhatsApp, under Linked devices")} />`
+      : html`<p role="status" class=${error ? "text-bad" : "muted"}>${error?.message ?? t("Generating QR code…")}</p>`}
+    <figcaption><small>${image && t("Refreshes in {n} s", {n: data.expires_in})}</small></figcaption>
+  </figure>`;
+}
+
+/** @param {{cliente: string}} props */
+function PairingCode({cliente}) {
+  const [issued, setIssued] = useState(/** @type {import("#api").PairingCode | null} */ (null));
+  const now = useNow(1000), seconds = issued ? Math.round((Date.parse(issued.expires_at) - now) / 1000) : 0;
+  /** @param {FormData} data */
+  const getCode = async data => setIssued(await request("POST", "pairing-code", {cliente, body: {phone: data.get("phone")}}));
+  return html`<div class="stack account-typed">
+    <h3>${t("Or link with a phone number")}</h3>
+    <${Form} id="typed" submit=${t("Get code")} onSubmit=${getCode}>
+      <${Field} label=${t("Phone number")} hint=${t("Include the country code.")}>
+        <input id="phone" name="phone" type="tel" required autocomplete="off" placeholder="+54 9 11 0000 0001" />
+      <//>
+    <//>
+    ${issued && seconds > 0 && html`<div class="stack tight">
+      <output id="code" class="account-code">${issued.code}</output>
+      <small>${t("Enter this code in WhatsApp, under Linked devices > Link a device > Link with phone number instead. Expires in {n} s.",
+        {n: seconds})}</small>
+    </div>`}
+    ${issued && seconds <= 0 && html`<p class="muted" role="status">${t("This code has expired. Get a new one.")}</p>`}
+  </div>`;
+}

@@ -1,0 +1,51 @@
+// Spanish translations, keyed by the English text.
+export default {
+  "A person who sends just a keyword is added to the opt-out list or removed from it. Case, accents and punctuation are ignored.":
+    "Quien envía solo una palabra clave entra en la lista de bajas o sale de ella. Se ignoran mayúsculas, acentos y puntuación.",
+  "Allow link previews in Cloud API messages": "Permitir vistas previas de enlaces en los mensajes de la Cloud API",
+  "Applies the next time the account connects to WhatsApp. If you edit it, enter the password again.":
+    "Se aplica la próxima vez que la cuenta se conecte a WhatsApp. Si lo editas, vuelve a ingresar la contraseña.",
+  "Days": "Días",
+  "Device name": "Nombre del dispositivo",
+  "From|time": "Desde",
+  "General": "General",
+  "Helps you recognize this account. It is never sent to WhatsApp.": "Te ayuda a reconocer esta cuenta. Nunca se envía a WhatsApp.",
+  "How many chats with new people the account may start in any 24 hours.":
+    "Cuántos chats con personas nuevas puede iniciar la cuenta en 24 horas.",
+  "How the account is named, and how it connects to WhatsApp.": "Cómo se llama la cuenta y cómo se conecta a WhatsApp.",
+  "Import recent chats": "Importar chats recientes",
+  "Imports up to 2,000 messages the next time you link a phone.": "Importa hasta 2000 mensajes la próxima vez que vincules un teléfono.",
+  "Incoming messages and calls": "Mensajes y llamadas entrantes",
+  "Label": "Etiqueta",
+  "Mark incoming messages as read": "Marcar los mensajes recibidos como leídos",
+  "New chats per day": "Chats nuevos por día",
+  "No limit": "Sin límite",
+  "One per line, such as START.": "Una por línea, por ejemplo ALTA.",
+  "One per line, such as STOP.": "Una por línea, por ejemplo BAJA.",
+  "Opt-in keywords": "Palabras clave de alta",
+  "Opt-out keywords": "Palabras clave de baja",
+  "Opt-outs": "Bajas",
+  "Outside these hours, the outbox holds its messages. Messages that you send directly are not affected.":
+    "Fuera de este horario, la bandeja de salida retiene sus mensajes. No afecta a los mensajes que envías directamente.",
+  "Proxy": "Proxy",
+  "Reject incoming calls": "Rechazar las llamadas entrantes",
+  "Reply to an opt-out": "Respuesta a una baja",
+  "Reply to rejected calls": "Respuesta a las llamadas rechazadas",
+  "Save": "Guardar",
+  "Seconds between all messages": "Segundos entre todos los mensajes",
+  "Seconds between outbox messages": "Segundos en la bandeja de salida",
+  "Send from the outbox only at certain hours": "Enviar desde la bandeja de salida solo en cierto horario",
+  "Senders see blue check marks, and no chat is unread.": "Los remitentes ven las marcas azules y ningún chat queda sin leer.",
+  "Sending hours": "Horario de envío",
+  "Sending|settings": "Envío",
+  "Sent once to a person who opts out with a keyword.": "Se envía una vez a quien se da de baja con una palabra clave.",
+  "Sent to each caller at most once an hour.": "Se envía a cada persona como máximo una vez por hora.",
+  "Settings saved.": "Configuración guardada.",
+  "The phone shows it under Linked devices. Applies the next time you link a phone.":
+    "El teléfono lo muestra en Dispositivos vinculados. Se aplica la próxima vez que vincules un teléfono.",
+  "Time zone": "Zona horaria",
+  "Until|time": "Hasta",
+  "What the account does automatically.": "Lo que la cuenta hace automáticamente.",
+  "WhatsApp may restrict a number that sends too fast or starts too many chats. Up to 50% random jitter is added to each pause.":
+    "WhatsApp puede restringir un número que envía muy rápido o inicia demasiados chats. Cada pausa se alarga al azar hasta un 50 %.",
+};

@@ -1,0 +1,152 @@
+// The groups of settings. Each has its fields, and a function that converts their values to the API's.
+import {language, t} from "../lib/i18n.js";
+import {html, useState} from "../lib/preact.js";
+import {Checkbox, Field} from "../lib/ui.js";
+
+/** @typedef {Required<import("#api").AccountSettings>} Settings */
+/**
+ * @typedef {object} Section
+ * @property {string} id
+ * @property {string} title
+ * @property {string} description
+ * @property {(props: {settings: Settings}) => Children} Fields
+ * @property {(data: FormData) => Record<string, unknown>} read
+ */
+
+/** @param {FormData} data @param {string} name */
+const text = (data, name) => String(data.get(name) ?? "");
+
+/** lines returns the lines of a field that aren't blank. @param {FormData} data @param {string} name */
+const lines = (data, name) => text(data, name).split("\n").map(line => line.trim()).filter(Boolean);
+
+/** @param {FormData} data @param {string} name */
+const milliseconds = (data, name) => Math.round(Number(data.get(name)) * 1000);
+
+/** @param {string} name @param {string | number | null} value @param {object} [attributes] */
+const input = (name, value, attributes) =>
+  html`<input id=${name} name=${name} defaultValue=${value ?? ""} autocomplete="off" ...${attributes} />`;
+
+/** @param {string} name @param {string} value @param {object} [attributes] */
+const textarea = (name, value, attributes) =>
+  html`<textarea id=${name} name=${name} defaultValue=${value} rows="2" dir="auto" ...${attributes}></textarea>`;
+
+/** @param {string} name @param {number} ms */
+const seconds = (name, ms) => input(name, ms / 1000, {type: "number", min: 0, max: 3600, step: 0.001, required: true});
+
+/** @param {string} name @param {boolean} value @param {string} label @param {string} [hint] */
+const checkbox = (name, value, label, hint) =>
+  html`<${Checkbox} id=${name} name=${name} defaultChecked=${value} label=${label} hint=${hint} />`;
+
+/** @type {Section[]} */
+export const sections = [{
+  id: "general",
+  title: t("General"),
+  description: t("How the account is named, and how it connects to WhatsApp."),
+  Fields: ({settings: s}) => html`
+    <${Field} label=${t("Label")} hint=${t("Helps you recognize this account. It is never sent to WhatsApp.")}>
+      ${input("label", s.label, {maxlength: 100})}
+    <//>
+    <${Field} label=${t("Device name")} hint=${t("The phone shows it under Linked devices. Applies the next time you link a phone.")}>
+      ${input("device_name", s.device_name, {maxlength: 50})}
+    <//>
+    <${Field} label=${t("Proxy")} hint=${t("Applies the next time the account connects to WhatsApp. If you edit it, enter the password again.")}>
+      ${input("proxy", s.proxy, {placeholder: "socks5://user:password@host:1080", spellcheck: false})}
+    <//>
+    ${checkbox("history", s.history === "recent", t("Import recent chats"),
+      t("Imports up to 2,000 messages the next time you link a phone."))}`,
+  read: data => ({
+    label: text(data, "label") || null,
+    device_name: text(data, "device_name") || null,
+    proxy: text(data, "proxy").trim() || null,
+    history: data.has("history") ? "recent" : "none",
+  }),
+}, {
+  id: "incoming",
+  title: t("Incoming messages and calls"),
+  description: t("What the account does automatically."),
+  Fields: ({settings: s}) => html`
+    ${checkbox("mark_read", s.mark_read, t("Mark incoming messages as read"), t("Senders see blue check marks, and no chat is unread."))}
+    ${checkbox("reject_calls", s.reject_calls, t("Reject incoming calls"))}
+    <${Field} label=${t("Reply to rejected calls")} optional hint=${t("Sent to each caller at most once an hour.")}>
+      ${textarea("reject_calls_text", s.reject_calls_text, {maxlength: 4096})}
+    <//>`,
+  read: data => ({mark_read: data.has("mark_read"), reject_calls: data.has("reject_calls"), reject_calls_text: text(data, "reject_calls_text")}),
+}, {
+  id: "sending",
+  title: t("Sending|settings"),
+  description: t("WhatsApp may restrict a number that sends too fast or starts too many chats. Up to 50% random jitter is added to each pause."),
+  Fields: ({settings: s}) => html`
+    <div class="columns">
+      <${Field} label=${t("Seconds between all messages")}>${seconds("send_pace_ms", s.send_pace_ms)}<//>
+      <${Field} label=${t("Seconds between outbox messages")}>${seconds("outbox_pace_ms", s.outbox_pace_ms)}<//>
+    </div>
+    <${Field} label=${t("New chats per day")} optional hint=${t("How many chats with new people the account may start in any 24 hours.")}>
+      ${input("new_chats_per_day", s.new_chats_per_day, {type: "number", min: 1, max: 100000, placeholder: t("No limit")})}
+    <//>
+    ${checkbox("link_previews", s.link_previews, t("Allow link previews in Cloud API messages"))}`,
+  read: data => ({
+    send_pace_ms: milliseconds(data, "send_pace_ms"),
+    outbox_pace_ms: milliseconds(data, "outbox_pace_ms"),
+    new_chats_per_day: Number(data.get("new_chats_per_day")) || null,
+    link_previews: data.has("link_previews"),
+  }),
+}, {
+  id: "hours",
+  title: t("Sending hours"),
+  description: t("Outside these hours, the outbox holds its messages. Messages that you send directly are not affected."),
+  Fields: SendingHours,
+  read(data) {
+    if (!data.has("has_hours")) return {sending_hours: null};
+    const to = text(data, "to").replace("00:00", "24:00");
+    return {sending_hours: {from: text(data, "from"), to, timezone: text(data, "timezone").trim(), days: data.getAll("days")}};
+  },
+}, {
+  id: "opt-outs",
+  title: t("Opt-outs"),
+  description: t("A person who sends just a keyword is added to the opt-out list or removed from it. Case, accents and punctuation are ignored."),
+  Fields: ({settings: s}) => html`
+    <div class="columns">
+      <${Field} label=${t("Opt-out keywords")} hint=${t("One per line, such as STOP.")}>
+        ${textarea("opt_out_keywords", s.opt_out_keywords.join("\n"), {rows: 3})}
+      <//>
+      <${Field} label=${t("Opt-in keywords")} hint=${t("One per line, such as START.")}>
+        ${textarea("opt_in_keywords", s.opt_in_keywords.join("\n"), {rows: 3})}
+      <//>
+    </div>
+    <${Field} label=${t("Reply to an opt-out")} optional hint=${t("Sent once to a person who opts out with a keyword.")}>
+      ${textarea("opt_out_reply", s.opt_out_reply, {maxlength: 4096})}
+    <//>`,
+  read: data => ({
+    opt_out_keywords: lines(data, "opt_out_keywords"),
+    opt_in_keywords: lines(data, "opt_in_keywords"),
+    opt_out_reply: text(data, "opt_out_reply"),
+  }),
+}];
+
+const weekday = new Intl.DateTimeFormat(language, {weekday: "short"});
+const days = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
+  .map((value, i) => ({value, label: weekday.format(new Date(2024, 0, 1 + i))})); // that year began on a Monday
+
+/** @param {{settings: Settings}} props */
+function SendingHours({settings: {sending_hours: saved}}) {
+  const [isLimited, setLimited] = useState(saved !== null);
+  /** @type {{from: string, to: string, timezone: string, days?: string[]}} */
+  const hours = saved ?? {from: "09:00", to: "20:00", timezone: new Intl.DateTimeFormat().resolvedOptions().timeZone};
+  const time = {type: "time", required: true};
+  return html`
+    <${Checkbox} id="has_hours" name="has_hours" label=${t("Send from the outbox only at certain hours")} checked=${isLimited}
+      onInput=${() => setLimited(!isLimited)} />
+    ${isLimited && html`
+      <div class="settings-hours">
+        <${Field} label=${t("From|time")}>${input("from", hours.from, time)}<//>
+        <${Field} label=${t("Until|time")}>${input("to", hours.to.replace("24:00", "00:00"), time)}<//>
+        <${Field} label=${t("Time zone")}>${input("timezone", hours.timezone, {list: "timezones", required: true})}<//>
+      </div>
+      <datalist id="timezones">${Intl.supportedValuesOf("timeZone").map(zone => html`<option value=${zone} />`)}</datalist>
+      <fieldset>
+        <legend>${t("Days")}</legend>
+        <div class="settings-days">
+          ${days.map(d => html`<${Checkbox} name="days" ...${d} defaultChecked=${hours.days?.includes(d.value) ?? true} />`)}
+        </div>
+      </fieldset>`}`;
+}

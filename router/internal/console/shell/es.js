@@ -1,0 +1,28 @@
+// Spanish translations, keyed by the English text.
+export default {
+  "API key": "Clave de API",
+  "API keys": "Claves de API",
+  "API reference": "Referencia de la API",
+  "Account": "Cuenta",
+  "Accounts": "Cuentas",
+  "Ask your operator for a key. It is stored only until you close this tab.":
+    "Pide una clave a tu operador. Solo se guarda hasta que cierres esta pestaña.",
+  "Audit log": "Registro de auditoría",
+  "Can't reach this node.": "No se puede conectar con este nodo.",
+  "Cluster": "Clúster",
+  "Go to the start page": "Ir a la página de inicio",
+  "Main navigation": "Navegación principal",
+  "Menu": "Menú",
+  "Overview": "Resumen",
+  "Page not found": "Página no encontrada",
+  "Sign in": "Iniciar sesión",
+  "Sign out": "Cerrar sesión",
+  "Skip to content": "Saltar al contenido",
+  "This API key is not valid. Check it, or ask your operator for a new one.":
+    "Esta clave de API no es válida. Revísala o pide una nueva a tu operador.",
+  "This page doesn't exist, or your API key doesn't allow it.": "Esta página no existe o tu clave de API no permite verla.",
+  "Webhooks": "Webhooks",
+  "What you see may be out of date. If the problem continues, open the console on another node.":
+    "Lo que ves puede estar desactualizado. Si el problema continúa, abre la consola en otro nodo.",
+  "Your API key is no longer valid. Sign in with another key.": "Tu clave de API ya no es válida. Inicia sesión con otra clave.",
+};
