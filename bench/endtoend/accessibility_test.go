@@ -85,7 +85,7 @@ func TestConsoleIsAccessible(t *testing.T) {
 		t.Skip("needs npm")
 	}
 	script := installAxe(t)
-	f, operator := startClusterWithKeys(t, 1)
+	f, operator := startClusterWithKeys(t, 1, cluster.AllowPrivate)
 	ops := f.Client()
 	ops.APIKey = operator
 	const c = ownership.Cliente(51)

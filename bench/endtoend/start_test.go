@@ -222,7 +222,7 @@ func (f *fixture) addPhone(name string) string {
 }
 
 // startClusterWithKeys starts a private cluster that requires API keys, and returns an operator key.
-func startClusterWithKeys(t *testing.T, nodes int) (f *fixture, key string) {
+func startClusterWithKeys(t *testing.T, nodes int, nodeArgs ...string) (f *fixture, key string) {
 	t.Helper()
 	dir, bin := t.TempDir(), built.Dir(t)
 	file := filepath.Join(dir, "keys")
@@ -231,6 +231,6 @@ func startClusterWithKeys(t *testing.T, nodes int) (f *fixture, key string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := startPrivate(t, cluster.Options{Nodes: nodes, FewPrekeys: true, NodeArgs: []string{"--api-keys-file", file}})
+	c := startPrivate(t, cluster.Options{Nodes: nodes, FewPrekeys: true, NodeArgs: append(nodeArgs, "--api-keys-file", file)})
 	return &fixture{Cluster: c, t: t}, strings.TrimSpace(string(operator))
 }

@@ -22,6 +22,8 @@ type Webhook struct {
 	From   string   `json:"from,omitempty"`   // RFC 3339 time from which past events are delivered too
 	Secret string   `json:"secret,omitempty"` // returned only when it is created
 
+	MaxAttempts int `json:"max_attempts,omitempty"` // 0 means the default
+
 	Waiting int `json:"waiting,omitempty"` // response only: number of undelivered events
 	Dead    int `json:"dead,omitempty"`    // response only: number of dead letters
 }
