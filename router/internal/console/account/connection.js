@@ -21,8 +21,7 @@ export function Connection({me, cliente, query, account, isMissing, changes, ref
       ${t("Link a phone to create it. If it needs a proxy, enter that in its settings first.")}
     <//>`;
   }
-  const kind = account && stateOf(account).kind;
-  const isLinking = account ? kind === "link" || !account.phone && (kind === "busy" || account.pairing.stage !== "none") : isMissing;
+  const isLinking = account ? needsPhone(account) : isMissing;
   return html`
     ${isLinking && html`<${Pairing} me=${me} cliente=${cliente} progress=${account?.pairing} refresh=${refresh} />`}
     ${(isLinking || !me.may("read")) && me.may("control") && html`<${HostedLink} cliente=${cliente} />`}
@@ -35,6 +34,13 @@ export function Connection({me, cliente, query, account, isMissing, changes, ref
         ${changes.slice(0, -1).map(c => html`<li key=${c.at}><time class="muted">${formatTime(c.at)}</time>${c.text}</li>`)}
       </ol>
     <//>`}`;
+}
+
+/** needsPhone reports whether an account can be linked now. A stopped or banned one has to be started first. @param {Account} account */
+function needsPhone(account) {
+  const {kind} = stateOf(account);
+  if (account.desired === "stopped" || kind === "trouble" || kind === "ready") return false;
+  return kind === "link" || !account.phone;
 }
 
 /** @param {string | null | undefined} time */

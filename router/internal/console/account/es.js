@@ -69,8 +69,8 @@ export default {
   "Run the script below. It copies a response to your clipboard.": "Ejecuta el siguiente script. La respuesta se copiará al portapapeles.",
   "Scan the QR code": "Escanea el código QR",
   "Script for web.whatsapp.com": "Script para web.whatsapp.com",
-  "Send them the URL of a page that shows the QR code. They need no API key, and the URL works only until the phone is linked.":
-    "Envíale la URL de una página con el código QR. No necesita clave de API, y la URL deja de funcionar al vincular el teléfono.",
+  "Send them the URL of a page with the QR code. It needs no API key, and stops working once the phone is linked.":
+    "Envíale la URL de una página con el código QR. No necesita clave de API y deja de funcionar al vincular el teléfono.",
   "Settings": "Configuración",
   "Since you opened this account": "Desde que abriste esta cuenta",
   "Start": "Iniciar",

@@ -23,7 +23,9 @@ export function Header(props) {
     <div class="grow">
       <div class="account-title">
         <${Title} text=${nameOf(account ?? {cliente_id: Number(cliente)})} />
-        <span role="status">${me.may("read") && !status.loading && html`<${Badge} id="state" tone=${health.tone}>${health.label}<//>`}</span>
+        <span role="status">
+          ${me.may("read") && !status.loading && html`<${Badge} id="state" tone=${health.tone}>${health.label}<//>`}
+        </span>
       </div>
       <p class="account-facts muted">
         <span>${t("Account ID")} <b>${cliente}</b></span>
@@ -55,7 +57,8 @@ function Commands({me, cliente, status, refresh, onDelete}) {
   const restart = command("restart", t("Restarting the account…"));
   const stop = () => confirm({
     title: t("Stop {name}?", {name}), action: t("Stop account"), run: command("stop", t("Account stopped.")),
-    text: t("Nothing is sent or received until you start it again. WhatsApp holds incoming messages, but unlinks the account after 30 days."),
+    text:
+      t("Nothing is sent or received until you start it again. WhatsApp holds incoming messages, but unlinks the account after 30 days."),
   });
   const unlink = () => confirm({
     title: t("Unlink the phone from {name}?", {name}), action: t("Unlink phone"), run: command("logout", t("Phone unlinked.")),

@@ -26,7 +26,7 @@ export function HostedLink({cliente}) {
     },
   });
   return html`<${Card} id="hosted" title=${t("Let the phone's owner link it")}
-    description=${t("Send them the URL of a page that shows the QR code. They need no API key, and the URL works only until the phone is linked.")}
+    description=${t("Send them the URL of a page with the QR code. It needs no API key, and stops working once the phone is linked.")}
     actions=${html`<${Button} kind="ghost" small onClick=${revoke}>${t("Revoke URLs")}<//>`}>
     <${Form} class="account-inline" submit=${t("Create URL")} onSubmit=${create}>
       <${Field} label=${t("Valid for")}>

@@ -1,6 +1,6 @@
 // An account's page: its header and tabs. Most tabs are areas of their own.
 import {stateOf} from "../lib/accountstate.js";
-import {hasStatus, request} from "../lib/api.js";
+import {nullOn, request} from "../lib/api.js";
 import {Area} from "../lib/area.js";
 import {problemFinder} from "../lib/health.js";
 import {useGet, useLoad} from "../lib/hooks.js";
@@ -26,7 +26,7 @@ export default function Account({me, cliente, path: [name, ...path], query}) {
   /** @type {import("../lib/hooks.js").Loaded<import("#api").AccountDetails | null>} */
   const status = useLoad(async signal => {
     if (!mayRead) return null;
-    return request("GET", "session", {cliente, signal}).catch(e => hasStatus(e, 404) ? null : Promise.reject(e));
+    return request("GET", "session", {cliente, signal}).catch(nullOn(404));
   }, [cliente], {every: 2000});
   const overview = useGet(mayRead ? "overview" : null, {cliente, query: {limit: 500}, every: 5000});
   const [isDeleting, setDeleting] = useState(false);
@@ -46,13 +46,14 @@ export default function Account({me, cliente, path: [name, ...path], query}) {
     await status.reload();
   }
 
-  // The tab is closed first, because its next request for a QR code would create the account again.
+  // The tab stays closed until the page has been left, because its next request for a QR code would create the account again.
   async function remove() {
     setDeleting(true);
     try {
       await request("DELETE", "session", {cliente});
       await status.reload();
       navigate(href("accounts"));
+      await new Promise(resolve => addEventListener("hashchange", resolve, {once: true}));
       toast(t("Account deleted."));
     } finally {
       setDeleting(false);

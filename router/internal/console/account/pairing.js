@@ -1,5 +1,5 @@
 // Links a phone by QR code or pairing code, or by passkey if WhatsApp requires one.
-import {hasStatus, request} from "../lib/api.js";
+import {nullOn, request} from "../lib/api.js";
 import {useLoad, useNow} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useEffect, useState} from "../lib/preact.js";
@@ -25,11 +25,13 @@ export function Pairing({me, cliente, progress, refresh}) {
   <//>`;
 }
 
-/** QRCode polls the code, which also keeps the node from dropping the unlinked account. @param {{cliente: string, refresh(): unknown}} props */
+/**
+ * QRCode polls the code, which also keeps the node from dropping the unlinked account.
+ * @param {{cliente: string, refresh(): unknown}} props
+ */
 function QRCode({cliente, refresh}) {
   // Unlike /session/qr, this route returns the remaining time, so the countdown doesn't depend on the browser's clock.
-  const {data, error} = useLoad(signal => request("GET", "qr", {cliente, signal}).catch(e => hasStatus(e, 404, 409) ? null : Promise.reject(e)),
-    [cliente], {every: 1000});
+  const {data, error} = useLoad(signal => request("GET", "qr", {cliente, signal}).catch(nullOn(404, 409)), [cliente], {every: 1000});
   const image = !error && data?.qr;
   useEffect(() => { refresh(); }, [Boolean(image)]); // the code appears and disappears when the account's state changes
   return html`<figure class="account-qr">

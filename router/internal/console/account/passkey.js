@@ -13,7 +13,9 @@ const script = options => "copy(JSON.stringify((await navigator.credentials.get(
 export function Passkey({me, cliente, refresh}) {
   const status = useGet("passkey", {cliente, every: 1000}); // polling also keeps the node from dropping the unlinked account
   if (!me.may("control")) {
-    return html`<${Notice} tone="warn">${t("WhatsApp requires a passkey. To continue, sign in with an API key that has the control scope.")}<//>`;
+    return html`<${Notice} tone="warn">
+      ${t("WhatsApp requires a passkey. To continue, sign in with an API key that has the control scope.")}
+    <//>`;
   }
 
   /** @param {FormData} data */
@@ -55,7 +57,9 @@ export function Passkey({me, cliente, refresh}) {
       <//>
       <div><${CopyButton} text=${script(challenge)} /></div>
       <${Form} submit=${t("Continue")} onSubmit=${answer}>
-        <${Field} label=${t("Passkey response")}><textarea id="passkey-answer" name="response" class="mono" rows="4" required></textarea><//>
+        <${Field} label=${t("Passkey response")}>
+          <textarea id="passkey-answer" name="response" class="mono" rows="4" required></textarea>
+        <//>
       <//>`;
   }
   return html`<div id="passkey" class="stack account-passkey"><${Async} of=${status}>${step}<//></div>`;

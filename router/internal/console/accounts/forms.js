@@ -1,5 +1,5 @@
 // Forms that ask for an account's ID.
-import {hasStatus, request} from "../lib/api.js";
+import {nullOn, request} from "../lib/api.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
 import {href, navigate} from "../lib/route.js";
@@ -15,7 +15,7 @@ export function AddAccount({onClose}) {
   /** @param {FormData} data */
   async function add(data) {
     const cliente = idOf(data);
-    const existing = await request("GET", "session", {cliente}).catch(e => hasStatus(e, 404) ? null : Promise.reject(e));
+    const existing = await request("GET", "session", {cliente}).catch(nullOn(404));
     if (existing) throw new Error(t("Account {n} already exists. Choose another ID.", {n: cliente}));
     navigate(`${href("accounts", cliente, "connection")}?new`);
   }

@@ -44,7 +44,8 @@ function AccountList({me, query}) {
   }, [cache.list, search, attention]);
 
   const filter = filters.find(f => f.value === query.get("state")) ?? filters[0];
-  const options = filters.map(f => ({...f, count: found.filter(f.matches).length})).filter(f => f.count || !f.value || f.value === filter.value);
+  const options = filters.map(f => ({...f, count: found.filter(f.matches).length}))
+    .filter(f => f.count || !f.value || f.value === filter.value);
   const rows = found.filter(filter.matches);
   const page = Math.max(0, Math.min(wantedPage, Math.ceil(rows.length / pageSize) - 1));
   const shown = rows.slice(page * pageSize, (page + 1) * pageSize);

@@ -31,6 +31,9 @@ export class ApiError extends Error {
 /** hasStatus reports whether an error is a response with one of the given statuses. @param {unknown} e @param {number[]} statuses */
 export const hasStatus = (e, ...statuses) => e instanceof ApiError && statuses.includes(e.status);
 
+/** nullOn returns a handler for Promise.catch that turns responses with the given statuses into null. @param {number[]} statuses */
+export const nullOn = (...statuses) => (/** @type {unknown} */ e) => hasStatus(e, ...statuses) ? null : Promise.reject(e);
+
 /** messageOf returns the text of anything that was thrown. @param {unknown} e */
 export const messageOf = e => e instanceof Error ? e.message : String(e);
 

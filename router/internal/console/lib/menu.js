@@ -31,7 +31,9 @@ export function Menu({label, items, small, id, children}) {
     const controller = new AbortController(), options = {capture: true, signal: controller.signal};
     addEventListener("scroll", place, options);
     addEventListener("resize", place, options);
-    addEventListener("pointerdown", e => button.current?.parentElement?.contains(/** @type {Node} */ (e.target)) || setOpen(false), options);
+    addEventListener("pointerdown", e => {
+      if (!button.current?.parentElement?.contains(/** @type {Node} */ (e.target))) setOpen(false);
+    }, options);
     return () => controller.abort();
   }, [isOpen]);
   useWindowEvent("hashchange", () => setOpen(false));
@@ -63,8 +65,10 @@ export function Menu({label, items, small, id, children}) {
       ${children}<${Icon} name=${children ? "chevron-down" : "more"} />
     </button>
     ${isOpen && html`<div class="menu-list" popover="manual" role="menu" aria-label=${label} ref=${list} onKeyDown=${onKeyDown}>
-      ${shown.map(item => html`<button type="button" role="menuitem" tabindex="-1" key=${item.label} class=${item.danger ? "text-bad" : null}
-        onClick=${() => select(item)}>${item.icon && html`<${Icon} name=${item.icon} />`}${item.label}</button>`)}
+      ${shown.map(item => html`<button type="button" role="menuitem" tabindex="-1" key=${item.label}
+        class=${item.danger ? "text-bad" : null} onClick=${() => select(item)}>
+        ${item.icon && html`<${Icon} name=${item.icon} />`}${item.label}
+      </button>`)}
     </div>`}
   </div>`;
 }

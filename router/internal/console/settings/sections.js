@@ -49,7 +49,8 @@ export const sections = [{
     <${Field} label=${t("Device name")} hint=${t("The phone shows it under Linked devices. Applies the next time you link a phone.")}>
       ${input("device_name", s.device_name, {maxlength: 50})}
     <//>
-    <${Field} label=${t("Proxy")} hint=${t("Applies the next time the account connects to WhatsApp. If you edit it, enter the password again.")}>
+    <${Field} label=${t("Proxy")}
+      hint=${t("Applies the next time the account connects to WhatsApp. If you edit it, enter the password again.")}>
       ${input("proxy", s.proxy, {placeholder: "socks5://user:password@host:1080", spellcheck: false})}
     <//>
     ${checkbox("history", s.history === "recent", t("Import recent chats"),
@@ -70,11 +71,16 @@ export const sections = [{
     <${Field} label=${t("Reply to rejected calls")} optional hint=${t("Sent to each caller at most once an hour.")}>
       ${textarea("reject_calls_text", s.reject_calls_text, {maxlength: 4096})}
     <//>`,
-  read: data => ({mark_read: data.has("mark_read"), reject_calls: data.has("reject_calls"), reject_calls_text: text(data, "reject_calls_text")}),
+  read: data => ({
+    mark_read: data.has("mark_read"),
+    reject_calls: data.has("reject_calls"),
+    reject_calls_text: text(data, "reject_calls_text"),
+  }),
 }, {
   id: "sending",
   title: t("Sending|settings"),
-  description: t("WhatsApp may restrict a number that sends too fast or starts too many chats. Up to 50% random jitter is added to each pause."),
+  description:
+    t("WhatsApp may restrict a number that sends too fast or starts too many chats. Up to 50% random jitter is added to each pause."),
   Fields: ({settings: s}) => html`
     <div class="columns">
       <${Field} label=${t("Seconds between all messages")}>${seconds("send_pace_ms", s.send_pace_ms)}<//>
@@ -103,7 +109,8 @@ export const sections = [{
 }, {
   id: "opt-outs",
   title: t("Opt-outs"),
-  description: t("A person who sends just a keyword is added to the opt-out list or removed from it. Case, accents and punctuation are ignored."),
+  description:
+    t("A person who sends just a keyword is added to the opt-out list or removed from it. Case, accents and punctuation are ignored."),
   Fields: ({settings: s}) => html`
     <div class="columns">
       <${Field} label=${t("Opt-out keywords")} hint=${t("One per line, such as STOP.")}>

@@ -18,7 +18,7 @@ const sections = [
   {name: "cluster", label: t("Cluster"), icon: "server", allowed: me => me.may("operator")},
 ];
 
-/** resolve returns the section and the area that a path selects, with the area's own part of the path. @param {Me} me @param {string[]} path */
+/** resolve returns the section and the area that a path selects, and the rest of the path. @param {Me} me @param {string[]} path */
 function resolve(me, [name, ...path]) {
   const section = sections.find(s => s.allowed(me) && (!name || s.name === name))?.name;
   if (section !== "accounts") return {section, area: section, cliente: "", path};
