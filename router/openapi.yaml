@@ -615,6 +615,60 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /session/link:
+    post:
+      operationId: createLink
+      tags: [linking]
+      summary: Create a link to the hosted linking page
+      description: |-
+        Returns the URL of a page on which the phone's owner links this account, by QR code or pairing code, without an API key. The URL
+        allows nothing else. It stops working when it expires, when the account is linked or deleted, and when the API key that created it
+        is revoked. An account keeps its 20 newest URLs.
+
+        The account doesn't have to exist yet. An account that is linked, stopped or banned gets 409.
+
+        Required scope: `control`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+      requestBody:
+        content: {application/json: {schema: {$ref: "#/components/schemas/CreateLinkRequest"}, example: {expires_in_seconds: 86400}}}
+      responses:
+        "201":
+          description: The URL. Treat it as a secret.
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/HostedLink"}
+              example: {"url": "https://wa.example/link#lnk_mfrggzdfmztwq2lknnwg23tpobyxe43u", "expires_at": "2026-12-27T11:51:23.189Z"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    delete:
+      operationId: revokeLinks
+      tags: [linking]
+      summary: Revoke the links to the linking page
+      description: |-
+        Revokes all URLs that `POST /session/link` has returned for this account. It doesn't unlink a phone.
+
+        Required scope: `control`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+      responses:
+        "204": {description: No URL of the account works any more., headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /pairing-code:
     post:
       operationId: makePairingCode
@@ -3794,6 +3848,76 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /link:
+    get:
+      operationId: showLinkPage
+      tags: [console]
+      summary: Open the hosted linking page
+      description: Returns the page that `POST /session/link` links to. The page reads its token from the URL's fragment.
+      security: []
+      responses:
+        "200": {description: The page., content: {text/html: {schema: {type: string}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /link/{file}:
+    get:
+      operationId: getLinkPagePart
+      tags: [console]
+      summary: Get an asset of the linking page
+      description: Returns a script or style sheet of the hosted linking page.
+      security: []
+      parameters:
+        - {name: file, in: path, description: The file's name., required: true, schema: {type: string}, example: page.js}
+      responses:
+        "200": {description: The asset., content: {text/javascript: {schema: {type: string}}, text/css: {schema: {type: string}}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /link/status:
+    get:
+      operationId: getLinkPageStatus
+      tags: [console]
+      summary: Get the state of the linking page
+      description: >-
+        Used by the hosted linking page. Starts linking the token's account, and returns the current QR code. The response is 410
+        `LINK_USED` once the account is linked, and 401 `LINK_EXPIRED` for a token that is unknown, expired or revoked.
+      security: [{linkToken: []}]
+      responses:
+        "200":
+          description: What the page should show.
+          content: {application/json: {schema: {$ref: "#/components/schemas/LinkPageStatus"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /link/pairing-code:
+    post:
+      operationId: makeLinkPagePairingCode
+      tags: [console]
+      summary: Create a pairing code on the linking page
+      description: >-
+        Used by the hosted linking page. Like `POST /pairing-code`, for the token's account. A token allows 10 requests.
+      security: [{linkToken: []}]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/PairingCodeRequest"}}}
+      responses:
+        "200":
+          description: The pairing code.
+          content: {application/json: {schema: {$ref: "#/components/schemas/PairingCode"}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "410": {$ref: "#/components/responses/Gone"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /docs:
     get:
       operationId: showDocs
@@ -4226,6 +4350,7 @@ components:
   securitySchemes:
     bearer: {type: http, scheme: bearer, description: An API key as a bearer token.}
     key: {type: apiKey, in: header, name: X-API-Key, description: An API key in its own header.}
+    linkToken: {type: http, scheme: bearer, description: The token in the URL of the hosted linking page. It is not an API key.}
   headers:
     IgnoredFields: {description: "Up to 16 request fields that had no effect, separated by commas.", schema: {type: string}}
     IdempotentReplayed:
@@ -5557,6 +5682,33 @@ components:
           description: "The code to type into WhatsApp, under **Linked devices > Link a device > Link with phone number instead**."
           pattern: "^[1-9A-Z]{4}-[1-9A-Z]{4}$"
         expires_at: {type: string, format: date-time}
+    CreateLinkRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        expires_in_seconds:
+          type: [integer, "null"]
+          minimum: 1
+          maximum: 604800
+          description: How long the URL works. The default is 3600. The URL never outlasts the API key that creates it.
+    HostedLink:
+      type: object
+      required: [url, expires_at]
+      properties:
+        url: {type: string, description: The page's URL. It is a path unless the nodes run with `--public-url`.}
+        expires_at: {type: string, format: date-time, description: When the URL stops working.}
+    LinkPageStatus:
+      type: object
+      required: [state, qr, pairing_code_active]
+      properties:
+        state:
+          type: string
+          enum: [waiting, qr, passkey, blocked]
+          description: >-
+            `waiting`: there is no QR code yet, or the phone is finishing. `passkey`: WhatsApp asks for the owner's passkey. `blocked`: the
+            account is stopped, banned or has failed.
+        qr: {type: [string, "null"], description: The QR code as a data URL of a PNG.}
+        pairing_code_active: {type: boolean, description: Whether the last pairing code can still be entered.}
     PairingCodeRequest:
       type: object
       required: [phone]

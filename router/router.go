@@ -39,6 +39,7 @@ import (
 	"session-manager/router/admin"
 	"session-manager/router/api"
 	"session-manager/router/api/contacts"
+	"session-manager/router/api/link"
 	"session-manager/router/api/media"
 	"session-manager/router/api/outbox"
 	"session-manager/router/call"
@@ -104,6 +105,10 @@ type Stores struct {
 	Outbox    outbox.Store
 	OptOuts   api.OptOutStore
 	Addresses outbox.AddressStore
+
+	Links       link.Store
+	Revocations keys.Revocations
+
 	Overviews admin.Overviews
 }
 

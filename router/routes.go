@@ -10,6 +10,7 @@ import (
 	"session-manager/router/api"
 	"session-manager/router/api/contacts"
 	"session-manager/router/api/groups"
+	"session-manager/router/api/link"
 	"session-manager/router/api/media"
 	"session-manager/router/api/outbox"
 	"session-manager/router/call"
@@ -20,7 +21,8 @@ import (
 // routes here need the router itself. The Cloud API's routes have a table of their own, in cloudroutes.go.
 func (r *Router) actions() []call.Action {
 	people, queued := contacts.Routes(r.api, r.contactStores), outbox.Routes(r.api, r.outboxConfig())
-	return slices.Concat(r.api.Routes(), people, queued, groups.Routes(r.api), r.media.Routes(), r.admin.Routes(), []call.Action{
+	links := link.Routes(r.api, link.Config{Stores: r.linkStores, Keys: r.cfg.Keys, PublicURL: r.cfg.PublicURL})
+	return slices.Concat(r.api.Routes(), people, queued, links, groups.Routes(r.api), r.media.Routes(), r.admin.Routes(), []call.Action{
 		{Name: "events", Route: "GET /events", Scope: keys.Read, Account: call.ByHeaderOrAll, Number: 9,
 			Flags: call.Slow | call.Streaming, Query: "types", Owner: r.openStream, Local: r.events},
 		{Name: "operator", Route: "GET /metrics", Scope: keys.Metrics, Account: call.NoAccount, Flags: call.Contract, Local: r.serveMetrics},
@@ -53,6 +55,11 @@ func (r *Router) newHandlers() {
 func (r *Router) contactStores() contacts.Stores {
 	s := r.cfg.Stores()
 	return contacts.Stores{Contacts: s.Contacts, LIDs: s.LIDs}
+}
+
+func (r *Router) linkStores() (link.Store, keys.Revocations) {
+	s := r.cfg.Stores()
+	return s.Links, s.Revocations
 }
 
 // phone returns an account's phone number as digits, or "" if it isn't known.

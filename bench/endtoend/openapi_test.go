@@ -171,6 +171,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	_, err = f.Emulator.AddPhone(waitCtx(t), "5491133330000", "Leo")
 	f.must(err)
 	must(200, "POST", "/pairing-code", fresh, phoneBody{"phone": "5491133330000"}, nil)
+	f.requestLinkRoutes(n, fresh, "5491133330000")
 	must(409, "POST", "/passkey", fresh, phoneBody{}, nil)
 	must(409, "POST", "/passkey/confirm", fresh, nil, nil)
 

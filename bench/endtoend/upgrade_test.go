@@ -65,6 +65,10 @@ func TestUpgradeFrom03a8744c(t *testing.T) {
 		t.Parallel()
 		sendNewTypesToOldOwner(t, previous, current)
 	})
+	t.Run("the linking page works with an old owner", func(t *testing.T) {
+		t.Parallel()
+		linkAtOldOwner(t, previous, current)
+	})
 	t.Run("single node on SQLite", func(t *testing.T) {
 		t.Parallel()
 		runInSequence(t, cluster.SQLite, previous, current, previous, current)
@@ -73,6 +77,10 @@ func TestUpgradeFrom03a8744c(t *testing.T) {
 		t.Run("stored requests and files on "+store, func(t *testing.T) {
 			t.Parallel()
 			upgradeWithStoredData(t, store, previous, current)
+		})
+		t.Run("chats on "+store, func(t *testing.T) {
+			t.Parallel()
+			upgradeWithChats(t, store, previous, current)
 		})
 	}
 }

@@ -20,7 +20,7 @@ var serveDocs = map[string]valueDoc{
 
 	"--tls-cert-file":              {"FILE", "Serve HTTPS on --listen with this certificate chain (PEM).", ""},
 	"--tls-key-file":               {"FILE", "Private key for --tls-cert-file (PEM).", ""},
-	"--public-url":                 {"URL", "Base URL for links in events, such as media.url. Without it, links are paths.", ""},
+	"--public-url":                 {"URL", "Base URL of media.url in events and of the linking page. Without it, they are paths.", ""},
 	"--trusted-listen":             {"HOST:PORT", "Second API address without keys or TLS. Never put it behind a load balancer.", ""},
 	"--allowed-host":               {"NAME,...", "Domain names to accept in the Host header on ports that require no key.", ""},
 	"--cors-origin":                {"ORIGIN,...", "Origins that may call the API from a browser, such as https://app.example.", ""},

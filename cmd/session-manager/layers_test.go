@@ -33,9 +33,10 @@ var layers = [][]string{
 	{"node/store/fence"},
 	{"node/store/contacts", "node/store/settings"},
 	{"node/store/chatindex"},
+	{"node/store/searchindex"},
 	{"node/store/eventlog", "node/store/newchats", "node/store/optouts", "node/store/outbox"},
 	{"node/store/device", "node/store/usage"},
-	{"node/store/purge"},
+	{"node/store/purge", "node/store/links"},
 	{"node/store/webhooks", "node/store/dump"},
 	{"node/store/admin", "node/store/overview", "node/store/reseal"},
 	{"node/store"},
@@ -54,7 +55,7 @@ var layers = [][]string{
 
 	// Event delivery and the outbox.
 	{"node/events", "node/events/chats", "node/outbox"},
-	{"node/events/webhook"},
+	{"node/events/search", "node/events/webhook"},
 
 	// Which node owns which account.
 	{"node/cluster", "node/cluster/etcd/local", "node/cluster/etcd/etcdtest"},
@@ -69,7 +70,7 @@ var layers = [][]string{
 	{"router/peer", "router/internal/accesslog", "router/internal/cloud", "router/internal/rest"},
 	{"router/api", "router/admin", "router/internal/edge"},
 	{"router/api/contacts", "router/api/media", "router/api/outbox"},
-	{"router/api/groups"},
+	{"router/api/groups", "router/api/link"},
 	{"router"},
 
 	// The program.

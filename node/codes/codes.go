@@ -124,6 +124,11 @@ var (
 	PasskeyRefused = add("PASSKEY_REFUSED", 422, "", "WhatsApp rejected the passkey signature")
 	PairingExpired = add("PAIRING_EXPIRED", 410, "Linking was interrupted; start again with GET /session/qr or POST /pairing-code",
 		"Linking was interrupted or has expired; start again")
+	LinkExpired = add("LINK_EXPIRED", 401, "This link is invalid or has expired",
+		"The token of the hosted linking page is unknown, expired or revoked")
+	LinkUsed            = add("LINK_USED", 410, "This link has already been used", "The account of the hosted linking page has been linked")
+	TooManyPairingCodes = add("TOO_MANY_PAIRING_CODES", 409, "No more pairing codes can be requested with this link; scan the QR code",
+		"The hosted linking page has requested 10 pairing codes with this token")
 )
 
 // Messages and contacts.
@@ -153,6 +158,10 @@ var (
 		"The message is older than 15 minutes, so it can't be edited")
 	DeleteClosed = add("DELETE_WINDOW_CLOSED", 409, "A message can be deleted for everyone for 60 hours after it was sent",
 		"The message is older than 60 hours, so it can't be deleted for everyone")
+	MessageNotFound = add("MESSAGE_NOT_FOUND", 404, "Message not found; its ID is wrong, or it has expired",
+		"The account has no stored message with this ID")
+	Indexing = add("INDEXING", 503, "This account's older messages are still being indexed; retry",
+		"The request needs an older message, and the account's events are still being indexed after an upgrade")
 	MessageDeleted = add("MESSAGE_DELETED", 409, "The message has already been deleted for everyone",
 		"The message has been deleted, so it can't be edited, deleted or reacted to")
 	NotAdmin = add("NOT_ADMIN", 403, "Only group admins can do this; ask one to make this account an admin",

@@ -22,7 +22,7 @@ var keyedTables = map[string]string{
 	"account_keys":   "cliente",
 	"encryption":     "id", // always 1
 	"birth":          "id", // always 1
-	"chats":         "cliente chat",
+	"chats":          "cliente chat",
 	"clientes":       "cliente",
 	"deliveries":     "cliente webhook",
 	"erasures":       "cliente",
@@ -52,6 +52,7 @@ var keyedTables = map[string]string{
 
 // cappedTables keep a limited number of rows for each account, device or contact. The value is the test that exceeds the limit.
 var cappedTables = map[string]func(*testing.T){
+	"search_terms":                      TestSearchTermsGoWithTheirEvents,
 	"outbox_files":                      TestFilesOfTheOutboxAreCapped,
 	"outbox_item_files":                 TestFilesOfTheOutboxAreCapped,
 	"whatsmeow_app_state_mutation_macs": TestOnlyTheLatestMACOfAnAppStateEntryIsKept,
@@ -112,6 +113,7 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 		"forgotten_devices": {"", inBatches(s.Eraser.PruneDevices)},
 		"nodes":             {"seen_at = 1", s.Nodes.Renew},
 		"messages":          {"", inBatches(s.Pruner.PruneEvents)}, // with their events
+		"link_tokens":       {"expires_at = 1", sweep},
 		"notes":             {"noted_at = 1, touched_at = 1", unbatched(s.Pruner.PruneHeartbeats)},
 		"number_forms":      {"checked_at = 1", putForm},
 		"new_chats":         {"started_at = 1", inBatches(s.Pruner.PruneNewChats)},
@@ -131,6 +133,7 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 // rowsToExpire adds rows to the expiring tables that loadSchema20 leaves empty.
 const rowsToExpire = `
 INSERT INTO settings (cliente, settings) VALUES (5, '{}') ON CONFLICT DO NOTHING;
+INSERT INTO link_tokens (hash, cliente, request, salt, api_key, seconds, created_at, expires_at) VALUES ('h', 5, 'r', 's', '', 1, 1, 1);
 INSERT INTO new_chats (cliente, phone, other_phone, lid, started_at) VALUES (5, 'p', '', '', 1);
 INSERT INTO outbox_queues (cliente, due_at, version, paced_until, open_items) VALUES (5, 1, 1, 0, 0);
 INSERT INTO outbox_items (cliente, id, key, body_hash, state, recipient, chat, tag, phone, api_key, created_at, send_at, expires_at,

@@ -131,6 +131,10 @@ var exemptWrites = map[string]int{
 	"chatindex.deleteRangeSQL":      1,
 	"chatindex.shrinkRangeSQL":      1,
 
+	// No result depends on the search index, so any node may add or delete its rows.
+	"searchindex.deleteBlockSQL": 1,
+	"searchindex.putBlockSQL":    1,
+
 	// This changes only the form of a value, by compare-and-swap.
 	"reseal.table.swap": 1,
 
@@ -160,7 +164,7 @@ var exemptWrites = map[string]int{
 	"purge.Pruner.PruneCrashes":    1,
 	"purge.Pruner.PruneHeartbeats": 1,
 	"purge.Pruner.PruneQuestions":  1,
-	"purge.Pruner.startSweep":      2,
+	"purge.Pruner.startSweep":      3,
 	"purge.setSecretExpirySQL":     1,
 	"purge.pruneDeadLettersSQL":    1,
 	"purge.pruneEventsSQL":         1,
@@ -184,6 +188,9 @@ var exemptWrites = map[string]int{
 	"admin.Keys.PutKey":               1,
 	"admin.WebVersions.PutWebVersion": 1,
 	"eventlog.Store.DeleteUpload":     1,
+	"links.Store.CountPairingCode":    1,
+	"links.Store.Put":                 2,
+	"links.Store.Revoke":              1,
 	"settings.Lock":                   1,
 	"settings.Store.ChangeSettings":   1,
 	"webhooks.Store.ChangeWebhook":    2,
@@ -213,7 +220,7 @@ var exemptWrites = map[string]int{
 	"overview.addTotalsSQL": 1,
 
 	// Backups concern the whole store.
-	"dump.Backups.AcceptBackup":      4,
+	"dump.Backups.AcceptBackup":      5,
 	"dump.Backups.CheckFile":         1,
 	"dump.Backups.MarkCleanShutdown": 1,
 	"dump.Backups.recordFile":        1,

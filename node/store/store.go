@@ -22,6 +22,7 @@ import (
 	"session-manager/node/store/overview"
 	"session-manager/node/store/purge"
 	"session-manager/node/store/seal"
+	"session-manager/node/store/searchindex"
 	"session-manager/node/store/settings"
 	"session-manager/node/store/webhooks"
 )
@@ -60,6 +61,7 @@ type Store struct {
 	Settings *settings.Store
 	Events   *eventlog.Store
 	Index    *chatindex.Index
+	Search   *searchindex.Index
 	Devices  *device.Store
 	OptOuts  *optouts.Store
 	Outbox   *outbox.Store
@@ -154,6 +156,7 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 		Contacts:    contacts.NewDirectory(db),
 		Settings:    settings.NewStore(db, keyring),
 		Index:       chatindex.New(db),
+		Search:      searchindex.New(db),
 		Devices:     device.NewStore(db),
 		Outbox:      outbox.NewStore(db),
 		Links:       links.NewStore(db),
@@ -167,7 +170,7 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 		Backups:     dump.NewBackups(db, identity, keyring),
 		Importer:    dump.NewImporter(db, keyring),
 	}
-	s.Events = eventlog.NewStore(db, s.Contacts)
+	s.Events = eventlog.NewStore(db, s.Contacts, s.Index)
 	s.OptOuts = optouts.NewStore(db, s.Contacts)
 	s.Eraser = purge.NewEraser(db, s.Contacts, s.Settings, s.Events)
 	s.Accounts = admin.NewAccounts(db, s.Webhooks)

@@ -21,6 +21,8 @@ func pageRoutes(openAPI []byte) []call.Action {
 		public("operator", "GET /console.js", call.Contract, File("text/javascript; charset=utf-8", console.Script)),
 		public("operator", "GET /console.css", call.Contract, File("text/css; charset=utf-8", console.Style)),
 		public("page", "GET /console/{file...}", 0, Assets(console.Part)),
+		public("page", "GET /link", 0, File("text/html; charset=utf-8", console.LinkPage)),
+		public("page", "GET /link/{file}", 0, Assets(console.LinkPart)),
 		public("page", "GET /docs", 0, File("text/html; charset=utf-8", console.Docs)),
 		public("page", "GET /docs/{file}", 0, Assets(console.DocsPart)),
 	}

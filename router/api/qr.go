@@ -15,8 +15,11 @@ import (
 	"session-manager/router/keys"
 )
 
+// QRTextNumber is the wire number of the action that returns the text of a QR code. Only nodes request it.
+const QRTextNumber = 15
+
 func (h *Handler) qrRoutes() []call.Action {
-	code := call.Action{Name: "code", Number: 15, Flags: call.Quick, Owner: ShowQR(h.Code)} // only nodes request the text of a QR code
+	code := call.Action{Name: "code", Number: QRTextNumber, Flags: call.Quick, Owner: ShowQR(h.Code)}
 	return []call.Action{
 		{Name: "qr-code", Route: "GET /qr-code", Scope: keys.Read, Number: 1, Flags: call.Contract | call.Quick | call.Negotiated,
 			Query: "format",
@@ -40,6 +43,9 @@ func (h *Handler) qrImage(snap *account.Snapshot) *string {
 	}
 	return &url
 }
+
+// QRImage returns the text of a QR code as the data URL of a PNG.
+func (h *Handler) QRImage(code string) (string, error) { return h.qrCache.URL(code) }
 
 // NeedsPasskey is the message of GET /qr-code after a scan, while WhatsApp waits for a passkey.
 const NeedsPasskey = "WhatsApp pide la passkey del dueño de la cuenta: GET /passkey dice qué hacer"

@@ -28,6 +28,9 @@ type Request struct {
 	AppSecret string          // app secret of the API key, for actions with NeedsAppSecret; not forwarded
 	BaseURL   string          // this service as the caller sees it, https://host:port, for actions with NeedsBaseURL; not forwarded
 	Epoch     ownership.Token // epoch of the session that handles the request; set by the owner
+
+	// Credential is the API key or link token that the caller presented, for actions with NeedsCredential. It is not forwarded.
+	Credential string
 }
 
 // Arg is a path parameter, a query parameter, or a header that an action reads.

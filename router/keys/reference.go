@@ -71,7 +71,7 @@ func clusterReference(k *account.Key) string {
 // from a keys file is revoked if this node's file lacks it. The store is queried only for a cluster key that isn't in memory.
 //
 // f is nil on a node without a keys file, which recognizes only revoked cluster keys.
-func (f *File) IsRevoked(ctx context.Context, store Store, ref string) (bool, error) {
+func (f *File) IsRevoked(ctx context.Context, store Revocations, ref string) (bool, error) {
 	matches := func(g *Grant) bool { return g.Reference() == ref }
 	switch {
 	case ref == "":

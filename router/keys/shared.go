@@ -16,6 +16,11 @@ type Store interface {
 	Keys(ctx context.Context) ([]account.Key, error)
 	KeysVersion(ctx context.Context) ([2]int64, error) // changes with every change of the keys
 	MarkKeysUsed(ctx context.Context, names []string, at time.Time) error
+	Revocations
+}
+
+// Revocations tells revoked keys from expired ones.
+type Revocations interface {
 	// IsKeyRevoked reports whether the key with k's Name, Created and Expires was revoked, as opposed to being valid or expired.
 	IsKeyRevoked(ctx context.Context, k account.Key) (bool, error)
 }

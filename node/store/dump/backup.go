@@ -48,6 +48,7 @@ func (b *Backups) AcceptBackup(ctx context.Context) (id ownership.Identity, err 
 			"UPDATE fences SET generation = (SELECT generation FROM birth), revision = 0", // ends sessions that still run
 			"DELETE FROM whatsmeow_sessions",
 			"DELETE FROM whatsmeow_sender_keys",
+			"DELETE FROM link_tokens", // they may have been used or revoked since the backup was made
 		} {
 			if _, err := b.db.Exec(ctx, statement); err != nil {
 				return b.db.WrapError(err)

@@ -71,6 +71,9 @@ func (p *Pruner) startSweep(ctx context.Context, pos *Sweep) error {
 	if _, err := p.db.Exec(ctx, "DELETE FROM api_keys WHERE expires_at > 0 AND expires_at < $1", cutoff); err != nil {
 		return err
 	}
+	if _, err := p.db.Exec(ctx, "DELETE FROM link_tokens WHERE expires_at < $1", database.Micros(time.Now())); err != nil {
+		return err
+	}
 	rows, err := p.db.Query(ctx, "SELECT jid FROM whatsmeow_device")
 	devices, err := dbutil.NewRowIterWithError(rows, dbutil.ScanSingleColumn[string], err).AsList()
 	if err != nil {

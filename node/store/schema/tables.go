@@ -24,11 +24,13 @@ var Tables = []Table{
 	{Name: "crashes", Account: "cliente"},
 	{Name: "portings", Account: "cliente"},
 	{Name: "settings", Account: "cliente", Secret: []string{"settings"}}, // only the proxy inside the JSON
+	{Name: "link_tokens", Account: "cliente"},
 
 	// Messages and events.
 	{Name: "events", Account: "cliente", Plain: []string{"message"}},
 	{Name: "messages", Account: "cliente"},
 	{Name: "chats", Account: "cliente"},
+	{Name: "search_terms", Account: "cliente", Plain: []string{"postings"}},
 	{Name: "unindexed_events", Account: "cliente"},
 	{Name: "expired", Account: "cliente", Kept: "sequence numbers continue if the ID is used again"},
 	{Name: "outbox", Account: "cliente", Plain: []string{"payload"}},

@@ -39,7 +39,7 @@ func joinStyles() []byte {
 	names := []string{"base.css", "lib/style.css", "shell/style.css"}
 	areas, _ := fs.Glob(files, "*/*.css") // the pattern is valid
 	for _, name := range areas {
-		if !slices.Contains(names, name) && path.Dir(name) != "docs" {
+		if !slices.Contains(names, name) && path.Dir(name) != "docs" && path.Dir(name) != "link" { // those pages load their own
 			names = append(names, name)
 		}
 	}

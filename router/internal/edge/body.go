@@ -133,13 +133,14 @@ func (s *Server) body(ctx *fasthttp.RequestCtx, req *call.Request) (b *bodyBuffe
 		return b, rejected
 	}
 	var err error
+	limit := min(s.cfg.MaxBody, s.maxBodySize(req.Action)) // for a body without an attachment
 	length, isForm := ctx.Request.Header.ContentLength(), bytes.HasPrefix(ctx.Request.Header.ContentType(), multipart)
 	if req.Action.Flags&call.AcceptsFile != 0 && (length < 0 || length > maxInlineBody || isForm) {
 		err = b.readAttached(ctx, req)
 	} else if length >= 0 {
-		err = b.read(from, length, s.cfg.MaxBody)
+		err = b.read(from, length, limit)
 	} else {
-		err = b.read(trailerlessReader{from}, chunked, s.cfg.MaxBody)
+		err = b.read(trailerlessReader{from}, chunked, limit)
 	}
 	if err != nil {
 		b.release()

@@ -14,8 +14,11 @@ func (h *headers) readToken(ctx *fasthttp.RequestCtx) {
 	}
 }
 
-// addCallerInfo sets the app secret and the base URL, for the actions that need them.
+// addCallerInfo sets the credential, the app secret and the base URL, for the actions that need them.
 func (s *Server) addCallerInfo(ctx *fasthttp.RequestCtx, req *call.Request, h *headers) {
+	if req.Action.Flags&call.NeedsCredential != 0 {
+		req.Credential = string(h.presentedKey())
+	}
 	if req.Action.Flags&call.NeedsAppSecret != 0 && len(h.presentedKey()) > 0 {
 		req.AppSecret = cloudapi.AppSecret(string(h.presentedKey()))
 	}

@@ -67,7 +67,7 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 		req.Deadline = start.Add(s.cfg.Timeout(action))
 		if action.Scope == 0 {
 			req.AddPathArg(part)
-			return s.cfg.Serve(req)
+			return s.handleKeyless(ctx, req, h)
 		}
 	}
 	if h.isCloud {

@@ -60,7 +60,7 @@ type Options struct {
 	// DefaultCliente is the account for requests that name none. If it is 0, such requests are rejected.
 	DefaultCliente ownership.Cliente
 
-	PublicURL    string   // base of links in events; if empty, links are paths
+	PublicURL    string   // base of links in events and of the linking page; if empty, they are paths
 	AllowedHosts []string // host names allowed on ports without keys, besides IP addresses and dotless names
 	CORSOrigins  []string // origins that browsers may call from
 

@@ -1,0 +1,27 @@
+package edge
+
+import (
+	"github.com/valyala/fasthttp"
+
+	"session-manager/router/call"
+)
+
+// handleKeyless runs a request to a route that needs no API key: a probe, a page's file, or a route that checks a token of its own.
+func (s *Server) handleKeyless(ctx *fasthttp.RequestCtx, req *call.Request, h *headers) call.Response {
+	flags := req.Action.Flags
+	if flags&call.NeedsCredential != 0 {
+		req.Credential, h.isPrivate = string(h.presentedKey()), true
+	}
+	if flags&call.HasBody != 0 {
+		b, rejected := s.body(ctx, req)
+		if b == nil {
+			return rejected
+		}
+		defer b.release()
+	}
+	resp := s.cfg.Serve(req)
+	if flags&call.Audited != 0 && resp.Status < fasthttp.StatusBadRequest { // anyone can cause a rejection, and could flood the log
+		s.audit(ctx, req, &resp, ctx.Time())
+	}
+	return resp
+}
