@@ -74,6 +74,11 @@ var accessibleViews = []accessibleView{
 	{name: "adding a webhook", fragment: "#/webhooks", visible: "#add-webhook", act: func(b browser) {
 		b.run(chromedp.Click("#add-webhook"), chromedp.Click(`dialog [value="*"]`), chromedp.Click("dialog summary"))
 	}},
+	{name: "API keys", fragment: "#/keys", visible: "#keys", prepare: prepareKey("listed")},
+	{name: "creating a key", fragment: "#/keys", visible: "#create-key", act: func(b browser) {
+		b.run(chromedp.Click("#create-key"), chromedp.WaitVisible("#key-name"))
+	}},
+	{name: "audit log", fragment: "#/audit", visible: "#audit", prepare: prepareKey("audited")},
 	{name: "an unknown page", fragment: "#/nothing", visible: "main .empty"},
 }
 
@@ -115,6 +120,13 @@ func TestConsoleIsAccessible(t *testing.T) {
 			}
 		})
 	}
+	link := f.doAs(f.Nodes()[0], operator, "POST /session/link", "", "X-Cliente-Id: 91").URL
+	run("linking page with a QR code", link, func(b browser) { b.run(chromedp.WaitVisible("#qr")) })
+	run("linking page with a pairing code", link, func(b browser) {
+		b.run(chromedp.Click("#by-code"), chromedp.SendKeys("#phone", b.addPhone("Eva")), chromedp.Click("#get-code"))
+		b.waitText("code", "-")
+	})
+	run("linking page with a notice", "/link", func(b browser) { b.waitText("notice", "incomplete") })
 	run("API reference", "/", func(b browser) {
 		b.signIn(operator)
 		b.run(chromedp.Click("#to-docs"), chromedp.Click("#operations-messages-send .opblock-summary-control"),

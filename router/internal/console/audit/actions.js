@@ -1,0 +1,42 @@
+// Describes the requests in the audit log in words.
+import {t} from "../lib/i18n.js";
+
+// A star matches one segment of the path. A request that creates something is recorded with the path of its result.
+const actions = Object.entries({
+  "POST /session/start": t("Started the account"),
+  "POST /connect": t("Started the account"),
+  "POST /session/stop": t("Stopped the account"),
+  "POST /disconnect": t("Stopped the account"),
+  "POST /session/restart": t("Restarted the account"),
+  "POST /session/logout": t("Unlinked the phone"),
+  "DELETE /session": t("Deleted the account"),
+  "PATCH /session/settings": t("Changed settings"),
+  "POST /session/link": t("Created a linking URL"),
+  "DELETE /session/link": t("Revoked the linking URLs"),
+  "POST /pairing-code": t("Requested a pairing code"),
+  "POST /link/pairing-code": t("Requested a pairing code"),
+  "POST /passkey": t("Submitted a passkey"),
+  "POST /passkey/confirm": t("Confirmed a passkey"),
+  "POST /presence": t("Changed the online status"),
+  "PUT /chats/*/presence": t("Subscribed to a contact's presence"),
+  "DELETE /chats/*/presence": t("Unsubscribed from a contact's presence"),
+  "DELETE /contacts/*/data": t("Deleted a person's data"),
+  "DELETE /opt-outs/*": t("Removed an opt-out"),
+  "POST /webhooks/*": t("Created a webhook"),
+  "PATCH /webhooks/*": t("Changed a webhook"),
+  "DELETE /webhooks/*": t("Deleted a webhook"),
+  "POST /webhooks/*/test": t("Tested a webhook"),
+  "POST /webhooks/*/rotate-secret": t("Rotated a webhook's secret"),
+  "POST /webhooks/*/redrive": t("Retried a webhook's failed events"),
+  "POST /webhooks/*/pause": t("Paused a webhook"),
+  "POST /keys/*": t("Created an API key"),
+  "DELETE /keys/*": t("Revoked an API key"),
+  "PUT /owners/*/target": t("Pinned an account to a node"),
+  "DELETE /owners/*/target": t("Unpinned an account"),
+  "PUT /drains/*": t("Drained a node"),
+  "DELETE /drains/*": t("Returned a node to service"),
+  "DELETE /cluster/missing/*": t("Dismissed a missing node"),
+}).map(([route, text]) => ({pattern: new RegExp(`^${route.replace("*", "[^/]+")}/*$`), text}));
+
+/** describe returns what an entry's request did, or undefined for another route. @param {import("#api").AuditEntry} entry */
+export const describe = ({method, path}) => actions.find(({pattern}) => pattern.test(`${method} ${path}`))?.text;

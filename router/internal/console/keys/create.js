@@ -1,0 +1,84 @@
+// The dialog that creates an API key and shows its secret.
+import {hasStatus, request} from "../lib/api.js";
+import {t} from "../lib/i18n.js";
+import {html, useState} from "../lib/preact.js";
+import {Button, Checkbox, Dialog, Field, Form, Notice, Secret} from "../lib/ui.js";
+import {scopes} from "./scopes.js";
+
+/** @typedef {import("#api").ApiKey} Key */
+
+const lifetimeDays = [1, 7, 30, 90, 365];
+
+/** bodyOf returns the body of POST /keys, or throws an error that says what to correct. @param {FormData} data */
+function bodyOf(data) {
+  const ids = String(data.get("clientes") ?? "*").split(/[\s,]+/).filter(Boolean), days = Number(data.get("days"));
+  if (data.has("clientes") && (!ids.length || ids.some(id => !/^[1-9]\d*$/.test(id)))) {
+    throw new Error(t("Enter account IDs separated by commas, such as 51, 52."));
+  }
+  if (!data.has("scopes")) throw new Error(t("Select at least one scope."));
+  return {
+    name: data.get("name"), clientes: [...new Set(ids)].join(","), scopes: data.getAll("scopes").join(","),
+    expires_at: days ? new Date(Date.now() + days * 86_400_000).toISOString() : undefined,
+  };
+}
+
+/** @param {{onCreated: () => void, onClose: () => void}} props */
+export function CreateKey({onCreated, onClose}) {
+  const [created, setCreated] = useState(/** @type {Key | null} */ (null));
+  const [coversAll, setCoversAll] = useState(false);
+
+  /** @param {FormData} data */
+  async function create(data) {
+    try {
+      setCreated(await request("POST", "keys", {body: bodyOf(data)}));
+    } catch (e) {
+      throw hasStatus(e, 409) ? new Error(t("A key with this name already exists.")) : e;
+    } finally {
+      onCreated(); // if the response was lost, the key may exist anyway
+    }
+  }
+
+  if (created) return html`<${Dialog} title=${t("API key created")} onClose=${onClose}><${Secrets} of=${created} onDone=${onClose} /><//>`;
+  return html`<${Dialog} title=${t("Create API key")} onClose=${onClose}>
+    <${Form} submit=${t("Create key")} onSubmit=${create} onCancel=${onClose}>
+      <${Field} label=${t("Name")} hint=${t("Letters, digits, dots, dashes and underscores. The audit log shows this name.")}>
+        <input id="key-name" name="name" required maxlength="64" pattern=${"[A-Za-z0-9._\\-]+"} autocomplete="off" autocapitalize="off" />
+      <//>
+      <fieldset class="stack tight">
+        <legend>${t("Accounts")}</legend>
+        <${Checkbox} type="radio" name="covers" label=${t("Specific accounts")} checked=${!coversAll} onChange=${() => setCoversAll(false)} />
+        <div class="keys-ids" hidden=${coversAll}>
+          <input id="key-accounts" name="clientes" required disabled=${coversAll} autocomplete="off" aria-label=${t("Account IDs")}
+            placeholder=${t("Account IDs, such as 51, 52")} />
+        </div>
+        <${Checkbox} type="radio" name="covers" id="key-all" label=${t("All accounts, including future ones")} checked=${coversAll}
+          onChange=${() => setCoversAll(true)} />
+      </fieldset>
+      <fieldset class="stack tight">
+        <legend>${t("Scopes")}</legend>
+        ${scopes.map(({name, description}) => html`<${Checkbox} key=${name} name="scopes" value=${name} label=${name} hint=${description}
+          defaultChecked=${name === "read" || name === "send"} disabled=${name === "operator" && !coversAll} />`)}
+      </fieldset>
+      <${Field} label=${t("Expires")}>
+        <select id="key-days" name="days">
+          <option value="0">${t("Never")}</option>
+          ${lifetimeDays.map(n => html`<option value=${n}>${n === 1 ? t("In 1 day") : t("In {n} days", {n})}</option>`)}
+        </select>
+      <//>
+    <//>
+  <//>`;
+}
+
+/** @param {{of: Key, onDone: () => void}} props */
+function Secrets({of: key, onDone}) {
+  return html`<div class="form">
+    <${Secret} id="new-key" label=${key.name} value=${key.key} />
+    <details>
+      <summary>${t("App secret for the Cloud API")}</summary>
+      <${Secret} label=${t("App secret")} value=${key.app_secret}
+        hint=${t("It signs the webhooks that this key creates through the Cloud API routes. It won't be shown again.")} />
+    </details>
+    ${key.warning && html`<${Notice} tone="warn">${t("This node doesn't require API keys, so the key has no effect yet.")}<//>`}
+    <div class="form-actions"><${Button} kind="primary" onClick=${onDone}>${t("Done")}<//></div>
+  </div>`;
+}
