@@ -79,6 +79,10 @@ var accessibleViews = []accessibleView{
 		b.run(chromedp.Click("#create-key"), chromedp.WaitVisible("#key-name"))
 	}},
 	{name: "audit log", fragment: "#/audit", visible: "#audit", prepare: prepareKey("audited")},
+	{name: "overview", fragment: "#/", visible: "#attention a", prepare: prepareFailingWebhook, act: func(b browser) {
+		b.run(chromedp.Click("#messages summary"), chromedp.WaitVisible("#messages table"))
+	}},
+	{name: "cluster", fragment: "#/cluster", visible: "#nodes tbody tr"},
 	{name: "an unknown page", fragment: "#/nothing", visible: "main .empty"},
 }
 

@@ -24,7 +24,7 @@ func (f *fixture) do(n *cluster.Node, method, path string, c ownership.Cliente) 
 }
 
 // doBody sends a request for an account, and validates the response against the OpenAPI document. In the path, the
-// segments N and sender_N stand for the account's ID.
+// segments N and sender_N stand for the account's ID. A request for account 0 names no account.
 func (f *fixture) doBody(n *cluster.Node, method, path string, c ownership.Cliente, requestBody string) (int, string, error) {
 	parts := strings.Split(path, "/")
 	for i, part := range parts {
@@ -36,7 +36,9 @@ func (f *fixture) doBody(n *cluster.Node, method, path string, c ownership.Clien
 	if err != nil {
 		return 0, "", err
 	}
-	request.Header.Set("X-Cliente-Id", c.String())
+	if c != 0 {
+		request.Header.Set("X-Cliente-Id", c.String())
+	}
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: testwait.Timeout}
 	response, err := client.Do(request)
 	if err != nil {

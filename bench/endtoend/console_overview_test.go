@@ -1,0 +1,93 @@
+package endtoend_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/testbin"
+)
+
+// prepareFailingWebhook gives account 51 a webhook whose endpoint fails.
+func prepareFailingWebhook(b browser, ops *cluster.Client) {
+	endpoint := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadGateway) }))
+	b.t.Cleanup(endpoint.Close)
+	_, err := ops.AddWebhook(waitCtx(b.t), 51, cluster.Webhook{URL: endpoint.URL + "/<i>hook?token=hidden", From: "2020-01-01T00:00:00Z"})
+	b.must(err)
+}
+
+// waitNoText waits until the element with the given ID doesn't contain text.
+func (b browser) waitNoText(id, text string) {
+	b.t.Helper()
+	b.run(chromedp.WaitVisible(fmt.Sprintf(`//*[@id=%q and not(contains(., %q))]`, id, text)))
+}
+
+func TestConsoleShowsAFailingWebhookAndADeadNode(t *testing.T) {
+	t.Parallel()
+	f := startCluster(t, 1, cluster.Options{Nodes: 2, NodeArgs: []string{cluster.AllowPrivate}})
+	survivor, dead := f.owner(51), f.nonOwner(51)
+	f.waitNodesRecorded(2)
+	b := f.browse(survivor, "/")
+	b.waitText("attention", "All is well")
+	b.run(chromedp.WaitVisible(`//*[@id="states"]//a[@href="#/accounts?state=ready" and .="Connected1"]`))
+
+	prepareFailingWebhook(b, f.Client())
+	dead.Kill()
+	b.waitText("attention", dead.Name()+" is down")
+	b.run(chromedp.WaitVisible(`//*[@id="attention"]//a[@href="#/accounts/51/webhooks" and contains(., "/<i>hook") and contains(., "502")]`))
+	b.waitNoText("attention", "All is well")
+	b.waitNoText("attention", "token=hidden")
+
+	b.run(chromedp.Click(`#attention a[href="#/cluster"]`))
+	b.waitText("health", "Other nodes take over its accounts within seconds")
+	b.clickButton(fmt.Sprintf(`tr[@data-key=%q]`, dead.Name()), "Dismiss")
+	b.clickButton("dialog", "Dismiss")
+	b.waitText("health", "The cluster is healthy")
+}
+
+func TestConsoleDrainsANodeAndShowsAFailover(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	f := startCluster(t, 3, cluster.Options{Nodes: 3})
+	lost, shown := f.owner(51), f.nonOwner(51)
+	f.waitNodesRecorded(3)
+	b := f.browse(shown, "/#/cluster")
+	b.waitText("health", "The cluster is healthy")
+	lost.Kill()
+	b.waitText("log", " +") // another node has gained accounts
+	b.waitText("log", lost.Name()+" is down")
+	b.waitText("health", lost.Name()+" is down")
+	b.screenshot("cluster.png")
+
+	row := fmt.Sprintf(`tr[@data-key=%q]`, shown.Name())
+	b.clickButton(row, "Drain")
+	b.clickButton("dialog", "Drain")
+	b.waitText("log", shown.Name()+": Drained")
+	b.clickButton(row, "Return to service")
+	b.waitText("log", shown.Name()+": In service")
+}
+
+// Requests to a frozen node hang instead of failing, so the console must notice the age of its data.
+func TestConsoleDoesNotVouchForStaleData(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	f := startCluster(t, 1, cluster.Options{Nodes: 1})
+	n := f.Nodes()[0]
+	b := f.browse(n, "/")
+	b.waitText("attention", "All is well")
+	f.must(n.Pause())
+	b.waitText("attention", "The current status is unknown")
+	b.waitNoText("attention", "All is well")
+	f.must(n.Resume())
+	b.waitText("attention", "All is well")
+
+	b.run(chromedp.Click("#to-cluster"))
+	b.waitText("health", "The cluster is healthy")
+	n.Kill()
+	b.waitText("health", "status is unknown")
+	b.waitNoText("health", "healthy")
+}

@@ -1,0 +1,79 @@
+// The Spanish texts of the cluster view.
+export default {
+  "A backup was restored, or --store points to a former primary. Correct --store, or accept the backup.":
+    "Se restauró una copia de seguridad o --store apunta a un primario anterior. Corrige --store o acepta la copia.",
+  "Accounts": "Cuentas",
+  "Accounts moved: {moves}": "Cuentas reasignadas: {moves}",
+  "Actions": "Acciones",
+  "Activity": "Actividad",
+  "Can't check for missing nodes.": "No se puede comprobar si faltan nodos.",
+  "Check --etcd and --store first. If they are correct, start a new generation.":
+    "Revisa primero --etcd y --store. Si son correctos, inicia una nueva generación.",
+  "Check the connection from this machine to web.whatsapp.com on port 443, or to --proxy.":
+    "Revisa la conexión de este servidor a web.whatsapp.com en el puerto 443, o a --proxy.",
+  "Cluster": "Clúster",
+  "Dismiss {node}?": "¿Descartar {node}?",
+  "Dismiss|node": "Descartar",
+  "Do this if the node won't return. It will no longer be reported as down. If it starts again, it rejoins the cluster.":
+    "Hazlo si el nodo no va a volver. Ya no aparecerá como fuera de servicio. Si vuelve a iniciarse, se unirá al clúster.",
+  "Down": "Fuera de servicio",
+  "Drain": "Vaciar",
+  "Drain {node}?": "¿Vaciar {node}?",
+  "Drained": "Vaciado",
+  "Draining": "Vaciando",
+  "Draining {node}…": "Vaciando {node}…",
+  "Full": "Lleno",
+  "In service": "En servicio",
+  "Isolated": "Aislado",
+  "It accepts no accounts for a minute, and for longer after each further loss. Check the node's load and its connection to etcd.":
+    "No acepta cuentas durante un minuto, o más tras cada nueva pérdida. Revisa la carga del nodo y su conexión a etcd.",
+  "Its accounts keep running, but it can't take over others. If this affects all nodes, failover stops working.":
+    "Sus cuentas siguen funcionando, pero no puede asumir otras. Si afecta a todos los nodos, no habrá conmutación por error.",
+  "Its accounts will move to other nodes without losing data. It won't accept accounts until you return it to service.":
+    "Sus cuentas pasarán a otros nodos sin perder datos. No aceptará cuentas hasta que lo vuelvas a poner en servicio.",
+  "Last seen": "Visto por última vez",
+  "Neither etcd nor the database confirms the node's lease, so it has stopped its accounts. It resumes automatically.":
+    "El nodo detuvo sus cuentas porque ni etcd ni la base de datos confirman su concesión. Se reanudará automáticamente.",
+  "No activity since you opened this page. Account moves and failovers will appear here.":
+    "No hubo actividad desde que abriste esta página. Aquí aparecerán las reasignaciones de cuentas y las fallas de nodos.",
+  "Node": "Nodo",
+  "Nodes": "Nodos",
+  "Nodes: {nodes}. Running accounts: {accounts}.": "Nodos: {nodes}. Cuentas activas: {accounts}.",
+  "Raise the limit or add nodes.": "Aumenta el límite o agrega nodos.",
+  "Repair etcd. The log and /cluster show the cause.": "Repara etcd. El registro y /cluster muestran la causa.",
+  "Requests for new accounts return 503 immediately. The node retries at least every 5 s.":
+    "Las solicitudes de cuentas nuevas reciben un 503 de inmediato. El nodo reintenta al menos cada 5 s.",
+  "Resting": "En pausa",
+  "Return to service": "Poner en servicio",
+  "Share of accounts on {node}": "Proporción de cuentas en {node}",
+  "State": "Estado",
+  "The cluster is healthy.": "El clúster funciona correctamente.",
+  "The cluster's status is unknown.": "Se desconoce el estado del clúster.",
+  "The database didn't respond.": "La base de datos no respondió.",
+  "The database is read-only or full, or its synchronous standby is down. Sending resumes when it accepts writes again.":
+    "La base de datos está llena, es de solo lectura o perdió su réplica síncrona. Los envíos se reanudarán cuando acepte escrituras.",
+  "The node checks for a newer version every 10 minutes and on SIGHUP.":
+    "El nodo busca una versión más reciente cada 10 minutos y al recibir SIGHUP.",
+  "The node is more than one TLS step away from the other nodes, or trusts a different CA.":
+    "La configuración TLS del nodo difiere en más de un paso de la de los demás, o el nodo confía en otra CA.",
+  "The nodes that run your accounts.": "Los nodos que ejecutan tus cuentas.",
+  "The password is wrong. Correct the password file. The node reads it again at each login.":
+    "La contraseña es incorrecta. Corrige el archivo de la contraseña. El nodo lo vuelve a leer en cada inicio de sesión.",
+  "The process, its machine or the network has failed. Other nodes take over its accounts within seconds.":
+    "Falló el proceso, su servidor o la red. Otros nodos asumen sus cuentas en segundos.",
+  "This node": "Este nodo",
+  "This node isn't responding, so what you see may be out of date.":
+    "Este nodo no responde, así que lo que ves puede estar desactualizado.",
+  "Two nodes have the same --node-name. Rename one.": "Dos nodos tienen el mismo --node-name. Cambia el nombre de uno.",
+  "{node} can't reach WhatsApp: {why}": "{node} no puede conectarse a WhatsApp: {why}",
+  "{node} can't reach etcd": "{node} no puede conectarse a etcd",
+  "{node} is back in service.": "{node} volvió a estar en servicio.",
+  "{node} is back up": "{node} volvió a estar disponible",
+  "{node} is down": "{node} está fuera de servicio",
+  "{node} is full": "{node} está lleno",
+  "{node} is not ready: {why}": "{node} no está listo: {why}",
+  "{node} is resting after repeated lease losses": "{node} está en pausa tras perder su concesión varias veces",
+  "{node} joined the cluster": "{node} se unió al clúster",
+  "{node} left the cluster": "{node} salió del clúster",
+  "{node} was dismissed.": "Se descartó {node}.",
+};

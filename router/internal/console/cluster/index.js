@@ -1,0 +1,57 @@
+// The cluster view: its problems, its nodes with their share of the accounts, and a log of changes.
+import {hasStatus, messageOf, request} from "../lib/api.js";
+import {formatCount} from "../lib/format.js";
+import {t} from "../lib/i18n.js";
+import {html} from "../lib/preact.js";
+import {ErrorState, Loading, Notice, PageHeader} from "../lib/ui.js";
+import {Activity} from "./activity.js";
+import {Nodes, rowsOf} from "./nodes.js";
+import {usePoll} from "./status.js";
+import {problemsOf} from "./troubleshooting.js";
+
+/** @typedef {{cluster: import("./status.js").Cluster, missing: import("#api").MissingNode[], missingError: string}} Status */
+
+// The missing nodes come from the database. The rest of the view must keep working while the database hangs.
+const missingTimeout = 3000;
+
+/**
+ * load reads the members before the missing nodes, so that a node that dies in between is in both lists instead of neither.
+ * @param {AbortSignal} signal @param {Status | undefined} previous @returns {Promise<Status>}
+ */
+async function load(signal, previous) {
+  const cluster = await request("GET", "cluster", {signal});
+  try {
+    const {nodes} = await request("GET", "cluster/missing", {signal: AbortSignal.timeout(missingTimeout)});
+    return {cluster, missing: nodes, missingError: ""};
+  } catch (e) {
+    const missingError = hasStatus(e, 503) ? messageOf(e) : t("The database didn't respond.");
+    return {cluster, missing: previous?.missing ?? [], missingError};
+  }
+}
+
+export default function ClusterView() {
+  const {data, error, isStale, reload} = usePoll(load, 1000);
+  const header = html`<${PageHeader} title=${t("Cluster")} description=${t("The nodes that run your accounts.")} />`;
+  if (!data) return html`${header}${error ? html`<${ErrorState} error=${error} retry=${reload} />` : html`<${Loading} />`}`;
+  const rows = rowsOf(data.cluster.nodes, data.missing);
+  return html`${header}
+    <${Health} status=${data} isStale=${isStale} />
+    <${Nodes} rows=${rows} self=${data.cluster.self.name} isStale=${isStale} reload=${reload} />
+    <${Activity} rows=${rows} />`;
+}
+
+/** @param {{status: Status, isStale: boolean}} props */
+function Health({status: {cluster, missing, missingError}, isStale}) {
+  const problems = problemsOf(cluster, missing);
+  const accounts = formatCount(cluster.nodes.reduce((sum, n) => sum + n.owned, 0));
+  return html`<div id="health" class="stack tight" role="status">
+    ${isStale && html`<${Notice} tone="warn" title=${t("The cluster's status is unknown.")}>
+      ${t("This node isn't responding, so what you see may be out of date.")}
+    <//>`}
+    ${missingError && !isStale && html`<${Notice} tone="warn" title=${t("Can't check for missing nodes.")}>${missingError}<//>`}
+    ${problems.map(p => html`<${Notice} key=${p.title} tone="bad" title=${p.title}><p>${p.advice}</p><//>`)}
+    ${!isStale && !missingError && !problems.length && html`<${Notice} tone="good" title=${t("The cluster is healthy.")}>
+      ${t("Nodes: {nodes}. Running accounts: {accounts}.", {nodes: cluster.nodes.length, accounts})}
+    <//>`}
+  </div>`;
+}

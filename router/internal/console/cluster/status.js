@@ -1,0 +1,34 @@
+// Polls that know when their data is too old to be trusted.
+import {useLoad, useNow} from "../lib/hooks.js";
+
+/**
+ * @typedef {object} ClusterNode
+ * @property {string} name
+ * @property {string} state
+ * @property {string} address
+ * @property {boolean} alive
+ * @property {number} owned
+ * @property {string} vouched_by
+ */
+
+/**
+ * @typedef {object} Cluster The response of GET /cluster, which has more fields than the OpenAPI document promises.
+ * @property {ClusterNode[]} nodes
+ * @property {string[]} troubles
+ * @property {{name: string, ready: boolean, reason: string | null, whatsapp: string | null}} self
+ */
+
+// A request to a frozen node never fails, so the age of the data is the only sign of trouble.
+const staleAfter = 12000;
+
+/**
+ * usePoll calls load repeatedly. isStale reports that the latest attempt failed or is overdue.
+ * @template T
+ * @param {(signal: AbortSignal, previous: T | undefined) => Promise<T>} load @param {number} every
+ */
+export function usePoll(load, every) {
+  const {data, ...rest} = useLoad(async (signal, /** @type {{body: T, at: number} | undefined} */ previous) =>
+    ({body: await load(signal, previous?.body), at: Date.now()}), [], {every});
+  const now = useNow(1000);
+  return {...rest, data: data?.body, isStale: rest.error !== null || data !== undefined && now - data.at > staleAfter};
+}

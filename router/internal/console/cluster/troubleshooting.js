@@ -1,0 +1,52 @@
+// Advice for cluster problems. Texts without a placeholder quote deploy/docs/troubleshooting.md, which console_test.go checks.
+import {t} from "../lib/i18n.js";
+
+const advice = {
+  down: t("The process, its machine or the network has failed. Other nodes take over its accounts within seconds."),
+  store: t("Its accounts keep running, but it can't take over others. If this affects all nodes, failover stops working."),
+  whatsapp: t("Check the connection from this machine to web.whatsapp.com on port 443, or to --proxy."),
+  resting:
+    t("It accepts no accounts for a minute, and for longer after each further loss. Check the node's load and its connection to etcd."),
+  full: t("Raise the limit or add nodes."),
+};
+
+/** Patterns for the problems that a node reports, each with its advice. The first match wins. @type {[RegExp, string][]} */
+const troubles = [
+  [/new-generation/, t("Check --etcd and --store first. If they are correct, start a new generation.")],
+  [/old copy/, t("A backup was restored, or --store points to a former primary. Correct --store, or accept the backup.")],
+  [/peer TLS/, t("The node is more than one TLS step away from the other nodes, or trusts a different CA.")],
+  [/node name .*is in use/, t("Two nodes have the same --node-name. Rename one.")],
+  [/rejected (this node's|the) login/, t("The password is wrong. Correct the password file. The node reads it again at each login.")],
+  [/^WhatsApp/, t("The node checks for a newer version every 10 minutes and on SIGHUP.")],
+  [/lease/, t("Neither etcd nor the database confirms the node's lease, so it has stopped its accounts. It resumes automatically.")],
+  [/database rejects writes|^database/,
+    t("The database is read-only or full, or its synchronous standby is down. Sending resumes when it accepts writes again.")],
+  [/^etcd/, t("Repair etcd. The log and /cluster show the cause.")],
+  [/^acquiring/, t("Requests for new accounts return 503 immediately. The node retries at least every 5 s.")],
+];
+
+/**
+ * problemsOf returns the cluster's problems with advice, starting with the nodes that are down.
+ * @param {import("./status.js").Cluster | null | undefined} cluster @param {import("#api").MissingNode[]} missing
+ * @returns {{title: string, advice: string, since?: string}[]}
+ */
+export function problemsOf(cluster, missing) {
+  /** @param {string} node @param {string} [since] */
+  const down = (node, since) => ({title: t("{node} is down", {node}), advice: advice.down, since});
+  /** @type {ReturnType<typeof problemsOf>} */
+  const all = missing.map(n => down(n.name, n.last_seen_at));
+  if (!cluster) return all;
+  /** @param {string} title @param {string} [help] */
+  const add = (title, help = troubles.find(([pattern]) => pattern.test(title))?.[1] ?? "") => all.push({title, advice: help});
+  for (const {name: node, alive, vouched_by: vouchedBy, state} of cluster.nodes) {
+    if (!alive && !missing.some(n => n.name === node)) all.push(down(node));
+    if (alive && vouchedBy === "store") add(t("{node} can't reach etcd", {node}), advice.store);
+    if (state === "resting") add(t("{node} is resting after repeated lease losses", {node}), advice.resting);
+    if (state === "full") add(t("{node} is full", {node}), advice.full);
+  }
+  for (const text of new Set(cluster.troubles)) add(text);
+  const {name: node, ready, reason, whatsapp} = cluster.self;
+  if (whatsapp) add(t("{node} can't reach WhatsApp: {why}", {node, why: whatsapp}), advice.whatsapp);
+  if (!ready && !cluster.troubles.length) add(t("{node} is not ready: {why}", {node, why: reason}));
+  return all;
+}

@@ -1,0 +1,117 @@
+// The list of problems. Each entry links to the view where it can be fixed.
+import {nameOf} from "../lib/accountstate.js";
+import {formatCount} from "../lib/format.js";
+import {t} from "../lib/i18n.js";
+import {html, useState} from "../lib/preact.js";
+import {href} from "../lib/route.js";
+import {Badge, Button, Card, Icon, Time} from "../lib/ui.js";
+
+/** @typedef {import("#api").Overview["attention"]} Problems */
+/** @typedef {{key: string, title: string, detail: string, link: string, since?: string | null}} Entry */
+/** @typedef {{icon: string, tone: string, action: string, total: number, entries: Entry[]}} Group Problems of one kind. */
+
+// A long list of one kind must not push the other kinds out of sight.
+const collapsedLength = 3;
+
+/**
+ * @param {import("#api").AccountProblems} problems @param {string} tab
+ * @param {(account: string, p: import("#api").AccountProblem) => [string, string?]} describe Returns the title and the default detail.
+ */
+function ofAccounts({total, items}, tab, describe) {
+  return {total, entries: items.map(p => {
+    const [title, detail = ""] = describe(nameOf(p), p), id = String(p.cliente_id);
+    return {key: id, title, detail: p.reason ? sentence(p.reason) : detail, since: p.since, link: href("accounts", id, tab)};
+  })};
+}
+
+/** sentence capitalizes one of the node's messages. @param {string} text */
+const sentence = text => text.replace(/^[a-z]/, first => first.toUpperCase());
+
+/** @param {import("#api").FailingWebhook} w @returns {Entry} */
+function ofWebhook({id, cliente_id: n, url, reason, since, disabled}) {
+  const failing = n ? t("A webhook of account {n} is failing", {n}) : t("A webhook for all accounts is failing");
+  const gone = n ? t("A webhook of account {n} was disabled", {n}) : t("A webhook for all accounts was disabled");
+  const address = url.replace(/^(\w+:\/\/)[^/]*@/, "$1").replace(/[?#].*/, ""); // credentials don't belong on a dashboard
+  const link = n ? href("accounts", String(n), "webhooks") : href("webhooks");
+  return {key: id, title: disabled ? gone : failing, detail: [address, reason].filter(Boolean).join(" · "), since, link};
+}
+
+/** groupsOf returns the problems, the most serious first. @param {Problems} a @param {ClusterProblems} cluster @returns {Group[]} */
+function groupsOf(a, cluster) {
+  const webhooks = a.failing_webhooks ?? {total: 0, items: []};
+  const unlistedNodes = a.missing_nodes ? a.missing_nodes.total - a.missing_nodes.items.length : 0;
+  return [
+    {icon: "server", tone: "bad", action: t("View cluster"), total: cluster.length + unlistedNodes,
+      entries: cluster.map(p => ({key: p.title, title: p.title, detail: p.advice, since: p.since, link: href("cluster")}))},
+    {icon: "ban", tone: "bad", action: t("View account"),
+      ...ofAccounts(a.restricted_accounts, "connection", account => [t("WhatsApp has restricted {account}", {account})])},
+    {icon: "unlink", tone: "bad", action: t("Link again"),
+      ...ofAccounts(a.unlinked_accounts, "connection", account => [t("{account} was unlinked", {account})])},
+    {icon: "phone", tone: "bad", action: t("View account"),
+      ...ofAccounts(a.offline_accounts, "connection", account => [t("{account} is offline", {account})])},
+    {icon: "webhook", tone: "warn", action: t("View webhooks"), total: webhooks.total, entries: webhooks.items.map(ofWebhook)},
+    {icon: "clock", tone: "warn", action: t("View outbox"), ...ofAccounts(a.stuck_outboxes, "outbox", (account, p) =>
+      [t("The outbox of {account} is stuck", {account}), t("Messages waiting: {n}", {n: formatCount(p.waiting ?? 0)})])},
+  ];
+}
+
+/** @typedef {ReturnType<typeof import("../cluster/troubleshooting.js").problemsOf>} ClusterProblems */
+
+/** @param {{attention: Problems, clusterProblems: ClusterProblems, connecting: number, isStale: boolean, error: Error | null}} props */
+export function Attention({attention, clusterProblems, connecting, isStale, error}) {
+  const groups = groupsOf(attention, clusterProblems);
+  const total = groups.reduce((sum, g) => sum + g.total, 0);
+  return html`<${Card} id="attention" flush title=${t("Needs attention")}
+    actions=${total > 0 && html`<${Badge} tone="bad">${t("Problems: {n}", {n: formatCount(total)})}<//>`}>
+    <div role="status">
+      ${isStale ? html`<${Summary} tone="warn" icon="alert" title=${t("The current status is unknown")}
+        detail=${`${error?.message.replace(/\.?$/, ".") ?? t("This node isn't responding.")} ${t("What you see may be out of date.")}`} />`
+        : total === 0 && html`<${NoProblems} attention=${attention} connecting=${connecting} />`}
+    </div>
+    ${total > 0 && html`<ul class="plain">${groups.map(g => html`<${Entries} group=${g} />`)}</ul>`}
+  <//>`;
+}
+
+/** NoProblems claims no more than the key can see. @param {{attention: Problems, connecting: number}} props */
+function NoProblems({attention, connecting}) {
+  if (connecting) {
+    return html`<${Summary} tone="info" icon="refresh" title=${t("Accounts connecting: {n}", {n: formatCount(connecting)})}
+      detail=${t("They can't send messages until they are connected.")} />`;
+  }
+  const hasNodes = attention.missing_nodes !== null, hasWebhooks = attention.failing_webhooks !== null;
+  if (hasNodes && hasWebhooks) {
+    return html`<${Summary} tone="good" icon="check" title=${t("All is well")}
+      detail=${t("No problems with accounts, outboxes, webhooks or nodes.")} />`;
+  }
+  const unseen = hasWebhooks ? t("This API key can't see the cluster's nodes.")
+    : hasNodes ? t("This API key can't see webhooks.") : t("This API key can't see webhooks or the cluster's nodes.");
+  return html`<${Summary} tone="good" icon="check" title=${t("No problems with your accounts")} detail=${unseen} />`;
+}
+
+/** @param {{tone: string, icon: string, title: string, detail: string}} props */
+function Summary({tone, icon, title, detail}) {
+  return html`<div class="overview-entry ${tone}">
+    <span class="overview-icon"><${Icon} name=${icon} /></span>
+    <div class="grow"><strong>${title}</strong><p class="muted">${detail}</p></div>
+  </div>`;
+}
+
+/** @param {{group: Group}} props */
+function Entries({group: {icon, tone, action, total, entries}}) {
+  const [isExpanded, setExpanded] = useState(false);
+  const shown = isExpanded ? entries : entries.slice(0, collapsedLength);
+  const unlisted = total - entries.length;
+  return html`
+    ${shown.map(e => html`<li key=${e.key}><a class="overview-entry ${tone}" href=${e.link}>
+      <span class="overview-icon"><${Icon} name=${icon} /></span>
+      <div class="grow"><strong>${e.title}</strong>${e.detail && html`<p class="muted">${e.detail}</p>`}</div>
+      ${e.since && html`<small class="wide-only"><${Time} value=${e.since} /></small>`}
+      <span class="overview-action"><span class="wide-only">${action}</span><${Icon} name="chevron-right" /></span>
+    </a></li>`)}
+    ${total > collapsedLength && html`<li class="overview-more row">
+      <${Button} small kind="ghost" aria-expanded=${isExpanded} onClick=${() => setExpanded(!isExpanded)}>
+        ${isExpanded ? t("Show fewer") : t("{n} more like this", {n: formatCount(total - collapsedLength)})}
+      <//>
+      ${isExpanded && unlisted > 0 && html`<small>${t("Not listed: {n}", {n: formatCount(unlisted)})}</small>`}
+    </li>`}`;
+}
