@@ -195,7 +195,7 @@ func (w *fixture) stores() Stores {
 	s := &w.fakeStore
 	return Stores{
 		Settings: s, Contacts: s, LIDs: s, Keys: s, Audit: s, Erasures: s, Outbox: &w.outbox, OptOuts: &w.outbox, Addresses: &w.outbox,
-		Overviews: fakeOverviews{},
+		Overviews: fakeOverviews{}, Search: echoSearcher{},
 	}
 }
 

@@ -2904,6 +2904,53 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /messages:
+    get:
+      operationId: searchMessages
+      tags: [chats]
+      summary: Search messages
+      description: |-
+        Returns the messages of all chats that match every given parameter, newest first. The order, `since` and `until` use the time at
+        which a message was stored, or the `timestamp` of an imported message. A page can be short or empty, so continue until
+        `next_cursor` is `null`.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: q
+          in: query
+          description: |-
+            Whole words that the message's current text, caption or file name must all contain, ignoring case and accents. In scripts
+            without spaces, such as Chinese, any run of characters matches. A query that has only punctuation is rejected.
+          schema: {type: string, maxLength: 200}
+        - name: chat
+          in: query
+          description: Only messages of this chat, given as a phone number with its country code or as a JID.
+          schema: {$ref: "#/components/schemas/ChatAddress"}
+        - name: since
+          in: query
+          description: Only messages from this time on.
+          schema: {type: string, format: date-time}
+        - name: until
+          in: query
+          description: Only messages before this time.
+          schema: {type: string, format: date-time}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - {$ref: "#/components/parameters/LogCursor"}
+      responses:
+        "200":
+          description: A page of messages.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ChatMessageList"}
+              example: {messages: [], next_cursor: null}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /events:
     get:
       operationId: streamEvents

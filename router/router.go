@@ -101,6 +101,7 @@ type Stores struct {
 	Keys     admin.KeyStore
 	Audit    admin.AuditStore
 	Erasures api.Erasures
+	Search   api.Searcher
 
 	Outbox    outbox.Store
 	OptOuts   api.OptOutStore

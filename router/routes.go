@@ -40,6 +40,7 @@ func (r *Router) newHandlers() {
 		Settings:       func() api.SettingsStore { return cfg.Stores().Settings },
 		OptOuts:        func() api.OptOutStore { return cfg.Stores().OptOuts },
 		Erasures:       func() api.Erasures { return cfg.Stores().Erasures },
+		Searcher:       func() api.Searcher { return cfg.Stores().Search },
 	}
 	r.media = media.New(r.api, cfg.Files)
 	r.admin = admin.New(admin.Config{

@@ -122,6 +122,8 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	must(200, "POST", "/send", c, map[string]string{"to": "+54 9 11 2222 " + f.ana[9:], "message": "hola"}, &sent)
 	must(200, "GET", "/sends/"+sent.ID, c, nil, nil)
 	must(200, "GET", "/chats", c, nil, nil)
+	must(200, "GET", "/messages?since=2020-01-01T00:00:00Z&chat="+f.ana, c, nil, nil)
+	must(400, "GET", "/messages?q=...", c, nil, nil)
 	must(200, "GET", "/chats/"+f.ana+"/messages", c, nil, nil)
 	must(200, "GET", "/contacts/"+f.ana, c, nil, nil)
 	must(200, "POST", "/contacts/check", c, map[string]any{"numbers": []string{f.ana, "12"}}, nil)

@@ -38,6 +38,7 @@ type Handler struct {
 	Settings func() SettingsStore
 	Sends    func() Sends
 	ChatLog  func() chats.Log
+	Searcher func() Searcher
 	OptOuts  func() OptOutStore
 	Erasures func() Erasures
 
@@ -62,7 +63,7 @@ type Handler struct {
 func (h *Handler) Routes() []call.Action {
 	return slices.Concat(
 		h.statusRoutes(), h.sessionRoutes(), h.settingsRoutes(), h.qrRoutes(), h.pairingRoutes(), h.hubRoutes(),
-		h.sendRoutes(), h.messageRoutes(), h.chatRoutes(), h.callRoutes(), h.optOutRoutes(), h.limitRoutes(),
+		h.sendRoutes(), h.messageRoutes(), h.chatRoutes(), h.searchRoutes(), h.callRoutes(), h.optOutRoutes(), h.limitRoutes(),
 	)
 }
 

@@ -70,6 +70,9 @@ func (x *Index) backfill(ctx context.Context, c ownership.Cliente, proceed func(
 	for before, batches := int64(math.MaxInt64), 0; ; batches++ {
 		r, err := x.nextRange(ctx, c, before)
 		if errors.Is(err, sql.ErrNoRows) {
+			if batches > 0 && x.OnBackfilled != nil {
+				x.OnBackfilled(c)
+			}
 			return true, nil
 		} else if err != nil || !proceed(batches) {
 			return false, x.db.WrapError(err)

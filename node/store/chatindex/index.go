@@ -1,9 +1,16 @@
 package chatindex
 
-import "session-manager/node/store/database"
+import (
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+)
 
 // Index is the index of all accounts, whoever owns them. It is safe for concurrent use.
 type Index struct {
+	// OnBackfilled, if set, is called when this node has indexed the last queued events of an account. It must not block, and must be set
+	// before the index is used.
+	OnBackfilled func(c ownership.Cliente)
+
 	db *database.Client
 }
 

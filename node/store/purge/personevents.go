@@ -11,6 +11,7 @@ import (
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/redact"
+	"session-manager/node/store/searchindex"
 )
 
 const (
@@ -111,6 +112,9 @@ func (a *Account) redactEvents(ctx context.Context, p redact.Person, found []acc
 			if _, err := a.guard.DB.Exec(database.Typed(ctx), statement, c, toDelete); err != nil {
 				return err
 			}
+		}
+		if err := searchindex.Forget(ctx, a.guard.DB, a.guard.Hold.Cliente(), slices.AppendSeq(toDelete, maps.Keys(changed))); err != nil {
+			return err
 		}
 		for _, sequence := range slices.Sorted(maps.Keys(changed)) {
 			e := changed[sequence]

@@ -15,6 +15,7 @@ import (
 	"session-manager/node/cluster/reconcile"
 	"session-manager/node/cluster/takeover"
 	"session-manager/node/events"
+	"session-manager/node/events/search"
 	"session-manager/node/events/webhook"
 	"session-manager/node/lib/notify"
 	"session-manager/node/media/spool"
@@ -67,6 +68,7 @@ type app struct {
 	webhooks     *webhook.Service
 	deliveryOnly deliveryOnlySet
 	outbox       *outbox.Scheduler
+	search       *search.Index
 
 	endpoints      []string          // etcd endpoints
 	binding        *liveness.Binding // binds etcd and the store to each other
@@ -97,6 +99,7 @@ func (a *app) assemble(ctx context.Context, public, peerAddress string) error {
 		return err
 	}
 	a.buildUsage()
+	a.buildSearch()
 	a.buildWebhooks()
 	a.buildOutbox()
 	a.buildOwnership(public, peerAddress)
@@ -111,7 +114,7 @@ func (a *app) startLoops() {
 	for _, loop := range []func(context.Context){
 		a.placement.Run, a.keeper.Run, a.leaser.Run, a.reconciler.Run, a.rebalancer.Run, a.retention.Run,
 		a.detector.Run, a.health.Run, a.handleReloads, a.dispatcher.Run, a.outbox.Run, a.offline.Run, a.monitorWhatsApp,
-		a.store.Eraser.Run, a.store.Index.Run, a.watchErasures, a.keepNodeRecord,
+		a.store.Eraser.Run, a.store.Index.Run, a.search.Run, a.watchErasures, a.keepNodeRecord,
 	} {
 		a.loops.Go(func() { loop(ctx) })
 	}

@@ -22,7 +22,7 @@ func (a *app) startSession(hold *ownership.Hold) claims.Session {
 	feed, queue, items := a.feeds.Open(hold), a.dispatcher.Own(hold), a.outbox.Own(hold)
 	meter := a.usage.Own(hold.Cliente(), queue.SaveCursors)
 	counter := overview.EventCounter{Counters: a.store.Counters, Cliente: hold.Cliente()}
-	stored := a.store.Account(hold, events.Listeners{feed, queue, items, meter, counter})
+	stored := a.store.Account(hold, events.Listeners{feed, queue, items, meter, counter, a.search.Watch(hold.Cliente())})
 	meter.Attach(stored.Guard)
 	feed.Attach(stored.Log)
 	queue.Attach(stored.Log)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"session-manager/node/events/search"
 	"session-manager/node/events/webhook"
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
@@ -14,6 +15,7 @@ import (
 type erasures struct {
 	eraser   *purge.Eraser
 	webhooks *webhook.Registry
+	search   *search.Index
 }
 
 // Resume continues to erase an account that this node has released.
@@ -33,6 +35,7 @@ func (e erasures) EraseRemains(ctx context.Context, c ownership.Cliente) (bool, 
 
 // Finish waits until the latest deletion for an account is finished.
 func (e erasures) Finish(ctx context.Context, c ownership.Cliente) error {
+	e.search.Notify(c) // deleting a person drops parts of the search index
 	return e.eraser.Finish(ctx, c)
 }
 

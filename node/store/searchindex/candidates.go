@@ -1,0 +1,74 @@
+package searchindex
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/store/chatindex"
+)
+
+const (
+	// sourcesSQL reads the messages, and the changes of kind $5, among the sequence numbers $2, which range from $3 to $4.
+	sourcesSQL = `SELECT sequence, position, chat, message_id, kind FROM messages
+		WHERE cliente = $1 AND sequence = ANY ($2::bigint[]) AND sequence BETWEEN $3 AND $4 AND (kind < 2 OR kind = $5)`
+	targetsSQL = `SELECT sequence, position, chat, message_id, kind FROM messages
+		WHERE cliente = $1 AND message_id = ANY ($2::text[]) AND kind < 2`
+)
+
+// row is a row of the table messages.
+type row struct {
+	sequence, position int64
+	chat, messageID    string
+	kind               chatindex.Kind
+}
+
+// Candidates returns the messages at the given sequence numbers, and those that edits there refer to, whether the edit is valid or not. It
+// omits messages that no chat shows: those of broadcast lists, statuses and legacy messages.
+func (x *Index) Candidates(ctx context.Context, c ownership.Cliente, sequences []int64) ([]account.SearchCandidate, error) {
+	if len(sequences) == 0 {
+		return nil, nil
+	}
+	sources, err := x.readRows(ctx, sourcesSQL, int64(c), sequences, slices.Min(sequences), slices.Max(sequences), int64(chatindex.Edit))
+	if err != nil {
+		return nil, err
+	}
+	list := make([]account.SearchCandidate, 0, len(sources))
+	add := func(event int64, m row) {
+		if m.chat != "" && !strings.HasSuffix(m.chat, "@broadcast") {
+			list = append(list, account.SearchCandidate{Event: event, Place: account.Place{Position: m.position, Sequence: m.sequence}, Chat: m.chat})
+		}
+	}
+	edits := make(map[string][]int64) // by the ID of their target
+	for _, r := range sources {
+		if r.kind == chatindex.Edit {
+			edits[r.messageID] = append(edits[r.messageID], r.sequence)
+		} else {
+			add(r.sequence, r)
+		}
+	}
+	if len(edits) == 0 {
+		return list, nil
+	}
+	targets, err := x.readRows(ctx, targetsSQL, int64(c), slices.Collect(maps.Keys(edits)))
+	for _, m := range targets {
+		for _, edit := range edits[m.messageID] {
+			add(edit, m)
+		}
+	}
+	return list, err
+}
+
+func (x *Index) readRows(ctx context.Context, query string, args ...any) ([]row, error) {
+	rows, err := x.db.Query(ctx, query, args...)
+	list, err := dbutil.NewRowIterWithError(rows, func(from dbutil.Scannable) (r row, err error) {
+		err = from.Scan(&r.sequence, &r.position, &r.chat, &r.messageID, &r.kind)
+		return r, err
+	}, err).AsList()
+	return list, x.db.WrapError(err)
+}

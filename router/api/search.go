@@ -1,0 +1,85 @@
+package api
+
+import (
+	"context"
+	"encoding/json"
+	"strings"
+	"time"
+
+	"session-manager/node/codes"
+	"session-manager/node/events/chats"
+	"session-manager/node/events/search"
+	"session-manager/node/ownership"
+	"session-manager/router/call"
+	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
+)
+
+// Searcher searches the messages of all accounts.
+type Searcher interface {
+	Search(ctx context.Context, c ownership.Cliente, q search.Query) (search.Page, error)
+}
+
+func (h *Handler) searchRoutes() []call.Action {
+	return []call.Action{
+		{Name: "chats", Route: "GET /messages", Scope: keys.Read, Query: "q chat since until limit cursor", Flags: call.Expensive,
+			Local: h.Search},
+	}
+}
+
+// Search handles GET /messages.
+func (h *Handler) Search(ctx context.Context, req *call.Request) call.Response {
+	searcher := h.Searcher()
+	if searcher == nil {
+		return rest.RejectError(h.Log, req, rest.ErrStarting)
+	}
+	q, err := parseSearch(req)
+	if err != nil {
+		return req.Reject(codes.InvalidRequest, err.Error())
+	}
+	var names []string
+	if chat := req.Arg("chat"); chat != "" {
+		if names, err = h.Chat(chat); err != nil {
+			return req.Reject(codes.InvalidRecipient, err.Error())
+		}
+	}
+	return h.readChats(ctx, req, func(r chats.Reader, limit int, indexing bool) (_ any, err error) {
+		if q.Limit = limit; names != nil {
+			if q.Chats, err = r.Addresses(ctx, req.Cliente, names); err != nil {
+				return nil, err
+			}
+		}
+		page, err := searcher.Search(ctx, req.Cliente, q)
+		return struct {
+			Messages []json.RawMessage `json:"messages"`
+			pageEnd
+		}{page.Messages, pageEnd{rest.OrNull(page.Next), indexing || page.Indexing}}, err
+	})
+}
+
+// parseSearch returns the query of a request, without its chat and limit.
+func parseSearch(req *call.Request) (q search.Query, err error) {
+	q.Cursor = req.Arg("cursor")
+	if q.Phrases, err = search.ParsePhrases(req.Arg("q")); err != nil {
+		return q, err
+	}
+	if q.Since, err = timeArg(req, "since"); err != nil {
+		return q, err
+	}
+	q.Until, err = timeArg(req, "until")
+	return q, err
+}
+
+// timeArg returns the time in a query parameter, or the zero time if there is none.
+func timeArg(req *call.Request, name string) (time.Time, error) {
+	text := req.Arg(name)
+	if text == "" {
+		return time.Time{}, nil
+	}
+	// The RFC allows "t" and "z". The plus sign of an offset arrives as a space unless the caller has escaped it.
+	at, err := time.Parse(time.RFC3339, strings.ToUpper(strings.ReplaceAll(text, " ", "+")))
+	if err != nil {
+		return time.Time{}, rest.InvalidError(name + " must be an RFC 3339 time, such as 2026-12-26T00:00:00Z")
+	}
+	return at, nil
+}
