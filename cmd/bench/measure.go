@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"session-manager/bench/measure"
+	"session-manager/bench/measure/conversations"
 	"session-manager/bench/measure/growth"
 	"session-manager/bench/measure/large"
 	"session-manager/bench/measure/outbox"
@@ -63,6 +64,8 @@ type measureCommand struct {
 
 	Tenants tenants.Tenants `embed:"" prefix:"tenants-" group:"tenants"`
 
+	Conversations conversations.Conversations `embed:"" prefix:"conversations-" group:"conversations"`
+
 	Placement placement.Placement `embed:"" prefix:"placement-" group:"placement"`
 
 	Failover growth.Failover `embed:"" prefix:"failover-" group:"failover"`
@@ -78,7 +81,7 @@ func (c *measureCommand) scenarios() []measure.Scenario {
 		&c.Conversions, &c.Groups, &c.Receive, &c.ReceiveCost, &c.IndexCost, &c.Webhook, &c.Events,
 		&c.OutboxDelay, &c.OutboxDrain, &c.OutboxBurst,
 		&c.OutboxIdle, &c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale, &c.Takeover, &c.MassStart, &c.Neighbors,
-		&c.Tenants, &c.Encryption, &c.Placement, &c.Soak}
+		&c.Tenants, &c.Conversations, &c.Encryption, &c.Placement, &c.Soak}
 }
 
 // Run runs the benchmarks and writes the report. A missed threshold is not an error.

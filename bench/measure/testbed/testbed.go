@@ -3,6 +3,7 @@ package testbed
 import (
 	"cmp"
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"os"
@@ -147,6 +148,12 @@ func (tb *Testbed) Exec(ctx context.Context, statements ...string) error {
 		}
 	}
 	return nil
+}
+
+// OpenStore connects to the product's database, of either kind. The caller closes the result.
+func (tb *Testbed) OpenStore() (*sql.DB, error) {
+	db, _, err := baseline.OpenDB(tb.store)
+	return db, err
 }
 
 // Close stops the cluster, the rival and Postgres.
