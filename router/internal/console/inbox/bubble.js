@@ -1,0 +1,121 @@
+// One message in a conversation.
+import {formatClock, formatExact, formatPhone} from "../lib/format.js";
+import {t} from "../lib/i18n.js";
+import {html, useErrorBoundary} from "../lib/preact.js";
+import {Avatar, Button, Icon} from "../lib/ui.js";
+import {authorOf} from "./addresses.js";
+import {Attachment} from "./attachment.js";
+import {Buttons, Cards} from "./cards.js";
+import {absence, senderName, summary} from "./labels.js";
+import {RichText} from "./richtext.js";
+import {plainText} from "./text.js";
+import {currentText} from "./timeline.js";
+
+/** @import {Message} from "./types.js" */
+
+/**
+ * @typedef {object} Context What the messages of one conversation share.
+ * @property {import("./client.js").Client} client
+ * @property {(jid: string) => string} nameOf
+ * @property {(address: string) => string} linkTo
+ * @property {Map<string, number>} rejections
+ * @property {(id: string) => void} goTo
+ * @property {((message: Message) => void) | null} reply
+ */
+
+const marks = [
+  {icon: "clock", label: t("Pending|message")},
+  {icon: "check", label: t("Sent|message")},
+  {icon: "checks", label: t("Delivered|message")},
+  {icon: "checks", label: t("Read|message")},
+  {icon: "checks", label: t("Played|message")},
+];
+
+/** DeliveryMark shows how far the account's own message has come. @param {{message: Message}} props */
+export function DeliveryMark({message: {from_me, revoked, ack}}) {
+  if (!from_me || revoked || ack === null) return null;
+  const {icon, label} = marks[ack] ?? {icon: "alert", label: t("Not delivered")};
+  return html`<span class="inbox-mark ${ack < 0 ? "text-bad" : ack >= 3 ? "read" : ""}" title=${label}>
+    <${Icon} name=${icon} label=${label} />
+  </span>`;
+}
+
+/** Summary shows a message in one line. @param {{message: Message}} props */
+export function Summary({message}) {
+  const {icon, text} = summary(message);
+  return html`${icon && html`<${Icon} name=${icon} />`}<bdi class="truncate">${text}</bdi>`;
+}
+
+/** @param {{message: Message, quoted?: Message, startsRun: boolean, isTarget: boolean, context: Context}} props */
+export function Bubble(props) {
+  const {message: m, startsRun, isTarget, context} = props;
+  const showsSender = m.is_group && !m.from_me, failed = m.from_me && m.ack === -1, code = context.rejections.get(m.id);
+  const classes = [m.from_me ? "out" : "in", startsRun && "first", showsSender && "indented", isTarget && "target", failed && "failed"];
+  return html`<li class="inbox-message ${classes.filter(Boolean).join(" ")}" data-id=${m.id}>
+    ${showsSender && startsRun && html`<${Avatar} name=${m.name} seed=${authorOf(m)} />`}
+    <div class="inbox-stack">
+      <div class="inbox-bubble">
+        <p class=${showsSender && startsRun ? "inbox-sender" : "visually-hidden"}>
+          <bdi class="truncate">${senderName(m)}</bdi>${showsSender && m.name && m.phone && html` <small>${formatPhone(m.phone)}</small>`}
+        </p>
+        <${Content} ...${props} />
+        <p class="inbox-meta">
+          ${m.edited && !m.revoked && html`<span title=${formatExact(m.edited.timestamp)}>${t("Edited")}</span>`}
+          <time datetime=${m.timestamp} title=${formatExact(m.timestamp)}>${formatClock(m.timestamp)}</time>
+          <${DeliveryMark} message=${m} />
+        </p>
+      </div>
+      ${failed && html`<small class="text-bad">
+        ${code ? t("Not delivered. WhatsApp rejected it with code {code}.", {code}) : t("Not delivered. WhatsApp rejected it.")}
+      </small>`}
+      ${!m.revoked && m.reactions.length > 0 && html`<${Reactions} reactions=${m.reactions} nameOf=${context.nameOf} />`}
+    </div>
+    ${context.reply && !m.revoked && !failed && html`<${Button} kind="ghost" small icon="reply" class="inbox-reply" label=${t("Reply")}
+      onClick=${() => context.reply?.(m)} />`}
+  </li>`;
+}
+
+/** @param {Parameters<typeof Bubble>[0]} props */
+function Content({message: m, quoted, isTarget, context}) {
+  // A value from the sender that can't be formatted, such as an impossible date, mustn't take the whole inbox down.
+  const [error] = useErrorBoundary();
+  const absent = error ? {icon: "alert", label: t("Unsupported message. Open it on the phone.")} : absence(m);
+  if (absent) return html`<p class="inbox-note"><${Icon} name=${absent.icon} /> ${absent.label}</p>`;
+  const text = currentText(m);
+  const mentioned = (/** @type {string} */ digits) => {
+    const jid = m.mentions.find(mention => mention.startsWith(`${digits}@`));
+    return jid && context.nameOf(jid);
+  };
+  return html`
+    ${m.forwarded && html`<small class="inbox-note"><${Icon} name="arrow-right" /> ${t("Forwarded")}</small>`}
+    ${m.reply_to && html`<${Quote} quote=${m.reply_to} quoted=${quoted} context=${context} />`}
+    ${m.media && html`<${Attachment} client=${context.client} message=${m} media=${m.media} />`}
+    <${Cards} message=${m} linkTo=${context.linkTo} />
+    ${text && html`<${RichText} text=${text} mentioned=${mentioned} open=${isTarget} />`}
+    ${m.buttons && html`<${Buttons} buttons=${m.buttons} />`}`;
+}
+
+/**
+ * Quote prefers the stored original, because the text in a reply is whatever the reply's sender claims.
+ * @param {{quote: NonNullable<Message["reply_to"]>, quoted?: Message, context: Context}} props
+ */
+function Quote({quote, quoted, context}) {
+  const name = quoted ? senderName(quoted) : quote.sender && context.nameOf(quote.sender);
+  return html`<button type="button" class="inbox-quote" disabled=${quote.status} onClick=${() => context.goTo(quote.id)}>
+    <strong class="truncate"><bdi>${name}</bdi>${quote.status && ` · ${t("Status update")}`}</strong>
+    <span class="inbox-line">
+      ${quoted ? html`<${Summary} message=${quoted} />`
+        : html`<bdi class="truncate">${plainText(quote.text?.slice(0, 300) ?? "") || t("Earlier message")}</bdi>`}
+    </span>
+  </button>`;
+}
+
+/** @param {{reactions: Message["reactions"], nameOf: Context["nameOf"]}} props */
+function Reactions({reactions, nameOf}) {
+  return html`<p class="inbox-reactions">${[...new Set(reactions.map(r => r.emoji))].map(emoji => {
+    const names = reactions.filter(r => r.emoji === emoji).map(r => r.from_me ? t("You") : nameOf(r.from));
+    return html`<span class="truncate" role="img" aria-label="${emoji} ${names.join(", ")}" title=${names.join(", ")}>
+      ${emoji}${names.length > 1 && html` <small>${names.length}</small>`}
+    </span>`;
+  })}</p>`;
+}

@@ -1,0 +1,61 @@
+// The requests that the inbox makes for one account.
+import {hasStatus, request, send} from "../lib/api.js";
+
+/** @import {Page} from "./pagedlist.js" */
+/** @import {Chat, Message} from "./types.js" */
+
+const escape = encodeURIComponent;
+
+export class Client {
+  /** @param {string} cliente */
+  constructor(cliente) { this.cliente = cliente; }
+
+  /** @param {string} q @param {boolean} unread @param {string | null} cursor @returns {Promise<Page<Chat>>} */
+  chats(q, unread, cursor) { return this.#page("chats", "chats", {q, unread, cursor, limit: 30}); }
+
+  /** chat returns one chat, or null if it has no messages. @param {string} jid @returns {Promise<Chat | null>} */
+  async chat(jid) { return (await this.chats(jid, false, null)).items[0] ?? null; }
+
+  /** @param {string} chat @param {string | null} cursor @returns {Promise<Page<Message>>} */
+  messages(chat, cursor) { return this.#page(`chats/${escape(chat)}/messages`, "messages", {cursor, limit: 50}); }
+
+  /** @param {string} q @param {string | null} cursor @returns {Promise<Page<Message>>} */
+  async search(q, cursor) {
+    // The node rejects a query without words, which the user may still be typing.
+    if (!/[\p{L}\p{N}\p{Extended_Pictographic}]/u.test(q)) return {items: [], cursor: null, indexing: false};
+    return this.#page("messages", "messages", {q, cursor, limit: 25});
+  }
+
+  /**
+   * message returns one message, or null if it isn't stored.
+   * @param {string} id @param {string} [chat] @returns {Promise<Message | null>}
+   */
+  message(id, chat) {
+    const response = request("GET", `messages/${escape(id)}`, {cliente: this.cliente, query: {chat}});
+    return response.catch(e => hasStatus(e, 400, 404) ? null : Promise.reject(e));
+  }
+
+  /** @param {object} body @param {string} key */
+  send(body, key) { return request("POST", "send", {cliente: this.cliente, body, headers: {"Idempotency-Key": key}}); }
+
+  /** @param {string} chat */
+  markRead(chat) { return request("POST", `chats/${escape(chat)}/read`, {cliente: this.cliente, body: {}}); }
+
+  /**
+   * file returns the response with a message's file. It doesn't use media.url, which may name another host that mustn't get the API key.
+   * @param {Message} m @param {{thumbnail?: boolean, signal?: AbortSignal}} options
+   */
+  file(m, {thumbnail, signal}) {
+    const query = {chat: m.chat, sender: m.from, thumbnail: thumbnail && 1};
+    return send("GET", `messages/${escape(m.id)}/media`, {cliente: this.cliente, query, signal});
+  }
+
+  /** @param {string} path @param {string} field @param {import("../lib/api.js").Options["query"]} query */
+  async #page(path, field, query) {
+    const page = await request("GET", path, {cliente: this.cliente, query}).catch(e => {
+      if (e.code === "SESSION_NOT_FOUND") return {[field]: [], next_cursor: null};
+      throw e;
+    });
+    return {items: page[field], cursor: page.next_cursor, indexing: Boolean(page.indexing)};
+  }
+}

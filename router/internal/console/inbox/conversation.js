@@ -1,0 +1,98 @@
+// The state of the open chat.
+import {chatAddresses, jidOf, messageKey} from "./addresses.js";
+import {PagedList} from "./pagedlist.js";
+import {Store} from "./store.js";
+
+/** @import {Client} from "./client.js" */
+/** @import {Addressed, Chat, Message} from "./types.js" */
+
+// The API can't start a chat's history at a given message, so reaching one means loading everything after it.
+const maxPagesToReach = 20;
+
+export class Conversation extends Store {
+  /** @type {Chat | null} The chat's entry in the list. It is null until it is known, and for a chat without messages. */
+  chat;
+  /** Whether an event has made the loaded messages outdated. */
+  stale = false;
+  /** @type {Map<string, number>} WhatsApp's error codes by message ID. Only events have them. */
+  rejections = new Map();
+  /** @type {Set<string>} The IDs of messages that events have changed. */
+  #changedIDs = new Set();
+  /** @type {Set<string>} The IDs on the newest page, which a refresh brings up to date without further requests. */
+  #newestIDs = new Set();
+  #client;
+
+  /**
+   * @param {Client} client
+   * @param {string} address a JID or a phone number
+   * @param {Chat | null} chat
+   */
+  constructor(client, address, chat) {
+    super();
+    this.#client = client;
+    this.address = address;
+    this.chat = chat;
+    this.messages = new PagedList(async cursor => {
+      const page = await client.messages(address, cursor);
+      if (!cursor) this.#newestIDs = new Set(page.items.map(m => m.id));
+      return page;
+    }, messageKey);
+    this.messages.subscribe(() => this.changed());
+  }
+
+  /**
+   * is reports whether a chat, a message or an event belongs to this conversation.
+   * @param {Addressed} item
+   */
+  is(item) {
+    const known = this.chat ?? this.messages.items[0];
+    const own = [jidOf(this.address), ...known ? chatAddresses(known) : []];
+    return chatAddresses(item).some(address => own.includes(address));
+  }
+
+  /**
+   * notice records an event for the next refresh.
+   * @param {Addressed & {id?: string, ack?: number, whatsapp_code?: number, refers_to?: {id: string}}} payload
+   */
+  notice(payload) {
+    // Until a chat has a message, its other addresses are unknown, so any event may concern it.
+    if (this.messages.items.length > 0 && !this.is(payload)) return;
+    this.stale = true;
+    const id = payload.ack === undefined ? payload.refers_to?.id : payload.id;
+    if (id) this.#changedIDs.add(id);
+    if (id && payload.whatsapp_code) this.rejections.set(id, payload.whatsapp_code);
+  }
+
+  async refresh() {
+    const changedIDs = this.#changedIDs;
+    this.#changedIDs = new Set();
+    this.stale = false;
+    await this.messages.refresh();
+    for (const m of this.messages.items) {
+      if (this.messages.error || !changedIDs.has(m.id) || this.#newestIDs.has(m.id)) continue;
+      await this.messages.reload(m, () => this.#client.message(m.id, m.chat));
+    }
+    if (this.messages.error) {
+      changedIDs.forEach(id => this.#changedIDs.add(id));
+      return;
+    }
+    const [newest] = this.messages.items;
+    // The name and the unread count are secondary, so a failure keeps the previous ones.
+    this.chat = newest ? await this.#client.chat(newest.chat).catch(() => this.chat) : null;
+    this.changed();
+  }
+
+  /**
+   * reach loads older pages until one has the message, and returns it. It returns undefined if the message is too far back.
+   * @param {string} id
+   * @param {AbortSignal} signal
+   */
+  async reach(id, signal) {
+    const list = this.messages, find = () => list.items.findLast(m => m.id === id);
+    for (let pages = 0; pages < maxPagesToReach && !find() && list.cursor && !signal.aborted; pages++) {
+      await list.loadOlder();
+      if (list.olderError) break;
+    }
+    return find();
+  }
+}

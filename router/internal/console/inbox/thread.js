@@ -1,0 +1,129 @@
+// The open conversation: its header, its messages and the reply box.
+import {formatCount} from "../lib/format.js";
+import {useLoad} from "../lib/hooks.js";
+import {t} from "../lib/i18n.js";
+import {Fragment, html, useLayoutEffect, useRef, useState} from "../lib/preact.js";
+import {Avatar, Button, Dialog, Empty, ErrorState, Loading, Notice, toast} from "../lib/ui.js";
+import {isGroup, phoneOf} from "./addresses.js";
+import {Bubble} from "./bubble.js";
+import {Composer, isTouchScreen} from "./composer.js";
+import {chatTitle, dayLabel, numberOf} from "./labels.js";
+import {Older, useScrollAnchor} from "./scroll.js";
+import {useStore} from "./store.js";
+import {profileNames, timeline} from "./timeline.js";
+
+/** @import {Conversation} from "./conversation.js" */
+
+/**
+ * @typedef {object} Props
+ * @property {import("./state.js").Inbox} inbox
+ * @property {Conversation} conversation
+ * @property {string} messageID The message that the URL points to, or "".
+ * @property {TabProps["account"]} account
+ * @property {boolean} maySend
+ * @property {(...path: string[]) => string} linkTo
+ */
+
+/** @param {Props} props */
+export function Thread(props) {
+  const {inbox, conversation, messageID, account, maySend, linkTo} = props;
+  useStore(conversation);
+  const {messages, chat, address} = conversation, draft = inbox.draftFor(address);
+  const scroll = useScrollAnchor();
+  const target = useTarget(props, scroll);
+  const section = useRef(/** @type {HTMLElement | null} */ (null));
+  useLayoutEffect(() => {
+    const first = maySend && !messageID && !isTouchScreen() ? "textarea" : ".inbox-scroll";
+    /** @type {HTMLElement | null | undefined} */ (section.current?.querySelector(first))?.focus({preventScroll: true});
+  }, []);
+
+  const names = profileNames(messages.items), own = [`${account?.phone}@s.whatsapp.net`, account?.lid];
+  /** @type {import("./bubble.js").Context} */
+  const context = {
+    client: inbox.client, linkTo, rejections: conversation.rejections, goTo: target.goTo,
+    nameOf: jid => own.includes(jid) ? t("You") : inbox.chatAt(jid)?.name || names.get(jid) || numberOf(jid),
+    reply: maySend ? quoted => draft.edit({quoted}) : null,
+  };
+  function send() {
+    scroll.toEnd();
+    return inbox.send(conversation);
+  }
+  /** @param {{target: Element}} e */
+  const onClick = e => e.target.closest("[aria-expanded=false]") && scroll.release();
+
+  return html`<section class="inbox-thread" ref=${section} aria-labelledby="chat-title">
+    <${Header} ...${props} />
+    ${messages.loaded && messages.error && html`<${Notice} tone="warn" role="alert" title=${t("This view may be out of date.")}>
+      ${messages.error.message}
+    <//>`}
+    <div class="inbox-history">
+      <div class="inbox-scroll" id="messages" ref=${scroll.ref} tabindex="0" role="log" aria-label=${t("Messages")}
+        aria-live=${scroll.isAtEnd && messages.items.length > 0 ? "polite" : "off"} onScroll=${scroll.restore} onClickCapture=${onClick}>
+        <div class="inbox-sheet">
+          <${Older} list=${messages} automatic label=${t("Load older messages")} />
+          <${Status} conversation=${conversation} />
+          <ol class="plain">
+            ${timeline(messages.items, chat?.unread ?? 0).map(({key, startsDay, startsUnread, ...row}) => html`<${Fragment} key=${key}>
+              ${startsDay && html`<li class="inbox-divider">${dayLabel(row.message.timestamp)}</li>`}
+              ${startsUnread && html`<li class="inbox-divider unread">${t("Unread messages")}</li>`}
+              <${Bubble} ...${row} isTarget=${row.message.id === target.id} context=${context} />
+            <//>`)}
+          </ol>
+        </div>
+      </div>
+      ${!scroll.isAtEnd && html`<${Button} class="inbox-round inbox-to-end" icon="arrow-down" label=${t("Go to the latest message")}
+        onClick=${scroll.toEnd} />`}
+    </div>
+    ${maySend && html`<${Composer} draft=${draft} onSend=${send} />`}
+    ${target.distant && html`<${Dialog} wide title=${dayLabel(target.distant.timestamp)} onClose=${() => target.goTo("")}
+      description=${t("This message is too far back to show with the rest of the conversation.")}>
+      <ol class="plain"><${Bubble} message=${target.distant} startsRun isTarget context=${{...context, reply: null}} /></ol>
+    <//>`}
+  </section>`;
+}
+
+/**
+ * useTarget scrolls to the message that the URL or a quotation points to. If that is too far back to load, it returns it as distant.
+ * @param {Props} props @param {ReturnType<typeof useScrollAnchor>} scroll
+ */
+function useTarget({inbox, conversation, messageID}, scroll) {
+  const [wanted, setWanted] = useState({id: messageID});
+  useLayoutEffect(() => setWanted(before => before.id === messageID ? before : {id: messageID}), [messageID]);
+  const {loaded, items} = conversation.messages;
+  const {data, error} = useLoad(async signal => {
+    if (!wanted.id || !loaded) return null;
+    // Asking first avoids loading page after page for a message that isn't there.
+    const message = items.find(m => m.id === wanted.id) ?? await inbox.client.message(wanted.id, conversation.address);
+    if (!message) throw new Error(t("This message is no longer stored."));
+    return {distant: await conversation.reach(wanted.id, signal) ? null : message};
+  }, [wanted, loaded]);
+  useLayoutEffect(() => {
+    if (error) toast(error.message, {error: true});
+    if (data && !data.distant) scroll.toMessage(wanted.id);
+  }, [data, error]);
+  return {id: wanted.id, distant: data?.distant, goTo: (/** @type {string} */ id) => setWanted({id})};
+}
+
+/** @param {Props} props */
+function Header({inbox, conversation, maySend, linkTo}) {
+  const {address, chat} = conversation, group = isGroup(address), unread = chat?.unread ?? 0;
+  return html`<header class="inbox-header">
+    <${Button} kind="ghost" icon="arrow-left" class="narrow-only" href=${linkTo()} label=${t("Back to the chats")} />
+    <${Avatar} name=${group ? null : chat?.name} seed=${chat?.lid ?? address} icon=${group ? "users" : "user"} />
+    <div class="grow">
+      <h2 id="chat-title" class="truncate"><bdi>${chatTitle(address, chat)}</bdi></h2>
+      ${chat?.name && html`<small>${group ? t("Group") : numberOf(address, chat.phone ?? phoneOf(address))}</small>`}
+    </div>
+    ${maySend && unread > 0 && html`<${Button} small icon="checks" onClick=${() => inbox.markRead(conversation)}
+      title=${t("Sends read receipts. Unread messages: {n}", {n: formatCount(unread)})}>${t("Mark as read")}<//>`}
+  </header>`;
+}
+
+/** Status shows what there is to say above the oldest loaded message. @param {{conversation: Conversation}} props */
+function Status({conversation}) {
+  const {loaded, error, indexing, cursor, items} = conversation.messages;
+  if (!loaded) return error ? html`<${ErrorState} error=${error} retry=${() => conversation.refresh()} />` : html`<${Loading} />`;
+  if (cursor) return null;
+  if (indexing) return html`<p class="inbox-older muted">${t("Older messages are still being indexed.")}</p>`;
+  return items.length === 0 && html`<${Empty} icon="chat" title=${t("No messages in this chat yet")} />`;
+}

@@ -1,0 +1,61 @@
+// Arranges a chat's messages for display.
+import {isSameDay} from "../lib/format.js";
+import {authorOf, messageKey, personAddresses} from "./addresses.js";
+
+/** @import {Message} from "./types.js" */
+
+/**
+ * @typedef {object} Row
+ * @property {string} key
+ * @property {Message} message
+ * @property {boolean} startsDay
+ * @property {boolean} startsUnread
+ * @property {boolean} startsRun whether the message is the first of several that one person sent in a row
+ * @property {Message | undefined} quoted the message that it replies to, if that is loaded
+ */
+
+const runGap = 10 * 60_000;
+
+/**
+ * timeline returns one row per message, oldest first.
+ * @param {Message[]} messages newest first
+ * @param {number} unread
+ * @returns {Row[]}
+ */
+export function timeline(messages, unread) {
+  const firstUnread = messages.filter(m => !m.from_me)[unread - 1];
+  return messages.map((message, i) => {
+    const previous = messages[i + 1], time = Date.parse(message.timestamp);
+    const startsDay = !previous || !isSameDay(previous.timestamp, time);
+    const startsUnread = message === firstUnread;
+    const continues = previous && authorOf(previous) === authorOf(message) && time - Date.parse(previous.timestamp) < runGap;
+    const quote = message.reply_to;
+    const quoted = quote ? messages.findLast(m => m.id === quote.id && (!quote.sender || isFrom(m, quote.sender))) : undefined;
+    return {key: messageKey(message), message, startsDay, startsUnread, startsRun: startsDay || startsUnread || !continues, quoted};
+  }).reverse();
+}
+
+/** @type {(message: Message, sender: string) => boolean} */
+const isFrom = (message, sender) => message.from === sender || !message.from_me && personAddresses(message).includes(sender);
+
+/**
+ * profileNames returns the latest name of each person who wrote one of the messages, by JID.
+ * @param {Message[]} messages newest first
+ * @returns {Map<string, string>}
+ */
+export function profileNames(messages) {
+  const names = new Map();
+  for (const m of messages.toReversed()) {
+    if (!m.from_me && m.name) [m.from, ...personAddresses(m)].forEach(address => names.set(address, m.name));
+  }
+  return names;
+}
+
+/**
+ * currentText returns a message's text or caption after edits. A deleted message has none.
+ * @param {Message} m
+ */
+export const currentText = m => m.revoked ? "" : m.edited?.text ?? m.edited?.caption ?? m.text ?? m.caption ?? "";
+
+/** @param {Message} m */
+export const isViewOnce = m => Boolean(m.view_once || m.media?.view_once);
