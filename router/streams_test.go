@@ -31,6 +31,8 @@ type fakeEvents struct {
 	expired int64
 	epoch   string // for new events; "1.7" if empty
 	sent    map[string]account.Ack
+
+	indexing bool // the index lacks older events
 }
 
 // own makes this node the owner of account 51 until the hold ends.

@@ -199,7 +199,8 @@ var probes = []struct {
 }
 
 func (a tenant) countMessages(chat string) int {
-	list, _, err := chats.Reader{Log: chatLog{a.db.Events, a.db.Contacts}}.Messages(a.w.t.Context(), a.cliente, []string{chat}, "", 10)
+	r := chats.Reader{Log: chatLog{a.db.Events, a.db.Contacts, a.db.Index}}
+	list, _, err := r.Messages(a.w.t.Context(), a.cliente, []string{chat}, "", 10)
 	a.w.must(err)
 	return len(list)
 }
@@ -275,6 +276,7 @@ func TestSendingToAnotherAccountsCustomers(t *testing.T) {
 type chatLog struct {
 	*eventlog.Store
 	*contacts.Directory
+	*chatindex.Index
 }
 
 // joinParts joins the parts of a stored account.

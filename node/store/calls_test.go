@@ -2,6 +2,7 @@ package store
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -18,7 +19,7 @@ func TestRingingCallSurvivesATakeover(t *testing.T) {
 			t.Helper()
 			if err := a.Inbox.PutIncoming(ctx, account.Incoming{
 				MessageID: id, Sender: eva.lid.String(), SenderAlt: eva.pn.String(), Timestamp: time.Now(), Event: event,
-				JSON: []byte(`{"id":"` + id + `"}`),
+				JSON: []byte(`{"id":"` + strings.TrimSuffix(id, " ended") + `","chat":"1@lid"}`),
 			}); err != nil {
 				t.Fatal(err)
 			}
@@ -27,7 +28,7 @@ func TestRingingCallSurvivesATakeover(t *testing.T) {
 		put(a, "CAB", account.EventCall)
 		put(a, "CAB ended", account.EventCallEnded)
 		next, _ := acquire(t, s, 5, 20)
-		if got, err := next.Messages.RingingCall(ctx, "AB"); err != nil || string(got) != `{"id":"AB"}` {
+		if got, err := next.Messages.RingingCall(ctx, "AB"); err != nil || string(got) != `{"id":"AB","chat":"1@lid"}` {
 			t.Errorf("%s, %v", got, err)
 		}
 		for _, id := range []string{"CAB", "B", "%", ""} {

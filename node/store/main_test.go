@@ -27,6 +27,7 @@ import (
 	"session-manager/node/events/chats"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
+	"session-manager/node/store/chatindex"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/eventlog"
 )
@@ -309,7 +310,8 @@ func chatReader(s *Store) chats.Reader {
 	return chats.Reader{Log: struct {
 		*eventlog.Store
 		*contacts.Directory
-	}{s.Events, s.Contacts}}
+		*chatindex.Index
+	}{s.Events, s.Contacts, s.Index}}
 }
 
 // whatsmeowStore returns whatsmeow's own store of a device, which has no caches and doesn't check the fence.

@@ -32,22 +32,22 @@ func expectSequences(t *testing.T, want ...int64) func([]account.Event, error) {
 	}
 }
 
-// The search covers the events just after the message and those at the end of the log, but not the middle of a long
-// log.
+// Changes are found however many events lie between them, their message and the end of the log.
 func TestChangesOfAMessage(t *testing.T) {
 	t.Parallel()
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, _, _ := recordedAccount(t, s, 5, 10)
-		const change = `{"refers_to":{"id":"M"}}`
+		const change = `{"chat":"1@lid","refers_to":{"id":"M"}}`
 		for sequence, name := range map[int64]string{
 			1: account.EventEdited, 3: account.EventEdited, 4: account.EventReaction, 10_002: account.EventRevoked,
 			20_000: account.EventRevoked, 45_000: account.EventRevoked,
 		} {
 			insertEvent(t, s, sequence, name, change, 0)
 		}
-		insertEvent(t, s, 50_000, account.EventRevoked, `{"refers_to":{"id":"MM"}}`, 0)
-		expectSequences(t, 45_000, 10_002, 3)(a.Messages.Changes(ctx, "M", 2))
+		insertEvent(t, s, 50_000, account.EventRevoked, `{"chat":"1@lid","refers_to":{"id":"MM"}}`, 0)
+		completeIndex(t, s)
+		expectSequences(t, 45_000, 20_000, 10_002, 3)(a.Messages.Changes(ctx, "M", 2))
 		expectSequences(t, 45_000)(a.Messages.Changes(ctx, "M", 44_000))
 		expectSequences(t)(a.Messages.Changes(ctx, "M", 46_000))
 	})
@@ -58,7 +58,7 @@ func TestRecentMessagesOfAChat(t *testing.T) {
 	onBoth(t, func(t *testing.T, url string) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, _, _ := recordedAccount(t, s, 5, 10)
-		in := func(chat string) string { return `{"chat":"` + chat + `"}` }
+		in := func(chat string) string { return `{"id":"M","chat":"` + chat + `"}` }
 		insertEvent(t, s, 1, account.EventSent, in(ana), 2*time.Hour)
 		insertEvent(t, s, 2, account.EventSent, in(ana), 0)
 		insertEvent(t, s, 3, account.EventAck, in(ana), 0)

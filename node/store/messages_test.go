@@ -6,6 +6,13 @@ import (
 	"session-manager/node/account"
 )
 
+// indexable is like incoming, but has a payload from which the index takes the ID.
+func indexable(id, sender, alt, event string) account.Incoming {
+	in := incoming(id, sender, alt, event)
+	in.JSON = messageIn(sender, id).payload()
+	return in
+}
+
 // Sent and received messages are found by their IDs. A reaction is a separate event, and isn't returned as a message.
 func TestMessagesByID(t *testing.T) {
 	t.Parallel()
@@ -13,8 +20,8 @@ func TestMessagesByID(t *testing.T) {
 		s, ctx := openStore(t, url, "n1"), testContext(t)
 		a, stores, _ := recordedAccount(t, s, 5, 10)
 		for _, err := range []error{
-			a.Inbox.PutIncoming(ctx, incoming("3EB0IN", ana, "", account.EventMessage)),
-			a.Inbox.PutIncoming(ctx, incoming("3EB0IN", "5491100000003@s.whatsapp.net", "", account.EventReaction)),
+			a.Inbox.PutIncoming(ctx, indexable("3EB0IN", ana, "", account.EventMessage)),
+			a.Inbox.PutIncoming(ctx, indexable("3EB0IN", "5491100000003@s.whatsapp.net", "", account.EventReaction)),
 			errorOf(reserve(ctx, a, stores, account.Send{Key: "k", MessageID: "3EB0OUT", Event: `{"id":"3EB0OUT"}`, EventName: account.EventSent})),
 			errorOf(reserve(ctx, a, stores, account.Send{Key: "r", MessageID: "3EB0R", Event: `{"id":"3EB0R"}`, EventName: account.EventReaction})),
 		} {

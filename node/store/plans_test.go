@@ -24,7 +24,6 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"last_number":  {sqlOf("eventlog.lastSequenceSQL"), "7"},
 	"device":       {sqlOf("device.deviceSQL"), "'{7,8}', 'a', 'b', 1, 10, 10, 'c', 'd', 10"},
 	"no_device":    {sqlOf("device.noDeviceSQL"), "7"},
-	"back":         {sqlOf("eventlog.scanBackwardSQL"), "7, 1, 500, '%a%', '', '', 1000"},
 	"pick":         {sqlOf("eventlog.eventsAtSQL"), "7, '{1,2}'"},
 	"numbers":      {sqlOf("eventlog.sequenceRangeSQL"), "7"},
 	"acks":         {sqlOf("eventlog.acksSQL"), "7, '{ack:ID:1,ack:ID:2}'"},
@@ -37,10 +36,7 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"own":          {sqlOf("contacts.ownAddressesSQL"), "7"},
 	"sent":         {sqlOf("eventlog.deliveryStateSQL"), "7, 'ID'"},
 	"messages":     {sqlOf("eventlog.messagesSQL"), "7, '{sent:ID,1@lid/ID}'"},
-	"changes":      {sqlOf("eventlog.changesSQL"), "7, 100, '%ID%'"},
 	"by identity":  {sqlOf("eventlog.eventsByIdentitySQL"), "7, '{sent:ID,1@lid/ID}'"},
-	"recent":       {sqlOf("eventlog.recentMessagesSQL"), "7, 10000000, '%a%', '%b%'"},
-	"find_message": {sqlOf("eventlog.findMessageSQL"), "7, 'ID'"},
 	"put_cursors":  {sqlOf("webhooks.putCursorsSQL"), "'{7,8}', '{1,1}', '{1,1}', '{wh_1,wh_1}', '{5,6}'"},
 	"forget":       {sqlOf("purge.pruneEventsSQL"), "2000, 500, 0"},
 	"trim":         {sqlOf("purge.trimEventsSQL"), "400, 500"},
@@ -76,7 +72,6 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"told pairs":   {sqlOf("contacts.disclosedPairsSQL"), "7, '9000001', 50"},
 	"met pairs":    {sqlOf("contacts.legacyPairsSQL"), "7, '7', '5490001@s.whatsapp.net', 50"},
 	"pair":         {sqlOf("contacts.pairSQL"), "7, '7', '9000001', '{5490001}'"},
-	"ringing call": {sqlOf("eventlog.ringingCallSQL"), "7, 'ID'"},
 	"events of":    {sqlOf("purge.eventsOfSQL"), "7, 1, 500, '%549%', '%900%', 50, true"},
 	"drop letters": {sqlOf("purge.deleteDeadLettersSQL"), "7, '{1,2}'"},
 	"place_cursor": {sqlOf("webhooks.placeCursorsSQL"), "'wh_2', 0, 0"},
@@ -93,6 +88,13 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"due items":    {sqlOf("outbox.dueItemsSQL"), "7, 100, false, false, 20"},
 	"queue status": {sqlOf("outbox.statusSQL"), "7"},
 	"need owner":   {sqlOf("outbox.needingOwnerSQL"), "0, 100"},
+	"next range":   {sqlOf("chatindex.nextRangeSQL"), "7, 1000"},
+	"unindexed":    {sqlOf("chatindex.unindexedEventsSQL"), "7, 1, 256"},
+	"search":       {sqlOf("searchindex.sourcesSQL"), "7, '{1,2}', 1, 2, 3"},
+	"edited":       {sqlOf("searchindex.targetsSQL"), "7, '{ID}'"},
+	"blocks":       {sqlOf("searchindex.occupiedBlocksSQL"), "7, 512"},
+	"backfill":     {sqlOf("chatindex.backfillMessagesSQL"), "7, '{1}', '{c}', '{ID}', '{0}', '{false}', '{1}'"},
+	"own changes":  {sqlOf("chatindex.ownChangesSQL"), "7, 1, 256"},
 	"next marked":  {sqlOf("webhooks.nextMarkedSQL"), "'wh_1', 7, 5, 100"},
 }
 
@@ -131,7 +133,7 @@ func TestNewDatabasesReadNoWholeLog(t *testing.T) {
 	defer conn.Close(context.WithoutCancel(ctx))
 	whole := regexp.MustCompile(`(?m)on events\w*(?: \w+)? .*\n +(Index|Recheck) Cond: \(cliente = [\w.$]+\)$`)
 	for _, name := range []string{
-		"put_event", "add_event", "send", "add_acks", "acks", "sent", "messages", "remarks", "changes", "by identity", "recent", "has written",
+		"put_event", "add_event", "send", "add_acks", "acks", "sent", "messages", "remarks", "by identity", "has written",
 		"received",
 	} {
 		if plan := planOf(t, conn, "force_generic_plan", frequentStatements[name]); whole.MatchString(plan) {

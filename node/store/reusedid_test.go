@@ -51,10 +51,10 @@ func TestReusedIDDoesNotReplaceAMessage(t *testing.T) {
 		a, _, _ := recordedAccount(t, s, 5, 10)
 		const own = "5491100000005@s.whatsapp.net"
 		for _, in := range []account.Incoming{
-			incoming("theirs", bea, "", account.EventMessage), incoming("x/THEIRS", bea, "", account.EventMessage),
-			incoming("THEIRS", ana, "", account.EventMessage), incoming("THEIRS", bea, "", account.EventMessage),
-			incoming("OWN", ana, "", account.EventMessage), incoming("OWN", own, "", account.EventSent),
-			incoming("OWN", bea, "", account.EventMessage),
+			indexable("theirs", bea, "", account.EventMessage), indexable("x/THEIRS", bea, "", account.EventMessage),
+			indexable("THEIRS", ana, "", account.EventMessage), indexable("THEIRS", bea, "", account.EventMessage),
+			indexable("OWN", ana, "", account.EventMessage), indexable("OWN", own, "", account.EventSent),
+			indexable("OWN", bea, "", account.EventMessage),
 		} {
 			if err := a.Inbox.PutIncoming(ctx, in); err != nil {
 				t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 	"strings"
+	"unicode/utf8"
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
@@ -17,36 +18,73 @@ import (
 
 func (h *Handler) chatRoutes() []call.Action {
 	return []call.Action{
-		{Name: "chats", Route: "GET /chats", Scope: keys.Read, Query: "limit cursor", Flags: call.Expensive, Local: h.Chats},
+		{Name: "chats", Route: "GET /chats", Scope: keys.Read, Query: "q unread limit cursor", Flags: call.Expensive, Local: h.Chats},
 		{Name: "chats", Route: "GET /chats/{chat}/messages", Scope: keys.Read, Query: "limit cursor", Flags: call.Expensive, Local: h.Messages},
+		{Name: "chats", Route: "GET /messages/{id}", Scope: keys.Read, Query: "chat", Flags: call.Expensive, Local: h.Message},
 		{Name: "read", Route: "POST /chats/{chat}/read", Scope: keys.Send, Number: 26, Flags: call.HasBody, Needs: markReadNeeds,
 			Owner: h.MarkRead},
 		{Name: "typing", Route: "POST /chats/{chat}/typing", Scope: keys.Send, Number: 27, Flags: call.HasBody, Owner: h.ShowTyping},
 	}
 }
 
-// Chats handles GET /chats, which lists the chats found in the account's event log.
+// pageEnd holds the fields that follow the items of a page of chats or messages.
+type pageEnd struct {
+	Next     *string `json:"next_cursor"`
+	Indexing bool    `json:"indexing,omitempty"` // older messages may be missing
+}
+
+// Chats handles GET /chats.
 func (h *Handler) Chats(ctx context.Context, req *call.Request) call.Response {
 	store := h.Settings()
 	if store == nil {
 		return rest.RejectError(h.Log, req, rest.ErrStarting)
 	}
-	return h.readChats(ctx, req, func(r chats.Reader, limit int) (any, error) {
-		list, next, err := r.Chats(ctx, req.Cliente, req.Arg("cursor"), limit)
+	filter, err := h.chatFilter(req)
+	if err != nil {
+		return rest.RejectError(h.Log, req, err)
+	}
+	return h.readChats(ctx, req, func(r chats.Reader, limit int, indexing bool) (any, error) {
+		set, err := store.Settings(ctx, req.Cliente)
 		if err != nil {
 			return nil, err
 		}
-		set, err := store.Settings(ctx, req.Cliente)
-		for i := range list {
-			if set.MarkRead { // automatic read receipts leave no event
+		list, next, err := r.Chats(ctx, req.Cliente, filter, req.Arg("cursor"), limit)
+		if set.MarkRead { // automatic read receipts aren't recorded
+			for i := range list {
 				list[i].Unread = 0
+			}
+			if filter.Unread {
+				list, next = []chats.Chat{}, ""
 			}
 		}
 		return struct {
 			Chats []chats.Chat `json:"chats"`
-			Next  *string      `json:"next_cursor"`
-		}{list, rest.OrNull(next)}, err
+			pageEnd
+		}{list, pageEnd{rest.OrNull(next), indexing}}, err
 	})
+}
+
+// maxChatQuery is the maximum length of q in GET /chats, in characters.
+const maxChatQuery = 100
+
+func (h *Handler) chatFilter(req *call.Request) (f chats.Filter, err error) {
+	switch req.Arg("unread") {
+	case "true":
+		f.Unread = true
+	case "", "false":
+	default:
+		return f, rest.InvalidError("unread must be true or false")
+	}
+	q := strings.TrimSpace(req.Arg("q"))
+	if utf8.RuneCountInString(q) > maxChatQuery {
+		return f, rest.InvalidError("q must be at most 100 characters")
+	}
+	if strings.Contains(q, "@") {
+		if f.Names, err = h.Chat(q); err == nil {
+			return f, nil
+		}
+	}
+	return chats.Filter{Query: q, Unread: f.Unread}, nil // a name may contain "@" too
 }
 
 // Messages handles GET /chats/{chat}/messages.
@@ -55,17 +93,44 @@ func (h *Handler) Messages(ctx context.Context, req *call.Request) call.Response
 	if err != nil {
 		return req.Reject(codes.InvalidRecipient, err.Error())
 	}
-	return h.readChats(ctx, req, func(r chats.Reader, limit int) (any, error) {
+	return h.readChats(ctx, req, func(r chats.Reader, limit int, indexing bool) (any, error) {
 		list, next, err := r.Messages(ctx, req.Cliente, names, req.Arg("cursor"), limit)
 		return struct {
 			Messages []json.RawMessage `json:"messages"`
-			Next     *string           `json:"next_cursor"`
-		}{list, rest.OrNull(next)}, err
+			pageEnd
+		}{list, pageEnd{rest.OrNull(next), indexing}}, err
 	})
 }
 
-// readChats responds with the page that read returns, or with 404 if the account doesn't exist.
-func (h *Handler) readChats(ctx context.Context, req *call.Request, read func(r chats.Reader, limit int) (any, error)) call.Response {
+// errNoMessage is the error with which a read makes readChats respond with MESSAGE_NOT_FOUND.
+var errNoMessage = errors.New("message not found")
+
+// Message handles GET /messages/{id}.
+func (h *Handler) Message(ctx context.Context, req *call.Request) call.Response {
+	var names []string
+	if chat := req.Arg("chat"); chat != "" {
+		var err error
+		if names, err = h.Chat(chat); err != nil {
+			return req.Reject(codes.InvalidRecipient, err.Error())
+		}
+	}
+	return h.readChats(ctx, req, func(r chats.Reader, _ int, indexing bool) (any, error) {
+		message, err := r.Message(ctx, req.Cliente, req.Arg("id"), names)
+		switch {
+		case err != nil, message != nil:
+			return message, err
+		case indexing:
+			return nil, account.ErrIndexing
+		}
+		return nil, errNoMessage
+	})
+}
+
+// readChats updates the account's index and responds with the body that read returns, or with 404 if the account doesn't exist. indexing
+// tells read that the index still lacks older events.
+func (h *Handler) readChats(
+	ctx context.Context, req *call.Request, read func(r chats.Reader, limit int, indexing bool) (any, error),
+) call.Response {
 	log := h.ChatLog()
 	if log == nil {
 		return rest.RejectError(h.Log, req, rest.ErrStarting)
@@ -81,11 +146,17 @@ func (h *Handler) readChats(ctx context.Context, req *call.Request, read func(r 
 	if !known {
 		return req.Reject(codes.SessionNotFound)
 	}
-	body, err := read(chats.Reader{Log: log}, limit)
-	if errors.Is(err, chats.ErrCursor) {
-		err = rest.InvalidError("cursor must be the next_cursor of a previous response")
-	}
+	complete, err := log.CatchUp(ctx, req.Cliente)
 	if err != nil {
+		return rest.RejectError(h.Log, req, err)
+	}
+	body, err := read(chats.Reader{Log: log}, limit, !complete)
+	switch {
+	case errors.Is(err, chats.ErrCursor):
+		return req.Reject(codes.InvalidRequest, err.Error())
+	case errors.Is(err, errNoMessage):
+		return req.Reject(codes.MessageNotFound)
+	case err != nil:
 		return rest.RejectError(h.Log, req, err)
 	}
 	return call.JSON(http.StatusOK, body)

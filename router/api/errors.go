@@ -62,6 +62,7 @@ var errorTable = []errorRow{
 	{err: account.ErrOptedOut, code: codes.RecipientOptedOut},
 	{err: account.ErrStorageFull, code: codes.AccountStorageFull},
 	{err: account.ErrKeyReused, code: codes.KeyReused},
+	{err: account.ErrIndexing, code: codes.Indexing},
 	{err: account.ErrStoreFailed, code: codes.StoreFailed},
 	{account.ErrStoreUnavailable, codes.StoreUnavailable, "Credential store unavailable, message not sent - retry"},
 	{account.ErrBusy, codes.SessionBusy, "Too many messages are queued for this account; retry"},

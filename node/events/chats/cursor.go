@@ -2,97 +2,45 @@ package chats
 
 import (
 	"errors"
+	"fmt"
 	"math"
-	"slices"
-	"strings"
+	"regexp"
+	"strconv"
+
+	"session-manager/node/account"
 )
 
-// ErrCursor is returned for a malformed cursor.
-var ErrCursor = errors.New("invalid cursor")
+// A cursor is the place of the last item of a page, as POSITION.SEQUENCE. The cursors of release 0.3 never contain a period, and that
+// release rejects any that does. So during an upgrade, neither release mistakes the other's cursor for one of its own.
 
-// cursor is a position in a log that is read backward.
-type cursor struct {
-	before int64   // the next page has lower sequence numbers than this
-	kept   []int64 // sequence numbers of events already read that later pages need, in descending order
-}
+var (
+	// ErrCursor is returned for a cursor that can't be used.
+	ErrCursor = errors.New("cursor must be the next_cursor of a previous response")
+	// errOldCursor is returned for a cursor in the format of release 0.3.
+	errOldCursor = fmt.Errorf("%w; if a node of an earlier release returned it, start again from the first page", ErrCursor)
 
-// newCursor returns a cursor. kept may be unsorted and contain duplicates.
-func newCursor(before int64, kept []int64) cursor {
-	slices.Sort(kept)
-	slices.Reverse(kept)
-	return cursor{before, slices.Compact(kept)}
-}
-
-// A cursor is encoded as a list of varints: before, the distance from there to the highest kept number, and the
-// distance from each kept number to the next lower one. Each character holds 5 bits, least significant first, and a
-// continuation bit. A kept number therefore typically takes one or two characters.
-const (
-	alphabet     = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ-_"
-	continuation = 32
-	// maxCursorLen is the maximum length of a cursor. Load balancers accept request lines of 8 kB.
-	maxCursorLen = 6000
+	cursorFormat    = regexp.MustCompile(`^(-?[0-9]{1,19})[.]([0-9]{1,19})$`)
+	oldCursorFormat = regexp.MustCompile(`^[0-9A-Za-z_-]+$`)
 )
 
-// String encodes the cursor. It drops the lowest kept numbers if there are too many. In a list of chats, those have
-// been inactive the longest, so they are the least likely to appear again.
-func (c cursor) String() string {
-	text := appendVarint(nil, c.before)
-	for i, n := range c.kept {
-		distance := n - c.before
-		if i > 0 {
-			distance = c.kept[i-1] - n
-		}
-		longer := appendVarint(text, distance)
-		if len(longer) > maxCursorLen {
-			break
-		}
-		text = longer
-	}
-	return string(text)
+// FormatCursor returns the cursor of the page that follows the item at last.
+func FormatCursor(last account.Place) string {
+	return strconv.FormatInt(last.Position, 10) + "." + strconv.FormatInt(last.Sequence, 10)
 }
 
-func appendVarint(text []byte, n int64) []byte {
-	for ; n >= continuation; n /= continuation {
-		text = append(text, alphabet[continuation+n%continuation])
-	}
-	return append(text, alphabet[n])
-}
-
-// parseCursor decodes a cursor. The empty string means the end of the log.
-func parseCursor(text string) (cursor, error) {
+// ParseCursor is the inverse of FormatCursor. For "" it returns a place that is newer than all messages. Its errors wrap ErrCursor.
+func ParseCursor(text string) (account.Place, error) {
 	if text == "" {
-		return cursor{before: math.MaxInt64}, nil
+		return account.Place{Position: math.MaxInt64, Sequence: math.MaxInt64}, nil
 	}
-	if len(text) > maxCursorLen {
-		return cursor{}, ErrCursor
+	if parts := cursorFormat.FindStringSubmatch(text); parts != nil {
+		// A number that is out of range becomes the nearest one in range, which selects the same items.
+		position, _ := strconv.ParseInt(parts[1], 10, 64)
+		sequence, _ := strconv.ParseInt(parts[2], 10, 64)
+		return account.Place{Position: position, Sequence: sequence}, nil
 	}
-	var numbers []int64
-	n, shift := int64(0), 0
-	for _, char := range []byte(text) {
-		digit := strings.IndexByte(alphabet, char)
-		if digit < 0 {
-			return cursor{}, ErrCursor
-		}
-		n |= int64(digit%continuation) << shift
-		if shift += 5; digit < continuation {
-			numbers = append(numbers, n)
-			n, shift = 0, 0
-		}
+	if oldCursorFormat.MatchString(text) {
+		return account.Place{}, errOldCursor
 	}
-	if numbers == nil {
-		return cursor{}, nil
-	}
-	c := cursor{before: numbers[0], kept: numbers[1:]}
-	for i, distance := range c.kept {
-		if i == 0 {
-			c.kept[i] = c.before + distance
-		} else {
-			c.kept[i] = c.kept[i-1] - distance
-		}
-		if c.kept[i] < c.before { // only a forged cursor has this
-			c.kept = c.kept[:i]
-			break
-		}
-	}
-	return c, nil
+	return account.Place{}, ErrCursor
 }

@@ -1,7 +1,6 @@
-// Package chats reads an account's chats and their messages from its event log. Start at Reader.Chats and
-// Reader.Messages.
+// Package chats reads an account's chats and their messages. Start at Reader.Chats, Reader.Messages and Reader.Message.
 //
-// The log has no index by chat, so that storing an event stays cheap. Instead, each request scans a bounded range of
-// sequence numbers backward, and returns a cursor for the next request. The cursor also carries the sequence numbers of
-// events that later pages need: chats that were already listed, and changes whose message hasn't been reached yet.
+// The store's index says which events make up a page, so the cost of a request doesn't depend on the length of the log. This package adds
+// what the index doesn't know. It merges a person's two addresses, the phone number and the LID, into one chat. It also applies edits,
+// deletions and reactions to their message, which takes more than comparing IDs, because senders choose them.
 package chats

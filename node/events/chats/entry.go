@@ -2,6 +2,7 @@ package chats
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 
 	"session-manager/node/account"
@@ -15,7 +16,7 @@ type entry struct {
 	payloadFields
 }
 
-// payloadFields holds a subset of payload.Message, and the subject of a group.
+// payloadFields holds a subset of payload.Message.
 type payloadFields struct {
 	ID       string  `json:"id"`
 	Chat     string  `json:"chat"`
@@ -32,39 +33,36 @@ type payloadFields struct {
 		ID     string `json:"id"`
 		Sender string `json:"sender"`
 	} `json:"refers_to"`
-	Own     string  `json:"account_phone"`
-	At      string  `json:"timestamp"`
-	Subject *string `json:"subject"`
+	Media *struct {
+		Filename string `json:"filename"`
+	} `json:"media"`
+	Own string `json:"account_phone"`
+	At  string `json:"timestamp"`
 }
 
-// parseEntries returns the events that concern chats. It omits broadcast lists, which only their owner sees as chats.
-func parseEntries(events []account.Event) []entry {
-	list := make([]entry, 0, len(events))
+// parseEntries returns the events that concern chats, by sequence number.
+func parseEntries(events []account.Event) map[int64]*entry {
+	entries := make(map[int64]*entry, len(events))
 	for _, e := range events {
-		one := entry{sequence: e.Sequence, event: e.Name, payload: e.Payload}
-		if json.Unmarshal(e.Payload, &one.payloadFields) == nil && one.Chat != "" && !strings.HasSuffix(one.Chat, "@broadcast") {
-			list = append(list, one)
+		one := &entry{sequence: e.Sequence, event: e.Name, payload: e.Payload}
+		if json.Unmarshal(e.Payload, &one.payloadFields) == nil && one.Chat != "" {
+			entries[e.Sequence] = one
 		}
 	}
-	return list
+	return entries
 }
 
 func (e *entry) isMessage() bool {
 	return e.event == account.EventMessage || e.event == account.EventSent
 }
 
-func isGroup(chat string) bool { return strings.HasSuffix(chat, groupSuffix) }
-
-// JID suffixes.
-const (
-	groupSuffix = "@g.us"
-	phoneSuffix = "@s.whatsapp.net"
-)
+// isDirect reports whether the entry's chat is with one person.
+func (e *entry) isDirect() bool { return !isGroup(e.Chat) && !strings.HasSuffix(e.Chat, "@broadcast") }
 
 // addresses returns the JIDs of the entry's chat. A person has up to two.
 func (e *entry) addresses() []string {
 	var list []string
-	if !isGroup(e.Chat) {
+	if e.isDirect() {
 		if e.LID != nil {
 			list = append(list, *e.LID)
 		}
@@ -76,6 +74,12 @@ func (e *entry) addresses() []string {
 		list = append(list, e.Chat)
 	}
 	return list
+}
+
+// sameChat reports whether the chats of two entries share an address.
+func (e *entry) sameChat(other *entry) bool {
+	addresses := other.addresses()
+	return slices.ContainsFunc(e.addresses(), func(jid string) bool { return slices.Contains(addresses, jid) })
 }
 
 // sameAuthor reports whether two entries of one chat are from the same person.

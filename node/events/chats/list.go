@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"slices"
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
@@ -14,130 +15,100 @@ type Chat struct {
 	Chat   string          `json:"chat"` // a JID that is valid as a recipient
 	Phone  *string         `json:"phone"`
 	LID    *string         `json:"lid"`
-	Name   *string         `json:"name"` // the contact's name, or the group's subject if a scanned event has it
+	Name   *string         `json:"name"` // the contact's name, or the group's subject
 	Group  bool            `json:"is_group"`
 	Last   json.RawMessage `json:"last_message"`
 	Unread int             `json:"unread"`
 }
 
-// A request for chats scans up to maxChatScan sequence numbers. It doesn't list chats from the last countReserve of
-// them, so that unread messages are counted over at least that many.
 const (
-	maxChatScan  = 5_000
-	countReserve = 2_000
+	// maxChatScan is how many chats a request compares with its query. Names are folded in Go, so no index can find them.
+	maxChatScan = 50_000
+	// maxChatBatch is the largest number of chats per query.
+	maxChatBatch = 1000
 )
 
-// Chats returns up to limit chats, ordered by their last message, newest first. next is the cursor of the next page, or
-// "" at the end. A page may be short or empty even though more follow.
-func (r Reader) Chats(ctx context.Context, c ownership.Cliente, from string, limit int) (list []Chat, next string, err error) {
-	at, err := parseCursor(from)
+// Chats returns up to limit chats that match a filter, ordered by their last message, newest first. next is the cursor of the next page,
+// or "" if this one is the last. Any other page is short only if its messages are very large, or if it has reached maxChatScan.
+func (r Reader) Chats(ctx context.Context, c ownership.Cliente, f Filter, from string, limit int) (list []Chat, next string, err error) {
+	before, err := ParseCursor(from)
 	if err != nil {
 		return nil, "", err
 	}
-	kept, err := r.pick(ctx, c, at.kept)
+	var threads []*thread
+	if len(f.Names) > 0 {
+		threads, err = r.threadsNamed(ctx, c, f, before)
+	} else {
+		threads, next, err = r.threadsBefore(ctx, c, f, before, limit+1) // the extra one shows whether more follow
+	}
 	if err != nil {
 		return nil, "", err
 	}
-	threads := make(threadIndex)
-	for i := range kept {
-		if t, e := threads.threadFor(&kept[i]), &kept[i]; e.isMessage() {
-			t.earlier = e
-		} else {
-			t.change(e)
+	sequences := make([]int64, min(limit, len(threads)))
+	for i := range sequences {
+		sequences[i] = threads[i].Last.Sequence
+	}
+	last, covered, err := r.Load(ctx, c, sequences)
+	if err != nil {
+		return nil, "", err
+	}
+	if covered < len(threads) {
+		next = FormatCursor(threads[covered-1].Last)
+	}
+	list = make([]Chat, 0, len(last))
+	for _, t := range threads {
+		if len(last) > 0 && last[0].Sequence == t.Last.Sequence { // otherwise the message has just been deleted
+			list, last = append(list, describe(t, &last[0])), last[1:]
 		}
 	}
-	s, err := r.scan(ctx, c, at.before, nil, maxChatScan)
-	if err != nil {
-		return nil, "", err
-	}
-	var listed []*thread
-	var end *cursor // end of the page, set once the page is full
-	more := false   // another chat follows the page
-	for !s.ended() && !s.exhausted(0) && (end == nil || stillCounting(listed)) {
-		entries, err := s.next(ctx)
+	return list, next, nil
+}
+
+// threadsBefore returns up to limit threads that match a filter. If it stops at maxChatScan, next is the cursor of the remaining chats.
+func (r Reader) threadsBefore(
+	ctx context.Context, c ownership.Cliente, f Filter, before account.Place, limit int,
+) (threads []*thread, next string, err error) {
+	for read, batch := 0, limit; read < maxChatScan; batch = min(4*batch, maxChatBatch) {
+		rows, err := r.Log.ChatsBefore(ctx, c, before, batch, f.Unread)
 		if err != nil {
 			return nil, "", err
 		}
-		for i := range entries {
-			e := &entries[i]
-			t := threads.threadFor(e)
-			switch {
-			case t.earlier != nil:
-			case !e.isMessage():
-				t.change(e)
-			case t.last == nil && end != nil:
-				more = true
-			case t.last == nil:
-				t.last = t.changes.take(e)
-				t.count(e)
-				if listed = append(listed, t); len(listed) == limit {
-					end = new(newCursor(e.sequence, threads.sequences()))
-				}
-			default:
-				t.count(e)
-			}
+		found, err := r.threadsOf(ctx, c, f, rows, limit-len(threads))
+		if threads = append(threads, found...); err != nil || len(threads) == limit || len(rows) < batch {
+			return threads, "", err
 		}
-		if end == nil && s.exhausted(countReserve) {
-			end = new(newCursor(s.before, threads.sequences()))
-		}
+		read, before = read+len(rows), rows[len(rows)-1].Last
 	}
-	if end == nil {
-		end = new(newCursor(s.before, threads.sequences()))
-	}
-	if more || !s.ended() {
-		next = end.String()
-	}
-	list, err = r.describe(ctx, c, listed)
-	return list, next, err
+	return threads, FormatCursor(before), nil
 }
 
-// describe converts threads to their API form.
-func (r Reader) describe(ctx context.Context, c ownership.Cliente, threads []*thread) ([]Chat, error) {
-	last := make([]*message, len(threads))
-	var numbers, lids []string
-	var byNumber, byLID []int
-	for i, t := range threads {
-		switch last[i] = t.last; {
-		case isGroup(t.last.Chat):
-		case t.last.LID != nil:
-			lids, byLID = append(lids, *t.last.LID), append(byLID, i)
-		case t.last.Phone != nil:
-			numbers, byNumber = append(numbers, *t.last.Phone), append(byNumber, i)
-		}
-	}
-	texts, err := r.render(ctx, c, last)
+// threadsNamed returns the thread of the chat that a filter names.
+func (r Reader) threadsNamed(ctx context.Context, c ownership.Cliente, f Filter, before account.Place) ([]*thread, error) {
+	addresses, err := r.Addresses(ctx, c, f.Names)
 	if err != nil {
 		return nil, err
 	}
-	people, err := r.Log.People(ctx, c, numbers, lids)
+	rows, err := r.Log.ChatsAt(ctx, c, addresses)
 	if err != nil {
 		return nil, err
 	}
-	known := make(map[int]account.Person, len(people))
-	for i, at := range append(byNumber, byLID...) {
-		known[at] = people[i]
-	}
-	list := make([]Chat, len(threads))
-	for i, t := range threads {
-		one := Chat{Chat: t.last.Chat, Name: t.name, Group: isGroup(t.last.Chat), Last: texts[i], Unread: t.unread}
-		if !one.Group {
-			p := known[i]
-			one.Phone, one.LID = cmp.Or(t.last.Phone, nilIfEmpty(p.Phone)), cmp.Or(t.last.LID, nilIfEmpty(p.LID))
-			if one.Phone != nil {
-				one.Chat = *one.Phone + phoneSuffix
-			}
-			if p.Name != "" {
-				one.Name = &p.Name
-			}
-		}
-		list[i] = one
-	}
-	return list, nil
+	rows = slices.DeleteFunc(rows, func(row account.IndexedChat) bool { return row.Last.Compare(before) >= 0 })
+	slices.SortFunc(rows, func(a, b account.IndexedChat) int { return b.Last.Compare(a.Last) })
+	return r.threadsOf(ctx, c, f, rows, len(rows))
 }
 
-func nilIfEmpty(text string) *string {
-	if text == "" {
-		return nil
+// describe converts a thread and its last message to the API form.
+func describe(t *thread, last *Message) Chat {
+	chat := Chat{Chat: t.Chat, Name: nilIfEmpty(t.name()), Group: isGroup(t.Chat), Last: last.JSON, Unread: t.unread}
+	if chat.Group {
+		return chat
 	}
-	return &text
+	chat.Phone, chat.LID = cmp.Or(nilIfEmpty(t.person.Phone), last.entry.Phone), cmp.Or(nilIfEmpty(t.person.LID), last.entry.LID)
+	if t.person.Phone != "" { // a number that only the message has may belong to someone else by now
+		chat.Chat = t.person.Phone + phoneSuffix
+	}
+	if chat.Name == nil && !last.entry.FromMe {
+		chat.Name = last.entry.Name
+	}
+	return chat
 }

@@ -3,22 +3,19 @@ package chats
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
-	"strings"
 	"testing"
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 )
 
-// fakeLog is the in-memory log of one account. It counts how much is scanned.
+// fakeLog is the in-memory log of one account, with the methods that Reader.Load needs. Package store tests the lists on real databases.
 type fakeLog struct {
-	rows    []account.Event // in sequence order
-	acks    map[string]account.Ack
-	people  []account.Person
-	read    int64 // sequence numbers scanned
-	maxScan int64 // limit of sequence numbers per scan; 0: none
+	Log
+	rows   []account.Event // in sequence order
+	acks   map[string]account.Ack
+	people []account.Person
 }
 
 func (l *fakeLog) put(name string, payload map[string]any) {
@@ -29,29 +26,37 @@ func (l *fakeLog) put(name string, payload map[string]any) {
 	l.rows = append(l.rows, account.Event{Sequence: int64(len(l.rows)) + 1, Name: name, Payload: text})
 }
 
-// skip appends n events that concern no chat.
-func (l *fakeLog) skip(n int) {
-	l.rows = append(l.rows, make([]account.Event, n)...)
-}
-
-func (l *fakeLog) SequenceRange(context.Context, ownership.Cliente) (first, last int64, err error) {
-	return min(1, int64(len(l.rows))), int64(len(l.rows)), nil
-}
-
-func (l *fakeLog) ScanBackward(
-	_ context.Context, _ ownership.Cliente, first, before int64, words []string,
-) (list []account.Event, end int64, err error) {
-	if l.maxScan > 0 {
-		first = max(first, before-l.maxScan)
-	}
-	l.read += before - first
-	for _, e := range slices.Backward(l.rows[first-1 : before-1]) {
-		has := func(word string) bool { return strings.Contains(string(e.Payload), word) }
-		if e.Name != "" && (len(words) == 0 || slices.ContainsFunc(words, has)) {
-			list = append(list, e)
+func (l *fakeLog) MessagesAt(_ context.Context, _ ownership.Cliente, sequences []int64) (list []account.IndexedMessage, err error) {
+	entries := parseEntries(l.rows)
+	for _, n := range sequences {
+		e := entries[n]
+		if e == nil || !e.isMessage() {
+			continue
 		}
+		m := account.IndexedMessage{Place: account.Place{Sequence: n}, Size: len(e.payload)}
+		for _, row := range slices.Backward(l.rows) {
+			if o := entries[row.Sequence]; o.isMessage() && o.ID == e.ID && o.sequence > n || o.RefersTo != nil && o.RefersTo.ID == e.ID {
+				kind := slices.Index(account.EventNames, o.event)
+				m.Related = append(m.Related, account.RelatedEvent{Sequence: o.sequence, Kind: kind, Size: len(o.payload)})
+			}
+		}
+		list = append(list, m)
 	}
-	return list, first, nil
+	return list, nil
+}
+
+// load returns all messages, newest first.
+func (l *fakeLog) load(t *testing.T) []Message {
+	t.Helper()
+	var sequences []int64
+	for _, e := range slices.Backward(l.rows) {
+		sequences = append(sequences, e.Sequence)
+	}
+	list, covered, err := Reader{l}.Load(t.Context(), 51, sequences)
+	if err != nil || covered != len(sequences) {
+		t.Fatalf("covered %d of %d events: %v", covered, len(sequences), err)
+	}
+	return list
 }
 
 func (l *fakeLog) EventsAt(_ context.Context, _ ownership.Cliente, sequences []int64) (list []account.Event, err error) {
@@ -118,29 +123,31 @@ func about(id string, more ...any) map[string]any {
 	return p
 }
 
-// summarize formats each chat as its address, name, last message ID and unread count.
-func summarize(list []Chat) (all []string) {
-	for _, c := range list {
-		var last struct{ ID string }
-		_ = json.Unmarshal(c.Last, &last)
-		name := "-"
-		if c.Name != nil {
-			name = *c.Name
-		}
-		all = append(all, fmt.Sprintf("%s %s %s %d", c.Chat, name, last.ID, c.Unread))
-	}
-	return all
-}
-
-// ids returns the IDs of messages.
-func ids(t *testing.T, list []json.RawMessage) (all []string) {
+// expectStates compares each message's ID, sender, edited text, deletion and reactions with want, newest first.
+func expectStates(t *testing.T, l *fakeLog, want ...string) {
 	t.Helper()
-	for _, m := range list {
-		var one struct{ ID string }
-		if err := json.Unmarshal(m, &one); err != nil {
-			t.Fatalf("%s: %v", m, err)
+	var got []string
+	for _, loaded := range l.load(t) {
+		var m struct {
+			ID, From string
+			messageState
 		}
-		all = append(all, one.ID)
+		if err := json.Unmarshal(loaded.JSON, &m); err != nil {
+			t.Fatal(err)
+		}
+		line := m.ID + " " + m.From
+		if m.Edited != nil {
+			line += " " + *m.Edited.Text
+		}
+		if m.Revoked != nil {
+			line += " deleted"
+		}
+		for _, r := range m.Reactions {
+			line += " " + r.Emoji
+		}
+		got = append(got, line)
 	}
-	return all
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }

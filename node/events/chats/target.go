@@ -1,10 +1,39 @@
 package chats
 
 import (
+	"slices"
 	"strings"
 
 	"session-manager/node/account"
 )
+
+// changesOf returns the edits, deletions and reactions that apply to message m, in their order. related holds other events with its ID.
+func changesOf(m *entry, related []*entry) (changes []*entry) {
+	var reused []*entry // later messages of the chat with the same ID
+	for _, e := range related {
+		switch {
+		case !e.sameChat(m):
+		case e.isMessage():
+			reused = append(reused, e)
+		case e.RefersTo == nil || !e.targets(m):
+		case e.sequence > m.sequence || e.mayPrecede(m):
+			changes = append(changes, e)
+		}
+	}
+	// A change that fits several messages belongs to the last one before it.
+	return slices.DeleteFunc(changes, func(change *entry) bool {
+		return slices.ContainsFunc(reused, func(later *entry) bool { return later.sequence < change.sequence && change.targets(later) })
+	})
+}
+
+// mayPrecede reports whether a change counts although it was stored before its target m, as happens if m had to be resent. Nothing could
+// check then that an admin made a deletion, and a reaction that names no author may be meant for an earlier message with the ID.
+func (e *entry) mayPrecede(m *entry) bool {
+	if e.event == account.EventReaction {
+		return e.RefersTo.Sender != ""
+	}
+	return e.sameAuthor(m)
+}
 
 // targets reports whether a change applies to message m, which has the ID that the change refers to. Senders choose message IDs, so only
 // the ID and the author together identify a message.

@@ -1,19 +1,22 @@
 package chats
 
 import (
-	"encoding/json"
-	"slices"
 	"testing"
+
+	"session-manager/node/account"
 )
+
+const ana, bea, me = "111" + phoneSuffix, "222" + phoneSuffix, "me" + phoneSuffix
+
+// change returns the fields of a change to a message of a chat.
+func change(chat, id, author string, more ...any) map[string]any {
+	p := about(id, more...)
+	p["refers_to"], p["chat"], p["account_phone"] = map[string]any{"id": id, "sender": author}, chat, "me"
+	return p
+}
 
 // A change applies to the message of the author that it names, even if someone else has reused that message's ID.
 func TestChangesMatchIDAndAuthor(t *testing.T) {
-	change := func(chat, id, author string, more ...any) map[string]any {
-		p := about(id, more...)
-		p["refers_to"], p["chat"], p["account_phone"] = map[string]any{"id": id, "sender": author}, chat, "me"
-		return p
-	}
-	const ana, bea, me = "111" + phoneSuffix, "222" + phoneSuffix, "me" + phoneSuffix
 	inGroup := map[string]any{"chat": group}
 	l := new(fakeLog)
 	l.put("message.sent", to("M", "111", "1@lid", nil))
@@ -30,37 +33,44 @@ func TestChangesMatchIDAndAuthor(t *testing.T) {
 	l.put("message.reaction", from("R2", "222", "2@lid", change(group, "G", ana, "emoji", "+"))) // the number has become known since
 	l.put("message.revoked", from("D3", "333", "3@lid", change(group, "H", "1@lid")))            // by an admin
 
-	for chat, want := range map[string][]string{
-		ana:   {"M " + ana + " deleted", "M " + me + " corrected +"},
-		group: {"H " + bea, "H " + ana + " deleted", "G 1@lid +"},
-	} {
-		list, _, err := Reader{l}.Messages(t.Context(), 1, []string{chat}, "", 10)
-		if err != nil {
-			t.Fatal(err)
-		}
-		var got []string
-		for _, text := range list {
-			var m struct {
-				ID, From string
-				messageState
-			}
-			if err := json.Unmarshal(text, &m); err != nil {
-				t.Fatal(err)
-			}
-			line := m.ID + " " + m.From
-			if m.Edited != nil {
-				line += " " + *m.Edited.Text
-			}
-			if m.Revoked != nil {
-				line += " deleted"
-			}
-			for _, r := range m.Reactions {
-				line += " " + r.Emoji
-			}
-			got = append(got, line)
-		}
-		if !slices.Equal(got, want) {
-			t.Errorf("%s: got %q, want %q", chat, got, want)
-		}
-	}
+	expectStates(t, l, "H "+bea, "H "+ana+" deleted", "G 1@lid +", "M "+ana+" deleted", "M "+me+" corrected +")
+}
+
+func TestChangesStayInTheirChat(t *testing.T) {
+	l := new(fakeLog)
+	l.put("message.sent", to("M", "111", "1@lid", nil))
+	l.put("message", from("M", "111", "1@lid", map[string]any{"chat": group}))
+	l.put("message.reaction", from("R1", "222", "2@lid", change(bea, "M", me, "emoji", "+")))
+	l.put("message.revoked", from("D1", "111", "1@lid", change(ana, "M", ana)))
+	l.put("message.revoked", from("D2", "111", "1@lid", change("9@g.us", "M", ana)))
+	expectStates(t, l, "M "+ana, "M "+me)
+}
+
+func TestChangeWithoutAnAuthorAppliesToTheLastMessageBeforeIt(t *testing.T) {
+	l := new(fakeLog)
+	l.put("message", from("G", "111", "1@lid", map[string]any{"chat": group}))
+	l.put("message.reaction", from("R", "333", "3@lid", change(group, "G", "", "emoji", "+")))
+	l.put("message", from("G", "222", "2@lid", map[string]any{"chat": group}))
+	l.put("message.revoked", from("D", "333", "3@lid", change(group, "G", "")))
+	expectStates(t, l, "G "+bea+" deleted", "G "+ana+" +")
+}
+
+// A message arrives after its changes if it had to be resent.
+func TestOnlyTheAuthorDeletesAMessageInAdvance(t *testing.T) {
+	l := new(fakeLog)
+	l.put("message.revoked", from("D1", "111", "1@lid", change(group, "G", ana)))
+	l.put("message.revoked", from("D2", "222", "2@lid", change(group, "H", ana)))
+	l.put("message.reaction", from("R", "222", "2@lid", change(group, "H", ana, "emoji", "+")))
+	l.put("message", from("G", "111", "1@lid", map[string]any{"chat": group}))
+	l.put("message", from("H", "111", "1@lid", map[string]any{"chat": group}))
+	expectStates(t, l, "H "+ana+" +", "G "+ana+" deleted")
+}
+
+func TestChangesFindTheirMessageUnderTheOtherAddress(t *testing.T) {
+	l := &fakeLog{people: []account.Person{{Phone: "111", LID: "1@lid"}}}
+	l.put("message", from("A", "111", "", nil))
+	l.put("message", from("B", "", "1@lid", nil))
+	l.put("message.edited", from("E1", "", "1@lid", about("A", "text", "new")))
+	l.put("message.revoked", from("E2", "111", "", about("B")))
+	expectStates(t, l, "B 1@lid deleted", "A "+ana+" new")
 }

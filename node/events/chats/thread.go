@@ -1,81 +1,109 @@
 package chats
 
-import "slices"
+import (
+	"cmp"
+	"context"
+	"slices"
 
-// thread accumulates what a request has read of one chat, newest event first.
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+)
+
+// maxUnread is where the count of a chat's unread messages stops.
+const maxUnread = 2000
+
+// thread is a chat under all of its addresses.
 type thread struct {
-	earlier *entry   // the message by which an earlier page listed the chat, or nil
-	last    *message // the newest message, by which the chat is listed
-	changes changes
-	notices []int64 // sequence numbers of other events that later pages need, such as a new subject
-	name    *string // the group's subject, or the contact's push name
-	unread  int
-	seen    bool // older messages count as read, because the account has sent something since
+	account.IndexedChat                      // the address with the newest message
+	older               *account.IndexedChat // a person's other address, or nil if it has no messages
+	person              account.Person       // zero for a group
+	unread              int
 }
 
-// change records an event that isn't a message.
-func (t *thread) change(e *entry) {
-	t.seen = t.seen || e.FromMe
-	if e.RefersTo != nil {
-		t.changes.add(e)
-		return
-	}
-	if t.name == nil && e.Subject != nil {
-		t.name = e.Subject
-		t.notices = append(t.notices, e.sequence)
-	}
-}
+func (t *thread) name() string { return cmp.Or(t.person.Name, t.Name) }
 
-// count counts a message as unread unless the account has read it.
-func (t *thread) count(e *entry) {
-	if t.seen = t.seen || e.FromMe; !t.seen {
-		t.unread++
+// threadsOf returns the threads of the first rows that match a filter, up to limit. A person with two rows is listed only at the newer
+// one. That rule needs no memory of earlier pages, so it holds across them.
+func (r Reader) threadsOf(ctx context.Context, c ownership.Cliente, f Filter, rows []account.IndexedChat, limit int) ([]*thread, error) {
+	jids := make([]string, len(rows))
+	for i, row := range rows {
+		jids[i] = row.Chat
 	}
-	if t.name == nil && !e.FromMe && !isGroup(e.Chat) {
-		t.name = e.Name
+	people, err := r.people(ctx, c, jids)
+	if err != nil {
+		return nil, err
 	}
-}
-
-// stillCounting reports whether any of the threads may have more unread messages.
-func stillCounting(threads []*thread) bool {
-	return slices.ContainsFunc(threads, func(t *thread) bool { return !t.seen })
-}
-
-// threadIndex maps each address of a chat to its thread.
-type threadIndex map[string]*thread
-
-// threadFor returns the thread of an entry and creates it if needed.
-func (b threadIndex) threadFor(e *entry) *thread {
-	addresses := e.addresses()
-	var t *thread
-	for _, a := range addresses {
-		if t = b[a]; t != nil {
-			break
+	var threads []*thread
+	q := parseQuery(f.Query)
+	for _, row := range rows {
+		if t := (&thread{IndexedChat: row, person: people[row.Chat]}); q.matches(t.name(), t.person.Phone) {
+			threads = append(threads, t)
 		}
 	}
-	if t == nil {
-		t = &thread{changes: make(changes)}
+	if threads, err = r.mergeAddresses(ctx, c, threads); err != nil {
+		return nil, err
 	}
-	for _, a := range addresses {
-		if b[a] == nil {
-			b[a] = t
-		}
+	if !f.Unread {
+		threads = threads[:min(limit, len(threads))]
 	}
-	return t
+	if err := r.countUnread(ctx, c, threads); err != nil {
+		return nil, err
+	}
+	threads = slices.DeleteFunc(threads, func(t *thread) bool { return f.Unread && t.unread == 0 })
+	return threads[:min(limit, len(threads))], nil
 }
 
-// sequences returns the sequence numbers of the events that the next page needs: one for each chat that has been
-// listed, and the pending events of the other chats. A contact with two addresses appears twice.
-func (b threadIndex) sequences() (list []int64) {
-	for _, t := range b {
-		switch {
-		case t.earlier != nil:
-			list = append(list, t.earlier.sequence)
-		case t.last != nil:
-			list = append(list, t.last.sequence)
-		default:
-			list = append(append(list, t.changes.sequences()...), t.notices...)
+// mergeAddresses sets the older address of each thread, and removes the threads whose other address is the newer one.
+func (r Reader) mergeAddresses(ctx context.Context, c ownership.Cliente, threads []*thread) ([]*thread, error) {
+	var jids []string
+	for _, t := range threads {
+		if jid := otherAddress(t.Chat, t.person); jid != "" {
+			jids = append(jids, jid)
 		}
 	}
-	return list
+	if len(jids) == 0 {
+		return threads, nil
+	}
+	rows, err := r.Log.ChatsAt(ctx, c, jids)
+	others := make(map[string]*account.IndexedChat, len(rows))
+	for i := range rows {
+		others[rows[i].Chat] = &rows[i]
+	}
+	for _, t := range threads {
+		t.older = others[otherAddress(t.Chat, t.person)]
+	}
+	return slices.DeleteFunc(threads, func(t *thread) bool { return t.older != nil && t.older.Last.Compare(t.Last) > 0 }), err
+}
+
+// countUnread sets the number of unread messages of each thread. What was read under one of a person's addresses counts for both.
+func (r Reader) countUnread(ctx context.Context, c ownership.Cliente, threads []*thread) error {
+	byJID := make(map[string]*thread)
+	// The addresses to count, by the read position that overrides their own. Nearly all are under 0, and share a query.
+	byRead := make(map[int64][]string)
+	add := func(t *thread, row *account.IndexedChat, otherRead int64) {
+		if otherRead <= row.Read {
+			otherRead = 0
+		}
+		if row.LastIncoming > max(row.Read, otherRead) {
+			byJID[row.Chat], byRead[otherRead] = t, append(byRead[otherRead], row.Chat)
+		}
+	}
+	for _, t := range threads {
+		if t.older == nil {
+			add(t, &t.IndexedChat, 0)
+		} else {
+			add(t, &t.IndexedChat, t.older.Read)
+			add(t, t.older, t.Read)
+		}
+	}
+	for read, jids := range byRead {
+		counts, err := r.Log.CountUnread(ctx, c, jids, read, maxUnread)
+		if err != nil {
+			return err
+		}
+		for jid, n := range counts {
+			byJID[jid].unread = min(byJID[jid].unread+n, maxUnread)
+		}
+	}
+	return nil
 }

@@ -25,12 +25,13 @@ const (
 	Reaction
 	Edit
 	Revocation
+	Call // the start or the end of a call, under the call's ID
 )
 
 // kinds has the events that are indexed. The trigger events_unindexed and unindexed_events.sql list them too.
 var kinds = map[string]Kind{
 	account.EventMessage: Incoming, account.EventSent: Outgoing, account.EventEdited: Edit, account.EventRevoked: Revocation,
-	account.EventReaction: Reaction,
+	account.EventReaction: Reaction, account.EventCall: Call, account.EventCallEnded: Call,
 }
 
 // Entry is what the index stores about an event. Its texts have passed through database.SafeKey.
@@ -42,7 +43,8 @@ type Entry struct {
 	Imported  bool // the event is from the phone's history, so its own time is its position
 }
 
-// EntryOf returns the entry of an event, given its name and payload. It returns nil unless the event is a message or a change to one.
+// EntryOf returns the entry of an event, given its name and payload. It returns nil unless the event is a message, a change to one,
+// or the start or end of a call.
 func EntryOf(event string, payload []byte) *Entry {
 	kind, ok := kinds[event]
 	if !ok {
@@ -62,7 +64,7 @@ func EntryOf(event string, payload []byte) *Entry {
 	if json.Unmarshal(payload, &p) != nil || p.Chat == "" {
 		return nil
 	}
-	if kind > Outgoing {
+	if kind > Outgoing && kind != Call {
 		if p.ID = p.RefersTo.ID; p.ID == "" {
 			return nil
 		}

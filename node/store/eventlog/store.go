@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"session-manager/node/ownership"
+	"session-manager/node/store/chatindex"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
 )
@@ -14,14 +15,15 @@ import (
 type Store struct {
 	db       *database.Client
 	contacts *contacts.Directory
+	index    *chatindex.Index
 	acks     *ackBatcher
 	receipts *receiptBatcher
 	logs     atomic.Int64 // number of Logs created so far
 }
 
 // NewStore returns the logs in db and starts the background writers. The caller must call Close.
-func NewStore(db *database.Client, directory *contacts.Directory) *Store {
-	return &Store{db: db, contacts: directory, acks: startAckBatcher(db), receipts: startReceiptBatcher(db)}
+func NewStore(db *database.Client, directory *contacts.Directory, index *chatindex.Index) *Store {
+	return &Store{db: db, contacts: directory, index: index, acks: startAckBatcher(db), receipts: startReceiptBatcher(db)}
 }
 
 // Close writes the pending acknowledgements and receipts, and stops the background writers.

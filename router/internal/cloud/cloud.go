@@ -20,8 +20,6 @@ type Config struct {
 	Serve func(req *call.Request) call.Response
 	// Exists reports whether an account exists. A request for an unknown account must not start a pairing.
 	Exists func(ctx context.Context, c ownership.Cliente) (bool, error)
-	// Chat returns the JIDs that a number or JID may mean, the likeliest first, or account.ErrInvalidRecipient.
-	Chat func(text string) (jids []string, err error)
 	// Log returns nil while this node is starting.
 	Log         func() Log
 	Webhooks    Webhooks

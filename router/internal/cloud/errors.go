@@ -58,7 +58,7 @@ var errorTable = []struct {
 	}},
 	{metaNotFound, []*codes.Code{
 		codes.NotFound, codes.MethodNotAllowed, codes.SessionNotFound, codes.MediaUnknown, codes.WebhookNotFound, codes.KeyNotFound,
-		codes.NodeNotFound, codes.NoPicture, codes.CallUnknown, codes.OutboxItemNotFound,
+		codes.NodeNotFound, codes.NoPicture, codes.CallUnknown, codes.OutboxItemNotFound, codes.MessageNotFound,
 	}},
 	{metaInvalidToken, []*codes.Code{codes.Unauthorized}},
 	{metaForbidden, []*codes.Code{codes.Forbidden, codes.HostNotAllowed, codes.OriginNotAllowed, codes.NotAdmin, codes.PictureHidden}},
@@ -87,6 +87,7 @@ var errorTable = []struct {
 	{metaUnavailable, []*codes.Code{
 		codes.TooManyConnections, codes.SessionBusy, codes.OwnerUnavailable, codes.NotOwner, codes.NotReady, codes.ServerBusy, codes.NodeFull,
 		codes.TooManyUnpaired, codes.EtcdRefuses, codes.StoreUnavailable, codes.StoreFailed, codes.WhatsAppUnavailable, codes.CommandNotAccepted,
+		codes.Indexing,
 	}},
 }
 

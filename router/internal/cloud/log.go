@@ -3,7 +3,7 @@ package cloud
 import (
 	"context"
 	"encoding/json"
-	"strings"
+	"errors"
 
 	"session-manager/node/account"
 	"session-manager/node/cloudapi"
@@ -17,17 +17,12 @@ type Log interface {
 	// Message returns the message with the given ID and sender JID. If sender is "", it prefers the account's own
 	// message, and otherwise returns the oldest match.
 	Message(ctx context.Context, c ownership.Cliente, id, sender string) (e account.Event, ok bool, err error)
-	// ScanBackward returns, newest first, the chat events with first <= sequence < before whose payload contains one of
-	// up to three words.
-	ScanBackward(ctx context.Context, c ownership.Cliente, first, before int64, words []string) (list []account.Event, end int64, err error)
-	// People returns the stored contacts with the given phone numbers (digits) or LIDs (JIDs).
-	People(ctx context.Context, c ownership.Cliente, phones, lids []string) ([]account.Person, error)
+	// EarlierMessages returns up to limit messages that precede the one with a sequence number in its chat, newest first.
+	EarlierMessages(ctx context.Context, c ownership.Cliente, sequence int64, limit int) ([]account.Event, error)
 }
 
-const phoneSuffix = "@s.whatsapp.net" // JID suffix of a phone number
-
-// find returns a message of a chat by its ID.
-func (h *Handler) find(ctx context.Context, c ownership.Cliente, id, chat string) (e account.Event, ok bool, err error) {
+// find returns a message by its ID.
+func (h *Handler) find(ctx context.Context, c ownership.Cliente, id string) (e account.Event, ok bool, err error) {
 	log := h.cfg.Log()
 	if log == nil {
 		return e, false, errStarting
@@ -35,31 +30,15 @@ func (h *Handler) find(ctx context.Context, c ownership.Cliente, id, chat string
 	if !account.IsMessageID(id) {
 		return e, false, nil
 	}
-	if e, ok, err = log.Message(ctx, c, id, ""); ok || err != nil || chat == "" {
-		return e, ok, err
+	return log.Message(ctx, c, id, "")
+}
+
+// rejectLookup returns the response to an error of the log.
+func rejectLookup(req *call.Request, err error) call.Response {
+	if errors.Is(err, account.ErrIndexing) {
+		return req.Reject(codes.Indexing)
 	}
-	jids, err := h.cfg.Chat(chat)
-	if err != nil { // the send will reject the recipient anyway
-		return e, false, nil
-	}
-	var numbers, lids []string
-	for _, jid := range jids {
-		if number, ok := strings.CutSuffix(jid, phoneSuffix); ok {
-			numbers = append(numbers, number)
-		} else {
-			lids = append(lids, jid)
-		}
-	}
-	known, err := log.People(ctx, c, numbers, lids)
-	for _, p := range known {
-		for _, jid := range []string{p.LID, p.Phone + phoneSuffix} {
-			if ok || err != nil || jid == "" || jid == phoneSuffix {
-				continue
-			}
-			e, ok, err = log.Message(ctx, c, id, jid)
-		}
-	}
-	return e, ok, err
+	return req.Reject(codes.StoreUnavailable)
 }
 
 // messagePayload holds the fields of a message event that this package needs.
@@ -72,7 +51,7 @@ type messagePayload struct {
 
 // Marking a message as read also marks earlier messages from the same sender in the chat, within these limits.
 const (
-	markScanLimit = 100 // events to scan
+	markScanLimit = 100 // earlier messages of the chat
 	maxMarked     = 32  // messages
 )
 
@@ -83,13 +62,12 @@ func (h *Handler) markRead(ctx context.Context, req *call.Request, in object) ca
 	if in.failed() {
 		return reject(req, in.err.metaError, in.err.details)
 	}
-	e, ok, err := h.find(ctx, req.Cliente, id, "")
+	e, ok, err := h.find(ctx, req.Cliente, id)
 	var m messagePayload
 	if err == nil && ok && json.Unmarshal(e.Payload, &m) == nil && !m.FromMe {
 		ids := []string{m.ID}
 		var before []account.Event
-		sender, _, _ := strings.Cut(m.From, "@")
-		before, _, err = h.cfg.Log().ScanBackward(ctx, req.Cliente, max(1, e.Sequence-markScanLimit), e.Sequence, []string{sender})
+		before, err = h.cfg.Log().EarlierMessages(ctx, req.Cliente, e.Sequence, markScanLimit)
 		for _, one := range before {
 			var b messagePayload
 			if one.Name == account.EventMessage && json.Unmarshal(one.Payload, &b) == nil && b.From == m.From && b.Chat == m.Chat &&
@@ -102,7 +80,7 @@ func (h *Handler) markRead(ctx context.Context, req *call.Request, in object) ca
 		}
 	}
 	if err != nil {
-		return req.Reject(codes.StoreUnavailable)
+		return rejectLookup(req, err)
 	}
 	return reject(req, metaInvalidParam, "No received message with this message_id is in the event log; it may have expired")
 }

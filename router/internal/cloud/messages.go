@@ -44,9 +44,9 @@ func (h *Handler) Messages(ctx context.Context, req *call.Request) call.Response
 		return reject(req, in.err.metaError, in.err.details)
 	}
 	if quoted := cloudapi.ParseMessageID(in.object("context").text("message_id")); quoted != "" && m["to"] != nil {
-		_, ok, err := h.find(ctx, req.Cliente, quoted, recipient(input))
+		_, ok, err := h.find(ctx, req.Cliente, quoted)
 		if err != nil {
-			return req.Reject(codes.StoreUnavailable)
+			return rejectLookup(req, err)
 		}
 		if ok { // otherwise send it without the quote
 			m["reply_to"] = quoted

@@ -45,13 +45,7 @@ func (n *fakeAPI) handler() *Handler {
 	return New(Config{
 		Find: func(route string) *call.Action { return &call.Action{Route: route} }, Serve: n.serve,
 		Exists: func(_ context.Context, c ownership.Cliente) (bool, error) { return c == 51, n.known },
-		Chat: func(text string) ([]string, error) {
-			if strings.Contains(text, "@") {
-				return []string{text}, nil
-			}
-			return []string{text + phoneSuffix}, nil
-		},
-		Log: func() Log { return n.log }, FileTimeout: time.Minute,
+		Log:    func() Log { return n.log }, FileTimeout: time.Minute,
 	})
 }
 
@@ -63,37 +57,31 @@ func (l fakeLog) put(sequence int64, id, chat, from string, fromMe bool) fakeLog
 	return append(l, account.Event{Sequence: sequence, Name: account.EventMessage, Payload: text})
 }
 
-func (l fakeLog) Message(_ context.Context, _ ownership.Cliente, id, sender string) (account.Event, bool, error) {
+func (l fakeLog) Message(_ context.Context, _ ownership.Cliente, id, _ string) (account.Event, bool, error) {
+	if id == "UNINDEXED" {
+		return account.Event{}, false, account.ErrIndexing
+	}
 	for _, e := range l {
 		var m messagePayload
-		if json.Unmarshal(e.Payload, &m); m.ID == id && (sender == m.From || sender == "" && e.Sequence > 100) {
+		if json.Unmarshal(e.Payload, &m); m.ID == id {
 			return e, true, nil
 		}
 	}
 	return account.Event{}, false, nil
 }
 
-func (l fakeLog) ScanBackward(
-	_ context.Context, _ ownership.Cliente, first, before int64, _ []string,
-) (list []account.Event, end int64, err error) {
+func (l fakeLog) EarlierMessages(_ context.Context, _ ownership.Cliente, sequence int64, limit int) (list []account.Event, err error) {
 	for _, e := range l {
-		if e.Sequence >= first && e.Sequence < before {
+		if e.Sequence < sequence && len(list) < limit {
 			list = append(list, e)
 		}
-	}
-	return list, first, nil
-}
-
-func (l fakeLog) People(_ context.Context, _ ownership.Cliente, numbers, _ []string) (list []account.Person, err error) {
-	for _, n := range numbers {
-		list = append(list, account.Person{Phone: n, LID: "7@lid"})
 	}
 	return list, nil
 }
 
 const (
 	ana   = "5491100000001"
-	chat  = ana + phoneSuffix
+	chat  = ana + "@s.whatsapp.net"
 	group = "120363000000000001@g.us"
 )
 
@@ -237,7 +225,7 @@ func TestReactions(t *testing.T) {
 // The chat and sender come from the log, and the sender's earlier messages are marked too.
 func TestReadMarks(t *testing.T) {
 	log := fakeLog{}.put(1004, "A4", group, chat, false).put(1003, "A3", group, chat, false).put(1002, "B1", group, "7@lid", false).
-		put(1001, "A2", chat, chat, false).put(1000, "A1", group, chat, false).put(400, "A0", group, chat, false).
+		put(1001, "A2", chat, chat, false).put(1000, "A1", group, chat, false).
 		put(1005, "ME", group, "9@lid", true)
 	for body, want := range map[string]string{
 		`{"status":"read","message_id":"A3"}`: `POST /chats/{chat}/read chat=` + group + ` {"message_ids":["A3","A1"],"sender":"` + chat + `"}`,

@@ -34,6 +34,8 @@ func RejectError(log *slog.Logger, req *call.Request, err error) call.Response {
 		return req.Reject(codes.InvalidRequest, err.Error())
 	case errors.Is(err, account.ErrInvalidSetting):
 		return req.Reject(codes.InvalidSetting, err.Error())
+	case errors.Is(err, account.ErrIndexing):
+		return req.Reject(codes.Indexing)
 	case errors.Is(err, account.ErrDeleted):
 		return req.Reject(codes.SessionBusy, "This account's data is still being deleted; retry")
 	}

@@ -6,6 +6,7 @@ import (
 
 	"session-manager/node/events"
 	"session-manager/node/ownership"
+	"session-manager/node/store/chatindex"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
 	"session-manager/node/store/eventlog"
@@ -17,6 +18,7 @@ import (
 type eventSource struct {
 	*eventlog.Store
 	*contacts.Directory
+	*chatindex.Index
 	db        *database.Client
 	feeds     *events.Feeds
 	retention time.Duration // how long events are kept; 0 means forever
@@ -28,7 +30,7 @@ func (b *backend) Events() router.Events {
 	if a == nil {
 		return nil
 	}
-	return eventSource{a.store.Events, a.store.Contacts, a.store.DB, &a.feeds, a.opts.EventsRetention}
+	return eventSource{a.store.Events, a.store.Contacts, a.store.Index, a.store.DB, &a.feeds, a.opts.EventsRetention}
 }
 
 // Feed returns the feed of an account that this node owns.

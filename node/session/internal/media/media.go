@@ -83,8 +83,8 @@ type Store interface {
 	File(ctx context.Context, id string, people ...string) (f account.FileRecord, ok bool, err error)
 	// ResolveMediaID returns the message that a media ID refers to, or ErrNoFile.
 	ResolveMediaID(ctx context.Context, m cloudapi.MediaID) (account.FileRef, error)
-	// Messages returns the stored messages with an ID: the account's own first, then the oldest. Messages that were neither sent through
-	// the API nor by one of these people, each a JID, are found among the latest events only.
+	// Messages returns the stored messages with an ID: the account's own first, then the oldest. people are the JIDs of likely
+	// senders. It fails with ErrIndexing if it finds nothing while older events are being indexed.
 	Messages(ctx context.Context, id string, people ...string) ([]account.Event, error)
 }
 

@@ -3,6 +3,7 @@ package receive
 import (
 	"context"
 	"encoding/json"
+	"errors"
 
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/types"
@@ -39,7 +40,7 @@ func (rc *Receiver) nameVotes(ctx context.Context, people payload.People, p *pay
 		}
 	}
 	stored, err := rc.store.Messages(ctx, p.RefersTo.ID, authors...)
-	if err != nil {
+	if err != nil && !errors.Is(err, account.ErrIndexing) { // waiting for the index would hold up all later messages
 		return rc.conn.Persist(func() error { return err })
 	}
 	var options []string // of every poll with that ID: the hashes decide which ones were chosen

@@ -3,6 +3,7 @@ package receive
 import (
 	"context"
 	"encoding/json"
+	"errors"
 
 	"go.mau.fi/whatsmeow/proto/waE2E"
 	"go.mau.fi/whatsmeow/types"
@@ -26,6 +27,9 @@ func (rc *Receiver) isForeignChange(
 		return false, nil // the server sees this attribute, and reportedly rejects it from other members
 	}
 	stored, err := rc.store.Messages(ctx, change.RefersTo.ID, people.Own.String(), people.OwnLID.String())
+	if errors.Is(err, account.ErrIndexing) { // the target counts as unknown, because waiting would hold up all later messages
+		return false, nil
+	}
 	var target payload.Message
 	if err != nil || len(stored) == 0 || json.Unmarshal(stored[0].Payload, &target) != nil || target.ID != change.RefersTo.ID {
 		return false, err

@@ -29,8 +29,8 @@ type Store interface {
 	PutIncoming(ctx context.Context, in account.Incoming) error
 	// RecordReceipt queues a receipt for messages that the account has sent. It doesn't block.
 	RecordReceipt(r account.Receipt)
-	// Messages returns the stored messages with an ID: the account's own first, then the oldest. Messages that were neither sent through
-	// the API nor by one of these people, each a JID, are found among the latest events only.
+	// Messages returns the stored messages with an ID: the account's own first, then the oldest. people are the JIDs of likely
+	// senders. It fails with ErrIndexing if it finds nothing while older events are being indexed.
 	Messages(ctx context.Context, id string, people ...string) ([]account.Event, error)
 	// EventsWithID returns the events of any kind whose own message ID is id, and that were sent through the API or by one of these people.
 	EventsWithID(ctx context.Context, id string, people ...string) ([]account.Event, error)

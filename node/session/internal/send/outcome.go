@@ -32,6 +32,7 @@ var outcomes = []struct {
 	{account.ErrOptedOut, "opted_out"}, {account.ErrOutboxItemGone, "withdrawn"}, {account.ErrStorageFull, "storage_full"},
 	{account.ErrNoResponse, "no_answer"}, {account.ErrKeyReused, "key_reused"},
 	{account.ErrStoreFailed, "store_failed"}, {account.ErrStoreUnavailable, "store_unavailable"}, {account.ErrBusy, "busy"},
+	{account.ErrIndexing, "busy"},
 }
 
 // Labels for errors that the outcomes table doesn't list.

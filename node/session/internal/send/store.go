@@ -39,13 +39,13 @@ type RatchetStore interface {
 
 // MessageStore reads the earlier messages that a new one refers to.
 type MessageStore interface {
-	// Messages returns the stored messages with an ID: the account's own first, then the oldest. Messages that were neither sent through
-	// the API nor by one of these people, each a JID, are found among the latest events only.
+	// Messages returns the stored messages with an ID: the account's own first, then the oldest. people are the JIDs of likely
+	// senders. It fails with ErrIndexing if it finds nothing while older events are being indexed.
 	Messages(ctx context.Context, id string, people ...string) ([]account.Event, error)
 	// EventsWithID returns the events of any kind whose own message ID is id, and that were sent through the API or by one of these people.
 	EventsWithID(ctx context.Context, id string, people ...string) ([]account.Event, error)
-	// Changes returns the edits and deletions after a sequence number that may refer to a message ID, newest first. It searches a bounded
-	// part of the log.
+	// Changes returns the edits and deletions after a sequence number that may refer to a message ID, newest first. It fails with
+	// ErrIndexing if some of those events are still being indexed.
 	Changes(ctx context.Context, id string, after int64) ([]account.Event, error)
 	// Acks returns the delivery state of messages that the account has sent. A message without any receipt is omitted.
 	Acks(ctx context.Context, ids ...string) (map[string]account.Ack, error)

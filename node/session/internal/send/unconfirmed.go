@@ -173,6 +173,7 @@ func (u *Unconfirmed) End(e *UnconfirmedSend, stored bool, err error) {
 func knownOutcome(err error) bool {
 	for _, unknown := range []error{
 		ownership.ErrUnknownOutcome, account.ErrNotReady, account.ErrStoreUnavailable, account.ErrBusy, account.ErrNoResponse, context.Canceled,
+		account.ErrIndexing,
 	} {
 		if errors.Is(err, unknown) {
 			return false

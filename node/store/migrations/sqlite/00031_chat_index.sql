@@ -6,7 +6,7 @@
 -- True if the node that stored the event has also stored its row in messages, or knew that it needs none. Older nodes leave it NULL.
 ALTER TABLE events ADD COLUMN indexed BOOLEAN;
 
--- One row for each message, and for each reaction to, edit of or deletion of one.
+-- One row for each message, for each reaction to, edit of or deletion of one, and for the start and the end of each call.
 CREATE TABLE messages (
 	cliente    BIGINT  NOT NULL,
 	sequence   BIGINT  NOT NULL, -- of the event
@@ -46,7 +46,7 @@ INSERT INTO unindexed_events (cliente, first_sequence, last_sequence) SELECT cli
 
 -- +goose StatementBegin
 CREATE TRIGGER events_unindexed AFTER INSERT ON events WHEN NEW.indexed IS NULL
-	AND NEW.event IN ('message', 'message.sent', 'message.edited', 'message.revoked', 'message.reaction')
+	AND NEW.event IN ('message', 'message.sent', 'message.edited', 'message.revoked', 'message.reaction', 'call.received', 'call.ended')
 BEGIN
 	INSERT INTO unindexed_events (cliente, first_sequence, last_sequence)
 	VALUES (NEW.cliente, NEW.sequence - NEW.sequence % 256, NEW.sequence)

@@ -12,11 +12,10 @@ import (
 	"session-manager/node/store/database"
 )
 
-// This file scans logs backward for the lists of chats and messages (package chats). Any node may do so, not only the
-// owner.
+// This file reads single events for the lists of chats and messages (package chats). Any node may do so, not only the owner.
 
-//go:embed statements/scan_backward.sql
-var scanBackwardSQL string
+//go:embed statements/payloads_up_to.sql
+var payloadsUpToSQL string
 
 const (
 	// sequenceRangeSQL reads the lowest and highest sequence numbers of account $1.
@@ -34,39 +33,37 @@ func (s *Store) SequenceRange(ctx context.Context, c ownership.Cliente) (first, 
 	return first, last, s.db.WrapError(err)
 }
 
-// MaxScanBytes limits the total size of the payloads that ScanBackward returns, not counting the last one.
-const MaxScanBytes = 1 << 20
-
-// ScanBackward returns the chat events whose sequence numbers are in [first, before), newest first. If words isn't
-// empty, it returns only events whose payload contains one of them. There may be up to three words, without LIKE
-// wildcards. Only the Sequence, Name and Payload of the events are set.
-//
-// The scan stops early at MaxScanBytes. end is the lowest sequence number that it has covered.
-func (s *Store) ScanBackward(
-	ctx context.Context, c ownership.Cliente, first, before int64, words []string,
-) (list []account.Event, end int64, err error) {
-	patterns := [3]string{"%"}
-	for i, word := range words {
-		patterns[i] = "%" + word + "%"
-	}
-	list, err = s.queryPayloads(ctx, scanBackwardSQL, int64(c), first, before, patterns[0], patterns[1], patterns[2], MaxScanBytes)
-	size := 0
-	for _, e := range list {
-		size += len(e.Payload)
-	}
-	if size >= MaxScanBytes {
-		return list, list[len(list)-1].Sequence, err
-	}
-	return list, first, err
+// EventsAt returns the events with the given sequence numbers, newest first. It sets only their Sequence, Name and Payload.
+func (s *Store) EventsAt(ctx context.Context, c ownership.Cliente, sequences []int64) ([]account.Event, error) {
+	return s.queryPayloads(ctx, eventsAtSQL, int64(c), sequences)
 }
 
-// EventsAt returns the events with the given sequence numbers, in the same form and order as ScanBackward.
-func (s *Store) EventsAt(ctx context.Context, c ownership.Cliente, sequences []int64) ([]account.Event, error) {
-	return s.queryPayloads(database.Typed(ctx), eventsAtSQL, int64(c), sequences)
+// MaxEarlierBytes limits the total size of the payloads that EarlierMessages returns, not counting the last one.
+const MaxEarlierBytes = 1 << 20
+
+// EarlierMessages returns up to limit messages that precede the one with a sequence number in its chat, in the form and order of EventsAt.
+// It stops early at MaxEarlierBytes.
+func (s *Store) EarlierMessages(ctx context.Context, c ownership.Cliente, sequence int64, limit int) ([]account.Event, error) {
+	if _, err := s.index.CatchUpAfter(ctx, c, sequence-1); err != nil {
+		return nil, err
+	}
+	found, err := s.index.MessagesAt(ctx, c, []int64{sequence})
+	if err != nil || len(found) == 0 {
+		return nil, err
+	}
+	places, err := s.index.PlacesBefore(ctx, c, found[0].Chat, found[0].Place, limit)
+	if err != nil {
+		return nil, err
+	}
+	sequences := make([]int64, len(places))
+	for i, p := range places {
+		sequences[i] = p.Sequence
+	}
+	return s.queryPayloads(ctx, payloadsUpToSQL, int64(c), sequences, int64(MaxEarlierBytes))
 }
 
 func (s *Store) queryPayloads(ctx context.Context, query string, args ...any) ([]account.Event, error) {
-	rows, err := s.db.Query(ctx, query, args...)
+	rows, err := s.db.Query(database.Typed(ctx), query, args...)
 	list, err := dbutil.ConvertRowFn[account.Event](func(row dbutil.Scannable) (e account.Event, err error) {
 		err = row.Scan(&e.Sequence, &e.Name, &e.Payload)
 		return e, err

@@ -1,0 +1,61 @@
+package chatindex
+
+import (
+	"context"
+	_ "embed"
+
+	"go.mau.fi/util/dbutil"
+
+	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/store/database"
+)
+
+//go:embed statements/read_unread.sql
+var countUnreadSQL string
+
+const (
+	chatsOfAccountSQL = "SELECT chat, name, last_position, last_sequence, last_incoming, read_position FROM chats WHERE cliente = $1::bigint"
+	// chatsBeforeSQL reads up to $4 chats of account $1 whose last message is before the place ($2, $3), and only unread ones if $5 is true.
+	chatsBeforeSQL = chatsOfAccountSQL + ` AND (last_position, last_sequence) < ($2::bigint, $3::bigint)
+		AND (NOT $5::boolean OR last_incoming > read_position) ORDER BY last_position DESC, last_sequence DESC LIMIT $4::bigint`
+	// chatsAtSQL reads the chats $2 of account $1.
+	chatsAtSQL = chatsOfAccountSQL + " AND chat = ANY ($2::text[]) ORDER BY chat"
+)
+
+// ChatsBefore returns up to limit chats whose last message is older than before, newest first. If unread is true, it omits the chats that
+// have been read up to their last incoming message.
+func (x *Index) ChatsBefore(
+	ctx context.Context, c ownership.Cliente, before account.Place, limit int, unread bool,
+) ([]account.IndexedChat, error) {
+	return queryAll(ctx, x, scanChat, chatsBeforeSQL, int64(c), before.Position, before.Sequence, int64(limit), unread)
+}
+
+// ChatsAt returns those of the chats that have messages.
+func (x *Index) ChatsAt(ctx context.Context, c ownership.Cliente, chats []string) ([]account.IndexedChat, error) {
+	return queryAll(ctx, x, scanChat, chatsAtSQL, int64(c), chats)
+}
+
+func scanChat(row dbutil.Scannable) (c account.IndexedChat, err error) {
+	err = row.Scan(&c.Chat, &c.Name, &c.Last.Position, &c.Last.Sequence, &c.LastIncoming, &c.Read)
+	return c, err
+}
+
+// CountUnread returns the number of unread messages in each chat, up to most. Messages up to the position read count as read.
+func (x *Index) CountUnread(ctx context.Context, c ownership.Cliente, chats []string, read int64, most int) (map[string]int, error) {
+	counts := make(map[string]int, len(chats))
+	_, err := queryAll(ctx, x, func(row dbutil.Scannable) (chat string, err error) {
+		var n int
+		err = row.Scan(&chat, &n)
+		counts[chat] = n
+		return chat, err
+	}, countUnreadSQL, int64(c), chats, read, int64(most))
+	return counts, err
+}
+
+// queryAll returns the rows of a query whose parameters all have casts. It translates the error.
+func queryAll[T any](ctx context.Context, x *Index, scan dbutil.ConvertRowFn[T], query string, args ...any) ([]T, error) {
+	rows, err := x.db.Query(database.Typed(ctx), query, args...)
+	list, err := scan.NewRowIter(rows, err).AsList()
+	return list, x.db.WrapError(err)
+}

@@ -1,0 +1,119 @@
+package store
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"testing"
+
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/events/chats"
+)
+
+const family = "120363000000000001@g.us"
+
+// byPhone, byLID and byBoth return a message from person i of phoneNumber and lidNumber, with one or both addresses.
+func byPhone(i int, id string) chatEvent {
+	jid := phoneNumber(i)
+	return messageIn(jid.String(), id).with("from", jid.String()).with("phone", jid.User)
+}
+
+func byLID(i int, id string) chatEvent {
+	jid := lidNumber(i).String()
+	return messageIn(jid, id).with("from", jid).with("lid", jid)
+}
+
+func byBoth(i int, id string) chatEvent { return byPhone(i, id).with("lid", lidNumber(i).String()) }
+
+func (e chatEvent) in(chat string) chatEvent {
+	e.chat = chat
+	return e
+}
+
+// meet makes the account know both addresses of person i, and a name unless it is empty.
+func (l *indexedLog) meet(i int, name string) {
+	l.t.Helper()
+	ctx := testContext(l.t)
+	device, err := l.a.Container.Device(ctx)
+	l.must(err)
+	l.must(device.LIDs.PutLIDMapping(ctx, lidNumber(i), phoneNumber(i)))
+	if name != "" {
+		l.must(device.Contacts.PutContactName(ctx, phoneNumber(i), name, name))
+	}
+}
+
+// fill stores events from sequence number 1 on, and indexes them.
+func (l *indexedLog) fill(events ...chatEvent) {
+	l.t.Helper()
+	l.storeAsOldNode(1, events...)
+	completeIndex(l.t, l.s)
+}
+
+// storeMany stores count events after a sequence number, as an old node would. Their payload is an SQL expression of n, which counts them.
+func (l *indexedLog) storeMany(after, count int, event, payload string) {
+	l.t.Helper()
+	mustExec(l.t, l.s, fmt.Sprintf(`INSERT INTO events (cliente, sequence, id, event, happened_at, payload, node, generation, revision,
+		created_at) SELECT 5, n + %d, 'evt', '%s', 1, %s, 'old', 1, 1, %d + 1000 * (n + %[1]d) FROM `,
+		after, event, payload, oldNodeTime.UnixMicro())+numbersUpTo(count))
+}
+
+// allPages follows the cursors of a list. It checks that only the last page is short, and that it isn't empty unless it is the only one.
+func allPages(t *testing.T, limit int, read func(cursor string) (page []string, next string, err error)) (all []string) {
+	t.Helper()
+	for cursor := ""; ; {
+		page, next, err := read(cursor)
+		if err != nil || len(page) > limit || next != "" && (len(page) < limit || next == cursor) || cursor != "" && len(page) == 0 {
+			t.Fatalf("limit %d, cursor %q: got %q, next %q, %v", limit, cursor, page, next, err)
+		}
+		if all, cursor = append(all, page...), next; next == "" {
+			return all
+		}
+	}
+}
+
+func idOfMessage(message json.RawMessage) string {
+	var m struct{ ID string }
+	_ = json.Unmarshal(message, &m)
+	return m.ID
+}
+
+// wantList checks the list of chats with each page size. A chat is "JID NAME LAST_MESSAGE_ID UNREAD".
+func (l *indexedLog) wantList(f chats.Filter, want ...string) {
+	l.t.Helper()
+	for limit := 1; limit <= len(want)+1; limit++ {
+		got := allPages(l.t, limit, func(cursor string) (page []string, next string, err error) {
+			list, next, err := chatReader(l.s).Chats(testContext(l.t), 5, f, cursor, limit)
+			for _, c := range list {
+				name := "-"
+				if c.Name != nil {
+					name = *c.Name
+				}
+				page = append(page, fmt.Sprint(c.Chat, " ", name, " ", idOfMessage(c.Last), " ", c.Unread))
+			}
+			return page, next, err
+		})
+		if !slices.Equal(got, want) {
+			l.t.Errorf("%+v, limit %d:\ngot  %q\nwant %q", f, limit, got, want)
+		}
+	}
+}
+
+// wantMessages checks the IDs of a chat's messages with each page size.
+func (l *indexedLog) wantMessages(chat types.JID, want ...string) {
+	l.t.Helper()
+	for limit := 1; limit <= len(want)+1; limit++ {
+		got := allPages(l.t, limit, func(cursor string) (page []string, next string, err error) {
+			list, next, err := chatReader(l.s).Messages(testContext(l.t), 5, []string{chat.String()}, cursor, limit)
+			for _, m := range list {
+				page = append(page, idOfMessage(m))
+			}
+			return page, next, err
+		})
+		if !slices.Equal(got, want) {
+			l.t.Errorf("%s, limit %d: got %q, want %q", chat, limit, got, want)
+		}
+	}
+}
+
+func listed(i int, rest string) string { return phoneNumber(i).String() + " " + rest }
