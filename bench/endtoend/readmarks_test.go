@@ -21,7 +21,9 @@ func TestMarkingAChatAsReadResetsUnread(t *testing.T) {
 			for name, mark := range map[string]func(id string){
 				"whole chat": func(string) { f.mustDo(n, "POST", byNumber, c, object{}, http.StatusNoContent, nil) },
 				"no body":    func(string) { f.mustDo(n, "POST", byLID, c, nil, http.StatusNoContent, nil) },
-				"by ID":      func(id string) { f.mustDo(n, "POST", byLID, c, object{"message_ids": []string{id}}, http.StatusNoContent, nil) },
+				"by ID": func(id string) {
+					f.mustDo(n, "POST", byLID, c, object{"message_ids": []string{id}}, http.StatusNoContent, nil)
+				},
 				"Cloud API": func(id string) {
 					body := object{"messaging_product": "whatsapp", "status": "read", "message_id": cloudapi.MessageID(id)}
 					f.mustDo(n, "POST", "/v21.0/"+c.String()+"/messages", c, body, http.StatusOK, nil)

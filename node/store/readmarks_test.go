@@ -127,7 +127,9 @@ func TestRule11StaleOwnerChangesNoChat(t *testing.T) {
 		f.receive(marksGroup, "NEW", time.Time{})
 		f.account, _ = acquire(f.T, f.store, 5, 20)
 		for name, write := range map[string]func(*Account) error{
-			"MarkRead":           func(a *Account) error { return a.Chats.MarkRead(ctx, account.ReadMark{Chat: chat, IDs: []string{"NEW"}}) },
+			"MarkRead": func(a *Account) error {
+				return a.Chats.MarkRead(ctx, account.ReadMark{Chat: chat, IDs: []string{"NEW"}})
+			},
 			"MarkImportedUnread": func(a *Account) error { return a.Chats.MarkImportedUnread(ctx, chat, sentAt, 1) },
 			"PutSubjects":        func(a *Account) error { return a.Chats.PutSubjects(ctx, map[string]string{marksGroup: "Late"}) },
 		} {
