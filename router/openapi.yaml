@@ -1155,6 +1155,58 @@ paths:
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /messages/{id}:
+    get:
+      operationId: getMessage
+      tags: [chats]
+      summary: Get a message
+      description: |-
+        Returns a stored message with its edits, reactions and delivery status. Senders choose message IDs. If several messages have the
+        ID, the account's own is returned, or else the oldest.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          description: The message's ID.
+          required: true
+          schema: {type: string, minLength: 1}
+          example: "3A08F2EDE9CDFC8277C6"
+        - name: chat
+          in: query
+          description: The message's chat, in case two messages have the same ID.
+          schema: {$ref: "#/components/schemas/ChatAddress"}
+      responses:
+        "200":
+          description: The message.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ChatMessage"}
+              example:
+                id: "3A08F2EDE9CDFC8277C6"
+                chat: "5491100000001@s.whatsapp.net"
+                from: "5491100000001@s.whatsapp.net"
+                from_me: false
+                phone: "5491100000001"
+                lid: "585720288172606@lid"
+                name: "Ana"
+                is_group: false
+                type: "text"
+                text: "Is my order ready?"
+                caption: null
+                timestamp: "2026-12-26T11:51:23.000Z"
+                edited: null
+                revoked: null
+                reactions: []
+                ack: null
+                ack_name: null
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     put:
       operationId: editMessage
       tags: [messages]
@@ -2794,12 +2846,20 @@ paths:
       tags: [chats]
       summary: List chats
       description: |-
-        Returns the chats found in the account's stored events, most recently active first. A page can be short or empty, so continue until
-        `next_cursor` is `null`.
+        Returns the chats that have a stored message, most recently active first. Each chat appears once. Continue until `next_cursor` is
+        `null`.
 
         Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
+        - name: q
+          in: query
+          description: Parts of a name, ignoring case and accents; a part of a phone number, with any punctuation; or a whole JID.
+          schema: {type: string, maxLength: 100}
+        - name: unread
+          in: query
+          description: "`true` returns only the chats with unread messages."
+          schema: {type: boolean, default: false}
         - {$ref: "#/components/parameters/PageLimit"}
         - {$ref: "#/components/parameters/LogCursor"}
       responses:
@@ -2853,8 +2913,8 @@ paths:
       tags: [chats]
       summary: List a chat's messages
       description: |-
-        Returns the sent and received messages found in the account's stored events, newest first, with their edits, reactions and delivery
-        status. A page can be short or empty, so continue until `next_cursor` is `null`.
+        Returns a chat's stored messages, newest first, with their edits, reactions and delivery status. A page of very large messages is
+        shorter than `limit`, so continue until `next_cursor` is `null`.
 
         Required scope: `read`.
       parameters:
@@ -4487,7 +4547,7 @@ components:
       name: cursor
       in: query
       description: The `next_cursor` of the previous page.
-      schema: {type: string, maxLength: 6000, pattern: "^[0-9A-Za-z_-]*$"}
+      schema: {type: string, pattern: "^(-?[0-9]{1,19}[.][0-9]{1,19})?$"}
   schemas:
     Account:
       type: object
@@ -4752,14 +4812,14 @@ components:
         name:
           type: [string, "null"]
           description: >-
-            The name from the address book, or else the person's profile name. For a group, its subject, if a recent event has it.
+            The name from the address book, or else the person's profile name. For a group, its subject.
         is_group: {type: boolean}
         last_message: {$ref: "#/components/schemas/ChatMessage"}
         unread:
           type: integer
           description: >-
-            The number of incoming messages since the account last sent a message or reaction in the chat. At least the account's last 2,000
-            events are counted. Always 0 with the `mark_read` setting.
+            The number of incoming messages since the account last read, wrote or reacted in the chat, up to 2,000. Always 0 with the
+            `mark_read` setting.
           minimum: 0
     ChatAddress:
       type: string
@@ -4773,6 +4833,7 @@ components:
       properties:
         chats: {type: array, items: {$ref: "#/components/schemas/Chat"}}
         next_cursor: {type: [string, "null"], description: "The `cursor` for the next page, or `null` on the last page."}
+        indexing: {type: boolean, description: "Present and `true` while older messages are missing, because they are still being indexed."}
     ChatMessage:
       type: object
       description: The payload of a `message` or `message.sent` event, with later edits, deletion, reactions and delivery status.
@@ -4865,6 +4926,7 @@ components:
       properties:
         messages: {type: array, items: {$ref: "#/components/schemas/ChatMessage"}}
         next_cursor: {type: [string, "null"], description: "The `cursor` for the next page, or `null` on the last page."}
+        indexing: {type: boolean, description: "Present and `true` while older messages are missing, because they are still being indexed."}
     ChatMessageReaction:
       type: object
       required: [from, from_me, emoji, timestamp]

@@ -32,6 +32,9 @@ func (acct *fakeAccount) PutIncoming(ctx context.Context, in account.Incoming) e
 func (acct *fakeAccount) Messages(_ context.Context, id string, _ ...string) (list []account.Event, err error) {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()
+	if acct.indexing {
+		return nil, account.ErrIndexing
+	}
 	for _, e := range acct.log {
 		if (e.Name == account.EventMessage || e.Name == account.EventSent) && strings.Contains(string(e.Payload), `"id":"`+id+`"`) {
 			list = append(list, e)

@@ -34,6 +34,7 @@ type fakeAccount struct {
 	puts            int
 	failPuts        int // number of initial PutIncoming calls that fail
 	unavailable     bool
+	indexing        bool // lookups of messages fail with ErrIndexing
 	storageFull     bool
 	failAddressBook int           // number of upcoming HasAddressBook calls that fail
 	recovered       notify.Change // raised by the test when the store recovers
