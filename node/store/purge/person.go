@@ -96,6 +96,9 @@ func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(me
 		p.lid.String(), p.pn.String()); err != nil {
 		return err
 	}
+	if err := a.redactSubjects(ctx, redact.NewPerson(p.pn.User, p.lid.User)); err != nil {
+		return err
+	}
 	if err := a.unwatch(ctx, all); err != nil {
 		return err
 	}
@@ -179,6 +182,19 @@ func (a *Account) eraseFilesOf(ctx context.Context, p person, onFile func(messag
 			return nil
 		}
 	}
+}
+
+// redactSubjects removes a person's numbers from the subjects of groups, as from the events that have those subjects.
+func (a *Account) redactSubjects(ctx context.Context, p redact.Person) error {
+	return a.guard.Transact(ctx, func(ctx context.Context) error {
+		for _, digits := range p.Digits() {
+			if _, err := a.guard.DB.Exec(ctx, "UPDATE chats SET name = replace(name, $2, '…') WHERE cliente = $1 AND name LIKE $3",
+				int64(a.guard.Hold.Cliente()), digits, "%"+digits+"%"); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
 }
 
 // unwatch ends the subscriptions to a person's presence.
