@@ -18,7 +18,7 @@ func TestBlockedMigrationTimesOut(t *testing.T) {
 	schema12 := func(t *testing.T, url string) { loadRelease(t, url, "700ff08") }
 	schema20 := func(t *testing.T, url string) { loadSchema20(t, url) }
 	for table, load := range map[string]func(*testing.T, string){
-		"settings": schema12, "webhooks": schema20, "birth": schema20, "clientes": schema20,
+		"settings": schema12, "webhooks": schema20, "birth": schema20, "clientes": schema20, "events": schema20,
 	} {
 		t.Run(table, func(t *testing.T) {
 			url := databases.URL(t)

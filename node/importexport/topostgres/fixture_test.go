@@ -105,6 +105,8 @@ func sampleValue(name, kind string, position int) any {
 		return "5491100000051:1@s.whatsapp.net"
 	case name == "cliente":
 		return 51
+	case name == "sequence": // messages refers to events
+		return 1 << 31
 	case kind == "text":
 		return name + " \t\n\\N ñ😀"
 	case kind == "uuid":
