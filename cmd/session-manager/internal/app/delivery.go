@@ -11,8 +11,8 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
-	"session-manager/node/store/purge"
 	"session-manager/node/store/overview"
+	"session-manager/node/store/purge"
 	"session-manager/router/admin"
 )
 
