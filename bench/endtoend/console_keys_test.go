@@ -46,7 +46,9 @@ func TestConsoleManagesKeysAndShowsAuditLog(t *testing.T) {
 	b.chooseFromMenu(`tr[@data-key="shop"]`, "Revoke key")
 	b.clickButton("dialog", "Revoke key")
 	b.waitText("no-keys", "No API keys yet")
-	testwait.Eventually(t, "the key to be rejected", func() bool { return f.doAs(n, secret, "GET /key", "").status == http.StatusUnauthorized })
+	testwait.Eventually(t, "the key to be rejected", func() bool {
+		return f.doAs(n, secret, "GET /key", "").status == http.StatusUnauthorized
+	})
 
 	b.run(chromedp.Click("#to-audit"))
 	for _, text := range []string{"Created an API key", "Revoked an API key", "/keys/shop", "Created a linking URL"} {

@@ -46,7 +46,8 @@ export function CreateKey({onCreated, onClose}) {
       <//>
       <fieldset class="stack tight">
         <legend>${t("Accounts")}</legend>
-        <${Checkbox} type="radio" name="covers" label=${t("Specific accounts")} checked=${!coversAll} onChange=${() => setCoversAll(false)} />
+        <${Checkbox} type="radio" name="covers" label=${t("Specific accounts")} checked=${!coversAll}
+          onChange=${() => setCoversAll(false)} />
         <div class="keys-ids" hidden=${coversAll}>
           <input id="key-accounts" name="clientes" required disabled=${coversAll} autocomplete="off" aria-label=${t("Account IDs")}
             placeholder=${t("Account IDs, such as 51, 52")} />

@@ -50,7 +50,8 @@ export default {
   "Send messages, and manage the outbox and groups.": "Enviar mensajes, y administrar la bandeja de salida y los grupos.",
   "Specific accounts": "Cuentas específicas",
   "This address doesn't require an API key.": "Esta dirección no exige una clave de API.",
-  "This node doesn't require API keys, so the key has no effect yet.": "Este nodo no exige claves de API, así que la clave aún no tiene efecto.",
+  "This node doesn't require API keys, so the key has no effect yet.":
+    "Este nodo no exige claves de API, así que la clave aún no tiene efecto.",
   "You": "Tú",
   "You are signed in with this key, so you will be signed out.": "Iniciaste sesión con esta clave, así que se cerrará tu sesión.",
   "{list} and {n} more": "{list} y {n} más",

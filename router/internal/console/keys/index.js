@@ -55,7 +55,8 @@ export default function Keys({me}) {
         : html`<${Empty} id="no-keys" icon="key" title=${t("No API keys yet")}>${t("A key that you create here works on every node.")}<//>`}
       <${LoadMore} of=${keys} />
     <//>`}<//>
-    ${me.name !== null && html`<small>${t("Keys in a node's --api-keys-file aren't listed. To revoke one, remove it from the file.")}</small>`}
+    ${me.name !== null &&
+      html`<small>${t("Keys in a node's --api-keys-file aren't listed. To revoke one, remove it from the file.")}</small>`}
     ${isCreating && html`<${CreateKey} onCreated=${keys.reload} onClose=${() => setCreating(false)} />`}`;
 }
 
