@@ -64,13 +64,22 @@ var accessibleViews = []accessibleView{
 	{name: "linking", fragment: "#/accounts/90/connection?new", visible: "#qr", act: func(b browser) {
 		b.run(chromedp.Click("#hosted [type=submit]"), chromedp.WaitVisible("#hosted-url"))
 	}},
+	{name: "list of chats", fragment: "#/accounts/51/inbox", visible: "#chats a", prepare: prepareChat},
+	{name: "a conversation", fragment: "#/accounts/51/inbox", visible: "#chats a", prepare: prepareChat, act: func(b browser) {
+		b.run(chromedp.Click("#chats a"), chromedp.Click("#messages .inbox-reply"), chromedp.WaitVisible("#composer .inbox-quote"))
+	}},
+	{name: "search results", fragment: "#/accounts/51/inbox", visible: "#chats a", prepare: prepareChat, act: func(b browser) {
+		b.run(chromedp.SendKeys("#inbox-search", "order"), chromedp.WaitVisible("#chats mark"))
+	}},
 	{name: "outbox", fragment: "#/accounts/51/outbox", visible: "#outbox table", prepare: prepareOutbox},
 	{name: "scheduling a text", fragment: "#/accounts/51/outbox", visible: "#schedule", act: func(b browser) {
 		b.run(chromedp.Click("#schedule"), chromedp.WaitVisible("dialog"))
 	}},
 	{name: "webhooks", fragment: "#/accounts/51/webhooks", visible: ".webhooks-failed", prepare: prepareDeadLetter},
 	{name: "failed events", fragment: "#/accounts/51/webhooks", visible: ".webhooks-failed", prepare: prepareDeadLetter,
-		act: func(b browser) { b.run(chromedp.Click(".webhooks-failed"), chromedp.WaitVisible("#dead-letters table")) }},
+		act: func(b browser) {
+			b.run(chromedp.Click(".webhooks-failed"), chromedp.WaitVisible("#dead-letters table"))
+		}},
 	{name: "adding a webhook", fragment: "#/webhooks", visible: "#add-webhook", act: func(b browser) {
 		b.run(chromedp.Click("#add-webhook"), chromedp.Click(`dialog [value="*"]`), chromedp.Click("dialog summary"))
 	}},

@@ -1,6 +1,7 @@
 // How chats, people and messages are identified. A person has up to two addresses: a phone number and a LID.
 
-/** @import {Addressed, Message} from "./types.js" */
+/** @import {ChatMessage as Message} from "#api" */
+/** @typedef {{chat: string, phone?: string | null, lid?: string | null}} Addressed A chat, a message or an event's payload. */
 
 const phoneSuffix = "@s.whatsapp.net";
 

@@ -7,7 +7,7 @@ import {fileName, loadsAutomatically, maxAutomaticSize, presentation, readFile, 
 import {kindOf} from "./labels.js";
 import {useInView} from "./scroll.js";
 
-/** @import {Media, Message} from "./types.js" */
+/** @import {MessageMedia as Media, ChatMessage as Message} from "#api" */
 /** @typedef {{client: import("./client.js").Client, message: Message, media: Media}} Props */
 
 /** @param {Props} props */

@@ -11,7 +11,7 @@ import {RichText} from "./richtext.js";
 import {plainText} from "./text.js";
 import {currentText} from "./timeline.js";
 
-/** @import {Message} from "./types.js" */
+/** @import {ChatMessage as Message} from "#api" */
 
 /**
  * @typedef {object} Context What the messages of one conversation share.
@@ -83,7 +83,7 @@ function Content({message: m, quoted, isTarget, context}) {
   if (absent) return html`<p class="inbox-note"><${Icon} name=${absent.icon} /> ${absent.label}</p>`;
   const text = currentText(m);
   const mentioned = (/** @type {string} */ digits) => {
-    const jid = m.mentions.find(mention => mention.startsWith(`${digits}@`));
+    const jid = m.mentions?.find(mention => mention.startsWith(`${digits}@`));
     return jid && context.nameOf(jid);
   };
   return html`

@@ -7,7 +7,7 @@ import {fieldKind} from "./labels.js";
 import {WebLink} from "./richtext.js";
 import {webAddress} from "./text.js";
 
-/** @import {Message, Price} from "./types.js" */
+/** @import {ChatMessage as Message, MessagePayment as Price} from "#api" */
 
 /**
  * Panel is a box in a bubble. It skips the lines that are empty.

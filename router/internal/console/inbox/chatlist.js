@@ -11,7 +11,7 @@ import {Older} from "./scroll.js";
 import {excerpt, plainText} from "./text.js";
 import {currentText, isViewOnce} from "./timeline.js";
 
-/** @import {Chat, Message} from "./types.js" */
+/** @import {Chat, ChatMessage as Message} from "#api" */
 /** @typedef {{inbox: import("./state.js").Inbox, linkTo: (...path: string[]) => string}} Props */
 
 const streams = {

@@ -2,7 +2,7 @@
 import {hasStatus, request, send} from "../lib/api.js";
 
 /** @import {Page} from "./pagedlist.js" */
-/** @import {Chat, Message} from "./types.js" */
+/** @import {Chat, ChatMessage as Message} from "#api" */
 
 const escape = encodeURIComponent;
 
@@ -42,11 +42,11 @@ export class Client {
   markRead(chat) { return request("POST", `chats/${escape(chat)}/read`, {cliente: this.cliente, body: {}}); }
 
   /**
-   * file returns the response with a message's file. It doesn't use media.url, which may name another host that mustn't get the API key.
+   * file returns the response with a message's file. It uses only the query of media.url, whose host may be another origin.
    * @param {Message} m @param {{thumbnail?: boolean, signal?: AbortSignal}} options
    */
   file(m, {thumbnail, signal}) {
-    const query = {chat: m.chat, sender: m.from, thumbnail: thumbnail && 1};
+    const query = {...Object.fromEntries(new URLSearchParams(m.media?.url?.split("?")[1])), thumbnail: thumbnail && 1};
     return send("GET", `messages/${escape(m.id)}/media`, {cliente: this.cliente, query, signal});
   }
 

@@ -4,7 +4,8 @@ import {PagedList} from "./pagedlist.js";
 import {Store} from "./store.js";
 
 /** @import {Client} from "./client.js" */
-/** @import {Addressed, Chat, Message} from "./types.js" */
+/** @import {Chat, ChatMessage as Message} from "#api" */
+/** @import {Addressed} from "./addresses.js" */
 
 // The API can't start a chat's history at a given message, so reaching one means loading everything after it.
 const maxPagesToReach = 20;

@@ -2,7 +2,7 @@
 import {newIdempotencyKey} from "../lib/api.js";
 import {Store} from "./store.js";
 
-/** @import {Message} from "./types.js" */
+/** @import {ChatMessage as Message} from "#api" */
 
 /** @typedef {{text: string, file: File | null, quoted: Message | null}} Content */
 /** @typedef {Error & {status?: number}} SendError */

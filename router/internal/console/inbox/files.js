@@ -1,6 +1,6 @@
 // The rules for files in messages. Their content, type, name and size all come from the sender, so none of them is trusted.
 
-/** @import {Media, Message} from "./types.js" */
+/** @import {MessageMedia as Media, ChatMessage as Message} from "#api" */
 
 // A blob has the console's origin. It therefore gets only a type that browsers never run, which excludes SVG, HTML, XML and PDF.
 const passiveType = /^(image\/(jpeg|png|webp|gif)|video\/(mp4|webm|3gpp|quicktime)|audio\/(ogg|mpeg|mp4|aac|amr|wav|webm))(?=$|;)/;

@@ -5,7 +5,7 @@ import {isGroup, phoneOf} from "./addresses.js";
 import {plainText} from "./text.js";
 import {currentText, isViewOnce} from "./timeline.js";
 
-/** @import {Chat, Message} from "./types.js" */
+/** @import {Chat, ChatMessage as Message} from "#api" */
 
 /** numberOf returns a person's phone number, or says that it is hidden. @param {string} address @param {string | null} [phone] */
 export const numberOf = (address, phone) => formatPhone(phone ?? phoneOf(address)) || t("Hidden number");
@@ -69,7 +69,7 @@ export function absence(m) {
 }
 
 /** kindOf returns the kind of a message that isn't plain text. @param {Message} m */
-export const kindOf = m => kindsByType.get(m.media?.type ?? m.type) ?? kindsByField.find(([field]) => m[field])?.[1];
+export const kindOf = m => kindsByType.get(m.media?.type ?? m.type ?? "") ?? kindsByField.find(([field]) => m[field])?.[1];
 
 /** summary describes a message in one line. @param {Message} m @returns {{icon?: string, text: string}} */
 export function summary(m) {

@@ -6,6 +6,9 @@ import {Store} from "./store.js";
  * @typedef {{items: T[], cursor: string | null, indexing: boolean}} Page
  */
 
+// A campaign adds thousands of chats at the top. Once a list has grown by this many items on its own, it drops its older pages.
+const maxGrowth = 500;
+
 /** @template T */
 export class PagedList extends Store {
   /** @type {T[]} */
@@ -27,6 +30,8 @@ export class PagedList extends Store {
   #queue = Promise.resolve();
   /** @type {Promise<void> | null} */
   #nextRefresh = null;
+  /** The length of the list when the user last asked for more. */
+  #requested = 0;
 
   /**
    * @param {(cursor: string | null) => Promise<Page<T>>} fetchPage
@@ -49,7 +54,7 @@ export class PagedList extends Store {
       const joint = oldest && page.cursor ? this.items.findIndex(item => this.#placeOf(item) === this.#placeOf(oldest)) : -1;
       const older = joint < 0 ? [] : this.items.slice(joint + 1);
       // The end of a list that was loaded during indexing isn't its real end.
-      const keep = older.length > 0 && (page.indexing || !this.indexing);
+      const keep = older.length > 0 && older.length < this.#requested + maxGrowth && (page.indexing || !this.indexing);
       if (!keep) this.cursor = page.cursor;
       this.#set(keep ? [...page.items, ...older] : page.items);
       this.indexing = page.indexing;
@@ -65,6 +70,7 @@ export class PagedList extends Store {
       const page = await this.#fetchPage(cursor);
       this.#set([...this.items, ...page.items]);
       this.cursor = page.cursor;
+      this.#requested = this.items.length;
     });
   }
 

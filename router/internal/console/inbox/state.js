@@ -8,9 +8,9 @@ import {PagedList} from "./pagedlist.js";
 import {Store} from "./store.js";
 
 /** @import {Client} from "./client.js" */
-/** @import {Chat, Message} from "./types.js" */
+/** @import {Chat, ChatMessage as Message} from "#api" */
 
-const burstInterval = 700; // milliseconds between refreshes while events keep arriving
+const burstInterval = 500; // milliseconds between refreshes while events keep arriving
 const retryInterval = 3000; // after an error, and while the node is indexing
 const idleInterval = 20_000; // reading a chat on the phone changes its unread count without an event
 

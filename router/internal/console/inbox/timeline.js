@@ -2,7 +2,7 @@
 import {isSameDay} from "../lib/format.js";
 import {authorOf, messageKey, personAddresses} from "./addresses.js";
 
-/** @import {Message} from "./types.js" */
+/** @import {ChatMessage as Message} from "#api" */
 
 /**
  * @typedef {object} Row
