@@ -46,7 +46,8 @@ func TestSearchParameters(t *testing.T) {
 		{"limit=0", 400, "limit must be"},
 		{"chat=Ana", 400, "INVALID_RECIPIENT"},
 	} {
-		if got := fetch(t, "GET", "http://"+r.public+"/messages?"+c.query, "", cliente); got.code != c.code || !strings.Contains(got.body, c.want) {
+		got := fetch(t, "GET", "http://"+r.public+"/messages?"+c.query, "", cliente)
+		if got.code != c.code || !strings.Contains(got.body, c.want) {
 			t.Errorf("%s: %d %s, want %d %s", c.query, got.code, got.body, c.code, c.want)
 		}
 	}

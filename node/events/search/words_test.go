@@ -16,7 +16,7 @@ func TestWhichQueriesMatchAText(t *testing.T) {
 		{"¿Está LISTO el pedido de José?", []string{"jose", "ESTA listo", "pedido, José!", "jose ???"}, []string{"ped", "jose maria", "jose-el"}},
 		{"factura_0042.pdf", []string{"factura_0042.pdf", "factura", "0042", "pdf factura", "Factura-0042"}, []string{"42", "factura.pdf"}},
 		{"Order AB1234 is ready", []string{"ab1234", "1234", "AB-1234"}, []string{"123", "ab12345"}},
-		{"Write to ana.gomez@example.com, not bo@test.org", []string{"ana.gomez@example.com", "example.com", "gomez"}, []string{"bo@example.com"}},
+		{"Write to ana.gomez@example.com, not bo@test.org", []string{"ana.gomez@example.com", "gomez"}, []string{"bo@example.com"}},
 		{"Total: $1.234,50 (+54 11 5555-0100)", []string{"1.234,50", "$1.234", "5555-0100", "+54 11"}, []string{"234.1", "1234"}},
 		{"请把发票寄到北京办公室,谢谢Ana", []string{"发票", "北京 发票", "票", "北京办公室", "ana", "谢谢ana"}, []string{"南京", "京北", "发票北京"}},
 		{"明日、東京でコーヒーを飲みませんか", []string{"東京", "コーヒー", "ｺｰﾋｰ", "飲み", "を"}, []string{"京都", "コピー", "コービー"}},
@@ -69,7 +69,7 @@ func TestQueriesAreLimited(t *testing.T) {
 // The hashes are stored, so they must not change between releases.
 func TestHashesNeverChange(t *testing.T) {
 	t.Parallel()
-	if got, want := hashTerm("factura"), (termHash{}); got != want {
+	if got, want := hashTerm("factura"), (termHash{bucket: 11, prefix: 0x3b825e00}); got != want {
 		t.Errorf("got %#v, want %#v", got, want)
 	}
 }

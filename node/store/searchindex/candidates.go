@@ -13,12 +13,13 @@ import (
 	"session-manager/node/store/chatindex"
 )
 
+// The sums keep the databases from using messages_by_chat, which would read all of the account's messages.
 const (
 	// sourcesSQL reads the messages, and the changes of kind $5, among the sequence numbers $2, which range from $3 to $4.
 	sourcesSQL = `SELECT sequence, position, chat, message_id, kind FROM messages
-		WHERE cliente = $1 AND sequence = ANY ($2::bigint[]) AND sequence BETWEEN $3 AND $4 AND (kind < 2 OR kind = $5)`
+		WHERE cliente = $1 AND sequence = ANY ($2::bigint[]) AND sequence BETWEEN $3 AND $4 AND (kind + 0 < 2 OR kind = $5)`
 	targetsSQL = `SELECT sequence, position, chat, message_id, kind FROM messages
-		WHERE cliente = $1 AND message_id = ANY ($2::text[]) AND kind < 2`
+		WHERE cliente = $1 AND message_id = ANY ($2::text[]) AND kind + 0 < 2`
 )
 
 // row is a row of the table messages.
@@ -41,7 +42,8 @@ func (x *Index) Candidates(ctx context.Context, c ownership.Cliente, sequences [
 	list := make([]account.SearchCandidate, 0, len(sources))
 	add := func(event int64, m row) {
 		if m.chat != "" && !strings.HasSuffix(m.chat, "@broadcast") {
-			list = append(list, account.SearchCandidate{Event: event, Place: account.Place{Position: m.position, Sequence: m.sequence}, Chat: m.chat})
+			place := account.Place{Position: m.position, Sequence: m.sequence}
+			list = append(list, account.SearchCandidate{Place: place, Event: event, Chat: m.chat})
 		}
 	}
 	edits := make(map[string][]int64) // by the ID of their target
