@@ -14,7 +14,7 @@ import (
 	"github.com/google/licensecheck"
 )
 
-// dependency is a module that is linked into the binaries, or Go itself.
+// dependency is a module that is linked into the binaries, a JavaScript library that they embed, or Go itself.
 type dependency struct {
 	name, version string
 	licenses      []string // SPDX identifiers, sorted
@@ -72,11 +72,42 @@ func collect(packages ...string) ([]dependency, error) {
 	if err := golang.read(goroot()); err != nil {
 		return nil, err
 	}
-	deps := []dependency{*golang}
+	deps, err := consoleLibraries()
+	if err != nil {
+		return nil, err
+	}
+	deps = append(deps, *golang)
 	for _, dep := range byName {
 		deps = append(deps, *dep)
 	}
 	slices.SortFunc(deps, func(a, b dependency) int { return strings.Compare(a.name, b.name) })
+	return deps, nil
+}
+
+// consoleLibraries returns the JavaScript libraries that the console embeds. Each has the files NAME.LICENSE and NAME.js, whose first
+// line is a comment that starts with the name and the version.
+func consoleLibraries() ([]dependency, error) {
+	files, err := filepath.Glob("router/internal/console/thirdparty/*.LICENSE")
+	if err != nil {
+		return nil, err
+	}
+	var deps []dependency
+	for _, file := range files {
+		script := strings.TrimSuffix(file, ".LICENSE") + ".js"
+		source, err := os.ReadFile(script)
+		if err != nil {
+			return nil, err
+		}
+		var name, version string
+		if _, err := fmt.Sscanf(string(source), "// %s %s", &name, &version); err != nil {
+			return nil, fmt.Errorf("reading the version in %s: %w", script, err)
+		}
+		dep := dependency{name: "npmjs.com/package/" + strings.ToLower(name), version: strings.TrimSuffix(version, ",")}
+		if err := dep.readNotice(file); err != nil {
+			return nil, err
+		}
+		deps = append(deps, dep)
+	}
 	return deps, nil
 }
 
@@ -103,17 +134,25 @@ func (p *dependency) read(dir string) error {
 		if e.IsDir() || !slices.ContainsFunc(noticePrefixes, hasPrefix) || strings.HasSuffix(name, ".go") {
 			continue
 		}
-		text, err := os.ReadFile(filepath.Join(dir, e.Name()))
-		if err != nil {
+		if err := p.readNotice(filepath.Join(dir, e.Name())); err != nil {
 			return err
 		}
-		for _, match := range licensecheck.Scan(text).Match {
-			if !match.IsURL && !slices.Contains(p.licenses, match.ID) {
-				p.licenses = append(p.licenses, match.ID)
-			}
+	}
+	return nil
+}
+
+// readNotice adds one notice and the licenses that it contains.
+func (p *dependency) readNotice(file string) error {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return err
+	}
+	for _, match := range licensecheck.Scan(text).Match {
+		if !match.IsURL && !slices.Contains(p.licenses, match.ID) {
+			p.licenses = append(p.licenses, match.ID)
 		}
-		p.notices = append(p.notices, strings.TrimSpace(strings.ReplaceAll(string(text), "\r\n", "\n")))
 	}
 	slices.Sort(p.licenses)
+	p.notices = append(p.notices, strings.TrimSpace(strings.ReplaceAll(string(text), "\r\n", "\n")))
 	return nil
 }

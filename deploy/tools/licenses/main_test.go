@@ -19,7 +19,7 @@ func TestNoticesAreUpToDate(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"go.mau.fi/libsignal", "go.mau.fi/whatsmeow", "GNU GENERAL PUBLIC LICENSE",
-		"Mozilla Public License", "The Go Authors", "modernc.org/sqlite"} {
+		"Mozilla Public License", "The Go Authors", "modernc.org/sqlite", "npmjs.com/package/preact"} {
 		if !strings.Contains(string(out), want) {
 			t.Errorf("the notices do not mention %s", want)
 		}

@@ -39,7 +39,7 @@ func render(deps []dependency) string {
 	b.WriteString("session-manager and whatsapp-emulator are made of the following. Their own sources are under the Apache License 2.0. " +
 		"Each\n" +
 		"binary as a whole is under the GNU General Public License 3.0, since it links go.mau.fi/libsignal; go.mau.fi/whatsmeow and others\n" +
-		"are under the Mozilla Public License 2.0. The sources of each part are those of the Go module and the version named here.\n\n")
+		"are under the Mozilla Public License 2.0. The sources of each part are those of the package and the version named here.\n\n")
 	users := map[string][]string{} // dependency names by notice text
 	var texts []string
 	for _, p := range deps {
