@@ -25,6 +25,7 @@ var outboxStatements = []struct{ name, args, indexes string }{
 	{"Queue.putResults#1", "5, 'out_1001', 1, 'retry', 1, false, 'CODE', 'cause'", "1"},
 	{"Queue.putResults#2", "5, 'out_1001', 'sent', '', ''", "1"},
 	{"releaseFiles#1", "5, '{out_1001,out_1002}'", "item"},
+	{"batchLength#1", "5, '{out_1001,out_1002}'", "item 1"},
 	{"releaseFiles#2", "5, '1001'", "1 1"},
 	{"Store.putFiles#2", "5, '1001'", "1"},
 	{"Store.readItem#1", "5, 'out_1001'", "1 postponed"},

@@ -10,7 +10,7 @@ import (
 	"session-manager/node/store/database"
 )
 
-// batchSize is the number of items that one transaction cancels or deletes.
+// batchSize is the maximum number of items that one transaction cancels or deletes.
 const batchSize = 500
 
 // inBatch selects the items of account $1 whose IDs are in the sorted list $2, which runs from $3 to $4. Without that range, Postgres may
@@ -58,17 +58,20 @@ func (s *Store) CancelTag(ctx context.Context, c ownership.Cliente, tag string) 
 		// The search may pass many finished items, so it runs outside the transaction.
 		ids, err := queryColumn[string](ctx, s.db, `SELECT id FROM outbox_items WHERE cliente = $1 AND tag <> '' AND tag = $2 AND id > $3
 			AND state = 'queued' ORDER BY id LIMIT $4`, int64(c), tag, after, batchSize)
-		var n int
-		if err = s.db.WrapError(err); err == nil && len(ids) > 0 {
-			n, err = s.cancelBatch(ctx, c, ids)
+		var length, n int
+		if err == nil {
+			length, err = batchLength(ctx, s.db, int64(c), ids)
+		}
+		if err = s.db.WrapError(err); err == nil && length > 0 {
+			n, err = s.cancelBatch(ctx, c, ids[:length])
 		}
 		if err != nil && canceled > 0 {
 			err = errors.Join(ownership.ErrUnknownOutcome, err)
 		}
-		if canceled += n; err != nil || len(ids) < batchSize {
+		if canceled += n; err != nil || length == 0 {
 			return canceled, err
 		}
-		after = ids[len(ids)-1]
+		after = ids[length-1]
 	}
 }
 

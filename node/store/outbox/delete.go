@@ -31,13 +31,18 @@ func (q *Queue) EraseChats(ctx context.Context, jids []string) error {
 	for after := ""; ; {
 		// No index has the chats of all items, so the search runs outside the transaction.
 		ids, err := fence.Read(ctx, q.guard, func(ctx context.Context) ([]string, error) {
-			return queryColumn[string](database.Typed(ctx), db, `SELECT id FROM outbox_items WHERE cliente = $1::bigint AND id > $2::text
+			ids, err := queryColumn[string](database.Typed(ctx), db, `SELECT id FROM outbox_items WHERE cliente = $1::bigint AND id > $2::text
 				AND chat = ANY ($3::text[]) ORDER BY id LIMIT $4::bigint`, q.cliente, after, jids, batchSize)
+			if err != nil {
+				return nil, err
+			}
+			length, err := batchLength(ctx, db, q.cliente, ids)
+			return ids[:length], err
 		})
 		if err != nil {
 			return err
 		}
-		if err := q.erase(ctx, ids); err != nil || len(ids) < batchSize {
+		if err := q.erase(ctx, ids); err != nil || len(ids) == 0 {
 			return err
 		}
 		after = ids[len(ids)-1]

@@ -7,6 +7,8 @@ import (
 	"io"
 	"slices"
 
+	"go.mau.fi/util/dbutil"
+
 	"session-manager/node/account"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
@@ -77,6 +79,41 @@ func releaseFiles(ctx context.Context, db *database.Client, cliente int64, items
 		}
 	}
 	return freed, nil
+}
+
+// maxBatchBytes limits the files that one transaction deletes. SQLite overwrites deleted rows, and all other writes wait meanwhile.
+const maxBatchBytes = 16 << 20
+
+// batchLength returns how many of the items, counted from the first, one transaction may finish or delete. That is at least one, unless
+// there are none.
+func batchLength(ctx context.Context, db *database.Client, cliente int64, items []string) (int, error) {
+	type file struct {
+		item, hash string
+		size       int64
+	}
+	rows, err := db.Query(database.Typed(ctx), `SELECT item, sha256,
+		(SELECT COALESCE(SUM(size), 0) FROM outbox_files f WHERE f.cliente = $1::bigint AND f.sha256 = u.sha256)
+		FROM outbox_item_files u WHERE cliente + 0 = $1::bigint AND item = ANY ($2::text[])`, cliente, items)
+	files, err := dbutil.ConvertRowFn[file](func(row dbutil.Scannable) (f file, err error) {
+		err = row.Scan(&f.item, &f.hash, &f.size)
+		return f, err
+	}).NewRowIter(rows, err).AsList()
+	if err != nil {
+		return 0, err
+	}
+	var total int64
+	counted := make(map[string]bool) // the items of a campaign share a file
+	for n, item := range items {
+		for _, f := range files {
+			if f.item == item && !counted[f.hash] {
+				total, counted[f.hash] = total+f.size, true
+			}
+		}
+		if total > maxBatchBytes {
+			return max(n, 1), nil
+		}
+	}
+	return len(items), nil
 }
 
 // File returns the content of an uploaded file. It returns ErrOutboxItemGone if no unfinished item needs the file anymore.

@@ -77,12 +77,21 @@ const ackedState = `CASE WHEN i.state = 'sending'
 	AND (SELECT true FROM events e WHERE e.cliente = $1 AND e.identity = 'sent:' || i.message_id) THEN 'sent' ELSE i.state END`
 
 // Overdue returns up to limit unfinished items whose deadline has passed at the time now. One that turns out to have been sent has
-// that state.
+// that state. Overdue returns fewer items if their files are too large to delete in one transaction.
 func (q *Queue) Overdue(ctx context.Context, now time.Time, limit int) ([]account.OutboxItem, error) {
 	return fence.Read(ctx, q.guard, func(ctx context.Context) ([]account.OutboxItem, error) {
-		return queryItems(ctx, q.guard.DB, "SELECT i.id, "+ackedState+", "+itemColumns+`, i.waiting_for FROM outbox_items i
+		items, err := queryItems(ctx, q.guard.DB, "SELECT i.id, "+ackedState+", "+itemColumns+`, i.waiting_for FROM outbox_items i
 			WHERE i.cliente = $1 AND i.message IS NOT NULL AND i.deadline <= $2 ORDER BY i.deadline LIMIT $3`,
 			q.cliente, database.Micros(now), limit)
+		if err != nil {
+			return nil, err
+		}
+		ids := make([]string, len(items))
+		for i := range items {
+			ids[i] = items[i].ID
+		}
+		length, err := batchLength(ctx, q.guard.DB, q.cliente, ids)
+		return items[:length], err
 	})
 }
 
