@@ -19,7 +19,7 @@ var ErrInvalidKey = errors.New("a private key has the wrong length or is all zer
 // PackedKeys describes a table whose private keys can't be sealed in place, because whatsmeow's schema limits them to 32 bytes. In a
 // sealed row those columns hold zeros, and our own column sealed holds their values, concatenated and sealed.
 //
-// The zeros decide which form a row has. So a row with real keys never yields an older value from sealed, whoever has written it.
+// The zeros decide which form a row has. Real keys always take precedence over an older value in sealed.
 type PackedKeys struct {
 	Table   string
 	Columns []string

@@ -32,7 +32,7 @@
 //
 // # Changing the mode
 //
-// A command encrypts a store in these steps, and decrypts it likewise with Decrypting and Plain:
+// A command encrypts a store in these steps. Decryption has the same steps, with the modes Decrypting and Plain:
 //
 //  1. Keyring.CheckNodes verifies that every running node has the master key.
 //  2. Keyring.SetMode(Encrypting) also locks out the releases that can't read sealed values.

@@ -1,4 +1,4 @@
-// Package quota has the limits that apply to each caller or account by itself. [InFlight] limits concurrent requests per account, and
+// Package quota has the limits that apply to each caller or account separately. [InFlight] limits concurrent requests per account, and
 // [Rates] limits requests per second. Package fair divides the resources that they share.
 package quota
 
