@@ -5384,6 +5384,9 @@ components:
             - `PASSKEY_NOT_EXPECTED` (409): WhatsApp isn't waiting for this passkey step
             - `PASSKEY_REFUSED` (422): WhatsApp rejected the passkey signature
             - `PAIRING_EXPIRED` (410): Linking was interrupted or has expired; start again
+            - `LINK_EXPIRED` (401): The token of the hosted linking page is unknown, expired or revoked
+            - `LINK_USED` (410): The account of the hosted linking page has been linked
+            - `TOO_MANY_PAIRING_CODES` (409): The hosted linking page has requested 10 pairing codes with this token
             - `INVALID_RECIPIENT` (400): The recipient is not a phone number with a country code, or a valid JID
             - `TEXT_TOO_LONG` (400): The text exceeds 65,536 characters
             - `NOT_DELIVERED_BY_WHATSAPP` (400): WhatsApp doesn't reliably show buttons and lists; send a text with `choices` instead
@@ -5397,6 +5400,8 @@ components:
             - `PHONE_AWAY` (503): WhatsApp deleted the file, and the account or its phone isn't online to upload it again
             - `EDIT_WINDOW_CLOSED` (409): The message is older than 15 minutes, so it can't be edited
             - `DELETE_WINDOW_CLOSED` (409): The message is older than 60 hours, so it can't be deleted for everyone
+            - `MESSAGE_NOT_FOUND` (404): The account has no stored message with this ID
+            - `INDEXING` (503): The request needs an older message, and the account's events are still being indexed after an upgrade
             - `MESSAGE_DELETED` (409): The message has been deleted, so it can't be edited, deleted or reacted to
             - `NOT_ADMIN` (403): The account isn't an admin of the group
             - `IDEMPOTENCY_KEY_REUSED` (422): The `Idempotency-Key` was already used for a different request
