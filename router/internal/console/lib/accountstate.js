@@ -1,5 +1,5 @@
 // Names, labels and advice for accounts and their states.
-import {formatDate} from "./format.js";
+import {formatDate, sentence} from "./format.js";
 import {t} from "./i18n.js";
 
 /** @typedef {import("#api").Account} Account */
@@ -55,7 +55,7 @@ export function stateOf({state, desired, linked_until: until, restriction, last_
   const [kind, label, advice = ""] = states[state] ?? ["trouble", state];
   const {tone} = kinds[kind];
   if (kind === "ready") return {kind, tone, label, reason: "", advice};
-  return {kind, tone, label, reason: restriction?.reason ?? error?.message ?? "", advice: codes[error?.code ?? ""] ?? advice};
+  return {kind, tone, label, reason: sentence(restriction?.reason ?? error?.message ?? ""), advice: codes[error?.code ?? ""] ?? advice};
 }
 
 /** nameOf returns an account's label, or else its WhatsApp name or its ID. @param {Partial<Account>} account */

@@ -71,3 +71,6 @@ export function formatBytes(bytes) {
 
 /** formatPhone returns a number or a phone JID as "+5491100000051", and any other address unchanged. @param {string | null} [address] */
 export const formatPhone = address => (address ?? "").replace(/^(\d+)(@s\.whatsapp\.net)?$/, "+$1");
+
+/** sentence capitalizes one of the node's messages. @param {string} text */
+export const sentence = text => text.replace(/^[a-z]/, first => first.toUpperCase());

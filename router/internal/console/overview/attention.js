@@ -1,6 +1,6 @@
 // The list of problems. Each entry links to the view where it can be fixed.
 import {nameOf} from "../lib/accountstate.js";
-import {formatCount} from "../lib/format.js";
+import {formatCount, sentence} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {href} from "../lib/route.js";
@@ -23,9 +23,6 @@ function ofAccounts({total, items}, tab, describe) {
     return {key: id, title, detail: p.reason ? sentence(p.reason) : detail, since: p.since, link: href("accounts", id, tab)};
   })};
 }
-
-/** sentence capitalizes one of the node's messages. @param {string} text */
-const sentence = text => text.replace(/^[a-z]/, first => first.toUpperCase());
 
 /** @param {import("#api").FailingWebhook} w @returns {Entry} */
 function ofWebhook({id, cliente_id: n, url, reason, since, disabled}) {
