@@ -125,8 +125,9 @@ func TestPageIsSmall(t *testing.T) {
 // Without a build step, nothing else notices before a browser does that a module imports a file that the node doesn't serve.
 func TestImportedFilesAreServed(t *testing.T) {
 	imports := regexp.MustCompile(`(?m)(?:^import |} ?from ?|^import \w+ from )"([^"]+)"`)
+	typeImports := regexp.MustCompile(`@import [^*]*`) // in JSDoc comments, which only the type checker reads
 	for _, name := range glob(t, "*/*.js") {
-		for _, m := range imports.FindAllStringSubmatch(source(t, name), -1) {
+		for _, m := range imports.FindAllStringSubmatch(typeImports.ReplaceAllString(source(t, name), ""), -1) {
 			if _, ok := Part(path.Join(path.Dir(name), m[1])); !ok {
 				t.Errorf("%s imports %s, which isn't served", name, m[1])
 			}
