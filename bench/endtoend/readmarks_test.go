@@ -26,7 +26,7 @@ func TestMarkingAChatAsReadResetsUnread(t *testing.T) {
 				},
 				"Cloud API": func(id string) {
 					body := object{"messaging_product": "whatsapp", "status": "read", "message_id": cloudapi.MessageID(id)}
-					f.mustDo(n, "POST", "/v21.0/"+c.String()+"/messages", c, body, http.StatusOK, nil)
+					f.mustDo(n, "POST", "/N/messages", c, body, http.StatusOK, nil)
 				},
 				"phone": func(id string) {
 					f.must(f.Emulator.Read(testCtx(t), cluster.NumberOf(c), phone.ReadRequest{IDs: []string{id}, To: f.ana, Sender: f.ana}))

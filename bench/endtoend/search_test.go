@@ -23,7 +23,7 @@ func TestSearchFollowsEditsAndDeletions(t *testing.T) {
 			}
 			question := f.sendInbound(c, "¿Está lista la factura_0042.pdf?")
 			only(search("ESTA 0042"), question)
-			reply := f.send(f.Client(), c, "请看发票").MessageID
+			reply := f.sendVia(f.Nodes()[0], "POST", "/send", c, object{"to": f.ana, "message": "请看发票"})
 			only(search("发票")+"&chat="+f.ana, reply)
 			f.waitBody(c, search("发票")+"&chat="+cluster.NumberOf(c), nothing)
 			f.waitBody(c, search("发票")+"&until=2020-01-01T00:00:00Z", nothing)
