@@ -25,8 +25,8 @@ type browser struct {
 func (f *fixture) browse(n *cluster.Node, path string) browser {
 	f.t.Helper()
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.NoSandbox, // tests may run as root
-		chromedp.WSURLReadTimeout(testwait.Timeout), // the default of 20 s is too short for a start on a busy machine
-		chromedp.DisableGPU,                         // emulating a GPU costs more CPU than drawing without one
+		chromedp.StartTimeout(testwait.Timeout), // the default of 30 s is too short for a start on a busy machine
+		chromedp.DisableGPU,                     // emulating a GPU costs more CPU than drawing without one
 		chromedp.Flag("disable-software-rasterizer", true), chromedp.WindowSize(1180, 900), chromedp.Flag("accept-lang", "en"))
 	ctx, cancel := chromedp.NewExecAllocator(testCtx(f.t), options...)
 	f.t.Cleanup(cancel)
@@ -42,14 +42,19 @@ func (f *fixture) browse(n *cluster.Node, path string) browser {
 			}
 		}
 	}))
-	b := browser{f, ctx}
-	b.run(chromedp.Navigate(n.URL() + path))
-	return b
+	f.must(chromedp.Do(ctx, chromedp.Navigate(n.URL()+path))) // the browser lives as long as the context of the first step
+	return browser{f, ctx}
 }
 
+// run performs the steps. If they fail or time out, it reports what the page shows.
 func (b browser) run(steps ...chromedp.Action[chromedp.Void]) {
 	b.t.Helper()
-	b.must(chromedp.Do(b.ctx, steps...))
+	ctx, cancel := context.WithTimeout(b.ctx, testwait.Timeout)
+	defer cancel()
+	if err := chromedp.Do(ctx, steps...); err != nil {
+		text, _ := chromedp.Run(b.ctx, chromedp.Evaluate[string](`location.hash + "\n" + document.body.innerText`)) // empty if the tab is gone
+		b.t.Fatalf("%v; the page shows:\n%s", err, text)
+	}
 }
 
 // waitText waits until the element with the given ID contains text.
