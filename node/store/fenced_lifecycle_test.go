@@ -73,6 +73,7 @@ var otherMethods = map[string][]string{
 	"NumberForms":  {"KnownForm"},
 	"Settings":     {"Settings", "ReadSettings", "ReadLocked", "BeginRead", "EndRead", "Restore", "MayHaveOptOuts", "MarkOptOuts"},
 	"Messages":     {"Messages", "EventsWithID", "Changes", "RecentMessages", "Acks", "Choices", "RingingCall"},
+	"Chats":        {"Subject", "UnreadMessages"},
 	"Files":        {"File", "ResolveMediaID"},
 	"Questions":    {"Question", "Restore", "Evict", "Clear"},
 	"History":      {"HasChunks", "NextChunk", "HasAddressBook"},
@@ -84,11 +85,11 @@ var otherMethods = map[string][]string{
 	"Container": {"Device", "LastSnapshot", "LastStatus", "NeverLoggedIn", "SharedUntil", "SetLoggingOut", "EvictPerson", "Inbox",
 		"History"},
 
-	// Snapshots, updates of sends and receipts are written in the background: see the test above. Append, AppendOnce, Insert and
-	// Reserve are steps of the listed writes. Restore and Listen may move legacy messages, in a fenced transaction.
+	// Snapshots, updates of sends and receipts are written in the background: see the test above. Append, AppendOnce, Insert,
+	// InsertSent and Reserve are steps of the listed writes. Restore and Listen may move legacy messages, in a fenced transaction.
 	"Reporter": {"SaveSnapshot", "FlushSnapshots"},
 	"Sends":    {"MarkAcked", "MarkResponseDelivered", "Reserve", "Open", "Restore"},
-	"Log":      {"RecordReceipt", "Append", "AppendOnce", "Insert", "Restore", "Listen", "Events", "Announce"},
+	"Log":      {"RecordReceipt", "Append", "AppendOnce", "Insert", "InsertSent", "Restore", "Listen", "Events", "Announce"},
 }
 
 // TestEveryMethodOfAnAccountIsListed checks that a new part of Account, or a new method of a part, is either tested as a

@@ -136,6 +136,7 @@ func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx conte
 			return a.Chats.MarkRead(ctx, account.ReadMark{Chat: []string{them.String()}, Until: time.Now()})
 		},
 		"MarkAllRead": a.Chats.MarkAllRead,
+		"PutSubjects": func(ctx context.Context) error { return a.Chats.PutSubjects(ctx, map[string]string{"1@g.us": "late"}) },
 		"MarkImportedUnread": func(ctx context.Context) error {
 			return a.Chats.MarkImportedUnread(ctx, []string{them.String()}, time.Now(), 1)
 		},

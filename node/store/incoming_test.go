@@ -137,7 +137,7 @@ func TestSequencesContinueAfterErrorsAndTakeovers(t *testing.T) {
 		// A statement with an unknown outcome was executed after all.
 		if _, err := s.DB.Exec(ctx,
 			"INSERT INTO events SELECT cliente, 3, 'late', event, 'late', happened_at, payload, message, node, generation, revision, "+
-				"created_at FROM events WHERE sequence = 1"); err != nil {
+				"created_at, indexed FROM events WHERE sequence = 1"); err != nil {
 			t.Fatal(err)
 		}
 		put(a, "4")

@@ -124,6 +124,9 @@ func TestLinkTokensAreLimited(t *testing.T) {
 		}
 		wantLinkToken(t, s, "2", linkTokenGone)
 		wantLinkToken(t, s, "other", account.Linkable)
+		if err := s.Identity.PutIdentity(ctx, ownership.Identity{UUID: "cluster", Generation: 1}); err != nil {
+			t.Fatal(err)
+		}
 		if _, err := s.Backups.AcceptBackup(ctx); err != nil {
 			t.Fatal(err)
 		}

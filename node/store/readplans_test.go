@@ -25,7 +25,7 @@ var indexReads = []struct{ name, args, indexes string }{
 	{"chatindex.withIDSQL", "5, 'popular', 0, 1, 10000", "messages_by_id"},
 	{"chatindex.withIDSQL", "5, 'popular', 3, 4, 100", "messages_by_id"},
 	{"chatindex.messagesAtSQL", "5, '{" + oddNumbers + "}'", "PRIMARY sqlite_autoindex_events_1 messages_by_id sqlite_autoindex_events_1"},
-	{"chatindex.queuedAfterSQL", "5, 7", "PRIMARY"},
+	{"chatindex.queuedAfterSQL", "5, 7", "sqlite_autoindex_unindexed_events_1"},
 	{"eventlog.eventsAtSQL", "5, '{" + oddNumbers + "}'", "sqlite_autoindex_events_1"},
 	{"eventlog.eventsBySequenceSQL", "5, '{1,3}'", "sqlite_autoindex_events_1"},
 	{"eventlog.messagesAtSQL", "5, '{1,3}'", "sqlite_autoindex_events_1"},
