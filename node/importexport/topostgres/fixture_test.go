@@ -105,7 +105,7 @@ func sampleValue(name, kind string, position int) any {
 		return "5491100000051:1@s.whatsapp.net"
 	case name == "cliente":
 		return 51
-	case name == "sequence": // messages refers to events
+	case name == "sequence", name == "last_sequence": // messages refers to events, and search_terms to messages
 		return 1 << 31
 	case kind == "text":
 		return name + " \t\n\\N ñ😀"
