@@ -9,7 +9,7 @@ import {Buttons, Cards} from "./cards.js";
 import {absence, senderName, summary} from "./labels.js";
 import {RichText} from "./richtext.js";
 import {plainText} from "./text.js";
-import {currentText} from "./timeline.js";
+import {textBelowCards} from "./timeline.js";
 
 /** @import {ChatMessage as Message} from "#api" */
 
@@ -81,7 +81,7 @@ function Content({message: m, quoted, isTarget, context}) {
   const [error] = useErrorBoundary();
   const absent = error ? {icon: "alert", label: t("Unsupported message. Open it on the phone.")} : absence(m);
   if (absent) return html`<p class="inbox-note"><${Icon} name=${absent.icon} /> ${absent.label}</p>`;
-  const text = currentText(m);
+  const text = textBelowCards(m);
   const mentioned = (/** @type {string} */ digits) => {
     const jid = m.mentions?.find(mention => mention.startsWith(`${digits}@`));
     return jid && context.nameOf(jid);

@@ -57,5 +57,19 @@ export function profileNames(messages) {
  */
 export const currentText = m => m.revoked ? "" : m.edited?.text ?? m.edited?.caption ?? m.text ?? m.caption ?? "";
 
+/**
+ * textBelowCards returns a message's text without what its cards already show. The API repeats a card's title in the text, for
+ * clients that read nothing else.
+ * @param {Message} m
+ */
+export function textBelowCards(m) {
+  const gap = "\n\n";
+  let text = currentText(m);
+  for (const shown of [m.event?.name, m.event?.description, m.invite?.name, m.order?.title, m.product?.title]) {
+    if (shown && (text + gap).startsWith(shown + gap)) text = text.slice(shown.length + gap.length);
+  }
+  return text;
+}
+
 /** @param {Message} m */
 export const isViewOnce = m => Boolean(m.view_once || m.media?.view_once);
