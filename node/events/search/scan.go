@@ -157,7 +157,8 @@ func (s *scan) open(ctx context.Context) error {
 	}
 	slices.SortFunc(s.pending, func(a, b account.Place) int { return b.Compare(a) })
 	s.pending = slices.Compact(s.pending)
-	s.pending = s.pending[:min(len(s.pending), s.left.checked)] // the request ends before it would reach the others
+	// The request ends before it would reach the others. One more than it can check stays, so that run doesn't move the cursor past them.
+	s.pending = s.pending[:min(len(s.pending), s.left.checked+1)]
 	return err
 }
 
