@@ -114,6 +114,8 @@ func (s *fakeSession) Do(_ context.Context, command account.Command) error {
 	case *account.ReadLimits:
 		c.Limits = s.limits
 		return s.record("limits")
+	case *account.MarkRead:
+		return s.record("read " + c.Chat)
 	case *account.SubmitPasskey:
 		return s.record("passkey")
 	case *account.ConfirmPasskey:

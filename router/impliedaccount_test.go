@@ -97,9 +97,12 @@ func TestImpliedAccountGrantsNothingMore(t *testing.T) {
 		default:
 			want(http.StatusForbidden, key[0], "X-Cliente-Id: 52")
 			want(http.StatusBadRequest, key[0], "X-Cliente-Id: ")
-			if a.Account == call.ByHeader { // a key for two accounts implies neither
+			switch {
+			case a.Account == call.ByHeader: // a key for two accounts implies neither
 				want(http.StatusBadRequest, key[1])
-			} else {
+			case a.Route == "GET /overview": // covers both; see TestOverviewShowsOnlyWhatTheKeyMayRead
+				want(http.StatusOK, key[1])
+			default:
 				want(http.StatusForbidden, key[1])
 			}
 		}

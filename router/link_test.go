@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -80,8 +81,7 @@ func startLinking(t *testing.T, publicURL string) *linkFixture {
 	}
 	file := filepath.Join(t.TempDir(), "keys")
 	for _, g := range []keys.Grant{
-		{Name: "shop", Scopes: keys.Control}, {Name: "brief", Scopes: keys.Control, Expires: f.expires},
-		{Name: "sender", Scopes: keys.TenantScopes &^ keys.Control},
+		{Name: "shop", Scopes: keys.Control}, {Name: "sender", Scopes: keys.TenantScopes &^ keys.Control},
 	} {
 		g.Clientes = []ownership.Cliente{51}
 		key, err := keys.CreateWith(file, g)
@@ -95,6 +95,7 @@ func startLinking(t *testing.T, publicURL string) *linkFixture {
 		t.Fatal(err)
 	}
 	w := newFixture()
+	f.addExpiringKey(set, &w.fakeStore)
 	w.locations[51], w.session = account.OwnerLocation{Owner: "n1", Mine: true}, f.session
 	f.testNode = start(t, w, func(c *Config) {
 		c.Keys, c.PublicURL = set, publicURL
@@ -105,6 +106,22 @@ func startLinking(t *testing.T, publicURL string) *linkFixture {
 		}
 	})
 	return f
+}
+
+// addExpiringKey adds the key named brief to the store, because a key in a file can't expire.
+func (f *linkFixture) addExpiringKey(set *keys.File, store *fakeStore) {
+	f.t.Helper()
+	g := &keys.Grant{Name: "brief", Scopes: keys.Control, Clientes: []ownership.Cliente{51}}
+	key, err := keys.New(g)
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	f.keys[g.Name], store.keys = "X-API-Key: "+key, []account.Key{{Name: g.Name, Grants: g.Line(), Expires: f.expires}}
+	var sharing sync.WaitGroup
+	f.t.Cleanup(sharing.Wait)
+	set.ExpectShared()
+	sharing.Go(func() { set.Share(f.t.Context(), store, slog.New(slog.DiscardHandler)) })
+	testwait.Eventually(f.t, "the cluster's keys to load", set.IsComplete)
 }
 
 // want makes a request, and checks its status and a part of its body. It retries while the token's rate limit applies.
@@ -238,6 +255,7 @@ func TestLinkPageLimitsPairingCodesAndHidesInternalErrors(t *testing.T) {
 	const route, body = "POST /link/pairing-code", `{"phone":"5491100000051"}`
 	f.links.set(account.Linkable, 9)
 	f.want(400, "INVALID_PHONE", route, `{"phone":[]}`, token) // doesn't count
+	f.want(400, "Body is not valid JSON at line 1", route, `{"phone":"1",}`, token)
 	f.want(413, "BODY_TOO_LARGE", route, strings.Repeat(" ", 4096)+body, token)
 	f.want(200, "ABCD-EFGH", route, body, token)
 	f.want(409, "TOO_MANY_PAIRING_CODES", route, body, token)

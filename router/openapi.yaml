@@ -104,7 +104,24 @@ paths:
         "200":
           description: The overview.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Overview"}}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Overview"}
+              example:
+                as_of: "2026-01-15T09:30:00.000Z"
+                accounts: {total: 3, states: {READY: 2, QR_REQUIRED: 1}}
+                messages:
+                  - {hour: "2026-01-15T08:00:00.000Z", sent: 42, failed: 1, received: 57}
+                  - {hour: "2026-01-15T09:00:00.000Z", sent: 18, failed: 0, received: 23}
+                attention:
+                  unlinked_accounts:
+                    total: 1
+                    items: [{cliente_id: 54, label: "Support", reason: null, since: "2026-01-15T07:12:00.000Z"}]
+                  restricted_accounts: {total: 0, items: []}
+                  offline_accounts: {total: 0, items: []}
+                  stuck_outboxes: {total: 0, items: []}
+                  failing_webhooks: {total: 0, items: []}
+                  missing_nodes: null
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -4993,43 +5010,51 @@ components:
       required: [as_of, accounts, messages, attention]
       properties:
         as_of: {type: string, format: date-time, description: When the figures were read. A large cluster reuses them for up to 30 seconds.}
-        accounts:
-          type: object
-          description: The accounts that `GET /sessions` lists.
-          required: [total, states]
-          properties:
-            total: {type: integer, description: The number of accounts.}
-            states:
-              type: object
-              description: The number of accounts by state. States without accounts are left out.
-              additionalProperties: {type: integer}
+        accounts: {$ref: "#/components/schemas/AccountCounts"}
         messages:
           type: array
           description: The last 24 hours, oldest first. The last one is still in progress.
           items: {$ref: "#/components/schemas/HourlyMessages"}
-        attention:
+        attention: {$ref: "#/components/schemas/Attention"}
+    AccountCounts:
+      type: object
+      description: The accounts that `GET /sessions` lists.
+      required: [total, states]
+      properties:
+        total: {type: integer, description: The number of accounts.}
+        states:
           type: object
-          description: The problems, by kind.
-          required: [unlinked_accounts, restricted_accounts, offline_accounts, stuck_outboxes, failing_webhooks, missing_nodes]
-          properties:
-            unlinked_accounts: {$ref: "#/components/schemas/AccountProblems"}
-            restricted_accounts: {$ref: "#/components/schemas/AccountProblems"}
-            offline_accounts: {$ref: "#/components/schemas/AccountProblems"}
-            stuck_outboxes: {$ref: "#/components/schemas/AccountProblems"}
-            failing_webhooks:
-              type: [object, "null"]
-              description: Webhooks that are failing, or that a 410 has disabled. Null if the key lacks the `webhooks` scope.
-              required: [total, items]
-              properties:
-                total: {type: integer, description: The number of such webhooks.}
-                items: {type: array, description: The first of them., items: {$ref: "#/components/schemas/FailingWebhook"}}
-            missing_nodes:
-              type: [object, "null"]
-              description: Nodes that have died. Null if the key lacks the `operator` scope, or the request names an account.
-              required: [total, items]
-              properties:
-                total: {type: integer, description: The number of such nodes.}
-                items: {type: array, description: The first of them., items: {$ref: "#/components/schemas/MissingNode"}}
+          description: The number of accounts by state. States without accounts are left out.
+          additionalProperties: {type: integer}
+    Attention:
+      type: object
+      description: The problems, by kind.
+      required: [unlinked_accounts, restricted_accounts, offline_accounts, stuck_outboxes, failing_webhooks, missing_nodes]
+      properties:
+        unlinked_accounts: {$ref: "#/components/schemas/AccountProblems"}
+        restricted_accounts: {$ref: "#/components/schemas/AccountProblems"}
+        offline_accounts: {$ref: "#/components/schemas/AccountProblems"}
+        stuck_outboxes: {$ref: "#/components/schemas/AccountProblems"}
+        failing_webhooks:
+          description: Null if the key lacks the `webhooks` scope.
+          anyOf: [{$ref: "#/components/schemas/WebhookProblems"}, {type: "null"}]
+        missing_nodes:
+          description: Null if the key lacks the `operator` scope, or the request names an account.
+          anyOf: [{$ref: "#/components/schemas/NodeProblems"}, {type: "null"}]
+    WebhookProblems:
+      type: object
+      description: Webhooks that are failing, or that a 410 has disabled.
+      required: [total, items]
+      properties:
+        total: {type: integer, description: The number of such webhooks.}
+        items: {type: array, description: The first of them., items: {$ref: "#/components/schemas/FailingWebhook"}}
+    NodeProblems:
+      type: object
+      description: Nodes that have died.
+      required: [total, items]
+      properties:
+        total: {type: integer, description: The number of such nodes.}
+        items: {type: array, description: The first of them., items: {$ref: "#/components/schemas/MissingNode"}}
     HourlyMessages:
       type: object
       description: The messages of one hour.

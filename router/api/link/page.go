@@ -134,7 +134,10 @@ func (h *handler) snapshot(ctx context.Context, v visit) (account.Snapshot, erro
 // pairingCode handles POST /link/pairing-code.
 func (h *handler) pairingCode(ctx context.Context, v visit) call.Response {
 	fields, err := jsonbody.Object(v.Body)
-	if _, ok := api.DigitsOrText(fields["phone"]); err != nil || !ok {
+	if err != nil {
+		return v.Reject(codes.InvalidPhone, err.Error())
+	}
+	if _, ok := api.DigitsOrText(fields["phone"]); !ok {
 		return v.Reject(codes.InvalidPhone)
 	}
 	if v.state != account.Linkable {

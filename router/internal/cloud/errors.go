@@ -80,7 +80,7 @@ var errorTable = []struct {
 	{metaDownloadFailed, []*codes.Code{codes.MediaGone}},
 	{metaNotRegistered, []*codes.Code{
 		codes.SessionNotReady, codes.SessionStopped, codes.QRNotAvailable, codes.QRNotRequired, codes.AlreadyConnected, codes.PasskeyRequired,
-		codes.PasskeyNotExpected, codes.PasskeyRefused, codes.PairingExpired,
+		codes.PasskeyNotExpected, codes.PasskeyRefused, codes.PairingExpired, codes.LinkExpired, codes.LinkUsed, codes.TooManyPairingCodes,
 	}},
 	{metaUnsupportedType, []*codes.Code{codes.NotDelivered}},
 	{metaUnverified, []*codes.Code{codes.WebhookUnverified}},
