@@ -26,7 +26,9 @@ func TestOverviewCountsAMessageOnce(t *testing.T) {
 		"without a lease":        {err: ownership.ErrLeaseLost},
 		"outcome unknown":        {err: ownership.ErrUnknownOutcome},
 	} {
-		if got := countsOf(&account.Message{OutboxID: c.outboxID}, &account.Sent{Replayed: c.replayed}, outcome(c.err)); got != c.want {
+		m := new(account.Message)
+		m.OutboxID = c.outboxID
+		if got := countsOf(m, &account.Sent{Replayed: c.replayed}, outcome(c.err)); got != c.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
 	}
