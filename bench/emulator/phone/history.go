@@ -13,6 +13,8 @@ import (
 	"go.mau.fi/whatsmeow/proto/waWeb"
 	"go.mau.fi/whatsmeow/types"
 	"google.golang.org/protobuf/proto"
+
+	"session-manager/bench/emulator/server"
 )
 
 // A phone sends its history to a new device in chunks: the most recent chats, then push names, then other data, then
@@ -125,9 +127,12 @@ func (p *Phone) chats() map[string]*waHistorySync.Conversation {
 		if m.isRead {
 			chats[chat].UnreadCount = nil
 		}
+		key := &waCommon.MessageKey{RemoteJID: &chat, FromMe: proto.Bool(false), ID: proto.String(m.ID)}
+		if m.Chat != "" { // a group's message names its author
+			key.Participant = proto.String(server.LIDOf(m.From) + "@lid")
+		}
 		chats[chat].Messages = append(chats[chat].Messages, &waHistorySync.HistorySyncMsg{Message: &waWeb.WebMessageInfo{
-			Key:     &waCommon.MessageKey{RemoteJID: &chat, FromMe: proto.Bool(false), ID: proto.String(m.ID)},
-			Message: &waE2E.Message{Conversation: proto.String(m.Text)}, MessageTimestamp: &at,
+			Key: key, Message: &waE2E.Message{Conversation: proto.String(m.Text)}, MessageTimestamp: &at,
 		}})
 	}
 	return chats
