@@ -97,9 +97,9 @@ check-api: build
 	$(BIN)/bench openapi --bin-dir $(BIN) --python $(BIN)/schemathesis
 
 # The race detector makes tests several times slower, so make test uses it only where goroutines share state. These packages are
-# sequential, or they test programs from the outside. The emulator is raced through the session's tests.
-UNRACED := ./bench/... ./deploy/... ./cmd/session-manager ./ring ./node/cluster ./node/ownership ./node/payload ./node/cloudapi \
-           ./node/importexport/... ./node/media/inspect ./node/session/internal/lifecycle
+# sequential, or they test programs from the outside. The emulator and the store are raced through the session's tests.
+UNRACED := ./node/store ./bench/... ./deploy/... ./cmd/session-manager ./ring ./node/cluster ./node/ownership ./node/payload \
+           ./node/cloudapi ./node/importexport/... ./node/media/inspect ./node/session/internal/lifecycle
 # make test-all races everything that runs the product in the test's own process.
 ifdef TEST_ALL
 UNRACED := ./bench/endtoend ./bench/faults/... ./bench/measure/... ./bench/readme ./deploy/...
@@ -116,7 +116,7 @@ TEST := TEST_PROGRAMS=$(CURDIR)/$(BIN) $(GO) test -vet=off -count=1 -p 3 -timeou
 # The tests of the gate, with a real etcd and a real Postgres. The slowest packages are named first, so that the others fill the gaps.
 test: build
 	deploy/install.sh gcc postgres network nginx haproxy pgbouncer openssl chromium promtool curl jq python node ffmpeg
-	$(TEST) -parallel 4 $(RACE) ./node/store ./node/session ./router ./node/events/webhook $(RACED)
+	$(TEST) -parallel 4 $(RACE) $(filter-out $(UNRACED),./node/store) ./node/session ./router ./node/events/webhook $(RACED)
 	CGO_ENABLED=0 $(TEST) -parallel 6 -trimpath ./bench/endtoend $(UNRACED)
 	deploy/coverage.sh 95 ./ring ./node/ownership
 
