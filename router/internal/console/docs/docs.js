@@ -2,12 +2,14 @@
 
 // Authenticate requests with the key that this tab signed in with.
 const key = sessionStorage.getItem("session-manager.key");
-const api = document.getElementById("api");
+const api = /** @type {HTMLElement} */ (document.getElementById("api"));
+const refused = /** @type {HTMLElement} */ (document.getElementById("refused"));
+/** @type {Record<string, string>} */
 const headers = key ? {"X-API-Key": key} : {};
 
 fetch("key", {headers}).then(response => {
   if (response.status === 401) {
-    document.getElementById("refused").hidden = false;
+    refused.hidden = false;
     return;
   }
   new MutationObserver(() => { // Swagger UI doesn't label these fields
@@ -21,6 +23,7 @@ fetch("key", {headers}).then(response => {
     filter: true,
     tryItOutEnabled: true,
     validatorUrl: null, // don't contact the external validator
+    /** @param {{headers: Record<string, string>}} request */
     requestInterceptor(request) {
       if (!request.headers["X-API-Key"] && !request.headers.Authorization) Object.assign(request.headers, headers);
       return request;

@@ -61,7 +61,7 @@ export function useLoad(load, deps, {every = 0} = {}) {
   useEffect(() => {
     if (!every) return;
     const polling = new AbortController(), {signal} = polling;
-    const reload = () => document.hidden || signal.aborted || state.result.reload();
+    const reload = () => document.hidden || signal.aborted ? undefined : state.result.reload();
     document.addEventListener("visibilitychange", reload, {signal});
     (async () => {
       while (!signal.aborted) await sleep(every, signal).then(reload);
