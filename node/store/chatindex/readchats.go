@@ -15,12 +15,15 @@ import (
 var countUnreadSQL string
 
 const (
-	chatsOfAccountSQL = "SELECT chat, name, last_position, last_sequence, last_incoming, read_position FROM chats WHERE cliente = $1::bigint"
+	selectChat = "SELECT chat, name, last_position, last_sequence, last_incoming, read_position"
 	// chatsBeforeSQL reads up to $4 chats of account $1 whose last message is before the place ($2, $3), and only unread ones if $5 is true.
-	chatsBeforeSQL = chatsOfAccountSQL + ` AND (last_position, last_sequence) < ($2::bigint, $3::bigint)
-		AND (NOT $5::boolean OR last_incoming > read_position) ORDER BY last_position DESC, last_sequence DESC LIMIT $4::bigint`
-	// chatsAtSQL reads the chats $2 of account $1.
-	chatsAtSQL = chatsOfAccountSQL + " AND chat = ANY ($2::text[]) ORDER BY chat"
+	// The subqueries hide $4 and $5 from Postgres, which would sort all of the account's chats if it estimated that few of them match.
+	chatsBeforeSQL = selectChat + ` FROM chats WHERE cliente = $1::bigint AND (last_position, last_sequence) < ($2::bigint, $3::bigint)
+		AND ((SELECT NOT $5::boolean) OR last_incoming > read_position)
+		ORDER BY last_position DESC, last_sequence DESC LIMIT (SELECT $4::bigint)`
+	// chatsAtSQL reads the chats $2 of account $1. It is a lookup by keys: see database.translator.
+	chatsAtSQL = selectChat + ` FROM (SELECT DISTINCT unnest($2::text[])) AS wanted (key),
+		LATERAL (SELECT * FROM chats WHERE cliente = $1::bigint AND chat >= key ORDER BY chat LIMIT 1) AS c WHERE chat = key ORDER BY chat`
 )
 
 // ChatsBefore returns up to limit chats whose last message is older than before, newest first. If unread is true, it omits the chats that

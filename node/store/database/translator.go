@@ -17,12 +17,19 @@ import (
 //	= ANY ($2::text[])                               | IN (SELECT value FROM json_each($2))
 //	unnest($5::text[], $6::bytea[]) AS v (a, b)      | (SELECT $5 AS a, $6 AS b) AS v, once for each element
 //	WITH c AS (INSERT ...) that nothing reads        | a statement of its own, before the rest
+//	a lookup by keys (see below)                     | FROM t AS a WHERE cliente = $1 AND k IN (SELECT value FROM json_each($2))
+//
+// With = ANY, Postgres reads all rows of an account if it estimates that there are few, as it does for a busy account among many quiet
+// ones. A lookup by keys takes one step in the primary key (cliente, k) for each key, whatever the statistics say:
+//
+//	FROM (SELECT DISTINCT unnest($2::text[])) AS wanted (key),
+//	LATERAL (SELECT * FROM t WHERE cliente = $1::bigint AND k >= key ORDER BY k LIMIT 1) AS a WHERE k = key
 //
 // Everything else is the same in both. whatsmeow has its own statements for each database.
 type translator struct {
 	words                       *strings.Replacer
 	comment, cast, member, rows *regexp.Regexp
-	comma, writes               *regexp.Regexp
+	comma, writes, lookup       *regexp.Regexp
 	cache                       sync.Map // translations by Postgres text; unbounded, because our statements are constants
 }
 
@@ -43,6 +50,8 @@ func newTranslator() *translator {
 		rows:    regexp.MustCompile(`unnest\(([^()]*)\)\s+AS (\w+) \(([^()]*)\)`),
 		cast:    regexp.MustCompile(`::\w+(\[\])?`),
 		comma:   regexp.MustCompile(`,\s+`),
+		lookup: regexp.MustCompile(`\(SELECT DISTINCT unnest\((\S+)\)\) AS wanted \(key\),\s+` +
+			`LATERAL \(SELECT \* FROM (\w+) WHERE (cliente = \S+ AND \w+) >= key ORDER BY \w+ LIMIT 1\) AS (\w+) WHERE \w+ = key`),
 		// The body of a CTE is indented, and its closing parenthesis starts a line.
 		writes: regexp.MustCompile(`(?s)(?:WITH |, )\w+ AS \(\n\t((?:INSERT|DELETE) .*?)\n\)`),
 	}
@@ -57,6 +66,7 @@ func (t *translator) translate(query string) statement {
 		return cached.(statement)
 	}
 	text := t.words.Replace(t.comment.ReplaceAllString(query, ""))
+	text = t.lookup.ReplaceAllString(text, "$2 AS $4 WHERE $3 = ANY ($1)")
 	text = t.member.ReplaceAllString(text, "IN (SELECT value FROM json_each($1))")
 	each := t.rows.MatchString(text)
 	text = t.rows.ReplaceAllStringFunc(text, func(rows string) string {

@@ -16,7 +16,7 @@ const (
 	// eventsByIdentitySQL reads the events of account $1 with the identities $2.
 	eventsByIdentitySQL = "SELECT " + eventColumns + " FROM events WHERE cliente = $1 AND identity = ANY ($2::text[])"
 	// eventsBySequenceSQL reads the events of account $1 with the sequence numbers $2, newest first.
-	eventsBySequenceSQL = "SELECT " + eventColumns + " FROM events WHERE cliente = $1 AND sequence = ANY ($2::bigint[]) ORDER BY sequence DESC"
+	eventsBySequenceSQL = "SELECT " + eventColumns + fromEventsAt + " ORDER BY sequence DESC"
 )
 
 // maxChanges limits the edits and deletions of a message that Changes returns. Deletions take precedence.

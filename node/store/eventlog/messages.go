@@ -18,8 +18,8 @@ import (
 var messagesSQL string
 
 // messagesAtSQL reads the messages of account $1 with the sequence numbers $2, in the order of messages.sql.
-const messagesAtSQL = `SELECT message, sequence, id, event, happened_at, payload, node, generation, revision, created_at FROM events
-	WHERE cliente = $1 AND sequence = ANY ($2::bigint[]) ORDER BY event = 'message', happened_at, sequence`
+const messagesAtSQL = "SELECT message, sequence, id, event, happened_at, payload, node, generation, revision, created_at" + fromEventsAt +
+	" ORDER BY event = 'message', happened_at, sequence"
 
 // maxSameID limits how many messages with one ID a lookup loads.
 const maxSameID = 100

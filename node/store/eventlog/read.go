@@ -21,8 +21,11 @@ const (
 	// sequenceRangeSQL reads the lowest and highest sequence numbers of account $1.
 	sequenceRangeSQL = `SELECT COALESCE((SELECT MIN(sequence) FROM events WHERE cliente = $1), 0),
 		COALESCE((SELECT MAX(sequence) FROM events WHERE cliente = $1), 0)`
+	// fromEventsAt selects the events of account $1 with the sequence numbers $2. It is a lookup by keys: see database.translator.
+	fromEventsAt = ` FROM (SELECT DISTINCT unnest($2::bigint[])) AS wanted (key),
+		LATERAL (SELECT * FROM events WHERE cliente = $1::bigint AND sequence >= key ORDER BY sequence LIMIT 1) AS e WHERE sequence = key`
 	// eventsAtSQL reads the events of account $1 with the sequence numbers $2.
-	eventsAtSQL = "SELECT sequence, event, payload FROM events WHERE cliente = $1 AND sequence = ANY ($2::bigint[]) ORDER BY sequence DESC"
+	eventsAtSQL = "SELECT sequence, event, payload" + fromEventsAt + " ORDER BY sequence DESC"
 	// acksSQL reads which of the receipts $2 the log of account $1 has.
 	acksSQL = "SELECT identity FROM events WHERE cliente = $1 AND identity = ANY ($2::text[])"
 )

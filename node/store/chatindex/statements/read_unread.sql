@@ -5,4 +5,5 @@ SELECT c.chat, (SELECT count(*) FROM (
 		AND m.position > CASE WHEN c.read_position > $3::bigint THEN c.read_position ELSE $3::bigint END
 	ORDER BY m.position LIMIT $4::bigint
 ) AS unread)
-FROM chats c WHERE c.cliente = $1::bigint AND c.chat = ANY ($2::text[]) ORDER BY c.chat
+FROM (SELECT DISTINCT unnest($2::text[])) AS wanted (key),
+LATERAL (SELECT * FROM chats WHERE cliente = $1::bigint AND chat >= key ORDER BY chat LIMIT 1) AS c WHERE chat = key ORDER BY c.chat
