@@ -148,7 +148,9 @@ element("language").addEventListener("click", () => {
   translate(state.language);
 });
 addEventListener("hashchange", () => location.reload()); // a new link was opened in this tab
-document.addEventListener("visibilitychange", () => update({qr: null})); // the QR code is stale when the page is shown again
+document.addEventListener("visibilitychange", () => {
+  if (state.qr) update({qr: null}); // the QR code is stale when the page is shown again
+});
 setInterval(() => render(state), 1000); // for the countdown
 
 restore();
