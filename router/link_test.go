@@ -233,7 +233,8 @@ func TestCreateLinkIsIdempotentWithoutStoringTheToken(t *testing.T) {
 		t.Errorf("got %s, and a retry with the headers %v", first.URL, retry.header)
 	}
 	f.want(422, "IDEMPOTENCY_KEY_REUSED", "POST /session/link", `{"expires_in_seconds":60}`, f.keys["shop"], key)
-	if f.create("", f.keys["brief"], key) == first || f.create("", f.keys["shop"]).URL == f.create("", f.keys["shop"]).URL {
+	withoutKey := f.create("", f.keys["shop"])
+	if f.create("", f.keys["brief"], key).URL == first.URL || f.create("", f.keys["shop"]).URL == withoutKey.URL {
 		t.Error("different requests got the same URL")
 	}
 	f.links.mu.Lock()

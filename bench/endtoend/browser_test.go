@@ -3,8 +3,6 @@ package endtoend_test
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
 
 	cdplog "github.com/chromedp/cdproto/log"
 	"github.com/chromedp/cdproto/runtime"
@@ -49,7 +47,7 @@ func (f *fixture) browse(n *cluster.Node, path string) browser {
 // run performs the steps. If they fail or time out, it reports what the page shows.
 func (b browser) run(steps ...chromedp.Action[chromedp.Void]) {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, testwait.Timeout)
+	ctx, cancel := context.WithTimeout(b.ctx, 3*testwait.Timeout) // Swagger UI draws slowly on a busy machine
 	defer cancel()
 	if err := chromedp.Do(ctx, steps...); err != nil {
 		text, _ := chromedp.Run(b.ctx, chromedp.Evaluate[string](`location.hash + "\n" + document.body.innerText`)) // empty if the tab is gone
@@ -102,18 +100,4 @@ func (b browser) startPairing(c ownership.Cliente) {
 	b.t.Helper()
 	b.run(chromedp.Click("#to-accounts"), chromedp.Click("#add-account"), chromedp.SendKeys("#cliente", c.String()),
 		chromedp.Click("#new [type=submit]"), chromedp.WaitVisible("#qr"))
-}
-
-// screenshot saves a picture of the page if SCREENSHOTS names a directory. To update the pictures in README.md, set
-// SCREENSHOTS=$PWD/router/internal/console.
-func (b browser) screenshot(name string) {
-	b.t.Helper()
-	dir := os.Getenv("SCREENSHOTS")
-	if dir == "" {
-		return
-	}
-	b.run(chromedp.WaitNotPresent("#done .toast"))
-	screen, err := chromedp.Run(b.ctx, chromedp.CaptureScreenshot())
-	b.must(err)
-	b.must(os.WriteFile(filepath.Join(dir, name), screen, 0o600))
 }

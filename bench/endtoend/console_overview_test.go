@@ -61,7 +61,6 @@ func TestConsoleDrainsANodeAndShowsAFailover(t *testing.T) {
 	b.waitText("log", " +") // another node has gained accounts
 	b.waitText("log", lost.Name()+" is down")
 	b.waitText("health", lost.Name()+" is down")
-	b.screenshot("cluster.png")
 
 	row := fmt.Sprintf(`tr[@data-key=%q]`, shown.Name())
 	b.clickButton(row, "Drain")
