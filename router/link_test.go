@@ -95,7 +95,6 @@ func startLinking(t *testing.T, publicURL string) *linkFixture {
 		t.Fatal(err)
 	}
 	w := newFixture()
-	f.addExpiringKey(set, &w.fakeStore)
 	w.locations[51], w.session = account.OwnerLocation{Owner: "n1", Mine: true}, f.session
 	f.testNode = start(t, w, func(c *Config) {
 		c.Keys, c.PublicURL = set, publicURL
@@ -105,6 +104,7 @@ func startLinking(t *testing.T, publicURL string) *linkFixture {
 			return s
 		}
 	})
+	f.addExpiringKey(set, &w.fakeStore) // after the router has registered for changes of the keys
 	return f
 }
 
