@@ -43,6 +43,7 @@ func TestSearchParameters(t *testing.T) {
 		{"q=" + strings.Repeat("a", 201), 400, "q must have at most 200 characters"},
 		{"since=yesterday", 400, "since must be an RFC 3339 time"},
 		{"until=2026-12-26", 400, "until must be an RFC 3339 time"},
+		{"until=", 400, "until must be an RFC 3339 time"},
 		{"limit=0", 400, "limit must be"},
 		{"chat=Ana", 400, "INVALID_RECIPIENT"},
 	} {

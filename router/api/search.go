@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"strings"
 	"time"
 
@@ -72,10 +73,10 @@ func parseSearch(req *call.Request) (q search.Query, err error) {
 
 // timeArg returns the time in a query parameter, or the zero time if there is none.
 func timeArg(req *call.Request, name string) (time.Time, error) {
-	text := req.Arg(name)
-	if text == "" {
+	if !slices.ContainsFunc(req.Args, func(a call.Arg) bool { return a.Name == name }) {
 		return time.Time{}, nil
 	}
+	text := req.Arg(name)
 	// The RFC allows "t" and "z". The plus sign of an offset arrives as a space unless the caller has escaped it.
 	at, err := time.Parse(time.RFC3339, strings.ToUpper(strings.ReplaceAll(text, " ", "+")))
 	if err != nil {
