@@ -24,7 +24,7 @@ func TestSearchParameters(t *testing.T) {
 	t.Parallel()
 	r := start(t, newFixture(), func(c *Config) {
 		c.Chat = func(text string) ([]string, error) {
-			if text == "Ana" {
+			if text == "Ana" || text == "" {
 				return nil, account.ErrInvalidRecipient
 			}
 			return []string{text + "@s.whatsapp.net"}, nil
@@ -45,6 +45,7 @@ func TestSearchParameters(t *testing.T) {
 		{"until=2026-12-26", 400, "until must be an RFC 3339 time"},
 		{"until=", 400, "until must be an RFC 3339 time"},
 		{"limit=0", 400, "limit must be"},
+		{"chat=", 400, "INVALID_RECIPIENT"},
 		{"chat=Ana", 400, "INVALID_RECIPIENT"},
 	} {
 		got := fetch(t, "GET", "http://"+r.public+"/messages?"+c.query, "", cliente)

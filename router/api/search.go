@@ -39,8 +39,8 @@ func (h *Handler) Search(ctx context.Context, req *call.Request) call.Response {
 		return req.Reject(codes.InvalidRequest, err.Error())
 	}
 	var names []string
-	if chat := req.Arg("chat"); chat != "" {
-		if names, err = h.Chat(chat); err != nil {
+	if hasArg(req, "chat") {
+		if names, err = h.Chat(req.Arg("chat")); err != nil {
 			return req.Reject(codes.InvalidRecipient, err.Error())
 		}
 	}
@@ -73,7 +73,7 @@ func parseSearch(req *call.Request) (q search.Query, err error) {
 
 // timeArg returns the time in a query parameter, or the zero time if there is none.
 func timeArg(req *call.Request, name string) (time.Time, error) {
-	if !slices.ContainsFunc(req.Args, func(a call.Arg) bool { return a.Name == name }) {
+	if !hasArg(req, name) {
 		return time.Time{}, nil
 	}
 	text := req.Arg(name)
@@ -83,4 +83,10 @@ func timeArg(req *call.Request, name string) (time.Time, error) {
 		return time.Time{}, rest.InvalidError(name + " must be an RFC 3339 time, such as 2026-12-26T00:00:00Z")
 	}
 	return at, nil
+}
+
+// hasArg reports whether a request has a parameter, even an empty one. An empty filter is an error, because ignoring it would return more
+// than the caller asked for.
+func hasArg(req *call.Request, name string) bool {
+	return slices.ContainsFunc(req.Args, func(a call.Arg) bool { return a.Name == name })
 }
