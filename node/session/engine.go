@@ -56,7 +56,7 @@ type Config struct {
 	CacheSize        int64              // size in bytes of the cache of received files in Dir; 0 disables it
 	Converters       convert.Programs   // programs that convert outgoing files; optional
 
-	// CountMessages is told of sent and failed messages, and must not block. It is optional.
+	// CountMessages, if not nil, is called to count sent and failed messages. It must not block.
 	CountMessages func(ownership.Cliente, account.MessageCounts)
 }
 
@@ -98,7 +98,9 @@ func NewEngine(cfg Config) (*Engine, error) {
 	if cfg.MaxReconnections == 0 {
 		cfg.MaxReconnections = MaxReconnections
 	}
-	node := &conn.Node{Guard: cfg.ProxyGuard, PublicURL: cfg.PublicURL, KeepAlives: conn.NewKeepAliveSchedule(), CountMessages: cfg.CountMessages}
+	node := &conn.Node{
+		Guard: cfg.ProxyGuard, PublicURL: cfg.PublicURL, KeepAlives: conn.NewKeepAliveSchedule(), CountMessages: cfg.CountMessages,
+	}
 	files, err := media.NewShared(node, media.Config{
 		Dir: cfg.Dir, Spool: cfg.Spool, MaxSize: cfg.MaxFileSize, CacheSize: cfg.CacheSize, Guard: cfg.FileGuard, Converters: cfg.Converters,
 	})

@@ -18,7 +18,7 @@ const (
 	separator class = iota
 	letter          // consecutive letters are one word
 	digit           // so are consecutive digits, which makes 0042 a word of "factura0042"
-	single          // the character is a word by itself, because only a dictionary could tell where its word ends
+	single          // each character counts as one word, because finding word boundaries would need a dictionary
 	mark            // belongs to the previous character
 )
 

@@ -5,7 +5,7 @@ import (
 	"session-manager/node/store/database"
 )
 
-// Index is the index of all accounts, whoever owns them. It is safe for concurrent use.
+// Index holds the messages and chats of all accounts, and works on any node. It is safe for concurrent use.
 type Index struct {
 	// OnBackfilled, if set, is called when this node has indexed the last queued events of an account. It must not block, and must be set
 	// before the index is used.

@@ -10,7 +10,7 @@ import (
 	"session-manager/node/store/database"
 )
 
-// Store reads the logs of all accounts, whoever owns them. It also runs the background writers that this node's accounts
+// Store reads the logs of all accounts, on any node. It also runs the background writers that this node's accounts
 // share.
 type Store struct {
 	db       *database.Client
