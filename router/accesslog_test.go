@@ -88,6 +88,8 @@ func TestRejectionsAndCommandsAreLoggedWithTheKeyName(t *testing.T) {
 		{r.public, "GET", "/status", "", some, 403, []string{"level=WARN", "API key lacks permission", "key=front", "path=/status",
 			"cliente=51"}},
 		{r.public, "GET", "/cluster", "", some, 403, []string{"key=front", "path=/cluster"}},
+		{r.public, "POST", "/chats/5491100000001/read", "{}", some, 403, []string{"key=front", "path=/chats/*0001/read"}},
+		{r.public, "GET", "/contacts/5491100000001@c.us", "", "", 401, []string{"missing API key", "path=/contacts/*0001 "}},
 		{r.public, "PUT", "/drains/n2", "", some, 403, []string{"key=front", "path=/drains/n2", "method=PUT"}},
 		{r.public, "PUT", "/drains/n2", "", all, 200, []string{"level=INFO", "command accepted", "path=/drains/n2", "key=hub"}},
 		{r.public, "DELETE", "/drains/n2", "", all, 200, []string{"path=/drains/n2", "key=hub"}},

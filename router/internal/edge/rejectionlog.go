@@ -35,12 +35,12 @@ func (r *rejectionLog) add(ctx *fasthttp.RequestCtx, req *call.Request, reason s
 	if dropped > 0 {
 		args = append(args, "more", dropped)
 	}
-	key, path := req.KeyName(), ctx.Path()
+	key, path := req.KeyName(), loggedPath(req.Action, ctx.Path())
 	if key == "" {
 		key = "none"
 	}
 	r.log.Warn("request rejected: "+reason, append([]any{
-		"key", key, "method", string(ctx.Method()), "path", string(path[:min(len(path), maxLoggedPath)]),
+		"key", key, "method", string(ctx.Method()), "path", path[:min(len(path), maxLoggedPath)],
 		"from", ctx.RemoteAddr().String(), "request_id", req.RequestID,
 	}, args...)...)
 }

@@ -2,9 +2,7 @@ package edge
 
 import (
 	"bytes"
-	"cmp"
 	"context"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -242,7 +240,7 @@ var invalidClientID = call.JSON(codes.InvalidClientID.Status, struct {
 
 // audit records a command and its result.
 func (s *Server) audit(ctx *fasthttp.RequestCtx, req *call.Request, resp *call.Response, start time.Time) {
-	path := cmp.Or(maskedPath(req), string(ctx.Path()))
+	path := loggedPath(req.Action, ctx.Path())
 	if resp.Location != "" {
 		path = resp.Location
 	}
@@ -250,21 +248,4 @@ func (s *Server) audit(ctx *fasthttp.RequestCtx, req *call.Request, resp *call.R
 		At: time.Now().UTC(), Key: req.KeyName(), From: ctx.RemoteAddr().String(), Method: string(ctx.Method()), Path: path,
 		Cliente: int64(req.Cliente), Status: resp.Status, RequestID: req.RequestID,
 	})
-}
-
-// shownDigits is how much of a person's address the audit log keeps.
-const shownDigits = 4
-
-// maskedPath returns the path of a request that names a person, with only the last digits of their address, or "" for other requests.
-// The audit log and the node's log outlast the deletion of the person's data.
-func maskedPath(req *call.Request) string {
-	_, route, _ := strings.Cut(req.Action.Route, " ")
-	for _, name := range []string{"number", "chat"} {
-		if before, after, ok := strings.Cut(route, "{"+name+"}"); ok {
-			user, _, _ := strings.Cut(req.Arg(name), "@")
-			digits := slices.DeleteFunc([]byte(user), func(b byte) bool { return b < '0' || b > '9' })
-			return before + "*" + string(digits[max(0, len(digits)-shownDigits):]) + after
-		}
-	}
-	return ""
 }
