@@ -90,7 +90,7 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"need owner":   {sqlOf("outbox.needingOwnerSQL"), "0, 100"},
 	"next range":   {sqlOf("chatindex.nextRangeSQL"), "7, 1000"},
 	"unindexed":    {sqlOf("chatindex.unindexedEventsSQL"), "7, 1, 256"},
-	"search":       {sqlOf("searchindex.sourcesSQL"), "7, '{1,2}', 1, 2, 3"},
+	"search":       {sqlOf("searchindex.sourcesSQL"), "7, '{1,2}', 3"},
 	"edited":       {sqlOf("searchindex.targetsSQL"), "7, '{ID}'"},
 	"blocks":       {sqlOf("searchindex.occupiedBlocksSQL"), "7, 512"},
 	"backfill":     {sqlOf("chatindex.backfillMessagesSQL"), "7, '{1}', '{c}', '{ID}', '{0}', '{false}', '{1}'"},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -26,6 +27,15 @@ var indexReads = []struct{ name, args, indexes string }{
 	{"chatindex.withIDSQL", "5, 'popular', 3, 4, 100", "messages_by_id"},
 	{"chatindex.messagesAtSQL", "5, '{" + oddNumbers + "}'", "PRIMARY sqlite_autoindex_events_1 messages_by_id sqlite_autoindex_events_1"},
 	{"chatindex.queuedAfterSQL", "5, 7", "sqlite_autoindex_unindexed_events_1"},
+	{"chatindex.incomingPositionsSQL", "5, '{M1,M3,M5,M7,popular}'", "messages_by_id"},
+	{"chatindex.unreadMessagesSQL", "5, 'busy', '{busy,3}', 20", "messages_by_chat PRIMARY sqlite_autoindex_events_1"},
+	{"searchindex.sourcesSQL", "5, '{" + oddNumbers + ",3001}', 3", "PRIMARY"},
+	{"searchindex.countSQL", "5, '{" + oddNumbers + ",3001}'", "PRIMARY"},
+	{"searchindex.targetsSQL", "5, '{M1,M3,M5,M7,popular}'", "messages_by_id"},
+	{"searchindex.lastSequenceSQL", "5, 512, 1023", "PRIMARY"},
+	{"searchindex.sequenceRangeSQL", "5", "PRIMARY PRIMARY"},
+	{"searchindex.occupiedBlocksSQL", "5, 512", "PRIMARY PRIMARY"},
+	{"eventlog.acksSQL", "5, '{" + oddNumbers + "}'", "events_identity"},
 	{"eventlog.eventsAtSQL", "5, '{" + oddNumbers + "}'", "sqlite_autoindex_events_1"},
 	{"eventlog.eventsBySequenceSQL", "5, '{1,3}'", "sqlite_autoindex_events_1"},
 	{"eventlog.messagesAtSQL", "5, '{1,3}'", "sqlite_autoindex_events_1"},
@@ -114,6 +124,8 @@ func skipsAColumn(plan string) bool {
 func TestChatsUseTheIntendedIndexesOnSQLite(t *testing.T) {
 	t.Parallel()
 	s := openStore(t, newSQLite(t), "n1")
+	// These need no range: an account has few queued ranges, and the others stop at the first row.
+	readFewRows := []string{"chatindex.queuedAfterSQL", "searchindex.sequenceRangeSQL", "searchindex.occupiedBlocksSQL"}
 	search := regexp.MustCompile(`SEARCH \w+ USING (?:COVERING )?(?:INDEX )?(\w+)`)
 	for _, c := range indexReads {
 		plan := strings.Join(planOnSQLite(t, s, sqlOf(c.name)), "\n")
@@ -121,7 +133,7 @@ func TestChatsUseTheIntendedIndexesOnSQLite(t *testing.T) {
 		for _, found := range search.FindAllStringSubmatch(plan, -1) {
 			used = append(used, found[1])
 		}
-		readsAll := strings.Contains(plan, "(cliente=?)") && c.name != "chatindex.queuedAfterSQL" // an account has few queued ranges
+		readsAll := strings.Contains(plan, "(cliente=?)") && !slices.Contains(readFewRows, c.name)
 		sorts := strings.HasPrefix(c.name, "chatindex.") && strings.Contains(plan, "TEMP B-TREE")
 		if got := strings.Join(used, " "); got != c.indexes || readsAll || sorts {
 			t.Errorf("%s uses the indexes %q, want %q, with a range and no sorting:\n%s", c.name, got, c.indexes, plan)

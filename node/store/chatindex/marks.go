@@ -24,9 +24,10 @@ var (
 	markImportedUnreadSQL string
 )
 
-// incomingPositionsSQL reads the incoming messages of account $1 with the IDs $2. It has no condition on the chat, which might make the
-// planner walk through that chat instead.
-const incomingPositionsSQL = "SELECT chat, position FROM messages WHERE cliente = $1::bigint AND message_id = ANY ($2::text[]) AND kind = 0"
+// incomingPositionsSQL reads the incoming messages of account $1 with the IDs $2. It is a lookup by keys: see database.translator. It has
+// no condition on the chat, which might make the planner walk through that chat instead.
+const incomingPositionsSQL = `SELECT chat, position FROM (SELECT DISTINCT unnest($2::text[])) AS wanted (key),
+	LATERAL (SELECT * FROM messages WHERE cliente = $1::bigint AND message_id = key AND kind < 1 ORDER BY message_id, kind) AS m`
 
 // maxReceipts limits the messages for which marking a whole chat as read sends receipts. Older ones become read without one.
 const maxReceipts = 2000

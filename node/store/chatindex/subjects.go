@@ -7,15 +7,14 @@ import (
 	"slices"
 	"strings"
 
+	"go.mau.fi/util/dbutil"
+
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 )
 
 //go:embed statements/fenced/put_subject.sql
 var putSubjectSQL string
-
-// subjectsSQL reads the subjects of the groups $2 of account $1.
-const subjectsSQL = "SELECT chat, name FROM chats WHERE cliente = $1::bigint AND chat = ANY ($2::text[])"
 
 // Subject returns a group's stored subject, or "" if it has none, and whether the group is listed as a chat.
 func (w *Writer) Subject(ctx context.Context, group string) (subject string, listed bool, err error) {
@@ -50,19 +49,12 @@ func (w *Writer) PutSubjects(ctx context.Context, subjects map[string]string) er
 // subjects returns the stored subjects of those groups that are listed as chats.
 func (w *Writer) subjects(ctx context.Context, groups []string) (map[string]string, error) {
 	return fence.Read(ctx, w.guard, func(ctx context.Context) (map[string]string, error) {
-		rows, err := w.guard.DB.Query(database.Typed(ctx), subjectsSQL, w.cliente(), safeKeys(groups))
-		if err != nil {
-			return nil, err
+		rows, err := w.guard.DB.Query(database.Typed(ctx), chatsAtSQL, w.cliente(), safeKeys(groups))
+		chats, err := dbutil.NewRowIterWithError(rows, scanChat, err).AsList()
+		stored := make(map[string]string, len(chats))
+		for _, c := range chats {
+			stored[c.Chat] = c.Name
 		}
-		defer rows.Close()
-		stored := make(map[string]string)
-		for rows.Next() {
-			var group, subject string
-			if err := rows.Scan(&group, &subject); err != nil {
-				return nil, err
-			}
-			stored[group] = subject
-		}
-		return stored, rows.Err()
+		return stored, err
 	})
 }

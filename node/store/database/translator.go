@@ -25,11 +25,17 @@ import (
 //	FROM (SELECT DISTINCT unnest($2::text[])) AS wanted (key),
 //	LATERAL (SELECT * FROM t WHERE cliente = $1::bigint AND k >= key ORDER BY k LIMIT 1) AS a WHERE k = key
 //
+// If a key can have several rows, the lookup has the order of an index on (cliente, k, b). That keeps Postgres from turning the subquery
+// into a join, and SQLite from preferring the primary key:
+//
+//	LATERAL (SELECT * FROM t WHERE cliente = $1::bigint AND k = key AND b < 2 ORDER BY k, b) AS a
+//
 // Everything else is the same in both. whatsmeow has its own statements for each database.
 type translator struct {
 	words                       *strings.Replacer
 	comment, cast, member, rows *regexp.Regexp
-	comma, writes, lookup       *regexp.Regexp
+	comma, writes               *regexp.Regexp
+	lookup, lookupAll           *regexp.Regexp
 	cache                       sync.Map // translations by Postgres text; unbounded, because our statements are constants
 }
 
@@ -41,17 +47,18 @@ type statement struct {
 }
 
 func newTranslator() *translator {
+	const byKeys = `\(SELECT DISTINCT unnest\((\S+)\)\) AS wanted \(key\),\s+LATERAL \(SELECT \* FROM (\w+) WHERE (cliente = \S+ AND \w+) `
 	return &translator{
 		words: strings.NewReplacer(" MATERIALIZED", "", "FOR SHARE OF fences", "", "FOR SHARE", "",
 			"(extract(epoch FROM clock_timestamp()) * 1000000)", "CAST(unixepoch('subsec') * 1000000 AS INTEGER)",
 			"json_agg(", "json_group_array(", "json_build_array(", "json_array(", "encode(body_hash, 'hex')", "hex(body_hash)"),
-		comment: regexp.MustCompile(`(?m)^--.*\n`),
-		member:  regexp.MustCompile(`= ANY \(([$?]\d+)::\w+\[\]\)`),
-		rows:    regexp.MustCompile(`unnest\(([^()]*)\)\s+AS (\w+) \(([^()]*)\)`),
-		cast:    regexp.MustCompile(`::\w+(\[\])?`),
-		comma:   regexp.MustCompile(`,\s+`),
-		lookup: regexp.MustCompile(`\(SELECT DISTINCT unnest\((\S+)\)\) AS wanted \(key\),\s+` +
-			`LATERAL \(SELECT \* FROM (\w+) WHERE (cliente = \S+ AND \w+) >= key ORDER BY \w+ LIMIT 1\) AS (\w+) WHERE \w+ = key`),
+		comment:   regexp.MustCompile(`(?m)^--.*\n`),
+		member:    regexp.MustCompile(`= ANY \(([$?]\d+)::\w+\[\]\)`),
+		rows:      regexp.MustCompile(`unnest\(([^()]*)\)\s+AS (\w+) \(([^()]*)\)`),
+		cast:      regexp.MustCompile(`::\w+(\[\])?`),
+		comma:     regexp.MustCompile(`,\s+`),
+		lookup:    regexp.MustCompile(byKeys + `>= key ORDER BY \w+ LIMIT 1\) AS (\w+) WHERE \w+ = key`),
+		lookupAll: regexp.MustCompile(byKeys + `= key ([^()]+)\)`),
 		// The body of a CTE is indented, and its closing parenthesis starts a line.
 		writes: regexp.MustCompile(`(?s)(?:WITH |, )\w+ AS \(\n\t((?:INSERT|DELETE) .*?)\n\)`),
 	}
@@ -67,6 +74,7 @@ func (t *translator) translate(query string) statement {
 	}
 	text := t.words.Replace(t.comment.ReplaceAllString(query, ""))
 	text = t.lookup.ReplaceAllString(text, "$2 AS $4 WHERE $3 = ANY ($1)")
+	text = t.lookupAll.ReplaceAllString(text, "(SELECT * FROM $2 WHERE $3 = ANY ($1) $4)")
 	text = t.member.ReplaceAllString(text, "IN (SELECT value FROM json_each($1))")
 	each := t.rows.MatchString(text)
 	text = t.rows.ReplaceAllStringFunc(text, func(rows string) string {

@@ -25,16 +25,21 @@ var (
 	putBlockSQL string
 )
 
-// Statements with a list also have its range, which makes Postgres use the primary key whatever its statistics say about the account.
+// Postgres may read all of an account's rows for MIN, MAX or = ANY if it estimates that there are few. These statements use an order, a
+// range or a lookup by keys (see database.translator) instead.
 const (
 	indexedBlocksSQL = "SELECT block, oldest, newest FROM search_terms WHERE cliente = $1 AND bucket = 0 ORDER BY block DESC"
-	sequenceRangeSQL = `SELECT COALESCE((SELECT MIN(sequence) FROM messages WHERE cliente = $1), 0),
-		COALESCE((SELECT MAX(sequence) FROM messages WHERE cliente = $1), 0)`
+	sequenceRangeSQL = `SELECT COALESCE((SELECT sequence FROM messages WHERE cliente = $1 ORDER BY sequence LIMIT 1), 0),
+		COALESCE((SELECT sequence FROM messages WHERE cliente = $1 ORDER BY sequence DESC LIMIT 1), 0)`
 	postingsSQL = `SELECT block, postings FROM search_terms
 		WHERE cliente = $1 AND bucket = $2 AND block = ANY ($3::bigint[]) AND block BETWEEN $4 AND $5`
-	lastSequenceSQL = "SELECT COALESCE(MAX(sequence), 0) FROM messages WHERE cliente = $1 AND sequence BETWEEN $2 AND $3"
-	countSQL        = "SELECT COUNT(*) FROM messages WHERE cliente = $1 AND sequence = ANY ($2::bigint[]) AND sequence BETWEEN $3 AND $4"
-	deleteBlockSQL  = "DELETE FROM search_terms WHERE cliente = $1 AND last_sequence BETWEEN $2 AND $3"
+	lastSequenceSQL = `SELECT COALESCE((SELECT sequence FROM messages WHERE cliente = $1 AND sequence BETWEEN $2 AND $3
+		ORDER BY sequence DESC LIMIT 1), 0)`
+	// fromMessagesAt selects the rows of account $1 with the sequence numbers $2.
+	fromMessagesAt = ` FROM (SELECT DISTINCT unnest($2::bigint[])) AS wanted (key),
+		LATERAL (SELECT * FROM messages WHERE cliente = $1::bigint AND sequence >= key ORDER BY sequence LIMIT 1) AS m WHERE sequence = key`
+	countSQL       = "SELECT COUNT(*)" + fromMessagesAt
+	deleteBlockSQL = "DELETE FROM search_terms WHERE cliente = $1 AND last_sequence BETWEEN $2 AND $3"
 )
 
 // Index is the search index of all accounts. It is safe for concurrent use.
@@ -107,7 +112,7 @@ func (x *Index) PutBlock(ctx context.Context, c ownership.Cliente, b account.Sea
 			return err
 		}
 		if len(messages) > 0 {
-			err := x.db.QueryRow(ctx, countSQL, int64(c), messages, slices.Min(messages), slices.Max(messages)).Scan(&count)
+			err := x.db.QueryRow(ctx, countSQL, int64(c), messages).Scan(&count)
 			if err != nil || count < int64(len(messages)) {
 				return err
 			}

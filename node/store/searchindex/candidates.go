@@ -13,13 +13,14 @@ import (
 	"session-manager/node/store/chatindex"
 )
 
-// The sums keep the databases from using messages_by_chat, which would read all of the account's messages.
 const (
-	// sourcesSQL reads the messages, and the changes of kind $5, among the sequence numbers $2, which range from $3 to $4.
-	sourcesSQL = `SELECT sequence, position, chat, message_id, kind FROM messages
-		WHERE cliente = $1 AND sequence = ANY ($2::bigint[]) AND sequence BETWEEN $3 AND $4 AND (kind + 0 < 2 OR kind = $5)`
-	targetsSQL = `SELECT sequence, position, chat, message_id, kind FROM messages
-		WHERE cliente = $1 AND message_id = ANY ($2::text[]) AND kind + 0 < 2`
+	rowColumns = "sequence, position, chat, message_id, kind"
+	// sourcesSQL reads the messages, and the changes of kind $3, among the sequence numbers $2 of account $1. The sum keeps the databases
+	// from using messages_by_chat, which would read all of the account's messages.
+	sourcesSQL = "SELECT " + rowColumns + fromMessagesAt + " AND (kind + 0 < 2 OR kind = $3) ORDER BY sequence"
+	// targetsSQL reads the messages of account $1 with the IDs $2.
+	targetsSQL = "SELECT " + rowColumns + ` FROM (SELECT DISTINCT unnest($2::text[])) AS wanted (key),
+		LATERAL (SELECT * FROM messages WHERE cliente = $1::bigint AND message_id = key AND kind <= 1 ORDER BY message_id, kind) AS m`
 )
 
 // row is a row of the table messages.
@@ -35,7 +36,7 @@ func (x *Index) Candidates(ctx context.Context, c ownership.Cliente, sequences [
 	if len(sequences) == 0 {
 		return nil, nil
 	}
-	sources, err := x.readRows(ctx, sourcesSQL, int64(c), sequences, slices.Min(sequences), slices.Max(sequences), int64(chatindex.Edit))
+	sources, err := x.readRows(ctx, sourcesSQL, int64(c), sequences, int64(chatindex.Edit))
 	if err != nil {
 		return nil, err
 	}
