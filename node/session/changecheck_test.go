@@ -207,6 +207,7 @@ func TestReadMarksThatCannotWorkAreRejected(t *testing.T) {
 		want error
 	}{
 		"another chat":       {account.MarkRead{Chat: friend, IDs: []string{theirs, others}}, account.ErrInvalidMessage},
+		"after an unknown":   {account.MarkRead{Chat: friend, IDs: []string{"UNKNOWN", others}}, account.ErrInvalidMessage},
 		"another sender":     {account.MarkRead{Chat: group, Sender: neighbor, IDs: []string{inGroup}}, account.ErrInvalidMessage},
 		"only an own one":    {account.MarkRead{Chat: friend, IDs: []string{own}}, account.ErrInvalidMessage},
 		"a whole chat":       {account.MarkRead{Chat: friend, IDs: []string{own, theirs}}, nil},

@@ -123,7 +123,7 @@ func (b *builder) readByAuthor(
 	}
 	toSelf := isDirect && addr.SamePerson(people, chat, people.Own)
 	byAuthor := make(map[types.JID][]types.MessageID)
-	for i, id := range m.IDs {
+	for _, id := range m.IDs {
 		target, err := b.find(ctx, people, chat, account.Reference{ID: id, Sender: sender}, types.EmptyJID)
 		if err != nil {
 			return nil, err
@@ -133,10 +133,6 @@ func (b *builder) readByAuthor(
 		}
 		if err := target.mismatchError(); err != nil {
 			return nil, err
-		}
-		if target.stored == nil { // looking for an unknown ID scans recent events, so don't do it for the rest
-			byAuthor[target.author] = append(byAuthor[target.author], m.IDs[i:]...)
-			break
 		}
 		byAuthor[target.author] = append(byAuthor[target.author], id)
 	}
