@@ -83,7 +83,7 @@ func (s *fakeSession) Do(_ context.Context, command account.Command) error {
 	case *account.Halt:
 		return s.record("halt")
 	case *account.ReloadSettings:
-		return s.record("heed")
+		return s.record("reload settings")
 	case *account.Reupload:
 		return s.reupload(c)
 	case *account.Upload:

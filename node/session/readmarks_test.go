@@ -123,7 +123,7 @@ func TestMarkingAChatOnThePhoneResetsUnread(t *testing.T) {
 	r.write(friend, mine)
 	r.eventually("the chat to be read", func() bool { // whatsmeow reports no changes from a collection's first sync
 		r.must(r.emu.MarkChat(mine, phone.ChatMark{To: friend}))
-		time.Sleep(50 * time.Millisecond)
+		time.Sleep(50 * time.Millisecond) // only limits the rate of changes; a later attempt sees a mark that arrives late
 		return r.unread(mine) == nil
 	})
 }

@@ -62,6 +62,25 @@ func TestMessageCountsCoverADayAndGoWithTheAccount(t *testing.T) {
 	})
 }
 
+func TestMessageCountsAreReportedUnderTheirHour(t *testing.T) {
+	t.Parallel()
+	s := openStore(t, newSQLite(t), "n1")
+	acquire(t, s, 5, 10)
+	s.Counters.Add(5, account.MessageCounts{Sent: 1})
+	waitCounted(t, s, account.MessageCounts{Sent: 1}, 5)
+	mustExec(t, s, "UPDATE message_counts SET hour = hour - 3")
+	hours, err := s.Counters.Hourly(testContext(t), []ownership.Cliente{5})
+	var got []string
+	for _, h := range hours {
+		if h.Sent > 0 {
+			got = append(got, fmt.Sprint(h.Hour.Unix()))
+		}
+	}
+	if want := queryColumn(t, s, "SELECT hour * 3600 FROM message_counts"); err != nil || !slices.Equal(got, want) {
+		t.Errorf("got a count in the hours %v, %v; want %v", got, err, want)
+	}
+}
+
 func TestMessageCountsSurviveAFailedWrite(t *testing.T) {
 	t.Parallel()
 	s := openStore(t, newSQLite(t), "n1")

@@ -43,7 +43,6 @@ func (f marksFixture) must(err error) {
 // receive stores an incoming message. It is an imported one if sentAt isn't zero.
 func (f marksFixture) receive(chat, id string, sentAt time.Time) {
 	f.Helper()
-	time.Sleep(2 * time.Millisecond) // SQLite's clock counts milliseconds, and messages with the same position are read together
 	in := incoming(id, ana, "", account.EventMessage)
 	in.JSON = fmt.Appendf(nil, `{"id":%q,"chat":%q,"from":%q,"history":%t}`, id, chat, marksPhone, !sentAt.IsZero())
 	if !sentAt.IsZero() {
@@ -130,6 +129,7 @@ func TestRule11StaleOwnerChangesNoChat(t *testing.T) {
 			"MarkRead": func(a *Account) error {
 				return a.Chats.MarkRead(ctx, account.ReadMark{Chat: chat, IDs: []string{"NEW"}})
 			},
+			"MarkAllRead":        func(a *Account) error { return a.Chats.MarkAllRead(ctx) },
 			"MarkImportedUnread": func(a *Account) error { return a.Chats.MarkImportedUnread(ctx, chat, sentAt, 1) },
 			"PutSubjects":        func(a *Account) error { return a.Chats.PutSubjects(ctx, map[string]string{marksGroup: "Late"}) },
 		} {
