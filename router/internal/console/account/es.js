@@ -21,16 +21,16 @@ export default {
   "Does this code match the one on your phone?": "¿Este código coincide con el de tu teléfono?",
   "Enter this code in WhatsApp, under Linked devices > Link a device > Link with phone number instead. Expires in {n} s.":
     "Ingresa el código en Dispositivos vinculados > Vincular un dispositivo > Vincular con el número de teléfono. Vence en {n} s.",
-  "Events queued for webhooks": "Eventos en cola para webhooks",
-  "Events that failed delivery": "Eventos que no se pudieron entregar",
+  "Events queued for webhooks": "Eventos en cola",
+  "Events that failed delivery": "Eventos fallidos",
   "Every linking URL of this account stops working. You can create a new one afterward.":
     "Todas las URL de vinculación de esta cuenta dejarán de funcionar. Después puedes crear una nueva.",
   "Generating QR code…": "Generando código QR…",
   "Get code": "Obtener código",
-  "Go to Settings > Linked devices > Link a device.": "Ve a Ajustes > Dispositivos vinculados > Vincular un dispositivo.",
+  "Go to Settings > Linked devices > Link a device.": "Ve a Configuración > Dispositivos vinculados > Vincular un dispositivo.",
   "In a browser that has the passkey, go to web.whatsapp.com and open the developer console.":
     "En un navegador que tenga la llave de acceso, ve a web.whatsapp.com y abre la consola para desarrolladores.",
-  "Inbox": "Bandeja de entrada",
+  "Inbox": "Entrada",
   "Include the country code.": "Incluye el código de país.",
   "Last error": "Último error",
   "Last phone": "Último teléfono",
@@ -51,7 +51,7 @@ export default {
   "Offline since": "Sin conexión desde",
   "Open WhatsApp on your phone.": "Abre WhatsApp en tu teléfono.",
   "Or link with a phone number": "O vincula con un número de teléfono",
-  "Outbox": "Bandeja de salida",
+  "Outbox|tab": "Salida",
   "Passkey response": "Respuesta de la llave de acceso",
   "Paste the response below.": "Pega la respuesta abajo.",
   "Phone": "Teléfono",
@@ -71,7 +71,7 @@ export default {
   "Script for web.whatsapp.com": "Script para web.whatsapp.com",
   "Send them the URL of a page with the QR code. It needs no API key, and stops working once the phone is linked.":
     "Envíale la URL de una página con el código QR. No necesita clave de API y deja de funcionar al vincular el teléfono.",
-  "Settings": "Configuración",
+  "Settings|tab": "Ajustes",
   "Since you opened this account": "Desde que abriste esta cuenta",
   "Start": "Iniciar",
   "Starting the account…": "Iniciando la cuenta…",

@@ -14,9 +14,9 @@ import {Header, Problems} from "./header.js";
 /** Each tab needs one of its scopes. */
 const allTabs = [
   {name: "inbox", label: t("Inbox"), scopes: ["read", "send"]},
-  {name: "outbox", label: t("Outbox"), scopes: ["read", "send"]},
+  {name: "outbox", label: t("Outbox|tab"), scopes: ["read", "send"]},
   {name: "webhooks", label: t("Webhooks"), scopes: ["webhooks"]},
-  {name: "settings", label: t("Settings"), scopes: ["control"]},
+  {name: "settings", label: t("Settings|tab"), scopes: ["control"]},
   {name: "connection", label: t("Connection"), scopes: ["read", "control"]},
 ];
 

@@ -42,6 +42,9 @@ const codes = {
   STORE_OLD_COPY: t("The database is an old copy. An operator must accept it, as described in the backup guide."),
 };
 
+/** reasonText formats a reason that a node gives in English, and translates the most common one. @param {string} reason */
+export const reasonText = reason => reason === "the phone removed this device" ? t("The phone removed this device") : sentence(reason);
+
 /**
  * stateOf describes an account's connection. The reason is the node's own text.
  * @param {Partial<Omit<Account, "state">> & {state: string}} account
@@ -55,7 +58,7 @@ export function stateOf({state, desired, linked_until: until, restriction, last_
   const [kind, label, advice = ""] = states[state] ?? ["trouble", state];
   const {tone} = kinds[kind];
   if (kind === "ready") return {kind, tone, label, reason: "", advice};
-  return {kind, tone, label, reason: sentence(restriction?.reason ?? error?.message ?? ""), advice: codes[error?.code ?? ""] ?? advice};
+  return {kind, tone, label, reason: reasonText(restriction?.reason ?? error?.message ?? ""), advice: codes[error?.code ?? ""] ?? advice};
 }
 
 /** nameOf returns an account's label, or else its WhatsApp name or its ID. @param {Partial<Account>} account */

@@ -46,6 +46,7 @@ export default {
   "The database is an old copy. An operator must accept it, as described in the backup guide.":
     "La base de datos es una copia antigua. Un operador debe aceptarla, como se indica en la guía de copias de seguridad.",
   "The outbox is stuck": "La bandeja de salida está atascada",
+  "The phone removed this device": "El teléfono quitó este dispositivo",
   "This account isn't running. Start it to connect or to link a phone.":
     "Esta cuenta no está activa. Iníciala para conectarla o vincular un teléfono.",
   "This device was unlinked from the phone or by WhatsApp. Link the phone again.":

@@ -1,6 +1,6 @@
 // The list of problems. Each entry links to the view where it can be fixed.
-import {nameOf} from "../lib/accountstate.js";
-import {formatCount, sentence} from "../lib/format.js";
+import {nameOf, reasonText} from "../lib/accountstate.js";
+import {formatCount} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {href} from "../lib/route.js";
@@ -20,7 +20,7 @@ const collapsedLength = 3;
 function ofAccounts({total, items}, tab, describe) {
   return {total, entries: items.map(p => {
     const [title, detail = ""] = describe(nameOf(p), p), id = String(p.cliente_id);
-    return {key: id, title, detail: p.reason ? sentence(p.reason) : detail, since: p.since, link: href("accounts", id, tab)};
+    return {key: id, title, detail: p.reason ? reasonText(p.reason) : detail, since: p.since, link: href("accounts", id, tab)};
   })};
 }
 

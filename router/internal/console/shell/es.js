@@ -16,7 +16,7 @@ export default {
   "Overview": "Resumen",
   "Page not found": "Página no encontrada",
   "Sign in": "Iniciar sesión",
-  "Sign out": "Cerrar sesión",
+  "Sign out": "Salir",
   "Skip to content": "Saltar al contenido",
   "This API key is not valid. Check it, or ask your operator for a new one.":
     "Esta clave de API no es válida. Revísala o pide una nueva a tu operador.",
