@@ -10,10 +10,10 @@ import (
 
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/testbin"
-	"session-manager/node/ownership"
 )
 
 // installAxe returns the source of axe-core, an accessibility checker, in the version that the lock file pins.
@@ -64,6 +64,18 @@ var accessibleViews = []accessibleView{
 	{name: "linking", fragment: "#/accounts/90/connection?new", visible: "#qr", act: func(b browser) {
 		b.run(chromedp.Click("#hosted [type=submit]"), chromedp.WaitVisible("#hosted-url"))
 	}},
+	{name: "a missing account", fragment: "#/accounts/92/connection", visible: "main .empty"},
+	{name: "a pairing code", fragment: "#/accounts/93/connection?new", visible: "#qr", act: func(b browser) {
+		b.run(chromedp.SendKeys("#phone", b.addPhone("Eva")+kb.Enter), chromedp.WaitVisible("#code"))
+	}},
+	{name: "linking with a passkey", fragment: "#/accounts/94/connection?new", visible: "#qr", act: func(b browser) {
+		b.must(b.Emulator.AddPasskeyPhone(waitCtx(b.t), cluster.NumberOf(94), "Eva"))
+		b.scanQRCode(cluster.NumberOf(94))
+		b.run(chromedp.WaitVisible("#passkey-script"))
+	}},
+	{name: "starting a chat", fragment: "#/accounts/51/inbox", visible: "#new-chat", act: func(b browser) {
+		b.run(chromedp.Click("#new-chat"), chromedp.WaitVisible("dialog"))
+	}},
 	{name: "list of chats", fragment: "#/accounts/51/inbox", visible: "#chats a", prepare: prepareChat},
 	{name: "a conversation", fragment: "#/accounts/51/inbox", visible: "#chats a", prepare: prepareChat, act: func(b browser) {
 		b.run(chromedp.Click("#chats a"), chromedp.Click("#messages .inbox-reply"), chromedp.WaitVisible("#composer .inbox-quote"))
@@ -83,15 +95,30 @@ var accessibleViews = []accessibleView{
 	{name: "adding a webhook", fragment: "#/webhooks", visible: "#add-webhook", act: func(b browser) {
 		b.run(chromedp.Click("#add-webhook"), chromedp.Click(`dialog [value="*"]`), chromedp.Click("dialog summary"))
 	}},
+	{name: "a webhook's secret", fragment: "#/webhooks", visible: "#add-webhook", act: func(b browser) {
+		url, _ := b.startEndpoint()
+		b.run(chromedp.Click("#add-webhook"), chromedp.SendKeys("dialog [name=url]", url+"/events"+kb.Enter),
+			chromedp.WaitVisible("#webhook-secret"))
+	}},
 	{name: "API keys", fragment: "#/keys", visible: "#keys", prepare: prepareKey("listed")},
 	{name: "creating a key", fragment: "#/keys", visible: "#create-key", act: func(b browser) {
 		b.run(chromedp.Click("#create-key"), chromedp.WaitVisible("#key-name"))
 	}},
+	{name: "a key's secret", fragment: "#/keys", visible: "#create-key", act: func(b browser) {
+		b.run(chromedp.Click("#create-key"), chromedp.SendKeys("#key-name", "shop"), chromedp.SendKeys("#key-accounts", "51"+kb.Enter),
+			chromedp.WaitVisible("#new-key"))
+	}},
 	{name: "audit log", fragment: "#/audit", visible: "#audit", prepare: prepareKey("audited")},
+	{name: "an audit entry", fragment: "#/audit", visible: "#audit", prepare: prepareKey("detailed"), act: func(b browser) {
+		b.run(chromedp.Click("#audit button"), chromedp.WaitVisible("dialog"))
+	}},
 	{name: "overview", fragment: "#/", visible: "#attention a", prepare: prepareFailingWebhook, act: func(b browser) {
 		b.run(chromedp.Click("#messages summary"), chromedp.WaitVisible("#messages table"))
 	}},
 	{name: "cluster", fragment: "#/cluster", visible: "#nodes tbody tr"},
+	{name: "navigation on a phone", fragment: "#/cluster", visible: "#nodes", act: func(b browser) {
+		b.run(chromedp.EmulateViewport(390, 900), chromedp.Click("#open-nav"), chromedp.WaitVisible("#nav"))
+	}},
 	{name: "an unknown page", fragment: "#/nothing", visible: "main .empty"},
 }
 
@@ -103,12 +130,7 @@ func TestConsoleIsAccessible(t *testing.T) {
 		t.Skip("needs npm")
 	}
 	script := installAxe(t)
-	f, operator := startClusterWithKeys(t, 1, cluster.AllowPrivate)
-	ops := f.Client()
-	ops.APIKey = operator
-	const c = ownership.Cliente(51)
-	_, err := cluster.Pair(waitCtx(t), ops, f.Emulator, c, cluster.NumberOf(c))
-	f.must(err)
+	f, ops := startAccountWithKeys(t, 51, cluster.AllowPrivate)
 
 	// Each view has its own browser, so that it doesn't depend on the others, and can be selected with -run.
 	run := func(name, path string, open func(b browser)) {
@@ -126,22 +148,26 @@ func TestConsoleIsAccessible(t *testing.T) {
 			if v.prepare != nil {
 				v.prepare(b, ops)
 			}
-			b.signIn(operator)
+			b.signIn(ops.APIKey)
 			b.run(chromedp.WaitVisible(v.visible))
 			if v.act != nil {
 				v.act(b)
 			}
 		})
 	}
-	link := f.doAs(f.Nodes()[0], operator, "POST /session/link", "", "X-Cliente-Id: 91").URL
+	link := f.doAs(f.Nodes()[0], ops.APIKey, "POST /session/link", "", "X-Cliente-Id: 91").URL
 	run("linking page with a QR code", link, func(b browser) { b.run(chromedp.WaitVisible("#qr")) })
+	run("linking page with an invalid number", link, func(b browser) {
+		b.run(chromedp.Click("#by-code"), chromedp.SendKeys("#phone", "011"+kb.Enter))
+		b.waitText("phone-error", "Check the number")
+	})
 	run("linking page with a pairing code", link, func(b browser) {
 		b.run(chromedp.Click("#by-code"), chromedp.SendKeys("#phone", b.addPhone("Eva")), chromedp.Click("#get-code"))
 		b.waitText("code", "-")
 	})
 	run("linking page with a notice", "/link", func(b browser) { b.waitText("notice", "incomplete") })
 	run("API reference", "/", func(b browser) {
-		b.signIn(operator)
+		b.signIn(ops.APIKey)
 		b.run(chromedp.Click("#to-docs"), chromedp.Click("#operations-messages-send .opblock-summary-control"),
 			chromedp.WaitVisible(".execute"))
 	})

@@ -27,25 +27,31 @@ func (b browser) confirmCommand(label string) {
 	b.run(chromedp.WaitNotPresent("dialog"))
 }
 
+// enterPairingCode enters the pairing code that the page shows on the phone with the given number.
+func (b browser) enterPairingCode(number string) {
+	b.t.Helper()
+	code, err := chromedp.Run(b.ctx, chromedp.TextContent("#code"))
+	b.must(err)
+	_, err = b.Emulator.EnterCode(waitCtx(b.t), number, code)
+	b.must(err)
+}
+
 // An operator adds an account, links it by QR code, and then stops, starts, unlinks and deletes it.
 func TestConsoleManagesAnAccount(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
 	f := joinShared(t, cluster.SQLite, 0)
-	c := newAccountID()
-	_, err := f.Emulator.AddPhone(waitCtx(t), cluster.NumberOf(c), "Eva")
-	f.must(err)
-	n := f.Nodes()[0]
-	b := f.browse(n, "/#/accounts/"+c.String())
+	c, number := newAccountID(), f.addPhone("Eva")
+	b := f.browse(f.Nodes()[0], "/#/accounts/"+c.String())
 	b.waitText("main", "This account doesn't exist yet")
 
 	b.startPairing(c)
 	picture, err := chromedp.Run(b.ctx, chromedp.AttributeValue("#qr", "src"))
 	f.must(err)
-	_, err = f.Emulator.Scan(waitCtx(t), cluster.NumberOf(c), picture.Value)
+	_, err = f.Emulator.Scan(waitCtx(t), number, picture.Value)
 	f.must(err)
 	b.waitText("state", "Connected")
-	b.waitText("details", "+"+cluster.NumberOf(c))
+	b.waitText("details", "+"+number)
 
 	b.confirmCommand("Stop account")
 	b.waitText("state", "Stopped")
@@ -64,16 +70,10 @@ func TestConsoleLinksByPairingCode(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
 	f := joinShared(t, cluster.SQLite, 0)
-	c := newAccountID()
-	_, err := f.Emulator.AddPhone(waitCtx(t), cluster.NumberOf(c), "Eva")
-	f.must(err)
-	b := f.browse(f.Nodes()[0], "/")
-	b.startPairing(c)
-	b.run(chromedp.SendKeys("#phone", "+"+cluster.NumberOf(c)), chromedp.Click("#typed button"), chromedp.WaitVisible("#code"))
-	code, err := chromedp.Run(b.ctx, chromedp.TextContent("#code"))
-	f.must(err)
-	_, err = f.Emulator.EnterCode(waitCtx(t), cluster.NumberOf(c), code)
-	f.must(err)
+	b, number := f.browse(f.Nodes()[0], "/"), f.addPhone("Eva")
+	b.startPairing(newAccountID())
+	b.run(chromedp.SendKeys("#phone", "+"+number), chromedp.Click("#typed button"), chromedp.WaitVisible("#code"))
+	b.enterPairingCode(number)
 	b.waitText("state", "Connected")
 }
 

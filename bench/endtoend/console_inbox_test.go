@@ -275,12 +275,8 @@ func TestInboxDistrustsFilesAndLinks(t *testing.T) {
 func TestInboxFollowsScopes(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
-	f, operator := startClusterWithKeys(t, 1)
-	ops := f.Client()
-	ops.APIKey = operator
 	const c = ownership.Cliente(51)
-	_, err := cluster.Pair(waitCtx(t), ops, f.Emulator, c, cluster.NumberOf(c))
-	f.must(err)
+	f, ops := startAccountWithKeys(t, c)
 	f.ana = f.addPhone("Ana")
 	f.sendInbound(c, "Hello")
 	b := f.browse(f.Nodes()[0], "/#/accounts/51/inbox/"+f.ana)

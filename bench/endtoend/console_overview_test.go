@@ -26,6 +26,18 @@ func (b browser) waitNoText(id, text string) {
 	b.run(chromedp.WaitVisible(fmt.Sprintf(`//*[@id=%q and not(contains(., %q))]`, id, text)))
 }
 
+// nodeRow returns the XPath step of a node's row on the cluster page.
+func nodeRow(n *cluster.Node) string {
+	return fmt.Sprintf(`tr[@data-key=%q]`, n.Name())
+}
+
+// confirmNodeAction clicks a button in a node's row, and confirms the action.
+func (b browser) confirmNodeAction(n *cluster.Node, label string) {
+	b.t.Helper()
+	b.clickButton(nodeRow(n), label)
+	b.clickButton("dialog", label)
+}
+
 func TestConsoleShowsAFailingWebhookAndADeadNode(t *testing.T) {
 	t.Parallel()
 	f := startCluster(t, 1, cluster.Options{Nodes: 2, NodeArgs: []string{cluster.AllowPrivate}})
@@ -44,8 +56,7 @@ func TestConsoleShowsAFailingWebhookAndADeadNode(t *testing.T) {
 
 	b.run(chromedp.Click(`#attention a[href="#/cluster"]`))
 	b.waitText("health", "Other nodes take over its accounts within seconds")
-	b.clickButton(fmt.Sprintf(`tr[@data-key=%q]`, dead.Name()), "Dismiss")
-	b.clickButton("dialog", "Dismiss")
+	b.confirmNodeAction(dead, "Dismiss")
 	b.waitText("health", "The cluster is healthy")
 }
 
@@ -62,11 +73,9 @@ func TestConsoleDrainsANodeAndShowsAFailover(t *testing.T) {
 	b.waitText("log", lost.Name()+" is down")
 	b.waitText("health", lost.Name()+" is down")
 
-	row := fmt.Sprintf(`tr[@data-key=%q]`, shown.Name())
-	b.clickButton(row, "Drain")
-	b.clickButton("dialog", "Drain")
+	b.confirmNodeAction(shown, "Drain")
 	b.waitText("log", shown.Name()+": Drained")
-	b.clickButton(row, "Return to service")
+	b.clickButton(nodeRow(shown), "Return to service")
 	b.waitText("log", shown.Name()+": In service")
 }
 

@@ -15,15 +15,22 @@ import (
 	"session-manager/node/ownership"
 )
 
+// startAccountWithKeys starts a node that requires API keys, and links account c. It returns a client with an operator's key.
+func startAccountWithKeys(t *testing.T, c ownership.Cliente, nodeArgs ...string) (*fixture, *cluster.Client) {
+	t.Helper()
+	f, operator := startClusterWithKeys(t, 1, nodeArgs...)
+	ops := f.Client()
+	ops.APIKey = operator
+	_, err := cluster.Pair(waitCtx(t), ops, f.Emulator, c, cluster.NumberOf(c))
+	f.must(err)
+	return f, ops
+}
+
 // If the API requires a key, the console asks for one, reports an invalid key, and offers only what the key allows.
 func TestConsoleAsksForAKey(t *testing.T) {
 	t.Parallel()
-	f, operator := startClusterWithKeys(t, 1)
-	ops := f.Client()
-	ops.APIKey = operator
 	const c = ownership.Cliente(51)
-	_, err := cluster.Pair(waitCtx(t), ops, f.Emulator, c, cluster.NumberOf(c))
-	f.must(err)
+	f, ops := startAccountWithKeys(t, c)
 	tenant, err := ops.CreateKey(waitCtx(t), "shop", c.String(), "read")
 	f.must(err)
 	b := f.browse(f.Nodes()[0], "/#/accounts")
@@ -38,7 +45,7 @@ func TestConsoleAsksForAKey(t *testing.T) {
 	b.waitText("main", "Page not found")
 
 	b.run(chromedp.Click("#sign-out"))
-	b.signIn(operator)
+	b.signIn(ops.APIKey)
 	b.run(chromedp.Click("#to-accounts"))
 	b.waitText("accounts", cluster.NumberOf(c))
 	b.run(chromedp.Reload())
@@ -49,12 +56,8 @@ func TestConsoleAsksForAKey(t *testing.T) {
 func TestConsoleReportsLostAccess(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
-	f, operator := startClusterWithKeys(t, 1)
-	ops := f.Client()
-	ops.APIKey = operator
 	const c = ownership.Cliente(51)
-	_, err := cluster.Pair(waitCtx(t), ops, f.Emulator, c, cluster.NumberOf(c))
-	f.must(err)
+	f, ops := startAccountWithKeys(t, c)
 	tenant, err := ops.CreateKey(waitCtx(t), "shop", c.String(), "read")
 	f.must(err)
 	b := f.browse(f.Nodes()[0], "/#/accounts/51/connection")
@@ -63,7 +66,7 @@ func TestConsoleReportsLostAccess(t *testing.T) {
 	f.must(ops.Command(waitCtx(t), "DELETE", "/keys/shop", 0))
 	b.waitText("app", "Your API key is no longer valid")
 
-	b.signIn(operator)
+	b.signIn(ops.APIKey)
 	b.waitText("state", "Connected")
 	f.Nodes()[0].Kill()
 	b.waitText("banner", "Can't reach this node")

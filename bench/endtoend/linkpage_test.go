@@ -18,8 +18,8 @@ import (
 	"session-manager/node/lib/testwait"
 )
 
-// scanLinkPage scans the QR code on the linking page. It tries again if the code was replaced in between.
-func (b browser) scanLinkPage(number string) {
+// scanQRCode scans the QR code that the page shows. It tries again if the code was replaced in between.
+func (b browser) scanQRCode(number string) {
 	b.t.Helper()
 	testwait.Eventually(b.t, "a successful scan", func() bool {
 		b.run(chromedp.WaitVisible("#qr"))
@@ -49,7 +49,7 @@ func TestLinkPageLinksByQRCode(t *testing.T) {
 	b.waitText("notice", "This link is incomplete")
 	b.run(chromedp.Navigate(proxy.URL + "/wa" + f.createLink(n, c).URL))
 	number := f.addPhone("Eva")
-	b.scanLinkPage(number)
+	b.scanQRCode(number)
 	b.waitText("notice", "Your WhatsApp is linked")
 	_, err = f.Client().WaitReady(waitCtx(t), c)
 	f.must(err)
@@ -73,12 +73,9 @@ func TestLinkPageLinksByPairingCode(t *testing.T) {
 	b.waitText("code", "-")
 	b.run(chromedp.Reload())
 	b.waitText("code", "-")
-	code, err := chromedp.Run(b.ctx, chromedp.TextContent("#code"))
-	f.must(err)
-	_, err = f.Emulator.EnterCode(waitCtx(t), number, code)
-	f.must(err)
+	b.enterPairingCode(number)
 	b.waitText("notice", "Your WhatsApp is linked")
-	_, err = f.Client().WaitReady(waitCtx(t), c)
+	_, err := f.Client().WaitReady(waitCtx(t), c)
 	f.must(err)
 
 	_, err = chromedp.Run(b.ctx, chromedp.Evaluate[bool]("sessionStorage.clear(), true")) // as in another tab
@@ -99,7 +96,7 @@ func TestLinkPageExplainsObstacles(t *testing.T) {
 	f.mustCommand(n, "POST", "/session/stop", c, http.StatusOK)
 	b.waitText("notice", "Linking isn't available right now")
 	f.mustCommand(n, "POST", "/session/start", c, http.StatusOK)
-	b.scanLinkPage(cluster.NumberOf(c))
+	b.scanQRCode(cluster.NumberOf(c))
 	b.waitText("notice", "WhatsApp is asking for your passkey")
 	f.mustCommand(n, "DELETE", "/session/link", c, http.StatusNoContent)
 	b.waitText("notice", "This link is no longer valid")
