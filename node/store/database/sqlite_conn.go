@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql/driver"
 	"encoding/json"
+	"errors"
 	"fmt"
 )
 
@@ -49,6 +50,9 @@ func (c sqliteConnector) Connect(ctx context.Context) (driver.Conn, error) {
 	lite, ok := conn.(driverConn)
 	if !ok {
 		return nil, fmt.Errorf("SQLite's driver has changed: %T", conn)
+	}
+	if err := keepPlans(conn); err != nil {
+		return nil, errors.Join(err, conn.Close())
 	}
 	return sqliteConn{lite, c.translator, newStatementCache(lite)}, nil
 }
