@@ -29,11 +29,8 @@ func upgradeWithStoredData(t *testing.T, store, previous, current string) {
 	ids := make(map[string]string) // by idempotency key
 	for round, program := range []string{previous, current, previous} {
 		if round > 0 {
-			_, err := node.Terminate(waitCtx(t))
-			f.must(err)
-			node.SetProgram(program)
-			f.must(node.Start(waitCtx(t)))
-			_, err = f.Client().WaitReady(waitCtx(t), c)
+			f.switchProgram(node, program)
+			_, err := f.Client().WaitReady(waitCtx(t), c)
 			f.must(err)
 		}
 		for _, r := range requests {

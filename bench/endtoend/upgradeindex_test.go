@@ -14,11 +14,8 @@ func upgradeWithChats(t *testing.T, store, previous, current string) {
 	f := startClusterWith(t, 1, cluster.Options{Nodes: 1, Embedded: true, Store: store}, previous)
 	c, node := f.accounts[0], f.Nodes()[0]
 	restartAs := func(program string) {
-		_, err := node.Terminate(waitCtx(t))
-		f.must(err)
-		node.SetProgram(program)
-		f.must(node.Start(waitCtx(t)))
-		_, err = f.Client().WaitReady(waitCtx(t), c)
+		f.switchProgram(node, program)
+		_, err := f.Client().WaitReady(waitCtx(t), c)
 		f.must(err)
 	}
 	var ids []string

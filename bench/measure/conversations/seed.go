@@ -55,6 +55,8 @@ type event struct {
 
 func phoneOf(chat int) string { return fmt.Sprintf("54944%08d", chat) }
 
+func lidOf(chat int) string { return fmt.Sprintf("9000%011d", chat) }
+
 // seed creates the accounts, and adds their events while the node is stopped, as if an earlier release had run.
 func seed(ctx context.Context, tb *testbed.Testbed, db *sql.DB, logs ...*log) error {
 	if err := tb.SeedAccounts(ctx, 1, len(logs)); err != nil {
@@ -88,6 +90,9 @@ func (l *log) write(ctx context.Context, db *sql.DB) error {
 	if err := tx.QueryRowContext(ctx, lastSQL, int64(l.account)).Scan(&l.last); err != nil {
 		return err
 	}
+	if err := l.writeAddresses(ctx, tx); err != nil {
+		return err
+	}
 	at := time.Now().Add(-time.Duration(l.events) * spacing)
 	for written := 0; written < l.events; {
 		var rows []string
@@ -108,6 +113,23 @@ func (l *log) write(ctx context.Context, db *sql.DB) error {
 	return tx.Commit()
 }
 
+// writeAddresses stores the phone number and the LID of each chat, as receiving a message does.
+func (l *log) writeAddresses(ctx context.Context, tx *sql.Tx) error {
+	const (
+		pairSQL  = "INSERT INTO whatsmeow_lid_map (lid, pn) VALUES ($1, $2) ON CONFLICT DO NOTHING"
+		knownSQL = "INSERT INTO known_numbers (cliente, lid, pn) VALUES ($1, $2, $3)"
+	)
+	for chat := range l.chats {
+		if _, err := tx.ExecContext(ctx, pairSQL, lidOf(chat), phoneOf(chat)); err != nil {
+			return err
+		}
+		if _, err := tx.ExecContext(ctx, knownSQL, int64(l.account), lidOf(chat), phoneOf(chat)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // next returns the events of the next message. Every third one is outgoing, and has two receipts.
 func (l *log) next(at time.Time) []event {
 	l.messages++
@@ -118,7 +140,7 @@ func (l *log) next(at time.Time) []event {
 		chat = 1 + l.random.IntN(l.chats-1)
 	}
 	own := types.NewJID(testbed.ProductNumber(l.account), types.DefaultUserServer)
-	phone, lid := types.NewJID(phoneOf(chat), types.DefaultUserServer), types.NewJID(fmt.Sprintf("9000%011d", chat), types.HiddenUserServer)
+	phone, lid := types.NewJID(phoneOf(chat), types.DefaultUserServer), types.NewJID(lidOf(chat), types.HiddenUserServer)
 	info := types.MessageInfo{ID: fmt.Sprintf("3A%018d", l.messages), Timestamp: at, PushName: fmt.Sprint("Customer ", chat)}
 	if info.Chat, info.IsFromMe = lid, l.messages%3 == 0; info.IsFromMe {
 		info.Sender, info.RecipientAlt, info.PushName = own, phone, ""
