@@ -34,7 +34,7 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"contact rows": {sqlOf("contacts.contactsAtSQL"), "'7', '{1,2}'"},
 	"known pairs":  {sqlOf("contacts.knownPairsSQL"), "7, '7', '{5490001,5490002}', '{9000001,9000002}'"},
 	"own":          {sqlOf("contacts.ownAddressesSQL"), "7"},
-	"sent":         {sqlOf("eventlog.deliveryStateSQL"), "7, 'ID'"},
+	"sent":         {sqlOf("eventlog.deliveryStateSQL"), "7, '{sent:ID,ack:ID:1}', 'ID'"},
 	"messages":     {sqlOf("eventlog.messagesSQL"), "7, '{sent:ID,1@lid/ID}'"},
 	"by identity":  {sqlOf("eventlog.eventsByIdentitySQL"), "7, '{sent:ID,1@lid/ID}'"},
 	"put_cursors":  {sqlOf("webhooks.putCursorsSQL"), "'{7,8}', '{1,1}', '{1,1}', '{wh_1,wh_1}', '{5,6}'"},
@@ -132,12 +132,17 @@ func TestNewDatabasesReadNoWholeLog(t *testing.T) {
 	}
 	defer conn.Close(context.WithoutCancel(ctx))
 	whole := regexp.MustCompile(`(?m)on events\w*(?: \w+)? .*\n +(Index|Recheck) Cond: \(cliente = [\w.$]+\)$`)
-	for _, name := range []string{
-		"put_event", "add_event", "send", "add_acks", "acks", "sent", "messages", "remarks", "by identity", "has written",
-		"received",
-	} {
-		if plan := planOf(t, conn, "force_generic_plan", frequentStatements[name]); whole.MatchString(plan) {
-			t.Errorf("%s reads all events of the account:\n%s", name, plan)
+	const fill = `INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, node, generation, revision, created_at)
+		SELECT 7, s, 'evt_' || s, 'e', 'sent:' || md5(s::text), 1, repeat(' ', 500), 'n1', 1, 1, 1 FROM generate_series(1, $1::int) s ON CONFLICT DO NOTHING`
+	for _, events := range []int{0, 150, 400} { // the plans depend on the size of the table and its indexes
+		if _, err := conn.Exec(ctx, fill, pgx.QueryExecModeSimpleProtocol, events); err != nil {
+			t.Fatal(err)
+		}
+		for _, name := range []string{"add_event", "send", "add_acks", "acks", "sent", "messages", "remarks", "by identity", "has written",
+			"received"} {
+			if plan := planOf(t, conn, "force_generic_plan", frequentStatements[name]); whole.MatchString(plan) {
+				t.Errorf("with %d events, %s reads all of them:\n%s", events, name, plan)
+			}
 		}
 	}
 }

@@ -14,7 +14,7 @@ const (
 	// eventColumns are the columns that readMessages scans, without the protobuf.
 	eventColumns = "NULL, sequence, id, event, happened_at, payload, node, generation, revision, created_at"
 	// eventsByIdentitySQL reads the events of account $1 with the identities $2.
-	eventsByIdentitySQL = "SELECT " + eventColumns + " FROM events WHERE cliente = $1 AND identity = ANY ($2::text[])"
+	eventsByIdentitySQL = "SELECT " + eventColumns + fromEventsNamed
 	// eventsBySequenceSQL reads the events of account $1 with the sequence numbers $2, newest first.
 	eventsBySequenceSQL = "SELECT " + eventColumns + fromEventsAt + " ORDER BY sequence DESC"
 )

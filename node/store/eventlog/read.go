@@ -26,9 +26,11 @@ const (
 		LATERAL (SELECT * FROM events WHERE cliente = $1::bigint AND sequence >= key ORDER BY sequence LIMIT 1) AS e WHERE sequence = key`
 	// eventsAtSQL reads the events of account $1 with the sequence numbers $2.
 	eventsAtSQL = "SELECT sequence, event, payload" + fromEventsAt + " ORDER BY sequence DESC"
-	// acksSQL reads which of the receipts $2 the log of account $1 has.
-	acksSQL = `SELECT identity FROM (SELECT DISTINCT unnest($2::text[])) AS wanted (key),
+	// fromEventsNamed is like fromEventsAt, for the identities $2.
+	fromEventsNamed = ` FROM (SELECT DISTINCT unnest($2::text[])) AS wanted (key),
 		LATERAL (SELECT * FROM events WHERE cliente = $1::bigint AND identity >= key ORDER BY identity LIMIT 1) AS e WHERE identity = key`
+	// acksSQL reads which of the receipts $2 the log of account $1 has.
+	acksSQL = "SELECT identity" + fromEventsNamed
 )
 
 // SequenceRange returns the lowest and highest sequence numbers in an account's log, or 0 and 0 if it is empty.

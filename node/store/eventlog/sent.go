@@ -63,7 +63,12 @@ func (s *Store) DeliveryState(ctx context.Context, c ownership.Cliente, messageI
 		ack account.Ack
 		at  time.Time
 	}
-	rows, err := s.db.Query(ctx, deliveryStateSQL, int64(c), database.SafeKey(messageID))
+	id := database.SafeKey(messageID)
+	identities := []string{SentIdentity(id)}
+	for _, level := range []string{"-1", "1", "2", "3", "4"} {
+		identities = append(identities, "ack:"+id+":"+level)
+	}
+	rows, err := s.db.Query(ctx, deliveryStateSQL, int64(c), identities, id)
 	steps, err := dbutil.ConvertRowFn[step](func(row dbutil.Scannable) (step, error) {
 		var text string
 		var at int64

@@ -5,6 +5,7 @@
 -- $16 to $25: the decryption, as $4 to $13 in put_decrypted.sql, or NULL.
 -- $26 to $31: the message's secret, as $4 to $9 in put_message_secret.sql, or NULL.
 -- $32 to $36: the event's entry in the index, as $5 to $9 in add_message.sql, or NULL.
+-- The two deletions are separate, because with IN, Postgres reads all of an account's events while it estimates that there are few.
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 ), stepped AS (
@@ -35,8 +36,9 @@ WITH f AS MATERIALIZED (
 		CASE WHEN lid IS NOT NULL AND pn IS NOT NULL THEN pn || '@pn/' || id END AS former, unread
 	FROM sender
 ), given_way AS (
-	DELETE FROM events WHERE cliente = $1
-		AND identity IN ((SELECT '?' || identity FROM k WHERE NOT unread), (SELECT '?' || former FROM k WHERE NOT unread))
+	DELETE FROM events WHERE cliente = $1 AND identity = (SELECT '?' || identity FROM k WHERE NOT unread)
+), former_given_way AS (
+	DELETE FROM events WHERE cliente = $1 AND identity = (SELECT '?' || former FROM k WHERE NOT unread)
 ), stored AS (
 	INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, message, node, generation, revision, created_at, indexed)
 	SELECT $1::bigint, $8::bigint, $9::text, $10::text, CASE WHEN unread THEN '?' ELSE '' END || identity,
