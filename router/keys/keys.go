@@ -43,6 +43,7 @@ type Grant struct {
 	All      bool                // valid for every account
 	Clientes []ownership.Cliente // sorted; unused if All is set
 	Scopes   Scopes              // at least one
+	Chats    []string            // sorted canonical JIDs of the only chats that the key may use; nil: no limit
 	Expires  time.Time           // zero: never
 	hash     [sha256.Size]byte
 	used     *atomic.Bool // whether it was used since the last report; nil: not tracked
