@@ -3623,6 +3623,7 @@ paths:
                   - name: "shop"
                     clientes: "51,52"
                     scopes: "read,send"
+                    chats: null
                     expires_at: null
                     created_at: "2026-12-26T11:51:28.043Z"
                     last_used_at: null
@@ -3657,6 +3658,7 @@ paths:
                 name: "shop"
                 clientes: "51,52"
                 scopes: "read,send"
+                chats: null
                 expires_at: null
                 created_at: "2026-12-26T11:51:28.043Z"
                 last_used_at: null
@@ -4075,7 +4077,8 @@ paths:
       tags: [authentication]
       summary: Get the current API key
       description: >-
-        Returns the accounts and scopes of the key that made the request. Any key can call this route, unless its only scope is `metrics`.
+        Returns the accounts, scopes and chats of the key that made the request. Any key can call this route, unless its only scope is
+        `metrics`.
       responses:
         "200":
           description: The key's permissions.
@@ -4083,7 +4086,7 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/CurrentKey"}
-              example: {"name": "shop", "clientes": "51", "scopes": "read,send", "expires_at": null}
+              example: {"name": "shop", "clientes": "51", "scopes": "read,send", "chats": null, "expires_at": null}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -4769,6 +4772,7 @@ components:
         name: {type: string}
         clientes: {type: string, description: "The key's account IDs, separated by commas, or `*` for all accounts."}
         scopes: {type: string, description: "The key's scopes, separated by commas."}
+        chats: {$ref: "#/components/schemas/KeyChats"}
         expires_at: {type: [string, "null"], format: date-time}
         created_at: {type: [string, "null"], format: date-time}
         last_used_at: {type: [string, "null"], format: date-time}
@@ -5249,6 +5253,14 @@ components:
           anyOf:
             - {type: array, minItems: 1, items: {$ref: "#/components/schemas/Scope"}}
             - {type: string, pattern: "^(read|send|control|webhooks|operator|metrics)(,(read|send|control|webhooks|operator|metrics))*$"}
+        chats:
+          type: [array, "null"]
+          description: >-
+            Limits the key to these chats. Each is a phone number with its country code, or the JID of a person or a group. Such a key can
+            have only the scopes `read` and `send`, and has both by default. Without this field, the key can access all chats.
+          minItems: 1
+          maxItems: 200
+          items: {type: string, minLength: 1}
         expires_at:
           type: [string, "null"]
           format: date-time
@@ -5310,6 +5322,7 @@ components:
           description: The key's name. `null` if this port doesn't require keys, in which case everything is allowed.
         clientes: {type: string, description: "The key's account IDs, separated by commas, or `*` for all accounts."}
         scopes: {type: string, description: "The key's scopes, separated by commas."}
+        chats: {$ref: "#/components/schemas/KeyChats"}
         expires_at: {type: [string, "null"], format: date-time}
     DeadLetter:
       type: object
@@ -5614,6 +5627,10 @@ components:
       properties:
         id: {type: string}
         state: {type: string, description: "`requested` means that an admin must approve the request.", enum: [joined, requested]}
+    KeyChats:
+      type: [array, "null"]
+      description: The JIDs of the chats that the key is limited to, or `null` if it can access all chats. Release 0.3 omits this field.
+      items: {type: string}
     Keyword: {type: string, description: A word or a short phrase. It can't be in both lists., minLength: 1, maxLength: 50}
     LIDMapping:
       type: object
