@@ -13,7 +13,7 @@ LDFLAGS := -s -w -X main.version=$(VERSION)
 STATIC  := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "$(LDFLAGS)"
 
 .PHONY: build programs install release release-test run demo fidelity signatures cloud-client check-api test test-all newest check
-.PHONY: check-typescript clients licenses bench secrets image image-minimal compose-test unit clean
+.PHONY: check-typescript check-n8n n8n-package clients licenses bench secrets image image-minimal compose-test unit clean
 
 # Builds static binaries. bin/etcd is the stock server, for test clusters on one machine.
 build: programs
@@ -31,7 +31,7 @@ install: programs
 	install -d "$(DESTDIR)$(PREFIX)/bin"
 	install -m 755 $(BIN)/session-manager $(BIN)/whatsapp-emulator "$(DESTDIR)$(PREFIX)/bin"
 
-# Builds packages, minimal images and checksums for amd64 and arm64 into bin/release.
+# Builds packages, minimal images and checksums for amd64 and arm64, and the n8n node, into bin/release.
 release:
 	deploy/release.sh "$(VERSION)"
 
@@ -75,6 +75,15 @@ check-typescript:
 	deploy/install.sh npm
 	cd bench/interop/clients/typescript && npm ci --loglevel=error && npm run --silent build
 	cd router/internal/console && npm ci --loglevel=error && npm run --silent check
+
+# Checks the n8n node with n8n's linter, tsc in strict mode and its unit tests. Needs Node.js 20 and npm.
+check-n8n:
+	deploy/install.sh npm
+	cd deploy/n8n && npm ci --loglevel=error && npm run --silent lint && npm test --silent
+
+# Builds the n8n node's tarball into bin. It downloads only TypeScript.
+n8n-package:
+	deploy/n8n/pack.sh $(BIN)
 
 # Runs the clients that are generated from the OpenAPI document for Python and TypeScript. Needs Python 3.11.
 clients: build check-typescript
@@ -124,7 +133,7 @@ test: build
 test-all: build
 	deploy/install.sh node-express npm
 	TEST_ALL=1 $(MAKE) test
-	$(MAKE) fidelity signatures cloud-client clients compose-test
+	$(MAKE) fidelity signatures cloud-client clients check-n8n compose-test
 
 # Runs the tests with the newest whatsmeow, in a copy of this tree. PACKAGES="./node/session ./node/store" selects packages.
 newest:

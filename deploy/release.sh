@@ -1,5 +1,5 @@
 #!/bin/sh
-# Builds the packages, images and checksums for amd64 and arm64 into bin/release. The build is reproducible.
+# Builds the packages, images and checksums for amd64 and arm64, and the n8n node, into bin/release. The build is reproducible.
 # The node's image is the Dockerfile's minimal one: the default image installs Debian's current packages, which isn't reproducible.
 #   release.sh VERSION
 set -eu
@@ -40,6 +40,7 @@ for ARCH in amd64 arm64; do
     tar -C "$work" --sort=name --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 --numeric-owner --mode=a+rX,go-w -c "$name" |
         libdeflate-gzip -12 >"$out/$name.tar.gz"
 done
+deploy/n8n/pack.sh "$out"
 cd "$out"
 sha256sum -- * >"$work/sums"
 cp "$work/sums" SHA256SUMS

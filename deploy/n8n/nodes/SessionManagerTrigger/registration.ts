@@ -1,0 +1,125 @@
+import { NodeApiError } from 'n8n-workflow';
+import type { IDataObject, IHookFunctions, IWebhookFunctions } from 'n8n-workflow';
+
+import { Client } from '../../shared/client';
+import type { Options } from './events';
+import { seal, unseal } from './signature';
+
+type Context = IHookFunctions | IWebhookFunctions;
+
+interface Registration {
+  id: string;
+  sealedSecret: string;
+}
+
+/** stored returns the node's webhooks by URL. The test URL and the production URL each have their own. */
+function stored(context: Context): Record<string, Registration> {
+  return { ...(context.getWorkflowStaticData('node').webhooks as Record<string, Registration> | undefined) };
+}
+
+async function apiKey(context: Context): Promise<string> {
+  return String((await context.getCredentials('sessionManagerApi')).apiKey ?? '').trim();
+}
+
+async function remember(context: Context, url: string, webhook: IDataObject): Promise<void> {
+  const registration = { id: String(webhook.id), sealedSecret: seal(String(webhook.secret), await apiKey(context)) };
+  context.getWorkflowStaticData('node').webhooks = { ...stored(context), [url]: registration };
+}
+
+async function openClient(context: Context): Promise<Client> {
+  return await Client.open(context, context.getNodeParameter('account', ''));
+}
+
+function ownUrl(context: IHookFunctions): string {
+  return context.getNodeWebhookUrl('default') as string;
+}
+
+/** find asks the server for the node's webhooks, because n8n doesn't save static data if it crashes or an activation fails. */
+async function find(client: Client, url: string): Promise<string[]> {
+  const webhooks = await client.list('/webhooks', 'webhooks');
+  return webhooks.filter((webhook) => webhook.url === url).map((webhook) => String(webhook.id));
+}
+
+async function deleteAll(client: Client, ids: string[]): Promise<void> {
+  for (const id of ids) {
+    await client.request({ method: 'DELETE', path: `/webhooks/${id}` }).catch(async (error: unknown) => {
+      // A retry gets 404 if the first attempt succeeded.
+      if (!(error instanceof NodeApiError && error.httpCode === '404')) await Promise.reject(error);
+    });
+  }
+}
+
+async function rotateSecret(client: Client, context: Context, url: string, id: string): Promise<void> {
+  await remember(context, url, await client.json({ method: 'POST', path: `/webhooks/${id}/rotate-secret`, retryMs: 0 }));
+}
+
+function settings(context: IHookFunctions): IDataObject {
+  const options = context.getNodeParameter('options', {}) as Options;
+  return {
+    events: context.getNodeParameter('events') as string[],
+    ignore: options.ignoreGroups ? ['@g.us'] : [],
+    // The response waits for the file.
+    timeout_seconds: options.downloadFile ? 60 : 0,
+    enabled: true,
+  };
+}
+
+/** adopt reuses an existing webhook, so that the events that queued while n8n was down are delivered. It returns false if there is none. */
+export async function adopt(context: IHookFunctions): Promise<boolean> {
+  const client = await openClient(context);
+  const url = ownUrl(context);
+  const ids = await find(client, url);
+  const known: Registration | undefined = stored(context)[url];
+  // A test must not receive the events of an earlier one.
+  const kept = context.getMode() === 'manual' ? undefined : (ids.find((id) => id === known?.id) ?? ids[0]);
+  await deleteAll(client, ids.filter((id) => id !== kept));
+  if (!kept) return false;
+
+  await client.json({ method: 'PATCH', path: `/webhooks/${kept}`, body: settings(context) });
+  if (known?.id !== kept || !unseal(known.sealedSecret, await apiKey(context))) await rotateSecret(client, context, url, kept);
+  return true;
+}
+
+export async function create(context: IHookFunctions): Promise<void> {
+  const client = await openClient(context);
+  const url = ownUrl(context);
+  // If a test's webhook is left behind, its events aren't worth a day of retries.
+  const attempts = context.getMode() === 'manual' ? { max_attempts: 1 } : {};
+  // This route has no idempotency keys, so a retry could create a second webhook.
+  const webhook = await client.json({ method: 'POST', path: '/webhooks', body: { url, ...settings(context), ...attempts }, retryMs: 0 });
+  await remember(context, url, webhook);
+}
+
+export async function remove(context: IHookFunctions): Promise<void> {
+  const client = await openClient(context);
+  const url = ownUrl(context);
+  await deleteAll(client, await find(client, url));
+  const webhooks = stored(context);
+  delete webhooks[url];
+  context.getWorkflowStaticData('node').webhooks = webhooks;
+}
+
+/** secrets returns the secrets of the node's webhooks, except those that were stored under another API key. */
+export async function secrets(context: IWebhookFunctions): Promise<string[]> {
+  const key = await apiKey(context);
+  return Object.values(stored(context)).flatMap(({ sealedSecret }) => unseal(sealedSecret, key) ?? []);
+}
+
+/**
+ * renewSecrets replaces the secrets that can't be decrypted because the credential's API key has changed. n8n doesn't tell an active
+ * trigger about such a change. It reports whether it replaced any.
+ */
+export async function renewSecrets(context: IWebhookFunctions): Promise<boolean> {
+  const key = await apiKey(context);
+  let renewed = false;
+  for (const [url, { id, sealedSecret }] of Object.entries(stored(context))) {
+    if (unseal(sealedSecret, key)) continue;
+    try {
+      await rotateSecret(await openClient(context), context, url, id);
+      renewed = true;
+    } catch (error) {
+      context.logger.warn("Session Manager Trigger can't renew its webhook's secret", { id, reason: (error as Error).message });
+    }
+  }
+  return renewed;
+}
