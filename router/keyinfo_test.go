@@ -14,9 +14,12 @@ func TestKeyShowsWhatItAllows(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "keys")
 	grants := map[string]keys.Grant{
-		`{"name":"shop","clientes":"51,52","scopes":"send","expires_at":null}`: {
+		`{"name":"shop","clientes":"51,52","scopes":"send","chats":null,"expires_at":null}`: {
 			Name: "shop", Clientes: []ownership.Cliente{51, 52}, Scopes: keys.Send},
-		`{"name":"ops","clientes":"*","scopes":"read,operator","expires_at":null}`: {Name: "ops", All: true, Scopes: keys.Read | keys.Operator},
+		`{"name":"ops","clientes":"*","scopes":"read,operator","chats":null,"expires_at":null}`: {
+			Name: "ops", All: true, Scopes: keys.Read | keys.Operator},
+		`{"name":"bot","clientes":"*","scopes":"read","chats":["1@g.us","7@lid"],"expires_at":null}`: {
+			Name: "bot", All: true, Scopes: keys.Read, Chats: []string{"7@lid", "1@g.us"}},
 		"": {Name: "prometheus", All: true, Scopes: keys.Metrics},
 	}
 	apiKeys := make(map[string]string)
@@ -54,7 +57,7 @@ func TestKeyShowsWhatItAllows(t *testing.T) {
 // The console needs to know that a port without keys allows everything.
 func TestKeyRouteOnAPortWithoutKeys(t *testing.T) {
 	t.Parallel()
-	const want = `{"name":null,"clientes":"*","scopes":"read,send,control,webhooks,operator,metrics","expires_at":null}`
+	const want = `{"name":null,"clientes":"*","scopes":"read,send,control,webhooks,operator,metrics","chats":null,"expires_at":null}`
 	if got := fetch(t, "GET", "http://"+start(t, newFixture(), nil).public+"/key", ""); got.code != 200 || got.body != want {
 		t.Errorf("unexpected response: %d %s", got.code, got.body)
 	}

@@ -29,6 +29,8 @@ type Config struct {
 	Stores    func() Stores
 	Webhooks  func() (Webhooks, Deliveries)
 	Keys      *keys.File // API keys of the public port; nil if none are required
+	// Chat returns the JIDs that a phone number or JID may refer to, most likely first.
+	Chat func(text string) (jids []string, err error)
 	// Phone returns an account's phone number as digits, or "" if it isn't known.
 	Phone          func(ctx context.Context, c ownership.Cliente) (string, error)
 	MaxAuditWrites int           // limit on concurrent audit writes

@@ -38,19 +38,20 @@ type KeyStore interface {
 
 // keyBody is the JSON form of an API key.
 type keyBody struct {
-	Name     string  `json:"name"`
-	Clientes string  `json:"clientes"` // "*", or numbers separated by commas
-	Scopes   string  `json:"scopes"`
-	Expires  *string `json:"expires_at"`
-	Created  *string `json:"created_at"`
-	Used     *string `json:"last_used_at"` // lags by up to a minute
-	Key      string  `json:"key,omitempty"`
-	Secret   string  `json:"app_secret,omitempty"` // signs webhooks that the key creates through the Cloud API routes
-	Warning  string  `json:"warning,omitempty"`
+	Name     string   `json:"name"`
+	Clientes string   `json:"clientes"` // "*", or numbers separated by commas
+	Scopes   string   `json:"scopes"`
+	Chats    []string `json:"chats"` // null: all chats
+	Expires  *string  `json:"expires_at"`
+	Created  *string  `json:"created_at"`
+	Used     *string  `json:"last_used_at"` // lags by up to a minute
+	Key      string   `json:"key,omitempty"`
+	Secret   string   `json:"app_secret,omitempty"` // signs webhooks that the key creates through the Cloud API routes
+	Warning  string   `json:"warning,omitempty"`
 }
 
 func keyBodyOf(k *account.Key, g *keys.Grant) keyBody {
-	b := keyBody{Name: k.Name, Clientes: g.FormatClientes(), Scopes: g.Scopes.String()}
+	b := keyBody{Name: k.Name, Clientes: g.FormatClientes(), Scopes: g.Scopes.String(), Chats: g.Chats}
 	for _, field := range []struct {
 		to *(*string)
 		at time.Time
@@ -130,6 +131,7 @@ func (h *Handler) newKey(body []byte) (k account.Key, g keys.Grant, key string, 
 		Name     string              `json:"name"`
 		Clientes jsonbody.CommaList  `json:"clientes"`
 		Scopes   *jsonbody.CommaList `json:"scopes"`
+		Chats    []string            `json:"chats"`
 		Expires  *time.Time          `json:"expires_at"`
 	}
 	if err := jsonbody.Decode(body, &params); err != nil {
@@ -139,13 +141,19 @@ func (h *Handler) newKey(body []byte) (k account.Key, g keys.Grant, key string, 
 		return k, g, "", fmt.Errorf("clientes is required (use '*' for all accounts): %w", errInvalidKey)
 	}
 	g.Name = params.Name
-	var clientesErr, scopesErr error
+	var clientesErr, chatsErr, scopesErr error
 	g.All, g.Clientes, clientesErr = keys.ParseClientes(string(params.Clientes))
 	g.Scopes = keys.TenantScopes
+	if params.Chats != nil {
+		g.Scopes = keys.ChatScopes
+		if g.Chats, chatsErr = keys.ParseChats(params.Chats, h.cfg.Chat); chatsErr != nil {
+			chatsErr = fmt.Errorf("chats: %w", chatsErr)
+		}
+	}
 	if params.Scopes != nil {
 		g.Scopes, scopesErr = keys.ParseScopes(string(*params.Scopes))
 	}
-	if err := errors.Join(clientesErr, scopesErr); err != nil {
+	if err := errors.Join(clientesErr, chatsErr, scopesErr); err != nil {
 		return k, g, "", errors.Join(errInvalidKey, err)
 	}
 	k = account.Key{Name: params.Name, Created: time.Now()}
@@ -186,13 +194,14 @@ func (h *Handler) RevokeKey(ctx context.Context, req *call.Request) call.Respons
 // OwnKey handles GET /key, which returns the permissions of the caller's key. A port without keys allows everything.
 func (h *Handler) OwnKey(_ context.Context, req *call.Request) call.Response {
 	body := struct {
-		Name     *string `json:"name"`
-		Clientes string  `json:"clientes"` // as in GET /keys
-		Scopes   string  `json:"scopes"`
-		Expires  *string `json:"expires_at"`
+		Name     *string  `json:"name"`
+		Clientes string   `json:"clientes"` // as in GET /keys
+		Scopes   string   `json:"scopes"`
+		Chats    []string `json:"chats"`
+		Expires  *string  `json:"expires_at"`
 	}{Clientes: "*", Scopes: (keys.TenantScopes | keys.Operator | keys.Metrics).String()}
 	if g := req.Grant; g != nil {
-		body.Name, body.Clientes, body.Scopes = &g.Name, g.FormatClientes(), g.Scopes.String()
+		body.Name, body.Clientes, body.Scopes, body.Chats = &g.Name, g.FormatClientes(), g.Scopes.String(), g.Chats
 		if !g.Expires.IsZero() {
 			body.Expires = new(rest.Time(g.Expires))
 		}

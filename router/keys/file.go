@@ -164,7 +164,8 @@ func New(g *Grant) (key string, err error) {
 	if !validName(g.Name) {
 		return "", fmt.Errorf("key %q: %w", g.Name, ErrInvalidName)
 	}
-	if err := g.check(); err != nil {
+	g.Chats = sortedSet(g.Chats)
+	if err := g.Validate(); err != nil {
 		return "", fmt.Errorf("key %q: %w", g.Name, err)
 	}
 	var secret [32]byte

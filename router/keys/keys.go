@@ -3,10 +3,13 @@
 // A key consists of 32 random bytes and is shown once, when it is created. The file stores only its SHA-256 hash. A slow password
 // hash isn't needed, because a random key can't be guessed, and a request costs a single hash. Each line describes one key:
 //
-//	NAME SHA256HEX CLIENTES [SCOPES]     CLIENTES: "*", or numbers separated by commas
-//	                                     SCOPES: any of read, send, control, webhooks, metrics and, with "*", operator
+//	NAME SHA256HEX CLIENTES [SCOPES [CHATS]]     CLIENTES: "*", or numbers separated by commas
+//	                                             SCOPES: any of read, send, control, webhooks, metrics and, with "*", operator
+//	                                             CHATS: JIDs separated by commas
 //
-// Without SCOPES a key has the first four scopes, and also operator if CLIENTES is "*".
+// Without SCOPES a key has the first four scopes, and also operator if CLIENTES is "*". With CHATS it is limited to those chats,
+// and can have only the scopes read and send. Release 0.3 rejects a line with five fields, so it can't mistake such a key for an
+// unlimited one.
 //
 // Blank lines and lines that start with # are ignored.
 package keys
@@ -108,8 +111,8 @@ func Parse(text string) (Set, error) {
 
 func parseLine(line string) (*Grant, error) {
 	fields := strings.Fields(line)
-	if len(fields) != 3 && len(fields) != 4 {
-		return nil, errors.New("expected NAME SHA256HEX CLIENTES [SCOPES]")
+	if len(fields) < 3 || len(fields) > 5 {
+		return nil, errors.New("expected NAME SHA256HEX CLIENTES [SCOPES [CHATS]]")
 	}
 	g := &Grant{Name: fields[0]}
 	if !validName(g.Name) {
@@ -124,24 +127,27 @@ func parseLine(line string) (*Grant, error) {
 		return nil, err
 	}
 	g.Scopes = defaultScopes(g.All)
-	if len(fields) == 4 {
+	if len(fields) >= 4 {
 		g.Scopes, err = ParseScopes(fields[3])
 	}
+	if len(fields) == 5 {
+		g.Chats = sortedSet(strings.Split(fields[4], ","))
+	}
 	if err == nil {
-		err = g.check()
+		err = g.Validate()
 	}
 	return g, err
 }
 
-// check returns an error if the permissions of g are invalid.
-func (g *Grant) check() error {
+// Validate returns an error if the permissions of g are invalid.
+func (g *Grant) Validate() error {
 	switch {
 	case g.Scopes == 0:
 		return errors.New("a key needs at least one scope")
 	case g.HasScope(Operator) && !g.All:
 		return errors.New("the operator scope requires a key for all accounts")
 	}
-	return nil
+	return g.checkChats()
 }
 
 // ParseClientes parses "*", which means all accounts, or account numbers separated by commas.
@@ -178,7 +184,10 @@ func (s Set) String() string {
 	var b strings.Builder
 	for _, g := range s {
 		fmt.Fprintf(&b, "%s %s %s", g.Name, hex.EncodeToString(g.hash[:]), g.FormatClientes())
-		if g.Scopes != defaultScopes(g.All) {
+		switch {
+		case g.Chats != nil:
+			b.WriteString(" " + g.Scopes.String() + " " + g.FormatChats())
+		case g.Scopes != defaultScopes(g.All):
 			b.WriteString(" " + g.Scopes.String())
 		}
 		b.WriteString("\n")

@@ -5,6 +5,7 @@ import (
 	"context"
 	"io"
 	"net"
+	"slices"
 	"time"
 
 	"github.com/valyala/fasthttp"
@@ -89,6 +90,10 @@ func (s *Server) streamAllowed(req *call.Request) bool {
 	current := s.cfg.Keys.Current(req.Grant)
 	// the stream's event types were chosen with the control scope
 	if current != nil && req.HasScope(keys.Control) && !current.HasScope(keys.Control) {
+		return false
+	}
+	// The stream filters by the chats that the key had when it was opened.
+	if current != nil && !slices.Equal(current.Chats, req.Grant.Chats) {
 		return false
 	}
 	return current != nil && current.HasScope(keys.Read) && (current.All || req.Cliente != 0 && current.Allows(req.Cliente))
