@@ -109,6 +109,11 @@ func (f *fakeEvents) People(_ context.Context, _ ownership.Cliente, phones, lids
 	for _, lid := range lids {
 		list = append(list, account.Person{LID: lid})
 	}
+	for i, p := range list {
+		if p.LID == knownLID || p.Phone+"@s.whatsapp.net" == knownPhone {
+			list[i] = account.Person{Phone: strings.TrimSuffix(knownPhone, "@s.whatsapp.net"), LID: knownLID}
+		}
+	}
 	return list, nil
 }
 

@@ -44,6 +44,7 @@ import (
 	"session-manager/router/api/outbox"
 	"session-manager/router/call"
 	"session-manager/router/internal/accesslog"
+	"session-manager/router/internal/chatscope"
 	"session-manager/router/internal/edge"
 	"session-manager/router/internal/quota"
 	"session-manager/router/internal/sse"
@@ -125,6 +126,7 @@ type Router struct {
 	api        *api.Handler
 	media      *media.Handler
 	admin      *admin.Handler
+	chatScope  *chatscope.Guard
 	table      *call.Table
 	cloud      *call.Table // the Cloud API's routes
 	metrics    *metrics
@@ -233,6 +235,14 @@ func (r *Router) onPanic(req *call.Request, p any) call.Response {
 
 // serve serves an authorized request from a caller.
 func (r *Router) serve(req *call.Request) call.Response {
+	if chatscope.Applies(req) {
+		return r.chatScope.Serve(fair.WithHolder(r.ctx, req.Holder()), req)
+	}
+	return r.dispatch(req)
+}
+
+// dispatch runs a request's handler on this node, or routes the request to the account's owner.
+func (r *Router) dispatch(req *call.Request) call.Response {
 	if req.Action.Local == nil {
 		return r.route(req)
 	}

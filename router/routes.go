@@ -14,6 +14,7 @@ import (
 	"session-manager/router/api/media"
 	"session-manager/router/api/outbox"
 	"session-manager/router/call"
+	"session-manager/router/internal/chatscope"
 	"session-manager/router/keys"
 )
 
@@ -23,6 +24,7 @@ func (r *Router) actions() []call.Action {
 	people, queued := contacts.Routes(r.api, r.contactStores), outbox.Routes(r.api, r.outboxConfig())
 	links := link.Routes(r.api, link.Config{Stores: r.linkStores, Keys: r.cfg.Keys, PublicURL: r.cfg.PublicURL})
 	return slices.Concat(r.api.Routes(), people, queued, links, groups.Routes(r.api), r.media.Routes(), r.admin.Routes(), []call.Action{
+		r.mcpRoute(),
 		{Name: "events", Route: "GET /events", Scope: keys.Read, Account: call.ByHeaderOrAll, Number: 9,
 			Flags: call.Slow | call.Streaming, Query: "types", Owner: r.openStream, Local: r.events},
 		{Name: "operator", Route: "GET /metrics", Scope: keys.Metrics, Account: call.NoAccount, Flags: call.Contract, Local: r.serveMetrics},
@@ -42,10 +44,11 @@ func (r *Router) newHandlers() {
 		Erasures:       func() api.Erasures { return cfg.Stores().Erasures },
 		Searcher:       func() api.Searcher { return cfg.Stores().Search },
 	}
+	r.chatScope = &chatscope.Guard{Next: r.dispatch, Chat: cfg.Chat, ChatLog: r.chats, StoreTimeout: l.RequestTimeout, Log: cfg.Log}
 	r.media = media.New(r.api, cfg.Files)
 	r.admin = admin.New(admin.Config{
 		Node: cfg.Node, Version: cfg.Version, OpenAPI: openAPI, Operator: cfg.Operator, Placement: cfg.Placement, Webhooks: cfg.Webhooks,
-		Keys: cfg.Keys, Phone: r.phone, MaxAuditWrites: int(l.MaxOperator), StoreTimeout: l.RequestTimeout, Log: cfg.Log,
+		Keys: cfg.Keys, Chat: cfg.Chat, Phone: r.phone, MaxAuditWrites: int(l.MaxOperator), StoreTimeout: l.RequestTimeout, Log: cfg.Log,
 		Stores: func() admin.Stores {
 			s := cfg.Stores()
 			return admin.Stores{Keys: s.Keys, Audit: s.Audit, Overviews: s.Overviews}

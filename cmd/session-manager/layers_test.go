@@ -67,9 +67,9 @@ var layers = [][]string{
 	// HTTP and forwarding.
 	{"router/keys", "router/listener", "router/internal/console", "router/internal/jsonbody"},
 	{"router/call", "router/internal/form", "router/internal/quota", "router/internal/sse"},
-	{"router/peer", "router/internal/accesslog", "router/internal/cloud", "router/internal/rest"},
+	{"router/peer", "router/internal/accesslog", "router/internal/cloud", "router/internal/mcp", "router/internal/rest"},
 	{"router/api", "router/admin", "router/internal/edge"},
-	{"router/api/contacts", "router/api/media", "router/api/outbox"},
+	{"router/api/contacts", "router/api/media", "router/api/outbox", "router/internal/chatscope"},
 	{"router/api/groups", "router/api/link"},
 	{"router"},
 

@@ -43,6 +43,7 @@ func (h *Handler) Chats(ctx context.Context, req *call.Request) call.Response {
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}
+	filter.Within = req.Chats
 	return h.readChats(ctx, req, func(r chats.Reader, limit int, indexing bool) (any, error) {
 		set, err := store.Settings(ctx, req.Cliente)
 		if err != nil {
@@ -115,6 +116,14 @@ func (h *Handler) Message(ctx context.Context, req *call.Request) call.Response 
 		}
 	}
 	return h.readChats(ctx, req, func(r chats.Reader, _ int, indexing bool) (any, error) {
+		if names == nil && req.Chats != nil {
+			allowed, err := allowedChatsOf(ctx, r.Log, req, req.Arg("id"))
+			if err != nil {
+				return nil, err
+			}
+			// Any of the key's chats will do if none has the message. Without a name, all of the account's chats would match.
+			names = append(allowed, req.Chats...)[:1]
+		}
 		message, err := r.Message(ctx, req.Cliente, req.Arg("id"), names)
 		switch {
 		case err != nil, message != nil:
@@ -124,6 +133,28 @@ func (h *Handler) Message(ctx context.Context, req *call.Request) call.Response 
 		}
 		return nil, errNoMessage
 	})
+}
+
+// AllowedChatsOf returns those of the caller's chats that have a message with this ID. Senders choose IDs, so there may be several.
+func (h *Handler) AllowedChatsOf(ctx context.Context, req *call.Request, id string) ([]string, error) {
+	log := h.ChatLog()
+	if log == nil {
+		return nil, rest.ErrStarting
+	}
+	if _, err := log.CatchUp(ctx, req.Cliente); err != nil {
+		return nil, err
+	}
+	return allowedChatsOf(ctx, log, req, id)
+}
+
+func allowedChatsOf(ctx context.Context, log chats.Log, req *call.Request, id string) (allowed []string, err error) {
+	found, err := log.MessagesWithID(ctx, req.Cliente, id)
+	for _, m := range found {
+		if req.AllowsChat(m.Chat) {
+			allowed = append(allowed, m.Chat)
+		}
+	}
+	return allowed, err
 }
 
 // readChats updates the account's index and responds with the body that read returns, or with 404 if the account doesn't exist. indexing

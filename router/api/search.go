@@ -45,7 +45,7 @@ func (h *Handler) Search(ctx context.Context, req *call.Request) call.Response {
 		}
 	}
 	return h.readChats(ctx, req, func(r chats.Reader, limit int, indexing bool) (_ any, err error) {
-		if q.Limit = limit; names != nil {
+		if q.Limit, q.Chats = limit, req.Chats; names != nil {
 			if q.Chats, err = r.Addresses(ctx, req.Cliente, names); err != nil {
 				return nil, err
 			}

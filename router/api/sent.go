@@ -31,6 +31,11 @@ func (h *Handler) Sent(ctx context.Context, req *call.Request) call.Response {
 	}
 	id := req.Arg("id")
 	ack, at, known, err := log.DeliveryState(ctx, req.Cliente, id)
+	if known && err == nil && req.Chats != nil {
+		var allowed []string
+		allowed, err = h.AllowedChatsOf(ctx, req, id)
+		known = len(allowed) > 0
+	}
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}

@@ -7,6 +7,7 @@
 package call
 
 import (
+	"slices"
 	"time"
 
 	"session-manager/node/account"
@@ -31,6 +32,11 @@ type Request struct {
 
 	// Credential is the API key or link token that the caller presented, for actions with NeedsCredential. It is not forwarded.
 	Credential string
+	// Caller runs nested requests, for actions with Nests. It is not forwarded.
+	Caller Caller
+	// Chats holds, sorted, all addresses of the chats that the caller's key is limited to, or nil if there is no limit. Package chatscope
+	// sets it. It is not forwarded.
+	Chats []string
 }
 
 // Arg is a path parameter, a query parameter, or a header that an action reads.
@@ -96,6 +102,12 @@ func (req *Request) Set(name, value string) {
 
 // HasScope reports whether the caller's key has the scope.
 func (req *Request) HasScope(s keys.Scopes) bool { return req.Grant == nil || req.Grant.HasScope(s) }
+
+// AllowsChat reports whether the caller may use the chat with this JID. It works only on the node that received the request.
+func (req *Request) AllowsChat(jid string) bool {
+	_, found := slices.BinarySearch(req.Chats, jid)
+	return found || req.Chats == nil
+}
 
 // missingScopeArg is the argument that tells the owner that the caller's key lacks the read scope.
 const missingScopeArg = "lacks"

@@ -12,6 +12,7 @@ import (
 type Filter struct {
 	Query  string   // parts of a name, in any order, or a part of a phone number
 	Names  []string // the JIDs that may identify one chat; see Reader.Addresses
+	Within []string // if not nil, only the chats at these addresses
 	Unread bool     // only chats with unread messages
 }
 

@@ -36,7 +36,7 @@ func (r Reader) Chats(ctx context.Context, c ownership.Cliente, f Filter, from s
 		return nil, "", err
 	}
 	var threads []*thread
-	if len(f.Names) > 0 {
+	if len(f.Names) > 0 || f.Within != nil {
 		threads, err = r.threadsNamed(ctx, c, f, before)
 	} else {
 		threads, next, err = r.threadsBefore(ctx, c, f, before, limit+1) // the extra one shows whether more follow
@@ -82,11 +82,16 @@ func (r Reader) threadsBefore(
 	return threads, FormatCursor(before), nil
 }
 
-// threadsNamed returns the thread of the chat that a filter names.
+// threadsNamed returns the threads of the chats that a filter names.
 func (r Reader) threadsNamed(ctx context.Context, c ownership.Cliente, f Filter, before account.Place) ([]*thread, error) {
 	addresses, err := r.Addresses(ctx, c, f.Names)
 	if err != nil {
 		return nil, err
+	}
+	if len(f.Names) == 0 {
+		addresses = f.Within
+	} else if f.Within != nil {
+		addresses = slices.DeleteFunc(addresses, func(jid string) bool { return !slices.Contains(f.Within, jid) })
 	}
 	rows, err := r.Log.ChatsAt(ctx, c, addresses)
 	if err != nil {

@@ -2,6 +2,7 @@ package chats
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"session-manager/node/account"
@@ -49,15 +50,23 @@ func isGroup(chat string) bool { return strings.HasSuffix(chat, groupSuffix) }
 
 // Addresses returns the JIDs under which the index may have a chat. names holds the JIDs that may identify the chat: the one that the
 // caller gave, and that of the number's other national form.
-func (r Reader) Addresses(ctx context.Context, c ownership.Cliente, names []string) (list []string, err error) {
-	people, err := r.people(ctx, c, names)
+func (r Reader) Addresses(ctx context.Context, c ownership.Cliente, names []string) ([]string, error) {
+	return r.AddressesOfAll(ctx, c, [][]string{names})
+}
+
+// AddressesOfAll is like Addresses for several chats, and returns their JIDs in one list.
+func (r Reader) AddressesOfAll(ctx context.Context, c ownership.Cliente, chats [][]string) (list []string, err error) {
+	people, err := r.people(ctx, c, slices.Concat(chats...))
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range names {
-		list = append(list, name)
-		if other := otherAddress(name, people[name]); other != "" {
-			return append(list, other), nil // WhatsApp knows this form of the number; a later one may belong to another person
+	for _, names := range chats {
+		for _, name := range names {
+			list = append(list, name)
+			if other := otherAddress(name, people[name]); other != "" {
+				list = append(list, other)
+				break // WhatsApp knows this form of the number; a later one may belong to another person
+			}
 		}
 	}
 	return list, nil

@@ -34,7 +34,7 @@ type Messages interface {
 // Query says which messages to find. Its zero value, with a limit, finds all.
 type Query struct {
 	Phrases      Phrases
-	Chats        []string  // the keys of one chat, as chats.Reader.Addresses returns them; nil for any chat
+	Chats        []string  // the keys of the chats, as chats.Reader.Addresses returns them; nil for any chat
 	Since, Until time.Time // Until is exclusive; the zero time is no limit
 	Cursor       string
 	Limit        int

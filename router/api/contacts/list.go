@@ -3,6 +3,7 @@ package contacts
 import (
 	"context"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -53,14 +54,11 @@ func (h *handler) ListContacts(ctx context.Context, req *call.Request) call.Resp
 		return rest.RejectError(h.api.Log, req, rest.InvalidError("q must be at most 100 characters"))
 	}
 	return h.readStores(ctx, req, func(stores Stores) (any, error) {
-		list, next, err := stores.Contacts.Contacts(ctx, req.Cliente, after, limit, searchFor(req.Arg("q")))
+		list, next, err := contactsPage(ctx, req, stores.Contacts, after, limit)
 		contacts := make([]knownContactBody, len(list))
 		for i, c := range list {
 			contacts[i] = knownContactBody{
-				rest.OrNull(c.Phone), rest.OrNull(c.LID), c.LID, rest.OrNull(c.Name), rest.OrNull(c.PushName), rest.OrNull(c.BusinessName),
-			}
-			if c.Phone != "" {
-				contacts[i].JID = c.Phone + "@s.whatsapp.net"
+				rest.OrNull(c.Phone), rest.OrNull(c.LID), jidOf(c), rest.OrNull(c.Name), rest.OrNull(c.PushName), rest.OrNull(c.BusinessName),
 			}
 		}
 		return struct {
@@ -68,6 +66,35 @@ func (h *handler) ListContacts(ctx context.Context, req *call.Request) call.Resp
 			Next     *string            `json:"next_cursor"`
 		}{contacts, rest.OrNull(next)}, err
 	})
+}
+
+func jidOf(c account.KnownContact) string { return PersonOf(c.PersonID).JID }
+
+// contactsPage returns a page of the contacts that a request asks for, and the cursor of the next page.
+func contactsPage(
+	ctx context.Context, req *call.Request, store ContactStore, after string, limit int,
+) (list []account.KnownContact, next string, err error) {
+	matches := searchFor(req.Arg("q"))
+	if req.Chats == nil {
+		return store.Contacts(ctx, req.Cliente, after, limit, matches)
+	}
+	// The store's cursor is the address of any contact, which a key that is limited to chats must not see. Such a key has few contacts, so
+	// they are all read, and divided into pages here.
+	want := func(c *account.KnownContact) bool {
+		return req.AllowsChat(jidOf(*c)) && jidOf(*c) > after && matches(c)
+	}
+	for more := true; more; more = next != "" {
+		var found []account.KnownContact
+		if found, next, err = store.Contacts(ctx, req.Cliente, next, len(req.Chats), want); err != nil {
+			return nil, "", err
+		}
+		list = append(list, found...)
+	}
+	slices.SortFunc(list, func(a, b account.KnownContact) int { return strings.Compare(jidOf(a), jidOf(b)) })
+	if len(list) > limit {
+		return list[:limit], jidOf(list[limit-1]), nil
+	}
+	return list, "", nil
 }
 
 // searchFor returns a filter for contacts whose names or number contain text. It ignores case, accents and punctuation

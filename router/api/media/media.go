@@ -7,6 +7,7 @@ import (
 	"errors"
 	"mime"
 	"net/http"
+	"slices"
 	"strings"
 
 	"session-manager/node/account"
@@ -80,6 +81,15 @@ func (h *Handler) Media(ctx context.Context, req *call.Request) call.Response {
 	}
 	if err != nil {
 		return req.Reject(codes.InvalidRecipient, err.Error())
+	}
+	if req.Chats != nil && req.Arg("chat") == "" {
+		if chats, err = h.api.AllowedChatsOf(ctx, req, of.MessageID); err != nil {
+			return h.rejectFile(req, err)
+		}
+	}
+	chats = slices.DeleteFunc(chats, func(jid string) bool { return !req.AllowsChat(jid) }) // the other form may be another person's
+	if len(chats) == 0 {
+		return req.Reject(codes.MediaUnknown)
 	}
 	var f *account.ReceivedFile
 search:

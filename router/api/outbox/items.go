@@ -67,17 +67,34 @@ func (h *handler) show(ctx context.Context, req *call.Request, stores Stores) ca
 	if !isItemID.MatchString(req.Arg("id")) {
 		return h.reject(req, account.ErrNoOutboxItem)
 	}
-	item, err := stores.Outbox.Item(ctx, req.Cliente, req.Arg("id"))
+	item, err := h.visibleItem(ctx, req, stores)
 	if err != nil {
 		return h.reject(req, err)
 	}
 	return h.respond(ctx, req, stores, &item)
 }
 
+// visibleItem returns the item in a request's path. For a key that is limited to other chats, the item doesn't exist.
+func (h *handler) visibleItem(ctx context.Context, req *call.Request, stores Stores) (account.OutboxItem, error) {
+	item, err := stores.Outbox.Item(ctx, req.Cliente, req.Arg("id"))
+	if err != nil || req.Chats == nil {
+		return item, err
+	}
+	if jids, err := h.api.Chat(item.To); err != nil || !req.AllowsChat(jids[0]) { // item.Chat is the same for both forms of a number
+		return account.OutboxItem{}, account.ErrNoOutboxItem
+	}
+	return item, nil
+}
+
 // cancel handles DELETE /outbox/{id}.
 func (h *handler) cancel(ctx context.Context, req *call.Request, stores Stores) call.Response {
 	if !isItemID.MatchString(req.Arg("id")) {
 		return h.reject(req, account.ErrNoOutboxItem)
+	}
+	if req.Chats != nil {
+		if _, err := h.visibleItem(ctx, req, stores); err != nil {
+			return h.reject(req, err)
+		}
 	}
 	item, err := stores.Outbox.Cancel(ctx, req.Cliente, req.Arg("id"))
 	if err != nil {
