@@ -13,7 +13,7 @@ LDFLAGS := -s -w -X main.version=$(VERSION)
 STATIC  := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "$(LDFLAGS)"
 
 .PHONY: build programs install release release-test run demo fidelity signatures cloud-client check-api test test-all newest check
-.PHONY: check-typescript check-n8n n8n-package clients licenses bench secrets image image-minimal compose-test unit clean
+.PHONY: check-typescript check-n8n n8n-package test-n8n clients licenses bench secrets image image-minimal compose-test unit clean
 
 # Builds static binaries. bin/etcd is the stock server, for test clusters on one machine.
 build: programs
@@ -84,6 +84,12 @@ check-n8n:
 # Builds the n8n node's tarball into bin. It downloads only TypeScript.
 n8n-package:
 	deploy/n8n/pack.sh $(BIN)
+
+# Runs flows with the n8n node in the real n8n, which takes 2.3 GB in bin/n8n. Needs root, and Node.js 24 or micromamba.
+test-n8n: build n8n-package
+	deploy/install.sh postgres haproxy
+	bench/interop/n8n/install.sh $(BIN)/n8n
+	$(BIN)/bench n8n --bin-dir $(BIN) --dir $(BIN)/n8n
 
 # Runs the clients that are generated from the OpenAPI document for Python and TypeScript. Needs Python 3.11.
 clients: build check-typescript

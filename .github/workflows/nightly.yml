@@ -66,6 +66,25 @@ jobs:
           node-version: 20
       - run: make test-all
 
+  n8n:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    container:
+      image: debian:12
+      options: --privileged # n8n runs in a network namespace
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-go@v5
+        with:
+          go-version: 1.26.x
+          check-latest: true
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: make test-n8n
+
   kubernetes:
     runs-on: ubuntu-latest
     timeout-minutes: 15

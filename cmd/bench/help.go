@@ -67,6 +67,11 @@ func (*openAPICommand) Help() string {
 		"bench openapi --requests 100 --seed 7")
 }
 
+func (*n8nCommand) Help() string {
+	return withExamples(`Requires root. "make test-n8n" installs n8n, builds the node and runs this command.`,
+		"bench n8n --limit 10m")
+}
+
 func (*clientsCommand) Help() string {
 	return withExamples(`Requires Python and Node.js. "make clients" generates the clients and runs this command.`,
 		"bench clients --python bin/python-client")

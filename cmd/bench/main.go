@@ -24,6 +24,7 @@ type commands struct {
 	CloudClient cloudClientCommand `cmd:"" help:"Test the product with a client library for Meta's Cloud API."`
 	OpenAPI     openAPICommand     `cmd:"" name:"openapi" help:"Test a three-node cluster against the OpenAPI document with Schemathesis."`
 	Clients     clientsCommand     `cmd:"" help:"Test the generated Python and TypeScript API clients."`
+	N8N         n8nCommand         `cmd:"" name:"n8n" help:"Test the community node in a real n8n."`
 	Floor       floorCommand       `cmd:"" hidden:"" help:"Run the bare whatsmeow clients that the benchmarks use as a baseline."`
 	Smoke       smokeCommand       `cmd:"" help:"Send traffic through a running cluster and check for lost or duplicated messages."`
 	Measure     measureCommand     `cmd:"" help:"Run the benchmarks and write a report."`
