@@ -40,6 +40,8 @@ type Events interface {
 	Feed(c ownership.Cliente) (feed *events.Feed, ok bool)
 	// Expired returns the highest sequence number that was pruned from an account's log, or 0 if none was.
 	Expired(ctx context.Context, c ownership.Cliente) (int64, error)
+	// SequenceRange returns the lowest and highest sequence numbers in an account's log, or 0 and 0 if it is empty.
+	SequenceRange(ctx context.Context, c ownership.Cliente) (first, last int64, err error)
 	// RetainedSince returns the time since which the logs of all accounts are complete, and the current time. All future events
 	// are stored after now.
 	RetainedSince(ctx context.Context) (since, now time.Time, err error)

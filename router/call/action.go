@@ -60,6 +60,7 @@ const (
 	OwnAccounts                       // without an account, it covers the accounts of the key instead of requiring a key for all
 	NeedsBaseURL                      // needs Request.BaseURL
 	NeedsCredential                   // needs Request.Credential
+	Nests                             // runs other actions through Request.Caller
 )
 
 // AccountSource says where a request identifies its account.

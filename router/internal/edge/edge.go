@@ -2,8 +2,8 @@
 // authorized call.Request, and writes the call.Response.
 //
 // Start with Server.handle in request.go, which runs the checks in order: origin (origin.go), API key (keys.go),
-// quotas, and then the body (body.go, attachment.go). response.go writes the result, and conn.go detects when it has
-// reached the wire.
+// quotas (quotas.go), and then the body (body.go, attachment.go). response.go writes the result, and conn.go detects when it has
+// reached the wire. nested.go applies the same checks to the requests that an action makes for its caller.
 package edge
 
 import (

@@ -93,6 +93,11 @@ func (h *headers) rejectConflict(req *call.Request) call.Response {
 	return req.Reject(codes.InvalidRequest, h.conflict+" has two different values")
 }
 
+const invalidIdempotencyKey = "Idempotency-Key must be 1 to 255 visible ASCII characters"
+
+// isIdempotencyKey reports whether key is empty or a valid idempotency key.
+func isIdempotencyKey(key []byte) bool { return len(key) <= maxKey && isVisibleASCII(key) }
+
 // isVisibleASCII reports whether text has only printable ASCII characters other than space.
 func isVisibleASCII(text []byte) bool {
 	for _, c := range text {

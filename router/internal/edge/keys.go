@@ -37,8 +37,8 @@ func (s *Server) authenticate(baseCtx context.Context, ctx *fasthttp.RequestCtx,
 	return req.Reject(codes.Unauthorized), false
 }
 
-// recheckKey checks the caller's key again after the body has arrived, because the key may have expired, been revoked or lost a scope
-// during a long upload. If it returns false, it also returns the response.
+// recheckKey checks the caller's key again, because the key may have expired, been revoked or lost a scope during a long upload or a
+// wait. If it returns false, it also returns the response.
 func (s *Server) recheckKey(ctx *fasthttp.RequestCtx, req *call.Request) (resp call.Response, ok bool) {
 	if req.Grant == nil {
 		return resp, true

@@ -11,12 +11,10 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
-	"session-manager/node/lib/fair"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/accesslog"
 	"session-manager/router/internal/cloud"
-	"session-manager/router/keys"
 )
 
 // serve is the fasthttp handler of both ports.
@@ -60,13 +58,15 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 	path := ctx.Path()
 	action, part := s.find(routeMethod(ctx), path, h)
 	req.Action = action
-	start := ctx.Time()
 	if action != nil {
-		req.Deadline = start.Add(s.cfg.Timeout(action))
+		req.Deadline = ctx.Time().Add(s.cfg.Timeout(action))
 		if action.Scope == 0 {
 			req.AddPathArg(part)
 			return s.handleKeyless(ctx, req, h)
 		}
+	}
+	if action == nil && bytes.Contains(path, []byte("/.well-known/")) { // MCP clients look for OAuth here, and a 401 would mislead them
+		return req.Reject(codes.NotFound)
 	}
 	if h.isCloud {
 		h.readToken(ctx)
@@ -79,10 +79,9 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 	if action == nil {
 		return s.notFound(req, string(trimmed(path)))
 	}
-	forOwner := action.Owner != nil || action.Flags&call.Cloud != 0
-	usesKey := forOwner || action.Flags&call.Idempotent != 0
-	if req.Key = string(h.key); usesKey && (len(h.key) > maxKey || !isVisibleASCII(h.key)) {
-		return req.Reject(codes.InvalidRequest, "Idempotency-Key must be 1 to 255 visible ASCII characters")
+	usesKey := isForOwner(action) || action.Flags&call.Idempotent != 0
+	if req.Key = string(h.key); usesKey && !isIdempotencyKey(h.key) {
+		return req.Reject(codes.InvalidRequest, invalidIdempotencyKey)
 	}
 	if resp, ok := s.parameters(ctx, req, h, part); !ok {
 		return resp
@@ -94,34 +93,18 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 			return resp
 		}
 	}
-	if s.cfg.Rates != nil {
-		if wait := s.cfg.Rates.Wait(req.KeyName(), req.Cliente); wait > 0 {
-			return req.RejectFor(wait, codes.RateLimited, "Too many requests per second (--rate-limit); wait for Retry-After")
-		}
+	if resp, ok := s.checkRate(req, req.KeyName()); !ok {
+		return resp
 	}
-	isOperators := action.Scope&(keys.Operator|keys.Metrics) != 0
-	if isOperators || action.Scope == keys.Webhooks || action.Account == call.NoAccount || action.Flags&call.Expensive != 0 {
-		pool, holder := s.cfg.Tenants, req.CallerHolder()
-		if isOperators {
-			pool, holder = s.cfg.Operators, fair.Holder{}
-		}
-		if !pool.TryAcquire(holder, 1) {
-			return req.Reject(codes.ServerBusy)
-		}
-		defer pool.Release(holder, 1)
+	if action.Flags&call.Nests != 0 {
+		return s.serveNesting(ctx, req, h)
 	}
-	if forOwner && req.Cliente != 0 {
-		counter := s.cfg.InFlight.Begin(req.Cliente)
-		if counter == nil {
-			return req.Reject(codes.SessionBusy)
-		}
-		defer counter.End()
-	}
-	if action.Flags&call.Streaming != 0 && req.Grant != nil &&
-		int64(s.cfg.Receivers.CountFor(req.KeyName())) >= s.cfg.MaxStreamsPerKey {
-		return req.Reject(codes.ServerBusy,
-			"This key has too many event streams on this node; omit X-Cliente-Id to receive all accounts on one stream")
-	}
+	return s.withinQuotas(req, func() call.Response { return s.readAndServe(ctx, req) })
+}
+
+// readAndServe reads the body of an authorized request, runs the request and audits it.
+func (s *Server) readAndServe(ctx *fasthttp.RequestCtx, req *call.Request) (resp call.Response) {
+	action := req.Action
 	if action.Flags&call.HasBody != 0 {
 		b, rejected := s.body(ctx, req)
 		if b == nil {
@@ -138,7 +121,7 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 		s.rejections.add(ctx, req, "API key lacks permission", "cliente", req.Cliente, "scope", resp.MissingScopes.String())
 	}
 	if action.Flags&call.Audited != 0 || resp.Started {
-		s.audit(ctx, req, &resp, start)
+		s.audit(ctx, req, &resp, ctx.Time())
 	}
 	return resp
 }
@@ -225,7 +208,7 @@ func (s *Server) impliedAccount(req *call.Request) ownership.Cliente {
 	switch g := req.Grant; {
 	case g != nil && !g.All && len(g.Clientes) == 1:
 		return g.Clientes[0]
-	case req.Action.Account == call.ByHeader || req.Action.Flags&call.Streaming != 0:
+	case req.Action.Account == call.ByHeader || req.Action.Flags&(call.Streaming|call.Nests) != 0:
 		return s.cfg.DefaultCliente
 	}
 	return 0

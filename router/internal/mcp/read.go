@@ -1,0 +1,211 @@
+package mcp
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+
+	"session-manager/node/codes"
+	"session-manager/node/ownership"
+)
+
+// pageEnd holds the fields that follow the items of a page, both in the API and in results.
+type pageEnd struct {
+	Next     string `json:"next_cursor,omitempty"`
+	Indexing bool   `json:"indexing,omitempty"` // older messages may be missing
+}
+
+// messageList is the result of the tools that return messages.
+type messageList struct {
+	Notice   string    `json:"notice"`
+	Messages []message `json:"messages"`
+	pageEnd
+	WaitCursor string `json:"wait_cursor,omitempty"`
+}
+
+type storedPage struct {
+	Messages []storedMessage
+	pageEnd
+}
+
+type accountInfo struct {
+	State string `json:"state"`
+	Phone string `json:"phone,omitempty"`
+	Name  string `json:"name,omitempty"`
+	Label string `json:"label,omitempty"`
+}
+
+type storedAccount struct {
+	ID ownership.Cliente `json:"cliente_id"`
+	accountInfo
+}
+
+func (c *toolCall) listAccounts(context.Context) (any, error) {
+	var page struct {
+		Sessions []storedAccount
+		pageEnd
+	}
+	var err error
+	if g := c.req.Grant; g == nil || g.All {
+		err = c.getPage("GET /sessions", &page)
+	} else {
+		page.Sessions, page.Next, err = c.accountsAmong(g.Clientes)
+	}
+	type item struct {
+		ID ownership.Cliente `json:"account"`
+		accountInfo
+	}
+	items := make([]item, len(page.Sessions))
+	for i, s := range page.Sessions {
+		items[i] = item(s)
+	}
+	return struct {
+		Accounts []item `json:"accounts"`
+		pageEnd
+	}{items, page.pageEnd}, err
+}
+
+// accountsAmong returns a page of those accounts that exist. It serves keys that GET /sessions rejects.
+func (c *toolCall) accountsAmong(ids []ownership.Cliente) (found []storedAccount, next string, err error) {
+	if cursor := c.args["cursor"]; cursor != "" {
+		first, err := strconv.Atoi(cursor)
+		if err != nil || first < 0 || first > len(ids) {
+			return nil, "", invalid("cursor must be the next_cursor of a previous result")
+		}
+		ids = ids[first:]
+	}
+	if len(ids) > defaultLimit {
+		ids, next = ids[:defaultLimit], strconv.FormatInt(c.args.integer("cursor", 0)+defaultLimit, 10)
+	}
+	for _, c.account = range ids {
+		var one storedAccount
+		if err := c.get("GET /session", &one); err == nil {
+			found = append(found, one)
+		} else if !hasCode(err, codes.SessionNotFound) {
+			return nil, "", err
+		}
+	}
+	return found, next, nil
+}
+
+func (c *toolCall) listChats(context.Context) (any, error) {
+	var page struct {
+		Chats []struct {
+			Chat, Name string
+			Unread     int
+			Last       storedMessage `json:"last_message"`
+		}
+		pageEnd
+	}
+	err := c.getPage("GET /chats", &page, "q", c.args["query"], "unread", c.args["unread"])
+	type item struct {
+		Chat   string  `json:"chat"`
+		Name   string  `json:"name,omitempty"`
+		Unread int     `json:"unread,omitempty"`
+		Last   message `json:"last_message"`
+	}
+	items := make([]item, len(page.Chats))
+	for i, chat := range page.Chats {
+		items[i] = item{chat.Chat, shorten(chat.Name, maxName), chat.Unread, chat.Last.view(maxPreview)}
+	}
+	return struct {
+		Notice string `json:"notice"`
+		Chats  []item `json:"chats"`
+		pageEnd
+	}{notice, items, page.pageEnd}, err
+}
+
+func (c *toolCall) readChat(ctx context.Context) (any, error) {
+	if id := c.args["message_id"]; id != "" {
+		m, err := c.message(id, c.args["chat"])
+		if err != nil {
+			return nil, err
+		}
+		return messageList{Notice: notice, Messages: c.views([]storedMessage{m}, wholeText)}, nil
+	}
+	// The cursor is taken first. A message that arrives in between then appears twice, instead of never.
+	var at cursor
+	var cursorErr error
+	isLatest := c.args["cursor"] == "" // after an older page, a new cursor would skip messages that the model hasn't seen
+	if isLatest {
+		at, cursorErr = c.endOfLog(ctx)
+	}
+	var page storedPage
+	if err := cmp.Or(c.getPage("GET /chats/{chat}/messages", &page, "chat", c.args["chat"]), cursorErr); err != nil {
+		return nil, err
+	}
+	slices.Reverse(page.Messages)
+	result := messageList{Notice: notice, Messages: c.views(page.Messages, maxText), pageEnd: page.pageEnd}
+	if isLatest {
+		result.WaitCursor = at.String()
+	}
+	return result, nil
+}
+
+// message returns a message in its current state. chat is optional.
+func (c *toolCall) message(id, chat string) (m storedMessage, err error) {
+	err = c.get("GET /messages/{id}", &m, "id", id, "chat", chat)
+	return m, err
+}
+
+func (c *toolCall) searchMessages(context.Context) (any, error) {
+	var page storedPage
+	a := c.args
+	if err := c.getPage("GET /messages", &page, "q", a["query"], "chat", a["chat"], "since", a["since"], "until", a["until"]); err != nil {
+		return nil, err
+	}
+	return messageList{Notice: notice, Messages: c.views(page.Messages, maxText), pageEnd: page.pageEnd}, nil
+}
+
+func (c *toolCall) findContact(context.Context) (any, error) {
+	var page struct {
+		Contacts []struct {
+			JID, Name string
+			Profile   string `json:"push_name"`
+			Business  string `json:"business_name"`
+		}
+		pageEnd
+	}
+	err := c.getPage("GET /contacts", &page, "q", c.args["query"])
+	type item struct {
+		Chat     string `json:"chat"`
+		Name     string `json:"name,omitempty"`
+		Profile  string `json:"profile_name,omitempty"`
+		Business string `json:"business_name,omitempty"`
+	}
+	items := make([]item, len(page.Contacts))
+	for i, p := range page.Contacts {
+		items[i] = item{p.JID, shorten(p.Name, maxName), shorten(p.Profile, maxName), shorten(p.Business, maxName)}
+	}
+	return struct {
+		Notice   string `json:"notice"`
+		Contacts []item `json:"contacts"`
+		pageEnd
+	}{notice, items, page.pageEnd}, err
+}
+
+func (c *toolCall) listGroups(context.Context) (any, error) {
+	var page struct {
+		Groups []struct {
+			ID, Subject string
+			Size        int
+		}
+		pageEnd
+	}
+	err := c.getPage("GET /groups", &page, "exclude", "participants")
+	type item struct {
+		Chat string `json:"chat"`
+		Name string `json:"name,omitempty"`
+		Size int    `json:"size,omitempty"`
+	}
+	items := make([]item, len(page.Groups))
+	for i, g := range page.Groups {
+		items[i] = item{g.ID, shorten(g.Subject, maxName), g.Size}
+	}
+	return struct {
+		Notice string `json:"notice"`
+		Groups []item `json:"groups"`
+		pageEnd
+	}{notice, items, page.pageEnd}, err
+}

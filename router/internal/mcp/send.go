@@ -1,0 +1,119 @@
+package mcp
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"net/url"
+	"path"
+	"strings"
+
+	"session-manager/router/call"
+)
+
+// repeatSend is the advice after a send with an unknown outcome. A model's instinct is to rephrase and send again, which would deliver two
+// messages.
+const repeatSend = "The message may have been sent. Repeat this call now with exactly the same arguments, which can't deliver it twice. " +
+	"Don't reword the message, and don't add or change idempotency_key. If that fails too, tell the user that the outcome is unknown."
+
+const repeatCall = "It may have worked. Repeating this call is safe."
+
+func (c *toolCall) sendMessage(context.Context) (any, error) {
+	body, err := c.messageBody()
+	if err != nil {
+		return nil, err
+	}
+	n := call.Nested{Route: "POST /send", Key: c.args["idempotency_key"], Body: encode(body), HasFile: body["file"] != nil}
+	if body["send_at"] != nil {
+		// Unlike POST /send, the outbox doesn't detect a repeated body. The same message for the same time is certainly a retry.
+		n.Route, n.Key = "POST /outbox", cmp.Or(n.Key, fmt.Sprintf("mcp-%x", sha256.Sum256(n.Body)))
+	}
+	resp, err := c.run(n)
+	if err != nil {
+		return nil, adviseIfUnknown(err, repeatSend)
+	}
+	var got struct {
+		ID, State, Chat, Phone string
+		MessageID              string `json:"message_id"`
+		SendAt                 string `json:"send_at"`
+	}
+	if err := decode(resp, &got); err != nil {
+		return nil, err
+	}
+	if got.Phone != "" && strings.HasSuffix(got.Chat, lidSuffix) {
+		got.Chat = got.Phone + phoneSuffix
+	}
+	return struct {
+		Status      string `json:"status"`
+		MessageID   string `json:"message_id,omitempty"`
+		Chat        string `json:"chat,omitempty"`
+		OutboxID    string `json:"outbox_id,omitempty"`
+		SendAt      string `json:"send_at,omitempty"`
+		AlreadySent bool   `json:"already_sent,omitempty"`
+	}{cmp.Or(got.State, "sent"), got.MessageID, got.Chat, got.ID, got.SendAt, resp.Replayed && got.ID == ""}, nil
+}
+
+// messageBody returns the body of the request that sends the message. The same arguments give the same body, so a retry is recognized.
+func (c *toolCall) messageBody() (map[string]any, error) {
+	body, file := map[string]any{"to": c.args["to"]}, make(map[string]string)
+	for name, value := range c.args {
+		if field, ok := strings.CutPrefix(name, "file."); ok {
+			file[field] = value
+		} else if name == "reply_to" || name == "send_at" {
+			body[name] = value
+		}
+	}
+	words := c.args["text"]
+	switch {
+	case len(file) == 0 && words == "":
+		return nil, invalid("text or file is required")
+	case len(file) == 0:
+		body["type"], body["message"] = "text", words
+		return body, nil
+	case (file["url"] == "") == (file["data"] == ""):
+		return nil, invalid("file needs either url or data")
+	}
+	body["type"], body["file"] = cmp.Or(file["type"], typeOf(file)), file
+	delete(file, "type")
+	if words != "" {
+		body["caption"] = words
+	}
+	return body, nil
+}
+
+// typeOf guesses how a file should be shown. A document can be any file, so it is the default.
+func typeOf(file map[string]string) string {
+	name, mimetype := file["filename"], file["mimetype"]
+	if u, err := url.Parse(file["url"]); err == nil {
+		name = cmp.Or(name, u.Path)
+	}
+	if rest, ok := strings.CutPrefix(file["data"], "data:"); ok && mimetype == "" {
+		mimetype, _, _ = strings.Cut(rest, ",")
+	}
+	mimetype, _, _ = strings.Cut(mimetype, ";")
+	switch strings.ToLower(cmp.Or(mimetype, path.Ext(name))) {
+	case "image/jpeg", "image/png", "image/webp", ".jpg", ".jpeg", ".png", ".webp":
+		return "image"
+	case "video/mp4", ".mp4":
+		return "video"
+	case "audio/mpeg", "audio/mp4", "audio/ogg", ".mp3", ".m4a", ".ogg", ".opus":
+		return "audio"
+	}
+	return "document"
+}
+
+var succeeded = struct {
+	OK bool `json:"ok"`
+}{true}
+
+func (c *toolCall) react(context.Context) (any, error) {
+	_, err := c.run(call.Nested{Route: "POST /messages/{id}/reaction", Args: argsOf("id", c.args["message_id"]),
+		Body: encode(map[string]string{"chat": c.args["chat"], "emoji": c.args["emoji"]})})
+	return succeeded, adviseIfUnknown(err, repeatCall)
+}
+
+func (c *toolCall) markRead(context.Context) (any, error) {
+	_, err := c.run(call.Nested{Route: "POST /chats/{chat}/read", Args: argsOf("chat", c.args["chat"]), Body: []byte("{}")})
+	return succeeded, adviseIfUnknown(err, repeatCall)
+}
