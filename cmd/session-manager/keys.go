@@ -10,6 +10,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"session-manager/node/cloudapi"
+	"session-manager/node/session"
 	"session-manager/router/keys"
 )
 
@@ -18,7 +19,8 @@ type keysCmd struct {
 		keysFile
 		Name     string `required:""`
 		Clientes string `required:""`
-		Scopes   string `default:"read,send,control,webhooks"`
+		Scopes   *string
+		Chats    *string // a pointer, so that an empty value is an error instead of an unlimited key
 	} `cmd:""`
 	List struct {
 		keysFile
@@ -68,9 +70,9 @@ func (c *keysCmd) Run(ctx *kong.Context, s streams) error {
 		return err
 	}
 	table := tabwriter.NewWriter(s.out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "NAME\tCLIENTES\tSCOPES")
+	fmt.Fprintln(table, "NAME\tCLIENTES\tSCOPES\tCHATS")
 	for _, g := range set {
-		fmt.Fprintf(table, "%s\t%s\t%s\n", g.Name, g.FormatClientes(), g.Scopes)
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", g.Name, g.FormatClientes(), g.Scopes, g.FormatChats())
 	}
 	return table.Flush()
 }
@@ -82,8 +84,17 @@ func (c *keysCmd) grant() (g keys.Grant, err error) {
 	if g.All, g.Clientes, err = keys.ParseClientes(text); err != nil {
 		return g, fmt.Errorf("--clientes: %w", err)
 	}
-	if g.Scopes, err = keys.ParseScopes(c.Make.Scopes); err != nil {
-		return g, fmt.Errorf("--scopes: %w", err)
+	g.Scopes = keys.TenantScopes
+	if c.Make.Chats != nil {
+		g.Scopes = keys.ChatScopes
+		if g.Chats, err = keys.ParseChats(strings.Split(*c.Make.Chats, ","), session.ParseChat); err != nil {
+			return g, fmt.Errorf("--chats: %w", err)
+		}
+	}
+	if c.Make.Scopes != nil {
+		if g.Scopes, err = keys.ParseScopes(*c.Make.Scopes); err != nil {
+			return g, fmt.Errorf("--scopes: %w", err)
+		}
 	}
 	if operator {
 		g.Scopes |= keys.Operator
@@ -91,5 +102,5 @@ func (c *keysCmd) grant() (g keys.Grant, err error) {
 	if g.Scopes&keys.Operator != 0 && !g.All {
 		return g, errors.New("an operator key must cover all accounts; use --clientes '*,operator'")
 	}
-	return g, nil
+	return g, g.Validate()
 }
