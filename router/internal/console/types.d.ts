@@ -11,6 +11,8 @@ interface Me {
   all: boolean;
   /** The key's accounts. It is empty if the key covers all accounts. */
   accounts: string[];
+  /** Whether the key is limited to certain chats. Most routes reject such a key. */
+  isChatLimited: boolean;
   /** Reports whether the key has a scope. */
   may(scope: string): boolean;
 }

@@ -93,7 +93,7 @@ export function Problems({cliente, status: {data: account, error}, problems, tab
   const isLinking = kind === "link" && current === "connection";
   const explains = isLinking ? reason : advice || reason; // the connection tab is already the advice
   if (!explains && !problems.length) return null;
-  const link = kind === "link" && !isLinking &&
+  const link = kind === "link" && !isLinking && tabs.includes("connection") &&
     html`<${Button} small href=${href("accounts", cliente, "connection")}>${t("Link a phone")}<//>`;
   return html`<${Notice} id="problems" tone=${explains ? tone : "warn"} action=${link}>
     ${explains && html`<p>${advice} ${reason && html`<span class="muted">${reason}</span>`}</p>`}

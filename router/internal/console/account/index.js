@@ -28,15 +28,16 @@ export default function Account({me, cliente, path: [name, ...path], query}) {
     if (!mayRead) return null;
     return request("GET", "session", {cliente, signal}).catch(nullOn(404));
   }, [cliente], {every: 2000});
-  const overview = useGet(mayRead ? "overview" : null, {cliente, query: {limit: 500}, every: 5000});
+  const overview = useGet(mayRead && !me.isChatLimited ? "overview" : null, {cliente, query: {limit: 500}, every: 5000});
   const [isDeleting, setDeleting] = useState(false);
   const account = status.data ?? null, isMissing = mayRead && status.data === null;
   const problems = account ? problemFinder(overview.data?.attention)(account) : [];
   const changes = useChanges(account);
 
-  const tabs = allTabs.filter(tab => tab.scopes.some(me.may));
+  const tabs = allTabs.filter(tab => tab.scopes.some(me.may) && (!me.isChatLimited || tab.name === "inbox"));
   const current = tabs.find(tab => tab.name === name);
-  const first = isMissing || account && !account.phone ? "connection" : tabs[0]?.name;
+  const needsLink = isMissing || account && !account.phone;
+  const first = needsLink && !me.isChatLimited ? "connection" : tabs[0]?.name;
   useEffect(() => {
     if (!current && first && !status.loading) navigate(href("accounts", cliente, first), {replace: true});
   }, [current, first, status.loading]);

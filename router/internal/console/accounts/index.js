@@ -34,7 +34,7 @@ function AccountList({me, query}) {
   const [search, setSearch] = useState(""), [wantedPage, setPage] = useState(0), [isAdding, setAdding] = useState(false);
   const firstShown = useRef(1);
   const loaded = useLoad(signal => cache.refresh(firstShown.current - 1, signal, () => redraw({})), [cache], {every: 2000});
-  const attention = useGet("overview", {query: {limit: 500}, every: 10000}).data?.attention;
+  const attention = useGet(me.isChatLimited ? null : "overview", {query: {limit: 500}, every: 10000}).data?.attention;
   const found = useMemo(() => {
     const problemsOf = problemFinder(attention);
     return cache.list.filter(matcher(search)).map(account => {

@@ -15,9 +15,12 @@ function bodyOf(data) {
   if (data.has("clientes") && (!ids.length || ids.some(id => !/^[1-9]\d*$/.test(id)))) {
     throw new Error(t("Enter account IDs separated by commas, such as 51, 52."));
   }
+  // Phone numbers may contain spaces, so spaces don't separate chats.
+  const chats = data.has("chats") ? String(data.get("chats")).split(/[,\n]/).map(chat => chat.trim()).filter(Boolean) : undefined;
+  if (chats?.length === 0) throw new Error(t("Enter at least one chat."));
   if (!data.has("scopes")) throw new Error(t("Select at least one scope."));
   return {
-    name: data.get("name"), clientes: [...new Set(ids)].join(","), scopes: data.getAll("scopes").join(","),
+    name: data.get("name"), clientes: [...new Set(ids)].join(","), scopes: data.getAll("scopes").join(","), chats,
     expires_at: days ? new Date(Date.now() + days * 86_400_000).toISOString() : undefined,
   };
 }
@@ -26,6 +29,10 @@ function bodyOf(data) {
 export function CreateKey({onCreated, onClose}) {
   const [created, setCreated] = useState(/** @type {Key | null} */ (null));
   const [coversAll, setCoversAll] = useState(false);
+  const [isChatLimited, setChatLimited] = useState(false);
+
+  /** @param {string} scope */
+  const isAvailable = scope => isChatLimited ? scope === "read" || scope === "send" : scope !== "operator" || coversAll;
 
   /** @param {FormData} data */
   async function create(data) {
@@ -56,9 +63,19 @@ export function CreateKey({onCreated, onClose}) {
           onChange=${() => setCoversAll(true)} />
       </fieldset>
       <fieldset class="stack tight">
+        <legend>${t("Chats")}</legend>
+        <${Checkbox} id="key-limited" label=${t("Limit the key to specific chats")} checked=${isChatLimited}
+          hint=${t("The key can only read and send, and only in these chats.")} onChange=${() => setChatLimited(!isChatLimited)} />
+        <div class="keys-ids" hidden=${!isChatLimited}>
+          <${Field} label=${t("Phone numbers or JIDs")} hint=${t("One per line. Include the country code. A group's JID ends in @g.us.")}>
+            <textarea id="key-chats" name="chats" rows="3" required disabled=${!isChatLimited} autocapitalize="off" spellcheck=${false} />
+          <//>
+        </div>
+      </fieldset>
+      <fieldset class="stack tight">
         <legend>${t("Scopes")}</legend>
         ${scopes.map(({name, description}) => html`<${Checkbox} key=${name} name="scopes" value=${name} label=${name} hint=${description}
-          defaultChecked=${name === "read" || name === "send"} disabled=${name === "operator" && !coversAll} />`)}
+          defaultChecked=${name === "read" || name === "send"} disabled=${!isAvailable(name)} />`)}
       </fieldset>
       <${Field} label=${t("Expires")}>
         <select id="key-days" name="days">

@@ -14,11 +14,13 @@ export default {
     "Cualquiera que llegue a ella tiene acceso total. Las claves solo rigen en los nodos iniciados con --api-keys-file.",
   "App secret": "Secreto de la app",
   "App secret for the Cloud API": "Secreto de la app para la Cloud API",
+  "Chats": "Chats",
   "Create API key": "Crear clave de API",
   "Create key": "Crear clave",
   "Created|key": "Creada",
   "Done": "Listo",
   "Enter account IDs separated by commas, such as 51, 52.": "Escribe los ID de las cuentas separados por comas, como 51, 52.",
+  "Enter at least one chat.": "Escribe al menos un chat.",
   "Expires": "Vence",
   "Give each application its own key, with only the access that it needs.":
     "Dale a cada aplicación su propia clave, solo con el acceso que necesita.",
@@ -31,6 +33,7 @@ export default {
   "Last used": "Último uso",
   "Letters, digits, dots, dashes and underscores. The audit log shows this name.":
     "Letras, dígitos, puntos, guiones y guiones bajos. El registro de auditoría muestra este nombre.",
+  "Limit the key to specific chats": "Limitar la clave a chats específicos",
   "Link, stop and delete accounts, and change their settings.": "Vincular, detener y eliminar cuentas, y cambiar su configuración.",
   "Manage keys and the cluster, and read the audit log. Requires all accounts.":
     "Administrar las claves y el clúster, y leer el registro de auditoría. Requiere todas las cuentas.",
@@ -38,6 +41,11 @@ export default {
   "Name": "Nombre",
   "Never": "Nunca",
   "No API keys yet": "Todavía no hay claves de API",
+  "One per line. Include the country code. A group's JID ends in @g.us.":
+    "Uno por línea. Incluye el código de país. El JID de un grupo termina en @g.us.",
+  "Only 1 chat": "Solo 1 chat",
+  "Only {n} chats": "Solo {n} chats",
+  "Phone numbers or JIDs": "Números de teléfono o JID",
   "Read Prometheus metrics.": "Leer las métricas de Prometheus.",
   "Read accounts, chats, events and QR codes.": "Leer cuentas, chats, eventos y códigos QR.",
   "Requests with this key will fail immediately, as will its queued outbox items and its links. You can't undo this.":
@@ -49,6 +57,7 @@ export default {
   "Select at least one scope.": "Elige al menos un permiso.",
   "Send messages, and manage the outbox and groups.": "Enviar mensajes, y administrar la bandeja de salida y los grupos.",
   "Specific accounts": "Cuentas específicas",
+  "The key can only read and send, and only in these chats.": "La clave solo puede leer y enviar, y solo en estos chats.",
   "This address doesn't require an API key.": "Esta dirección no exige una clave de API.",
   "This node doesn't require API keys, so the key has no effect yet.":
     "Este nodo no exige claves de API, así que la clave aún no tiene efecto.",

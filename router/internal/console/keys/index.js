@@ -34,7 +34,7 @@ export default function Keys({me}) {
   /** @type {import("../lib/table.js").Column<Key>[]} */
   const columns = [
     {title: t("Name"), cell: k => html`<strong class="break">${k.name}</strong> ${k.name === me.name && html`<${Badge}>${t("You")}<//>`}`},
-    {title: t("Accounts"), cell: accountsOf},
+    {title: t("Accounts"), cell: k => html`<div>${accountsOf(k)}${chatsOf(k)}</div>`},
     {title: t("Scopes"), cell: k => html`<div class="keys-scopes">${k.scopes.split(",").map(s => html`<${Badge}>${s}<//>`)}</div>`},
     {title: t("Last used"), class: "nowrap", cell: k => k.last_used_at ? html`<${Time} value=${k.last_used_at} />` : never},
     {title: t("Expires"), class: "nowrap", cell: k => k.expires_at ? html`<${Time} value=${k.expires_at} />` : never},
@@ -66,5 +66,13 @@ function accountsOf({clientes}) {
   const ids = clientes.split(","), list = ids.slice(0, shownAccounts).join(", ");
   return ids.length <= shownAccounts ? list : html`<details>
     <summary>${t("{list} and {n} more", {list, n: ids.length - shownAccounts})}</summary>${ids.slice(shownAccounts).join(", ")}
+  </details>`;
+}
+
+/** @param {Key} key */
+function chatsOf({chats}) {
+  return chats && html`<details>
+    <summary>${chats.length === 1 ? t("Only 1 chat") : t("Only {n} chats", {n: chats.length})}</summary>
+    ${chats.map(chat => html`<div class="break">${chat.replace(/^(\d+)@s\.whatsapp\.net$/, "+$1")}</div>`)}
   </details>`;
 }

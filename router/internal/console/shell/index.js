@@ -14,7 +14,10 @@ async function identify() {
     /** @type {import("#api").CurrentKey} */
     const key = await request("GET", "key");
     const all = key.clientes === "*", scopes = key.scopes.split(",");
-    return {name: key.name, all, accounts: all ? [] : key.clientes.split(","), may: scope => scopes.includes(scope)};
+    return {
+      name: key.name, all, accounts: all ? [] : key.clientes.split(","), isChatLimited: Boolean(key.chats),
+      may: scope => scopes.includes(scope),
+    };
   } catch (e) {
     if (!hasStatus(e, 401, 403)) throw e;
     setKey("");

@@ -10,7 +10,7 @@ import {Brand} from "./signin.js";
 
 /** The top-level views, in the order of the navigation. @type {{name: string, label: string, icon: string, allowed(me: Me): boolean}[]} */
 const sections = [
-  {name: "overview", label: t("Overview"), icon: "chart", allowed: me => me.may("read")},
+  {name: "overview", label: t("Overview"), icon: "chart", allowed: me => me.may("read") && !me.isChatLimited},
   {name: "accounts", label: t("Accounts"), icon: "phone", allowed: () => true},
   {name: "webhooks", label: t("Webhooks"), icon: "webhook", allowed: me => me.all && me.may("webhooks")},
   {name: "keys", label: t("API keys"), icon: "key", allowed: me => me.may("operator")},
