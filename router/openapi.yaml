@@ -8534,13 +8534,13 @@ components:
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     Forbidden:
-      description: The key doesn't cover this account or lacks a scope, or WhatsApp doesn't allow the action.
+      description: The key lacks a scope, doesn't cover this account or is limited to certain chats, or WhatsApp doesn't allow the action.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     SendForbidden:
       description: >-
-        The recipient has opted out (`RECIPIENT_OPTED_OUT`), the key doesn't cover this account or lacks a scope, or WhatsApp doesn't allow
-        the message.
+        The recipient has opted out (`RECIPIENT_OPTED_OUT`), the key lacks a scope, doesn't cover this account or is limited to certain
+        chats, or WhatsApp doesn't allow the message.
       headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
       content: {application/json: {schema: {$ref: "#/components/schemas/ErrorResponse"}}}
     NotFound:
