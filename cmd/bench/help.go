@@ -77,6 +77,11 @@ func (*clientsCommand) Help() string {
 		"bench clients --python bin/python-client")
 }
 
+func (*mcpClientsCommand) Help() string {
+	return withExamples(`Requires Python, Node.js and HAProxy. "make mcp-clients" installs the dependencies and runs this command.`,
+		"bench mcp-clients --limit 10m")
+}
+
 func (*floorCommand) Help() string {
 	return withExamples(`"bench measure" starts this command automatically.`,
 		"bench floor --store sqlite:baseline.db --emulator http://127.0.0.1:4000")

@@ -25,6 +25,7 @@ type commands struct {
 	OpenAPI     openAPICommand     `cmd:"" name:"openapi" help:"Test a three-node cluster against the OpenAPI document with Schemathesis."`
 	Clients     clientsCommand     `cmd:"" help:"Test the generated Python and TypeScript API clients."`
 	N8N         n8nCommand         `cmd:"" name:"n8n" help:"Test the community node in a real n8n."`
+	MCPClients  mcpClientsCommand  `cmd:"" name:"mcp-clients" help:"Test the MCP server with the official clients and the conformance suite."`
 	Floor       floorCommand       `cmd:"" hidden:"" help:"Run the bare whatsmeow clients that the benchmarks use as a baseline."`
 	Smoke       smokeCommand       `cmd:"" help:"Send traffic through a running cluster and check for lost or duplicated messages."`
 	Measure     measureCommand     `cmd:"" help:"Run the benchmarks and write a report."`

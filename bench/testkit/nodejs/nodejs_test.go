@@ -12,7 +12,7 @@ import (
 // The third-party clients are pinned by version and hash, so npm installs only the code that was reviewed. The registry
 // is not pinned.
 func TestClientDependenciesArePinned(t *testing.T) {
-	for _, name := range []string{"cloudclient", "baileys", "signatures"} {
+	for _, name := range []string{"cloudclient", "baileys", "signatures", "mcp"} {
 		dir := filepath.Join("..", "..", "interop", name, "js")
 		var wanted struct{ Dependencies map[string]string }
 		read(t, filepath.Join(dir, "package.json"), &wanted)
