@@ -30,6 +30,7 @@ tags:
   - {name: contacts, description: "Look up phone numbers, profiles and LIDs, block people, and manage the opt-out list."}
   - {name: events, description: Receive events as a stream.}
   - {name: webhooks, description: Receive events as signed HTTP requests.}
+  - {name: mcp, description: "Connect an AI assistant over the Model Context Protocol. Use an MCP client, not a generated one."}
   - {name: authentication, description: Inspect your API key.}
   - {name: operator, description: Manage API keys and the cluster. Applications don't need these routes.}
   - {name: probes, description: Health checks for load balancers. They need no API key.}
@@ -4071,6 +4072,53 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /mcp:
+    post:
+      operationId: sendMCPMessage
+      tags: [mcp]
+      summary: Send an MCP message
+      description: |-
+        Takes one JSON-RPC message of the Model Context Protocol (Streamable HTTP, without sessions or batches). `tools/list` describes the
+        tools. A tool that fails returns 200, with `isError` in its result. `GET` and `DELETE` return 405.
+
+        Any key can call this route, unless its only scope is `metrics`. It sees only the tools that its scopes `read` and `send` allow.
+      parameters:
+        - name: X-Cliente-Id
+          in: header
+          description: The account for tool calls without the argument `account`.
+          schema: {$ref: "#/components/schemas/AccountIDString"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/MCPMessage"}
+            example: {"jsonrpc": "2.0", "id": 1, "method": "tools/call", "params": {"name": "list_accounts", "arguments": {}}}
+      responses:
+        "200":
+          description: A JSON-RPC response, with either `result` or `error`. Only `subscriptions/listen` gets a stream, which ends at once.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/MCPMessage"}
+              example: {"jsonrpc": "2.0", "id": 1, "result": {"content": [{"type": "text", "text": "{\"accounts\":[]}"}]}}
+            text/event-stream: {schema: {type: string}}
+        "202":
+          description: The message was a notification, which has no response.
+        "400":
+          description: The request is invalid. The body is the API's usual error, or a JSON-RPC error.
+          content:
+            application/json:
+              schema: {anyOf: [{$ref: "#/components/schemas/ErrorResponse"}, {$ref: "#/components/schemas/MCPMessage"}]}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404":
+          description: The JSON-RPC method is unknown. Only protocol versions from 2026-07-28 on use this status.
+          content: {application/json: {schema: {$ref: "#/components/schemas/MCPMessage"}}}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /key:
     get:
       operationId: getKey
@@ -5313,6 +5361,13 @@ components:
             - {type: string, format: date-time}
             - {type: integer, minimum: 1, maximum: 9007199254740991}
             - {type: "null"}
+    MCPMessage:
+      description: A JSON-RPC 2.0 message. The Model Context Protocol defines its other fields, such as `id`, `method` and `params`.
+      type: object
+      required: [jsonrpc]
+      additionalProperties: true
+      properties:
+        jsonrpc: {type: string, enum: ["2.0"]}
     CurrentKey:
       type: object
       required: [name, clientes, scopes, expires_at]

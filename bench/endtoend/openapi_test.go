@@ -107,6 +107,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	} {
 		must(200, "GET", path, c, nil, nil)
 	}
+	must(200, "POST", "/mcp", c, map[string]any{"jsonrpc": "2.0", "id": 1, "method": "tools/list"}, nil)
 	must(200, "PATCH", "/session/settings", c, map[string]any{"device_name": "Shop", "label": "Sales", "proxy": nil}, nil)
 	must(204, "POST", "/presence", c, map[string]string{"state": "offline"}, nil)
 	must(204, "PUT", "/chats/"+f.ana+"/presence", c, nil, nil)

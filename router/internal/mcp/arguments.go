@@ -27,6 +27,7 @@ type param struct {
 	name, about string
 	kind        kind
 	required    bool
+	hidden      bool     // not in the schema, but accepted, so that the route can explain why it is rejected
 	mayBeEmpty  bool     // an empty string is a value; otherwise it means that the argument is absent
 	min, max    int64    // bounds of an integer; a max of 0 means none
 	choices     []string // allowed values of a string; nil allows any
@@ -39,6 +40,8 @@ func schemaOf(params []param) map[string]any {
 	for _, p := range params {
 		s := map[string]any{"type": p.kind.String()}
 		switch {
+		case p.hidden:
+			continue
 		case p.kind == object:
 			s = schemaOf(p.fields)
 		case p.kind == integer:
@@ -88,9 +91,11 @@ func parseArguments(raw json.RawMessage, params []param) (arguments, error) {
 
 // add validates the fields of an object, and stores them with a prefix before their names.
 func (a arguments) add(prefix string, values map[string]any, params []param) error {
-	names := make([]string, len(params))
-	for i, p := range params {
-		names[i] = p.name
+	var names []string
+	for _, p := range params {
+		if _, given := values[p.name]; given || !p.hidden {
+			names = append(names, p.name)
+		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		if !slices.Contains(names, name) {

@@ -72,7 +72,7 @@ func (c *toolCall) messageBody() (map[string]any, error) {
 		body["type"], body["message"] = "text", words
 		return body, nil
 	case (file["url"] == "") == (file["data"] == ""):
-		return nil, invalid("file needs either url or data")
+		return nil, invalid("file needs exactly one source, such as data")
 	}
 	body["type"], body["file"] = cmp.Or(file["type"], typeOf(file)), file
 	delete(file, "type")

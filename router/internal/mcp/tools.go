@@ -120,14 +120,13 @@ func readTools() []tool {
 
 func sendTools(a audience) []tool {
 	file := []param{
-		{name: "data", required: a.hasChatLimit, about: "The content in base64. Suitable only for small files."},
+		// A key with a chat limit gets FORBIDDEN for a URL, which could carry a chat's content to any server.
+		{name: "url", hidden: a.hasChatLimit, about: "A public URL of the file, instead of data."},
+		{name: "data", about: "The content in base64. Suitable only for small files."},
 		{name: "filename", about: "The file's name, such as invoice.pdf."},
 		{name: "mimetype", about: "The media type, such as image/png."},
 		{name: "type", choices: []string{"image", "video", "audio", "voice", "sticker", "document"},
 			about: "How phones show the file. The default follows from its media type or name."},
-	}
-	if !a.hasChatLimit { // a URL could carry a chat's content to any server
-		file = append(file, param{name: "url", about: "A public URL of the file, instead of data."})
 	}
 	return []tool{{
 		name: "send_message", title: "Send a message", writes: true, run: (*toolCall).sendMessage,
