@@ -79,4 +79,7 @@ func TestLimitingAKeyToChatsEndsItsStreams(t *testing.T) {
 	if got := stream.next(); got != "" {
 		t.Errorf("got %q, want the end of the stream", got)
 	}
+	if got := fetch(t, "GET", "http://"+node.public+"/key", "", "X-API-Key: "+key); !strings.Contains(got.body, `"chats":["7@lid"]`) {
+		t.Errorf("GET /key doesn't show the chats: %d %s", got.code, got.body)
+	}
 }

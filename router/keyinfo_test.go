@@ -18,8 +18,6 @@ func TestKeyShowsWhatItAllows(t *testing.T) {
 			Name: "shop", Clientes: []ownership.Cliente{51, 52}, Scopes: keys.Send},
 		`{"name":"ops","clientes":"*","scopes":"read,operator","chats":null,"expires_at":null}`: {
 			Name: "ops", All: true, Scopes: keys.Read | keys.Operator},
-		`{"name":"bot","clientes":"*","scopes":"read","chats":["1@g.us","7@lid"],"expires_at":null}`: {
-			Name: "bot", All: true, Scopes: keys.Read, Chats: []string{"7@lid", "1@g.us"}},
 		"": {Name: "prometheus", All: true, Scopes: keys.Metrics},
 	}
 	apiKeys := make(map[string]string)

@@ -57,3 +57,28 @@ func TestConsoleManagesKeysAndShowsAuditLog(t *testing.T) {
 	b.run(chromedp.SendKeys("#audit-account", "52"), chromedp.WaitVisible(`//*[@id="audit"]/tbody[count(tr)=1][contains(., "shop")]`),
 		chromedp.Click("#audit button"), chromedp.WaitVisible(`//dialog[contains(., "Request ID") and contains(., "201")]`))
 }
+
+// An operator limits a key to chats. With that key, the console offers only the inbox, because the other views' routes reject it.
+func TestConsoleCreatesAndAcceptsChatLimitedKey(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	f, operator := startClusterWithKeys(t, 1)
+	b := f.browse(f.Nodes()[0], "/#/keys")
+	b.signIn(operator)
+	b.run(chromedp.Click("#create-key"), chromedp.SendKeys("#key-name", "bot"), chromedp.SendKeys("#key-accounts", "51"),
+		chromedp.Click(`dialog input[value="control"]`), chromedp.Click("#key-limited"),
+		chromedp.WaitReady(`dialog input[value="control"]:disabled`),
+		chromedp.SetValue("#key-chats", "+54 9 11 0000-0001\n120363000000000001@g.us\n"))
+	b.clickButton("dialog", "Create key")
+	secret, err := chromedp.Run(b.ctx, chromedp.TextContent("#new-key"))
+	f.must(err)
+	b.clickButton("dialog", "Done")
+	b.waitText("keys", "Only 2 chats")
+	b.run(chromedp.Click("#keys summary"))
+	b.waitText("keys", "+5491100000001")
+
+	b.run(chromedp.Click("#to-overview"), chromedp.Click("#sign-out"))
+	b.signIn(secret)
+	b.run(chromedp.WaitVisible(`#tab-inbox[aria-current]`), chromedp.WaitNotPresent("#to-overview"),
+		chromedp.WaitNotPresent("#tab-connection"))
+}
