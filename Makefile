@@ -13,7 +13,7 @@ LDFLAGS := -s -w -X main.version=$(VERSION)
 STATIC  := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "$(LDFLAGS)"
 
 .PHONY: build programs install release release-test run demo fidelity signatures cloud-client check-api test test-all newest check
-.PHONY: check-typescript check-n8n n8n-package test-n8n clients licenses bench secrets image image-minimal compose-test unit clean
+.PHONY: check-typescript check-n8n n8n-package test-n8n clients mcp-clients licenses bench secrets image image-minimal compose-test unit clean
 
 # Builds static binaries. bin/etcd is the stock server, for test clusters on one machine.
 build: programs
@@ -68,6 +68,16 @@ cloud-client: build
 	deploy/install.sh npm
 	cd bench/interop/cloudclient/js && npm ci --ignore-scripts
 	$(BIN)/bench cloud-client --bin-dir $(BIN)
+
+# Tests POST /mcp with the official clients and the conformance suite. Needs Python 3.11, npm, and Node.js 24 or micromamba.
+mcp-clients: build
+	deploy/install.sh npm python haproxy
+	bench/interop/node24.sh $(BIN)/node24
+	cd bench/interop/mcp/js && npm ci --loglevel=error && npm run --silent build
+	python3 -m venv $(BIN)/python-mcp
+	$(BIN)/python-mcp/bin/pip install -q --disable-pip-version-check --only-binary :all: --require-hashes \
+		-r bench/interop/mcp/python/requirements.txt
+	$(BIN)/bench mcp-clients --bin-dir $(BIN) --python $(BIN)/python-mcp --node $(BIN)/node24/node
 
 # Generates the TypeScript client, and checks it, its test program and the console with tsc in strict mode and with ESLint.
 # Needs Node.js 20 and npm.
@@ -139,7 +149,7 @@ test: build
 test-all: build
 	deploy/install.sh node-express npm
 	TEST_ALL=1 $(MAKE) test
-	$(MAKE) fidelity signatures cloud-client clients check-n8n compose-test
+	$(MAKE) fidelity signatures cloud-client clients mcp-clients check-n8n compose-test
 
 # Runs the tests with the newest whatsmeow, in a copy of this tree. PACKAGES="./node/session ./node/store" selects packages.
 newest:

@@ -63,6 +63,10 @@ jobs:
           check-latest: true
       - uses: actions/setup-node@v4
         with:
+          node-version: 24
+      - run: bench/interop/node24.sh bin/node24 # for make mcp-clients; everything else runs on the oldest supported version
+      - uses: actions/setup-node@v4
+        with:
           node-version: 20
       - run: make test-all
 

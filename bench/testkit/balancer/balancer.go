@@ -16,7 +16,7 @@ import (
 )
 
 // dockerDNS matches the parts of the shipped configuration that find the nodes with Docker's DNS server.
-var dockerDNS = regexp.MustCompile(`(?s)\nresolvers docker\n.*?\n\n| resolvers docker resolve-prefer ipv4 init-addr none`)
+var dockerDNS = regexp.MustCompile(`(?s)resolvers docker\n.*?\n\n| resolvers docker resolve-prefer ipv4 init-addr none`)
 
 // Start runs HAProxy at address, in front of the cluster's nodes. The configuration is the shipped one, except for its
 // addresses and for a connection limit that fits any limit on open files. The caller kills the process.
