@@ -57,7 +57,7 @@ var chatProbes = map[string]chatProbe{
 		more: []string{"/messages/SAME", "/messages/SAME?chat=", "/messages/SAME?chat=" + otherGroup}},
 	"GET /messages/{id}/media": {request: "/messages/CHAT/media", own: "SAME", other: "OTHER",
 		more: []string{"/messages/SAME/media", "/messages/SAME/media?chat=", "/messages/SAME/media?chat=" + otherGroup}},
-	"GET /sends/{id}":     {request: "/sends/CHAT", own: "OWN", other: "OTHER", reveals: `"OTHER","state":"read"`},
+	"GET /sends/{id}":     {request: "/sends/CHAT", own: "OWN", other: "OTHER", more: []string{"/sends/SAME"}, reveals: "played"},
 	"GET /outbox/{id}":    {request: "/outbox/CHAT", own: "out_own", other: "out_other"},
 	"DELETE /outbox/{id}": {request: "/outbox/CHAT", own: "out_own", other: "out_other"},
 
@@ -84,7 +84,7 @@ var chatProbes = map[string]chatProbe{
 }
 
 // routesWithoutChats accept a key that is limited to chats, because they have no access to any. MCP tools go through the other routes.
-var routesWithoutChats = []string{"GET /key", "GET /session", "GET /sessions", "POST /mcp"}
+var routesWithoutChats = []string{"GET /key", "GET /openapi.yaml", "GET /session", "GET /sessions", "POST /mcp"}
 
 // Each route either rejects a key that is limited to chats, or has a probe that shows that it keeps to them.
 func TestChatLimitedKeyOnEveryRoute(t *testing.T) {

@@ -70,12 +70,12 @@ func newChatFixture(t *testing.T) *chatFixture {
 func (f *chatFixture) startOwner() *testNode {
 	w := newFixture()
 	w.session, w.locations[51] = &funcSession{f.session, f.do}, account.OwnerLocation{Owner: "n1", Mine: true}
-	w.events.sent = map[string]account.Ack{"OWN": account.AckRead, "OTHER": account.AckRead}
+	w.events.sent = map[string]account.Ack{"OWN": account.AckRead, "OTHER": account.AckPlayed, "SAME": account.AckPlayed}
 	for i, m := range [][2]string{
 		{"SAME", knownLID}, {"SAME", otherGroup}, {"OTHER", otherPhone + "@s.whatsapp.net"}, {"GROUP", ownGroup}, {"OWN", knownLID},
 	} {
 		w.events.rows = append(w.events.rows, account.Event{Sequence: int64(i) + 1, Name: account.EventMessage, Epoch: "1.7",
-			Payload: fmt.Appendf(nil, `{"id":%q,"chat":%q}`, m[0], m[1])})
+			Payload: fmt.Appendf(nil, `{"id":%q,"chat":%q,"from_me":true}`, m[0], m[1])})
 	}
 	w.events.own(f.t)
 	f.testNode = start(f.t, w, nil)
@@ -122,7 +122,7 @@ func (f *chatFixture) request(key, request string) response {
 	return got
 }
 
-// trace makes a request, and returns its status and all that it has revealed or done. An error may repeat the request, so it isn't included.
+// trace makes a request, and returns its status and all that it has revealed or done. It omits an error, which may repeat the request.
 func (f *chatFixture) trace(key, request string) (status int, trace string) {
 	f.t.Helper()
 	outbox := &f.fixture.outbox

@@ -135,26 +135,38 @@ func (h *Handler) Message(ctx context.Context, req *call.Request) call.Response 
 	})
 }
 
-// AllowedChatsOf returns those of the caller's chats that have a message with this ID. Senders choose IDs, so there may be several.
+// AllowedChatsOf returns the addresses of those of the caller's chats that have a message with this ID. Senders choose IDs, so there may be
+// several such chats.
 func (h *Handler) AllowedChatsOf(ctx context.Context, req *call.Request, id string) ([]string, error) {
-	log := h.ChatLog()
-	if log == nil {
-		return nil, rest.ErrStarting
-	}
-	if _, err := log.CatchUp(ctx, req.Cliente); err != nil {
+	log, err := h.currentChatLog(ctx, req)
+	if err != nil {
 		return nil, err
 	}
 	return allowedChatsOf(ctx, log, req, id)
 }
 
-func allowedChatsOf(ctx context.Context, log chats.Log, req *call.Request, id string) (allowed []string, err error) {
+// currentChatLog returns the log after updating the account's index.
+func (h *Handler) currentChatLog(ctx context.Context, req *call.Request) (chats.Log, error) {
+	log := h.ChatLog()
+	if log == nil {
+		return nil, rest.ErrStarting
+	}
+	_, err := log.CatchUp(ctx, req.Cliente)
+	return log, err
+}
+
+func allowedChatsOf(ctx context.Context, log chats.Log, req *call.Request, id string) ([]string, error) {
 	found, err := log.MessagesWithID(ctx, req.Cliente, id)
+	if err != nil {
+		return nil, err
+	}
+	var allowed [][]string
 	for _, m := range found {
 		if req.AllowsChat(m.Chat) {
-			allowed = append(allowed, m.Chat)
+			allowed = append(allowed, []string{m.Chat})
 		}
 	}
-	return allowed, err
+	return chats.Reader{Log: log}.AddressesOfAll(ctx, req.Cliente, allowed) // the index has the LID where the event may have the number
 }
 
 // readChats updates the account's index and responds with the body that read returns, or with 404 if the account doesn't exist. indexing

@@ -2,10 +2,12 @@ package api
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/events/chats"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
@@ -32,9 +34,7 @@ func (h *Handler) Sent(ctx context.Context, req *call.Request) call.Response {
 	id := req.Arg("id")
 	ack, at, known, err := log.DeliveryState(ctx, req.Cliente, id)
 	if known && err == nil && req.Chats != nil {
-		var allowed []string
-		allowed, err = h.AllowedChatsOf(ctx, req, id)
-		known = len(allowed) > 0
+		known, err = h.isSentToAllowedChat(ctx, req, id)
 	}
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
@@ -48,4 +48,19 @@ func (h *Handler) Sent(ctx context.Context, req *call.Request) call.Response {
 		body.State, body.At = sentStates[ack], new(rest.Time(at))
 	}
 	return call.JSON(http.StatusOK, body)
+}
+
+// isSentToAllowedChat reports whether the account has sent a message with this ID to one of the caller's chats. A received message doesn't
+// count, because its sender chose the ID.
+func (h *Handler) isSentToAllowedChat(ctx context.Context, req *call.Request, id string) (bool, error) {
+	log, err := h.currentChatLog(ctx, req)
+	if err != nil {
+		return false, err
+	}
+	text, err := chats.Reader{Log: log}.Message(ctx, req.Cliente, id, nil) // the account's own message comes first
+	var m struct {
+		Chat   string `json:"chat"`
+		FromMe bool   `json:"from_me"`
+	}
+	return json.Unmarshal(text, &m) == nil && m.FromMe && req.AllowsChat(m.Chat), err
 }

@@ -143,7 +143,8 @@ func (e *envelope) chat() []string {
 	person := []string{e.Payload.Phone + phoneSuffix, e.Payload.LID}
 	// The person counts only if it is the chat: in a group or a status update, it is the sender. The event may be the first to pair the two
 	// addresses.
-	if slices.Contains(person, e.Payload.Chat) && e.Payload.Chat != "" || e.Event == account.EventOptedOut || e.Event == account.EventOptedIn {
+	isDirect := e.Payload.Chat != "" && slices.Contains(person, e.Payload.Chat)
+	if isDirect || e.Event == account.EventOptedOut || e.Event == account.EventOptedIn {
 		return person
 	}
 	return []string{e.Payload.Chat}

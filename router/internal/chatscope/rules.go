@@ -18,13 +18,14 @@ type rule struct {
 
 // rules lists all routes that a key with a limit can use. TestChatLimitedKeyOnEveryRoute in package router tests each of them.
 var rules = map[string]rule{
-	"GET /key":      {},
-	"GET /session":  {},
-	"GET /sessions": {},
-	"POST /mcp":     {}, // each tool makes a request to another route
-	"GET /status":   {serve: (*Guard).statusWithoutQR},
-	"GET /events":   {serve: (*Guard).events},
-	"GET /groups":   {check: narrowed, serve: (*Guard).groups},
+	"GET /key":          {},
+	"GET /openapi.yaml": {},
+	"GET /session":      {},
+	"GET /sessions":     {},
+	"POST /mcp":         {}, // each tool makes a request to another route
+	"GET /status":       {serve: (*Guard).statusWithoutQR},
+	"GET /events":       {serve: (*Guard).events},
+	"GET /groups":       {check: narrowed, serve: (*Guard).groups},
 
 	"GET /chats":               {check: narrowed},
 	"GET /contacts":            {check: narrowed},
