@@ -21,6 +21,8 @@ export interface Request {
   timeoutMs?: number;
   /** How long to keep retrying after the first failure. With 0, the request is made once. */
   retryMs?: number;
+  /** An error status that counts as success. */
+  acceptStatus?: number;
 }
 
 /** The server responds within 25 seconds, unless the request has a file. */
@@ -81,7 +83,7 @@ export class Client {
     let deadline: number | undefined;
     for (let backoff = firstDelayMs; ; backoff = Math.min(2 * backoff, maxDelayMs)) {
       const outcome = await this.attempt(request);
-      if (!(outcome instanceof Error) && outcome.statusCode < 300) return outcome;
+      if (!(outcome instanceof Error) && (outcome.statusCode < 300 || outcome.statusCode === request.acceptStatus)) return outcome;
 
       deadline ??= Date.now() + (request.retryMs ?? defaultRetryMs);
       const retryAfterMs = outcome instanceof Error ? 0 : 1000 * (Number(outcome.headers['retry-after']) || 0);

@@ -1,8 +1,8 @@
 import { NodeApiError, NodeConnectionTypes, NodeOperationError } from 'n8n-workflow';
 import type { IExecuteFunctions, INodeExecutionData, INodeType, INodeTypeDescription } from 'n8n-workflow';
 
-import { messageFields } from './messageFields';
 import { fields, operations } from './fields';
+import { messageFields } from './messageFields';
 import { run } from './operations';
 
 export class SessionManager implements INodeType {

@@ -78,7 +78,7 @@ export class SessionManagerTrigger implements INodeType {
             name: 'includeOwn',
             type: 'boolean',
             default: false,
-            description: "Whether to include messages sent through the API, and the account's reactions and edits. Replies to them can loop.",
+            description: "Whether to include messages sent through the API, and the account's reactions and edits. Replies can loop.",
           },
         ],
       },

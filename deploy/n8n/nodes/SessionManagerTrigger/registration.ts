@@ -1,4 +1,3 @@
-import { NodeApiError } from 'n8n-workflow';
 import type { IDataObject, IHookFunctions, IWebhookFunctions } from 'n8n-workflow';
 
 import { Client } from '../../shared/client';
@@ -42,15 +41,13 @@ async function find(client: Client, url: string): Promise<string[]> {
 
 async function deleteAll(client: Client, ids: string[]): Promise<void> {
   for (const id of ids) {
-    await client.request({ method: 'DELETE', path: `/webhooks/${id}` }).catch(async (error: unknown) => {
-      // A retry gets 404 if the first attempt succeeded.
-      if (!(error instanceof NodeApiError && error.httpCode === '404')) await Promise.reject(error);
-    });
+    // A retry gets 404 if the first attempt succeeded.
+    await client.request({ method: 'DELETE', path: `/webhooks/${id}`, acceptStatus: 404 });
   }
 }
 
-async function rotateSecret(client: Client, context: Context, url: string, id: string): Promise<void> {
-  await remember(context, url, await client.json({ method: 'POST', path: `/webhooks/${id}/rotate-secret`, retryMs: 0 }));
+async function rotateSecret(client: Client, id: string): Promise<IDataObject> {
+  return await client.json({ method: 'POST', path: `/webhooks/${id}/rotate-secret`, retryMs: 0 });
 }
 
 function settings(context: IHookFunctions): IDataObject {
@@ -76,7 +73,8 @@ export async function adopt(context: IHookFunctions): Promise<boolean> {
   if (!kept) return false;
 
   await client.json({ method: 'PATCH', path: `/webhooks/${kept}`, body: settings(context) });
-  if (known?.id !== kept || !unseal(known.sealedSecret, await apiKey(context))) await rotateSecret(client, context, url, kept);
+  const hasSecret = known?.id === kept && unseal(known.sealedSecret, await apiKey(context)) !== undefined;
+  if (!hasSecret) await remember(context, url, await rotateSecret(client, kept));
   return true;
 }
 
@@ -105,6 +103,9 @@ export async function secrets(context: IWebhookFunctions): Promise<string[]> {
   return Object.values(stored(context)).flatMap(({ sealedSecret }) => unseal(sealedSecret, key) ?? []);
 }
 
+/** renewals holds the rotation that replaces each unreadable secret. Concurrent deliveries share it, so that all store the same secret. */
+const renewals = new Map<string, Promise<IDataObject>>();
+
 /**
  * renewSecrets replaces the secrets that can't be decrypted because the credential's API key has changed. n8n doesn't tell an active
  * trigger about such a change. It reports whether it replaced any.
@@ -114,10 +115,13 @@ export async function renewSecrets(context: IWebhookFunctions): Promise<boolean>
   let renewed = false;
   for (const [url, { id, sealedSecret }] of Object.entries(stored(context))) {
     if (unseal(sealedSecret, key)) continue;
+    const renewal = renewals.get(sealedSecret) ?? openClient(context).then(async (client) => await rotateSecret(client, id));
+    renewals.set(sealedSecret, renewal);
     try {
-      await rotateSecret(await openClient(context), context, url, id);
+      await remember(context, url, await renewal);
       renewed = true;
     } catch (error) {
+      renewals.delete(sealedSecret);
       context.logger.warn("Session Manager Trigger can't renew its webhook's secret", { id, reason: (error as Error).message });
     }
   }
