@@ -43,7 +43,8 @@ func toolText(t *testing.T, got response) string {
 // wantTool calls a tool, and checks that its result contains want.
 func wantTool(t *testing.T, n *testNode, name, arguments, want string, headers ...string) {
 	t.Helper()
-	if got := toolText(t, fetch(t, "POST", "http://"+n.public+"/mcp", toolRequest(name, arguments), headers...)); !strings.Contains(got, want) {
+	got := toolText(t, fetch(t, "POST", "http://"+n.public+"/mcp", toolRequest(name, arguments), headers...))
+	if !strings.Contains(got, want) {
 		t.Errorf("%s %s: got %s, want %s", name, arguments, got, want)
 	}
 }
@@ -115,6 +116,13 @@ func TestMCPToolsUseOnlyTheKeysAccounts(t *testing.T) {
 	wantTool(t, n, "list_chats", `{}`, `"chats":[]`, key["some"], cliente)
 	wantTool(t, n, "wait_for_message", `{"account":53}`, "error SESSION_NOT_FOUND", key["some"])
 	wantTool(t, n, "wait_for_message", `{"cursor":"52:0"}`, "error INVALID_REQUEST: cursor must be a wait_cursor", key["one"])
+}
+
+func TestMCPRejectsAWaitForAHiddenChat(t *testing.T) {
+	t.Parallel()
+	set, key := mcpKeys(t, keys.Grant{Name: "a", All: true, Scopes: keys.Read, Chats: []string{"5491100000002@s.whatsapp.net"}})
+	n := startOwner(t, func(c *Config) { c.Keys, c.Chat = set, parseChat })
+	wantTool(t, n, "wait_for_message", `{"chat":"5491100000003","timeout_seconds":1}`, "error FORBIDDEN", key["a"], cliente)
 }
 
 func TestMCPOverHTTP(t *testing.T) {
@@ -201,7 +209,9 @@ func TestMCPToolCallCountsOnceAgainstTheRateLimit(t *testing.T) {
 	set, key := mcpKeys(t, keys.Grant{Name: "a", Clientes: []ownership.Cliente{51, 52}, Scopes: keys.Read},
 		keys.Grant{Name: "b", All: true, Scopes: keys.Read})
 	n := startOwner(t, func(c *Config) { c.Keys, c.Limits.Rate = set, 1e-6 })
-	wantTool(t, n, "list_accounts", `{}`, `"account":52`, key["a"]) // makes two requests
+	feed, _ := n.fixture.events.own(t)
+	n.fixture.events.put(feed, "hola")
+	wantTool(t, n, "wait_for_message", `{"account":51,"cursor":"51:0"}`, "hola", key["a"]) // makes three requests
 	if got := fetch(t, "POST", "http://"+n.public+"/mcp", listTools, key["a"]); got.code != 429 {
 		t.Errorf("the key's second request: %d %.200s", got.code, got.body)
 	}

@@ -89,7 +89,8 @@ func (h *handler) server(a audience) *sdk.Server {
 	}
 	s := sdk.NewServer(&sdk.Implementation{Name: "session-manager", Title: "WhatsApp", Version: h.Version}, &sdk.ServerOptions{
 		Instructions: instructionsFor(a),
-		Capabilities: &sdk.ServerCapabilities{Tools: &sdk.ToolCapabilities{}},                               // without notifications, which would need an open stream
+		// Notifications are off, because they would need an open stream.
+		Capabilities: &sdk.ServerCapabilities{Tools: &sdk.ToolCapabilities{}},
 		SetCacheable: func(_ context.Context, _ sdk.Request, c *sdk.Cacheable) { c.CacheScope = "private" }, // the tools depend on the key
 	})
 	for _, t := range toolsFor(a) {

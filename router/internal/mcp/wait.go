@@ -62,7 +62,7 @@ func (c *toolCall) startOfWait(ctx context.Context) (cursor, error) {
 }
 
 func (c *toolCall) waitForMessage(ctx context.Context) (any, error) {
-	if err := c.get("GET /session", new(struct{})); err != nil { // opening a stream would create an account that doesn't exist
+	if err := c.checkTarget(); err != nil {
 		return nil, err
 	}
 	var found collector
@@ -87,6 +87,15 @@ func (c *toolCall) waitForMessage(ctx context.Context) (any, error) {
 		return nil, err
 	}
 	return messageList{Notice: notice, Messages: c.views(found.messages, maxText), WaitCursor: found.at.String()}, nil
+}
+
+// checkTarget fails for an account that doesn't exist, which opening a stream would create. It also fails for a chat that the key can't
+// read, in which the model would wait forever.
+func (c *toolCall) checkTarget() error {
+	if chat := c.args["chat"]; chat != "" {
+		return c.get("GET /chats/{chat}/messages", new(struct{}), "chat", chat, "limit", "1")
+	}
+	return c.get("GET /session", new(struct{}))
 }
 
 // follow reads the account's events until a message arrives, the call's time is up, or the node shuts down. It follows the account to its
