@@ -112,7 +112,8 @@ func TestChatKeyCopiesNothingFromOtherChats(t *testing.T) {
 		f.wantRejected("POST", "/messages/"+m.id+"/forward", object{"to": f.ana, "chat": f.ana, "sender": m.sender})
 		for _, file := range []object{
 			{"message_id": m.id}, {"message_id": m.id, "chat": ""}, {"message_id": m.id, "sender": m.sender},
-			{"message_id": m.id, "chat": m.chat}, {"message_id": m.id, "chat": f.ana}, {"message_id": m.id, "chat": f.ana, "sender": m.sender},
+			{"message_id": m.id, "chat": m.chat}, {"message_id": m.id, "chat": f.ana},
+			{"message_id": m.id, "chat": f.ana, "sender": m.sender},
 		} {
 			f.wantRejected("POST", "/send", object{"to": f.ana, "type": "image", "file": file})
 			f.wantRejected("POST", "/send", albumWith(f.ana, file))
