@@ -20,7 +20,7 @@ import (
 
 const (
 	accountID  = ownership.Cliente(51)
-	checkLimit = 3 * time.Minute // allows for a failover on a busy machine
+	checkLimit = 2 * time.Minute // allows for a failover on a busy machine
 )
 
 // Options configures a run.

@@ -48,7 +48,7 @@ func startServer(ctx context.Context, o Options, dir, publicURL string) (*server
 		Name: "n8n", Path: node, Args: []string{program, "start"}, Dir: dir, Log: filepath.Join(dir, "n8n.log"),
 		Env: []string{
 			"PATH=" + o.Dir + string(os.PathListSeparator) + os.Getenv("PATH"), // n8n starts its task runner with the node on PATH
-			"N8N_USER_FOLDER=" + dir, "N8N_LISTEN_ADDRESS=127.0.0.1", "N8N_SECURE_COOKIE=false", "WEBHOOK_URL=" + publicURL,
+			"N8N_USER_FOLDER=" + dir, "N8N_LISTEN_ADDRESS=127.0.0.1", "N8N_SECURE_COOKIE=false", "N8N_WEBHOOK_URL=" + publicURL,
 			"DB_TYPE=postgresdb", "DB_POSTGRESDB_HOST=" + address.Hostname(), "DB_POSTGRESDB_PORT=" + address.Port(),
 			"DB_POSTGRESDB_USER=postgres", "DB_POSTGRESDB_DATABASE=postgres",
 			"N8N_DIAGNOSTICS_ENABLED=false", "N8N_VERSION_NOTIFICATIONS_ENABLED=false", "N8N_TEMPLATES_ENABLED=false",
