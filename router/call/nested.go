@@ -25,6 +25,5 @@ type Nested struct {
 	Args    []Arg  // path and query parameters
 	Key     string // Idempotency-Key
 	Body    []byte
-	HasFile bool          // Body refers to a file, so the longer timeout applies
 	Timeout time.Duration // shortens the action's timeout, unless it is 0
 }

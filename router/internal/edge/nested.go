@@ -53,10 +53,7 @@ func (c *caller) DefaultAccount() ownership.Cliente { return c.account }
 func (c *caller) Run(n call.Nested) call.Response {
 	cfg, start := &c.server.cfg, time.Now()
 	action := cfg.Actions.Route(n.Route)
-	timeout := cfg.Timeout(action)
-	if n.HasFile {
-		timeout = cfg.FileTimeout
-	}
+	timeout := cfg.Timeout(action) // also for a file: MCP clients and proxies give up long before FileTimeout
 	if n.Timeout != 0 {
 		timeout = min(timeout, n.Timeout)
 	}

@@ -24,7 +24,7 @@ func (c *toolCall) sendMessage(context.Context) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	n := call.Nested{Route: "POST /send", Key: c.args["idempotency_key"], Body: encode(body), HasFile: body["file"] != nil}
+	n := call.Nested{Route: "POST /send", Key: c.args["idempotency_key"], Body: encode(body)}
 	if body["send_at"] != nil {
 		// Unlike POST /send, the outbox doesn't detect a repeated body. The same message for the same time is certainly a retry.
 		n.Route, n.Key = "POST /outbox", cmp.Or(n.Key, fmt.Sprintf("mcp-%x", sha256.Sum256(n.Body)))
