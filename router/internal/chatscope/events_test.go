@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
+	"session-manager/node/lib/bubble"
 	"session-manager/node/ownership"
 )
 
@@ -55,7 +55,7 @@ func TestStreamHasOnlyEventsOfTheKeysChats(t *testing.T) {
 		{"session.qr", 51, `{"qr":"code"}`, false},
 		{"from.newer_release", 51, `{"chat":"10@g.us"}`, false},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		bubble.Test(t, func(t *testing.T) {
 			const start = "retry: 250\nid: 0\n\n"
 			event, want := block("1", c.name, c.cliente, c.payload), start
 			if c.visible {
@@ -75,7 +75,7 @@ func TestStreamHasOnlyEventsOfTheKeysChats(t *testing.T) {
 }
 
 func TestKeepAlivesAdvancePastHiddenEvents(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		f, out := newFilter()
 		hidden := func(id string) string { return block(id, "message", 51, `{"chat":"20@g.us"}`) }
 		visible := block("6", "message", 51, `{"chat":"10@g.us"}`)
@@ -100,7 +100,7 @@ func TestKeepAlivesAdvancePastHiddenEvents(t *testing.T) {
 }
 
 func TestStreamEndsInsteadOfSkippingAnEventWhenTheStoreFails(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
 		f, out := newFilter()
 		write(t, f, block("1", "message", 51, `{"chat":"20@g.us"}`))
 		down := errors.New("the database is down")
