@@ -73,7 +73,7 @@ cloud-client: build
 mcp-clients: build
 	deploy/install.sh npm python haproxy
 	bench/interop/node24.sh $(BIN)/node24
-	cd bench/interop/mcp/js && npm ci --loglevel=error && npm run --silent build
+	cd bench/interop/mcp/js && npm ci --prefer-offline --loglevel=error && npm run --silent build
 	python3 -m venv $(BIN)/python-mcp
 	$(BIN)/python-mcp/bin/pip install -q --disable-pip-version-check --only-binary :all: --require-hashes \
 		-r bench/interop/mcp/python/requirements.txt
