@@ -5,24 +5,9 @@
 set -eu
 
 pinned=$(cd "$(dirname "$0")/js" && pwd)
-mkdir -p "${1:?usage: install.sh DIR}"
+"$(dirname "$0")/../node24.sh" "${1:?usage: install.sh DIR}"
 cd "$1"
-
-is_node24() { "$1" --version 2>/dev/null | grep -q '^v24\.'; }
-
-if is_node24 node; then
-    node=$(command -v node)
-else
-    node=$PWD/nodejs/bin/node
-    if ! is_node24 "$node"; then
-        if ! command -v micromamba >/dev/null; then
-            echo "install.sh: n8n needs Node.js 24. Put it on PATH, or install micromamba, which gets it from conda-forge." >&2
-            exit 1
-        fi
-        micromamba create --quiet --yes --prefix "$PWD/nodejs" --override-channels --channel conda-forge nodejs=24
-    fi
-fi
-ln -sf "$node" node
+node=$(readlink node)
 
 if ! cmp -s "$pinned/package-lock.json" installed.json; then
     rm -f installed.json
