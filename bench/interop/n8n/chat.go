@@ -47,6 +47,8 @@ type chat struct {
 	flowID string
 	number string                       // the phone's number
 	sent   map[string]phone.SendRequest // the phone's messages, by ID
+	// testRuns is the number of messages that have also started a test run in the editor.
+	testRuns int
 }
 
 // startChat activates a flow and adds a phone to write to it.
@@ -108,13 +110,14 @@ func (f *fixture) awaitWebhooks(ctx context.Context, n int) error {
 // awaitExecutions waits until the flow has finished an execution for each of the phone's messages, and returns the executions. It
 // fails if there are more, or if one has another status.
 func (c *chat) awaitExecutions(ctx context.Context, status string) (all []execution, err error) {
+	want := len(c.sent) + c.testRuns
 	err = testkit.AwaitEvery(ctx, pollInterval, "an execution for each message", func(ctx context.Context) (bool, string, error) {
 		var err error
 		all, err = c.n8n.executions(ctx, c.flowID)
-		return len(all) >= len(c.sent) && !slices.ContainsFunc(all, func(e execution) bool { return !e.finished() }), fmt.Sprint(all), err
+		return len(all) >= want && !slices.ContainsFunc(all, func(e execution) bool { return !e.finished() }), fmt.Sprint(all), err
 	})
-	if err == nil && (len(all) != len(c.sent) || slices.ContainsFunc(all, func(e execution) bool { return e.Status != status })) {
-		err = fmt.Errorf("the executions are %v, want %d with the status %s", all, len(c.sent), status)
+	if err == nil && (len(all) != want || slices.ContainsFunc(all, func(e execution) bool { return e.Status != status })) {
+		err = fmt.Errorf("the executions are %v, want %d with the status %s", all, want, status)
 	}
 	return all, err
 }

@@ -19,12 +19,13 @@ var checks = []struct {
 }{
 	{"the credential's test accepts the key and rejects a wrong one", (*fixture).checkCredential},
 	{"a text with quotes and a PDF each get one reply", (*fixture).checkReplies},
-	{"each gets one reply when the flow fails after replying", (*fixture).checkFailingFlow},
+	{"each message gets one reply when the flow fails after replying", (*fixture).checkFailingFlow},
 	{"a forged or repeated call to the webhook starts nothing", (*fixture).checkForgedCalls},
 	{"deactivating the flow leaves no webhook behind", (*fixture).checkDeactivation},
 	{"a test run in the editor leaves the active flow's webhook and no other", (*fixture).checkTestRun},
 	{"every other action works", (*fixture).checkActions},
-	{"each gets one reply when the account's node is killed", (*fixture).checkKilledNode},
+	{"messages that arrive while n8n is stopped each get one reply", (*fixture).checkRestart},
+	{"each message gets one reply when the account's node is killed", (*fixture).checkKilledNode},
 }
 
 func (f *fixture) checkCredential(ctx context.Context) error {
@@ -123,8 +124,7 @@ func (f *fixture) checkDeactivation(ctx context.Context) error {
 
 // checkTestRun listens for a test event while the flow is active. n8n then registers a second webhook, with another URL.
 func (f *fixture) checkTestRun(ctx context.Context) error {
-	w := f.newFlow()
-	c, err := f.startChat(ctx, w)
+	c, err := f.startChat(ctx, f.newFlow())
 	if err != nil {
 		return err
 	}
@@ -138,6 +138,7 @@ func (f *fixture) checkTestRun(ctx context.Context) error {
 	if err := f.awaitWebhooks(ctx, 2); err != nil {
 		return err
 	}
+	c.testRuns++
 	if err := c.write(ctx, textMessage()); err != nil {
 		return err
 	}
@@ -162,6 +163,22 @@ func (f *fixture) checkTestRun(ctx context.Context) error {
 		return err
 	}
 	return f.awaitWebhooks(ctx, 0)
+}
+
+func (f *fixture) checkRestart(ctx context.Context) error {
+	c, _, err := f.converse(ctx, f.echoFlow(), "success")
+	if err != nil {
+		return err
+	}
+	f.relay.down.Store(true)
+	_, err = f.server.Terminate(ctx)
+	err = errors.Join(err, c.write(ctx, pdfMessage(), textMessage()), f.server.Start(ctx))
+	f.relay.down.Store(false)
+	if err != nil {
+		return err
+	}
+	_, err = c.checkEchoes(ctx, "success")
+	return err
 }
 
 // checkKilledNode kills the account's node at the worst moment: the phone has the reply, but the flow's request has no response yet.

@@ -79,7 +79,6 @@ func (c *client) deactivateAll(ctx context.Context) (err error) {
 // execution is one run of a flow.
 type execution struct {
 	Status string
-	Mode   string // "manual" for a test run in the editor
 	Data   struct {
 		ResultData struct {
 			LastNodeExecuted string
@@ -108,11 +107,11 @@ func (e execution) String() string {
 	return fmt.Sprintf("%s at node %q %s %s", e.Status, result.LastNodeExecuted, result.Error.Message, result.Error.Description)
 }
 
-// executions returns the executions of a flow, except for test runs.
+// executions returns the executions of a flow, including test runs in the editor.
 func (c *client) executions(ctx context.Context, flowID string) ([]execution, error) {
 	var out struct{ Data []execution }
 	err := callJSON(ctx, c.http, http.MethodGet, serverURL+"/api/v1/executions?includeData=true&workflowId="+flowID, c.header, nil, &out)
-	return slices.DeleteFunc(out.Data, func(e execution) bool { return e.Mode == "manual" }), err
+	return out.Data, err
 }
 
 // callJSON sends in as JSON, unless it is nil, and decodes the response into out. A status other than 2xx is an error.

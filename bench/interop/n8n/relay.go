@@ -25,6 +25,9 @@ type delivery struct {
 type relay struct {
 	*httptest.Server
 	latest atomic.Pointer[delivery]
+	// down makes the relay respond with 503, as a proxy does until n8n's readiness check passes. While n8n migrates its database, it
+	// responds to every request with 200, which would acknowledge events.
+	down atomic.Bool
 }
 
 func startRelay() *relay {
@@ -35,6 +38,10 @@ func startRelay() *relay {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+pdfPath, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(samplePDF()) })
 	mux.HandleFunc("POST /", func(w http.ResponseWriter, req *http.Request) {
+		if r.down.Load() {
+			w.WriteHeader(http.StatusServiceUnavailable)
+			return
+		}
 		body, err := io.ReadAll(req.Body)
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)

@@ -20,7 +20,7 @@ import (
 
 const (
 	accountID  = ownership.Cliente(51)
-	checkLimit = 2 * time.Minute // allows for a failover on a busy machine
+	checkLimit = 3 * time.Minute // allows for a restart of n8n on a busy machine
 )
 
 // Options configures a run.
@@ -39,6 +39,7 @@ type fixture struct {
 	client     *cluster.Client // calls api with the operator's key
 	key        string          // the API key in n8n's credential
 	credential string          // ID of that credential
+	server     *server
 	n8n        *client
 	relay      *relay
 	phones     int // number of phones that newPhone has added
@@ -92,15 +93,14 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 
-	server, err := startServer(ctx, o, dir, f.relay.URL)
-	if err != nil {
+	if f.server, err = startServer(ctx, o, dir, f.relay.URL); err != nil {
 		return err
 	}
 	defer func() {
 		if err != nil {
-			fmt.Fprintf(o.Out, "end of the logs:\n%s%s\n", c.Tails(), server.Tail())
+			fmt.Fprintf(o.Out, "end of the logs:\n%s%s\n", c.Tails(), f.server.Tail())
 		}
-		server.close()
+		f.server.close()
 	}()
 	if f.n8n, err = signUp(ctx); err != nil {
 		return err
