@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -104,13 +105,14 @@ func TestMCPToolsUseOnlyTheKeysAccounts(t *testing.T) {
 	t.Parallel()
 	set, key := mcpKeys(t, keys.Grant{Name: "one", Clientes: []ownership.Cliente{51}, Scopes: keys.TenantScopes},
 		keys.Grant{Name: "some", Clientes: []ownership.Cliente{51, 53}, Scopes: keys.TenantScopes},
-		keys.Grant{Name: "all", All: true, Scopes: keys.Read})
+		keys.Grant{Name: "none", Clientes: []ownership.Cliente{53}, Scopes: keys.Read}, keys.Grant{Name: "all", All: true, Scopes: keys.Read})
 	n := startOwner(t, func(c *Config) { c.Keys = set })
-	const first = `{"accounts":[{"account":51,"state":"READY","phone":"549","label":"Shop"}`
+	const first = `Z","accounts":[{"account":51,"state":"READY","phone":"549","label":"Shop"}`
 	wantTool(t, n, "list_accounts", `{}`, first+"]}", key["some"])
 	wantTool(t, n, "list_accounts", `{}`, first+`,{"account":52`, key["all"])
+	wantTool(t, n, "list_accounts", `{}`, "The user must link one", key["none"])
 	wantTool(t, n, "list_chats", `{}`, `"chats":[]`, key["one"])
-	wantTool(t, n, "list_chats", `{"account":52}`, "error FORBIDDEN", key["one"])
+	wantTool(t, n, "list_chats", `{"account":52}`, "error FORBIDDEN: API key is not valid for this account; list_accounts", key["one"])
 	wantTool(t, n, "list_chats", `{}`, "error FORBIDDEN", key["one"], "X-Cliente-Id: 52")
 	wantTool(t, n, "list_chats", `{}`, "account is required; this key covers the accounts [51 53]", key["some"])
 	wantTool(t, n, "list_chats", `{}`, `"chats":[]`, key["some"], cliente)
@@ -123,6 +125,7 @@ func TestMCPRejectsAWaitForAHiddenChat(t *testing.T) {
 	set, key := mcpKeys(t, keys.Grant{Name: "a", All: true, Scopes: keys.Read, Chats: []string{"5491100000002@s.whatsapp.net"}})
 	n := startOwner(t, func(c *Config) { c.Keys, c.Chat = set, parseChat })
 	wantTool(t, n, "wait_for_message", `{"chat":"5491100000003","timeout_seconds":1}`, "error FORBIDDEN", key["a"], cliente)
+	wantTool(t, n, "read_chat", `{"chat":"5491100000003"}`, "country code, or use a chat from list_chats", key["a"], cliente)
 }
 
 func TestMCPOverHTTP(t *testing.T) {
@@ -241,6 +244,29 @@ func TestMCPWaitContinuesAtTheNextOwner(t *testing.T) {
 	}
 }
 
+func TestMCPWaitReportsThatItsKeyWasRevoked(t *testing.T) {
+	t.Parallel()
+	set, key := mcpKeys(t, keys.Grant{Name: "a", All: true, Scopes: keys.Read}, keys.Grant{Name: "b", All: true, Scopes: keys.Read})
+	n := startOwner(t, func(c *Config) { c.Keys = set })
+	n.fixture.events.own(t)
+	done := startWaiting(t, n, n, key["a"])
+	if err := keys.Revoke(set.Path(), "a"); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	var watch sync.WaitGroup
+	watch.Go(func() { set.Watch(ctx, time.Millisecond, n.log) })
+	defer watch.Wait()
+	defer cancel()
+	testwait.Eventually(t, "the revocation", func() bool { return set.Len() == 1 })
+	if err := n.Shutdown(ctx); err != nil { // ends the wait early
+		t.Error(err)
+	}
+	if got := toolText(t, <-done); !strings.HasPrefix(got, "error UNAUTHORIZED") {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestShutdownEndsMCPWaits(t *testing.T) {
 	t.Parallel()
 	n := startOwner(t, nil)
@@ -254,4 +280,15 @@ func TestShutdownEndsMCPWaits(t *testing.T) {
 	if got := toolText(t, <-done); !strings.Contains(got, `"messages":[],"wait_cursor":"51:0`) {
 		t.Errorf("got %s", got)
 	}
+}
+
+func TestMCPRejectsAPastSendAtUnlessTheCallIsARetry(t *testing.T) {
+	t.Parallel()
+	n := start(t, newFixture(), func(c *Config) { c.Chat = parseChat })
+	at := fromNow(-3 * time.Hour)
+	arguments := `{"to":"5491100000002","text":"a","idempotency_key":"k","send_at":"` + at + `"}`
+	wantTool(t, n, "send_message", arguments, "error INVALID_REQUEST: send_at is in the past; the current time is 2", cliente)
+	earlier := `{"to":"5491100000002","type":"text","message":"a","send_at":"` + at + `"}`
+	expect(t, "the first attempt", fetch(t, "POST", "http://"+n.public+"/outbox", earlier, cliente, "Idempotency-Key: k"), 202)
+	wantTool(t, n, "send_message", arguments, `"status":"queued"`, cliente)
 }

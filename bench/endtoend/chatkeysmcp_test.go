@@ -62,6 +62,6 @@ func TestChatKeyLimitsMCPTools(t *testing.T) {
 	f.wantTool("wait_for_message", object{"cursor": cursor}, false, "awaited")
 	f.wantTool("wait_for_message", object{"cursor": cursor, "chat": lidOf(f.ana)}, false, "awaited")
 	f.want(200, "POST", "/mcp", toolRequest("wait_for_message", object{"cursor": cursor, "chat": f.closedGroup, "timeout_seconds": 1}))
-	f.wantTool("send_message", object{"to": f.ana, "text": "quoted", "reply_to": f.groupText}, false)
+	f.wantTool("send_message", object{"to": f.ana, "text": "quoted", "reply_to": f.groupText}, true, "MESSAGE_NOT_FOUND")
 	f.wantPhonesUnaffected()
 }

@@ -63,6 +63,13 @@ func TestMCPHoldsAConversation(t *testing.T) {
 		t.Errorf("got %+v, then %+v", sent, again)
 	}
 	f.useTool("react", object{"chat": f.ana, "message_id": question, "emoji": "👍"})
+	f.useTool("react", object{"chat": f.ana, "message_id": "nope", "emoji": "👍"}, "isError", "MESSAGE_NOT_FOUND")
+	f.useTool("send_message", object{"to": f.ana, "text": "No", "reply_to": "nope"}, "isError", "MESSAGE_NOT_FOUND")
+	f.useTool("search_messages", object{"query": "?"}, "isError", "query must contain a word")
+	for _, ago := range []time.Duration{3 * time.Hour, 365 * 24 * time.Hour} {
+		past := object{"to": f.ana, "text": "Late", "send_at": time.Now().Add(-ago).Format(time.RFC3339)}
+		f.useTool("send_message", past, "isError", "send_at is in the past; the current time is")
+	}
 	f.useTool("mark_read", object{"chat": f.ana})
 	f.waitEventOf(c, sent.MessageID)
 

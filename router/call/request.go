@@ -49,6 +49,9 @@ const (
 	Accept    = "Accept"
 )
 
+// OnlyRetry names an argument that only a nested request can have. With it, POST /outbox returns an existing item but adds none.
+const OnlyRetry = "only-retry"
+
 // Rejection names an argument that only nodes set. It holds the reason why a message must be rejected unless the request is a retry.
 // Nodes of the previous release ignore it.
 const Rejection = "rejection"

@@ -29,6 +29,9 @@ func (h *handler) add(ctx context.Context, req *call.Request, stores Stores, r *
 	if err != nil {
 		return api.RejectError(req, err)
 	}
+	if req.Arg(call.OnlyRetry) != "" {
+		return h.rejectUnlessRetry(ctx, req, stores, r, req.Reject(codes.InvalidRequest, "The request is not a retry"))
+	}
 	if uploadedSize(&r.Message) > 0 {
 		holder := req.Holder()
 		if h.uploads.Acquire(ctx, holder, 1) != nil {

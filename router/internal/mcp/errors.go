@@ -45,13 +45,23 @@ func hasCode(err error, code *codes.Code) bool {
 	return ok && f.code == code.Name
 }
 
+const linkAdvice = "If there are no accounts, the user must link one first; no tool can do that."
+
+// rewording replaces the parts of the API's messages that name a route or parameter by what a model can use.
+var rewording = strings.NewReplacer(
+	"GET /key lists them", "check that a number has its country code, or use a chat from list_chats",
+	"not valid for this account", "not valid for this account; list_accounts shows its accounts",
+	"q must ", "query must ",
+)
+
 // explanations replaces the API's messages where they are in Spanish, or speak of headers and routes that a model can't use.
 var explanations = map[string]failure{
-	codes.SessionNotFound.Name: {message: "The account doesn't exist", advice: "Use an account from list_accounts."},
+	codes.SessionNotFound.Name: {message: "The account doesn't exist", advice: "Use an account from list_accounts. " + linkAdvice},
+	codes.MessageNotFound.Name: {advice: "Use the id of a message that read_chat returns for this chat."},
 	codes.SessionNotReady.Name: {message: "The account isn't connected to WhatsApp", advice: "Ask the user to check that it is linked."},
 	codes.SessionStopped.Name:  {message: "The account is stopped", advice: "Ask the user to start it."},
 	codes.Unauthorized.Name:    {message: "The API key was revoked or has expired", advice: "Tell the user."},
-	codes.Forbidden.Name:       {advice: "Don't try to work around this. Tell the user."},
+	codes.Forbidden.Name:       {advice: "Unless an argument was mistaken, tell the user, and don't try to work around this."},
 	codes.InvalidRecipient.Name: {
 		advice: "Pass a number with its country code, or a chat value from list_chats, find_contact or list_groups. Names don't work.",
 	},
@@ -67,6 +77,7 @@ var explanations = map[string]failure{
 func failureOf(resp call.Response) *failure {
 	var body call.FullErrorBody
 	_ = json.Unmarshal(resp.Body, &body) // the defaults below cover a body of another form
+	body.Message = rewording.Replace(body.Message)
 	known := explanations[body.Code]
 	f := &failure{
 		code: cmp.Or(body.Code, codes.InternalError.Name), message: cmp.Or(known.message, body.Message, http.StatusText(resp.Status)),

@@ -19,6 +19,7 @@ type pageEnd struct {
 // messageList is the result of the tools that return messages.
 type messageList struct {
 	Notice   string    `json:"notice"`
+	Now      string    `json:"now,omitempty"`
 	Messages []message `json:"messages"`
 	pageEnd
 	WaitCursor string `json:"wait_cursor,omitempty"`
@@ -60,10 +61,16 @@ func (c *toolCall) listAccounts(context.Context) (any, error) {
 	for i, s := range page.Sessions {
 		items[i] = item(s)
 	}
+	var advice string
+	if len(items) == 0 && page.Next == "" && c.args["cursor"] == "" {
+		advice = "There is no account yet. The user must link one first; no tool can do that."
+	}
 	return struct {
+		Now      string `json:"now"`
 		Accounts []item `json:"accounts"`
+		Advice   string `json:"advice,omitempty"`
 		pageEnd
-	}{items, page.pageEnd}, err
+	}{now(), items, advice, page.pageEnd}, err
 }
 
 // accountsAmong returns a page of those accounts that exist. It serves keys that GET /sessions rejects.
@@ -136,7 +143,7 @@ func (c *toolCall) readChat(ctx context.Context) (any, error) {
 		return nil, err
 	}
 	slices.Reverse(page.Messages)
-	result := messageList{Notice: notice, Messages: c.views(page.Messages, maxText), pageEnd: page.pageEnd}
+	result := messageList{Notice: notice, Now: now(), Messages: c.views(page.Messages, maxText), pageEnd: page.pageEnd}
 	if isLatest {
 		result.WaitCursor = at.String()
 	}

@@ -8,8 +8,11 @@ import (
 	"net/url"
 	"path"
 	"strings"
+	"time"
 
+	"session-manager/node/codes"
 	"session-manager/router/call"
+	"session-manager/router/keys"
 )
 
 // repeatSend is the advice after a send with an unknown outcome. A model's instinct is to rephrase and send again, which would deliver two
@@ -19,18 +22,30 @@ const repeatSend = "The message may have been sent. Repeat this call now with ex
 
 const repeatCall = "It may have worked. Repeating this call is safe."
 
+// maxLateness is how far in the past send_at may be. The outbox would send an older message at once, but a model that passes such a time
+// has probably guessed the date or the time zone.
+const maxLateness = 5 * time.Minute
+
 func (c *toolCall) sendMessage(context.Context) (any, error) {
 	body, err := c.messageBody()
 	if err != nil {
 		return nil, err
 	}
 	n := call.Nested{Route: "POST /send", Key: c.args["idempotency_key"], Body: encode(body)}
+	rejection := cmp.Or(checkSendAt(c.args["send_at"]), c.checkMessage(c.args["reply_to"], c.args["to"]))
 	if body["send_at"] != nil {
 		// Unlike POST /send, the outbox doesn't detect a repeated body. The same message for the same time is certainly a retry.
 		n.Route, n.Key = "POST /outbox", cmp.Or(n.Key, fmt.Sprintf("mcp-%x", sha256.Sum256(n.Body)))
+		if rejection != nil { // the checks may have passed when the same call was first made
+			n.Args = argsOf(call.OnlyRetry, "true")
+		}
+	} else if rejection != nil {
+		return nil, rejection
 	}
 	resp, err := c.run(n)
-	if err != nil {
+	if rejection != nil && hasCode(err, codes.InvalidRequest) {
+		return nil, rejection
+	} else if err != nil {
 		return nil, adviseIfUnknown(err, repeatSend)
 	}
 	var got struct {
@@ -52,6 +67,26 @@ func (c *toolCall) sendMessage(context.Context) (any, error) {
 		SendAt      string `json:"send_at,omitempty"`
 		AlreadySent bool   `json:"already_sent,omitempty"`
 	}{cmp.Or(got.State, "sent"), got.MessageID, got.Chat, got.ID, got.SendAt, resp.Replayed && got.ID == ""}, nil
+}
+
+// checkSendAt rejects a time in the past. The outbox reports a time that is malformed.
+func checkSendAt(text string) error {
+	if at, err := time.Parse(time.RFC3339, text); err == nil && time.Since(at) > maxLateness {
+		return invalid("send_at is in the past; the current time is %s. Pass a later time, or omit send_at to send now", now())
+	}
+	return nil
+}
+
+// checkMessage rejects the ID of a message that the chat doesn't have, because models invent IDs and WhatsApp accepts any. If the lookup
+// isn't possible, the send goes ahead: it may be a retry, and it reports its own errors.
+func (c *toolCall) checkMessage(id, chat string) error {
+	if id == "" || !c.req.HasScope(keys.Read) {
+		return nil
+	}
+	if _, err := c.message(id, chat); hasCode(err, codes.MessageNotFound) {
+		return err
+	}
+	return nil
 }
 
 // messageBody returns the body of the request that sends the message. The same arguments give the same body, so a retry is recognized.
@@ -108,6 +143,9 @@ var succeeded = struct {
 }{true}
 
 func (c *toolCall) react(context.Context) (any, error) {
+	if err := c.checkMessage(c.args["message_id"], c.args["chat"]); err != nil {
+		return nil, err
+	}
 	_, err := c.run(call.Nested{Route: "POST /messages/{id}/reaction", Args: argsOf("id", c.args["message_id"]),
 		Body: encode(map[string]string{"chat": c.args["chat"], "emoji": c.args["emoji"]})})
 	return succeeded, adviseIfUnknown(err, repeatCall)

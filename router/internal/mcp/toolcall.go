@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"time"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
@@ -67,8 +68,11 @@ func (c *toolCall) chooseAccount() (ownership.Cliente, error) {
 	if g := c.req.Grant; g != nil && !g.All && len(g.Clientes) <= defaultLimit {
 		return 0, invalid("account is required; this key covers the accounts %v", g.Clientes)
 	}
-	return 0, invalid("account is required; get it from list_accounts or from the user")
+	return 0, invalid("account is required; get it from list_accounts or from the user. %s", linkAdvice)
 }
+
+// now returns the current time for a model, which has no clock.
+func now() string { return time.Now().UTC().Format(time.RFC3339) }
 
 // encode returns value as JSON. It leaves <, > and & unescaped, because a model reads the text.
 func encode(value any) []byte {

@@ -61,7 +61,7 @@ func toolsFor(a audience) (list []tool) {
 func readTools() []tool {
 	return []tool{{
 		name: "list_accounts", title: "List accounts", run: (*toolCall).listAccounts, params: []param{cursorParam},
-		description: "List the WhatsApp accounts that you can use. Only an account in the state READY can send.",
+		description: "List the WhatsApp accounts that you can use, and get the current time. Only an account in the state READY can send.",
 	}, {
 		name: "list_chats", title: "List chats", run: (*toolCall).listChats,
 		description: "List chats with people and groups, most recent first, each with its unread count and the start of its last message.",
@@ -122,7 +122,7 @@ func sendTools(a audience) []tool {
 	file := []param{
 		// A key with a chat limit gets FORBIDDEN for a URL, which could carry a chat's content to any server.
 		{name: "url", hidden: a.hasChatLimit, about: "A public URL of the file, instead of data."},
-		{name: "data", about: "The content in base64. Suitable only for small files."},
+		{name: "data", about: "The content in base64. The limit is about 750 KB before encoding, because a call is limited to 1 MiB."},
 		{name: "filename", about: "The file's name, such as invoice.pdf."},
 		{name: "mimetype", about: "The media type, such as image/png."},
 		{name: "type", choices: []string{"image", "video", "audio", "voice", "sticker", "document"},
@@ -137,7 +137,8 @@ func sendTools(a audience) []tool {
 			{name: "text", about: "The text, or the caption of the file."},
 			{name: "file", kind: object, fields: file, about: "A file to send."},
 			{name: "reply_to", about: "The id of a message in this chat to quote."},
-			{name: "send_at", about: "When to send, with a UTC offset, such as 2026-12-27T09:00:00-03:00. Omit it to send now."},
+			{name: "send_at", about: "When to send, with a UTC offset, such as 2026-12-27T09:00:00-03:00. Omit it to send now. " +
+				"A queued message is sent only once the account is linked and connected, and expires if that takes too long."},
 			{name: "idempotency_key", about: "A new random string for each message. A call that repeats it sends no second message."},
 			accountParam,
 		},

@@ -83,6 +83,10 @@ func (c *toolCall) waitForMessage(ctx context.Context) (any, error) {
 	if err := c.follow(ctx, &found); err != nil {
 		return nil, err
 	}
+	// The stream doesn't notice that its key was revoked, but every nested request does.
+	if _, err := c.run(call.Nested{Route: "GET /key"}); hasCode(err, codes.Unauthorized) {
+		return nil, err
+	}
 	if err := c.refresh(found.messages); err != nil {
 		return nil, err
 	}
