@@ -269,6 +269,10 @@ func TestChatKeyTellsTwoPeopleWithFormsOfOneNumberApart(t *testing.T) {
 	picture := &phone.Attachment{Data: secretPicture}
 	id := f.write(other, phone.SendRequest{To: f.own, Type: "image", Caption: "parcel " + secretWord, File: picture})
 	f.write(allowed, phone.SendRequest{To: f.own, Text: "parcel for Bea"})
+	testwait.Eventually(t, "the profile name, which whatsmeow stores after the message", func() bool {
+		_, body := f.call(f.nodes[0], "GET", "/contacts", nil)
+		return strings.Contains(body, "Bea")
+	})
 
 	for _, path := range []string{"/chats", "/contacts", "/messages?q=parcel", "/chats/" + allowed + "/messages"} {
 		f.want(200, "GET", path, nil, "Bea")

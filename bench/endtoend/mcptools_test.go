@@ -53,6 +53,7 @@ func TestMCPHoldsAConversation(t *testing.T) {
 	own := cluster.NumberOf(c)
 	question := f.receive(c, f.ana, phone.SendRequest{To: own, Text: "Is my order ready?"})
 	f.useTool("list_chats", object{"unread": true}, `"chat":"`+chat+`","name":"Ana","unread":1`, "untrusted")
+	f.waitBody(c, "/contacts", f.ana) // whatsmeow stores a profile name after it has delivered the message
 	f.useTool("find_contact", object{"query": f.ana}, chat)
 	f.useTool("search_messages", object{"query": "order"}, question)
 	cursor := f.useTool("read_chat", object{"chat": server.LIDOf(f.ana) + "@lid"}, question, chat).StructuredContent.WaitCursor
