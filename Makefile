@@ -13,7 +13,8 @@ LDFLAGS := -s -w -X main.version=$(VERSION)
 STATIC  := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "$(LDFLAGS)"
 
 .PHONY: build programs install release release-test run demo fidelity signatures cloud-client check-api test test-all newest check
-.PHONY: check-typescript check-n8n n8n-package test-n8n clients mcp-clients licenses bench secrets image image-minimal compose-test unit clean
+.PHONY: check-typescript check-n8n n8n-package test-n8n clients mcp-clients licenses bench secrets
+.PHONY: image image-minimal compose-test unit clean
 
 # Builds static binaries. bin/etcd is the stock server, for test clusters on one machine.
 build: programs
@@ -70,20 +71,20 @@ cloud-client: build
 	$(BIN)/bench cloud-client --bin-dir $(BIN)
 
 # Tests POST /mcp with the official clients and the conformance suite. Needs Python 3.11, npm, and Node.js 24 or micromamba.
-mcp-clients: build
-	deploy/install.sh npm python haproxy
+mcp-clients: build check-typescript
+	deploy/install.sh python haproxy
 	bench/interop/node24.sh $(BIN)/node24
-	cd bench/interop/mcp/js && npm ci --prefer-offline --loglevel=error && npm run --silent build
 	python3 -m venv $(BIN)/python-mcp
 	$(BIN)/python-mcp/bin/pip install -q --disable-pip-version-check --only-binary :all: --require-hashes \
 		-r bench/interop/mcp/python/requirements.txt
 	$(BIN)/bench mcp-clients --bin-dir $(BIN) --python $(BIN)/python-mcp --node $(BIN)/node24/node
 
-# Generates the TypeScript client, and checks it, its test program and the console with tsc in strict mode and with ESLint.
+# Generates the TypeScript client, and checks it, the TypeScript test programs and the console with tsc in strict mode and with ESLint.
 # Needs Node.js 20 and npm.
 check-typescript:
 	deploy/install.sh npm
 	cd bench/interop/clients/typescript && npm ci --loglevel=error && npm run --silent build
+	cd bench/interop/mcp/js && npm ci --loglevel=error && npm run --silent build
 	cd router/internal/console && npm ci --loglevel=error && npm run --silent check
 
 # Checks the n8n node with n8n's linter, tsc in strict mode and its unit tests. Needs Node.js 20 and npm.
