@@ -95,9 +95,11 @@ func TestMessageByIDPrefersTheOwnAndThenTheOldest(t *testing.T) {
 
 func TestPagesOfLongTextsAreCutWithoutLosingAny(t *testing.T) {
 	onIndexedLog(t, func(t *testing.T, l *indexedLog) {
-		long := strings.Repeat("x", 3<<20)
+		// The texts grow after they are indexed, because the race detector makes parsing them slower than a batch's time limit allows.
+		const long = "LONG"
 		l.fill(byLID(1, "A").with("text", long), byLID(2, "B").with("text", long), byLID(3, "C").with("text", long),
 			byLID(4, "D").with("text", long))
+		mustExec(t, l.s, "UPDATE events SET payload = replace(payload, $1, $2)", long, strings.Repeat("x", 3<<20))
 		list, next, err := chatReader(l.s).Chats(testContext(t), 5, chats.Filter{}, "", 500)
 		if err != nil || len(list) != 3 || next == "" {
 			t.Fatalf("got %d chats, %q, %v", len(list), next, err)
