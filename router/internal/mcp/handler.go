@@ -10,6 +10,7 @@ package mcp
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"net/http"
 	"strings"
 	"sync"
@@ -21,6 +22,7 @@ import (
 	"session-manager/node/lib/fair"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
 	"session-manager/router/keys"
 )
 
@@ -107,6 +109,10 @@ func (h *handler) serve(ctx context.Context, req *call.Request) call.Response {
 	// A batch would run any number of tools concurrently, and count as one request. The protocol dropped batches in June 2025.
 	if !bytes.HasPrefix(bytes.TrimSpace(req.Body), []byte("{")) {
 		return req.Reject(codes.InvalidRequest, "The body must be one JSON-RPC message; batches are not supported")
+	}
+	if !json.Valid(req.Body) { // the SDK's message doesn't say where the mistake is
+		_, err := jsonbody.Object(req.Body)
+		return req.Reject(codes.InvalidRequest, req.DescribeBodyError(err))
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), h.Timeout) // each nested request has its own deadline
 	defer cancel()
