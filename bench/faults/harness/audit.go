@@ -19,12 +19,13 @@ import (
 type Audit struct{ DB *sql.DB }
 
 // notAudited lists the tables that belong to a node, or that are append-only and shared by all accounts. Fences are
-// exempt because a node raises a fence before it holds it, and settings, erasures and the outbox's queues and files because any node
-// may write them.
+// exempt because a node raises a fence before it holds it. Any node may write settings, erasures, the outbox's queues and files, link
+// tokens and search terms. Message counts are sums, to which a former owner adds what it counted while it was the owner.
 var notAudited = map[string]bool{
 	"birth": true, "notes": true, "probes": true, "crashes": true, "goose_db_version": true, "fences": true, "clientes": true,
 	"audit": true, "audit_count": true, "whatsmeow_lid_map": true, "whatsmeow_version": true,
 	"settings": true, "outbox_queues": true, "outbox_files": true, "outbox_item_files": true, "erasures": true,
+	"link_tokens": true, "search_terms": true, "message_counts": true,
 }
 
 const auditSetup = `
