@@ -195,7 +195,7 @@ func TestChatKeyStreamsOnlyItsChats(t *testing.T) {
 	}
 }
 
-// Whoever sees a QR code can link a phone of their own, and a webhook would receive every chat.
+// A QR code would let the key's holder link another phone, and a webhook would receive every chat.
 func TestChatKeyGetsNoQRCodeAndNoWebhook(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()

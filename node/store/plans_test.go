@@ -133,7 +133,8 @@ func TestNewDatabasesReadNoWholeLog(t *testing.T) {
 	defer conn.Close(context.WithoutCancel(ctx))
 	whole := regexp.MustCompile(`(?m)on events\w*(?: \w+)? .*\n +(Index|Recheck) Cond: \(cliente = [\w.$]+\)$`)
 	const fill = `INSERT INTO events (cliente, sequence, id, event, identity, happened_at, payload, node, generation, revision, created_at)
-		SELECT 7, s, 'evt_' || s, 'e', 'sent:' || md5(s::text), 1, repeat(' ', 500), 'n1', 1, 1, 1 FROM generate_series(1, $1::int) s ON CONFLICT DO NOTHING`
+		SELECT 7, s, 'evt_' || s, 'e', 'sent:' || md5(s::text), 1, repeat(' ', 500), 'n1', 1, 1, 1
+		FROM generate_series(1, $1::int) s ON CONFLICT DO NOTHING`
 	for _, events := range []int{0, 150, 400} { // the plans depend on the size of the table and its indexes
 		if _, err := conn.Exec(ctx, fill, pgx.QueryExecModeSimpleProtocol, events); err != nil {
 			t.Fatal(err)

@@ -60,7 +60,7 @@ var rules = map[string]rule{
 // Routes returns, sorted, the routes that a key with a limit can use.
 func Routes() []string { return slices.Sorted(maps.Keys(rules)) }
 
-// statusWithoutQR serves GET /status. Whoever scans the QR code decides which phone the account belongs to, so the key must not see it.
+// statusWithoutQR serves GET /status. It omits the QR code, with which the key's holder could link another phone to the account.
 func (g *Guard) statusWithoutQR(req *call.Request) call.Response {
 	const field = `"qr_code_base64":` // the contract fixes it as the last field
 	resp := g.Next(req)

@@ -3,8 +3,8 @@
 // The official SDK speaks the protocol. It keeps no state between requests, so any node can serve any call. A tool does its work with
 // nested requests to other routes (see call.Caller), so scopes, chat limits, quotas and forwarding apply as they do over HTTP.
 //
-// Start with tools.go, which lists the tools. message.go defines what a model sees of a message, and errors.go what it is told to do after
-// a failure.
+// Start with tools.go, which lists the tools. message.go converts messages to tool results, and errors.go adds advice for the model to
+// each error.
 package mcp
 
 import (
