@@ -2,6 +2,9 @@ package store
 
 import (
 	"reflect"
+	"strconv"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -35,6 +38,38 @@ func TestFirstRequestUnderAKeyIsKept(t *testing.T) {
 		next.Sends.MarkAcked("k", time.Now())
 		if got, _, err := next.Sends.StoredSend(ctx, "k"); err != nil || !got.Acked || got.MessageID != "120363@g.us" {
 			t.Errorf("after the ack: %+v, %v", got, err)
+		}
+	})
+}
+
+// TestAckIsVisibleWhileItIsWritten reads sends while their acknowledgements move from memory to the database. A retry that saw
+// neither would send its message again.
+func TestAckIsVisibleWhileItIsWritten(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		ctx := testContext(t)
+		a, _ := acquire(t, openStore(t, url, "n1"), 5, 10)
+		for i := range 10 {
+			key := strconv.Itoa(i)
+			if err := a.Sends.PutRequest(ctx, account.Send{Key: key, MessageID: key}); err != nil {
+				t.Fatal(err)
+			}
+			a.Sends.MarkAcked(key, time.Now())
+			var written atomic.Bool
+			var readers sync.WaitGroup
+			for range 4 {
+				readers.Go(func() {
+					for !written.Load() {
+						if got, _, err := a.Sends.StoredSend(ctx, key); err != nil || !got.Acked {
+							t.Errorf("send %s is not acknowledged: %v", key, err)
+							return
+						}
+					}
+				})
+			}
+			a.Guard.Quiesce()
+			written.Store(true)
+			readers.Wait()
 		}
 	})
 }

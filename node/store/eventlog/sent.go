@@ -26,6 +26,8 @@ const storedSendSQL = `SELECT f.generation, f.revision, s.message_id, s.body_has
 func (s *Sends) StoredSend(ctx context.Context, key string) (account.Send, bool, error) {
 	token, release := s.guard.PinToken(ctx)
 	defer release()
+	// An acknowledgement moves from memory to the database. Reading in that order can't miss it.
+	ackedAt, ackPending := s.acks.pending(s.guard, key)
 	var stored ownership.Token
 	var id sql.NullString // NULL: there is no such send
 	var hash []byte
@@ -49,8 +51,8 @@ func (s *Sends) StoredSend(ctx context.Context, key string) (account.Send, bool,
 	}
 	send := account.Send{Key: key, MessageID: id.String, Acked: done.Bool, Timestamp: database.FromMicros(at.Int64)}
 	copy(send.BodyHash[:], hash)
-	if at, ok := s.acks.pending(s.guard, key); ok {
-		send.Acked, send.Timestamp = true, at
+	if ackPending {
+		send.Acked, send.Timestamp = true, ackedAt
 	}
 	return send, true, nil
 }
