@@ -106,12 +106,12 @@ type migratedTenant struct{ key, webhook, sent, received, item string }
 func startMigration(t *testing.T, accounts int, encrypted bool) *migration {
 	t.Helper()
 	program, dir := filepath.Join(built.Dir(t), "session-manager"), t.TempDir()
-	keys, storeKey := filepath.Join(dir, "keys"), filepath.Join(dir, "store-key")
-	operator, err := exec.Command(program, "keys", "make", "--file", keys, "--name", "ops", "--clientes", "*,operator").Output()
+	keys, storeKey := cluster.NewKeyFile(built.Dir(t), dir), filepath.Join(dir, "store-key")
+	operator, err := keys.AddOperator(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	args := []string{"--api-keys-file", keys, cluster.AllowPrivate, drainGrace, "0"}
+	args := []string{"--api-keys-file", keys.Path, cluster.AllowPrivate, drainGrace, "0"}
 	if encrypted {
 		if out, err := exec.Command(program, "store-key", "new", "--file", storeKey).CombinedOutput(); err != nil {
 			t.Fatalf("%v: %s", err, out)
@@ -141,7 +141,7 @@ func startMigration(t *testing.T, accounts int, encrypted bool) *migration {
 	t.Cleanup(receiver.Close)
 	m.ana = m.addPhone("Ana")
 	client := m.source.Client()
-	client.APIKey = strings.TrimSpace(string(operator))
+	client.APIKey = operator
 	for i := range accounts {
 		m.addTenant(client, ownership.Cliente(51+i), receiver.URL)
 	}

@@ -9,8 +9,6 @@ import (
 	"mime/multipart"
 	"net/http"
 	"net/http/httptest"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -37,21 +35,20 @@ type sharesFixture struct {
 
 func startSharesFixture(t *testing.T, args ...string) *sharesFixture {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "keys")
+	keys := cluster.NewKeyFile(built.Dir(t), t.TempDir())
 	makeKey := func(name, clientes string) string {
-		key, err := exec.Command(filepath.Join(built.Dir(t), "session-manager"),
-			"keys", "make", "--file", file, "--name", name, "--clientes", clientes).Output()
+		key, err := keys.Add(t.Context(), name, clientes)
 		if err != nil {
 			t.Fatal(err)
 		}
-		return strings.TrimSpace(string(key))
+		return key
 	}
 	greedy := makeKey("greedy", "51,52,53,54")
 	f := &sharesFixture{keys: map[ownership.Cliente]string{modestAccount: makeKey("modest", "55")}}
 	for _, c := range greedyAccounts {
 		f.keys[c] = greedy
 	}
-	args = append(args, "--api-keys-file", file, "--files-allow-private")
+	args = append(args, "--api-keys-file", keys.Path, "--files-allow-private")
 	f.fixture = &fixture{Cluster: startPrivate(t, cluster.Options{Nodes: 1, FewPrekeys: true, NodeArgs: args}), t: t}
 	f.home, f.ana = f.Nodes()[0], f.addPhone("Ana")
 	var pairings errgroup.Group

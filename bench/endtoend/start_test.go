@@ -4,10 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os/exec"
-	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -224,13 +221,11 @@ func (f *fixture) addPhone(name string) string {
 // startClusterWithKeys starts a private cluster that requires API keys, and returns an operator key.
 func startClusterWithKeys(t *testing.T, nodes int, nodeArgs ...string) (f *fixture, key string) {
 	t.Helper()
-	dir, bin := t.TempDir(), built.Dir(t)
-	file := filepath.Join(dir, "keys")
-	operator, err := exec.Command(filepath.Join(bin, "session-manager"),
-		"keys", "make", "--file", file, "--name", "ops", "--clientes", "*,operator").Output()
+	keys := cluster.NewKeyFile(built.Dir(t), t.TempDir())
+	operator, err := keys.AddOperator(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := startPrivate(t, cluster.Options{Nodes: nodes, FewPrekeys: true, NodeArgs: append(nodeArgs, "--api-keys-file", file)})
-	return &fixture{Cluster: c, t: t}, strings.TrimSpace(string(operator))
+	c := startPrivate(t, cluster.Options{Nodes: nodes, FewPrekeys: true, NodeArgs: append(nodeArgs, "--api-keys-file", keys.Path)})
+	return &fixture{Cluster: c, t: t}, operator
 }

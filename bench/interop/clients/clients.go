@@ -17,7 +17,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -59,20 +58,19 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	keyFile := filepath.Join(dir, "keys")
-	out, err := exec.CommandContext(ctx, filepath.Join(o.BinDir, "session-manager"), "keys", "make", "--file", keyFile, "--name", "client",
-		"--clientes", accountID.String()).Output()
+	keys := cluster.NewKeyFile(o.BinDir, dir)
+	key, err := keys.Add(ctx, "client", accountID.String())
 	if err != nil {
-		return fmt.Errorf("create an API key: %w", err)
+		return err
 	}
 	c, err := cluster.Start(ctx, cluster.Options{Nodes: 1, BinDir: o.BinDir, Dir: dir, Emulator: true, FewPrekeys: true,
-		NodeArgs: []string{cluster.AllowPrivate, "--api-keys-file", keyFile}})
+		NodeArgs: []string{cluster.AllowPrivate, "--api-keys-file", keys.Path}})
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
 	client := c.Client()
-	client.APIKey = strings.TrimSpace(string(out))
+	client.APIKey = key
 	if _, err := cluster.Pair(ctx, client, c.Emulator, accountID, cluster.NumberOf(accountID)); err != nil {
 		return err
 	}

@@ -10,9 +10,6 @@ import (
 	"image/jpeg"
 	"io"
 	"os"
-	"os/exec"
-	"path/filepath"
-	"strings"
 	"time"
 
 	"session-manager/bench/testkit/cluster"
@@ -47,14 +44,13 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	keys := filepath.Join(dir, "keys")
-	operatorKey, err := exec.CommandContext(ctx, filepath.Join(o.BinDir, "session-manager"),
-		"keys", "make", "--file", keys, "--name", "ops", "--clientes", "*,operator").Output()
+	keys := cluster.NewKeyFile(o.BinDir, dir)
+	operatorKey, err := keys.AddOperator(ctx)
 	if err != nil {
-		return fmt.Errorf("create an API key: %w", err)
+		return err
 	}
 	c, err := cluster.Start(ctx, cluster.Options{Nodes: 2, BinDir: o.BinDir, Dir: dir, Emulator: true, FewPrekeys: true,
-		NodeArgs: []string{cluster.AllowPrivate, "--api-keys-file", keys}})
+		NodeArgs: []string{cluster.AllowPrivate, "--api-keys-file", keys.Path}})
 	if err != nil {
 		return err
 	}
@@ -64,7 +60,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		}
 		err = errors.Join(err, c.Close())
 	}()
-	config, err := setUp(ctx, c, strings.TrimSpace(string(operatorKey)))
+	config, err := setUp(ctx, c, operatorKey)
 	if err != nil {
 		return err
 	}

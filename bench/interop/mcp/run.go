@@ -6,10 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"slices"
-	"strings"
 	"time"
 
 	"session-manager/bench/testkit/balancer"
@@ -70,17 +67,17 @@ func (p program) check(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	keyFile := filepath.Join(dir, "keys")
-	operator, err := makeKey(ctx, o.BinDir, keyFile, "--name", "operator", "--clientes", "*,operator")
+	keys := cluster.NewKeyFile(o.BinDir, dir)
+	operator, err := keys.AddOperator(ctx)
 	if err != nil {
 		return err
 	}
-	key, err := makeKey(ctx, o.BinDir, keyFile, "--name", "assistant", "--clientes", accountID.String(), "--chats", customer)
+	key, err := keys.Add(ctx, "assistant", accountID.String(), "--chats", customer)
 	if err != nil {
 		return err
 	}
 	c, err := cluster.Start(ctx, cluster.Options{Nodes: 3, BinDir: o.BinDir, Dir: dir, Emulator: true, FewPrekeys: true,
-		NodeArgs: []string{"--api-keys-file", keyFile}})
+		NodeArgs: []string{"--api-keys-file", keys.Path}})
 	if err != nil {
 		return err
 	}
@@ -116,16 +113,6 @@ func (p program) check(ctx context.Context, o Options) (err error) {
 	fmt.Fprintf(o.Out, "ok      the %s client (protocol %s) reads, waits and replies through HAProxy while two owners are killed\n",
 		p.language, assistant.greeting.Protocol)
 	return nil
-}
-
-// makeKey adds an API key to a file and returns it.
-func makeKey(ctx context.Context, binDir, file string, flags ...string) (string, error) {
-	args := slices.Concat([]string{"keys", "make", "--file", file}, flags)
-	out, err := exec.CommandContext(ctx, filepath.Join(binDir, "session-manager"), args...).Output()
-	if err != nil {
-		return "", fmt.Errorf("create an API key with %q: %w", flags, err)
-	}
-	return strings.TrimSpace(string(out)), nil
 }
 
 // addPhones links the account, and adds the phones that write to it.

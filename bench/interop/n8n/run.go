@@ -6,9 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
-	"path/filepath"
-	"strings"
 	"time"
 
 	"session-manager/bench/testkit/balancer"
@@ -58,14 +55,13 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	keys := filepath.Join(dir, "keys")
-	operatorKey, err := exec.CommandContext(ctx, filepath.Join(o.BinDir, "session-manager"),
-		"keys", "make", "--file", keys, "--name", "ops", "--clientes", "*,operator").Output()
+	keys := cluster.NewKeyFile(o.BinDir, dir)
+	operatorKey, err := keys.AddOperator(ctx)
 	if err != nil {
-		return fmt.Errorf("create an API key: %w", err)
+		return err
 	}
 	c, err := cluster.Start(ctx, cluster.Options{Nodes: 3, BinDir: o.BinDir, Dir: dir, Emulator: true, FewPrekeys: true,
-		NodeArgs: []string{cluster.AllowPrivate, cluster.FilesPrivate, "--api-keys-file", keys}})
+		NodeArgs: []string{cluster.AllowPrivate, cluster.FilesPrivate, "--api-keys-file", keys.Path}})
 	if err != nil {
 		return err
 	}
@@ -85,7 +81,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	f := &fixture{cluster: c, api: "http://" + balancerPort.Address(), relay: startRelay()}
 	defer f.relay.Close()
 	f.client = cluster.NewClient(f.api)
-	f.client.APIKey = strings.TrimSpace(string(operatorKey))
+	f.client.APIKey = operatorKey
 	if _, err := cluster.Pair(ctx, f.client, c.Emulator, accountID, cluster.NumberOf(accountID)); err != nil {
 		return err
 	}

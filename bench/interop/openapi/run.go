@@ -59,20 +59,19 @@ func Run(ctx context.Context, o Options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	file := filepath.Join(dir, "keys")
-	key, err := exec.CommandContext(ctx, filepath.Join(o.BinDir, "session-manager"), "keys", "make", "--file", file, "--name", "judge",
-		"--clientes", "*,operator").Output()
+	keys := cluster.NewKeyFile(o.BinDir, dir)
+	key, err := keys.AddOperator(ctx)
 	if err != nil {
-		return fmt.Errorf("create an API key: %w", err)
+		return err
 	}
 	c, err := cluster.Start(ctx, cluster.Options{Nodes: 3, BinDir: o.BinDir, Dir: dir, Emulator: true, FewPrekeys: true,
-		NodeArgs: []string{cluster.AllowPrivate, cluster.FilesPrivate, "--api-keys-file", file}})
+		NodeArgs: []string{cluster.AllowPrivate, cluster.FilesPrivate, "--api-keys-file", keys.Path}})
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, c.Close()) }()
 	client := c.Client()
-	client.APIKey = strings.TrimSpace(string(key))
+	client.APIKey = key
 	if _, err := c.Emulator.AddPhone(ctx, "5491100000001", "Ana"); err != nil { // the recipient in the document's examples
 		return err
 	}

@@ -8,24 +8,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os/exec"
 	"strings"
 
 	"session-manager/bench/measure/testbed"
 	"session-manager/node/ownership"
 )
-
-// keyFile is the node's file of API keys.
-type keyFile struct{ program, path string }
-
-// add creates a key for the accounts in clientes, and returns it.
-func (f keyFile) add(ctx context.Context, name, clientes string) (string, error) {
-	key, err := exec.CommandContext(ctx, f.program, "keys", "make", "--file", f.path, "--name", name, "--clientes", clientes).Output()
-	if err != nil {
-		return "", fmt.Errorf("create the API key %s: %w", name, err)
-	}
-	return strings.TrimSpace(string(key)), nil
-}
 
 func joinIDs(ids []ownership.Cliente) string {
 	texts := make([]string, len(ids))

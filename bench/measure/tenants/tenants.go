@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"time"
 
 	"session-manager/bench/measure"
@@ -61,15 +60,15 @@ func (o *Tenants) Run(ctx context.Context, env measure.Env, into *report.Scenari
 	}
 	env.Step(0, env.Rounds+1, "creating accounts")
 	ids := testbed.AccountIDs(neighborAccounts + s.Clientes)
-	keys := keyFile{program: filepath.Join(env.BinDir, "session-manager"), path: filepath.Join(env.Dir, "keys")}
-	operatorKey, err1 := keys.add(ctx, "operator", "*,operator")
-	neighborKey, err2 := keys.add(ctx, "neighbor", joinIDs(ids[:neighborAccounts]))
-	hostileKey, err3 := keys.add(ctx, "hostile", joinIDs(ids[neighborAccounts:]))
+	keys := cluster.NewKeyFile(env.BinDir, env.Dir)
+	operatorKey, err1 := keys.Add(ctx, "operator", "*,operator")
+	neighborKey, err2 := keys.Add(ctx, "neighbor", joinIDs(ids[:neighborAccounts]))
+	hostileKey, err3 := keys.Add(ctx, "hostile", joinIDs(ids[neighborAccounts:]))
 	if err := errors.Join(err1, err2, err3); err != nil {
 		return err
 	}
 	tb, err := testbed.Start(ctx, env, testbed.Config{Store: s.Store, Nodes: 1, Standalone: true, NodeArgs: []string{
-		cluster.AllowPrivate, cluster.FilesPrivate, "--api-keys-file", keys.path, "--account-storage", fmt.Sprint(accountStorage),
+		cluster.AllowPrivate, cluster.FilesPrivate, "--api-keys-file", keys.Path, "--account-storage", fmt.Sprint(accountStorage),
 		"--media-space", fmt.Sprint(mediaSpace), "--media-max", fmt.Sprint(mediaMax),
 	}})
 	if err != nil {

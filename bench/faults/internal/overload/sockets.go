@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -89,15 +88,12 @@ func memory(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 		return err
 	}
 	defer trusted.Close()
-	file := filepath.Join(fx.Dir(), "keys")
-	out, err := exec.CommandContext(ctx, filepath.Join(fx.Opts.BinDir, "session-manager"), "keys", "make", "--file", file, "--name",
-		"somebody",
-		"--clientes", "51").CombinedOutput()
-	if err != nil {
-		return fmt.Errorf("keys make: %w: %s", err, out)
+	keys := cluster.NewKeyFile(fx.Opts.BinDir, fx.Dir())
+	if _, err := keys.Add(ctx, "somebody", "51"); err != nil {
+		return err
 	}
 	single, err := cluster.Start(ctx, cluster.Options{Nodes: 1, Embedded: true, BinDir: fx.Opts.BinDir, Dir: filepath.Join(fx.Dir(), "alone"),
-		NodeArgs: []string{"--api-keys-file", file, "--trusted-listen", trusted.Address()}})
+		NodeArgs: []string{"--api-keys-file", keys.Path, "--trusted-listen", trusted.Address()}})
 	if err != nil {
 		return err
 	}
