@@ -31,9 +31,9 @@ func TestAccountInThePathIsNotAnArgument(t *testing.T) {
 	t.Parallel()
 	first := startOwner(t, nil)
 	for path, want := range map[string]string{"/api/session-manager/sessions/sender_51": "sender_51", "/api/whatsapp/51/status": "51"} {
-		a, part := first.table.Find([]byte("GET"), []byte(path))
+		a, args := first.table.Find([]byte("GET"), []byte(path))
 		req := &call.Request{Action: a, Cliente: 51}
-		if req.AddPathArg(part); len(req.Args) != 0 || !strings.Contains(req.HTTPRequest(time.Second).URL.Path, want) {
+		if req.AddPathArgs(args); len(req.Args) != 0 || !strings.Contains(req.HTTPRequest(time.Second).URL.Path, want) {
 			t.Errorf("%s: %v, %s", path, req.Args, req.HTTPRequest(time.Second).URL)
 		}
 	}

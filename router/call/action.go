@@ -79,9 +79,9 @@ const (
 const hubPrefix = "sender_"
 
 // Cliente returns the account that a request identifies, or 0 for all accounts or none. header is the value of
-// X-Cliente-Id, which may be present but empty, and part is the value of the path's wildcard.
-func (a *Action) Cliente(header string, hasHeader bool, part string) (ownership.Cliente, *codes.Code) {
-	invalid := codes.InvalidHeader
+// X-Cliente-Id, which may be present but empty, and args are the arguments in the path.
+func (a *Action) Cliente(header string, hasHeader bool, args PathArgs) (ownership.Cliente, *codes.Code) {
+	invalid, part := codes.InvalidHeader, args.first()
 	switch a.Account {
 	case NoAccount:
 		return 0, nil
@@ -138,13 +138,6 @@ type Table struct {
 
 type routeKey struct{ method, path string }
 
-// pattern is a route with a wildcard. {name} matches one path segment, and {name...} matches the rest of the path.
-type pattern struct {
-	method, before, name, after string
-	isRest                      bool
-	*Action
-}
-
 // NewTable returns a table of these actions. It panics if two of them have the same route or wire number.
 func NewTable(list []Action) *Table {
 	t := &Table{exact: make(map[routeKey]*Action), literal: make(map[string]bool), routes: make(map[string]*Action, len(list))}
@@ -161,10 +154,8 @@ func NewTable(list []Action) *Table {
 			t.byNumber[a.Number] = a
 		}
 		method, path, _ := strings.Cut(a.Route, " ")
-		before, rest, ok := strings.Cut(path, "{")
-		if name, after, _ := strings.Cut(rest, "}"); ok {
-			name, isRest := strings.CutSuffix(name, "...")
-			t.patterns = append(t.patterns, pattern{method, before, name, after, isRest, a})
+		if strings.Contains(path, "{") {
+			t.patterns = append(t.patterns, newPattern(method, path, a))
 		} else if path != "" {
 			t.exact[routeKey{method, path}], t.literal[path] = a, true
 		}
@@ -178,29 +169,23 @@ func (t *Table) ByNumber(n uint8) *Action { return t.byNumber[n] }
 // Route returns the action for a route such as "POST /send", or nil.
 func (t *Table) Route(route string) *Action { return t.routes[route] }
 
-// Find returns the action that matches a request and the argument in its path. The action is nil if none matches.
-func (t *Table) Find(method, path []byte) (*Action, Arg) {
+// Find returns the action that matches a request and the arguments in its path. The action is nil if none matches.
+func (t *Table) Find(method, path []byte) (*Action, PathArgs) {
 	if a := t.exact[routeKey{string(method), string(path)}]; a != nil {
-		return a, Arg{}
+		return a, nil
 	}
 	text := string(path)
 	if t.literal[text] {
-		return nil, Arg{}
+		return nil, nil
 	}
 	for i := range t.patterns {
 		if p := &t.patterns[i]; p.method == string(method) {
-			if part, ok := p.match(text); ok {
-				return p.Action, Arg{p.name, part}
+			if args, ok := p.match(text); ok {
+				return p.Action, args
 			}
 		}
 	}
-	return nil, Arg{}
-}
-
-func (p *pattern) match(path string) (part string, ok bool) {
-	rest, hasPrefix := strings.CutPrefix(path, p.before)
-	part, hasSuffix := strings.CutSuffix(rest, p.after)
-	return part, hasPrefix && hasSuffix && (p.isRest || !strings.Contains(part, "/"))
+	return nil, nil
 }
 
 // Methods returns the methods allowed for a path. It returns none for paths of the first release, whose callers expect

@@ -49,6 +49,7 @@ func (req *Request) HTTPRequest(left time.Duration) *http.Request {
 		}
 	}
 	query := url.Values{}
+	var wildcards []string // pairs of a wildcard and its value
 	for _, a := range req.Args {
 		switch wildcard := "{" + a.Name + "}"; {
 		case a.Name == Wait:
@@ -58,19 +59,19 @@ func (req *Request) HTTPRequest(left time.Duration) *http.Request {
 		case a.Name == Accept:
 			r.Header.Set(Accept, a.Value)
 		case strings.Contains(path, wildcard):
-			r.URL.Path = strings.Replace(path, wildcard, a.Value, 1)
+			wildcards = append(wildcards, wildcard, a.Value)
 		default:
 			query.Add(a.Name, a.Value)
 		}
 	}
-	r.URL.RawQuery = query.Encode()
+	r.URL.Path, r.URL.RawQuery = strings.NewReplacer(wildcards...).Replace(path), query.Encode()
 	return r
 }
 
 // FromRequest decodes a forwarded request, without its body. It reports false if this release has no such action or the
 // account is invalid. limit returns an action's timeout.
 func (t *Table) FromRequest(r *http.Request, limit func(*Action) time.Duration) (*Request, bool) {
-	a, part := t.Find([]byte(r.Method), []byte(r.URL.Path))
+	a, args := t.Find([]byte(r.Method), []byte(r.URL.Path))
 	if number, ok := strings.CutPrefix(r.URL.Path, numberedPath); ok {
 		n, _ := strconv.ParseUint(number, 10, 8) // an invalid number yields action 0, which has a route and is rejected below
 		if a = t.ByNumber(uint8(n)); a != nil && a.Route != "" {
@@ -81,7 +82,7 @@ func (t *Table) FromRequest(r *http.Request, limit func(*Action) time.Duration) 
 		return nil, false
 	}
 	header := r.Header[headerCliente]
-	c, code := a.Cliente(strings.Join(header, ""), len(header) > 0, part.Value)
+	c, code := a.Cliente(strings.Join(header, ""), len(header) > 0, args)
 	if code != nil || c < 1 || c > ownership.MaxCliente {
 		return nil, false
 	}
@@ -91,7 +92,7 @@ func (t *Table) FromRequest(r *http.Request, limit func(*Action) time.Duration) 
 	}
 	req := &Request{Action: a, Cliente: c, Key: r.Header.Get(headerKey), RequestID: r.Header.Get(headerRequestID),
 		Deadline: time.Now().Add(left)}
-	req.AddPathArg(part)
+	req.AddPathArgs(args)
 	for name, values := range r.URL.Query() {
 		for _, value := range values {
 			req.Args = append(req.Args, Arg{name, value})

@@ -85,10 +85,10 @@ func (req *Request) Arg(name string) string {
 	return ""
 }
 
-// AddPathArg adds the argument from the path, unless it identifies the account.
-func (req *Request) AddPathArg(part Arg) {
-	if part.Name != "" && !req.Action.accountInPath() {
-		req.Args = append(req.Args, part)
+// AddPathArgs adds the arguments from the path, unless the path identifies the account.
+func (req *Request) AddPathArgs(args PathArgs) {
+	if !req.Action.accountInPath() {
+		req.Args = append(req.Args, args...)
 	}
 }
 

@@ -56,12 +56,12 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 		return resp
 	}
 	path := ctx.Path()
-	action, part := s.find(routeMethod(ctx), path, h)
+	action, args := s.find(routeMethod(ctx), path, h)
 	req.Action = action
 	if action != nil {
 		req.Deadline = ctx.Time().Add(s.cfg.Timeout(action))
 		if action.Scope == 0 {
-			req.AddPathArg(part)
+			req.AddPathArgs(args)
 			return s.handleKeyless(ctx, req, h)
 		}
 	}
@@ -83,7 +83,7 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 	if req.Key = string(h.key); usesKey && !isIdempotencyKey(h.key) {
 		return req.Reject(codes.InvalidRequest, invalidIdempotencyKey)
 	}
-	if resp, ok := s.parameters(ctx, req, h, part); !ok {
+	if resp, ok := s.parameters(ctx, req, h, args); !ok {
 		return resp
 	}
 	s.addCallerInfo(ctx, req, h)
@@ -134,8 +134,8 @@ func routeMethod(ctx *fasthttp.RequestCtx) []byte {
 	return ctx.Method()
 }
 
-// find returns the action for a request and the argument in its path.
-func (s *Server) find(method, path []byte, h *headers) (*call.Action, call.Arg) {
+// find returns the action for a request and the arguments in its path.
+func (s *Server) find(method, path []byte, h *headers) (*call.Action, call.PathArgs) {
 	path = trimmed(path)
 	if path, h.isCloud = cloud.Path(path); h.isCloud {
 		return s.cfg.Cloud.Find(method, path)
@@ -164,21 +164,21 @@ func (s *Server) notFound(req *call.Request, path string) call.Response {
 }
 
 // parameters sets the account and the arguments of req. If ok is false, the caller must return resp.
-func (s *Server) parameters(ctx *fasthttp.RequestCtx, req *call.Request, h *headers, part call.Arg) (resp call.Response, ok bool) {
+func (s *Server) parameters(ctx *fasthttp.RequestCtx, req *call.Request, h *headers, args call.PathArgs) (resp call.Response, ok bool) {
 	cliente, hasCliente := string(h.cliente), h.cliente != nil
 	if !hasCliente {
 		if implied := s.impliedAccount(req); implied != 0 {
 			cliente, hasCliente = implied.String(), true
 		}
 	}
-	c, code := req.Action.Cliente(cliente, hasCliente, part.Value)
+	c, code := req.Action.Cliente(cliente, hasCliente, args)
 	if code == codes.InvalidClientID {
 		return invalidClientID, false
 	} else if code != nil {
 		return req.Reject(code), false
 	}
 	req.Cliente = c
-	req.AddPathArg(part)
+	req.AddPathArgs(args)
 	if query := ctx.URI().QueryString(); len(query) > 0 {
 		for name, value := range ctx.QueryArgs().All() {
 			if !req.Action.HasParam(string(name)) {
