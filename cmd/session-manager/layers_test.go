@@ -49,6 +49,7 @@ var layers = [][]string{
 	{"node/session/internal/chatlimit", "node/session/internal/resolve", "node/session/internal/media"},
 	{"node/session/internal/newchat", "node/session/internal/optout"},
 	{"node/session/internal/send", "node/session/internal/contacts"},
+	{"node/session/internal/keyed"},
 	{"node/session/internal/groups", "node/session/internal/receive"},
 	{"node/session/internal/history"},
 	{"node/session"},

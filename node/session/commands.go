@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"reflect"
+	"slices"
 
 	"session-manager/node/account"
 	"session-manager/node/session/internal/lifecycle"
@@ -31,8 +32,12 @@ func (s *Session) Send(ctx context.Context, m account.Message) (account.Sent, er
 // ResponseDelivered records that the caller of a request without an idempotency key has received the response.
 func (s *Session) ResponseDelivered(key string) { s.sender.ResponseDelivered(key) }
 
-// handlers has one row for each command of package account.
+// handlers has one row for each command of package account. A feature that has a file in this package lists its rows there.
 var handlers = handlersByType(
+	coreHandlers,
+)
+
+var coreHandlers = []handler{
 	// Messages and files.
 	on(plain, func(ctx context.Context, s *Session, c *account.SendMessage) (err error) {
 		c.Sent, err = s.sender.Send(ctx, c.Message)
@@ -181,7 +186,7 @@ var handlers = handlersByType(
 	on(chatLimited, func(ctx context.Context, s *Session, c *account.RejectCall) error {
 		return s.calls.Reject(ctx, c.ID)
 	}),
-)
+}
 
 // handler runs the commands of one type.
 type handler struct {
@@ -227,9 +232,9 @@ func (h handler) call(ctx context.Context, s *Session, command account.Command) 
 	return h.run(ctx, s, command)
 }
 
-func handlersByType(rows ...handler) map[reflect.Type]handler {
-	byType := make(map[reflect.Type]handler, len(rows))
-	for _, h := range rows {
+func handlersByType(lists ...[]handler) map[reflect.Type]handler {
+	byType := make(map[reflect.Type]handler)
+	for _, h := range slices.Concat(lists...) {
 		if _, exists := byType[h.command]; exists {
 			panic("two handlers for " + h.command.String())
 		}

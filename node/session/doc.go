@@ -16,6 +16,7 @@
 //	optout     the people who must get no messages
 //	media      uploads and downloads
 //	send       building, queuing, pacing and retrying messages
+//	keyed      idempotency keys of requests that aren't messages
 //	contacts   profiles, blocks, presence and the address book
 //	groups     group commands
 //	receive    incoming messages, receipts and calls

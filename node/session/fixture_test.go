@@ -17,8 +17,8 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/session/internal/chatlimit"
 	"session-manager/node/session/internal/contacts"
-	"session-manager/node/session/internal/groups"
 	"session-manager/node/session/internal/history"
+	"session-manager/node/session/internal/keyed"
 	"session-manager/node/session/internal/media"
 	"session-manager/node/session/internal/newchat"
 	"session-manager/node/session/internal/optout"
@@ -175,7 +175,7 @@ type fullStore interface {
 	send.Store
 	send.RatchetStore
 	send.StorageLimit
-	groups.Store
+	keyed.Store
 	contacts.AddressBookStore
 	contacts.PurgeStore
 	receive.Store
@@ -201,7 +201,7 @@ func storeOf(acct fullStore) Store {
 		Sends:       acct,
 		Ratchets:    acct,
 		Storage:     acct,
-		Groups:      acct,
+		Requests:    acct,
 		AddressBook: acct,
 		Purge:       acct,
 		Incoming:    acct,

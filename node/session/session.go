@@ -18,6 +18,7 @@ import (
 	"session-manager/node/session/internal/contacts"
 	"session-manager/node/session/internal/groups"
 	"session-manager/node/session/internal/history"
+	"session-manager/node/session/internal/keyed"
 	"session-manager/node/session/internal/lifecycle"
 	"session-manager/node/session/internal/media"
 	"session-manager/node/session/internal/newchat"
@@ -46,6 +47,7 @@ type Session struct {
 	subjects   *resolve.Subjects
 	media      *media.Service
 	sender     *send.Sender
+	keyed      *keyed.Requests
 	contacts   *contacts.Service
 	presence   *contacts.Presence
 	groups     *groups.Service
@@ -102,6 +104,7 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 		Recipients: s.recipients, Rosters: s.rosters, Timers: timers, Limits: s.limits, NewChats: s.newChats, OptOuts: s.optOuts,
 		Media: s.media, MinPause: e.cfg.SendPace, Storage: stores.Storage, Reads: stores.Chats, Subjects: s.subjects,
 	})
+	s.keyed = keyed.New(hold.Cliente(), stores.Requests, s.sender)
 	s.contacts = contacts.New(c, contacts.Config{
 		AddressBook: stores.AddressBook, Purge: stores.Purge, Recipients: s.recipients, Pictures: e.pictures,
 		SyncDelay: e.syncDelay, ReloadSettings: s.ReadSettings,
@@ -109,7 +112,7 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	})
 	s.presence = contacts.NewPresence(c, s.recipients)
 	s.groups = groups.New(c, groups.Config{
-		Store: stores.Groups, Recipients: s.recipients, Rosters: s.rosters, Timers: timers, Subjects: s.subjects,
+		Keyed: s.keyed, Recipients: s.recipients, Rosters: s.rosters, Timers: timers, Subjects: s.subjects,
 		Media: s.media, Contacts: s.contacts, Sender: s.sender, Lists: e.groupLists,
 	})
 	s.receiver = receive.New(c, receive.Config{

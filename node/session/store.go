@@ -9,8 +9,8 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/session/internal/chatlimit"
 	"session-manager/node/session/internal/contacts"
-	"session-manager/node/session/internal/groups"
 	"session-manager/node/session/internal/history"
+	"session-manager/node/session/internal/keyed"
 	"session-manager/node/session/internal/media"
 	"session-manager/node/session/internal/newchat"
 	"session-manager/node/session/internal/optout"
@@ -38,7 +38,7 @@ type Store struct {
 	Sends       send.Store
 	Ratchets    send.RatchetStore
 	Storage     send.StorageLimit
-	Groups      groups.Store
+	Requests    keyed.Store
 	AddressBook contacts.AddressBookStore
 	Purge       contacts.PurgeStore
 	Incoming    receive.Store

@@ -42,7 +42,7 @@ func sessionStore(a *store.Account, meter *usage.Meter) session.Store {
 		Sends:       messages,
 		Ratchets:    a.Container,
 		Storage:     meter,
-		Groups:      a.Sends,
+		Requests:    a.Sends,
 		AddressBook: a.History,
 		Purge:       a.Purge,
 		Incoming:    messages,

@@ -13,22 +13,17 @@ import (
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/groupchat"
+	"session-manager/node/session/internal/keyed"
 )
 
 // CreateGroup creates a group. A retry with the same key returns the same group. The store has the group's JID once
 // WhatsApp has responded. Before that, or if the owner crashed in between, WhatsApp recognizes the retry by a key that
 // is derived from the request's.
 func (s *Service) CreateGroup(ctx context.Context, c *account.CreateGroup) error {
-	request, err := s.beginKeyed(ctx, c.Key, c.BodyHash)
-	if err != nil {
-		return err
-	}
-	err = s.createGroup(ctx, c, request)
-	request.end(err)
-	return err
+	return s.keyed.Run(ctx, c.Key, c.BodyHash, func(request *keyed.Request) error { return s.createGroup(ctx, c, request) })
 }
 
-func (s *Service) createGroup(ctx context.Context, c *account.CreateGroup, request *keyedRequest) (err error) {
+func (s *Service) createGroup(ctx context.Context, c *account.CreateGroup, request *keyed.Request) (err error) {
 	var m members
 	if m.client, err = s.conn.CurrentClient(); err != nil {
 		return s.groupsError(err)
@@ -36,12 +31,12 @@ func (s *Service) createGroup(ctx context.Context, c *account.CreateGroup, reque
 	if m.people, err = s.findPeople(ctx, m.client, c.People); err != nil {
 		return err
 	}
-	switch m.group, err = addr.ParseGroup(request.send.MessageID); {
-	case request.send.Acked:
-		return s.replayCreation(ctx, c, m, request.send.Key)
+	switch m.group, err = addr.ParseGroup(request.MessageID); {
+	case request.Acked:
+		return s.replayCreation(ctx, c, m, request.Key)
 	case err == nil:
 		err = afterCreation(s.resumeCreation(ctx, c, m))
-	case !m.anyExist() && !request.duplicate:
+	case !m.anyExist() && !request.Duplicate:
 		return account.ErrNotOnWhatsApp // a group with only the account in it is useless
 	default: // the common case
 		err = s.create(ctx, c, &m, request)
@@ -49,24 +44,24 @@ func (s *Service) createGroup(ctx context.Context, c *account.CreateGroup, reque
 	if err != nil || !c.Invite {
 		return err
 	}
-	return s.invite(ctx, request.send.Key, c.Group, c.Results)
+	return s.invite(ctx, request.Key, c.Group, c.Results)
 }
 
 // create asks WhatsApp to create the group, and stores its JID.
-func (s *Service) create(ctx context.Context, c *account.CreateGroup, m *members, request *keyedRequest) error {
+func (s *Service) create(ctx context.Context, c *account.CreateGroup, m *members, request *keyed.Request) error {
 	if err := s.addTokens(ctx, m.people); err != nil {
 		return err
 	}
-	if err := request.store(ctx); err != nil {
+	if err := request.Put(ctx); err != nil {
 		return err
 	}
-	resp, err := s.mutateGroups(ctx, types.GroupServerJID, groupchat.CreateQuery(request.send.MessageID, c.GroupSettings, m.people))
+	resp, err := s.mutateGroups(ctx, types.GroupServerJID, groupchat.CreateQuery(request.MessageID, c.GroupSettings, m.people))
 	if err != nil {
 		return err
 	}
 	group, row, err := groupchat.ReadCreated(resp)
 	if err == nil {
-		err = s.store.PutResult(ctx, request.send.Key, group.String())
+		err = request.PutResult(ctx, group.String())
 	}
 	if err != nil && !conn.IsOwnershipError(err) {
 		err = fmt.Errorf("%w: the group was created: %w", ownership.ErrUnknownOutcome, err)

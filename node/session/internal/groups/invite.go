@@ -54,7 +54,7 @@ func (s *Service) findInvitations(ctx context.Context, key, group string, result
 		if results[i].Reason != groupchat.Unknown {
 			continue
 		}
-		sent, ok, err := s.store.StoredSend(ctx, invitationName(results[i], group)+", "+key)
+		sent, ok, err := s.keyed.StoredSend(ctx, invitationName(results[i], group)+", "+key)
 		if err != nil {
 			return err
 		}

@@ -14,6 +14,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/groupchat"
+	"session-manager/node/session/internal/keyed"
 	"session-manager/node/session/internal/resolve"
 )
 
@@ -25,22 +26,16 @@ const maxConcurrentLookups = 50
 // key may have been applied, people who are already in the requested state count as changed. If it has completed,
 // nothing is changed again.
 func (s *Service) ChangeMembers(ctx context.Context, c *account.ChangeMembers) error {
-	request, err := s.beginKeyed(ctx, c.Key, c.BodyHash)
-	if err != nil {
-		return err
-	}
-	err = s.changeAndInvite(ctx, c, request)
-	request.end(err)
-	return err
+	return s.keyed.Run(ctx, c.Key, c.BodyHash, func(request *keyed.Request) error { return s.changeAndInvite(ctx, c, request) })
 }
 
-func (s *Service) changeAndInvite(ctx context.Context, c *account.ChangeMembers, request *keyedRequest) error {
+func (s *Service) changeAndInvite(ctx context.Context, c *account.ChangeMembers, request *keyed.Request) error {
 	m, err := s.findMembers(ctx, c.ID, c.People)
 	if err != nil {
 		return err
 	}
-	if request.send.Acked {
-		return s.replayMembers(ctx, c, m, request.send.Key)
+	if request.Acked {
+		return s.replayMembers(ctx, c, m, request.Key)
 	}
 	var group account.Group
 	if c.Invite { // an invitation has the group's name
@@ -48,19 +43,19 @@ func (s *Service) changeAndInvite(ctx context.Context, c *account.ChangeMembers,
 			return err
 		}
 	}
-	if err := request.store(ctx); err != nil {
+	if err := request.Put(ctx); err != nil {
 		return err
 	}
 	if c.Results, err = s.changeMembers(ctx, m, c.Action); err != nil {
 		return err
 	}
-	if request.duplicate {
+	if request.Duplicate {
 		groupchat.IgnoreAlreadyApplied(c.Action, c.Results)
 	}
 	if !c.Invite {
 		return nil
 	}
-	return s.invite(ctx, request.send.Key, group, c.Results)
+	return s.invite(ctx, request.Key, group, c.Results)
 }
 
 // replayMembers responds to a repeated request with the current state of each person. It doesn't add people who have
