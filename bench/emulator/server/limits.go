@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"session-manager/bench/emulator/fault"
-	"session-manager/bench/emulator/stanza"
 )
 
 // WhatsApp limits new chats with a lock (the reachout fault with a duration) and with a quota per cycle (the quota
@@ -19,8 +18,11 @@ const (
 	QueryQuotaOlder = "24503548349331633"
 )
 
-// quotaTypes maps each quota query to the input.type that it requires.
-var quotaTypes = map[string]string{QueryQuota: "INDIVIDUAL_NEW_CHAT_THREAD", QueryQuotaOlder: "INDIVIDUAL_NEW_CHAT_MSG"}
+var limitQueries = map[string]mexHandler{
+	QueryLock:       (*Server).mexLock,
+	QueryQuota:      mexQuota("INDIVIDUAL_NEW_CHAT_THREAD"),
+	QueryQuotaOlder: mexQuota("INDIVIDUAL_NEW_CHAT_MSG"),
+}
 
 // nackQuota is the ack error for a new chat that exceeds the quota.
 const nackQuota = 475
@@ -40,32 +42,20 @@ func (s *Server) quotaLocked(m *envelope) int {
 	return nackQuota
 }
 
-// handleMex handles a GraphQL query. It returns 400 for an unknown or retired ID or a missing variable.
-func (s *Server) handleMex(d *device, query *node) ([]node, *iqError) {
-	var request struct {
-		Variables struct{ Input struct{ Type string } }
+func (s *Server) mexLock(d *device, _ json.RawMessage) (map[string]any, *iqError) {
+	return map[string]any{"xwa2_fetch_account_reachout_timelock": lockInfo(s.faults.Find(fault.Reachout, d.account.Number))}, nil
+}
+
+// mexQuota returns the handler of a quota query that requires the given input.type.
+func mexQuota(inputType string) mexHandler {
+	return func(s *Server, d *device, variables json.RawMessage) (map[string]any, *iqError) {
+		var in struct{ Input struct{ Type string } }
+		if json.Unmarshal(variables, &in) != nil || in.Input.Type != inputType {
+			return nil, badRequest(errors.New("input.type"))
+		}
+		number := d.account.Number
+		return map[string]any{"xwa2_message_capping_info": quotaInfo(s.faults.Find(fault.Quota, number), number)}, nil
 	}
-	if err := json.Unmarshal(stanza.Bytes(query), &request); err != nil {
-		return nil, badRequest(err)
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	id, number := stanza.Text(query, "query_id"), d.account.Number
-	var data map[string]any
-	switch retired := s.faults.Find(fault.Retired, number); {
-	case retired != nil && retired.Tag == id:
-		return nil, badRequest(errors.New("retired query"))
-	case id == QueryLock:
-		data = map[string]any{"xwa2_fetch_account_reachout_timelock": lockInfo(s.faults.Find(fault.Reachout, number))}
-	case quotaTypes[id] == "":
-		return nil, badRequest(errors.New("unknown query"))
-	case quotaTypes[id] != request.Variables.Input.Type:
-		return nil, badRequest(errors.New("input.type"))
-	default:
-		data = map[string]any{"xwa2_message_capping_info": quotaInfo(s.faults.Find(fault.Quota, number), number)}
-	}
-	result, _ := json.Marshal(map[string]any{"data": data}) // can't fail for these types
-	return []node{{Tag: "result", Content: result}}, nil
 }
 
 // lockInfo describes the lock on new chats. lock may be nil.
