@@ -38,20 +38,29 @@ func (p *Phone) sendHistory(device types.JID, keys *node) error {
 
 // sendChunk sends one history chunk to a linked device, inline or as a file.
 func (p *Phone) sendChunk(device types.JID, keys *node, chunk *waHistorySync.HistorySync, inlineChunk bool) error {
-	plain, err := proto.Marshal(chunk)
+	notice, err := p.announceChunk(chunk, inlineChunk)
 	if err != nil {
 		return err
+	}
+	return p.sendPeer(outgoing{id: newMessageID(), to: device, message: &waE2E.Message{ProtocolMessage: notice}}, keys)
+}
+
+// announceChunk returns the message that announces a chunk. It uploads the chunk unless the message is to contain it.
+func (p *Phone) announceChunk(chunk *waHistorySync.HistorySync, inlineChunk bool) (*waE2E.ProtocolMessage, error) {
+	plain, err := proto.Marshal(chunk)
+	if err != nil {
+		return nil, err
 	}
 	var packed bytes.Buffer
 	zw, err := zlib.NewWriterLevel(&packed, zlib.BestSpeed)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if _, err := zw.Write(plain); err != nil {
-		return err
+		return nil, err
 	}
 	if err := zw.Close(); err != nil {
-		return err
+		return nil, err
 	}
 	notice := &waE2E.HistorySyncNotification{
 		SyncType: waE2E.HistorySyncType(chunk.GetSyncType()).Enum(), ChunkOrder: chunk.ChunkOrder, Progress: chunk.Progress,
@@ -62,14 +71,12 @@ func (p *Phone) sendChunk(device types.JID, keys *node, chunk *waHistorySync.His
 		f := encryptFile(packed.Bytes(), "WhatsApp History Keys")
 		path, err := p.media.Upload("md-msg-hist", f.ciphertext)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		notice.MediaKey, notice.FileSHA256, notice.FileEncSHA256 = f.key, f.hash, f.encHash
 		notice.FileLength, notice.DirectPath = proto.Uint64(uint64(packed.Len())), &path
 	}
-	return p.sendPeer(outgoing{id: newMessageID(), to: device, message: &waE2E.Message{ProtocolMessage: &waE2E.ProtocolMessage{
-		Type: waE2E.ProtocolMessage_HISTORY_SYNC_NOTIFICATION.Enum(), HistorySyncNotification: notice,
-	}}}, keys)
+	return &waE2E.ProtocolMessage{Type: waE2E.ProtocolMessage_HISTORY_SYNC_NOTIFICATION.Enum(), HistorySyncNotification: notice}, nil
 }
 
 // history builds the history chunks from the phone's inbox texts and contacts.

@@ -1,0 +1,53 @@
+package control
+
+import (
+	"context"
+	"net/http"
+
+	"session-manager/bench/emulator/phone"
+)
+
+// oldMessageIDs is the response to POST /phones/{number}/history.
+type oldMessageIDs struct {
+	IDs []string `json:"ids"`
+}
+
+// routeHistory registers the routes for the messages that linked devices request from their phone.
+func (e API) routeHistory(mux *http.ServeMux) {
+	mux.HandleFunc("POST /phones/{number}/history", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
+		var in phone.OldChat
+		if err := decode(r, &in); err != nil {
+			return nil, err
+		}
+		ids, err := e.Phones.AddOldMessages(r.PathValue("number"), in)
+		return oldMessageIDs{ids}, err
+	}))
+	mux.HandleFunc("POST /phones/{number}/requests", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
+		var in phone.RequestPolicy
+		if err := decode(r, &in); err != nil {
+			return nil, err
+		}
+		return struct{}{}, e.Phones.SetRequestPolicy(r.PathValue("number"), in)
+	}))
+	mux.HandleFunc("GET /phones/{number}/requests", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
+		return e.Phones.Requests(r.PathValue("number"))
+	}))
+}
+
+// AddOldMessages gives a phone messages that its linked devices get only on request, and returns their IDs.
+func (c *Client) AddOldMessages(ctx context.Context, number string, old phone.OldChat) ([]string, error) {
+	var out oldMessageIDs
+	err := c.call(ctx, http.MethodPost, phonePath(number, "history"), old, &out)
+	return out.IDs, err
+}
+
+// SetRequestPolicy sets how a phone treats its linked devices' requests for messages.
+func (c *Client) SetRequestPolicy(ctx context.Context, number string, policy phone.RequestPolicy) error {
+	return c.call(ctx, http.MethodPost, phonePath(number, "requests"), policy, nil)
+}
+
+// Requests returns the requests for messages that a phone has handled.
+func (c *Client) Requests(ctx context.Context, number string) (out []phone.Request, err error) {
+	err = c.call(ctx, http.MethodGet, phonePath(number, "requests"), nil, &out)
+	return out, err
+}
