@@ -2,50 +2,40 @@ package phone
 
 import (
 	"bytes"
-	"crypto/hkdf"
+	"cmp"
 	"crypto/hmac"
-	"crypto/sha256"
-	"crypto/sha512"
-	"encoding/binary"
-	"encoding/json"
-	"hash"
+	"errors"
+	"fmt"
 	"maps"
-	"time"
+	"slices"
 
 	"go.mau.fi/whatsmeow/appstate"
 	"go.mau.fi/whatsmeow/appstate/lthash"
 	"go.mau.fi/whatsmeow/proto/waServerSync"
 	"go.mau.fi/whatsmeow/proto/waSyncAction"
-	"go.mau.fi/whatsmeow/util/cbcutil"
 	"google.golang.org/protobuf/proto"
 )
 
-// appState holds the encrypted collections that a phone shares with its linked devices, such as its address book. Each
-// change is a patch that includes a hash of the resulting collection, so that a device can detect a missed patch.
+// appState holds the encrypted collections that a phone shares with its linked devices, such as its address book. Each change is a patch
+// that includes a MAC of the resulting collection's LTHash, so that a device can detect a missed or wrong patch.
 type appState struct {
-	key         []byte
-	created     time.Time // when the key was created
-	index       []byte    // this and the following keys are derived from key
-	value       []byte
-	valueMAC    []byte
-	snapshotMAC []byte
-	patchMAC    []byte
+	keys        []*stateKey // oldest first
 	collections map[appstate.WAPatchName]*collection
+	display     display
+	counts      AppStateCounts
+	waiting     []keyRequest // requests that arrived while the keys were withheld
 }
 
-// stateKeyID is the ID of the app state key: the device that created it (2 bytes, the phone) and its epoch (4 bytes).
-var stateKeyID = []byte{0, 0, 0, 0, 0, 1}
-
+// collection is the state of a collection after its last patch.
 type collection struct {
-	contents
-	before contents // state before the last patch, for snapshots
-}
-
-// contents is the state of a collection after a patch.
-type contents struct {
-	version uint64 // patch number, starting at 1
+	name    appstate.WAPatchName
+	version uint64 // number of patches
 	hash    []byte
-	records map[string]*waServerSync.SyncdRecord // by index MAC
+	records map[string]*mutation // by index MAC
+
+	// previousHash and replaced undo the last patch, for snapshots. A nil value in replaced means that the index was new.
+	previousHash []byte
+	replaced     map[string]*mutation
 }
 
 // entry is a value that a patch sets or removes.
@@ -56,111 +46,158 @@ type entry struct {
 	removed bool
 }
 
-func newAppState() (*appState, error) {
-	s := &appState{key: random(32), created: time.Now(), collections: make(map[appstate.WAPatchName]*collection)}
-	keys, err := hkdf.Key(sha256.New, s.key, nil, "WhatsApp Mutation Keys", 160)
-	if err != nil {
-		return nil, err
-	}
-	s.index, s.value, s.valueMAC, s.snapshotMAC, s.patchMAC = keys[:32], keys[32:64], keys[64:96], keys[96:128], keys[128:]
-	return s, nil
+// mutation is an entry in both plaintext and encrypted form.
+type mutation struct {
+	operation waServerSync.SyncdMutation_SyncdOperation
+	index     []string
+	data      *waSyncAction.SyncActionData
+	record    *waServerSync.SyncdRecord
+	patch     uint64 // version of the patch that applied it
 }
 
-// change applies entries to a collection and returns the encoded patch.
-func (s *appState) change(name appstate.WAPatchName, entries ...entry) ([]byte, error) {
+func (m *mutation) isSet() bool      { return m.operation == waServerSync.SyncdMutation_SET }
+func (m *mutation) indexMAC() string { return string(m.record.GetIndex().GetBlob()) }
+
+func (m *mutation) valueMAC() []byte {
+	blob := m.record.GetValue().GetBlob()
+	return blob[len(blob)-valueMACSize:]
+}
+
+func (s *appState) collection(name appstate.WAPatchName) *collection {
 	c := s.collections[name]
 	if c == nil {
-		c = &collection{contents: contents{hash: make([]byte, 128), records: make(map[string]*waServerSync.SyncdRecord)}}
+		c = &collection{name: name, hash: make([]byte, 128), records: make(map[string]*mutation)}
 		s.collections[name] = c
 	}
-	c.before = contents{c.version, bytes.Clone(c.hash), maps.Clone(c.records)}
-	patch := &waServerSync.SyncdPatch{KeyID: &waServerSync.KeyId{ID: stateKeyID}}
-	var before, after [][]byte
-	for _, e := range entries {
-		m, err := s.seal(e)
-		if err != nil {
-			return nil, err
+	return c
+}
+
+// hashAfter returns the LTHash that the collection would have after mutations.
+func (c *collection) hashAfter(mutations []*mutation) []byte {
+	var removed, added [][]byte
+	latest := make(map[string]*mutation, len(mutations))
+	for _, m := range mutations {
+		if old := cmp.Or(latest[m.indexMAC()], c.records[m.indexMAC()]); old != nil && old.isSet() {
+			removed = append(removed, old.valueMAC())
 		}
-		at := string(m.Record.Index.Blob)
-		if old := c.records[at]; old != nil {
-			before = append(before, macOf(old))
+		if latest[m.indexMAC()] = m; m.isSet() {
+			added = append(added, m.valueMAC())
 		}
-		if delete(c.records, at); !e.removed {
-			c.records[at], after = m.Record, append(after, macOf(m.Record))
-		}
-		patch.Mutations = append(patch.Mutations, m)
 	}
-	lthash.WAPatchIntegrity.SubtractThenAddInPlace(c.hash, before, after)
+	hash := bytes.Clone(c.hash)
+	lthash.WAPatchIntegrity.SubtractThenAddInPlace(hash, removed, added)
+	return hash
+}
+
+// commit applies the mutations of the next patch.
+func (c *collection) commit(mutations []*mutation) {
+	c.previousHash, c.hash, c.replaced = c.hash, c.hashAfter(mutations), make(map[string]*mutation, len(mutations))
 	c.version++
-	version := binary.BigEndian.AppendUint64(nil, c.version)
-	patch.Version, patch.SnapshotMAC = &waServerSync.SyncdVersion{Version: &c.version}, s.sum(name, c.contents)
-	signed := [][]byte{patch.SnapshotMAC}
-	for _, m := range patch.Mutations {
-		signed = append(signed, macOf(m.Record))
+	for _, m := range mutations { // before any change, because a patch of the phone may repeat an index
+		c.replaced[m.indexMAC()] = c.records[m.indexMAC()]
 	}
-	patch.PatchMAC = mac(sha256.New, s.patchMAC, append(signed, version, []byte(name))...)
+	for _, m := range mutations {
+		m.patch = c.version
+		if delete(c.records, m.indexMAC()); m.isSet() {
+			c.records[m.indexMAC()] = m
+		}
+	}
+}
+
+// seal encrypts entries with the newest key. An index has a different MAC under each key, so seal also removes the records that older keys
+// have for the same index.
+func (s *appState) seal(c *collection, entries []entry) ([]*mutation, error) {
+	var mutations []*mutation
+	for _, e := range entries {
+		for _, key := range s.keys {
+			isOld, keyEntry := key != s.newestKey(), e
+			keyEntry.removed = e.removed || isOld
+			m, err := key.seal(keyEntry)
+			if err != nil {
+				return nil, err
+			}
+			if !isOld || c.records[m.indexMAC()] != nil {
+				mutations = append(mutations, m)
+			}
+		}
+	}
+	return mutations, nil
+}
+
+// encode returns the next patch of a collection. hash is the LTHash that the patch claims to produce.
+func (s *appState) encode(c *collection, mutations []*mutation, hash []byte) ([]byte, error) {
+	key, version := s.newestKey(), c.version+1
+	patch := &waServerSync.SyncdPatch{
+		KeyID: &waServerSync.KeyId{ID: key.id}, Version: &waServerSync.SyncdVersion{Version: &version},
+		SnapshotMAC: key.signSnapshot(c.name, version, hash),
+	}
+	patch.PatchMAC = key.signPatch(c.name, version, patch.SnapshotMAC, mutations)
+	for _, m := range mutations {
+		patch.Mutations = append(patch.Mutations, &waServerSync.SyncdMutation{Operation: m.operation.Enum(), Record: m.record})
+	}
 	return proto.Marshal(patch)
 }
 
-// seal encrypts an entry.
-func (s *appState) seal(e entry) (*waServerSync.SyncdMutation, error) {
-	index, err := json.Marshal(e.index)
-	if err != nil {
+// verify decrypts a linked device's patch and checks all its MACs against the phone's own state.
+func (s *appState) verify(c *collection, encoded []byte) ([]*mutation, error) {
+	var patch waServerSync.SyncdPatch
+	if err := proto.Unmarshal(encoded, &patch); err != nil {
 		return nil, err
 	}
-	e.value.Timestamp = proto.Int64(time.Now().UnixMilli())
-	plain, err := proto.Marshal(&waSyncAction.SyncActionData{Index: index, Value: e.value, Padding: []byte{}, Version: &e.version})
-	if err != nil {
-		return nil, err
+	var mutations []*mutation
+	seen := make(map[string]bool)
+	for _, sealed := range patch.Mutations {
+		key := s.key(sealed.GetRecord().GetKeyID().GetID())
+		if key == nil {
+			return nil, errors.New("a mutation has an unknown key")
+		}
+		m, err := key.open(sealed)
+		if err != nil {
+			return nil, err
+		}
+		if seen[m.indexMAC()] {
+			return nil, fmt.Errorf("an index of the type %s occurs twice", m.index[0])
+		}
+		seen[m.indexMAC()], mutations = true, append(mutations, m)
 	}
-	encrypted, err := cbcutil.Encrypt(s.value, nil, plain)
-	if err != nil {
-		return nil, err
+	switch key, version := s.key(patch.GetKeyID().GetID()), c.version+1; {
+	case key == nil:
+		return nil, errors.New("unknown key")
+	case !hmac.Equal(patch.PatchMAC, key.signPatch(c.name, version, patch.SnapshotMAC, mutations)):
+		return nil, errors.New("wrong patch MAC")
+	case !hmac.Equal(patch.SnapshotMAC, key.signSnapshot(c.name, version, c.hashAfter(mutations))):
+		return nil, errors.New("wrong snapshot MAC")
 	}
-	operation := waServerSync.SyncdMutation_SET
-	if e.removed {
-		operation = waServerSync.SyncdMutation_REMOVE
-	}
-	length := binary.BigEndian.AppendUint64(nil, uint64(len(stateKeyID)+1))
-	sum := mac(sha512.New, s.valueMAC, []byte{byte(operation) + 1}, stateKeyID, encrypted, length)
-	return &waServerSync.SyncdMutation{Operation: operation.Enum(), Record: &waServerSync.SyncdRecord{
-		Index: &waServerSync.SyncdIndex{Blob: mac(sha256.New, s.index, index)},
-		Value: &waServerSync.SyncdValue{Blob: append(encrypted, sum[:32]...)},
-		KeyID: &waServerSync.KeyId{ID: stateKeyID},
-	}}, nil
+	return mutations, nil
 }
 
-// snapshot returns a collection's state before its last patch and that state's version, which is 0 if it was empty.
-// WhatsApp's snapshots also lag behind the latest patches.
-func (s *appState) snapshot(name appstate.WAPatchName) (all []byte, version uint64, err error) {
-	if s.collections[name] == nil {
+// snapshot returns an encoded snapshot and its version, which is 0 if there is none. Like WhatsApp's, a snapshot lags behind: it omits the
+// last patch. A broken snapshot repeats a record, and is current so that every collection with a record has one.
+func (s *appState) snapshot(c *collection, broken bool) (encoded []byte, version uint64, err error) {
+	if c == nil || c.version == 0 {
 		return nil, 0, nil
 	}
-	c := s.collections[name].before
-	snap := &waServerSync.SyncdSnapshot{
-		Version: &waServerSync.SyncdVersion{Version: &c.version}, Mac: s.sum(name, c), KeyID: &waServerSync.KeyId{ID: stateKeyID},
+	version, hash, records := c.version, c.hash, maps.Clone(c.records)
+	if !broken {
+		version, hash = version-1, c.previousHash
+		maps.Copy(records, c.replaced)
+		maps.DeleteFunc(records, func(_ string, m *mutation) bool { return m == nil })
 	}
-	for _, r := range c.records {
-		snap.Records = append(snap.Records, r)
+	key := s.newestKey()
+	snapshot := &waServerSync.SyncdSnapshot{
+		Version: &waServerSync.SyncdVersion{Version: &version}, KeyID: &waServerSync.KeyId{ID: key.id},
+		Mac: key.signSnapshot(c.name, version, hash),
 	}
-	all, err = proto.Marshal(snap)
-	return all, c.version, err
+	for _, m := range oldestFirst(records) {
+		snapshot.Records = append(snapshot.Records, m.record)
+	}
+	if broken && len(records) > 0 {
+		snapshot.Records = append(snapshot.Records, snapshot.Records[len(records)-1])
+	}
+	encoded, err = proto.Marshal(snapshot)
+	return encoded, version, err
 }
 
-func (s *appState) sum(name appstate.WAPatchName, c contents) []byte {
-	return mac(sha256.New, s.snapshotMAC, c.hash, binary.BigEndian.AppendUint64(nil, c.version), []byte(name))
-}
-
-// macOf returns the MAC at the end of a record's value.
-func macOf(r *waServerSync.SyncdRecord) []byte {
-	blob := r.GetValue().GetBlob()
-	return blob[len(blob)-32:]
-}
-
-func mac(kind func() hash.Hash, key []byte, parts ...[]byte) []byte {
-	h := hmac.New(kind, key)
-	for _, part := range parts {
-		h.Write(part)
-	}
-	return h.Sum(nil)
+func oldestFirst(records map[string]*mutation) []*mutation {
+	return slices.SortedFunc(maps.Values(records), func(a, b *mutation) int { return cmp.Compare(a.patch, b.patch) })
 }
