@@ -1,0 +1,52 @@
+package session
+
+import (
+	"context"
+
+	"session-manager/node/account"
+	"session-manager/node/session/internal/chatstate"
+)
+
+// chatState returns the service for the commands in this file. It is built for each command, so an idle account doesn't pay for it.
+func (s *Session) chatState() *chatstate.Service {
+	return &chatstate.Service{Conn: s.conn, Sync: s.appSync, Contacts: s.contacts, Keyed: s.keyed, Sender: s.sender, Messages: s.stores.Sends}
+}
+
+var chatStateHandlers = []handler{
+	on(plain, func(ctx context.Context, s *Session, c *account.ReadChatSettings) (err error) {
+		c.Settings, err = s.chatState().ReadSettings(ctx, c.Chat)
+		return err
+	}),
+	on(admitted, func(ctx context.Context, s *Session, c *account.ChangeChatSettings) error {
+		return s.chatState().ChangeSettings(ctx, c)
+	}),
+	on(admitted, func(ctx context.Context, s *Session, c *account.ClearChat) error {
+		return s.chatState().Clear(ctx, c)
+	}),
+	on(admitted, func(ctx context.Context, s *Session, c *account.StarMessage) error {
+		return s.chatState().Star(ctx, c)
+	}),
+	on(plain, func(ctx context.Context, s *Session, c *account.ListLabels) (err error) {
+		c.Labels, err = s.chatState().Labels(ctx)
+		return err
+	}),
+	on(admitted, func(ctx context.Context, s *Session, c *account.CreateLabel) error {
+		return s.chatState().CreateLabel(ctx, c)
+	}),
+	on(admitted, func(ctx context.Context, s *Session, c *account.ChangeLabel) error {
+		return s.chatState().ChangeLabel(ctx, c)
+	}),
+	on(admitted, func(ctx context.Context, s *Session, c *account.DeleteLabel) error {
+		return s.chatState().DeleteLabel(ctx, c.ID)
+	}),
+	on(plain, func(ctx context.Context, s *Session, c *account.ListLabeledChats) (err error) {
+		c.Chats, err = s.chatState().LabeledChats(ctx, c.ID)
+		return err
+	}),
+	on(admitted, func(ctx context.Context, s *Session, c *account.LabelChat) error {
+		return s.chatState().LabelChat(ctx, c)
+	}),
+	on(admitted, func(ctx context.Context, s *Session, c *account.SaveContact) error {
+		return s.chatState().SaveContact(ctx, c)
+	}),
+}

@@ -1,0 +1,89 @@
+package chatstate
+
+import (
+	"context"
+	"time"
+
+	"go.mau.fi/whatsmeow/appstate"
+	"go.mau.fi/whatsmeow/proto/waSyncAction"
+	"google.golang.org/protobuf/proto"
+
+	"session-manager/node/account"
+	"session-manager/node/session/internal/keyed"
+)
+
+// Clear clears or deletes a chat. The end of the message range is stored with the request, so that a retry doesn't delete messages that
+// have arrived since the first attempt.
+func (s *Service) Clear(ctx context.Context, command *account.ClearChat) error {
+	return s.Keyed.Run(ctx, command.Key, command.BodyHash, func(request *keyed.Request) error {
+		if command.Replayed = request.Acked; request.Acked {
+			return nil
+		}
+		c, err := s.resolveChat(ctx, command.Chat)
+		if err != nil {
+			return err
+		}
+		return s.write(ctx, appstate.WAPatchRegularHigh, func(ctx context.Context) ([]appstate.MutationInfo, error) {
+			return s.buildClear(ctx, c, command, request)
+		})
+	})
+}
+
+func (s *Service) buildClear(
+	ctx context.Context, c chat, command *account.ClearChat, request *keyed.Request,
+) ([]appstate.MutationInfo, error) {
+	messages, err := s.latestMessages(ctx, c)
+	if err != nil {
+		return nil, err
+	}
+	if !request.Duplicate {
+		request.MessageID = cutoffOf(messages).String()
+	}
+	cut, err := parseCutoff(request.MessageID)
+	if err != nil {
+		return nil, err
+	}
+	m := clearMutation(c, command, cut.messageRange(c, messages))
+	if request.Duplicate {
+		entries, err := s.Sync.Read(ctx, appstate.WAPatchRegularHigh, m.Index...)
+		if err != nil || len(entries) > 0 && covers(clearedRange(newest(entries)), clearedRange(m.Value)) {
+			return nil, err
+		}
+	}
+	return []appstate.MutationInfo{m}, request.Put(ctx)
+}
+
+// clearMutation returns the mutation that clears or deletes a chat. Files that the phone has saved to its gallery stay there.
+func clearMutation(c chat, command *account.ClearChat, covered *waSyncAction.SyncActionMessageRange) appstate.MutationInfo {
+	if command.Delete {
+		m := appstate.BuildDeleteChat(c.jid, time.Time{}, nil, false).Mutations[0]
+		m.Value.DeleteChatAction.MessageRange = covered
+		return m
+	}
+	return appstate.MutationInfo{
+		Index:   []string{appstate.IndexClearChat, c.jid.String(), digit(command.IncludeStarred), digit(false)},
+		Version: 6,
+		Value:   &waSyncAction.SyncActionValue{ClearChatAction: &waSyncAction.ClearChatAction{MessageRange: covered}},
+	}
+}
+
+// clearedRange returns the range of a value that clears or deletes a chat.
+func clearedRange(v *waSyncAction.SyncActionValue) *waSyncAction.SyncActionMessageRange {
+	if v.GetDeleteChatAction() != nil {
+		return v.GetDeleteChatAction().GetMessageRange()
+	}
+	return v.GetClearChatAction().GetMessageRange()
+}
+
+// covers reports whether range a is known to include all messages of range b.
+func covers(a, b *waSyncAction.SyncActionMessageRange) bool {
+	return a.GetLastMessageTimestamp() > b.GetLastMessageTimestamp() || proto.Equal(a, b)
+}
+
+// digit returns the form of a boolean in an index.
+func digit(b bool) string {
+	if b {
+		return "1"
+	}
+	return "0"
+}
