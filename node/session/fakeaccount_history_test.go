@@ -2,12 +2,14 @@ package session
 
 import (
 	"context"
+	"encoding/json"
 	"maps"
 	"slices"
 
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/payload"
 )
 
 // PutChunk stores chunk notifications in import order.
@@ -55,4 +57,54 @@ func (acct *fakeAccount) PutNames(_ context.Context, names map[types.JID]string)
 	}
 	maps.Copy(acct.names, names)
 	return nil
+}
+
+// messagesIn returns the messages of a chat, oldest first. Their positions are the times of their events.
+func (acct *fakeAccount) messagesIn(chat []string) (list []account.PlacedEvent, ids []string) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	for _, e := range slices.SortedStableFunc(slices.Values(acct.log), func(a, b account.Event) int { return a.At.Compare(b.At) }) {
+		var m payload.Message
+		if (e.Name == account.EventMessage || e.Name == account.EventSent) && json.Unmarshal(e.Payload, &m) == nil &&
+			slices.Contains(chat, m.Chat) {
+			list = append(list, account.PlacedEvent{Place: account.Place{Position: e.At.UnixMicro(), Sequence: e.Sequence}, Payload: e.Payload})
+			ids = append(ids, m.ID)
+		}
+	}
+	return list, ids
+}
+
+func (acct *fakeAccount) OldestMessages(_ context.Context, chat []string, firstID string, limit int) ([]account.PlacedEvent, error) {
+	list, ids := acct.messagesIn(chat)
+	if firstID != "" {
+		if !slices.Contains(ids, firstID) {
+			return nil, nil
+		}
+		list = list[slices.Index(ids, firstID):]
+	}
+	return list[:min(len(list), limit)], nil
+}
+
+func (acct *fakeAccount) LastMessage(_ context.Context, chat []string) (int64, error) {
+	list, _ := acct.messagesIn(chat)
+	if len(list) == 0 {
+		return 0, nil
+	}
+	return list[len(list)-1].Sequence, nil
+}
+
+func (acct *fakeAccount) EventAt(_ context.Context, sequence int64) (account.Event, bool, error) {
+	found, _ := acct.matching(func(e account.Event) bool { return e.Sequence == sequence })
+	if len(found) == 0 {
+		return account.Event{}, false, nil
+	}
+	return found[0], true, nil
+}
+
+func (acct *fakeAccount) Placeholder(_ context.Context, id string, people ...string) (account.Event, bool, error) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	in := acct.incoming[id]
+	ok := (in.Provisional || in.Event == account.EventUndecryptable) && slices.Contains(people, in.Sender)
+	return account.Event{Name: in.Event, At: in.Timestamp, Payload: in.JSON}, ok, nil
 }

@@ -142,6 +142,9 @@ func (p *Phone) chats() map[string]*waHistorySync.Conversation {
 			Key: key, Message: &waE2E.Message{Conversation: proto.String(m.Text)}, MessageTimestamp: &at,
 		}})
 	}
+	for _, chat := range chats {
+		slices.Reverse(chat.Messages) // the latest comes first
+	}
 	return chats
 }
 

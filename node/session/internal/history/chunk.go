@@ -7,6 +7,7 @@ import (
 	"io"
 	"time"
 
+	"go.mau.fi/whatsmeow/proto/waHistorySync"
 	"go.mau.fi/whatsmeow/proto/waWeb"
 	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types"
@@ -39,7 +40,9 @@ type Visitor struct {
 	Message func(chat types.JID, m *waWeb.WebMessageInfo) error
 	// State receives the state of each chat that has a subject or unread messages. It may be nil.
 	State func(chat types.JID, state ChatState)
-	Own   types.JID // the account, which is the sender of messages without one
+	// End receives whether the phone has older messages of each chat. It may be nil.
+	End func(chat types.JID, end waHistorySync.Conversation_EndOfHistoryTransferType)
+	Own types.JID // the account, which is the sender of messages without one
 }
 
 // errTooLarge means that a chunk exceeds maxChunk.
@@ -141,7 +144,7 @@ func (v Visitor) chat(f *fields) error {
 	var id, phone, lid, name string
 	var token wastore.PrivacyToken
 	var secrets int
-	var timer, since, unread uint64
+	var timer, since, unread, end uint64
 	if err := f.each(func(head field) (err error) {
 		switch head.number { // field numbers of Conversation
 		case 1:
@@ -154,6 +157,8 @@ func (v Visitor) chat(f *fields) error {
 			timer = head.value
 		case 10:
 			since = head.value
+		case 11:
+			end = head.value
 		case 13:
 			name, err = f.text(head, maxName)
 		case 21:
@@ -172,6 +177,9 @@ func (v Visitor) chat(f *fields) error {
 		return err
 	}
 	v.state(id, name, unread)
+	if chat, err := types.ParseJID(id); err == nil && v.End != nil {
+		v.End(chat, waHistorySync.Conversation_EndOfHistoryTransferType(end))
+	}
 	jid, ok := parsePerson(id)
 	if !ok {
 		return nil

@@ -55,24 +55,28 @@ func NewShared(dir string) *Shared {
 
 // Config holds the dependencies of an Importer.
 type Config struct {
-	Store    Store
-	Chats    ChatStore
-	Shared   *Shared
-	Timers   *resolve.Timers
-	Subjects *resolve.Subjects
-	Receiver *receive.Receiver
+	Store     Store
+	Chats     ChatStore
+	Shared    *Shared
+	Timers    *resolve.Timers
+	Subjects  *resolve.Subjects
+	Receiver  *receive.Receiver
+	Requester *Requester
+	Events    EventStore
 }
 
 // Importer imports the history of one account in the background. It has a goroutine only while there are chunks to import. It is safe
 // for concurrent use.
 type Importer struct {
-	conn     *conn.Conn
-	store    Store
-	chats    ChatStore
-	shared   *Shared
-	timers   *resolve.Timers
-	subjects *resolve.Subjects
-	receiver *receive.Receiver
+	conn      *conn.Conn
+	store     Store
+	chats     ChatStore
+	shared    *Shared
+	timers    *resolve.Timers
+	subjects  *resolve.Subjects
+	receiver  *receive.Receiver
+	requester *Requester
+	events    EventStore
 
 	work sync.WaitGroup // the import goroutine
 	wake chan struct{}  // capacity 1: signals a new chunk
@@ -87,7 +91,7 @@ type Importer struct {
 func NewImporter(c *conn.Conn, cfg Config) *Importer {
 	return &Importer{
 		conn: c, store: cfg.Store, chats: cfg.Chats, shared: cfg.Shared, timers: cfg.Timers, subjects: cfg.Subjects, receiver: cfg.Receiver,
-		wake: make(chan struct{}, 1),
+		requester: cfg.Requester, events: cfg.Events, wake: make(chan struct{}, 1),
 	}
 }
 
@@ -109,9 +113,10 @@ const (
 	minBackoff, maxBackoff = 10 * time.Second, 10 * time.Minute
 )
 
-// chunkOrder lists the kinds of chunks that are imported, and their order. The latest chats come first.
+// chunkOrder lists the kinds of chunks that are imported, and their order. A caller is waiting for an answer, so it comes first,
+// followed by the latest chats.
 var chunkOrder = map[waE2E.HistorySyncType]byte{
-	waE2E.HistorySyncType_INITIAL_BOOTSTRAP: 1, waE2E.HistorySyncType_NON_BLOCKING_DATA: 2,
+	waE2E.HistorySyncType_ON_DEMAND: 0, waE2E.HistorySyncType_INITIAL_BOOTSTRAP: 1, waE2E.HistorySyncType_NON_BLOCKING_DATA: 2,
 	waE2E.HistorySyncType_PUSH_NAME: 3, waE2E.HistorySyncType_RECENT: 4,
 }
 
@@ -237,6 +242,12 @@ func (im *Importer) importChunk(connCtx context.Context, client *whatsmeow.Clien
 			err = fmt.Errorf("%w: panic: %v\n%s", errUnreadable, r, debug.Stack())
 		}
 	}()
+	var expected *answer
+	if chunk.GetSyncType() == waE2E.HistorySyncType_ON_DEMAND {
+		if expected, err = im.requester.expect(connCtx, chunk.GetPeerDataRequestSessionID()); expected == nil {
+			return err
+		}
+	}
 	inline := chunk.GetInitialHistBootstrapInlinePayload()
 	holder := fair.Holder{Account: int64(im.conn.Hold.Cliente())}
 	if inline == nil {
@@ -260,7 +271,7 @@ func (im *Importer) importChunk(connCtx context.Context, client *whatsmeow.Clien
 		return err
 	}
 	defer im.shared.parses.Release(holder, 1)
-	return im.readChunk(ctx, client, chunk, in)
+	return im.readChunk(ctx, client, chunk, expected, in)
 }
 
 func (im *Importer) download(ctx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification) (io.ReadCloser, error) {

@@ -31,8 +31,10 @@ const (
 
 // readChunk stores what whatsmeow and later sends need from a chunk: people's LIDs and names, their privacy tokens, the
 // salt from which whatsmeow derives missing tokens, the timers of chats, and message secrets. Messages become events
-// only if the account's settings ask for it.
-func (im *Importer) readChunk(ctx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification, in io.Reader) error {
+// only if the account's settings ask for it, or if the chunk answers a request. expected is nil for other chunks.
+func (im *Importer) readChunk(
+	ctx context.Context, client *whatsmeow.Client, chunk *waE2E.HistorySyncNotification, expected *answer, in io.Reader,
+) error {
 	b := &batch{ctx: ctx, device: client.Store, store: im.store}
 	b.reset()
 	visitor := Visitor{
@@ -66,9 +68,15 @@ func (im *Importer) readChunk(ctx context.Context, client *whatsmeow.Client, chu
 			}
 		}
 	}
+	if expected != nil {
+		expected.collect(ctx, client, &visitor)
+	}
 	readErr := visitor.Read(ctx, in)
 	if err := b.flush(); err != nil {
 		return err
+	}
+	if expected != nil && readErr == nil {
+		return im.storeAnswer(ctx, client, expected)
 	}
 	if err := im.storeOld(ctx, client, old); err != nil {
 		return err
@@ -85,11 +93,8 @@ func (im *Importer) readChunk(ctx context.Context, client *whatsmeow.Client, chu
 // storeOld stores the events of old messages in the order in which they were written. Duplicates are ignored, in case
 // the chunk is imported again.
 func (im *Importer) storeOld(ctx context.Context, client *whatsmeow.Client, old messageHeap) error {
-	slices.SortStableFunc(old.all, func(a, b oldMessage) int {
-		return cmp.Or(a.event.Info.Timestamp.Compare(b.event.Info.Timestamp), cmp.Compare(a.order, b.order))
-	})
-	for _, m := range old.all {
-		if !im.receiver.StoreHistorical(ctx, client, m.event) {
+	for _, m := range old.oldestFirst() {
+		if _, ok := im.receiver.StoreHistorical(ctx, client, m.event, m.event.Info.Timestamp); !ok {
 			return account.ErrStoreUnavailable
 		}
 	}
@@ -163,6 +168,14 @@ func (h *messageHeap) add(m *events.Message) {
 	for len(h.all) > maxOldMessages || h.bytes > maxOldBytes {
 		h.bytes -= heap.Pop(h).(oldMessage).size
 	}
+}
+
+// oldestFirst sorts the messages in place and returns them. Phones list the latest first, which orders those of the same second.
+func (h *messageHeap) oldestFirst() []oldMessage {
+	slices.SortFunc(h.all, func(a, b oldMessage) int {
+		return cmp.Or(a.event.Info.Timestamp.Compare(b.event.Info.Timestamp), cmp.Compare(b.order, a.order))
+	})
+	return h.all
 }
 
 func (h *messageHeap) Len() int { return len(h.all) }

@@ -1,0 +1,105 @@
+package eventlog
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"session-manager/node/account"
+	"session-manager/node/store/database"
+	"session-manager/node/store/fence"
+)
+
+// This file has the reads that precede a request to the account's phone, or that interpret its answer.
+
+// OldestMessages returns up to limit messages of a chat, which has these addresses, oldest first. If firstID isn't empty, they start at the
+// message with that ID, and there are none if the chat lacks it. The error is account.ErrIndexing while older events are being indexed.
+func (r *MessageReader) OldestMessages(ctx context.Context, chat []string, firstID string, limit int) ([]account.PlacedEvent, error) {
+	var places []account.Place
+	events, err := r.readIndexed(ctx, func(ctx context.Context) ([]account.Event, bool, error) {
+		complete, err := r.store.index.CatchUp(ctx, r.guard.Hold.Cliente())
+		if !complete {
+			return nil, false, err
+		}
+		if places, err = r.oldestPlaces(ctx, chat, firstID, limit); err != nil {
+			return nil, false, err
+		}
+		sequences := make([]int64, len(places))
+		for i, place := range places {
+			sequences[i] = place.Sequence
+		}
+		events, err := r.eventsAt(ctx, sequences)
+		return events, true, err
+	})
+	var list []account.PlacedEvent
+	for _, place := range places {
+		if i := slices.IndexFunc(events, func(e account.Event) bool { return e.Sequence == place.Sequence }); i >= 0 { // else it just expired
+			list = append(list, account.PlacedEvent{Place: place, Payload: events[i].Payload})
+		}
+	}
+	return list, err
+}
+
+func (r *MessageReader) oldestPlaces(ctx context.Context, chat []string, firstID string, limit int) ([]account.Place, error) {
+	c := r.guard.Hold.Cliente()
+	var first account.Place
+	if firstID != "" {
+		found, err := r.store.index.MessagesWithID(ctx, c, firstID)
+		i := slices.IndexFunc(found, func(m account.IndexedMessage) bool { return slices.Contains(chat, m.Chat) })
+		if err != nil || i < 0 {
+			return nil, err
+		}
+		first = found[i].Place
+	}
+	var places []account.Place
+	for _, address := range chat {
+		found, err := r.store.index.PlacesFrom(ctx, c, address, first, limit)
+		if err != nil {
+			return nil, err
+		}
+		places = append(places, found...)
+	}
+	slices.SortFunc(places, account.Place.Compare)
+	return places[:min(len(places), limit)], nil
+}
+
+// LastMessage returns the sequence number of the newest message of a chat, which has these addresses, or 0 if there is none.
+func (r *MessageReader) LastMessage(ctx context.Context, chat []string) (int64, error) {
+	return fence.Read(ctx, r.guard, func(ctx context.Context) (int64, error) {
+		var last account.Place
+		for _, address := range chat {
+			found, err := r.store.index.PlacesBefore(ctx, r.guard.Hold.Cliente(), address, account.Place{Position: math.MaxInt64}, 1)
+			if err != nil {
+				return 0, err
+			}
+			last = slices.MaxFunc(append(found, last), account.Place.Compare)
+		}
+		return last.Sequence, nil
+	})
+}
+
+// EventAt returns the event with a sequence number, and whether the log has it.
+func (r *MessageReader) EventAt(ctx context.Context, sequence int64) (account.Event, bool, error) {
+	return r.readFirst(ctx, eventsBySequenceSQL, []int64{sequence})
+}
+
+// Placeholder returns the event that stands in for a message with this ID from one of these people, and whether there is one. It is
+// either message.undecryptable or the notice of a view-once message.
+func (r *MessageReader) Placeholder(ctx context.Context, id string, people ...string) (account.Event, bool, error) {
+	identities := identitiesOf(database.SafeKey(id), people)
+	for i := range identities {
+		identities[i] = "?" + identities[i]
+	}
+	return r.readFirst(ctx, eventsByIdentitySQL, identities)
+}
+
+// readFirst returns the first event that a lookup by keys finds.
+func (r *MessageReader) readFirst(ctx context.Context, query string, keys any) (account.Event, bool, error) {
+	list, err := fence.Read(ctx, r.guard, func(ctx context.Context) ([]account.Event, error) {
+		return r.store.readMessages(ctx, query, int64(r.guard.Hold.Cliente()), keys)
+	})
+	if err != nil || len(list) == 0 {
+		return account.Event{}, false, err
+	}
+	return list[0], true, nil
+}
