@@ -130,7 +130,7 @@ func update[T comparable](
 	return overwrite(m, entries, setting)
 }
 
-// write fetches a collection and sends the mutations that build returns, if any.
+// write fetches a collection and sends the mutations that build returns, if any. It calls build again if another device writes first.
 func (s *Service) write(
 	ctx context.Context, name appstate.WAPatchName, build func(ctx context.Context) ([]appstate.MutationInfo, error),
 ) error {

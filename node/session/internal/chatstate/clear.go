@@ -2,11 +2,11 @@ package chatstate
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"go.mau.fi/whatsmeow/appstate"
 	"go.mau.fi/whatsmeow/proto/waSyncAction"
-	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
 	"session-manager/node/session/internal/keyed"
@@ -36,12 +36,10 @@ func (s *Service) buildClear(
 	if err != nil {
 		return nil, err
 	}
-	if !request.Duplicate {
-		request.MessageID = cutoffOf(messages).String()
-	}
-	cut, err := parseCutoff(request.MessageID)
-	if err != nil {
-		return nil, err
+	cut, ok := parseCutoff(request.MessageID)
+	if !ok { // the first patch of the first attempt
+		cut = cutoffOf(messages)
+		request.MessageID = cut.String()
 	}
 	m := clearMutation(c, command, cut.messageRange(c, messages))
 	if request.Duplicate {
@@ -77,7 +75,12 @@ func clearedRange(v *waSyncAction.SyncActionValue) *waSyncAction.SyncActionMessa
 
 // covers reports whether range a is known to include all messages of range b.
 func covers(a, b *waSyncAction.SyncActionMessageRange) bool {
-	return a.GetLastMessageTimestamp() > b.GetLastMessageTimestamp() || proto.Equal(a, b)
+	if a.GetLastMessageTimestamp() != b.GetLastMessageTimestamp() {
+		return a.GetLastMessageTimestamp() > b.GetLastMessageTimestamp()
+	}
+	return slices.EqualFunc(a.GetMessages(), b.GetMessages(), func(x, y *waSyncAction.SyncActionMessage) bool {
+		return x.GetKey().GetID() == y.GetKey().GetID()
+	})
 }
 
 // digit returns the form of a boolean in an index.

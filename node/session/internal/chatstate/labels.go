@@ -144,11 +144,11 @@ func (s *Service) CreateLabel(ctx context.Context, c *account.CreateLabel) error
 				return nil, account.ErrLabelLimit
 			}
 			created := all.next(c.Name, c.Color)
-			c.Label, request.MessageID = created.public(), created.id
-			if request.Duplicate {
-				return created.mutations(), request.PutResult(ctx, created.id)
+			c.Label = created.public()
+			if err := request.Put(ctx); err != nil {
+				return nil, err
 			}
-			return created.mutations(), request.Put(ctx)
+			return created.mutations(), request.PutResult(ctx, created.id) // each rebuilt patch may have another ID
 		})
 	})
 }

@@ -54,9 +54,9 @@ func cutoffOf(messages []account.Event) (cut cutoff) {
 
 func (cut cutoff) String() string { return fmt.Sprintf(cutoffFormat, cut.unix, cut.sequence) }
 
-func parseCutoff(text string) (cut cutoff, err error) {
-	_, err = fmt.Sscanf(text, cutoffFormat, &cut.unix, &cut.sequence)
-	return cut, err
+func parseCutoff(text string) (cut cutoff, ok bool) {
+	_, err := fmt.Sscanf(text, cutoffFormat, &cut.unix, &cut.sequence)
+	return cut, err == nil
 }
 
 // messageRange returns the range up to the cutoff. Its time has a resolution of one second, so it also lists the messages of the last one.

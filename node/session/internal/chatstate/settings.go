@@ -115,11 +115,11 @@ func (s *Service) changeList(ctx context.Context, c chat, change *account.Change
 	} else if pinned != nil && *pinned {
 		archived = new(false)
 	}
-	deletions, err := s.readDeletions(ctx) // before the write, because they belong to another collection
-	if err != nil {
-		return err
-	}
 	return s.write(ctx, appstate.WAPatchRegularLow, func(ctx context.Context) (mutations []appstate.MutationInfo, err error) {
+		deletions, err := s.readDeletions(ctx)
+		if err != nil {
+			return nil, err
+		}
 		list, err := s.readListEntries(ctx, c, deletions)
 		if err != nil {
 			return nil, err
