@@ -74,6 +74,9 @@ func (p *Phone) initialKeyShare(device types.JID) (*waE2E.Message, error) {
 
 // distributeKeys sends all keys to the linked devices, after creating one if addKey is set.
 func (p *Phone) distributeKeys(addKey bool) error {
+	p.mu.Lock()
+	isFirst := p.state == nil // then the initial sync carries the keys
+	p.mu.Unlock()
 	var keys []*stateKey
 	err := p.editState(func() (err error) {
 		if addKey {
@@ -82,7 +85,7 @@ func (p *Phone) distributeKeys(addKey bool) error {
 		keys = p.state.keys
 		return err
 	})
-	if err != nil || p.server.AppStateFaultsOf(p.self, "").Keys != "" {
+	if err != nil || isFirst || p.server.AppStateFaultsOf(p.self, "").Keys != "" {
 		return err
 	}
 	for _, device := range p.linkedDevices() {

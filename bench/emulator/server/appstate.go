@@ -83,9 +83,11 @@ func (s *Server) PublishPatch(phone Person, collection string, base int, patch [
 		return false
 	}
 	log.patches = append(log.patches, patch)
-	if a.appStateFaults(collection).HoldPatches {
+	switch {
+	case collection == "critical_block" && base == 0: // the first patch of all; no device has a key before the initial sync announces it
+	case a.appStateFaults(collection).HoldPatches:
 		log.held++
-	} else {
+	default:
 		s.announcePatchesLocked(a, collection, nil)
 	}
 	return true
@@ -111,12 +113,12 @@ func (s *Server) DiscardPatches(phone Person, collection string, goodVersion int
 	}
 }
 
-// announcePatchesLocked releases a collection's held patches and notifies all linked devices except the author, which may be nil.
-func (s *Server) announcePatchesLocked(a *account, collection string, author *device) {
+// announcePatchesLocked releases a collection's held patches and notifies all linked devices except writer, which may be nil.
+func (s *Server) announcePatchesLocked(a *account, collection string, writer *device) {
 	a.collection(collection).held = 0
 	for _, d := range a.sortedDevices() {
 		// A device that is still waiting for the key is notified of all collections afterwards.
-		if d != author && (!d.fresh || strings.HasPrefix(d.pendingSyncID, syncIDPrefix)) {
+		if d != writer && (!d.fresh || strings.HasPrefix(d.pendingSyncID, syncIDPrefix)) {
 			s.deliverLocked(d, s.serverSyncLocked(a, collection))
 		}
 	}
@@ -234,7 +236,7 @@ func (s *Server) acceptPatch(d *device, name string, request *node) (node, *iqEr
 		return node{}, errForbidden // unlinked while the query was in flight
 	}
 	if log.held > 0 {
-		s.announcePatchesLocked(a, name, nil)
+		s.announcePatchesLocked(a, name, d)
 	}
 	if base != len(log.patches) {
 		log.stats.Conflicts++

@@ -15,7 +15,7 @@ type AppStateFaults struct {
 	// FailFetches responds to every fetch with 500. Patches are still accepted.
 	FailFetches bool `json:"fail_fetches,omitempty"`
 	// HoldPatches hides the phone's changes from fetches and notifications until a linked device sends a patch to the same collection.
-	// That patch gets 409, as if the phone had written just before it.
+	// That patch gets 409, as if the phone had written just before it. Only the other devices are then notified.
 	HoldPatches bool `json:"hold_patches,omitempty"`
 	// Patch is what happens to a linked device's patch with the right version. PatchCount ends this fault after that many patches, and 0
 	// means no limit.
