@@ -6,7 +6,9 @@ import (
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"slices"
+	"sync"
 
 	"go.mau.fi/util/dbutil"
 	"go.mau.fi/whatsmeow/appstate"
@@ -19,7 +21,26 @@ import (
 )
 
 // appStateStore implements whatsmeow's AppStateStore and AppStateSyncKeyStore.
-type appStateStore struct{ *scope }
+//
+// whatsmeow stores a patch or a snapshot in three calls: PutAppStateVersion, DeleteAppStateMutationMACs and PutAppStateMutationMACs. It
+// makes the last call even if there are no MACs to add, and skips the second for a recovery. A version without its MACs would make the
+// hash of every later patch wrong, so the first two calls only hold their arguments, and the last stores everything in one transaction.
+type appStateStore struct {
+	*scope
+
+	mu   sync.Mutex              // guards held
+	held map[string]*heldVersion // by collection; nil between patches
+}
+
+// heldVersion is a version of a collection that waits for its added MACs.
+type heldVersion struct {
+	version uint64
+	hash    [128]byte
+	removed [][]byte // index MACs
+}
+
+// errNoHeldVersion occurs if whatsmeow applies a recovery, which takes no lock, during a fetch of the same collection.
+var errNoHeldVersion = errors.New("app state MACs don't belong to the version that is being stored")
 
 func (s *appStateStore) PutAppStateSyncKey(ctx context.Context, id []byte, key wastore.AppStateSyncKey) error {
 	return transactSealing(ctx, s.guard, func(ctx context.Context, w seal.Write) error {
@@ -29,8 +50,15 @@ func (s *appStateStore) PutAppStateSyncKey(ctx context.Context, id []byte, key w
 	})
 }
 
-func (s *appStateStore) PutAppStateVersion(ctx context.Context, name string, version uint64, hash [128]byte) error {
-	return s.guard.Transact(ctx, func(ctx context.Context) error { return s.inner.PutAppStateVersion(ctx, name, version, hash) })
+// PutAppStateVersion holds a version until PutAppStateMutationMACs stores it.
+func (s *appStateStore) PutAppStateVersion(_ context.Context, name string, version uint64, hash [128]byte) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.held == nil {
+		s.held = make(map[string]*heldVersion)
+	}
+	s.held[name] = &heldVersion{version: version, hash: hash}
+	return nil
 }
 
 func (s *appStateStore) DeleteAppStateVersion(ctx context.Context, name string) error {
@@ -86,34 +114,69 @@ func (s *appStateStore) GetAppStateMutationMAC(ctx context.Context, name string,
 	})
 }
 
-// PutAppStateMutationMACs stores the MACs of changed app state entries, and deletes their earlier versions. whatsmeow reads only the
-// latest version but keeps them all, which would add a row each time a chat is archived or marked as read on the phone.
+// DeleteAppStateMutationMACs adds the removed MACs to the held version.
+func (s *appStateStore) DeleteAppStateMutationMACs(_ context.Context, name string, indexMACs [][]byte) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	held := s.held[name]
+	if held == nil {
+		return errNoHeldVersion
+	}
+	held.removed = append(held.removed, indexMACs...)
+	return nil
+}
+
+// PutAppStateMutationMACs stores the held version with its added and removed MACs, and clears the names of contacts that the phone has
+// deleted. It also deletes the earlier MACs of the changed entries. whatsmeow reads only the latest but keeps them all, which would add a
+// row each time a chat is archived or marked as read on the phone.
 func (s *appStateStore) PutAppStateMutationMACs(
 	ctx context.Context, name string, version uint64, mutations []wastore.AppStateMutationMAC,
 ) error {
-	indexes := make([][]byte, len(mutations))
+	held := s.takeHeld(name, version)
+	if held == nil {
+		return errNoHeldVersion
+	}
+	outdated := slices.Clone(held.removed)
+	latest := make(map[string]int, len(mutations)) // a patch may set an index twice
 	for i, m := range mutations {
-		indexes[i] = m.IndexMAC
+		outdated, latest[string(m.IndexMAC)] = append(outdated, m.IndexMAC), i
+	}
+	added := make([]wastore.AppStateMutationMAC, 0, len(latest))
+	for i, m := range mutations {
+		if latest[string(m.IndexMAC)] == i {
+			added = append(added, m)
+		}
 	}
 	return s.guard.Transact(ctx, func(ctx context.Context) error {
-		for batch := range slices.Chunk(indexes, contacts.WriteBatchSize) { // on SQLite, each index is a parameter
+		if err := s.inner.PutAppStateVersion(ctx, name, version, held.hash); err != nil {
+			return err
+		}
+		for batch := range slices.Chunk(outdated, contacts.WriteBatchSize) { // on SQLite, each index is a parameter
 			if err := s.inner.DeleteAppStateMutationMACs(ctx, name, batch); err != nil {
 				return err
 			}
 		}
-		return s.inner.PutAppStateMutationMACs(ctx, name, version, mutations)
+		if name == string(appstate.WAPatchCriticalUnblockLow) && len(held.removed) > 0 {
+			if err := s.clearDeletedContacts(ctx, held.removed); err != nil {
+				return err
+			}
+		}
+		return s.inner.PutAppStateMutationMACs(ctx, name, version, added)
 	})
 }
 
-// DeleteAppStateMutationMACs also clears the names of contacts that the phone has deleted.
-func (s *appStateStore) DeleteAppStateMutationMACs(ctx context.Context, name string, indexMACs [][]byte) error {
-	return s.guard.Transact(ctx, func(ctx context.Context) error {
-		err := s.inner.DeleteAppStateMutationMACs(ctx, name, indexMACs)
-		if err == nil && name == string(appstate.WAPatchCriticalUnblockLow) && len(indexMACs) > 0 {
-			err = s.clearDeletedContacts(ctx, indexMACs)
-		}
-		return err
-	})
+// takeHeld removes and returns the held version of a collection. It returns nil if that isn't the given version.
+func (s *appStateStore) takeHeld(name string, version uint64) *heldVersion {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	held := s.held[name]
+	if held == nil || held.version != version {
+		return nil
+	}
+	if delete(s.held, name); len(s.held) == 0 {
+		s.held = nil
+	}
+	return held
 }
 
 // clearDeletedContacts clears the address book names of deleted contacts. whatsmeow ignores the deletion of a contact,

@@ -1,0 +1,30 @@
+package account
+
+import "time"
+
+// Collection is the stored state of an app state collection that an account follows. See package appsync.
+type Collection struct {
+	Synced            bool // a fetch has succeeded; otherwise Version and Hash mean nothing
+	Version           uint64
+	Hash              [128]byte
+	RecoveryRequested time.Time // when the phone was last asked for its copy; zero if never
+}
+
+// CollectionValue is a value of a collection.
+type CollectionValue struct {
+	Path     []byte // identifies the value; an encoding of its index
+	IndexMAC []byte // of the record that set the value
+	Data     []byte // protobuf; nil in a CollectionUpdate that deletes the value
+
+	// Chat and Sender are the JIDs in the index, if it has any. Erasing a person deletes the values that name them. They are not read back.
+	Chat, Sender string
+}
+
+// CollectionUpdate takes a collection to a new version.
+type CollectionUpdate struct {
+	Version uint64
+	Hash    [128]byte
+	Replace bool              // all stored MACs and values are deleted first
+	MACs    map[string][]byte // value MACs by index MAC; nil deletes one
+	Values  []CollectionValue // at most one for each path
+}

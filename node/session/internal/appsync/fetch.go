@@ -1,0 +1,232 @@
+package appsync
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"slices"
+	"time"
+
+	"go.mau.fi/whatsmeow"
+	"go.mau.fi/whatsmeow/appstate"
+	waBinary "go.mau.fi/whatsmeow/binary"
+	"go.mau.fi/whatsmeow/proto/waServerSync"
+
+	"session-manager/node/account"
+	"session-manager/node/session/internal/conn"
+)
+
+const (
+	// downloadTimeout limits the download of a snapshot or of a large patch.
+	downloadTimeout = time.Minute
+
+	// After maxFailures fetches in a row that can't be decoded, a collection is fetched only once in failurePause, unless the phone or
+	// WhatsApp sends something new. Otherwise a caller that retries would download the snapshot each time.
+	maxFailures  = 3
+	failurePause = time.Minute
+)
+
+// errMismatch means that what the server sent doesn't verify, or doesn't continue the stored copy.
+var errMismatch = errors.New("the collection does not verify")
+
+// failures counts the consecutive fetches of a collection that couldn't be decoded.
+type failures struct {
+	count int
+	at    time.Time // of the last one
+	err   error
+}
+
+// isUndecodable reports whether a fetch would fail in the same way until the phone or WhatsApp sends something new.
+func isUndecodable(err error) bool {
+	return errors.Is(err, errMismatch) || errors.Is(err, appstate.ErrKeyNotFound)
+}
+
+// sync follows a collection, brings its stored copy up to date, and returns the new state. The caller must have the turn.
+func (s *Syncer) sync(ctx context.Context, client *whatsmeow.Client, name appstate.WAPatchName) (appstate.HashState, error) {
+	var failed failures
+	s.update(func(a *activity) { failed = a.failures[name] })
+	if failed.count >= maxFailures && time.Since(failed.at) < failurePause {
+		return appstate.HashState{}, failed.err
+	}
+	s.update(func(a *activity) { a.current |= setOf(name) }) // first, so that an announcement during the fetch clears it
+	state, err := s.fetchAndCommit(ctx, client, name)
+	s.update(func(a *activity) {
+		if err == nil {
+			delete(a.failures, name)
+			return
+		}
+		if a.current &^= setOf(name); isUndecodable(err) {
+			if a.failures == nil {
+				a.failures = make(map[appstate.WAPatchName]failures)
+			}
+			a.failures[name] = failures{a.failures[name].count + 1, time.Now(), err}
+		}
+	})
+	if err != nil && ctx.Err() == nil && !conn.IsDisconnect(err) {
+		s.conn.LogLimiter.Log(s.conn.Log, slog.LevelWarn, "syncing app state failed", err, "collection", string(name))
+	}
+	return state, err
+}
+
+// fetchAndCommit fetches the changes of a collection, or all of it if they don't verify. If that fails too, it asks the phone for help.
+func (s *Syncer) fetchAndCommit(ctx context.Context, client *whatsmeow.Client, name appstate.WAPatchName) (appstate.HashState, error) {
+	base, followed, err := s.cfg.Store.Collection(ctx, string(name))
+	if err == nil && !followed {
+		err = s.cfg.Store.FollowCollection(ctx, client.Store.GetJID(), string(name))
+	}
+	if err != nil {
+		return appstate.HashState{}, err
+	}
+	d, full := s.newDraft(client, name, base), !base.Synced || base.Version == 0
+	if err = d.fetch(ctx, full); errors.Is(err, errMismatch) && !full {
+		err = d.fetch(ctx, true)
+	}
+	switch {
+	case err == nil:
+		return d.state, d.commit(ctx)
+	case errors.Is(err, appstate.ErrKeyNotFound):
+		s.requestKeys(client, name)
+	case errors.Is(err, errMismatch):
+		s.requestRecovery(ctx, client, name, base)
+	}
+	return appstate.HashState{}, err
+}
+
+// fetch applies all pages of a collection to the draft, starting with a snapshot if full is set.
+func (d *draft) fetch(ctx context.Context, full bool) error {
+	if full {
+		d.reset()
+	}
+	for wantSnapshot := full; ; wantSnapshot = false {
+		before := d.state.Version
+		page, err := d.fetchPage(ctx, wantSnapshot)
+		if err != nil {
+			return err
+		}
+		if err := d.applyPage(ctx, page); err != nil {
+			return err
+		}
+		switch {
+		case !page.HasMorePatches && d.state.Version == 0:
+			return d.checkEmpty(ctx)
+		case !page.HasMorePatches:
+			return nil
+		case d.state.Version <= before:
+			return fmt.Errorf("WhatsApp announced more patches after version %d, but sent none", before)
+		}
+	}
+}
+
+// checkEmpty returns an error unless an empty collection is plausible. Nothing verifies an empty response, and a patch for version 0 of a
+// collection that isn't empty has damaged an account.
+func (d *draft) checkEmpty(ctx context.Context) error {
+	known, _, err := d.client.Store.AppState.GetAppStateVersion(ctx, string(d.name))
+	if known = max(known, d.base.Version); err == nil && known > 0 {
+		return fmt.Errorf("WhatsApp sent an empty collection, which had version %d before", known)
+	}
+	return err
+}
+
+// fetchPage returns a snapshot with the patches after it, or the next patches after the draft's version.
+func (d *draft) fetchPage(ctx context.Context, wantSnapshot bool) (*appstate.PatchList, error) {
+	attrs := waBinary.Attrs{"name": string(d.name), "return_snapshot": wantSnapshot}
+	if !wantSnapshot {
+		attrs["version"] = d.state.Version
+	}
+	resp, err := d.syncer.conn.Query(ctx, syncQuery(attrs, nil))
+	if err != nil {
+		return nil, err
+	}
+	collection, err := collectionIn(resp, d.name)
+	if rejected, ok := errors.AsType[*collectionError](err); ok && rejected.isPermanent() && !wantSnapshot {
+		return nil, fmt.Errorf("%w: %w", errMismatch, err) // the server may no longer have patches that old
+	}
+	if err != nil {
+		return nil, err
+	}
+	page, err := appstate.ParsePatchList(ctx, collection, func(ctx context.Context, ref *waServerSync.ExternalBlobReference) ([]byte, error) {
+		ctx, cancel := context.WithTimeout(ctx, downloadTimeout)
+		defer cancel()
+		return d.client.Download(ctx, ref)
+	})
+	if err != nil {
+		return nil, err
+	}
+	version, _ := collection.AttrGetter().GetUint64("version", false)
+	if d.state.Version == 0 && version > 0 && page.Snapshot == nil && len(page.Patches) == 0 {
+		return nil, fmt.Errorf("WhatsApp sent nothing of a collection that has version %d", version)
+	}
+	return page, nil
+}
+
+// applyPage verifies a page and applies it.
+func (d *draft) applyPage(ctx context.Context, page *appstate.PatchList) error {
+	if page.Snapshot != nil {
+		d.reset()
+		records, err := d.decode(ctx, &appstate.PatchList{Name: d.name, Snapshot: page.Snapshot})
+		if err != nil {
+			return err
+		}
+		d.applySnapshot(records)
+	}
+	for patch := range slices.Chunk(page.Patches, 1) {
+		mutations, err := d.decode(ctx, &appstate.PatchList{Name: d.name, Patches: patch})
+		if err != nil {
+			return err
+		}
+		if err := d.applyPatch(ctx, mutations); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// decode verifies and decrypts a snapshot or a patch, which advances the draft's state and MACs.
+func (d *draft) decode(ctx context.Context, list *appstate.PatchList) (mutations []appstate.Mutation, err error) {
+	err = d.syncer.conn.SafeCall(func() (err error) {
+		mutations, _, err = d.processor.DecodePatches(ctx, list, d.state, true)
+		return err
+	})
+	if err == nil || ctx.Err() != nil || errors.Is(err, appstate.ErrKeyNotFound) || errors.Is(err, account.ErrStoreUnavailable) ||
+		conn.IsOwnershipError(err) {
+		return mutations, err
+	}
+	return nil, fmt.Errorf("%w: %w", errMismatch, err)
+}
+
+// syncQuery returns the query that fetches a collection or, if content has a patch, writes to it.
+func syncQuery(attrs waBinary.Attrs, content any) conn.IQ {
+	return conn.IQ{Namespace: "w:sync:app:state", Type: "set", Content: []waBinary.Node{{
+		Tag: "sync", Content: []waBinary.Node{{Tag: "collection", Attrs: attrs, Content: content}},
+	}}}
+}
+
+// collectionError is an error that the server reports inside a successful response.
+type collectionError struct {
+	code int // 0 if there is none
+	node *waBinary.Node
+}
+
+func (e *collectionError) Error() string {
+	return fmt.Sprintf("WhatsApp returned error %d for the collection", e.code)
+}
+
+// isPermanent reports whether the server has rejected the request itself.
+func (e *collectionError) isPermanent() bool {
+	return e.code >= 400 && e.code < 500 && e.code != conn.CodeRateOverLimit
+}
+
+// collectionIn returns the named collection in the response to a syncQuery.
+func collectionIn(resp *waBinary.Node, name appstate.WAPatchName) (*waBinary.Node, error) {
+	collection, ok := resp.GetOptionalChildByTag("sync", "collection")
+	attrs := collection.AttrGetter()
+	if !ok || attrs.OptionalString("name") != string(name) {
+		return nil, errors.New("WhatsApp's response lacks the collection")
+	}
+	if attrs.OptionalString("type") == "error" {
+		node := collection.GetChildByTag("error")
+		return nil, &collectionError{node.AttrGetter().OptionalInt("code"), &node}
+	}
+	return &collection, nil
+}
