@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/proto/waE2E"
@@ -95,7 +96,7 @@ func (r *Requester) ask(ctx context.Context, id string, build func(context.Conte
 		return err
 	case errors.Is(err, whatsmeow.ErrNotConnected), errors.Is(err, whatsmeow.ErrNotLoggedIn):
 		return fmt.Errorf("%w: %w", account.ErrNotReady, err)
-	case errors.Is(err, whatsmeow.ErrNoSession):
+	case strings.Contains(err.Error(), whatsmeow.ErrNoSession.Error()): // whatsmeow doesn't wrap this error
 		return account.ErrNoPhoneSession
 	case conn.MessageErrorCode(err) != 0, r.conn.Context().Err() != nil:
 		return r.conn.SendError(err)
