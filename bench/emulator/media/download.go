@@ -35,7 +35,7 @@ func (h *Hosts) download(rec *recorder, r *http.Request) {
 		http.Error(rec, err.Error(), http.StatusGone)
 	case err != nil:
 		http.Error(rec, err.Error(), http.StatusNotFound)
-	case q.Has("hash") && !hashMatches(q.Get("hash"), r.PathValue("name")):
+	case q.Get("hash") != "" && !hashMatches(q.Get("hash"), r.PathValue("name")): // empty for the unencrypted file of a channel
 		http.Error(rec, "bad hash", http.StatusBadRequest)
 	default:
 		rec.Header().Set("Content-Type", "application/octet-stream")

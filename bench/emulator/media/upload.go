@@ -31,12 +31,12 @@ type upload struct {
 // upload receives a file or its remainder, or reports the progress of an earlier upload. The token is the hash of the
 // whole file.
 func (h *Hosts) upload(rec *recorder, r *http.Request) {
-	q, kind := r.URL.Query(), r.PathValue("kind")
+	q, bucket := r.URL.Query(), uploadBucket(r)
 	hash, err := base64.RawURLEncoding.DecodeString(strings.TrimRight(r.PathValue("token"), "="))
 	f := h.Fault(r.Host, r.Method, r.ContentLength)
 	body := &countingReader{http.MaxBytesReader(rec, r.Body, MaxSize), rec}
 	faulted, allowed := f != nil && f.Status != 0, h.validAuth(q.Get("auth"))
-	known := buckets[kind] != "" && err == nil && len(hash) == sha256.Size && q.Get("token") == r.PathValue("token")
+	known := bucket != "" && err == nil && len(hash) == sha256.Size && q.Get("token") == r.PathValue("token")
 	if faulted || !allowed || !known {
 		_, _ = io.Copy(io.Discard, body) // a client that is still writing wouldn't read the response
 		switch {
@@ -57,7 +57,7 @@ func (h *Hosts) upload(rec *recorder, r *http.Request) {
 	}
 	part := filepath.Join(dir, stem(hash)+partSuffix)
 	if q.Get("resume") == "1" {
-		h.writeProgress(rec, buckets[kind], hash, part)
+		h.writeProgress(rec, bucket, hash, part)
 		return
 	}
 	name, err := h.receive(part, q.Get("file_offset"), hash, withFault(r, f, body, r.ContentLength))
@@ -77,9 +77,30 @@ func (h *Hosts) upload(rec *recorder, r *http.Request) {
 		rec.status = 0
 		panic(http.ErrAbortHandler) // the connection is gone
 	default:
-		writeJSON(rec, http.StatusOK, h.location(h.directPath(buckets[kind], name), hash))
+		writeJSON(rec, http.StatusOK, h.location(h.directPath(bucket, name), hash))
 	}
 }
+
+// channelPrefix starts the media kinds and the buckets of the unencrypted files of channels.
+const channelPrefix = "newsletter-"
+
+// uploadBucket returns the bucket for an upload, or "" if its kind is unknown or doesn't belong to its route.
+func uploadBucket(r *http.Request) string {
+	kind, forChannel := strings.CutPrefix(r.PathValue("kind"), channelPrefix)
+	switch {
+	case buckets[kind] == "", forChannel != strings.HasPrefix(r.URL.Path, "/newsletter/"):
+		return ""
+	case forChannel:
+		return channelPrefix + buckets[kind]
+	}
+	return buckets[kind]
+}
+
+// IsChannelPath reports whether a direct path is that of a file that was uploaded for a channel.
+func IsChannelPath(directPath string) bool { return strings.HasPrefix(directPath, "/v/"+channelPrefix) }
+
+// Handle returns the handle of the upload with a hash. A post in a channel must name it.
+func Handle(hash []byte) string { return base64.RawURLEncoding.EncodeToString(hash) }
 
 // lockFile serializes the uploads of one file. The caller must call unlock when its upload ends.
 func (h *Hosts) lockFile(file string, rec *recorder) (unlock func()) {
@@ -172,7 +193,7 @@ func (h *Hosts) writeProgress(rec *recorder, bucket string, hash []byte, part st
 func (h *Hosts) location(path string, hash []byte) map[string]string {
 	return map[string]string{
 		"url": h.URL(path) + "&mms3=true", "direct_path": path,
-		"handle": base64.RawURLEncoding.EncodeToString(hash), "object_id": strconv.FormatUint(uint64(binary.BigEndian.Uint32(hash)), 10),
+		"handle": Handle(hash), "object_id": strconv.FormatUint(uint64(binary.BigEndian.Uint32(hash)), 10),
 	}
 }
 

@@ -15,7 +15,7 @@ import (
 // Error codes in the ack of a rejected message.
 const (
 	nackBadRequest  = 400 // malformed, or without any recipient
-	nackForbidden   = 403 // not a member, or not an admin in an announcement group
+	nackForbidden   = 403 // not a member, not an admin in an announcement group, or sent to a community
 	nackNotFound    = 404 // the recipient isn't registered
 	nackUnsupported = 479 // this kind of chat isn't emulated
 )
@@ -26,6 +26,10 @@ func (s *Server) receiveMessage(c *conn, d *device, n *node) {
 	id, to := stanza.Text(n, "id"), stanza.JID(n, "to")
 	if id == "" || to.IsEmpty() {
 		d.record.Record(referee.Event{Kind: referee.KindClientError, ID: id, Detail: "message without id or to"})
+		return
+	}
+	if to.Server == types.NewsletterServer {
+		s.receiveChannelMessage(c, d, n)
 		return
 	}
 	s.mu.Lock()
@@ -74,6 +78,9 @@ func (s *Server) checkCiphertext(c *conn, d *device, to string, enc *node, id st
 
 // routeLocked delivers a message. It returns the error code for the ack, or 0.
 func (s *Server) routeLocked(m *envelope) int {
+	if m.to == types.StatusBroadcastJID {
+		return s.routeStatusLocked(m)
+	}
 	switch m.to.Server {
 	case types.DefaultUserServer, types.HiddenUserServer, types.LegacyUserServer:
 		if m.target == nil {
@@ -83,7 +90,7 @@ func (s *Server) routeLocked(m *envelope) int {
 		if m.group == nil {
 			return nackNotFound
 		}
-		if !m.group.has(m.sender) || m.group.announce && !m.group.admin(m.sender) {
+		if !m.group.has(m.sender) || m.group.community != nil || m.group.announce && !m.group.admin(m.sender) {
 			return nackForbidden
 		}
 	default:

@@ -18,6 +18,8 @@ const mexErrors = "errors"
 // mexQueries holds each feature's table from query ID to handler.
 var mexQueries = []map[string]mexHandler{
 	limitQueries,
+	aboutQueries,
+	channelQueries,
 }
 
 // handleMex handles a GraphQL query. It returns 400 for an unknown or retired ID or a missing variable.
