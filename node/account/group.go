@@ -4,21 +4,22 @@ import "time"
 
 // Group is a group as the account sees it. Fields that WhatsApp omits are zero.
 type Group struct {
-	ID           string // JID
-	Subject      string
-	Description  string
-	Owner        PersonID // the group's creator
-	Role         Role     // the account's role; empty if it isn't a member
-	Size         int
-	Announce     bool // only admins can write
-	Locked       bool // only admins can change the group
-	JoinApproval bool // an admin must approve people who join by link
-	MembersAdd   bool // all members can add people
-	Disappearing int  // message lifetime in seconds; 0 if messages don't disappear
-	Community    string
-	CreatedAt    time.Time
-	Suspended    bool
-	Members      []Member // nil unless requested
+	ID            string // JID
+	Subject       string
+	Description   string
+	Owner         PersonID // the group's creator
+	Role          Role     // the account's role; empty if it isn't a member
+	Size          int
+	Announce      bool   // only admins can write
+	Locked        bool   // only admins can change the group
+	JoinApproval  bool   // an admin must approve people who join by link
+	MembersAdd    bool   // all members can add people
+	Disappearing  int    // message lifetime in seconds; 0 if messages don't disappear
+	Community     string // JID of the group's community; equal to ID if the group is a community
+	Announcements bool   // the group is its community's announcement group
+	CreatedAt     time.Time
+	Suspended     bool
+	Members       []Member // nil unless requested
 }
 
 // PersonID identifies a person by phone number and LID. Either is empty if the account doesn't know it.
@@ -96,13 +97,17 @@ type (
 		Group Group
 	}
 	// CreateGroup creates a group. Repeating it with the same Key creates no second group. It can fail with
-	// ErrKeyReused.
+	// ErrKeyReused or ErrNotACommunity.
 	CreateGroup struct {
 		Key      string
 		BodyHash [32]byte
 		GroupSettings
 		People []string
 		Invite bool // send an invitation to people who can't be added
+		// IsCommunity creates a community, which takes only a subject and a description. Community is the JID of an existing community in
+		// which to create the group. People can be empty with either.
+		IsCommunity bool
+		Community   string
 
 		Group    Group
 		Results  []MemberResult // in the order of People

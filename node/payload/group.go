@@ -32,6 +32,7 @@ type groupJoined struct {
 	Owner        *Person  `json:"owner"`
 	Announce     bool     `json:"announce"`
 	Locked       bool     `json:"locked"`
+	Community    string   `json:"community,omitempty"` // equal to Chat if the group is a community
 	Participants []member `json:"participants"`
 }
 
@@ -55,13 +56,36 @@ type participantsChange struct {
 // groupUpdate has only the fields that have changed.
 type groupUpdate struct {
 	groupEvent
-	Subject     *string `json:"subject,omitempty"`
-	Description *string `json:"description,omitempty"`
-	Announce    *bool   `json:"announce,omitempty"` // only admins may write
-	Locked      *bool   `json:"locked,omitempty"`   // only admins may change the group
-	Expiry      *uint32 `json:"ephemeral_seconds,omitempty"`
-	Invite      *string `json:"invite,omitempty"` // the new link
-	Suspended   *bool   `json:"suspended,omitempty"`
+	Subject     *string    `json:"subject,omitempty"`
+	Description *string    `json:"description,omitempty"`
+	Announce    *bool      `json:"announce,omitempty"` // only admins may write
+	Locked      *bool      `json:"locked,omitempty"`   // only admins may change the group
+	Expiry      *uint32    `json:"ephemeral_seconds,omitempty"`
+	Invite      *string    `json:"invite,omitempty"` // the new link
+	Suspended   *bool      `json:"suspended,omitempty"`
+	Linked      *groupLink `json:"linked,omitempty"`
+	Unlinked    *groupLink `json:"unlinked,omitempty"`
+}
+
+// groupLink is the other end of a link in a community.
+type groupLink struct {
+	ID       string `json:"id"`
+	Relation string `json:"relation"` // what that group is to the event's chat
+}
+
+// relations maps WhatsApp's link types to groupLink.Relation.
+var relations = map[types.GroupLinkChangeType]string{
+	types.GroupLinkChangeTypeSub:     "subgroup",
+	types.GroupLinkChangeTypeParent:  "community",
+	types.GroupLinkChangeTypeSibling: "sibling",
+}
+
+// linkOf returns nil if change is nil or has an unknown type.
+func linkOf(change *types.GroupLinkChange) *groupLink {
+	if change == nil || relations[change.Type] == "" {
+		return nil
+	}
+	return &groupLink{change.Group.JID.String(), relations[change.Type]}
 }
 
 // Joined returns the event for the account joining a group. WhatsApp gives the time only for a new group.
@@ -74,6 +98,11 @@ func Joined(e *events.JoinedGroup, people People, now time.Time) Event {
 		groupEvent: groupEvent{Chat: e.JID.String(), By: people.actor(e.Sender, e.SenderPN), At: Time(at)},
 		Reason:     "added", Subject: textOrNil(e.Name), Description: textOrNil(e.Topic), Owner: people.actor(&e.OwnerJID, &e.OwnerPN),
 		Announce: e.IsAnnounce, Locked: e.IsLocked, Participants: make([]member, 0, len(e.Participants)),
+	}
+	if e.IsParent {
+		j.Community = j.Chat
+	} else if !e.LinkedParentJID.IsEmpty() {
+		j.Community = e.LinkedParentJID.String()
 	}
 	switch {
 	case e.Type == "new":
@@ -131,7 +160,7 @@ func Changed(e *events.GroupInfo, people People) (list []Event) {
 
 // settingsUpdate returns the changes to the group's settings.
 func settingsUpdate(e *events.GroupInfo, common groupEvent) groupUpdate {
-	u := groupUpdate{groupEvent: common, Invite: e.NewInviteLink}
+	u := groupUpdate{groupEvent: common, Invite: e.NewInviteLink, Linked: linkOf(e.Link), Unlinked: linkOf(e.Unlink)}
 	if e.Name != nil {
 		u.Subject = &e.Name.Name
 	}

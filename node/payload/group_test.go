@@ -28,6 +28,9 @@ const (
 func TestChanged(t *testing.T) {
 	joinRequest := &waBinary.Node{Tag: "created_membership_requests", Attrs: waBinary.Attrs{"request_method": "invite_link"},
 		Content: []waBinary.Node{{Tag: "requested_user", Attrs: waBinary.Attrs{"jid": eva}}}}
+	linkChange := func(linkType types.GroupLinkChangeType) *types.GroupLinkChange {
+		return &types.GroupLinkChange{Type: linkType, Group: types.GroupLinkTarget{JID: types.NewJID("6", types.GroupServer)}}
+	}
 	type event struct{ name, payload string }
 	for name, c := range map[string]struct {
 		notice events.GroupInfo
@@ -42,6 +45,11 @@ func TestChanged(t *testing.T) {
 			[]event{{account.EventGroupUpdate, `{` + head + `,"subject":"x","announce":false}`}}},
 		"a request": {events.GroupInfo{UnknownChanges: []*waBinary.Node{joinRequest}}, []event{{account.EventGroupJoinRequest,
 			`{` + head + `,"action":"created","method":"invite_link","participants":[` + unknown + `]}`}}},
+		"a sibling linked": {events.GroupInfo{Link: linkChange(types.GroupLinkChangeTypeSibling)},
+			[]event{{account.EventGroupUpdate, `{` + head + `,"linked":{"id":"6@g.us","relation":"sibling"}}`}}},
+		"unlinked from its community": {events.GroupInfo{Unlink: linkChange(types.GroupLinkChangeTypeParent)},
+			[]event{{account.EventGroupUpdate, `{` + head + `,"unlinked":{"id":"6@g.us","relation":"community"}}`}}},
+		"unknown link type": {events.GroupInfo{Link: linkChange("x")}, nil},
 		"group deleted": {events.GroupInfo{Delete: &types.GroupDelete{Deleted: true}},
 			[]event{{account.EventGroupLeft, `{` + head + `,"reason":"deleted"}`}}},
 		"unknown change": {events.GroupInfo{UnknownChanges: []*waBinary.Node{{Tag: "x"}}}, nil},

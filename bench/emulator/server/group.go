@@ -26,12 +26,14 @@ type group struct {
 	approval    bool // joining by link requires an admin's approval
 	timer       int  // disappearing timer in seconds; 0 means off
 	kind        GroupKind
+	community   *community // nil unless the group is a community
+	parent      *group     // the community that the group is linked to, or nil
 	members     []*member
 	requests    []joinRequest
 	invite      string // invite link code; empty until first requested
 	revoked     []string
 	invitations map[string]invitation // personal invitations by code
-	limit       int                   // member limit; 0 means maxMembers
+	limit       int                   // member limit, or a community's limit on groups; 0 means the default
 	batching    bool                  // changes are being collected for one notification
 	batch       []node
 	version     int // version of the member list
@@ -102,7 +104,7 @@ func (s *Server) AddGroup(subject string, numbers []string) (string, error) {
 		return "", err
 	}
 	g := s.addGroupLocked(subject, members)
-	s.notifyJoinedLocked(g, g.creator, g.accounts(false), attrs{"type": "new"})
+	s.notifyCreatedLocked(g)
 	return g.jid.String(), nil
 }
 
@@ -152,6 +154,7 @@ func (g *group) metadata(members, description bool) node {
 	if g.timer > 0 {
 		content = append(content, timerNode(g.timer))
 	}
+	content = append(content, g.communityNodes()...)
 	content = append(content, node{Tag: "member_add_mode", Content: []byte(g.addMode())})
 	a := attrs{
 		"id": g.jid.User, "subject": g.subject.text, "s_t": g.subject.at.Unix(), "creation": g.created.Unix(),

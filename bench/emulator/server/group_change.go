@@ -43,7 +43,12 @@ func (g *group) mayChange(by *account, change string) bool {
 
 // changeGroupLocked applies a client's change request, notifies the members and returns the content of the response.
 func (s *Server) changeGroupLocked(g *group, by *account, req *node) ([]node, *iqError) {
-	if !g.mayChange(by, req.Tag) {
+	switch {
+	case req.Tag == "links" || req.Tag == "unlink":
+		return s.changeLinksLocked(g, by, req)
+	case !g.supports(req.Tag):
+		return nil, badRequest(fmt.Errorf("%s in a community or its announcement group", req.Tag))
+	case !g.mayChange(by, req.Tag):
 		return nil, errForbidden
 	}
 	now := time.Now()

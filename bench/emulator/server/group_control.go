@@ -33,10 +33,13 @@ type GroupChange struct {
 	Leave   []string `json:"leave,omitempty"`
 	Approve []string `json:"approve,omitempty"`
 	Reject  []string `json:"reject,omitempty"`
+	// Link and Unlink list the JIDs of groups to add to a community, and to remove from it.
+	Link   []string `json:"link,omitempty"`
+	Unlink []string `json:"unlink,omitempty"`
 
 	// Together announces all changes in one notification, as WhatsApp sometimes does.
 	Together bool `json:"together,omitempty"`
-	// Limit sets the member limit, which starts at 1,024. Zero leaves it unchanged.
+	// Limit sets the member limit, which starts at 1,024, or a community's limit on groups, which starts at 100. Zero leaves it unchanged.
 	Limit int `json:"limit,omitempty"`
 }
 
@@ -52,8 +55,10 @@ type GroupInfo struct {
 	CreatedAt    time.Time          `json:"created_at"`
 	Participants []GroupParticipant `json:"participants"`
 	Timer        int                `json:"disappearing_seconds"`
-	Requests     []string           `json:"requests"` // phone numbers with pending join requests
-	Invite       string             `json:"invite"`   // invite link code
+	Requests     []string           `json:"requests"`            // phone numbers with pending join requests
+	Invite       string             `json:"invite"`              // invite link code
+	Community    string             `json:"community,omitempty"` // JID of the community that the group is linked to
+	Subgroups    []string           `json:"subgroups,omitempty"` // JIDs of a community's groups, starting with its announcement group
 }
 
 // GroupParticipant is one member of a group.
@@ -168,7 +173,22 @@ func (s *Server) changeRequestsLocked(g *group, c GroupChange) ([]node, error) {
 		}
 		reqs = append(reqs, req)
 	}
+	if len(c.Link) > 0 {
+		reqs = append(reqs, linkRequest(groupRows(c.Link)))
+	}
+	if len(c.Unlink) > 0 {
+		reqs = append(reqs, unlinkRequest(groupRows(c.Unlink)))
+	}
 	return reqs, nil
+}
+
+// groupRows returns the nodes that name groups in a request.
+func groupRows(names []string) (rows []node) {
+	for _, name := range names {
+		jid := types.NewJID(strings.TrimSuffix(name, "@"+types.GroupServer), types.GroupServer)
+		rows = append(rows, node{Tag: "group", Attrs: attrs{"jid": jid}})
+	}
+	return rows
 }
 
 // descriptionRequestLocked returns a request that replaces the current description. An empty text deletes it.
@@ -239,6 +259,14 @@ func (g *group) info() GroupInfo {
 	}
 	for _, r := range g.requests {
 		out.Requests = append(out.Requests, r.Number)
+	}
+	if g.parent != nil {
+		out.Community = g.parent.jid.String()
+	}
+	if g.community != nil {
+		for _, sub := range g.community.subgroups {
+			out.Subgroups = append(out.Subgroups, sub.jid.String())
+		}
 	}
 	return out
 }

@@ -1,6 +1,10 @@
 package server
 
 import (
+	"errors"
+
+	"go.mau.fi/whatsmeow/types"
+
 	"session-manager/bench/emulator/stanza"
 )
 
@@ -14,6 +18,18 @@ func (s *Server) createGroupLocked(by *account, req *node) ([]node, *iqError) {
 	subject := stanza.Text(req, "subject")
 	if !validSubject(subject) {
 		return nil, errNotAcceptable
+	}
+	if stanza.Has(req, "parent") {
+		if stanza.Has(req, "participant") || stanza.Has(req, "linked_parent") {
+			return nil, badRequest(errors.New("a new community with members or a parent"))
+		}
+		c := s.createCommunityLocked(by, req)
+		// The response doesn't have to say that the group is a community, or include its description.
+		return []node{{Tag: "group", Attrs: c.node().Attrs, Content: []node{{Tag: "participant", Attrs: c.row(c.members[0])}}}}, nil
+	}
+	parent, iqErr := s.parentOfNewGroupLocked(by, req)
+	if iqErr != nil {
+		return nil, iqErr
 	}
 	g := s.addGroupLocked(subject, []*account{by})
 	g.key = key
@@ -31,7 +47,7 @@ func (s *Server) createGroupLocked(by *account, req *node) ([]node, *iqError) {
 	for _, setting := range req.GetChildren() {
 		switch setting.Tag {
 		case "description":
-			g.description = groupText{text: string(stanza.ChildBytes(&setting, "body")), id: stanza.Text(&setting, "id"), by: by, at: g.created}
+			g.setFirstDescription(&setting)
 		case timerOn:
 			if seconds := stanza.Number(&setting, "expiration"); ValidTimer(seconds) {
 				g.timer = seconds
@@ -40,14 +56,20 @@ func (s *Server) createGroupLocked(by *account, req *node) ([]node, *iqError) {
 			g.applySetting(&setting)
 		}
 	}
-	extra := attrs{"type": "new"}
-	if key != "" {
-		extra["key"] = key // lets the creator's client recognize the group
+	if parent != nil {
+		parent.attach(g)
+		s.notifyLinkLocked(parent, by, "link", types.GroupLinkChangeTypeSub, g)
 	}
-	s.notifyJoinedLocked(g, by, g.accounts(false), extra)
+	s.notifyCreatedLocked(g)
+	s.joinCommunityLocked(g, by, g.accounts(false))
 	created := g.node()
 	created.Content = append(created.GetChildren(), rejected...)
 	return []node{created}, nil
+}
+
+// setFirstDescription applies the description node of the request that creates the group.
+func (g *group) setFirstDescription(n *node) {
+	g.description = groupText{text: string(stanza.ChildBytes(n, "body")), id: stanza.Text(n, "id"), by: g.creator, at: g.created}
 }
 
 // groupByKeyLocked returns the group that an account created with a key, or nil.

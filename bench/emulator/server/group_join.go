@@ -63,6 +63,7 @@ func (s *Server) addInvitedLocked(g *group, a *account) {
 	g.apply("add", a)
 	s.notifyMembersLocked(g, a, before, "add", []*account{a}, "invite")
 	s.notifyJoinedLocked(g, a, []*account{a}, attrs{"reason": "invite"})
+	s.joinCommunityLocked(g, a, []*account{a})
 }
 
 // resolveJoinRequestsLocked approves or rejects pending join requests.
@@ -102,6 +103,7 @@ func (s *Server) resolveJoinRequestsLocked(g *group, by *account, req *node) ([]
 	case approves:
 		s.notifyMembersLocked(g, by, before, "add", done, "")
 		s.notifyJoinedLocked(g, by, done, nil)
+		s.joinCommunityLocked(g, by, done)
 	default:
 		s.notifyGroupLocked(g, by, g.accounts(true), node{Tag: "revoked_membership_requests", Content: g.participants(done)})
 	}

@@ -74,7 +74,7 @@ func (s *Server) checkMemberChangeLocked(g *group, by *account, change string, a
 		return memberResult{}
 	case m != nil:
 		return memberResult{code: 409}
-	case a.groupPolicy.Code == 403:
+	case a.groupPolicy.Code == 403, !a.allows(privacyGroupAdd, by):
 		return memberResult{code: 403, content: []node{g.invitePerson(by, a)}}
 	case a.groupPolicy.Code != 0:
 		return memberResult{code: a.groupPolicy.Code}
@@ -114,6 +114,7 @@ func (s *Server) changeMembersLocked(g *group, by *account, req *node) node {
 	}
 	if req.Tag == "add" && len(done) > 0 {
 		s.notifyJoinedLocked(g, by, done, nil)
+		s.joinCommunityLocked(g, by, done)
 	}
 	return node{Tag: req.Tag, Content: results}
 }

@@ -53,6 +53,15 @@ func (s *Server) notifyJoinedLocked(g *group, by *account, targets []*account, e
 	s.notifyGroupLocked(g, by, targets, node{Tag: "create", Attrs: extra, Content: []node{g.node()}})
 }
 
+// notifyCreatedLocked sends the members of a new group its metadata.
+func (s *Server) notifyCreatedLocked(g *group) {
+	extra := attrs{"type": "new"}
+	if g.key != "" {
+		extra["key"] = g.key // lets the creator's client recognize the group
+	}
+	s.notifyJoinedLocked(g, g.creator, g.accounts(false), extra)
+}
+
 // participants returns participant nodes in the group's address form.
 func (g *group) participants(people []*account) []node {
 	out := []node{}

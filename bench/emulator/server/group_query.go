@@ -51,6 +51,8 @@ func (g *group) handleGet(by *account, req *node) ([]node, *iqError) {
 	switch req.Tag {
 	case "query":
 		return []node{g.node()}, nil
+	case "sub_groups":
+		return g.listSubgroups()
 	case "invite":
 		if !g.admin(by) {
 			return nil, errNotAuthorized

@@ -8,21 +8,23 @@ import (
 
 // groupBody is the JSON form of a group.
 type groupBody struct {
-	ID           string           `json:"id"`
-	Subject      string           `json:"subject"`
-	Description  *string          `json:"description"`
-	Owner        *contacts.Person `json:"owner"`
-	Role         *string          `json:"role"`
-	Size         int              `json:"size"`
-	Announce     bool             `json:"announce"`
-	Locked       bool             `json:"locked"`
-	JoinApproval bool             `json:"join_approval"`
-	MembersAdd   bool             `json:"members_can_add"`
-	Disappearing int              `json:"disappearing_seconds"`
-	Community    *string          `json:"community"`
-	CreatedAt    *string          `json:"created_at"`
-	Suspended    bool             `json:"suspended"`
-	Members      []memberBody     `json:"participants,omitzero"`
+	ID            string           `json:"id"`
+	Subject       string           `json:"subject"`
+	Description   *string          `json:"description"`
+	Owner         *contacts.Person `json:"owner"`
+	Role          *string          `json:"role"`
+	Size          int              `json:"size"`
+	Announce      bool             `json:"announce"`
+	Locked        bool             `json:"locked"`
+	JoinApproval  bool             `json:"join_approval"`
+	MembersAdd    bool             `json:"members_can_add"`
+	Disappearing  int              `json:"disappearing_seconds"`
+	Community     *string          `json:"community"`
+	IsCommunity   bool             `json:"is_community"`
+	Announcements bool             `json:"is_announcement_group"`
+	CreatedAt     *string          `json:"created_at"`
+	Suspended     bool             `json:"suspended"`
+	Members       []memberBody     `json:"participants,omitzero"`
 }
 
 type memberBody struct {
@@ -36,6 +38,7 @@ func groupBodyOf(g account.Group) groupBody {
 		Size: g.Size, Announce: g.Announce,
 		Locked: g.Locked, JoinApproval: g.JoinApproval, MembersAdd: g.MembersAdd, Disappearing: g.Disappearing,
 		Community: rest.OrNull(g.Community), CreatedAt: rest.TimeOrNull(g.CreatedAt), Suspended: g.Suspended,
+		IsCommunity: g.Community == g.ID, Announcements: g.Announcements,
 	}
 	if g.Owner != (account.PersonID{}) {
 		owner := contacts.PersonOf(g.Owner)

@@ -2,7 +2,6 @@ package groups
 
 import (
 	"context"
-	"encoding/json"
 	"net/http"
 	"slices"
 
@@ -14,15 +13,24 @@ import (
 
 // CreateGroup handles POST /groups.
 func (h *handler) CreateGroup(ctx context.Context, req *call.Request, s account.Session) call.Response {
-	r := api.ReadFields(req, slices.Concat(groupFields, []string{"participants", "invite"})...)
-	create := account.CreateGroup{Key: req.Key, GroupSettings: groupSettings(&r), People: people(&r), Invite: r.Bool("invite")}
+	r := api.ReadFields(req, slices.Concat(groupFields, []string{"participants", "invite", "is_community", "community"})...)
+	create := account.CreateGroup{Key: req.Key, GroupSettings: groupSettings(&r), Invite: r.Bool("invite")}
+	create.IsCommunity, create.Community = communityFields(&r)
+	isPlain := !create.IsCommunity && create.Community == ""
+	if isPlain || r.Raw["participants"] != nil {
+		create.People = people(&r)
+	}
 	if create.Subject == nil {
 		r.Fail("subject is required")
 	}
 	if r.Problem != "" {
 		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
-	create.BodyHash = hashOfRequest([]any{"create", create.GroupSettings, create.People, create.Invite})
+	hashed := []any{"create", create.GroupSettings, create.People, create.Invite}
+	if !isPlain { // the hashes that older releases have stored must still match
+		hashed = append(hashed, create.IsCommunity, create.Community)
+	}
+	create.BodyHash = hashOfRequest(hashed)
 	resp, ok := h.api.Do(ctx, req, s, &create)
 	if ok {
 		resp = call.JSON(http.StatusCreated, struct {
@@ -45,19 +53,9 @@ func (h *handler) ChangeGroup(ctx context.Context, req *call.Request, s account.
 		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
 	if resp, ok := h.api.Do(ctx, req, s, &change); !ok {
-		return withApplied(resp, change.Applied)
+		return api.WithApplied(resp, change.Applied)
 	}
 	return call.JSON(http.StatusOK, groupBodyOf(change.Group))
-}
-
-// withApplied adds to an error response the fields that were changed before the error.
-func withApplied(resp call.Response, applied []string) call.Response {
-	if len(applied) == 0 || resp.NotStarted != "" {
-		return resp
-	}
-	list, _ := json.Marshal(applied) // strings can always be marshaled
-	resp.Body = slices.Concat(resp.Body[:len(resp.Body)-1], []byte(`,"applied":`), list, []byte("}"))
-	return resp
 }
 
 // ChangeMembers handles POST /groups/{id}/participants.

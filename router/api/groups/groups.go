@@ -20,7 +20,7 @@ func Routes(base *api.Handler) []call.Action {
 		{Name: "group", Route: "GET /groups/{id}/requests", Scope: keys.Read, Number: 34, Flags: call.Slow, Owner: h.JoinRequests},
 
 		{Name: "create-group", Route: "POST /groups", Scope: keys.Send, Number: 35, Flags: call.Slow | call.Idempotent | call.HasBody,
-			Owner: h.CreateGroup},
+			Needs: createNeeds, Owner: h.CreateGroup},
 		{Name: "change-group", Route: "PATCH /groups/{id}", Scope: keys.Send, Number: 36, Flags: call.Slow | call.Idempotent | call.HasBody,
 			Owner: h.ChangeGroup},
 		{Name: "change-group", Route: "POST /groups/{id}/participants", Scope: keys.Send, Number: 37,
@@ -39,6 +39,13 @@ func Routes(base *api.Handler) []call.Action {
 			Owner: h.DecideRequests},
 		{Name: "leave-group", Route: "POST /groups/{id}/leave", Scope: keys.Send, Number: 43, Flags: call.Slow | call.Idempotent,
 			Owner: h.LeaveGroup},
+
+		{Name: "group", Route: "GET /groups/{id}/subgroups", Scope: keys.Read, Number: 90, Flags: call.Slow, Query: "limit cursor",
+			Owner: h.Subgroups},
+		{Name: "change-group", Route: "PUT /groups/{id}/subgroups/{group}", Scope: keys.Send, Number: 91, Flags: call.Slow | call.Idempotent,
+			Owner: h.LinkSubgroup},
+		{Name: "change-group", Route: "DELETE /groups/{id}/subgroups/{group}", Scope: keys.Send, Number: 92, Flags: call.Slow | call.Idempotent,
+			Owner: h.UnlinkSubgroup},
 	}
 }
 

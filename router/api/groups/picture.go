@@ -21,18 +21,11 @@ func (h *handler) GroupPicture(ctx context.Context, req *call.Request, s account
 
 // SetGroupPicture handles PUT /groups/{id}/picture.
 func (h *handler) SetGroupPicture(ctx context.Context, req *call.Request, s account.Session) call.Response {
-	r := api.ReadFields(req, "file", "mimetype", "filename")
-	var m account.Message
-	if r.Problem == "" {
-		r.File(req, &m, "image")
+	file, problem := contacts.ReadPictureFile(req)
+	if problem != "" {
+		return req.Reject(codes.InvalidRequest, problem)
 	}
-	if m.File != nil && (m.File.Of != nil || m.File.MediaID != "") {
-		r.Fail("file: exactly one of url and data is required")
-	}
-	if r.Problem != "" {
-		return req.Reject(codes.InvalidRequest, r.Problem)
-	}
-	set := account.SetPicture{ID: req.Arg("id"), File: m.File}
+	set := account.SetPicture{ID: req.Arg("id"), File: file}
 	if resp, ok := h.api.Do(ctx, req, s, &set); !ok {
 		return resp
 	}

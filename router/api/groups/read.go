@@ -60,7 +60,7 @@ func (h *handler) Groups(ctx context.Context, req *call.Request, s account.Sessi
 // groupCursor matches the JID of a group without its server.
 var groupCursor = regexp.MustCompile(`^[0-9]{1,20}(-[0-9]{1,20})?$`)
 
-// parseList parses the parameters of GET /groups. If one is invalid, problem describes it.
+// parseList parses the parameters of a list of groups. If one is invalid, problem describes it.
 func parseList(req *call.Request) (list account.ListGroups, problem string) {
 	list = account.ListGroups{Limit: 50, WithMembers: true}
 	for _, a := range req.Args {

@@ -8,12 +8,11 @@ import (
 )
 
 // CreateQuery returns the query that creates a group. WhatsApp responds to a retry with the same key with the existing
-// group. ReadCreated parses the response.
-func CreateQuery(key string, settings account.GroupSettings, people []Person) waBinary.Node {
-	n := waBinary.Node{Tag: "create", Attrs: waBinary.Attrs{"key": key, "subject": *settings.Subject}}
+// group. community is the community in which to create the group, or the zero JID. ReadCreated parses the response.
+func CreateQuery(key string, settings account.GroupSettings, people []Person, community types.JID) waBinary.Node {
 	content := participants(people, false, true)
-	if settings.Description != nil && *settings.Description != "" {
-		content = append(content, waBinary.Node{Tag: "description", Attrs: waBinary.Attrs{"id": key}, Content: body(*settings.Description)})
+	if !community.IsEmpty() {
+		content = append(content, waBinary.Node{Tag: "linked_parent", Attrs: waBinary.Attrs{"jid": community}})
 	}
 	content = append(content, addMode(settings.MembersAdd == nil || *settings.MembersAdd))
 	if isOn(settings.Locked) {
@@ -26,8 +25,15 @@ func CreateQuery(key string, settings account.GroupSettings, people []Person) wa
 	if settings.Disappearing != nil && *settings.Disappearing != 0 {
 		ephemeral.Attrs = waBinary.Attrs{"expiration": *settings.Disappearing, "trigger": "1"}
 	}
-	n.Content = append(content, ephemeral, approval(isOn(settings.JoinApproval)))
-	return n
+	return createNode(key, settings, append(content, ephemeral, approval(isOn(settings.JoinApproval)))...)
+}
+
+// createNode returns a <create> node with content, and with the subject and description of settings.
+func createNode(key string, settings account.GroupSettings, content ...waBinary.Node) waBinary.Node {
+	if settings.Description != nil && *settings.Description != "" {
+		content = append(content, waBinary.Node{Tag: "description", Attrs: waBinary.Attrs{"id": key}, Content: body(*settings.Description)})
+	}
+	return waBinary.Node{Tag: "create", Attrs: waBinary.Attrs{"key": key, "subject": *settings.Subject}, Content: content}
 }
 
 func isOn(flag *bool) bool { return flag != nil && *flag }

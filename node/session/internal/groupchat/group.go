@@ -89,6 +89,8 @@ func (g *Group) read(child *waBinary.Node) {
 		g.info.Community = attrs.OptionalJIDOrEmpty("jid").String()
 	case "parent": // the group is itself a community
 		g.info.Community = g.info.ID
+	case "default_sub_group":
+		g.info.Announcements = true
 	case "suspended":
 		g.info.Suspended = true
 	}

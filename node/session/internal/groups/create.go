@@ -16,9 +16,9 @@ import (
 	"session-manager/node/session/internal/keyed"
 )
 
-// CreateGroup creates a group. A retry with the same key returns the same group. The store has the group's JID once
-// WhatsApp has responded. Before that, or if the owner crashed in between, WhatsApp recognizes the retry by a key that
-// is derived from the request's.
+// CreateGroup creates a group or a community. A retry with the same key returns the same group. The store has the group's JID once
+// WhatsApp has responded. Before that, or if the owner crashed in between, WhatsApp recognizes the retry by a key that is derived from the
+// request's.
 func (s *Service) CreateGroup(ctx context.Context, c *account.CreateGroup) error {
 	return s.keyed.Run(ctx, c.Key, c.BodyHash, func(request *keyed.Request) error { return s.createGroup(ctx, c, request) })
 }
@@ -36,7 +36,7 @@ func (s *Service) createGroup(ctx context.Context, c *account.CreateGroup, reque
 		return s.replayCreation(ctx, c, m, request.Key)
 	case err == nil:
 		err = afterCreation(s.resumeCreation(ctx, c, m))
-	case !m.anyExist() && !request.Duplicate:
+	case len(m.people) > 0 && !m.anyExist() && !request.Duplicate:
 		return account.ErrNotOnWhatsApp // a group with only the account in it is useless
 	default: // the common case
 		err = s.create(ctx, c, &m, request)
@@ -55,7 +55,7 @@ func (s *Service) create(ctx context.Context, c *account.CreateGroup, m *members
 	if err := request.Put(ctx); err != nil {
 		return err
 	}
-	resp, err := s.mutateGroups(ctx, types.GroupServerJID, groupchat.CreateQuery(request.MessageID, c.GroupSettings, m.people))
+	resp, err := s.sendCreation(ctx, c, request.MessageID, m.people)
 	if err != nil {
 		return err
 	}
@@ -69,10 +69,26 @@ func (s *Service) create(ctx context.Context, c *account.CreateGroup, m *members
 	if err != nil {
 		return err
 	}
-	if m.group = group; row == nil {
+	if m.group = group; row == nil || c.IsCommunity { // the response describes a community only in part
 		return afterCreation(s.resumeCreation(ctx, c, *m))
 	}
 	return afterCreation(s.fillCreation(ctx, c, *m, row))
+}
+
+// sendCreation sends the query that creates the group. key is the one by which WhatsApp recognizes a retry.
+func (s *Service) sendCreation(ctx context.Context, c *account.CreateGroup, key string, people []groupchat.Person) (*waBinary.Node, error) {
+	if c.IsCommunity {
+		return s.mutateGroups(ctx, types.GroupServerJID, groupchat.CreateCommunityQuery(key, c.GroupSettings))
+	}
+	if c.Community == "" {
+		return s.mutateGroups(ctx, types.GroupServerJID, groupchat.CreateQuery(key, c.GroupSettings, people, types.EmptyJID))
+	}
+	community, err := addr.ParseGroup(c.Community)
+	if err != nil {
+		return nil, err
+	}
+	resp, err := s.mutateGroups(ctx, types.GroupServerJID, groupchat.CreateQuery(key, c.GroupSettings, people, community))
+	return resp, s.explainCommunityRejection(ctx, community, err)
 }
 
 // afterCreation turns errors that imply that nothing was done into ErrUnknownOutcome, because the group exists.

@@ -134,7 +134,8 @@ func (s *Service) findMembers(ctx context.Context, group string, names []string)
 		return m, s.groupsError(err)
 	}
 	// This also stores the members' addresses, so that they need no lookup.
-	if err := s.rosters.Prepare(ctx, m.client, m.group); err != nil && !errors.Is(err, account.ErrAdminsOnly) {
+	err = s.rosters.Prepare(ctx, m.client, m.group)
+	if err != nil && !errors.Is(err, account.ErrAdminsOnly) && !errors.Is(err, account.ErrCommunityHasNoChat) {
 		return m, s.groupsError(err)
 	}
 	m.byNumber = resolve.UsesPhoneNumbers(m.client, m.group)
