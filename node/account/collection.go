@@ -4,7 +4,7 @@ import "time"
 
 // Collection is the stored state of an app state collection that an account follows. See package appsync.
 type Collection struct {
-	Synced            bool // a fetch has succeeded; otherwise Version and Hash mean nothing
+	Synced            bool // the stored MACs and values are complete, and belong to Version and Hash
 	Version           uint64
 	Hash              [128]byte
 	RecoveryRequested time.Time // when the phone was last asked for its copy; zero if never

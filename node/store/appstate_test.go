@@ -21,6 +21,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store/device"
 )
 
 // storePatch makes the calls with which whatsmeow stores a patch.
@@ -52,9 +53,9 @@ func (o observedStore) DeleteAppStateMutationMACs(ctx context.Context, name stri
 	return o.AppStateStore.DeleteAppStateMutationMACs(ctx, name, indexMACs)
 }
 
-func (o observedStore) PutAppStateMutationMACs(ctx context.Context, name string, version uint64, added []wastore.AppStateMutationMAC) error {
+func (o observedStore) PutAppStateMutationMACs(ctx context.Context, name string, v uint64, added []wastore.AppStateMutationMAC) error {
 	defer o.observe()
-	return o.AppStateStore.PutAppStateMutationMACs(ctx, name, version, added)
+	return o.AppStateStore.PutAppStateMutationMACs(ctx, name, v, added)
 }
 
 // The test runs whatsmeow's own processor, so it also fails if a new version changes the order of its calls.
@@ -189,6 +190,41 @@ func TestCollectionIsUpdatedAndReplaced(t *testing.T) {
 		}
 		if got := queryColumn(t, s, "SELECT count(*) FROM collection_macs"); got[0] != "1" {
 			t.Errorf("got %s MACs after a replacement with one", got[0])
+		}
+	})
+}
+
+func TestLargeCollectionIsNotSyncedUntilItsLastBatch(t *testing.T) {
+	t.Parallel()
+	onBoth(t, func(t *testing.T, url string) {
+		s, ctx := openStore(t, url, "n1"), testContext(t)
+		a, linked, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+		mustSucceed(t, errors.Join(a.Collections.FollowCollection(ctx, *linked.ID, "regular"),
+			a.Collections.UpdateCollection(ctx, *linked.ID, "regular", collectionWith(1, "old"))))
+		chats := make([]string, device.CollectionBatchSize+1)
+		for i := range chats {
+			chats[i] = fmt.Sprint("chat ", i)
+		}
+		u := collectionWith(2, chats...)
+		u.Replace = true
+		last := &u.Values[len(chats)-1]
+		path := last.Path
+		last.Path = nil // violates NOT NULL
+		if err := a.Collections.UpdateCollection(ctx, *linked.ID, "regular", u); err == nil {
+			t.Fatal("the last batch was stored")
+		}
+		if c, _, err := a.Collections.Collection(ctx, "regular"); c.Synced || err != nil {
+			t.Errorf("got %+v and %v after half an update", c, err)
+		}
+		last.Path = path
+		mustSucceed(t, a.Collections.UpdateCollection(ctx, *linked.ID, "regular", u))
+		if c, _, err := a.Collections.Collection(ctx, "regular"); !c.Synced || c.Hash != u.Hash || err != nil {
+			t.Errorf("got %+v and %v after the whole update", c, err)
+		}
+		for _, table := range []string{"collection_macs", "collection_values"} {
+			if got := queryColumn(t, s, "SELECT count(*) FROM "+table); got[0] != fmt.Sprint(len(chats)) {
+				t.Errorf("%s has %s rows, want %d", table, got[0], len(chats))
+			}
 		}
 	})
 }

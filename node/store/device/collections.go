@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -95,8 +96,31 @@ func (cs *Collections) PutRecoveryRequest(ctx context.Context, device types.JID,
 	})
 }
 
-// UpdateCollection stores a new version of a followed collection, with its MACs and values, in one transaction.
+// CollectionBatchSize is the most MACs, and the most values, that one transaction writes.
+const CollectionBatchSize = 1000
+
+// UpdateCollection stores a new version of a followed collection, with its MACs and values, in one transaction. A large address book would
+// exceed the time limit and block other writers, so a large update takes several. The collection then isn't Synced until the last one.
 func (cs *Collections) UpdateCollection(ctx context.Context, device types.JID, name string, u account.CollectionUpdate) error {
+	indexMACs := slices.Collect(maps.Keys(u.MACs))
+	for {
+		batch := account.CollectionUpdate{Version: u.Version, Replace: u.Replace, MACs: make(map[string][]byte)}
+		for len(indexMACs) > 0 && len(batch.MACs) < CollectionBatchSize {
+			batch.MACs[indexMACs[0]], indexMACs = u.MACs[indexMACs[0]], indexMACs[1:]
+		}
+		n := min(len(u.Values), CollectionBatchSize)
+		batch.Values, u.Values, u.Replace = u.Values[:n], u.Values[n:], false
+		if len(indexMACs)+len(u.Values) == 0 {
+			return cs.putBatch(ctx, device, name, batch, u.Hash[:])
+		}
+		if err := cs.putBatch(ctx, device, name, batch, nil); err != nil {
+			return err
+		}
+	}
+}
+
+// putBatch stores a part of an update in one transaction. hash is nil unless it is the last part.
+func (cs *Collections) putBatch(ctx context.Context, device types.JID, name string, u account.CollectionUpdate, hash []byte) error {
 	var removedMACs, indexMACs, valueMACs, removedPaths, paths, setBy, data [][]byte
 	var chats, senders []string
 	for index, value := range u.MACs {
@@ -121,7 +145,7 @@ func (cs *Collections) UpdateCollection(ctx context.Context, device types.JID, n
 			}
 		}
 		exec(true, "UPDATE collections SET version = $3::bigint, hash = $4::bytea WHERE cliente = $1::bigint AND name = $2::text",
-			int64(u.Version), u.Hash[:])
+			int64(u.Version), hash)
 		exec(u.Replace, "DELETE FROM collection_macs WHERE cliente = $1::bigint AND name = $2::text")
 		exec(u.Replace, "DELETE FROM collection_values WHERE cliente = $1::bigint AND name = $2::text")
 		exec(len(removedMACs) > 0, `DELETE FROM collection_macs WHERE cliente = $1::bigint AND name = $2::text

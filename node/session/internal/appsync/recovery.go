@@ -8,7 +8,6 @@ import (
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/appstate"
 	"go.mau.fi/whatsmeow/proto/waE2E"
-	"go.mau.fi/whatsmeow/proto/waSyncdSnapshotRecovery"
 	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types/events"
 	"google.golang.org/protobuf/proto"
@@ -26,7 +25,8 @@ func (s *Syncer) requestRecovery(ctx context.Context, client *whatsmeow.Client, 
 	if time.Since(stored.RecoveryRequested) < recoveryInterval {
 		return
 	}
-	if s.cfg.Store.PutRecoveryRequest(ctx, client.Store.GetJID(), string(name), time.Now()) != nil {
+	device := client.Store.GetJID()
+	if s.cfg.Store.PutRecoveryRequest(ctx, device, string(name), time.Now()) != nil {
 		return // the next failed fetch tries again
 	}
 	s.conn.Log.Warn("app state does not verify; asking the phone for its copy", "collection", string(name))
@@ -36,6 +36,9 @@ func (s *Syncer) requestRecovery(ctx context.Context, client *whatsmeow.Client, 
 			_, err := client.SendPeerMessage(connCtx, whatsmeow.BuildAppStateRecoveryRequest(name))
 			return err
 		})
+		if errors.Is(err, whatsmeow.ErrNoSession) || errors.Is(err, whatsmeow.ErrNotConnected) { // nothing was sent, so it doesn't count
+			err = errors.Join(err, s.cfg.Store.PutRecoveryRequest(s.conn.Context(), device, string(name), stored.RecoveryRequested))
+		}
 		if err != nil {
 			s.conn.Log.Warn("asking the phone for its app state failed", "collection", string(name), "err", err)
 		}
@@ -94,11 +97,17 @@ func (s *Syncer) handleKeys(connCtx context.Context, client *whatsmeow.Client, s
 	return true
 }
 
+type recoveryResponse = waE2E.PeerDataOperationRequestResponseMessage_PeerDataOperationResult_SyncDSnapshotFatalRecoveryResponse
+
 // applyRecovery replaces a collection with the phone's copy, if that was requested and is newer. The caller must have the turn.
-func (s *Syncer) applyRecovery(ctx context.Context, client *whatsmeow.Client, snapshot *waSyncdSnapshotRecovery.SyncdSnapshotRecovery) error {
+func (s *Syncer) applyRecovery(ctx context.Context, client *whatsmeow.Client, response *recoveryResponse) error {
+	snapshot, err := appstate.ParseRecovery(response)
+	if err != nil {
+		return err
+	}
 	name := appstate.WAPatchName(snapshot.GetCollectionName())
 	stored, _, err := s.cfg.Store.Collection(ctx, string(name))
-	if err != nil || stored.RecoveryRequested.IsZero() || snapshot.GetVersion().GetVersion() <= stored.Version {
+	if err != nil || stored.RecoveryRequested.IsZero() || stored.Synced && snapshot.GetVersion().GetVersion() <= stored.Version {
 		return err
 	}
 	d := s.newDraft(client, name, stored)

@@ -46,7 +46,8 @@ type Store interface {
 	CollectionValues(ctx context.Context, name string, prefix []byte) ([]account.CollectionValue, error)
 	// FollowCollection records that the account follows a collection.
 	FollowCollection(ctx context.Context, device types.JID, name string) error
-	// UpdateCollection stores a new version of a followed collection, with its MACs and values, in one transaction.
+	// UpdateCollection stores a new version of a followed collection, with its MACs and values. If it fails, the collection is either
+	// unchanged, updated, or no longer Synced.
 	UpdateCollection(ctx context.Context, device types.JID, name string, u account.CollectionUpdate) error
 	// PutRecoveryRequest stores when the phone was asked for its copy of a followed collection.
 	PutRecoveryRequest(ctx context.Context, device types.JID, name string, at time.Time) error
