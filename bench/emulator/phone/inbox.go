@@ -12,11 +12,10 @@ import (
 // Messages from the account's own devices are listed as sent. The caller holds p.mu.
 func (p *Phone) accept(n *node, key messageKey, sender types.JID, message *waE2E.Message) {
 	delete(p.retries, key)
-	if stanza.Text(n, "category") == "peer" {
-		if isKeyRequest(message) {
-			p.repeatInitialSync(sender)
-		}
-		return // peer messages aren't displayed
+
+	if stanza.JID(n, "from") == types.StatusBroadcastJID {
+		p.acceptStatus(n, key, sender, message)
+		return
 	}
 	inGroup := stanza.JID(n, "from").Server == types.GroupServer
 	own := sender.User == p.self.LID.User && (inGroup || message.GetDeviceSentMessage() != nil)

@@ -101,7 +101,7 @@ type readBatch struct {
 
 func (s *readBatch) receipt() node {
 	n := node{Tag: "receipt", Attrs: attrs{"id": s.ids[0], "type": s.kind, "to": s.chat, "t": time.Now().Unix()}}
-	if s.chat.Server == types.GroupServer {
+	if s.chat.Server == types.GroupServer || s.chat == types.StatusBroadcastJID {
 		n.Attrs["participant"] = types.NewJID(s.author, types.HiddenUserServer)
 	}
 	if len(s.ids) > 1 {

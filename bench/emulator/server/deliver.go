@@ -21,6 +21,8 @@ func (m *envelope) copyFor(s *Server, p part) node {
 	switch {
 	case m.group != nil:
 		a["from"], a["participant"], a["participant_pn"], a["addressing_mode"] = m.group.jid, m.from, m.sender.PN, "lid"
+	case m.to == types.StatusBroadcastJID:
+		a["from"], a["participant"], a["participant_pn"], a["addressing_mode"] = m.to, m.from, m.sender.PN, "lid"
 	case s.accountLocked(p.to) == m.sender:
 		if stanza.Text(m.node, "category") == "peer" {
 			a["category"], a["type"] = "peer", "peer_msg"
@@ -56,6 +58,9 @@ func (m *envelope) content(to types.JID, ciphertexts ...*node) []node {
 	if to.Device != 0 && stanza.IsViewOnce(m.node) {
 		return []node{{Tag: "unavailable", Attrs: attrs{"type": "view_once"}}} // only phones receive view-once content
 	}
+	if to.Device != 0 && m.device == nil && stanza.Has(m.node, "unavailable") { // see phone.Unavailable
+		return []node{{Tag: "unavailable"}}
+	}
 	var out []node
 	startsSession := false
 	for _, enc := range ciphertexts {
@@ -71,7 +76,7 @@ func (m *envelope) content(to types.JID, ciphertexts ...*node) []node {
 		switch child.Tag {
 		case "enc", "participants":
 			continue // per-device content
-		case "tctoken", "cstoken":
+		case "tctoken", "cstoken", "unavailable":
 			continue // meant for the server only
 		case "device-identity":
 			if !startsSession {

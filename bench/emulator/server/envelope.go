@@ -15,7 +15,7 @@ type envelope struct {
 	node   *node
 	to     types.JID
 
-	direct *node    // the <enc> of a resend, group message or peer message
+	direct *node    // the <enc> of a resend, group message, status or peer message
 	parts  []part   // one per addressed device
 	group  *group   // set for a group message
 	target *account // set for a direct message
@@ -46,6 +46,9 @@ func (m *envelope) parseLocked(s *Server, visit func(types.JID, *node)) {
 		}
 		return
 	}
+	if m.to == types.StatusBroadcastJID && m.direct != nil {
+		visit(m.to, m.direct)
+	}
 	participants, _ := stanza.Child(m.node, "participants")
 	if participants == nil {
 		return
@@ -67,10 +70,15 @@ func (m *envelope) resend() bool {
 	if stanza.Text(m.node, "device_fanout") == "false" || stanza.Text(m.node, "category") == "peer" {
 		return true
 	}
-	if m.to.Server == types.GroupServer {
+	if hasParticipants(m.to) {
 		return !stanza.JID(m.node, "participant").IsEmpty()
 	}
 	return m.to.Device != 0 || stanza.Has(m.node, "enc") && !stanza.Has(m.node, "participants")
+}
+
+// hasParticipants reports whether the stanzas of a chat name their author or recipient in the attribute participant.
+func hasParticipants(chat types.JID) bool {
+	return chat.Server == types.GroupServer || chat == types.StatusBroadcastJID
 }
 
 // declaredType returns the message's declared type, such as "media image", or "" for text. Clients differ here, so any
