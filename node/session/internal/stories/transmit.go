@@ -1,0 +1,119 @@
+package stories
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"go.mau.fi/libsignal/groups/state/record"
+	"go.mau.fi/libsignal/protocol"
+	"go.mau.fi/libsignal/util/keyhelper"
+	"go.mau.fi/whatsmeow"
+	waBinary "go.mau.fi/whatsmeow/binary"
+	"go.mau.fi/whatsmeow/proto/waE2E"
+	wastore "go.mau.fi/whatsmeow/store"
+	"go.mau.fi/whatsmeow/types"
+
+	"session-manager/node/account"
+	"session-manager/node/session/internal/conn"
+)
+
+// outgoing is a status or its deletion.
+type outgoing struct {
+	send    account.Send // the stored request, whose MessageID the message gets
+	content *waE2E.Message
+	to      []types.JID
+	nodes   *[]waBinary.Node // additional children of the stanza; may be nil
+}
+
+// transmission describes how an attempt ended.
+type transmission struct {
+	at             time.Time // of WhatsApp's acknowledgement
+	addresses      []string  // the Signal addresses for which the message was encrypted
+	maybeDelivered bool      // also set after an error that leaves the outcome unknown
+}
+
+// reached reports whether the message was encrypted for any device of a person.
+func (r transmission) reached(lid types.JID) bool {
+	prefix := lid.SignalAddressUser() + ":"
+	return slices.ContainsFunc(r.addresses, func(address string) bool { return strings.HasPrefix(address, prefix) })
+}
+
+// transmit hands a message to whatsmeow once. Its errors are those of send.Sender.Send, and ErrStoryPrivacy. The caller holds the send
+// lock.
+func (s *Service) transmit(ctx context.Context, client *whatsmeow.Client, m outgoing) (sent transmission, err error) {
+	start := time.Now()
+	deadline, ok := conn.AttemptDeadline(ctx)
+	if !ok {
+		return sent, account.ErrBusy
+	}
+	if err := s.conn.Hold.Check(start); err != nil {
+		return sent, err
+	}
+	attempt, cancel := context.WithDeadline(s.conn.Context(), deadline) // a caller that gives up must not interrupt the attempt
+	defer cancel()
+	attempt, fail := context.WithCancelCause(attempt)
+	defer fail(nil)
+	attempt = s.cfg.Fence.OnFailure(attempt, fail)
+	err = s.conn.SafeCall(func() error {
+		if err := replaceSenderKey(attempt, client); err != nil {
+			return err
+		}
+		sending, finish := s.cfg.Ratchets.BeginSend(attempt, m.send, false)
+		defer func() { sent.addresses, _ = finish() }()
+		sending = conn.WithAudience(conn.SetMessageSecret(sending, client, m.content, m.send.MessageID), m.to)
+		response, err := client.SendMessage(sending, types.StatusBroadcastJID, m.content, whatsmeow.SendRequestExtra{
+			ID: m.send.MessageID, AdditionalNodes: m.nodes, Timeout: min(s.conn.Node.AckTimeout.Or(conn.AckTimeout), time.Until(deadline)),
+		})
+		sent.at = response.Timestamp
+		return err
+	})
+	switch cause := context.Cause(attempt); {
+	case err == nil:
+		sent.maybeDelivered = true
+		return sent, nil
+	case errors.Is(err, account.ErrStoryPrivacy): // the privacy has changed since denyList
+		return sent, errOverridden
+	case conn.MessageErrorCode(err) != 0:
+		return sent, s.explainRejection(ctx, err)
+	case len(sent.addresses) > 0: // the ratchets are stored just before the frame is transmitted
+		if errors.Is(err, whatsmeow.ErrMessageTimedOut) {
+			s.conn.TryPost(conn.AckTimedOut(start))
+		}
+		sent.maybeDelivered = true
+		return sent, unknownOutcome(s.conn.SendError(err))
+	case errors.Is(cause, account.ErrStoreUnavailable) && s.conn.Context().Err() == nil:
+		return sent, fmt.Errorf("%w: %w", cause, err)
+	case cause == nil && !s.conn.SameConnection(client, start):
+		return sent, s.conn.InterruptedError(err, false)
+	case cause == nil && errors.Is(err, context.Canceled): // the store cancels a message that no device could read
+		return sent, account.ErrNoRecipientDevice
+	}
+	return sent, s.conn.QueryError(err)
+}
+
+// explainRejection translates WhatsApp's rejection of a status, which pauses the account's new chats as that of a message does.
+func (s *Service) explainRejection(ctx context.Context, err error) error {
+	rejected := s.conn.TranslateError(err)
+	err = s.cfg.Limits.Explain(ctx, rejected)
+	if rejection, ok := errors.AsType[*account.RejectedError](rejected); ok {
+		s.cfg.Limits.HandleRejection(rejection)
+	}
+	return err
+}
+
+// replaceSenderKey generates the key for the next message to status@broadcast. whatsmeow would keep one key forever, with which anyone who
+// ever got a status could decrypt all later ones. It sends the key with every message, so a new one costs nothing more.
+func replaceSenderKey(ctx context.Context, client *whatsmeow.Client) error {
+	signingKey, err := keyhelper.GenerateSenderSigningKey()
+	if err != nil {
+		return err
+	}
+	key := record.NewSenderKey(wastore.SignalProtobufSerializer.SenderKeyRecord, wastore.SignalProtobufSerializer.SenderKeyState)
+	key.SetSenderKeyState(keyhelper.GenerateSenderKeyID(), 0, keyhelper.GenerateSenderKey(), signingKey)
+	name := protocol.NewSenderKeyName(types.StatusBroadcastJID.String(), client.Store.GetLID().SignalAddress())
+	return client.Store.StoreSenderKey(ctx, name, key)
+}
