@@ -60,12 +60,7 @@ func (s *Syncer) HandleMessage(connCtx context.Context, client *whatsmeow.Client
 		if response == nil || e.Info.Sender.Device != 0 {
 			continue
 		}
-		snapshot, err := appstate.ParseRecovery(response)
-		if err == nil {
-			err = s.withTurn(connCtx, func(ctx context.Context, client *whatsmeow.Client) error {
-				return s.applyRecovery(ctx, client, snapshot)
-			})
-		}
+		err := s.withTurn(connCtx, func(ctx context.Context, client *whatsmeow.Client) error { return s.applyRecovery(ctx, client, response) })
 		switch {
 		case err == nil:
 		case connCtx.Err() != nil, errors.Is(err, account.ErrStoreUnavailable), conn.IsOwnershipError(err):
