@@ -9,7 +9,9 @@ import (
 
 // chatState returns the service for the commands in this file. It is built for each command, so an idle account doesn't pay for it.
 func (s *Session) chatState() *chatstate.Service {
-	return &chatstate.Service{Conn: s.conn, Sync: s.appSync, Contacts: s.contacts, Keyed: s.keyed, Sender: s.sender, Messages: s.stores.Sends}
+	return &chatstate.Service{
+		Conn: s.conn, Sync: s.appSync, Contacts: s.contacts, Keyed: s.keyed, Sender: s.sender, Messages: s.stores.Sends, Reads: s.stores.Chats,
+	}
 }
 
 var chatStateHandlers = []handler{

@@ -33,6 +33,7 @@ type Service struct {
 	Keyed    *keyed.Requests
 	Sender   *send.Sender
 	Messages MessageStore
+	Reads    send.ReadStore
 }
 
 // chat is a resolved chat.

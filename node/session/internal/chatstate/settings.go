@@ -2,6 +2,9 @@ package chatstate
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -9,6 +12,8 @@ import (
 	"go.mau.fi/whatsmeow/proto/waSyncAction"
 
 	"session-manager/node/account"
+	"session-manager/node/ownership"
+	"session-manager/node/payload"
 	"session-manager/node/session/internal/appsync"
 )
 
@@ -115,7 +120,8 @@ func (s *Service) changeList(ctx context.Context, c chat, change *account.Change
 	} else if pinned != nil && *pinned {
 		archived = new(false)
 	}
-	return s.write(ctx, appstate.WAPatchRegularLow, func(ctx context.Context) (mutations []appstate.MutationInfo, err error) {
+	var messages []account.Event
+	err := s.write(ctx, appstate.WAPatchRegularLow, func(ctx context.Context) (mutations []appstate.MutationInfo, err error) {
 		deletions, err := s.readDeletions(ctx)
 		if err != nil {
 			return nil, err
@@ -124,8 +130,7 @@ func (s *Service) changeList(ctx context.Context, c chat, change *account.Change
 		if err != nil {
 			return nil, err
 		}
-		messages, err := s.latestMessages(ctx, c)
-		if err != nil {
+		if messages, err = s.latestMessages(ctx, c); err != nil {
 			return nil, err
 		}
 		covered := cutoffOf(messages).messageRange(c, messages)
@@ -151,6 +156,26 @@ func (s *Service) changeList(ctx context.Context, c chat, change *account.Change
 		}
 		return mutations, err
 	})
+	if err != nil || change.Unread == nil || *change.Unread {
+		return err
+	}
+	return s.resetUnreadCount(ctx, c, messages)
+}
+
+// resetUnreadCount marks these messages of a chat, and all earlier ones, as read in the chat index.
+func (s *Service) resetUnreadCount(ctx context.Context, c chat, messages []account.Event) error {
+	mark := account.ReadMark{Chat: c.addresses}
+	for _, event := range messages {
+		var m payload.Message
+		if json.Unmarshal(event.Payload, &m) == nil {
+			mark.IDs = append(mark.IDs, m.ID)
+		}
+	}
+	err := s.Reads.MarkRead(ctx, mark)
+	if errors.Is(err, account.ErrStoreUnavailable) {
+		return fmt.Errorf("%w: the chat was marked on the phone, but may still count as unread: %v", ownership.ErrUnknownOutcome, err)
+	}
+	return err
 }
 
 // checkPinLimit returns ErrPinLimit if no further chat can be pinned.
