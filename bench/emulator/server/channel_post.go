@@ -139,7 +139,9 @@ func fileOfPost(m *waE2E.Message) postedFile {
 	if wrapped := m.GetDocumentWithCaptionMessage().GetMessage(); wrapped != nil {
 		m = wrapped
 	}
-	for _, f := range []postedFile{m.GetImageMessage(), m.GetVideoMessage(), m.GetAudioMessage(), m.GetStickerMessage(), m.GetDocumentMessage()} {
+	for _, f := range []postedFile{
+		m.GetImageMessage(), m.GetVideoMessage(), m.GetAudioMessage(), m.GetStickerMessage(), m.GetDocumentMessage(),
+	} {
 		if f.GetDirectPath() != "" {
 			return f
 		}
@@ -181,7 +183,9 @@ func (s *Server) checkPost(n *node) int {
 
 // addPostLocked appends a post and delivers it. author is nil for a phone.
 func (s *Server) addPostLocked(ch *channel, author *device, id, kind string, content []byte) *post {
-	p := &post{id: id, serverID: firstServerID + len(ch.posts), kind: kind, at: time.Now(), content: content, reactions: map[*account]string{}}
+	p := &post{
+		id: id, serverID: firstServerID + len(ch.posts), kind: kind, at: time.Now(), content: content, reactions: map[*account]string{},
+	}
 	ch.posts = append(ch.posts, p)
 	s.deliverPostLocked(ch, author, p)
 	return p
@@ -242,7 +246,9 @@ func (s *Server) handleChannelQuery(n *node) ([]node, *iqError) {
 		return nil, errNoItem
 	}
 	before, after := stanza.Number(query, "before"), stanza.Number(query, "after")
-	posts := slices.DeleteFunc(slices.Clone(ch.posts), func(p *post) bool { return before != 0 && p.serverID >= before || p.serverID <= after })
+	posts := slices.DeleteFunc(slices.Clone(ch.posts), func(p *post) bool {
+		return before != 0 && p.serverID >= before || p.serverID <= after
+	})
 	if count = min(count, len(posts)); after != 0 {
 		posts = posts[:count]
 	}

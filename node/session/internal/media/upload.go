@@ -74,17 +74,24 @@ func (s *Service) upload(ctx context.Context, client *whatsmeow.Client, f *accou
 	} else if err != nil {
 		return upload{}, fmt.Errorf("%w: %v", account.ErrUploadFailed, err)
 	}
+	sent, err := s.sendToHosts(ctx, client, file)
+	if err != nil {
+		return upload{}, err
+	}
+	return upload{info: prepared.Info, file: sent, isMakeshift: isOverload(prepared.Skipped)}, nil
+}
+
+// sendToHosts uploads a file that is ready. It fails with ErrFileTooLarge, ErrUploadFailed or the error of a broken connection.
+func (s *Service) sendToHosts(ctx context.Context, client *whatsmeow.Client, file *transfer.EncryptedFile) (transfer.File, error) {
 	uploader := transfer.Client{HTTP: s.conn.HTTP}
 	sent, err := uploader.Upload(ctx, s.connectMedia(client), file)
 	switch {
 	case errors.Is(err, transfer.ErrTooLarge):
-		return upload{}, account.ErrFileTooLarge
-	case conn.IsDisconnect(err):
-		return upload{}, err
-	case err != nil:
-		return upload{}, fmt.Errorf("%w: %v", account.ErrUploadFailed, err)
+		return sent, account.ErrFileTooLarge
+	case err != nil && !conn.IsDisconnect(err):
+		return sent, fmt.Errorf("%w: %v", account.ErrUploadFailed, err)
 	}
-	return upload{info: prepared.Info, file: sent, isMakeshift: isOverload(prepared.Skipped)}, nil
+	return sent, err
 }
 
 func encrypt(ctx context.Context, kind transfer.Kind, f *io.SectionReader, to transfer.Storage) (*transfer.EncryptedFile, error) {

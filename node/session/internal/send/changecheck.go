@@ -29,8 +29,8 @@ func (b *builder) changeTarget(
 	c, fallback := m.Change, people.Own
 	if c.Kind == account.React {
 		fallback = types.EmptyJID
-		if c.Emoji != "" && !isOneEmoji(c.Emoji) {
-			return targetMessage{}, fmt.Errorf(`%w: emoji must be exactly one emoji, or "" to remove the reaction`, account.ErrInvalidMessage)
+		if err := CheckEmoji(c.Emoji); err != nil {
+			return targetMessage{}, err
 		}
 	}
 	target, err := b.findInLog(ctx, people, chat, c.Of)
@@ -164,6 +164,14 @@ func (b *builder) checkStillShown(
 		return err
 	}
 	return account.ErrMessageDeleted
+}
+
+// CheckEmoji returns ErrInvalidMessage unless a reaction is one emoji, or empty.
+func CheckEmoji(emoji string) error {
+	if emoji != "" && !isOneEmoji(emoji) {
+		return fmt.Errorf(`%w: emoji must be exactly one emoji, or "" to remove the reaction`, account.ErrInvalidMessage)
+	}
+	return nil
 }
 
 // isOneEmoji reports whether a text is a single emoji, including flags, keycaps, skin tones and joined sequences.

@@ -9,6 +9,8 @@
 //   - retry.go runs attempts until the outcome is known;
 //   - attempt.go makes one attempt: it stores the send and hands the message to whatsmeow.
 //
+// Posts in channels are sent by package channels, which shares only the queue and the metrics (channel.go).
+//
 // # Retries
 //
 // Within a session, a send is retried only by the loop of delivery.run in retry.go. It sends the message again if the

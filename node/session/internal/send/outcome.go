@@ -29,6 +29,8 @@ var outcomes = []struct {
 	{account.ErrEditClosed, "edit_closed"}, {account.ErrNotAdmin, "not_admin"}, {account.ErrNoRecipientDevice, "reached_nobody"},
 	{account.ErrNotOnWhatsApp, "not_on_whatsapp"}, {account.ErrLIDUnknown, "not_on_whatsapp"},
 	{account.ErrGroupUnknown, "group_unknown"}, {account.ErrNotInGroup, "not_in_group"}, {account.ErrAdminsOnly, "admins_only"},
+	{account.ErrChannelUnknown, "invalid"}, {account.ErrPostUnknown, "invalid"}, {account.ErrReactionNotAllowed, "invalid"},
+	{account.ErrNotChannelAdmin, "not_admin"},
 	{account.ErrOptedOut, "opted_out"}, {account.ErrOutboxItemGone, "withdrawn"}, {account.ErrStorageFull, "storage_full"},
 	{account.ErrNoResponse, "no_answer"}, {account.ErrKeyReused, "key_reused"},
 	{account.ErrStoreFailed, "store_failed"}, {account.ErrStoreUnavailable, "store_unavailable"}, {account.ErrBusy, "busy"},
