@@ -8,6 +8,7 @@ import (
 	"image/jpeg"
 	"io"
 	"net/url"
+	"slices"
 	"testing"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 	"go.mau.fi/whatsmeow/types/events"
 
+	"session-manager/bench/emulator/control"
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/server"
 	"session-manager/node/lib/testwait"
@@ -213,5 +215,81 @@ func TestAddressBookSyncsToDevices(t *testing.T) {
 	testwait.Eventually(t, "the change after a deletion", func() bool { return name(beto) == "Alberto" })
 	if s := e.Stats(); s.Unknown != 0 {
 		t.Errorf("stats: %+v", s)
+	}
+}
+
+func TestPrivacySettingsDecideWhoSeesAProfile(t *testing.T) {
+	t.Parallel()
+	e := start(t, Options{})
+	addPhones(t, e, ana, beto, caro, dora)
+	ctl := control.Dial("http://" + e.Addr())
+	defer ctl.Close()
+	picture := jpegOf(t, 200, 200)
+	for value, want := range map[string][]string{
+		"all": {ana, beto, caro, dora}, "contacts": {ana, beto, caro}, "contact_blacklist": {ana, beto}, "none": {ana},
+	} {
+		if err := ctl.ChangeProfile(t.Context(), ana, server.ProfileChange{
+			TextStatus: &server.TextStatus{Text: "hola"}, Picture: &picture, Privacy: map[string]string{"status": value, "profile": value},
+			Contacts: []string{beto, caro}, Except: []string{caro},
+		}); err != nil {
+			t.Fatal(err)
+		}
+		for _, viewer := range []string{ana, beto, caro, dora} {
+			view, err := ctl.ViewProfile(t.Context(), ana, viewer)
+			visible := slices.Contains(want, viewer)
+			if err != nil || (view.TextStatus.Text != "") != visible || (view.PictureID != "") != visible {
+				t.Errorf("%s: %s sees %+v (%v), want the profile to be visible: %v", value, viewer, view, err, visible)
+			}
+		}
+	}
+	for _, change := range []server.ProfileChange{{Privacy: map[string]string{"online": "none"}}, {DefaultTimer: new(60)}} {
+		if err := e.ChangeProfile(ana, change); !errors.Is(err, server.ErrBadInput) {
+			t.Errorf("%+v: got %v, want %v", change, err, server.ErrBadInput)
+		}
+	}
+}
+
+func TestPrivacySettingsHidePresenceAndPreventGroupAdds(t *testing.T) {
+	t.Parallel()
+	e := start(t, Options{})
+	addPhones(t, e, ana, beto, caro)
+	ctl := control.Dial("http://" + e.Addr())
+	defer ctl.Close()
+	c := pair(t, e, ana)
+	hidden := map[string]string{"last": "none", "online": "match_last_seen", "groupadd": "contacts"}
+	if err := errors.Join(e.ChangeProfile(beto, server.ProfileChange{Privacy: hidden}), ctl.SetOnline(t.Context(), beto, true)); err != nil {
+		t.Fatal(err)
+	}
+	setAvailable(t, c)
+	if err := c.SubscribePresence(t.Context(), numberJID(beto)); err != nil {
+		t.Fatal(err)
+	}
+	if p := await(c, func(*events.Presence) bool { return true }); !p.Unavailable || !p.LastSeen.IsZero() {
+		t.Errorf("got %+v, want no presence", p)
+	}
+	group, err := c.CreateGroup(t.Context(), whatsmeow.ReqCreateGroup{Name: "g", Participants: []types.JID{numberJID(caro)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	results, err := c.UpdateGroupParticipants(t.Context(), group.JID, []types.JID{numberJID(beto)}, whatsmeow.ParticipantChangeAdd)
+	if err != nil || len(results) != 1 || results[0].Error != 403 {
+		t.Errorf("got %+v and %v, want the error 403", results, err)
+	}
+}
+
+func TestChatTimerIsShownOnBothPhones(t *testing.T) {
+	t.Parallel()
+	e := start(t, Options{})
+	addPhones(t, e, ana, beto)
+	ctl := control.Dial("http://" + e.Addr())
+	defer ctl.Close()
+	if err := pair(t, e, ana).SetDisappearingTimer(t.Context(), numberJID(beto), 24*time.Hour, time.Time{}); err != nil {
+		t.Fatal(err)
+	}
+	for number, chat := range map[string]string{ana: beto, beto: ana} {
+		testwait.Eventually(t, "the timer on "+number, func() bool {
+			seconds, err := ctl.ChatTimer(t.Context(), number, chat)
+			return err == nil && seconds == 86_400
+		})
 	}
 }

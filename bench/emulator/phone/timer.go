@@ -57,6 +57,21 @@ func (ps *Phones) SetTimer(number string, t TimerRequest) error {
 	return p.send(msg)
 }
 
+// ChatTimer returns the disappearing timer that a phone shows for a chat, in seconds.
+func (ps *Phones) ChatTimer(number, chat string) (int, error) {
+	p, err := ps.find(number)
+	if err != nil {
+		return 0, err
+	}
+	msg, err := p.newOutgoing(chat)
+	if err != nil {
+		return 0, err
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.timerLocked(msg.to).seconds, nil
+}
+
 // withTimer adds the chat's timer to a message's context. info may be nil, and is returned unchanged if the timer is
 // off.
 func (p *Phone) withTimer(chat types.JID, info *waE2E.ContextInfo) *waE2E.ContextInfo {

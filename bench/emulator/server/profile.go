@@ -28,10 +28,15 @@ const (
 
 // profile is the stored form of a Profile. Server.mu guards it.
 type profile struct {
-	about      string
-	since      time.Time
-	picture    picture
-	visibility string
+	about        string
+	since        time.Time // when about was set
+	textStatus   TextStatus
+	picture      picture
+	visibility   string
+	privacy      privacy
+	defaultTimer int              // seconds
+	timerSince   time.Time        // when defaultTimer was set
+	business     *BusinessProfile // nil for a personal account; replaced, never modified
 }
 
 // picture is the profile picture of a person or group.
@@ -40,10 +45,10 @@ type picture struct {
 	path string // direct path on the media hosts
 }
 
-// Limits for the side of a group picture, in pixels.
+// Limits for the side of a picture, in pixels.
 const minSide, maxSide = 190, 720
 
-// SetProfile replaces a phone's profile and notifies its contacts of the picture.
+// SetProfile replaces a phone's about text, picture and visibility, and clears its text status. See also ChangeProfile.
 func (s *Server) SetProfile(number string, p Profile) error {
 	if p.For != "" && p.For != forNobody && p.For != forTrusted {
 		return fmt.Errorf("%w: for %q: want nobody or trusted, or none for everybody", ErrBadInput, p.For)
@@ -58,11 +63,31 @@ func (s *Server) SetProfile(number string, p Profile) error {
 	if err != nil {
 		return err
 	}
-	a.profile = profile{about: p.About, since: time.Now(), picture: stored, visibility: p.For}
-	a.forEachContactDeviceLocked(func(to *device) {
-		s.deliverLocked(to, notification("picture", s.nextIDLocked("picture"), attrs{"from": a.LID}, stored.change(a.LID, a.LID)))
-	})
+	a.profile.about, a.profile.since, a.profile.textStatus, a.profile.visibility = p.About, time.Now(), TextStatus{}, p.For
+	s.setPictureLocked(a, nil, stored)
 	return nil
+}
+
+// setPictureLocked replaces an account's picture, and notifies its contacts and its own devices. by is nil for the phone.
+func (s *Server) setPictureLocked(a *account, by *device, stored picture) {
+	if stored != a.profile.picture {
+		s.syncProfileLocked(a, by, node{Tag: "picture"})
+	}
+	a.profile.picture = stored
+	a.forEachContactDeviceLocked(func(to *device) {
+		if to.account != a && a.allows(privacyPicture, to.account) {
+			s.deliverLocked(to, notification("picture", s.nextIDLocked("picture"), attrs{"from": a.LID}, stored.change(a.LID, a.LID)))
+		}
+	})
+}
+
+// syncProfileLocked reports a change to an account's linked devices, except the one that made it.
+func (s *Server) syncProfileLocked(a *account, by *device, change node) {
+	for _, to := range a.sortedDevices() {
+		if to != by {
+			s.deliverLocked(to, notification("account_sync", s.nextIDLocked("profile"), attrs{"from": a.PN}, change))
+		}
+	}
 }
 
 // storePicture uploads a picture. The caller must not hold s.mu.
@@ -74,7 +99,7 @@ func (s *Server) storePicture(data []byte) (picture, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.sequence++
-	return picture{id: fmt.Sprint(time.Now().Unix(), s.sequence), path: path}, err
+	return picture{id: fmt.Sprintf("%d%d", time.Now().Unix(), s.sequence), path: path}, err
 }
 
 // change returns the content of a picture notification.
@@ -97,16 +122,9 @@ func (a *account) profileVisible(to *account, token []byte) bool {
 	return true
 }
 
-// aboutNode returns the account's about text, or a 401 status if it is hidden.
-func (a *account) aboutNode(to *account, token []byte) node {
-	if !a.profileVisible(to, token) {
-		return node{Tag: "status", Attrs: attrs{"code": 401}}
-	}
-	n := node{Tag: "status", Attrs: attrs{}, Content: []byte(a.profile.about)}
-	if !a.profile.since.IsZero() {
-		n.Attrs["t"] = a.profile.since.Unix()
-	}
-	return n
+// shows reports whether both Profile.For and the privacy setting of a category let an account see that part of the profile.
+func (a *account) shows(category string, to *account, token []byte) bool {
+	return a.profileVisible(to, token) && a.allows(category, to)
 }
 
 // handlePicture returns the location of a person's or group's picture. A query for one's own picture that includes a
@@ -133,7 +151,7 @@ func (s *Server) handlePicture(d *device, n *node) ([]node, *iqError) {
 			return nil, errNoItem
 		case a == d.account && token != nil, a.profile.visibility == forTrusted && !a.profileVisible(d.account, token):
 			return nil, errNoResponse
-		case !a.profileVisible(d.account, token):
+		case !a.shows(privacyPicture, d.account, token):
 			return nil, errNotAuthorized
 		}
 		found = a.profile.picture
@@ -149,8 +167,8 @@ func (s *Server) handlePicture(d *device, n *node) ([]node, *iqError) {
 	}}}, nil
 }
 
-// setGroupPicture sets or removes a group's picture and notifies the members.
-func (s *Server) setGroupPicture(d *device, n *node) ([]node, *iqError) {
+// setPicture sets or removes the picture of a group or, if the query has no target, of the account itself.
+func (s *Server) setPicture(d *device, n *node) ([]node, *iqError) {
 	var stored picture
 	if provided, ok := stanza.Child(n, "picture"); ok {
 		data := stanza.Bytes(provided)
@@ -164,12 +182,25 @@ func (s *Server) setGroupPicture(d *device, n *node) ([]node, *iqError) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	g := s.groups[stanza.JID(n, "target").User]
+	if target := stanza.JID(n, "target"); target.IsEmpty() {
+		s.setPictureLocked(d.account, d, stored)
+	} else if err := s.setGroupPictureLocked(d, target, stored); err != nil {
+		return nil, err
+	}
+	if stored.id == "" {
+		return nil, nil
+	}
+	return []node{{Tag: "picture", Attrs: attrs{"id": stored.id}}}, nil
+}
+
+// setGroupPictureLocked replaces a group's picture and notifies the members.
+func (s *Server) setGroupPictureLocked(d *device, group types.JID, stored picture) *iqError {
+	g := s.groups[group.User]
 	switch {
 	case g == nil:
-		return nil, errNoItem
+		return errNoItem
 	case !g.has(d.account), g.locked && !g.admin(d.account):
-		return nil, errNotAuthorized
+		return errNotAuthorized
 	}
 	g.picture = stored
 	for _, a := range g.accounts(false) {
@@ -177,8 +208,5 @@ func (s *Server) setGroupPicture(d *device, n *node) ([]node, *iqError) {
 			s.deliverLocked(to, notification("picture", s.nextIDLocked("picture"), attrs{"from": g.jid}, stored.change(g.jid, d.account.LID)))
 		}
 	}
-	if stored.id == "" {
-		return nil, nil
-	}
-	return []node{{Tag: "picture", Attrs: attrs{"id": stored.id}}}, nil
+	return nil
 }

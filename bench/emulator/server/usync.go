@@ -120,8 +120,12 @@ func (s *Server) usyncUserLocked(d *device, query, u *node) (node, bool) {
 			}
 		case "status":
 			content = append(content, a.aboutNode(d.account, stanza.ChildBytes(u, "tctoken")))
+		case "text_status":
+			content = append(content, a.textStatusNode(d.account, stanza.ChildBytes(u, "tctoken")))
+		case "disappearing_mode":
+			content = append(content, a.defaultTimerNode())
 		case "picture":
-			if p := a.profile.picture; p.id != "" && a.profileVisible(d.account, stanza.ChildBytes(u, "tctoken")) {
+			if p := a.profile.picture; p.id != "" && a.shows(privacyPicture, d.account, stanza.ChildBytes(u, "tctoken")) {
 				content = append(content, node{Tag: "picture", Attrs: attrs{"id": p.id}})
 			}
 		case "business":
@@ -132,7 +136,7 @@ func (s *Server) usyncUserLocked(d *device, query, u *node) (node, bool) {
 			if a.username != "" {
 				content = append(content, node{Tag: "username", Content: []byte(a.username)})
 			}
-		case "disappearing_mode", "sidelist", "bot", "feature":
+		case "sidelist", "bot", "feature":
 			// Not emulated.
 		}
 	}
