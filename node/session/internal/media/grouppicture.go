@@ -13,8 +13,8 @@ import (
 // GroupPictureSize is the width and height of a group picture in pixels, as WhatsApp's own clients send it.
 const GroupPictureSize = 640
 
-// GroupPicture converts a file to the format of a group picture. It is canceled when the session stops, so that the
-// next owner can retry.
+// GroupPicture converts a file to the format of a group picture, which is also that of the account's own picture. It is canceled when the
+// session stops, so that the next owner can retry.
 func (s *Service) GroupPicture(ctx context.Context, f *account.File) ([]byte, error) {
 	var square []byte
 	_, err := s.withFile(ctx, f, func(ctx context.Context, f *account.File, _ inspect.Options) (_ upload, err error) {
