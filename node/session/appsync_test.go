@@ -273,6 +273,28 @@ func TestNoAppStatePatchIsSentAfterAFailedFetch(t *testing.T) {
 	}
 }
 
+func TestNoAppStatePatchIsSentWithoutAKey(t *testing.T) {
+	t.Parallel()
+	a := &syncedAccount{fixture: newFixture(t), acct: newFakeAccount(t)}
+	a.session = a.pair(a.acct)
+	a.wantError(a.writeLabel("1", "lost"), account.ErrAppStateNotReady)
+	if got := a.stats().Version; got != 0 {
+		t.Errorf("the collection has version %d", got)
+	}
+	awaitFetches(t, a.session)
+}
+
+func TestEmptyResponseForAKnownCollectionIsNotWrittenTo(t *testing.T) {
+	t.Parallel()
+	a := newSyncedAccount(t)
+	builtin := a.session.conn.Current().Client.Store.AppState
+	a.must(builtin.PutAppStateVersion(t.Context(), string(labelCollection), 7, [128]byte{1}))
+	a.wantError(a.writeLabel("1", "lost"), account.ErrAppStateNotReady)
+	if got := a.stats().Version; got != 0 {
+		t.Errorf("the collection has version %d", got)
+	}
+}
+
 // Release 03a8744c may have stored a version without its MACs.
 func TestAppStateWriteDoesNotRelyOnWhatsmeowsMACs(t *testing.T) {
 	t.Parallel()

@@ -95,7 +95,13 @@ func (s *Syncer) fetchAndCommit(ctx context.Context, client *whatsmeow.Client, n
 
 // fetch applies all pages of a collection to the draft, starting with a snapshot if full is set.
 func (d *draft) fetch(ctx context.Context, full bool) error {
+	var known uint64 // a version that the collection had before the fetch
 	if full {
+		builtin, _, err := d.client.Store.AppState.GetAppStateVersion(ctx, string(d.name))
+		if err != nil {
+			return err
+		}
+		known = max(builtin, d.base.Version)
 		d.reset()
 	}
 	for wantSnapshot := full; ; wantSnapshot = false {
@@ -108,24 +114,15 @@ func (d *draft) fetch(ctx context.Context, full bool) error {
 			return err
 		}
 		switch {
-		case !page.HasMorePatches && d.state.Version == 0:
-			return d.checkEmpty(ctx)
+		case !page.HasMorePatches && d.state.Version == 0 && known > 0:
+			// Nothing verifies an empty response, and a patch for version 0 of a collection that isn't empty has damaged an account.
+			return fmt.Errorf("WhatsApp sent an empty collection, which had version %d before", known)
 		case !page.HasMorePatches:
 			return nil
 		case d.state.Version <= before:
 			return fmt.Errorf("WhatsApp announced more patches after version %d, but sent none", before)
 		}
 	}
-}
-
-// checkEmpty returns an error unless an empty collection is plausible. Nothing verifies an empty response, and a patch for version 0 of a
-// collection that isn't empty has damaged an account.
-func (d *draft) checkEmpty(ctx context.Context) error {
-	known, _, err := d.client.Store.AppState.GetAppStateVersion(ctx, string(d.name))
-	if known = max(known, d.base.Version); err == nil && known > 0 {
-		return fmt.Errorf("WhatsApp sent an empty collection, which had version %d before", known)
-	}
-	return err
 }
 
 // fetchPage returns a snapshot with the patches after it, or the next patches after the draft's version.
