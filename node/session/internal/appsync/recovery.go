@@ -60,7 +60,9 @@ func (s *Syncer) HandleMessage(connCtx context.Context, client *whatsmeow.Client
 		if response == nil || e.Info.Sender.Device != 0 {
 			continue
 		}
-		err := s.withTurn(connCtx, func(ctx context.Context, client *whatsmeow.Client) error { return s.applyRecovery(ctx, client, response) })
+		err := s.withTurn(connCtx, func(ctx context.Context, client *whatsmeow.Client) error {
+			return s.applyRecovery(ctx, client, response)
+		})
 		switch {
 		case err == nil:
 		case connCtx.Err() != nil, errors.Is(err, account.ErrStoreUnavailable), conn.IsOwnershipError(err):
