@@ -287,7 +287,7 @@ func TestTextsAndFilesArePostedUnencrypted(t *testing.T) {
 	}
 }
 
-// The emulator posts a repeated ID twice, and whatsmeow repeats an unacknowledged stanza after a reconnect unless it is canceled.
+// The emulator posts a repeated ID twice, so only the search among the latest posts prevents a duplicate.
 func TestUnacknowledgedPostIsNotRepeated(t *testing.T) {
 	t.Parallel()
 	fx, acct := newFixture(t), newFakeAccount(t)
