@@ -45,7 +45,8 @@ func askPhone(t *testing.T, e *Emulator, c *client, request *waE2E.Message) phon
 func TestPhoneSendsOlderMessagesOnRequest(t *testing.T) {
 	t.Parallel()
 	e, c, sent := pairedWithChat(t)
-	old, err := e.AddOldMessages(ana, phone.OldChat{Chat: beto, Messages: []phone.OldMessage{{Text: "1"}, {Text: "2", From: ana}, {Text: "3"}}})
+	texts := []phone.OldMessage{{Text: "1"}, {Text: "2", From: ana}, {Text: "3"}}
+	old, err := e.AddOldMessages(ana, phone.OldChat{Chat: beto, Messages: texts})
 	if err != nil {
 		t.Fatal(err)
 	}

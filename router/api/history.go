@@ -36,10 +36,11 @@ func (h *Handler) RequestHistory(ctx context.Context, req *call.Request, s accou
 		}
 	}
 	c.BodyHash = sha256.Sum256(fmt.Appendf(nil, "history %q %q", c.Chat, c.Before))
-	if resp, ok := h.Do(ctx, req, s, &c); !ok {
-		return resp
+	resp, ok := h.Do(ctx, req, s, &c)
+	if ok {
+		resp = phoneAsked(c.ID, c.Replayed)
 	}
-	return phoneAsked(c.ID, c.Replayed)
+	return WithReport(req, resp)
 }
 
 // RecoverMessage handles POST /messages/{id}/recover.
@@ -50,10 +51,11 @@ func (h *Handler) RecoverMessage(ctx context.Context, req *call.Request, s accou
 		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
 	c.BodyHash = sha256.Sum256(fmt.Appendf(nil, "recover %q %q %q", c.Chat, c.Sender, c.ID))
-	if resp, ok := h.Do(ctx, req, s, &c); !ok {
-		return resp
+	resp, ok := h.Do(ctx, req, s, &c)
+	if ok {
+		resp = phoneAsked(c.ID, c.Replayed)
 	}
-	return phoneAsked(c.ID, c.Replayed)
+	return WithReport(req, resp)
 }
 
 // phoneAsked returns the response to a request that is on its way to the account's phone. The answer's event has id in its payload.

@@ -28,7 +28,8 @@ func (s *phoneSession) Do(context.Context, account.Command) error {
 
 func askPhone(t *testing.T, route int, body string, s *phoneSession) call.Response {
 	action := new(Handler).historyRoutes()[route]
-	req := &call.Request{Action: &action, Body: []byte(body), Args: []call.Arg{{Name: "chat", Value: "5491100000001"}, {Name: "id", Value: "A"}}}
+	args := []call.Arg{{Name: "chat", Value: "5491100000001"}, {Name: "id", Value: "A"}}
+	req := &call.Request{Action: &action, Body: []byte(body), Args: args}
 	return action.Owner(t.Context(), req, s)
 }
 

@@ -175,7 +175,9 @@ func (p *Phone) messageToResend(id string, key *waCommon.MessageKey) (m archived
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	i := slices.IndexFunc(p.archive.messages, func(m archived) bool { return m.chat == chat && m.id == key.GetID() && m.author == author.User })
+	i := slices.IndexFunc(p.archive.messages, func(m archived) bool {
+		return m.chat == chat && m.id == key.GetID() && m.author == author.User
+	})
 	request := Request{ID: id, Type: RequestResend, Chat: key.GetRemoteJID(), Message: key.GetID()}
 	switch {
 	case i < 0:

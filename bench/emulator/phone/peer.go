@@ -12,11 +12,14 @@ func (p *Phone) handlePeer(device types.JID, id string, m *waE2E.Message) {
 	if device.User != p.self.LID.User {
 		return
 	}
+	m = unwrap(m) // Baileys wraps its requests like copies of sent messages
 	var err error
 	request := m.GetProtocolMessage().GetPeerDataOperationRequestMessage()
 	switch kind := request.GetPeerDataOperationRequestType(); {
-	case isKeyRequest(m):
-		p.repeatInitialSync(device)
+	case m.GetProtocolMessage().GetAppStateSyncKeyRequest() != nil:
+		err = p.handleKeyRequest(device, m.ProtocolMessage.AppStateSyncKeyRequest)
+	case kind == waE2E.PeerDataOperationRequestType_COMPANION_SYNCD_SNAPSHOT_FATAL_RECOVERY:
+		err = p.handleRecoveryRequest(device, id, request)
 	case kind == waE2E.PeerDataOperationRequestType_HISTORY_SYNC_ON_DEMAND:
 		err = p.handleHistoryRequest(device, id, request.GetHistorySyncOnDemandRequest())
 	case kind == waE2E.PeerDataOperationRequestType_PLACEHOLDER_MESSAGE_RESEND:

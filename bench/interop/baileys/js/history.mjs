@@ -1,5 +1,7 @@
 // Checks that a phone answers Baileys' requests for older and unreadable messages, and stays silent where real phones do.
-import { downloadAndProcessHistorySyncNotification, proto } from '@whiskeysockets/baileys'
+import { buffer } from 'node:stream/consumers'
+import { inflateSync } from 'node:zlib'
+import { downloadContentFromMessage, processHistoryMessage, proto } from '@whiskeysockets/baileys'
 import { paired } from './companion.mjs'
 import { must, textOf, until, world } from './world.mjs'
 
@@ -30,7 +32,11 @@ async function fetchOlder(count, key) {
   const id = await companion.sock.fetchMessageHistory(count, key, anchor.messageTimestamp)
   const notice = await companion.until(`the answer to ${id}`, () => companion.messages()
     .map(m => m.message.protocolMessage?.historySyncNotification).find(n => n?.peerDataRequestSessionId === id))
-  return downloadAndProcessHistorySyncNotification(notice, {})
+  // Baileys' downloadHistory always connects to WhatsApp's real media host, so this takes the same steps with the emulator's.
+  const host = (await companion.sock.refreshMediaConn()).hosts[0].hostname
+  must(/^(127\.[0-9.]+|localhost):\d+$/.test(host), `the emulator announced the media host ${host}, which is not local`)
+  const packed = await buffer(await downloadContentFromMessage(notice, 'md-msg-hist', { host }))
+  return processHistoryMessage(proto.HistorySync.decode(inflateSync(packed)))
 }
 
 /** @type {[string, () => Promise<void>][]} */
@@ -70,8 +76,9 @@ export const historyChecks = [
   ['the phone resends a message on request, and the answers are acknowledged', async () => {
     const from = companion.log.length
     const request = await companion.sock.requestPlaceholderResend(anchor.key)
-    const upsert = await companion.until('the copy', log => log.find(e => e.name === 'messages.upsert' && e.data.requestId === request), from)
-    must(textOf(upsert.data.messages[0].message) === 'now', 'the copy has another text')
+    await companion.until(`the answer to ${request}`, () => companion.messages(from)
+      .some(m => m.message.protocolMessage?.peerDataOperationRequestResponseMessage?.stanzaId === request))
+    must(textOf((await companion.received(anchor.key.id, from)).message) === 'now', 'the copy has another text')
     await until('an empty queue', async () => await world.queued(companion.device) === 0)
     await companion.end()
   }]

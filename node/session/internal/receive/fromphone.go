@@ -55,7 +55,9 @@ func (rc *Receiver) completeCopy(ctx context.Context, people payload.People, e *
 
 // StoreHistorical stores the event of a message from the account's history, and returns the event's name, or "" if the message has none. at
 // becomes the event's time, which places the message in its chat. ok is false if the store failed.
-func (rc *Receiver) StoreHistorical(ctx context.Context, client *whatsmeow.Client, m *events.Message, at time.Time) (event string, ok bool) {
+func (rc *Receiver) StoreHistorical(
+	ctx context.Context, client *whatsmeow.Client, m *events.Message, at time.Time,
+) (event string, ok bool) {
 	people := addr.People(ctx, client)
 	people.BaseURL = rc.conn.Node.PublicURL
 	p := payload.NewMessage(&m.Info, people, true)
