@@ -62,6 +62,10 @@ var chatProbes = map[string]chatProbe{
 	"DELETE /outbox/{id}": {request: "/outbox/CHAT", own: "out_own", other: "out_other"},
 
 	"GET /chats/{chat}/messages":     {request: "/chats/CHAT/messages"},
+	"GET /chats/{chat}":              {request: "/chats/CHAT"},
+	"PATCH /chats/{chat}":            {request: `/chats/CHAT {"archived":true}`},
+	"PUT /messages/{id}/star":        {request: `/messages/SAME/star {"chat":"CHAT"}`},
+	"DELETE /messages/{id}/star":     {request: "/messages/SAME/star?chat=CHAT"},
 	"POST /chats/{chat}/read":        {request: "/chats/CHAT/read"},
 	"POST /chats/{chat}/typing":      {request: `/chats/CHAT/typing {"state":"typing"}`},
 	"GET /contacts/{number}":         {request: "/contacts/CHAT"},

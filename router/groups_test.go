@@ -52,7 +52,8 @@ func TestListGroups(t *testing.T) {
 	})
 	const first = `{"groups":[{"id":"12-3@g.us","subject":"Orders","description":null,` +
 		`"owner":{"phone":"5492","lid":"92@lid","jid":"5492@s.whatsapp.net"},"role":"admin","size":2,"announce":false,"locked":true,` +
-		`"join_approval":false,"members_can_add":false,"disappearing_seconds":0,"community":null,"created_at":"2026-12-01T10:00:00.000Z",` +
+		`"join_approval":false,"members_can_add":false,"disappearing_seconds":0,"community":null,` +
+		`"is_community":false,"is_announcement_group":false,"created_at":"2026-12-01T10:00:00.000Z",` +
 		`"suspended":false,"participants":[{"phone":"5492","lid":"92@lid","jid":"5492@s.whatsapp.net","role":"superadmin"},` +
 		`{"phone":null,"lid":"93@lid","jid":"93@lid","role":"member"}]}],` +
 		`"next_cursor":"12-3","complete":true,"as_of":"2026-12-01T10:00:00.000Z"}`

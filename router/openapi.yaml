@@ -26,8 +26,12 @@ tags:
   - {name: messages, description: "Send, edit, delete, forward and pin messages, vote in polls, and download files."}
   - {name: outbox, description: "Queue and schedule messages, which the account then sends at a steady pace."}
   - {name: chats, description: "Read stored chats, and manage read receipts, typing, presence and calls."}
+  - {name: labels, description: Manage labels and attach them to chats.}
   - {name: groups, description: "Manage groups, their members and their invite links."}
+  - {name: channels, description: "Create, find and follow channels, and read their posts."}
   - {name: contacts, description: "Look up phone numbers, profiles and LIDs, block people, and manage the opt-out list."}
+  - {name: profile, description: "Manage the account's own name, About text, picture and privacy settings."}
+  - {name: statuses, description: "Post and delete statuses, which WhatsApp shows to contacts for 24 hours."}
   - {name: events, description: Receive events as a stream.}
   - {name: webhooks, description: Receive events as signed HTTP requests.}
   - {name: mcp, description: "Connect an AI assistant over the Model Context Protocol. Use an MCP client, not a generated one."}
@@ -828,6 +832,8 @@ paths:
         A node with ffmpeg converts files that phones can't play. Without ffmpeg, such files get 415. GPS positions and other private
         metadata are removed from photos and videos. Documents are never changed.
 
+        A channel's owner and admins can post texts and files to it. Posts support neither replies, mentions nor most other options.
+
         An album that is interrupted gets 504. Repeat the request with the same `Idempotency-Key` to send the remaining items.
 
         Required scope: `send`.
@@ -1131,6 +1137,8 @@ paths:
       description: |-
         Adds or replaces the account's reaction to a message. An empty `emoji` removes the reaction.
 
+        For a post in a channel, `id` is the post's `server_id`. WhatsApp doesn't confirm those reactions.
+
         Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
@@ -1383,6 +1391,49 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /messages/{id}/recover:
+    post:
+      operationId: recoverMessage
+      tags: [messages]
+      summary: Recover an unreadable message
+      description: |-
+        Asks the account's phone for a copy of a message that was reported as `message.undecryptable` in the last 14 days. If the phone
+        answers, a `message` event with the same `id` follows.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          description: The message's ID.
+          required: true
+          schema: {type: string, pattern: "^[A-Za-z0-9.:=-]{1,128}$"}
+          example: "3A5C1F0E7B92D4468A13"
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/RecoverMessageRequest"}, example: {chat: "5491100000001"}}
+      responses:
+        "202":
+          description: WhatsApp accepted the request for the phone. `id` is that of the message.
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/PhoneRequest"}, example: {id: "3A5C1F0E7B92D4468A13"}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /messages/{id}/pin:
     post:
       operationId: pinMessage
@@ -1625,6 +1676,48 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /chats/{chat}/history:
+    post:
+      operationId: requestHistory
+      tags: [chats]
+      summary: Request older messages
+      description: |-
+        Asks the account's phone for up to 50 older messages of a chat. They arrive as events with `history` and `offline` set, followed
+        by `chat.history`. If the phone doesn't answer, no event follows. An account can have one unanswered request at a time; for a
+        minute, another one gets `HISTORY_PENDING`.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: chat
+          in: path
+          description: A phone number with its country code, or a JID.
+          required: true
+          schema: {$ref: "#/components/schemas/ChatAddress"}
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+      requestBody:
+        content:
+          application/json: {schema: {$ref: "#/components/schemas/HistoryRequest"}, example: {before: "3A03AE9E8936297DA1DF"}}
+      responses:
+        "202":
+          description: WhatsApp accepted the request for the phone. The event `chat.history` has the same `id`.
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/PhoneRequest"}, example: {id: "3EB07C41D9A2E65B08F3C7"}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /chats/{chat}/typing:
     post:
       operationId: showTyping
@@ -1698,6 +1791,48 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+    put:
+      operationId: saveContact
+      tags: [contacts]
+      summary: Save a contact
+      description: |-
+        Adds a person to the account's address book, or renames them. A LID works only if the account knows its phone number.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: number
+          in: path
+          description: A phone number with its country code, or a JID.
+          required: true
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+          example: "5491100000001"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/SaveContactRequest"}
+            example: {name: "Ana Ruiz"}
+      responses:
+        "200":
+          description: The saved contact.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SavedContact"}
+              example: {phone: "5491100000001", lid: "585720288172606@lid", jid: "5491100000001@s.whatsapp.net", name: "Ana Ruiz"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /contacts/check:
     post:
       operationId: checkContacts
@@ -1795,6 +1930,8 @@ paths:
                     members_can_add: true
                     disappearing_seconds: 0
                     community: null
+                    is_community: false
+                    is_announcement_group: false
                     created_at: "2026-12-26T11:51:27.000Z"
                     suspended: false
                     participants:
@@ -1820,7 +1957,7 @@ paths:
       tags: [groups]
       summary: Create a group
       description: |-
-        Creates a group and adds its first members. Check `results` for people who couldn't be added. A retry with the same
+        Creates a community, or a group with its first members. Check `results` for people who couldn't be added. A retry with the same
         `Idempotency-Key` returns the existing group in its current state.
 
         Required scope: `send`.
@@ -1855,6 +1992,8 @@ paths:
                 members_can_add: true
                 disappearing_seconds: 0
                 community: null
+                is_community: false
+                is_announcement_group: false
                 created_at: "2026-12-26T11:51:27.000Z"
                 suspended: false
                 participants:
@@ -1911,6 +2050,8 @@ paths:
                 members_can_add: true
                 disappearing_seconds: 0
                 community: null
+                is_community: false
+                is_announcement_group: false
                 created_at: "2026-12-26T11:51:27.000Z"
                 suspended: false
                 participants:
@@ -1966,6 +2107,8 @@ paths:
                 members_can_add: true
                 disappearing_seconds: 0
                 community: null
+                is_community: false
+                is_announcement_group: false
                 created_at: "2026-12-26T11:51:27.000Z"
                 suspended: false
                 participants:
@@ -2319,6 +2462,119 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /groups/{id}/subgroups:
+    get:
+      operationId: listSubgroups
+      tags: [groups]
+      summary: List a community's groups
+      description: |-
+        Returns the groups of a community in order of ID, including those that the account isn't a member of.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          description: The community's JID.
+          required: true
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000001@g.us"
+        - {$ref: "#/components/parameters/PageLimit"}
+        - name: cursor
+          in: query
+          description: The `next_cursor` of the previous page.
+          schema: {type: string, pattern: "^([0-9]{1,20}(-[0-9]{1,20})?)?$"}
+      responses:
+        "200":
+          description: A page of groups.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/SubgroupList"}
+              example:
+                subgroups:
+                  - {id: "120363000000000002@g.us", subject: "Riverside School", size: 2, is_announcement_group: true}
+                  - {id: "120363000000000003@g.us", subject: "Year 1", size: 2, is_announcement_group: false}
+                next_cursor: null
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /groups/{id}/subgroups/{group}:
+    put:
+      operationId: linkSubgroup
+      tags: [groups]
+      summary: Add a group to a community
+      description: |-
+        Links an existing group to a community. The account must be an admin of the group, and usually of the community. Succeeds if the
+        group is already linked.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          description: The community's JID.
+          required: true
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000001@g.us"
+        - name: group
+          in: path
+          description: The group's JID.
+          required: true
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000003@g.us"
+      responses:
+        "204": {description: The group is in the community.}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+    delete:
+      operationId: unlinkSubgroup
+      tags: [groups]
+      summary: Remove a group from a community
+      description: |-
+        Unlinks a group from a community. The group keeps its members. Succeeds if the group isn't in the community.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          description: The community's JID.
+          required: true
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000001@g.us"
+        - name: group
+          in: path
+          description: The group's JID.
+          required: true
+          schema: {$ref: "#/components/schemas/GroupID"}
+          example: "120363000000000003@g.us"
+      responses:
+        "204": {description: The group isn't in the community.}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /groups/invite/{code}:
     get:
       operationId: previewGroup
@@ -2355,6 +2611,8 @@ paths:
                 members_can_add: true
                 disappearing_seconds: 0
                 community: null
+                is_community: false
+                is_announcement_group: false
                 created_at: "2026-12-26T11:51:27.000Z"
                 suspended: false
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -2363,6 +2621,283 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
         "410": {$ref: "#/components/responses/Gone"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /channels:
+    get:
+      operationId: listChannels
+      tags: [channels]
+      summary: List channels
+      description: |-
+        Returns the channels that the account follows or runs, in order of ID.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - name: cursor
+          in: query
+          description: The `next_cursor` of the previous page.
+          schema: {type: string, pattern: "^[0-9]{0,20}$"}
+      responses:
+        "200":
+          description: A page of channels.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ChannelList"}
+              example:
+                channels:
+                  - id: "120363100000000007@newsletter"
+                    name: "Bakery news"
+                    description: "What comes out of the oven"
+                    invite_url: "https://whatsapp.com/channel/0029Va000000000000000007"
+                    picture_url: null
+                    followers: 12
+                    verified: false
+                    state: "active"
+                    reactions: "all"
+                    role: "owner"
+                    created_at: "2026-12-27T20:40:12.000Z"
+                next_cursor: null
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    post:
+      operationId: createChannel
+      tags: [channels]
+      summary: Create a channel
+      description: |-
+        Creates a public channel that the account owns, and accepts WhatsApp's terms for channels on its behalf. A retry with the same
+        `Idempotency-Key` returns the existing channel in its current state. To post, pass the channel's `id` as `to` in `POST /send`.
+
+        Required scope: `control`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/CreateChannelRequest"}
+            example: {"name": "Bakery news", "description": "What comes out of the oven"}
+      responses:
+        "201":
+          description: The channel.
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Channel"}
+              example:
+                id: "120363100000000007@newsletter"
+                name: "Bakery news"
+                description: "What comes out of the oven"
+                invite_url: "https://whatsapp.com/channel/0029Va000000000000000007"
+                picture_url: null
+                followers: 0
+                verified: false
+                state: "active"
+                reactions: "all"
+                role: "owner"
+                created_at: "2026-12-27T20:40:12.000Z"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /channels/{id}:
+    get:
+      operationId: getChannel
+      tags: [channels]
+      summary: Get a channel
+      description: |-
+        Returns a channel. The account doesn't have to follow it.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/ChannelID"}
+      responses:
+        "200":
+          description: The channel.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Channel"}
+              example:
+                id: "120363100000000007@newsletter"
+                name: "Bakery news"
+                description: "What comes out of the oven"
+                invite_url: "https://whatsapp.com/channel/0029Va000000000000000007"
+                picture_url: null
+                followers: 12
+                verified: false
+                state: "active"
+                reactions: "all"
+                role: "follower"
+                created_at: "2026-12-27T20:40:12.000Z"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /channels/{id}/follow:
+    put:
+      operationId: followChannel
+      tags: [channels]
+      summary: Follow a channel
+      description: |-
+        Follows a channel, also on the phone. It succeeds if the account already follows it.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/ChannelID"}
+      responses:
+        "204": {description: The account follows the channel.}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+    delete:
+      operationId: unfollowChannel
+      tags: [channels]
+      summary: Unfollow a channel
+      description: |-
+        Unfollows a channel, also on the phone. It succeeds if the account doesn't follow it.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/ChannelID"}
+      responses:
+        "204": {description: The account no longer follows the channel.}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /channels/{id}/messages:
+    get:
+      operationId: listChannelPosts
+      tags: [channels]
+      summary: List a channel's posts
+      description: |-
+        Returns a channel's posts from WhatsApp, newest first, without deleted ones. The account doesn't have to follow the channel.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/ChannelID"}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - {$ref: "#/components/parameters/PageCursor"}
+      responses:
+        "200":
+          description: A page of posts.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ChannelPostList"}
+              example:
+                messages:
+                  - id: "3EB0C4D1E2F3A4B5C6D7E8"
+                    server_id: 100
+                    chat: "120363100000000007@newsletter"
+                    type: "text"
+                    text: "Fresh bread at 8."
+                    caption: null
+                    reply_to: null
+                    mentions: []
+                    media: null
+                    file_url: null
+                    timestamp: "2026-12-27T20:40:13.000Z"
+                    views: 12
+                    reactions: {"👍": 3}
+                next_cursor: null
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /channels/invite/{code}:
+    get:
+      operationId: getChannelByInvite
+      tags: [channels]
+      summary: Look up a channel by its link
+      description: |-
+        Returns the channel that a link belongs to, without following it.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: code
+          in: path
+          description: The code at the end of a channel's link, or the whole link, percent-encoded.
+          required: true
+          schema:
+            type: string
+            pattern: "^([A-Za-z0-9]{8,40}|(https?://?)?(www[.])?whatsapp[.]com/channel/[A-Za-z0-9]{8,40}(/[0-9]*)?([?].*)?)$"
+          example: "0029Va000000000000000007"
+      responses:
+        "200":
+          description: The channel. `role` is `null`.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Channel"}
+              example:
+                id: "120363100000000007@newsletter"
+                name: "Bakery news"
+                description: "What comes out of the oven"
+                invite_url: "https://whatsapp.com/channel/0029Va000000000000000007"
+                picture_url: null
+                followers: 12
+                verified: false
+                state: "active"
+                reactions: "all"
+                role: null
+                created_at: "2026-12-27T20:40:12.000Z"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/Rejected"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
@@ -2475,6 +3010,272 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/ProfilePicture"}
               example: {"url": "https://pps.whatsapp.net/v/t61.24694-24/…", "id": "1798285887", "expires_at": "2027-01-25T11:51:27.000Z"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /profile:
+    get:
+      operationId: getProfile
+      tags: [profile]
+      summary: Get the account's profile
+      description: |-
+        Returns the account's own name, About text, picture and default timer for disappearing messages.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+      responses:
+        "200":
+          description: The profile.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Profile"}
+              example:
+                phone: "5491100000051"
+                lid: "328013404697567@lid"
+                jid: "5491100000051@s.whatsapp.net"
+                name: "Acme Support"
+                about: "We reply from 9 to 18"
+                picture: null
+                disappearing_seconds: 0
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    patch:
+      operationId: changeProfile
+      tags: [profile]
+      summary: Update the account's profile
+      description: |-
+        Updates the fields that you pass. Each field is a separate request to WhatsApp. If one fails, the error's `applied` lists the
+        fields that were already changed.
+
+        Required scope: `control`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/UpdateProfileRequest"}
+            example: {name: Acme Support, about: We reply from 9 to 18}
+      responses:
+        "200":
+          description: The updated profile.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Profile"}
+              example:
+                phone: "5491100000051"
+                lid: "328013404697567@lid"
+                jid: "5491100000051@s.whatsapp.net"
+                name: "Acme Support"
+                about: "We reply from 9 to 18"
+                picture: null
+                disappearing_seconds: 0
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /profile/picture:
+    put:
+      operationId: setProfilePicture
+      tags: [profile]
+      summary: Set the account's picture
+      description: |-
+        Crops a picture to a square and scales it to 640 pixels. Formats other than JPEG and PNG need ffmpeg on the node.
+
+        Required scope: `control`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/SetGroupPictureRequest"}
+            example: {"file": {"url": "https://app.example/logo.png"}}
+          multipart/form-data: {schema: {$ref: "#/components/schemas/SetGroupPictureForm"}}
+      responses:
+        "200":
+          description: The new picture's ID.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PictureID"}
+              example:
+                id: "1798285887"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "424": {$ref: "#/components/responses/DownloadFailed"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+    delete:
+      operationId: removeProfilePicture
+      tags: [profile]
+      summary: Remove the account's picture
+      description: |-
+        Removes the picture, if there is one.
+
+        Required scope: `control`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+      responses:
+        "204": {description: The picture is removed.}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /profile/privacy:
+    get:
+      operationId: getPrivacy
+      tags: [profile]
+      summary: Get the privacy settings
+      description: |-
+        Returns the account's privacy settings as WhatsApp has them now.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+      responses:
+        "200":
+          description: The settings.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PrivacySettings"}
+              example:
+                last_seen: "none"
+                online: "all"
+                picture: "all"
+                about: "all"
+                read_receipts: "all"
+                group_add: "contacts"
+                calls: "all"
+                messages: "all"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    patch:
+      operationId: changePrivacy
+      tags: [profile]
+      summary: Update the privacy settings
+      description: |-
+        Updates the settings that you pass. Each field is a separate request to WhatsApp. If one fails, the error's `applied` lists the
+        fields that were already changed.
+
+        Required scope: `control`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/UpdatePrivacyRequest"}
+            example: {last_seen: none, group_add: contacts}
+      responses:
+        "200":
+          description: The updated settings.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PrivacySettings"}
+              example:
+                last_seen: "none"
+                online: "all"
+                picture: "all"
+                about: "all"
+                read_receipts: "all"
+                group_add: "contacts"
+                calls: "all"
+                messages: "all"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /contacts/{number}/business:
+    get:
+      operationId: getBusinessProfile
+      tags: [contacts]
+      summary: Get a business profile
+      description: |-
+        Returns the public profile of a WhatsApp Business account, or 404 `BUSINESS_PROFILE_NONE` for a personal account.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: number
+          in: path
+          description: A phone number with its country code, or a JID.
+          required: true
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+          example: "5491100000002"
+      responses:
+        "200":
+          description: The business profile.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BusinessProfile"}
+              example:
+                phone: "5491100000002"
+                lid: "584620776544395@lid"
+                jid: "5491100000002@s.whatsapp.net"
+                description: "Bread and cakes"
+                address: null
+                email: null
+                websites: ["https://bakery.example"]
+                categories: [{"id": "1223524174334504", "name": "Bakery"}]
+                timezone: "America/Argentina/Buenos_Aires"
+                hours: [{"day": "mon", "mode": "specific_hours", "opens": "09:00", "closes": "18:30"}]
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -2829,6 +3630,105 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /stories:
+    post:
+      operationId: postStory
+      tags: [statuses]
+      summary: Post a status
+      description: |-
+        Posts a text, an image or a video as a status to the saved contacts in `to`, and responds once WhatsApp has accepted it. Nobody else
+        gets it. Files are accepted and prepared as in `POST /send`. Set `Idempotency-Key` so that a retry can't post the status twice.
+
+        **Posting statuses to many people can get a number banned.** An account can reach at most 256 different contacts in 24 hours; beyond
+        that, the request gets 429 `STORY_LIMIT`. If the phone's status privacy is "Only share with", it gets 409 `STORY_PRIVACY`.
+
+        Required scope: `control`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+        - name: Prefer
+          in: header
+          description: "`wait=SECONDS` lets the request wait for its turn under `send_pace_ms` instead of failing with 429."
+          schema: {type: string}
+          example: wait=10
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/StoryRequest"}
+            examples:
+              text: {summary: Text, value: {to: ["5491100000001"], message: Open until 9 tonight, background: "#7B1FA2", font: bold}}
+              image:
+                summary: Image from a URL
+                value: {to: ["5491100000001"], type: image, file: {url: "https://app.example/menu.jpg"}, caption: This week's menu}
+          multipart/form-data: {schema: {$ref: "#/components/schemas/StoryFileForm"}}
+      responses:
+        "201":
+          description: WhatsApp accepted the status.
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+            X-Ignored-Fields: {$ref: "#/components/headers/IgnoredFields"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/PostedStory"}
+              example:
+                id: "3EB05C1F7A92D4E8B6031A"
+                timestamp: "2026-12-27T18:00:02.000Z"
+                recipients: 1
+                left_out: [{to: "5491100000002", phone: "5491100000002", lid: null, reason: not_saved}]
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/SendForbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "424": {$ref: "#/components/responses/DownloadFailed"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /stories/{id}:
+    delete:
+      operationId: deleteStory
+      tags: [statuses]
+      summary: Delete a status
+      description: |-
+        Deletes a status that was posted with `POST /stories`, for the people who got it. They still count toward the daily limit.
+
+        Required scope: `control`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          description: The `id` from `POST /stories`.
+          required: true
+          schema: {type: string, pattern: "^[A-Za-z0-9-]{1,128}$"}
+          example: "3EB05C1F7A92D4E8B6031A"
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+        - name: Prefer
+          in: header
+          description: "`wait=SECONDS` lets the request wait for its turn under `send_pace_ms` instead of failing with 429."
+          schema: {type: string}
+          example: wait=10
+      responses:
+        "204":
+          description: WhatsApp accepted the deletion.
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/SendForbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /sends/{id}:
     get:
       operationId: getSend
@@ -2925,6 +3825,411 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /chats/{chat}:
+    get:
+      operationId: getChat
+      tags: [chats]
+      summary: Get a chat's settings
+      description: |-
+        Returns how the chat appears on the account's phone, with its labels and its timer for disappearing messages.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/ChatInPath"}
+      responses:
+        "200":
+          description: The chat's settings.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ChatSettings"}
+              example:
+                chat: "5491100000001@s.whatsapp.net"
+                phone: "5491100000001"
+                lid: "585720288172606@lid"
+                archived: false
+                pinned: false
+                muted_until: null
+                unread: false
+                disappearing_seconds: 0
+                labels: [{id: "6", name: "Paid", color: 3}]
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    patch:
+      operationId: updateChat
+      tags: [chats]
+      summary: Update a chat's settings
+      description: |-
+        Updates the fields that you pass. At most 3 chats can be pinned (`PIN_LIMIT`). If a later step fails, the error's `applied` lists
+        the fields that were already changed.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/ChatInPath"}
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/UpdateChatRequest"}
+            example: {pinned: true, muted_until: forever}
+      responses:
+        "200":
+          description: The updated settings.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ChatSettings"}
+              example:
+                chat: "5491100000001@s.whatsapp.net"
+                phone: "5491100000001"
+                lid: "585720288172606@lid"
+                archived: false
+                pinned: true
+                muted_until: "forever"
+                unread: false
+                disappearing_seconds: 0
+                labels: [{id: "6", name: "Paid", color: 3}]
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+    delete:
+      operationId: deleteChat
+      tags: [chats]
+      summary: Delete a chat
+      description: |-
+        Deletes the chat and its messages on the account's phone and linked devices. The other people keep their copies, and `GET
+        /chats/{chat}/messages` still returns the stored messages. A retry with the same `Idempotency-Key` doesn't delete messages that
+        arrived after the first attempt.
+
+        Required scope: `control`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/ChatInPath"}
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+      responses:
+        "204":
+          description: The chat was deleted.
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /chats/{chat}/labels/{id}:
+    put:
+      operationId: attachLabel
+      tags: [labels]
+      summary: Attach a label to a chat
+      description: |-
+        Attaches the label, unless the chat already has it.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/ChatInPath"}
+        - {$ref: "#/components/parameters/LabelID"}
+      responses:
+        "204": {description: The chat has the label.}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+    delete:
+      operationId: detachLabel
+      tags: [labels]
+      summary: Detach a label from a chat
+      description: |-
+        Detaches the label, if the chat has it.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/ChatInPath"}
+        - {$ref: "#/components/parameters/LabelID"}
+      responses:
+        "204": {description: The chat doesn't have the label.}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /messages/{id}/star:
+    put:
+      operationId: starMessage
+      tags: [messages]
+      summary: Star a message
+      description: |-
+        Stars a message on the account's devices. Other people don't see the star.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          description: The message's ID.
+          required: true
+          schema: {type: string, pattern: "^[A-Za-z0-9.:=-]{1,128}$"}
+          example: "3EB0C4D1E2F3A4B5C6D7E8"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/StarMessageRequest"}
+            example: {chat: "5491100000001"}
+      responses:
+        "204": {description: The message is starred.}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+    delete:
+      operationId: unstarMessage
+      tags: [messages]
+      summary: Unstar a message
+      description: |-
+        Removes a message's star, if it has one.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: id
+          in: path
+          description: The message's ID.
+          required: true
+          schema: {type: string, pattern: "^[A-Za-z0-9.:=-]{1,128}$"}
+          example: "3EB0C4D1E2F3A4B5C6D7E8"
+        - name: chat
+          in: query
+          description: A phone number with its country code, or a JID.
+          required: true
+          schema: {$ref: "#/components/schemas/Recipient"}
+        - name: sender
+          in: query
+          description: The message's sender. Required if the message is no longer stored.
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+      responses:
+        "204": {description: The message isn't starred.}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /labels:
+    get:
+      operationId: listLabels
+      tags: [labels]
+      summary: List labels
+      description: |-
+        Returns the account's labels, in the order in which its phone shows them.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - {$ref: "#/components/parameters/PageCursor"}
+      responses:
+        "200":
+          description: A page of labels.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/LabelList"}
+              example: {labels: [{id: "6", name: "Paid", color: 3}], next_cursor: null}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    post:
+      operationId: createLabel
+      tags: [labels]
+      summary: Create a label
+      description: |-
+        Creates a label. An account can have 20 (`LABEL_LIMIT`), each with a different name (`LABEL_EXISTS`).
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/CreateLabelRequest"}
+            example: {name: "Paid", color: 3}
+      responses:
+        "201":
+          description: The new label.
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Label"}
+              example: {id: "6", name: "Paid", color: 3}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /labels/{id}:
+    patch:
+      operationId: updateLabel
+      tags: [labels]
+      summary: Update a label
+      description: |-
+        Updates the fields that you pass. The label keeps its chats and its position.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/LabelID"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/UpdateLabelRequest"}
+            example: {color: 3}
+      responses:
+        "200":
+          description: The updated label.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Label"}
+              example: {id: "6", name: "Paid", color: 3}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+    delete:
+      operationId: deleteLabel
+      tags: [labels]
+      summary: Delete a label
+      description: |-
+        Deletes the label and removes it from its chats. Deleting it again also returns 204.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/LabelID"}
+      responses:
+        "204": {description: The label was deleted.}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /labels/{id}/chats:
+    get:
+      operationId: listLabeledChats
+      tags: [labels]
+      summary: List a label's chats
+      description: |-
+        Returns the chats that have the label, in order of address.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/LabelID"}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - name: cursor
+          in: query
+          description: The `next_cursor` of the previous page.
+          schema: {type: string, pattern: "^[0-9A-Za-z.:@_-]{0,200}$"}
+      responses:
+        "200":
+          description: A page of chats.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/LabeledChatList"}
+              example:
+                chats: [{chat: "5491100000001@s.whatsapp.net", phone: "5491100000001", lid: "585720288172606@lid"}]
+                next_cursor: null
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /chats/{chat}/messages:
     get:
       operationId: listMessages
@@ -2982,6 +4287,37 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+    delete:
+      operationId: clearChat
+      tags: [chats]
+      summary: Clear a chat
+      description: |-
+        Deletes the chat's messages on the account's phone and linked devices, and keeps the chat. The other people keep their copies, and
+        `GET /chats/{chat}/messages` still returns the stored messages. A retry with the same `Idempotency-Key` doesn't delete messages that
+        arrived after the first attempt.
+
+        Required scope: `control`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/ChatInPath"}
+        - {name: include_starred, in: query, description: Whether to delete starred messages too., schema: {type: boolean, default: false}}
+        - {$ref: "#/components/parameters/IdempotencyKey"}
+      responses:
+        "204":
+          description: The chat was cleared.
+          headers:
+            X-Request-Id: {$ref: "#/components/headers/RequestID"}
+            Idempotent-Replayed: {$ref: "#/components/headers/IdempotentReplayed"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/Rejected"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /messages:
     get:
       operationId: searchMessages
@@ -3052,7 +4388,7 @@ paths:
           schema:
             type: string
             default: "*"
-            pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|pinned|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|outbox[.]failed|contact[.](opted_out|opted_in)|[*])(,(message|message[.](sent|ack|reaction|edited|revoked|pinned|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|outbox[.]failed|contact[.](opted_out|opted_in)|[*]))*$"
+            pattern: "^(message|channel[.]message|message[.](sent|ack|reaction|edited|revoked|pinned|starred|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|chat[.](update|cleared|deleted|label)|label[.]update|outbox[.]failed|contact[.](opted_out|opted_in|update)|chat[.]history|story[.]viewed|[*])(,(message|channel[.]message|message[.](sent|ack|reaction|edited|revoked|pinned|starred|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|chat[.](update|cleared|deleted|label)|label[.]update|outbox[.]failed|contact[.](opted_out|opted_in|update)|chat[.]history|story[.]viewed|[*]))*$"
       responses:
         "200":
           description: An open stream. The `data` of each frame is one event, as JSON.
@@ -4562,6 +5898,13 @@ components:
       required: true
       schema: {type: string, pattern: "^sender_[1-9][0-9]{0,14}$"}
       example: sender_51
+    ChannelID:
+      name: id
+      in: path
+      description: The channel's JID.
+      required: true
+      schema: {type: string, pattern: "^[0-9]{1,20}@newsletter$"}
+      example: "120363100000000007@newsletter"
     WebhookID:
       name: id
       in: path
@@ -4601,6 +5944,20 @@ components:
       required: true
       schema: {type: string, pattern: "^[1-9][0-9]{0,14}([09][0-9]{17})?$"}
       example: "51"
+    ChatInPath:
+      name: chat
+      in: path
+      description: A phone number with its country code, or a JID.
+      required: true
+      schema: {$ref: "#/components/schemas/ChatAddress"}
+      example: "5491100000001"
+    LabelID:
+      name: id
+      in: path
+      description: The label's ID.
+      required: true
+      schema: {type: string, minLength: 1}
+      example: "6"
     PageLimit:
       name: limit
       in: query
@@ -4890,6 +6247,172 @@ components:
             The number of incoming messages since the account last read, wrote or reacted in the chat, up to 2,000. Always 0 with the
             `mark_read` setting.
           minimum: 0
+    ChatSettings:
+      type: object
+      required: [chat, phone, lid, archived, pinned, muted_until, unread, disappearing_seconds, labels]
+      properties:
+        chat: {type: string, description: "The chat's JID: the other person, or the group."}
+        phone: {type: [string, "null"], description: "The person's number, or `null` for a group or if it is hidden."}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` for a group or if it is unknown."}
+        archived: {type: boolean, description: Whether the chat is archived.}
+        pinned: {type: boolean, description: Whether the chat is pinned to the top of the list.}
+        muted_until: {type: [string, "null"], description: "When the mute ends: a time, `forever`, or `null` if the chat isn't muted."}
+        unread: {type: boolean, description: Whether the chat is marked as unread. Unread messages don't set this.}
+        disappearing_seconds: {type: integer, description: The timer for disappearing messages. `0` means off or unknown.}
+        labels: {type: array, items: {$ref: "#/components/schemas/Label"}}
+    UpdateChatRequest:
+      type: object
+      additionalProperties: false
+      minProperties: 1
+      properties:
+        archived: {type: boolean, description: Archiving a chat also unpins it.}
+        pinned: {type: boolean, description: Pinning a chat also unarchives it.}
+        muted_until:
+          description: A future time, `forever`, or `null` to unmute the chat.
+          anyOf: [{type: string, format: date-time}, {type: string, const: forever}, {type: "null"}]
+        unread: {type: boolean, description: "Marks the chat as unread or as read, without sending read receipts."}
+        disappearing_seconds:
+          type: integer
+          description: The timer for disappearing messages, which applies to everyone in the chat. `0` means off.
+          enum: [0, 86400, 604800, 7776000]
+    StarMessageRequest:
+      type: object
+      additionalProperties: false
+      required: [chat]
+      properties:
+        chat: {$ref: "#/components/schemas/Recipient"}
+        sender:
+          $ref: "#/components/schemas/PersonAddress"
+          description: The message's sender. Required if the message is no longer stored.
+    SavedName:
+      type: string
+      description: One line of text that isn't blank.
+      minLength: 1
+      maxLength: 100
+      pattern: "^[^\\x00-\\x1f]+$"
+    SaveContactRequest:
+      type: object
+      additionalProperties: false
+      required: [name]
+      properties:
+        name: {$ref: "#/components/schemas/SavedName"}
+    SavedContact:
+      type: object
+      required: [phone, lid, jid, name]
+      properties:
+        phone: {type: string, description: The number in the form that WhatsApp uses.}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
+        jid: {type: string, description: The address to send messages to.}
+        name: {type: string, description: The name in the address book.}
+    Label:
+      type: object
+      required: [id, name, color]
+      properties:
+        id: {type: string, description: The label's ID.}
+        name: {type: string, description: The label's name.}
+        color: {type: integer, description: An index into the app's palette of 20 colors.}
+    LabelList:
+      type: object
+      required: [labels, next_cursor]
+      properties:
+        labels: {type: array, items: {$ref: "#/components/schemas/Label"}}
+        next_cursor: {type: [string, "null"], description: "The `cursor` of the next page, or `null` on the last page."}
+    CreateLabelRequest:
+      type: object
+      additionalProperties: false
+      required: [name]
+      properties:
+        name: {$ref: "#/components/schemas/SavedName"}
+        color: {type: integer, description: "An index into the app's palette. Defaults to the first unused color.", minimum: 0, maximum: 19}
+    UpdateLabelRequest:
+      type: object
+      additionalProperties: false
+      minProperties: 1
+      properties:
+        name: {$ref: "#/components/schemas/SavedName"}
+        color: {type: integer, description: "An index into the app's palette.", minimum: 0, maximum: 19}
+    LabeledChat:
+      type: object
+      required: [chat, phone, lid]
+      properties:
+        chat: {type: string, description: "The chat's JID: the other person, or the group."}
+        phone: {type: [string, "null"], description: "The person's number, or `null` for a group or if it is hidden."}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` for a group or if it is unknown."}
+    LabeledChatList:
+      type: object
+      required: [chats, next_cursor]
+      properties:
+        chats: {type: array, items: {$ref: "#/components/schemas/LabeledChat"}}
+        next_cursor: {type: [string, "null"], description: "The `cursor` of the next page, or `null` on the last page."}
+    Channel:
+      type: object
+      required: [id, name, description, invite_url, picture_url, followers, verified, state, reactions, role, created_at]
+      properties:
+        id: {type: string, description: "The channel's JID, which you can pass as `to`."}
+        name: {type: string}
+        description: {type: [string, "null"]}
+        invite_url: {type: [string, "null"], description: The link with which people find the channel.}
+        picture_url: {type: [string, "null"], description: A temporary URL at WhatsApp. Don't send your API key to it.}
+        followers: {type: integer, description: "The number of followers, or 0 if WhatsApp doesn't report it."}
+        verified: {type: boolean}
+        state: {type: [string, "null"], description: "`active`, `suspended` or `geosuspended`."}
+        reactions: {type: [string, "null"], description: "Which reactions are allowed: `all`, `basic`, `blocklist` or `none`."}
+        role:
+          type: [string, "null"]
+          description: "The account's role: `owner`, `admin`, `follower` or `guest`. `null` if the channel was looked up by its link."
+        created_at: {type: [string, "null"], format: date-time}
+    ChannelList:
+      type: object
+      required: [channels, next_cursor]
+      properties:
+        channels: {type: array, items: {$ref: "#/components/schemas/Channel"}}
+        next_cursor: {type: [string, "null"]}
+    ChannelPostHeader:
+      type: object
+      required: [id, server_id, chat, type, file_url, timestamp]
+      properties:
+        id: {type: string, description: The post's message ID.}
+        server_id: {type: integer, description: The post's number in its channel. Later posts have higher numbers. Reactions need it.}
+        chat: {type: string, description: The channel's JID.}
+        type: {type: string, description: "The type of content, as in `message`."}
+        file_url:
+          type: [string, "null"]
+          description: A temporary URL of the post's file at WhatsApp. Don't send your API key to it. `media.url` is always `null`.
+        timestamp: {type: string, format: date-time, description: When the post was published.}
+    ChannelPost:
+      allOf:
+        - {$ref: "#/components/schemas/ChannelPostHeader"}
+        - {$ref: "#/components/schemas/MessageContent"}
+        - type: object
+          required: [views, reactions]
+          properties:
+            views: {type: integer, description: "How often the post was viewed, or 0 if WhatsApp doesn't report it."}
+            reactions: {type: object, additionalProperties: {type: integer}, description: The number of reactions for each emoji.}
+    ChannelPostList:
+      type: object
+      required: [messages, next_cursor]
+      properties:
+        messages: {type: array, items: {$ref: "#/components/schemas/ChannelPost"}}
+        next_cursor: {type: [string, "null"]}
+    CreateChannelRequest:
+      type: object
+      additionalProperties: false
+      required: [name]
+      properties:
+        name: {type: string, description: The channel's name. Spaces around it are removed., minLength: 1, maxLength: 100}
+        description: {type: [string, "null"], maxLength: 2048}
+    ChatOrChannelAddress:
+      type: string
+      description: A phone number with its country code, or the JID of a person, a group or a channel.
+      pattern: &chatOrChannel "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid|([0-9]{1,40}|[0-9]{1,20}-[0-9]{1,19})@g[.]us|[0-9]{1,20}@newsletter)$"
+    RecipientOrChannel:
+      type: [string, integer]
+      description: >-
+        A phone number with its country code, or the JID of a person, a group or a channel. Numbers can contain spaces, hyphens, periods
+        and parentheses.
+      pattern: *chatOrChannel
+      minimum: 10000
+      maximum: 999999999999999
     ChatAddress:
       type: string
       description: >-
@@ -4921,7 +6444,7 @@ components:
         is_group: {type: boolean, description: Whether the chat is a group.}
         timestamp: {type: string, format: date-time, description: When the message was sent.}
         offline: {type: boolean, description: Whether the message arrived late because the account was offline.}
-        history: {type: boolean, description: "`true` if the message was imported from the phone's chat history during linking."}
+        history: {type: boolean, description: "`true` if the message was imported from the phone's chat history, at linking or on request."}
         source:
           $ref: "#/components/schemas/MessageSource"
           description: Where the account's own message came from. Reactions, edits, deletions, pins and votes made on the phone can lack it.
@@ -5186,6 +6709,84 @@ components:
             name: {type: [string, "null"], description: The name in the account's address book.}
             push_name: {type: [string, "null"], description: The profile name that the person chose.}
             business_name: {type: [string, "null"], description: "The business name that WhatsApp has verified, if any."}
+    Profile:
+      type: object
+      required: [phone, lid, jid, name, about, picture, disappearing_seconds]
+      properties:
+        phone: {type: [string, "null"], description: "The number, as digits."}
+        lid: {type: [string, "null"]}
+        jid: {type: string, description: The address to send messages to.}
+        name: {type: [string, "null"], description: "The account's name, or `null` until the phone has shared it."}
+        about: {type: [string, "null"]}
+        picture: {anyOf: [{$ref: "#/components/schemas/ProfilePicture"}, {type: "null"}]}
+        disappearing_seconds:
+          type: [integer, "null"]
+          description: The timer that WhatsApp's apps apply to new chats. `0` means off, and `null` that WhatsApp didn't report it.
+    UpdateProfileRequest:
+      type: object
+      additionalProperties: false
+      minProperties: 1
+      properties:
+        name: {type: string, description: The name that people see if they haven't saved the number., minLength: 1, maxLength: 25}
+        about: {type: [string, "null"], description: The About text. `null` or an empty string clears it., maxLength: 50}
+        disappearing_seconds:
+          type: integer
+          description: The timer that WhatsApp's apps apply to new chats. `0` means off.
+          enum: [0, 86400, 604800, 7776000]
+    PrivacySettings:
+      type: object
+      description: >-
+        The values are those of `UpdatePrivacyRequest`, or `contact_blacklist` for the contacts except those that were chosen on the phone.
+        `null` means that WhatsApp didn't report the setting.
+      required: [last_seen, online, picture, about, read_receipts, group_add, calls, messages]
+      properties:
+        last_seen: {type: [string, "null"], description: Who sees when the account was last online.}
+        online: {type: [string, "null"], description: Who sees that the account is online.}
+        picture: {type: [string, "null"], description: Who sees the picture.}
+        about: {type: [string, "null"], description: Who sees the About text.}
+        read_receipts: {type: [string, "null"], description: Whether the account sends read receipts.}
+        group_add: {type: [string, "null"], description: Who can add the account to a group.}
+        calls: {type: [string, "null"], description: Whose calls ring.}
+        messages: {type: [string, "null"], description: Who can start a chat.}
+    UpdatePrivacyRequest:
+      type: object
+      additionalProperties: false
+      minProperties: 1
+      properties:
+        last_seen: {type: string, description: Who sees when the account was last online., enum: [all, contacts, none]}
+        online: {type: string, description: Who sees that the account is online., enum: [all, match_last_seen]}
+        picture: {type: string, description: Who sees the picture., enum: [all, contacts, none]}
+        about: {type: string, description: Who sees the About text., enum: [all, contacts, none]}
+        read_receipts: {type: string, description: Whether the account sends read receipts., enum: [all, none]}
+        group_add: {type: string, description: Who can add the account to a group., enum: [all, contacts, none]}
+        calls: {type: string, description: Whose calls ring., enum: [all, known]}
+        messages: {type: string, description: Who can start a chat., enum: [all, contacts]}
+    BusinessProfile:
+      type: object
+      required: [phone, lid, jid, description, address, email, websites, categories, timezone, hours]
+      properties:
+        phone: {type: [string, "null"], description: "The number, as digits."}
+        lid: {type: [string, "null"]}
+        jid: {type: string, description: The address to send messages to.}
+        description: {type: [string, "null"]}
+        address: {type: [string, "null"]}
+        email: {type: [string, "null"]}
+        websites: {type: array, items: {type: string}}
+        categories: {type: array, items: {$ref: "#/components/schemas/BusinessCategory"}}
+        timezone: {type: [string, "null"], description: The time zone of `hours`.}
+        hours: {type: array, items: {$ref: "#/components/schemas/BusinessHours"}}
+    BusinessCategory:
+      type: object
+      required: [id, name]
+      properties: {id: {type: string}, name: {type: string}}
+    BusinessHours:
+      type: object
+      required: [day, mode, opens, closes]
+      properties:
+        day: {type: string, description: The day of the week from `mon` to `sun`.}
+        mode: {type: string, description: "`specific_hours`, `open_24h` or `appointment_only`."}
+        opens: {type: [string, "null"], description: "The opening time for `specific_hours`, such as `09:00`."}
+        closes: {type: [string, "null"], description: The closing time for `specific_hours`.}
     ContactAbout:
       type: object
       required: [about, changed_at, hidden]
@@ -5260,9 +6861,18 @@ components:
     CreateGroupRequest:
       type: object
       additionalProperties: false
-      required: [subject, participants]
+      required: [subject]
+      if: {required: [is_community], properties: {is_community: {const: true}}}
+      then: {propertyNames: {enum: [subject, description, is_community]}}
+      else: {anyOf: [{required: [participants]}, {required: [community]}]}
       properties:
         subject: {type: string, description: The group's name., minLength: 1, maxLength: 100}
+        is_community:
+          type: boolean
+          description: "`true` creates a community, which takes only `subject` and `description`."
+        community:
+          $ref: "#/components/schemas/GroupID"
+          description: The community in which to create the group. Without it or `is_community`, `participants` is required.
         participants: {$ref: "#/components/schemas/ParticipantList"}
         description: {type: [string, "null"], maxLength: 2048}
         announce: {type: boolean, description: Whether only admins can send messages.}
@@ -5490,28 +7100,42 @@ components:
             - `MEDIA_BUSY` (503): The node is transferring or converting too many files (`--media-space`), or its disk is full
             - `MEDIA_UNKNOWN` (404): The message is unknown, is over 35 days old, or has no file or thumbnail
             - `MEDIA_GONE` (410): WhatsApp deleted the file (after at most 30 days), and the phone no longer has it or was unlinked
-            - `PHONE_AWAY` (503): WhatsApp deleted the file, and the account or its phone isn't online to upload it again
+            - `PHONE_AWAY` (503): The request needs the account's phone, for example to upload a deleted file again, and the phone can't be reached
+            - `HISTORY_PENDING` (429): The account's previous request for older messages is still unanswered
+            - `NO_HISTORY_ANCHOR` (409): The chat has no stored message from which the phone can go back
+            - `MESSAGE_READABLE` (409): The message needs no recovery, because its content is stored
+            - `RECOVERY_WINDOW_CLOSED` (409): The message is older than 14 days, so it can't be recovered
+            - `MESSAGE_NOT_RECOVERABLE` (409): The message is of a kind that only the phone can show
+            - `APP_STATE_NOT_READY` (503): The account's chat settings, labels, contacts or name couldn't be synced with its phone; nothing was changed
             - `EDIT_WINDOW_CLOSED` (409): The message is older than 15 minutes, so it can't be edited
             - `DELETE_WINDOW_CLOSED` (409): The message is older than 60 hours, so it can't be deleted for everyone
             - `MESSAGE_NOT_FOUND` (404): The account has no stored message with this ID
             - `INDEXING` (503): The request needs an older message, and the account's events are still being indexed after an upgrade
             - `MESSAGE_DELETED` (409): The message has been deleted, so it can't be edited, deleted or reacted to
-            - `NOT_ADMIN` (403): The account isn't an admin of the group
+            - `NOT_ADMIN` (403): The account isn't an admin of the group or channel
             - `IDEMPOTENCY_KEY_REUSED` (422): The `Idempotency-Key` was already used for a different request
             - `NOT_ON_WHATSAPP` (404): The number or LID isn't on WhatsApp
             - `GROUP_UNKNOWN` (404): The group doesn't exist
+            - `CHANNEL_UNKNOWN` (404): No channel has this ID or invite code
             - `GROUP_CHANGED` (409): Someone else changed the group at the same time
             - `GROUP_FULL` (422): The group has reached WhatsApp's member limit
+            - `NOT_A_COMMUNITY` (422): An ordinary group was named in place of a community
+            - `GROUP_ALREADY_LINKED` (409): The group belongs to another community
             - `INVITE_REVOKED` (410): The invite link was revoked or is invalid
             - `PICTURE_NONE` (404): The person or group has no picture
+            - `BUSINESS_PROFILE_NONE` (404): The person doesn't use WhatsApp Business
             - `PICTURE_HIDDEN` (403): The person hides their picture from this account
             - `CALL_UNKNOWN` (404): The call is unknown or has stopped ringing
-            - `RECIPIENT_REFUSED` (403): The recipient has to write first, the account isn't in the group, or only admins can send to it
+            - `RECIPIENT_REFUSED` (403): The recipient has to write first, the account isn't in the group, only admins can send to it, or a channel forbids the reaction
             - `REACHOUT_LOCKED` (429): The account can't start new chats before `until`
             - `WHATSAPP_RATE_LIMITED` (429): WhatsApp is rate limiting the account
             - `SEND_REFUSED` (422): WhatsApp rejected the request for another reason; see `whatsapp_code`
             - `SEND_FAILED` (500): The message wasn't sent, or reached none of the recipient's devices
             - `WHATSAPP_UNAVAILABLE` (503): WhatsApp is unreachable or didn't respond
+            - `PIN_LIMIT` (409): The account has 3 pinned chats
+            - `LABEL_LIMIT` (409): The account has 20 labels
+            - `LABEL_EXISTS` (409): Another label has this name, ignoring case
+            - `LABEL_NOT_FOUND` (404): The label doesn't exist or was deleted
             - `OUTBOX_ITEM_NOT_FOUND` (404): The account's outbox has no item with this ID
             - `OUTBOX_ALREADY_SENT` (409): The item is being sent or may have been sent, so it can't be canceled
             - `OUTBOX_FULL` (429): The account has 100,000 queued items, or 256 MB of queued files
@@ -5526,6 +7150,10 @@ components:
             - `KEY_NOT_FOUND` (404): The cluster has no API key with this name
             - `NODE_NOT_FOUND` (404): The cluster has no node with this name
             - `ORDER_NOT_TAKEN` (503): etcd didn't accept the command
+            - `STORY_LIMIT` (429): The account's statuses would reach more than 256 different contacts in 24 hours
+            - `STORY_PRIVACY` (409): The status privacy on the phone would change who gets the status or its deletion
+            - `STORY_NO_RECIPIENTS` (422): Everyone in `to` was left out of the status; `message` gives the reasons
+            - `STORY_NOT_FOUND` (404): The account has not posted a status with this ID through the API in the last 48 hours
         message: {type: string, description: An explanation for people. Don't parse it.}
         retryable:
           type: boolean
@@ -5539,7 +7167,7 @@ components:
     EventName:
       type: string
       description: An event name, or `*` for the default set. Later releases add names.
-      pattern: "^(message|message[.](sent|ack|reaction|edited|revoked|pinned|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|outbox[.]failed|contact[.](opted_out|opted_in)|[*])$"
+      pattern: "^(message|channel[.]message|message[.](sent|ack|reaction|edited|revoked|pinned|starred|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|chat[.](update|cleared|deleted|label)|label[.]update|outbox[.]failed|contact[.](opted_out|opted_in|update)|chat[.]history|story[.]viewed|[*])$"
     FileData:
       type: object
       description: A file included in the request.
@@ -5633,6 +7261,8 @@ components:
         community:
           type: [string, "null"]
           description: The JID of the community that the group belongs to. If it equals `id`, the group is itself a community.
+        is_community: {type: boolean, description: Whether the group is a community.}
+        is_announcement_group: {type: boolean, description: Whether the group is its community's announcement group.}
         created_at: {type: [string, "null"], format: date-time}
         suspended: {type: boolean, description: Whether WhatsApp has suspended the group.}
         participants: {type: array, items: {$ref: "#/components/schemas/GroupMember"}}
@@ -5974,6 +7604,28 @@ components:
       type: string
       description: A phone number with its country code, or a person's JID. Numbers can contain spaces, hyphens, periods and parentheses.
       pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid)$"
+    HistoryRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        before:
+          type: [string, "null"]
+          description: The ID of a stored message of the chat. Defaults to the oldest one.
+          pattern: "^[A-Za-z0-9.:=-]{1,128}$"
+    RecoverMessageRequest:
+      type: object
+      additionalProperties: false
+      required: [chat]
+      properties:
+        chat: {$ref: "#/components/schemas/Recipient"}
+        sender:
+          $ref: "#/components/schemas/PersonAddress"
+          description: The message's sender. Required in a group.
+    PhoneRequest:
+      type: object
+      required: [id]
+      properties:
+        id: {type: string, description: "The `id` in the payload of the event that reports the phone's answer."}
     PhoneNumber:
       type: string
       description: A phone number with its country code. It can contain spaces, hyphens, periods and parentheses.
@@ -6018,7 +7670,7 @@ components:
       additionalProperties: false
       required: [chat, emoji]
       properties:
-        chat: {$ref: "#/components/schemas/Recipient"}
+        chat: {$ref: "#/components/schemas/RecipientOrChannel"}
         emoji: {type: string, description: "One emoji, or an empty string to remove the reaction."}
         sender:
           $ref: "#/components/schemas/PersonAddress"
@@ -6119,7 +7771,7 @@ components:
       additionalProperties: false
       required: [to, type]
       properties:
-        to: {$ref: "#/components/schemas/ChatAddress"}
+        to: {$ref: "#/components/schemas/ChatOrChannelAddress"}
         type: &formType
           type: string
           description: How phones show the file. A `gif` is a silent video that loops, and a `video_note` is a round video.
@@ -6175,7 +7827,7 @@ components:
       additionalProperties: false
       required: [to, type, file]
       properties:
-        to: {$ref: "#/components/schemas/Recipient"}
+        to: {$ref: "#/components/schemas/RecipientOrChannel"}
         type: &fileType
           type: string
           description: How phones show the file. A `gif` is a silent video that loops, and a `video_note` is a round video.
@@ -6302,6 +7954,7 @@ components:
       properties:
         ok: {type: boolean, const: true}
         message_id: {type: string}
+        server_id: {type: integer, description: "For a post in a channel, its number there. It is present even for a plain text."}
         message_ids:
           type: array
           items: {type: string}
@@ -6325,7 +7978,7 @@ components:
       description: A text message. If the body has a `cliente_id`, it must match the account of the request.
       required: [to, message]
       properties:
-        to: {$ref: "#/components/schemas/Recipient"}
+        to: {$ref: "#/components/schemas/RecipientOrChannel"}
         type: {type: [string, "null"], enum: [text, null]}
         message: {type: string, minLength: 1, maxLength: 65536}
         link_preview:
@@ -6362,6 +8015,7 @@ components:
         - {$ref: "#/components/schemas/SendTextRequest"}
         - type: object
           properties:
+            to: {$ref: "#/components/schemas/Recipient"}
             send_at: &sendAt
               type: [string, "null"]
               format: date-time
@@ -6513,6 +8167,20 @@ components:
       additionalProperties: false
       required: [state]
       properties: {state: {type: string, enum: [typing, recording, paused]}}
+    Subgroup:
+      type: object
+      required: [id, subject, size, is_announcement_group]
+      properties:
+        id: {$ref: "#/components/schemas/GroupID"}
+        subject: {type: string, description: The group's name.}
+        size: {type: [integer, "null"], description: "The number of members, or `null` if WhatsApp doesn't report it.", minimum: 1}
+        is_announcement_group: {type: boolean, description: Whether the group is the community's announcement group.}
+    SubgroupList:
+      type: object
+      required: [subgroups, next_cursor]
+      properties:
+        subgroups: {type: array, items: {$ref: "#/components/schemas/Subgroup"}}
+        next_cursor: {type: [string, "null"], description: "The `cursor` for the next page, or `null` on the last page."}
     UpdateGroupRequest:
       type: object
       additionalProperties: false
@@ -6754,6 +8422,7 @@ components:
         - {$ref: "#/components/schemas/SessionQrEvent"}
         - {$ref: "#/components/schemas/SessionPasskeyEvent"}
         - {$ref: "#/components/schemas/SessionRestrictionEvent"}
+        - {$ref: "#/components/schemas/ProfileUpdateEvent"}
         - {$ref: "#/components/schemas/GroupJoinedEvent"}
         - {$ref: "#/components/schemas/GroupLeftEvent"}
         - {$ref: "#/components/schemas/GroupParticipantsEvent"}
@@ -6761,10 +8430,20 @@ components:
         - {$ref: "#/components/schemas/GroupJoinRequestEvent"}
         - {$ref: "#/components/schemas/CallReceivedEvent"}
         - {$ref: "#/components/schemas/CallEndedEvent"}
+        - {$ref: "#/components/schemas/ChatHistoryEvent"}
+        - {$ref: "#/components/schemas/ChannelMessageEvent"}
         - {$ref: "#/components/schemas/ChatPresenceEvent"}
         - {$ref: "#/components/schemas/OutboxFailedEvent"}
         - {$ref: "#/components/schemas/ContactOptedOutEvent"}
         - {$ref: "#/components/schemas/ContactOptedInEvent"}
+        - {$ref: "#/components/schemas/StoryViewedEvent"}
+        - {$ref: "#/components/schemas/ChatUpdateEvent"}
+        - {$ref: "#/components/schemas/ChatClearedEvent"}
+        - {$ref: "#/components/schemas/ChatDeletedEvent"}
+        - {$ref: "#/components/schemas/MessageStarredEvent"}
+        - {$ref: "#/components/schemas/LabelUpdateEvent"}
+        - {$ref: "#/components/schemas/ChatLabelEvent"}
+        - {$ref: "#/components/schemas/ContactUpdateEvent"}
         - {$ref: "#/components/schemas/WebhookTestEvent"}
         - {$ref: "#/components/schemas/UnknownEvent"}
       discriminator:
@@ -6783,6 +8462,7 @@ components:
           session.qr: "#/components/schemas/SessionQrEvent"
           session.passkey: "#/components/schemas/SessionPasskeyEvent"
           session.restriction: "#/components/schemas/SessionRestrictionEvent"
+          profile.update: "#/components/schemas/ProfileUpdateEvent"
           group.joined: "#/components/schemas/GroupJoinedEvent"
           group.left: "#/components/schemas/GroupLeftEvent"
           group.participants: "#/components/schemas/GroupParticipantsEvent"
@@ -6790,10 +8470,20 @@ components:
           group.join_request: "#/components/schemas/GroupJoinRequestEvent"
           call.received: "#/components/schemas/CallReceivedEvent"
           call.ended: "#/components/schemas/CallEndedEvent"
+          chat.history: "#/components/schemas/ChatHistoryEvent"
+          channel.message: "#/components/schemas/ChannelMessageEvent"
           chat.presence: "#/components/schemas/ChatPresenceEvent"
           outbox.failed: "#/components/schemas/OutboxFailedEvent"
           contact.opted_out: "#/components/schemas/ContactOptedOutEvent"
           contact.opted_in: "#/components/schemas/ContactOptedInEvent"
+          story.viewed: "#/components/schemas/StoryViewedEvent"
+          chat.update: "#/components/schemas/ChatUpdateEvent"
+          chat.cleared: "#/components/schemas/ChatClearedEvent"
+          chat.deleted: "#/components/schemas/ChatDeletedEvent"
+          message.starred: "#/components/schemas/MessageStarredEvent"
+          label.update: "#/components/schemas/LabelUpdateEvent"
+          chat.label: "#/components/schemas/ChatLabelEvent"
+          contact.update: "#/components/schemas/ContactUpdateEvent"
           webhook.test: "#/components/schemas/WebhookTestEvent"
           unknown: "#/components/schemas/UnknownEvent"
     EventFrame:
@@ -6827,7 +8517,7 @@ components:
     IncomingMessageEvent:
       description: >-
         Someone sent a message to the account or to one of its groups. To reply, pass `chat` as `to` in `POST /send`. Status updates and
-        channel posts produce no event.
+        channel posts don't produce this event.
       allOf:
         - {$ref: "#/components/schemas/EventEnvelope"}
         - type: object
@@ -7089,8 +8779,8 @@ components:
             offline: false
     MessageUndecryptableEvent:
       description: >-
-        A message arrived that can't be decrypted. The node asks the sender's phone to resend it. If that succeeds, a `message` event with
-        the same `id` follows.
+        A message arrived that can't be decrypted. The node asks the sender and the account's phone for a copy. If one arrives, a `message`
+        event with the same `id` follows. `POST /messages/{id}/recover` asks the phone again.
       allOf:
         - {$ref: "#/components/schemas/EventEnvelope"}
         - type: object
@@ -7337,8 +9027,45 @@ components:
             timestamp: "2026-12-26T11:45:45.000Z"
             action: "add"
             participants: [{"phone": "5491100000002", "lid": "584620776544395@lid"}]
+    ProfileUpdateEvent:
+      description: The account's own name, picture or privacy settings changed, on the phone or through the API.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: profile.update}
+            payload: {$ref: "#/components/schemas/ProfileUpdatePayload"}
+      examples:
+        - id: "evt_01mavr4t6b9xk2c7h3nq5w8ydz"
+          event: "profile.update"
+          timestamp: "2026-12-27T12:20:31.204Z"
+          cliente_id: 51
+          sequence: 41
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            changed: "privacy"
+            timestamp: "2026-12-27T12:20:31.204Z"
+            privacy: {"last_seen": "none"}
+    ProfileUpdatePayload:
+      description: A change to the account's own profile.
+      type: object
+      required: [changed, timestamp]
+      properties:
+        changed:
+          type: string
+          description: What changed. After `picture`, `GET /profile` shows whether the picture was replaced or removed.
+          enum: [name, picture, privacy]
+        timestamp: {type: string, format: date-time, description: "When the name was changed, or when the node learned of another change."}
+        name: {type: string, description: The new name.}
+        privacy:
+          type: object
+          description: The settings that changed, with the names and values of `GET /profile/privacy`.
+          additionalProperties: {type: string}
     GroupUpdateEvent:
-      description: A group's subject, description or settings changed. Only the fields that changed are present.
+      description: A group's subject, description, settings or community changed. Only the fields that changed are present.
       allOf:
         - {$ref: "#/components/schemas/EventEnvelope"}
         - type: object
@@ -7443,6 +9170,40 @@ components:
             timestamp: "2026-12-26T11:45:44.000Z"
             missed: true
             reason: "missed"
+    ChannelMessageEvent:
+      description: >-
+        A post was published or edited in a channel that the account follows or runs. The event isn't stored or retried. Fetch missed posts
+        with `GET /channels/{id}/messages`.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: channel.message}
+            payload: {$ref: "#/components/schemas/ChannelMessagePayload"}
+      examples:
+        - id: "evt_01mas2qnhrvm5we7r2qg807vc0"
+          event: "channel.message"
+          timestamp: "2026-12-27T20:40:13.064Z"
+          cliente_id: 51
+          sequence: null
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "3EB0C4D1E2F3A4B5C6D7E8"
+            server_id: 100
+            chat: "120363100000000007@newsletter"
+            type: "text"
+            text: "Fresh bread at 8."
+            caption: null
+            reply_to: null
+            mentions: []
+            media: null
+            file_url: null
+            timestamp: "2026-12-27T20:40:13.000Z"
+            edited: false
+            offline: false
     ChatPresenceEvent:
       description: >-
         Someone started or stopped typing or recording, or went online or offline. WhatsApp sends these only while the account is online
@@ -7500,6 +9261,32 @@ components:
             expires_at: "2026-12-28T12:00:00.000Z"
             message_id: null
             error: {code: "NOT_ON_WHATSAPP", message: "This number is not on WhatsApp; check its country code and area code"}
+    ChatHistoryEvent:
+      description: >-
+        The phone answered `POST /chats/{chat}/history`. The events of its messages come before this one.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: chat.history}
+            payload: {$ref: "#/components/schemas/ChatHistoryPayload"}
+      examples:
+        - id: "evt_01mavr4d7k2p9x5c3n8w6f0hqe"
+          event: "chat.history"
+          timestamp: "2026-12-27T12:20:41.512Z"
+          cliente_id: 51
+          sequence: 88
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "3EB07C41D9A2E65B08F3C7"
+            chat: "5491100000001@s.whatsapp.net"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            count: 50
+            more: true
     ContactOptedOutEvent:
       description: >-
         A person was added to the opt-out list, because they sent one of the `opt_out_keywords` or you called `PUT /opt-outs/{number}`.
@@ -7549,6 +9336,203 @@ components:
             lid: "584620776544395@lid"
             source: "api"
             keyword: null
+    ChatUpdateEvent:
+      description: >-
+        A chat's settings were changed, on the phone or through the API. Each event has one of the four settings, and may repeat the value
+        that the chat already had.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: chat.update}
+            payload: {$ref: "#/components/schemas/ChatUpdatePayload"}
+      examples:
+        - id: "evt_01mavq2d7k3pw5e8r2vc6m9tza"
+          event: "chat.update"
+          timestamp: "2026-12-27T12:20:14.208Z"
+          cliente_id: 51
+          sequence: 40
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            chat: "5491100000001@s.whatsapp.net"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            archived: true
+    ChatClearedEvent:
+      description: >-
+        A chat's messages were deleted on the account's phone and linked devices. The stored messages and their events remain.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: chat.cleared}
+            payload: {$ref: "#/components/schemas/ChatClearedPayload"}
+      examples:
+        - id: "evt_01mavq3d7k3pw5e8r2vc6m9tzb"
+          event: "chat.cleared"
+          timestamp: "2026-12-27T12:21:14.208Z"
+          cliente_id: 51
+          sequence: 41
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            chat: "5491100000001@s.whatsapp.net"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            until: "2026-12-27T12:18:40.000Z"
+            include_starred: false
+    ChatDeletedEvent:
+      description: >-
+        A chat was deleted on the account's phone and linked devices. The stored messages and their events remain.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: chat.deleted}
+            payload: {$ref: "#/components/schemas/ChatDeletedPayload"}
+      examples:
+        - id: "evt_01mavq4d7k3pw5e8r2vc6m9tzc"
+          event: "chat.deleted"
+          timestamp: "2026-12-27T12:22:14.208Z"
+          cliente_id: 51
+          sequence: 42
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            chat: "5491100000001@s.whatsapp.net"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            until: "2026-12-27T12:18:40.000Z"
+    MessageStarredEvent:
+      description: >-
+        A message was starred or unstarred, on the phone or through the API.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: message.starred}
+            payload: {$ref: "#/components/schemas/MessageStarredPayload"}
+      examples:
+        - id: "evt_01mavq5d7k3pw5e8r2vc6m9tzd"
+          event: "message.starred"
+          timestamp: "2026-12-27T12:23:14.208Z"
+          cliente_id: 51
+          sequence: 43
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            chat: "5491100000001@s.whatsapp.net"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            id: "3EB0C4D1E2F3A4B5C6D7E8"
+            sender: "5491100000001@s.whatsapp.net"
+            starred: true
+    LabelUpdateEvent:
+      description: >-
+        A label was created, changed or deleted, on the phone or through the API. Deleting a label causes no `chat.label` events for its
+        chats.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: label.update}
+            payload: {$ref: "#/components/schemas/LabelUpdatePayload"}
+      examples:
+        - id: "evt_01mavq6d7k3pw5e8r2vc6m9tze"
+          event: "label.update"
+          timestamp: "2026-12-27T12:24:14.208Z"
+          cliente_id: 51
+          sequence: 44
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "6"
+            name: "Paid"
+            color: 3
+            deleted: false
+    ChatLabelEvent:
+      description: >-
+        A label was attached to a chat or detached from it, on the phone or through the API.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: chat.label}
+            payload: {$ref: "#/components/schemas/ChatLabelPayload"}
+      examples:
+        - id: "evt_01mavq7d7k3pw5e8r2vc6m9tzf"
+          event: "chat.label"
+          timestamp: "2026-12-27T12:25:14.208Z"
+          cliente_id: 51
+          sequence: 45
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            chat: "5491100000001@s.whatsapp.net"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            label_id: "6"
+            labeled: true
+    ContactUpdateEvent:
+      description: >-
+        A person was saved in the account's address book or renamed there, on the phone or through the API.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: contact.update}
+            payload: {$ref: "#/components/schemas/ContactUpdatePayload"}
+      examples:
+        - id: "evt_01mavq8d7k3pw5e8r2vc6m9tzg"
+          event: "contact.update"
+          timestamp: "2026-12-27T12:26:14.208Z"
+          cliente_id: 51
+          sequence: 46
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            name: "Ana Ruiz"
+    StoryViewedEvent:
+      description: >-
+        A recipient viewed a status that was posted with `POST /stories`. People who have turned off read receipts aren't reported, and a
+        person may be reported more than once.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: story.viewed}
+            payload: {$ref: "#/components/schemas/StoryViewPayload"}
+      examples:
+        - id: "evt_01mavq3d9k6px4f1s8wc5m7v2e"
+          event: "story.viewed"
+          timestamp: "2026-12-27T18:04:41.000Z"
+          cliente_id: 51
+          sequence: 38
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            id: "3EB05C1F7A92D4E8B6031A"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
     WebhookTestEvent:
       description: >-
         You called `POST /webhooks/{id}/test`. Only that webhook receives the event, whatever its `events` are. `node` and `epoch` are
@@ -7585,7 +9569,9 @@ components:
                 enum: [message, message.sent, message.ack, message.reaction, message.edited, message.revoked, message.pinned,
                   message.undecryptable, poll.vote, session.status, session.qr, session.passkey, session.restriction, group.joined,
                   group.left, group.participants, group.update, group.join_request, call.received, call.ended, chat.presence, outbox.failed,
-                  contact.opted_out, contact.opted_in, webhook.test]
+                  chat.update, chat.cleared, chat.deleted, message.starred, label.update, chat.label, contact.update,
+                  profile.update, chat.history, channel.message, contact.opted_out, contact.opted_in,
+                  story.viewed, webhook.test]
             payload: {$ref: "#/components/schemas/EventData"}
     MessageHeader:
       description: The fields of every event about a message, except `message.ack`.
@@ -7605,7 +9591,7 @@ components:
         is_group: {type: boolean, description: Whether the chat is a group.}
         timestamp: {type: string, format: date-time, description: When the message was sent.}
         offline: {type: boolean, description: Whether the message arrived late because the account was offline.}
-        history: {type: boolean, description: "`true` if the message was imported from the phone's chat history during linking."}
+        history: {type: boolean, description: "`true` if the message was imported from the phone's chat history, at linking or on request."}
         source:
           $ref: "#/components/schemas/MessageSource"
           description: Where the account's own message came from. Reactions, edits, deletions, pins and votes made on the phone can lack it.
@@ -7854,6 +9840,7 @@ components:
             owner: {oneOf: [{$ref: "#/components/schemas/EventPerson"}, {type: "null"}], description: The group's creator.}
             announce: {type: boolean, description: Whether only admins can send messages.}
             locked: {type: boolean, description: Whether only admins can edit the group's details.}
+            community: {type: string, description: "The JID of the group's community. If it equals `chat`, the group is a community."}
             participants: {type: array, items: {$ref: "#/components/schemas/EventGroupMember"}, description: The members.}
     GroupJoinedReason: {description: How the account became a member., type: string, enum: [new, invite, added]}
     GroupLeftPayload:
@@ -7887,6 +9874,16 @@ components:
             ephemeral_seconds: {type: integer, description: How long messages last before they disappear. 0 turns this off.}
             invite: {type: string, description: The new invite link.}
             suspended: {type: boolean, description: Whether WhatsApp has suspended the group.}
+            linked: {$ref: "#/components/schemas/EventGroupLink", description: A link to another group of a community was added.}
+            unlinked: {$ref: "#/components/schemas/EventGroupLink", description: A link to another group of a community was removed.}
+    EventGroupLink:
+      description: The other end of a link in a community.
+      type: object
+      required: [id, relation]
+      properties:
+        id: {type: string, description: The other group's JID.}
+        relation: {$ref: "#/components/schemas/GroupRelation", description: "What the other group is to `chat`."}
+    GroupRelation: {description: How two groups of a community are related., type: string, enum: [subgroup, community, sibling]}
     GroupJoinRequestPayload:
       description: A request to join a group.
       allOf:
@@ -7933,6 +9930,16 @@ components:
               $ref: "#/components/schemas/CallEndedReason"
               description: "`answered` means on the phone or another device. `rejected` includes rejections through the API."
     CallEndedReason: {description: Why a call stopped ringing., type: string, enum: [missed, answered, rejected]}
+    ChannelMessagePayload:
+      description: A post in a channel.
+      allOf:
+        - {$ref: "#/components/schemas/ChannelPostHeader"}
+        - {$ref: "#/components/schemas/MessageContent"}
+        - type: object
+          required: [edited, offline]
+          properties:
+            edited: {type: boolean, description: "`true` if this is a new version of the post with the same `server_id`."}
+            offline: {type: boolean, description: "`true` if the post was delivered late, because the account was offline."}
     ChatPresencePayload:
       description: What a person is doing.
       type: object
@@ -7966,6 +9973,108 @@ components:
         message_id: {type: [string, "null"], description: "The message's ID, or `null` if sending never began."}
         error: {$ref: "#/components/schemas/OutboxError", description: Why the item failed or expired.}
     OutboxFailedState: {description: The final state of an item that failed or expired., type: string, enum: [failed, expired]}
+    ChatHistoryPayload:
+      description: The end of the phone's answer to a request for older messages.
+      type: object
+      required: [id, chat, phone, lid, count, more]
+      properties:
+        id: {type: string, description: The `id` in the response to the request.}
+        chat: {type: string, description: The chat's JID.}
+        phone: {type: [string, "null"], description: "The other person's number, or `null` in a group or if it is hidden."}
+        lid: {type: [string, "null"], description: "The other person's LID, or `null` in a group or if it is unknown."}
+        count: {type: integer, description: "The number of messages in the answer, including those that were already stored."}
+        more: {type: boolean, description: "`true` if another request can return older messages."}
+    StoryViewPayload:
+      description: A view of a status.
+      type: object
+      required: [id, phone, lid]
+      properties:
+        id: {type: string, description: The `id` from `POST /stories`.}
+        phone: {type: [string, "null"], description: "The viewer's number, or `null` if it is unknown."}
+        lid: {type: [string, "null"], description: "The viewer's LID, or `null` if it is unknown."}
+    StoryRequest:
+      anyOf: [{$ref: "#/components/schemas/StoryTextRequest"}, {$ref: "#/components/schemas/StoryFileRequest"}]
+    StoryRecipients:
+      description: The saved contacts who get the status. One recipient needs no list.
+      anyOf:
+        - {type: array, minItems: 1, maxItems: 256, items: {$ref: "#/components/schemas/PersonAddress"}}
+        - {$ref: "#/components/schemas/PersonAddress"}
+    StoryTextRequest:
+      type: object
+      description: A text on a colored background.
+      additionalProperties: false
+      required: [to, message]
+      properties:
+        to: {$ref: "#/components/schemas/StoryRecipients"}
+        type: {type: [string, "null"], enum: [text, null]}
+        message: {type: string, minLength: 1, maxLength: 700}
+        background: {type: [string, "null"], pattern: "^#[0-9A-Fa-f]{6}$", description: "The background's color. Defaults to `#128C7E`."}
+        text_color: {type: [string, "null"], pattern: "^#[0-9A-Fa-f]{6}$", description: "The text's color. Defaults to `#FFFFFF`."}
+        font:
+          type: [string, "null"]
+          description: Defaults to `system`.
+          enum: [system, system_text, script, bold, morning_breeze, calistoga, exo2, courier, null]
+    StoryFileRequest:
+      type: object
+      description: An image or a video, given by URL, as base64 or by reference to an earlier message.
+      additionalProperties: false
+      required: [to, type, file]
+      properties:
+        to: {$ref: "#/components/schemas/StoryRecipients"}
+        type: {type: string, enum: [image, video]}
+        file:
+          description: The file to post, of up to 100 MB by default (`--media-max`).
+          anyOf:
+            - {$ref: "#/components/schemas/FileURL"}
+            - {$ref: "#/components/schemas/FileData"}
+            - {$ref: "#/components/schemas/FileFromMessage"}
+            - {$ref: "#/components/schemas/FileFromMediaID"}
+        caption: {type: [string, "null"], description: The text to show with the file.}
+        convert: {$ref: "#/components/schemas/Convert"}
+    StoryFileForm:
+      type: object
+      description: An upload of an image or a video.
+      additionalProperties: false
+      required: [to, type, file]
+      properties:
+        to:
+          type: array
+          minItems: 1
+          items: {$ref: "#/components/schemas/PersonAddress"}
+          description: >-
+            The saved contacts who get the status. Each takes one part, and a form must have fewer than 100 parts. For more people, send
+            one part with a JSON list.
+        type: {type: string, enum: [image, video]}
+        file: {type: string, format: binary, description: "The file to post, of up to 100 MB by default (`--media-max`).", minLength: 1}
+        caption: {type: string, description: The text to show with the file.}
+        convert: {type: boolean, description: As in `POST /send`.}
+    PostedStory:
+      type: object
+      description: A posted status.
+      required: [id, timestamp, recipients, left_out]
+      properties:
+        id: {type: string, description: "The status's ID, for `DELETE /stories/{id}` and in `story.viewed`."}
+        timestamp: {type: string, format: date-time}
+        recipients: {type: integer, description: The number of different people to whom the status was sent.}
+        left_out:
+          type: array
+          description: The entries of `to` to which it was not sent.
+          items: {$ref: "#/components/schemas/StoryLeftOut"}
+    StoryLeftOut:
+      type: object
+      description: A person who didn't get a status.
+      required: [to, phone, lid, reason]
+      properties:
+        to: {type: string, description: The entry as you wrote it.}
+        phone: {type: [string, "null"], description: "The person's number, or `null` if it is unknown."}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
+        reason:
+          type: string
+          description: >-
+            The person isn't in the address book (`not_saved`), has no WhatsApp account (`not_on_whatsapp`), is excluded by the phone's
+            status privacy (`hidden`), is on the opt-out list (`opted_out`), is new to the account while WhatsApp limits its new chats
+            (`restricted`), or has no device for which the status could be encrypted (`unreachable`).
+          enum: [not_saved, not_on_whatsapp, hidden, opted_out, restricted, unreachable]
     OptOutPayload:
       description: A change to the opt-out list.
       type: object
@@ -7975,6 +10084,75 @@ components:
         lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
         source: {$ref: "#/components/schemas/OptOutSource", description: Whether the person's message or your request changed the list.}
         keyword: {type: [string, "null"], description: "The text of the person's message, or `null` if `source` is `api`."}
+    ChatUpdatePayload:
+      description: The payload of `chat.update`.
+      type: object
+      required: [chat, phone, lid]
+      properties:
+        chat: {type: string, description: "The chat's JID: the other person, or the group."}
+        phone: {type: [string, "null"], description: "The person's number, or `null` for a group or if it is hidden."}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` for a group or if it is unknown."}
+        archived: {type: boolean, description: Whether the chat is archived.}
+        pinned: {type: boolean, description: Whether the chat is pinned to the top of the list.}
+        muted_until: {type: [string, "null"], description: "When the mute ends: a time, `forever`, or `null` if the chat isn't muted."}
+        unread: {type: boolean, description: Whether the chat is marked as unread. Unread messages don't set this.}
+    ChatClearedPayload:
+      description: The payload of `chat.cleared`.
+      type: object
+      required: [chat, phone, lid, until, include_starred]
+      properties:
+        chat: {type: string, description: "The chat's JID: the other person, or the group."}
+        phone: {type: [string, "null"], description: "The person's number, or `null` for a group or if it is hidden."}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` for a group or if it is unknown."}
+        until: {type: [string, "null"], format: date-time, description: "The time of the newest deleted message, or `null` if it is unknown."}
+        include_starred: {type: boolean, description: Whether starred messages were deleted too.}
+    ChatDeletedPayload:
+      description: The payload of `chat.deleted`.
+      type: object
+      required: [chat, phone, lid, until]
+      properties:
+        chat: {type: string, description: "The chat's JID: the other person, or the group."}
+        phone: {type: [string, "null"], description: "The person's number, or `null` for a group or if it is hidden."}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` for a group or if it is unknown."}
+        until: {type: [string, "null"], format: date-time, description: "The time of the newest deleted message, or `null` if it is unknown."}
+    MessageStarredPayload:
+      description: The payload of `message.starred`.
+      type: object
+      required: [chat, phone, lid, id, sender, starred]
+      properties:
+        chat: {type: string, description: "The chat's JID: the other person, or the group."}
+        phone: {type: [string, "null"], description: "The person's number, or `null` for a group or if it is hidden."}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` for a group or if it is unknown."}
+        id: {type: string, description: The message's ID.}
+        sender: {type: [string, "null"], description: "The JID of the message's author, or `null` if it is unknown."}
+        starred: {type: boolean, description: Whether the message is starred now.}
+    LabelUpdatePayload:
+      description: The payload of `label.update`.
+      type: object
+      required: [id, name, color, deleted]
+      properties:
+        id: {type: string, description: The label's ID.}
+        name: {type: string, description: The label's name.}
+        color: {type: integer, description: An index into the app's palette of 20 colors.}
+        deleted: {type: boolean, description: Whether the label was deleted.}
+    ChatLabelPayload:
+      description: The payload of `chat.label`.
+      type: object
+      required: [chat, phone, lid, label_id, labeled]
+      properties:
+        chat: {type: string, description: "The chat's JID: the other person, or the group."}
+        phone: {type: [string, "null"], description: "The person's number, or `null` for a group or if it is hidden."}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` for a group or if it is unknown."}
+        label_id: {type: string, description: The label's ID.}
+        labeled: {type: boolean, description: Whether the chat has the label now.}
+    ContactUpdatePayload:
+      description: The payload of `contact.update`.
+      type: object
+      required: [phone, lid, name]
+      properties:
+        phone: {type: [string, "null"], description: "The person's number, or `null` if it is hidden."}
+        lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
+        name: {type: [string, "null"], description: "The name in the address book, or `null` if it was removed."}
     WebhookTestPayload: {description: An empty object., type: object}
     QuotedMessage:
       description: A message that another one refers to.

@@ -8,11 +8,15 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/router/admin"
 	"session-manager/router/api"
+	"session-manager/router/api/channels"
+	"session-manager/router/api/chatstate"
 	"session-manager/router/api/contacts"
 	"session-manager/router/api/groups"
 	"session-manager/router/api/link"
 	"session-manager/router/api/media"
 	"session-manager/router/api/outbox"
+	"session-manager/router/api/profile"
+	"session-manager/router/api/stories"
 	"session-manager/router/call"
 	"session-manager/router/internal/chatscope"
 	"session-manager/router/keys"
@@ -23,12 +27,15 @@ import (
 func (r *Router) actions() []call.Action {
 	people, queued := contacts.Routes(r.api, r.contactStores), outbox.Routes(r.api, r.outboxConfig())
 	links := link.Routes(r.api, link.Config{Stores: r.linkStores, Keys: r.cfg.Keys, PublicURL: r.cfg.PublicURL})
-	return slices.Concat(r.api.Routes(), people, queued, links, groups.Routes(r.api), r.media.Routes(), r.admin.Routes(), []call.Action{
-		r.mcpRoute(),
-		{Name: "events", Route: "GET /events", Scope: keys.Read, Account: call.ByHeaderOrAll, Number: 9,
-			Flags: call.Slow | call.Streaming, Query: "types", Owner: r.openStream, Local: r.events},
-		{Name: "operator", Route: "GET /metrics", Scope: keys.Metrics, Account: call.NoAccount, Flags: call.Contract, Local: r.serveMetrics},
-	})
+	return slices.Concat(r.api.Routes(), people, queued, links, groups.Routes(r.api), channels.Routes(r.api),
+		chatstate.Routes(r.api),
+		profile.Routes(r.api), stories.Routes(r.api),
+		r.media.Routes(), r.admin.Routes(), []call.Action{
+			r.mcpRoute(),
+			{Name: "events", Route: "GET /events", Scope: keys.Read, Account: call.ByHeaderOrAll, Number: 9,
+				Flags: call.Slow | call.Streaming, Query: "types", Owner: r.openStream, Local: r.events},
+			{Name: "operator", Route: "GET /metrics", Scope: keys.Metrics, Account: call.NoAccount, Flags: call.Contract, Local: r.serveMetrics},
+		})
 }
 
 // newHandlers creates the handlers of all routes.

@@ -140,8 +140,14 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 
 	f.requestMessageRoutes(n, c)
 	f.requestGroupRoutes(n, c)
+	f.requestChannelRoutes(n, c)
+	f.requestCommunityRoutes(n, c)
 	f.requestCloudRoutes(n, c)
+	f.requestStoryRoutes(n, c)
 	f.requestOutboxRoutes(n, c)
+	f.requestHistoryRoutes(n, c)
+	f.requestChatStateRoutes(n, c)
+	f.requestProfileRoutes(n, c)
 	must(204, "DELETE", "/contacts/"+f.ana+"/data", c, nil, nil)
 
 	var hook struct{ ID string }

@@ -34,7 +34,7 @@ var layers = [][]string{
 	{"node/store/contacts", "node/store/settings"},
 	{"node/store/chatindex"},
 	{"node/store/searchindex"},
-	{"node/store/eventlog", "node/store/newchats", "node/store/optouts", "node/store/outbox"},
+	{"node/store/eventlog", "node/store/newchats", "node/store/optouts", "node/store/outbox", "node/store/stories"},
 	{"node/store/device", "node/store/usage"},
 	{"node/store/purge", "node/store/links"},
 	{"node/store/webhooks", "node/store/dump"},
@@ -47,11 +47,11 @@ var layers = [][]string{
 	{"node/session/internal/addr", "node/session/internal/metrics"},
 	{"node/session/internal/conn"},
 	{"node/session/internal/chatlimit", "node/session/internal/resolve", "node/session/internal/media"},
-	{"node/session/internal/newchat", "node/session/internal/optout"},
+	{"node/session/internal/appsync", "node/session/internal/newchat", "node/session/internal/optout"},
 	{"node/session/internal/send", "node/session/internal/contacts"},
 	{"node/session/internal/keyed"},
-	{"node/session/internal/groups", "node/session/internal/receive"},
-	{"node/session/internal/history"},
+	{"node/session/internal/chatstate", "node/session/internal/channels", "node/session/internal/groups", "node/session/internal/receive"},
+	{"node/session/internal/history", "node/session/internal/stories", "node/session/internal/profile"},
 	{"node/session"},
 
 	// Event delivery and the outbox.
@@ -71,7 +71,7 @@ var layers = [][]string{
 	{"router/peer", "router/internal/accesslog", "router/internal/cloud", "router/internal/mcp", "router/internal/rest"},
 	{"router/api", "router/admin", "router/internal/edge"},
 	{"router/api/contacts", "router/api/media", "router/api/outbox", "router/internal/chatscope"},
-	{"router/api/groups", "router/api/link"},
+	{"router/api/chatstate", "router/api/channels", "router/api/groups", "router/api/link", "router/api/stories", "router/api/profile"},
 	{"router"},
 
 	// The program.

@@ -12,7 +12,11 @@ const (
 	Outbox
 	// ChatReads covers marking a whole chat as read.
 	ChatReads
+	// Communities covers the fields is_community and community of POST /groups.
+	Communities
+	// Channels covers a channel as the recipient of a message or a reaction.
+	Channels
 
 	// AllAbilities are those of this release.
-	AllAbilities = RichMessages | Outbox | ChatReads
+	AllAbilities = RichMessages | Outbox | ChatReads | Channels | Communities
 )

@@ -69,6 +69,8 @@ var (
 	ErrNoCall = errors.New("the call is not ringing")
 	// ErrNoResponse means that WhatsApp didn't respond to a query that the message depends on.
 	ErrNoResponse = errors.New("WhatsApp did not respond to a query")
+	// ErrAppStateNotReady means that nothing was read or changed, because the account is not in sync with its phone.
+	ErrAppStateNotReady = errors.New("the account is not in sync with its phone")
 	// ErrKeyReused means that the idempotency key was already used with a different body.
 	ErrKeyReused = errors.New("idempotency key was used for another message")
 	// ErrBusy means that the account's send queue is full.

@@ -25,9 +25,20 @@ const (
 	EventCall             = "call.received"
 	EventCallEnded        = "call.ended"
 	EventPresence         = "chat.presence"
+	EventChatHistory      = "chat.history"
+	EventChannelMessage   = "channel.message"
 	EventOutboxFailed     = "outbox.failed"
 	EventOptedOut         = "contact.opted_out"
 	EventOptedIn          = "contact.opted_in"
+	EventStoryViewed      = "story.viewed"
+	EventChatUpdate       = "chat.update"
+	EventChatCleared      = "chat.cleared"
+	EventChatDeleted      = "chat.deleted"
+	EventStarred          = "message.starred"
+	EventLabelUpdate      = "label.update"
+	EventChatLabel        = "chat.label"
+	EventContactUpdate    = "contact.update"
+	EventProfileUpdate    = "profile.update"
 )
 
 // EventType describes one type of event. Its texts are Markdown for the tables in router/docs.
@@ -95,6 +106,7 @@ var EventTypes = []EventType{
 	{Name: EventQR, Transient: true, Wildcard: Streams, Description: "A new QR code is ready to be scanned"},
 	{Name: EventPasskey, Transient: true, Wildcard: Streams, Description: "Linking requires a passkey step"},
 	{Name: EventRestriction, Wildcard: Streams | Webhooks, Description: "WhatsApp banned or locked the account, or limited its new chats"},
+	{Name: EventProfileUpdate, Description: "The account's own name, picture or privacy settings changed"},
 	{Name: EventGroupJoined, Wildcard: Streams | Webhooks, Description: "The account created or joined a group, or was added to one"},
 	{Name: EventGroupLeft, Wildcard: Streams | Webhooks, Description: "The account left a group or was removed, or the group was deleted"},
 	{Name: EventParticipants, Wildcard: Streams | Webhooks, Description: "Members of a group were added, removed, promoted or demoted"},
@@ -102,6 +114,16 @@ var EventTypes = []EventType{
 	{Name: EventGroupJoinRequest, Wildcard: Streams | Webhooks, Description: "A request to join a group was made or revoked"},
 	{Name: EventCall, Wildcard: Streams | Webhooks, Description: "Someone is calling the account"},
 	{Name: EventCallEnded, Wildcard: Streams | Webhooks, Description: "An incoming call stopped ringing"},
+	{Name: EventChatUpdate, Description: "A chat was archived, pinned, muted or marked as unread, or the reverse"},
+	{Name: EventChatCleared, Description: "A chat's messages were deleted on the account's devices"},
+	{Name: EventChatDeleted, Description: "A chat was deleted on the account's devices"},
+	{Name: EventStarred, Description: "A message was starred or unstarred"},
+	{Name: EventLabelUpdate, Description: "A label was created, changed or deleted"},
+	{Name: EventChatLabel, Description: "A label was attached to a chat or detached from it"},
+	{Name: EventContactUpdate, Description: "A name in the account's address book changed"},
+	{Name: EventChatHistory, Description: "The phone answered a request for a chat's older messages"},
+	{Name: EventChannelMessage, Transient: true, Description: "A post was published or edited in a channel that the account follows"},
+	{Name: EventStoryViewed, Description: "A recipient viewed a status that was posted through the API"},
 	{Name: EventPresence, Transient: true, Description: "Someone is typing or recording, or went online or offline"},
 }
 

@@ -6,7 +6,7 @@ import (
 )
 
 // Message is a message that a caller wants to send. It is a text unless one of File, Location, Contacts, Poll, Change,
-// Invitation, Album and Forward is set. Its JSON encoding is hashed for idempotency keys.
+// Invitation, Album, Forward and Timer is set. Its JSON encoding is hashed for idempotency keys.
 type Message struct {
 	To       string    `json:"To"`   // a phone number or a JID, see ParseRecipient in node/session/internal/addr
 	Text     string    `json:"Text"` // the caption, if File is set
@@ -20,6 +20,7 @@ type Message struct {
 	Invitation *Invitation `json:"Invitation,omitempty"`
 	Album      []AlbumItem `json:"Album,omitempty"`
 	Forward    *Forward    `json:"Forward,omitempty"`
+	Timer      *uint32     `json:"Timer,omitempty"` // sets a direct chat's disappearing-messages timer, in seconds
 
 	// LinkPreview adds a preview to a text. It is not hashed, because earlier releases ignored it, and a retry must still match their hash.
 	LinkPreview *LinkPreview `json:"-"`
@@ -40,7 +41,7 @@ type Message struct {
 func (m *Message) IsPlain() bool {
 	return m.File == nil && m.Location == nil && m.Contacts == nil && m.Poll == nil && m.Change == nil && m.Invitation == nil &&
 		m.Album == nil && m.Forward == nil && m.ReplyTo == nil && m.Mentions == nil && m.Expires == nil && m.Typing == 0 &&
-		m.Annotations.IsEmpty()
+		m.Timer == nil && m.Annotations.IsEmpty()
 }
 
 // Files yields the message's file, or the files of its album.
@@ -71,6 +72,7 @@ type Sent struct {
 	MessageID string
 	Timestamp time.Time
 	ItemIDs   []string // for an album, the IDs of its items in order; MessageID is the ID of the album itself
+	ServerID  int      // for a post, the number that its channel has given it
 
 	Chat       string // the JID to send messages to; empty unless Message.IncludeChat is set
 	Phone, LID string // the other person in the chat; empty for a group or if unknown

@@ -153,7 +153,21 @@ var (
 		"WhatsApp deleted the file (after at most 30 days), and the phone no longer has it or was unlinked")
 	PhoneOffline = add("PHONE_AWAY", 503,
 		"WhatsApp no longer has this file, and the account's phone is not responding; retry when the phone is online",
-		"WhatsApp deleted the file, and the account or its phone isn't online to upload it again")
+		"The request needs the account's phone, for example to upload a deleted file again, and the phone can't be reached")
+	HistoryPending = add("HISTORY_PENDING", 429, "The phone has not answered the previous request for history; wait for it, or for Retry-After",
+		"The account's previous request for older messages is still unanswered")
+	NoHistoryAnchor = add("NO_HISTORY_ANCHOR", 409,
+		"The phone goes back only from a stored message that the account received, or wrote on the phone, and the chat has none to start from",
+		"The chat has no stored message from which the phone can go back")
+	MessageReadable = add("MESSAGE_READABLE", 409, "The message is readable; get it with GET /messages/{id}",
+		"The message needs no recovery, because its content is stored")
+	RecoveryClosed = add("RECOVERY_WINDOW_CLOSED", 409, "A message can be recovered for only 14 days after it was sent",
+		"The message is older than 14 days, so it can't be recovered")
+	NotRecoverable = add("MESSAGE_NOT_RECOVERABLE", 409, "The phone doesn't share view-once, bot or hosted messages with linked devices",
+		"The message is of a kind that only the phone can show")
+	AppStateNotReady = add("APP_STATE_NOT_READY", 503,
+		"The account is not in sync with its phone, and nothing was changed; check that the phone is online, then retry",
+		"The account's chat settings, labels, contacts or name couldn't be synced with its phone; nothing was changed")
 	EditClosed = add("EDIT_WINDOW_CLOSED", 409, "A message can be edited for only 15 minutes after it was sent",
 		"The message is older than 15 minutes, so it can't be edited")
 	DeleteClosed = add("DELETE_WINDOW_CLOSED", 409, "A message can be deleted for everyone for 60 hours after it was sent",
@@ -165,26 +179,32 @@ var (
 	MessageDeleted = add("MESSAGE_DELETED", 409, "The message has already been deleted for everyone",
 		"The message has been deleted, so it can't be edited, deleted or reacted to")
 	NotAdmin = add("NOT_ADMIN", 403, "Only group admins can do this; ask one to make this account an admin",
-		"The account isn't an admin of the group")
+		"The account isn't an admin of the group or channel")
 	KeyReused = add("IDEMPOTENCY_KEY_REUSED", 422, "Idempotency-Key was already used with a different body",
 		"The `Idempotency-Key` was already used for a different request")
 	NotOnWhatsApp = add("NOT_ON_WHATSAPP", 404, "This number is not on WhatsApp; check its country code and area code",
 		"The number or LID isn't on WhatsApp")
-	GroupUnknown = add("GROUP_UNKNOWN", 404, "Group not found", "The group doesn't exist")
-	GroupChanged = add("GROUP_CHANGED", 409,
+	GroupUnknown   = add("GROUP_UNKNOWN", 404, "Group not found", "The group doesn't exist")
+	ChannelUnknown = add("CHANNEL_UNKNOWN", 404, "Channel not found", "No channel has this ID or invite code")
+	GroupChanged   = add("GROUP_CHANGED", 409,
 		"Someone else changed the group at the same time; fetch it again, then repeat the request",
 		"Someone else changed the group at the same time")
 	GroupFull = add("GROUP_FULL", 422, "The group has reached WhatsApp's member limit",
 		"The group has reached WhatsApp's member limit")
+	NotACommunity = add("NOT_A_COMMUNITY", 422, "This group is not a community; a group's community field has its community's ID",
+		"An ordinary group was named in place of a community")
+	AlreadyLinked = add("GROUP_ALREADY_LINKED", 409, "The group belongs to another community; unlink it there first",
+		"The group belongs to another community")
 	InviteRevoked = add("INVITE_REVOKED", 410, "This invite link was revoked; ask for a new one",
 		"The invite link was revoked or is invalid")
-	NoPicture     = add("PICTURE_NONE", 404, "There is no picture", "The person or group has no picture")
-	PictureHidden = add("PICTURE_HIDDEN", 403, "This account is not allowed to see the picture",
+	NoPicture         = add("PICTURE_NONE", 404, "There is no picture", "The person or group has no picture")
+	NoBusinessProfile = add("BUSINESS_PROFILE_NONE", 404, "There is no business profile", "The person doesn't use WhatsApp Business")
+	PictureHidden     = add("PICTURE_HIDDEN", 403, "This account is not allowed to see the picture",
 		"The person hides their picture from this account")
 	CallUnknown = add("CALL_UNKNOWN", 404, "No call with this ID is ringing for this account",
 		"The call is unknown or has stopped ringing")
 	RecipientRefused = add("RECIPIENT_REFUSED", 403, "",
-		"The recipient has to write first, the account isn't in the group, or only admins can send to it")
+		"The recipient has to write first, the account isn't in the group, only admins can send to it, or a channel forbids the reaction")
 	ReachoutLocked = add("REACHOUT_LOCKED", 429,
 		"WhatsApp has temporarily blocked this account from starting new chats; wait for Retry-After",
 		"The account can't start new chats before `until`")
@@ -192,6 +212,15 @@ var (
 	SendRefused         = add("SEND_REFUSED", 422, "", "WhatsApp rejected the request for another reason; see `whatsapp_code`")
 	SendFailed          = add("SEND_FAILED", 500, "", "The message wasn't sent, or reached none of the recipient's devices")
 	WhatsAppUnavailable = add("WHATSAPP_UNAVAILABLE", 503, "WhatsApp did not respond; retry", "WhatsApp is unreachable or didn't respond")
+)
+
+// Chat settings and labels.
+var (
+	PinLimit    = add("PIN_LIMIT", 409, "At most 3 chats can be pinned; unpin one first", "The account has 3 pinned chats")
+	LabelLimit  = add("LABEL_LIMIT", 409, "An account can have at most 20 labels; delete one first", "The account has 20 labels")
+	LabelExists = add("LABEL_EXISTS", 409, "A label with that name already exists; list labels with GET /labels",
+		"Another label has this name, ignoring case")
+	LabelNotFound = add("LABEL_NOT_FOUND", 404, "Label not found; list labels with GET /labels", "The label doesn't exist or was deleted")
 )
 
 // The outbox, and the rules that protect an account's number.
@@ -263,4 +292,13 @@ var (
 	CorruptStore = add("CREDENTIALS_CORRUPT", 0, "", "The stored credentials can't be read")
 	Panicked     = add("PANIC", 0, "", "An internal error ended the session, which restarts automatically")
 	Crashed      = add("CRASHED", 0, "", "Data from WhatsApp crashed a node, so the account is paused")
+)
+
+// Statuses.
+var (
+	StoryLimit        = add("STORY_LIMIT", 429, "", "The account's statuses would reach more than 256 different contacts in 24 hours")
+	StoryPrivacy      = add("STORY_PRIVACY", 409, "", "The status privacy on the phone would change who gets the status or its deletion")
+	StoryNoRecipients = add("STORY_NO_RECIPIENTS", 422, "", "Everyone in `to` was left out of the status; `message` gives the reasons")
+	StoryNotFound     = add("STORY_NOT_FOUND", 404, "Status not found; its ID is wrong, it has expired, or it wasn't posted through the API",
+		"The account has not posted a status with this ID through the API in the last 48 hours")
 )

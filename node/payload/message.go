@@ -31,7 +31,7 @@ type Message struct {
 	Reason   string     `json:"reason,omitempty"`    // why the message could not be read
 	At       string     `json:"timestamp"`
 	Offline  bool       `json:"offline"`           // delivered late, because the account was offline
-	History  bool       `json:"history,omitempty"` // imported from the phone's old chats when the account was linked
+	History  bool       `json:"history,omitempty"` // imported from the phone's old chats, at linking or on request
 	account.Annotations
 	Choice *account.Choice `json:"choice,omitempty"` // the option that the sender tapped, or that the text names
 

@@ -26,6 +26,9 @@ func (s *Session) Do(ctx context.Context, command account.Command) error {
 
 // Send sends a message, and returns when WhatsApp's server has acknowledged it. See send.Sender.Send for its errors.
 func (s *Session) Send(ctx context.Context, m account.Message) (account.Sent, error) {
+	if account.IsChannel(m.To) {
+		return s.channels().Send(ctx, m)
+	}
 	return s.sender.Send(ctx, m)
 }
 
@@ -35,12 +38,18 @@ func (s *Session) ResponseDelivered(key string) { s.sender.ResponseDelivered(key
 // handlers has one row for each command of package account. A feature that has a file in this package lists its rows there.
 var handlers = handlersByType(
 	coreHandlers,
+	storyHandlers,
+	channelHandlers,
+	communityHandlers,
+	historyHandlers,
+	chatStateHandlers,
+	profileHandlers,
 )
 
 var coreHandlers = []handler{
 	// Messages and files.
 	on(plain, func(ctx context.Context, s *Session, c *account.SendMessage) (err error) {
-		c.Sent, err = s.sender.Send(ctx, c.Message)
+		c.Sent, err = s.Send(ctx, c.Message)
 		return err
 	}),
 	on(plain, func(ctx context.Context, s *Session, c *account.FindSend) (err error) {

@@ -17,10 +17,14 @@
 //	media      uploads and downloads
 //	send       building, queuing, pacing and retrying messages
 //	keyed      idempotency keys of requests that aren't messages
-//	contacts   profiles, blocks, presence and the address book
+//	stories    posting and deleting statuses
+//	contacts   profiles, blocks and presence
+//	appsync    app state: the address book, and the collections behind chat settings and labels
 //	groups     group commands
+//	channels   channels, their posts and reactions
 //	receive    incoming messages, receipts and calls
 //	history    history sync
+//	profile    the account's own profile, privacy settings and chat timers
 //
 // DESIGN.md describes the states and their causes, WhatsApp's error codes, and the steps of a send.
 //

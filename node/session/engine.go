@@ -22,6 +22,7 @@ import (
 	"session-manager/node/media/convert"
 	"session-manager/node/media/spool"
 	"session-manager/node/ownership"
+	"session-manager/node/session/internal/appsync"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/contacts"
 	"session-manager/node/session/internal/groups"
@@ -75,11 +76,12 @@ type Engine struct {
 	node       *conn.Node
 	numbers    *lookup.Cache
 	pictures   *contacts.PictureCache
+	appSync    *appsync.Shared
 	media      *media.Shared
 	history    *history.Shared
 	groupLists *fair.Pool // limits concurrent queries for the members of many groups
 
-	syncDelay   time.Duration // contacts.SyncDelay; tests change it
+	syncDelay   time.Duration // appsync.SyncDelay; tests change it
 	versionWait time.Duration // freshVersionWait; tests change it
 
 	ctx    context.Context
@@ -114,7 +116,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	e := &Engine{
 		cfg: cfg, log: cfg.Log, metrics: node.Metrics, node: node, numbers: lookup.NewCache(), pictures: contacts.NewPictureCache(), media: files,
 		history: history.NewShared(cfg.Dir), groupLists: fair.NewPool(groups.MaxConcurrentLists),
-		syncDelay: contacts.SyncDelay, versionWait: freshVersionWait,
+		appSync: appsync.NewShared(), syncDelay: appsync.SyncDelay, versionWait: freshVersionWait,
 	}
 	if cfg.Endpoint != "" {
 		address, err := parseEmulator(cfg)

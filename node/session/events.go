@@ -8,28 +8,37 @@ import (
 	"time"
 
 	"go.mau.fi/whatsmeow"
+	waBinary "go.mau.fi/whatsmeow/binary"
 	"go.mau.fi/whatsmeow/proto/waWa6"
 	wastore "go.mau.fi/whatsmeow/store"
+	"go.mau.fi/whatsmeow/types"
 	"go.mau.fi/whatsmeow/types/events"
 
 	"session-manager/node/account"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/appsync"
+	"session-manager/node/session/internal/chatstate"
 	"session-manager/node/session/internal/conn"
+	"session-manager/node/session/internal/profile"
 	"session-manager/node/session/internal/receive"
 )
 
 // newClient returns a whatsmeow client for device that passes its events to the session.
 func (s *Session) newClient(device *wastore.Device) (client *whatsmeow.Client) {
 	client, s.closeReason = s.conn.NewClient(device, conn.Hooks{
-		Event:  s.handleEvent,
-		Stanza: s.sender.InspectStanza,
+		Event: s.handleEvent,
+		Stanza: func(stanza *waBinary.Node) {
+			s.sender.InspectStanza(stanza)
+			s.appSync.InspectStanza(stanza)
+		},
 		GroupsOutdated: func() {
 			s.groups.InvalidateList()
 			s.rosters.Reset()
 			s.subjects.MarkOutdated()
 		},
 		DeviceSaved:  s.onDeviceSaved,
+		AllowResend:  s.allowResend,
 		LoginPayload: func() *waWa6.ClientPayload { return s.clientPayload(device) },
 	})
 	return client
@@ -53,15 +62,19 @@ func (s *Session) handleEvent(client *whatsmeow.Client, event any) (ok bool) {
 	switch e := event.(type) {
 	case *events.Message:
 		if addr.IsPublic(e.Info.Chat) {
+			s.announcePost(e)
 			return true
 		}
 		if chunk := e.Message.GetProtocolMessage().GetHistorySyncNotification(); chunk != nil && e.Info.IsFromMe {
 			return s.history.HandleNotification(connCtx, &e.Info, chunk)
 		}
-		return s.receiver.HandleMessage(connCtx, client, e)
+		return s.appSync.HandleMessage(connCtx, client, e) && s.receiver.HandleMessage(connCtx, client, e)
 	case *events.UndecryptableMessage:
 		return addr.IsPublic(e.Info.Chat) || s.receiver.HandleUndecryptable(connCtx, client, e)
 	case *events.Receipt:
+		if e.Chat == types.StatusBroadcastJID && !s.stories().HandleReceipt(connCtx, client, e) {
+			return false
+		}
 		return s.receiver.HandleReceipt(connCtx, client, e)
 	case *events.OfflineSyncPreview:
 		s.conn.CatchingUp.Store(true)
@@ -73,7 +86,7 @@ func (s *Session) handleEvent(client *whatsmeow.Client, event any) (ok bool) {
 		s.presence.Subscribe(connCtx, client)
 		s.conn.Post(event)
 		s.history.Resume()
-		s.contacts.ScheduleSync(connCtx, client)
+		s.appSync.ScheduleSync(connCtx, client)
 	case *events.PairPasskeyRequest, *events.PairPasskeyConfirmation, *events.PairPasskeyError,
 		*events.QR, *events.PairSuccess, *events.PairError, *events.ManualLoginReconnect,
 		*events.Disconnected, *events.LoggedOut, *events.StreamReplaced,
@@ -84,6 +97,13 @@ func (s *Session) handleEvent(client *whatsmeow.Client, event any) (ok bool) {
 		return s.handleNotification(connCtx, client, event)
 	}
 	return true
+}
+
+// reportChange returns the events for a change of the account's app state.
+func (s *Session) reportChange(ctx context.Context, client *whatsmeow.Client, change appsync.Change) (reported []payload.Event) {
+	reported = append(reported, profile.Report(ctx, client, change)...)
+	reported = append(reported, chatstate.Report(ctx, client, change)...)
+	return reported
 }
 
 // nameChanged is the event for a change of the account's name.
@@ -133,10 +153,13 @@ func (s *Session) handleNotification(connCtx context.Context, client *whatsmeow.
 		return s.limits.HandleLock(connCtx, e)
 	case *events.Picture:
 		s.contacts.HandlePictureChange(connCtx, client, e)
+		return s.profile().HandlePicture(connCtx, e)
+	case *events.PrivacySettings:
+		return s.profile().HandlePrivacy(connCtx, client, e)
 	case *events.MarkChatAsRead:
 		s.receiver.HandleChatMark(connCtx, client, e)
 	case *events.AppStateSyncError:
-		s.contacts.RepairAppState(connCtx, client, e)
+		s.appSync.RepairBuiltin(connCtx, client, e)
 	case *events.MediaRetry:
 		s.media.HandleReupload(e)
 	case *events.ChatPresence:

@@ -25,6 +25,7 @@ import (
 // fakeAccount implements every part of Store without fences. Devices are in whatsmeow's own SQL store, and everything
 // else is in memory.
 type fakeAccount struct {
+	fakeCollections
 	container *sqlstore.Container
 	db        *sql.DB
 
@@ -56,6 +57,7 @@ type fakeAccount struct {
 	sharedUntil     time.Time         // set before the session starts
 	last            account.Snapshot  // the previous session's snapshot; set before the session starts
 	forms           map[string]string // national forms of numbers
+	stories         fakeStories
 	timers          map[string]account.ChatTimer
 	subjects        map[string]string // by the JID of each listed group
 	subjectReads    int

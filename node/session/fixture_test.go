@@ -15,6 +15,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
+	"session-manager/node/session/internal/appsync"
 	"session-manager/node/session/internal/chatlimit"
 	"session-manager/node/session/internal/contacts"
 	"session-manager/node/session/internal/history"
@@ -25,6 +26,7 @@ import (
 	"session-manager/node/session/internal/receive"
 	"session-manager/node/session/internal/resolve"
 	"session-manager/node/session/internal/send"
+	"session-manager/node/session/internal/stories"
 )
 
 // fixture is an emulator and an engine that connects to it.
@@ -176,11 +178,14 @@ type fullStore interface {
 	send.RatchetStore
 	send.StorageLimit
 	keyed.Store
-	contacts.AddressBookStore
+	stories.Store
+	appsync.AddressBookStore
+	appsync.Store
 	contacts.PurgeStore
 	receive.Store
 	receive.CallStore
 	history.Store
+	history.LogStore
 	ChatStore
 }
 
@@ -202,10 +207,13 @@ func storeOf(acct fullStore) Store {
 		Ratchets:    acct,
 		Storage:     acct,
 		Requests:    acct,
+		Stories:     acct,
 		AddressBook: acct,
+		Collections: acct,
 		Purge:       acct,
 		Incoming:    acct,
 		Calls:       acct,
+		HistoryLog:  acct,
 		History:     acct,
 		Chats:       acct,
 	}

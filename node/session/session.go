@@ -13,6 +13,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/session/internal/appsync"
 	"session-manager/node/session/internal/chatlimit"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/contacts"
@@ -49,11 +50,13 @@ type Session struct {
 	sender     *send.Sender
 	keyed      *keyed.Requests
 	contacts   *contacts.Service
+	appSync    *appsync.Syncer
 	presence   *contacts.Presence
 	groups     *groups.Service
 	receiver   *receive.Receiver
 	calls      *receive.Calls
 	history    *history.Importer
+	requester  *history.Requester
 
 	quit   chan struct{}   // closed once Stop has let sends in flight finish
 	ended  context.Context // canceled once the session has completely ended
@@ -105,9 +108,12 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 		Media: s.media, MinPause: e.cfg.SendPace, Storage: stores.Storage, Reads: stores.Chats, Subjects: s.subjects,
 	})
 	s.keyed = keyed.New(hold.Cliente(), stores.Requests, s.sender)
+	s.appSync = appsync.New(c, appsync.Config{
+		Store: stores.Collections, AddressBook: stores.AddressBook, Events: stores.Events, Report: s.reportChange, Shared: e.appSync,
+		SyncDelay: e.syncDelay,
+	})
 	s.contacts = contacts.New(c, contacts.Config{
-		AddressBook: stores.AddressBook, Purge: stores.Purge, Recipients: s.recipients, Pictures: e.pictures,
-		SyncDelay: e.syncDelay, ReloadSettings: s.ReadSettings,
+		Purge: stores.Purge, Recipients: s.recipients, Pictures: e.pictures, ReloadSettings: s.ReadSettings,
 		DropFile: func(message []byte) { e.media.Drop(hold.Cliente(), message) },
 	})
 	s.presence = contacts.NewPresence(c, s.recipients)
@@ -119,8 +125,12 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 		Store: stores.Incoming, Reads: stores.Chats, Timers: timers, Subjects: s.subjects, Media: s.media, OptOuts: s.optOuts, Sender: s.sender,
 	})
 	s.calls = receive.NewCalls(c, stores.Calls, s.sender)
+	s.requester = history.NewRequester(c, history.RequesterConfig{
+		Log: stores.HistoryLog, Records: stores.Requests, Storage: stores.Storage, Keyed: s.keyed, Recipients: s.recipients, Sender: s.sender,
+	})
 	s.history = history.NewImporter(c, history.Config{
 		Store: stores.History, Chats: stores.Chats, Shared: e.history, Timers: timers, Subjects: s.subjects, Receiver: s.receiver,
+		Requester: s.requester, Events: stores.Events,
 	})
 	return s
 }
@@ -226,6 +236,12 @@ func (s *Session) Wake() {
 	if s.state.current() != account.Ready { // fast path: most requests find the session READY
 		s.state.step(lifecycle.Request{})
 	}
+}
+
+// SetSubscriptions tells the session which events the account's webhooks subscribe to, because it fetches app state only if something
+// needs it. It doesn't block.
+func (s *Session) SetSubscriptions(subscribes func(event string) bool) {
+	s.appSync.SetSubscriptions(subscribes)
 }
 
 // Paired reports whether the account is known to have credentials. It doesn't mark the state as seen by a caller.

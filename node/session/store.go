@@ -7,6 +7,7 @@ import (
 	wastore "go.mau.fi/whatsmeow/store"
 
 	"session-manager/node/account"
+	"session-manager/node/session/internal/appsync"
 	"session-manager/node/session/internal/chatlimit"
 	"session-manager/node/session/internal/contacts"
 	"session-manager/node/session/internal/history"
@@ -17,6 +18,7 @@ import (
 	"session-manager/node/session/internal/receive"
 	"session-manager/node/session/internal/resolve"
 	"session-manager/node/session/internal/send"
+	"session-manager/node/session/internal/stories"
 )
 
 // Store gives a session access to its account's stored state. Each field has the methods that one part of the session
@@ -39,11 +41,14 @@ type Store struct {
 	Ratchets    send.RatchetStore
 	Storage     send.StorageLimit
 	Requests    keyed.Store
-	AddressBook contacts.AddressBookStore
+	Stories     stories.Store
+	AddressBook appsync.AddressBookStore
+	Collections appsync.Store
 	Purge       contacts.PurgeStore
 	Incoming    receive.Store
 	Calls       receive.CallStore
 	History     history.Store
+	HistoryLog  history.LogStore
 	Chats       ChatStore
 }
 

@@ -33,6 +33,7 @@ import (
 	"session-manager/node/store/optouts"
 	"session-manager/node/store/purge"
 	"session-manager/node/store/settings"
+	"session-manager/node/store/stories"
 )
 
 // tenant is an account that shares its engine and its database with other accounts.
@@ -294,15 +295,17 @@ func joinParts(a *store.Account) fullStore {
 		*device.Inbox
 		*device.History
 		*device.Timers
+		*device.Collections
 		*purge.Account
 		*admin.Reporter
 		*admin.Restrictions
 		*optouts.List
 		*newchats.Counter
+		*stories.Recipients
 		*chatindex.Writer
 		noStorageLimit
 	}{
-		a.Guard, a.NumberForms, a.Settings, a.Log, a.Messages, a.Files, a.Sends, a.Questions, a.Container, a.Inbox, a.History, a.Timers,
-		a.Purge, a.Reporter, a.Restrictions, a.OptOuts, a.NewChats, a.Chats, noStorageLimit{},
+		a.Guard, a.NumberForms, a.Settings, a.Log, a.Messages, a.Files, a.Sends, a.Questions, a.Container, a.Inbox, a.History, a.Timers, a.Collections,
+		a.Purge, a.Reporter, a.Restrictions, a.OptOuts, a.NewChats, a.Stories, a.Chats, noStorageLimit{},
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"session-manager/node/store/outbox"
 	"session-manager/node/store/purge"
 	"session-manager/node/store/settings"
+	"session-manager/node/store/stories"
 )
 
 // Account holds the parts of one account's state under one ownership. They share Guard: if the fence holds another token,
@@ -30,14 +31,16 @@ type Account struct {
 	Questions *eventlog.Questions
 	Chats     *chatindex.Writer
 
-	Container *device.Container
-	Inbox     *device.Inbox
-	History   *device.History
-	Timers    *device.Timers
+	Container   *device.Container
+	Inbox       *device.Inbox
+	History     *device.History
+	Timers      *device.Timers
+	Collections *device.Collections
 
 	Outbox   *outbox.Queue
 	OptOuts  *optouts.List
 	NewChats *newchats.Counter
+	Stories  *stories.Recipients
 
 	Purge *purge.Account
 
@@ -61,13 +64,14 @@ func (s *Store) Account(hold *ownership.Hold, listener eventlog.Listener) *Accou
 		Timers:       device.NewTimers(guard),
 		Outbox:       outbox.NewQueue(guard),
 		NewChats:     newchats.NewCounter(guard, s.Contacts),
+		Stories:      stories.NewRecipients(guard),
 		Reporter:     admin.NewReporter(guard, s.Accounts),
 		Restrictions: admin.NewRestrictions(guard),
 	}
 	a.Container = device.NewContainer(guard, s.Devices, device.Parts{
 		Log: a.Log, Sends: a.Sends, Questions: a.Questions, Timers: a.Timers, Settings: a.Settings,
 	})
-	a.Inbox, a.History = a.Container.Inbox(), a.Container.History()
+	a.Inbox, a.History, a.Collections = a.Container.Inbox(), a.Container.History(), a.Container.Collections()
 	a.OptOuts = optouts.NewList(guard, s.OptOuts, a.Settings)
 	a.Purge = purge.NewAccount(guard, s.Eraser, purge.Parts{
 		Log: a.Log, Container: a.Container, Settings: a.Settings, Outbox: a.Outbox, OptOuts: a.OptOuts,

@@ -19,24 +19,27 @@ import (
 // keyedTables are bounded by the number of accounts, contacts and chats. Each has one row per value of the given
 // primary key.
 var keyedTables = map[string]string{
-	"account_keys":   "cliente",
-	"encryption":     "id", // always 1
-	"birth":          "id", // always 1
-	"chats":          "cliente chat",
-	"clientes":       "cliente",
-	"deliveries":     "cliente webhook",
-	"erasures":       "cliente",
-	"expired":        "cliente",
-	"fences":         "cliente",
-	"known_numbers":  "cliente lid",
-	"message_counts": "cliente slot",
-	"message_totals": "slot",
-	"opt_outs":       "cliente phone lid",
-	"outbox_queues":  "cliente",
-	"portings":       "jid",
-	"settings":       "cliente",
-	"states":         "cliente",
-	"timers":         "cliente chat",
+	"account_keys":      "cliente",
+	"encryption":        "id", // always 1
+	"birth":             "id", // always 1
+	"chats":             "cliente chat",
+	"clientes":          "cliente",
+	"collections":       "cliente name", // five for each account
+	"collection_macs":   "cliente name index_mac",
+	"collection_values": "cliente name path",
+	"deliveries":        "cliente webhook",
+	"erasures":          "cliente",
+	"expired":           "cliente",
+	"fences":            "cliente",
+	"known_numbers":     "cliente lid",
+	"message_counts":    "cliente slot",
+	"message_totals":    "slot",
+	"opt_outs":          "cliente phone lid",
+	"outbox_queues":     "cliente",
+	"portings":          "jid",
+	"settings":          "cliente",
+	"states":            "cliente",
+	"timers":            "cliente chat",
 
 	"whatsmeow_app_state_version": "jid name", // a device has five collections
 	"whatsmeow_chat_settings":     "our_jid chat_jid",
@@ -117,6 +120,7 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 		"notes":             {"noted_at = 1, touched_at = 1", unbatched(s.Pruner.PruneHeartbeats)},
 		"number_forms":      {"checked_at = 1", putForm},
 		"new_chats":         {"started_at = 1", inBatches(s.Pruner.PruneNewChats)},
+		"story_recipients":  {"posted_at = 1", inBatches(s.Pruner.PruneStories)},
 		"outbox_items":      {"finished_at = 1", inBatches(s.Outbox.Prune)},
 		"outbox":            {"", putEvent}, // legacy messages, which the owner moves to events
 		"probes":            {"", sweep},
@@ -135,6 +139,7 @@ const rowsToExpire = `
 INSERT INTO settings (cliente, settings) VALUES (5, '{}') ON CONFLICT DO NOTHING;
 INSERT INTO link_tokens (hash, cliente, request, salt, api_key, seconds, created_at, expires_at) VALUES ('h', 5, 'r', 's', '', 1, 1, 1);
 INSERT INTO new_chats (cliente, phone, other_phone, lid, started_at) VALUES (5, 'p', '', '', 1);
+INSERT INTO story_recipients (cliente, story, person, lid, posted_at) VALUES (5, 's', 'p', '', 1);
 INSERT INTO outbox_queues (cliente, due_at, version, paced_until, open_items) VALUES (5, 1, 1, 0, 0);
 INSERT INTO outbox_items (cliente, id, key, body_hash, state, recipient, chat, tag, phone, api_key, created_at, send_at, expires_at,
 	deadline) VALUES (5, 'out_1', 'key', 'h', 'sent', '1@lid', '1@lid', '', '', '', 1, 1, 2, 2);

@@ -122,7 +122,7 @@ func TestDeletedContactLosesItsName(t *testing.T) {
 		}
 		deleted := [][]byte{patch.Mutations[1].GetRecord().GetIndex().GetBlob()}
 		for _, name := range []string{"regular_low", string(change.Type)} {
-			if err := device.AppState.DeleteAppStateMutationMACs(ctx, name, deleted); err != nil {
+			if err := storePatch(ctx, device.AppState, name, 1, deleted, nil); err != nil {
 				t.Fatal(err)
 			}
 			for n := range 3 {

@@ -13,6 +13,7 @@
 //   - settings: the settings of accounts
 //   - optouts: the people who must get no messages from an account
 //   - newchats: the chats that an account has started within a day
+//   - stories: the recipients of the statuses that an account has posted
 //   - outbox: messages that callers have asked to send later
 //   - eventlog: events, receipts, sends and files
 //   - device: the WhatsApp device, and whatsmeow's stores

@@ -78,12 +78,14 @@ var otherMethods = map[string][]string{
 	"Questions":    {"Question", "Restore", "Evict", "Clear"},
 	"History":      {"HasChunks", "NextChunk", "HasAddressBook"},
 	"Timers":       {"Timer"},
+	"Collections":  {"MayHaveCollections", "Collection", "CollectionMAC", "CollectionValues"},
 	"Outbox":       {"Status", "DueItems", "Overdue", "Unreported", "File"},
 	"OptOuts":      {"OptOut"},
 	"NewChats":     {"HasWritten", "NewChats", "HasNewChat"},
+	"Stories":      {"Story", "ReachedContacts"},
 	"Restrictions": {"ChatLimits"},
 	"Container": {"Device", "LastSnapshot", "LastStatus", "NeverLoggedIn", "SharedUntil", "SetLoggingOut", "EvictPerson", "Inbox",
-		"History"},
+		"Collections", "History"},
 
 	// Snapshots, updates of sends and receipts are written in the background: see the test above. Append, AppendOnce, Insert,
 	// InsertSent and Reserve are steps of the listed writes. Restore and Listen may move legacy messages, in a fenced transaction.

@@ -49,14 +49,21 @@ func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx conte
 		"PutAppStateSyncKey": func(ctx context.Context) error {
 			return s.PutAppStateSyncKey(ctx, []byte("k"), wastore.AppStateSyncKey{Data: []byte("d"), Fingerprint: []byte("f"), Timestamp: 9})
 		},
-		"PutAppStateVersion":    func(ctx context.Context) error { return s.PutAppStateVersion(ctx, "n", 7, [128]byte{}) },
+		"PutAppStateVersion":    func(ctx context.Context) error { return storePatch(ctx, s, "n", 7, nil, nil) },
 		"DeleteAppStateVersion": func(ctx context.Context) error { return s.DeleteAppStateVersion(ctx, "doomed") },
 		"PutAppStateMutationMACs": func(ctx context.Context) error {
-			return s.PutAppStateMutationMACs(ctx, "old", 3, []wastore.AppStateMutationMAC{
+			return storePatch(ctx, s, "old", 3, nil, []wastore.AppStateMutationMAC{
 				{IndexMAC: bytes.Repeat([]byte{2}, 32), ValueMAC: make([]byte, 32)}})
 		},
 		"DeleteAppStateMutationMACs": func(ctx context.Context) error {
-			return s.DeleteAppStateMutationMACs(ctx, "old", [][]byte{bytes.Repeat([]byte{1}, 32)})
+			return storePatch(ctx, s, "old", 3, [][]byte{bytes.Repeat([]byte{1}, 32)}, nil)
+		},
+		"FollowCollection": func(ctx context.Context) error { return a.Collections.FollowCollection(ctx, *device.ID, "late") },
+		"PutRecoveryRequest": func(ctx context.Context) error {
+			return a.Collections.PutRecoveryRequest(ctx, *device.ID, "seeded", time.Now())
+		},
+		"UpdateCollection": func(ctx context.Context) error {
+			return a.Collections.UpdateCollection(ctx, *device.ID, "seeded", collectionWith(9, "late"))
 		},
 		"PutPushName":     func(ctx context.Context) error { _, _, err := s.PutPushName(ctx, them, "late"); return err },
 		"PutBusinessName": func(ctx context.Context) error { _, _, err := s.PutBusinessName(ctx, them, "late"); return err },
@@ -164,9 +171,14 @@ func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx conte
 		"DeleteOptOut":  func(ctx context.Context) error { return a.OptOuts.DeleteOptOut(ctx, []string{them.String()}) },
 		"PutNewChat":    func(ctx context.Context) error { return a.NewChats.PutNewChat(ctx, []string{lid.String()}, time.Now()) },
 		"DeleteNewChat": func(ctx context.Context) error { return a.NewChats.DeleteNewChat(ctx, []string{them.String()}) },
-		"MarkReported":  func(ctx context.Context) error { return a.Outbox.MarkReported(ctx, []string{seededItem}) },
-		"Release":       func(ctx context.Context) error { return a.Outbox.Release(ctx, []string{"seeded@lid"}) },
-		"EraseChats":    func(ctx context.Context) error { return a.Outbox.EraseChats(ctx, []string{them.String()}) },
+		"PutStory": func(ctx context.Context) error {
+			return a.Stories.PutStory(ctx, "late", []string{lid.String()}, time.Now())
+		},
+		"DiscardStory":     func(ctx context.Context) error { return a.Stories.DiscardStory(ctx, "discarded") },
+		"MarkStoryDeleted": func(ctx context.Context) error { return a.Stories.MarkStoryDeleted(ctx, "deleted") },
+		"MarkReported":     func(ctx context.Context) error { return a.Outbox.MarkReported(ctx, []string{seededItem}) },
+		"Release":          func(ctx context.Context) error { return a.Outbox.Release(ctx, []string{"seeded@lid"}) },
+		"EraseChats":       func(ctx context.Context) error { return a.Outbox.EraseChats(ctx, []string{them.String()}) },
 		"EndTurn": func(ctx context.Context) error {
 			return a.Outbox.EndTurn(ctx, account.OutboxTurn{PacedUntil: time.Now()})
 		},
@@ -217,11 +229,14 @@ func seed(t *testing.T, a *Account, device *wastore.Device) {
 	seedOutbox(t, a, them.String())
 	if err := errors.Join(keysErr, sendErr, optOutErr,
 		a.NewChats.PutNewChat(ctx, []string{them.String()}, time.Now()),
+		a.Stories.PutStory(ctx, "discarded", []string{"1@lid"}, time.Now()),
+		a.Stories.PutStory(ctx, "deleted", []string{"1@lid"}, time.Now()),
 		s.PutIdentity(ctx, "them:1", [32]byte{1}),
 		s.PutManySessions(ctx, map[string][]byte{"them:1": []byte("one"), "5491100000009:0": []byte("two")}),
-		s.PutAppStateVersion(ctx, "old", 3, [128]byte{}),
-		s.PutAppStateVersion(ctx, "doomed", 3, [128]byte{}),
-		s.PutAppStateMutationMACs(ctx, "old", 3, []wastore.AppStateMutationMAC{
+		a.Collections.FollowCollection(ctx, *device.ID, "seeded"),
+		a.Collections.UpdateCollection(ctx, *device.ID, "seeded", collectionWith(3, them.String())),
+		storePatch(ctx, s, "doomed", 3, nil, nil),
+		storePatch(ctx, s, "old", 3, nil, []wastore.AppStateMutationMAC{
 			{IndexMAC: bytes.Repeat([]byte{1}, 32), ValueMAC: make([]byte, 32)}}),
 		s.PutNCTSalt(ctx, []byte("salt")),
 		s.PutBufferedEvent(ctx, [32]byte{1}, []byte("plain"), time.Now()),

@@ -20,6 +20,9 @@ func sendNeeds(req *call.Request) account.Abilities {
 		return 0
 	}
 	r := Fields{Raw: in}
+	if account.IsChannel(r.Text("to")) { // a node that has this ability has the older ones too
+		return account.Channels
+	}
 	choices := Field[map[string]json.RawMessage](&r, "choices", "")
 	isRich := choices["native"] != nil
 	if isTextType(in["type"]) {
@@ -30,6 +33,14 @@ func sendNeeds(req *call.Request) account.Abilities {
 	}
 	if isRich {
 		return account.RichMessages
+	}
+	return 0
+}
+
+// reactionNeeds is like sendNeeds, for POST /messages/{id}/reaction.
+func reactionNeeds(req *call.Request) account.Abilities {
+	if r := ReadFields(req, "chat", "emoji", "sender"); account.IsChannel(r.Text("chat")) {
+		return account.Channels
 	}
 	return 0
 }

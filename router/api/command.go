@@ -28,10 +28,13 @@ func (h *Handler) Do(ctx context.Context, req *call.Request, s account.Session, 
 // RejectCommand maps a command's error to a response.
 func RejectCommand(req *call.Request, err error) call.Response {
 	var limitErr *account.DailyLimitError
+	var pending *account.HistoryPendingError
 	switch {
 	case errors.As(err, &limitErr):
 		return req.RejectFor(limitErr.Remaining, codes.RateLimited,
 			"This account has reached its daily limit of number checks; wait for Retry-After, or send without checking")
+	case errors.As(err, &pending):
+		return req.RejectFor(pending.Remaining, codes.HistoryPending)
 	case errors.Is(err, account.ErrInvalidCountry):
 		return req.Reject(codes.InvalidRequest, err.Error())
 	case errors.Is(err, account.ErrNoResponse):

@@ -42,6 +42,12 @@ var errorTable = []errorRow{
 	{err: account.ErrNoFile, code: codes.MediaUnknown},
 	{err: account.ErrPhoneOffline, code: codes.PhoneOffline},
 	{account.ErrFileGone, codes.MediaGone, "This file has expired at WhatsApp, or is about to; send the file itself instead"},
+	{account.ErrNoPhoneSession, codes.PhoneOffline, "The account has no encrypted session with its phone yet; send any message, then retry"},
+	{err: account.ErrNoHistoryAnchor, code: codes.NoHistoryAnchor},
+	{err: account.ErrNoSuchMessage, code: codes.MessageNotFound},
+	{err: account.ErrMessageReadable, code: codes.MessageReadable},
+	{err: account.ErrRecoveryClosed, code: codes.RecoveryClosed},
+	{err: account.ErrNotRecoverable, code: codes.NotRecoverable},
 	{err: account.ErrEditClosed, code: codes.EditClosed},
 	{err: account.ErrDeleteClosed, code: codes.DeleteClosed},
 	{err: account.ErrMessageDeleted, code: codes.MessageDeleted},
@@ -50,17 +56,32 @@ var errorTable = []errorRow{
 	{err: account.ErrNotOnWhatsApp, code: codes.NotOnWhatsApp},
 	{account.ErrLIDUnknown, codes.NotOnWhatsApp, "WhatsApp has no user with this LID"},
 	{err: account.ErrGroupUnknown, code: codes.GroupUnknown},
+	{err: account.ErrChannelUnknown, code: codes.ChannelUnknown},
+	{account.ErrNotChannelAdmin, codes.NotAdmin, "Only the owner and the admins of a channel can post to it"},
+	{account.ErrPostUnknown, codes.MessageNotFound, "The channel has no post with this server_id"},
+	{account.ErrReactionNotAllowed, codes.RecipientRefused, "The channel does not allow this reaction; see reactions in GET /channels/{id}"},
 	{err: account.ErrGroupChanged, code: codes.GroupChanged},
 	{err: account.ErrGroupFull, code: codes.GroupFull},
+	{err: account.ErrNotACommunity, code: codes.NotACommunity},
+	{err: account.ErrAlreadyLinked, code: codes.AlreadyLinked},
 	{err: account.ErrInviteRevoked, code: codes.InviteRevoked},
 	{err: account.ErrNoPicture, code: codes.NoPicture},
+	{err: account.ErrNoBusinessProfile, code: codes.NoBusinessProfile},
 	{err: account.ErrPictureHidden, code: codes.PictureHidden},
 	{err: account.ErrNoCall, code: codes.CallUnknown},
+	{err: account.ErrPinLimit, code: codes.PinLimit},
+	{err: account.ErrLabelLimit, code: codes.LabelLimit},
+	{err: account.ErrLabelExists, code: codes.LabelExists},
+	{err: account.ErrLabelUnknown, code: codes.LabelNotFound},
 	{account.ErrNotInGroup, codes.RecipientRefused, "This account is not in the group"},
 	{account.ErrAdminsOnly, codes.RecipientRefused, "Only admins can send messages to this group"},
 	{account.ErrNoResponse, codes.WhatsAppUnavailable, "WhatsApp did not respond, and the message was not sent; retry"},
+	{err: account.ErrAppStateNotReady, code: codes.AppStateNotReady},
 	{err: account.ErrOptedOut, code: codes.RecipientOptedOut},
 	{err: account.ErrStorageFull, code: codes.AccountStorageFull},
+	{err: account.ErrStoryPrivacy, code: codes.StoryPrivacy},
+	{err: account.ErrStoryNoRecipients, code: codes.StoryNoRecipients},
+	{err: account.ErrStoryNotFound, code: codes.StoryNotFound},
 	{err: account.ErrKeyReused, code: codes.KeyReused},
 	{err: account.ErrIndexing, code: codes.Indexing},
 	{err: account.ErrStoreFailed, code: codes.StoreFailed},
@@ -103,6 +124,7 @@ func rejectSend(req *call.Request, err error) call.Response {
 	var throttled *account.ThrottledError
 	var album *account.IncompleteAlbumError
 	var newChat *account.NewChatError
+	var storyLimit *account.StoryLimitError
 	switch {
 	case errors.As(err, &album):
 		return req.Reject(codes.OutcomeUnknown,
@@ -123,6 +145,8 @@ func rejectSend(req *call.Request, err error) call.Response {
 		return req.RejectFor(time.Until(newChat.Until), codes.ReachoutLocked)
 	case errors.As(err, &newChat):
 		return req.RejectFor(time.Until(newChat.Until), codes.NewChatLimit)
+	case errors.As(err, &storyLimit):
+		return req.RejectFor(time.Until(storyLimit.Until), codes.StoryLimit, storyLimit.Error())
 	case errors.As(err, &paced):
 		return req.RejectFor(paced.Remaining, codes.RateLimited,
 			"The message was not sent because this account's sends are paced (send_pace_ms); retry, or send Prefer: wait=SECONDS")

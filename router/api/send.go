@@ -124,6 +124,7 @@ type sentBody struct {
 	OK        bool     `json:"ok"`
 	MessageID string   `json:"message_id"`
 	ItemIDs   []string `json:"message_ids,omitempty"` // only for an album
+	ServerID  int      `json:"server_id,omitempty"`   // only for a post in a channel
 	*sentTo
 }
 
@@ -135,7 +136,7 @@ type sentTo struct {
 }
 
 func sentOf(m *account.SendMessage) sentBody {
-	b := sentBody{OK: true, MessageID: m.Sent.MessageID, ItemIDs: m.Sent.ItemIDs}
+	b := sentBody{OK: true, MessageID: m.Sent.MessageID, ItemIDs: m.Sent.ItemIDs, ServerID: m.Sent.ServerID}
 	if m.IncludeChat {
 		b.sentTo = &sentTo{rest.TimeOrNull(m.Sent.Timestamp), rest.OrNull(m.Sent.Chat), rest.OrNull(m.Sent.Phone), rest.OrNull(m.Sent.LID)}
 	}

@@ -181,6 +181,13 @@ func (c *Client) AddGroup(ctx context.Context, subject string, numbers []string)
 	return out.JID, err
 }
 
+// AddCommunity creates a community on behalf of the phone admin, and returns its JID.
+func (c *Client) AddCommunity(ctx context.Context, subject, admin string) (string, error) {
+	var out struct{ JID string }
+	err := c.call(ctx, http.MethodPost, "/communities", map[string]string{"subject": subject, "admin": admin}, &out)
+	return out.JID, err
+}
+
 // Group returns a group's current state.
 func (c *Client) Group(ctx context.Context, jid string) (out server.GroupInfo, err error) {
 	err = c.call(ctx, http.MethodGet, "/groups/"+url.PathEscape(jid), nil, &out)

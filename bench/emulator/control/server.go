@@ -20,6 +20,14 @@ func (e API) routeServer(mux *http.ServeMux) {
 		jid, err := e.Server.AddGroup(in.Subject, in.Members)
 		return map[string]string{"jid": jid}, err
 	}))
+	mux.HandleFunc("POST /communities", jsonHandler(http.StatusCreated, func(r *http.Request) (any, error) {
+		var in struct{ Subject, Admin string }
+		if err := decode(r, &in); err != nil {
+			return nil, err
+		}
+		jid, err := e.Server.AddCommunity(in.Subject, in.Admin)
+		return map[string]string{"jid": jid}, err
+	}))
 	mux.HandleFunc("GET /groups/{jid}", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		return e.Server.Group(r.PathValue("jid"))
 	}))

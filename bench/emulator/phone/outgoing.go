@@ -24,6 +24,8 @@ type outgoing struct {
 	poll     string // polltype attribute: "creation" or "vote"
 	viewOnce bool
 	target   messageKey // the message that this one modifies
+
+	unreadable string // Unavailable, Damaged or empty
 }
 
 // Values of a stanza's edit attribute (types.EditAttribute in whatsmeow).

@@ -32,12 +32,14 @@ func (p *Phone) send(msg outgoing) error {
 	content, err := p.encrypt(msg, targets, bundles)
 	if err == nil {
 		p.remember(msg)
+		p.archiveSent(msg)
 	}
 	p.mu.Unlock()
 	if err != nil {
 		return err
 	}
 	n.Content = append(content, msg.meta()...)
+	msg.makeUnreadable(n)
 	if code := p.server.Send(p.self, msg.to, n); code != 0 {
 		return fmt.Errorf("%w: the server refused the message with %d", server.ErrConflict, code)
 	}

@@ -36,6 +36,8 @@ type SendRequest struct {
 	Caption string      `json:"caption,omitempty"`
 	// ViewOnce makes phones show the file once. Linked devices get a placeholder without the file.
 	ViewOnce bool `json:"view_once,omitempty"`
+	// Unreadable keeps linked devices from reading a new message. It is Unavailable, Damaged or empty.
+	Unreadable string `json:"unreadable,omitempty"`
 	// Items are an album's images and videos, each with Type, File and Caption. They are sent as separate messages
 	// after the album message.
 	Items []SendRequest `json:"items,omitempty"`
@@ -99,6 +101,9 @@ func (ps *Phones) Write(number string, w SendRequest) (string, error) {
 		return "", err
 	}
 	msg.id = cmp.Or(w.ID, newMessageID())
+	if err = msg.setUnreadable(w.Unreadable); err != nil {
+		return "", err
+	}
 	if err = p.compose(&msg, w); err != nil {
 		return "", err
 	}

@@ -70,7 +70,7 @@ type account struct {
 	contacts    map[*account]struct{}
 	tokens      map[*account]privacyToken // privacy tokens received, by issuer
 	deviceList  deviceList
-	appState    map[string][][]byte // app state patches by collection
+	appState    *appState // nil until first use
 	profile     profile
 	blocked     []blockEntry
 	visibleTo   map[*account]bool // accounts that can see the phone number; nil means all
@@ -78,6 +78,7 @@ type account struct {
 	business    string // verified business name, if any
 	username    string // optional
 	groupPolicy GroupAddPolicy
+	statuses    statusState
 }
 
 // device is a linked device. Server.mu guards it.

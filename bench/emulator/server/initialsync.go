@@ -80,11 +80,7 @@ func (s *Server) advanceSyncLocked(d *device, id string) {
 		return
 	}
 	d.pendingSyncID = s.nextIDLocked(syncIDPrefix)
-	var versions []node
-	for name := range d.account.appState {
-		versions = append(versions, d.account.versionNode(name))
-	}
-	s.sendLiveLocked(d, notification("server_sync", d.pendingSyncID, attrs{"from": types.ServerJID}, versions...))
+	s.sendLiveLocked(d, notification("server_sync", d.pendingSyncID, attrs{"from": types.ServerJID}, d.account.versionNodes()...))
 }
 
 // syncIDPrefix is the ID prefix of the notification that completes the initial sync.

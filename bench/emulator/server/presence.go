@@ -85,8 +85,8 @@ func (s *Server) sendPresenceLocked(a *account, to *conn) {
 	}
 	n := node{Tag: "presence", Attrs: attrs{"from": a.presence.watchers[to]}}
 	switch {
-	case a.presence.online: // WhatsApp sends no further attributes
-	case a.presence.since.IsZero(): // the account has never been online
+	case a.presence.online && a.showsOnline(to.device.account): // WhatsApp sends no further attributes
+	case a.presence.since.IsZero(), !a.allows(privacyLastSeen, to.device.account): // the account has never been online, or hides when it was
 		n.Attrs["type"], n.Attrs["last"] = "unavailable", "deny"
 	default:
 		n.Attrs["type"], n.Attrs["last"] = "unavailable", a.presence.since.Unix()

@@ -54,6 +54,7 @@ type Server struct {
 	codes    map[string]*pairing // pairing code requests by phone number
 	conns    map[*conn]struct{}
 	faults   fault.Set
+	channels channelState
 	versions Versions
 	sequence uint64 // counter for generated IDs
 }

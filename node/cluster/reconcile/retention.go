@@ -66,6 +66,7 @@ type Retention struct {
 		PruneQuestions(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneOutbox(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneNewChats(ctx context.Context, age time.Duration, limit int) (int64, error)
+		PruneStories(ctx context.Context, age time.Duration, limit int) (int64, error)
 		NeverPaired(ctx context.Context, age time.Duration, after ownership.Cliente, limit int) ([]purge.Unpaired, error)
 		DeleteUnpaired(ctx context.Context, c ownership.Cliente, t ownership.Token) error
 		PruneCrashes(ctx context.Context, age time.Duration) (int64, error)
@@ -92,6 +93,7 @@ func (r *Retention) jobs() []*job {
 		batchedJob("files", fileMaxAge, r.Store.PruneFiles),
 		batchedJob("questions", eventlog.QuestionTTL, r.Store.PruneQuestions),
 		batchedJob("new_chats", account.NewChatWindow, r.Store.PruneNewChats),
+		batchedJob("story_recipients", account.StoryRetention, r.Store.PruneStories),
 		r.textsJob(),
 		r.sweepJob(),
 	}

@@ -33,6 +33,7 @@ type fakeStore struct {
 	files       int64         // keys of files older than 35 days
 	outbox      int64         // outbox items that were finished over a week ago
 	newChats    int64         // chats that were started over a day ago
+	stories     int64         // recipients of statuses that were posted over two days ago
 	secrets     int64         // expired message secrets
 	err         error         // of sends and heartbeats
 	eventsTime  time.Duration // how long it takes to delete a batch of events
@@ -102,6 +103,10 @@ func (f *fakeStore) PruneOutbox(_ context.Context, age time.Duration, limit int)
 
 func (f *fakeStore) PruneNewChats(_ context.Context, age time.Duration, limit int) (int64, error) {
 	return f.prune(&f.newChats, age == 24*time.Hour, limit), nil
+}
+
+func (f *fakeStore) PruneStories(_ context.Context, age time.Duration, limit int) (int64, error) {
+	return f.prune(&f.stories, age == 48*time.Hour, limit), nil
 }
 
 // prune deletes up to limit rows, if the caller has named their age.
@@ -256,11 +261,11 @@ func TestOldFileKeysAreDeleted(t *testing.T) {
 
 func TestFinishedOutboxItemsAndOldNewChatsAreDeleted(t *testing.T) {
 	withRetention(t, 0, func(t *testing.T, _ *livenesstest.Node, _ *Retention, f *fakeStore, _ func() string) {
-		f.with(func() { f.outbox, f.newChats = cleanBatch+1, cleanBatch+2 })
+		f.with(func() { f.outbox, f.newChats, f.stories = cleanBatch+1, cleanBatch+2, cleanBatch+3 })
 		time.Sleep(cleanInterval + time.Second)
 		f.with(func() {
-			if f.outbox != 0 || f.newChats != 0 {
-				t.Errorf("%d outbox items and %d new chats left", f.outbox, f.newChats)
+			if f.outbox != 0 || f.newChats != 0 || f.stories != 0 {
+				t.Errorf("%d outbox items, %d new chats and %d recipients of statuses left", f.outbox, f.newChats, f.stories)
 			}
 		})
 	})

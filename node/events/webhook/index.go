@@ -114,6 +114,12 @@ func (d *Dispatcher) setWebhooks(targets []target, webhooks []account.Webhook) {
 	if len(changed) > 0 {
 		d.version++
 		d.updateBacklogs(changed)
+		_, global := byAccount[allAccounts]
+		for q := range d.queues {
+			if _, own := byAccount[q.hold.Cliente()]; own || global {
+				q.informProducer()
+			}
+		}
 		notify(d.staleCursors)
 	}
 	if firstLoad {

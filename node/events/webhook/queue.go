@@ -28,6 +28,7 @@ type AccountQueue struct {
 	skips       int                        // unwanted events since the cursors of idle webhooks were last stored
 	cursors     map[string]int64           // to be stored, by webhook ID
 	deadLetters map[deliveryKey]deadLetter // to be stored
+	producer    Producer                   // nil if the account has no session
 	closing     bool
 	onDone      []func()
 	done        bool

@@ -35,6 +35,7 @@ type File struct {
 	Kind       Kind
 	DirectPath string // signed path, valid on any host
 	URL        string // only for outgoing messages, since old clients need it; never fetched, because senders control it
+	Handle     string // identifies an upload for a channel; the post must name it
 	Key        []byte
 	SHA256     []byte // hash of the plaintext
 	EncSHA256  []byte // hash of the encrypted file

@@ -114,6 +114,7 @@ type upload struct {
 type uploadResponse struct {
 	URL        string `json:"url"`
 	DirectPath string `json:"direct_path"`
+	Handle     string `json:"handle"`
 	Resume     string `json:"resume"` // "complete", or the number of bytes received
 }
 
@@ -130,7 +131,7 @@ func (u upload) send(ctx context.Context, queryFirst bool) (sent File, final boo
 			switch {
 			case err != nil:
 				return File{}, false, err
-			case status == http.StatusOK && reply.Resume == "complete" && reply.DirectPath != "":
+			case status == http.StatusOK && reply.Resume == "complete" && reply.DirectPath != "" && (reply.Handle != "" || !u.isForChannel()):
 				return u.uploadedFile(reply), true, nil
 			case rejectsUploads(status):
 				return u.rejected(status)
@@ -175,10 +176,11 @@ func rejectsUploads(status int) bool {
 
 // post sends the last bytes of the file, or no body if last is 0.
 func (u upload) post(ctx context.Context, query url.Values, last int64) (reply uploadResponse, status int, err error) {
-	token := base64.RawURLEncoding.EncodeToString(u.file.EncSHA256)
+	dir, hash := u.destination()
+	token := base64.RawURLEncoding.EncodeToString(hash)
 	query.Set("auth", u.auth)
 	query.Set("token", token)
-	to := url.URL{Scheme: "https", Host: u.host, Path: "/mms/" + string(u.file.Kind) + "/" + token, RawQuery: query.Encode()}
+	to := url.URL{Scheme: "https", Host: u.host, Path: dir + "/" + token, RawQuery: query.Encode()}
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, to.String(), nil)
 	if err != nil {
 		return uploadResponse{}, 0, requestError(u.host, err)
@@ -205,7 +207,7 @@ func (u upload) post(ctx context.Context, query url.Values, last int64) (reply u
 
 func (u upload) uploadedFile(reply uploadResponse) File {
 	f := u.file
-	f.URL, f.DirectPath = reply.URL, reply.DirectPath
+	f.URL, f.DirectPath, f.Handle = reply.URL, reply.DirectPath, reply.Handle
 	return f
 }
 

@@ -36,12 +36,13 @@ type Parts struct {
 
 // Container loads and saves the one device of an account. It implements whatsmeow's DeviceContainer.
 type Container struct {
-	guard   *fence.Guard
-	store   *Store
-	parts   Parts
-	inner   *sqlstore.Container // whatsmeow's own, which doesn't check the fence
-	inbox   Inbox
-	history History
+	guard       *fence.Guard
+	store       *Store
+	parts       Parts
+	inner       *sqlstore.Container // whatsmeow's own, which doesn't check the fence
+	inbox       Inbox
+	history     History
+	collections Collections
 
 	loggingOut atomic.Bool // see SetLoggingOut
 	deleting   atomic.Bool // the account is being deleted, so no device may be linked
@@ -60,6 +61,7 @@ func NewContainer(guard *fence.Guard, store *Store, parts Parts) *Container {
 	c := &Container{guard: guard, store: store, parts: parts, inner: sqlstore.NewWithWrappedDB(guard.DB.Database, nil)}
 	c.inbox.guard, c.inbox.container = guard, c
 	c.history.container = c
+	c.collections.guard = guard
 	return c
 }
 
@@ -68,6 +70,9 @@ func (c *Container) Inbox() *Inbox { return &c.inbox }
 
 // History returns the part that stores the device's history sync.
 func (c *Container) History() *History { return &c.history }
+
+// Collections returns the part that stores the app state collections that the account follows.
+func (c *Container) Collections() *Collections { return &c.collections }
 
 // PutDevice saves the device. When it is first saved, after pairing, PutDevice also assigns it to the account.
 func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error {

@@ -62,6 +62,7 @@ func (c *Container) Device(ctx context.Context) (*wastore.Device, error) {
 	c.install(device, false).preKeys.uploaded.Store(int64(extras.prekeys) + 1)
 	c.setLoggedIn(extras.prekeys > 0)
 	c.history.pending.Store(extras.hasChunks)
+	c.collections.exist.Store(extras.follows)
 	c.mu.Lock()
 	c.sharedUntil = database.FromMicros(extras.sharedUntil)
 	c.mu.Unlock()

@@ -61,8 +61,11 @@ var eraseAccount = []string{
 	database.BatchDelete("files", "cliente = $1", "cliente, id, sender"),
 	database.BatchDelete("questions", "cliente = $1", "cliente, chat"),
 	database.BatchDelete("number_forms", contacts.OwnFormCondition, "asked"),
+	database.BatchDelete("collection_macs", "cliente = $1", "cliente, name, index_mac"),
+	database.BatchDelete("collection_values", "cliente = $1", "cliente, name, path"),
 	database.BatchDelete("opt_outs", "cliente = $1", "cliente, phone, lid"),
 	database.BatchDelete("new_chats", "cliente = $1", "cliente, phone, lid"),
+	database.BatchDelete("story_recipients", "cliente = $1", "cliente, story, person"),
 }
 
 var eraseKnownNumbersSQL = database.BatchDelete("known_numbers", "cliente = $1", "cliente, lid")

@@ -28,8 +28,12 @@ var (
 			"our_jid, chat_jid, sender_jid, message_id"),
 	}
 	erasePersonOfAccount = []string{
+		database.BatchDelete("collection_values", "cliente = $1 AND (chat IN ($3, $4) OR sender IN ($3, $4))", "cliente, name, path"),
 		database.BatchDelete("timers", "cliente = $1 AND chat IN ($3, $4)", "cliente, chat"),
 		database.BatchDelete("questions", "cliente = $1 AND chat IN ($3, $4)", "cliente, chat"),
+		// The row stays with the person's hash, so that they still count against the daily limit of statuses.
+		`UPDATE story_recipients SET lid = '' WHERE (cliente, story, person) IN (
+			SELECT cliente, story, person FROM story_recipients WHERE cliente = $1 AND lid <> '' AND lid IN ($3, $4) LIMIT $2)`,
 		database.BatchDelete("number_forms", contacts.OwnFormCondition+" AND known || '@s.whatsapp.net' IN ($3, $4)", "asked"),
 	}
 )

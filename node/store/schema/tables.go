@@ -40,6 +40,11 @@ var Tables = []Table{
 	{Name: "timers", Account: "cliente"},
 	{Name: "message_counts", Account: "cliente"},
 
+	// The app state that accounts follow.
+	{Name: "collections", Account: "cliente", Plain: []string{"hash"}},
+	{Name: "collection_macs", Account: "cliente", Plain: []string{"index_mac", "value_mac"}},
+	{Name: "collection_values", Account: "cliente", Plain: []string{"path", "index_mac", "data"}},
+
 	// Webhooks.
 	{Name: "webhooks", Account: "cliente", Secret: []string{"config"}},
 	{Name: "deliveries", Account: "cliente"},
@@ -52,6 +57,7 @@ var Tables = []Table{
 	{Name: "outbox_item_files", Account: "cliente"},
 	{Name: "opt_outs", Account: "cliente"},
 	{Name: "new_chats", Account: "cliente"},
+	{Name: "story_recipients", Account: "cliente"},
 
 	// Phone numbers.
 	{Name: "known_numbers", Account: "cliente"},

@@ -21,11 +21,7 @@ func ProfilePicture(ctx context.Context, base *api.Handler, req *call.Request, s
 	if resp, ok := base.Do(ctx, req, s, &read); !ok {
 		return resp
 	}
-	return call.JSON(http.StatusOK, struct {
-		URL       string  `json:"url"`
-		ID        string  `json:"id"`
-		ExpiresAt *string `json:"expires_at"`
-	}{read.Picture.URL, read.Picture.ID, rest.TimeOrNull(read.Picture.Expires)})
+	return call.JSON(http.StatusOK, PictureOf(read.Picture))
 }
 
 // Person is the JSON form of a person's addresses.

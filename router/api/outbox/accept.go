@@ -25,6 +25,9 @@ func (h *handler) accept(ctx context.Context, req *call.Request, stores Stores) 
 
 // add validates a request and stores its item.
 func (h *handler) add(ctx context.Context, req *call.Request, stores Stores, r *account.OutboxRequest) call.Response {
+	if account.IsChannel(r.Message.To) {
+		return req.Reject(codes.InvalidRecipient, "The outbox can't post to a channel; use POST /send")
+	}
 	jids, err := h.api.Chat(r.Message.To)
 	if err != nil {
 		return api.RejectError(req, err)

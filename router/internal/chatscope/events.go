@@ -144,7 +144,7 @@ func (e *envelope) chat() []string {
 	// The person counts only if it is the chat: in a group or a status update, it is the sender. The event may be the first to pair the two
 	// addresses.
 	isDirect := e.Payload.Chat != "" && slices.Contains(person, e.Payload.Chat)
-	if isDirect || e.Event == account.EventOptedOut || e.Event == account.EventOptedIn {
+	if isDirect || e.Event == account.EventOptedOut || e.Event == account.EventOptedIn || e.Event == account.EventContactUpdate {
 		return person
 	}
 	return []string{e.Payload.Chat}

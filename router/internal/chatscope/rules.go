@@ -47,12 +47,16 @@ var rules = map[string]rule{
 	"GET /groups/{id}/picture":       {check: inArg("id")},
 	"DELETE /messages/{id}":          {check: inArg("chat")},
 	"DELETE /messages/{id}/pin":      {check: inArg("chat")},
+	"GET /chats/{chat}":              {check: inArg("chat")},
+	"PATCH /chats/{chat}":            {check: inArg("chat")},
+	"DELETE /messages/{id}/star":     {check: inArg("chat")},
 
 	"POST /send":                   {check: (*Guard).checkMessage},
 	"POST /outbox":                 {check: (*Guard).checkMessage},
 	"PUT /messages/{id}":           {check: inBody("chat")},
 	"POST /messages/{id}/reaction": {check: inBody("chat")},
 	"POST /messages/{id}/pin":      {check: inBody("chat")},
+	"PUT /messages/{id}/star":      {check: inBody("chat")},
 	"POST /messages/{id}/vote":     {check: inBody("chat")},
 	"POST /messages/{id}/forward":  {check: inBody("chat", "to")},
 }

@@ -13,6 +13,21 @@ const VERSION = [2, 3000, 2000000000]
 
 const silent = { level: 'silent', child: () => silent, trace() {}, debug() {}, info() {}, warn() {}, error() {}, fatal() {} }
 
+// A reference to an app state snapshot names no host, so Baileys requests it from WhatsApp's default media host. dispatcher sends those
+// requests to the emulator instead.
+const dispatcher = {
+  /**
+   * @param {{origin: string | URL}} request
+   * @param {object} handler
+   * @returns {boolean}
+   */
+  dispatch(request, handler) {
+    const isWhatsApp = new URL(request.origin).hostname.endsWith('.whatsapp.net')
+    const origin = isWhatsApp ? `http://${new URL(world.socket).host}` : request.origin
+    return globalThis[Symbol.for('undici.globalDispatcher.1')].dispatch({ ...request, origin }, handler)
+  }
+}
+
 // Keys is an in-memory key store. Like a store on disk, it returns copies.
 class Keys {
   constructor() { this.kept = new Map() }
@@ -20,7 +35,10 @@ class Keys {
     const out = {}
     for (const id of ids) {
       const raw = this.kept.get(`${type}/${id}`)
-      if (raw !== undefined) out[id] = JSON.parse(raw, BufferJSON.reviver)
+      if (raw === undefined) continue
+      const value = JSON.parse(raw, BufferJSON.reviver)
+      // A protobuf message turns its bytes into base64 in JSON. Baileys' own store converts them back in the same way.
+      out[id] = type === 'app-state-sync-key' ? proto.Message.AppStateSyncKeyData.fromObject(value) : value
     }
     return out
   }
@@ -61,6 +79,7 @@ export class Companion {
       version: this.version ?? VERSION,
       waWebSocketUrl: world.socket,
       logger: silent,
+      options: { dispatcher },
       shouldSyncHistoryMessage: () => false,
       getMessage: async key => this.sent.get(key.id),
       markOnlineOnConnect: false,

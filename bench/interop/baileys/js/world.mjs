@@ -51,8 +51,13 @@ class Phone {
   scan(qr) { return this.do('scan', { qr }) }
   unlink(device) { return this.do('unlink', { device }) }
   write(to, text) { return this.do('messages', { to, text }).then(a => a.id) }
+  appState() { return control('GET', `/phones/${this.number}/app-state`) }
   inbox() { return control('GET', `/phones/${this.number}/inbox`) }
   sent() { return control('GET', `/phones/${this.number}/sent`) }
+  /** @returns {Promise<any[]>} the statuses that the phone has received */
+  statuses() { return control('GET', `/phones/${this.number}/statuses`) }
+  /** @returns {Promise<{id: string, silence?: string}[]>} the requests for messages that the phone's linked devices have sent */
+  requests() { return control('GET', `/phones/${this.number}/requests`) }
   calls() { return control('GET', `/phones/${this.number}/calls`) }
   shows(id) { return until(`phone ${this.number} shows ${id}`, async () => (await this.inbox()).find(m => m.id === id)) }
   copies(id) { return until(`phone ${this.number} knows that ${id} was sent`, async () => (await this.sent()).find(m => m.id === id)) }

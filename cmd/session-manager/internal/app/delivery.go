@@ -35,7 +35,9 @@ func (a *app) startSession(hold *ownership.Hold) claims.Session {
 			return a.hasBacklog(ctx, hold.Cliente())
 		})
 	} else {
-		s = a.engine.Start(hold, sessionStore(stored, meter))
+		running := a.engine.Start(hold, sessionStore(stored, meter))
+		queue.Inform(running)
+		s = running
 	}
 	items.Attach(outbox.Parts{Queue: stored.Outbox, Session: s, Settings: stored.Settings.Settings, PutEvent: stored.Log.Put})
 	return sessionWithDelivery{s, queue}

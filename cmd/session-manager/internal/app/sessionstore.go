@@ -43,10 +43,13 @@ func sessionStore(a *store.Account, meter *usage.Meter) session.Store {
 		Ratchets:    a.Container,
 		Storage:     meter,
 		Requests:    a.Sends,
+		Stories:     a.Stories,
 		AddressBook: a.History,
+		Collections: a.Collections,
 		Purge:       a.Purge,
 		Incoming:    messages,
 		Calls:       messages,
+		HistoryLog:  a.Messages,
 		History:     a.History,
 		Chats:       a.Chats,
 	}

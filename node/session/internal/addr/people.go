@@ -106,7 +106,7 @@ func IsOneOf(p types.GroupParticipant, jids []types.JID) bool {
 	})
 }
 
-// IsPublic reports whether a chat is a status or a channel. Their posts don't become events: they aren't addressed to
+// IsPublic reports whether a chat is a status or a channel. Their posts don't become message events: they aren't addressed to
 // the account, and a bot would reply to strangers.
 func IsPublic(chat types.JID) bool {
 	return chat == types.StatusBroadcastJID || chat.Server == types.NewsletterServer

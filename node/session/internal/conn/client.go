@@ -7,9 +7,11 @@ import (
 
 	"go.mau.fi/whatsmeow"
 	waBinary "go.mau.fi/whatsmeow/binary"
+	"go.mau.fi/whatsmeow/proto/waE2E"
 	"go.mau.fi/whatsmeow/proto/waWa6"
 	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types"
+	"go.mau.fi/whatsmeow/types/events"
 	waLog "go.mau.fi/whatsmeow/util/log"
 )
 
@@ -23,6 +25,8 @@ type Hooks struct {
 	GroupsOutdated func()
 	// DeviceSaved is called with the account's name whenever whatsmeow saves the device.
 	DeviceSaved func(client *whatsmeow.Client, name string)
+	// AllowResend reports whether whatsmeow may send a message again in response to a retry receipt.
+	AllowResend func(client *whatsmeow.Client, receipt *events.Receipt, id types.MessageID, m *waE2E.Message) bool
 	// LoginPayload returns what the client sends in its handshake.
 	LoginPayload func() *waWa6.ClientPayload
 }
@@ -55,7 +59,9 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 	client.EnableDecryptedEventBuffer = true
 	client.UseRetryMessageStore = true
 	client.SendReportingTokens = true
-	client.PreRetryCallback = keepSecretInRetry
+	client.PreRetryCallback = func(receipt *events.Receipt, id types.MessageID, count int, m *waE2E.Message) bool {
+		return hooks.AllowResend(client, receipt, id, m) && keepSecretInRetry(receipt, id, count, m)
+	}
 	client.SetMaxParallelRetryReceiptHandling(1)                          // concurrent ones would modify the same message
 	client.RefreshCAT = func(context.Context) error { return errNoToken } // without this, codes 413 and 414 crash the process
 	client.AddEventHandlerWithSuccessStatus(func(event any) bool { return hooks.Event(client, event) })

@@ -17,14 +17,17 @@ type retainingContainer struct {
 	saved func(device *wastore.Device) // runs on the goroutine that changed the device
 }
 
-// wrapDevice wraps the device's container in a retainingContainer, its contacts in latestNames and its message secrets
-// in derivedSecrets, unless they are wrapped already.
+// wrapDevice wraps the device's container in a retainingContainer, and the stores whose behavior this package changes, unless they are
+// wrapped already.
 func wrapDevice(device *wastore.Device, saved func(*wastore.Device)) {
 	if _, wrapped := device.Container.(retainingContainer); !wrapped {
 		device.Container = retainingContainer{device.Container, saved}
 	}
 	if _, wrapped := device.Contacts.(latestNames); !wrapped && device.Contacts != nil {
-		device.Contacts = latestNames{device.Contacts}
+		device.Contacts = latestNames{audienceContacts{device.Contacts}}
+	}
+	if _, wrapped := device.EventBuffer.(audienceGuard); !wrapped && device.EventBuffer != nil {
+		device.EventBuffer = audienceGuard{device.EventBuffer}
 	}
 	if _, wrapped := device.MsgSecrets.(derivedSecrets); !wrapped && device.MsgSecrets != nil {
 		device.MsgSecrets = derivedSecrets{device.MsgSecrets, device}

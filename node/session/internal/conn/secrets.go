@@ -40,7 +40,7 @@ func SetMessageSecret(ctx context.Context, client *whatsmeow.Client, m *waE2E.Me
 	return context.WithValue(ctx, derivedOnly{}, true)
 }
 
-// keepSecretInRetry is whatsmeow's PreRetryCallback. The account's own devices read a secret from the wrapper around a sent message,
+// keepSecretInRetry runs in PreRetryCallback. The account's own devices read a secret from the wrapper around a sent message,
 // and whatsmeow leaves it out there when it handles their retry receipts.
 func keepSecretInRetry(_ *events.Receipt, _ types.MessageID, _ int, m *waE2E.Message) bool {
 	if sent := m.GetDeviceSentMessage(); sent != nil {

@@ -2,19 +2,12 @@ package contacts
 
 import (
 	"context"
-	"time"
 
 	"golang.org/x/sync/singleflight"
 
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/resolve"
 )
-
-// AddressBookStore reads the contacts that the account's phone has shared.
-type AddressBookStore interface {
-	// HasAddressBook reports whether there are contacts with a name from the phone's address book.
-	HasAddressBook(ctx context.Context) (bool, error)
-}
 
 // PurgeStore deletes a person's data.
 type PurgeStore interface {
@@ -25,11 +18,9 @@ type PurgeStore interface {
 
 // Config holds the dependencies of a Service.
 type Config struct {
-	AddressBook AddressBookStore
-	Purge       PurgeStore
-	Recipients  *resolve.Recipients
-	Pictures    *PictureCache // shared by all accounts of a node
-	SyncDelay   time.Duration // overrides the constant SyncDelay in tests
+	Purge      PurgeStore
+	Recipients *resolve.Recipients
+	Pictures   *PictureCache // shared by all accounts of a node
 
 	// DropFile removes the file of a deleted message, given as protobuf, from the node's cache.
 	DropFile func(message []byte)
@@ -40,11 +31,9 @@ type Config struct {
 // Service runs one account's commands about people. It is safe for concurrent use.
 type Service struct {
 	conn           *conn.Conn
-	addressBook    AddressBookStore
 	purge          PurgeStore
 	recipients     *resolve.Recipients
 	pictures       *PictureCache
-	syncDelay      time.Duration
 	dropFile       func(message []byte)
 	reloadSettings func(context.Context) error
 
@@ -54,7 +43,7 @@ type Service struct {
 // New returns the Service of an account.
 func New(c *conn.Conn, cfg Config) *Service {
 	return &Service{
-		conn: c, addressBook: cfg.AddressBook, purge: cfg.Purge, recipients: cfg.Recipients, pictures: cfg.Pictures,
-		syncDelay: cfg.SyncDelay, dropFile: cfg.DropFile, reloadSettings: cfg.ReloadSettings,
+		conn: c, purge: cfg.Purge, recipients: cfg.Recipients, pictures: cfg.Pictures,
+		dropFile: cfg.DropFile, reloadSettings: cfg.ReloadSettings,
 	}
 }

@@ -34,6 +34,9 @@ type Store interface {
 	Messages(ctx context.Context, id string, people ...string) ([]account.Event, error)
 	// EventsWithID returns the events of any kind whose own message ID is id, and that were sent through the API or by one of these people.
 	EventsWithID(ctx context.Context, id string, people ...string) ([]account.Event, error)
+	// Placeholder returns the event that stands in for an unreadable or view-once message from one of these people, and whether there is
+	// one.
+	Placeholder(ctx context.Context, id string, people ...string) (account.Event, bool, error)
 	// Question returns the question that is the account's last message in a chat, which may have several addresses, or
 	// the zero Question if there is none. It reads only from memory.
 	Question(chat ...string) account.Question
@@ -78,11 +81,11 @@ func New(c *conn.Conn, cfg Config) *Receiver {
 // HandleMessage stores a message, or a change to one, before it is acknowledged.
 func (rc *Receiver) HandleMessage(connCtx context.Context, client *whatsmeow.Client, e *events.Message) bool {
 	people := addr.People(connCtx, client)
-	if !rc.timers.SaveFromMessage(connCtx, people, &e.Info, e.Message) {
+	if !rc.completeCopy(connCtx, people, e) || !rc.timers.SaveFromMessage(connCtx, people, &e.Info, e.Message) {
 		return false
 	}
 	people.BaseURL = rc.conn.Node.PublicURL
-	p := payload.NewMessage(&e.Info, people, rc.conn.CatchingUp.Load())
+	p := payload.NewMessage(&e.Info, people, rc.conn.CatchingUp.Load() || isLateCopy(e))
 	c := payload.ClassifyEvent(e)
 	event, ok := rc.describe(connCtx, client, people, e, c, &p)
 	switch {
@@ -120,20 +123,6 @@ func (rc *Receiver) HandleMessage(connCtx context.Context, client *whatsmeow.Cli
 		rc.markRead(connCtx, client, &e.Info)
 	}
 	return true
-}
-
-// StoreHistorical stores the event of a message from the account's history. It returns false if the store failed.
-func (rc *Receiver) StoreHistorical(ctx context.Context, client *whatsmeow.Client, m *events.Message) bool {
-	people := addr.People(ctx, client)
-	people.BaseURL = rc.conn.Node.PublicURL
-	p := payload.NewMessage(&m.Info, people, true)
-	p.History = true
-	event, ok := rc.describe(ctx, client, people, m, payload.ClassifyEvent(m), &p)
-	if !ok || event == "" {
-		return ok
-	}
-	raw, _ := storedForm(m.Message) // never fails, as in HandleMessage
-	return rc.media.RecordReceived(ctx, &m.Info, &p) && rc.put(ctx, &m.Info, event, &p, raw)
 }
 
 // DecryptInner decrypts content that is encrypted with the secret of the message that it refers to, such as a vote. It

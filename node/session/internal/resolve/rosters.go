@@ -49,7 +49,7 @@ func (r *Rosters) Prepare(ctx context.Context, client *whatsmeow.Client, chat ty
 }
 
 // Refresh fetches a group from WhatsApp. Concurrent calls share one query. It returns nil if the account may write to
-// the group, and otherwise ErrNotInGroup, ErrGroupUnknown, ErrAdminsOnly or the query's error.
+// the group, and otherwise ErrNotInGroup, ErrGroupUnknown, ErrAdminsOnly, ErrCommunityHasNoChat or the query's error.
 func (r *Rosters) Refresh(ctx context.Context, client *whatsmeow.Client, group types.JID) error {
 	done := r.queries.DoChan(group.String(), func() (any, error) {
 		return nil, r.conn.SafeCall(func() error { return r.fetchGroup(client, group) })
@@ -71,6 +71,9 @@ func (r *Rosters) fetchGroup(client *whatsmeow.Client, group types.JID) error {
 		return GroupError(err)
 	}
 	r.subjects.remember(group, info.Name, start)
+	if info.IsParent {
+		return account.ErrCommunityHasNoChat
+	}
 	t := account.ChatTimer{SetAt: time.Now()}
 	if info.IsEphemeral {
 		t.Seconds = info.DisappearingTimer

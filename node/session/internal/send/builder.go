@@ -89,6 +89,10 @@ func (b *builder) build(ctx context.Context, client *whatsmeow.Client, to types.
 			poll.Options = append(poll.Options, &waE2E.PollCreationMessage_Option{OptionName: &option})
 		}
 		return &waE2E.Message{PollCreationMessage: poll}, nil
+	case m.Timer != nil:
+		return &waE2E.Message{ProtocolMessage: &waE2E.ProtocolMessage{
+			Type: waE2E.ProtocolMessage_EPHEMERAL_SETTING.Enum(), EphemeralExpiration: m.Timer, EphemeralSettingTimestamp: new(time.Now().Unix()),
+		}}, nil
 	case m.Invitation != nil:
 		return &waE2E.Message{GroupInviteMessage: &waE2E.GroupInviteMessage{
 			GroupJID: &m.Invitation.Group, GroupName: &m.Invitation.Subject,

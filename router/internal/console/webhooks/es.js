@@ -32,6 +32,9 @@ export default {
   "Last attempt": "Último intento",
   "Last error": "Último error",
   "Legacy format": "Formato antiguo",
+  "Optional events": "Eventos opcionales",
+  "These events are stored too, but a webhook gets them only if you select them.":
+    "Estos eventos también se guardan, pero un webhook solo los recibe si se seleccionan.",
   "Live events": "Eventos en vivo",
   "Live events are never queued or retried.": "Los eventos en vivo nunca se ponen en cola ni se reintentan.",
   "Maximum attempts": "Máximo de intentos",

@@ -8,7 +8,12 @@ const stored = [
   "message.undecryptable", "poll.vote", "outbox.failed", "contact.opted_out", "contact.opted_in", "session.status", "session.restriction",
   "group.joined", "group.left", "group.participants", "group.update", "group.join_request", "call.received", "call.ended",
 ];
-const live = ["chat.presence", "session.qr", "session.passkey"];
+// Stored events that the wildcard leaves out.
+const optional = [
+  "chat.update", "chat.cleared", "chat.deleted", "message.starred", "label.update", "chat.label", "contact.update", "profile.update",
+  "chat.history", "story.viewed",
+];
+const live = ["channel.message", "chat.presence", "session.qr", "session.passkey"];
 const cloud = stored.slice(0, 6);
 
 /** @param {{chosen: string[], format: string, onChange: (chosen: string[]) => void}} props */
@@ -16,7 +21,7 @@ export function EventPicker({chosen, format, onChange}) {
   const isAll = chosen.includes("*"), isCloud = format === "cloud";
   // The wildcard leaves out live events, and the account's own messages in the Cloud API's format.
   const extra = isCloud ? ["message.sent"] : live;
-  const unknown = chosen.filter(name => name !== "*" && !stored.includes(name) && !live.includes(name)); // from a later release
+  const unknown = chosen.filter(name => !["*", ...stored, ...optional, ...live].includes(name)); // from a later release
   const covered = [...(isCloud ? cloud : stored).filter(name => !extra.includes(name)), ...unknown];
 
   /** @param {string} name */
@@ -28,6 +33,12 @@ export function EventPicker({chosen, format, onChange}) {
       ${box("*", t("All stored events"))}
       ${!isAll && html`<div class="webhooks-events">${covered.map(name => box(name))}</div>`}
     </fieldset>
+    ${!isCloud && html`
+      <fieldset>
+        <legend>${t("Optional events")}</legend>
+        <small>${t("These events are stored too, but a webhook gets them only if you select them.")}</small>
+        <div class="webhooks-events">${optional.map(name => box(name))}</div>
+      </fieldset>`}
     <fieldset>
       <legend>${isCloud ? t("Messages sent from the phone") : t("Live events")}</legend>
       ${!isCloud && html`<small>${t("Live events are never queued or retried.")}</small>`}
