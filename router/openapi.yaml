@@ -4384,7 +4384,7 @@ paths:
           schema: {type: string}
         - name: types
           in: query
-          description: The event names to stream, separated by commas. `*` includes all events except `chat.presence`.
+          description: The event names to stream, separated by commas. `*` is the default set; add others by name, as in `*,chat.presence`.
           schema:
             type: string
             default: "*"

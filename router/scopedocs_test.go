@@ -12,11 +12,11 @@ import (
 )
 
 var scopeDescriptions = map[keys.Scopes]string{
-	keys.Read: "Read accounts, QR codes, events, chats, files, contacts, groups, the outbox and opt-outs.",
+	keys.Read: "Read accounts, QR codes, events, chats, files, contacts, groups, labels, channels, the profile, the outbox and opt-outs.",
 	keys.Send: "Send and change messages, queue and cancel [outbox](outbox.md) items, add opt-outs, vote, change groups, " +
-		"block people and reject calls. Forwarding also needs `read`.",
+		"chat settings and labels, save contacts, follow channels, block people and reject calls. Forwarding also needs `read`.",
 	keys.Control: "Link, start, stop and delete accounts, manage their settings and [profile](profile.md), " +
-		"remove opt-outs, and delete a person's data.",
+		"clear or delete chats, create channels, post statuses, remove opt-outs, and delete a person's data.",
 	keys.Webhooks: "Manage webhooks.",
 	keys.Operator: "Manage keys and the cluster, and read the audit log and metrics. Only for keys that cover all accounts.",
 	keys.Metrics:  "Read Prometheus metrics.",

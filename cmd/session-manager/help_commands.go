@@ -148,7 +148,7 @@ var valueDocs = map[string]valueDoc{
 	"send --idempotency-key": {"KEY", "Repeating a send with the same key doesn't deliver it twice.", "a random key"},
 
 	"events ACCOUNT": {"", "Account ID. Omit it to follow every account.", ""},
-	"events --types": {"NAME,...", "Event types to print, such as message,message.ack.", "all stored types"},
+	"events --types": {"NAME,...", "Event types to print, such as message,message.ack.", "the default types"},
 	"events --after": {"ID", "Start after this stream ID. With an account, 0 starts at its first event.", "only new events"},
 	"events --count": {"N", "Exit after this many events.", "no limit"},
 	"events --json":  {"", "Print each event as one line of JSON.", ""},

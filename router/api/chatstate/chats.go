@@ -2,7 +2,6 @@ package chatstate
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"slices"
@@ -83,7 +82,7 @@ func (h *handler) ChangeChat(ctx context.Context, req *call.Request, s account.S
 	if ok {
 		resp = h.Chat(ctx, req, s)
 	}
-	if resp = withApplied(resp, change.Applied); seconds != nil {
+	if resp = api.WithApplied(resp, change.Applied); seconds != nil {
 		return api.WithReport(req, resp)
 	}
 	return resp
@@ -107,16 +106,6 @@ func readMutedUntil(r *api.Fields) *time.Time {
 		r.Fail("muted_until must be %s", want)
 	}
 	return &until
-}
-
-// withApplied adds to an error response the fields that were changed before the error.
-func withApplied(resp call.Response, applied []string) call.Response {
-	if len(applied) == 0 || resp.Status < http.StatusBadRequest || resp.NotStarted != "" {
-		return resp
-	}
-	list, _ := json.Marshal(applied) // strings can always be marshaled
-	resp.Body = slices.Concat(resp.Body[:len(resp.Body)-1], []byte(`,"applied":`), list, []byte("}"))
-	return resp
 }
 
 // DeleteChat handles DELETE /chats/{chat}.

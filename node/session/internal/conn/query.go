@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"strconv"
 	"time"
 
@@ -13,7 +12,6 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/ownership"
 )
 
 // QueryTimeout limits the wait for WhatsApp's response to a query, which usually takes a second or two.
@@ -52,22 +50,6 @@ func (c *Conn) RunQuery(ctx context.Context, query func(context.Context, *whatsm
 	return c.SafeCall(func() error { return query(ctx, client) })
 }
 
-// Mutate sends a query that changes something at WhatsApp. It never retries.
-//
-// After an *account.RejectedError, ErrNotReady or ErrNoResponse, nothing was changed. After ownership.ErrUnknownOutcome or
-// another ownership error, the change may have been applied; in the latter case the caller should retry at the next
-// owner.
-func (c *Conn) Mutate(ctx context.Context, query IQ) (*waBinary.Node, error) {
-	limit, ok := AttemptDeadline(ctx)
-	if !ok {
-		return nil, fmt.Errorf("%w: the request timed out before the query was sent", account.ErrNoResponse)
-	}
-	ctx, cancel := context.WithDeadline(ctx, limit)
-	defer cancel()
-	resp, err := c.Query(ctx, query)
-	return resp, c.mutationError(err)
-}
-
 // QueryMex sends a GraphQL query. It implements chatlimit.Querier.
 func (c *Conn) QueryMex(ctx context.Context, queryID string, variables any) (data json.RawMessage, err error) {
 	if err := c.Hold.Check(time.Now()); err != nil {
@@ -92,22 +74,6 @@ func (c *Conn) QueryError(err error) error {
 		return c.QueryRejection("query", rejected.Code, rejected.ErrorNode)
 	}
 	return c.CheckError(err)
-}
-
-// mutationError translates the error of a query that changes something.
-func (c *Conn) mutationError(err error) error {
-	var rejected *whatsmeow.IQError
-	switch {
-	case err == nil || IsOwnershipError(err):
-		return err
-	case errors.As(err, &rejected) && rejected.Code >= 400 && rejected.Code < 500:
-		return c.QueryRejection("change", rejected.Code, rejected.ErrorNode)
-	case errors.Is(err, whatsmeow.ErrNotConnected), errors.Is(err, whatsmeow.ErrNotLoggedIn): // no frame was transmitted
-		return fmt.Errorf("%w: %w", account.ErrNotReady, err)
-	case c.ctx.Err() != nil:
-		return fmt.Errorf("%w: %w", context.Cause(c.ctx), err)
-	}
-	return fmt.Errorf("%w: %v", ownership.ErrUnknownOutcome, err)
 }
 
 // QueryRejection returns the error for a query that WhatsApp rejected with code. For a rate limit, it reads the backoff

@@ -6,7 +6,7 @@ export default {
   "Add one to send incoming messages and other events to your server. Failed deliveries are retried.":
     "Agrega uno para enviar los mensajes entrantes y otros eventos a tu servidor. Las entregas fallidas se reintentan.",
   "Add webhook": "Agregar webhook",
-  "All stored events": "Todos los eventos guardados",
+  "Default events": "Eventos predeterminados",
   "An event is listed here after its last attempt has failed.": "Un evento aparece aquí cuando falla su último intento.",
   "Attempts": "Intentos",
   "Chats to skip": "Chats que se omiten",

@@ -30,7 +30,7 @@ export function EventPicker({chosen, format, onChange}) {
   return html`
     <fieldset>
       <legend>${t("Events")}</legend>
-      ${box("*", t("All stored events"))}
+      ${box("*", t("Default events"))}
       ${!isAll && html`<div class="webhooks-events">${covered.map(name => box(name))}</div>`}
     </fieldset>
     ${!isCloud && html`

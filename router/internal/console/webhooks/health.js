@@ -6,7 +6,7 @@ import {Badge} from "../lib/ui.js";
 
 /** Endpoint shows a webhook's URL and what it receives. @param {{webhook: import("#api").Webhook}} props */
 export function Endpoint({webhook: w}) {
-  const names = w.events.map(name => name === "*" ? t("All stored events") : name).join(", ");
+  const names = w.events.map(name => name === "*" ? t("Default events") : name).join(", ");
   const format = {event: "", cloud: t("Cloud API format"), hub: t("Legacy format")}[w.format];
   return html`<strong class="break">${w.url}</strong><small>${[names, format].filter(Boolean).join(" · ")}</small>`;
 }
