@@ -82,6 +82,10 @@ func TestUpgradeFrom03a8744c(t *testing.T) {
 			t.Parallel()
 			upgradeWithChats(t, store, previous, current)
 		})
+		t.Run("app state on "+store, func(t *testing.T) {
+			t.Parallel()
+			rollBackWithAppState(t, store, previous, current)
+		})
 	}
 }
 
@@ -187,6 +191,9 @@ func sendNewTypesToOldOwner(t *testing.T, previous, current string) {
 		f.mustDo(upgraded, "POST", "/send", c, body, http.StatusServiceUnavailable, nil)
 	}
 	f.mustDo(upgraded, "POST", "/messages/3EB0/pin", c, object{"chat": f.ana}, http.StatusServiceUnavailable, nil)
+	f.mustDo(upgraded, "PATCH", "/chats/"+f.ana, c, object{"pinned": true}, http.StatusServiceUnavailable, nil)
+	f.mustDo(upgraded, "POST", "/send", c, object{"to": "1203630001@newsletter", "message": "news"}, http.StatusServiceUnavailable, nil)
+	f.mustDo(upgraded, "POST", "/groups", c, object{"subject": "Club", "is_community": true}, http.StatusServiceUnavailable, nil)
 	f.switchProgram(old, current)
 	_, err := f.Client().WaitReady(testCtx(t), c)
 	f.must(err)
