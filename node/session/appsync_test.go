@@ -31,7 +31,13 @@ type syncedAccount struct {
 
 func newSyncedAccount(t *testing.T) *syncedAccount {
 	t.Helper()
-	a := &syncedAccount{fixture: newFixture(t), acct: newFakeAccount(t)}
+	return syncedAccountOn(newFixture(t))
+}
+
+func syncedAccountOn(fx *fixture) *syncedAccount {
+	t := fx.t
+	t.Helper()
+	a := &syncedAccount{fixture: fx, acct: newFakeAccount(t)}
 	a.session = a.pair(a.acct)
 	a.onPhone(phone.AppStateChange{ShareKeys: true})
 	a.eventually("whatsmeow's first fetch of every collection", func() bool {

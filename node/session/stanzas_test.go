@@ -93,6 +93,7 @@ func TestHandWrittenStanzasMatchWhatsmeows(t *testing.T) {
 func (fx *stanzaFixture) peopleCases() []stanzaCase {
 	ctx, wa := fx.ctx, fx.wa
 	fx.setProfile(friend, server.Profile{Picture: grayJPEG(fx.t, 200)})
+	fx.must(fx.emu.ChangeProfile(friend, server.ProfileChange{Business: &server.BusinessProfile{Address: "Main Street 1"}}))
 	hidden := types.NewJID(server.LIDOf(leo), types.HiddenUserServer)
 	block := func(who types.JID, action events.BlocklistChangeAction) func() {
 		return func() { _, _ = wa.UpdateBlocklist(ctx, who, action) }
@@ -118,7 +119,11 @@ func (fx *stanzaFixture) peopleCases() []stanzaCase {
 				{"Only the text is needed. Baileys' fetchStatus asks for nothing else either.", []string{
 					"- iq/usync/query/business", "- iq/usync/query/business/verified_name", "- iq/usync/query/picture",
 					"- iq/usync/query/devices", "- iq/usync/query/devices version=2", "- iq/usync/query/lid"}},
+				{"Current apps write the text there. WhatsApp Web reads it with this protocol.", []string{"+ iq/usync/query/text_status"}},
 			}},
+		// GetBusinessProfile drops the description and the websites.
+		{"read a business profile", "w:biz get", fx.do(&account.ReadBusinessProfile{Of: friend}),
+			func() { _, _ = wa.GetBusinessProfile(ctx, fx.pn) }, nil},
 		// GetProfilePictureInfo also sends a token for the account's own picture, and WhatsApp then doesn't respond.
 		{"read a preview", "w:profile:picture get", fx.do(&account.ReadPicture{Of: friend}), picture(true), nil},
 		{"read a picture", "w:profile:picture get", fx.do(&account.ReadPicture{Of: friend, Full: true}), picture(false), nil},

@@ -58,20 +58,25 @@ var errorTable = []struct {
 	}},
 	{metaNotFound, []*codes.Code{
 		codes.NotFound, codes.MethodNotAllowed, codes.SessionNotFound, codes.MediaUnknown, codes.WebhookNotFound, codes.KeyNotFound,
-		codes.NodeNotFound, codes.NoPicture, codes.CallUnknown, codes.OutboxItemNotFound, codes.MessageNotFound,
+		codes.NodeNotFound, codes.NoPicture, codes.CallUnknown, codes.OutboxItemNotFound, codes.MessageNotFound, codes.ChannelUnknown,
+		codes.NoBusinessProfile, codes.LabelNotFound, codes.StoryNotFound,
 	}},
 	{metaInvalidToken, []*codes.Code{codes.Unauthorized}},
 	{metaForbidden, []*codes.Code{codes.Forbidden, codes.HostNotAllowed, codes.OriginNotAllowed, codes.NotAdmin, codes.PictureHidden}},
 	{metaInvalidParam, []*codes.Code{
 		codes.InvalidRequest, codes.InvalidRecipient, codes.TextTooLong, codes.KeyReused, codes.InvalidSetting, codes.InvalidPhone,
 		codes.InvalidWebhook, codes.KeyExists, codes.AlreadyExpired, codes.EditClosed, codes.GroupChanged, codes.GroupFull, codes.InviteRevoked,
-		codes.DeleteClosed, codes.MessageDeleted, codes.OutboxAlreadySent,
+		codes.DeleteClosed, codes.MessageDeleted, codes.OutboxAlreadySent, codes.NoHistoryAnchor, codes.MessageReadable, codes.RecoveryClosed,
+		codes.NotRecoverable, codes.NotACommunity, codes.AlreadyLinked, codes.PinLimit, codes.LabelLimit, codes.LabelExists, codes.StoryPrivacy,
+		codes.StoryNoRecipients,
 	}},
 	{metaUndeliverable, []*codes.Code{codes.NotOnWhatsApp, codes.RecipientRefused}},
 	{metaOptedOut, []*codes.Code{codes.RecipientOptedOut}},
 	{metaUnknownGroup, []*codes.Code{codes.GroupUnknown}},
 	{metaSpamLimit, []*codes.Code{codes.ReachoutLocked, codes.NewChatLimit}},
-	{metaRateLimit, []*codes.Code{codes.WhatsAppLimited, codes.RateLimited, codes.OutboxFull, codes.AccountStorageFull}},
+	{metaRateLimit, []*codes.Code{
+		codes.WhatsAppLimited, codes.RateLimited, codes.OutboxFull, codes.AccountStorageFull, codes.HistoryPending, codes.StoryLimit,
+	}},
 	{metaRejected, []*codes.Code{codes.SendRefused}},
 	{metaInternal, []*codes.Code{codes.InternalError, codes.CommandFailed, codes.SendFailed, codes.QRFailed}},
 	{metaUnknownOutcome, []*codes.Code{codes.OutcomeUnknown, codes.LogoutNotConfirmed, codes.SettingsNotApplied}},
@@ -87,7 +92,7 @@ var errorTable = []struct {
 	{metaUnavailable, []*codes.Code{
 		codes.TooManyConnections, codes.SessionBusy, codes.OwnerUnavailable, codes.NotOwner, codes.NotReady, codes.ServerBusy, codes.NodeFull,
 		codes.TooManyUnpaired, codes.EtcdRefuses, codes.StoreUnavailable, codes.StoreFailed, codes.WhatsAppUnavailable, codes.CommandNotAccepted,
-		codes.Indexing,
+		codes.Indexing, codes.AppStateNotReady,
 	}},
 }
 
