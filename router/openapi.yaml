@@ -10007,7 +10007,7 @@ components:
       properties:
         to: {$ref: "#/components/schemas/StoryRecipients"}
         type: {type: [string, "null"], enum: [text, null]}
-        message: {type: string, minLength: 1, maxLength: 700}
+        message: {type: string, pattern: "\\S", maxLength: 700}
         background: {type: [string, "null"], pattern: "^#[0-9A-Fa-f]{6}$", description: "The background's color. Defaults to `#128C7E`."}
         text_color: {type: [string, "null"], pattern: "^#[0-9A-Fa-f]{6}$", description: "The text's color. Defaults to `#FFFFFF`."}
         font:

@@ -290,6 +290,22 @@ func TestNoAppStatePatchIsSentWithoutAKey(t *testing.T) {
 	awaitFetches(t, a.session)
 }
 
+func TestAppStateWriteWaitsForTheFirstKey(t *testing.T) {
+	t.Parallel()
+	a := &syncedAccount{fixture: newFixture(t), acct: newFakeAccount(t)}
+	a.engine.keyWait = time.Hour
+	a.session = a.pair(a.acct)
+	written := make(chan error, 1)
+	go func() { written <- a.writeLabel("1", "A") }()
+	a.eventually("the attempt without a key", func() bool { return a.view().Collections[string(appstate.WAPatchCriticalBlock)].Fetches > 0 })
+	a.onPhone(phone.AppStateChange{ShareKeys: true})
+	a.must(<-written)
+	if view := a.view(); view.Labels["1"].Name != "A" {
+		t.Errorf("the phone shows %+v, want the label A", view)
+	}
+	awaitFetches(t, a.session)
+}
+
 func TestEmptyResponseForAKnownCollectionIsNotWrittenTo(t *testing.T) {
 	t.Parallel()
 	a := newSyncedAccount(t)

@@ -390,8 +390,8 @@ func TestReactionsToPosts(t *testing.T) {
 		shown      string
 	}{
 		{"a", "👍", post, nil, "map[👍:1]"},
-		{"b", "❤️", post, nil, "map[❤️:1]"},
-		{"a", "👍", post, nil, "map[❤️:1]"}, // a replay doesn't undo a later reaction
+		{"b", "\u2764", post, nil, "map[❤️:1]"}, // without its variation selector
+		{"a", "👍", post, nil, "map[❤️:1]"},      // a replay doesn't undo a later reaction
 		{"c", "🥐", post, account.ErrReactionNotAllowed, "map[❤️:1]"},
 		{"d", "👍", deleted, account.ErrPostUnknown, "map[❤️:1]"},
 		{"e", "👍", post + 1, account.ErrPostUnknown, "map[❤️:1]"},

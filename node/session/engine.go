@@ -82,6 +82,7 @@ type Engine struct {
 	groupLists *fair.Pool // limits concurrent queries for the members of many groups
 
 	syncDelay   time.Duration // appsync.SyncDelay; tests change it
+	keyWait     time.Duration // appsync.KeyWait; tests change it
 	versionWait time.Duration // freshVersionWait; tests change it
 
 	ctx    context.Context
@@ -116,7 +117,7 @@ func NewEngine(cfg Config) (*Engine, error) {
 	e := &Engine{
 		cfg: cfg, log: cfg.Log, metrics: node.Metrics, node: node, numbers: lookup.NewCache(), pictures: contacts.NewPictureCache(), media: files,
 		history: history.NewShared(cfg.Dir), groupLists: fair.NewPool(groups.MaxConcurrentLists),
-		appSync: appsync.NewShared(), syncDelay: appsync.SyncDelay, versionWait: freshVersionWait,
+		appSync: appsync.NewShared(), syncDelay: appsync.SyncDelay, keyWait: appsync.KeyWait, versionWait: freshVersionWait,
 	}
 	if cfg.Endpoint != "" {
 		address, err := parseEmulator(cfg)

@@ -71,6 +71,7 @@ func newFixtureWithOptions(t *testing.T, log *slog.Logger, o emulator.Options) *
 	}
 	t.Cleanup(engine.Close)
 	engine.node.QueryTimeout.Set(testwait.Timeout)
+	engine.keyWait = time.Millisecond
 	return &fixture{t: t, emu: emu, engine: engine, registry: registry}
 }
 

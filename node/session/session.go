@@ -110,7 +110,7 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	s.keyed = keyed.New(hold.Cliente(), stores.Requests, s.sender)
 	s.appSync = appsync.New(c, appsync.Config{
 		Store: stores.Collections, AddressBook: stores.AddressBook, Events: stores.Events, Report: s.reportChange, Shared: e.appSync,
-		SyncDelay: e.syncDelay,
+		SyncDelay: e.syncDelay, KeyWait: e.keyWait,
 	})
 	s.contacts = contacts.New(c, contacts.Config{
 		Purge: stores.Purge, Recipients: s.recipients, Pictures: e.pictures, ReloadSettings: s.ReadSettings,

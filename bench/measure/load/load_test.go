@@ -31,12 +31,20 @@ func serve(t *testing.T, handler http.HandlerFunc) string {
 func TestRequestsArrive(t *testing.T) {
 	var mu sync.Mutex // guards the maps below
 	got, conns := make(map[string]int), make(map[string]bool)
+	allConnected := make(chan struct{}) // delays the responses, so that three connections can't use up all requests
 	handler := func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		mu.Lock()
-		defer mu.Unlock()
 		got[r.Method+r.URL.Path+string(body)+r.Header.Get("X-A")]++
+		if !conns[r.RemoteAddr] && len(conns) == 3 {
+			close(allConnected)
+		}
 		conns[r.RemoteAddr] = true
+		mu.Unlock()
+		select {
+		case <-allConnected:
+		case <-r.Context().Done():
+		}
 		_, _ = io.WriteString(w, "seen "+string(body))
 	}
 	var responses sync.Map

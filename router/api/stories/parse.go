@@ -85,8 +85,8 @@ func forbid(r *api.Fields, kind string, fields []string) {
 
 func readText(r *api.Fields, story *account.Story) {
 	story.Text = r.Text("message")
-	if story.Text == "" || utf8.RuneCountInString(story.Text) > maxText {
-		r.Fail("message must have 1 to %d characters", maxText)
+	if strings.TrimSpace(story.Text) == "" || utf8.RuneCountInString(story.Text) > maxText {
+		r.Fail("message must have 1 to %d characters, and must not be blank", maxText)
 	}
 	story.Background = cmp.Or(readColor(r, "background"), defaultBackground)
 	story.TextColor = cmp.Or(readColor(r, "text_color"), defaultTextColor)

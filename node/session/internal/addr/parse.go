@@ -42,6 +42,12 @@ func ParseRecipient(text string) (types.JID, error) {
 		if !IsDigits(strings.Replace(user, "-", "", 1)) || len(user) > 40 {
 			return types.JID{}, fmt.Errorf("%w: %q", errNotRecipient, text)
 		}
+	case types.NewsletterServer:
+		return types.JID{}, fmt.Errorf("%w: %q is a channel, which this request doesn't support; see the routes under /channels",
+			account.ErrInvalidRecipient, text)
+	case types.BroadcastServer:
+		return types.JID{}, fmt.Errorf("%w: %q is not a chat; broadcast lists aren't supported, and POST /stories posts a status",
+			account.ErrInvalidRecipient, text)
 	default:
 		return types.JID{}, fmt.Errorf("%w: %q", errNotRecipient, text)
 	}

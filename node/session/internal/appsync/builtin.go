@@ -52,13 +52,6 @@ func (s *Syncer) RepairBuiltin(connCtx context.Context, client *whatsmeow.Client
 	s.conn.Node.Work.Go(func() { s.fetchBuiltin(connCtx, client, e.Name, true) })
 }
 
-// requestKeys asks the phone for the missing keys of a collection. whatsmeow does that when its own fetch lacks a key, at most once a day
-// for each. requestKeys doesn't block.
-func (s *Syncer) requestKeys(client *whatsmeow.Client, name appstate.WAPatchName) {
-	connCtx := s.conn.Current().ConnCtx
-	s.conn.Node.Work.Go(func() { s.fetchBuiltin(connCtx, client, name, false) })
-}
-
 // builtinWait is how long an operation waits for whatsmeow's fetch, which then continues in the background.
 const builtinWait = 5 * time.Second
 

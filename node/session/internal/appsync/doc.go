@@ -38,6 +38,7 @@
 // # Failures
 //
 // If a patch doesn't match the copy, the Syncer fetches the whole collection. If that doesn't verify either, it asks the phone for its
-// plaintext copy, at most once in 48 hours (recovery.go). If a key is missing, whatsmeow asks the phone for it. Reads and writes fail with
-// account.ErrAppStateNotReady in the meantime. The Syncer never sends the fatal exception notification, which unlinks all devices.
+// plaintext copy, at most once in 48 hours (recovery.go). If a key is missing, whatsmeow asks the phone for it, and requests wait a few
+// seconds (keys.go). Reads and writes then fail with account.ErrAppStateNotReady until the phone answers. The Syncer never sends the fatal
+// exception notification, which unlinks all devices.
 package appsync

@@ -8,9 +8,7 @@ import (
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/appstate"
 	"go.mau.fi/whatsmeow/proto/waE2E"
-	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types/events"
-	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
 	"session-manager/node/session/internal/conn"
@@ -71,26 +69,6 @@ func (s *Syncer) HandleMessage(connCtx context.Context, client *whatsmeow.Client
 			s.conn.Log.Warn("the phone's copy of its app state is unusable", "err", err)
 		}
 	}
-	return true
-}
-
-// handleKeys stores shared keys and fetches the followed collections again. whatsmeow stores the keys too, but in the background. It
-// fetches again only if it remembers having asked for them, which the next owner doesn't.
-func (s *Syncer) handleKeys(connCtx context.Context, client *whatsmeow.Client, share *waE2E.AppStateSyncKeyShare) bool {
-	for _, key := range share.GetKeys() {
-		id, data := key.GetKeyID().GetKeyID(), key.GetKeyData()
-		fingerprint, err := proto.Marshal(data.GetFingerprint())
-		if err != nil || len(id) == 0 || len(data.GetKeyData()) == 0 || len(fingerprint) == 0 {
-			continue
-		}
-		err = client.Store.AppStateKeys.PutAppStateSyncKey(connCtx, id, wastore.AppStateSyncKey{
-			Data: data.GetKeyData(), Fingerprint: fingerprint, Timestamp: data.GetTimestamp(),
-		})
-		if err != nil && !errors.Is(err, account.ErrValueRejected) {
-			return false
-		}
-	}
-	s.refresh(allCollections, allCollections)
 	return true
 }
 

@@ -13,6 +13,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/notify"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/conn"
 )
@@ -73,6 +74,7 @@ type Config struct {
 	Report      Reporter
 	Shared      *Shared
 	SyncDelay   time.Duration // overrides the constant SyncDelay in tests
+	KeyWait     time.Duration // overrides the constant KeyWait in tests
 }
 
 // Syncer keeps one account's app state in sync with its phone. It is safe for concurrent use.
@@ -87,11 +89,13 @@ type Syncer struct {
 
 // activity is the state of a Syncer whose account follows a collection.
 type activity struct {
-	turn chan struct{} // capacity 1; held by the one operation that may use the stored collections
+	turn      chan struct{} // capacity 1; held by the one operation that may use the stored collections
+	keyShared notify.Change
 
-	connCtx  context.Context // the connection that the next two fields refer to
-	current  set             // fetched, with no change announced since
-	failures map[appstate.WAPatchName]failures
+	connCtx     context.Context // the connection that the next three fields refer to
+	current     set             // fetched, with no change announced since
+	failures    map[appstate.WAPatchName]failures
+	keyDeadline time.Time // until when requests wait for a missing key; zero if none is known to be missing
 
 	pending, pendingBuiltin set  // to be fetched in the background: the Syncer's copies, and whatsmeow's
 	working                 bool // a goroutine is fetching the pending collections
@@ -110,7 +114,7 @@ func (s *Syncer) update(f func(a *activity)) {
 		s.active = &activity{turn: make(chan struct{}, 1)}
 	}
 	if a := s.active; a.connCtx != connCtx {
-		a.connCtx, a.current, a.failures = connCtx, 0, nil
+		a.connCtx, a.current, a.failures, a.keyDeadline = connCtx, 0, nil, time.Time{}
 	}
 	f(s.active)
 }
@@ -153,6 +157,8 @@ func (s *Syncer) notReady(err error) error {
 		return err
 	case conn.IsDisconnect(err):
 		return fmt.Errorf("%w: %w", account.ErrNotReady, err)
+	case errors.Is(err, appstate.ErrKeyNotFound):
+		return fmt.Errorf("%w: %w", account.ErrAppStateNotReady, err)
 	}
 	return fmt.Errorf("%w: %v", account.ErrAppStateNotReady, err)
 }
@@ -161,7 +167,7 @@ func (s *Syncer) notReady(err error) error {
 // collection. Read fetches the collection unless it has been fetched on this connection and WhatsApp has announced no change since. It
 // fails with account.ErrAppStateNotReady if that fetch fails.
 func (s *Syncer) Read(ctx context.Context, name appstate.WAPatchName, prefix ...string) (entries []Entry, err error) {
-	err = s.withTurn(ctx, func(ctx context.Context, client *whatsmeow.Client) error {
+	err = s.withKey(ctx, func(ctx context.Context, client *whatsmeow.Client) error {
 		if ctx.Value(buildingKey{}) != name && !s.isCurrent(name) {
 			if _, err := s.syncForRequest(ctx, client, name); err != nil {
 				return err

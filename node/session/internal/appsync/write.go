@@ -32,7 +32,7 @@ type buildingKey struct{}
 // because the fetch failed or there is no key, with an *account.RejectedError if WhatsApp rejected the patch, and with
 // ownership.ErrUnknownOutcome if the patch may have been accepted. After any other error, nothing was changed.
 func (s *Syncer) Write(ctx context.Context, name appstate.WAPatchName, build func(ctx context.Context) (appstate.PatchInfo, error)) error {
-	return s.withTurn(ctx, func(ctx context.Context, client *whatsmeow.Client) error {
+	return s.withKey(ctx, func(ctx context.Context, client *whatsmeow.Client) error {
 		for range maxAttempts {
 			if err := s.writeOnce(ctx, client, name, build); !errors.Is(err, errConflict) {
 				return err

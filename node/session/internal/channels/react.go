@@ -16,13 +16,24 @@ import (
 	"session-manager/node/session/internal/send"
 )
 
-// basicReactions are the emoji that a channel with the setting basic allows, without variation selectors.
-var basicReactions = []string{"👍", "❤", "😂", "😮", "😢", "🙏"}
+// basicReactions are the emoji that a channel with the setting basic allows, as phones send them.
+var basicReactions = []string{"👍", "❤️", "😂", "😮", "😢", "🙏"}
+
+// normalizeReaction returns a basic reaction in the form that WhatsApp accepts. Keyboards differ in whether they add a variation selector.
+func normalizeReaction(emoji string) string {
+	const selector = "\ufe0f"
+	for _, basic := range basicReactions {
+		if strings.TrimSuffix(basic, selector) == strings.TrimSuffix(emoji, selector) {
+			return basic
+		}
+	}
+	return emoji
+}
 
 // react sets or removes the account's reaction to a post. whatsmeow doesn't report WhatsApp's acknowledgement, so react first checks for
 // the known causes of a rejection. Afterward, the response to a query shows that the connection has carried the reaction.
 func (s Service) react(ctx context.Context, channel types.JID, m *account.Message) (account.Sent, error) {
-	emoji := m.Change.Emoji
+	emoji := normalizeReaction(m.Change.Emoji)
 	if err := send.CheckEmoji(emoji); err != nil {
 		return account.Sent{}, err
 	}
@@ -70,9 +81,8 @@ func (s Service) checkReaction(ctx context.Context, channel types.JID, serverID 
 		return nil
 	}
 	c, err := s.Read(ctx, channel.String())
-	isBasic := slices.Contains(basicReactions, strings.TrimSuffix(emoji, "\ufe0f"))
 	if mode := types.NewsletterReactionsMode(c.Reactions); mode == types.NewsletterReactionsModeNone ||
-		mode == types.NewsletterReactionsModeBasic && !isBasic {
+		mode == types.NewsletterReactionsModeBasic && !slices.Contains(basicReactions, emoji) {
 		return account.ErrReactionNotAllowed
 	}
 	return err

@@ -23,8 +23,6 @@ func (s Service) SetChatTimer(ctx context.Context, c *account.SetChatTimer) erro
 	switch {
 	case err != nil:
 		return err
-	case addr.IsPublic(chat):
-		return fmt.Errorf("%w: only direct chats and groups have a timer", account.ErrInvalidRecipient)
 	case chat.Server == types.GroupServer:
 		settings := account.GroupSettings{Disappearing: new(int(c.Seconds))}
 		return s.Groups.ChangeGroup(ctx, &account.ChangeGroup{ID: c.Chat, GroupSettings: settings})
@@ -52,7 +50,7 @@ func (s Service) SetChatTimer(ctx context.Context, c *account.SetChatTimer) erro
 // message to it. A group that the account has left has no timer.
 func (s Service) ReadChatTimer(ctx context.Context, name string) (uint32, error) {
 	chat, err := addr.ParseRecipient(name)
-	if err != nil || addr.IsPublic(chat) {
+	if err != nil {
 		return 0, err
 	}
 	if chat.Server == types.GroupServer {
