@@ -121,11 +121,12 @@ func overwrite[T comparable](
 	return mutations
 }
 
-// update is like overwrite, but returns no mutations if m would change nothing.
+// update is like overwrite, but returns no mutations if m is known to change nothing. A chat without entries may still have the setting on
+// the phone, because deleting a person's data deletes their entries from the stored copy.
 func update[T comparable](
 	m appstate.MutationInfo, entries []appsync.Entry, setting func(*waSyncAction.SyncActionValue) T,
 ) []appstate.MutationInfo {
-	if setting(newest(entries)) == setting(m.Value) {
+	if len(entries) > 0 && setting(newest(entries)) == setting(m.Value) {
 		return nil
 	}
 	return overwrite(m, entries, setting)
