@@ -6286,7 +6286,7 @@ components:
           description: The message's sender. Required if the message is no longer stored.
     SavedName:
       type: string
-      description: One line of text that isn't blank.
+      description: One line of text that isn't blank. Spaces around it are removed.
       minLength: 1
       maxLength: 100
       pattern: "^[^\\x00-\\x1f]+$"
@@ -6727,7 +6727,12 @@ components:
       additionalProperties: false
       minProperties: 1
       properties:
-        name: {type: string, description: The name that people see if they haven't saved the number., minLength: 1, maxLength: 25}
+        name:
+          type: string
+          description: The name that people see if they haven't saved the number. Spaces around it are removed.
+          minLength: 1
+          maxLength: 25
+          pattern: "^[^\\x00-\\x1f]+$"
         about: {type: [string, "null"], description: The About text. `null` or an empty string clears it., maxLength: 50}
         disappearing_seconds:
           type: integer

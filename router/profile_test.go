@@ -20,6 +20,7 @@ func TestInvalidProfileRequestsChangeNothing(t *testing.T) {
 		{"PATCH", "/profile", `{"status":"x"}`, "status"},
 		{"PATCH", "/profile", `{"name":" "}`, "name"},
 		{"PATCH", "/profile", `{"name":null}`, "name"},
+		{"PATCH", "/profile", `{"name":"Two\nlines"}`, "one line"},
 		{"PATCH", "/profile", `{"name":"` + strings.Repeat("ñ", 26) + `"}`, "name"},
 		{"PATCH", "/profile", `{"name":"Shop","about":"` + strings.Repeat("ñ", 51) + `"}`, "about"},
 		{"PATCH", "/profile", `{"about":1}`, "about"},
@@ -62,6 +63,7 @@ func TestProfileResponses(t *testing.T) {
 	const addresses = `{"phone":"5492","lid":"92@lid","jid":"5492@s.whatsapp.net",`
 	name := strings.Repeat("ñ", 25)
 	for _, c := range []struct{ method, path, body, want string }{
+		{"PATCH", "/profile", `{"name":" Shop ","about":null}`, addresses + `"name":"Shop","about":null,"picture":null,"disappearing_seconds":0}`},
 		{"PATCH", "/profile", `{"name":"` + name + `","about":null}`,
 			addresses + `"name":"` + name + `","about":null,"picture":null,"disappearing_seconds":0}`},
 		{"PATCH", "/profile/privacy", `{"calls":"known"}`,

@@ -171,6 +171,29 @@ func TestBothAddressesAreOneChat(t *testing.T) {
 	}
 }
 
+func TestSettingsCanBeRemovedAfterAPersonsDataWasDeleted(t *testing.T) {
+	t.Parallel()
+	o := newOrganizer(t)
+	created, err := o.createLabel("key", "Paid")
+	o.must(err)
+	set := func(on bool, mutedUntil time.Time) {
+		o.must(o.do(&account.ChangeChatSettings{Chat: friend, Archived: &on, MutedUntil: &mutedUntil}))
+		o.must(o.do(&account.LabelChat{Chat: friend, ID: created.Label.ID, Labeled: on}))
+		o.must(o.do(&account.StarMessage{Chat: friend, Of: account.Reference{ID: "EXPIRED", Sender: friend}, Starred: on}))
+	}
+	set(true, account.MutedForever)
+	o.must(o.do(&account.ForgetPerson{Who: friend}))
+	if got := o.settings(friend); got.Archived || !got.MutedUntil.IsZero() || len(got.Labels) > 0 {
+		t.Fatalf("the settings %+v are still stored", got)
+	}
+
+	set(false, time.Time{})
+	view := o.view()
+	if chat := view.Chats[friend]; chat.Archived || chat.MutedUntil != 0 || len(chat.Labels) > 0 || len(view.Starred) > 0 {
+		t.Errorf("the phone still shows %+v with the stars %+v", chat, view.Starred)
+	}
+}
+
 func TestAMuteEndsByItself(t *testing.T) {
 	t.Parallel()
 	o := newOrganizer(t)
@@ -312,6 +335,18 @@ func TestStarsNameTheAuthor(t *testing.T) {
 	}
 }
 
+func TestClearingKeepsStarsUnlessItIncludesThem(t *testing.T) {
+	t.Parallel()
+	o := newOrganizer(t)
+	o.must(o.do(&account.StarMessage{Chat: friend, Of: account.Reference{ID: o.write(friend, mine)}, Starred: true}))
+	for _, include := range []bool{false, true} {
+		o.must(o.do(&account.ClearChat{Chat: friend, IncludeStarred: include, Key: fmt.Sprint(include)}))
+		if stars := o.view().Starred; include != (len(stars) == 0) {
+			t.Errorf("IncludeStarred is %v, and the phone shows the stars %+v", include, stars)
+		}
+	}
+}
+
 func TestEditingALabelKeepsItsTypeAndOrder(t *testing.T) {
 	t.Parallel()
 	o := newOrganizer(t)
@@ -332,7 +367,10 @@ func TestEditingALabelKeepsItsTypeAndOrder(t *testing.T) {
 	if o.must(o.do(&list)); !slices.Equal(list.Labels, []account.Label{{ID: "7", Name: "Lead", Color: 19}, created.Label}) {
 		t.Errorf("got the labels %+v", list.Labels)
 	}
-	o.wantError(&account.ChangeLabel{ID: "7", Name: new("PAID")}, account.ErrLabelExists)
+	o.must(o.do(&account.ChangeLabel{ID: "8", Name: new("Envío")}))
+	for _, name := range []string{"ENVÍO", "Envi\u0301o"} {
+		o.wantError(&account.ChangeLabel{ID: "7", Name: &name}, account.ErrLabelExists)
+	}
 }
 
 func TestLabelsAreAttachedToChats(t *testing.T) {

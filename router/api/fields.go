@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
@@ -42,6 +44,20 @@ func Field[T any](r *Fields, name, want string) (v T) {
 
 // Text reads a string.
 func (r *Fields) Text(name string) string { return Field[string](r, name, "a string") }
+
+// Name reads the field name, which must be one line of up to limit characters, and removes the spaces around it. It returns nil if the
+// field is absent.
+func (r *Fields) Name(limit int) *string {
+	if _, present := r.Raw["name"]; !present {
+		return nil
+	}
+	text := r.Text("name")
+	name := strings.TrimSpace(text)
+	if name == "" || utf8.RuneCountInString(text) > limit || strings.ContainsFunc(text, unicode.IsControl) {
+		r.Fail("name must be one line of 1 to %d characters", limit)
+	}
+	return &name
+}
 
 // Bool reads a boolean.
 func (r *Fields) Bool(name string) bool { return Field[bool](r, name, "true or false") }

@@ -3,6 +3,7 @@ package phone
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"go.mau.fi/whatsmeow/appstate"
@@ -133,6 +134,9 @@ func (d *display) changeChat(name string, index []string, value *waSyncAction.Sy
 			return errNoRange
 		}
 		chat.Cleared, chat.RemovedUpTo = true, messages.GetLastMessageTimestamp()
+		if includesStarred := index[2] == "1"; includesStarred {
+			d.removeStars(name)
+		}
 	case appstate.IndexDeleteChat:
 		messages := value.DeleteChatAction.GetMessageRange()
 		if messages == nil {
@@ -140,12 +144,17 @@ func (d *display) changeChat(name string, index []string, value *waSyncAction.Sy
 		}
 		chat.Deleted, chat.RemovedUpTo = true, messages.GetLastMessageTimestamp()
 		chat.Archived, chat.Pinned, chat.Unread = false, false, false
+		d.removeStars(name)
 	case appstate.IndexLabelAssociationChat:
 		if chat.removeLabel(index[1]); value.LabelAssociationAction.GetLabeled() {
 			chat.Labels = append(chat.Labels, index[1])
 		}
 	}
 	return nil
+}
+
+func (d *display) removeStars(chat string) {
+	maps.DeleteFunc(d.starred, func(star StarView, _ bool) bool { return star.Chat == chat })
 }
 
 func (c *ChatView) removeLabel(id string) {

@@ -5,9 +5,6 @@ package chatstate
 import (
 	"crypto/sha256"
 	"encoding/json"
-	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"session-manager/node/account"
 	"session-manager/router/api"
@@ -62,18 +59,6 @@ func optional[T any](r *api.Fields, name, want string) *T {
 		r.Fail("%s must be %s", name, want)
 	}
 	return value
-}
-
-// readName reads the optional field name, of up to limit characters.
-func readName(r *api.Fields, limit int) *string {
-	name := optional[string](r, "name", "a string")
-	if name == nil {
-		return nil
-	}
-	if strings.TrimSpace(*name) == "" || utf8.RuneCountInString(*name) > limit || strings.ContainsFunc(*name, unicode.IsControl) {
-		r.Fail("name must be one line of 1 to %d characters", limit)
-	}
-	return name
 }
 
 // hashOf returns the hash that tells a retry from another request with the same idempotency key.

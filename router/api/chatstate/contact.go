@@ -17,7 +17,7 @@ const maxContactName = 100
 // SaveContact handles PUT /contacts/{number}.
 func (h *handler) SaveContact(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	r := api.ReadFields(req, "name")
-	name := readName(&r, maxContactName)
+	name := r.Name(maxContactName)
 	if name == nil {
 		r.Fail("name is required")
 	}

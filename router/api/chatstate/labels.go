@@ -52,7 +52,7 @@ func (h *handler) Labels(ctx context.Context, req *call.Request, s account.Sessi
 // readLabel reads the body of a request that creates or changes a label. An absent field is nil.
 func readLabel(req *call.Request) (name *string, color *int, r api.Fields) {
 	r = api.ReadFields(req, "name", "color")
-	name, color = readName(&r, account.MaxLabelName), optional[int](&r, "color", "an integer")
+	name, color = r.Name(account.MaxLabelName), optional[int](&r, "color", "an integer")
 	if color != nil && (*color < 0 || *color >= account.LabelColors) {
 		r.Fail("color must be 0 to %d", account.LabelColors-1)
 	}

@@ -91,11 +91,7 @@ func readChange(req *call.Request, fields ...string) api.Fields {
 
 // profileChange reads the fields of PATCH /profile. Only about may be null, which clears it.
 func profileChange(r *api.Fields) (c account.ProfileChange) {
-	if _, ok := r.Raw["name"]; ok {
-		if c.Name = new(r.Text("name")); strings.TrimSpace(*c.Name) == "" || utf8.RuneCountInString(*c.Name) > maxName {
-			r.Fail("name must be 1 to %d characters", maxName)
-		}
-	}
+	c.Name = r.Name(maxName)
 	if _, ok := r.Raw["about"]; ok {
 		text := r.Text("about")
 		if c.About = new(strings.TrimSpace(text)); utf8.RuneCountInString(text) > maxAbout {

@@ -27,7 +27,7 @@ func (s *Service) SaveContact(ctx context.Context, c *account.SaveContact) error
 		entries, err := s.Sync.Read(ctx, appstate.WAPatchCriticalUnblockLow, index...)
 		contact := new(waSyncAction.ContactAction)
 		proto.Merge(contact, newest(entries).GetContactAction()) // keeps other fields, such as the username
-		first, _, _ := strings.Cut(strings.TrimSpace(c.Name), " ")
+		first, _, _ := strings.Cut(c.Name, " ")
 		contact.FullName, contact.FirstName, contact.SaveOnPrimaryAddressbook = &c.Name, &first, new(true)
 		if !lid.IsEmpty() {
 			contact.LidJID = new(lid.String())

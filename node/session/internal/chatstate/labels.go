@@ -9,6 +9,7 @@ import (
 
 	"go.mau.fi/whatsmeow/appstate"
 	"go.mau.fi/whatsmeow/proto/waSyncAction"
+	"golang.org/x/text/unicode/norm"
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
@@ -78,12 +79,17 @@ func (all labels) visible() (list []account.Label) {
 	return list
 }
 
-// checkName returns ErrLabelExists if a label other than id has this name, ignoring case.
+// checkName returns ErrLabelExists if a label other than id has this name.
 func (all labels) checkName(id, name string) error {
-	if slices.ContainsFunc(all.visible(), func(l account.Label) bool { return l.ID != id && strings.EqualFold(l.Name, name) }) {
+	if slices.ContainsFunc(all.visible(), func(l account.Label) bool { return l.ID != id && sameName(l.Name, name) }) {
 		return account.ErrLabelExists
 	}
 	return nil
+}
+
+// sameName reports whether two names differ at most in case, in the spaces around them, and in how their accents are encoded.
+func sameName(a, b string) bool {
+	return strings.EqualFold(norm.NFC.String(strings.TrimSpace(a)), norm.NFC.String(strings.TrimSpace(b)))
 }
 
 // next returns a new label that follows all others. It doesn't reuse the ID of a deleted label, whose chats would get the new one.
