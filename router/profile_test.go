@@ -63,7 +63,8 @@ func TestProfileResponses(t *testing.T) {
 	const addresses = `{"phone":"5492","lid":"92@lid","jid":"5492@s.whatsapp.net",`
 	name := strings.Repeat("ñ", 25)
 	for _, c := range []struct{ method, path, body, want string }{
-		{"PATCH", "/profile", `{"name":" Shop ","about":null}`, addresses + `"name":"Shop","about":null,"picture":null,"disappearing_seconds":0}`},
+		{"PATCH", "/profile", `{"name":" Shop ","about":null}`,
+			addresses + `"name":"Shop","about":null,"picture":null,"disappearing_seconds":0}`},
 		{"PATCH", "/profile", `{"name":"` + name + `","about":null}`,
 			addresses + `"name":"` + name + `","about":null,"picture":null,"disappearing_seconds":0}`},
 		{"PATCH", "/profile/privacy", `{"calls":"known"}`,

@@ -79,7 +79,7 @@ func newFixture(t *testing.T) *fixture {
 	t.Cleanup(func() { f.stopSink() })
 
 	emulator := f.start("emulator", nil, "ready listen=",
-		filepath.Join(programs, "whatsapp-emulator"), "--listen", "127.0.0.1:0", "--few-prekeys")
+		filepath.Join(programs, "whatsapp-emulator"), "--listen", "127.0.0.1:0")
 	words, _ := process.ReadyLine(emulator.Log())
 	f.phones = control.Dial("http://" + words["listen"])
 	t.Cleanup(f.phones.Close)

@@ -36,7 +36,8 @@ func run() int {
 	listen := flags.String("listen", "127.0.0.1:4000", "`address` to listen on; port 0 picks a free port")
 	seed := flags.String("root-seed", "", "derive the root key from this `text` (default: a new key at each start)")
 	level := flags.String("log-level", "warn", "minimum `level` to log to standard error: debug, info, warn or error")
-	few := flags.Bool("few-prekeys", false, "have new devices upload 50 one-time keys instead of 812, which makes linking faster")
+	few := flags.Bool("few-prekeys", false,
+		"link faster: new devices upload 50 one-time keys instead of 812, and get no initial sync from their phone")
 	refresh := flags.Bool("refresh-codes", false,
 		"reject each device's first scan and make it show a new QR code, as WhatsApp does")
 	first := flags.Duration("qr-first", time.Minute, "how long the first QR code is valid")

@@ -154,7 +154,8 @@ var (
 	PhoneOffline = add("PHONE_AWAY", 503,
 		"WhatsApp no longer has this file, and the account's phone is not responding; retry when the phone is online",
 		"The request needs the account's phone, for example to upload a deleted file again, and the phone can't be reached")
-	HistoryPending = add("HISTORY_PENDING", 429, "The phone has not answered the previous request for history; wait for it, or for Retry-After",
+	HistoryPending = add("HISTORY_PENDING", 429,
+		"The phone has not answered the previous request for history; wait for it, or for Retry-After",
 		"The account's previous request for older messages is still unanswered")
 	NoHistoryAnchor = add("NO_HISTORY_ANCHOR", 409,
 		"The phone goes back only from a stored message that the account received, or wrote on the phone, and the chat has none to start from",

@@ -305,7 +305,7 @@ func joinParts(a *store.Account) fullStore {
 		*chatindex.Writer
 		noStorageLimit
 	}{
-		a.Guard, a.NumberForms, a.Settings, a.Log, a.Messages, a.Files, a.Sends, a.Questions, a.Container, a.Inbox, a.History, a.Timers, a.Collections,
-		a.Purge, a.Reporter, a.Restrictions, a.OptOuts, a.NewChats, a.Stories, a.Chats, noStorageLimit{},
+		a.Guard, a.NumberForms, a.Settings, a.Log, a.Messages, a.Files, a.Sends, a.Questions, a.Container, a.Inbox, a.History, a.Timers,
+		a.Collections, a.Purge, a.Reporter, a.Restrictions, a.OptOuts, a.NewChats, a.Stories, a.Chats, noStorageLimit{},
 	}
 }

@@ -64,7 +64,7 @@ func Run(ctx context.Context, o Options) (err error) {
 	if err != nil {
 		return err
 	}
-	c, err := cluster.Start(ctx, cluster.Options{Nodes: 3, BinDir: o.BinDir, Dir: dir, Emulator: true, FewPrekeys: true,
+	c, err := cluster.Start(ctx, cluster.Options{Nodes: 3, BinDir: o.BinDir, Dir: dir, Emulator: true,
 		NodeArgs: []string{cluster.AllowPrivate, cluster.FilesPrivate, "--api-keys-file", keys.Path}})
 	if err != nil {
 		return err

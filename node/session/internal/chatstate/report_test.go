@@ -40,7 +40,8 @@ func TestEventsOfUnusualEntries(t *testing.T) {
 			new: &value{MuteAction: &waSyncAction.MuteAction{Muted: new(true), MuteEndTimestamp: new(int64(1 << 62))}},
 		},
 		"deletion without range": {
-			index: []string{"deleteChat", group, "1"}, new: &value{DeleteChatAction: &waSyncAction.DeleteChatAction{}}, want: header + `"until":null}`,
+			index: []string{"deleteChat", group, "1"}, new: &value{DeleteChatAction: &waSyncAction.DeleteChatAction{}},
+			want: header + `"until":null}`,
 		},
 		"built-in filter": {
 			index: []string{"label_edit", "1"}, new: edit(&waSyncAction.LabelEditAction{Type: waSyncAction.LabelEditAction_UNREAD.Enum()}),
