@@ -6289,7 +6289,7 @@ components:
       description: One line of text that isn't blank. Spaces around it are removed.
       minLength: 1
       maxLength: 100
-      pattern: "^[^\\x00-\\x1f]+$"
+      pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]*[^\\s\\x00-\\x1f\\x7f-\\x9f][^\\x00-\\x1f\\x7f-\\x9f]*$"
     SaveContactRequest:
       type: object
       additionalProperties: false
@@ -6732,7 +6732,7 @@ components:
           description: The name that people see if they haven't saved the number. Spaces around it are removed.
           minLength: 1
           maxLength: 25
-          pattern: "^[^\\x00-\\x1f]+$"
+          pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]*[^\\s\\x00-\\x1f\\x7f-\\x9f][^\\x00-\\x1f\\x7f-\\x9f]*$"
         about: {type: [string, "null"], description: The About text. `null` or an empty string clears it., maxLength: 50}
         disappearing_seconds:
           type: integer
