@@ -45,7 +45,9 @@ func TestAppStateSurvivesKilledOwners(t *testing.T) {
 	for _, c := range f.accounts {
 		f.must(f.Emulator.ChangeAppState(waitCtx(t), cluster.NumberOf(c), phone.AppStateChange{ShareKeys: true}))
 		random := rand.New(rand.NewPCG(seed, uint64(c)))
-		writers = append(writers, &stateWriter{f: f, account: c, people: people, random: random, want: newShownState()})
+		writers = append(writers, &stateWriter{
+			f: f, account: c, people: people, random: random, want: newShownState(), deletions: map[string]int{},
+		})
 	}
 
 	random := rand.New(rand.NewPCG(seed, 0))
@@ -150,6 +152,8 @@ type stateWriter struct {
 	random  *rand.Rand
 	want    shownState
 
+	deletions map[string]int // by chat; the messages of a deleted chat are gone, so later stars name new ones
+
 	node      string // URL of the node that gets the requests
 	fallback  string // replaces node when its connection fails
 	steps     int    // changes so far, including those on the phone
@@ -208,7 +212,7 @@ func (w *stateWriter) next() stateStep {
 }
 
 func (w *stateWriter) nextStar(person string) stateStep {
-	star := phone.StarView{Chat: person, ID: fmt.Sprint("3A000000000000000", w.random.IntN(2))}
+	star := phone.StarView{Chat: person, ID: fmt.Sprintf("3A%015d%d", w.deletions[person], w.random.IntN(2))}
 	path := "/messages/" + star.ID + "/star"
 	onPhone := &phone.AppStateChange{Chat: person, Star: &phone.StarChange{ID: star.ID, Starred: !w.want.Starred[star]}}
 	if w.want.Starred[star] {
@@ -273,6 +277,8 @@ func (w *stateWriter) nextChatChange(person string, chat *phone.ChatView) stateS
 		return stateStep{"DELETE", path + "/messages", nil, nil}
 	case 9:
 		chat.Deleted, chat.Archived, chat.Pinned, chat.Unread = true, false, false, false
+		maps.DeleteFunc(w.want.Starred, func(star phone.StarView, _ bool) bool { return star.Chat == person })
+		w.deletions[person]++
 		return stateStep{"DELETE", path, nil, nil}
 	}
 	id := w.randomLabel()
