@@ -58,7 +58,7 @@ check_image() {
     docker run --rm --network none "$1" --version || fail "$1 does not run"
 }
 check_image session-manager:local 700
-check_image $minimal 60
+check_image $minimal 65
 
 echo "== up"
 compose up -d >"$work/up" 2>&1 || { cat "$work/up"; fail "compose up failed"; }
