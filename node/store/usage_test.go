@@ -1,8 +1,10 @@
 package store
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -175,6 +177,41 @@ func TestReceivingAloneTriggersPruning(t *testing.T) {
 		f.receive(1, 15)
 		testwait.Eventually(t, "the log to shrink", func() bool { return len(queryColumn(t, f.store, sequencesSQL)) <= 11 })
 	})
+}
+
+// A measurement covers all writes that were counted before it began. It would miss one that was counted before its commit, and the
+// account could then stay above its limit.
+func TestWriteIsCountedOnlyOnceItCanBeMeasured(t *testing.T) {
+	onUsage(t, func(t *testing.T, f *usageFixture) {
+		var visible []int // the number of stored values, each time that one is counted
+		f.account.Guard.OnWrite = func(args []any) {
+			if !slices.ContainsFunc(args, isUnit) {
+				return
+			}
+
+			var n int
+			if err := f.store.DB.QueryRow(f.ctx, "SELECT (SELECT count(*) FROM events) + (SELECT count(*) FROM files)").Scan(&n); err != nil {
+				t.Error(err)
+			}
+			visible = append(visible, n)
+		}
+		putFile := func(ctx context.Context, id string) error {
+			return f.account.Files.PutFile(ctx, account.FileRecord{MessageID: id, Message: []byte(unitText)})
+		}
+
+		f.receive(1, 1) // in a group commit on SQLite
+		f.check(putFile(f.ctx, "alone"))
+		f.check(f.account.Guard.Transact(f.ctx, func(ctx context.Context) error { return putFile(ctx, "in a transaction") }))
+
+		if want := []int{1, 2, 3}; !slices.Equal(visible, want) {
+			t.Errorf("the writes were counted when %v values were visible, want %v", visible, want)
+		}
+	})
+}
+
+func isUnit(arg any) bool {
+	value, _ := arg.([]byte)
+	return len(value) == unit
 }
 
 func TestStorageLimitKeepsUndeliveredEvents(t *testing.T) {

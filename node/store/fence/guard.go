@@ -26,7 +26,8 @@ type Guard struct {
 	Sealer *seal.Sealer // seals and opens the account's secrets
 	probe  *Probe
 
-	// OnWrite, if set, receives the arguments of each statement that Exec and its variants have run. It must not block.
+	// OnWrite, if set, receives the arguments of each statement that Exec and its variants have run. For a statement in a transaction,
+	// it is called once the transaction has ended, so that a read that it triggers sees the rows. It must not block.
 	OnWrite func(args []any)
 
 	mu         sync.Mutex    // guards the fields below
@@ -191,10 +192,29 @@ func (g *Guard) ExecRaw(ctx context.Context, statement string, args ...any) (int
 	if err != nil {
 		return 0, err
 	}
-	if g.OnWrite != nil {
+	g.recordWrite(ctx, args)
+	return result.RowsAffected()
+}
+
+// recordWrite passes the arguments of a statement to OnWrite, or keeps them for reportWrites if ctx belongs to a transaction.
+func (g *Guard) recordWrite(ctx context.Context, args []any) {
+	if g.OnWrite == nil {
+		return
+	}
+
+	if try := g.currentAttempt(ctx); try != nil {
+		try.writes = append(try.writes, args)
+		return
+	}
+	g.OnWrite(args)
+}
+
+// reportWrites passes the statements of an ended transaction to OnWrite. Call it even after an error, because a commit that has timed
+// out may have taken effect.
+func (g *Guard) reportWrites(try *attempt) {
+	for _, args := range try.writes {
 		g.OnWrite(args)
 	}
-	return result.RowsAffected()
 }
 
 // ExecChecked is like Exec, for statements that may have nothing to write: if no row was written, it checks the fence.

@@ -34,9 +34,18 @@ func (g *Guard) runJob(ctx context.Context, j *database.Job) error {
 	defer cancel()
 	g.BeginWrite()
 	_, release := g.Hold.PinToken()
+
+	var try attempt // the latest; the job runs again if another job rolls the transaction back
 	run := j.Run
-	j.Run = func(ctx context.Context) error { return run(context.WithValue(ctx, txnKey{g}, &attempt{isJob: true})) }
-	j.OnDone = func() { release(); g.EndWrite() }
+	j.Run = func(ctx context.Context) error {
+		try = attempt{isJob: true}
+		return run(context.WithValue(ctx, txnKey{g}, &try))
+	}
+	j.OnDone = func() {
+		g.reportWrites(&try)
+		release()
+		g.EndWrite()
+	}
 	return g.DB.RunJob(ctx, j)
 }
 
@@ -67,6 +76,7 @@ func (g *Guard) TransactRaw(ctx context.Context, fn func(ctx context.Context) er
 	for n := 1; ; n++ {
 		try := new(attempt)
 		err := g.runAttempt(ctx, token, try, fn)
+		g.reportWrites(try)
 		if errors.Is(err, pgx.ErrTxCommitRollback) && try.firstErr != nil {
 			err = try.firstErr // fn continued after this error, so the commit failed
 		}
@@ -98,11 +108,13 @@ func (g *Guard) ReadOnly(ctx context.Context, fn func(ctx context.Context) error
 	return g.Fail(ctx, g.DB.DoTxn(ctx, &dbutil.TxnOptions{ReadOnly: true}, fn))
 }
 
-// attempt records the errors of one attempt at a transaction.
+// attempt records the errors and writes of one attempt at a transaction.
 type attempt struct {
 	firstErr error // first error of a statement; Postgres rejects all later statements
 	conflict bool  // aborted by a conflict, and must be retried
 	isJob    bool  // part of a group commit
+
+	writes [][]any // arguments of the statements, for Guard.OnWrite
 }
 
 // record records an error of a statement and returns its root cause.
