@@ -90,7 +90,7 @@ func eventPage(name string) string {
 	case "group":
 		return "group-events.md"
 	}
-	return "account-events.md"
+	return "account-and-chat-events.md"
 }
 
 // The event reference is generated from account.EventTypes and openapi.yaml. To rewrite it, run

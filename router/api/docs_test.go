@@ -87,5 +87,5 @@ func TestStatesAreDocumented(t *testing.T) {
 	for state := range missing {
 		t.Errorf("stateDescriptions lacks %s", state)
 	}
-	docgen.Section(t, "../docs/states.md", "states", table.String())
+	docgen.Section(t, "../docs/accounts.md", "states", table.String())
 }
