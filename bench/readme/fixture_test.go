@@ -175,6 +175,7 @@ func (f *fixture) serve(command string) {
 	if strings.Contains(command, "session-manager cluster") {
 		ready = "/calls\n"
 	} else if strings.Contains(command, "--emulator") {
+		command = strings.Replace(command, "ARGS=--emulator", `ARGS="--emulator"`, 1) // so that the added flag is part of ARGS
 		env, command = f.env, strings.Replace(command, "--emulator", "--emulator --emulator-listen 127.0.0.1:4000", 1)
 	}
 	f.server = f.start("server", env, ready, "bash", "-c", "exec "+f.ports.Replace(command))

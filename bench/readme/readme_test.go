@@ -61,16 +61,21 @@ func TestReadmeHasFencedBlocksAndExistingImages(t *testing.T) {
 	}
 }
 
-func TestReadmeLinksToEveryPage(t *testing.T) {
-	text := read(t, "README.md")
-	for _, pattern := range []string{"router/docs/*.md", "deploy/docs/*.md"} {
-		files, err := fs.Glob(os.DirFS(repoRoot), pattern)
-		if err != nil || len(files) == 0 {
-			t.Fatalf("%s: got %q, %v", pattern, files, err)
+func TestManualIndexesLinkToEveryPage(t *testing.T) {
+	for _, dir := range []string{"router/docs", "deploy/docs"} {
+		index := dir + "/README.md"
+		if !strings.Contains(read(t, "README.md"), "]("+index+")") {
+			t.Errorf("README.md doesn't link to %s", index)
 		}
+
+		files, err := fs.Glob(os.DirFS(repoRoot+"/"+dir), "*.md")
+		if err != nil || len(files) == 0 {
+			t.Fatalf("%s: got %q, %v", dir, files, err)
+		}
+		text := read(t, index)
 		for _, file := range files {
-			if !strings.Contains(text, "]("+file+")") {
-				t.Errorf("README.md doesn't link to %s: add it to the table under Documentation", file)
+			if file != "README.md" && !strings.Contains(text, "]("+file+")") {
+				t.Errorf("%s doesn't link to %s: add it under the task that it helps with", index, file)
 			}
 		}
 	}
