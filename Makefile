@@ -13,6 +13,7 @@ LDFLAGS := -s -w -X main.version=$(VERSION)
 STATIC  := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "$(LDFLAGS)"
 
 .PHONY: build programs install release release-test run demo fidelity signatures cloud-client check-api test test-all newest check
+.PHONY: $(BIN)/session-manager $(BIN)/whatsapp-emulator test-deps go-test check-macos
 .PHONY: check-typescript check-n8n n8n-package test-n8n clients mcp-clients licenses bench secrets
 .PHONY: image image-minimal compose-test unit clean
 
@@ -22,10 +23,13 @@ build: programs
 	$(STATIC) -o $(BIN)/etcd go.etcd.io/etcd/server/v3
 
 # Builds the two programs that are shipped.
-programs:
-	@mkdir -p $(BIN)
-	$(STATIC) -o $(BIN)/session-manager ./cmd/session-manager
-	$(STATIC) $(EMULATOR_FLAGS) -o $(BIN)/whatsapp-emulator ./cmd/whatsapp-emulator
+programs: $(BIN)/session-manager $(BIN)/whatsapp-emulator
+
+$(BIN)/session-manager:
+	$(STATIC) -o $@ ./cmd/session-manager
+
+$(BIN)/whatsapp-emulator:
+	$(STATIC) $(EMULATOR_FLAGS) -o $@ ./cmd/whatsapp-emulator
 
 # Installs into PREFIX/bin. PREFIX=$HOME/.local needs no root.
 install: programs
@@ -41,9 +45,10 @@ release-test: release
 	deploy/install.sh debootstrap rpm network
 	deploy/release-test.sh
 
-# Runs one node against the real WhatsApp. Pass flags with ARGS="--send-pace 2s".
-run: build
-	$(BIN)/session-manager serve --data ./data $(ARGS)
+# Runs one node against the real WhatsApp. Pass flags with ARGS="--send-pace 2s". ARGS=--emulator uses the emulator and temporary data.
+EMULATED := $(filter --emulator,$(ARGS))
+run: $(BIN)/session-manager $(if $(EMULATED),$(BIN)/whatsapp-emulator)
+	$(BIN)/session-manager serve $(if $(EMULATED),,--data ./data )$(ARGS)
 
 # Demonstrates the whole product against the emulator. KEEP=1 leaves the cluster running.
 demo: build
@@ -122,7 +127,7 @@ check-api: build
 		$(GO) build -o $(CURDIR)/$(BIN)/api-client .
 	$(BIN)/bench openapi --bin-dir $(BIN) --python $(BIN)/schemathesis
 
-# The race detector makes tests several times slower, so make test uses it only where goroutines share state. These packages are
+# The race detector makes tests several times slower, so FULL=1 uses it only where goroutines share state. These packages are
 # sequential, or they test programs from the outside. The emulator and the store are raced through the session's tests.
 UNRACED := ./node/store ./bench/... ./deploy/... ./cmd/session-manager ./ring ./node/cluster ./node/ownership ./node/payload \
            ./node/cloudapi ./node/importexport/... ./node/media/inspect ./node/session/internal/lifecycle
@@ -137,23 +142,41 @@ RACED = $(filter-out $(shell $(GO) list $(UNRACED)),$(shell $(GO) list ./...))
 RACE := -race -gcflags='modernc.org/sqlite/lib=-race=false -d=checkptr=0'
 
 # The test cache can't see the programs that tests run, hence -count=1. Many tests wait more than they compute, hence -p and -parallel.
-TEST := TEST_PROGRAMS=$(CURDIR)/$(BIN) $(GO) test -vet=off -count=1 -p 3 -timeout 30m
+SKIPPED := $(CURDIR)/$(BIN)/skipped-tests
+TEST    := TEST_PROGRAMS="$(CURDIR)/$(BIN)" TEST_SKIPPED="$(SKIPPED)" TEST_FULL=$(FULL) $(GO) test -vet=off -count=1 -p 3 -timeout 30m
 
-# The tests of the gate, with a real etcd and a real Postgres. The slowest packages are named first, so that the others fill the gaps.
+# Runs the tests, and lists what they skipped for lack of a program or of root. It installs nothing. With FULL=1, a missing program is a
+# failure, and the race detector runs.
 test: build
-	deploy/install.sh gcc postgres network nginx haproxy pgbouncer openssl chromium promtool curl jq python node ffmpeg
+	@rm -f "$(SKIPPED)"
+	@$(MAKE) --no-print-directory go-test; status=$$?; deploy/skipped.sh "$(SKIPPED)"; exit $$status
+
+# The slowest packages are named first, so that the others fill the gaps.
+go-test:
+ifdef FULL
 	$(TEST) -parallel 4 $(RACE) $(filter-out $(UNRACED),./node/store) ./node/session ./router ./node/events/webhook $(RACED)
 	CGO_ENABLED=0 $(TEST) -parallel 6 -trimpath ./bench/endtoend $(UNRACED)
+else
+	CGO_ENABLED=0 $(TEST) -parallel 6 -trimpath ./bench/endtoend ./node/session ./...
+endif
 	deploy/coverage.sh 95 ./ring ./node/ownership
 
-# Everything: make test with its slow tests, and the checks that need package downloads or Docker.
-test-all: build
+# Installs the programs that make test FULL=1 needs. Needs Debian, and root or sudo.
+test-deps:
+	deploy/install.sh gcc postgres network nginx haproxy pgbouncer openssl chromium promtool curl jq python node ffmpeg
+
+# Installs and runs everything: make test with its slow tests, and the checks that need package downloads or Docker.
+test-all: build test-deps
 	deploy/install.sh node-express npm
-	TEST_ALL=1 $(MAKE) test
-	$(MAKE) fidelity signatures cloud-client clients mcp-clients check-n8n compose-test
+	TEST_ALL=1 $(MAKE) test FULL=1
+	$(MAKE) check-macos fidelity signatures cloud-client clients mcp-clients check-n8n compose-test
+
+# Checks that all programs and tests compile for macOS.
+check-macos:
+	CGO_ENABLED=0 GOOS=darwin GOARCH=arm64 $(GO) vet -trimpath ./...
 
 # Runs the tests with the newest whatsmeow, in a copy of this tree. PACKAGES="./node/session ./node/store" selects packages.
-newest:
+newest: test-deps
 	deploy/newest.sh $(PACKAGES)
 
 # Runs the static checks. It uses the compiler flags of build, so that both share the build cache.

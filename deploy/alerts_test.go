@@ -6,15 +6,15 @@ import (
 	"strings"
 	"testing"
 
+	"session-manager/bench/testkit/testbin"
+
 	"gopkg.in/yaml.v3"
 )
 
 // The alerting rules must be valid and pass their promtool unit tests.
 func TestAlerts(t *testing.T) {
 	t.Parallel()
-	if _, err := exec.LookPath("promtool"); err != nil {
-		t.Fatal("promtool is not installed: deploy/install.sh promtool")
-	}
+	testbin.Require(t, "promtool", "promtool")
 	for _, args := range [][]string{{"check", "rules", "alerts.yml"}, {"test", "rules", "testdata/alerts.yml"}} {
 		if out, err := exec.Command("promtool", args...).CombinedOutput(); err != nil {
 			t.Errorf("promtool %s: %v\n%s", strings.Join(args, " "), err, out)

@@ -20,6 +20,8 @@ import (
 
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/ports"
+	"session-manager/bench/testkit/testbin"
+	"session-manager/node/lib/platform"
 )
 
 // fakeNode is an HTTP server that can hang like a paused process.
@@ -54,7 +56,7 @@ func (n *fakeNode) address() string { return strings.TrimPrefix(n.URL, "http://"
 // startBalancer runs haproxy or nginx with the shipped configuration in front of nodes, and returns its address.
 func startBalancer(t *testing.T, program string, nodes ...*fakeNode) string {
 	t.Helper()
-	path := balancerPath(t, program)
+	path := testbin.Require(t, program, program)
 	dir := t.TempDir()
 	port, err := ports.Reserve("127.0.0.1") // reserved, but the balancer can still bind it
 	if err != nil {
@@ -94,21 +96,10 @@ func startBalancer(t *testing.T, program string, nodes ...*fakeNode) string {
 	return addr
 }
 
-func balancerPath(t *testing.T, program string) string {
-	t.Helper()
-	path, err := exec.LookPath(program)
-	if err != nil {
-		if path = "/usr/sbin/" + program; exec.Command(path, "-v").Run() != nil {
-			t.Fatal(program, "is not installed: deploy/install.sh", program)
-		}
-	}
-	return path
-}
-
 // runBalancer runs a balancer until the test ends, and waits until it is ready at addr.
 func runBalancer(t *testing.T, command *exec.Cmd, addr string) {
 	t.Helper()
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	command.SysProcAttr = platform.EndWithParent(syscall.SIGKILL)
 	var stderr strings.Builder
 	command.Stderr = &stderr
 	if err := command.Start(); err != nil {

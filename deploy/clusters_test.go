@@ -35,7 +35,7 @@ func startClusterProxy(t *testing.T, accounts, a, b string) string {
 		"a.whatsapp.example:3001", strings.TrimPrefix(a, "http://"), "b.whatsapp.example:3001", strings.TrimPrefix(b, "http://"),
 		" check inter 500ms", " check inter 1m", // a busy machine must not fail a health check
 	).Replace(read(t, "haproxy-clusters.cfg")))
-	runBalancer(t, exec.Command(balancerPath(t, "haproxy"), "-db", "-f", dir+"/config"), addr)
+	runBalancer(t, exec.Command(testbin.Require(t, "haproxy", "haproxy"), "-db", "-f", dir+"/config"), addr)
 	return addr
 }
 

@@ -2,7 +2,6 @@ package deploy_test
 
 import (
 	"context"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"session-manager/bench/testkit/testbin"
+	"session-manager/node/lib/platform"
 )
 
 // The commands in docs/cluster.md must build a cluster that sends messages, both before and after the Postgres
@@ -19,9 +19,7 @@ import (
 // systemctl (testdata/machines).
 func TestFirstCluster(t *testing.T) {
 	testbin.Slow(t)
-	if os.Geteuid() != 0 {
-		t.Skip("creating namespaces requires root")
-	}
+	testbin.RequireRoot(t)
 	testbin.Require(t, "curl", "curl")
 	before, after, found := strings.Cut(read(t, "docs/cluster.md"), "\n## When a machine fails\n")
 	failover := shellBlocks(after)
@@ -44,7 +42,7 @@ until curl -sf -m 30 --cacert ~/cluster/site_cert -H "X-API-Key: $SESSION_MANAGE
 	defer cancel()
 	command := exec.CommandContext(ctx, "unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
 		"testdata/machines/run.sh", dir, built.Dir(t), here)
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	command.SysProcAttr = platform.EndWithParent(syscall.SIGKILL)
 	out, err := command.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs missing dependencies of the tests and benchmarks. Needs Debian, and root or sudo.
+# Installs missing dependencies of the tests and benchmarks. Needs Debian, and root or sudo. It changes no existing configuration.
 #   install.sh gcc postgres network docker nginx haproxy node-express npm python systemd openssl pgbouncer chromium promtool curl
 #              jq node debootstrap rpm libdeflate ffmpeg
 set -eu
@@ -41,14 +41,32 @@ sudo=""
 if [ "$(id -u)" != 0 ]; then
     sudo=sudo
 fi
-# Tests and benchmarks start their own servers, so keep Debian's packages from starting any, both during installation and at boot.
-policy=/usr/sbin/policy-rc.d
-if [ ! -e $policy ]; then
-    trap '$sudo rm -f $policy' EXIT
-    trap 'exit 1' INT TERM
-    printf '#!/bin/sh\nexit 101\n' | $sudo tee $policy >/dev/null
-    $sudo chmod 755 $policy
-fi
+
+# temporary FILE MODE writes its input to a file that is removed when the script ends. An existing file is left alone.
+created=""
+trap '$sudo rm -f $created' EXIT
+trap 'exit 1' HUP INT TERM
+temporary() {
+    [ ! -e "$1" ] || return 0
+    created="$created $1"
+    $sudo mkdir -p "$(dirname "$1")"
+    $sudo tee "$1" >/dev/null
+    $sudo chmod "$2" "$1"
+}
+
+# Tests and benchmarks start their own servers, so keep the new packages from starting any, both during installation and at boot.
+temporary /usr/sbin/policy-rc.d 755 <<END
+#!/bin/sh
+exit 101
+END
+case $need in
+*postgresql*)
+    temporary /etc/postgresql-common/createcluster.d/session-manager-tests.conf 644 <<END
+create_main_cluster = false
+END
+    ;;
+esac
+
 export DEBIAN_FRONTEND=noninteractive
 apt="$sudo apt-get -o Acquire::Retries=5 -o DPkg::Lock::Timeout=300"
 $apt update -q
@@ -56,8 +74,6 @@ $apt update -q
 case $need in
 *libheif-examples*) ! apt-cache depends libheif1 | grep -q libheif-plugin || need="$need libheif-plugin-libde265 libheif-plugin-x265" ;;
 esac
-$sudo mkdir -p /etc/postgresql-common
-echo "create_main_cluster = false" | $sudo tee /etc/postgresql-common/createcluster.conf >/dev/null
 # shellcheck disable=SC2086
 $apt install -qy --no-install-recommends $need
 if [ -d /run/systemd/system ]; then

@@ -20,6 +20,7 @@ import (
 // etcd or database, so the test checks only that the node listens.
 func TestNodeStartsWithKubernetesSettings(t *testing.T) {
 	if !offline.Inside() {
+		offline.Require(t)
 		t.Parallel()
 		// The child has no private address, like a pod whose only address is a global IPv6 address.
 		built.Dir(t)

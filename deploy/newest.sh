@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the tests against the latest whatsmeow. It works in a copy of this tree, so go.mod and go.sum don't change.
 #
-#   deploy/newest.sh               # all tests, like make test
+#   deploy/newest.sh               # all tests, like make test FULL=1
 #   deploy/newest.sh PACKAGE...    # only these packages, such as ./node/session
 #
 # It ends by printing the version and any failed tests. Set WHATSMEOW=VERSION to test a specific version.
@@ -26,7 +26,7 @@ echo "testing whatsmeow $tried (pinned: $pinned)"
 summary() {
     echo "$1" | tee -a "${GITHUB_STEP_SUMMARY:-/dev/null}"
 }
-if if [ $# = 0 ]; then make test; else go test -race -timeout 20m "$@"; fi 2>&1 | tee "$copy/newest.log"; then
+if if [ $# = 0 ]; then make test FULL=1; else TEST_FULL=1 go test -race -timeout 20m "$@"; fi 2>&1 | tee "$copy/newest.log"; then
     summary "whatsmeow $tried passes (pinned: $pinned)."
     exit 0
 fi

@@ -115,9 +115,7 @@ func must(t *testing.T, err error) {
 
 // The chown command in docs/backups.md must work even if DIR is a symlink, which /var/lib/NAME is under DynamicUser=.
 func TestRestoredFilesBelongToTheService(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Skip("chown requires root")
-	}
+	testbin.RequireRoot(t)
 	dir := t.TempDir()
 	must(t, os.Mkdir(dir+"/private", 0o700))
 	must(t, os.Chown(dir+"/private", serviceUser, serviceUser))

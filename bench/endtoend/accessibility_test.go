@@ -126,9 +126,7 @@ var accessibleViews = []accessibleView{
 func TestConsoleIsAccessible(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
-	if _, err := exec.LookPath("npm"); err != nil && os.Getenv("TEST_ALL") == "" {
-		t.Skip("needs npm")
-	}
+	testbin.Require(t, "npm", "npm")
 	script := installAxe(t)
 	f, ops := startAccountWithKeys(t, 51, cluster.AllowPrivate)
 

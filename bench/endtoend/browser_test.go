@@ -9,6 +9,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
@@ -23,6 +24,7 @@ type browser struct {
 func (f *fixture) browse(n *cluster.Node, path string) browser {
 	f.t.Helper()
 	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.NoSandbox, // tests may run as root
+		chromedp.ExecPath(testbin.Require(f.t, "chromium", "chromium")),
 		chromedp.StartTimeout(testwait.Timeout), // the default of 30 s is too short for a start on a busy machine
 		chromedp.DisableGPU,                     // emulating a GPU costs more CPU than drawing without one
 		chromedp.Flag("disable-software-rasterizer", true), chromedp.WindowSize(1180, 900), chromedp.Flag("accept-lang", "en"))

@@ -15,6 +15,7 @@ import (
 
 	"session-manager/bench/testkit/ffmpeg"
 	"session-manager/bench/testkit/samples"
+	"session-manager/bench/testkit/testbin"
 )
 
 // Inputs and options for fixture.generate. Pictures have 160x120 pixels. Recordings last 1.6 seconds, which a message declares as 2.
@@ -33,6 +34,7 @@ const (
 // generate returns a file that ffmpeg has made. The extension of name selects the format.
 func (f *fixture) generate(name, args string) []byte {
 	f.t.Helper()
+	ffmpeg.Require(f.t)
 	file, err := ffmpeg.Generate(waitCtx(f.t), name, args)
 	f.must(err)
 	return file
@@ -50,7 +52,7 @@ func (f *fixture) writeFile(name string, content []byte) string {
 func (f *fixture) runTool(program string, args ...string) []byte {
 	f.t.Helper()
 	var stderr bytes.Buffer
-	cmd := exec.CommandContext(waitCtx(f.t), program, args...)
+	cmd := exec.CommandContext(waitCtx(f.t), testbin.Require(f.t, program, "ffmpeg"), args...)
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,6 +18,7 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/ffmpeg"
 	"session-manager/node/lib/testwait"
 )
 
@@ -28,6 +28,8 @@ type fakeFFmpeg string
 // newFakeFFmpeg returns a link to a shell script.
 func newFakeFFmpeg(t *testing.T, script string) fakeFFmpeg {
 	t.Helper()
+	ffmpeg.Require(t) // nodes run the real ffprobe
+
 	dir := t.TempDir()
 	syscall.ForkLock.RLock() // a child process that inherits the open script would make it "text file busy"
 	err := os.WriteFile(filepath.Join(dir, "script"), []byte("#!/bin/sh\n"+script+"\n"), 0o700)
@@ -44,8 +46,7 @@ func newFakeFFmpeg(t *testing.T, script string) fakeFFmpeg {
 // repair points the link to the real ffmpeg.
 func (link fakeFFmpeg) repair(f *fixture) {
 	f.t.Helper()
-	program, err := exec.LookPath("ffmpeg")
-	f.must(err)
+	program := ffmpeg.Require(f.t)
 	f.must(os.Remove(string(link)))
 	f.must(os.Symlink(program, string(link)))
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/testbin"
 )
 
 // With every process listening only on [::1], nodes reach each other, etcd, Postgres and the emulator. Requests are
@@ -16,7 +17,7 @@ func TestClusterWorksOverIPv6(t *testing.T) {
 	t.Parallel()
 	l, err := net.Listen("tcp", "[::1]:0")
 	if err != nil {
-		t.Skip("this machine has no IPv6: ", err)
+		testbin.Unsupported(t, "IPv6")
 	}
 	_ = l.Close()
 	f := startCluster(t, 4, cluster.Options{Nodes: 2, Store: dedicatedPostgres,

@@ -19,6 +19,8 @@ import (
 	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/ports"
+	"session-manager/bench/testkit/testbin"
+	"session-manager/node/lib/platform"
 	"session-manager/node/ownership"
 )
 
@@ -47,7 +49,7 @@ func startProgram(t *testing.T, environment []string, program string, args ...st
 	t.Helper()
 	command := exec.Command(program, args...)
 	command.Env = append(os.Environ(), environment...)
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	command.SysProcAttr = platform.EndWithParent(syscall.SIGKILL)
 	var output strings.Builder
 	command.Stdout, command.Stderr = &output, &output
 	if err := command.Start(); err != nil {
@@ -99,7 +101,7 @@ func TestNodeReplacesSingleProcessBehindNGINX(t *testing.T) {
 	startProgram(t, []string{"PORT=" + port}, filepath.Join(built.Dir(t), "session-manager"), "serve", "--data", filepath.Join(dir, "data"),
 		"--config", write("session-manager.yaml", "allowed-host: [app.example.com]\n"),
 		"--whatsapp-endpoint", emu.About().Endpoint, "--whatsapp-root-key", hex.EncodeToString(key[:]))
-	nginx := "/usr/sbin/nginx"
+	nginx := testbin.Require(t, "nginx", "nginx")
 	block := strings.NewReplacer("DIR", dir, "NODE", addrs[0], "LISTEN", addrs[1]).Replace(nginxConfig)
 	startProgram(t, nil, nginx, "-e", "stderr", "-c", write("nginx.conf", block))
 

@@ -71,6 +71,7 @@ func startSlowLink(t *testing.T, target string) string {
 func TestOutboxStoresALargeUploadOverASlowLink(t *testing.T) {
 	t.Parallel()
 	testbin.Slow(t)
+	postgres.Require(t)
 	server, err := postgres.Start(testCtx(t), postgres.Options{Host: ports.Loopback})
 	if err != nil {
 		t.Fatal(err)

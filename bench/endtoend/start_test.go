@@ -72,6 +72,7 @@ func startPrivate(t *testing.T, o cluster.Options) *cluster.Cluster {
 	case cluster.Postgres:
 		o.Store = server.URL(t)
 	case dedicatedPostgres:
+		postgres.Require(t)
 		o.Store = cluster.Postgres
 	}
 	o.Dir = t.TempDir()
@@ -113,7 +114,12 @@ var sharedClusters = map[string]*sharedCluster{
 // The accounts of one test have the same owner, so that a test can see whether a node leaks data from one account to another.
 func joinShared(t *testing.T, name string, accounts int) *fixture {
 	t.Helper()
-	s, bin := sharedClusters[name], built.Dir(t)
+	if name == cluster.Postgres {
+		postgres.Require(t)
+	}
+
+	s := sharedClusters[name]
+	bin := built.Dir(t)
 	s.once.Do(func() {
 		o := s.options
 		o.BinDir, o.FewPrekeys, o.NodeArgs = bin, true, []string{cluster.AllowPrivate, cluster.FilesPrivate, "--webhook-defer", "500ms"}

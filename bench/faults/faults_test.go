@@ -14,6 +14,7 @@ import (
 
 	"session-manager/bench/faults/harness"
 	"session-manager/bench/testkit"
+	"session-manager/bench/testkit/postgres"
 	"session-manager/bench/testkit/testbin"
 	"session-manager/bench/testkit/upload"
 	"session-manager/bench/testkit/workload"
@@ -29,6 +30,8 @@ func runSlow(t *testing.T, name string, o harness.Options) *output {
 // runScenario runs a scenario, fails the test if an invariant was violated, and returns the result that was written as JSON.
 func runScenario(t *testing.T, name string, o harness.Options) *output {
 	t.Helper()
+	postgres.Require(t)
+
 	var out bytes.Buffer
 	o.Scenario, o.BinDir, o.Out, o.Verbose = name, built.Dir(t), &out, true
 	o.File = filepath.Join(t.TempDir(), "results.json")
@@ -161,9 +164,7 @@ func TestCutFromEtcdAndStore(t *testing.T) {
 func runInNamespace(t *testing.T, timeout time.Duration) {
 	t.Helper()
 	testbin.Slow(t)
-	if os.Geteuid() != 0 {
-		t.Skip("creating namespaces requires root")
-	}
+	testbin.RequireRoot(t)
 	for _, tool := range []string{"ip", "nft", "nsenter"} {
 		testbin.Require(t, tool, "network")
 	}

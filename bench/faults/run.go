@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"session-manager/bench/faults/harness"
+	"session-manager/node/lib/platform"
 )
 
 // ErrFailed is returned when an invariant was violated or a scenario could not be completed. The report has the
@@ -141,7 +142,7 @@ func startBusyLoops(n int) (stop func(), err error) {
 	}
 	for range n {
 		c := exec.Command("sh", "-c", "while :; do :; done")
-		c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+		c.SysProcAttr = platform.EndWithParent(syscall.SIGKILL)
 		if err := c.Start(); err != nil {
 			stop()
 			return nil, fmt.Errorf("starting busy loop: %w", err)

@@ -12,6 +12,7 @@ import (
 
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/process"
+	"session-manager/bench/testkit/testbin"
 )
 
 // curlConfig makes curl report each status, so that the test sees errors whose body goes into a pipe or a file.
@@ -35,7 +36,7 @@ var (
 // shell runs an sh block.
 func (f *fixture) shell(s step) {
 	f.t.Helper()
-	gate := strings.Split(read(f.t, ".ci/run"), "\n")
+	gate := strings.Split(strings.ReplaceAll(read(f.t, ".ci/run"), " FULL=1", ""), "\n")
 	lines := slices.DeleteFunc(strings.SplitAfter(s.code, "\n"), func(line string) bool { // the gate runs these anyway
 		command, _, _ := strings.Cut(line, "#")
 		return strings.HasPrefix(command, "make ") && slices.Contains(gate, strings.TrimSpace(command))
@@ -58,11 +59,17 @@ func (f *fixture) shell(s step) {
 	f.run(s)
 }
 
+// optionalProgram matches the programs that pages use, and that make test doesn't require.
+var optionalProgram = regexp.MustCompile(`(?m)(?:^|[\s(|])(curl|jq|ffmpeg|openssl) `)
+
 // run runs commands to completion, and checks their output.
 func (f *fixture) run(s step) {
 	f.t.Helper()
 	if strings.TrimSpace(s.code) == "" {
 		return
+	}
+	for _, program := range optionalProgram.FindAllStringSubmatch(s.code, -1) {
+		testbin.Require(f.t, program[1], program[1])
 	}
 	if pairCommand.MatchString(s.code) {
 		paired, ctx := make(chan error, 1), f.ctx()

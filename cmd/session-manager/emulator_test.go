@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"session-manager/bench/testkit/testbin"
+	"session-manager/node/lib/platform"
 	"session-manager/node/lib/syncbuffer"
 	"session-manager/node/lib/testwait"
 )
@@ -32,11 +33,7 @@ func install(t *testing.T) installation {
 			t.Fatal(err, string(out))
 		}
 	}
-	curl, err := exec.LookPath("curl")
-	if err == nil {
-		err = os.Symlink(curl, filepath.Join(in.tools, "curl"))
-	}
-	if err != nil {
+	if err := os.Symlink(testbin.Require(t, "curl", "curl"), filepath.Join(in.tools, "curl")); err != nil {
 		t.Fatal(err)
 	}
 	return in
@@ -47,7 +44,7 @@ func (in installation) shell(t *testing.T, line string) *exec.Cmd {
 	t.Cleanup(cancel)
 	command := exec.CommandContext(ctx, "/bin/sh", "-c", line)
 	command.Dir, command.Env = in.home, []string{"PATH=" + in.bin + ":" + in.tools, "TMPDIR=" + in.temp}
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	command.SysProcAttr = platform.EndWithParent(syscall.SIGKILL)
 	return command
 }
 

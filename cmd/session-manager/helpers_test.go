@@ -16,6 +16,7 @@ import (
 	"session-manager/bench/testkit/ports"
 	"session-manager/cmd/session-manager/internal/app"
 	"session-manager/node/cluster/etcd/etcdtest"
+	"session-manager/node/lib/platform"
 	"session-manager/node/lib/syncbuffer"
 	"session-manager/node/lib/testwait"
 )
@@ -112,7 +113,7 @@ func programCommand(t *testing.T, mode string, args ...string) *exec.Cmd {
 	t.Helper()
 	command := exec.Command(os.Args[0], args...)
 	command.Env = append(os.Environ(), runAsProgramEnv+"="+mode)
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	command.SysProcAttr = platform.EndWithParent(syscall.SIGKILL)
 	return command
 }
 

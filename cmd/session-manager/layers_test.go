@@ -19,7 +19,7 @@ var layers = [][]string{
 	// Libraries and shared types.
 	{"ring", "node", "node/ownership", "node/codes", "node/media/confine", "node/media/scrub"},
 	{"node/lib/autokey", "node/lib/bubble", "node/lib/contactcard", "node/lib/lograte", "node/lib/notify", "node/lib/numberform"},
-	{"node/lib/fair", "node/lib/fold", "node/lib/syncbuffer", "node/lib/testwait", "node/lib/textfile", "node/lib/tick"},
+	{"node/lib/fair", "node/lib/fold", "node/lib/platform", "node/lib/syncbuffer", "node/lib/testwait", "node/lib/textfile", "node/lib/tick"},
 	{"node/lib/certificate", "node/lib/netguard", "node/media/cpulimit", "ring/gossip"},
 	{"node/media/cache", "node/media/inspect", "node/media/linkpreview", "node/media/spool", "node/media/transfer"},
 	{"node/media/convert"},
@@ -203,6 +203,7 @@ func productPackages(t *testing.T) map[string]goPackage {
 			strings.Fields(columns[1]), strings.Fields(columns[2]), strings.Fields(columns[3]),
 		}
 	}
+	delete(packages, "node/store/storetest") // it is exempt like the tests that it serves, so no package may import it
 	return packages
 }
 

@@ -5,6 +5,8 @@ import (
 	"os/signal"
 	"strconv"
 	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
 // ignoreSIGPIPE keeps the process alive when the reader of its standard output or error exits; writes fail instead.
@@ -33,7 +35,7 @@ func unblock(f *os.File) *os.File {
 	newFD, err := syscall.Open("/proc/self/fd/"+strconv.Itoa(fd), flags, 0)
 	switch {
 	case err == nil:
-		if err := syscall.Dup3(newFD, fd, 0); err != nil {
+		if err := unix.Dup2(newFD, fd); err != nil {
 			_ = syscall.Close(newFD)
 			return f
 		}

@@ -28,6 +28,7 @@ const (
 // generateFile runs ffmpeg. The name selects the format.
 func generateFile(t *testing.T, args, name string) []byte {
 	t.Helper()
+	ffmpeg.Require(t)
 	content, err := ffmpeg.Generate(t.Context(), name, args)
 	if err != nil {
 		t.Fatal(err)
@@ -39,10 +40,8 @@ func generateFile(t *testing.T, args, name string) []byte {
 // invocation of ffmpeg.
 func (fx *fixture) useFFmpeg(script string) {
 	fx.t.Helper()
-	programs, err := convert.Find("ffmpeg")
-	if err != nil {
-		fx.t.Fatalf("%v; run deploy/install.sh ffmpeg", err)
-	}
+	programs, err := convert.Find(ffmpeg.Require(fx.t))
+	fx.must(err)
 	if script != "" {
 		wrapper := filepath.Join(fx.t.TempDir(), "ffmpeg")
 		syscall.ForkLock.RLock() // a child that inherited the open file would keep it from being executed

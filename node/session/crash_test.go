@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"runtime/pprof"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -12,24 +13,23 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// unlabeledGoroutines returns the stacks of whatsmeow's goroutines that lack the account's label, and the number of all
-// its stacks.
-func unlabeledGoroutines(t *testing.T, accountID string) (unlabeled []string, all int) {
+// whatsmeowStacks returns the stacks, with their labels, of the goroutines that run a whatsmeow client. It leaves out the emulator, which
+// runs in the same process and also calls whatsmeow.
+func whatsmeowStacks(t *testing.T) (stacks []string) {
 	t.Helper()
 	var profile bytes.Buffer
 	if err := pprof.Lookup("goroutine").WriteTo(&profile, 1); err != nil {
 		t.Fatal(err)
 	}
-	for _, stack := range strings.Split(profile.String(), "\n\n") {
-		if !strings.Contains(stack, "go.mau.fi/whatsmeow.(*Client)") && !strings.Contains(stack, "go.mau.fi/whatsmeow/socket.") {
-			continue
-		}
-		all++
-		if !strings.Contains(stack, `"`+conn.AccountLabel+`":"`+accountID+`"`) {
-			unlabeled = append(unlabeled, stack)
+
+	for entry := range strings.SplitSeq(profile.String(), "\n\n") {
+		_, stack, _ := strings.Cut(entry, " @ ") // after the number of goroutines
+		isClient := strings.Contains(stack, "go.mau.fi/whatsmeow.(*Client)") || strings.Contains(stack, "go.mau.fi/whatsmeow/socket.")
+		if isClient && !strings.Contains(stack, "session-manager/bench/emulator") {
+			stacks = append(stacks, stack)
 		}
 	}
-	return unlabeled, all
+	return stacks
 }
 
 // All of whatsmeow's goroutines carry their account's label: those of a pairing, of a login and of a send. The caller's goroutine
@@ -39,11 +39,17 @@ func unlabeledGoroutines(t *testing.T, accountID string) (unlabeled []string, al
 func TestGoroutinesHaveAccountLabel(t *testing.T) {
 	fx := newFixture(t)
 	acct := newFakeAccount(t)
+	leftOver := whatsmeowStacks(t) // by earlier tests; see leaks.Whatsmeow
 	check := func(when string) {
 		t.Helper()
-		unlabeled, all := unlabeledGoroutines(t, "51")
-		if all == 0 || len(unlabeled) > 0 {
-			t.Errorf("%s: among %d stacks, these have no label:\n%s", when, all, strings.Join(unlabeled, "\n\n"))
+		stacks := whatsmeowStacks(t)
+		if len(stacks) == 0 {
+			t.Errorf("%s: no goroutine runs whatsmeow", when)
+		}
+		for _, stack := range stacks {
+			if !strings.Contains(stack, `"`+conn.AccountLabel+`":"51"`) && !slices.Contains(leftOver, stack) {
+				t.Errorf("%s: this goroutine has no label:\n%s", when, stack)
+			}
 		}
 	}
 	for _, number := range []string{mine, friend} {

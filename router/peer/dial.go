@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"golang.org/x/sys/unix"
+	"session-manager/node/lib/platform"
 )
 
 // DialTimeout limits connecting to another node. It applies once to TCP, and once to TLS and the handshake together.
@@ -39,7 +39,10 @@ func (d *dialer) dial(address string) (net.Conn, error) { return d.open(address,
 
 // open is like dial with a custom timeout for data that the other side doesn't acknowledge or read.
 func (d *dialer) open(address string, ackTimeout time.Duration) (net.Conn, error) {
-	network := net.Dialer{Timeout: DialTimeout, Control: func(_, _ string, c syscall.RawConn) error { return setUserTimeout(c, ackTimeout) }}
+	network := net.Dialer{
+		Timeout: DialTimeout,
+		Control: func(_, _ string, c syscall.RawConn) error { return platform.SetUserTimeout(c, ackTimeout) },
+	}
 	conn, err := network.Dial("tcp", address)
 	d.conns.recordDial(address, err)
 	if err != nil {
@@ -61,15 +64,6 @@ func (d *dialer) open(address string, ackTimeout time.Duration) (net.Conn, error
 		}
 	}
 	return d.conns.track(conn, address), nil
-}
-
-// setUserTimeout makes the kernel close a connection whose other end has silently disappeared.
-func setUserTimeout(c syscall.RawConn, ackTimeout time.Duration) error {
-	var failed error
-	err := c.Control(func(fd uintptr) {
-		failed = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(ackTimeout.Milliseconds()))
-	})
-	return errors.Join(err, failed)
 }
 
 // startTLS runs the client's TLS handshake on conn, unless c is nil. On failure it closes conn and returns ErrInsecure.

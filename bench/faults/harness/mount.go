@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"syscall"
 )
 
 // mount creates a tmpfs of the given size, which disappears with this process's mount namespace.
@@ -15,12 +14,12 @@ func mount(megabytes int) (dir string, err error) {
 	if dir, err = os.MkdirTemp("", "disk-"); err != nil {
 		return "", err
 	}
-	if err := syscall.Mount("none", dir, "tmpfs", 0, fmt.Sprintf("size=%dm,mode=755", megabytes)); err != nil {
+	if err := mountTmpfs(dir, fmt.Sprintf("size=%dm,mode=755", megabytes)); err != nil {
 		return "", fmt.Errorf("mount %s: %w", dir, err)
 	}
 	return dir, nil
 }
 
 func unmount(dir string) error {
-	return errors.Join(syscall.Unmount(dir, syscall.MNT_DETACH), os.Remove(dir))
+	return errors.Join(detachMount(dir), os.Remove(dir))
 }

@@ -40,7 +40,7 @@ func Reexec(ctx context.Context, args ...string) (code int, err error) {
 	cmd.Env = append(os.Environ(), namespaceEnv+"=own")
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // let it clean up
-	cmd.SysProcAttr = &syscall.SysProcAttr{Unshareflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWNS, Pdeathsig: syscall.SIGKILL}
+	unshare(cmd)
 	var exit *exec.ExitError
 	if err = cmd.Run(); errors.As(err, &exit) && exit.ExitCode() >= 0 {
 		return exit.ExitCode(), nil
@@ -53,7 +53,7 @@ func PrepareNamespace(ctx context.Context) error {
 	if err := os.MkdirAll(netnsDir, 0o755); err != nil {
 		return err
 	}
-	if err := syscall.Mount("none", netnsDir, "tmpfs", 0, ""); err != nil {
+	if err := mountTmpfs(netnsDir, ""); err != nil {
 		return fmt.Errorf("mount %s: %w", netnsDir, err)
 	}
 	return command(ctx, "", "ip", "link", "set", "lo", "up")

@@ -14,6 +14,7 @@ import (
 	"syscall"
 
 	"session-manager/node/codes"
+	"session-manager/node/lib/platform"
 )
 
 // errTemporary marks a failed call that an assistant may repeat.
@@ -51,7 +52,7 @@ func startClient(ctx context.Context, command []string, url, key string) (*clien
 	c := &client{command: exec.CommandContext(ctx, command[0], command[1:]...)}
 	c.command.Env = append(os.Environ(), "MCP_URL="+url, "API_KEY="+key)
 	c.command.Stderr = &c.stderr
-	c.command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	c.command.SysProcAttr = platform.EndWithParent(syscall.SIGKILL)
 	stdout, err := c.command.StdoutPipe()
 	if err != nil {
 		return nil, err

@@ -9,6 +9,9 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"testing"
+
+	"session-manager/bench/testkit/testbin"
 )
 
 // Generate runs ffmpeg and returns the file that it writes. The extension of name selects the format. args holds the inputs and the
@@ -25,4 +28,11 @@ func Generate(ctx context.Context, name, args string) ([]byte, error) {
 		return nil, fmt.Errorf("generating %s with ffmpeg: %w\n%s", name, err, out)
 	}
 	return os.ReadFile(path)
+}
+
+// Require calls [testbin.Missing] unless ffmpeg and ffprobe are installed. It returns the path of ffmpeg.
+func Require(t testing.TB) string {
+	t.Helper()
+	testbin.Require(t, "ffprobe", "ffmpeg")
+	return testbin.Require(t, "ffmpeg", "ffmpeg")
 }

@@ -10,8 +10,9 @@ import (
 	"os"
 	"os/exec"
 	"syscall"
+	"testing"
 
-	"golang.org/x/sys/unix"
+	"session-manager/bench/testkit/testbin"
 )
 
 // marker is set in the environment of a process that Command has started.
@@ -23,12 +24,7 @@ func Command(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "/proc/self/exe", args...)
 	cmd.Env = append(os.Environ(), marker+"=1")
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // lets the child stop its own children
-	cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: syscall.CLONE_NEWNET, Pdeathsig: syscall.SIGKILL}
-	if os.Geteuid() != 0 {
-		cmd.SysProcAttr.Cloneflags |= syscall.CLONE_NEWUSER
-		cmd.SysProcAttr.UidMappings = []syscall.SysProcIDMap{{HostID: os.Geteuid(), Size: 1}}
-		cmd.SysProcAttr.GidMappings = []syscall.SysProcIDMap{{HostID: os.Getegid(), Size: 1}}
-	}
+	isolate(cmd)
 	return cmd
 }
 
@@ -46,17 +42,15 @@ func Enter() error {
 			return fmt.Errorf("this process can reach the network through %s", i.Name)
 		}
 	}
-	lo, err := unix.NewIfreq("lo")
-	if err != nil {
-		return err
+	return raiseLoopback()
+}
+
+// Require skips a test if this user can't create a network namespace.
+func Require(t testing.TB) {
+	t.Helper()
+	probe := exec.Command("unshare", "--net", "true") // Ubuntu grants a user namespace, but not the privileges in it
+	isolate(probe)
+	if probe.Run() != nil {
+		testbin.Missing(t, errors.New("needs root, or a kernel that allows user namespaces"))
 	}
-	lo.SetUint16(unix.IFF_UP | unix.IFF_LOOPBACK)
-	fd, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(unix.IoctlIfreq(fd, unix.SIOCSIFFLAGS, lo), unix.Close(fd)); err != nil {
-		return fmt.Errorf("bring up the loopback interface: %w", err)
-	}
-	return nil
 }

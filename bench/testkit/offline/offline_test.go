@@ -20,6 +20,8 @@ func TestChildHasItsOwnLoopbackAndNothingElse(t *testing.T) {
 		}
 		return
 	}
+
+	Require(t)
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -4,7 +4,7 @@
 // the child does, and a child that is forked in the meantime keeps the listener open until it calls exec (up to 20 ms
 // in practice). This package instead holds a socket that is bound but never listens. Linux lets a server that sets
 // SO_REUSEADDR listen on such a port, but doesn't give it to an outgoing connection, to a bind to port 0, or to another
-// reservation.
+// reservation. macOS wouldn't let the server listen, so a port is only checked there, and not held.
 package ports
 
 import (
@@ -13,6 +13,7 @@ import (
 	"math/rand/v2"
 	"net/netip"
 	"os"
+	"runtime"
 	"syscall"
 
 	"golang.org/x/sys/unix"
@@ -56,6 +57,9 @@ func Reserve(host string) (*Port, error) {
 
 // reserve reserves the given port. It fails with EADDRINUSE if the port is taken.
 func reserve(address netip.AddrPort) (*Port, error) {
+	syscall.ForkLock.RLock() // so that no forked child holds the sockets open
+	defer syscall.ForkLock.RUnlock()
+
 	socket, err := bindSocket(unix.SOCK_STREAM, address)
 	if err != nil {
 		return nil, err
@@ -70,12 +74,14 @@ func reserve(address netip.AddrPort) (*Port, error) {
 		p.Close()
 		return nil, err
 	}
+
+	if runtime.GOOS != "linux" {
+		p.Close()
+	}
 	return p, nil
 }
 
 func checkUDPFree(address netip.AddrPort) error {
-	syscall.ForkLock.RLock() // so that no forked child holds the socket open
-	defer syscall.ForkLock.RUnlock()
 	socket, err := bindSocket(unix.SOCK_DGRAM, address)
 	if err != nil {
 		return err
@@ -88,10 +94,11 @@ func bindSocket(kind int, address netip.AddrPort) (socket int, err error) {
 	if address.Addr().Is4() {
 		family, to = unix.AF_INET, &unix.SockaddrInet4{Port: int(address.Port()), Addr: address.Addr().As4()}
 	}
-	socket, err = unix.Socket(family, kind|unix.SOCK_CLOEXEC, 0)
+	socket, err = unix.Socket(family, kind, 0)
 	if err != nil {
 		return 0, os.NewSyscallError("socket", err)
 	}
+	unix.CloseOnExec(socket)
 	if err := unix.Bind(socket, to); err != nil {
 		_ = unix.Close(socket) // never used
 		return 0, os.NewSyscallError("bind", err)

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+
+	"session-manager/bench/testkit/testbin"
 )
 
 func mustReserve(t *testing.T) *Port {
@@ -152,7 +154,7 @@ func TestReserveRejectsInvalidHosts(t *testing.T) {
 func TestReserveIPv6(t *testing.T) {
 	p, err := Reserve("::1")
 	if errors.Is(err, syscall.EADDRNOTAVAIL) || errors.Is(err, syscall.EAFNOSUPPORT) {
-		t.Skip("this machine has no IPv6: ", err)
+		testbin.Unsupported(t, "IPv6")
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -21,10 +21,11 @@ import (
 
 	"session-manager/bench/testkit/ports"
 	"session-manager/bench/testkit/process"
+	"session-manager/node/lib/platform"
 )
 
 // ErrMissing means that Postgres is not installed.
-var ErrMissing = errors.New("no Postgres server found: install it (apt-get install postgresql)")
+var ErrMissing = errors.New("postgres is not installed: run deploy/install.sh postgres")
 
 // Options configures a server.
 type Options struct {
@@ -132,7 +133,9 @@ func unprivileged() (*syscall.Credential, error) {
 func (s *Server) command(ctx context.Context, name string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, filepath.Join(s.bin, name), args...)
 	cmd.Dir = s.dir
-	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: s.credential, Setpgid: true, Pdeathsig: syscall.SIGQUIT}
+	cmd.SysProcAttr = platform.EndWithParent(syscall.SIGQUIT)
+	cmd.SysProcAttr.Setpgid = true
+	cmd.SysProcAttr.Credential = s.credential
 	return cmd
 }
 

@@ -7,7 +7,17 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"session-manager/bench/testkit/testbin"
 )
+
+// Require calls [testbin.Missing] if Postgres is not installed.
+func Require(tb testing.TB) {
+	tb.Helper()
+	if _, err := findBinDir(); err != nil {
+		testbin.Missing(tb, err)
+	}
+}
 
 // shared is a server that starts when a test first needs it.
 type shared struct {
@@ -39,7 +49,7 @@ func (t *Tests) Close() {
 	}
 }
 
-// URL returns the URL of a new, empty database. It fails the test if Postgres is not installed.
+// URL returns the URL of a new, empty database. It calls [Require].
 func (t *Tests) URL(tb testing.TB) string {
 	tb.Helper()
 	t.shared.mu.Lock()
@@ -63,6 +73,8 @@ func (t *Tests) Prepared(tb testing.TB, prepare func(url string)) string {
 // next creates a database from a template. The caller must hold mu.
 func (s *shared) next(tb testing.TB, template string) string {
 	tb.Helper()
+	Require(tb)
+
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	defer cancel()
 	if s.server == nil && s.err == nil {

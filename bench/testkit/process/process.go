@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"session-manager/bench/testkit"
+	"session-manager/node/lib/platform"
 )
 
 const (
@@ -176,7 +177,10 @@ func (p *Process) launch() (*run, int64, error) {
 	cmd := exec.Command(line[0], line[1:]...)
 	cmd.Dir, cmd.Env = p.spec.Dir, append(environment(), p.spec.Env...)
 	cmd.Stdout, cmd.Stderr = log, log // a file rather than a pipe, so that a slow reader can't block the program
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: p.spec.ParentDeathSignal, Credential: p.spec.Credential}
+	cmd.SysProcAttr = platform.EndWithParent(p.spec.ParentDeathSignal)
+	cmd.SysProcAttr.Setpgid = true
+	cmd.SysProcAttr.Credential = p.spec.Credential
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if err := cmd.Start(); err != nil {

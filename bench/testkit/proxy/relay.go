@@ -89,10 +89,10 @@ func (r *Relay) serve(ctx context.Context, client net.Conn, address string) {
 	}
 }
 
-// sleepUntil uses the system call, because the timers of an idle Go process are only accurate to a millisecond.
+// sleepUntil uses a system call, because the timers of an idle Go process are only accurate to a millisecond.
 func sleepUntil(t time.Time) {
 	for left := time.Until(t); left > 0; left = time.Until(t) {
-		d := unix.NsecToTimespec(int64(left))
-		_ = unix.Nanosleep(&d, nil) // a signal ends it early
+		d := unix.NsecToTimeval(int64(left))
+		_, _ = unix.Select(0, nil, nil, nil, &d) // a signal ends it early
 	}
 }

@@ -49,9 +49,7 @@ func unpack(t *testing.T, programs string) (entryPoint []string) {
 
 // The image has no /tmp. SQLite needs temporary storage for the statements of large groups, and import needs it for its private copy.
 func TestNodeWorksInTheImageWithItsDefaultStore(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Skip("chroot requires root")
-	}
+	testbin.RequireRoot(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	programs := t.TempDir()

@@ -6,11 +6,13 @@
 //
 // The restrictions are independent of each other, and need no privileges or namespaces, so they work in containers and under systemd:
 //
-//   - Landlock (landlock.go) lets the program read itself, the system's programs and libraries, and its input, and write its output. The
+//   - Landlock lets the program read itself, the system's programs and libraries, and its input, and write its output. The
 //     input and output are open files that need no names. On a kernel without Landlock, this restriction is missing; Check reports that.
-//   - A seccomp filter (seccomp.go) denies sockets of every kind, new processes, and access to other processes. As the program is a single
+//   - A seccomp filter denies sockets of every kind, new processes, and access to other processes. As the program is a single
 //     process, its limits can't be multiplied, and killing it leaves nothing behind. A wrapper script must therefore use exec.
-//   - Resource limits (launcher.go) bound its memory, CPU time and output. It has a low priority, and is the first victim of the
+//   - Resource limits bound its memory, CPU time and output. It has a low priority, and is the first victim of the
 //     out-of-memory killer.
 //   - Its environment is empty. It is killed when its context ends, when it hangs, or when the node dies.
+//
+// On macOS, nothing can be confined, so Run and Check fail.
 package confine

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"image"
 	"image/color"
@@ -17,6 +16,7 @@ import (
 	"testing"
 
 	"session-manager/bench/testkit/ffmpeg"
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/media/inspect"
 	"session-manager/node/media/spool"
 )
@@ -42,12 +42,10 @@ func must(t *testing.T, err error) {
 func tool(t *testing.T, name string, args ...string) []byte {
 	t.Helper()
 	var stderr bytes.Buffer
-	cmd := exec.Command(name, args...)
+	cmd := exec.Command(testbin.Require(t, name, "ffmpeg"), args...)
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
-	if errors.Is(err, exec.ErrNotFound) {
-		t.Fatalf("%v; run deploy/install.sh ffmpeg", err)
-	} else if err != nil {
+	if err != nil {
 		t.Fatalf("%s %s: %v\n%s", name, args, err, &stderr)
 	}
 	return out
@@ -56,6 +54,7 @@ func tool(t *testing.T, name string, args ...string) []byte {
 // generate runs ffmpeg. The last word of args is the name of the output, which selects its format.
 func generate(t *testing.T, args string) []byte {
 	t.Helper()
+	ffmpeg.Require(t)
 	last := strings.LastIndexByte(args, ' ')
 	file, err := ffmpeg.Generate(t.Context(), args[last+1:], args[:last])
 	must(t, err)
@@ -81,10 +80,9 @@ func save(t *testing.T, name string, content []byte) string {
 // newConverter returns a converter that must have released all its files when the test ends.
 func newConverter(t *testing.T) *Converter {
 	t.Helper()
-	programs, err := Find("ffmpeg")
-	if err != nil || programs.HEIF == "" {
-		t.Fatalf("ffmpeg or heif-convert is missing (%v); run deploy/install.sh ffmpeg", err)
-	}
+	programs, err := Find(ffmpeg.Require(t))
+	must(t, err)
+
 	dir := t.TempDir()
 	c := &Converter{Programs: programs, Spool: spool.New(dir, 1<<30), MaxSize: 10 << 20, Dir: t.TempDir()}
 	t.Cleanup(func() {

@@ -3,14 +3,14 @@ package database
 import (
 	"bytes"
 	"cmp"
+	"fmt"
 	"net/url"
 	"os"
-	"strconv"
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgxpool"
-	"golang.org/x/sys/unix"
 
+	"session-manager/node/lib/platform"
 	"session-manager/node/lib/textfile"
 )
 
@@ -42,11 +42,10 @@ func parseURL(text string) (*pgxpool.Config, error) {
 
 // memoryFile returns an anonymous in-memory file with the given content. The file is freed when it is closed.
 func memoryFile(content []byte) (*os.File, error) {
-	fd, err := unix.MemfdCreate("certificate", unix.MFD_CLOEXEC)
+	file, err := platform.MemoryFile()
 	if err != nil {
-		return nil, os.NewSyscallError("memfd_create", err)
+		return nil, fmt.Errorf("converting a certificate to UTF-8: %w", err)
 	}
-	file := os.NewFile(uintptr(fd), "/proc/self/fd/"+strconv.Itoa(fd))
 	if _, err := file.Write(content); err != nil {
 		_ = file.Close()
 		return nil, err

@@ -14,8 +14,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
-	"golang.org/x/sys/unix"
 
+	"session-manager/node/lib/platform"
 	"session-manager/node/ownership"
 )
 
@@ -116,16 +116,7 @@ func postgresConfig(cfg Config) (*pgxpool.Config, error) {
 
 // setUserTimeout makes the kernel drop a connection whose peer doesn't acknowledge data in time.
 func setUserTimeout(_, _ string, conn syscall.RawConn) error {
-	var err error
-	if e := conn.Control(func(fd uintptr) {
-		err = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(deadPeerTimeout.Milliseconds()))
-	}); e != nil {
-		return e
-	}
-	if errors.Is(err, unix.ENOPROTOOPT) || errors.Is(err, unix.EOPNOTSUPP) {
-		return nil // a unix socket
-	}
-	return err
+	return platform.SetUserTimeout(conn, deadPeerTimeout)
 }
 
 // applicationName returns the name of a process's connections, at most Postgres's 63 bytes. The unique incarnation

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"golang.org/x/sys/unix"
+	"session-manager/node/lib/platform"
 )
 
 // File is the path of a SQLite database.
@@ -17,13 +17,12 @@ type File string
 // ID returns a value that stays the same when the file is written or renamed, and differs for a copy of it. It consists of the inode
 // number and, because file systems reuse those numbers, the creation time. It omits the device number, which can change at a reboot.
 func (f File) ID() (string, error) {
-	var x unix.Statx_t
-	if err := unix.Statx(unix.AT_FDCWD, string(f), 0, unix.STATX_INO|unix.STATX_BTIME, &x); err == nil && x.Mask&unix.STATX_BTIME != 0 {
-		return fmt.Sprintf("%d@%d.%09d", x.Ino, x.Btime.Sec, x.Btime.Nsec), nil
-	}
 	var st syscall.Stat_t
 	if err := syscall.Stat(string(f), &st); err != nil {
 		return "", &fs.PathError{Op: "stat", Path: string(f), Err: err}
+	}
+	if created, ok := platform.CreationTime(string(f)); ok {
+		return fmt.Sprintf("%d@%d.%09d", st.Ino, created.Unix(), created.Nanosecond()), nil
 	}
 	return fmt.Sprint(st.Ino), nil
 }

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"session-manager/node/codes"
+	"session-manager/node/lib/platform"
 	"session-manager/router/call"
 )
 
@@ -48,7 +49,7 @@ func hungUp(c syscall.Conn) (gone bool) {
 		return true
 	}
 	err = raw.Control(func(fd uintptr) {
-		fds := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLRDHUP}}
+		fds := []unix.PollFd{{Fd: int32(fd), Events: platform.PollHangUp}}
 		_, err := unix.Poll(fds, 0)
 		gone = fds[0].Revents != 0 || err != nil && err != unix.EINTR
 	})
@@ -62,11 +63,7 @@ func (a *afterWrite) setStallTimeout(limit time.Duration) error {
 	if err != nil {
 		return err
 	}
-	var failed error
-	err = raw.Control(func(fd uintptr) {
-		failed = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(limit.Milliseconds()))
-	})
-	return errors.Join(err, failed)
+	return platform.SetUserTimeout(raw, limit)
 }
 
 // plainConn is a caller's connection without TLS.

@@ -11,8 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sys/unix"
-
+	"session-manager/node/lib/platform"
 	"session-manager/node/ownership"
 )
 
@@ -54,8 +53,8 @@ func SetOutput(dir string, p ownership.Process) (file string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("crash reports: %w", err)
 	}
-	defer f.Close()                                                             // the runtime duplicates the descriptor
-	_ = unix.Fallocate(int(f.Fd()), unix.FALLOC_FL_KEEP_SIZE, 0, reservedBytes) // not all file systems support this
+	defer f.Close()                            // the runtime duplicates the descriptor
+	_ = platform.Preallocate(f, reservedBytes) // not all file systems support this
 	if err := debug.SetCrashOutput(f, debug.CrashOptions{}); err != nil {
 		return "", fmt.Errorf("crash reports: %w", err)
 	}

@@ -6,7 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"golang.org/x/sys/unix"
+	"session-manager/node/lib/platform"
 )
 
 // Old releases ran an embedded etcd in the same directory. Its last changes may be only in its log (wal.go), so its
@@ -72,7 +72,7 @@ func replace(dir string, s *state) error {
 // exchange puts the new directory in place. If the file system can't do that atomically, a crash in between leaves
 // neither directory there until recoverReplace has run.
 func exchange(dir string) error {
-	if unix.Renameat2(unix.AT_FDCWD, memberDir(stagingDir(dir)), unix.AT_FDCWD, memberDir(dir), unix.RENAME_EXCHANGE) == nil {
+	if platform.Exchange(memberDir(stagingDir(dir)), memberDir(dir)) == nil {
 		return nil
 	}
 	if err := os.Rename(memberDir(dir), backupDir(dir)); err != nil {

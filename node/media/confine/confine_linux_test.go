@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
 )
 
@@ -85,7 +86,7 @@ func TestProgramReachesNoOtherFile(t *testing.T) {
 	if hasLandlock != (landlockVersion() > 0) {
 		t.Fatalf("Check returned %v for Landlock version %d", hasLandlock, landlockVersion())
 	} else if !hasLandlock {
-		t.Skip("the kernel has no Landlock")
+		testbin.Unsupported(t, "a kernel with Landlock")
 	}
 	secret := newFile(t, "secret")
 	dir := filepath.Dir(secret.Name())
