@@ -53,8 +53,8 @@ func (c *serveCmd) checkAddresses(o *app.Options) error {
 	if strings.TrimSpace(c.NodeName) == "" || strings.ContainsAny(c.NodeName, "/ \t\n") {
 		return fmt.Errorf("--node-name: %q must not be empty or contain slashes or spaces", c.NodeName)
 	}
-	if !isLoopback(o.Listen) && c.APIKeysFile == "" && !c.Insecure {
-		return fmt.Errorf("--listen: %s is reachable from other machines; pass --api-keys-file, "+
+	if !isLoopback(o.Listen) && !c.requiresKey() && !c.Insecure {
+		return fmt.Errorf("--listen: %s is reachable from other machines; pass --api-keys-file or --admin-key-file, "+
 			"or --insecure if a firewall protects it", o.Listen)
 	}
 	// A specific address limits who can call. The wildcard address would trust every network that the machine ever

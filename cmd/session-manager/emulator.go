@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"session-manager/cmd/session-manager/internal/app"
+	"session-manager/node/lib/platform"
 )
 
 const (
@@ -105,8 +106,8 @@ func startEmulator(ctx context.Context, listen string, log io.Writer) (*emulator
 	command.Stderr = log
 	command.Cancel = func() error { return command.Process.Signal(syscall.SIGTERM) }
 	command.WaitDelay = emulatorStopTimeout
-	// Its own process group keeps Ctrl-C from reaching the emulator, and Pdeathsig ends it even if the node is killed.
-	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGTERM}
+	command.SysProcAttr = platform.EndWithParent(syscall.SIGTERM)
+	command.SysProcAttr.Setpgid = true // keeps Ctrl-C from reaching the emulator
 	ready := make(chan string, 1)
 	go e.run(command, ready)
 
@@ -144,7 +145,7 @@ func findEmulator() (string, error) {
 // run runs command until it exits, and sends its first line of output to ready.
 func (e *emulator) run(command *exec.Cmd, ready chan<- string) {
 	defer close(e.exited)
-	runtime.LockOSThread() // Pdeathsig fires when the thread that started the process exits
+	runtime.LockOSThread() // the emulator ends with the thread that started it
 	defer runtime.UnlockOSThread()
 	stdout, err := command.StdoutPipe()
 	if err == nil {
@@ -190,7 +191,7 @@ func (e *emulator) Close() {
 // attach points a node at the emulator and its temporary directory. The node prints instructions to out when it is ready.
 func (e *emulator) attach(o *app.Options, out io.Writer) {
 	o.Data, o.WhatsAppEndpoint, o.WhatsAppRootKey = filepath.Join(e.dir, "data"), "ws://"+e.address+"/ws/chat", e.rootKey
-	ready, exit, scheme, needsKey := o.Ready, o.Exit, "http://", o.APIKeysFile != ""
+	ready, exit, scheme, needsKey := o.Ready, o.Exit, "http://", o.APIKeys != nil
 	if o.TLS != nil {
 		scheme = "https://"
 	}

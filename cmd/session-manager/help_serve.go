@@ -3,7 +3,7 @@ package main
 // serveDocs holds the help of the flags that only serve has. Each gets one line; details belong in router/docs/flags.md.
 var serveDocs = map[string]valueDoc{
 	"--node-name":           {"NAME", "Unique name of this node. Keep it the same across restarts.", "the host name"},
-	"--listen":              {"HOST:PORT", "Address of the API. A non-loopback address requires --api-keys-file or --insecure.", ""},
+	"--listen":              {"HOST:PORT", "Address of the API. A non-loopback address requires API keys or --insecure.", ""},
 	"--api-keys-file":       {"FILE", "Require an API key on --listen. Create the file with 'keys make'.", ""},
 	"--etcd":                {"URL,...", "etcd endpoints. Without them, the node runs alone.", ""},
 	"--peer-listen":         {"HOST:PORT", "Address for requests from other nodes. Port 0 picks a free port.", ""},
@@ -20,6 +20,8 @@ var serveDocs = map[string]valueDoc{
 
 	"--tls-cert-file":              {"FILE", "Serve HTTPS on --listen with this certificate chain (PEM).", ""},
 	"--tls-key-file":               {"FILE", "Private key for --tls-cert-file (PEM).", ""},
+	"--admin-key":                  {"KEY", "Require an API key on --listen, and accept this one as an operator's. Prefer the variable.", ""},
+	"--admin-key-file":             {"FILE", "File with the admin key, unless --admin-key is set. A missing file gets a random key.", ""},
 	"--public-url":                 {"URL", "Base URL of media.url in events and of the linking page. Without it, they are paths.", ""},
 	"--trusted-listen":             {"HOST:PORT", "Second API address without keys or TLS. Never put it behind a load balancer.", ""},
 	"--allowed-host":               {"NAME,...", "Domain names to accept in the Host header on ports that require no key.", ""},

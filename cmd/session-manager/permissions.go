@@ -45,7 +45,7 @@ func exposureOf(path string) string {
 func (c *serveCmd) secretPaths(o app.Options) []string {
 	paths := []string{
 		c.ClusterSecretFile, c.ClusterSecretAlso, c.EtcdPasswordFile, c.StorePasswordFile, c.EtcdKey, c.TLS.Key, c.TLS.PeerKey, c.APIKeysFile,
-		c.StoreKeyFile, o.Data, filepath.Join(o.Data, "secret"), filepath.Join(o.Data, "store.db"),
+		c.AdminKeyFile, c.StoreKeyFile, o.Data, filepath.Join(o.Data, "secret"), filepath.Join(o.Data, "store.db"),
 	}
 	if file, ok := strings.CutPrefix(o.Store, "sqlite:"); ok {
 		paths = append(paths, strings.TrimPrefix(file, "//"))
@@ -65,8 +65,14 @@ func (c *serveCmd) warnExposed(o app.Options, args []string, log *slog.Logger) {
 			log.Warn("secret is accessible to other users; chmod files to 0600 and directories to 0700", "why", why)
 		}
 	}
+	isArgument := func(value string) bool {
+		return slices.ContainsFunc(args, func(arg string) bool { return strings.Contains(arg, value) })
+	}
+	if c.AdminKey != "" && isArgument(c.AdminKey) {
+		log.Warn("--admin-key is visible in the process list: use --admin-key-file, SESSION_MANAGER_ADMIN_KEY, or --config")
+	}
 	if u, err := url.Parse(c.Store); err == nil && u.User != nil {
-		if _, has := u.User.Password(); has && slices.ContainsFunc(args, func(a string) bool { return strings.Contains(a, c.Store) }) {
+		if _, has := u.User.Password(); has && isArgument(c.Store) {
 			log.Warn("--store contains a password that is visible in the process list: " +
 				"use ?passfile=FILE in it, SESSION_MANAGER_STORE, or --config")
 		}

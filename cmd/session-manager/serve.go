@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"net"
 	"net/url"
@@ -22,7 +21,6 @@ import (
 	"session-manager/node/lib/textfile"
 	"session-manager/node/ownership"
 	"session-manager/node/session/webversion"
-	"session-manager/router/keys"
 	"session-manager/router/peer"
 )
 
@@ -44,6 +42,8 @@ type serveCmd struct {
 	etcdFlags         `group:"store"`
 
 	TLS                     tlsFlags      `embed:""`
+	AdminKey                string        `group:"callers"`
+	AdminKeyFile            string        `group:"callers" type:"path"`
 	PublicURL               string        `group:"callers" name:"public-url"`
 	TrustedListen           string        `group:"callers"`
 	AllowedHost             []string      `group:"callers"`
@@ -131,6 +131,9 @@ func (c *serveCmd) Run(ctx context.Context, s streams, unknown unknownVariables)
 	}
 	c.warnExposed(o, os.Args, o.Log)
 	unknown.log(o.Log)
+	if c.AdminKey == "" && c.AdminKeyFile != "" {
+		o.Log.Info("the API and the console require the admin key, which is in a file", "file", c.AdminKeyFile)
+	}
 	if os.Getenv("GOGC") == "" {
 		tuneGC(ctx)
 		go releaseIdleMemory(ctx)
@@ -153,7 +156,7 @@ func (c *serveCmd) options(s streams) (app.Options, error) {
 		StorePasswordFile: c.StorePasswordFile, StoreConnections: c.StoreConnections,
 		AllowedHosts: c.AllowedHost, CORSOrigins: c.CORSOrigin,
 		MaxConnections: c.MaxConnections, MaxConnectionsPerSource: c.MaxConnectionsPerSource, IdleTimeout: c.IdleTimeout,
-		WhatsAppEndpoint: c.WhatsappEndpoint, DeviceName: c.DeviceName, Proxy: c.Proxy, APIKeysFile: c.APIKeysFile,
+		WhatsAppEndpoint: c.WhatsappEndpoint, DeviceName: c.DeviceName, Proxy: c.Proxy,
 		Timing: ownership.DefaultTiming(), DrainTimeout: c.DrainTimeout, DrainGrace: c.DrainGrace, StartRate: c.StartRate,
 		RebalanceRate: c.Rebalance, MaxUnpaired: c.MaxUnpaired, MaxSessions: c.MaxSessions, SendPace: c.SendPace,
 		AccessLog: c.AccessLog, RateLimit: c.RateLimit, Retention: c.Retention, EventsRetention: c.Events,
@@ -173,6 +176,7 @@ func (c *serveCmd) options(s streams) (app.Options, error) {
 	for _, check := range []func(*app.Options) error{
 		c.checkEmulator, c.checkAddresses, c.loadSecrets, c.TLS.load, c.configureEtcd, c.checkStore, c.loadStoreKeys, c.configureWhatsApp,
 		c.checkLimits, c.Media.check, c.findConverters, c.checkTiming, c.configureLoopbackWebhooks,
+		c.loadAPIKeys, // last, because it may create a file
 	} {
 		if err := check(&o); err != nil {
 			return app.Options{}, err
@@ -182,16 +186,6 @@ func (c *serveCmd) options(s streams) (app.Options, error) {
 }
 
 func (c *serveCmd) loadSecrets(o *app.Options) error {
-	if c.APIKeysFile != "" {
-		_, err := keys.Open(c.APIKeysFile)
-		if errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("--api-keys-file: %s does not exist; create it with: "+
-				"session-manager keys make --file %[1]s --name app --clientes '*'", c.APIKeysFile)
-		}
-		if err != nil {
-			return fmt.Errorf("--api-keys-file: %w", err)
-		}
-	}
 	if c.ClusterSecretFile == "" {
 		if !c.Insecure && (!isLoopback(o.PeerListen) || !isLoopback(o.GossipListen)) {
 			return errors.New("--cluster-secret-file: required when --peer-listen or --gossip-listen is reachable from other machines")

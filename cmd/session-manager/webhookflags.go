@@ -42,5 +42,5 @@ func (c *serveCmd) allCallersAreLocal(o *app.Options) bool {
 			return false
 		}
 	}
-	return len(c.Etcd) == 0 && c.APIKeysFile == "" && len(c.AllowedHost) == 0 && c.PublicURL == "" && len(c.CORSOrigin) == 0
+	return len(c.Etcd) == 0 && !c.requiresKey() && len(c.AllowedHost) == 0 && c.PublicURL == "" && len(c.CORSOrigin) == 0
 }

@@ -49,12 +49,24 @@ func (f *File) OnChange(changed func()) { f.changed = changed }
 
 // Open reads a keys file.
 func Open(path string) (*File, error) {
-	f := &File{path: path, lookups: lookups{requested: make(chan struct{}, 1)}}
-	f.shared.Store(new(Set))
+	f := newFile(path)
 	if _, err := f.reload(); err != nil {
 		return nil, err
 	}
 	return f, nil
+}
+
+// Admin returns a File that exists only in memory, and holds one operator's key with the name "admin".
+func Admin(key string) *File {
+	f := newFile("")
+	f.set.Store(&Set{{Name: "admin", All: true, Scopes: defaultScopes(true), hash: sha256.Sum256([]byte(key))}})
+	return f
+}
+
+func newFile(path string) *File {
+	f := &File{path: path, lookups: lookups{requested: make(chan struct{}, 1)}}
+	f.shared.Store(new(Set))
+	return f
 }
 
 // Check returns the grant of a key, or nil if the key is unknown.
@@ -83,6 +95,9 @@ func (f *File) Len() int { return len(*f.set.Load()) }
 // Watch reloads the file whenever it changes, checking at the given interval, until ctx is done. If the file can't be
 // read, it logs an error and keeps the current keys.
 func (f *File) Watch(ctx context.Context, interval time.Duration, log *slog.Logger) {
+	if f.path == "" {
+		return
+	}
 	for {
 		select {
 		case <-ctx.Done():
@@ -168,11 +183,16 @@ func New(g *Grant) (key string, err error) {
 	if err := g.Validate(); err != nil {
 		return "", fmt.Errorf("key %q: %w", g.Name, err)
 	}
-	var secret [32]byte
-	rand.Read(secret[:])
-	key = prefix + base64.RawURLEncoding.EncodeToString(secret[:])
+	key = Generate()
 	g.hash = sha256.Sum256([]byte(key))
 	return key, nil
+}
+
+// Generate returns a random key.
+func Generate() string {
+	var secret [32]byte
+	rand.Read(secret[:])
+	return prefix + base64.RawURLEncoding.EncodeToString(secret[:])
 }
 
 // Revoke removes a key from the file.

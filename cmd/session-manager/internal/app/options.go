@@ -20,6 +20,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/session/webversion"
 	"session-manager/node/store/seal"
+	"session-manager/router/keys"
 	"session-manager/router/peer"
 )
 
@@ -64,7 +65,7 @@ type Options struct {
 	AllowedHosts []string // host names allowed on ports without keys, besides IP addresses and dotless names
 	CORSOrigins  []string // origins that browsers may call from
 
-	APIKeysFile string // keys required at Listen; optional
+	APIKeys *keys.File // keys required at Listen; optional
 
 	TLS     *certificate.Certificate // for Listen; nil means plain HTTP
 	PeerTLS *certificate.Certificate // mutual TLS between nodes; nil means unencrypted

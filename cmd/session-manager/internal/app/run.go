@@ -17,7 +17,6 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/session"
 	"session-manager/router"
-	"session-manager/router/keys"
 	"session-manager/router/listener"
 	"session-manager/router/peer"
 )
@@ -98,11 +97,8 @@ func Run(ctx context.Context, o Options) (err error) {
 	reason.Set(errStarting)
 	b := &backend{node: o.Name, reason: reason}
 	b.registerMetrics(registry, data.path, o.Media.Dir)
-	var apiKeys *keys.File
-	if o.APIKeysFile != "" {
-		if apiKeys, err = keys.Open(o.APIKeysFile); err != nil {
-			return err
-		}
+	apiKeys := o.APIKeys
+	if apiKeys != nil {
 		apiKeys.ExpectShared()
 	}
 	r, err := router.New(router.Config{
