@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"errors"
@@ -14,14 +14,15 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/storetest"
 )
 
 func TestDesiredStateSurvivesATakeover(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
-		a, _, _ := pairedAccount(t, s, 5, 1, "549110000")
-		ctx := testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		a, _, _ := storetest.PairedAccount(t, s, 5, 1, "549110000")
+		ctx := storetest.Context(t)
 		for _, row := range []struct {
 			want   account.Desired
 			wanted int
@@ -37,7 +38,7 @@ func TestDesiredStateSurvivesATakeover(t *testing.T) {
 			if err := a.Container.SetDesired(ctx, row.want); err != nil {
 				t.Fatal(err)
 			}
-			next, _ := acquire(t, s, 5, 2)
+			next, _ := storetest.Acquire(t, s, 5, 2)
 			if _, err := next.Container.Device(ctx); !row.ok(err) {
 				t.Errorf("%s: %v", row.want, err)
 			}
@@ -56,9 +57,9 @@ func TestDesiredStateSurvivesATakeover(t *testing.T) {
 // deleted, because they would be deleted too.
 func TestDeletedAccountRejectsNewData(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, hold := acquire(t, s, 5, 1)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, hold := storetest.Acquire(t, s, 5, 1)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_all", Enabled: true}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
@@ -106,10 +107,10 @@ func TestDeletedAccountRejectsNewData(t *testing.T) {
 // once another owner has taken over.
 func TestErase(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
-		ctx := testContext(t)
-		a, device, hold := pairedAccount(t, s, 5, 1, "549110000")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		ctx := storetest.Context(t)
+		a, device, hold := storetest.PairedAccount(t, s, 5, 1, "549110000")
 		seed(t, a, device)
 		if err := a.Inbox.PutIncoming(ctx, account.Incoming{MessageID: "M", Sender: "900@lid", Timestamp: time.Now()}); err != nil {
 			t.Fatal(err)
@@ -121,15 +122,15 @@ func TestErase(t *testing.T) {
 			t.Fatal(err)
 		}
 		a.Reporter.SaveSnapshot(account.Snapshot{State: account.Ready})
-		before := dumpTables(t, s)
+		before := storetest.DumpTables(t, s)
 		err := s.Eraser.Erase(ctx, 5, ownership.Token{Generation: 1, Revision: 99})
-		if !errors.Is(err, ownership.ErrFenced) || !strings.Contains(dumpTables(t, s), "wh_1") {
-			t.Errorf("erasing with another token: got %v, want ErrFenced and no change\n%s", err, dumpTables(t, s))
+		if !errors.Is(err, ownership.ErrFenced) || !strings.Contains(storetest.DumpTables(t, s), "wh_1") {
+			t.Errorf("erasing with another token: got %v, want ErrFenced and no change\n%s", err, storetest.DumpTables(t, s))
 		}
 		// more rows than one batch deletes
 		for _, target := range []string{"whatsmeow_contacts (our_jid, their_jid)", "whatsmeow_sessions (our_jid, their_id)"} {
 			if _, err := s.DB.Exec(ctx, "INSERT INTO "+target+` WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < $1)
-				SELECT jid, 'person ' || i FROM clientes, n`, volume(database.DeleteBatchSize+100, 5000)); err != nil {
+				SELECT jid, 'person ' || i FROM clientes, n`, storetest.Volume(database.DeleteBatchSize+100, 5000)); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -143,14 +144,14 @@ func TestErase(t *testing.T) {
 		for _, table := range []string{"clientes", "events", "outbox", "sends", "deliveries", "dead_letters", "webhooks", "crashes", "states",
 			"files", "questions", "whatsmeow_device", "whatsmeow_sessions", "whatsmeow_privacy_tokens", "whatsmeow_retry_buffer",
 			"whatsmeow_identity_keys", "settings", "outbox_queues", "outbox_items", "outbox_files", "outbox_item_files", "opt_outs", "new_chats"} {
-			if rows := queryColumn(t, s, "SELECT count(*) FROM "+table); rows[0] != "0" {
+			if rows := storetest.Column(t, s, "SELECT count(*) FROM "+table); rows[0] != "0" {
 				t.Errorf("%s rows are left in %s; the tables had:\n%s", rows[0], table, before)
 			}
 		}
 		if _, ok, err := fence.Current(ctx, s.DB, 5); !ok || err != nil {
 			t.Errorf("the fence is gone: %v", err)
 		}
-		next, _ := acquire(t, s, 5, 2)
+		next, _ := storetest.Acquire(t, s, 5, 2)
 		if err := next.Log.Put(ctx, account.EventStatus, time.Now(), []byte("{}")); err != nil || lastSequence(t, s, 5) <= last {
 			t.Errorf("the log continues at %d, want more than %d: %v", lastSequence(t, s, 5), last, err)
 		}
@@ -159,9 +160,9 @@ func TestErase(t *testing.T) {
 
 func TestUnreadableAccountCanBeStoppedOrDeleted(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _, _ := pairedAccount(t, s, 5, 1, "549110000")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _, _ := storetest.PairedAccount(t, s, 5, 1, "549110000")
 		if _, err := s.DB.Exec(ctx, "UPDATE whatsmeow_device SET lid = 'a.b.c:x@lid'"); err != nil {
 			t.Fatal(err)
 		}
@@ -189,15 +190,15 @@ func TestUnreadableAccountCanBeStoppedOrDeleted(t *testing.T) {
 // whether the account is stopped or not.
 func TestUnconfirmedLogoutSurvivesATakeover(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _ := acquire(t, s, 5, 1)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _ := storetest.Acquire(t, s, 5, 1)
 		if err := a.Container.SetDesired(ctx, account.Stopped); err != nil {
 			t.Fatal(err)
 		}
 		a.Reporter.SaveSnapshot(account.Snapshot{State: account.NotInitialized, Unconfirmed: true})
 		a.Reporter.FlushSnapshots(ctx)
-		next, _ := acquire(t, s, 5, 2)
+		next, _ := storetest.Acquire(t, s, 5, 2)
 		var stopped *account.StoppedError
 		if _, err := next.Container.Device(ctx); !errors.As(err, &stopped) || !stopped.Unconfirmed {
 			t.Errorf("got %+v, %v", stopped, err)
@@ -214,9 +215,9 @@ func TestUnconfirmedLogoutSurvivesATakeover(t *testing.T) {
 // TestPairingCancelsAPendingDeletion checks that an account that is paired before its deletion has run stays.
 func TestPairingCancelsAPendingDeletion(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _ := acquire(t, s, 5, 1)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _ := storetest.Acquire(t, s, 5, 1)
 		device, err := a.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
@@ -224,7 +225,7 @@ func TestPairingCancelsAPendingDeletion(t *testing.T) {
 		if _, err := s.DB.Exec(ctx, "UPDATE clientes SET desired = 'deleted'"); err != nil {
 			t.Fatal(err)
 		}
-		pairAs(t, device, "549110000")
+		storetest.PairAs(t, device, "549110000")
 		if wanted, _, err := s.Accounts.ScanNeedingOwner(ctx, 0, 100); err != nil || len(wanted) != 1 {
 			t.Errorf("got %v, %v", wanted, err)
 		}
@@ -237,11 +238,11 @@ func TestPairingCancelsAPendingDeletion(t *testing.T) {
 // TestAccountsAreListed checks that the list of accounts has the states that their sessions reported.
 func TestAccountsAreListed(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
-		ctx := testContext(t)
-		a, _, _ := pairedAccount(t, s, 5, 1, "549110000")
-		b, hold := acquire(t, s, 6, 1)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		ctx := storetest.Context(t)
+		a, _, _ := storetest.PairedAccount(t, s, 5, 1, "549110000")
+		b, hold := storetest.Acquire(t, s, 6, 1)
 		a.Reporter.SaveSnapshot(account.Snapshot{State: account.Reconnecting})
 		a.Reporter.SaveSnapshot(account.Snapshot{State: account.Ready, Name: "Ana"})
 		b.Reporter.SaveSnapshot(account.Snapshot{State: account.QRRequired, QR: "a secret"})

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"context"
@@ -11,15 +11,17 @@ import (
 	"testing"
 
 	"session-manager/node/ownership"
+	"session-manager/node/store"
 	"session-manager/node/store/dump"
+	"session-manager/node/store/storetest"
 )
 
 // TestCounterAdvancesWhenDue checks that the counter advances at most once per interval, also after the clock was set
 // back.
 func TestCounterAdvancesWhenDue(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openBootstrapped(t, url), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.OpenBootstrapped(t, url), storetest.Context(t)
 		for step, want := range []int64{1, 0, 2, 0, 3, 0} {
 			if n, err := s.Identity.AdvanceCounter(ctx); err != nil || n != want {
 				t.Errorf("step %d: %d, %v; want %d", step, n, err, want)
@@ -31,7 +33,7 @@ func TestCounterAdvancesWhenDue(t *testing.T) {
 				}
 			}
 		}
-		if c := readIdentity(t, s).Copy; c.Counter != 3 || c.At.IsZero() || c.Backup != "" {
+		if c := storetest.ReadIdentity(t, s).Copy; c.Counter != 3 || c.At.IsZero() || c.Backup != "" {
 			t.Errorf("got %+v", c)
 		}
 	})
@@ -41,9 +43,9 @@ func TestCounterAdvancesWhenDue(t *testing.T) {
 // made. Accounts stay linked, and sessions that are still running can't write old keys back.
 func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 	t.Parallel()
-	onUpgraded(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n2"), testContext(t)
-		running, _ := acquire(t, s, 5, 21)
+	storetest.OnUpgraded(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n2"), storetest.Context(t)
+		running, _ := storetest.Acquire(t, s, 5, 21)
 		device, err := running.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
@@ -62,7 +64,7 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 		if err := device.Sessions.PutSession(ctx, "them:1", []byte("old")); !errors.Is(err, ownership.ErrFenced) {
 			t.Errorf("a write of a running session returned %v, want ErrFenced", err)
 		}
-		if b := readIdentity(t, s); b.Copy.Backup != ownership.BackupAccepted || b.Bootstrapped {
+		if b := storetest.ReadIdentity(t, s); b.Copy.Backup != ownership.BackupAccepted || b.Bootstrapped {
 			t.Errorf("got %+v", b)
 		}
 		for range 2 { // two nodes start
@@ -70,11 +72,11 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if b := readIdentity(t, s); b.Copy.Backup != "" || b.Copy.Counter != 99 || b.Identity.Generation != 8 || b.Bootstrapped {
+		if b := storetest.ReadIdentity(t, s); b.Copy.Backup != "" || b.Copy.Counter != 99 || b.Identity.Generation != 8 || b.Bootstrapped {
 			t.Errorf("got %+v", b)
 		}
 
-		a, _ := acquireWithToken(t, s, 5, ownership.Token{Generation: 8, Revision: 1})
+		a, _ := storetest.AcquireWithToken(t, s, 5, ownership.Token{Generation: 8, Revision: 1})
 		if device, err = a.Container.Device(ctx); err != nil || device.ID.User != "5491100000001" {
 			t.Fatalf("device %+v, %v", device, err)
 		}
@@ -89,7 +91,7 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 		if ratchet != nil || sender != nil || kept == nil || dropped != nil || next.KeyID <= keys[4].KeyID+dump.SkippedPreKeys {
 			t.Errorf("ratchet %q, sender key %q, prekeys %v, %v, next %d", ratchet, sender, kept, dropped, next.KeyID)
 		}
-		if n := queryColumn(t, s, "SELECT count(*) FROM whatsmeow_sessions"); !slices.Equal(n, []string{"0"}) {
+		if n := storetest.Column(t, s, "SELECT count(*) FROM whatsmeow_sessions"); !slices.Equal(n, []string{"0"}) {
 			t.Errorf("%s ratchets are left, want 0", n)
 		}
 	})
@@ -99,13 +101,13 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 // may be just as old, so comparing the two isn't enough.
 func TestBackupIsMarked(t *testing.T) {
 	t.Parallel()
-	onUpgraded(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n2"), testContext(t)
+	storetest.OnUpgraded(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n2"), storetest.Context(t)
 		setLabel(t, s, 5, "Shop")
 		file := filepath.Join(t.TempDir(), "it's a backup")
 		restored := "sqlite:" + file
 		if s.DB.Kind() == "postgres" {
-			restored = databases.URL(t)
+			restored = storetest.EmptyPostgres(t)
 			dumpAndRestore(ctx, t, s, file, restored)
 		} else if err := s.Backups.Backup(ctx, file); err != nil {
 			t.Fatal(err)
@@ -116,19 +118,20 @@ func TestBackupIsMarked(t *testing.T) {
 		if err := s.Backups.Backup(ctx, file); err == nil || !strings.Contains(err.Error(), "choose a new file name") {
 			t.Errorf("a second backup to the same file: %v", err)
 		}
-		b := openStore(t, restored, "n3")
-		if got, want := readIdentity(t, b), readIdentity(t, s); got.Copy.Backup != ownership.BackupMade || got.Identity != want.Identity ||
+		b := storetest.Open(t, restored, "n3")
+		if got, want := storetest.ReadIdentity(t, b), storetest.ReadIdentity(t, s); got.Copy.Backup != ownership.BackupMade ||
+			got.Identity != want.Identity ||
 			want.Copy.Backup != "" {
 			t.Errorf("the backup has %+v, the store %+v", got, want)
 		}
 		checkLabel(t, b, 5, "Shop")
-		a, _ := acquire(t, b, 5, 21)
+		a, _ := storetest.Acquire(t, b, 5, 21)
 		checkDevice(ctx, t, a)
 	})
 }
 
 // dumpAndRestore runs the command that DumpCommand returns, and restores the dump into another database.
-func dumpAndRestore(ctx context.Context, t *testing.T, s *Store, file, into string) {
+func dumpAndRestore(ctx context.Context, t *testing.T, s *store.Store, file, into string) {
 	t.Helper()
 	command, err := s.Backups.DumpCommand(ctx, file)
 	if err != nil {

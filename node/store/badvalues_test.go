@@ -1,12 +1,10 @@
-package store
+package store_test
 
 import (
 	"bytes"
 	"context"
-	"encoding/hex"
 	"errors"
 	"log/slog"
-	"math/rand/v2"
 	"reflect"
 	"strings"
 	"testing"
@@ -16,16 +14,8 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/store/storetest"
 )
-
-// hostileTexts returns strings that any WhatsApp user can choose as a name or send as a message.
-func hostileTexts() map[string]string {
-	long := make([]byte, 8000)
-	for i := range long {
-		long[i] = byte(rand.N(256))
-	}
-	return map[string]string{"nul": "Eva\x00X", "no utf-8": "Eva\xff\xfe", "long": hex.EncodeToString(long)}
-}
 
 // hostile returns the most troublesome value of the given type that a WhatsApp user can produce.
 func hostile(typ reflect.Type, text, server string) reflect.Value {
@@ -71,13 +61,13 @@ func hostile(typ reflect.Type, text, server string) reflect.Value {
 // unreachable, in any method that whatsmeow calls.
 func TestHostileValuesAreNotAnOutage(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
 		s.Devices.LoanTimeout = time.Millisecond // GetSession starts a loan that the next call would wait out
-		a, device, hold := pairedAccount(t, s, 5, 10, "5491100000001")
-		ctx := a.Guard.OnFailure(testContext(t), func(err error) { t.Errorf("the store was reported as unavailable: %v", err) })
-		for kind, text := range hostileTexts() {
-			for target, methods := range map[any]reflect.Type{stores(device): reflect.TypeFor[wastore.AllSessionSpecificStores](),
+		a, device, hold := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
+		ctx := a.Guard.OnFailure(storetest.Context(t), func(err error) { t.Errorf("the store was reported as unavailable: %v", err) })
+		for kind, text := range storetest.HostileTexts() {
+			for target, methods := range map[any]reflect.Type{storetest.Stores(device): reflect.TypeFor[wastore.AllSessionSpecificStores](),
 				device.LIDs: reflect.TypeFor[wastore.LIDStore]()} {
 				for i := range methods.NumMethod() {
 					name := methods.Method(i).Name
@@ -127,13 +117,13 @@ func callHostile(ctx context.Context, t *testing.T, kind, text, name string, met
 // in the log, and that other values are still stored.
 func TestRejectedValueIsSkipped(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		var lines bytes.Buffer
 		s.DB.Logger = slog.New(slog.NewTextHandler(&lines, nil))
 		counted := 0
 		s.DB.OnRejected = func() { counted++ }
-		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+		a, device, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 		check := "ALTER TABLE whatsmeow_contacts ADD COLUMN c INTEGER DEFAULT 1; CREATE TRIGGER r BEFORE INSERT ON whatsmeow_contacts " +
 			"WHEN NEW.push_name IN ('bad', 'worse') BEGIN INSERT INTO clientes (cliente, jid, created_at) VALUES (NULL, NULL, NULL); END"
 		if s.DB.Kind() == "postgres" {
@@ -156,7 +146,7 @@ func TestRejectedValueIsSkipped(t *testing.T) {
 		if counted != 2 || strings.Count(lines.String(), "level=ERROR") != 1 {
 			t.Errorf("counted %d rejections, want 2 and one logged error:\n%s", counted, &lines)
 		}
-		if names := queryColumn(t, s, "SELECT push_name FROM whatsmeow_contacts"); len(names) != 1 || names[0] != "good" {
+		if names := storetest.Column(t, s, "SELECT push_name FROM whatsmeow_contacts"); len(names) != 1 || names[0] != "good" {
 			t.Errorf("names %q", names)
 		}
 	})
@@ -166,9 +156,9 @@ func TestRejectedValueIsSkipped(t *testing.T) {
 // but is returned as ErrStoreFailed.
 func TestUnexpectedErrorIsReportedAsFailure(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 		if _, err := s.DB.RawDB.ExecContext(ctx, "ALTER TABLE clientes RENAME TO elsewhere"); err != nil {
 			t.Fatal(err)
 		}

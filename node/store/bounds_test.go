@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"cmp"
@@ -14,6 +14,8 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 // keyedTables are bounded by the number of accounts, contacts and chats. Each has one row per value of the given
@@ -78,7 +80,7 @@ type expiry struct {
 }
 
 // expiringTables returns the tables that are bounded by retention.
-func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
+func expiringTables(t *testing.T, s *store.Store, a *store.Account) map[string]expiry {
 	inBatches := func(forget func(context.Context, time.Duration, int) (int64, error)) func(context.Context) error {
 		return func(ctx context.Context) error { _, err := forget(ctx, time.Hour, 100); return err }
 	}
@@ -134,7 +136,7 @@ func expiringTables(t *testing.T, s *Store, a *Account) map[string]expiry {
 	}
 }
 
-// rowsToExpire adds rows to the expiring tables that loadSchema20 leaves empty.
+// rowsToExpire adds rows to the expiring tables that storetest.LoadSchema20 leaves empty.
 const rowsToExpire = `
 INSERT INTO settings (cliente, settings) VALUES (5, '{}') ON CONFLICT DO NOTHING;
 INSERT INTO link_tokens (hash, cliente, request, salt, api_key, seconds, created_at, expires_at) VALUES ('h', 5, 'r', 's', '', 1, 1, 1);
@@ -153,10 +155,10 @@ INSERT INTO outbox (cliente, message_id, chat, sender, sent_at, kind, payload, c
 // TestEveryTableIsBounded requires a declared bound for each table, and checks it against a database with data.
 func TestEveryTableIsBounded(t *testing.T) {
 	t.Parallel()
-	onEmpty(t, func(t *testing.T, url string) {
-		loadSchema20(t, url)
-		s := openStore(t, url, "n2")
-		a, _ := acquire(t, s, 5, 21)
+	storetest.OnEmpty(t, func(t *testing.T, url string) {
+		storetest.LoadSchema20(t, url)
+		s := storetest.Open(t, url, "n2")
+		a, _ := storetest.Acquire(t, s, 5, 21)
 		expiring := expiringTables(t, s, a)
 		checkDeclared(t, s, expiring)
 		for table, want := range keyedTables {
@@ -164,21 +166,21 @@ func TestEveryTableIsBounded(t *testing.T) {
 				t.Errorf("The primary key of %s is %q, not %q. Does it still limit the number of rows?", table, got, want)
 			}
 		}
-		mustExec(t, s, rowsToExpire)
+		storetest.Exec(t, s, rowsToExpire)
 		countOld := func(table string) string {
 			condition := strings.ReplaceAll(cmp.Or(expiring[table].old, "true"), ", ", " AND ")
-			return queryColumn(t, s, "SELECT count(*) FROM "+table+" WHERE "+condition)[0]
+			return storetest.Column(t, s, "SELECT count(*) FROM "+table+" WHERE "+condition)[0]
 		}
 		for table, e := range expiring {
 			if e.old != "" {
-				mustExec(t, s, "UPDATE "+table+" SET "+e.old)
+				storetest.Exec(t, s, "UPDATE "+table+" SET "+e.old)
 			}
 			if countOld(table) == "0" {
 				t.Errorf("The test has no row in %s. Add one to rowsToExpire.", table)
 			}
 		}
 		for _, table := range slices.Sorted(maps.Keys(expiring)) {
-			if err := expiring[table].clean(testContext(t)); err != nil || countOld(table) != "0" {
+			if err := expiring[table].clean(storetest.Context(t)); err != nil || countOld(table) != "0" {
 				t.Errorf("%s still has %s old rows: %v", table, countOld(table), err)
 			}
 		}
@@ -188,10 +190,10 @@ func TestEveryTableIsBounded(t *testing.T) {
 // TestFilesOfTheOutboxAreCapped checks that files take limited space, and that their rows go when their items are finished.
 func TestFilesOfTheOutboxAreCapped(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		s.Outbox.MaxBytes = 10
-		acquire(t, s, 5, 10)
+		storetest.Acquire(t, s, 5, 10)
 		for content, want := range map[string]error{"small": nil, "far too large": account.ErrOutboxFull} {
 			file := account.File{Content: strings.NewReader(content), Size: int64(len(content)), SHA256: sha256.Sum256([]byte(content))}
 			_, _, err := s.Outbox.Accept(ctx, 5, account.OutboxRequest{Message: account.Message{Key: content, File: &file}, Tag: "all"})
@@ -200,22 +202,22 @@ func TestFilesOfTheOutboxAreCapped(t *testing.T) {
 			}
 		}
 		const countSQL = "SELECT count(*) FROM outbox_files UNION ALL SELECT count(*) FROM outbox_item_files"
-		before := queryColumn(t, s, countSQL)
+		before := storetest.Column(t, s, countSQL)
 		_, err := s.Outbox.CancelTag(ctx, 5, "all")
-		if got := slices.Concat(before, queryColumn(t, s, countSQL)); err != nil || !slices.Equal(got, []string{"1", "1", "0", "0"}) {
+		if got := slices.Concat(before, storetest.Column(t, s, countSQL)); err != nil || !slices.Equal(got, []string{"1", "1", "0", "0"}) {
 			t.Errorf("rows before and after the cancellation: %v, %v", got, err)
 		}
 	})
 }
 
 // checkDeclared checks that the declared tables are exactly those of the database.
-func checkDeclared(t *testing.T, s *Store, expiring map[string]expiry) {
+func checkDeclared(t *testing.T, s *store.Store, expiring map[string]expiry) {
 	t.Helper()
 	query := "SELECT table_name FROM information_schema.tables WHERE table_schema = current_schema()"
 	if s.DB.Kind() == "sqlite" {
 		query = "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite_%'"
 	}
-	tables := queryColumn(t, s, query)
+	tables := storetest.Column(t, s, query)
 	var declared []string
 	for _, names := range []iter.Seq[string]{maps.Keys(keyedTables), maps.Keys(cappedTables), maps.Keys(manualTables), maps.Keys(expiring)} {
 		declared = slices.AppendSeq(declared, names)
@@ -235,12 +237,12 @@ func checkDeclared(t *testing.T, s *Store, expiring map[string]expiry) {
 }
 
 // primaryKey returns the columns of a table's primary key, separated by spaces.
-func primaryKey(t *testing.T, s *Store, table string) string {
+func primaryKey(t *testing.T, s *store.Store, table string) string {
 	t.Helper()
 	query := "SELECT attname FROM pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey) " +
 		"WHERE indisprimary AND indrelid = '" + table + "'::regclass ORDER BY array_position(indkey::int2[], attnum)"
 	if s.DB.Kind() == "sqlite" {
 		query = "SELECT name FROM pragma_table_info('" + table + "') WHERE pk > 0 ORDER BY pk"
 	}
-	return strings.Join(queryColumn(t, s, query), " ")
+	return strings.Join(storetest.Column(t, s, query), " ")
 }

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"errors"
@@ -9,16 +9,18 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
+	"session-manager/node/store"
 	"session-manager/node/store/database"
+	"session-manager/node/store/storetest"
 )
 
 // tablesUnderSettings are the tables whose rows are deleted with an account's row of settings.
 var tablesUnderSettings = []string{"outbox_queues", "outbox_items", "outbox_files", "outbox_item_files", "opt_outs", "new_chats"}
 
-func wantRowsUnderSettings(t *testing.T, s *Store, when string, want bool) {
+func wantRowsUnderSettings(t *testing.T, s *store.Store, when string, want bool) {
 	t.Helper()
 	for _, table := range tablesUnderSettings {
-		if n := queryColumn(t, s, "SELECT count(*) FROM "+table+" WHERE cliente = 5")[0]; (n != "0") != want {
+		if n := storetest.Column(t, s, "SELECT count(*) FROM "+table+" WHERE cliente = 5")[0]; (n != "0") != want {
 			t.Errorf("%s, %s has %s rows", when, table, n)
 		}
 	}
@@ -26,10 +28,10 @@ func wantRowsUnderSettings(t *testing.T, s *Store, when string, want bool) {
 
 func TestOutboxAndOptOutsLastAsLongAsTheSettings(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, hold := acquire(t, s, 5, 10)
-		seedOutbox(t, a, leo.lid.String())
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, hold := storetest.Acquire(t, s, 5, 10)
+		seedOutbox(t, a, storetest.Leo.LID.String())
 		putOptOut(t, a, evaByLID, account.OptOutByAPI)
 		err := a.NewChats.PutNewChat(ctx, evaByLID, time.Now())
 		_, changeErr := s.Settings.ChangeSettings(ctx, 5, func(set *account.Settings) error { *set = account.Settings{}; return nil })
@@ -37,12 +39,12 @@ func TestOutboxAndOptOutsLastAsLongAsTheSettings(t *testing.T) {
 			t.Fatal(err)
 		}
 		wantRowsUnderSettings(t, s, "after a change of the settings and an abandoned pairing", true)
-		a, _, _ = pairedAccount(t, s, 5, 11, "5491100000001")
+		a, _, _ = storetest.PairedAccount(t, s, 5, 11, "5491100000001")
 		if err := a.Purge.Unlink(ctx, account.Restriction{}); err != nil {
 			t.Fatal(err)
 		}
 		wantRowsUnderSettings(t, s, "after a logout", true)
-		mustExec(t, s, "DELETE FROM settings WHERE cliente = 5")
+		storetest.Exec(t, s, "DELETE FROM settings WHERE cliente = 5")
 		wantRowsUnderSettings(t, s, "after the previous release has erased the account", false)
 	})
 }
@@ -50,14 +52,14 @@ func TestOutboxAndOptOutsLastAsLongAsTheSettings(t *testing.T) {
 // TestEraseLeavesLittleToTheCascade checks that the tables under settings are emptied in batches, before the final transaction.
 func TestEraseLeavesLittleToTheCascade(t *testing.T) {
 	t.Parallel()
-	s, ctx := openStore(t, newSQLite(t), "n1"), testContext(t)
-	a, device, hold := pairedAccount(t, s, 5, 10, "5491100000001")
+	s, ctx := storetest.Open(t, storetest.NewSQLite(t), "n1"), storetest.Context(t)
+	a, device, hold := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 	seed(t, a, device)
-	mustExec(t, s, fmt.Sprintf(`INSERT INTO opt_outs (cliente, phone, other_phone, lid, source, created_at)
+	storetest.Exec(t, s, fmt.Sprintf(`INSERT INTO opt_outs (cliente, phone, other_phone, lid, source, created_at)
 		WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i <= %d) SELECT 5, i, '', '', 'api', 1 FROM n`,
 		database.DeleteBatchSize))
 	for _, table := range tablesUnderSettings[1:] {
-		mustExec(t, s, fmt.Sprintf(`CREATE TRIGGER %[1]s_left BEFORE DELETE ON settings WHEN EXISTS (SELECT 1 FROM %[1]s)
+		storetest.Exec(t, s, fmt.Sprintf(`CREATE TRIGGER %[1]s_left BEFORE DELETE ON settings WHEN EXISTS (SELECT 1 FROM %[1]s)
 			BEGIN SELECT RAISE(ABORT, '%[1]s still has rows'); END`, table))
 	}
 	if err := s.Eraser.Erase(ctx, 5, hold.Token()); err != nil {
@@ -68,35 +70,35 @@ func TestEraseLeavesLittleToTheCascade(t *testing.T) {
 func TestForgettingAPersonDeletesTheirOutboxItemsAndEvents(t *testing.T) {
 	t.Parallel()
 	t.Run("by number", func(t *testing.T) { testForgettingEva(t, evaByPhone) })
-	t.Run("by LID", func(t *testing.T) { testForgettingEva(t, []string{eva.lid.String()}) })
+	t.Run("by LID", func(t *testing.T) { testForgettingEva(t, []string{storetest.Eva.LID.String()}) })
 }
 
 func testForgettingEva(t *testing.T, jids []string) {
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
-		learnPair(t, device, eva)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, device, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
+		learnPair(t, device, storetest.Eva)
 		put := func(event, payload string, args ...any) {
 			t.Helper()
 			if err := a.Log.Put(ctx, event, time.Now(), fmt.Appendf(nil, payload, args...)); err != nil {
 				t.Fatal(err)
 			}
 		}
-		for _, chat := range []string{evaTyped, eva.pn.String(), eva.lid.String(), leo.pn.String()} {
-			queueText(t, s, chat, chat, time.Hour)
+		for _, chat := range []string{evaTyped, storetest.Eva.PN.String(), storetest.Eva.LID.String(), storetest.Leo.PN.String()} {
+			storetest.QueueText(t, s, chat, chat, time.Hour)
 			put(account.EventOutboxFailed, `{"id":"out_1","to":"+54 11 5555-0001","chat":%q,"error":{"code":"X","message":"x"}}`, chat)
 		}
 		put(account.EventOptedOut, `{"phone":"541155550001","lid":null,"source":"api","keyword":null}`)
-		put(account.EventOptedOut, `{"phone":null,"lid":%q,"source":"keyword","keyword":"stop"}`, eva.lid)
-		put(account.EventOptedIn, `{"phone":%q,"lid":%q,"source":"keyword","keyword":"start"}`, eva.pn.User, eva.lid)
+		put(account.EventOptedOut, `{"phone":null,"lid":%q,"source":"keyword","keyword":"stop"}`, storetest.Eva.LID)
+		put(account.EventOptedIn, `{"phone":%q,"lid":%q,"source":"keyword","keyword":"start"}`, storetest.Eva.PN.User, storetest.Eva.LID)
 		put(account.EventMessage, `{"chat":%q}`, evaTyped) // from someone else, whose number has the other form
 		if err := a.Purge.ErasePerson(ctx, jids, func([]byte) {}); err != nil {
 			t.Fatal(err)
 		}
-		if left := queryColumn(t, s, "SELECT chat FROM outbox_items"); !slices.Equal(left, []string{leo.pn.String()}) {
+		if left := storetest.Column(t, s, "SELECT chat FROM outbox_items"); !slices.Equal(left, []string{storetest.Leo.PN.String()}) {
 			t.Errorf("items are left in %v, want only Leo's", left)
 		}
-		left := queryColumn(t, s, "SELECT event FROM events ORDER BY sequence")
+		left := storetest.Column(t, s, "SELECT event FROM events ORDER BY sequence")
 		if want := []string{account.EventOutboxFailed, account.EventMessage}; !slices.Equal(left, want) {
 			t.Errorf("the events %v are left, want %v", left, want)
 		}
@@ -105,9 +107,9 @@ func testForgettingEva(t *testing.T, jids []string) {
 
 func TestAcceptingABackupFailsDueOutboxItems(t *testing.T) {
 	t.Parallel()
-	onUpgraded(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n2"), testContext(t)
-		id := queueText(t, s, "key", leo.lid.String(), time.Hour)
+	storetest.OnUpgraded(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n2"), storetest.Context(t)
+		id := storetest.QueueText(t, s, "key", storetest.Leo.LID.String(), time.Hour)
 		if _, err := s.Backups.AcceptBackup(ctx); err != nil {
 			t.Fatal(err)
 		}

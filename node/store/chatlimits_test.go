@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"errors"
@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/store/storetest"
 )
 
 func TestChatLimitsLastAsLongAsTheirDevice(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 		expect := func(when string, lock, quota, pause time.Time) {
 			t.Helper()
 			got, err := a.Restrictions.ChatLimits(ctx)
@@ -29,12 +30,12 @@ func TestChatLimitsLastAsLongAsTheirDevice(t *testing.T) {
 		lock, pause, quota, none := time.Unix(1800000000, 0), time.Unix(1850000000, 0), time.Unix(1900000000, 0), time.Time{}
 		must(a.Restrictions.PutChatLimit(ctx, account.ChatLock, lock), a.Restrictions.PutChatLimit(ctx, account.ChatQuota, quota),
 			a.Restrictions.PutChatLimit(ctx, account.ChatPause, pause))
-		a, _, _ = pairedAccount(t, s, 5, 11, "5491100000001")
+		a, _, _ = storetest.PairedAccount(t, s, 5, 11, "5491100000001")
 		expect("after a takeover", lock, quota, pause)
 		must(a.Restrictions.PutChatLimit(ctx, account.ChatLock, none))
 		expect("after the lock was lifted", none, quota, pause)
 		must(a.Purge.Unlink(ctx, account.Restriction{}))
-		a, _, _ = pairedAccount(t, s, 5, 12, "5491100000002")
+		a, _, _ = storetest.PairedAccount(t, s, 5, 12, "5491100000002")
 		expect("with another number", none, none, none)
 		must(a.Restrictions.PutChatLimit(ctx, account.ChatLock, lock))
 		expect("after the new number was locked", lock, none, none)

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"context"
@@ -11,6 +11,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store/storetest"
 )
 
 // TestPeriodicStatementsReadLittleOfALargeCluster checks the statements that run every minute, while they have nothing to do. It
@@ -18,7 +19,7 @@ import (
 func TestPeriodicStatementsReadLittleOfALargeCluster(t *testing.T) {
 	t.Parallel()
 	const accounts = 12_000
-	conn, err := pgx.Connect(t.Context(), newPostgres(t))
+	conn, err := pgx.Connect(t.Context(), storetest.NewPostgres(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,7 +31,7 @@ func TestPeriodicStatementsReadLittleOfALargeCluster(t *testing.T) {
 		}
 	}
 	if _, err := conn.Exec(t.Context(), `INSERT INTO clientes (cliente, jid, created_at, paired, desired)
-		SELECT n, n, 1, true, CASE WHEN n < 10 THEN 'stopped' ELSE 'running' END FROM `+numbersUpTo(accounts)+`;
+		SELECT n, n, 1, true, CASE WHEN n < 10 THEN 'stopped' ELSE 'running' END FROM `+storetest.NumbersUpTo(accounts)+`;
 		INSERT INTO fences (cliente, generation, revision, node, incarnation) SELECT cliente, 1, 1, 'n1', 'i' FROM clientes;
 		INSERT INTO states (cliente, incarnation, snapshot) SELECT cliente, 'i', '{}' FROM clientes;
 		INSERT INTO webhooks (id, cliente, active, config) SELECT cliente, cliente, true, '{}' FROM clientes;
@@ -52,7 +53,7 @@ func TestPeriodicStatementsReadLittleOfALargeCluster(t *testing.T) {
 		{"admin.backlogSQL", "'{1,2,3}'"},
 		{"admin.accountsSQL", "9000, 0, 500"},
 	} {
-		if plan, rows := mostRowsRead(t, conn, sqlOf(c.name), c.args); rows > accounts/2 {
+		if plan, rows := storetest.MostRowsRead(t, conn, storetest.SQL(c.name), c.args); rows > accounts/2 {
 			t.Errorf("%s with (%s) reads %.0f rows:\n%s", c.name, c.args, rows, plan)
 		}
 	}
@@ -60,22 +61,22 @@ func TestPeriodicStatementsReadLittleOfALargeCluster(t *testing.T) {
 
 func TestBatchesContinueWhereThePreviousOneEnded(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		const insert = `INSERT INTO sends (cliente, key, message_id, body_hash, sent_at, created_at, done)
 			VALUES (5, $1, 'ID', 'h', 0, $2, true)`
 		prune := func(left ...string) {
 			t.Helper()
 			_, err := s.Pruner.PruneSends(ctx, time.Hour, 2)
-			if got := queryColumn(t, s, "SELECT created_at FROM sends ORDER BY 1"); err != nil || !slices.Equal(got, left) {
+			if got := storetest.Column(t, s, "SELECT created_at FROM sends ORDER BY 1"); err != nil || !slices.Equal(got, left) {
 				t.Fatalf("sends of the times %q are left, want %q: %v", got, left, err)
 			}
 		}
 		for key, at := range map[string]int{"a": 10, "b": 20, "c": 20} {
-			mustExec(t, s, insert, key, at)
+			storetest.Exec(t, s, insert, key, at)
 		}
 		prune("20")
-		mustExec(t, s, insert, "behind the cursor", 1)
+		storetest.Exec(t, s, insert, "behind the cursor", 1)
 		prune("1")
 		prune()
 	})
@@ -83,13 +84,13 @@ func TestBatchesContinueWhereThePreviousOneEnded(t *testing.T) {
 
 func TestPassOverTextsVisitsEachDeviceOnce(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		mustExec(t, s, `INSERT INTO whatsmeow_device (jid, registration_id, noise_key, identity_key, signed_pre_key, signed_pre_key_id,
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		storetest.Exec(t, s, `INSERT INTO whatsmeow_device (jid, registration_id, noise_key, identity_key, signed_pre_key, signed_pre_key_id,
 			signed_pre_key_sig, adv_key, adv_details, adv_account_sig, adv_account_sig_key, adv_device_sig)
-			SELECT n, 1, $1, $1, $1, 1, $2, $1, $1, $2, $1, $2 FROM `+numbersUpTo(250), make([]byte, 32), make([]byte, 64))
+			SELECT n, 1, $1, $1, $1, 1, $2, $1, $1, $2, $1, $2 FROM `+storetest.NumbersUpTo(250), make([]byte, 32), make([]byte, 64))
 		for id, at := range map[string]int64{"old": 1, "new": time.Now().UnixMilli()} {
-			mustExec(t, s, `INSERT INTO whatsmeow_retry_buffer (our_jid, chat_jid, message_id, format, plaintext, timestamp)
+			storetest.Exec(t, s, `INSERT INTO whatsmeow_retry_buffer (our_jid, chat_jid, message_id, format, plaintext, timestamp)
 				SELECT jid, 'chat', $1, 'wa', 'text', $2 FROM whatsmeow_device`, id, at)
 		}
 		var after string
@@ -112,19 +113,19 @@ func TestPassOverTextsVisitsEachDeviceOnce(t *testing.T) {
 
 func TestOnlyAccountsThatAreNotReadyAreListedAsSuch(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		for i, state := range []account.State{account.Ready, account.Reconnecting, account.Ready, account.Reconnecting} {
 			c := ownership.Cliente(i + 1)
-			acquire(t, s, c, 10)
+			storetest.Acquire(t, s, c, 10)
 			snapshot, err := json.Marshal(account.Snapshot{State: state, Name: `"State":"READY"`})
 			if err != nil {
 				t.Fatal(err)
 			}
-			mustExec(t, s, "INSERT INTO states (cliente, incarnation, snapshot) VALUES ($1, 'i', $2)", int64(c), string(snapshot))
+			storetest.Exec(t, s, "INSERT INTO states (cliente, incarnation, snapshot) VALUES ($1, 'i', $2)", int64(c), string(snapshot))
 		}
-		mustExec(t, s, "UPDATE clientes SET restriction = 403 WHERE cliente = 3")
-		mustExec(t, s, "UPDATE clientes SET desired = 'deleted' WHERE cliente = 4")
+		storetest.Exec(t, s, "UPDATE clientes SET restriction = 403 WHERE cliente = 3")
+		storetest.Exec(t, s, "UPDATE clientes SET desired = 'deleted' WHERE cliente = 4")
 		all, err := s.Accounts.NotReady(ctx)
 		var got []int64
 		for _, a := range all {

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"crypto/rand"
@@ -17,15 +17,17 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 func anyContact(*account.KnownContact) bool { return true }
 
 // listContacts returns all contacts of an account, read in pages.
-func listContacts(t *testing.T, s *Store, c ownership.Cliente, limit int, filter func(*account.KnownContact) bool) (all []string) {
+func listContacts(t *testing.T, s *store.Store, c ownership.Cliente, limit int, filter func(*account.KnownContact) bool) (all []string) {
 	t.Helper()
 	for after, pages := "", 0; ; pages++ {
-		list, next, err := s.Contacts.Contacts(testContext(t), c, after, limit, filter)
+		list, next, err := s.Contacts.Contacts(storetest.Context(t), c, after, limit, filter)
 		if err != nil || len(list) > limit || pages > 100 {
 			t.Fatalf("page %d of %d has %d: %v", pages, limit, len(list), err)
 		}
@@ -43,34 +45,36 @@ func listContacts(t *testing.T, s *Store, c ownership.Cliente, limit int, filter
 // that they belong together, at any page size.
 func TestPersonWithTwoAddressesIsOneContact(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		_, device, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
-		_, other, _ := pairedAccount(t, s, 52, 10, phoneNumber(9002).User)
-		pair := func(d *wastore.Device, n int) error { return d.LIDs.PutLIDMapping(ctx, lidNumber(n), phoneNumber(n)) }
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		_, device, _ := storetest.PairedAccount(t, s, 51, 10, storetest.Phone(9001).User)
+		_, other, _ := storetest.PairedAccount(t, s, 52, 10, storetest.Phone(9002).User)
+		pair := func(d *wastore.Device, n int) error {
+			return d.LIDs.PutLIDMapping(ctx, storetest.LID(n), storetest.Phone(n))
+		}
 		push := func(n int, name string) error {
-			_, _, err1 := device.Contacts.PutPushName(ctx, lidNumber(n), name)
-			_, _, err2 := device.Contacts.PutPushName(ctx, phoneNumber(n), name)
+			_, _, err1 := device.Contacts.PutPushName(ctx, storetest.LID(n), name)
+			_, _, err2 := device.Contacts.PutPushName(ctx, storetest.Phone(n), name)
 			return errors.Join(err1, err2)
 		}
-		_, _, businessErr := device.Contacts.PutBusinessName(ctx, lidNumber(1), "Ana & Co")
-		_, _, lidErr := device.Contacts.PutPushName(ctx, lidNumber(3), "Caro")
-		_, _, hiddenErr := device.Contacts.PutPushName(ctx, lidNumber(4), "Dora")
+		_, _, businessErr := device.Contacts.PutBusinessName(ctx, storetest.LID(1), "Ana & Co")
+		_, _, lidErr := device.Contacts.PutPushName(ctx, storetest.LID(3), "Caro")
+		_, _, hiddenErr := device.Contacts.PutPushName(ctx, storetest.LID(4), "Dora")
 		err := errors.Join(
 			// has every kind of name
-			pair(device, 1), push(1, "anita"), device.Contacts.PutContactName(ctx, phoneNumber(1), "Ana", "Ana Roja"), businessErr,
-			device.Contacts.PutContactName(ctx, phoneNumber(2), "Beto", ""), // never sent a message
+			pair(device, 1), push(1, "anita"), device.Contacts.PutContactName(ctx, storetest.Phone(1), "Ana", "Ana Roja"), businessErr,
+			device.Contacts.PutContactName(ctx, storetest.Phone(2), "Beto", ""), // never sent a message
 			pair(device, 3), lidErr, // sent messages only under the LID
 			pair(other, 4), hiddenErr, // only another account knows the number
-			device.Contacts.PutManyRedactedPhones(ctx, []wastore.RedactedPhoneEntry{{JID: lidNumber(5), RedactedPhone: "+54∙∙01"}}), // no name
+			device.Contacts.PutManyRedactedPhones(ctx, []wastore.RedactedPhoneEntry{{JID: storetest.LID(5), RedactedPhone: "+54∙∙01"}}), // no name
 		)
-		if _, _, ownErr := device.Contacts.PutPushName(ctx, phoneNumber(9001), "me"); errors.Join(err, ownErr) != nil {
+		if _, _, ownErr := device.Contacts.PutPushName(ctx, storetest.Phone(9001), "me"); errors.Join(err, ownErr) != nil {
 			t.Fatal(err, ownErr)
 		}
-		address := func(n int) string { return phoneNumber(n).User + "|" + lidNumber(n).String() }
+		address := func(n int) string { return storetest.Phone(n).User + "|" + storetest.LID(n).String() }
 		want := []string{
-			address(1) + "|Ana Roja|anita|Ana & Co", phoneNumber(2).User + "||Beto||", address(3) + "||Caro|",
-			"|" + lidNumber(4).String() + "||Dora|",
+			address(1) + "|Ana Roja|anita|Ana & Co", storetest.Phone(2).User + "||Beto||", address(3) + "||Caro|",
+			"|" + storetest.LID(4).String() + "||Dora|",
 		}
 		slices.Sort(want)
 		for _, limit := range []int{1, 2, 3, 4, 50} {
@@ -93,9 +97,9 @@ func TestPersonWithTwoAddressesIsOneContact(t *testing.T) {
 // passes on only the MAC of the contact's index.
 func TestDeletedContactLosesItsName(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, device, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, device, _ := storetest.PairedAccount(t, s, 51, 10, storetest.Phone(9001).User)
 		if has, err := a.History.HasAddressBook(ctx); err != nil || has {
 			t.Errorf("a new account has an address book, %v", err)
 		}
@@ -107,12 +111,12 @@ func TestDeletedContactLosesItsName(t *testing.T) {
 		}
 		change := appstate.PatchInfo{Type: appstate.WAPatchCriticalUnblockLow}
 		for n := range 3 {
-			err := device.Contacts.PutContactName(ctx, phoneNumber(n), "Ana", fmt.Sprint("Ana ", n))
-			if _, _, pushErr := device.Contacts.PutPushName(ctx, phoneNumber(n), "anita"); errors.Join(err, pushErr) != nil {
+			err := device.Contacts.PutContactName(ctx, storetest.Phone(n), "Ana", fmt.Sprint("Ana ", n))
+			if _, _, pushErr := device.Contacts.PutPushName(ctx, storetest.Phone(n), "anita"); errors.Join(err, pushErr) != nil {
 				t.Fatal(err, pushErr)
 			}
 			change.Mutations = append(change.Mutations, appstate.MutationInfo{
-				Index: []string{"contact", phoneNumber(n).String()}, Value: &waSyncAction.SyncActionValue{},
+				Index: []string{"contact", storetest.Phone(n).String()}, Value: &waSyncAction.SyncActionValue{},
 			})
 		}
 		raw, err := appstate.NewProcessor(device, nil).EncodePatch(ctx, id, appstate.HashState{}, change)
@@ -122,7 +126,7 @@ func TestDeletedContactLosesItsName(t *testing.T) {
 		}
 		deleted := [][]byte{patch.Mutations[1].GetRecord().GetIndex().GetBlob()}
 		for _, name := range []string{"regular_low", string(change.Type)} {
-			if err := storePatch(ctx, device.AppState, name, 1, deleted, nil); err != nil {
+			if err := storetest.StorePatch(ctx, device.AppState, name, 1, deleted, nil); err != nil {
 				t.Fatal(err)
 			}
 			for n := range 3 {
@@ -133,7 +137,7 @@ func TestDeletedContactLosesItsName(t *testing.T) {
 				if has, err := a.History.HasAddressBook(ctx); err != nil || !has {
 					t.Errorf("no address book, %v", err)
 				}
-				if got, err := device.Contacts.GetContact(ctx, phoneNumber(n)); err != nil || got.FullName != want || got.PushName != "anita" {
+				if got, err := device.Contacts.GetContact(ctx, storetest.Phone(n)); err != nil || got.FullName != want || got.PushName != "anita" {
 					t.Errorf("contact %d after a change of %s: %+v %v", n, name, got, err)
 				}
 			}
@@ -144,14 +148,14 @@ func TestDeletedContactLosesItsName(t *testing.T) {
 // The plans of Postgres are checked in plans_test.go.
 func TestSQLiteReadsPagesOfContactsByTheirKey(t *testing.T) {
 	t.Parallel()
-	s, ctx := openStore(t, newSQLite(t), "n1"), testContext(t)
+	s, ctx := storetest.Open(t, storetest.NewSQLite(t), "n1"), storetest.Context(t)
 	for name, c := range map[string]struct {
 		query, want string
 		args        []any
 	}{
-		"a page":              {sqlOf("contacts.contactsSQL"), "(our_jid=? AND their_jid>?)", []any{"7", "", 50}},
-		"alternate addresses": {sqlOf("contacts.contactsAtSQL"), "(our_jid=? AND their_jid=?)", []any{"7", []string{"1", "2"}}},
-		"pairs":               {sqlOf("contacts.knownPairsSQL"), "(lid=?)", []any{int64(51), "7", []string{"1"}, []string{"2"}}},
+		"a page":              {storetest.SQL("contacts.contactsSQL"), "(our_jid=? AND their_jid>?)", []any{"7", "", 50}},
+		"alternate addresses": {storetest.SQL("contacts.contactsAtSQL"), "(our_jid=? AND their_jid=?)", []any{"7", []string{"1", "2"}}},
+		"pairs":               {storetest.SQL("contacts.knownPairsSQL"), "(lid=?)", []any{int64(51), "7", []string{"1"}, []string{"2"}}},
 	} {
 		rows, err := s.DB.Query(ctx, "EXPLAIN QUERY PLAN "+c.query, c.args...)
 		plan, err := dbutil.ConvertRowFn[string](func(row dbutil.Scannable) (step string, err error) {

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"fmt"
@@ -8,13 +8,14 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store/storetest"
 )
 
 func TestDeadLetters(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _, _ := recordedAccount(t, s, 5, 10)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _, _ := storetest.RecordedAccount(t, s, 5, 10)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
@@ -92,13 +93,13 @@ func TestDeadLetters(t *testing.T) {
 // marks.
 func TestRedriveWorksInBatches(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Events: []string{"*"}, Enabled: true},
 			account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
-		fillLogs(t, s, volume(1, 5000), 250)
+		fillLogs(t, s, storetest.Volume(1, 5000), 250)
 		var batches []int
 		upTo, err := s.Deliveries.LastDeadLetter(ctx, "wh_1")
 		if err != nil {
@@ -112,7 +113,7 @@ func TestRedriveWorksInBatches(t *testing.T) {
 		if !slices.Equal(batches, []int{1000, 1000, 1000, 1000, 1000, 0}) {
 			t.Errorf("batches %v", batches)
 		}
-		if left := queryColumn(t, s, "SELECT count(*) FROM dead_letters WHERE NOT marked"); left[0] != "0" {
+		if left := storetest.Column(t, s, "SELECT count(*) FROM dead_letters WHERE NOT marked"); left[0] != "0" {
 			t.Errorf("%s dead letters are not marked", left[0])
 		}
 		if marked, err := s.Deliveries.Marked(ctx, []ownership.Cliente{1, 2, 99}); err != nil || len(marked) != 2 || marked[1][0] != "wh_1" {
@@ -138,8 +139,8 @@ func TestRedriveWorksInBatches(t *testing.T) {
 // webhook with the same ID doesn't inherit them.
 func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		put := func(id string) {
 			t.Helper()
 			if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Enabled: true}, account.StartPoint{}); err != nil {
@@ -148,12 +149,12 @@ func TestDeadLettersOfDeletedWebhooks(t *testing.T) {
 		}
 		left := func(want string) {
 			t.Helper()
-			if got := queryColumn(t, s, "SELECT count(*) FROM dead_letters"); got[0] != want {
+			if got := storetest.Column(t, s, "SELECT count(*) FROM dead_letters"); got[0] != want {
 				t.Errorf("%s dead letters are left, want %s", got[0], want)
 			}
 		}
 		put("wh_1")
-		fillLogs(t, s, volume(1, 5000), 250)
+		fillLogs(t, s, storetest.Volume(1, 5000), 250)
 		put("wh_0")
 		put("wh_2")
 		if _, err := s.DB.Exec(ctx, `INSERT INTO dead_letters (webhook, cliente, sequence, number, event_id, tries, status, reason, marked)

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"context"
@@ -14,8 +14,10 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/schema"
+	"session-manager/node/store/storetest"
 )
 
 // ownerOf returns the column that assigns the rows of a table to an account or its device, and the value for this account.
@@ -27,7 +29,7 @@ func ownerOf(table schema.Table, c ownership.Cliente, device *wastore.Device) (c
 }
 
 // countOwnRows returns the number of an account's rows in each table that has rows of accounts or devices.
-func countOwnRows(t *testing.T, s *Store, c ownership.Cliente, device *wastore.Device) map[string]int {
+func countOwnRows(t *testing.T, s *store.Store, c ownership.Cliente, device *wastore.Device) map[string]int {
 	t.Helper()
 	counts := make(map[string]int)
 	for _, table := range schema.Tables {
@@ -43,7 +45,7 @@ func countOwnRows(t *testing.T, s *Store, c ownership.Cliente, device *wastore.D
 }
 
 // insertAnyRow inserts a row of an account, with an arbitrary value of the right type in each other column.
-func insertAnyRow(t *testing.T, s *Store, table schema.Table, c ownership.Cliente, device *wastore.Device) {
+func insertAnyRow(t *testing.T, s *store.Store, table schema.Table, c ownership.Cliente, device *wastore.Device) {
 	t.Helper()
 	query := `SELECT column_name || ' ' || data_type FROM information_schema.columns
 		WHERE table_schema = 'public' AND table_name = '%s' ORDER BY ordinal_position`
@@ -53,7 +55,7 @@ func insertAnyRow(t *testing.T, s *Store, table schema.Table, c ownership.Client
 	owner, ownerValue := ownerOf(table, c, device)
 	var values []any
 	var parameters []string
-	for i, column := range queryColumn(t, s, fmt.Sprintf(query, table.Name)) {
+	for i, column := range storetest.Column(t, s, fmt.Sprintf(query, table.Name)) {
 		var value any = 1
 		switch name, kind, _ := strings.Cut(strings.ToLower(column), " "); {
 		case name == owner:
@@ -73,12 +75,12 @@ func insertAnyRow(t *testing.T, s *Store, table schema.Table, c ownership.Client
 }
 
 // accountInEveryTable returns a paired account that has a row in every table of accounts and devices.
-func accountInEveryTable(t *testing.T, s *Store, c ownership.Cliente) (*wastore.Device, ownership.Token) {
+func accountInEveryTable(t *testing.T, s *store.Store, c ownership.Cliente) (*wastore.Device, ownership.Token) {
 	t.Helper()
-	a, device, hold := pairedAccount(t, s, c, 1, phoneNumber(9000+int(c)).User)
+	a, device, hold := storetest.PairedAccount(t, s, c, 1, storetest.Phone(9000+int(c)).User)
 	seed(t, a, device)
 	learnPairs(t, device, int(c))
-	if err := a.NumberForms.PutForm(testContext(t), "541100000003", "5491100000003"); err != nil {
+	if err := a.NumberForms.PutForm(storetest.Context(t), "541100000003", "5491100000003"); err != nil {
 		t.Fatal(err)
 	}
 	hold.End(ownership.ErrReleased)
@@ -97,22 +99,22 @@ func learnPairs(t *testing.T, device *wastore.Device, people ...int) {
 	t.Helper()
 	var pairs []wastore.LIDMapping
 	for _, i := range people {
-		pairs = append(pairs, wastore.LIDMapping{LID: lidNumber(i), PN: phoneNumber(i)})
+		pairs = append(pairs, wastore.LIDMapping{LID: storetest.LID(i), PN: storetest.Phone(i)})
 	}
-	if err := device.LIDs.PutManyLIDMappings(testContext(t), pairs); err != nil {
+	if err := device.LIDs.PutManyLIDMappings(storetest.Context(t), pairs); err != nil {
 		t.Fatal(err)
 	}
 }
 
 // wantPairs checks that exactly these people have a pair, and are named in known_numbers.
-func wantPairs(t *testing.T, s *Store, people ...int) {
+func wantPairs(t *testing.T, s *store.Store, people ...int) {
 	t.Helper()
 	var want []string
 	for _, i := range people {
-		want = append(want, phoneNumber(i).User)
+		want = append(want, storetest.Phone(i).User)
 	}
 	for _, table := range []string{"whatsmeow_lid_map", "known_numbers"} {
-		if got := queryColumn(t, s, "SELECT DISTINCT pn FROM "+table+" ORDER BY pn"); !slices.Equal(got, want) {
+		if got := storetest.Column(t, s, "SELECT DISTINCT pn FROM "+table+" ORDER BY pn"); !slices.Equal(got, want) {
 			t.Errorf("%s has the numbers %v, want %v", table, got, want)
 		}
 	}
@@ -121,8 +123,8 @@ func wantPairs(t *testing.T, s *Store, people ...int) {
 // A new table fails this test until Erase deletes its rows, or schema.Tables says why they stay.
 func TestEraseLeavesNoRowInAnyTable(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		device, token := accountInEveryTable(t, s, 5)
 		otherDevice, _ := accountInEveryTable(t, s, 6)
 		otherBefore := countOwnRows(t, s, 6, otherDevice)
@@ -140,7 +142,7 @@ func TestEraseLeavesNoRowInAnyTable(t *testing.T) {
 			}
 		}
 		wantPairs(t, s, 6)
-		if got := queryColumn(t, s, "SELECT asked FROM number_forms"); !slices.Equal(got, []string{"6/541100000003"}) {
+		if got := storetest.Column(t, s, "SELECT asked FROM number_forms"); !slices.Equal(got, []string{"6/541100000003"}) {
 			t.Errorf("number_forms has %v, want only the other account's row", got)
 		}
 	})
@@ -148,10 +150,10 @@ func TestEraseLeavesNoRowInAnyTable(t *testing.T) {
 
 func TestPairIsDeletedWithTheLastAccountThatKnowsIt(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		_, first, hold := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
-		a, second, _ := pairedAccount(t, s, 52, 10, phoneNumber(9002).User)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		_, first, hold := storetest.PairedAccount(t, s, 51, 10, storetest.Phone(9001).User)
+		a, second, _ := storetest.PairedAccount(t, s, 52, 10, storetest.Phone(9002).User)
 		many := make([]int, contacts.WriteBatchSize+10)
 		for i := range many {
 			many[i] = 1 + i
@@ -162,11 +164,11 @@ func TestPairIsDeletedWithTheLastAccountThatKnowsIt(t *testing.T) {
 			t.Fatal(err)
 		}
 		wantPairs(t, s, 1, 2)
-		if err := a.Purge.ErasePerson(ctx, []string{phoneNumber(1).String()}, nil); err != nil {
+		if err := a.Purge.ErasePerson(ctx, []string{storetest.Phone(1).String()}, nil); err != nil {
 			t.Fatal(err)
 		}
 		wantPairs(t, s, 2)
-		if got := visiblePhone(t, second, lidNumber(1)); got != "" {
+		if got := storetest.VisiblePhone(t, second, storetest.LID(1)); got != "" {
 			t.Errorf("the number %s is still cached", got)
 		}
 		learnPairs(t, second, 1) // the cache must not take the pair for stored
@@ -176,15 +178,16 @@ func TestPairIsDeletedWithTheLastAccountThatKnowsIt(t *testing.T) {
 
 func TestPairWithoutARecordOfWhoKnowsItStays(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
-		_, device, hold := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
-		mustExec(t, s, fmt.Sprintf("INSERT INTO whatsmeow_lid_map (lid, pn) VALUES ('%s', '%s')", lidNumber(1).User, phoneNumber(1).User))
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		_, device, hold := storetest.PairedAccount(t, s, 51, 10, storetest.Phone(9001).User)
+		storetest.Exec(t, s, fmt.Sprintf("INSERT INTO whatsmeow_lid_map (lid, pn) VALUES ('%s', '%s')", storetest.LID(1).User,
+			storetest.Phone(1).User))
 		learnPairs(t, device, 1)
-		if err := s.Eraser.Erase(testContext(t), 51, hold.Token()); err != nil {
+		if err := s.Eraser.Erase(storetest.Context(t), 51, hold.Token()); err != nil {
 			t.Fatal(err)
 		}
-		if got := queryColumn(t, s, "SELECT pn FROM whatsmeow_lid_map"); len(got) != 1 {
+		if got := storetest.Column(t, s, "SELECT pn FROM whatsmeow_lid_map"); len(got) != 1 {
 			t.Errorf("got the pairs %v, want the one that other accounts may know", got)
 		}
 	})
@@ -193,17 +196,18 @@ func TestPairWithoutARecordOfWhoKnowsItStays(t *testing.T) {
 // Without its row for account 0, the pair would count as a legacy pair, which more accounts can see and no deletion removes.
 func TestPairThatIsLearnedDuringItsDeletionStaysPrivate(t *testing.T) {
 	t.Parallel()
-	s, ctx := openStore(t, newPostgres(t), "n1"), testContext(t)
-	_, first, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
-	_, second, _ := pairedAccount(t, s, 52, 10, phoneNumber(9002).User)
+	s, ctx := storetest.Open(t, storetest.NewPostgres(t), "n1"), storetest.Context(t)
+	_, first, _ := storetest.PairedAccount(t, s, 51, 10, storetest.Phone(9001).User)
+	_, second, _ := storetest.PairedAccount(t, s, 52, 10, storetest.Phone(9002).User)
 	learnPairs(t, first, 1)
 	learned := make(chan error, 1)
 	err := s.DB.DoTxn(ctx, nil, func(txCtx context.Context) error {
 		_, err := s.DB.Exec(txCtx, "SET LOCAL idle_in_transaction_session_timeout = 0")
 		_, forgetErr := contacts.ForgetKnown(txCtx, s.DB, "DELETE FROM known_numbers WHERE cliente = 51")
-		go func() { learned <- second.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)) }()
+		go func() { learned <- second.LIDs.PutLIDMapping(ctx, storetest.LID(1), storetest.Phone(1)) }()
 		testwait.Eventually(t, "the other account to wait for the deletion", func() bool {
-			return len(queryColumn(t, s, "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'")) > 0
+			return len(storetest.Column(t, s,
+				"SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'")) > 0
 		})
 		return errors.Join(err, forgetErr)
 	})
@@ -211,20 +215,20 @@ func TestPairThatIsLearnedDuringItsDeletionStaysPrivate(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantPairs(t, s, 1)
-	if got := queryColumn(t, s, "SELECT cliente FROM known_numbers ORDER BY cliente"); !slices.Equal(got, []string{"0", "52"}) {
+	if got := storetest.Column(t, s, "SELECT cliente FROM known_numbers ORDER BY cliente"); !slices.Equal(got, []string{"0", "52"}) {
 		t.Errorf("got rows for the accounts %v, want 0 and 52", got)
 	}
 }
 
 func TestSweepDeletesPairsThatNoAccountKnows(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
-		_, first, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
-		_, second, _ := pairedAccount(t, s, 52, 10, phoneNumber(9002).User)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		_, first, _ := storetest.PairedAccount(t, s, 51, 10, storetest.Phone(9001).User)
+		_, second, _ := storetest.PairedAccount(t, s, 52, 10, storetest.Phone(9002).User)
 		learnPairs(t, first, 1, 2, 3, 4, 5)
 		learnPairs(t, second, 3)
-		mustExec(t, s, "DELETE FROM known_numbers WHERE cliente = 51") // as the previous release erases an account
+		storetest.Exec(t, s, "DELETE FROM known_numbers WHERE cliente = 51") // as the previous release erases an account
 		sweepAll(t, s, 2)
 		wantPairs(t, s, 3)
 	})
@@ -232,11 +236,11 @@ func TestSweepDeletesPairsThatNoAccountKnows(t *testing.T) {
 
 func TestErasureIsAnnouncedAndFinishedByAnyNode(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, other, ctx := openStore(t, url, "n1"), openStore(t, url, "n2"), testContext(t)
-		a, _, hold := pairedAccount(t, s, 5, 10, phoneNumber(9001).User)
-		before := dumpTables(t, s)
-		if found, err := other.Eraser.EraseRemains(ctx, 5); found || err != nil || dumpTables(t, s) != before {
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, other, ctx := storetest.Open(t, url, "n1"), storetest.Open(t, url, "n2"), storetest.Context(t)
+		a, _, hold := storetest.PairedAccount(t, s, 5, 10, storetest.Phone(9001).User)
+		before := storetest.DumpTables(t, s)
+		if found, err := other.Eraser.EraseRemains(ctx, 5); found || err != nil || storetest.DumpTables(t, s) != before {
 			t.Errorf("for an account that exists: got %v, %v; want false and no change", found, err)
 		}
 		if err := a.Container.SetDesired(ctx, account.Deleted); err != nil {
@@ -252,7 +256,7 @@ func TestErasureIsAnnouncedAndFinishedByAnyNode(t *testing.T) {
 			t.Errorf("got the erased accounts %v, %v", erased, err)
 		}
 		runEraser(t, other)
-		mustSucceed(t, other.Eraser.Finish(ctx, 5))
+		storetest.Must(t, other.Eraser.Finish(ctx, 5))
 		if found, err := other.Eraser.EraseRemains(ctx, 5); found || err != nil {
 			t.Errorf("after the deletion has finished: got %v, %v; want false", found, err)
 		}
@@ -261,9 +265,9 @@ func TestErasureIsAnnouncedAndFinishedByAnyNode(t *testing.T) {
 
 func TestResumeErasesOnlyADeletedAccount(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _, hold := pairedAccount(t, s, 5, 10, phoneNumber(9001).User)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _, hold := storetest.PairedAccount(t, s, 5, 10, storetest.Phone(9001).User)
 		runEraser(t, s)
 		for _, step := range []struct {
 			desired account.Desired
@@ -272,7 +276,7 @@ func TestResumeErasesOnlyADeletedAccount(t *testing.T) {
 			if err := errors.Join(a.Container.SetDesired(ctx, step.desired), s.Eraser.Resume(ctx, 5, hold.Token())); err != nil {
 				t.Fatal(err)
 			}
-			if got := queryColumn(t, s, "SELECT jid FROM whatsmeow_device"); len(got) != step.rows {
+			if got := storetest.Column(t, s, "SELECT jid FROM whatsmeow_device"); len(got) != step.rows {
 				t.Errorf("a %s account has the devices %v, want %d", step.desired, got, step.rows)
 			}
 		}

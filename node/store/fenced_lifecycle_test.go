@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"context"
@@ -12,10 +12,12 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 // lifecycleWrites returns the writes that accountWrites omits, because they change state that the other writes need.
-func lifecycleWrites(a *Account) map[string]func(ctx context.Context) error {
+func lifecycleWrites(a *store.Account) map[string]func(ctx context.Context) error {
 	return map[string]func(context.Context) error{
 		"SetDesired":      func(ctx context.Context) error { return a.Container.SetDesired(ctx, account.Stopped) },
 		"EndQuarantine":   a.Restrictions.EndQuarantine,
@@ -37,15 +39,15 @@ func lifecycleWrites(a *Account) map[string]func(ctx context.Context) error {
 // haven't loaded their device, and it includes the writes that happen in the background.
 func TestRule11LifecycleWritesOfAStaleOwnerChangeNothing(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		old, successor, ctx := openStore(t, url, "n1"), openStore(t, url, "n2"), testContext(t)
-		a, device, _ := pairedAccount(t, old, 5, 10, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		old, successor, ctx := storetest.Open(t, url, "n1"), storetest.Open(t, url, "n2"), storetest.Context(t)
+		a, device, _ := storetest.PairedAccount(t, old, 5, 10, "5491100000001")
 		seed(t, a, device)
-		acquire(t, successor, 5, 20)
-		before := dumpTables(t, successor)
+		storetest.Acquire(t, successor, 5, 20)
+		before := storetest.DumpTables(t, successor)
 
 		for name := range lifecycleWrites(a) {
-			stale, hold := acquireWithoutRaise(old, 5, 10)
+			stale, hold := storetest.AcquireWithoutRaise(old, 5, 10)
 			if err := lifecycleWrites(stale)[name](ctx); !errors.Is(err, ownership.ErrFenced) {
 				t.Errorf("%s: got %v, want ErrFenced", name, err)
 			}
@@ -53,7 +55,7 @@ func TestRule11LifecycleWritesOfAStaleOwnerChangeNothing(t *testing.T) {
 				t.Errorf("%s: the hold ended with %v, want ErrFenced", name, cause)
 			}
 		}
-		stale, _ := acquireWithoutRaise(old, 5, 10)
+		stale, _ := storetest.AcquireWithoutRaise(old, 5, 10)
 		stale.Sends.MarkAcked("before", time.Now())
 		stale.Sends.MarkResponseDelivered("before")
 		stale.Reporter.SaveSnapshot(account.Snapshot{State: account.Ready})
@@ -61,7 +63,7 @@ func TestRule11LifecycleWritesOfAStaleOwnerChangeNothing(t *testing.T) {
 		stale.Log.RecordReceipt(account.Receipt{MessageIDs: []string{"LATE"}, Ack: account.AckRead, At: time.Now()})
 		stale.Guard.Quiesce()
 
-		if after := dumpTables(t, successor); after != before {
+		if after := storetest.DumpTables(t, successor); after != before {
 			t.Errorf("rows changed:\n%s\nwere:\n%s", after, before)
 		}
 	})
@@ -101,11 +103,11 @@ var otherMethods = map[string][]string{
 // stale owner's write or listed in otherMethods.
 func TestEveryMethodOfAnAccountIsListed(t *testing.T) {
 	t.Parallel()
-	s := openStore(t, newSQLite(t), "n1")
-	a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	s := storetest.Open(t, storetest.NewSQLite(t), "n1")
+	a, device, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 	tested := accountWrites(a, device)
 	maps.Copy(tested, lifecycleWrites(a))
-	for part := range reflect.TypeFor[Account]().Fields() {
+	for part := range reflect.TypeFor[store.Account]().Fields() {
 		if part.Name == "Guard" { // Guard runs the writes of the other parts, and stores no account data itself
 			continue
 		}

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"bytes"
@@ -14,10 +14,12 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 // pruneAlways makes every call of DeleteExpiredPrivacyTokens write, for the devices that s loads afterwards.
-func pruneAlways(s *Store) *Store {
+func pruneAlways(s *store.Store) *store.Store {
 	s.Devices.PruneInterval = time.Nanosecond
 	return s
 }
@@ -25,8 +27,8 @@ func pruneAlways(s *Store) *Store {
 // accountWrites returns all methods that change an account's stored state, with arguments that cause a change.
 // TestEveryWriteIsListed compares them with whatsmeow's interfaces. The account's store must have been passed to
 // pruneAlways.
-func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx context.Context) error {
-	s := stores(device)
+func accountWrites(a *store.Account, device *wastore.Device) map[string]func(ctx context.Context) error {
+	s := storetest.Stores(device)
 	them := types.JID{User: "5491100000009", Server: types.DefaultUserServer}
 	lid := types.JID{User: "900000000009", Server: types.HiddenUserServer}
 	var hash [32]byte
@@ -49,21 +51,21 @@ func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx conte
 		"PutAppStateSyncKey": func(ctx context.Context) error {
 			return s.PutAppStateSyncKey(ctx, []byte("k"), wastore.AppStateSyncKey{Data: []byte("d"), Fingerprint: []byte("f"), Timestamp: 9})
 		},
-		"PutAppStateVersion":    func(ctx context.Context) error { return storePatch(ctx, s, "n", 7, nil, nil) },
+		"PutAppStateVersion":    func(ctx context.Context) error { return storetest.StorePatch(ctx, s, "n", 7, nil, nil) },
 		"DeleteAppStateVersion": func(ctx context.Context) error { return s.DeleteAppStateVersion(ctx, "doomed") },
 		"PutAppStateMutationMACs": func(ctx context.Context) error {
-			return storePatch(ctx, s, "old", 3, nil, []wastore.AppStateMutationMAC{
+			return storetest.StorePatch(ctx, s, "old", 3, nil, []wastore.AppStateMutationMAC{
 				{IndexMAC: bytes.Repeat([]byte{2}, 32), ValueMAC: make([]byte, 32)}})
 		},
 		"DeleteAppStateMutationMACs": func(ctx context.Context) error {
-			return storePatch(ctx, s, "old", 3, [][]byte{bytes.Repeat([]byte{1}, 32)}, nil)
+			return storetest.StorePatch(ctx, s, "old", 3, [][]byte{bytes.Repeat([]byte{1}, 32)}, nil)
 		},
 		"FollowCollection": func(ctx context.Context) error { return a.Collections.FollowCollection(ctx, *device.ID, "late") },
 		"PutRecoveryRequest": func(ctx context.Context) error {
 			return a.Collections.PutRecoveryRequest(ctx, *device.ID, "seeded", time.Now())
 		},
 		"UpdateCollection": func(ctx context.Context) error {
-			return a.Collections.UpdateCollection(ctx, *device.ID, "seeded", collectionWith(9, "late"))
+			return a.Collections.UpdateCollection(ctx, *device.ID, "seeded", storetest.CollectionWith(9, "late"))
 		},
 		"PutPushName":     func(ctx context.Context) error { _, _, err := s.PutPushName(ctx, them, "late"); return err },
 		"PutBusinessName": func(ctx context.Context) error { _, _, err := s.PutBusinessName(ctx, them, "late"); return err },
@@ -112,7 +114,7 @@ func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx conte
 		"PutDevice":     func(ctx context.Context) error { device.PushName = "late"; return device.Save(ctx) },
 		"DeleteDevice":  func(ctx context.Context) error { return device.Container.DeleteDevice(ctx, device) },
 		"BeginSend": func(ctx context.Context) error {
-			_, err := reserve(ctx, a, s, account.Send{Key: "late", MessageID: "M"})
+			_, err := storetest.Reserve(ctx, a, s, account.Send{Key: "late", MessageID: "M"})
 			return err
 		},
 		// a read, but fenced too
@@ -183,13 +185,14 @@ func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx conte
 			return a.Outbox.EndTurn(ctx, account.OutboxTurn{PacedUntil: time.Now()})
 		},
 		"Claiming an outbox item": func(ctx context.Context) error {
-			_, err := reserve(ctx, a, s, account.Send{Key: "late item", MessageID: "I", Annotations: account.Annotations{OutboxID: seededItem}})
+			_, err := storetest.Reserve(ctx, a, s,
+				account.Send{Key: "late item", MessageID: "I", Annotations: account.Annotations{OutboxID: seededItem}})
 			return err
 		},
 		"PutNames": func(ctx context.Context) error { return a.History.PutNames(ctx, map[types.JID]string{them: "late"}) },
 		"Put":      func(ctx context.Context) error { return a.Log.Put(ctx, "late", time.Now(), []byte("{}")) },
 		"Sending an event": func(ctx context.Context) error {
-			_, err := reserve(ctx, a, s, account.Send{Key: "late event", MessageID: "E", Event: "{}"})
+			_, err := storetest.Reserve(ctx, a, s, account.Send{Key: "late event", MessageID: "E", Event: "{}"})
 			return err
 		},
 	}
@@ -199,7 +202,7 @@ func accountWrites(a *Account, device *wastore.Device) map[string]func(ctx conte
 const seededItem = "out_seeded"
 
 // seedOutbox stores two held items with a file. One is seededItem, and the other is in the given chat.
-func seedOutbox(t *testing.T, a *Account, chat string) {
+func seedOutbox(t *testing.T, a *store.Account, chat string) {
 	t.Helper()
 	for _, statement := range []string{
 		"INSERT INTO settings (cliente, settings) VALUES ($1, '{}') ON CONFLICT DO NOTHING",
@@ -211,20 +214,20 @@ func seedOutbox(t *testing.T, a *Account, chat string) {
 		"INSERT INTO outbox_files (cliente, sha256, size, content) VALUES ($1, 'f', 1, 'x')",
 		"INSERT INTO outbox_item_files (cliente, item, sha256) SELECT cliente, id, 'f' FROM outbox_items WHERE cliente = $1",
 	} {
-		if _, err := a.Guard.DB.Exec(testContext(t), statement, int64(a.Guard.Hold.Cliente())); err != nil {
+		if _, err := a.Guard.DB.Exec(storetest.Context(t), statement, int64(a.Guard.Hold.Cliente())); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
 // seed stores data for each deleting write to delete.
-func seed(t *testing.T, a *Account, device *wastore.Device) {
+func seed(t *testing.T, a *store.Account, device *wastore.Device) {
 	t.Helper()
-	s := stores(device)
-	ctx := testContext(t)
+	s := storetest.Stores(device)
+	ctx := storetest.Context(t)
 	them := types.JID{User: "5491100000009", Server: types.DefaultUserServer}
 	_, keysErr := s.GetOrGenPreKeys(ctx, 5)
-	_, sendErr := reserve(ctx, a, s, account.Send{Key: "before", MessageID: "B"})
+	_, sendErr := storetest.Reserve(ctx, a, s, account.Send{Key: "before", MessageID: "B"})
 	_, optOutErr := a.OptOuts.PutOptOut(ctx, []string{them.String()}, account.OptOutByAPI)
 	seedOutbox(t, a, them.String())
 	if err := errors.Join(keysErr, sendErr, optOutErr,
@@ -234,9 +237,9 @@ func seed(t *testing.T, a *Account, device *wastore.Device) {
 		s.PutIdentity(ctx, "them:1", [32]byte{1}),
 		s.PutManySessions(ctx, map[string][]byte{"them:1": []byte("one"), "5491100000009:0": []byte("two")}),
 		a.Collections.FollowCollection(ctx, *device.ID, "seeded"),
-		a.Collections.UpdateCollection(ctx, *device.ID, "seeded", collectionWith(3, them.String())),
-		storePatch(ctx, s, "doomed", 3, nil, nil),
-		storePatch(ctx, s, "old", 3, nil, []wastore.AppStateMutationMAC{
+		a.Collections.UpdateCollection(ctx, *device.ID, "seeded", storetest.CollectionWith(3, them.String())),
+		storetest.StorePatch(ctx, s, "doomed", 3, nil, nil),
+		storetest.StorePatch(ctx, s, "old", 3, nil, []wastore.AppStateMutationMAC{
 			{IndexMAC: bytes.Repeat([]byte{1}, 32), ValueMAC: make([]byte, 32)}}),
 		s.PutNCTSalt(ctx, []byte("salt")),
 		s.PutBufferedEvent(ctx, [32]byte{1}, []byte("plain"), time.Now()),
@@ -252,17 +255,17 @@ func seed(t *testing.T, a *Account, device *wastore.Device) {
 // and its hold has ended by the time the error returns.
 func TestRule11WritesOfAStaleOwnerChangeNothing(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		old, successor := pruneAlways(openStore(t, url, "n1")), openStore(t, url, "n2")
-		a, device, _ := pairedAccount(t, old, 5, 10, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		old, successor := pruneAlways(storetest.Open(t, url, "n1")), storetest.Open(t, url, "n2")
+		a, device, _ := storetest.PairedAccount(t, old, 5, 10, "5491100000001")
 		seed(t, a, device)
-		if _, _, err := successor.Fences.Raise(testContext(t), 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
+		if _, _, err := successor.Fences.Raise(storetest.Context(t), 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
 			t.Fatal(err)
 		}
-		before := dumpTables(t, successor)
+		before := storetest.DumpTables(t, successor)
 		for name := range accountWrites(a, device) {
-			stale, hold := acquireWithoutRaise(old, 5, 10)
-			device, err := stale.Container.Device(testContext(t))
+			stale, hold := storetest.AcquireWithoutRaise(old, 5, 10)
+			device, err := stale.Container.Device(storetest.Context(t))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -271,7 +274,7 @@ func TestRule11WritesOfAStaleOwnerChangeNothing(t *testing.T) {
 			stale.Guard.Quiesce()
 			err = accountWrites(stale, device)[name](context.Background())
 			if name == "ClearBufferedEventPlaintext" && err == nil { // it is written later, so the test compares the rows
-				old.Devices.Flush(testContext(t))
+				old.Devices.Flush(storetest.Context(t))
 				continue
 			}
 			if !errors.Is(err, ownership.ErrFenced) {
@@ -281,34 +284,27 @@ func TestRule11WritesOfAStaleOwnerChangeNothing(t *testing.T) {
 				t.Errorf("%s: the hold did not end with ErrFenced", name)
 			}
 		}
-		if after := dumpTables(t, successor); after != before {
+		if after := storetest.DumpTables(t, successor); after != before {
 			t.Errorf("rows changed:\n%s\nwere:\n%s", after, before)
 		}
 	})
 }
 
-// acquireWithoutRaise returns an account with a hold for the given revision, without raising the fence.
-func acquireWithoutRaise(s *Store, c ownership.Cliente, revision int64) (*Account, *ownership.Hold) {
-	lease := ownership.NewLease(1, time.Now(), time.Hour, time.Second)
-	hold := ownership.NewHold(context.Background(), c, ownership.Token{Generation: 1, Revision: revision}, lease)
-	return s.Account(hold, nil), hold
-}
-
 func TestCurrentOwnerMayMakeEveryWrite(t *testing.T) {
 	t.Parallel()
-	onBothInBothForms(t, func(t *testing.T, s *Store) {
-		a, device, _ := pairedAccount(t, pruneAlways(s), 5, 10, "5491100000001")
+	storetest.OnBothInBothForms(t, func(t *testing.T, s *store.Store) {
+		a, device, _ := storetest.PairedAccount(t, pruneAlways(s), 5, 10, "5491100000001")
 		seed(t, a, device)
 		all := accountWrites(a, device)
 		for name, write := range all {
 			if name == "DeleteDevice" {
 				continue
 			}
-			if err := write(testContext(t)); err != nil {
+			if err := write(storetest.Context(t)); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
-		if err := all["DeleteDevice"](testContext(t)); err != nil {
+		if err := all["DeleteDevice"](storetest.Context(t)); err != nil {
 			t.Errorf("DeleteDevice: %v", err)
 		}
 	})
@@ -327,8 +323,8 @@ var readMethods = map[string]bool{
 // either readMethods or accountWrites.
 func TestEveryWriteIsListed(t *testing.T) {
 	t.Parallel()
-	s := openStore(t, newSQLite(t), "n1")
-	a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	s := storetest.Open(t, storetest.NewSQLite(t), "n1")
+	a, device, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 	listed := accountWrites(a, device)
 	for _, iface := range []reflect.Type{
 		reflect.TypeFor[wastore.AllSessionSpecificStores](), reflect.TypeFor[wastore.AllGlobalStores](),

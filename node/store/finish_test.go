@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"context"
@@ -10,10 +10,12 @@ import (
 
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 // runEraser finishes deletions in the background, as a node does, until the test ends.
-func runEraser(t *testing.T, s *Store) {
+func runEraser(t *testing.T, s *store.Store) {
 	var run sync.WaitGroup
 	run.Go(func() { s.Eraser.Run(t.Context()) })
 	t.Cleanup(run.Wait)
@@ -21,11 +23,11 @@ func runEraser(t *testing.T, s *Store) {
 
 func TestFailingWipeDoesNotFailADeletion(t *testing.T) {
 	t.Parallel()
-	s, ctx := openStore(t, newSQLite(t), "n1"), testContext(t)
-	mustExec(t, s, "PRAGMA auto_vacuum = FULL; VACUUM")
-	a, _, hold := pairedAccount(t, s, 5, 10, phoneNumber(9001).User)
+	s, ctx := storetest.Open(t, storetest.NewSQLite(t), "n1"), storetest.Context(t)
+	storetest.Exec(t, s, "PRAGMA auto_vacuum = FULL; VACUUM")
+	a, _, hold := storetest.PairedAccount(t, s, 5, 10, storetest.Phone(9001).User)
 	runEraser(t, s)
-	if err := a.Purge.ErasePerson(ctx, []string{phoneNumber(1).String()}, nil); err != nil {
+	if err := a.Purge.ErasePerson(ctx, []string{storetest.Phone(1).String()}, nil); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Eraser.Finish(ctx, 5); err == nil || ctx.Err() != nil {
@@ -41,8 +43,8 @@ func TestFailingWipeDoesNotFailADeletion(t *testing.T) {
 
 func TestWipeContinuesAfterItsRequestHasEnded(t *testing.T) {
 	t.Parallel()
-	s, ctx := openStore(t, newSQLite(t), "n1"), testContext(t)
-	a, _, _ := pairedAccount(t, s, 5, 10, phoneNumber(9001).User)
+	s, ctx := storetest.Open(t, storetest.NewSQLite(t), "n1"), storetest.Context(t)
+	a, _, _ := storetest.PairedAccount(t, s, 5, 10, storetest.Phone(9001).User)
 	runEraser(t, s)
 	reader, err := s.DB.Pool.Reads.QueryContext(ctx, "SELECT cliente FROM clientes") // keeps the wipe from ending
 	if err != nil || !reader.Next() {
@@ -51,7 +53,7 @@ func TestWipeContinuesAfterItsRequestHasEnded(t *testing.T) {
 	defer reader.Close()
 	request, end := context.WithCancel(ctx)
 	defer end()
-	if err := a.Purge.ErasePerson(request, []string{phoneNumber(1).String()}, nil); err != nil {
+	if err := a.Purge.ErasePerson(request, []string{storetest.Phone(1).String()}, nil); err != nil {
 		t.Fatal(err)
 	}
 	finished := make(chan error, 1)
@@ -64,21 +66,21 @@ func TestWipeContinuesAfterItsRequestHasEnded(t *testing.T) {
 		t.Fatal(err)
 	}
 	testwait.Eventually(t, "the wipe to end", func() bool {
-		return len(queryColumn(t, s, "SELECT cliente FROM erasures WHERE finished")) == 1
+		return len(storetest.Column(t, s, "SELECT cliente FROM erasures WHERE finished")) == 1
 	})
 }
 
 func TestRecentlyDeletedOmitsAccountsThatOnlyDeletedAPerson(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _, _ := pairedAccount(t, s, 5, 10, phoneNumber(9001).User)
-		_, deleted := acquire(t, s, 6, 10)
-		_, reused := acquire(t, s, 7, 10)
-		mustExec(t, s, "UPDATE clientes SET created_at = 1")
-		mustSucceed(t, errors.Join(a.Purge.ErasePerson(ctx, []string{phoneNumber(1).String()}, nil),
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _, _ := storetest.PairedAccount(t, s, 5, 10, storetest.Phone(9001).User)
+		_, deleted := storetest.Acquire(t, s, 6, 10)
+		_, reused := storetest.Acquire(t, s, 7, 10)
+		storetest.Exec(t, s, "UPDATE clientes SET created_at = 1")
+		storetest.Must(t, errors.Join(a.Purge.ErasePerson(ctx, []string{storetest.Phone(1).String()}, nil),
 			s.Eraser.Erase(ctx, 6, deleted.Token()), s.Eraser.Erase(ctx, 7, reused.Token())))
-		acquire(t, s, 7, 11)
+		storetest.Acquire(t, s, 7, 11)
 		got, err := s.Eraser.RecentlyDeleted(ctx, time.Hour)
 		if slices.Sort(got); err != nil || !slices.Equal(got, []ownership.Cliente{6, 7}) {
 			t.Errorf("got the accounts %v, %v; want 6 and 7", got, err)

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"encoding/json"
@@ -16,32 +16,22 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
 	"session-manager/node/store/purge"
+	"session-manager/node/store/storetest"
 )
-
-// person holds both addresses of a WhatsApp user. The tests forget Eva and keep Leo.
-type person struct{ lid, pn types.JID }
-
-var (
-	eva      = person{types.NewJID("900000000000007", types.HiddenUserServer), types.NewJID("5491155550001", types.DefaultUserServer)}
-	leo      = person{types.NewJID("900000000000008", types.HiddenUserServer), types.NewJID("5491155550008", types.DefaultUserServer)}
-	groupJID = types.NewJID("120363000000000001", types.GroupServer)
-)
-
-// secret occurs in everything that Eva wrote, and otherwise only in texts that must be deleted with her.
-const secret = "eva's secret"
 
 // putMessage stores a message event with its protobuf. The fields in extra are added to the payload.
-func putMessage(t *testing.T, a *Account, id string, p person, chat types.JID, m *waE2E.Message, extra map[string]any) {
+func putMessage(t *testing.T, a *store.Account, id string, p storetest.Person, chat types.JID, m *waE2E.Message, extra map[string]any) {
 	t.Helper()
-	payload := map[string]any{"id": id, "chat": chat, "from": p.pn, "phone": p.pn.User, "lid": p.lid, "text": m.GetConversation()}
+	payload := map[string]any{"id": id, "chat": chat, "from": p.PN, "phone": p.PN.User, "lid": p.LID, "text": m.GetConversation()}
 	for name, value := range extra {
 		payload[name] = value
 	}
 	text, err1 := json.Marshal(payload)
 	message, err2 := proto.Marshal(m)
-	err3 := a.Inbox.PutIncoming(testContext(t), account.Incoming{
-		MessageID: id, Sender: p.lid.String(), SenderAlt: p.pn.String(), Timestamp: time.Now(), Event: account.EventMessage,
+	err3 := a.Inbox.PutIncoming(storetest.Context(t), account.Incoming{
+		MessageID: id, Sender: p.LID.String(), SenderAlt: p.PN.String(), Timestamp: time.Now(), Event: account.EventMessage,
 		JSON: text, Payload: message,
 	})
 	if err := errors.Join(err1, err2, err3); err != nil {
@@ -51,29 +41,29 @@ func putMessage(t *testing.T, a *Account, id string, p person, chat types.JID, m
 
 // storePeople stores every kind of data that an account can have about Eva, and some about Leo. The last event is
 // Eva's.
-func storePeople(t *testing.T, s *Store, a *Account, device *wastore.Device, hold *ownership.Hold) {
+func storePeople(t *testing.T, s *store.Store, a *store.Account, device *wastore.Device, hold *ownership.Hold) {
 	t.Helper()
-	ctx, c := testContext(t), hold.Cliente()
-	for _, p := range []person{eva, leo} {
-		_, _, err1 := device.Contacts.PutPushName(ctx, p.lid, "name of "+p.pn.User)
-		_, _, err2 := device.Contacts.PutPushName(ctx, p.pn, "name of "+p.pn.User)
+	ctx, c := storetest.Context(t), hold.Cliente()
+	for _, p := range []storetest.Person{storetest.Eva, storetest.Leo} {
+		_, _, err1 := device.Contacts.PutPushName(ctx, p.LID, "name of "+p.PN.User)
+		_, _, err2 := device.Contacts.PutPushName(ctx, p.PN, "name of "+p.PN.User)
 		if err := errors.Join(err1, err2,
-			device.LIDs.PutLIDMapping(ctx, p.lid, p.pn),
-			device.Contacts.PutContactName(ctx, p.pn, "first", "full"),
-			device.ChatSettings.PutPinned(ctx, p.pn, true),
-			device.MsgSecrets.PutMessageSecret(ctx, groupJID, p.lid, "G1", []byte("key")),
-			device.Sessions.PutSession(ctx, p.lid.SignalAddress().String(), []byte("ratchet")),
-			device.PrivacyTokens.PutPrivacyTokens(ctx, wastore.PrivacyToken{User: p.lid, Token: []byte("token"), Timestamp: time.Now()}),
-			a.Timers.PutTimer(ctx, p.pn.String(), account.ChatTimer{Seconds: 86400, SetAt: time.Now()}),
+			device.LIDs.PutLIDMapping(ctx, p.LID, p.PN),
+			device.Contacts.PutContactName(ctx, p.PN, "first", "full"),
+			device.ChatSettings.PutPinned(ctx, p.PN, true),
+			device.MsgSecrets.PutMessageSecret(ctx, storetest.GroupJID, p.LID, "G1", []byte("key")),
+			device.Sessions.PutSession(ctx, p.LID.SignalAddress().String(), []byte("ratchet")),
+			device.PrivacyTokens.PutPrivacyTokens(ctx, wastore.PrivacyToken{User: p.LID, Token: []byte("token"), Timestamp: time.Now()}),
+			a.Timers.PutTimer(ctx, p.PN.String(), account.ChatTimer{Seconds: 86400, SetAt: time.Now()}),
 			a.Files.PutFile(ctx, account.FileRecord{
-				MessageID: "F1", Sender: p.lid.String(), Chat: groupJID.String(), Message: []byte("file of " + p.pn.User)}),
-			stores(device).AddOutgoingEvent(ctx, p.lid, "OUT", "f", []byte(secret)),
+				MessageID: "F1", Sender: p.LID.String(), Chat: storetest.GroupJID.String(), Message: []byte("file of " + p.PN.User)}),
+			storetest.Stores(device).AddOutgoingEvent(ctx, p.LID, "OUT", "f", []byte(storetest.EvasSecret)),
 		); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if _, err := s.Settings.ChangeSettings(ctx, c, func(set *account.Settings) error {
-		return errors.Join(set.Watch(leo.pn.String(), true), set.Watch(eva.pn.String(), true))
+		return errors.Join(set.Watch(storetest.Leo.PN.String(), true), set.Watch(storetest.Eva.PN.String(), true))
 	}); err != nil {
 		t.Fatal(err)
 	}
@@ -81,24 +71,27 @@ func storePeople(t *testing.T, s *Store, a *Account, device *wastore.Device, hol
 		t.Fatal(err)
 	}
 	for i := range 2*purge.PersonBatchSize + 1 {
-		putMessage(t, a, fmt.Sprint("EVA", i), eva, eva.pn, &waE2E.Message{Conversation: proto.String(secret)}, nil)
+		putMessage(t, a, fmt.Sprint("EVA", i), storetest.Eva, storetest.Eva.PN, &waE2E.Message{Conversation: proto.String(storetest.EvasSecret)},
+			nil)
 	}
 	quoted := &waE2E.ContextInfo{
-		StanzaID: proto.String("EVA1"), Participant: proto.String(eva.lid.String()), MentionedJID: []string{eva.lid.String(), leo.lid.String()},
-		QuotedMessage: &waE2E.Message{Conversation: proto.String(secret)},
+		StanzaID: proto.String("EVA1"), Participant: proto.String(storetest.Eva.LID.String()),
+		MentionedJID:  []string{storetest.Eva.LID.String(), storetest.Leo.LID.String()},
+		QuotedMessage: &waE2E.Message{Conversation: proto.String(storetest.EvasSecret)},
 	}
-	putMessage(t, a, "LEO1", leo, groupJID, &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{
-		Text: proto.String("call @" + eva.lid.User), ContextInfo: quoted,
+	putMessage(t, a, "LEO1", storetest.Leo, storetest.GroupJID, &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{
+		Text: proto.String("call @" + storetest.Eva.LID.User), ContextInfo: quoted,
 	}}, map[string]any{
-		"text": "call @" + eva.lid.User, "mentions": []string{eva.pn.String(), leo.pn.String()},
-		"reply_to": map[string]any{"id": "EVA1", "sender": eva.pn, "text": secret},
+		"text": "call @" + storetest.Eva.LID.User, "mentions": []string{storetest.Eva.PN.String(), storetest.Leo.PN.String()},
+		"reply_to": map[string]any{"id": "EVA1", "sender": storetest.Eva.PN, "text": storetest.EvasSecret},
 	})
 	roster := fmt.Sprintf(`{"chat":%q,"by":{"phone":%q,"lid":%q},"participants":[
-		{"phone":%[2]q,"lid":%[3]q,"role":"admin"},{"phone":%[4]q,"lid":%[5]q}]}`, groupJID, eva.pn.User, eva.lid, leo.pn.User, leo.lid)
+		{"phone":%[2]q,"lid":%[3]q,"role":"admin"},{"phone":%[4]q,"lid":%[5]q}]}`, storetest.GroupJID, storetest.Eva.PN.User, storetest.Eva.LID,
+		storetest.Leo.PN.User, storetest.Leo.LID)
 	if err := a.Log.Put(ctx, account.EventGroupJoined, time.Now(), []byte(roster)); err != nil {
 		t.Fatal(err)
 	}
-	putMessage(t, a, "LAST", eva, groupJID, &waE2E.Message{Conversation: proto.String(secret)}, nil)
+	putMessage(t, a, "LAST", storetest.Eva, storetest.GroupJID, &waE2E.Message{Conversation: proto.String(storetest.EvasSecret)}, nil)
 	if err := s.Deliveries.PutDeadLetters(ctx, map[*ownership.Hold][]account.DeadLetter{hold: {
 		{Webhook: "wh_1", Cliente: int64(c), Sequence: lastSequence(t, s, c), EventID: "evt_of_eva", Reason: "dead"},
 	}}); err != nil {
@@ -107,9 +100,9 @@ func storePeople(t *testing.T, s *Store, a *Account, device *wastore.Device, hol
 }
 
 // accountRows returns an account's rows in all tables, except the tables that forgetting a person doesn't touch.
-func accountRows(t *testing.T, s *Store, c ownership.Cliente, device *wastore.Device) (rows []string) {
+func accountRows(t *testing.T, s *store.Store, c ownership.Cliente, device *wastore.Device) (rows []string) {
 	t.Helper()
-	for _, row := range strings.Split(dumpTables(t, s), "\n") {
+	for _, row := range strings.Split(storetest.DumpTables(t, s), "\n") {
 		table, _, _ := strings.Cut(row, " ")
 		isKept := slices.Contains([]string{
 			"whatsmeow_sessions", "whatsmeow_identity_keys", "whatsmeow_sender_keys", "whatsmeow_privacy_tokens",
@@ -125,28 +118,28 @@ func accountRows(t *testing.T, s *Store, c ownership.Cliente, device *wastore.De
 // number, LID or text. Its data about other people stays, and so does another account's data about the person.
 func TestForgottenPersonIsInNoTable(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
-		a, device, hold := pairedAccount(t, s, 51, 10, "5491100000051")
-		b, other, otherHold := pairedAccount(t, s, 52, 10, "5491100000052")
+		a, device, hold := storetest.PairedAccount(t, s, 51, 10, "5491100000051")
+		b, other, otherHold := storetest.PairedAccount(t, s, 52, 10, "5491100000052")
 		storePeople(t, s, b, other, otherHold)
 		before := accountRows(t, s, 52, other)
 		storePeople(t, s, a, device, hold)
 		last := lastSequence(t, s, 51)
 		files := 0
-		names := []string{"541155550001@s.whatsapp.net", eva.pn.String()} // the number as people type it, and as WhatsApp stores it
-		for range 2 {                                                     // repeating it is harmless
+		names := []string{"541155550001@s.whatsapp.net", storetest.Eva.PN.String()} // the number as people type it, and as WhatsApp stores it
+		for range 2 {                                                               // repeating it is harmless
 			if err := a.Purge.ErasePerson(ctx, names, func([]byte) { files++ }); err != nil {
 				t.Fatal(err)
 			}
 		}
 		left := accountRows(t, s, 51, device)
 		for _, row := range left {
-			for _, trace := range []string{eva.pn.User, eva.lid.User, secret, "evt_of_eva"} {
-				if strings.Contains(row, trace) && !strings.Contains(row, "chat_jid="+leo.lid.String()) {
+			for _, trace := range []string{storetest.Eva.PN.User, storetest.Eva.LID.User, storetest.EvasSecret, "evt_of_eva"} {
+				if strings.Contains(row, trace) && !strings.Contains(row, "chat_jid="+storetest.Leo.LID.String()) {
 					t.Errorf("%q is left in %s", trace, row)
 				}
 			}
@@ -155,7 +148,8 @@ func TestForgottenPersonIsInNoTable(t *testing.T) {
 			t.Errorf("another account had %d rows, and has %d", len(before), len(after))
 		}
 		for _, kept := range []string{
-			"name of " + leo.pn.User, "file of " + leo.pn.User, "LEO1", `"text":"call @…"`, "watched=" + leo.pn.String(),
+			"name of " + storetest.Leo.PN.User, "file of " + storetest.Leo.PN.User, "LEO1", `"text":"call @…"`, "watched=" +
+				storetest.Leo.PN.String(),
 		} {
 			if !slices.ContainsFunc(left, func(row string) bool { return strings.Contains(row, kept) }) {
 				t.Errorf("%q is lost", kept)
@@ -168,7 +162,7 @@ func TestForgottenPersonIsInNoTable(t *testing.T) {
 		if err != nil || len(events) != 2 {
 			t.Errorf("%d events are left, %v", len(events), err)
 		}
-		next, _ := acquire(t, s, 51, 11)
+		next, _ := storetest.Acquire(t, s, 51, 11)
 		if err := next.Log.Put(ctx, account.EventStatus, time.Now(), []byte("{}")); err != nil || lastSequence(t, s, 51) <= last {
 			t.Errorf("the log continues at %d, want more than %d: %v", lastSequence(t, s, 51), last, err)
 		}
@@ -178,22 +172,22 @@ func TestForgottenPersonIsInNoTable(t *testing.T) {
 // TestForgettingAnUnknownPersonChangesNothing checks that this holds even if another account knows the person.
 func TestForgettingAnUnknownPersonChangesNothing(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
-		a, _, _ := pairedAccount(t, s, 51, 10, "5491100000051")
-		b, other, hold := pairedAccount(t, s, 52, 10, "5491100000052")
+		a, _, _ := storetest.PairedAccount(t, s, 51, 10, "5491100000051")
+		b, other, hold := storetest.PairedAccount(t, s, 52, 10, "5491100000052")
 		storePeople(t, s, b, other, hold)
-		before := dumpTables(t, s)
-		for _, name := range []string{eva.pn.String(), eva.lid.String(), "5491199999999@s.whatsapp.net"} {
+		before := storetest.DumpTables(t, s)
+		for _, name := range []string{storetest.Eva.PN.String(), storetest.Eva.LID.String(), "5491199999999@s.whatsapp.net"} {
 			if err := a.Purge.ErasePerson(ctx, []string{name}, func([]byte) { t.Error("a file was deleted") }); err != nil {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
-		mustExec(t, s, "DELETE FROM erasures") // has only the time of the request
-		if after := dumpTables(t, s); after != before {
+		storetest.Exec(t, s, "DELETE FROM erasures") // has only the time of the request
+		if after := storetest.DumpTables(t, s); after != before {
 			t.Errorf("rows have changed")
 		}
 	})

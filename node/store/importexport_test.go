@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"fmt"
@@ -14,13 +14,15 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/importexport"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/storetest"
 )
 
 // exportRows returns an account's exported rows, in batches and as sorted text.
-func exportRows(t *testing.T, s *Store, m importexport.Move) (all []importexport.Rows, lines []string) {
+func exportRows(t *testing.T, s *store.Store, m importexport.Move) (all []importexport.Rows, lines []string) {
 	t.Helper()
-	err := s.Exporter.ReadRows(testContext(t), m, func(rows importexport.Rows) error {
+	err := s.Exporter.ReadRows(storetest.Context(t), m, func(rows importexport.Rows) error {
 		all = append(all, rows)
 		for _, row := range rows.Values {
 			lines = append(lines, fmt.Sprintf("%s %v", rows.Table, row))
@@ -35,9 +37,9 @@ func exportRows(t *testing.T, s *Store, m importexport.Move) (all []importexport
 }
 
 // importRows imports rows and starts the account.
-func importRows(t *testing.T, s *Store, m importexport.Move, all []importexport.Rows) {
+func importRows(t *testing.T, s *store.Store, m importexport.Move, all []importexport.Rows) {
 	t.Helper()
-	ctx := testContext(t)
+	ctx := storetest.Context(t)
 	err := s.Importer.BeginImport(ctx, m)
 	for _, rows := range all {
 		if err == nil {
@@ -59,9 +61,9 @@ func importRows(t *testing.T, s *Store, m importexport.Move, all []importexport.
 // checks that the rows are equal and that the next owner finds the device.
 func TestImportedRowsEqualExportedRows(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		from, ctx := pruneAlways(openStore(t, newSQLite(t), "n1")), testContext(t)
-		a, device, _ := pairedAccount(t, from, 5, 1, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		from, ctx := pruneAlways(storetest.Open(t, storetest.NewSQLite(t), "n1")), storetest.Context(t)
+		a, device, _ := storetest.PairedAccount(t, from, 5, 1, "5491100000001")
 		seed(t, a, device)
 		for name, write := range accountWrites(a, device) {
 			if !strings.HasPrefix(name, "Put") {
@@ -73,7 +75,7 @@ func TestImportedRowsEqualExportedRows(t *testing.T) {
 		}
 		var contacts []wastore.ContactEntry
 		for i := range importexport.MaxBatchRows + 1 {
-			contacts = append(contacts, wastore.ContactEntry{JID: phoneNumber(i), FullName: "somebody"})
+			contacts = append(contacts, wastore.ContactEntry{JID: storetest.Phone(i), FullName: "somebody"})
 		}
 		if err := device.Contacts.PutAllContactNames(ctx, contacts); err != nil {
 			t.Fatal(err)
@@ -86,13 +88,13 @@ func TestImportedRowsEqualExportedRows(t *testing.T) {
 			}
 		}
 
-		to := openStore(t, url, "n2")
+		to := storetest.Open(t, url, "n2")
 		m.Cliente = 51
 		importRows(t, to, m, all)
 		if _, got := exportRows(t, to, m); !reflect.DeepEqual(got, want) {
 			t.Errorf("%d rows, want %d:\n%s\nwant\n%s", len(got), len(want), strings.Join(got, "\n"), strings.Join(want, "\n"))
 		}
-		owner, _ := acquire(t, to, 51, 10)
+		owner, _ := storetest.Acquire(t, to, 51, 10)
 		found, err := owner.Container.Device(ctx)
 		if err != nil || *found.ID != *device.ID || *found.IdentityKey.Priv != *device.IdentityKey.Priv {
 			t.Errorf("got %v, %v", found, err)
@@ -106,13 +108,13 @@ func TestImportedRowsEqualExportedRows(t *testing.T) {
 // TestExportCoversWhatsmeowsTables checks that imports and exports omit none of whatsmeow's tables and columns.
 func TestExportCoversWhatsmeowsTables(t *testing.T) {
 	t.Parallel()
-	s := openStore(t, newSQLite(t), "n1")
+	s := storetest.Open(t, storetest.NewSQLite(t), "n1")
 	var known []string
 	for _, table := range importexport.Tables {
 		known = append(known, table.Name)
-		columns := queryColumn(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"')")
-		key := queryColumn(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"') WHERE pk > 0 ORDER BY pk")
-		flags := queryColumn(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"') WHERE lower(type) = 'boolean'")
+		columns := storetest.Column(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"')")
+		key := storetest.Column(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"') WHERE pk > 0 ORDER BY pk")
+		flags := storetest.Column(t, s, "SELECT name FROM pragma_table_info('whatsmeow_"+table.Name+"') WHERE lower(type) = 'boolean'")
 		// Other gateways don't have our own columns.
 		columns = slices.DeleteFunc(columns, func(name string) bool { return name == "expires_at" || name == "sealed" })
 		slices.Sort(columns)
@@ -121,7 +123,8 @@ func TestExportCoversWhatsmeowsTables(t *testing.T) {
 			t.Errorf("%s has columns %v, with key %v and flags %v", table.Name, columns, key, flags)
 		}
 	}
-	for _, name := range queryColumn(t, s, "SELECT substr(name, 11) FROM sqlite_master WHERE type = 'table' AND name LIKE 'whatsmeow_%'") {
+	for _, name := range storetest.Column(t, s,
+		"SELECT substr(name, 11) FROM sqlite_master WHERE type = 'table' AND name LIKE 'whatsmeow_%'") {
 		if name != "version" && !slices.Contains(known, name) {
 			t.Errorf("imports and exports omit whatsmeow's table %s", name)
 		}
@@ -132,13 +135,13 @@ func TestExportCoversWhatsmeowsTables(t *testing.T) {
 // that the account sees only the numbers that were imported with it.
 func TestImportKeepsExistingPairs(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		_, other, _ := pairedAccount(t, s, 5, 1, "5491100000001")
-		if err := other.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil {
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		_, other, _ := storetest.PairedAccount(t, s, 5, 1, "5491100000001")
+		if err := other.LIDs.PutLIDMapping(ctx, storetest.LID(1), storetest.Phone(1)); err != nil {
 			t.Fatal(err)
 		}
-		if err := other.LIDs.PutLIDMapping(ctx, lidNumber(4), phoneNumber(4)); err != nil {
+		if err := other.LIDs.PutLIDMapping(ctx, storetest.LID(4), storetest.Phone(4)); err != nil {
 			t.Fatal(err)
 		}
 		all, _ := exportRows(t, s, importexport.Move{Cliente: 5, JID: *other.ID})
@@ -147,20 +150,21 @@ func TestImportKeepsExistingPairs(t *testing.T) {
 		device.Values = [][]any{slices.Clone(device.Values[0])}
 		device.Values[0][0] = me.String()
 		pairs := importexport.Rows{Table: importexport.LIDMap, Columns: []string{"pn", "lid"}, Values: [][]any{
-			{phoneNumber(9).User, lidNumber(1).User}, {phoneNumber(2).User, lidNumber(2).User}, {phoneNumber(4).User, lidNumber(4).User},
+			{storetest.Phone(9).User, storetest.LID(1).User}, {storetest.Phone(2).User, storetest.LID(2).User},
+			{storetest.Phone(4).User, storetest.LID(4).User},
 		}}
 		importRows(t, s, importexport.Move{Cliente: 51, JID: me, Run: "r"}, []importexport.Rows{device, pairs})
-		a, _ := acquire(t, s, 51, 10)
+		a, _ := storetest.Acquire(t, s, 51, 10)
 		imported, err := a.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for n, want := range map[int]string{1: "", 2: phoneNumber(2).User, 4: phoneNumber(4).User} {
-			if got := visiblePhone(t, imported, lidNumber(n)); got != want {
+		for n, want := range map[int]string{1: "", 2: storetest.Phone(2).User, 4: storetest.Phone(4).User} {
+			if got := storetest.VisiblePhone(t, imported, storetest.LID(n)); got != want {
 				t.Errorf("the imported account sees %q for LID %d, want %q", got, n, want)
 			}
 		}
-		if got := visiblePhone(t, other, lidNumber(1)); got != phoneNumber(1).User {
+		if got := storetest.VisiblePhone(t, other, storetest.LID(1)); got != storetest.Phone(1).User {
 			t.Errorf("the other account is shown %q", got)
 		}
 	})
@@ -170,15 +174,15 @@ func TestImportKeepsExistingPairs(t *testing.T) {
 // session that was stopped earlier.
 func TestImportIntoAnAccountInUse(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		_, device, _ := pairedAccount(t, s, 5, 1, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		_, device, _ := storetest.PairedAccount(t, s, 5, 1, "5491100000001")
 		all, _ := exportRows(t, s, importexport.Move{Cliente: 5, JID: *device.ID})
 		me := types.JID{User: "5491100000002", Device: 1, Server: types.DefaultUserServer}
 		all[0].Values[0][0] = me.String()
 		m := importexport.Move{Cliente: 51, JID: me, Run: "r"}
 
-		a, hold := acquire(t, s, 51, 10)
+		a, hold := storetest.Acquire(t, s, 51, 10)
 		for _, former := range []string{"timers (cliente, chat, seconds, set_at)", "questions (cliente, chat, message, asked_at)"} {
 			if _, err := s.DB.Exec(ctx, "INSERT INTO "+former+" VALUES (51, 'of another phone', 1, 1)"); err != nil {
 				t.Fatal(err)
@@ -201,7 +205,7 @@ func TestImportIntoAnAccountInUse(t *testing.T) {
 		}
 		importRows(t, s, m, all[:1])
 		for _, table := range []string{"timers", "questions"} {
-			if left := queryColumn(t, s, "SELECT chat FROM "+table); len(left) > 0 {
+			if left := storetest.Column(t, s, "SELECT chat FROM "+table); len(left) > 0 {
 				t.Errorf("%s: the chats of the former phone are left: %v", table, left)
 			}
 		}
@@ -218,9 +222,9 @@ func TestImportIntoAnAccountInUse(t *testing.T) {
 // completes.
 func TestEraseDeletesAnUnfinishedImport(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		_, device, _ := pairedAccount(t, s, 5, 1, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		_, device, _ := storetest.PairedAccount(t, s, 5, 1, "5491100000001")
 		all, _ := exportRows(t, s, importexport.Move{Cliente: 5, JID: *device.ID})
 		me := types.JID{User: "5491100000002", Device: 1, Server: types.DefaultUserServer}
 		all[0].Values[0][0] = me.String()
@@ -232,7 +236,7 @@ func TestEraseDeletesAnUnfinishedImport(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		a, hold := acquire(t, s, 51, 10)
+		a, hold := storetest.Acquire(t, s, 51, 10)
 		if err := a.Container.SetDesired(ctx, account.Deleted); err != nil {
 			t.Fatal(err)
 		}
@@ -240,7 +244,7 @@ func TestEraseDeletesAnUnfinishedImport(t *testing.T) {
 			t.Fatal(err)
 		}
 		purgeDevices(t, s)
-		left := queryColumn(t, s, "SELECT jid FROM portings UNION ALL SELECT jid FROM whatsmeow_device ORDER BY 1")
+		left := storetest.Column(t, s, "SELECT jid FROM portings UNION ALL SELECT jid FROM whatsmeow_device ORDER BY 1")
 		if !slices.Equal(left, []string{device.ID.String()}) {
 			t.Errorf("%v are left", left)
 		}
@@ -254,9 +258,9 @@ func TestEraseDeletesAnUnfinishedImport(t *testing.T) {
 // in the meantime.
 func TestUndoExportFencesANewSession(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, device, _ := pairedAccount(t, s, 5, 1, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, device, _ := storetest.PairedAccount(t, s, 5, 1, "5491100000001")
 		if err := a.Container.SetDesired(ctx, account.Stopped); err != nil {
 			t.Fatal(err)
 		}
@@ -264,7 +268,7 @@ func TestUndoExportFencesANewSession(t *testing.T) {
 		if err := s.Exporter.BeginExport(ctx, m); err != nil {
 			t.Fatal(err)
 		}
-		_, hold := acquire(t, s, 5, 10)
+		_, hold := storetest.Acquire(t, s, 5, 10)
 		if err := s.Exporter.UndoExport(ctx, m); err != nil {
 			t.Fatal(err)
 		}
@@ -280,19 +284,19 @@ func TestUndoExportFencesANewSession(t *testing.T) {
 // TestLatestImportOfAPhoneIsFound imports a phone whose former device was also imported, and has since been logged out.
 func TestLatestImportOfAPhoneIsFound(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
-		_, device, _ := pairedAccount(t, s, 5, 1, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		_, device, _ := storetest.PairedAccount(t, s, 5, 1, "5491100000001")
 		all, _ := exportRows(t, s, importexport.Move{Cliente: 5, JID: *device.ID})
 		for number := range uint16(2) {
 			me := types.JID{User: "5491100000002", Device: number + 1, Server: types.DefaultUserServer}
 			all[0].Values[0][0] = me.String()
 			m := importexport.Move{Cliente: 51, JID: me, Run: "r"}
 			importRows(t, s, m, all[:1])
-			if found, _, err := s.Importer.FindMove(testContext(t), me.User); err != nil || found.JID != me {
+			if found, _, err := s.Importer.FindMove(storetest.Context(t), me.User); err != nil || found.JID != me {
 				t.Errorf("got %v, %v, want %v", found.JID, err, me)
 			}
-			if _, err := s.DB.Exec(testContext(t), "UPDATE clientes SET jid = NULL, desired = 'stopped' WHERE cliente = 51"); err != nil {
+			if _, err := s.DB.Exec(storetest.Context(t), "UPDATE clientes SET jid = NULL, desired = 'stopped' WHERE cliente = 51"); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"testing"
@@ -6,12 +6,13 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/store/purge"
+	"session-manager/node/store/storetest"
 )
 
 func TestRevokedKeysDifferFromExpiredOnes(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		now := time.Now()
 		expired, longAgo := now.Add(-time.Hour), now.Add(-purge.ExpiredKeyRetention-time.Hour)
 		for _, row := range []struct {

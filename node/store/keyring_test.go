@@ -1,9 +1,8 @@
-package store
+package store_test
 
 import (
 	"bytes"
 	"context"
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"strings"
@@ -12,107 +11,70 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
 	"session-manager/node/store/seal"
 	"session-manager/node/store/settings"
+	"session-manager/node/store/storetest"
 	"session-manager/node/store/webhooks"
 )
 
 const anyColumn seal.Column = "table.column"
 
-// keyFileText returns a key file with one key for each letter. The keys are numbered from first.
-func keyFileText(first int, letters string) (text string) {
-	for i, letter := range []byte(letters) {
-		text += fmt.Sprintln(first+i, base64.StdEncoding.EncodeToString(bytes.Repeat([]byte{letter}, 32)))
-	}
-	return text
-}
-
-func parseMasters(t *testing.T, first int, letters string) *seal.MasterKeys {
-	t.Helper()
-	keys, err := seal.ParseKeys(keyFileText(first, letters))
-	mustSucceed(t, err)
-	return keys
-}
-
-func mustSucceed(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-// openWithMasters is like openStore, for a node with a key file. It encrypts a store that has never been used.
-func openWithMasters(t *testing.T, url, node string, masters *seal.MasterKeys) *Store {
-	t.Helper()
-	s, err := Open(testContext(t), Config{URL: url, Process: testProcess(url, node), Log: discardLogger, MasterKeys: masters})
-	mustSucceed(t, err)
-	t.Cleanup(func() { _ = s.Close() })
-	return s
-}
-
-// markUsed gives a store an identity, so that a key file no longer encrypts it.
-func markUsed(t *testing.T, url string) {
-	t.Helper()
-	s, err := Open(testContext(t), Config{URL: url, Process: seal.CommandProcess, Log: discardLogger})
-	mustSucceed(t, err)
-	mustSucceed(t, errors.Join(s.Identity.PutIdentity(testContext(t), ownership.Identity{UUID: "u", Generation: 1}), s.Close()))
-}
-
 func sealWith(t *testing.T, ctx context.Context, sealer *seal.Sealer, plaintext string) []byte {
 	t.Helper()
 	w, err := sealer.Begin(ctx)
-	mustSucceed(t, err)
+	storetest.Must(t, err)
 	defer w.End()
 	return w.Seal(anyColumn, []byte(plaintext))
 }
 
 func wantOpens(t *testing.T, sealer *seal.Sealer, stored []byte, want string) {
 	t.Helper()
-	if got, err := sealer.Open(testContext(t), anyColumn, stored); err != nil || string(got) != want {
+	if got, err := sealer.Open(storetest.Context(t), anyColumn, stored); err != nil || string(got) != want {
 		t.Errorf("got %q, %v; want %q", got, err, want)
 	}
 }
 
 // putProxyAndWebhook stores secrets that contain text. For account 0 it stores only a webhook.
-func putProxyAndWebhook(t *testing.T, s *Store, c ownership.Cliente, text string) {
+func putProxyAndWebhook(t *testing.T, s *store.Store, c ownership.Cliente, text string) {
 	t.Helper()
-	ctx := testContext(t)
+	ctx := storetest.Context(t)
 	webhook := account.Webhook{ID: fmt.Sprint("wh_", int64(c)), Cliente: int64(c), URL: "https://" + text, Secret: text, Enabled: true}
-	mustSucceed(t, s.Webhooks.PutWebhook(ctx, webhook, account.StartPoint{}))
+	storetest.Must(t, s.Webhooks.PutWebhook(ctx, webhook, account.StartPoint{}))
 	if c != 0 {
 		_, err := s.Settings.ChangeSettings(ctx, c, func(set *account.Settings) error { set.Proxy = text; return nil })
-		mustSucceed(t, err)
+		storetest.Must(t, err)
 	}
 }
 
-func wantProxyAndWebhook(t *testing.T, s *Store, c ownership.Cliente, text string) {
+func wantProxyAndWebhook(t *testing.T, s *store.Store, c ownership.Cliente, text string) {
 	t.Helper()
-	if w, err := s.Webhooks.Webhook(testContext(t), fmt.Sprint("wh_", int64(c))); err != nil || w.Secret != text || !w.Enabled {
+	if w, err := s.Webhooks.Webhook(storetest.Context(t), fmt.Sprint("wh_", int64(c))); err != nil || w.Secret != text || !w.Enabled {
 		t.Errorf("account %d: got webhook %+v, %v; want the secret %q", c, w, err, text)
 	}
-	if set, err := s.Settings.Settings(testContext(t), c); c != 0 && (err != nil || set.Proxy != text) {
+	if set, err := s.Settings.Settings(storetest.Context(t), c); c != 0 && (err != nil || set.Proxy != text) {
 		t.Errorf("account %d: got proxy %q, %v; want %q", c, set.Proxy, err, text)
 	}
 }
 
-func storedJSON(t *testing.T, s *Store) string {
+func storedJSON(t *testing.T, s *store.Store) string {
 	t.Helper()
-	return strings.Join(queryColumn(t, s, "SELECT config FROM webhooks UNION ALL SELECT settings FROM settings"), "\n")
+	return strings.Join(storetest.Column(t, s, "SELECT config FROM webhooks UNION ALL SELECT settings FROM settings"), "\n")
 }
 
 // isReadableBy03a8744c runs the part of that release's statements/birth.sql that doesn't depend on the database. Its nodes run the
 // statement before they take a lease, and its commands before they import, export or back up.
-func isReadableBy03a8744c(t *testing.T, s *Store) bool {
-	_, err := s.DB.Exec(testContext(t),
+func isReadableBy03a8744c(t *testing.T, s *store.Store) bool {
+	_, err := s.DB.Exec(storetest.Context(t),
 		"SELECT uuid, generation, born, revision, system_id, timeline, counter, counted_at, backup FROM birth WHERE id = 1")
 	return err == nil
 }
 
 func TestSealedValueOpensOnlyInItsPlace(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		ctx, masters := testContext(t), parseMasters(t, 1, "a")
-		writer, reader := openWithMasters(t, url, "n1", masters).Keyring, openWithMasters(t, url, "n2", masters).Keyring
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		ctx, masters := storetest.Context(t), storetest.ParseMasters(t, 1, "a")
+		writer, reader := storetest.OpenWithMasters(t, url, "n1", masters).Keyring, storetest.OpenWithMasters(t, url, "n2", masters).Keyring
 		sealed := sealWith(t, ctx, writer.Sealer(5), "secret")
 		sealWith(t, ctx, writer.Sealer(6), "gives account 6 a key")
 		if !reader.IsSealed(sealed) || bytes.Contains(sealed, []byte("secret")) || len(sealed) != len("secret")+seal.Overhead {
@@ -144,11 +106,11 @@ func TestOnlyAnUnusedStoreIsEncryptedByAKeyFile(t *testing.T) {
 	for _, isUsed := range []bool{false, true} {
 		t.Run(fmt.Sprint("used=", isUsed), func(t *testing.T) {
 			t.Parallel()
-			onBoth(t, func(t *testing.T, url string) {
+			storetest.OnBoth(t, func(t *testing.T, url string) {
 				if isUsed {
-					markUsed(t, url)
+					storetest.MarkUsed(t, url)
 				}
-				s := openWithMasters(t, url, "n1", parseMasters(t, 1, "a"))
+				s := storetest.OpenWithMasters(t, url, "n1", storetest.ParseMasters(t, 1, "a"))
 				for _, c := range []ownership.Cliente{0, 5} {
 					putProxyAndWebhook(t, s, c, "hunter2")
 					wantProxyAndWebhook(t, s, c, "hunter2")
@@ -159,8 +121,8 @@ func TestOnlyAnUnusedStoreIsEncryptedByAKeyFile(t *testing.T) {
 				if got := isReadableBy03a8744c(t, s); got != isUsed {
 					t.Errorf("release 03a8744c can start: got %v, want %v", got, isUsed)
 				}
-				owned, _ := acquire(t, s, 5, 1)
-				if set, err := owned.Settings.ReadSettings(testContext(t)); err != nil || set.Proxy != "hunter2" {
+				owned, _ := storetest.Acquire(t, s, 5, 1)
+				if set, err := owned.Settings.ReadSettings(storetest.Context(t)); err != nil || set.Proxy != "hunter2" {
 					t.Errorf("the owner got proxy %q, %v", set.Proxy, err)
 				}
 			})
@@ -170,19 +132,19 @@ func TestOnlyAnUnusedStoreIsEncryptedByAKeyFile(t *testing.T) {
 
 func TestWrongOrMissingMasterKeysChangeNothing(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		ctx := testContext(t)
-		s := openWithMasters(t, url, "n1", parseMasters(t, 1, "a"))
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		ctx := storetest.Context(t)
+		s := storetest.OpenWithMasters(t, url, "n1", storetest.ParseMasters(t, 1, "a"))
 		putProxyAndWebhook(t, s, 5, "hunter2")
-		before := dumpTables(t, s)
+		before := storetest.DumpTables(t, s)
 		for masters, want := range map[*seal.MasterKeys]error{
-			nil:                     seal.ErrNoKeyFile,
-			parseMasters(t, 1, "b"): seal.ErrWrongKeyFile,
-			parseMasters(t, 2, "a"): seal.ErrWrongKeyFile,
+			nil:                               seal.ErrNoKeyFile,
+			storetest.ParseMasters(t, 1, "b"): seal.ErrWrongKeyFile,
+			storetest.ParseMasters(t, 2, "a"): seal.ErrWrongKeyFile,
 		} {
-			cfg := Config{URL: url, Log: discardLogger, MasterKeys: masters, NeedsSecrets: true}
-			_, openErr := Open(ctx, cfg)
-			for _, err := range []error{openErr, CheckKeys(ctx, cfg)} {
+			cfg := store.Config{URL: url, Log: storetest.DiscardLogger, MasterKeys: masters, NeedsSecrets: true}
+			_, openErr := store.Open(ctx, cfg)
+			for _, err := range []error{openErr, store.CheckKeys(ctx, cfg)} {
 				if !errors.Is(err, want) || !strings.Contains(err.Error(), string(s.Keyring.State().Master)) {
 					t.Errorf("with %v: got %v, want %v and the needed key", masters.IDs(), err, want)
 				}
@@ -190,13 +152,13 @@ func TestWrongOrMissingMasterKeysChangeNothing(t *testing.T) {
 		}
 
 		// Commands such as backup open the store without a key file, but can neither read nor write its secrets.
-		keyless := openStore(t, url, "backup")
+		keyless := storetest.Open(t, url, "backup")
 		_, readErr := keyless.Settings.Settings(ctx, 5)
 		writeErr := keyless.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_x", Cliente: 5}, account.StartPoint{})
 		if !errors.Is(readErr, seal.ErrNoKeyFile) || !errors.Is(writeErr, seal.ErrNoKeyFile) {
 			t.Errorf("got %v and %v, want ErrNoKeyFile", readErr, writeErr)
 		}
-		if after := dumpTables(t, s); after != before {
+		if after := storetest.DumpTables(t, s); after != before {
 			t.Errorf("the store changed from\n%s\nto\n%s", before, after)
 		}
 	})
@@ -204,22 +166,22 @@ func TestWrongOrMissingMasterKeysChangeNothing(t *testing.T) {
 
 func TestErasureDestroysTheKeyAndAReusedIDGetsANewOne(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		ctx, masters := testContext(t), parseMasters(t, 1, "a")
-		owner, writer, reader := openWithMasters(t, url, "n1", masters), openWithMasters(t, url, "n2", masters),
-			openWithMasters(t, url, "n3", masters)
-		a, hold := acquire(t, owner, 5, 1)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		ctx, masters := storetest.Context(t), storetest.ParseMasters(t, 1, "a")
+		owner, writer, reader := storetest.OpenWithMasters(t, url, "n1", masters), storetest.OpenWithMasters(t, url, "n2", masters),
+			storetest.OpenWithMasters(t, url, "n3", masters)
+		a, hold := storetest.Acquire(t, owner, 5, 1)
 		putProxyAndWebhook(t, writer, 5, "first tenant")
 		wantProxyAndWebhook(t, reader, 5, "first tenant") // now all three have cached the key
 		old := sealWith(t, ctx, a.Guard.Sealer, "first tenant")
 
-		mustSucceed(t, owner.Eraser.Erase(ctx, 5, hold.Token()))
-		if keys := queryColumn(t, owner, "SELECT master FROM account_keys"); len(keys) != 0 {
+		storetest.Must(t, owner.Eraser.Erase(ctx, 5, hold.Token()))
+		if keys := storetest.Column(t, owner, "SELECT master FROM account_keys"); len(keys) != 0 {
 			t.Errorf("the erasure left %d keys", len(keys))
 		}
 		putProxyAndWebhook(t, writer, 5, "second tenant")
-		restarted := openWithMasters(t, url, "n4", masters)
-		for _, s := range []*Store{owner, writer, reader, restarted} {
+		restarted := storetest.OpenWithMasters(t, url, "n4", masters)
+		for _, s := range []*store.Store{owner, writer, reader, restarted} {
 			wantProxyAndWebhook(t, s, 5, "second tenant")
 		}
 		if _, err := restarted.Keyring.Sealer(5).Open(ctx, anyColumn, old); !errors.Is(err, seal.ErrCorrupt) {
@@ -230,23 +192,23 @@ func TestErasureDestroysTheKeyAndAReusedIDGetsANewOne(t *testing.T) {
 
 func TestKeyFromARolledBackTransactionIsNotUsedAgain(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		ctx, masters := testContext(t), parseMasters(t, 1, "a")
-		s := openWithMasters(t, url, "n1", masters)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		ctx, masters := storetest.Context(t), storetest.ParseMasters(t, 1, "a")
+		s := storetest.OpenWithMasters(t, url, "n1", masters)
 		sealer := s.Keyring.Sealer(5)
 		_ = s.DB.DoTxn(ctx, nil, func(ctx context.Context) error {
 			sealWith(t, ctx, sealer, "lost")
 			return errors.New("roll back")
 		})
-		wantOpens(t, openWithMasters(t, url, "n2", masters).Keyring.Sealer(5), sealWith(t, ctx, sealer, "kept"), "kept")
+		wantOpens(t, storetest.OpenWithMasters(t, url, "n2", masters).Keyring.Sealer(5), sealWith(t, ctx, sealer, "kept"), "kept")
 	})
 }
 
 func TestConcurrentFirstWritesAgreeOnOneKey(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		ctx, masters := testContext(t), parseMasters(t, 1, "a")
-		keyring := openWithMasters(t, url, "n1", masters).Keyring
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		ctx, masters := storetest.Context(t), storetest.ParseMasters(t, 1, "a")
+		keyring := storetest.OpenWithMasters(t, url, "n1", masters).Keyring
 		values := make(chan []byte, 8)
 		for range cap(values) {
 			go func() {
@@ -258,7 +220,7 @@ func TestConcurrentFirstWritesAgreeOnOneKey(t *testing.T) {
 				values <- w.Seal(anyColumn, []byte("secret"))
 			}()
 		}
-		reader := openWithMasters(t, url, "n2", masters).Keyring
+		reader := storetest.OpenWithMasters(t, url, "n2", masters).Keyring
 		for range cap(values) {
 			wantOpens(t, reader.Sealer(5), <-values, "secret")
 		}
@@ -267,34 +229,34 @@ func TestConcurrentFirstWritesAgreeOnOneKey(t *testing.T) {
 
 func TestModesConvertBothWaysAndStartOverWithNewKeys(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		markUsed(t, url)
-		ctx, masters := testContext(t), parseMasters(t, 1, "a")
-		s := openWithMasters(t, url, "n1", masters)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		storetest.MarkUsed(t, url)
+		ctx, masters := storetest.Context(t), storetest.ParseMasters(t, 1, "a")
+		s := storetest.OpenWithMasters(t, url, "n1", masters)
 		putProxyAndWebhook(t, s, 5, "hunter2")
 		original, sealer := storedJSON(t, s), s.Keyring.Sealer(5)
 		convert := func(via, to seal.Mode) {
-			mustSucceed(t, s.Keyring.SetMode(ctx, via))
+			storetest.Must(t, s.Keyring.SetMode(ctx, via))
 			w, err := sealer.Begin(ctx)
-			mustSucceed(t, err)
+			storetest.Must(t, err)
 			defer w.End()
 			for column, reseal := range map[seal.Column]func(context.Context, seal.Write, string) (string, bool, error){
 				"webhooks.config": webhooks.Reseal, "settings.settings": settings.Reseal,
 			} {
 				table, name, _ := strings.Cut(string(column), ".")
 				for _, want := range []bool{true, false} {
-					text, changed, err := reseal(ctx, w, queryColumn(t, s, "SELECT "+name+" FROM "+table)[0])
+					text, changed, err := reseal(ctx, w, storetest.Column(t, s, "SELECT "+name+" FROM "+table)[0])
 					if err != nil || changed != want {
 						t.Fatalf("%s while %s: got changed=%v, %v; want %v", column, via, changed, err, want)
 					}
 					_, err = s.DB.Exec(ctx, "UPDATE "+table+" SET "+name+" = $1", text)
-					mustSucceed(t, err)
+					storetest.Must(t, err)
 				}
 			}
 			if isReadableBy03a8744c(t, s) {
 				t.Errorf("release 03a8744c can start while the store is %s", via)
 			}
-			mustSucceed(t, s.Keyring.SetMode(ctx, to))
+			storetest.Must(t, s.Keyring.SetMode(ctx, to))
 		}
 
 		convert(seal.Encrypting, seal.Encrypted)
@@ -307,7 +269,7 @@ func TestModesConvertBothWaysAndStartOverWithNewKeys(t *testing.T) {
 			t.Errorf("after decrypting, the store needs %v (%v) and has\n%s\nwant\n%s", needed, err, got, original)
 		}
 		convert(seal.Encrypting, seal.Encrypted) // sealer has outlived its first key
-		wantProxyAndWebhook(t, openWithMasters(t, url, "n2", masters), 5, "hunter2")
+		wantProxyAndWebhook(t, storetest.OpenWithMasters(t, url, "n2", masters), 5, "hunter2")
 		if stored := storedJSON(t, s); strings.Contains(stored, "hunter2") {
 			t.Errorf("the encrypted store has:\n%s", stored)
 		}
@@ -317,13 +279,13 @@ func TestModesConvertBothWaysAndStartOverWithNewKeys(t *testing.T) {
 // An account may be created while the settings that were stored under its ID are being deleted, together with their key.
 func TestNewOwnerDoesNotKeepAKeyThatIsBeingDeleted(t *testing.T) {
 	t.Parallel()
-	ctx, url, masters := testContext(t), newPostgres(t), parseMasters(t, 1, "a")
-	s := openWithMasters(t, url, "n1", masters)
+	ctx, url, masters := storetest.Context(t), storetest.NewPostgres(t), storetest.ParseMasters(t, 1, "a")
+	s := storetest.OpenWithMasters(t, url, "n1", masters)
 	putProxyAndWebhook(t, s, 5, "creates the key")
 	sealed := make(chan []byte, 1)
-	mustSucceed(t, s.DB.DoTxn(ctx, nil, func(deletion context.Context) error {
+	storetest.Must(t, s.DB.DoTxn(ctx, nil, func(deletion context.Context) error {
 		_, err := s.DB.Exec(deletion, "SET LOCAL idle_in_transaction_session_timeout = 0")
-		mustSucceed(t, errors.Join(err, seal.DeleteKey(deletion, s.DB, 5)))
+		storetest.Must(t, errors.Join(err, seal.DeleteKey(deletion, s.DB, 5)))
 		go func() {
 			w, err := s.Keyring.Sealer(5).Begin(ctx)
 			if err != nil {
@@ -334,9 +296,9 @@ func TestNewOwnerDoesNotKeepAKeyThatIsBeingDeleted(t *testing.T) {
 		}()
 		testwait.Eventually(t, "the owner to read the key", func() bool {
 			const waiting = "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'"
-			return len(sealed) > 0 || len(queryColumn(t, s, waiting)) > 0
+			return len(sealed) > 0 || len(storetest.Column(t, s, waiting)) > 0
 		})
 		return nil
 	}))
-	wantOpens(t, openWithMasters(t, url, "n2", masters).Keyring.Sealer(5), <-sealed, "secret")
+	wantOpens(t, storetest.OpenWithMasters(t, url, "n2", masters).Keyring.Sealer(5), <-sealed, "secret")
 }

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"context"
@@ -15,7 +15,9 @@ import (
 	"session-manager/node/lib/syncbuffer"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
 	"session-manager/node/store/seal"
+	"session-manager/node/store/storetest"
 )
 
 // runUntilCleanup runs a loop until the test ends or stop is called.
@@ -31,8 +33,9 @@ func runUntilCleanup(t *testing.T, loop func(context.Context)) (stop func()) {
 // commandKeyring opens a store as a command does.
 func commandKeyring(t *testing.T, url string, masters *seal.MasterKeys) *seal.Keyring {
 	t.Helper()
-	s, err := Open(testContext(t), Config{URL: url, Process: seal.CommandProcess, Log: discardLogger, MasterKeys: masters})
-	mustSucceed(t, err)
+	s, err := store.Open(storetest.Context(t),
+		store.Config{URL: url, Process: seal.CommandProcess, Log: storetest.DiscardLogger, MasterKeys: masters})
+	storetest.Must(t, err)
 	t.Cleanup(func() { _ = s.Close() })
 	return s.Keyring
 }
@@ -41,31 +44,32 @@ func commandKeyring(t *testing.T, url string, masters *seal.MasterKeys) *seal.Ke
 func waitNodesProblem(t *testing.T, command *seal.Keyring, members []ownership.Process, text string) {
 	t.Helper()
 	testwait.Eventually(t, "the check of nodes to report "+text, func() bool {
-		err := command.CheckNodes(testContext(t), members)
+		err := command.CheckNodes(storetest.Context(t), members)
 		return text == "" && err == nil || text != "" && errors.Is(err, seal.ErrNodesNotReady) && strings.Contains(err.Error(), text)
 	})
 }
 
 func TestCommandsFindNodesThatLackTheMasterKey(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		markUsed(t, url)
-		command := commandKeyring(t, url, parseMasters(t, 1, "ab"))
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		storetest.MarkUsed(t, url)
+		command := commandKeyring(t, url, storetest.ParseMasters(t, 1, "ab"))
 		waitNodesProblem(t, command, nil, "")
 		waitNodesProblem(t, command, []ownership.Process{{Node: "listed", Incarnation: "x"}}, "listed has no --store-key-file")
 
-		keyless, err := Open(testContext(t), Config{URL: url, Process: testProcess(url, "keyless"), Log: discardLogger})
-		mustSucceed(t, err)
+		keyless, err := store.Open(storetest.Context(t),
+			store.Config{URL: url, Process: storetest.Process(url, "keyless"), Log: storetest.DiscardLogger})
+		storetest.Must(t, err)
 		waitNodesProblem(t, command, nil, "has no --store-key-file, runs an older release")
-		mustSucceed(t, keyless.Close())
+		storetest.Must(t, keyless.Close())
 
-		node := openWithMasters(t, url, "n1", parseMasters(t, 1, "a"))
+		node := storetest.OpenWithMasters(t, url, "n1", storetest.ParseMasters(t, 1, "a"))
 		stop := runUntilCleanup(t, node.Keyring.Follow)
 		waitNodesProblem(t, command, nil, "n1 lacks master key 2:")
-		mustSucceed(t, node.Keyring.SetMasters(testContext(t), parseMasters(t, 1, "ab")))
+		storetest.Must(t, node.Keyring.SetMasters(storetest.Context(t), storetest.ParseMasters(t, 1, "ab")))
 		waitNodesProblem(t, command, []ownership.Process{node.DB.Process}, "")
 		stop()
-		if reports := queryColumn(t, node, "SELECT node FROM key_holders"); len(reports) > 0 {
+		if reports := storetest.Column(t, node, "SELECT node FROM key_holders"); len(reports) > 0 {
 			t.Errorf("a clean shutdown left the reports of %v", reports)
 		}
 	})
@@ -73,13 +77,13 @@ func TestCommandsFindNodesThatLackTheMasterKey(t *testing.T) {
 
 func TestNodeConfirmsAModeOnlyAfterItsEarlierWrites(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		markUsed(t, url)
-		ctx, masters := testContext(t), parseMasters(t, 1, "a")
-		command, node := commandKeyring(t, url, masters), openWithMasters(t, url, "n1", masters)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		storetest.MarkUsed(t, url)
+		ctx, masters := storetest.Context(t), storetest.ParseMasters(t, 1, "a")
+		command, node := commandKeyring(t, url, masters), storetest.OpenWithMasters(t, url, "n1", masters)
 		earlier, err := node.Keyring.Sealer(5).Begin(ctx)
-		mustSucceed(t, err)
-		mustSucceed(t, command.SetMode(ctx, seal.Encrypting))
+		storetest.Must(t, err)
+		storetest.Must(t, command.SetMode(ctx, seal.Encrypting))
 		runUntilCleanup(t, node.Keyring.Follow)
 		waitNodesProblem(t, command, nil, "") // the node has reported since the change
 		if earlier.Seals() || !command.IsSealed(sealWith(t, ctx, node.Keyring.Sealer(5), "secret")) {
@@ -100,19 +104,19 @@ func TestNodeConfirmsAModeOnlyAfterItsEarlierWrites(t *testing.T) {
 			t.Errorf("with a write in progress: got %v, want an error that names n1", err)
 		}
 		earlier.End()
-		mustSucceed(t, command.AwaitNodes(ctx, nil))
+		storetest.Must(t, command.AwaitNodes(ctx, nil))
 	})
 }
 
 func TestRotationLeavesOnlyTheLastMasterKeyInUse(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
+	storetest.OnBoth(t, func(t *testing.T, url string) {
 		const accounts = 210 // more than one batch
-		ctx, both, last := testContext(t), parseMasters(t, 1, "ab"), parseMasters(t, 2, "b")
-		first := openWithMasters(t, url, "n1", parseMasters(t, 1, "a"))
-		s := openWithMasters(t, url, "n2", both)
+		ctx, both, last := storetest.Context(t), storetest.ParseMasters(t, 1, "ab"), storetest.ParseMasters(t, 2, "b")
+		first := storetest.OpenWithMasters(t, url, "n1", storetest.ParseMasters(t, 1, "a"))
+		s := storetest.OpenWithMasters(t, url, "n2", both)
 		var values [accounts][]byte
-		mustSucceed(t, s.DB.DoTxn(ctx, nil, func(ctx context.Context) error {
+		storetest.Must(t, s.DB.DoTxn(ctx, nil, func(ctx context.Context) error {
 			for c := range values {
 				values[c] = sealWith(t, ctx, s.Keyring.Sealer(ownership.Cliente(c)), "secret")
 			}
@@ -130,7 +134,7 @@ func TestRotationLeavesOnlyTheLastMasterKeyInUse(t *testing.T) {
 			}
 		}
 		later := sealWith(t, ctx, s.Keyring.Sealer(accounts), "later") // by a node that hasn't noticed the rotation
-		restarted := openWithMasters(t, url, "n3", last).Keyring
+		restarted := storetest.OpenWithMasters(t, url, "n3", last).Keyring
 		wantOpens(t, restarted.Sealer(accounts), later, "later")
 		for c, value := range values {
 			wantOpens(t, restarted.Sealer(ownership.Cliente(c)), value, "secret")
@@ -140,14 +144,14 @@ func TestRotationLeavesOnlyTheLastMasterKeyInUse(t *testing.T) {
 
 func TestRotationContinuesAfterADamagedKey(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		ctx := testContext(t)
-		s := openWithMasters(t, url, "n1", parseMasters(t, 1, "a"))
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		ctx := storetest.Context(t)
+		s := storetest.OpenWithMasters(t, url, "n1", storetest.ParseMasters(t, 1, "a"))
 		putProxyAndWebhook(t, s, 5, "five")
 		putProxyAndWebhook(t, s, 6, "six")
 		_, err := s.DB.Exec(ctx, "UPDATE account_keys SET wrapped = (SELECT wrapped FROM account_keys WHERE cliente = 6) WHERE cliente = 5")
-		mustSucceed(t, err)
-		rotated, err := commandKeyring(t, url, parseMasters(t, 1, "ab")).Rotate(ctx)
+		storetest.Must(t, err)
+		rotated, err := commandKeyring(t, url, storetest.ParseMasters(t, 1, "ab")).Rotate(ctx)
 		if rotated != 1 || !errors.Is(err, seal.ErrCorrupt) || !strings.Contains(err.Error(), "account 5") {
 			t.Errorf("got %d, %v; want one rotated key and an error that names account 5", rotated, err)
 		}
@@ -156,11 +160,11 @@ func TestRotationContinuesAfterADamagedKey(t *testing.T) {
 
 func TestBadReloadKeepsTheMasterKeys(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
+	storetest.OnBoth(t, func(t *testing.T, url string) {
 		var log syncbuffer.Buffer
-		first, path := parseMasters(t, 1, "a"), filepath.Join(t.TempDir(), "keys")
-		s, err := Open(testContext(t), Config{URL: url, Log: slog.New(slog.NewTextHandler(&log, nil)), MasterKeys: first})
-		mustSucceed(t, err)
+		first, path := storetest.ParseMasters(t, 1, "a"), filepath.Join(t.TempDir(), "keys")
+		s, err := store.Open(storetest.Context(t), store.Config{URL: url, Log: slog.New(slog.NewTextHandler(&log, nil)), MasterKeys: first})
+		storetest.Must(t, err)
 		t.Cleanup(func() { _ = s.Close() })
 		runUntilCleanup(t, func(ctx context.Context) { s.Keyring.WatchKeyFile(ctx, path, time.Millisecond) })
 		for _, step := range []struct {
@@ -169,12 +173,12 @@ func TestBadReloadKeepsTheMasterKeys(t *testing.T) {
 		}{
 			{"", "no such file", first},
 			{"nonsense", "line 1 is not a master key", first},
-			{keyFileText(2, "b"), "wrong key file", first},
-			{keyFileText(1, "ab"), "reloaded the store's key file", parseMasters(t, 1, "ab")},
+			{storetest.KeyFileText(2, "b"), "wrong key file", first},
+			{storetest.KeyFileText(1, "ab"), "reloaded the store's key file", storetest.ParseMasters(t, 1, "ab")},
 		} {
 			if step.content != "" {
-				mustSucceed(t, os.WriteFile(path+".new", []byte(step.content), 0o600))
-				mustSucceed(t, os.Rename(path+".new", path))
+				storetest.Must(t, os.WriteFile(path+".new", []byte(step.content), 0o600))
+				storetest.Must(t, os.Rename(path+".new", path))
 			}
 			testwait.Eventually(t, "the log to say "+step.logged, func() bool { return strings.Contains(log.String(), step.logged) })
 			if got := s.Keyring.Masters().IDs(); !slices.Equal(got, step.want.IDs()) {

@@ -1,18 +1,19 @@
-package store
+package store_test
 
 import (
 	"testing"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/store/storetest"
 )
 
 // TestKeysVersionChangesWithTheKeys checks that adding one key and deleting another changes the version, even if the
 // nodes' clocks disagree.
 func TestKeysVersionChangesWithTheKeys(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		now := time.Now()
 		for name, created := range map[string]time.Time{"ahead": now.Add(time.Hour), "old": now.Add(-time.Hour)} {
 			if err := s.Keys.PutKey(ctx, account.Key{Name: name, Grants: name, Created: created}); err != nil {

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"encoding/json"
@@ -12,26 +12,17 @@ import (
 
 	"session-manager/node/ownership"
 	"session-manager/node/store/contacts"
+	"session-manager/node/store/storetest"
 )
-
-// visiblePhone returns the phone number that an account may see for a LID, or "".
-func visiblePhone(t *testing.T, device *wastore.Device, lid types.JID) string {
-	t.Helper()
-	pn, err := device.LIDs.GetPNForLID(testContext(t), lid)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return pn.User
-}
 
 // TestNumberIsVisibleOnlyToAccountsThatKnowIt checks that an account resolves a LID and its number, in both directions,
 // only after WhatsApp has disclosed the pair to that account. Looking up the number or saving it in the address book
 // doesn't count.
 func TestNumberIsVisibleOnlyToAccountsThatKnowIt(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		lid, pn := lidNumber(1), phoneNumber(1)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		lid, pn := storetest.LID(1), storetest.Phone(1)
 		devices := make(map[string]*wastore.Device)
 		learn := map[string]func(d *wastore.Device) error{
 			"disclosed first": func(d *wastore.Device) error { return d.LIDs.PutLIDMapping(ctx, lid, pn) },
@@ -46,10 +37,10 @@ func TestNumberIsVisibleOnlyToAccountsThatKnowIt(t *testing.T) {
 		}
 		names := []string{"disclosed first", "not disclosed", "disclosed later", "looked up", "batch lookup", "saved contact", "synced contacts"}
 		for i, name := range names {
-			_, device, _ := pairedAccount(t, s, ownership.Cliente(51+i), 10, phoneNumber(9000+i).User)
+			_, device, _ := storetest.PairedAccount(t, s, ownership.Cliente(51+i), 10, storetest.Phone(9000+i).User)
 			devices[name] = device
 			if i > 0 {
-				if got := visiblePhone(t, device, lid); got != "" {
+				if got := storetest.VisiblePhone(t, device, lid); got != "" {
 					t.Errorf("%s: %s is visible too early", name, got)
 				}
 			}
@@ -68,7 +59,7 @@ func TestNumberIsVisibleOnlyToAccountsThatKnowIt(t *testing.T) {
 				if got, err := d.LIDs.GetLIDForPN(ctx, pn); err != nil || got != wantLID {
 					t.Errorf("%s, %s: the number has LID %q, want %q, %v", name, when, got, wantLID, err)
 				}
-				if got := visiblePhone(t, d, lid); got != wantPN.User {
+				if got := storetest.VisiblePhone(t, d, lid); got != wantPN.User {
 					t.Errorf("%s, %s: shown %q, want %q", name, when, got, wantPN.User)
 				}
 			}
@@ -78,9 +69,9 @@ func TestNumberIsVisibleOnlyToAccountsThatKnowIt(t *testing.T) {
 			devices[name].LIDs.(*contacts.LIDStore).ClearCaches()
 			return devices[name]
 		})
-		next := openStore(t, url, "n2")
+		next := storetest.Open(t, url, "n2")
 		check("after a takeover", func(_ string, i int) *wastore.Device {
-			_, device, _ := pairedAccount(t, next, ownership.Cliente(51+i), 20, "")
+			_, device, _ := storetest.PairedAccount(t, next, ownership.Cliente(51+i), 20, "")
 			return device
 		})
 	})
@@ -90,38 +81,38 @@ func TestNumberIsVisibleOnlyToAccountsThatKnowIt(t *testing.T) {
 // messages with the person or receive the pair again, until the LID gets another number. Other accounts don't see it.
 func TestNumbersFromBeforeMigration13StayVisible(t *testing.T) {
 	t.Parallel()
-	onUpgraded(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n2"), testContext(t)
+	storetest.OnUpgraded(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n2"), storetest.Context(t)
 		const put = "INSERT INTO whatsmeow_lid_map (lid, pn) VALUES ($1, $2)"
-		if _, err := s.DB.Exec(ctx, put, lidNumber(3).User, phoneNumber(3).User); err != nil {
+		if _, err := s.DB.Exec(ctx, put, storetest.LID(3).User, storetest.Phone(3).User); err != nil {
 			t.Fatal(err)
 		}
-		_, one, _ := pairedAccount(t, s, 51, 30, phoneNumber(9001).User)
-		_, two, _ := pairedAccount(t, s, 52, 30, phoneNumber(9002).User)
+		_, one, _ := storetest.PairedAccount(t, s, 51, 30, storetest.Phone(9001).User)
+		_, two, _ := storetest.PairedAccount(t, s, 52, 30, storetest.Phone(9002).User)
 		ana := types.NewJID("900000000002", types.HiddenUserServer)
-		_, stranger, _ := pairedAccount(t, s, 53, 30, phoneNumber(9003).User)
-		_, _, err := two.Contacts.PutPushName(ctx, phoneNumber(3), "Caro")
+		_, stranger, _ := storetest.PairedAccount(t, s, 53, 30, storetest.Phone(9003).User)
+		_, _, err := two.Contacts.PutPushName(ctx, storetest.Phone(3), "Caro")
 		if err = errors.Join(err, two.Identities.PutIdentity(ctx, ana.SignalAddress().String(), [32]byte{1})); err != nil {
 			t.Fatal(err)
 		}
-		for lid, pn := range map[types.JID]string{ana: "5491100000002", lidNumber(3): phoneNumber(3).User} {
+		for lid, pn := range map[types.JID]string{ana: "5491100000002", storetest.LID(3): storetest.Phone(3).User} {
 			number := types.NewJID(pn, types.DefaultUserServer)
 			if err := errors.Join(one.LIDs.PutLIDMapping(ctx, lid, number), stranger.Contacts.PutContactName(ctx, number, "A", "A")); err != nil {
 				t.Fatal(err)
 			}
 			one.LIDs.(*contacts.LIDStore).ClearCaches()
-			if disclosed, met := visiblePhone(t, one, lid), visiblePhone(t, two, lid); disclosed != pn || met != pn {
+			if disclosed, met := storetest.VisiblePhone(t, one, lid), storetest.VisiblePhone(t, two, lid); disclosed != pn || met != pn {
 				t.Errorf("%s resolves to %q for the account that received the pair, and to %q for the one that has met the person", lid, disclosed, met)
 			}
-			if got, err := stranger.LIDs.GetLIDForPN(ctx, number); err != nil || !got.IsEmpty() || visiblePhone(t, stranger, lid) != "" {
+			if got, err := stranger.LIDs.GetLIDForPN(ctx, number); err != nil || !got.IsEmpty() || storetest.VisiblePhone(t, stranger, lid) != "" {
 				t.Errorf("an account that has never met %s sees the pair, %v", lid, err)
 			}
 		}
-		if err := one.LIDs.PutLIDMapping(ctx, ana, phoneNumber(4)); err != nil {
+		if err := one.LIDs.PutLIDMapping(ctx, ana, storetest.Phone(4)); err != nil {
 			t.Fatal(err)
 		}
 		two.LIDs.(*contacts.LIDStore).ClearCaches()
-		if one, two := visiblePhone(t, one, ana), visiblePhone(t, two, ana); one != phoneNumber(4).User || two != "" {
+		if one, two := storetest.VisiblePhone(t, one, ana), storetest.VisiblePhone(t, two, ana); one != storetest.Phone(4).User || two != "" {
 			t.Errorf("the new number resolves to %q for the account that received it, and to %q for another", one, two)
 		}
 	})
@@ -131,24 +122,24 @@ func TestNumbersFromBeforeMigration13StayVisible(t *testing.T) {
 // another account knows.
 func TestMovedMessagesHideNumbers(t *testing.T) {
 	t.Parallel()
-	onEmpty(t, func(t *testing.T, url string) {
-		loadRelease(t, url, "5496dd9")
-		s, ctx := openStore(t, url, "n2"), testContext(t)
-		_, other, _ := pairedAccount(t, s, 51, 30, phoneNumber(9001).User)
-		if err := other.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil {
+	storetest.OnEmpty(t, func(t *testing.T, url string) {
+		storetest.LoadRelease(t, url, "5496dd9")
+		s, ctx := storetest.Open(t, url, "n2"), storetest.Context(t)
+		_, other, _ := storetest.PairedAccount(t, s, 51, 30, storetest.Phone(9001).User)
+		if err := other.LIDs.PutLIDMapping(ctx, storetest.LID(1), storetest.Phone(1)); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.DB.Exec(ctx, "UPDATE outbox SET sender = $1 WHERE message_id = 'IN1'", lidNumber(1).String()); err != nil {
+		if _, err := s.DB.Exec(ctx, "UPDATE outbox SET sender = $1 WHERE message_id = 'IN1'", storetest.LID(1).String()); err != nil {
 			t.Fatal(err)
 		}
-		a, _ := acquire(t, s, 5, 30)
+		a, _ := storetest.Acquire(t, s, 5, 30)
 		if _, err := a.Container.Device(ctx); err != nil {
 			t.Fatal(err)
 		}
 		a.Guard.Quiesce() // messages are moved in the background
 		for id, want := range map[string]string{"IN1": "", "IN2": "5491100000002", "IN3": "5491100000007"} {
 			var event struct{ Phone string }
-			text := queryColumn(t, s, "SELECT payload FROM events WHERE identity LIKE '%/"+id+"'")
+			text := storetest.Column(t, s, "SELECT payload FROM events WHERE identity LIKE '%/"+id+"'")
 			if err := json.Unmarshal([]byte(text[0]), &event); err != nil || event.Phone != want {
 				t.Errorf("%s, %v; want phone %q", text, err, want)
 			}
@@ -159,11 +150,11 @@ func TestMovedMessagesHideNumbers(t *testing.T) {
 // TestHiddenNumberIsNotStoredAsAContact checks that names aren't stored under a phone number that the account doesn't know.
 func TestHiddenNumberIsNotStoredAsAContact(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		lid, pn := lidNumber(1), phoneNumber(1)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		lid, pn := storetest.LID(1), storetest.Phone(1)
 		for i, want := range [][]string{{lid.String(), pn.String()}, {lid.String()}} {
-			_, device, _ := pairedAccount(t, s, ownership.Cliente(51+i), 10, phoneNumber(9000+i).User)
+			_, device, _ := storetest.PairedAccount(t, s, ownership.Cliente(51+i), 10, storetest.Phone(9000+i).User)
 			if i == 0 {
 				if err := device.LIDs.PutLIDMapping(ctx, lid, pn); err != nil {
 					t.Fatal(err)
@@ -178,7 +169,7 @@ func TestHiddenNumberIsNotStoredAsAContact(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			got := queryColumn(t, s, "SELECT their_jid FROM whatsmeow_contacts WHERE our_jid = '"+device.ID.String()+"'")
+			got := storetest.Column(t, s, "SELECT their_jid FROM whatsmeow_contacts WHERE our_jid = '"+device.ID.String()+"'")
 			slices.Sort(got)
 			slices.Sort(want)
 			if !slices.Equal(got, want) {
@@ -191,18 +182,18 @@ func TestHiddenNumberIsNotStoredAsAContact(t *testing.T) {
 // TestEraseDeletesKnownNumbers checks that Erase deletes what one account knows, and keeps what others know.
 func TestEraseDeletesKnownNumbers(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		for i := range 2 {
-			_, device, _ := pairedAccount(t, s, ownership.Cliente(51+i), 10, phoneNumber(9000+i).User)
-			if err := device.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil {
+			_, device, _ := storetest.PairedAccount(t, s, ownership.Cliente(51+i), 10, storetest.Phone(9000+i).User)
+			if err := device.LIDs.PutLIDMapping(ctx, storetest.LID(1), storetest.Phone(1)); err != nil {
 				t.Fatal(err)
 			}
 		}
 		if err := s.Eraser.Erase(ctx, 51, ownership.Token{Generation: 1, Revision: 10}); err != nil {
 			t.Fatal(err)
 		}
-		if got := queryColumn(t, s, "SELECT cliente FROM known_numbers ORDER BY cliente"); !slices.Equal(got, []string{"0", "52"}) {
+		if got := storetest.Column(t, s, "SELECT cliente FROM known_numbers ORDER BY cliente"); !slices.Equal(got, []string{"0", "52"}) {
 			t.Errorf("rows of accounts %q are left", got)
 		}
 	})
@@ -212,18 +203,18 @@ func TestEraseDeletesKnownNumbers(t *testing.T) {
 // of the same name that a node of the previous release has erased.
 func TestNewAccountDoesNotInheritKnownNumbers(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		_, device, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
-		if err := device.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil {
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		_, device, _ := storetest.PairedAccount(t, s, 51, 10, storetest.Phone(9001).User)
+		if err := device.LIDs.PutLIDMapping(ctx, storetest.LID(1), storetest.Phone(1)); err != nil {
 			t.Fatal(err)
 		}
 		// that release doesn't know the table known_numbers
 		if _, err := s.DB.Exec(ctx, "DELETE FROM clientes WHERE cliente = 51"); err != nil {
 			t.Fatal(err)
 		}
-		_, next, _ := pairedAccount(t, s, 51, 20, phoneNumber(9002).User)
-		if got := visiblePhone(t, next, lidNumber(1)); got != "" {
+		_, next, _ := storetest.PairedAccount(t, s, 51, 20, storetest.Phone(9002).User)
+		if got := storetest.VisiblePhone(t, next, storetest.LID(1)); got != "" {
 			t.Errorf("the new account sees the number %s", got)
 		}
 	})
@@ -231,20 +222,20 @@ func TestNewAccountDoesNotInheritKnownNumbers(t *testing.T) {
 
 func TestRule11StaleOwnerStoresNoKnownNumbers(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		_, first, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
-		_, stale, _ := pairedAccount(t, s, 52, 10, phoneNumber(9002).User)
-		if err := first.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil {
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		_, first, _ := storetest.PairedAccount(t, s, 51, 10, storetest.Phone(9001).User)
+		_, stale, _ := storetest.PairedAccount(t, s, 52, 10, storetest.Phone(9002).User)
+		if err := first.LIDs.PutLIDMapping(ctx, storetest.LID(1), storetest.Phone(1)); err != nil {
 			t.Fatal(err)
 		}
-		if _, _, err := openStore(t, url, "n2").Fences.Raise(ctx, 52, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
+		if _, _, err := storetest.Open(t, url, "n2").Fences.Raise(ctx, 52, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
 			t.Fatal(err)
 		}
-		if err := stale.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); !errors.Is(err, ownership.ErrFenced) {
+		if err := stale.LIDs.PutLIDMapping(ctx, storetest.LID(1), storetest.Phone(1)); !errors.Is(err, ownership.ErrFenced) {
 			t.Fatal(err)
 		}
-		if got := queryColumn(t, s, "SELECT cliente FROM known_numbers WHERE cliente = 52"); len(got) != 0 {
+		if got := storetest.Column(t, s, "SELECT cliente FROM known_numbers WHERE cliente = 52"); len(got) != 0 {
 			t.Error("the stale owner stored a number")
 		}
 	})
@@ -254,16 +245,16 @@ func TestRule11StaleOwnerStoresNoKnownNumbers(t *testing.T) {
 // another account knows the sender's LID.
 func TestMessageIsFoundByItsSendersNumber(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
-		_, other, _ := pairedAccount(t, s, 52, 10, phoneNumber(9002).User)
-		sender := phoneNumber(1).String()
-		err := other.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1))
-		if err = errors.Join(err, a.Inbox.PutIncoming(ctx, incoming("M1", sender, "", "message"))); err != nil {
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _, _ := storetest.PairedAccount(t, s, 51, 10, storetest.Phone(9001).User)
+		_, other, _ := storetest.PairedAccount(t, s, 52, 10, storetest.Phone(9002).User)
+		sender := storetest.Phone(1).String()
+		err := other.LIDs.PutLIDMapping(ctx, storetest.LID(1), storetest.Phone(1))
+		if err = errors.Join(err, a.Inbox.PutIncoming(ctx, storetest.Incoming("M1", sender, "", "message"))); err != nil {
 			t.Fatal(err)
 		}
-		for name, want := range map[string]bool{sender: true, lidNumber(1).String(): false} {
+		for name, want := range map[string]bool{sender: true, storetest.LID(1).String(): false} {
 			if _, found, err := s.Events.Message(ctx, 51, "M1", name); err != nil || found != want {
 				t.Errorf("by %s: found is %v, %v", name, found, err)
 			}
@@ -274,24 +265,24 @@ func TestMessageIsFoundByItsSendersNumber(t *testing.T) {
 // A batch lookup hides the same numbers as single lookups, with and without the cache, and after a takeover.
 func TestBatchLookupReturnsOnlyKnownNumbers(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		_, informed, _ := pairedAccount(t, s, 51, 10, phoneNumber(9001).User)
-		_, other, _ := pairedAccount(t, s, 52, 10, phoneNumber(9002).User)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		_, informed, _ := storetest.PairedAccount(t, s, 51, 10, storetest.Phone(9001).User)
+		_, other, _ := storetest.PairedAccount(t, s, 52, 10, storetest.Phone(9002).User)
 		const people = 2*contacts.MaxLookupBatch + 1
 		all, known := make([]types.JID, people), make(map[types.JID]types.JID)
 		var pairs []wastore.LIDMapping
 		for i := range all {
-			all[i] = lidNumber(i + 1)
+			all[i] = storetest.LID(i + 1)
 			if i%2 == 0 { // no account knows the numbers of the others
-				known[all[i]] = phoneNumber(i + 1)
-				pairs = append(pairs, wastore.LIDMapping{LID: all[i], PN: phoneNumber(i + 1)})
+				known[all[i]] = storetest.Phone(i + 1)
+				pairs = append(pairs, wastore.LIDMapping{LID: all[i], PN: storetest.Phone(i + 1)})
 			}
 		}
 		if err := informed.LIDs.PutManyLIDMappings(ctx, pairs); err != nil {
 			t.Fatal(err)
 		}
-		if err := other.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)); err != nil { // both accounts know this pair
+		if err := other.LIDs.PutLIDMapping(ctx, storetest.LID(1), storetest.Phone(1)); err != nil { // both accounts know this pair
 			t.Fatal(err)
 		}
 		check := func(when string, lids any, want map[types.JID]types.JID) {
@@ -301,16 +292,16 @@ func TestBatchLookupReturnsOnlyKnownNumbers(t *testing.T) {
 				t.Errorf("%s: %d numbers, want %d, %v", when, len(got), len(want), err)
 			}
 		}
-		one := map[types.JID]types.JID{lidNumber(1): phoneNumber(1)}
+		one := map[types.JID]types.JID{storetest.LID(1): storetest.Phone(1)}
 		check("informed", informed.LIDs, known)
 		check("other account", other.LIDs, one)
 		informed.LIDs.(*contacts.LIDStore).ClearCaches()
 		other.LIDs.(*contacts.LIDStore).ClearCaches()
 		check("informed, without the cache", informed.LIDs, known)
 		check("other account, without the cache", other.LIDs, one)
-		next := openStore(t, url, "n2")
+		next := storetest.Open(t, url, "n2")
 		for c, want := range map[ownership.Cliente]map[types.JID]types.JID{51: known, 52: one} {
-			_, device, _ := pairedAccount(t, next, c, 20, "")
+			_, device, _ := storetest.PairedAccount(t, next, c, 20, "")
 			check("after a takeover", device.LIDs, want)
 		}
 	})

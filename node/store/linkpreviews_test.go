@@ -1,16 +1,17 @@
-package store
+package store_test
 
 import (
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/store/storetest"
 )
 
 func TestLinkPreviewsSurviveWritesOfThePreviousRelease(t *testing.T) {
 	t.Parallel()
-	onEmpty(t, func(t *testing.T, url string) {
-		db := loadSchema20(t, url)
-		s, ctx := openStore(t, url, "n2"), testContext(t)
+	storetest.OnEmpty(t, func(t *testing.T, url string) {
+		db := storetest.LoadSchema20(t, url)
+		s, ctx := storetest.Open(t, url, "n2"), storetest.Context(t)
 		if set, err := s.Settings.Settings(ctx, 5); err != nil || set.LinkPreviews {
 			t.Fatalf("after the migration: %+v, %v", set, err)
 		}
@@ -24,7 +25,7 @@ func TestLinkPreviewsSurviveWritesOfThePreviousRelease(t *testing.T) {
 		if got, err := s.Settings.Settings(ctx, 5); err != nil || got != want {
 			t.Errorf("got %+v, %v", got, err)
 		}
-		a, _ := acquire(t, s, 5, 21)
+		a, _ := storetest.Acquire(t, s, 5, 21)
 		if _, err := a.Container.Device(ctx); err != nil || a.Settings.Settings() != want {
 			t.Errorf("the next owner loads %+v, %v", a.Settings.Settings(), err)
 		}

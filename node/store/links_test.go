@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"errors"
@@ -8,13 +8,15 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 // putLinkToken stores a token whose hash and request are name.
-func putLinkToken(t *testing.T, s *Store, c ownership.Cliente, name string) account.Linkability {
+func putLinkToken(t *testing.T, s *store.Store, c ownership.Cliente, name string) account.Linkability {
 	t.Helper()
 	now := time.Now()
-	_, state, err := s.Links.Put(testContext(t),
+	_, state, err := s.Links.Put(storetest.Context(t),
 		account.LinkToken{Hash: name, Cliente: c, Request: name, Created: now, Expires: now.Add(time.Hour)})
 	if err != nil {
 		t.Fatal(err)
@@ -25,9 +27,9 @@ func putLinkToken(t *testing.T, s *Store, c ownership.Cliente, name string) acco
 // linkTokenGone is what wantLinkToken expects of a token that isn't found.
 const linkTokenGone account.Linkability = 255
 
-func wantLinkToken(t *testing.T, s *Store, name string, want account.Linkability) {
+func wantLinkToken(t *testing.T, s *store.Store, name string, want account.Linkability) {
 	t.Helper()
-	_, got, found, err := s.Links.Find(testContext(t), name)
+	_, got, found, err := s.Links.Find(storetest.Context(t), name)
 	if !found {
 		got = linkTokenGone
 	}
@@ -38,17 +40,17 @@ func wantLinkToken(t *testing.T, s *Store, name string, want account.Linkability
 
 func TestLinkTokenEndsForGoodOnceTheAccountIsLinked(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		putLinkToken(t, s, 5, "first")
 		putLinkToken(t, s, 6, "other")
-		_, hold := acquire(t, s, 5, 10)
+		_, hold := storetest.Acquire(t, s, 5, 10)
 		if err := s.Eraser.DeleteUnpaired(ctx, 5, hold.Token()); err != nil {
 			t.Fatal(err)
 		}
 		wantLinkToken(t, s, "first", account.Linkable) // an abandoned pairing doesn't end it
 
-		a, _, _ := pairedAccount(t, s, 5, 11, phoneNumber(9005).User)
+		a, _, _ := storetest.PairedAccount(t, s, 5, 11, storetest.Phone(9005).User)
 		wantLinkToken(t, s, "first", account.AlreadyLinked)
 		if got := putLinkToken(t, s, 5, "late"); got != account.AlreadyLinked {
 			t.Errorf("a linked account has state %d", got)
@@ -61,7 +63,7 @@ func TestLinkTokenEndsForGoodOnceTheAccountIsLinked(t *testing.T) {
 		wantLinkToken(t, s, "other", account.Linkable)
 
 		putLinkToken(t, s, 5, "second")
-		mustExec(t, s, "UPDATE clientes SET jid = NULL, restriction = 0 WHERE cliente = 5") // a logout without a device
+		storetest.Exec(t, s, "UPDATE clientes SET jid = NULL, restriction = 0 WHERE cliente = 5") // a logout without a device
 		wantLinkToken(t, s, "second", account.Linkable)
 	})
 }
@@ -69,8 +71,8 @@ func TestLinkTokenEndsForGoodOnceTheAccountIsLinked(t *testing.T) {
 // These statements are all that an older node does, without knowing the tokens.
 func TestLinkTokenFollowsTheAccountsRow(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
 		const link = "jid = '549110000000' || cliente || ':1@s.whatsapp.net'"
 		for i, test := range []struct {
 			changes []string
@@ -86,14 +88,14 @@ func TestLinkTokenFollowsTheAccountsRow(t *testing.T) {
 		} {
 			c, name := ownership.Cliente(i+1), fmt.Sprint(test.changes)
 			putLinkToken(t, s, c, name)
-			mustExec(t, s, fmt.Sprintf("INSERT INTO clientes (cliente, created_at) VALUES (%d, 1)", c))
+			storetest.Exec(t, s, fmt.Sprintf("INSERT INTO clientes (cliente, created_at) VALUES (%d, 1)", c))
 			for _, change := range test.changes {
-				mustExec(t, s, fmt.Sprintf("UPDATE clientes SET %s WHERE cliente = %d", change, c))
+				storetest.Exec(t, s, fmt.Sprintf("UPDATE clientes SET %s WHERE cliente = %d", change, c))
 			}
 			wantLinkToken(t, s, name, test.want)
 		}
-		mustExec(t, s, "UPDATE clientes SET desired = 'deleted' WHERE cliente = 6")
-		if _, _, err := s.Links.Put(testContext(t), account.LinkToken{Hash: "h", Cliente: 6}); !errors.Is(err, account.ErrDeleted) {
+		storetest.Exec(t, s, "UPDATE clientes SET desired = 'deleted' WHERE cliente = 6")
+		if _, _, err := s.Links.Put(storetest.Context(t), account.LinkToken{Hash: "h", Cliente: 6}); !errors.Is(err, account.ErrDeleted) {
 			t.Errorf("an account that is being deleted: got %v", err)
 		}
 	})
@@ -101,8 +103,8 @@ func TestLinkTokenFollowsTheAccountsRow(t *testing.T) {
 
 func TestLinkTokensAreLimited(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		putLinkToken(t, s, 6, "other")
 		for i := range account.MaxLinkTokens + 1 {
 			putLinkToken(t, s, 5, fmt.Sprint(i))
@@ -116,7 +118,7 @@ func TestLinkTokensAreLimited(t *testing.T) {
 				t.Errorf("pairing code %d: got %t, %v; want %t", i+1, got, err, want)
 			}
 		}
-		mustExec(t, s, "UPDATE link_tokens SET expires_at = 1 WHERE hash = '1'")
+		storetest.Exec(t, s, "UPDATE link_tokens SET expires_at = 1 WHERE hash = '1'")
 		wantLinkToken(t, s, "1", linkTokenGone)
 
 		if err := s.Links.Revoke(ctx, 5); err != nil {

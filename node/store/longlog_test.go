@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"fmt"
@@ -8,10 +8,12 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 // fillLogs stores events and dead letters of webhook wh_1 for each of 20 accounts. One event in a hundred is a session.status.
-func fillLogs(t *testing.T, s *Store, events, deadLetters int) {
+func fillLogs(t *testing.T, s *store.Store, events, deadLetters int) {
 	t.Helper()
 	numbers := "generate_series(1, 20) AS c (n), generate_series(1, %d) AS s (n)"
 	if s.DB.Kind() == "sqlite" {
@@ -26,7 +28,7 @@ func fillLogs(t *testing.T, s *Store, events, deadLetters int) {
 		`INSERT INTO dead_letters (webhook, cliente, sequence, number, event_id, tries, status, reason, marked)
 			SELECT 'wh_1', c.n, s.n, s.n * 1000 + c.n, 'evt', 1, 0, '', false FROM ` + fmt.Sprintf(numbers, deadLetters),
 	} {
-		if _, err := s.DB.RawDB.ExecContext(testContext(t), statement); err != nil {
+		if _, err := s.DB.RawDB.ExecContext(storetest.Context(t), statement); err != nil {
 			t.Fatalf("%s: %v", statement, err)
 		}
 	}
@@ -35,8 +37,8 @@ func fillLogs(t *testing.T, s *Store, events, deadLetters int) {
 // TestLongBacklogIsEstimated checks the estimated number of pending events of a webhook that is far behind.
 func TestLongBacklogIsEstimated(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		all := []account.Webhook{
 			{ID: "wh_1", Events: []string{"*"}}, {ID: "wh_rare", Events: []string{"session.status"}},
 			{ID: "wh_7", Cliente: 7, Events: []string{"*"}},
@@ -46,7 +48,7 @@ func TestLongBacklogIsEstimated(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		n := volume(600, 2000) // together, more than webhooks.MaxCount
+		n := storetest.Volume(600, 2000) // together, more than webhooks.MaxCount
 		fillLogs(t, s, n, n/20)
 		if err := s.Webhooks.CountWebhooks(ctx, all); err != nil {
 			t.Fatal(err)
@@ -60,14 +62,14 @@ func TestLongBacklogIsEstimated(t *testing.T) {
 // TestSequenceIsFoundByTime checks the search for a time in logs of several lengths, with gaps in their sequences.
 func TestSequenceIsFoundByTime(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		fillLogs(t, s, 40, 2) // event n of account c was stored at n*1000 + c
 		if _, err := s.DB.Exec(ctx, "DELETE FROM events WHERE sequence > 2 * cliente OR sequence % 7 IN (0, 1, 2)"); err != nil {
 			t.Fatal(err)
 		}
 		for since := int64(1); since < 42; since++ {
-			rows, err := s.DB.Query(ctx, sqlOf("webhooks.cursorsSinceSQL"), 0, since*1000)
+			rows, err := s.DB.Query(ctx, storetest.SQL("webhooks.cursorsSinceSQL"), 0, since*1000)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -93,9 +95,9 @@ func TestSequenceIsFoundByTime(t *testing.T) {
 // time, which would block other writes.
 func TestCreatingAWebhookDoesNotScanEvents(t *testing.T) {
 	t.Parallel()
-	s := openStore(t, newSQLite(t), "n1")
-	for _, statement := range []string{sqlOf("webhooks.placeCursorsSQL"), sqlOf("webhooks.cursorsSinceSQL")} {
-		for _, step := range planOnSQLite(t, s, statement) {
+	s := storetest.Open(t, storetest.NewSQLite(t), "n1")
+	for _, statement := range []string{storetest.SQL("webhooks.placeCursorsSQL"), storetest.SQL("webhooks.cursorsSinceSQL")} {
+		for _, step := range storetest.PlanOnSQLite(t, s, statement) {
 			if strings.Contains(step, "events_created") {
 				t.Errorf("%s\n%s", step, statement)
 			}
@@ -105,9 +107,9 @@ func TestCreatingAWebhookDoesNotScanEvents(t *testing.T) {
 
 func TestWebhookStartsAtATimeInEachLog(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		n := volume(100, 2000)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		n := storetest.Volume(100, 2000)
 		fillLogs(t, s, n, n/20)
 		first := int64(n * 3 / 4)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_2"}, account.StartPoint{Time: time.UnixMicro(first * 1000)}); err != nil {

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"context"
@@ -9,17 +9,19 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 // changeReader follows the changes of accounts, as a node's sweeps do.
 type changeReader struct {
-	store  *Store
+	store  *store.Store
 	cursor string
 }
 
 func (r *changeReader) expect(t *testing.T, after string, want ...ownership.Cliente) {
 	t.Helper()
-	got, next, err := r.store.Accounts.Changes(testContext(t), r.cursor, 100)
+	got, next, err := r.store.Accounts.Changes(storetest.Context(t), r.cursor, 100)
 	if slices.Sort(got); err != nil || next == "" || !slices.Equal(got, want) {
 		t.Fatalf("after %s: got %v, cursor %q, %v; want %v", after, got, next, err, want)
 	}
@@ -30,7 +32,7 @@ func (r *changeReader) expect(t *testing.T, after string, want ...ownership.Clie
 func TestRule10ChangesAreReportedOnce(t *testing.T) {
 	t.Parallel()
 	test := func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
+		s := storetest.Open(t, url, "n1")
 		changes := &changeReader{store: s}
 		changes.expect(t, "the start")
 		for _, step := range []struct {
@@ -45,25 +47,25 @@ func TestRule10ChangesAreReportedOnce(t *testing.T) {
 			{"INSERT INTO clientes (cliente, created_at) VALUES (51, 1) ON CONFLICT (cliente) DO NOTHING", nil},
 			{"UPDATE clientes SET chats_paused_until = 1", nil},
 		} {
-			mustExec(t, s, step.statement)
+			storetest.Exec(t, s, step.statement)
 			changes.expect(t, step.statement, step.want...)
 			changes.expect(t, "no change")
 		}
 		(&changeReader{store: s}).expect(t, "another node's start")
-		mustExec(t, s, "UPDATE clientes SET jid = NULL")
-		if got, _, err := s.Accounts.Changes(testContext(t), changes.cursor, 1); err != nil || len(got) != 1 {
+		storetest.Exec(t, s, "UPDATE clientes SET jid = NULL")
+		if got, _, err := s.Accounts.Changes(storetest.Context(t), changes.cursor, 1); err != nil || len(got) != 1 {
 			t.Errorf("with a limit of 1: %v, %v", got, err)
 		}
 	}
-	t.Run("new", func(t *testing.T) { onBoth(t, test) })
-	t.Run("upgraded", func(t *testing.T) { onUpgraded(t, test) })
+	t.Run("new", func(t *testing.T) { storetest.OnBoth(t, test) })
+	t.Run("upgraded", func(t *testing.T) { storetest.OnUpgraded(t, test) })
 }
 
 // A transaction that commits after a later one isn't missed, and causes no repeats while it is open.
 func TestChangesOfALongTransaction(t *testing.T) {
 	t.Parallel()
-	url, ctx := newPostgres(t), testContext(t)
-	s := openStore(t, url, "n1")
+	url, ctx := storetest.NewPostgres(t), storetest.Context(t)
+	s := storetest.Open(t, url, "n1")
 	changes := &changeReader{store: s}
 	changes.expect(t, "the start")
 	slow, err := pgx.Connect(ctx, url)
@@ -74,7 +76,7 @@ func TestChangesOfALongTransaction(t *testing.T) {
 	if _, err := slow.Exec(ctx, "BEGIN; SAVEPOINT s; INSERT INTO clientes (cliente, jid, created_at) VALUES (5, 'a', 1)"); err != nil {
 		t.Fatal(err)
 	}
-	mustExec(t, s, "INSERT INTO clientes (cliente, jid, created_at) VALUES (6, 'b', 1)")
+	storetest.Exec(t, s, "INSERT INTO clientes (cliente, jid, created_at) VALUES (6, 'b', 1)")
 	changes.expect(t, "the later transaction", 6)
 	changes.expect(t, "no change")
 	if _, err := slow.Exec(ctx, "COMMIT"); err != nil {
@@ -87,28 +89,28 @@ func TestChangesOfALongTransaction(t *testing.T) {
 // On SQLite, a change is still reported if the row with the latest change was deleted before it.
 func TestChangeAfterADeletion(t *testing.T) {
 	t.Parallel()
-	s := openStore(t, newSQLite(t), "n1")
-	mustExec(t, s, "INSERT INTO clientes (cliente, created_at) VALUES (5, 1)")
-	mustExec(t, s, "UPDATE clientes SET last_change = 1000") // long ago
+	s := storetest.Open(t, storetest.NewSQLite(t), "n1")
+	storetest.Exec(t, s, "INSERT INTO clientes (cliente, created_at) VALUES (5, 1)")
+	storetest.Exec(t, s, "UPDATE clientes SET last_change = 1000") // long ago
 	changes := &changeReader{store: s}
 	changes.expect(t, "the start")
-	mustExec(t, s, "DELETE FROM clientes")
-	mustExec(t, s, "INSERT INTO clientes (cliente, created_at) VALUES (6, 1)")
+	storetest.Exec(t, s, "DELETE FROM clientes")
+	storetest.Exec(t, s, "INSERT INTO clientes (cliente, created_at) VALUES (6, 1)")
 	changes.expect(t, "the insert", 6)
 }
 
 // A page's limit counts all accounts, and the pages go on after one without a result.
 func TestScanNeedingOwnerPages(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
-		mustExec(t, s, `INSERT INTO clientes (cliente, jid, desired, created_at) VALUES
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		storetest.Exec(t, s, `INSERT INTO clientes (cliente, jid, desired, created_at) VALUES
 			(1, 'a', 'running', 1), (3, 'b', 'running', 1), (4, NULL, 'running', 1), (7, 'c', 'stopped', 1), (9, 'd', 'running', 1)`)
 		for _, page := range []struct {
 			after, next ownership.Cliente
 			want        []ownership.Cliente
 		}{{0, 3, []ownership.Cliente{1, 3}}, {3, 7, nil}, {7, 0, []ownership.Cliente{9}}} {
-			got, next, err := s.Accounts.ScanNeedingOwner(testContext(t), page.after, 2)
+			got, next, err := s.Accounts.ScanNeedingOwner(storetest.Context(t), page.after, 2)
 			if err != nil || next != page.next || !slices.Equal(got, page.want) {
 				t.Errorf("after %d: got %v, next %d, %v", page.after, got, next, err)
 			}
@@ -119,16 +121,16 @@ func TestScanNeedingOwnerPages(t *testing.T) {
 // The statements of a sweep use their indexes, on Postgres with and without statistics.
 func TestSweepsReadNoWholeTable(t *testing.T) {
 	t.Parallel()
-	lite := openStore(t, newSQLite(t), "n1")
+	lite := storetest.Open(t, storetest.NewSQLite(t), "n1")
 	for name, index := range map[string]string{"sqliteChangesSQL": "clientes_changed", "pendingDeletionSQL": "clientes_deleted"} {
-		for _, step := range planOnSQLite(t, lite, sqlOf("admin."+name)) {
+		for _, step := range storetest.PlanOnSQLite(t, lite, storetest.SQL("admin."+name)) {
 			if strings.Contains(step, " clientes") && !strings.Contains(step, index) {
 				t.Errorf("%s: %s", name, step)
 			}
 		}
 	}
-	ctx := testContext(t)
-	conn, err := pgx.Connect(ctx, newPostgres(t))
+	ctx := storetest.Context(t)
+	conn, err := pgx.Connect(ctx, storetest.NewPostgres(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,7 +145,7 @@ func TestSweepsReadNoWholeTable(t *testing.T) {
 			"postgresChangesSQL": "'4000000000:4000000000:', 5000", "needingOwnerSQL": "'{7,8}'", "scanSQL": "0, 100", "pendingDeletionSQL": "",
 		} {
 			for _, mode := range []string{"force_generic_plan", "force_custom_plan"} {
-				if plan := planOf(t, conn, mode, struct{ statement, args string }{sqlOf("admin." + name), args}); strings.Contains(plan, "Seq Scan") {
+				if plan := storetest.PlanOf(t, conn, mode, storetest.SQL("admin."+name), args); strings.Contains(plan, "Seq Scan") {
 					t.Errorf("%s, %s, after %s:\n%s", name, mode, setup, plan)
 				}
 			}

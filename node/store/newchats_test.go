@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"errors"
@@ -10,26 +10,28 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 // wantNewChats checks the times of the chats that count at now.
-func wantNewChats(t *testing.T, a *Account, now time.Time, want ...time.Time) {
+func wantNewChats(t *testing.T, a *store.Account, now time.Time, want ...time.Time) {
 	t.Helper()
-	if got, err := a.NewChats.NewChats(testContext(t), now); err != nil || !slices.EqualFunc(got, want, time.Time.Equal) {
+	if got, err := a.NewChats.NewChats(storetest.Context(t), now); err != nil || !slices.EqualFunc(got, want, time.Time.Equal) {
 		t.Errorf("at %v: got %v, %v; want %v", now, got, err, want)
 	}
 }
 
 func TestNewChatCountsOnceUnderAnyAddress(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx, start := openStore(t, url, "n1"), testContext(t), time.Unix(1800000000, 0)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx, start := storetest.Open(t, url, "n1"), storetest.Context(t), time.Unix(1800000000, 0)
 		for i, c := range []struct{ first, second []string }{{evaByPhone, evaByLID}, {evaByLID, evaByPhone}} {
-			a, device, _ := pairedAccount(t, s, ownership.Cliente(5+i), 10, fmt.Sprint("549110000000", i))
+			a, device, _ := storetest.PairedAccount(t, s, ownership.Cliente(5+i), 10, fmt.Sprint("549110000000", i))
 			if err := a.NewChats.PutNewChat(ctx, c.first, start); err != nil {
 				t.Fatal(err)
 			}
-			learnPair(t, device, eva)
+			learnPair(t, device, storetest.Eva)
 			later := start.Add(time.Hour)
 			if has, err := a.NewChats.HasNewChat(ctx, c.second, later); !has {
 				t.Errorf("the chat with %v is not found under %v: %v", c.first, c.second, err)
@@ -39,8 +41,8 @@ func TestNewChatCountsOnceUnderAnyAddress(t *testing.T) {
 				t.Fatal(err)
 			}
 			wantNewChats(t, a, later, start)
-			for _, row := range queryColumn(t, s, "SELECT phone || other_phone || lid FROM new_chats") {
-				if strings.Contains(row, "1155550001") || strings.Contains(row, eva.lid.User) {
+			for _, row := range storetest.Column(t, s, "SELECT phone || other_phone || lid FROM new_chats") {
+				if strings.Contains(row, "1155550001") || strings.Contains(row, storetest.Eva.LID.User) {
 					t.Errorf("the row %s has an address", row)
 				}
 			}
@@ -54,11 +56,14 @@ func TestNewChatCountsOnceUnderAnyAddress(t *testing.T) {
 
 func TestNewChatsCountForADay(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx, first := openStore(t, url, "n1"), testContext(t), time.Now().Add(-account.NewChatWindow-time.Minute).Truncate(time.Second)
-		a, _ := acquire(t, s, 5, 10)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		ctx := storetest.Context(t)
+		first := time.Now().Add(-account.NewChatWindow - time.Minute).Truncate(time.Second)
+		a, _ := storetest.Acquire(t, s, 5, 10)
 		second, end := first.Add(time.Hour), first.Add(account.NewChatWindow)
-		if err := errors.Join(a.NewChats.PutNewChat(ctx, []string{leo.lid.String()}, second), a.NewChats.PutNewChat(ctx, evaByLID, first),
+		if err := errors.Join(a.NewChats.PutNewChat(ctx, []string{storetest.Leo.LID.String()}, second),
+			a.NewChats.PutNewChat(ctx, evaByLID, first),
 			a.NewChats.PutNewChat(ctx, []string{"93@lid"}, first)); err != nil {
 			t.Fatal(err)
 		}
@@ -79,24 +84,24 @@ func TestNewChatsCountForADay(t *testing.T) {
 
 func TestOnlyPrivateMessagesShowThatAPersonHasWritten(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) { testHasWritten(t, openStore(t, url, "n1")) })
+	storetest.OnBoth(t, func(t *testing.T, url string) { testHasWritten(t, storetest.Open(t, url, "n1")) })
 	for name, locale := range map[string]string{"linguistic collation": "en-US", "collation without punctuation": "en-US-u-ka-shifted"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := openStore(t, newPostgres(t), "n1")
-			if len(queryColumn(t, s, "SELECT collname FROM pg_collation WHERE collprovider = 'i' LIMIT 1")) == 0 {
+			s := storetest.Open(t, storetest.NewPostgres(t), "n1")
+			if len(storetest.Column(t, s, "SELECT collname FROM pg_collation WHERE collprovider = 'i' LIMIT 1")) == 0 {
 				t.Skip("Postgres was built without ICU")
 			}
-			mustExec(t, s, "CREATE COLLATION tested (provider = icu, locale = '"+locale+"')")
-			mustExec(t, s, "ALTER TABLE events ALTER COLUMN identity TYPE text COLLATE tested")
+			storetest.Exec(t, s, "CREATE COLLATION tested (provider = icu, locale = '"+locale+"')")
+			storetest.Exec(t, s, "ALTER TABLE events ALTER COLUMN identity TYPE text COLLATE tested")
 			testHasWritten(t, s)
 		})
 	}
 }
 
-func testHasWritten(t *testing.T, s *Store) {
-	ctx := testContext(t)
-	a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+func testHasWritten(t *testing.T, s *store.Store) {
+	ctx := storetest.Context(t)
+	a, device, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 	const private, inGroup = `{"is_group":false}`, `{"is_group":true,"text":"\"is_group\":false"}`
 	for _, m := range []struct{ sender, id, event, payload string }{
 		{"901@lid", "-", account.EventMessage, private},
@@ -106,8 +111,8 @@ func testHasWritten(t *testing.T, s *Store) {
 		{"9051@lid", "A", account.EventMessage, private},
 		{"906@lid", "A", account.EventMessage, inGroup},
 		{"906@lid", "B", account.EventMessage, private},
-		{eva.pn.String(), "0", account.EventMessage, private},
-		{leo.lid.String(), "A", account.EventMessage, private},
+		{storetest.Eva.PN.String(), "0", account.EventMessage, private},
+		{storetest.Leo.LID.String(), "A", account.EventMessage, private},
 	} {
 		if err := a.Inbox.PutIncoming(ctx, account.Incoming{
 			MessageID: m.id, Sender: m.sender, Event: m.event, JSON: []byte(m.payload), Timestamp: time.Now(),
@@ -115,17 +120,17 @@ func testHasWritten(t *testing.T, s *Store) {
 			t.Fatal(err)
 		}
 	}
-	learnPair(t, device, eva)
-	learnPair(t, device, leo)
+	learnPair(t, device, storetest.Eva)
+	learnPair(t, device, storetest.Leo)
 	for jid, want := range map[string]bool{
 		"901@lid": true, "902@lid": true, "903@lid": false, "904@lid": false, "905@lid": false, "906@lid": true, "901@s.whatsapp.net": false,
-		eva.pn.String(): true, eva.lid.String(): true, leo.pn.String(): true, groupJID.String(): false,
+		storetest.Eva.PN.String(): true, storetest.Eva.LID.String(): true, storetest.Leo.PN.String(): true, storetest.GroupJID.String(): false,
 	} {
 		if got, err := a.NewChats.HasWritten(ctx, []string{jid}); got != want || err != nil {
 			t.Errorf("%s: got %v, %v; want %v", jid, got, err, want)
 		}
 	}
-	other, _ := acquire(t, s, 6, 10)
+	other, _ := storetest.Acquire(t, s, 6, 10)
 	if got, err := other.NewChats.HasWritten(ctx, []string{"901@lid"}); got || err != nil {
 		t.Errorf("another account: got %v, %v", got, err)
 	}

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"testing"
@@ -7,17 +7,18 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
+	"session-manager/node/store/storetest"
 )
 
 // TestNumberFormsBelongToOneAccount checks that the form of a number that an account has resolved is visible only to
 // that account. The form lasts until it expires or is replaced, or until the person or the account is deleted.
 func TestNumberFormsBelongToOneAccount(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
-		a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
-		b, _, _ := pairedAccount(t, s, 6, 11, "5491100000002")
-		ctx := testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		a, _, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
+		b, _, _ := storetest.PairedAccount(t, s, 6, 11, "5491100000002")
+		ctx := storetest.Context(t)
 		expect := func(want string) {
 			t.Helper()
 			if known, err := b.NumberForms.KnownForm(ctx, "541155550001"); err != nil || known != "" {
@@ -52,13 +53,13 @@ func TestNumberFormsBelongToOneAccount(t *testing.T) {
 		if err := a.Purge.ErasePerson(ctx, []string{"2@s.whatsapp.net"}, nil); err != nil {
 			t.Fatal(err)
 		}
-		if left := queryColumn(t, s, "SELECT asked FROM number_forms"); len(left) != 1 || left[0] != "6/1" {
+		if left := storetest.Column(t, s, "SELECT asked FROM number_forms"); len(left) != 1 || left[0] != "6/1" {
 			t.Errorf("%q are left, want only the other account's", left)
 		}
 		if err := s.Eraser.Erase(ctx, 6, ownership.Token{Generation: 1, Revision: 11}); err != nil {
 			t.Fatal(err)
 		}
-		if left := queryColumn(t, s, "SELECT asked FROM number_forms"); len(left) != 0 {
+		if left := storetest.Column(t, s, "SELECT asked FROM number_forms"); len(left) != 0 {
 			t.Errorf("%q are left after the account was erased", left)
 		}
 	})

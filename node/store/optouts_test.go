@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"database/sql"
@@ -12,6 +12,8 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 // evaTyped is the national form of Eva's number that WhatsApp doesn't know.
@@ -19,21 +21,21 @@ const evaTyped = "541155550001@s.whatsapp.net"
 
 // The addresses under which callers may name Eva.
 var (
-	evaByPhone = []string{evaTyped, eva.pn.String()}
-	evaByLID   = []string{eva.lid.String()}
+	evaByPhone = []string{evaTyped, storetest.Eva.PN.String()}
+	evaByLID   = []string{storetest.Eva.LID.String()}
 )
 
 // learnPair makes a person's pair of LID and phone number known to the device's account.
-func learnPair(t *testing.T, device *wastore.Device, p person) {
+func learnPair(t *testing.T, device *wastore.Device, p storetest.Person) {
 	t.Helper()
-	if err := device.LIDs.PutLIDMapping(testContext(t), p.lid, p.pn); err != nil {
+	if err := device.LIDs.PutLIDMapping(storetest.Context(t), p.LID, p.PN); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func putOptOut(t *testing.T, a *Account, jids []string, source account.OptOutSource) account.OptOut {
+func putOptOut(t *testing.T, a *store.Account, jids []string, source account.OptOutSource) account.OptOut {
 	t.Helper()
-	entry, err := a.OptOuts.PutOptOut(testContext(t), jids, source)
+	entry, err := a.OptOuts.PutOptOut(storetest.Context(t), jids, source)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,21 +43,21 @@ func putOptOut(t *testing.T, a *Account, jids []string, source account.OptOutSou
 }
 
 // wantOptedOut checks the owner's view of a person, and that of any other node.
-func wantOptedOut(t *testing.T, s *Store, a *Account, jids []string, want bool) {
+func wantOptedOut(t *testing.T, s *store.Store, a *store.Account, jids []string, want bool) {
 	t.Helper()
-	_, found, err1 := a.OptOuts.OptOut(testContext(t), jids)
-	listed, err2 := s.OptOuts.IsOptedOut(testContext(t), a.Guard.Hold.Cliente(), jids)
+	_, found, err1 := a.OptOuts.OptOut(storetest.Context(t), jids)
+	listed, err2 := s.OptOuts.IsOptedOut(storetest.Context(t), a.Guard.Hold.Cliente(), jids)
 	if err := errors.Join(err1, err2); err != nil || found != want || listed != want {
 		t.Errorf("%v: the owner finds %v and other nodes %v, want %v: %v", jids, found, listed, want, err)
 	}
 }
 
 // wantOptOuts checks an account's whole list, which it reads two entries at a time.
-func wantOptOuts(t *testing.T, s *Store, c ownership.Cliente, want ...account.OptOut) {
+func wantOptOuts(t *testing.T, s *store.Store, c ownership.Cliente, want ...account.OptOut) {
 	t.Helper()
 	var got []account.OptOut
 	for cursor := ""; ; {
-		page, next, err := s.OptOuts.OptOuts(testContext(t), c, cursor, 2)
+		page, next, err := s.OptOuts.OptOuts(storetest.Context(t), c, cursor, 2)
 		if err != nil || len(page) > 2 || cursor != "" && len(page) == 0 {
 			t.Fatalf("the page after %q is %v: %v", cursor, page, err)
 		}
@@ -70,13 +72,13 @@ func wantOptOuts(t *testing.T, s *Store, c ownership.Cliente, want ...account.Op
 
 func TestOptOutMatchesEveryAddressThatTheAccountKnows(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
-		_, otherDevice, _ := pairedAccount(t, s, 4, 10, "5491100000004")
-		learnPair(t, otherDevice, eva)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		_, otherDevice, _ := storetest.PairedAccount(t, s, 4, 10, "5491100000004")
+		learnPair(t, otherDevice, storetest.Eva)
 		for i, c := range []struct{ first, second []string }{{evaByPhone, evaByLID}, {evaByLID, evaByPhone}} {
 			cliente := ownership.Cliente(5 + i)
-			a, device, _ := pairedAccount(t, s, cliente, 10, fmt.Sprint("549110000000", cliente))
+			a, device, _ := storetest.PairedAccount(t, s, cliente, 10, fmt.Sprint("549110000000", cliente))
 			wantOptedOut(t, s, a, c.first, false)
 			entry := putOptOut(t, a, c.first, account.OptOutByAPI)
 			if entry.Phone != "" && entry.LID != "" {
@@ -85,10 +87,10 @@ func TestOptOutMatchesEveryAddressThatTheAccountKnows(t *testing.T) {
 			wantOptOuts(t, s, cliente, entry)
 			wantOptedOut(t, s, a, c.first, true)
 			wantOptedOut(t, s, a, c.second, false)
-			learnPair(t, device, eva)
+			learnPair(t, device, storetest.Eva)
 			wantOptedOut(t, s, a, c.second, true)
-			wantOptedOut(t, s, a, []string{leo.pn.String(), leo.lid.String()}, false)
-			if err := a.OptOuts.DeleteOptOut(testContext(t), c.second); err != nil {
+			wantOptedOut(t, s, a, []string{storetest.Leo.PN.String(), storetest.Leo.LID.String()}, false)
+			if err := a.OptOuts.DeleteOptOut(storetest.Context(t), c.second); err != nil {
 				t.Fatal(err)
 			}
 			wantOptedOut(t, s, a, c.first, false)
@@ -98,20 +100,20 @@ func TestOptOutMatchesEveryAddressThatTheAccountKnows(t *testing.T) {
 
 func TestOptOutsOfOnePersonAreMerged(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
-		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		a, device, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 		want := putOptOut(t, a, evaByPhone, account.OptOutByAPI)
-		if again := putOptOut(t, a, []string{eva.pn.String(), evaTyped}, account.OptOutByKeyword); again != want {
+		if again := putOptOut(t, a, []string{storetest.Eva.PN.String(), evaTyped}, account.OptOutByKeyword); again != want {
 			t.Errorf("the other national form changed %+v to %+v", want, again)
 		}
 		putOptOut(t, a, evaByLID, account.OptOutByKeyword)
-		learnPair(t, device, eva)
-		want.Phone, want.LID = eva.pn.User, eva.lid.User
+		learnPair(t, device, storetest.Eva)
+		want.Phone, want.LID = storetest.Eva.PN.User, storetest.Eva.LID.User
 		var puts sync.WaitGroup
 		for _, jids := range [][]string{evaByLID, evaByPhone, evaByLID, evaByPhone} {
 			puts.Go(func() {
-				if got, err := a.OptOuts.PutOptOut(testContext(t), jids, account.OptOutByKeyword); err != nil || got != want {
+				if got, err := a.OptOuts.PutOptOut(storetest.Context(t), jids, account.OptOutByKeyword); err != nil || got != want {
 					t.Errorf("got %+v, %v; want %+v", got, err, want)
 				}
 			})
@@ -123,13 +125,13 @@ func TestOptOutsOfOnePersonAreMerged(t *testing.T) {
 
 func TestOptOutStaysWithItsLIDWhenTheNumberChangesHands(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
-		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
-		learnPair(t, device, eva)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		a, device, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
+		learnPair(t, device, storetest.Eva)
 		first := putOptOut(t, a, evaByLID, account.OptOutByKeyword)
-		learnPair(t, device, person{leo.lid, eva.pn})
-		second := putOptOut(t, a, []string{leo.lid.String()}, account.OptOutByKeyword)
+		learnPair(t, device, storetest.Person{LID: storetest.Leo.LID, PN: storetest.Eva.PN})
+		second := putOptOut(t, a, []string{storetest.Leo.LID.String()}, account.OptOutByKeyword)
 		wantOptOuts(t, s, 5, first, second)
 		wantOptedOut(t, s, a, evaByLID, true)
 	})
@@ -137,19 +139,19 @@ func TestOptOutStaysWithItsLIDWhenTheNumberChangesHands(t *testing.T) {
 
 func TestOptOutSurvivesTheDeletionOfThePersonsData(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
 		for i, jids := range [][]string{evaByPhone, evaByLID} {
 			cliente := ownership.Cliente(5 + i)
-			a, device, _ := pairedAccount(t, s, cliente, 10, fmt.Sprint("549110000000", cliente))
+			a, device, _ := storetest.PairedAccount(t, s, cliente, 10, fmt.Sprint("549110000000", cliente))
 			want := putOptOut(t, a, jids, account.OptOutByAPI)
-			learnPair(t, device, eva)
-			for _, erased := range [][]string{evaByPhone, {leo.pn.String()}} {
-				if err := a.Purge.ErasePerson(testContext(t), erased, func([]byte) {}); err != nil {
+			learnPair(t, device, storetest.Eva)
+			for _, erased := range [][]string{evaByPhone, {storetest.Leo.PN.String()}} {
+				if err := a.Purge.ErasePerson(storetest.Context(t), erased, func([]byte) {}); err != nil {
 					t.Fatal(err)
 				}
 			}
-			want.Phone, want.LID = eva.pn.User, eva.lid.User
+			want.Phone, want.LID = storetest.Eva.PN.User, storetest.Eva.LID.User
 			wantOptOuts(t, s, cliente, want)
 			wantOptedOut(t, s, a, evaByPhone, true)
 			wantOptedOut(t, s, a, evaByLID, true)
@@ -159,15 +161,15 @@ func TestOptOutSurvivesTheDeletionOfThePersonsData(t *testing.T) {
 
 func TestOptOutsAreListedInPages(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
-		a, _ := acquire(t, s, 5, 10)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		a, _ := storetest.Acquire(t, s, 5, 10)
 		var want []account.OptOut
 		for _, jid := range []string{"91@lid", "92@lid", "93@lid", "10001@s.whatsapp.net", "10002@s.whatsapp.net"} {
 			want = append(want, putOptOut(t, a, []string{jid}, account.OptOutByAPI))
 			wantOptOuts(t, s, 5, want...)
 		}
-		if _, err := a.OptOuts.PutOptOut(testContext(t), []string{groupJID.String()}, account.OptOutByAPI); !errors.Is(err,
+		if _, err := a.OptOuts.PutOptOut(storetest.Context(t), []string{storetest.GroupJID.String()}, account.OptOutByAPI); !errors.Is(err,
 			account.ErrInvalidRecipient) {
 			t.Errorf("a group: got %v, want ErrInvalidRecipient", err)
 		}
@@ -178,9 +180,9 @@ func TestOptOutsAreListedInPages(t *testing.T) {
 
 func TestOwnerNeverOverlooksTheOptOutList(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 		if a.Settings.MayHaveOptOuts() {
 			t.Error("an account without opt-outs reads its list")
 		}
@@ -194,7 +196,7 @@ func TestOwnerNeverOverlooksTheOptOutList(t *testing.T) {
 		}
 		wantOptedOut(t, s, a, evaByLID, true)
 
-		next, _ := acquire(t, s, 5, 11)
+		next, _ := storetest.Acquire(t, s, 5, 11)
 		wantOptedOut(t, s, next, evaByLID, true) // before the device is loaded
 		for i, change := range []func() error{
 			func() error { return next.Container.SetDesired(ctx, account.Stopped) },
@@ -203,7 +205,7 @@ func TestOwnerNeverOverlooksTheOptOutList(t *testing.T) {
 			if err := change(); err != nil {
 				t.Fatal(err)
 			}
-			next, _ = acquire(t, s, 5, int64(12+i))
+			next, _ = storetest.Acquire(t, s, 5, int64(12+i))
 			if _, err := next.Container.Device(ctx); !next.Settings.Settings().HasOptOuts {
 				t.Errorf("owner %d has not loaded the flag: %v", i, err)
 			}

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"errors"
@@ -10,14 +10,16 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
 	"session-manager/node/store/overview"
+	"session-manager/node/store/storetest"
 )
 
 // countedMessages writes the pending counts, and returns the sum over all hours, because an hour may end during the test.
-func countedMessages(t *testing.T, s *Store, among ...ownership.Cliente) (sum account.MessageCounts) {
+func countedMessages(t *testing.T, s *store.Store, among ...ownership.Cliente) (sum account.MessageCounts) {
 	t.Helper()
-	s.Counters.Flush(testContext(t))
-	hours, err := s.Counters.Hourly(testContext(t), among)
+	s.Counters.Flush(storetest.Context(t))
+	hours, err := s.Counters.Hourly(storetest.Context(t), among)
 	if err != nil || len(hours) != account.OverviewHours {
 		t.Fatalf("got %d hours, %v", len(hours), err)
 	}
@@ -28,7 +30,7 @@ func countedMessages(t *testing.T, s *Store, among ...ownership.Cliente) (sum ac
 }
 
 // waitCounted polls, because a write that times out is repeated.
-func waitCounted(t *testing.T, s *Store, want account.MessageCounts, among ...ownership.Cliente) {
+func waitCounted(t *testing.T, s *store.Store, want account.MessageCounts, among ...ownership.Cliente) {
 	t.Helper()
 	testwait.Eventually(t, fmt.Sprintf("the counts %+v of accounts %v", want, among), func() bool {
 		return countedMessages(t, s, among...) == want
@@ -37,10 +39,10 @@ func waitCounted(t *testing.T, s *Store, want account.MessageCounts, among ...ow
 
 func TestMessageCountsCoverADayAndGoWithTheAccount(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
-		acquire(t, s, 5, 10)
-		acquire(t, s, 6, 11)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		storetest.Acquire(t, s, 5, 10)
+		storetest.Acquire(t, s, 6, 11)
 		s.Counters.Add(5, account.MessageCounts{Sent: 2, Failed: 1})
 		s.Counters.Add(6, account.MessageCounts{Received: 4})
 		s.Counters.Add(7, account.MessageCounts{Sent: 1}) // an account that no longer exists
@@ -49,14 +51,14 @@ func TestMessageCountsCoverADayAndGoWithTheAccount(t *testing.T) {
 		waitCounted(t, s, account.MessageCounts{Sent: 3, Failed: 1, Received: 4}, 5, 6, 7)
 		waitCounted(t, s, account.MessageCounts{Sent: 4, Failed: 1, Received: 4})
 
-		mustExec(t, s, "UPDATE message_counts SET hour = hour - 24; UPDATE message_totals SET hour = hour - 24")
+		storetest.Exec(t, s, "UPDATE message_counts SET hour = hour - 24; UPDATE message_totals SET hour = hour - 24")
 		waitCounted(t, s, account.MessageCounts{}, 5)
 		s.Counters.Add(5, account.MessageCounts{Received: 1})
 		waitCounted(t, s, account.MessageCounts{Received: 1}, 5)
 		waitCounted(t, s, account.MessageCounts{Received: 1})
 
-		mustExec(t, s, "DELETE FROM clientes WHERE cliente = 5") // as the previous release does
-		if left := queryColumn(t, s, "SELECT DISTINCT cliente FROM message_counts"); !slices.Equal(left, []string{"6"}) {
+		storetest.Exec(t, s, "DELETE FROM clientes WHERE cliente = 5") // as the previous release does
+		if left := storetest.Column(t, s, "SELECT DISTINCT cliente FROM message_counts"); !slices.Equal(left, []string{"6"}) {
 			t.Errorf("got counts of the accounts %v, want only 6", left)
 		}
 	})
@@ -64,42 +66,42 @@ func TestMessageCountsCoverADayAndGoWithTheAccount(t *testing.T) {
 
 func TestMessageCountsAreReportedUnderTheirHour(t *testing.T) {
 	t.Parallel()
-	s := openStore(t, newSQLite(t), "n1")
-	acquire(t, s, 5, 10)
+	s := storetest.Open(t, storetest.NewSQLite(t), "n1")
+	storetest.Acquire(t, s, 5, 10)
 	s.Counters.Add(5, account.MessageCounts{Sent: 1})
 	waitCounted(t, s, account.MessageCounts{Sent: 1}, 5)
-	mustExec(t, s, "UPDATE message_counts SET hour = hour - 3")
-	hours, err := s.Counters.Hourly(testContext(t), []ownership.Cliente{5})
+	storetest.Exec(t, s, "UPDATE message_counts SET hour = hour - 3")
+	hours, err := s.Counters.Hourly(storetest.Context(t), []ownership.Cliente{5})
 	var got []string
 	for _, h := range hours {
 		if h.Sent > 0 {
 			got = append(got, fmt.Sprint(h.Hour.Unix()))
 		}
 	}
-	if want := queryColumn(t, s, "SELECT hour * 3600 FROM message_counts"); err != nil || !slices.Equal(got, want) {
+	if want := storetest.Column(t, s, "SELECT hour * 3600 FROM message_counts"); err != nil || !slices.Equal(got, want) {
 		t.Errorf("got a count in the hours %v, %v; want %v", got, err, want)
 	}
 }
 
 func TestMessageCountsSurviveAFailedWrite(t *testing.T) {
 	t.Parallel()
-	s := openStore(t, newSQLite(t), "n1")
-	acquire(t, s, 5, 10)
-	mustExec(t, s, "CREATE TRIGGER broken BEFORE INSERT ON message_totals BEGIN SELECT RAISE(ABORT, 'broken'); END")
+	s := storetest.Open(t, storetest.NewSQLite(t), "n1")
+	storetest.Acquire(t, s, 5, 10)
+	storetest.Exec(t, s, "CREATE TRIGGER broken BEFORE INSERT ON message_totals BEGIN SELECT RAISE(ABORT, 'broken'); END")
 	counter := overview.EventCounter{Counters: s.Counters, Cliente: 5}
 	counter.Publish(account.Event{Name: account.EventMessage, Payload: []byte(`{"text":"\"history\":true"}`)})
 	counter.Publish(account.Event{Name: account.EventMessage, Payload: []byte(`{"text":"old","history":true}`)})
 	counter.Publish(account.Event{Name: account.EventReaction})
 	counter.Publish(account.Event{Name: account.EventOutboxFailed})
 	waitCounted(t, s, account.MessageCounts{}, 5)
-	mustExec(t, s, "DROP TRIGGER broken")
+	storetest.Exec(t, s, "DROP TRIGGER broken")
 	waitCounted(t, s, account.MessageCounts{Failed: 1, Received: 1}, 5)
 }
 
 func TestNodeIsRecordedUntilItLeavesOrADayPasses(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		want := func(when string, err error, names ...string) {
 			t.Helper()
 			records, listErr := s.Nodes.List(ctx)
@@ -109,9 +111,9 @@ func TestNodeIsRecordedUntilItLeavesOrADayPasses(t *testing.T) {
 			}
 		}
 		want("after the start", s.Nodes.Renew(ctx), "n1")
-		mustExec(t, s, "UPDATE nodes SET incarnation = 'successor'")
+		storetest.Exec(t, s, "UPDATE nodes SET incarnation = 'successor'")
 		want("after a former process has left", s.Nodes.Leave(ctx), "n1")
-		mustExec(t, s, "UPDATE nodes SET seen_at = seen_at - 86401000000")
+		storetest.Exec(t, s, "UPDATE nodes SET seen_at = seen_at - 86401000000")
 		want("after a day", nil)
 		want("after a renewal", s.Nodes.Renew(ctx), "n1")
 		want("after leaving", s.Nodes.Leave(ctx))
@@ -120,17 +122,17 @@ func TestNodeIsRecordedUntilItLeavesOrADayPasses(t *testing.T) {
 
 func TestProblemsAreFoundAmongTheGivenAccounts(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		for c := ownership.Cliente(5); c <= 7; c++ {
-			a, _, _ := pairedAccount(t, s, c, 10, phoneNumber(9000+int(c)).User)
+			a, _, _ := storetest.PairedAccount(t, s, c, 10, storetest.Phone(9000+int(c)).User)
 			seedOutbox(t, a, "1@lid")
 			if err := a.Restrictions.PutChatLimit(ctx, account.ChatLock, time.Now().Add(time.Hour)); err != nil {
 				t.Fatal(err)
 			}
 		}
-		mustExec(t, s, fmt.Sprintf("UPDATE outbox_queues SET due_at = %d WHERE cliente = 7", time.Now().UnixMicro()))
-		mustExec(t, s, "UPDATE clientes SET chats_locked_until = 1 WHERE cliente = 7")
+		storetest.Exec(t, s, fmt.Sprintf("UPDATE outbox_queues SET due_at = %d WHERE cliente = 7", time.Now().UnixMicro()))
+		storetest.Exec(t, s, "UPDATE clientes SET chats_locked_until = 1 WHERE cliente = 7")
 		for _, w := range []account.Webhook{
 			{ID: "failing", Cliente: 5, Enabled: true}, {ID: "gone", Cliente: 6, Reason: "410"}, {ID: "global", Enabled: true},
 			{ID: "paused", Cliente: 7, Enabled: true, Paused: true}, {ID: "disabled", Cliente: 7}, {ID: "working", Cliente: 7, Enabled: true},

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"bufio"
@@ -16,6 +16,8 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 // staleOwnerEnv is the environment variable that makes the test binary act as an owner that is about to be paused. Its
@@ -26,7 +28,7 @@ const staleOwnerEnv = "SESSION_MANAGER_TEST_STALE_OWNER"
 // write, and prints those that weren't fenced.
 func runStaleOwner(url string) int {
 	ctx := context.Background()
-	s, err := Open(ctx, Config{URL: url, Process: testProcess(url, "n1"), Log: discardLogger})
+	s, err := store.Open(ctx, store.Config{URL: url, Process: storetest.Process(url, "n1"), Log: storetest.DiscardLogger})
 	if err != nil {
 		fmt.Println(err)
 		return 1
@@ -34,8 +36,8 @@ func runStaleOwner(url string) int {
 	defer s.Close()
 	pruneAlways(s)
 	// Each write gets its own hold, because the first fenced write ends a hold.
-	newAccount := func() (*Account, *wastore.Device, error) {
-		a, _ := acquireWithoutRaise(s, 5, 10)
+	newAccount := func() (*store.Account, *wastore.Device, error) {
+		a, _ := storetest.AcquireWithoutRaise(s, 5, 10)
 		device, err := a.Container.Device(ctx)
 		return a, device, err
 	}
@@ -72,12 +74,12 @@ func runStaleOwner(url string) int {
 // SQLite it is paused outside of a transaction, because inside one it would block all other processes.
 func TestPausedProcessChangesNothing(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
-		a, oldDevice, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		a, oldDevice, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 		seed(t, a, oldDevice)
 
-		cmd := exec.CommandContext(testContext(t), os.Args[0], "-test.run=^$")
+		cmd := exec.CommandContext(storetest.Context(t), os.Args[0], "-test.run=^$")
 		cmd.Env = append(os.Environ(), staleOwnerEnv+"="+url)
 		stdin, err := cmd.StdinPipe()
 		if err != nil {
@@ -98,15 +100,16 @@ func TestPausedProcessChangesNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		successor := openStore(t, url, "n2")
-		b, device, _ := pairedAccount(t, successor, 5, 20, "")
-		if err := device.Sessions.PutSession(testContext(t), "them:1", []byte("the successor's")); err != nil {
+		successor := storetest.Open(t, url, "n2")
+		b, device, _ := storetest.PairedAccount(t, successor, 5, 20, "")
+		if err := device.Sessions.PutSession(storetest.Context(t), "them:1", []byte("the successor's")); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := reserve(testContext(t), b, stores(device), account.Send{Key: "after", MessageID: "A"}); err != nil {
+		if _, err := storetest.Reserve(storetest.Context(t), b, storetest.Stores(device),
+			account.Send{Key: "after", MessageID: "A"}); err != nil {
 			t.Fatal(err)
 		}
-		before := dumpTables(t, successor)
+		before := storetest.DumpTables(t, successor)
 
 		if err := cmd.Process.Signal(syscall.SIGCONT); err != nil {
 			t.Fatal(err)
@@ -121,7 +124,7 @@ func TestPausedProcessChangesNothing(t *testing.T) {
 		if output := strings.TrimSpace(string(rest)); output != "done" {
 			t.Errorf("the stale owner printed: %s", output)
 		}
-		if after := dumpTables(t, successor); after != before {
+		if after := storetest.DumpTables(t, successor); after != before {
 			t.Errorf("rows changed:\n%s\nwere:\n%s", after, before)
 		}
 	})

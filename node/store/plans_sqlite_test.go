@@ -1,11 +1,12 @@
-package store
+package store_test
 
 import (
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 	"testing"
+
+	"session-manager/node/store/storetest"
 )
 
 // largeTable matches the tables that may have hundreds of thousands of rows, and their aliases.
@@ -36,26 +37,26 @@ var postgresOnly = map[string]bool{
 // seconds.
 func TestSQLiteReadsNoWholeTable(t *testing.T) {
 	t.Parallel()
-	s := openStore(t, newSQLite(t), "n1")
+	s := storetest.Open(t, storetest.NewSQLite(t), "n1")
 	statements := make(map[string]string)
 	for name, p := range frequentStatements {
 		statements[name] = p.statement
 	}
-	for _, s := range allStatements() {
-		if s.file != "" {
-			statements[filepath.Base(s.file)] = s.text
+	for _, s := range storetest.AllStatements() {
+		if s.File != "" {
+			statements[filepath.Base(s.File)] = s.Text
 		}
 	}
 	for name, text := range statements {
 		if postgresOnly[name] || strings.Contains(text, "pg_") || strings.Contains(text, "FOR UPDATE") ||
-			text == sqlOf("device.sendSQL") || text == sqlOf("device.putReceivedSQL") {
+			text == storetest.SQL("device.sendSQL") || text == storetest.SQL("device.putReceivedSQL") {
 			continue
 		}
 		names := map[string]bool{}
 		for _, found := range largeTable.FindAllStringSubmatch(comment.ReplaceAllString(text, ""), -1) {
 			names[found[1]], names[found[2]] = true, true
 		}
-		for _, step := range planOnSQLite(t, s, text) {
+		for _, step := range storetest.PlanOnSQLite(t, s, text) {
 			of, isScan := strings.CutPrefix(step, "SCAN ")
 			table, by, _ := strings.Cut(of, " ")
 			if isScan && names[table] && (allowedScans[name] == "" || !strings.HasSuffix(by, allowedScans[name])) {
@@ -66,34 +67,4 @@ func TestSQLiteReadsNoWholeTable(t *testing.T) {
 			}
 		}
 	}
-}
-
-var parameter = regexp.MustCompile(`\$(\d+)`)
-
-// planOnSQLite returns the steps of a statement's plan.
-func planOnSQLite(t *testing.T, s *Store, text string) (steps []string) {
-	t.Helper()
-	highest := 0
-	for _, found := range parameter.FindAllStringSubmatch(text, -1) {
-		n, err := strconv.Atoi(found[1])
-		if err != nil {
-			t.Fatal(err)
-		}
-		highest = max(highest, n)
-	}
-	rows, err := s.DB.Pool.Query("EXPLAIN QUERY PLAN\n"+text, make([]any, highest)...)
-	if err != nil {
-		t.Errorf("%s: %v", text, err)
-		return nil
-	}
-	defer rows.Close()
-	for rows.Next() {
-		var id, parent, unused int
-		var step string
-		if err := rows.Scan(&id, &parent, &unused, &step); err != nil {
-			t.Fatal(err)
-		}
-		steps = append(steps, step)
-	}
-	return steps
 }

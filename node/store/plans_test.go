@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"context"
@@ -7,125 +7,106 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5"
+
+	"session-manager/node/store/storetest"
 )
 
 // frequentStatements are the statements that run for each event or delivery, with sample arguments.
 var frequentStatements = map[string]struct{ statement, args string }{
-	"put_event": {sqlOf("device.putEventSQL"), "7, 1, 1, 'a', 'b', NULL, 'ID', 501, 'evt', 'message', 1, '{}', NULL, 'n1', false"},
-	"received": {sqlOf("device.putReceivedSQL"), "7, 1, 1, 'a', 'b', NULL, 'ID', 501, 'evt', 'message', 1, '{}', NULL, 'n1', false, " +
+	"put_event": {storetest.SQL("device.putEventSQL"), "7, 1, 1, 'a', 'b', NULL, 'ID', 501, 'evt', 'message', 1, '{}', NULL, 'n1', false"},
+	"received": {storetest.SQL("device.putReceivedSQL"), "7, 1, 1, 'a', 'b', NULL, 'ID', 501, 'evt', 'message', 1, '{}', NULL, 'n1', false, " +
 		"'jid', '{a:1}', '{x}', NULL, NULL, NULL, 'h', 't', 1, 1, 'jid', 'c', 's', 'ID', 'k', 1, 'c', 'ID', 0, false, false"},
-	"add_event": {sqlOf("eventlog.addEventSQL"), "7, 1, 1, 501, 'evt', 'e', 'once', 1, '{}', 'n1', true"},
-	"send": {sqlOf("device.sendSQL"), "7, 1, 1, 'jid', '{a:1}', '{x}', true, 'key', 'ID', 'h', 1, 'c', 'ID', 'f', 't', 1, " +
+	"add_event": {storetest.SQL("eventlog.addEventSQL"), "7, 1, 1, 501, 'evt', 'e', 'once', 1, '{}', 'n1', true"},
+	"send": {storetest.SQL("device.sendSQL"), "7, 1, 1, 'jid', '{a:1}', '{x}', true, 'key', 'ID', 'h', 1, 'c', 'ID', 'f', 't', 1, " +
 		"501, 'evt', '{}', 'n1', 'message.sent', 'out_1', 1, 'c', 'ID', 1, true, false"},
-	"add_acks": {sqlOf("eventlog.addAcksSQL"),
+	"add_acks": {storetest.SQL("eventlog.addAcksSQL"),
 		"'{7,8}', '{1,1}', '{1,1}', '{501,501}', '{a,b}', '{ID,ID}', '{2,3}', '{1,1}', '{x,y}', 'n1'"},
-	"events":       {sqlOf("eventlog.eventsSQL"), "7, 490, 100"},
-	"tail":         {sqlOf("eventlog.tailSQL"), "499000, 7, 3, 100"},
-	"last_number":  {sqlOf("eventlog.lastSequenceSQL"), "7"},
-	"device":       {sqlOf("device.deviceSQL"), "'{7,8}', 'a', 'b', 1, 10, 10, 'c', 'd', 10"},
-	"no_device":    {sqlOf("device.noDeviceSQL"), "7"},
-	"pick":         {sqlOf("eventlog.eventsAtSQL"), "7, '{1,2}'"},
-	"numbers":      {sqlOf("eventlog.sequenceRangeSQL"), "7"},
-	"acks":         {sqlOf("eventlog.acksSQL"), "7, '{ack:ID:1,ack:ID:2}'"},
-	"by phone":     {sqlOf("contacts.pairsByPhoneSQL"), "7, '7', '{5490001,5490002}'"},
-	"by LID":       {sqlOf("contacts.pairsByLIDSQL"), "7, '7', '{9000001,9000002}'"},
-	"names":        {sqlOf("contacts.namesSQL"), "'7', '{1,2}'"},
-	"contact page": {sqlOf("contacts.contactsSQL"), "'7', '1', 50"},
-	"contact rows": {sqlOf("contacts.contactsAtSQL"), "'7', '{1,2}'"},
-	"known pairs":  {sqlOf("contacts.knownPairsSQL"), "7, '7', '{5490001,5490002}', '{9000001,9000002}'"},
-	"own":          {sqlOf("contacts.ownAddressesSQL"), "7"},
-	"sent":         {sqlOf("eventlog.deliveryStateSQL"), "7, '{sent:ID,ack:ID:1}', 'ID'"},
-	"messages":     {sqlOf("eventlog.messagesSQL"), "7, '{sent:ID,1@lid/ID}'"},
-	"by identity":  {sqlOf("eventlog.eventsByIdentitySQL"), "7, '{sent:ID,1@lid/ID}'"},
-	"put_cursors":  {sqlOf("webhooks.putCursorsSQL"), "'{7,8}', '{1,1}', '{1,1}', '{wh_1,wh_1}', '{5,6}'"},
-	"forget":       {sqlOf("purge.pruneEventsSQL"), "2000, 500, 0"},
-	"trim":         {sqlOf("purge.trimEventsSQL"), "400, 500"},
-	"erase":        {sqlOf("purge.eraseEventsSQL"), "7, 100"},
-	"erase sends":  {sqlOf("purge.eraseAccount[0]"), "7, 100"},
-	"erase dead":   {sqlOf("purge.eraseAccount[1]"), "7, 100"},
-	"take turn":    {sqlOf("contacts.advisoryLockSQL"), "'{9000001,9000002}', '{5490002,5490001}'"},
-	"lock pairs":   {sqlOf("contacts.lockPairsSQL"), "'{9000001,9000002}', '{5490002,5490001}'"},
-	"drop pairs":   {sqlOf("contacts.deleteReplacedSQL"), "'{9000001,9000002}', '{5490002,5490001}'"},
-	"put_pairs":    {sqlOf("contacts.putPairsSQL"), "'{9000001,9000002}', '{5490002,5490001}', 7"},
-	"erase known":  {sqlOf("purge.eraseKnownNumbersSQL"), "7, 100"},
-	"lock by LID":  {sqlOf("contacts.lockPairsByLIDSQL"), "'{9000001,9040000}'"},
-	"erase pairs":  {sqlOf("contacts.deleteUnknownPairsSQL"), "'{9000001,9040000}'"},
-	"erase marks":  {sqlOf("contacts.deleteUnknownMarksSQL"), "'{9000001,9040000}'"},
-	"sweep pairs":  {sqlOf("purge.pairsPageSQL"), "'9000001', 500"},
-	"erase files":  {sqlOf("purge.eraseAccount[2]"), "7, 100"},
-	"erase asked":  {sqlOf("purge.eraseAccount[3]"), "7, 100"},
-	"remarks":      {sqlOf("eventlog.annotationsSQL"), "'{7,8}', '{sent:ID,sent:ID}'"},
-	"put_file":     {sqlOf("eventlog.putFileSQL"), "7, 1, 1, 'ID', 'a@lid', 'a@lid', false, 1, 'm', true"},
-	"files":        {sqlOf("eventlog.filesSQL"), "7, 'ID'"},
-	"forget files": {sqlOf("purge.pruneFilesSQL"), "2000, 500, 0"},
-	"forget texts": {sqlOf("purge.pruneTextsSQL"), "1, 500, '{7,8}'"},
-	"old texts":    {sqlOf("purge.devicesWithTextsSQL"), "'1', 100"},
-	"trim texts":   {sqlOf("device.trimTextsSQL"), "7, 1, 1, '7', 100, 500"},
-	"measure":      {sqlOf("device.measureTextsSQL"), "'7', 400, 100"},
-	"contacts":     {sqlOf("purge.eraseDeletedDevice[3]"), "'7', 100"},
-	"queues":       {sqlOf("admin.queuesSQL"), "7, 1, 100"},
-	"backlog":      {sqlOf("admin.backlogSQL"), "'{7,8}'"},
-	"count":        {sqlOf("webhooks.countWebhookSQL"), "'wh_1', 7, '{message}', 100"},
-	"count all":    {sqlOf("webhooks.countWebhookSQL"), "'wh_1', 0, '{message}', 100"},
-	"behind":       {sqlOf("webhooks.measureWebhookSQL"), "'wh_1', 0, 100"},
-	"redrive":      {sqlOf("webhooks.redriveSQL"), "'wh_1', 0, 5, 10"},
-	"told pairs":   {sqlOf("contacts.disclosedPairsSQL"), "7, '9000001', 50"},
-	"met pairs":    {sqlOf("contacts.legacyPairsSQL"), "7, '7', '5490001@s.whatsapp.net', 50"},
-	"pair":         {sqlOf("contacts.pairSQL"), "7, '7', '9000001', '{5490001}'"},
-	"events of":    {sqlOf("purge.eventsOfSQL"), "7, 1, 500, '%549%', '%900%', 50, true"},
-	"drop letters": {sqlOf("purge.deleteDeadLettersSQL"), "7, '{1,2}'"},
-	"place_cursor": {sqlOf("webhooks.placeCursorsSQL"), "'wh_2', 0, 0"},
-	"since":        {sqlOf("webhooks.cursorsSinceSQL"), "0, 400000"},
-	"gone webhook": {sqlOf("purge.deletedWebhookSQL"), ""},
-	"erase gone":   {sqlOf("purge.eraseDeadLettersSQL"), "'wh_1', 100"},
-	"marked":       {sqlOf("webhooks.markedSQL"), "'{7,8}'"},
-	"has written":  {sqlOf("newchats.hasWrittenSQL"), "7, '9000001@lid', '9000001@lie'"},
-	"new chat":     {sqlOf("newchats.matchesSQL"), "7, '{1,2}', '{3}'"},
-	"new chats":    {sqlOf("newchats.startsSQL"), "7, 1"},
-	"reschedule":   {sqlOf("outbox.rescheduleSQL"), "7, 100, 200"},
-	"opt-out":      {sqlOf("optouts.matchesSQL"), "7, '{1,2}', '{3}'"},
-	"opt-outs":     {sqlOf("optouts.pageSQL"), "7, '1', '', 50"},
-	"due items":    {sqlOf("outbox.dueItemsSQL"), "7, 100, false, false, 20"},
-	"queue status": {sqlOf("outbox.statusSQL"), "7"},
-	"need owner":   {sqlOf("outbox.needingOwnerSQL"), "0, 100"},
-	"next range":   {sqlOf("chatindex.nextRangeSQL"), "7, 1000"},
-	"unindexed":    {sqlOf("chatindex.unindexedEventsSQL"), "7, 1, 256"},
-	"search":       {sqlOf("searchindex.sourcesSQL"), "7, '{1,2}', 3"},
-	"edited":       {sqlOf("searchindex.targetsSQL"), "7, '{ID}'"},
-	"blocks":       {sqlOf("searchindex.occupiedBlocksSQL"), "7, 512"},
-	"backfill":     {sqlOf("chatindex.backfillMessagesSQL"), "7, '{1}', '{c}', '{ID}', '{0}', '{false}', '{1}'"},
-	"own changes":  {sqlOf("chatindex.ownChangesSQL"), "7, 1, 256"},
-	"next marked":  {sqlOf("webhooks.nextMarkedSQL"), "'wh_1', 7, 5, 100"},
-}
-
-func planOf(t *testing.T, conn *pgx.Conn, mode string, c struct{ statement, args string }) string {
-	t.Helper()
-	ctx := testContext(t)
-	if _, err := conn.Exec(ctx, "SET plan_cache_mode = "+mode+"; DEALLOCATE ALL; PREPARE p AS "+c.statement); err != nil {
-		t.Fatalf("%s: %v", c.statement, err)
-	}
-	execute := "EXPLAIN EXECUTE p"
-	if c.args != "" {
-		execute += "(" + c.args + ")"
-	}
-	rows, err := conn.Query(ctx, execute, pgx.QueryExecModeSimpleProtocol)
-	if err != nil {
-		t.Fatalf("%s: %v", c.statement, err)
-	}
-	lines, err := pgx.CollectRows(rows, pgx.RowTo[string])
-	if err != nil {
-		t.Fatalf("%s: %v", c.statement, err)
-	}
-	return strings.Join(lines, "\n")
+	"events":       {storetest.SQL("eventlog.eventsSQL"), "7, 490, 100"},
+	"tail":         {storetest.SQL("eventlog.tailSQL"), "499000, 7, 3, 100"},
+	"last_number":  {storetest.SQL("eventlog.lastSequenceSQL"), "7"},
+	"device":       {storetest.SQL("device.deviceSQL"), "'{7,8}', 'a', 'b', 1, 10, 10, 'c', 'd', 10"},
+	"no_device":    {storetest.SQL("device.noDeviceSQL"), "7"},
+	"pick":         {storetest.SQL("eventlog.eventsAtSQL"), "7, '{1,2}'"},
+	"numbers":      {storetest.SQL("eventlog.sequenceRangeSQL"), "7"},
+	"acks":         {storetest.SQL("eventlog.acksSQL"), "7, '{ack:ID:1,ack:ID:2}'"},
+	"by phone":     {storetest.SQL("contacts.pairsByPhoneSQL"), "7, '7', '{5490001,5490002}'"},
+	"by LID":       {storetest.SQL("contacts.pairsByLIDSQL"), "7, '7', '{9000001,9000002}'"},
+	"names":        {storetest.SQL("contacts.namesSQL"), "'7', '{1,2}'"},
+	"contact page": {storetest.SQL("contacts.contactsSQL"), "'7', '1', 50"},
+	"contact rows": {storetest.SQL("contacts.contactsAtSQL"), "'7', '{1,2}'"},
+	"known pairs":  {storetest.SQL("contacts.knownPairsSQL"), "7, '7', '{5490001,5490002}', '{9000001,9000002}'"},
+	"own":          {storetest.SQL("contacts.ownAddressesSQL"), "7"},
+	"sent":         {storetest.SQL("eventlog.deliveryStateSQL"), "7, '{sent:ID,ack:ID:1}', 'ID'"},
+	"messages":     {storetest.SQL("eventlog.messagesSQL"), "7, '{sent:ID,1@lid/ID}'"},
+	"by identity":  {storetest.SQL("eventlog.eventsByIdentitySQL"), "7, '{sent:ID,1@lid/ID}'"},
+	"put_cursors":  {storetest.SQL("webhooks.putCursorsSQL"), "'{7,8}', '{1,1}', '{1,1}', '{wh_1,wh_1}', '{5,6}'"},
+	"forget":       {storetest.SQL("purge.pruneEventsSQL"), "2000, 500, 0"},
+	"trim":         {storetest.SQL("purge.trimEventsSQL"), "400, 500"},
+	"erase":        {storetest.SQL("purge.eraseEventsSQL"), "7, 100"},
+	"erase sends":  {storetest.SQL("purge.eraseAccount[0]"), "7, 100"},
+	"erase dead":   {storetest.SQL("purge.eraseAccount[1]"), "7, 100"},
+	"take turn":    {storetest.SQL("contacts.advisoryLockSQL"), "'{9000001,9000002}', '{5490002,5490001}'"},
+	"lock pairs":   {storetest.SQL("contacts.lockPairsSQL"), "'{9000001,9000002}', '{5490002,5490001}'"},
+	"drop pairs":   {storetest.SQL("contacts.deleteReplacedSQL"), "'{9000001,9000002}', '{5490002,5490001}'"},
+	"put_pairs":    {storetest.SQL("contacts.putPairsSQL"), "'{9000001,9000002}', '{5490002,5490001}', 7"},
+	"erase known":  {storetest.SQL("purge.eraseKnownNumbersSQL"), "7, 100"},
+	"lock by LID":  {storetest.SQL("contacts.lockPairsByLIDSQL"), "'{9000001,9040000}'"},
+	"erase pairs":  {storetest.SQL("contacts.deleteUnknownPairsSQL"), "'{9000001,9040000}'"},
+	"erase marks":  {storetest.SQL("contacts.deleteUnknownMarksSQL"), "'{9000001,9040000}'"},
+	"sweep pairs":  {storetest.SQL("purge.pairsPageSQL"), "'9000001', 500"},
+	"erase files":  {storetest.SQL("purge.eraseAccount[2]"), "7, 100"},
+	"erase asked":  {storetest.SQL("purge.eraseAccount[3]"), "7, 100"},
+	"remarks":      {storetest.SQL("eventlog.annotationsSQL"), "'{7,8}', '{sent:ID,sent:ID}'"},
+	"put_file":     {storetest.SQL("eventlog.putFileSQL"), "7, 1, 1, 'ID', 'a@lid', 'a@lid', false, 1, 'm', true"},
+	"files":        {storetest.SQL("eventlog.filesSQL"), "7, 'ID'"},
+	"forget files": {storetest.SQL("purge.pruneFilesSQL"), "2000, 500, 0"},
+	"forget texts": {storetest.SQL("purge.pruneTextsSQL"), "1, 500, '{7,8}'"},
+	"old texts":    {storetest.SQL("purge.devicesWithTextsSQL"), "'1', 100"},
+	"trim texts":   {storetest.SQL("device.trimTextsSQL"), "7, 1, 1, '7', 100, 500"},
+	"measure":      {storetest.SQL("device.measureTextsSQL"), "'7', 400, 100"},
+	"contacts":     {storetest.SQL("purge.eraseDeletedDevice[3]"), "'7', 100"},
+	"queues":       {storetest.SQL("admin.queuesSQL"), "7, 1, 100"},
+	"backlog":      {storetest.SQL("admin.backlogSQL"), "'{7,8}'"},
+	"count":        {storetest.SQL("webhooks.countWebhookSQL"), "'wh_1', 7, '{message}', 100"},
+	"count all":    {storetest.SQL("webhooks.countWebhookSQL"), "'wh_1', 0, '{message}', 100"},
+	"behind":       {storetest.SQL("webhooks.measureWebhookSQL"), "'wh_1', 0, 100"},
+	"redrive":      {storetest.SQL("webhooks.redriveSQL"), "'wh_1', 0, 5, 10"},
+	"told pairs":   {storetest.SQL("contacts.disclosedPairsSQL"), "7, '9000001', 50"},
+	"met pairs":    {storetest.SQL("contacts.legacyPairsSQL"), "7, '7', '5490001@s.whatsapp.net', 50"},
+	"pair":         {storetest.SQL("contacts.pairSQL"), "7, '7', '9000001', '{5490001}'"},
+	"events of":    {storetest.SQL("purge.eventsOfSQL"), "7, 1, 500, '%549%', '%900%', 50, true"},
+	"drop letters": {storetest.SQL("purge.deleteDeadLettersSQL"), "7, '{1,2}'"},
+	"place_cursor": {storetest.SQL("webhooks.placeCursorsSQL"), "'wh_2', 0, 0"},
+	"since":        {storetest.SQL("webhooks.cursorsSinceSQL"), "0, 400000"},
+	"gone webhook": {storetest.SQL("purge.deletedWebhookSQL"), ""},
+	"erase gone":   {storetest.SQL("purge.eraseDeadLettersSQL"), "'wh_1', 100"},
+	"marked":       {storetest.SQL("webhooks.markedSQL"), "'{7,8}'"},
+	"has written":  {storetest.SQL("newchats.hasWrittenSQL"), "7, '9000001@lid', '9000001@lie'"},
+	"new chat":     {storetest.SQL("newchats.matchesSQL"), "7, '{1,2}', '{3}'"},
+	"new chats":    {storetest.SQL("newchats.startsSQL"), "7, 1"},
+	"reschedule":   {storetest.SQL("outbox.rescheduleSQL"), "7, 100, 200"},
+	"opt-out":      {storetest.SQL("optouts.matchesSQL"), "7, '{1,2}', '{3}'"},
+	"opt-outs":     {storetest.SQL("optouts.pageSQL"), "7, '1', '', 50"},
+	"due items":    {storetest.SQL("outbox.dueItemsSQL"), "7, 100, false, false, 20"},
+	"queue status": {storetest.SQL("outbox.statusSQL"), "7"},
+	"need owner":   {storetest.SQL("outbox.needingOwnerSQL"), "0, 100"},
+	"next range":   {storetest.SQL("chatindex.nextRangeSQL"), "7, 1000"},
+	"unindexed":    {storetest.SQL("chatindex.unindexedEventsSQL"), "7, 1, 256"},
+	"search":       {storetest.SQL("searchindex.sourcesSQL"), "7, '{1,2}', 3"},
+	"edited":       {storetest.SQL("searchindex.targetsSQL"), "7, '{ID}'"},
+	"blocks":       {storetest.SQL("searchindex.occupiedBlocksSQL"), "7, 512"},
+	"backfill":     {storetest.SQL("chatindex.backfillMessagesSQL"), "7, '{1}', '{c}', '{ID}', '{0}', '{false}', '{1}'"},
+	"own changes":  {storetest.SQL("chatindex.ownChangesSQL"), "7, 1, 256"},
+	"next marked":  {storetest.SQL("webhooks.nextMarkedSQL"), "'wh_1', 7, 5, 100"},
 }
 
 // TestNewDatabasesReadNoWholeLog checks the plans that Postgres makes without statistics. It keeps them until it has
 // analyzed the tables.
 func TestNewDatabasesReadNoWholeLog(t *testing.T) {
 	t.Parallel()
-	url := databases.URL(t)
-	openStore(t, url, "n1")
-	ctx := testContext(t)
+	url := storetest.EmptyPostgres(t)
+	storetest.Open(t, url, "n1")
+	ctx := storetest.Context(t)
 	conn, err := pgx.Connect(ctx, url)
 	if err != nil {
 		t.Fatal(err)
@@ -141,7 +122,8 @@ func TestNewDatabasesReadNoWholeLog(t *testing.T) {
 		}
 		for _, name := range []string{"add_event", "send", "add_acks", "acks", "sent", "messages", "remarks", "by identity", "has written",
 			"received"} {
-			if plan := planOf(t, conn, "force_generic_plan", frequentStatements[name]); whole.MatchString(plan) {
+			c := frequentStatements[name]
+			if plan := storetest.PlanOf(t, conn, "force_generic_plan", c.statement, c.args); whole.MatchString(plan) {
 				t.Errorf("with %d events, %s reads all of them:\n%s", events, name, plan)
 			}
 		}
@@ -152,8 +134,8 @@ func TestNewDatabasesReadNoWholeLog(t *testing.T) {
 // however long the logs are.
 func TestFrequentStatementsUseIndexes(t *testing.T) {
 	t.Parallel()
-	url := newPostgres(t)
-	ctx := testContext(t)
+	url := storetest.NewPostgres(t)
+	ctx := storetest.Context(t)
 	conn, err := pgx.Connect(ctx, url)
 	if err != nil {
 		t.Fatal(err)
@@ -203,7 +185,7 @@ func TestFrequentStatementsUseIndexes(t *testing.T) {
 		"known_numbers|files|opt_outs|new_chats|outbox_items)")
 	for name, c := range frequentStatements {
 		for _, mode := range []string{"force_generic_plan", "force_custom_plan"} {
-			if plan := planOf(t, conn, mode, c); all.MatchString(plan) {
+			if plan := storetest.PlanOf(t, conn, mode, c.statement, c.args); all.MatchString(plan) {
 				t.Errorf("%s, %s: the plan scans a whole table:\n%s", name, mode, plan)
 			} else if testing.Verbose() {
 				t.Log(name, mode, plan[:strings.IndexByte(plan+"\n", '\n')])

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"fmt"
@@ -8,12 +8,13 @@ import (
 
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
+	"session-manager/node/store/storetest"
 )
 
 func TestOldSendsArePruned(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx, now := openStore(t, url, "n1"), testContext(t), time.Now()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx, now := storetest.Open(t, url, "n1"), storetest.Context(t), time.Now()
 		for key, row := range map[string]struct{ created, acknowledged time.Duration }{ // ages; 0 means never
 			"new and unknown":          {time.Minute, 0},
 			"new and done":             {time.Minute, time.Minute},
@@ -38,7 +39,7 @@ func TestOldSendsArePruned(t *testing.T) {
 				t.Errorf("call %d: pruned %d, %v; want %d", i, n, err, want)
 			}
 		}
-		left := queryColumn(t, s, "SELECT key FROM sends ORDER BY key")
+		left := storetest.Column(t, s, "SELECT key FROM sends ORDER BY key")
 		if want := []string{"new and done", "new and unknown", "old and unknown, in time", "old, done a moment ago"}; !slices.Equal(left, want) {
 			t.Errorf("left: %q", left)
 		}
@@ -49,9 +50,9 @@ func TestOldSendsArePruned(t *testing.T) {
 // may be waiting for stay, even if an older release wrote them without touched_at.
 func TestOldHeartbeatsArePruned(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		ctx := testContext(t)
-		running, ended, stopped := openStore(t, url, "running"), openStore(t, url, "ended"), openStore(t, url, "stopped")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		ctx := storetest.Context(t)
+		running, ended, stopped := storetest.Open(t, url, "running"), storetest.Open(t, url, "ended"), storetest.Open(t, url, "stopped")
 		_, runningErr := running.Heartbeats.Poll(ctx)
 		_, endedErr := ended.Heartbeats.Poll(ctx)
 		for _, err := range []error{runningErr, endedErr, ended.Heartbeats.EndHeartbeat(ctx),
@@ -69,7 +70,7 @@ func TestOldHeartbeatsArePruned(t *testing.T) {
 		if n, err := running.Pruner.PruneHeartbeats(ctx, time.Hour); n != 1 || err != nil {
 			t.Errorf("pruned %d, %v; want 1", n, err)
 		}
-		if left := queryColumn(t, running, "SELECT incarnation FROM notes ORDER BY incarnation"); !slices.Equal(left,
+		if left := storetest.Column(t, running, "SELECT incarnation FROM notes ORDER BY incarnation"); !slices.Equal(left,
 			[]string{ended.DB.Process.Incarnation, running.DB.Process.Incarnation, stopped.DB.Process.Incarnation, "older version"}) {
 			t.Errorf("left: %q", left)
 		}

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"context"
@@ -10,14 +10,16 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
 	"session-manager/node/store/admin"
 	"session-manager/node/store/database"
+	"session-manager/node/store/storetest"
 )
 
 // quarantineLeft returns the remaining quarantine of an account as reported to its owner, or 0 if there is none.
-func quarantineLeft(t *testing.T, a *Account) time.Duration {
+func quarantineLeft(t *testing.T, a *store.Account) time.Duration {
 	t.Helper()
-	_, err := a.Container.Device(testContext(t))
+	_, err := a.Container.Device(storetest.Context(t))
 	var quarantine *account.QuarantinedError
 	if errors.As(err, &quarantine) {
 		return quarantine.Remaining
@@ -32,13 +34,13 @@ func quarantineLeft(t *testing.T, a *Account) time.Duration {
 // node owns the account. Another crash doubles it, unless that crash happened during the same quarantine.
 func TestQuarantine(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		pairedAccount(t, s, 5, 10, "5491100000001")
-		pairedAccount(t, s, 6, 11, "5491100000002")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		storetest.PairedAccount(t, s, 5, 10, "5491100000001")
+		storetest.PairedAccount(t, s, 6, 11, "5491100000002")
 		// The next owner raises the fence before the crash is reported.
-		next := openStore(t, url, "n2")
-		account, _ := acquire(t, next, 5, 20)
+		next := storetest.Open(t, url, "n2")
+		account, _ := storetest.Acquire(t, next, 5, 20)
 		watcher, err := admin.OpenQuarantineStore(database.Config{URL: url, Process: ownership.Process{Node: "n1"}})
 		if err != nil {
 			t.Fatal(err)
@@ -61,10 +63,10 @@ func TestQuarantine(t *testing.T) {
 		if quarantine := quarantineLeft(t, account); quarantine < admin.MinQuarantine-time.Minute || quarantine > admin.MinQuarantine {
 			t.Errorf("the owner sees a quarantine of %v", quarantine)
 		}
-		if other, _ := acquire(t, s, 6, 21); quarantineLeft(t, other) != 0 {
+		if other, _ := storetest.Acquire(t, s, 6, 21); quarantineLeft(t, other) != 0 {
 			t.Error("another account is quarantined")
 		}
-		unpaired, _ := acquire(t, s, 7, 22)
+		unpaired, _ := storetest.Acquire(t, s, 7, 22)
 		if _, err := watcher.Quarantine(ctx, admin.Crash{Cliente: 7, Process: ownership.Process{Node: "n1", Incarnation: "a"}}); err != nil ||
 			quarantineLeft(t, unpaired) == 0 {
 			t.Errorf("an account that crashed during pairing is not quarantined: %v", err)
@@ -90,7 +92,7 @@ func TestQuarantine(t *testing.T) {
 		}
 		reportCrash("d", 0, admin.MinQuarantine)
 		// A stale owner can't end a quarantine.
-		acquire(t, s, 5, 30)
+		storetest.Acquire(t, s, 5, 30)
 		if err := account.Restrictions.EndQuarantine(ctx); !errors.Is(err, ownership.ErrFenced) {
 			t.Errorf("a stale owner ended the quarantine: got %v, want ErrFenced", err)
 		}
@@ -110,16 +112,16 @@ func TestQuarantine(t *testing.T) {
 // that submitted the job, because only that goroutine knows the account. Other jobs still succeed.
 func TestPanicInAGroupCommitReachesItsCaller(t *testing.T) {
 	t.Parallel()
-	s := openStore(t, newSQLite(t), "n1")
-	a, _ := acquire(t, s, 5, 10)
-	other, _ := acquire(t, s, 6, 11)
+	s := storetest.Open(t, storetest.NewSQLite(t), "n1")
+	a, _ := storetest.Acquire(t, s, 5, 10)
+	other, _ := storetest.Acquire(t, s, 6, 11)
 	defer func() {
 		if r := fmt.Sprint(recover()); !strings.Contains(r, "poison") || !strings.Contains(r, "quarantine_test.go") {
 			t.Errorf("recovered: %s", r)
 		}
-		if err := other.Guard.RunInGroup(testContext(t), func(ctx context.Context) error { return nil }); err != nil {
+		if err := other.Guard.RunInGroup(storetest.Context(t), func(ctx context.Context) error { return nil }); err != nil {
 			t.Error(err)
 		}
 	}()
-	_ = a.Guard.RunInGroup(testContext(t), func(ctx context.Context) error { panic("poison") })
+	_ = a.Guard.RunInGroup(storetest.Context(t), func(ctx context.Context) error { panic("poison") })
 }

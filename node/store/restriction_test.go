@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"context"
@@ -8,23 +8,25 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 // TestRestrictionSurvivesATakeover checks that a ban replaces the credentials for all later owners, until it is lifted.
 func TestRestrictionSurvivesATakeover(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 		restriction := account.Restriction{Code: 406, Reason: "406: banned", Since: time.UnixMicro(1_700_000_000_000_000).UTC()}
 		if err := a.Purge.Unlink(ctx, restriction); err != nil {
 			t.Fatal(err)
 		}
 		purgeDevices(t, s)
-		if n := queryColumn(t, s, "SELECT count(*) FROM whatsmeow_device"); n[0] != "0" {
+		if n := storetest.Column(t, s, "SELECT count(*) FROM whatsmeow_device"); n[0] != "0" {
 			t.Error("the credentials are still there")
 		}
-		next, _ := acquire(t, openStore(t, url, "n2"), 5, 11)
+		next, _ := storetest.Acquire(t, storetest.Open(t, url, "n2"), 5, 11)
 		var stored *account.RestrictedError
 		if _, err := next.Container.Device(ctx); !errors.As(err, &stored) || stored.Restriction != restriction ||
 			stored.Phone != "+5491100000001" {
@@ -50,9 +52,9 @@ func TestRestrictionSurvivesATakeover(t *testing.T) {
 // unpaired account was deleted during the raise.
 func TestRestrictionIsStoredWithoutAnAccountRow(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, hold := acquire(t, s, 5, 10)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, hold := storetest.Acquire(t, s, 5, 10)
 		if err := s.Eraser.DeleteUnpaired(ctx, 5, hold.Token()); err != nil {
 			t.Fatal(err)
 		}
@@ -60,7 +62,7 @@ func TestRestrictionIsStoredWithoutAnAccountRow(t *testing.T) {
 		if err := a.Purge.Unlink(ctx, restriction); err != nil {
 			t.Fatal(err)
 		}
-		next, _ := acquire(t, openStore(t, url, "n2"), 5, 11)
+		next, _ := storetest.Acquire(t, storetest.Open(t, url, "n2"), 5, 11)
 		var stored *account.RestrictedError
 		if _, err := next.Container.Device(ctx); !errors.As(err, &stored) || stored.Restriction != restriction {
 			t.Errorf("the next owner got %v, want the restriction", err)
@@ -72,9 +74,9 @@ func TestRestrictionIsStoredWithoutAnAccountRow(t *testing.T) {
 // restriction doesn't affect a paired device.
 func TestLogoutAndPairingClearTheRestriction(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, device, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 		jid, signed := *device.ID, device.Account
 		if err := errors.Join(a.Restrictions.LiftRestriction(ctx), a.Purge.Unlink(ctx, account.Restriction{Code: 403, Reason: "403"}),
 			a.Purge.Unlink(ctx, account.Restriction{})); err != nil {
@@ -101,9 +103,9 @@ func TestLogoutAndPairingClearTheRestriction(t *testing.T) {
 // out.
 func TestDevicePairedByAnOldReleaseIsNotRestricted(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, device, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 		for _, mark := range []string{
 			"UPDATE clientes SET restriction = 403, restriction_reason = '403'", "INSERT INTO forgotten_devices SELECT jid FROM clientes",
 		} {
@@ -125,26 +127,26 @@ func TestDevicePairedByAnOldReleaseIsNotRestricted(t *testing.T) {
 
 func TestStaleOwnerCannotChangeARestriction(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		old, successor := openStore(t, url, "n1"), openStore(t, url, "n2")
-		pairedAccount(t, old, 5, 10, "5491100000001")
-		if _, _, err := successor.Fences.Raise(testContext(t), 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		old, successor := storetest.Open(t, url, "n1"), storetest.Open(t, url, "n2")
+		storetest.PairedAccount(t, old, 5, 10, "5491100000001")
+		if _, _, err := successor.Fences.Raise(storetest.Context(t), 5, ownership.Token{Generation: 1, Revision: 20}, nil); err != nil {
 			t.Fatal(err)
 		}
-		before := dumpTables(t, successor)
-		for name, write := range map[string]func(a *Account) error{
-			"ban": func(a *Account) error {
+		before := storetest.DumpTables(t, successor)
+		for name, write := range map[string]func(a *store.Account) error{
+			"ban": func(a *store.Account) error {
 				return a.Purge.Unlink(context.Background(), account.Restriction{Code: 406, Reason: "406"})
 			},
-			"logout": func(a *Account) error { return a.Purge.Unlink(context.Background(), account.Restriction{}) },
-			"lift":   func(a *Account) error { return a.Restrictions.LiftRestriction(context.Background()) },
+			"logout": func(a *store.Account) error { return a.Purge.Unlink(context.Background(), account.Restriction{}) },
+			"lift":   func(a *store.Account) error { return a.Restrictions.LiftRestriction(context.Background()) },
 		} {
-			stale, _ := acquireWithoutRaise(old, 5, 10)
+			stale, _ := storetest.AcquireWithoutRaise(old, 5, 10)
 			if err := write(stale); !errors.Is(err, ownership.ErrFenced) {
 				t.Errorf("%s: %v", name, err)
 			}
 		}
-		if after := dumpTables(t, successor); after != before {
+		if after := storetest.DumpTables(t, successor); after != before {
 			t.Errorf("rows changed:\n%s\nwere:\n%s", after, before)
 		}
 	})

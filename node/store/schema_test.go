@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"slices"
@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"session-manager/node/store/schema"
+	"session-manager/node/store/storetest"
 )
 
 // schemaQueries read the structure of a database. In each but the first, {table} stands for the name of a table.
@@ -29,10 +30,10 @@ var schemaQueriesByKind = map[string]schemaQueries{
 // TestSchemaListsEveryTable makes sure that deletion, migration and encryption account for every table.
 func TestSchemaListsEveryTable(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openStore(t, url, "n1")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
 		queries := schemaQueriesByKind[s.DB.Kind()]
-		existing := queryColumn(t, s, queries.tables)
+		existing := storetest.Column(t, s, queries.tables)
 		for _, name := range existing {
 			if _, listed := schema.Find(name); !listed {
 				t.Errorf("Add the table %s to node/store/schema/tables.go. Say whose rows it has and which columns are secret.", name)
@@ -45,7 +46,7 @@ func TestSchemaListsEveryTable(t *testing.T) {
 				continue
 			}
 			read := func(query string) []string {
-				return queryColumn(t, s, strings.ReplaceAll(query, "{table}", table.Name))
+				return storetest.Column(t, s, strings.ReplaceAll(query, "{table}", table.Name))
 			}
 			checkTableColumns(t, table, read(queries.columns), read(queries.binaryColumns))
 			for _, parent := range read(queries.parents) {

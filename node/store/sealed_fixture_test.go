@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"bytes"
@@ -14,8 +14,10 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/store"
 	"session-manager/node/store/device"
 	"session-manager/node/store/schema"
+	"session-manager/node/store/storetest"
 )
 
 // secretPrefix starts every secret that a test chooses.
@@ -28,8 +30,8 @@ type secretPath struct {
 }
 
 // secretPaths returns every path of a secret that is sealed in place. Each uses a row of its own.
-func secretPaths(a *Account, d *wastore.Device) map[string]secretPath {
-	s, them := stores(d), lidNumber(1)
+func secretPaths(a *store.Account, d *wastore.Device) map[string]secretPath {
+	s, them := storetest.Stores(d), storetest.LID(1)
 	ratchet := func(address string) func(context.Context) ([]byte, error) {
 		return func(ctx context.Context) ([]byte, error) {
 			found, err := s.GetManySessions(ctx, []string{address})
@@ -71,16 +73,17 @@ func secretPaths(a *Account, d *wastore.Device) map[string]secretPath {
 		return errors.Join(s.DoDecryptionTxn(ctx, func(ctx context.Context) error {
 			return errors.Join(s.PutSession(ctx, id+":1", secret), s.PutSenderKey(ctx, "group", id, secret),
 				s.PutBufferedEvent(ctx, [32]byte{hash}, secret, time.Now()))
-		}), s.PutMessageSecret(ctx, them, them, id, secret), a.Inbox.PutIncoming(ctx, incoming(id, anaLID, ana, account.EventMessage)))
+		}), s.PutMessageSecret(ctx, them, them, id, secret),
+			a.Inbox.PutIncoming(ctx, storetest.Incoming(id, storetest.AnaLID, storetest.Ana, account.EventMessage)))
 	}
 	return map[string]secretPath{
 		"ratchet": {func(ctx context.Context, secret []byte) error {
 			return s.PutManySessions(ctx, map[string][]byte{"alone:1": secret})
 		}, ratchet("alone:1")},
 		"moved ratchet": {func(ctx context.Context, secret []byte) error {
-			return errors.Join(s.PutManySessions(ctx, map[string][]byte{phoneNumber(2).SignalAddress().String(): secret}),
-				s.MigratePNToLID(ctx, phoneNumber(2), lidNumber(2)))
-		}, ratchet(lidNumber(2).SignalAddress().String())},
+			return errors.Join(s.PutManySessions(ctx, map[string][]byte{storetest.Phone(2).SignalAddress().String(): secret}),
+				s.MigratePNToLID(ctx, storetest.Phone(2), storetest.LID(2)))
+		}, ratchet(storetest.LID(2).SignalAddress().String())},
 		"ratchet of a send": {func(ctx context.Context, secret []byte) error { return send(ctx, "S1", secret, secret) },
 			func(ctx context.Context) ([]byte, error) {
 				ctx, end := a.Container.BeginSend(ctx, account.Send{}, false) // Postgres then also prefetches the salt
@@ -160,15 +163,15 @@ func deviceKeys(d *wastore.Device) [][]byte {
 	return [][]byte{d.NoiseKey.Priv[:], d.IdentityKey.Priv[:], d.SignedPreKey.Priv[:], d.AdvSecretKey}
 }
 
-func linkWithSecrets(t *testing.T, s *Store) *linkedAccount {
+func linkWithSecrets(t *testing.T, s *store.Store) *linkedAccount {
 	t.Helper()
-	ctx := testContext(t)
-	a, d, _ := pairedAccount(t, s, 5, 1, "5491100000001")
+	ctx := storetest.Context(t)
+	a, d, _ := storetest.PairedAccount(t, s, 5, 1, "5491100000001")
 	l := &linkedAccount{t: t, jid: *d.ID, private: deviceKeys(d)}
 	preKeys, err := d.PreKeys.GetOrGenPreKeys(ctx, 3)
-	mustSucceed(t, err)
+	storetest.Must(t, err)
 	one, err := d.PreKeys.GenOnePreKey(ctx)
-	mustSucceed(t, err)
+	storetest.Must(t, err)
 	for _, key := range append(preKeys, one) {
 		l.private = append(l.private, key.Priv[:])
 	}
@@ -178,21 +181,21 @@ func linkWithSecrets(t *testing.T, s *Store) *linkedAccount {
 		}
 	}
 	d.PushName = "saved again"
-	mustSucceed(t, d.Save(ctx))
+	storetest.Must(t, d.Save(ctx))
 	return l
 }
 
 // wantReadable checks that a new owner, which has no caches, reads all secrets.
-func (l *linkedAccount) wantReadable(a *Account) {
-	t, ctx := l.t, testContext(l.t)
+func (l *linkedAccount) wantReadable(a *store.Account) {
+	t, ctx := l.t, storetest.Context(l.t)
 	t.Helper()
 	d, err := a.Container.Device(ctx)
-	mustSucceed(t, err)
+	storetest.Must(t, err)
 	got := deviceKeys(d)
 	preKeys, err := d.PreKeys.GetOrGenPreKeys(ctx, 3)
-	mustSucceed(t, err)
+	storetest.Must(t, err)
 	one, err := d.PreKeys.GetPreKey(ctx, 4)
-	mustSucceed(t, err)
+	storetest.Must(t, err)
 	for _, key := range append(preKeys, one) {
 		got = append(got, key.Priv[:])
 	}
@@ -208,21 +211,21 @@ func (l *linkedAccount) wantReadable(a *Account) {
 }
 
 // wantHidden checks that no column of s contains a secret, and that every secret column of a device has only sealed values.
-func (l *linkedAccount) wantHidden(s *Store) {
+func (l *linkedAccount) wantHidden(s *store.Store) {
 	l.t.Helper()
-	for line := range strings.Lines(dumpTables(l.t, s)) {
+	for line := range strings.Lines(storetest.DumpTables(l.t, s)) {
 		if strings.Contains(line, secretPrefix) {
 			l.t.Errorf("a secret is unencrypted in %q", line)
 		}
 	}
-	all := dumpTables(l.t, s)
+	all := storetest.DumpTables(l.t, s)
 	for i, key := range l.private {
 		if strings.Contains(all, string(key)) {
 			l.t.Errorf("private key %d is unencrypted", i)
 		}
 	}
 	forEachSealedColumn(func(table, column string) {
-		values := queryColumn(l.t, s, "SELECT "+column+" FROM "+table)
+		values := storetest.Column(l.t, s, "SELECT "+column+" FROM "+table)
 		if len(values) == 0 || slices.ContainsFunc(values, func(v string) bool { return !s.Keyring.IsSealed([]byte(v)) }) {
 			l.t.Errorf("%s.%s has the values %q, want only sealed ones and at least one", table, column, values)
 		}
@@ -240,16 +243,4 @@ func forEachSealedColumn(fn func(table, column string)) {
 			}
 		}
 	}
-}
-
-func openEncrypted(t *testing.T, url string) *Store {
-	t.Helper()
-	return openWithMasters(t, url, "n1", parseMasters(t, 1, "a"))
-}
-
-// openEncryptable opens a plain store with a key file.
-func openEncryptable(t *testing.T, url string) *Store {
-	t.Helper()
-	markUsed(t, url)
-	return openEncrypted(t, url)
 }

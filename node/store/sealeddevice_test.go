@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"bytes"
@@ -9,9 +9,11 @@ import (
 	"testing"
 
 	"session-manager/node/account"
+	"session-manager/node/store"
 	"session-manager/node/store/device"
 	"session-manager/node/store/schema"
 	"session-manager/node/store/seal"
+	"session-manager/node/store/storetest"
 )
 
 func TestPackedKeysAreTheSchemasSecrets(t *testing.T) {
@@ -25,26 +27,27 @@ func TestPackedKeysAreTheSchemasSecrets(t *testing.T) {
 
 func TestEncryptedStoreHidesEverySecretOfADevice(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s := openEncrypted(t, url)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.OpenEncrypted(t, url)
 		l := linkWithSecrets(t, s)
 		l.wantHidden(s)
-		a, _ := acquire(t, openEncrypted(t, url), 5, 2)
+		a, _ := storetest.Acquire(t, storetest.OpenEncrypted(t, url), 5, 2)
 		l.wantReadable(a)
 	})
 }
 
 func TestSecretsAreReadableInTheOtherMode(t *testing.T) {
 	t.Parallel()
-	for name, open := range map[seal.Mode]func(*testing.T, string) *Store{seal.Encrypting: openEncryptable, seal.Decrypting: openEncrypted} {
+	for name, open := range map[seal.Mode]func(*testing.T, string) *store.Store{seal.Encrypting: storetest.OpenEncryptable,
+		seal.Decrypting: storetest.OpenEncrypted} {
 		t.Run(string(name), func(t *testing.T) {
 			t.Parallel()
-			onBoth(t, func(t *testing.T, url string) {
+			storetest.OnBoth(t, func(t *testing.T, url string) {
 				s := open(t, url)
 				l := linkWithSecrets(t, s)
-				mustSucceed(t, s.Keyring.SetMode(testContext(t), name))
-				a, d, _ := pairedAccount(t, s, 5, 2, "")
-				mustSucceed(t, d.Save(testContext(t))) // this must leave the keys in one form
+				storetest.Must(t, s.Keyring.SetMode(storetest.Context(t), name))
+				a, d, _ := storetest.PairedAccount(t, s, 5, 2, "")
+				storetest.Must(t, d.Save(storetest.Context(t))) // this must leave the keys in one form
 				l.wantReadable(a)
 			})
 		})
@@ -54,16 +57,16 @@ func TestSecretsAreReadableInTheOtherMode(t *testing.T) {
 // TestPrefetchOpensTokensAndSalt checks the values that the read of a send's ratchets caches on Postgres.
 func TestPrefetchOpensTokensAndSalt(t *testing.T) {
 	t.Parallel()
-	s, ctx := openEncrypted(t, newPostgres(t)), testContext(t)
+	s, ctx := storetest.OpenEncrypted(t, storetest.NewPostgres(t)), storetest.Context(t)
 	linkWithSecrets(t, s)
-	a, d, _ := pairedAccount(t, s, 5, 2, "")
-	mustSucceed(t, d.LIDs.PutLIDMapping(ctx, lidNumber(1), phoneNumber(1)))
+	a, d, _ := storetest.PairedAccount(t, s, 5, 2, "")
+	storetest.Must(t, d.LIDs.PutLIDMapping(ctx, storetest.LID(1), storetest.Phone(1)))
 	sending, end := a.Container.BeginSend(ctx, account.Send{}, false)
-	_, err := d.Sessions.GetManySessions(sending, []string{lidNumber(1).SignalAddress().String()})
+	_, err := d.Sessions.GetManySessions(sending, []string{storetest.LID(1).SignalAddress().String()})
 	end()
-	mustSucceed(t, err)
+	storetest.Must(t, err)
 	_, err = s.DB.Exec(ctx, "TRUNCATE whatsmeow_privacy_tokens, whatsmeow_nct_salt")
-	mustSucceed(t, err)
+	storetest.Must(t, err)
 	for _, name := range []string{"token", "salt"} {
 		if got, err := secretPaths(a, d)[name].get(ctx); err != nil || string(got) != pathSecret {
 			t.Errorf("%s: got %q, %v", name, got, err)
@@ -73,14 +76,14 @@ func TestPrefetchOpensTokensAndSalt(t *testing.T) {
 
 func TestSecretThatDoesNotOpenIsCorrupt(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openEncrypted(t, url), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.OpenEncrypted(t, url), storetest.Context(t)
 		linkWithSecrets(t, s)
-		a, d, _ := pairedAccount(t, s, 5, 2, "")
+		a, d, _ := storetest.PairedAccount(t, s, 5, 2, "")
 		foreign := sealWith(t, ctx, s.Keyring.Sealer(5), "belongs to another column")
 		forEachSealedColumn(func(table, column string) {
 			_, err := s.DB.Exec(ctx, "UPDATE "+table+" SET "+column+" = $1", foreign)
-			mustSucceed(t, err)
+			storetest.Must(t, err)
 		})
 		errs := make(map[string]error)
 		for name, path := range secretPaths(a, d) {
@@ -99,13 +102,13 @@ func TestSecretThatDoesNotOpenIsCorrupt(t *testing.T) {
 
 func TestZerosAreNeverUsedAsKeys(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openEncrypted(t, url), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.OpenEncrypted(t, url), storetest.Context(t)
 		linkWithSecrets(t, s)
-		a, d, _ := pairedAccount(t, s, 5, 2, "")
+		a, d, _ := storetest.PairedAccount(t, s, 5, 2, "")
 		for _, table := range []string{"whatsmeow_device", "whatsmeow_pre_keys"} {
 			_, err := s.DB.Exec(ctx, "UPDATE "+table+" SET sealed = NULL")
-			mustSucceed(t, err)
+			storetest.Must(t, err)
 		}
 		if key, err := d.PreKeys.GetPreKey(ctx, 1); !errors.Is(err, account.ErrCorrupt) {
 			t.Errorf("got the prekey %v, %v; want ErrCorrupt", key, err)
@@ -119,43 +122,20 @@ func TestZerosAreNeverUsedAsKeys(t *testing.T) {
 // TestPlainKeysWinOverAStaleSealedValue writes keys as a program would that doesn't know the column sealed.
 func TestPlainKeysWinOverAStaleSealedValue(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openEncrypted(t, url), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.OpenEncrypted(t, url), storetest.Context(t)
 		linkWithSecrets(t, s)
 		newer := bytes.Repeat([]byte{0x48}, 32) // clamping doesn't change it
 		for _, packed := range []device.PackedKeys{device.DeviceKeys, device.PreKeys} {
 			_, err := s.DB.Exec(ctx, fmt.Sprintf("UPDATE %s SET %s = $1", packed.Table, strings.Join(packed.Columns, " = $1, ")), newer)
-			mustSucceed(t, err)
+			storetest.Must(t, err)
 		}
-		_, d, _ := pairedAccount(t, s, 5, 2, "")
+		_, d, _ := storetest.PairedAccount(t, s, 5, 2, "")
 		preKey, err := d.PreKeys.GetPreKey(ctx, 1)
-		mustSucceed(t, err)
+		storetest.Must(t, err)
 		for i, key := range append(deviceKeys(d), preKey.Priv[:]) {
 			if !bytes.Equal(key, newer) {
 				t.Errorf("key %d is %x, want %x", i, key, newer)
-			}
-		}
-	})
-}
-
-// TestPendingWritesFollowAChangeOfTheMode checks that a decryption and a secret get their form when they are stored.
-func TestPendingWritesFollowAChangeOfTheMode(t *testing.T) {
-	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		r := newReceivingOn(t, openEncryptable(t, url), "contact")
-		_, err := r.s.DB.Exec(testContext(t), "DELETE FROM whatsmeow_event_buffer") // of the messages that started the session
-		mustSucceed(t, err)
-		steps := r.steps(r.seal(messageKind{}))
-		mustSucceed(t, runSteps(steps[:2]))
-		mustSucceed(t, r.s.Keyring.SetMode(testContext(t), seal.Encrypting))
-		mustSucceed(t, steps[2]())
-		for _, query := range []string{
-			"SELECT session FROM whatsmeow_sessions WHERE our_jid = '" + r.device.ID.String() + "'",
-			"SELECT plaintext FROM whatsmeow_event_buffer",
-			"SELECT key FROM whatsmeow_message_secrets",
-		} {
-			if values := queryColumn(t, r.s, query); len(values) != 1 || !r.s.Keyring.IsSealed([]byte(values[0])) {
-				t.Errorf("%s: got %q, want one sealed value", query, values)
 			}
 		}
 	})

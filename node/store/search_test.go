@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"encoding/json"
@@ -14,28 +14,30 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/events/search"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 // searchFixture is account 5 with a search index.
 type searchFixture struct {
 	t     *testing.T
-	s     *Store
+	s     *store.Store
 	index *search.Index
 	last  int64 // sequence number
 }
 
 func newSearchFixture(t *testing.T, url string) *searchFixture {
-	s := openStore(t, url, "n1")
-	cfg := search.Config{Store: s.Search, Messages: chatReader(s), CatchUp: s.Index.CatchUp, Log: discardLogger}
+	s := storetest.Open(t, url, "n1")
+	cfg := search.Config{Store: s.Search, Messages: storetest.ChatReader(s), CatchUp: s.Index.CatchUp, Log: storetest.DiscardLogger}
 	return &searchFixture{t: t, s: s, index: search.New(cfg)}
 }
 
 // put stores an event from a person in a chat, as an earlier release would. fields are added to the payload.
-func (f *searchFixture) put(event, id string, p person, chat types.JID, fields string) {
+func (f *searchFixture) put(event, id string, p storetest.Person, chat types.JID, fields string) {
 	f.t.Helper()
 	f.last++
-	payload := fmt.Sprintf(`{"id":%q,"chat":"%s","from":"%s","phone":%q,"lid":"%s",%s}`, id, chat, p.pn, p.pn.User, p.lid, fields)
-	mustExec(f.t, f.s, fmt.Sprintf(`INSERT INTO events (cliente, sequence, id, event, happened_at, payload, node, generation, revision,
+	payload := fmt.Sprintf(`{"id":%q,"chat":"%s","from":"%s","phone":%q,"lid":"%s",%s}`, id, chat, p.PN, p.PN.User, p.LID, fields)
+	storetest.Exec(f.t, f.s, fmt.Sprintf(`INSERT INTO events (cliente, sequence, id, event, happened_at, payload, node, generation, revision,
 		created_at) VALUES (5, %d, 'evt_%[1]d', '%s', 1, '%s', 'old', 1, 1, %[1]d)`, f.last, event, payload))
 }
 
@@ -46,7 +48,7 @@ func (f *searchFixture) catchUp() {
 	f.t.Helper()
 	for complete := false; !complete; {
 		var err error
-		if complete, err = f.s.Index.CatchUp(testContext(f.t), 5); err != nil {
+		if complete, err = f.s.Index.CatchUp(storetest.Context(f.t), 5); err != nil {
 			f.t.Fatal(err)
 		}
 	}
@@ -56,7 +58,7 @@ func (f *searchFixture) catchUp() {
 func (f *searchFixture) update(want ...string) {
 	f.t.Helper()
 	f.catchUp()
-	if _, err := f.index.Update(testContext(f.t), 5); err != nil {
+	if _, err := f.index.Update(storetest.Context(f.t), 5); err != nil {
 		f.t.Fatal(err)
 	}
 	f.wantBlocks(want...)
@@ -64,7 +66,7 @@ func (f *searchFixture) update(want ...string) {
 
 func (f *searchFixture) wantBlocks(want ...string) {
 	f.t.Helper()
-	if got := queryColumn(f.t, f.s, "SELECT DISTINCT block FROM search_terms ORDER BY block"); !slices.Equal(got, want) {
+	if got := storetest.Column(f.t, f.s, "SELECT DISTINCT block FROM search_terms ORDER BY block"); !slices.Equal(got, want) {
 		f.t.Errorf("the indexed blocks are %s, want %s", got, want)
 	}
 }
@@ -77,7 +79,7 @@ func (f *searchFixture) find(c ownership.Cliente, text string, chats ...string) 
 	var ids []string
 	for q := (search.Query{Phrases: phrases, Chats: chats, Limit: 1}); err == nil; {
 		var page search.Page
-		page, err = f.index.Search(testContext(f.t), c, q)
+		page, err = f.index.Search(storetest.Context(f.t), c, q)
 		for _, raw := range page.Messages {
 			var m struct{ ID string }
 			err = errors.Join(err, json.Unmarshal(raw, &m))
@@ -95,24 +97,24 @@ func (f *searchFixture) find(c ownership.Cliente, text string, chats ...string) 
 
 func TestSearchFindsCurrentTextsWithAndWithoutItsIndex(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
+	storetest.OnBoth(t, func(t *testing.T, url string) {
 		f := newSearchFixture(t, url)
-		f.put(account.EventMessage, "FILE", eva, eva.pn, `"caption":"pendiente","media":{"filename":"factura_0042.pdf"}`)
-		f.put(account.EventMessage, "GONE", eva, eva.pn, `"text":"factura secreta"`)
-		f.put(account.EventMessage, "GROUP", leo, groupJID, `"text":"La FACTURA está lista, 请把发票寄给我"`)
-		f.put(account.EventMessage, "STATUS", leo, types.StatusBroadcastJID, `"text":"factura"`)
-		f.put(account.EventEdited, "E0", leo, leo.pn, `"text":"corregido","refers_to":{"id":"LATE"}`)
+		f.put(account.EventMessage, "FILE", storetest.Eva, storetest.Eva.PN, `"caption":"pendiente","media":{"filename":"factura_0042.pdf"}`)
+		f.put(account.EventMessage, "GONE", storetest.Eva, storetest.Eva.PN, `"text":"factura secreta"`)
+		f.put(account.EventMessage, "GROUP", storetest.Leo, storetest.GroupJID, `"text":"La FACTURA está lista, 请把发票寄给我"`)
+		f.put(account.EventMessage, "STATUS", storetest.Leo, types.StatusBroadcastJID, `"text":"factura"`)
+		f.put(account.EventEdited, "E0", storetest.Leo, storetest.Leo.PN, `"text":"corregido","refers_to":{"id":"LATE"}`)
 		f.nextBlock()
-		f.put(account.EventReaction, "R", leo, groupJID, `"emoji":"x","refers_to":{"id":"GROUP"}`)
+		f.put(account.EventReaction, "R", storetest.Leo, storetest.GroupJID, `"emoji":"x","refers_to":{"id":"GROUP"}`)
 		f.update("0")
 		f.nextBlock()
 		f.last += account.SearchBlockSize // block 2 is empty
-		f.put(account.EventEdited, "E1", eva, eva.pn, `"caption":"pagada","refers_to":{"id":"FILE"}`)
-		f.put(account.EventEdited, "E2", eva, groupJID, `"text":"forged","refers_to":{"id":"GROUP"}`)
-		f.put(account.EventRevoked, "D", eva, eva.pn, `"refers_to":{"id":"GONE"}`)
-		f.put(account.EventMessage, "LATE", leo, leo.pn, `"text":"coregido"`) // it was decrypted after its edit
+		f.put(account.EventEdited, "E1", storetest.Eva, storetest.Eva.PN, `"caption":"pagada","refers_to":{"id":"FILE"}`)
+		f.put(account.EventEdited, "E2", storetest.Eva, storetest.GroupJID, `"text":"forged","refers_to":{"id":"GROUP"}`)
+		f.put(account.EventRevoked, "D", storetest.Eva, storetest.Eva.PN, `"refers_to":{"id":"GONE"}`)
+		f.put(account.EventMessage, "LATE", storetest.Leo, storetest.Leo.PN, `"text":"coregido"`) // it was decrypted after its edit
 		f.nextBlock()
-		f.put(account.EventMessage, "NEW", leo, leo.pn, `"text":"otra factura"`)
+		f.put(account.EventMessage, "NEW", storetest.Leo, storetest.Leo.PN, `"text":"otra factura"`)
 		check := func() {
 			t.Helper()
 			for text, want := range map[string]string{
@@ -123,7 +125,7 @@ func TestSearchFindsCurrentTextsWithAndWithoutItsIndex(t *testing.T) {
 					t.Errorf("%q finds %q, want %q", text, got, want)
 				}
 			}
-			if got := f.find(5, "factura", eva.pn.String(), eva.lid.String()); got != "FILE" {
+			if got := f.find(5, "factura", storetest.Eva.PN.String(), storetest.Eva.LID.String()); got != "FILE" {
 				t.Errorf("Eva's chat has %q", got)
 			}
 			if got := f.find(6, "factura"); got != "" {
@@ -138,11 +140,11 @@ func TestSearchFindsCurrentTextsWithAndWithoutItsIndex(t *testing.T) {
 
 func TestSearchTermsGoWithTheirEvents(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
+	storetest.OnBoth(t, func(t *testing.T, url string) {
 		f := newSearchFixture(t, url)
 		for _, ids := range [][]string{{"A", "B"}, {"C"}, {"D"}} {
 			for _, id := range ids {
-				f.put(account.EventMessage, id, eva, eva.pn, `"text":"hola"`)
+				f.put(account.EventMessage, id, storetest.Eva, storetest.Eva.PN, `"text":"hola"`)
 			}
 			f.nextBlock()
 		}
@@ -151,7 +153,7 @@ func TestSearchTermsGoWithTheirEvents(t *testing.T) {
 			found  string
 			blocks []string
 		}{{"D C B", []string{"0", "1"}}, {"D C", []string{"1"}}, {"D", nil}} {
-			if _, err := f.s.Pruner.PruneEvents(testContext(t), time.Hour, 1); err != nil {
+			if _, err := f.s.Pruner.PruneEvents(storetest.Context(t), time.Hour, 1); err != nil {
 				t.Fatal(err)
 			}
 			f.wantBlocks(step.blocks...)
@@ -164,16 +166,16 @@ func TestSearchTermsGoWithTheirEvents(t *testing.T) {
 
 func TestDeletingAPersonDropsTheSearchTermsOfTheirBlocks(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		f, ctx := newSearchFixture(t, url), testContext(t)
-		f.put(account.EventMessage, "EVA", eva, eva.pn, `"text":"hola secreto"`)
-		for _, text := range []string{"hola", "hola " + eva.pn.User, "hola", "hola"} {
-			f.put(account.EventMessage, fmt.Sprint("LEO", f.last), leo, leo.pn, `"text":"`+text+`"`)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		f, ctx := newSearchFixture(t, url), storetest.Context(t)
+		f.put(account.EventMessage, "EVA", storetest.Eva, storetest.Eva.PN, `"text":"hola secreto"`)
+		for _, text := range []string{"hola", "hola " + storetest.Eva.PN.User, "hola", "hola"} {
+			f.put(account.EventMessage, fmt.Sprint("LEO", f.last), storetest.Leo, storetest.Leo.PN, `"text":"`+text+`"`)
 			f.nextBlock()
 		}
 		f.update("0", "1", "2")
-		a, _ := acquire(t, f.s, 5, 10)
-		if err := a.Purge.ErasePerson(ctx, []string{eva.pn.String()}, func([]byte) {}); err != nil {
+		a, _ := storetest.Acquire(t, f.s, 5, 10)
+		if err := a.Purge.ErasePerson(ctx, []string{storetest.Eva.PN.String()}, func([]byte) {}); err != nil {
 			t.Fatal(err)
 		}
 		f.wantBlocks("2")
@@ -183,7 +185,7 @@ func TestDeletingAPersonDropsTheSearchTermsOfTheirBlocks(t *testing.T) {
 		}
 		f.wantBlocks("2")
 		f.update("0", "1", "2")
-		if all, secret, number := f.find(5, "hola"), f.find(5, "secreto"), f.find(5, eva.pn.User); len(strings.Fields(all)) != 4 ||
+		if all, secret, number := f.find(5, "hola"), f.find(5, "secreto"), f.find(5, storetest.Eva.PN.User); len(strings.Fields(all)) != 4 ||
 			secret+number != "" {
 			t.Errorf("found %q, %q and %q, want only Leo's four messages", all, secret, number)
 		}

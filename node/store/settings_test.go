@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"errors"
@@ -8,14 +8,15 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store/storetest"
 )
 
 // TestSettings checks that settings can exist before their account does, survive the cleanup of an unpaired account,
 // and are deleted when the account is erased. Concurrent changes all take effect, and a rejected change has none.
 func TestSettings(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		if _, err := s.Settings.ChangeSettings(ctx, 5, func(set *account.Settings) error {
 			set.Proxy, set.Online, set.Watched = "socks5://h:1", true, "1@lid 2@lid"
 			return nil
@@ -36,7 +37,7 @@ func TestSettings(t *testing.T) {
 			func(set *account.Settings) error { set.SendPace = 0; return errRejected }); !errors.Is(err, errRejected) {
 			t.Errorf("a rejected change: %v", err)
 		}
-		a, hold := acquire(t, s, 5, 10)
+		a, hold := storetest.Acquire(t, s, 5, 10)
 		if _, err := a.Container.Device(ctx); err != nil {
 			t.Fatal(err)
 		}
@@ -50,7 +51,7 @@ func TestSettings(t *testing.T) {
 		if _, err := a.Container.Device(ctx); err != nil || a.Settings.Settings() != want {
 			t.Errorf("without a row, the owner has %+v, %v", a.Settings.Settings(), err)
 		}
-		b, _, _ := pairedAccount(t, s, 6, 11, "5491100000001")
+		b, _, _ := storetest.PairedAccount(t, s, 6, 11, "5491100000001")
 		if _, err := s.Settings.ChangeSettings(ctx, 6, func(set *account.Settings) error {
 			set.MarkRead, set.Online = true, true
 			return nil
@@ -74,19 +75,19 @@ func TestSettings(t *testing.T) {
 
 func TestSendingRulesSurviveWritesOfThePreviousRelease(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		pairedAccount(t, s, 5, 10, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 		want := account.SendingRules{OutboxPaceMillis: new(0), NewChatsPerDay: 20, OptOutKeywords: "stop\nbaja", OptOutReply: `"Bye"`}
 		for _, c := range []ownership.Cliente{5, 6} { // with and without a device
 			if _, err := s.Settings.ChangeSettings(ctx, c, func(set *account.Settings) error { set.Rules = want; return nil }); err != nil {
 				t.Fatal(err)
 			}
-			mustExec(t, s, "UPDATE settings SET settings = '{}', online = false, watched = ''")
+			storetest.Exec(t, s, "UPDATE settings SET settings = '{}', online = false, watched = ''")
 			if got, err := s.Settings.Settings(ctx, c); err != nil || !reflect.DeepEqual(got.Rules, want) {
 				t.Errorf("account %d has %+v, %v", c, got.Rules, err)
 			}
-			a, _ := acquire(t, s, c, 11)
+			a, _ := storetest.Acquire(t, s, c, 11)
 			if _, err := a.Container.Device(ctx); err != nil || !reflect.DeepEqual(a.Settings.Settings().Rules, want) {
 				t.Errorf("the owner of account %d loads %+v, %v", c, a.Settings.Settings().Rules, err)
 			}

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"flag"
@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"session-manager/node/store/database"
+	"session-manager/node/store/storetest"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/sqlite.golden")
@@ -30,13 +31,13 @@ const (
 func TestRule11WritesCheckTheFence(t *testing.T) {
 	t.Parallel()
 	n := 0
-	for _, s := range allStatements() {
-		if filepath.Base(filepath.Dir(s.file)) != "fenced" {
+	for _, s := range storetest.AllStatements() {
+		if filepath.Base(filepath.Dir(s.File)) != "fenced" {
 			continue
 		}
 		n++
 		if !checksOneFence(s) {
-			t.Errorf("%s does not begin with the fence check, or does not select from it", s.file)
+			t.Errorf("%s does not begin with the fence check, or does not select from it", s.File)
 		}
 	}
 	if n < 10 {
@@ -44,13 +45,13 @@ func TestRule11WritesCheckTheFence(t *testing.T) {
 	}
 }
 
-func checksOneFence(s statement) bool {
-	rest, ok := strings.CutPrefix(sqlComment.ReplaceAllString(s.text, ""), fenceCheck)
+func checksOneFence(s storetest.Statement) bool {
+	rest, ok := strings.CutPrefix(storetest.SQLComment.ReplaceAllString(s.Text, ""), fenceCheck)
 	return ok && strings.Contains(rest, "FROM f")
 }
 
-func checksManyFences(s statement) bool {
-	cte, rest, ok := strings.Cut(sqlComment.ReplaceAllString(s.text, ""), batchFenceCheck)
+func checksManyFences(s storetest.Statement) bool {
+	cte, rest, ok := strings.Cut(storetest.SQLComment.ReplaceAllString(s.Text, ""), batchFenceCheck)
 	return ok && strings.HasPrefix(cte, "WITH f AS MATERIALIZED (") && strings.Contains(rest, "FROM f")
 }
 
@@ -59,9 +60,9 @@ func checksManyFences(s statement) bool {
 func TestRule11EveryWriteIsFencedOrExempt(t *testing.T) {
 	t.Parallel()
 	unfenced := make(map[string]int)
-	for _, s := range allStatements() {
-		if s.writes() && !s.inTransaction && !checksOneFence(s) && !checksManyFences(s) {
-			name, _, _ := strings.Cut(strings.ReplaceAll(s.name, "[", "#"), "#")
+	for _, s := range storetest.AllStatements() {
+		if s.Writes() && !s.InTransaction && !checksOneFence(s) && !checksManyFences(s) {
+			name, _, _ := strings.Cut(strings.ReplaceAll(s.Name, "[", "#"), "#")
 			unfenced[name]++
 		}
 	}
@@ -263,17 +264,17 @@ func TestSQLiteTranslationMatchesGoldenFile(t *testing.T) {
 	b.WriteString(`-- The statements of all store packages as SQLite receives them. Some run only on Postgres; their translation is unused.
 -- {?} stands for a part that is computed at run time. To update: go test ./node/store -run Golden -update
 `)
-	for _, s := range allStatements() {
-		before, text, each := database.TranslateToSQLite(s.text)
-		fmt.Fprintf(&b, "\n-- %s", s.name)
-		if s.file != "" {
-			fmt.Fprintf(&b, " (%s)", filepath.ToSlash(s.file))
+	for _, s := range storetest.AllStatements() {
+		before, text, each := database.TranslateToSQLite(s.Text)
+		fmt.Fprintf(&b, "\n-- %s", s.Name)
+		if s.File != "" {
+			fmt.Fprintf(&b, " (%s)", filepath.ToSlash(s.File))
 		}
 		if each {
 			b.WriteString(", once for each element of its lists")
 		}
 		for _, part := range []string{before, text} {
-			if part = strings.TrimSpace(sqlComment.ReplaceAllString(part, "")); part != "" {
+			if part = strings.TrimSpace(storetest.SQLComment.ReplaceAllString(part, "")); part != "" {
 				fmt.Fprintf(&b, "\n%s;", strings.TrimSuffix(part, ";"))
 			}
 		}

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"errors"
@@ -12,16 +12,18 @@ import (
 	"session-manager/bench/testkit/ports"
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/storetest"
 )
 
 func TestThreeNodesMigrateConcurrently(t *testing.T) {
 	t.Parallel()
-	onEmpty(t, func(t *testing.T, url string) {
+	storetest.OnEmpty(t, func(t *testing.T, url string) {
 		var all sync.WaitGroup
 		for _, node := range []string{"n1", "n2", "n3"} {
 			all.Go(func() {
-				s, err := Open(testContext(t), Config{URL: url, Process: ownership.Process{Node: node}, Log: discardLogger})
+				s, err := store.Open(storetest.Context(t), store.Config{URL: url, Process: ownership.Process{Node: node}, Log: storetest.DiscardLogger})
 				if err != nil {
 					t.Errorf("%s: %v", node, err)
 					return
@@ -35,8 +37,8 @@ func TestThreeNodesMigrateConcurrently(t *testing.T) {
 
 func TestFirstIdentityIsKept(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		if b, err := s.Identity.ReadIdentity(ctx); err != nil || b != (fence.IdentityRecord{}) {
 			t.Fatalf("got %+v, %v", b, err)
 		}
@@ -60,13 +62,13 @@ func TestFirstIdentityIsKept(t *testing.T) {
 
 func TestPairedDeviceSurvivesATakeover(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		_, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		_, device, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 		if w, _, err := s.Accounts.ScanNeedingOwner(ctx, 0, 100); err != nil || !slices.Equal(w, []ownership.Cliente{5}) {
 			t.Errorf("wanted: %v, %v", w, err)
 		}
-		_, again, _ := pairedAccount(t, openStore(t, url, "n2"), 5, 11, "")
+		_, again, _ := storetest.PairedAccount(t, storetest.Open(t, url, "n2"), 5, 11, "")
 		if again.ID == nil || *again.ID != *device.ID || again.NoiseKey.Priv == nil || *again.NoiseKey.Priv != *device.NoiseKey.Priv {
 			t.Error("the next owner loaded a different device")
 		}
@@ -76,7 +78,7 @@ func TestPairedDeviceSurvivesATakeover(t *testing.T) {
 		if w, _, _ := s.Accounts.ScanNeedingOwner(ctx, 0, 100); len(w) != 0 {
 			t.Errorf("wanted after logout: %v", w)
 		}
-		a, _ := acquire(t, s, 5, 12)
+		a, _ := storetest.Acquire(t, s, 5, 12)
 		if fresh, err := a.Container.Device(ctx); err != nil || fresh.ID != nil {
 			t.Errorf("after logout: %v, %v", fresh.ID, err)
 		}
@@ -85,18 +87,18 @@ func TestPairedDeviceSurvivesATakeover(t *testing.T) {
 
 func TestCorruptDevice(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		pairedAccount(t, s, 5, 10, "5491100000001")
-		pairedAccount(t, s, 6, 11, "5491100000002")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		storetest.PairedAccount(t, s, 5, 10, "5491100000001")
+		storetest.PairedAccount(t, s, 6, 11, "5491100000002")
 		if _, err := s.DB.Exec(ctx, "UPDATE clientes SET jid = 'not a jid@@' WHERE cliente = 5"); err != nil {
 			t.Fatal(err)
 		}
-		a, _ := acquire(t, s, 5, 12)
+		a, _ := storetest.Acquire(t, s, 5, 12)
 		if _, err := a.Container.Device(ctx); !errors.Is(err, account.ErrCorrupt) {
 			t.Errorf("an invalid JID: got %v, want ErrCorrupt", err)
 		}
-		b, _ := acquire(t, s, 6, 13)
+		b, _ := storetest.Acquire(t, s, 6, 13)
 		if _, err := b.Container.Device(ctx); err != nil {
 			t.Errorf("the other account: %v", err)
 		}
@@ -105,19 +107,20 @@ func TestCorruptDevice(t *testing.T) {
 
 func TestSendIsStoredOncePerKey(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, device, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 		first := account.Send{Key: "k", MessageID: "M1", BodyHash: [32]byte{1}}
-		if got, err := reserve(ctx, a, stores(device), first); err != nil || !reflect.DeepEqual(got, first) {
+		if got, err := storetest.Reserve(ctx, a, storetest.Stores(device), first); err != nil || !reflect.DeepEqual(got, first) {
 			t.Fatalf("got %+v, %v", got, err)
 		}
-		if got, err := reserve(ctx, a, stores(device), account.Send{Key: "k", MessageID: "M2", BodyHash: [32]byte{2}}); err != nil ||
+		if got, err := storetest.Reserve(ctx, a, storetest.Stores(device),
+			account.Send{Key: "k", MessageID: "M2", BodyHash: [32]byte{2}}); err != nil ||
 			!reflect.DeepEqual(got, first) {
 			t.Errorf("the same key again: %+v, %v", got, err)
 		}
 		// The duplicate send stored nothing, and its ratchet steps aren't cached.
-		if got := queryColumn(t, s, "SELECT message_id FROM whatsmeow_retry_buffer"); len(got) != 1 || got[0] != "M1" {
+		if got := storetest.Column(t, s, "SELECT message_id FROM whatsmeow_retry_buffer"); len(got) != 1 || got[0] != "M1" {
 			t.Errorf("kept for retry receipts: %q", got)
 		}
 		if ratchet, err := device.Sessions.GetSession(ctx, "them:1"); err != nil || string(ratchet) != "of M1" {
@@ -131,8 +134,8 @@ func TestSendIsStoredOncePerKey(t *testing.T) {
 			t.Errorf("before the write: %+v, %v", got, err)
 		}
 		a.Guard.Quiesce() // waits for the write
-		other, device, _ := pairedAccount(t, openStore(t, url, "n2"), 5, 11, "5491100000001")
-		if got, err := reserve(ctx, other, stores(device), first); err != nil || !reflect.DeepEqual(got, done) {
+		other, device, _ := storetest.PairedAccount(t, storetest.Open(t, url, "n2"), 5, 11, "5491100000001")
+		if got, err := storetest.Reserve(ctx, other, storetest.Stores(device), first); err != nil || !reflect.DeepEqual(got, done) {
 			t.Errorf("after a takeover: %+v, %v; want %+v", got, err, done)
 		}
 	})
@@ -140,16 +143,16 @@ func TestSendIsStoredOncePerKey(t *testing.T) {
 
 func TestIncomingIsStoredOnce(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _ := acquire(t, s, 5, 10)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _ := storetest.Acquire(t, s, 5, 10)
 		in := account.Incoming{MessageID: "M", Chat: "c", Sender: "s", Timestamp: time.Now(), Kind: "text", Payload: []byte{0, 1, 255}}
 		for range 2 {
 			if err := a.Inbox.PutIncoming(ctx, in); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if n := queryColumn(t, s, "SELECT count(*) FROM events"); n[0] != "1" {
+		if n := storetest.Column(t, s, "SELECT count(*) FROM events"); n[0] != "1" {
 			t.Errorf("got %s events, want 1", n[0])
 		}
 	})
@@ -157,7 +160,7 @@ func TestIncomingIsStoredOnce(t *testing.T) {
 
 func TestUnavailableStoreLeaksNoPasswordAndKeepsTheHold(t *testing.T) {
 	t.Parallel()
-	ctx := testContext(t)
+	ctx := storetest.Context(t)
 	closed, err := ports.Reserve(ports.Loopback) // reserved, but nothing listens
 	if err != nil {
 		t.Fatal(err)
@@ -165,7 +168,7 @@ func TestUnavailableStoreLeaksNoPasswordAndKeepsTheHold(t *testing.T) {
 	defer closed.Close()
 	for _, url := range []string{"postgres://u:secret@" + closed.Address() + "/db", "postgres://u@" + closed.Address() + "/db?password=secret",
 		"sqlite:/dev/null/store.db"} {
-		_, err := Open(ctx, Config{URL: url, Log: discardLogger})
+		_, err := store.Open(ctx, store.Config{URL: url, Log: storetest.DiscardLogger})
 		if err == nil {
 			t.Fatalf("%s opened", url)
 		}
@@ -173,12 +176,12 @@ func TestUnavailableStoreLeaksNoPasswordAndKeepsTheHold(t *testing.T) {
 			t.Error(text)
 		}
 	}
-	s := openStore(t, newSQLite(t), "n1")
-	a, device, hold := pairedAccount(t, s, 5, 10, "5491100000001")
+	s := storetest.Open(t, storetest.NewSQLite(t), "n1")
+	a, device, hold := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
 	if _, err := s.DB.Exec(ctx, "PRAGMA query_only = ON"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := reserve(ctx, a, stores(device), account.Send{Key: "k"}); !errors.Is(err, account.ErrStoreUnavailable) {
+	if _, err := storetest.Reserve(ctx, a, storetest.Stores(device), account.Send{Key: "k"}); !errors.Is(err, account.ErrStoreUnavailable) {
 		t.Errorf("a read-only store: %v", err)
 	}
 	if err := hold.Check(time.Now()); err != nil {

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"errors"
@@ -7,28 +7,31 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
-func wantReached(t *testing.T, a *Account, since time.Time, except []string, want ...time.Time) {
+func wantReached(t *testing.T, a *store.Account, since time.Time, except []string, want ...time.Time) {
 	t.Helper()
-	if got, err := a.Stories.ReachedContacts(testContext(t), since, except); err != nil || !slices.EqualFunc(got, want, time.Time.Equal) {
+	if got, err := a.Stories.ReachedContacts(storetest.Context(t), since, except); err != nil ||
+		!slices.EqualFunc(got, want, time.Time.Equal) {
 		t.Errorf("since %v, except %v: got %v, %v; want %v", since, except, got, err, want)
 	}
 }
 
 func TestStoryRecipientsCountOnceFromTheirLatestStatus(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx, first := openStore(t, url, "n1"), testContext(t), time.Unix(1800000000, 0)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx, first := storetest.Open(t, url, "n1"), storetest.Context(t), time.Unix(1800000000, 0)
 		second, before := first.Add(time.Hour), first.Add(-time.Hour)
-		previous, _ := acquire(t, s, 5, 10)
-		neighbor, _ := acquire(t, s, 6, 10)
+		previous, _ := storetest.Acquire(t, s, 5, 10)
+		neighbor, _ := storetest.Acquire(t, s, 6, 10)
 		if err := errors.Join(previous.Stories.PutStory(ctx, "A", []string{"1@lid", "2@lid"}, first),
 			previous.Stories.PutStory(ctx, "B", []string{"1@lid"}, first), previous.Stories.PutStory(ctx, "B", []string{"1@lid"}, second),
 			neighbor.Stories.PutStory(ctx, "A", []string{"3@lid"}, first)); err != nil {
 			t.Fatal(err)
 		}
-		a, _ := acquire(t, s, 5, 11)
+		a, _ := storetest.Acquire(t, s, 5, 11)
 		wantReached(t, a, before, nil, first, second)
 		wantReached(t, a, first, nil, second)
 		wantReached(t, a, before, []string{"1@lid"}, first)
@@ -42,7 +45,7 @@ func TestStoryRecipientsCountOnceFromTheirLatestStatus(t *testing.T) {
 		if got, err := a.Stories.Story(ctx, "B"); err != nil || got.Found {
 			t.Errorf("the discarded status: got %+v, %v", got, err)
 		}
-		mustExec(t, s, "DELETE FROM settings WHERE cliente = 5") // as a node of the previous release erases an account
+		storetest.Exec(t, s, "DELETE FROM settings WHERE cliente = 5") // as a node of the previous release erases an account
 		wantReached(t, a, before, nil)
 		wantReached(t, neighbor, before, nil, first)
 	})
@@ -50,19 +53,19 @@ func TestStoryRecipientsCountOnceFromTheirLatestStatus(t *testing.T) {
 
 func TestErasedPersonLeavesStoriesButStillCounts(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx, at := openStore(t, url, "n1"), testContext(t), time.Unix(1800000000, 0)
-		a, device, _ := pairedAccount(t, s, 5, 10, "5491100000001")
-		learnPair(t, device, eva)
-		view := `{"id":"A","phone":"` + eva.pn.User + `","lid":"` + eva.lid.String() + `"}`
-		if err := errors.Join(a.Stories.PutStory(ctx, "A", []string{eva.lid.String(), leo.lid.String()}, at),
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx, at := storetest.Open(t, url, "n1"), storetest.Context(t), time.Unix(1800000000, 0)
+		a, device, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
+		learnPair(t, device, storetest.Eva)
+		view := `{"id":"A","phone":"` + storetest.Eva.PN.User + `","lid":"` + storetest.Eva.LID.String() + `"}`
+		if err := errors.Join(a.Stories.PutStory(ctx, "A", []string{storetest.Eva.LID.String(), storetest.Leo.LID.String()}, at),
 			a.Log.Put(ctx, account.EventStoryViewed, at, []byte(view)), a.Purge.ErasePerson(ctx, evaByPhone, func([]byte) {})); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := a.Stories.Story(ctx, "A"); err != nil || !slices.Equal(got.LIDs, []string{leo.lid.String()}) {
+		if got, err := a.Stories.Story(ctx, "A"); err != nil || !slices.Equal(got.LIDs, []string{storetest.Leo.LID.String()}) {
 			t.Errorf("got %+v, %v; want only Leo", got, err)
 		}
-		if left := queryColumn(t, s, "SELECT payload FROM events WHERE event = 'story.viewed'"); len(left) > 0 {
+		if left := storetest.Column(t, s, "SELECT payload FROM events WHERE event = 'story.viewed'"); len(left) > 0 {
 			t.Errorf("the events %v are left", left)
 		}
 		wantReached(t, a, at.Add(-time.Hour), nil, at, at)

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"errors"
@@ -11,21 +11,22 @@ import (
 
 	"session-manager/node/ownership"
 	"session-manager/node/store/purge"
+	"session-manager/node/store/storetest"
 )
 
 // TestOnlyNeverPairedAccountsAreDeleted checks that an account that was never paired is deleted, but only with the
 // current token, and that an account that was ever paired stays.
 func TestOnlyNeverPairedAccountsAreDeleted(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		token := func(revision int64) ownership.Token { return ownership.Token{Generation: 1, Revision: revision} }
-		acquire(t, s, 5, 10)
-		a, device, _ := pairedAccount(t, s, 6, 11, "5491100000001")
+		storetest.Acquire(t, s, 5, 10)
+		a, device, _ := storetest.PairedAccount(t, s, 6, 11, "5491100000001")
 		if err := a.Container.DeleteDevice(ctx, device); err != nil { // unlinked on the phone
 			t.Fatal(err)
 		}
-		pairedAccount(t, s, 7, 12, "5491100000002")
+		storetest.PairedAccount(t, s, 7, 12, "5491100000002")
 		for c := 5; c <= 7; c++ {
 			if _, err := s.DB.Exec(ctx, "INSERT INTO states (cliente, incarnation, snapshot) VALUES ($1, '', '{}')", c); err != nil {
 				t.Fatal(err)
@@ -49,11 +50,11 @@ func TestOnlyNeverPairedAccountsAreDeleted(t *testing.T) {
 			t.Errorf("the state of a deleted account is still stored: %v, %v", exists, err)
 		}
 		// The fence stays, so an owner that was paused before the deletion can't raise it to an old token.
-		if _, _, err := openStore(t, url, "n2").Fences.Raise(ctx, 5, token(8), nil); !errors.Is(err, ownership.ErrFenced) {
+		if _, _, err := storetest.Open(t, url, "n2").Fences.Raise(ctx, 5, token(8), nil); !errors.Is(err, ownership.ErrFenced) {
 			t.Errorf("raising to a stale token: got %v, want ErrFenced", err)
 		}
 		// Pairing succeeds even if the account's row was deleted during the raise.
-		b, _ := acquire(t, s, 5, 20)
+		b, _ := storetest.Acquire(t, s, 5, 20)
 		device, err := b.Container.Device(ctx)
 		if err != nil {
 			t.Fatal(err)
@@ -70,7 +71,7 @@ func TestOnlyNeverPairedAccountsAreDeleted(t *testing.T) {
 		if wanted, err := s.Accounts.NeedingOwner(ctx, []ownership.Cliente{5}); err != nil || len(wanted) != 1 {
 			t.Errorf("paired without a row: %v, %v", wanted, err)
 		}
-		acquire(t, s, 8, 30)
+		storetest.Acquire(t, s, 8, 30)
 		for age, want := range map[time.Duration]int{time.Hour: 0, -time.Hour: 1} {
 			if all, err := s.Eraser.NeverPaired(ctx, age, 0, 10); err != nil || len(all) != want ||
 				want > 0 && all[0] != (purge.Unpaired{Cliente: 8, Token: token(30)}) {
@@ -82,10 +83,10 @@ func TestOnlyNeverPairedAccountsAreDeleted(t *testing.T) {
 
 func TestNeverPairedAccountsAreListedInPages(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		for _, c := range []ownership.Cliente{9, 3, 7, 5} {
-			acquire(t, s, c, int64(c))
+			storetest.Acquire(t, s, c, int64(c))
 		}
 		var found []ownership.Cliente
 		for last := ownership.Cliente(0); ; last = found[len(found)-1] {

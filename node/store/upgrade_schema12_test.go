@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"context"
@@ -12,6 +12,8 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 // fixtureTime is the time used in the data of release 700ff08.
@@ -20,15 +22,15 @@ var fixtureTime = time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
 // TestDataOfSchema12Opens checks that a store of release 700ff08 opens with all its data.
 func TestDataOfSchema12Opens(t *testing.T) {
 	t.Parallel()
-	onEmpty(t, func(t *testing.T, url string) {
-		loadRelease(t, url, "700ff08")
-		s, ctx := openStore(t, url, "n2"), testContext(t)
+	storetest.OnEmpty(t, func(t *testing.T, url string) {
+		storetest.LoadRelease(t, url, "700ff08")
+		s, ctx := storetest.Open(t, url, "n2"), storetest.Context(t)
 		if b, err := s.Identity.ReadIdentity(ctx); err != nil || !b.Bootstrapped || b.Identity.Generation != 1 || b.Revision != 9 {
 			t.Errorf("identity %+v, %v", b, err)
 		}
 		checkEntries(ctx, t, s)
 		checkAdministration(ctx, t, s)
-		a, _ := acquire(t, s, 5, 21)
+		a, _ := storetest.Acquire(t, s, 5, 21)
 		checkDevice(ctx, t, a)
 		checkLog(ctx, t, s, a)
 		if n, err := s.Eraser.PruneDevices(ctx, 0, 500); err != nil || n == 0 {
@@ -39,7 +41,7 @@ func TestDataOfSchema12Opens(t *testing.T) {
 
 // checkEntries checks the list of accounts: one is paired, one never was, and the others are banned, stopped and logged
 // out.
-func checkEntries(ctx context.Context, t *testing.T, s *Store) {
+func checkEntries(ctx context.Context, t *testing.T, s *store.Store) {
 	t.Helper()
 	entries, err := s.Accounts.Accounts(ctx, 0, 10)
 	if err != nil || len(entries) != 5 {
@@ -66,14 +68,14 @@ func checkEntries(ctx context.Context, t *testing.T, s *Store) {
 		!slices.Equal(slices.Sorted(slices.Values(wanted)), []ownership.Cliente{5, 7}) {
 		t.Errorf("wanted %v, %v", wanted, err)
 	}
-	if n := queryColumn(t, s, "SELECT cause FROM crashes WHERE cliente = 5 AND rest > 0"); !slices.Equal(n, []string{"panic: x"}) {
+	if n := storetest.Column(t, s, "SELECT cause FROM crashes WHERE cliente = 5 AND rest > 0"); !slices.Equal(n, []string{"panic: x"}) {
 		t.Errorf("crashes %q", n)
 	}
 }
 
 // checkAdministration checks what operators have created: a webhook with its cursor and dead letter, settings, a key,
 // an audit entry.
-func checkAdministration(ctx context.Context, t *testing.T, s *Store) {
+func checkAdministration(ctx context.Context, t *testing.T, s *store.Store) {
 	t.Helper()
 	if w, err := s.Webhooks.Webhook(ctx, "wh_1"); err != nil ||
 		w.Cliente != 5 || w.Secret != "whsec_" || w.Headers["a"] != "b" || !w.CreatedAt.Equal(fixtureTime) {
@@ -100,7 +102,7 @@ func checkAdministration(ctx context.Context, t *testing.T, s *Store) {
 }
 
 // checkDevice checks the device of account 5 and its data.
-func checkDevice(ctx context.Context, t *testing.T, a *Account) {
+func checkDevice(ctx context.Context, t *testing.T, a *store.Account) {
 	t.Helper()
 	d, err := a.Container.Device(ctx)
 	if err != nil {
@@ -137,7 +139,7 @@ func checkDevice(ctx context.Context, t *testing.T, a *Account) {
 }
 
 // checkLog checks the sends and events, and that none is stored twice.
-func checkLog(ctx context.Context, t *testing.T, s *Store, a *Account) {
+func checkLog(ctx context.Context, t *testing.T, s *store.Store, a *store.Account) {
 	t.Helper()
 	for key, want := range map[string]account.Send{
 		"done":    {Key: "done", MessageID: "3EB0DONE", BodyHash: [32]byte{1}, Acked: true, Timestamp: fixtureTime},
@@ -147,19 +149,19 @@ func checkLog(ctx context.Context, t *testing.T, s *Store, a *Account) {
 			t.Errorf("send %+v, %v, %v; want %+v", got, ok, err, want)
 		}
 	}
-	again := incoming("IN1", "900000000002@lid", "", account.EventMessage)
+	again := storetest.Incoming("IN1", "900000000002@lid", "", account.EventMessage)
 	if err := a.Inbox.PutIncoming(ctx, again); err != nil {
 		t.Fatal(err)
 	}
 	events := []string{"message.sent", "message.sent", "message.sent", "message", "session.status", "message.ack"}
-	if got := queryColumn(t, s, "SELECT event FROM events WHERE cliente = 5 ORDER BY sequence"); !slices.Equal(got, events) {
+	if got := storetest.Column(t, s, "SELECT event FROM events WHERE cliente = 5 ORDER BY sequence"); !slices.Equal(got, events) {
 		t.Errorf("events %q, want %q", got, events)
 	}
-	erased, _ := acquire(t, s, 11, 21) // its sequence numbers continue
+	erased, _ := storetest.Acquire(t, s, 11, 21) // its sequence numbers continue
 	if err := erased.Log.Put(ctx, "call.received", fixtureTime, []byte("{}")); err != nil {
 		t.Fatal(err)
 	}
-	if got := queryColumn(t, s, "SELECT sequence FROM events WHERE cliente = 11"); !slices.Equal(got, []string{"2"}) {
+	if got := storetest.Column(t, s, "SELECT sequence FROM events WHERE cliente = 11"); !slices.Equal(got, []string{"2"}) {
 		t.Errorf("the log of an erased account continues at %q, want 2", got)
 	}
 }

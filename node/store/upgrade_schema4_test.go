@@ -1,13 +1,10 @@
-package store
+package store_test
 
 import (
 	"bytes"
 	"context"
-	"database/sql"
-	"os"
 	"reflect"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -15,35 +12,16 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
-
-// loadRelease fills an empty database with one row of each kind, as stored by the release of the given commit.
-func loadRelease(t *testing.T, url, release string) {
-	t.Helper()
-	driver, name, address := "pgx", "postgres", url
-	if file, ok := strings.CutPrefix(url, "sqlite:"); ok {
-		driver, name, address = "sqlite", "sqlite", file
-	}
-	text, err := os.ReadFile("testdata/" + release + "/" + name + ".sql")
-	if err != nil {
-		t.Fatal(err)
-	}
-	db, err := sql.Open(driver, address)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer db.Close()
-	if _, err := db.Exec(string(text)); err != nil {
-		t.Fatal(err)
-	}
-}
 
 // TestDataOfSchema4Opens checks that a store of release 5496dd9 opens with all its data.
 func TestDataOfSchema4Opens(t *testing.T) {
 	t.Parallel()
-	onEmpty(t, func(t *testing.T, url string) {
-		loadRelease(t, url, "5496dd9")
-		s, ctx := openStore(t, url, "n2"), testContext(t)
+	storetest.OnEmpty(t, func(t *testing.T, url string) {
+		storetest.LoadRelease(t, url, "5496dd9")
+		s, ctx := storetest.Open(t, url, "n2"), storetest.Context(t)
 		if b, err := s.Identity.ReadIdentity(ctx); err != nil || !b.Bootstrapped || b.Identity.Generation != 1 || b.Revision != 9 {
 			t.Errorf("identity %+v, %v", b, err)
 		}
@@ -53,22 +31,22 @@ func TestDataOfSchema4Opens(t *testing.T) {
 		if known, err := s.Accounts.Exists(ctx, 6); err != nil || !known {
 			t.Errorf("an account that was never paired: %v, %v", known, err)
 		}
-		if n := queryColumn(t, s, "SELECT count(*) FROM notes WHERE incarnation = 'of-n1' AND noted_at > 0"); n[0] != "1" {
+		if n := storetest.Column(t, s, "SELECT count(*) FROM notes WHERE incarnation = 'of-n1' AND noted_at > 0"); n[0] != "1" {
 			t.Errorf("got %s heartbeats, want 1", n[0])
 		}
 		former, _, err := s.Fences.Raise(ctx, 5, ownership.Token{Generation: 1, Revision: 20}, []string{"", "of-n1"})
 		if err != nil || former.Token.Revision != 0 && former.Token.Revision != 10 {
 			t.Errorf("former fence %+v, %v", former, err)
 		}
-		a, _ := acquire(t, s, 5, 21)
+		a, _ := storetest.Acquire(t, s, 5, 21)
 		checkCredentials(ctx, t, a)
 		checkSends(ctx, t, a)
-		again := incoming("IN1", "900000000002@lid", "", "message") // from another device, under the other address
+		again := storetest.Incoming("IN1", "900000000002@lid", "", "message") // from another device, under the other address
 		again.Timestamp = time.Unix(1764000000, 0)
 		if err := a.Inbox.PutIncoming(ctx, again); err != nil {
 			t.Fatal(err)
 		}
-		if got := queryColumn(t, s, "SELECT identity FROM events ORDER BY sequence"); !slices.Equal(got,
+		if got := storetest.Column(t, s, "SELECT identity FROM events ORDER BY sequence"); !slices.Equal(got,
 			[]string{"@/IN", "900000000002@lid/IN1", "900000000002@lid/IN2", "5491100000007@pn/IN3"}) {
 			t.Errorf("messages %q", got)
 		}
@@ -81,7 +59,7 @@ func TestDataOfSchema4Opens(t *testing.T) {
 	})
 }
 
-func checkCredentials(ctx context.Context, t *testing.T, a *Account) {
+func checkCredentials(ctx context.Context, t *testing.T, a *store.Account) {
 	t.Helper()
 	device, err := a.Container.Device(ctx)
 	if err != nil {
@@ -122,7 +100,7 @@ func checkCredentials(ctx context.Context, t *testing.T, a *Account) {
 	}
 }
 
-func checkSends(ctx context.Context, t *testing.T, a *Account) {
+func checkSends(ctx context.Context, t *testing.T, a *store.Account) {
 	t.Helper()
 	for key, want := range map[string]account.Send{
 		"done":    {Key: "done", MessageID: "3EB0DONE", BodyHash: [32]byte{1}, Acked: true, Timestamp: time.Unix(1764000000, 0).UTC()},

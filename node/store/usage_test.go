@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"context"
@@ -17,6 +17,7 @@ import (
 	"session-manager/node/cloudapi"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
+	"session-manager/node/store/storetest"
 	"session-manager/node/store/usage"
 )
 
@@ -30,21 +31,21 @@ var unitText = strings.Repeat("x", unit)
 
 // usageFixture fills account 5 without a limit, and then lets a node with a limit take it over.
 type usageFixture struct {
-	*outboxFixture
-	device *allStores
+	*storetest.Outbox
+	device *storetest.AllStores
 }
 
 func onUsage(t *testing.T, test func(t *testing.T, f *usageFixture)) {
-	onOutbox(t, func(t *testing.T, f *outboxFixture) {
-		device, err := f.account.Container.Device(f.ctx)
-		f.check(err)
-		test(t, &usageFixture{f, stores(device)})
+	storetest.OnOutbox(t, func(t *testing.T, f *storetest.Outbox) {
+		device, err := f.Account.Container.Device(f.Ctx)
+		f.Check(err)
+		test(t, &usageFixture{f, storetest.Stores(device)})
 	})
 }
 
 func (f *usageFixture) tracker(limit int64) *usage.Tracker {
-	tracker := usage.NewTracker(f.store.DB, limit, prometheus.NewRegistry())
-	f.t.Cleanup(tracker.Close)
+	tracker := usage.NewTracker(f.Store.DB, limit, prometheus.NewRegistry())
+	f.T.Cleanup(tracker.Close)
 	return tracker
 }
 
@@ -52,16 +53,16 @@ func (f *usageFixture) tracker(limit int64) *usage.Tracker {
 func (f *usageFixture) own() (*usage.Tracker, *usage.Meter) {
 	tracker := f.tracker(storageLimit)
 	meter := tracker.Own(5, func() {})
-	f.account = f.store.Account(f.account.Guard.Hold, meter)
-	meter.Attach(f.account.Guard)
+	f.Account = f.Store.Account(f.Account.Guard.Hold, meter)
+	meter.Attach(f.Account.Guard)
 	return tracker, meter
 }
 
 // waitUsage waits for a measurement that matches.
 func (f *usageFixture) waitUsage(tracker *usage.Tracker, match func(account.Storage) bool) (u account.Storage) {
-	f.t.Helper()
-	testwait.Eventually(f.t, "the expected usage", func() bool {
-		u = tracker.Usage(f.ctx, 5)
+	f.T.Helper()
+	testwait.Eventually(f.T, "the expected usage", func() bool {
+		u = tracker.Usage(f.Ctx, 5)
 		return !u.MeasuredAt.IsZero() && match(u)
 	})
 	return u
@@ -73,9 +74,9 @@ func isWithinLimit(u account.Storage) bool { return u.Used <= u.Limit }
 
 // receive stores the messages M<first> to M<last>, of one unit each.
 func (f *usageFixture) receive(first, last int) {
-	f.t.Helper()
+	f.T.Helper()
 	for n := first; n <= last; n++ {
-		f.check(f.account.Inbox.PutIncoming(f.ctx, account.Incoming{
+		f.Check(f.Account.Inbox.PutIncoming(f.Ctx, account.Incoming{
 			MessageID: fmt.Sprint("M", n), Sender: "900000000002@lid", Payload: []byte(unitText),
 		}))
 	}
@@ -83,50 +84,50 @@ func (f *usageFixture) receive(first, last int) {
 
 // keepTexts stores the sent texts T1 to T<n>, of one unit each, a millisecond apart.
 func (f *usageFixture) keepTexts(n int) {
-	f.t.Helper()
+	f.T.Helper()
 	for i := 1; i <= n; i++ {
-		f.check(f.device.AddOutgoingEvent(f.ctx, types.NewJID("2", types.HiddenUserServer), fmt.Sprint("T", i), "f", []byte(unitText)))
+		f.Check(f.device.AddOutgoingEvent(f.Ctx, types.NewJID("2", types.HiddenUserServer), fmt.Sprint("T", i), "f", []byte(unitText)))
 	}
-	mustExec(f.t, f.store, "UPDATE whatsmeow_retry_buffer SET timestamp = CAST(substr(message_id, 2) AS INTEGER)")
+	storetest.Exec(f.T, f.Store, "UPDATE whatsmeow_retry_buffer SET timestamp = CAST(substr(message_id, 2) AS INTEGER)")
 }
 
 // pausedWebhook adds a webhook that has received the events up to a sequence number.
 func (f *usageFixture) pausedWebhook(delivered int64) {
-	f.t.Helper()
-	f.check(f.store.Webhooks.PutWebhook(f.ctx, account.Webhook{ID: "wh_1", Cliente: 5, Enabled: true, Paused: true},
+	f.T.Helper()
+	f.Check(f.Store.Webhooks.PutWebhook(f.Ctx, account.Webhook{ID: "wh_1", Cliente: 5, Enabled: true, Paused: true},
 		account.StartPoint{Sequence: delivered + 1}))
 }
 
 func (f *usageFixture) deadLetter(sequence int64, reason string) {
-	f.t.Helper()
+	f.T.Helper()
 	letter := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: sequence, Reason: reason}
-	f.check(f.store.Deliveries.PutDeadLetters(f.ctx, lettersByHold{f.account.Guard.Hold: {letter}}))
+	f.Check(f.Store.Deliveries.PutDeadLetters(f.Ctx, lettersByHold{f.Account.Guard.Hold: {letter}}))
 }
 
 // waitRows waits until a query returns the given values, separated by spaces.
 func (f *usageFixture) waitRows(query, want string) {
-	f.t.Helper()
-	testwait.Eventually(f.t, want+" from "+query, func() bool { return strings.Join(queryColumn(f.t, f.store, query), " ") == want })
+	f.T.Helper()
+	testwait.Eventually(f.T, want+" from "+query, func() bool { return strings.Join(storetest.Column(f.T, f.Store, query), " ") == want })
 }
 
 const sequencesSQL = "SELECT sequence FROM events WHERE cliente = 5 ORDER BY sequence"
 
 func TestUsageCountsEverythingThatCanBeLarge(t *testing.T) {
 	onUsage(t, func(t *testing.T, f *usageFixture) {
-		neighbor, _, _ := pairedAccount(t, f.store, 6, 10, "5491100000006")
-		f.check(neighbor.Log.Put(f.ctx, "e", time.Now(), []byte(unitText)))
+		neighbor, _, _ := storetest.PairedAccount(t, f.Store, 6, 10, "5491100000006")
+		f.Check(neighbor.Log.Put(f.Ctx, "e", time.Now(), []byte(unitText)))
 		f.pausedWebhook(0)
 		for i, add := range []func(){
-			func() { f.check(f.account.Log.Put(f.ctx, "e", time.Now(), []byte(strings.Repeat("ñ", unit/2)))) },
+			func() { f.Check(f.Account.Log.Put(f.Ctx, "e", time.Now(), []byte(strings.Repeat("ñ", unit/2)))) },
 			func() { f.receive(1, 1) },
 			func() { f.keepTexts(1) },
-			func() { f.check(f.device.PutBufferedEvent(f.ctx, [32]byte{}, []byte(unitText), time.Now())) },
+			func() { f.Check(f.device.PutBufferedEvent(f.Ctx, [32]byte{}, []byte(unitText), time.Now())) },
 			func() {
-				f.check(f.account.Files.PutFile(f.ctx, account.FileRecord{MessageID: "F", Message: []byte(unitText)}))
+				f.Check(f.Account.Files.PutFile(f.Ctx, account.FileRecord{MessageID: "F", Message: []byte(unitText)}))
 			},
 			func() { f.deadLetter(1, unitText) },
-			func() { f.add("a1", func(r *account.OutboxRequest) { r.Message.Text = unitText }) },
-			func() { f.add("a2", uploading(unitText)) },
+			func() { f.Add("a1", func(r *account.OutboxRequest) { r.Message.Text = unitText }) },
+			func() { f.Add("a2", storetest.Uploading(unitText)) },
 		} {
 			add()
 			if got, want := f.waitUsage(f.tracker(0), isAny), int64(i+1)*unit; got.Used < want || got.Used > want+unit/10 || got.Full {
@@ -138,7 +139,8 @@ func TestUsageCountsEverythingThatCanBeLarge(t *testing.T) {
 
 func TestUsageIsReadAndPrunedAcrossPages(t *testing.T) {
 	onUsage(t, func(t *testing.T, f *usageFixture) {
-		mustExec(t, f.store, `INSERT INTO events (cliente, sequence, id, event, happened_at, payload, node, generation, revision, created_at)
+		storetest.Exec(t, f.Store, `INSERT INTO events
+			(cliente, sequence, id, event, happened_at, payload, node, generation, revision, created_at)
 			WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r WHERE n < 2100)
 			SELECT 5, n, 'e', 'e', 1, '`+unitText[:700]+`', 'n', 1, 1, 1 FROM r`)
 		if got := f.waitUsage(f.tracker(0), isAny).Used; got != 2100*1000 {
@@ -154,7 +156,7 @@ func TestStorageLimitPrunesTheOldestEventsAndTexts(t *testing.T) {
 	onUsage(t, func(t *testing.T, f *usageFixture) {
 		f.receive(1, 10)
 		f.keepTexts(10)
-		f.check(f.account.Sends.PutRequest(f.ctx, account.Send{Key: "first", MessageID: "T1"}))
+		f.Check(f.Account.Sends.PutRequest(f.Ctx, account.Send{Key: "first", MessageID: "T1"}))
 		if u := f.waitUsage(f.tracker(storageLimit), isAny); u.Full || u.Used < 20*unit {
 			t.Errorf("at a node that doesn't own the account: got %+v, want it neither full nor pruned", u)
 		}
@@ -164,10 +166,10 @@ func TestStorageLimitPrunesTheOldestEventsAndTexts(t *testing.T) {
 		f.waitRows(sequencesSQL, "6 7 8 9 10")
 		f.waitRows("SELECT message_id FROM whatsmeow_retry_buffer ORDER BY timestamp", "T7 T8 T9 T10")
 		f.waitRows("SELECT key FROM sends", "first")
-		if expired, err := f.store.Events.Expired(f.ctx, 5); expired != 5 || err != nil {
+		if expired, err := f.Store.Events.Expired(f.Ctx, 5); expired != 5 || err != nil {
 			t.Errorf("the gap ends at %d, %v; want 5", expired, err)
 		}
-		f.check(meter.CheckStorage(f.ctx))
+		f.Check(meter.CheckStorage(f.Ctx))
 	})
 }
 
@@ -175,7 +177,7 @@ func TestReceivingAloneTriggersPruning(t *testing.T) {
 	onUsage(t, func(t *testing.T, f *usageFixture) {
 		f.own()
 		f.receive(1, 15)
-		testwait.Eventually(t, "the log to shrink", func() bool { return len(queryColumn(t, f.store, sequencesSQL)) <= 11 })
+		testwait.Eventually(t, "the log to shrink", func() bool { return len(storetest.Column(t, f.Store, sequencesSQL)) <= 11 })
 	})
 }
 
@@ -184,24 +186,24 @@ func TestReceivingAloneTriggersPruning(t *testing.T) {
 func TestWriteIsCountedOnlyOnceItCanBeMeasured(t *testing.T) {
 	onUsage(t, func(t *testing.T, f *usageFixture) {
 		var visible []int // the number of stored values, each time that one is counted
-		f.account.Guard.OnWrite = func(args []any) {
+		f.Account.Guard.OnWrite = func(args []any) {
 			if !slices.ContainsFunc(args, isUnit) {
 				return
 			}
 
 			var n int
-			if err := f.store.DB.QueryRow(f.ctx, "SELECT (SELECT count(*) FROM events) + (SELECT count(*) FROM files)").Scan(&n); err != nil {
+			if err := f.Store.DB.QueryRow(f.Ctx, "SELECT (SELECT count(*) FROM events) + (SELECT count(*) FROM files)").Scan(&n); err != nil {
 				t.Error(err)
 			}
 			visible = append(visible, n)
 		}
 		putFile := func(ctx context.Context, id string) error {
-			return f.account.Files.PutFile(ctx, account.FileRecord{MessageID: id, Message: []byte(unitText)})
+			return f.Account.Files.PutFile(ctx, account.FileRecord{MessageID: id, Message: []byte(unitText)})
 		}
 
 		f.receive(1, 1) // in a group commit on SQLite
-		f.check(putFile(f.ctx, "alone"))
-		f.check(f.account.Guard.Transact(f.ctx, func(ctx context.Context) error { return putFile(ctx, "in a transaction") }))
+		f.Check(putFile(f.Ctx, "alone"))
+		f.Check(f.Account.Guard.Transact(f.Ctx, func(ctx context.Context) error { return putFile(ctx, "in a transaction") }))
 
 		if want := []int{1, 2, 3}; !slices.Equal(visible, want) {
 			t.Errorf("the writes were counted when %v values were visible, want %v", visible, want)
@@ -217,22 +219,22 @@ func isUnit(arg any) bool {
 func TestStorageLimitKeepsUndeliveredEvents(t *testing.T) {
 	onUsage(t, func(t *testing.T, f *usageFixture) {
 		f.receive(1, 3)
-		f.check(f.account.Log.Put(f.ctx, account.EventRevoked, time.Now(), []byte("{}")))
+		f.Check(f.Account.Log.Put(f.Ctx, account.EventRevoked, time.Now(), []byte("{}")))
 		f.receive(5, 16)
 		f.pausedWebhook(6)
 		f.deadLetter(2, "rejected")
 		tracker, meter := f.own()
 		f.waitUsage(tracker, isFull)
 		f.waitRows(sequencesSQL, "2 4 7 8 9 10 11 12 13 14 15 16") // 4 may be the deletion of 2
-		if err := meter.CheckStorage(f.ctx); !errors.Is(err, account.ErrStorageFull) {
+		if err := meter.CheckStorage(f.Ctx); !errors.Is(err, account.ErrStorageFull) {
 			t.Errorf("got %v, want ErrStorageFull", err)
 		}
 		f.receive(17, 17)
 
-		f.check(f.store.Deliveries.AdvanceCursors(f.ctx, map[*ownership.Hold][]account.Cursor{
-			f.account.Guard.Hold: {{Webhook: "wh_1", Sequence: 17}},
+		f.Check(f.Store.Deliveries.AdvanceCursors(f.Ctx, map[*ownership.Hold][]account.Cursor{
+			f.Account.Guard.Hold: {{Webhook: "wh_1", Sequence: 17}},
 		}))
-		testwait.Eventually(t, "room for a send", func() bool { return meter.CheckStorage(f.ctx) == nil })
+		testwait.Eventually(t, "room for a send", func() bool { return meter.CheckStorage(f.Ctx) == nil })
 	})
 }
 
@@ -240,10 +242,10 @@ func TestStorageLimitKeepsWhatOutboxItemsNeed(t *testing.T) {
 	onUsage(t, func(t *testing.T, f *usageFixture) {
 		upload := cloudapi.NewUpload(5).String()
 		for _, id := range []string{"old", "resent", upload} {
-			f.check(f.account.Files.PutFile(f.ctx, account.FileRecord{MessageID: id, Message: []byte("p")}))
+			f.Check(f.Account.Files.PutFile(f.Ctx, account.FileRecord{MessageID: id, Message: []byte("p")}))
 		}
-		mustExec(t, f.store, "UPDATE files SET created_at = 1")
-		f.check(f.account.Files.PutFile(f.ctx, account.FileRecord{MessageID: "recent", Message: []byte("p")}))
+		storetest.Exec(t, f.Store, "UPDATE files SET created_at = 1")
+		f.Check(f.Account.Files.PutFile(f.Ctx, account.FileRecord{MessageID: "recent", Message: []byte("p")}))
 		f.receive(1, 12)
 		for i, m := range []account.Message{
 			{ReplyTo: &account.Reference{ID: "M1"}},
@@ -252,7 +254,7 @@ func TestStorageLimitKeepsWhatOutboxItemsNeed(t *testing.T) {
 			{Album: []account.AlbumItem{{File: account.File{Of: &account.Reference{ID: "resent"}}}}},
 		} {
 			m.Key = strconv.Itoa(i)
-			f.add(m.Key, func(r *account.OutboxRequest) { r.Message = m })
+			f.Add(m.Key, func(r *account.OutboxRequest) { r.Message = m })
 		}
 		tracker, _ := f.own()
 		f.waitUsage(tracker, isWithinLimit)
@@ -264,18 +266,18 @@ func TestStorageLimitKeepsWhatOutboxItemsNeed(t *testing.T) {
 func TestFullAccountAcceptsOnlyRetriesIntoItsOutbox(t *testing.T) {
 	onUsage(t, func(t *testing.T, f *usageFixture) {
 		tracker := f.tracker(storageLimit)
-		f.store.Outbox.Storage = tracker
-		large := uploading(strings.Repeat(unitText, 11))
-		first := f.add("a1", large)
+		f.Store.Outbox.Storage = tracker
+		large := storetest.Uploading(strings.Repeat(unitText, 11))
+		first := f.Add("a1", large)
 		f.waitUsage(tracker, isFull)
-		if _, err := f.tryAdd("a2"); !errors.Is(err, account.ErrStorageFull) {
+		if _, err := f.TryAdd("a2"); !errors.Is(err, account.ErrStorageFull) {
 			t.Errorf("got %v, want ErrStorageFull", err)
 		}
-		if again := f.add("a1", large); again.ID != first.ID {
+		if again := f.Add("a1", large); again.ID != first.ID {
 			t.Errorf("the retry got item %s, want %s", again.ID, first.ID)
 		}
-		f.cancel("a1")
-		testwait.Eventually(t, "room for an item", func() bool { _, err := f.tryAdd("a2"); return err == nil })
+		f.Cancel("a1")
+		testwait.Eventually(t, "room for an item", func() bool { _, err := f.TryAdd("a2"); return err == nil })
 	})
 }
 
@@ -283,8 +285,8 @@ func TestRule11StaleOwnerPrunesNothing(t *testing.T) {
 	onUsage(t, func(t *testing.T, f *usageFixture) {
 		f.receive(1, 12)
 		tracker, _ := f.own()
-		acquire(t, f.store, 5, 20)
-		f.waitUsage(tracker, func(account.Storage) bool { return f.account.Guard.Check() != nil })
+		storetest.Acquire(t, f.Store, 5, 20)
+		f.waitUsage(tracker, func(account.Storage) bool { return f.Account.Guard.Check() != nil })
 		f.waitRows("SELECT count(*) FROM events UNION ALL SELECT count(*) FROM expired", "12 0")
 	})
 }

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"errors"
@@ -8,13 +8,14 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store/storetest"
 )
 
 func TestWebhookLimitHoldsAcrossNodes(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
+	storetest.OnBoth(t, func(t *testing.T, url string) {
 		const full, room = ownership.MaxCliente, 2
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		put := func(c ownership.Cliente, id string) error {
 			return s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Cliente: int64(c)}, account.StartPoint{})
 		}
@@ -49,8 +50,8 @@ func TestWebhookLimitHoldsAcrossNodes(t *testing.T) {
 
 func TestWebhooksAreReadByAccount(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		for id, c := range map[string]int64{"all": 0, "a": 5, "b": 5, "c": 5, "d": 5, "other": 6, "unreadable": 7} {
 			if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Cliente: c}, account.StartPoint{}); err != nil {
 				t.Fatal(err)
@@ -83,8 +84,8 @@ func TestWebhooksAreReadByAccount(t *testing.T) {
 
 func TestGoneWebhooksAreCountedAcrossPages(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		webhooks := []account.Webhook{{Cliente: 5, Enabled: true}, {Cliente: 5, Enabled: true, Paused: true}, {Cliente: 5}}
 		for i := range int64(102) {
 			webhooks = append(webhooks, account.Webhook{Cliente: 5 + i%2, Reason: "410"})

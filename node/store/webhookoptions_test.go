@@ -1,16 +1,17 @@
-package store
+package store_test
 
 import (
 	"testing"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/store/storetest"
 )
 
 func TestWebhookOptionsSurviveARewriteByAnOlderNode(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", MaxAttempts: 4, UserIDInFrom: true}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
@@ -31,9 +32,9 @@ func TestWebhookOptionsSurviveARewriteByAnOlderNode(t *testing.T) {
 
 func TestDeferredEventKeepsItsAttempts(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _, _ := recordedAccount(t, s, 5, 10)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _, _ := storetest.RecordedAccount(t, s, 5, 10)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1"}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}

@@ -1,4 +1,4 @@
-package store
+package store_test
 
 import (
 	"encoding/json"
@@ -12,6 +12,8 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/storetest"
 )
 
 type (
@@ -20,10 +22,10 @@ type (
 )
 
 // putEvents stores n events of an account.
-func putEvents(t *testing.T, a *Account, n int) {
+func putEvents(t *testing.T, a *store.Account, n int) {
 	t.Helper()
 	for i := range n {
-		if err := a.Log.Put(testContext(t), "e", time.Now(), []byte(fmt.Sprint(i))); err != nil {
+		if err := a.Log.Put(storetest.Context(t), "e", time.Now(), []byte(fmt.Sprint(i))); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -33,10 +35,10 @@ func putEvents(t *testing.T, a *Account, n int) {
 // events, or at the requested position.
 func TestWebhookStartPosition(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _, _ := recordedAccount(t, s, 5, 10)
-		b, _, _ := recordedAccount(t, s, 6, 10)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _, _ := storetest.RecordedAccount(t, s, 5, 10)
+		b, _, _ := storetest.RecordedAccount(t, s, 6, 10)
 		putEvents(t, a, 2)
 		putEvents(t, b, 1)
 		time.Sleep(2 * time.Millisecond) // let the database's clock advance
@@ -81,8 +83,8 @@ func TestWebhookStartPosition(t *testing.T) {
 
 func TestWebhookChangesAreAtomic(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		w := account.Webhook{ID: "wh_1", URL: "https://hub.example", Events: []string{"*"}, Headers: map[string]string{"a": "b"},
 			Secret: "whsec_", Enabled: true, CreatedAt: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)}
 		if err := s.Webhooks.PutWebhook(ctx, w, account.StartPoint{}); err != nil {
@@ -131,10 +133,10 @@ func TestWebhookChangesAreAtomic(t *testing.T) {
 // TestRule11StaleOwnerMovesNoCursor checks invariant B for deliveries: a stale owner moves no cursor.
 func TestRule11StaleOwnerMovesNoCursor(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _, _ := recordedAccount(t, s, 5, 10)
-		b, _, _ := recordedAccount(t, s, 6, 10)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _, _ := storetest.RecordedAccount(t, s, 5, 10)
+		b, _, _ := storetest.RecordedAccount(t, s, 6, 10)
 		for _, id := range []string{"wh_1", "wh_2"} {
 			if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: id, Enabled: true}, account.StartPoint{}); err != nil {
 				t.Fatal(err)
@@ -142,7 +144,7 @@ func TestRule11StaleOwnerMovesNoCursor(t *testing.T) {
 		}
 		at := func(want ...int64) {
 			t.Helper()
-			got := queryColumn(t, s, "SELECT sequence FROM deliveries ORDER BY cliente, webhook")
+			got := storetest.Column(t, s, "SELECT sequence FROM deliveries ORDER BY cliente, webhook")
 			if !slices.Equal(got, formatInts(want)) {
 				t.Errorf("cursors %v, want %v", got, want)
 			}
@@ -167,15 +169,15 @@ func TestRule11StaleOwnerMovesNoCursor(t *testing.T) {
 		if err := s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}, b.Guard.Hold: {other}}); err != nil {
 			t.Fatal(err)
 		}
-		acquire(t, openStore(t, url, "n2"), 5, 20)
-		before := dumpTables(t, s)
+		storetest.Acquire(t, storetest.Open(t, url, "n2"), 5, 20)
+		before := storetest.DumpTables(t, s)
 		deliver(cursorsByHold{a.Guard.Hold: {{Webhook: "wh_2", Sequence: 8}}})
 		dead.Reason = "stale"
 		if err := errors.Join(s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}}),
 			s.Deliveries.DeleteDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}})); err != nil {
 			t.Error(err)
 		}
-		if after := dumpTables(t, s); after != before {
+		if after := storetest.DumpTables(t, s); after != before {
 			t.Errorf("rows changed:\n%s\nwere:\n%s", after, before)
 		}
 	})
@@ -192,10 +194,10 @@ func formatInts(list []int64) (texts []string) {
 // pending or dead letters.
 func TestWebhookStatus(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _, _ := recordedAccount(t, s, 5, 10)
-		b, _, _ := recordedAccount(t, s, 6, 10)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _, _ := storetest.RecordedAccount(t, s, 5, 10)
+		b, _, _ := storetest.RecordedAccount(t, s, 6, 10)
 		all := []account.Webhook{{ID: "wh_all", Events: []string{"*"}},
 			{ID: "wh_5", Cliente: 5, Events: []string{"message", "message.ack"}, Enabled: true},
 			{ID: "wh_none", Cliente: 5, Events: []string{"session.status"}}}
@@ -204,7 +206,7 @@ func TestWebhookStatus(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		for _, account := range []*Account{a, a, b} {
+		for _, account := range []*store.Account{a, a, b} {
 			if err := account.Log.Put(ctx, "message", time.Now(), []byte("{}")); err != nil {
 				t.Fatal(err)
 			}
@@ -257,9 +259,9 @@ func TestWebhookStatus(t *testing.T) {
 // TestBacklog checks that an unpaired account needs an owner while a webhook has undelivered events.
 func TestBacklog(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
-		a, _, _ := recordedAccount(t, s, 5, 10)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, _, _ := storetest.RecordedAccount(t, s, 5, 10)
 		if err := s.Webhooks.PutWebhook(ctx, account.Webhook{ID: "wh_1", Enabled: true}, account.StartPoint{}); err != nil {
 			t.Fatal(err)
 		}
@@ -326,8 +328,8 @@ func TestBacklog(t *testing.T) {
 // as disabled, and that current nodes read it as it was written.
 func TestCloudWebhooksAreDisabledForOlderNodes(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		for _, w := range []account.Webhook{
 			{ID: "wh_cloud", Format: account.FormatCloud, Enabled: true}, {ID: "wh_event", Format: account.FormatEvent, Enabled: true},
 		} {
@@ -341,7 +343,7 @@ func TestCloudWebhooksAreDisabledForOlderNodes(t *testing.T) {
 					t.Errorf("%s, %t: changed to %t, and read as %t, %v", w.ID, enabled, changed.Enabled, read.Enabled, err)
 				}
 				var before account.Webhook // decoded as an older node would
-				config := queryColumn(t, s, "SELECT config FROM webhooks WHERE id = '"+w.ID+"'")[0]
+				config := storetest.Column(t, s, "SELECT config FROM webhooks WHERE id = '"+w.ID+"'")[0]
 				if err := json.Unmarshal([]byte(config), &before); err != nil || before.Enabled != (enabled && w.ID == "wh_event") {
 					t.Errorf("an older node reads %s, %v", config, err)
 				}

@@ -1,16 +1,17 @@
-package store
+package store_test
 
 import (
 	"errors"
 	"testing"
 
 	"session-manager/node/ownership"
+	"session-manager/node/store/storetest"
 )
 
 func TestWebVersionIsSharedByAllNodes(t *testing.T) {
 	t.Parallel()
-	onBoth(t, func(t *testing.T, url string) {
-		s, ctx := openStore(t, url, "n1"), testContext(t)
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		if got, err := s.WebVersions.WebVersion(ctx); got != "" || err != nil {
 			t.Errorf("a new store has %q (%v)", got, err)
 		}
@@ -19,7 +20,7 @@ func TestWebVersionIsSharedByAllNodes(t *testing.T) {
 			s.WebVersions.PutWebVersion(ctx, version)); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := openStore(t, url, "n2").WebVersions.WebVersion(ctx); got != version || err != nil {
+		if got, err := storetest.Open(t, url, "n2").WebVersions.WebVersion(ctx); got != version || err != nil {
 			t.Errorf("another node reads %q (%v), want %s", got, err, version)
 		}
 	})

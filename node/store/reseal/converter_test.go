@@ -287,7 +287,7 @@ func TestOppositeCommandStopsAConversion(t *testing.T) {
 	onBoth(t, func(t *testing.T, f *fixture) {
 		f.addAccount(51)
 		f.encrypt()
-		other, c := f.open(seal.CommandProcess, masterKeys), f.converter()
+		other, c := f.open(seal.CommandProcess, f.masters), f.converter()
 		if f.DB.Kind() == "sqlite" {
 			f.startNode() // without a report, the other command would count as a node that has no key file
 		}

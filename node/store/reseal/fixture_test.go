@@ -4,28 +4,23 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
-	"encoding/base64"
 	"fmt"
-	"log/slog"
 	"maps"
 	"os"
-	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
 
-	"session-manager/bench/testkit/postgres"
 	"session-manager/node/account"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
 	"session-manager/node/store/schema"
 	"session-manager/node/store/seal"
+	"session-manager/node/store/storetest"
 )
 
-var databases postgres.Tests
-
-func TestMain(m *testing.M) { os.Exit(databases.Run(m)) }
+func TestMain(m *testing.M) { storetest.Main(m) }
 
 // fixture is an unencrypted store that has been used, opened as the commands open it.
 type fixture struct {
@@ -33,67 +28,27 @@ type fixture struct {
 	t       *testing.T
 	ctx     context.Context
 	url     string
+	masters *seal.MasterKeys
 	secrets [][]byte // the values that secret has returned
 }
 
-var masterKeys = func() *seal.MasterKeys {
-	keys, err := seal.ParseKeys("1 " + base64.StdEncoding.EncodeToString(bytes.Repeat([]byte{7}, 32)))
-	if err != nil {
-		panic(err)
-	}
-	return keys
-}()
-
-var sqliteTemplate struct {
-	sync.Once
-	content []byte
-}
-
-// onBoth runs a test on Postgres and on SQLite. Both are copies of a template, because migrations take longer than the tests.
+// onBoth runs a parallel test on Postgres and on SQLite.
 func onBoth(t *testing.T, test func(t *testing.T, f *fixture)) {
 	t.Parallel()
-	t.Run("postgres", func(t *testing.T) {
-		t.Parallel()
-		test(t, newFixture(t, databases.Prepared(t, func(url string) { initialize(t, url) })))
-	})
-	t.Run("sqlite", func(t *testing.T) {
-		t.Parallel()
-		sqliteTemplate.Do(func() {
-			file := filepath.Join(t.TempDir(), "template.db")
-			initialize(t, "sqlite:"+file)
-			sqliteTemplate.content, _ = os.ReadFile(file) // a missing template makes every test fail
-		})
-		file := filepath.Join(t.TempDir(), "store.db")
-		if err := os.WriteFile(file, sqliteTemplate.content, 0o600); err != nil {
-			t.Fatal(err)
-		}
-		test(t, newFixture(t, "sqlite:"+file))
-	})
-}
-
-func initialize(t *testing.T, url string) {
-	s, err := store.Open(t.Context(), store.Config{URL: url, Process: seal.CommandProcess, Log: slog.New(slog.DiscardHandler)})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer s.Close()
-	if err := s.Identity.PutIdentity(t.Context(), ownership.Identity{UUID: "u", Generation: 1}); err != nil {
-		t.Fatal(err)
-	}
+	storetest.OnBoth(t, func(t *testing.T, url string) { test(t, newFixture(t, url)) })
 }
 
 func newFixture(t *testing.T, url string) *fixture {
-	ctx, cancel := context.WithTimeout(t.Context(), 5*testwait.Timeout)
-	t.Cleanup(cancel)
-	f := &fixture{t: t, ctx: ctx, url: url}
-	f.Store = f.open(seal.CommandProcess, masterKeys)
+	storetest.MarkUsed(t, url)
+
+	f := &fixture{t: t, ctx: storetest.Context(t), url: url, masters: storetest.ParseMasters(t, 1, "a")}
+	f.Store = f.open(seal.CommandProcess, f.masters)
 	return f
 }
 
 func (f *fixture) open(process ownership.Process, keys *seal.MasterKeys) *store.Store {
 	f.t.Helper()
-	s, err := store.Open(f.ctx, store.Config{URL: f.url, Process: process, MasterKeys: keys, MaxConns: 2,
-		Log: slog.New(slog.DiscardHandler)})
+	s, err := store.Open(f.ctx, store.Config{URL: f.url, Process: process, MasterKeys: keys, MaxConns: 2, Log: storetest.DiscardLogger})
 	f.must(err)
 	f.t.Cleanup(func() { _ = s.Close() })
 	return s
@@ -102,7 +57,7 @@ func (f *fixture) open(process ownership.Process, keys *seal.MasterKeys) *store.
 // startNode opens the store like a node that has the key file, and waits for its first report.
 func (f *fixture) startNode() *store.Store {
 	f.t.Helper()
-	node := f.open(ownership.Process{Node: "node1", Incarnation: "first"}, masterKeys)
+	node := f.open(ownership.Process{Node: "node1", Incarnation: "first"}, f.masters)
 	ctx, cancel := context.WithCancel(f.ctx)
 	var following sync.WaitGroup
 	following.Go(func() { node.Keyring.Follow(ctx) })

@@ -1,0 +1,9 @@
+package chatindex_test
+
+import (
+	"testing"
+
+	"session-manager/node/store/storetest"
+)
+
+func TestMain(m *testing.M) { storetest.Main(m) }

@@ -1,0 +1,158 @@
+package database_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"session-manager/bench/testkit/ports"
+	"session-manager/bench/testkit/testbin"
+	"session-manager/node/lib/platform"
+	"session-manager/node/lib/testwait"
+	"session-manager/node/ownership"
+	"session-manager/node/store"
+	"session-manager/node/store/database"
+	"session-manager/node/store/storetest"
+)
+
+// startPooler starts a PgBouncer in front of a new database and returns its address.
+func startPooler(t *testing.T, mode string, options ...string) string {
+	t.Helper()
+	path := testbin.Require(t, "pgbouncer", "pgbouncer")
+	u, err := url.Parse(storetest.EmptyPostgres(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	direct, err := pgx.Connect(storetest.Context(t), u.String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	// Change the database's default, so that a setting which the pooler drops isn't in effect anyway.
+	_, err = direct.Exec(storetest.Context(t),
+		`DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET default_transaction_isolation = serializable',
+		current_database()); END $$`)
+	if err = errors.Join(err, direct.Close(storetest.Context(t))); err != nil {
+		t.Fatal(err)
+	}
+	port, err := ports.Reserve(ports.Loopback)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(port.Close)
+	config := filepath.Join(t.TempDir(), "pgbouncer.ini")
+	text := fmt.Sprintf("[databases]\n* = host=%s port=%s user=%s\n[pgbouncer]\nlisten_addr = 127.0.0.1\n"+
+		"listen_port = %d\nauth_type = any\nunix_socket_dir =\n"+
+		"pool_mode = %s\ndefault_pool_size = 30\n%s\n",
+		u.Hostname(), u.Port(), u.User.Username(), port.Number(), mode, strings.Join(options, "\n"))
+	if err := os.WriteFile(config, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	args := []string{config}
+	if os.Geteuid() == 0 {
+		args = []string{"-u", "nobody", config}
+	}
+	command := exec.Command(path, args...)
+	var stderr strings.Builder
+	command.Stderr = &stderr
+	command.SysProcAttr = platform.EndWithParent(syscall.SIGKILL)
+	if err := command.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = command.Process.Kill(); _ = command.Wait() })
+	u.Host = net.JoinHostPort(ports.Loopback, fmt.Sprint(port.Number()))
+	for limit := time.Now().Add(testwait.Timeout); ; time.Sleep(20 * time.Millisecond) {
+		conn, err := pgx.Connect(storetest.Context(t), u.String())
+		if err == nil {
+			_ = conn.Close(context.Background())
+			return u.String()
+		}
+		if time.Now().After(limit) {
+			_ = command.Process.Kill()
+			t.Fatalf("%v; pgbouncer's output: %s", err, stderr.String())
+		}
+	}
+}
+
+// TestSessionPoolingWorks checks that a store works behind a pooler with session pooling, with the settings that its
+// connections need.
+func TestSessionPoolingWorks(t *testing.T) {
+	t.Parallel()
+	for name, options := range map[string]string{"rejects startup parameters": "", "ignores startup parameters": ignoreStartupParameters} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			testSessionPooling(t, options)
+		})
+	}
+}
+
+const ignoreStartupParameters = "ignore_startup_parameters = " +
+	"idle_in_transaction_session_timeout,default_transaction_isolation,tcp_user_timeout"
+
+func testSessionPooling(t *testing.T, options string) {
+	address := startPooler(t, "session", options)
+	u, err := url.Parse(address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	q := u.Query()
+	q.Set("search_path", "it's, public")
+	q.Set("options", `-c lock_timeout=7s --my.note=a\ b`)
+	u.RawQuery = strings.ReplaceAll(q.Encode(), "+", "%20") // libpq doesn't decode "+" as a space
+	s := storetest.Open(t, u.String(), "n1")
+	for name, want := range map[string]string{"idle_in_transaction_session_timeout": "1500ms", "search_path": "it's, public",
+		"lock_timeout": "7s", "my.note": "a b",
+		"default_transaction_isolation": "read committed", "tcp_user_timeout": "1500ms"} {
+		if got := storetest.Column(t, s, "SELECT current_setting('"+name+"')"); len(got) != 1 || got[0] != want &&
+			got[0] != strings.TrimSuffix(want, "ms") {
+			t.Errorf("%s is %v, want %s", name, got, want)
+		}
+	}
+	storetest.Acquire(t, s, 51, 7)
+	if _, _, err := s.Fences.Raise(storetest.Context(t), 51, ownership.Token{Generation: 1, Revision: 6}, nil); err == nil {
+		t.Error("the fence accepted a lower token")
+	}
+}
+
+// TestTransactionPoolingIsRejected checks that Open rejects a pooler in transaction mode, with an error that says what
+// to configure.
+func TestTransactionPoolingIsRejected(t *testing.T) {
+	t.Parallel()
+	for _, options := range []string{"", ignoreStartupParameters} {
+		testTransactionPooling(t, options)
+	}
+}
+
+func testTransactionPooling(t *testing.T, options string) {
+	url := startPooler(t, "transaction", options)
+	s, err := store.Open(storetest.Context(t), store.Config{URL: url,
+		Process: ownership.Process{Node: "n1", Incarnation: "i1"}, Log: storetest.DiscardLogger})
+	if err == nil {
+		_ = s.Close()
+	}
+	if !errors.Is(err, database.ErrMisconfigured) || !strings.Contains(err.Error(), "pool_mode = session") {
+		t.Errorf("got %v", err)
+	}
+	// The server's next user must not get the store's settings.
+	conn, err := pgx.Connect(storetest.Context(t), url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close(context.Background())
+	var timeout string
+	err = conn.QueryRow(storetest.Context(t), "SELECT current_setting('idle_in_transaction_session_timeout')",
+		pgx.QueryExecModeSimpleProtocol).Scan(&timeout)
+	if err != nil || timeout != "0" {
+		t.Errorf("another client's connection has a timeout of %s, want 0: %v", timeout, err)
+	}
+}

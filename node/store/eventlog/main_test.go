@@ -1,0 +1,9 @@
+package eventlog_test
+
+import (
+	"testing"
+
+	"session-manager/node/store/storetest"
+)
+
+func TestMain(m *testing.M) { storetest.Main(m) }

@@ -1,0 +1,9 @@
+package outbox_test
+
+import (
+	"testing"
+
+	"session-manager/node/store/storetest"
+)
+
+func TestMain(m *testing.M) { storetest.Main(m) }
