@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
 	"session-manager/node/store/dump"
@@ -133,6 +134,9 @@ func TestBackupIsMarked(t *testing.T) {
 // dumpAndRestore runs the command that DumpCommand returns, and restores the dump into another database.
 func dumpAndRestore(ctx context.Context, t *testing.T, s *store.Store, file, into string) {
 	t.Helper()
+	testbin.Require(t, "pg_dump", "postgres")
+	testbin.Require(t, "psql", "postgres")
+
 	command, err := s.Backups.DumpCommand(ctx, file)
 	if err != nil {
 		t.Fatal(err)

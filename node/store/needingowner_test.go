@@ -121,6 +121,11 @@ func TestScanNeedingOwnerPages(t *testing.T) {
 // The statements of a sweep use their indexes, on Postgres with and without statistics.
 func TestSweepsReadNoWholeTable(t *testing.T) {
 	t.Parallel()
+	t.Run("sqlite", testSweepPlansOnSQLite)
+	t.Run("postgres", testSweepPlansOnPostgres)
+}
+
+func testSweepPlansOnSQLite(t *testing.T) {
 	lite := storetest.Open(t, storetest.NewSQLite(t), "n1")
 	for name, index := range map[string]string{"sqliteChangesSQL": "clientes_changed", "pendingDeletionSQL": "clientes_deleted"} {
 		for _, step := range storetest.PlanOnSQLite(t, lite, storetest.SQL("admin."+name)) {
@@ -129,6 +134,9 @@ func TestSweepsReadNoWholeTable(t *testing.T) {
 			}
 		}
 	}
+}
+
+func testSweepPlansOnPostgres(t *testing.T) {
 	ctx := storetest.Context(t)
 	conn, err := pgx.Connect(ctx, storetest.NewPostgres(t))
 	if err != nil {

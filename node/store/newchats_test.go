@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
@@ -90,7 +91,7 @@ func TestOnlyPrivateMessagesShowThatAPersonHasWritten(t *testing.T) {
 			t.Parallel()
 			s := storetest.Open(t, storetest.NewPostgres(t), "n1")
 			if len(storetest.Column(t, s, "SELECT collname FROM pg_collation WHERE collprovider = 'i' LIMIT 1")) == 0 {
-				t.Skip("Postgres was built without ICU")
+				testbin.Unsupported(t, "Postgres with ICU")
 			}
 			storetest.Exec(t, s, "CREATE COLLATION tested (provider = icu, locale = '"+locale+"')")
 			storetest.Exec(t, s, "ALTER TABLE events ALTER COLUMN identity TYPE text COLLATE tested")

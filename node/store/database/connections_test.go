@@ -90,7 +90,12 @@ func TestOtherNodesAreListed(t *testing.T) {
 }
 
 func testOtherNodesAreListed(t *testing.T, url string) {
-	storetest.Open(t, storetest.NewPostgres(t), "elsewhere")
+	newDatabase := storetest.NewPostgres
+	if strings.HasPrefix(url, "sqlite:") {
+		newDatabase = storetest.NewSQLite
+	}
+	storetest.Open(t, newDatabase(t), "elsewhere")
+
 	s := storetest.Open(t, url, "n1")
 	other, err := store.Open(storetest.Context(t), store.Config{URL: url, Process: storetest.Process(url, "n2"), Log: storetest.DiscardLogger})
 	if err != nil {

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"session-manager/bench/testkit/testbin"
 )
 
 func openFile(t *testing.T, file string) *DB {
@@ -26,10 +28,12 @@ func TestSQLiteNeedsNoTemporaryDirectory(t *testing.T) {
 }
 
 func TestFileCreatedByRootGetsDirectoryOwner(t *testing.T) {
+	testbin.RequireRoot(t)
+
 	const nodeUser = 65532
 	dir := t.TempDir()
 	if err := os.Chown(dir, nodeUser, nodeUser); err != nil {
-		t.Skip("only root can change a directory's owner:", err)
+		testbin.Unsupported(t, "permission to change a directory's owner")
 	}
 	file := filepath.Join(dir, "store.db")
 	openFile(t, file)

@@ -5,13 +5,14 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"session-manager/bench/testkit/testbin"
 )
 
 // A command that root runs, such as a backup, leaves no file beside the database that the node's user can't open.
 func TestFilesBesideTheDatabaseHaveItsOwner(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Skip("only root can change a file's owner")
-	}
+	testbin.RequireRoot(t)
+
 	const owner = 61184
 	dir := t.TempDir()
 	file := filepath.Join(dir, "store.db")
