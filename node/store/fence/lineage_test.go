@@ -47,7 +47,10 @@ func TestFailover(t *testing.T) {
 	if err := server.Standby(ctx); err != nil {
 		t.Fatal(err)
 	}
-	for start := time.Now(); time.Since(start) < time.Second; { // the first attempts fail on broken connections to the old server
+
+	// The first attempts fail on broken connections to the old server. On a busy machine, a second may not be enough to use them up.
+	start := time.Now()
+	for attempts := 0; attempts < 10 || time.Since(start) < time.Second; attempts++ {
 		if st, err := s.Heartbeats.Poll(ctx); err == nil {
 			t.Fatalf("a poll of the standby succeeded: %+v", st)
 		}
