@@ -129,8 +129,12 @@ check-api: build
 
 # The race detector makes tests several times slower, so FULL=1 uses it only where goroutines share state. These packages are
 # sequential, or they test programs from the outside. The emulator and the store are raced through the session's tests.
-UNRACED := ./node/store ./bench/... ./deploy/... ./cmd/session-manager ./ring ./node/cluster ./node/ownership ./node/payload \
-           ./node/cloudapi ./node/importexport/... ./node/media/inspect ./node/session/internal/lifecycle
+STORE   := $(addprefix ./node/store/,database device eventlog fence)
+UNRACED := ./node/store $(STORE) ./node/store/chatindex ./node/store/outbox ./bench/... ./deploy/... ./cmd/session-manager ./ring \
+           ./node/cluster ./node/ownership ./node/payload ./node/cloudapi ./node/importexport/... ./node/media/inspect \
+           ./node/session/internal/lifecycle
+# The in-package tests of STORE cover its concurrent parts and are quick, so they run once more with the race detector.
+STORE_UNITS = $(shell grep -L '^package .*_test$$' $(STORE:=/*_test.go) | xargs grep -oh '^func Test\w*' | cut -c6- | paste -sd'|' -)
 # make test-all races everything that runs the product in the test's own process.
 ifdef TEST_ALL
 UNRACED := ./bench/endtoend ./bench/faults/... ./bench/measure/... ./bench/readme ./deploy/...
@@ -155,6 +159,7 @@ test: build
 go-test:
 ifdef FULL
 	$(TEST) -parallel 4 $(RACE) $(filter-out $(UNRACED),./node/store) ./node/session ./router ./node/events/webhook $(RACED)
+	$(TEST) $(RACE) -run '^($(STORE_UNITS))$$' $(STORE)
 	CGO_ENABLED=0 $(TEST) -parallel 6 -trimpath ./bench/endtoend $(UNRACED)
 else
 	CGO_ENABLED=0 $(TEST) -parallel 6 -trimpath ./bench/endtoend ./node/session ./...

@@ -14,6 +14,7 @@ import (
 
 	"session-manager/bench/testkit/offline"
 	"session-manager/bench/testkit/process"
+	"session-manager/bench/testkit/testbin"
 )
 
 // A node must start with the environment from the Kubernetes manifests and the secrets from secrets.sh. There is no
@@ -21,6 +22,7 @@ import (
 func TestNodeStartsWithKubernetesSettings(t *testing.T) {
 	if !offline.Inside() {
 		offline.Require(t)
+		testbin.Require(t, "openssl", "openssl")
 		t.Parallel()
 		// The child has no private address, like a pod whose only address is a global IPv6 address.
 		built.Dir(t)

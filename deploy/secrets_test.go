@@ -6,12 +6,15 @@ import (
 	"strings"
 	"testing"
 
+	"session-manager/bench/testkit/testbin"
+
 	"gopkg.in/yaml.v3"
 )
 
 // The "secrets" service must generate every secret that the containers mount, so that users need only Docker. The test
 // runs the service's entry point on the host.
 func TestComposeGeneratesAllSecrets(t *testing.T) {
+	testbin.Require(t, "openssl", "openssl")
 	t.Parallel()
 	var compose struct {
 		Secrets  map[string]struct{ File string }

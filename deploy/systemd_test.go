@@ -82,7 +82,7 @@ func TestUnitAllowsLandlock(t *testing.T) {
 			allowed = append(allowed, strings.Fields(calls)...)
 		}
 	}
-	calls := regexp.MustCompile(`SYS_(LANDLOCK_\w+)`).FindAllStringSubmatch(read(t, "../node/media/confine/landlock.go"), -1)
+	calls := regexp.MustCompile(`SYS_(LANDLOCK_\w+)`).FindAllStringSubmatch(read(t, "../node/media/confine/landlock_linux.go"), -1)
 	if len(calls) == 0 {
 		t.Fatal("package confine makes no Landlock calls; the pattern is out of date")
 	}

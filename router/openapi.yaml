@@ -6435,7 +6435,7 @@ components:
         chat: {type: string, description: "The chat's JID: the other person, or the group."}
         from: {type: string, description: The sender's JID.}
         from_me: {type: boolean, description: Whether the account sent the message.}
-        account_phone: {type: string, description: "The account's own number, in digits. Absent in events stored before release 0.3."}
+        account_phone: {type: string, description: "The account's own number, in digits. Events from early releases lack it."}
         phone:
           type: [string, "null"]
           description: The sender's number, or the recipient's if `from_me` is true. `null` if it is hidden, or if the recipient is a group.
@@ -9587,7 +9587,7 @@ components:
         chat: {type: string, description: "The chat's JID: the other person, or the group."}
         from: {type: string, description: The sender's JID.}
         from_me: {type: boolean, description: Whether the account is the sender.}
-        account_phone: {type: string, description: "The account's own number, in digits. Absent in events stored before release 0.3."}
+        account_phone: {type: string, description: "The account's own number, in digits. Events from early releases lack it."}
         phone:
           type: [string, "null"]
           description: The sender's number, or the recipient's if `from_me` is true. `null` if it is hidden, or if the recipient is a group.
@@ -9684,7 +9684,7 @@ components:
       properties:
         id: {type: string, description: "The message's ID, as `POST /send` returned it."}
         chat: {type: string, description: The chat's JID.}
-        account_phone: {type: string, description: "The account's own number, in digits. Absent in events stored before release 0.3."}
+        account_phone: {type: string, description: "The account's own number, in digits. Events from early releases lack it."}
         phone: {type: [string, "null"], description: "The recipient's number. `null` if it is hidden, or for a group."}
         lid: {type: [string, "null"], description: "The recipient's LID. `null` if it is unknown, or for a group."}
         is_group: {type: boolean, description: Whether the chat is a group.}

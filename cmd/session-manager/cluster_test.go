@@ -41,6 +41,7 @@ func TestClusterCommandRejectsBadSetup(t *testing.T) {
 // TestClusterCommand runs the real programs. The cluster starts, prints its addresses and example commands, serves
 // requests, and cleans up after SIGINT.
 func TestClusterCommand(t *testing.T) {
+	testbin.Require(t, "curl", "curl")
 	t.Parallel()
 	dir := t.TempDir()
 	if err := testbin.Build(dir, "bench"); err != nil {

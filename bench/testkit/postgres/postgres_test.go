@@ -13,6 +13,7 @@ import (
 
 func start(t *testing.T, o Options) *Server {
 	t.Helper()
+	Require(t)
 	s, err := Start(deadline(t), o)
 	if err != nil {
 		t.Fatal(err)
