@@ -288,16 +288,18 @@ func TestEncryptAndDecryptSingleNode(t *testing.T) {
 	e.wantNoViolations(0)
 }
 
-// A node of 03a8744c would log in with zeros instead of keys. So it prevents encrypt while it runs, and can't start until decrypt.
-func TestEncryptionLocksOut03a8744c(t *testing.T) {
+// A node of 0.3 would log in with zeros instead of keys. So it prevents encrypt while it runs, and can't start afterwards.
+func TestEncryptionLocksOutRelease03(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
-	previous, current := buildRelease(t, "03a8744c"), filepath.Join(built.Dir(t), "session-manager")
+	old := buildRelease(t, release03)
+	current := currentProgram(t)
+
 	for _, store := range []string{cluster.Postgres, cluster.SQLite} {
 		t.Run(store, func(t *testing.T) {
 			t.Parallel()
 			e := newEncryptionFixture(startClusterWith(t, 1, cluster.Options{Nodes: 1, Store: store, Embedded: store == cluster.SQLite,
-				FewPrekeys: true, NodeArgs: []string{cluster.AllowPrivate}}, previous))
+				FewPrekeys: true, NodeArgs: []string{cluster.AllowPrivate}}, old))
 			n := e.Nodes()[0]
 			if out, err := e.command("encrypt").CombinedOutput(); err == nil || !strings.Contains(string(out), "older release") {
 				t.Fatalf("encrypt while the old release runs: %v, %s", err, out)
@@ -319,17 +321,12 @@ func TestEncryptionLocksOut03a8744c(t *testing.T) {
 			n.SetExtraArgs("--store-key-file", e.keyFile)
 			e.must(n.Start(testCtx(t)))
 			e.wantWorking("encrypted", e.accounts...)
-
-			e.complete("decrypt")
-			n.SetProgram(previous)
-			e.restartWith(e.Nodes())
-			e.wantWorking("rolled back", e.accounts...)
 			e.wantNoViolations(0)
 		})
 	}
 }
 
-// wantLockedOut starts a node of 03a8744c, and checks that it fails on the column that encrypt has renamed, instead of becoming ready.
+// wantLockedOut starts a node of 0.3, and checks that it fails on the column that encrypt has renamed, instead of becoming ready.
 func (e *encryptionFixture) wantLockedOut(n *cluster.Node) {
 	e.t.Helper()
 	ctx, cancel := context.WithCancel(testCtx(e.t))

@@ -4,7 +4,6 @@ import (
 	"database/sql"
 	"fmt"
 	"maps"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,18 +16,25 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-// buildRelease builds session-manager at a commit of the git history and returns the path of the program. A source archive has no
-// history, so the test is skipped there. In CI a missing commit is a failure, because a skip would go unnoticed.
+// The commits of earlier releases.
+const (
+	previousRelease = "014e419c" // 0.4, the only one whose nodes can run beside new ones
+	release03       = "03a8744c"
+	release02       = "700ff08"
+)
+
+// currentProgram returns the path of this source tree's session-manager.
+func currentProgram(t *testing.T) string { return filepath.Join(built.Dir(t), "session-manager") }
+
+// buildRelease builds session-manager at a commit of the git history and returns the path of the program. Without that commit, as in a
+// source archive, it calls testbin.Missing.
 func buildRelease(t *testing.T, commit string) string {
 	t.Helper()
 	dir := t.TempDir()
 	archive := filepath.Join(dir, "source.tar")
 	git := exec.Command("git", "-C", "../..", "archive", "--output", archive, commit, "cmd", "node", "ring", "router", "go.mod", "go.sum")
 	if out, err := git.CombinedOutput(); err != nil {
-		if os.Getenv("CI") != "" {
-			t.Fatalf("commit %s is not in the git history; check out with fetch-depth: 0: %v\n%s", commit, err, out)
-		}
-		t.Skipf("this test builds commit %s, and needs a clone with the full git history: %v\n%s", commit, err, out)
+		testbin.Missing(t, fmt.Errorf("building commit %s needs a clone with the full git history: %w: %s", commit, err, out))
 	}
 	if out, err := exec.Command("tar", "-xf", archive, "-C", dir).CombinedOutput(); err != nil {
 		t.Fatalf("unpacking %s: %v\n%s", commit, err, out)
@@ -49,21 +55,31 @@ func buildRelease(t *testing.T, commit string) string {
 }
 
 // Nodes of the previous release run beside new ones during an upgrade, and alone on the new schema after a rollback.
-func TestUpgradeFrom03a8744c(t *testing.T) {
+func TestUpgradeFromPreviousRelease(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
-	previous, current := buildRelease(t, "03a8744c"), filepath.Join(built.Dir(t), "session-manager")
+	previous := buildRelease(t, previousRelease)
+	current := currentProgram(t)
+
 	t.Run("cluster under load", func(t *testing.T) {
 		t.Parallel()
 		upgradeUnderLoad(t, previous, current)
 	})
-	t.Run("a migrated store stays unused", func(t *testing.T) {
+	t.Run("requests reach an old owner", func(t *testing.T) {
 		t.Parallel()
-		startPreviousOnMigratedStore(t, previous)
+		forwardAcrossReleases(t, previous, current)
 	})
-	t.Run("new message types wait for a new owner", func(t *testing.T) {
+	t.Run("requests reach a new owner", func(t *testing.T) {
 		t.Parallel()
-		sendNewTypesToOldOwner(t, previous, current)
+		forwardAcrossReleases(t, current, previous)
+	})
+	t.Run("the outbox works with an old owner", func(t *testing.T) {
+		t.Parallel()
+		enqueueForOldOwner(t, previous, current)
+	})
+	t.Run("API keys and link tokens work at both releases", func(t *testing.T) {
+		t.Parallel()
+		shareKeysAcrossReleases(t, previous, current)
 	})
 	t.Run("the linking page works with an old owner", func(t *testing.T) {
 		t.Parallel()
@@ -71,16 +87,26 @@ func TestUpgradeFrom03a8744c(t *testing.T) {
 	})
 	t.Run("single node on SQLite", func(t *testing.T) {
 		t.Parallel()
-		runInSequence(t, cluster.SQLite, previous, current, previous, current)
+		runInSequence(t, cluster.Options{Store: cluster.SQLite}, previous, current, previous, current)
 	})
+
 	for _, store := range []string{cluster.SQLite, cluster.Postgres} {
 		t.Run("stored requests and files on "+store, func(t *testing.T) {
 			t.Parallel()
-			upgradeWithStoredData(t, store, previous, current)
+			upgradeWithStoredData(t, store, (*fixture).requestsOf04, previous, current, previous)
+		})
+		t.Run("stored outbox items on "+store, func(t *testing.T) {
+			t.Parallel()
+			upgradeWithOutboxItems(t, store, previous, current, previous)
+		})
+		t.Run("encryption on "+store, func(t *testing.T) {
+			t.Parallel()
+			options := cluster.Options{Store: store, NodeArgs: []string{"--store-key-file", createKeyFile(t)}}
+			runInSequence(t, options, previous, current, previous)
 		})
 		t.Run("chats on "+store, func(t *testing.T) {
 			t.Parallel()
-			upgradeWithChats(t, store, previous, current)
+			rollBackWithChats(t, store, previous, current)
 		})
 		t.Run("app state on "+store, func(t *testing.T) {
 			t.Parallel()
@@ -89,15 +115,41 @@ func TestUpgradeFrom03a8744c(t *testing.T) {
 	}
 }
 
-// Nodes of 700ff08 can't run beside this release, but the data that they stored must keep working.
-func TestUpgradeFromDataOf700ff08(t *testing.T) {
+// Nodes of 0.3 can't run beside this release, but the data that they stored must keep working.
+func TestUpgradeFromDataOfRelease03(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
-	previous, current := buildRelease(t, "700ff08"), filepath.Join(built.Dir(t), "session-manager")
+	old := buildRelease(t, release03)
+	current := currentProgram(t)
+
+	t.Run("a migrated store stays unused", func(t *testing.T) {
+		t.Parallel()
+		startPreviousOnMigratedStore(t, old)
+	})
+
+	for _, store := range []string{cluster.SQLite, cluster.Postgres} {
+		t.Run("stored requests and files on "+store, func(t *testing.T) {
+			t.Parallel()
+			upgradeWithStoredData(t, store, (*fixture).requestsOf03, old, current)
+		})
+		t.Run("chats on "+store, func(t *testing.T) {
+			t.Parallel()
+			upgradeWithChats(t, store, old, current)
+		})
+	}
+}
+
+// Nodes of 0.2 can't run beside this release, but the data that they stored must keep working.
+func TestUpgradeFromDataOfRelease02(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	old := buildRelease(t, release02)
+	current := currentProgram(t)
+
 	for _, store := range []string{cluster.SQLite, cluster.Postgres} {
 		t.Run(store, func(t *testing.T) {
 			t.Parallel()
-			runInSequence(t, store, previous, current)
+			runInSequence(t, cluster.Options{Store: store}, old, current)
 		})
 	}
 }
@@ -117,7 +169,11 @@ func upgradeUnderLoad(t *testing.T, previous, current string) {
 		f.must(err)
 		return n
 	}
-	oldVersion := version()
+	migrations, err := filepath.Glob("../../node/store/migrations/postgres/*.sql")
+	f.must(err)
+	newest, err := strconv.Atoi(filepath.Base(slices.Max(migrations))[:5])
+	f.must(err)
+
 	messageIDs := make(map[string]string) // message IDs by text
 	for round, program := range []string{current, previous, current} {
 		for _, n := range f.Nodes() {
@@ -140,8 +196,8 @@ func upgradeUnderLoad(t *testing.T, previous, current string) {
 				f.must(err)
 			}
 		}
-		if current := version(); current <= oldVersion {
-			t.Errorf("round %d: got schema version %d, want more than the old release's %d", round, current, oldVersion)
+		if got := version(); got != newest {
+			t.Errorf("round %d: got schema version %d, want %d", round, got, newest)
 		}
 	}
 	c.stop()
@@ -164,7 +220,8 @@ func upgradeUnderLoad(t *testing.T, previous, current string) {
 // startWithOldOwner starts two nodes with one account. Its owner runs the previous program, and the other node is upgraded.
 func startWithOldOwner(t *testing.T, previous, current string) (f *fixture, old, upgraded *cluster.Node) {
 	t.Helper()
-	f = startClusterWith(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{rebalanceRate, "0"}}, previous)
+	args := []string{rebalanceRate, "0", cluster.FilesPrivate}
+	f = startClusterWith(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: args}, previous)
 	old, upgraded = f.owner(f.accounts[0]), f.nonOwner(f.accounts[0])
 	f.switchProgram(upgraded, current)
 	return f, old, upgraded
@@ -179,46 +236,42 @@ func (f *fixture) switchProgram(n *cluster.Node, program string) {
 	f.must(n.Start(testCtx(f.t)))
 }
 
-// sendNewTypesToOldOwner checks that a new node doesn't forward what an old owner would send only in part, or reject for good.
-func sendNewTypesToOldOwner(t *testing.T, previous, current string) {
-	t.Helper()
-	f, old, upgraded := startWithOldOwner(t, previous, current)
-	c := f.accounts[0]
-	f.send(f.Client(old), c, "plain")
-	text := object{"to": f.ana, "message": "See https://example.com", "link_preview": object{"title": "Example"}}
-	album := albumOf(f.ana, 2)
-	for _, body := range []object{text, album} {
-		f.mustDo(upgraded, "POST", "/send", c, body, http.StatusServiceUnavailable, nil)
-	}
-	f.mustDo(upgraded, "POST", "/messages/3EB0/pin", c, object{"chat": f.ana}, http.StatusServiceUnavailable, nil)
-	f.mustDo(upgraded, "PATCH", "/chats/"+f.ana, c, object{"pinned": true}, http.StatusServiceUnavailable, nil)
-	f.mustDo(upgraded, "POST", "/send", c, object{"to": "1203630001@newsletter", "message": "news"}, http.StatusServiceUnavailable, nil)
-	f.mustDo(upgraded, "POST", "/groups", c, object{"subject": "Club", "is_community": true}, http.StatusServiceUnavailable, nil)
-	f.switchProgram(old, current)
-	_, err := f.Client().WaitReady(testCtx(t), c)
+// restartAs restarts the only node with another program, and waits until the first account is READY.
+func (f *fixture) restartAs(program string) {
+	f.t.Helper()
+	f.switchProgram(f.Nodes()[0], program)
+
+	_, err := f.Client().WaitReady(testCtx(f.t), f.accounts[0])
 	f.must(err)
-	f.mustDo(upgraded, "POST", "/send", c, text, http.StatusOK, nil)
-	f.waitAlbum(f.mustSendAlbum(upgraded, album))
-	f.wantShownOnce([]string{"See https://example.com"})
+}
+
+// forwardAcrossReleases sends every keyed request through a node that runs another release than the account's owner. The owner must
+// perform each one, and recognize its retry.
+func forwardAcrossReleases(t *testing.T, ownerProgram, otherProgram string) {
+	f, owner, other := startWithOldOwner(t, ownerProgram, otherProgram)
+	requests := f.requestsOf04(f.receiveDocument())
+
+	results := f.performAll(other, requests)
+	f.wantReplays(owner, requests, results)
+
+	if f.owner(f.accounts[0]) != owner {
+		t.Error("the account has moved to the other node")
+	}
+	f.wantNoViolations(0)
 }
 
 // runInSequence runs a single node with each program in turn, on the same store. The account must stay paired, and idempotency keys that
 // an earlier program stored must replay.
-func runInSequence(t *testing.T, store string, programs ...string) {
+func runInSequence(t *testing.T, options cluster.Options, programs ...string) {
 	t.Helper()
-	f := startClusterWith(t, 1, cluster.Options{Nodes: 1, Store: store}, programs[0])
-	cliente, n := f.accounts[0], f.Nodes()[0]
+	options.Nodes = 1
+	f := startClusterWith(t, 1, options, programs[0])
+	cliente := f.accounts[0]
+
 	var texts []string
 	for round, program := range programs {
 		if round > 0 {
-			ctx := testCtx(t)
-			if _, err := n.Terminate(ctx); err != nil {
-				t.Fatal(err)
-			}
-			n.SetProgram(program)
-			f.must(n.Start(ctx))
-			_, err := f.Client().WaitReady(ctx, cliente)
-			f.must(err)
+			f.restartAs(program)
 		}
 		texts = append(texts, fmt.Sprint("round ", round))
 		for _, text := range texts { // keys from earlier rounds send nothing

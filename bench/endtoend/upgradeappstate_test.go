@@ -11,19 +11,14 @@ import (
 	"session-manager/node/lib/testwait"
 )
 
-// rollBackWithAppState changes app state on the phone while a release that doesn't maintain the stored copy owns the account. After the
-// next upgrade, the change must reach the webhook, and the phone must verify the account's next patch.
+// rollBackWithAppState changes app state on the phone while the previous release owns the account. The change must reach the webhook,
+// and after the next upgrade the phone must verify the account's next patch.
 func rollBackWithAppState(t *testing.T, store, previous, current string) {
 	t.Helper()
 	f := startClusterWith(t, 1, cluster.Options{Nodes: 1, Store: store, NodeArgs: []string{cluster.AllowPrivate}}, previous)
 	c, n, sink := f.accounts[0], f.Nodes()[0], &eventSink{t: t}
 	endpoint := httptest.NewServer(sink)
 	defer endpoint.Close()
-	runProgram := func(program string) {
-		f.switchProgram(n, program)
-		_, err := f.Client().WaitReady(testCtx(t), c)
-		f.must(err)
-	}
 	onPhone := func(change phone.AppStateChange) {
 		f.must(f.Emulator.ChangeAppState(waitCtx(t), cluster.NumberOf(c), change))
 	}
@@ -33,7 +28,7 @@ func rollBackWithAppState(t *testing.T, store, previous, current string) {
 		})
 	}
 
-	runProgram(current)
+	f.restartAs(current)
 	onPhone(phone.AppStateChange{ShareKeys: true})
 	_, err := f.Client().AddWebhook(waitCtx(t), c, cluster.Webhook{URL: endpoint.URL, Events: []string{"label.update"}})
 	f.must(err)
@@ -41,11 +36,11 @@ func rollBackWithAppState(t *testing.T, store, previous, current string) {
 	onPhone(phone.AppStateChange{Label: &phone.LabelChange{ID: "1", Name: "New"}})
 	waitLabelEvent("New")
 
-	runProgram(previous)
+	f.restartAs(previous)
 	onPhone(phone.AppStateChange{Label: &phone.LabelChange{ID: "1", Name: "Paid"}})
 	f.waitAcked(c, f.sendInbound(c, "hola")) // follows the announcement of the patch, so the old node has consumed that too
 
-	runProgram(current)
+	f.restartAs(current)
 	f.mustDo(n, "PATCH", "/labels/1", c, object{"color": 3}, http.StatusOK, nil)
 	waitLabelEvent("Paid")
 	view, err := f.Emulator.AppState(waitCtx(t), cluster.NumberOf(c))

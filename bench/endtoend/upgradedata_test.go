@@ -1,50 +1,40 @@
 package endtoend_test
 
 import (
-	"encoding/base64"
+	"bytes"
+	"crypto/rand"
 	"encoding/json"
 	"io"
 	"net/http"
-	"regexp"
+	"reflect"
 	"testing"
 
 	"session-manager/bench/emulator/phone"
-	"session-manager/bench/emulator/server"
 	"session-manager/bench/testkit/cluster"
-	"session-manager/bench/testkit/samples"
-	"session-manager/bench/testkit/upload"
-	"session-manager/node/cloudapi"
 )
 
-// upgradeWithStoredData checks that idempotency keys, received files and poll secrets that the old release stored keep working after an
-// upgrade and after a rollback.
-func upgradeWithStoredData(t *testing.T, store, previous, current string) {
-	f := startClusterWith(t, 1, cluster.Options{Nodes: 1, Embedded: true, Store: store, NodeArgs: []string{cluster.FilesPrivate}}, previous)
-	c, node := f.accounts[0], f.Nodes()[0]
-	received, err := f.Emulator.Write(waitCtx(t), f.ana, phone.SendRequest{To: cluster.NumberOf(c), Type: "document",
-		File: &phone.Attachment{Data: []byte(samplePDF), Filename: "x.pdf"}})
-	f.must(err)
-	f.waitAcked(c, received)
-	requests := f.keyedRequests(received)
-	ids := make(map[string]string) // by idempotency key
-	for round, program := range []string{previous, current, previous} {
-		if round > 0 {
-			f.switchProgram(node, program)
-			_, err := f.Client().WaitReady(waitCtx(t), c)
-			f.must(err)
-		}
-		for _, r := range requests {
-			id, replayed := f.doKeyed(r)
-			if round == 0 {
-				ids[r.key] = id
-			} else if id != ids[r.key] || !replayed {
-				t.Errorf("round %d: %s: got ID %q (replayed: %v), want a replay of %q", round, r.key, id, replayed, ids[r.key])
-			}
-		}
+// upgradeWithStoredData runs a single node with each program in turn. The idempotency keys, received files and poll secrets that the first
+// program stored must keep working.
+func upgradeWithStoredData(t *testing.T, store string, requestsOf func(f *fixture, received string) []keyedRequest, programs ...string) {
+	f := startForStoredData(t, store, programs[0])
+	c := f.accounts[0]
+	node := f.Nodes()[0]
+
+	received := f.receiveDocument()
+	requests := requestsOf(f, received)
+	results := f.performAll(node, requests)
+
+	for round, program := range programs[1:] {
+		t.Log("restarting as", program)
+		f.restartAs(program)
+		f.wantReplays(node, requests, results)
+
 		if got := f.mustDo(node, "GET", "/messages/"+received+"/media", c, nil, http.StatusOK, nil); got != samplePDF {
 			t.Errorf("round %d: got the received file %q, want %q", round, got, samplePDF)
 		}
-		vote, err := f.Emulator.Vote(waitCtx(t), f.ana, phone.SendRequest{To: cluster.NumberOf(c), ID: ids["poll"], Options: []string{"a"}})
+
+		ballot := phone.SendRequest{To: cluster.NumberOf(c), ID: results["poll"].MessageID, Options: []string{"a"}}
+		vote, err := f.Emulator.Vote(waitCtx(t), f.ana, ballot)
 		f.must(err)
 		f.waitEvent(c, func(e *envelope) bool { return e.Event == "poll.vote" && e.Payload["id"] == vote })
 	}
@@ -53,120 +43,158 @@ func upgradeWithStoredData(t *testing.T, store, previous, current string) {
 
 const samplePDF = "%PDF-1.4 hola\n%%EOF\n"
 
-// keyedRequest is a request with an Idempotency-Key. The body is nil, an *upload.Body, or a value to encode as JSON.
+// startForStoredData starts a single node with one account. The node may fetch files from the test's servers.
+func startForStoredData(t *testing.T, store, program string) *fixture {
+	t.Helper()
+	return startClusterWith(t, 1, cluster.Options{Nodes: 1, Embedded: true, Store: store, NodeArgs: []string{cluster.FilesPrivate}}, program)
+}
+
+// receiveDocument makes Ana send samplePDF to the first account, and returns the message's ID.
+func (f *fixture) receiveDocument() string {
+	f.t.Helper()
+	c := f.accounts[0]
+	id, err := f.Emulator.Write(waitCtx(f.t), f.ana, phone.SendRequest{To: cluster.NumberOf(c), Type: "document",
+		File: &phone.Attachment{Data: []byte(samplePDF), Filename: "x.pdf"}})
+	f.must(err)
+
+	f.waitAcked(c, id)
+	return id
+}
+
+// keyedRequest is a request with an Idempotency-Key. The body is nil, an encodedBody, or a value to encode as JSON.
 type keyedRequest struct {
 	key, method, path string
 	body              any
 }
 
-// keyedRequests returns a request for every message type, file source and option that 03a8744c could send, and for the group commands
-// whose keys it stored. The stored hash of a request depends on Go field names, so each field must be set in at least one of them. Later
-// releases reject or correct several of these requests, but their retries must still replay. received is the ID of an incoming document.
-func (f *fixture) keyedRequests(received string) []keyedRequest {
-	f.t.Helper()
-	c := f.accounts[0]
-	file := func(content []byte, name string) object {
-		return object{"data": base64.StdEncoding.EncodeToString(content), "filename": name}
+// encodedBody is a request body that is sent unchanged.
+type encodedBody struct {
+	contentType string
+	data        []byte
+}
+
+// keyedResult has the IDs in the response to a keyed request.
+type keyedResult struct {
+	ID        string                // of a group, channel, status, label or outbox item
+	MessageID string                `json:"message_id"`
+	ItemIDs   []string              `json:"message_ids"` // of an album
+	ServerID  int                   `json:"server_id"`   // of a post
+	Messages  []struct{ ID string } // in the Cloud API
+	Results   []struct {
+		Invite struct {
+			MessageID string `json:"message_id"`
+		}
 	}
-	send := func(key string, body object) keyedRequest {
-		body["to"] = f.ana
-		return keyedRequest{key, "POST", "/send", body}
-	}
-
-	picture := sampleJPEG(f.t)
-	untyped := file([]byte(samplePDF), "Factura 001/2026")
-	untyped["mimetype"] = "application/octet-stream"
-	form, err := upload.File(f.ana, "form.pdf", []byte(samplePDF))
-	f.must(err)
-	event := f.waitEvent(c, func(e *envelope) bool { return e.Event == "message" && e.Payload["id"] == received })
-	mediaID := cloudapi.MediaID{Cliente: c, Number: *event.Sequence}.String()
-	const card = "BEGIN:VCARD\nVERSION:2.1\nFN;CHARSET=UTF-8:Beto\nTEL;CELL:+5491100000002\nEND:VCARD"
-	choices := object{"kind": "list", "options": []object{{"id": "a", "title": "Hoy", "description": "antes de las 6"}}}
-
-	toEdit, toRevoke := f.send(f.Client(), c, "hola").MessageID, f.send(f.Client(), c, "oops").MessageID
-	captioned, _ := f.doKeyed(send("captioned", object{"type": "image", "caption": "old", "file": file(picture, "")}))
-
-	// Eva's privacy settings don't let anyone add her to a group, so she gets an invitation message.
-	eva := f.addPhone("Eva")
-	f.must(f.Emulator.SetGroupAddPolicy(waitCtx(f.t), eva, server.GroupAddPolicy{Code: 403}))
-	group, err := f.Client().CreateGroup(waitCtx(f.t), c, "Order 1", "first-group", f.ana)
-	f.must(err)
-
-	return []keyedRequest{
-		send("text", object{"message": "plain", "campaign": 7}),
-		send("scheduled-text", object{"message": "later", "send_at": "2099-01-01T09:00:00Z"}),
-		send("typed-text", object{"type": "text", "message": "typed", "typing_ms": 1, "expires_in_seconds": 86400}),
-		send("choices", object{"message": "1. Hoy", "callback_data": "order-7", "choices": choices}),
-		send("reply", object{"message": "@" + f.ana, "reply_to": received, "mentions": []string{f.ana}}),
-		send("quoted-reply", object{"message": "yes", "reply_to": object{"id": "3EB0AA", "sender": f.ana, "text": "ready?"}}),
-
-		send("image", object{"type": "image", "caption": "look", "file": file(picture, "a.jpg")}),
-		send("video", object{"type": "video", "caption": "watch", "file": file(samples.MP4(320, 240, 1000), "a.mp4")}),
-		send("audio", object{"type": "audio", "file": file(samples.OggOpus(20, 0), "a.ogg")}),
-		send("voice", object{"type": "voice", "caption": "x", "file": file(samples.OggOpus(9, 0), "")}),
-		send("sticker", object{"type": "sticker", "file": file(samples.WebP(512, 512, true, 1000), "")}),
-		send("document", object{"type": "document", "file": untyped}),
-		send("login-page", object{"type": "document", "file": file([]byte("<!DOCTYPE html><html></html>"), "a.pdf")}),
-		send("untyped-file", object{"message": "see", "file": object{"url": f.serveFile([]byte(samplePDF)) + "/a.pdf"}}),
-		send("file-by-url", object{"type": "document", "file": object{"url": f.serveFile([]byte(samplePDF)) + "/b.pdf"}}),
-		send("file-by-media-id", object{"type": "document", "file": object{"media_id": mediaID}}),
-		send("forward", object{"type": "document", "file": object{"message_id": received}}),
-		send("forward-from-chat", object{"type": "document", "file": object{"message_id": received, "chat": f.ana, "sender": f.ana}}),
-		{"multipart", "POST", "/send", form},
-
-		send("location", object{"type": "location", "latitude": 1.5, "longitude": 2}),
-		send("named-location", object{"type": "location", "latitude": 1.5, "longitude": 2, "name": "Shop", "address": "Calle 1"}),
-		send("card", object{"type": "contact", "contacts": []object{{"vcard": card}}}),
-		send("contacts", object{"type": "contact", "contacts": []object{
-			{"name": "Eva", "phone": eva, "organization": "Shop"}, {"name": "Ana", "phone": f.ana}}}),
-		send("poll", object{"type": "poll", "poll": object{"name": "When?", "options": []string{"a", "b"}}}),
-
-		{"reaction", "POST", "/messages/" + received + "/reaction", object{"chat": f.ana, "emoji": "ok thanks"}},
-		{"reaction-removal", "POST", "/messages/" + received + "/reaction", object{"chat": f.ana, "sender": f.ana, "emoji": ""}},
-		{"edit", "PUT", "/messages/" + toEdit, object{"chat": f.ana, "message": "chau"}},
-		{"caption-edit", "PUT", "/messages/" + captioned, object{"chat": f.ana, "caption": "new"}},
-		{"revoke", "DELETE", "/messages/" + toRevoke + "?chat=" + f.ana, nil},
-
-		{"cloud-text", "POST", "/" + c.String() + "/messages", object{"to": f.ana, "type": "text", "text": object{"body": "cloud"}}},
-		{"cloud-buttons", "POST", "/" + c.String() + "/messages", object{"to": f.ana, "type": "interactive", "interactive": object{
-			"type": "button", "body": object{"text": "When?"},
-			"action": object{"buttons": []object{{"type": "reply", "reply": object{"id": "n", "title": "Now"}}}}}}},
-
-		{"group", "POST", "/groups", object{"subject": "Order 2", "description": "Shoes", "disappearing_seconds": 86400,
-			"join_approval": true, "participants": []string{f.ana, eva}, "invite": true}},
-		{"invitation", "POST", "/groups/" + group.ID + "/participants", object{"action": "add", "participants": []string{eva}, "invite": true}},
+	Result struct { // of an MCP tool
+		StructuredContent struct {
+			MessageID string `json:"message_id"`
+			OutboxID  string `json:"outbox_id"`
+		}
 	}
 }
 
-// doKeyed sends a request for the first account and expects it to succeed. It returns the ID of the message or group in the response,
-// and whether the node replayed a stored result.
-func (f *fixture) doKeyed(r keyedRequest) (id string, replayed bool) {
+// performAll sends the requests for the first time, and returns their results by key.
+func (f *fixture) performAll(n *cluster.Node, requests []keyedRequest) map[string]keyedResult {
 	f.t.Helper()
-	body, isForm := r.body.(*upload.Body)
-	if !isForm {
-		var encoded []byte
-		if r.body != nil {
-			var err error
-			encoded, err = json.Marshal(r.body)
-			f.must(err)
+	results := make(map[string]keyedResult)
+	for _, r := range requests {
+		result, replayed := f.doKeyed(n, r)
+		if replayed {
+			f.t.Errorf("%s: the first request was replayed", r.key)
 		}
-		body = upload.Text(encoded)
+		results[r.key] = result
 	}
-	request, err := http.NewRequestWithContext(waitCtx(f.t), r.method, f.Nodes()[0].URL()+r.path, body.Open())
+
+	if f.t.Failed() {
+		f.t.FailNow()
+	}
+	return results
+}
+
+// wantReplays repeats the requests, and checks that they return their first results and send nothing to Ana.
+func (f *fixture) wantReplays(n *cluster.Node, requests []keyedRequest, results map[string]keyedResult) {
+	f.t.Helper()
+	before := f.countDeliveries()
+
+	for _, r := range requests {
+		got, replayed := f.doKeyed(n, r)
+		if !reflect.DeepEqual(got, results[r.key]) {
+			f.t.Errorf("%s: got %+v, want %+v", r.key, got, results[r.key])
+		}
+
+		// A chat's timer and an MCP call are stored under a key too, but their responses have no header that reports a replay.
+		if !replayed && r.method != "PATCH" && r.path != "/mcp" {
+			f.t.Errorf("%s: the request wasn't replayed", r.key)
+		}
+	}
+
+	if extra := f.countDeliveries() - before - 1; extra != 0 {
+		f.t.Errorf("the retries sent %d messages", extra)
+	}
+}
+
+// countDeliveries returns how many messages Ana's phone has received, including repeated ones. It first sends one more text, so that no
+// earlier message is still in flight.
+func (f *fixture) countDeliveries() (count int) {
+	f.t.Helper()
+	last := rand.Text()
+	f.send(f.Client(), f.accounts[0], last)
+	f.waitShownOnce(f.accounts[0], last)
+
+	inbox, err := f.Emulator.Inbox(waitCtx(f.t), f.ana)
 	f.must(err)
-	request.Header.Set("Content-Type", body.Type)
+	for _, m := range inbox {
+		count += m.Copies
+	}
+	return count
+}
+
+// doKeyed sends a request and expects it to succeed. It also reports whether the node replayed a stored result.
+func (f *fixture) doKeyed(n *cluster.Node, r keyedRequest) (result keyedResult, replayed bool) {
+	f.t.Helper()
+	response, text := f.roundTrip(n, "", r)
+	if response.StatusCode/100 != 2 {
+		f.t.Errorf("%s: got %s %s, want success", r.key, response.Status, text)
+		return result, false
+	}
+
+	if len(text) > 0 {
+		f.must(json.Unmarshal(text, &result))
+	}
+	if r.path == "/mcp" {
+		result.ID = "" // JSON-RPC echoes the ID of the request, even if the tool fails
+	}
+	if r.method == "POST" && reflect.ValueOf(result).IsZero() {
+		f.t.Errorf("%s: got %s, want an ID", r.key, text)
+	}
+	return result, response.Header.Get("Idempotent-Replayed") == "true"
+}
+
+// roundTrip sends a request for the first account, with an optional API key. Unlike doBody, it doesn't validate the response, because those
+// of an old release needn't match today's OpenAPI document.
+func (f *fixture) roundTrip(n *cluster.Node, apiKey string, r keyedRequest) (*http.Response, []byte) {
+	f.t.Helper()
+	body, isEncoded := r.body.(encodedBody)
+	if !isEncoded && r.body != nil {
+		data, err := json.Marshal(r.body)
+		f.must(err)
+		body = encodedBody{"application/json", data}
+	}
+
+	request, err := http.NewRequestWithContext(waitCtx(f.t), r.method, n.URL()+r.path, bytes.NewReader(body.data))
+	f.must(err)
 	request.Header.Set("X-Cliente-Id", f.accounts[0].String())
-	request.Header.Set("Idempotency-Key", r.key)
+	for name, value := range map[string]string{"Content-Type": body.contentType, "Idempotency-Key": r.key, "X-API-Key": apiKey} {
+		if value != "" {
+			request.Header.Set(name, value)
+		}
+	}
+
 	response, err := (&http.Transport{DisableKeepAlives: true}).RoundTrip(request)
 	f.must(err)
 	defer response.Body.Close()
+
 	text, err := io.ReadAll(response.Body)
 	f.must(err)
-	// The first ID in every response is that of the message, the group or the invitation.
-	match := regexp.MustCompile(`"(?:message_)?id":"(.+?)"`).FindSubmatch(text)
-	if response.StatusCode/100 != 2 || match == nil {
-		f.t.Errorf("%s: got %s %s, want success with an ID", r.key, response.Status, text)
-		return "", false
-	}
-	return string(match[1]), response.Header.Get("Idempotent-Replayed") == "true"
+	return response, text
 }

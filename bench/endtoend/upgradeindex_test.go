@@ -1,6 +1,7 @@
 package endtoend_test
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -8,39 +9,34 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// upgradeWithChats checks that the index has what the old release stored before an upgrade and after a rollback, and that it loses what
-// the old release deleted.
-func upgradeWithChats(t *testing.T, store, previous, current string) {
-	f := startClusterWith(t, 1, cluster.Options{Nodes: 1, Embedded: true, Store: store}, previous)
-	c, node := f.accounts[0], f.Nodes()[0]
-	restartAs := func(program string) {
-		f.switchProgram(node, program)
-		_, err := f.Client().WaitReady(waitCtx(t), c)
-		f.must(err)
-	}
+// upgradeWithChats runs a single node with each program in turn, and checks that each lists the messages that the earlier ones stored.
+func upgradeWithChats(t *testing.T, store string, programs ...string) *fixture {
+	f := startClusterWith(t, 1, cluster.Options{Nodes: 1, Embedded: true, Store: store}, programs[0])
+	c := f.accounts[0]
+
 	var ids []string
-	converse := func(text string) {
-		sent, received := f.send(f.Client(), c, text).MessageID, f.sendInbound(c, "re: "+text)
+	for round, program := range programs[1:] {
+		sent := f.send(f.Client(), c, fmt.Sprint("round ", round))
+		received := f.sendInbound(c, fmt.Sprint("reply ", round))
 		f.waitAcked(c, received)
-		ids = append(ids, sent, received)
-	}
-	wantConversation := func() {
+		ids = append(ids, sent.MessageID, received)
+
+		f.restartAs(program)
 		f.waitBody(c, "/chats/"+f.ana+"/messages", ids...)
-		f.waitBody(c, "/chats", ids[len(ids)-1], `"unread":1`)
+		f.waitBody(c, "/chats", received, `"unread":1`)
 	}
+	return f
+}
 
-	converse("before the upgrade")
-	restartAs(current)
-	wantConversation()
-	converse("after the upgrade")
-	restartAs(previous)
-	converse("after the rollback")
-	restartAs(current)
-	wantConversation()
+// rollBackWithChats checks that chats survive upgrades and rollbacks, and that they lose what the previous release deleted.
+func rollBackWithChats(t *testing.T, store, previous, current string) {
+	f := upgradeWithChats(t, store, previous, current, previous, current, previous)
+	c := f.accounts[0]
+	node := f.Nodes()[0]
 
-	restartAs(previous)
 	f.mustDo(node, "DELETE", "/contacts/"+f.ana+"/data", c, nil, http.StatusNoContent, nil)
-	restartAs(current)
+	f.restartAs(current)
+
 	if got := f.mustDo(node, "GET", "/chats", c, nil, http.StatusOK, nil); !strings.Contains(got, `"chats":[]`) {
 		t.Errorf("after the old release has deleted the person's data, the chats are %s", got)
 	}

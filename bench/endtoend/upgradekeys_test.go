@@ -2,96 +2,70 @@ package endtoend_test
 
 import (
 	"encoding/json"
-	"io"
 	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"session-manager/bench/testkit/cluster"
-	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
+	"session-manager/node/ownership"
 )
 
-// A node of 03a8744c can't enforce a key's chats, so it must reject the key instead of treating it as unlimited.
-func TestChatLimitedKeyIsRejectedBy03a8744c(t *testing.T) {
-	testbin.Slow(t)
-	t.Parallel()
-	previous, current := buildRelease(t, "03a8744c"), filepath.Join(built.Dir(t), "session-manager")
+// shareKeysAcrossReleases checks that both releases enforce the chats of each other's API keys, in the database and in the key file, and
+// replay each other's requests for a link token.
+func shareKeysAcrossReleases(t *testing.T, previous, current string) {
+	const allowed = "5491100000001"
 	file := filepath.Join(t.TempDir(), "keys")
-	makeKey := func(program, name string, flags ...string) (string, error) {
+	makeKey := func(program, name string, flags ...string) string {
 		out, err := exec.Command(program, append([]string{"keys", "make", "--file", file, "--name", name}, flags...)...).CombinedOutput()
-		return strings.TrimSpace(string(out)), err
+		if err != nil {
+			t.Fatalf("keys make: %v\n%s", err, out)
+		}
+		return strings.TrimSpace(string(out))
 	}
-	operator, err := makeKey(current, "ops", "--clientes", "*,operator")
-	if err != nil {
-		t.Fatal(operator, err)
+
+	// Each program rewrites the file after the other has added a limited key.
+	limited := []string{
+		makeKey(previous, "old", "--clientes", "51", "--chats", allowed),
+		makeKey(current, "new", "--clientes", "51", "--chats", allowed),
 	}
+	operator := makeKey(previous, "ops", "--clientes", "*,operator")
+
 	options := cluster.Options{Nodes: 2, Store: cluster.Postgres, Program: previous, NodeArgs: []string{"--api-keys-file", file}}
-	f := &fixture{Cluster: startPrivate(t, options), t: t}
-	old, upgraded := f.Nodes()[0], f.Nodes()[1]
-	f.switchProgram(upgraded, current)
+	f := &fixture{Cluster: startPrivate(t, options), t: t, accounts: []ownership.Cliente{51}}
+	nodes := f.Nodes()
+	f.switchProgram(nodes[1], current)
 
-	// The responses of the old node don't match today's OpenAPI document, so this doesn't use doAs.
-	do := func(n *cluster.Node, key, method, path, body string) (int, []byte) {
-		request, err := http.NewRequestWithContext(waitCtx(t), method, n.URL()+path, strings.NewReader(body))
-		f.must(err)
-		request.Close = true
-		request.Header.Set("X-API-Key", key)
-		response, err := http.DefaultClient.Do(request)
-		f.must(err)
-		defer response.Body.Close()
-		text, err := io.ReadAll(response.Body)
-		f.must(err)
-		return response.StatusCode, text
-	}
-	create := func(body string) string {
+	for i, n := range nodes {
+		body := object{"name": n.Name(), "clientes": "51", "chats": []string{allowed}}
+		response, text := f.roundTrip(n, operator, keyedRequest{"", "POST", "/keys", body})
 		var created struct{ Key string }
-		status, text := do(upgraded, operator, "POST", "/keys", body)
-		if status != http.StatusCreated || json.Unmarshal(text, &created) != nil {
-			t.Fatalf("POST /keys: %d %s", status, text)
+		if response.StatusCode != http.StatusCreated || json.Unmarshal(text, &created) != nil {
+			t.Fatalf("POST /keys: %s %s", response.Status, text)
 		}
-		return created.Key
-	}
-	statusAt := func(n *cluster.Node, key string) int {
-		status, _ := do(n, key, "GET", "/key", "")
-		return status
-	}
-	wantOnlyAtUpgraded := func(key string) {
-		t.Helper()
-		testwait.Eventually(t, "the upgraded node to accept the key", func() bool { return statusAt(upgraded, key) == http.StatusOK })
-		if status := statusAt(old, key); status != http.StatusUnauthorized {
-			t.Errorf("the old node responds to the limited key with %d, want 401", status)
+		limited = append(limited, created.Key)
+
+		link := keyedRequest{n.Name(), "POST", "/session/link", object{"expires_in_seconds": 600}}
+		_, first := f.roundTrip(n, operator, link)
+		response, again := f.roundTrip(nodes[1-i], operator, link)
+		if response.StatusCode != http.StatusCreated || string(again) != string(first) {
+			t.Errorf("POST /session/link: got %s %s, want a replay of %s", response.Status, again, first)
 		}
 	}
 
-	const body = `{"name":"bot","clientes":"51","chats":["5491100000001"]}`
-	limited := create(body)
-	// Once the old node accepts a later key, it has also read the limited one.
-	later := create(`{"name":"shop","clientes":"51"}`)
-	testwait.Eventually(t, "the old node to accept an unlimited key", func() bool { return statusAt(old, later) == http.StatusOK })
-	wantOnlyAtUpgraded(limited)
-	if status, text := do(old, operator, "POST", "/keys", body); status != http.StatusBadRequest {
-		t.Errorf("the old node responds to chats with %d %s, want 400", status, text)
-	}
-	if status, text := do(old, operator, "DELETE", "/keys/bot", ""); status != http.StatusNoContent {
-		t.Errorf("the old node responds to the revocation with %d %s, want 204", status, text)
-	}
+	for _, n := range nodes {
+		for i, key := range limited {
+			testwait.Eventually(t, n.Name()+" to know the key's chats", func() bool {
+				_, text := f.roundTrip(n, key, keyedRequest{"", "GET", "/key", nil})
+				return strings.Contains(string(text), allowed)
+			})
 
-	inFile, err := makeKey(current, "filed", "--clientes", "51", "--chats", "5491100000001")
-	f.must(err)
-	testwait.Eventually(t, "the old node to reject the file", func() bool { return strings.Contains(old.Log(), "malformed keys file") })
-	wantOnlyAtUpgraded(inFile)
-
-	// The old program must not rewrite the file without the chats.
-	before, err := os.ReadFile(file)
-	f.must(err)
-	out, makeErr := makeKey(previous, "another", "--clientes", "51")
-	after, err := os.ReadFile(file)
-	f.must(err)
-	if makeErr == nil || string(after) != string(before) {
-		t.Errorf("the old program printed %q, and the file is now\n%s", out, after)
+			response, text := f.roundTrip(n, key, keyedRequest{"", "POST", "/send", textTo("5491100000002", "hola")})
+			if response.StatusCode != http.StatusForbidden {
+				t.Errorf("key %d at %s: a message to another chat got %s %s, want 403", i, n.Name(), response.Status, text)
+			}
+		}
 	}
 }

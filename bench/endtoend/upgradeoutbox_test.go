@@ -1,67 +1,76 @@
 package endtoend_test
 
 import (
+	"fmt"
 	"net/http"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
 
-	"session-manager/bench/testkit/cluster"
-	"session-manager/bench/testkit/testbin"
-	"session-manager/node/lib/testwait"
+	"session-manager/bench/emulator/phone"
 )
 
-// A node of 03a8744c has no outbox. While it owns an account, upgraded nodes accept the account's items and keep them for a new owner.
-func TestOutboxWaitsForOwnerOf03a8744c(t *testing.T) {
-	testbin.Slow(t)
-	t.Parallel()
-	previous, current := buildRelease(t, "03a8744c"), filepath.Join(built.Dir(t), "session-manager")
-	f, old, upgraded := startWithOldOwner(t, previous, current)
-	c := f.accounts[0]
-	items := func() []cluster.OutboxItem {
-		all, err := upgraded.Client().OutboxItems(waitCtx(t), c, cluster.OutboxFilter{})
-		f.must(err)
-		return all
+// enqueueForOldOwner checks that an owner of the previous release sends the items and enforces the opt-outs that a new node accepts.
+func enqueueForOldOwner(t *testing.T, previous, current string) {
+	base, old, _ := startWithOldOwner(t, previous, current)
+	f := base.withOutbox()
+
+	f.deliver(f.ana, "first")
+	f.deliver(f.ana, "second")
+	f.wantChat(f.ana, "first", "second")
+
+	f.call("PUT", "/opt-outs/"+f.ana, nil, http.StatusOK, nil)
+	f.wantError("POST", "/send", textTo(f.ana, "third"), http.StatusForbidden, "RECIPIENT_OPTED_OUT")
+
+	if f.owner(f.c) != old {
+		t.Error("the account has left the old node")
 	}
-	shown := func() (texts []string) {
-		inbox, err := f.Emulator.Inbox(waitCtx(t), f.ana)
-		f.must(err)
-		for _, m := range inbox {
-			texts = append(texts, m.Text)
+	f.wantNoViolations(0)
+}
+
+// upgradeWithOutboxItems runs a single node with each program in turn. Each program leaves sent and queued items of every message type.
+// The next one must replay their requests, and send each queued item once.
+func upgradeWithOutboxItems(t *testing.T, store string, programs ...string) {
+	f := startForStoredData(t, store, programs[0]).withOutbox()
+	received := f.receiveDocument()
+	messages := slices.Concat(f.basicMessages(received), f.richMessages())
+
+	asItems := func(prefix string) (requests []keyedRequest) {
+		for _, r := range messages {
+			requests = append(requests, keyedRequest{prefix + r.key, "POST", "/outbox", r.body})
 		}
-		return texts
+		return requests
+	}
+	waitSent := func(results map[string]keyedResult) {
+		for key, item := range results {
+			item.MessageID = f.waitItem(item.ID, "sent").MessageID
+			results[key] = item
+			f.waitInbox(item.MessageID, func(m *phone.Message) bool { return m.Copies == 1 && m.Problem == "" })
+		}
 	}
 
-	for _, text := range []string{"first", "second"} {
-		_, err := upgraded.Client().Enqueue(waitCtx(t), c, cluster.OutboxMessage{To: f.ana, Text: text})
-		f.must(err)
-	}
-	// The old owner still sends directly, and wouldn't enforce an opt-out.
-	f.send(upgraded.Client(), c, "direct")
-	f.waitShownOnce(c, "direct")
-	f.mustDo(upgraded, "PUT", "/opt-outs/"+f.ana, c, nil, http.StatusServiceUnavailable, nil)
-	time.Sleep(2 * time.Second) // several of the upgraded node's looks for due items
-	if f.owner(c) != old {
-		t.Fatal("the account has left the old node")
-	}
-	for _, it := range items() {
-		if it.State != "queued" || it.WaitingFor != "account" {
-			t.Errorf("got an item that is %s and waits for %q, want queued and account", it.State, it.WaitingFor)
-		}
-	}
-	want := []string{f.message(c, "direct").Text}
-	if got := shown(); !slices.Equal(got, want) {
-		t.Fatalf("before the upgrade, the phone shows %q, want %q", got, want)
-	}
+	scheduled := []keyedRequest{{"scheduled", "POST", "/outbox",
+		textTo(f.ana, "later", nextWeek(), object{"expires_at": time.Now().AddDate(0, 0, 8), "tag": "reminders"})}}
+	scheduledResults := f.performAll(f.node, scheduled)
 
-	f.switchProgram(old, current)
-	want = append(want, "first", "second")
-	testwait.Eventually(t, "the items to be sent", func() bool {
-		return !slices.ContainsFunc(items(), func(it cluster.OutboxItem) bool { return it.State != "sent" }) && len(shown()) >= len(want)
-	})
-	if got := shown(); !slices.Equal(got, want) {
-		t.Errorf("after the upgrade, the phone shows %q, want %q", got, want)
+	sent := asItems("sent-")
+	sentResults := f.performAll(f.node, sent)
+	waitSent(sentResults)
+
+	for round, program := range programs[1:] {
+		f.closeHours()
+		queued := asItems(fmt.Sprint("queued-", round, "-"))
+		queuedResults := f.performAll(f.node, queued)
+
+		f.restartAs(program)
+		f.wantReplays(f.node, scheduled, scheduledResults)
+		f.wantReplays(f.node, sent, sentResults)
+		f.wantReplays(f.node, queued, queuedResults)
+
+		f.openHours()
+		waitSent(queuedResults)
+		sent = queued
+		sentResults = queuedResults
 	}
 	f.wantNoViolations(0)
 }
