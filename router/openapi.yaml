@@ -7319,7 +7319,7 @@ components:
         state: {type: string, description: "`requested` means that an admin must approve the request.", enum: [joined, requested]}
     KeyChats:
       type: [array, "null"]
-      description: The JIDs of the chats that the key is limited to, or `null` if it can access all chats. Release 0.3 omits this field.
+      description: The JIDs of the chats that the key is limited to, or `null` if it can access all chats.
       items: {type: string}
     Keyword: {type: string, description: A word or a short phrase. It can't be in both lists., minLength: 1, maxLength: 50}
     LIDMapping:

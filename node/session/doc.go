@@ -26,7 +26,7 @@
 //	history    history sync
 //	profile    the account's own profile, privacy settings and chat timers
 //
-// DESIGN.md describes the states and their causes, WhatsApp's error codes, and the steps of a send.
+// DESIGN.md has the invariants of these parts, and their reasons.
 //
 // In addition to the invariants of package lifecycle:
 //   - An incoming message is stored before it is acknowledged. If it can't be stored, it stays unacknowledged, and WhatsApp
