@@ -14,6 +14,8 @@ type Annotations struct {
 	// OutboxID is the item that a message from the outbox belongs to. Reserving the send moves that item to OutboxSending.
 	OutboxID string `json:"outbox_id,omitempty"`
 
+	// Origin is empty for OriginAPI. It isn't hashed, because it doesn't change what the recipient gets.
+	Origin Origin `json:"-"`
 	// VotedFor names the options of a vote. The vote itself is encrypted, so its event takes them from here.
 	VotedFor []string `json:"-"`
 }
