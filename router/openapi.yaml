@@ -7386,6 +7386,7 @@ components:
       required: [message_id, expires_at]
       properties:
         message_id: {type: [string, "null"], description: "The ID of the invitation message, or `null` if none was sent."}
+        outbox_id: {type: string, description: "The outbox item that holds the invitation, if it couldn't leave during the request."}
         expires_at: {type: [string, "null"], format: date-time}
     MemberResult:
       type: object
@@ -7398,7 +7399,8 @@ components:
         reason:
           type: [string, "null"]
           description: Why the action didn't succeed.
-          enum: [ALREADY_MEMBER, NOT_MEMBER, PRIVACY, LEFT_RECENTLY, NOT_ON_WHATSAPP, BANNED, FULL, REQUESTED, OWNER, UNKNOWN, null]
+          enum: [ALREADY_MEMBER, NOT_MEMBER, PRIVACY, LEFT_RECENTLY, NOT_ON_WHATSAPP, BANNED, FULL, REQUESTED, OWNER, RECIPIENT_OPTED_OUT,
+            NEW_CHAT_LIMIT, UNKNOWN, null]
         invite: {anyOf: [{$ref: "#/components/schemas/MemberInvitation"}, {type: "null"}]}
     MemberResultList: {type: array, items: {$ref: "#/components/schemas/MemberResult"}}
     MemberResults:

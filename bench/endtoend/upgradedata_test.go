@@ -82,6 +82,7 @@ type keyedResult struct {
 	Messages  []struct{ ID string } // in the Cloud API
 	Results   []struct {
 		Invite struct {
+			OutboxID  string `json:"outbox_id"`
 			MessageID string `json:"message_id"`
 		}
 	}

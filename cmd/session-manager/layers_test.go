@@ -17,7 +17,7 @@ const module = "session-manager/"
 // packages in one row are independent of each other. Test files are exempt.
 var layers = [][]string{
 	// Libraries and shared types.
-	{"ring", "node", "node/ownership", "node/codes", "node/media/confine", "node/media/scrub"},
+	{"ring", "node", "node/ownership", "node/codes", "node/sendrules", "node/media/confine", "node/media/scrub"},
 	{"node/lib/autokey", "node/lib/bubble", "node/lib/contactcard", "node/lib/lograte", "node/lib/notify", "node/lib/numberform"},
 	{"node/lib/fair", "node/lib/fold", "node/lib/platform", "node/lib/syncbuffer", "node/lib/testwait", "node/lib/textfile", "node/lib/tick"},
 	{"node/lib/certificate", "node/lib/netguard", "node/media/cpulimit", "ring/gossip"},
@@ -47,9 +47,8 @@ var layers = [][]string{
 	{"node/session/internal/addr", "node/session/internal/metrics"},
 	{"node/session/internal/conn"},
 	{"node/session/internal/chatlimit", "node/session/internal/resolve", "node/session/internal/media"},
-	{"node/session/internal/appsync", "node/session/internal/newchat", "node/session/internal/optout"},
+	{"node/session/internal/appsync", "node/session/internal/newchat", "node/session/internal/optout", "node/session/internal/keyed"},
 	{"node/session/internal/send", "node/session/internal/contacts"},
-	{"node/session/internal/keyed"},
 	{"node/session/internal/chatstate", "node/session/internal/channels", "node/session/internal/groups", "node/session/internal/receive"},
 	{"node/session/internal/history", "node/session/internal/stories", "node/session/internal/profile"},
 	{"node/session"},

@@ -56,6 +56,7 @@ type MemberResult struct {
 type Invite struct {
 	Code      string // issued by WhatsApp, and usable only in an Invitation
 	MessageID string // the invitation message; empty if none was sent
+	OutboxID  string // the item that holds the invitation, if it couldn't leave during the request
 	Expires   time.Time
 }
 
@@ -103,7 +104,8 @@ type (
 		BodyHash [32]byte
 		GroupSettings
 		People []string
-		Invite bool // send an invitation to people who can't be added
+		Invite bool   // send an invitation to people who can't be added
+		APIKey string // for queued invitations; see OutboxRequest
 		// IsCommunity creates a community, which takes only a subject and a description. Community is the JID of an existing community in
 		// which to create the group. People can be empty with either.
 		IsCommunity bool
@@ -128,6 +130,7 @@ type (
 		ID, Action string
 		People     []string
 		Invite     bool
+		APIKey     string // for queued invitations; see OutboxRequest
 
 		Results  []MemberResult // in the order of People
 		Replayed bool           // the results are those of an earlier request with the same key, which wasn't run again

@@ -101,6 +101,8 @@ type (
 		Seconds  uint32
 		Key      string
 		BodyHash [32]byte
+
+		Replayed bool
 	}
 	// ReadChatTimer sets Seconds to the disappearing-messages timer of a direct chat or a group, or to 0 if none is known.
 	ReadChatTimer struct {

@@ -157,11 +157,11 @@ func TestChangeChecksAllowRetries(t *testing.T) {
 	expect("edit", edit, true)
 
 	stored, _, _ := acct.StoredSend(t.Context(), withoutKey)
-	body, err := s.sender.Unconfirmed.Begin(t.Context(), withoutKey, stored.BodyHash)
+	body, err := s.keyed.Unconfirmed.Begin(t.Context(), withoutKey, stored.BodyHash)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.sender.Unconfirmed.End(body, true, ownership.ErrUnknownOutcome) // the caller never got the response
+	s.keyed.Unconfirmed.End(body, true, ownership.ErrUnknownOutcome) // the caller never got the response
 	expect(autokey.NewKey(), edit, true)
 
 	acct.interrupt("deletion")

@@ -33,7 +33,7 @@ func (s *Session) Send(ctx context.Context, m account.Message) (account.Sent, er
 }
 
 // ResponseDelivered records that the caller of a request without an idempotency key has received the response.
-func (s *Session) ResponseDelivered(key string) { s.sender.ResponseDelivered(key) }
+func (s *Session) ResponseDelivered(key string) { s.keyed.ResponseDelivered(key) }
 
 // handlers has one row for each command of package account. A feature that has a file in this package lists its rows there.
 var handlers = handlersByType(
@@ -53,7 +53,7 @@ var coreHandlers = []handler{
 		return err
 	}),
 	on(plain, func(ctx context.Context, s *Session, c *account.FindSend) (err error) {
-		c.Found, err = s.sender.IsRetry(ctx, &account.Message{Key: c.Key, BodyHash: c.BodyHash})
+		c.Found, err = s.keyed.IsRetry(ctx, c.Key, c.BodyHash)
 		return err
 	}),
 	on(plain, func(ctx context.Context, s *Session, c *account.MarkRead) error {

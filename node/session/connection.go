@@ -36,7 +36,7 @@ func (s *Session) load(probe bool) lifecycle.Event {
 		if err != nil {
 			return s.loadFailed(err)
 		}
-		s.sender.LoadUnconfirmed()
+		s.keyed.LoadUnconfirmed()
 		s.client, found.Unproven = s.newClient(device), s.stores.Device.NeverLoggedIn()
 		if device.ID != nil && found.Unproven && device.PushName == "" { // linked by the previous owner
 			s.sender.ExpectName()

@@ -208,6 +208,7 @@ func storeOf(acct fullStore) Store {
 		Ratchets:    acct,
 		Storage:     acct,
 		Requests:    acct,
+		Outbox:      new(fakeOutbox),
 		Stories:     acct,
 		AddressBook: acct,
 		Collections: acct,

@@ -11,7 +11,7 @@ import (
 	"session-manager/bench/emulator/server"
 	"session-manager/node/account"
 	"session-manager/node/ownership"
-	"session-manager/node/session/internal/send"
+	"session-manager/node/session/internal/keyed"
 )
 
 // addCommunity creates a community on the phone admin.
@@ -70,7 +70,7 @@ func TestCommunityIsCreatedOnceWithItsAnnouncementGroup(t *testing.T) {
 		t.Errorf("after a success: got %+v, want a replay of %s", again, id)
 	}
 	acct.mu.Lock()
-	acct.sends["k"] = account.Send{Key: "k", MessageID: send.MessageID(51, "k", hash), BodyHash: hash}
+	acct.sends["k"] = account.Send{Key: "k", MessageID: keyed.MessageID(51, "k", hash), BodyHash: hash}
 	acct.mu.Unlock()
 	if again := create(); again.Group.ID != id {
 		t.Errorf("after a lost response: got %s, want %s", again.Group.ID, id)

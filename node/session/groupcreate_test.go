@@ -17,7 +17,7 @@ import (
 	"session-manager/node/lib/autokey"
 	"session-manager/node/ownership"
 	"session-manager/node/session/internal/groupchat"
-	"session-manager/node/session/internal/send"
+	"session-manager/node/session/internal/keyed"
 )
 
 const (
@@ -66,7 +66,7 @@ func TestCreateGroupIsIdempotent(t *testing.T) {
 	acct.mu.Unlock()
 	for name, stored := range map[string]account.Send{
 		"answered":                 done,
-		"died before the response": {Key: "k", MessageID: send.MessageID(51, "k", done.BodyHash), BodyHash: done.BodyHash},
+		"died before the response": {Key: "k", MessageID: keyed.MessageID(51, "k", done.BodyHash), BodyHash: done.BodyHash},
 		"died before finishing":    {Key: "k", MessageID: first.Group.ID, BodyHash: done.BodyHash},
 	} {
 		acct.mu.Lock()

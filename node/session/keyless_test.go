@@ -13,7 +13,7 @@ import (
 	"session-manager/node/lib/autokey"
 	"session-manager/node/ownership"
 	"session-manager/node/session/internal/conn"
-	"session-manager/node/session/internal/send"
+	"session-manager/node/session/internal/keyed"
 )
 
 // sendKeyless sends like a caller without an idempotency key.
@@ -53,7 +53,7 @@ func TestKeylessRetryKeepsMessageID(t *testing.T) {
 	}
 	fx.engine.node.AckTimeout.Set(conn.AckTimeout)
 	repeat := message(autokey.NewKey(), "lost")
-	if isRetry, _ := s.sender.IsRetry(t.Context(), &repeat); !isRetry { // otherwise pacing would delay the retry
+	if isRetry, _ := s.keyed.IsRetry(t.Context(), repeat.Key, repeat.BodyHash); !isRetry { // otherwise pacing would delay the retry
 		t.Error("IsRetry = false, want true")
 	}
 	fx.emu.ClearFaults()
@@ -107,7 +107,7 @@ func TestConcurrentKeylessSendsAreDistinct(t *testing.T) {
 	if len(ids) != 8 {
 		t.Errorf("got %d messages, want 8", len(ids))
 	}
-	if !s.sender.Unconfirmed.IsEmpty() {
+	if !s.keyed.Unconfirmed.IsEmpty() {
 		t.Error("sends are still tracked after all responses were delivered")
 	}
 }
@@ -121,7 +121,7 @@ func TestUnreadableStoredSendHasUnknownOutcome(t *testing.T) {
 	s := fx.pair(acct)
 	first := message(autokey.NewKey(), "hola")
 	stored := account.Send{
-		Key: first.Key, MessageID: send.MessageID(s.conn.Hold.Cliente(), first.Key, first.BodyHash), BodyHash: first.BodyHash,
+		Key: first.Key, MessageID: keyed.MessageID(s.conn.Hold.Cliente(), first.Key, first.BodyHash), BodyHash: first.BodyHash,
 	}
 	setReadError := func(err error) {
 		acct.mu.Lock()

@@ -109,8 +109,8 @@ func TestListedPersonGetsOnlyDeletionsAndGroupMessages(t *testing.T) {
 		}
 	}
 	fx.must(fx.emu.SetGroupAddPolicy(friend, server.GroupAddPolicy{Code: 403}))
-	if invite := fx.createGroup(s, "k", "club", friend).Results[0].Invite; invite == nil || invite.MessageID != "" {
-		t.Errorf("got invitation %+v, want one that wasn't sent", invite)
+	if r := fx.createGroup(s, "k", "club", friend, fx.stranger(0)).Results[0]; r.Reason != "RECIPIENT_OPTED_OUT" || r.Invite != nil {
+		t.Errorf("got %+v, want a person who is neither added nor invited", r)
 	}
 	fx.mustSend(s, "deletion", changeOf(account.Revoke, friend, id, ""))
 	fx.wantSend(s, textTo(fx.addFriendsGroup(), "hola"), nil)

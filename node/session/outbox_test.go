@@ -9,7 +9,7 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/node/account"
 	"session-manager/node/ownership"
-	"session-manager/node/session/internal/send"
+	"session-manager/node/session/internal/keyed"
 )
 
 // queuedTo returns a text as the outbox sends it. The text is also the item's ID.
@@ -125,7 +125,7 @@ func TestWithdrawnFileCannotBeFound(t *testing.T) {
 	m := queuedTo(friend, "out_51_0")
 	m.File = fileOf("image", grayPNG(t))
 	fx.wantSend(ours.Session, m, account.ErrOutboxItemGone)
-	f, found, err := ours.stored.Files.File(t.Context(), send.MessageID(ours.cliente, m.Key, m.BodyHash))
+	f, found, err := ours.stored.Files.File(t.Context(), keyed.MessageID(ours.cliente, m.Key, m.BodyHash))
 	if err != nil || found {
 		t.Errorf("got %+v, %v; want no file", f, err)
 	}

@@ -102,12 +102,12 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	s.subjects = resolve.NewSubjects(c, stores.Chats)
 	s.rosters = resolve.NewRosters(c, timers, s.subjects)
 	s.media = media.New(c, stores.Files, e.media)
+	s.keyed = keyed.New(c, stores.Requests)
 	s.sender = send.New(c, send.Config{
-		Store: stores.Sends, Ratchets: stores.Ratchets, Messages: stores.Messages, Fence: stores.Fence,
+		Store: stores.Sends, Keyed: s.keyed, Ratchets: stores.Ratchets, Messages: stores.Messages, Fence: stores.Fence,
 		Recipients: s.recipients, Rosters: s.rosters, Timers: timers, Limits: s.limits, NewChats: s.newChats, OptOuts: s.optOuts,
 		Media: s.media, MinPause: e.cfg.SendPace, Storage: stores.Storage, Reads: stores.Chats, Subjects: s.subjects,
 	})
-	s.keyed = keyed.New(hold.Cliente(), stores.Requests, s.sender)
 	s.appSync = appsync.New(c, appsync.Config{
 		Store: stores.Collections, AddressBook: stores.AddressBook, Events: stores.Events, Report: s.reportChange, Shared: e.appSync,
 		SyncDelay: e.syncDelay, KeyWait: e.keyWait,
@@ -119,7 +119,7 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	s.presence = contacts.NewPresence(c, s.recipients)
 	s.groups = groups.New(c, groups.Config{
 		Keyed: s.keyed, Recipients: s.recipients, Rosters: s.rosters, Timers: timers, Subjects: s.subjects,
-		Media: s.media, Contacts: s.contacts, Sender: s.sender, Lists: e.groupLists,
+		Media: s.media, Contacts: s.contacts, Sender: s.sender, Outbox: stores.Outbox, Lists: e.groupLists,
 	})
 	s.receiver = receive.New(c, receive.Config{
 		Store: stores.Incoming, Reads: stores.Chats, Timers: timers, Subjects: s.subjects, Media: s.media, OptOuts: s.optOuts, Sender: s.sender,

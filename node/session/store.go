@@ -10,6 +10,7 @@ import (
 	"session-manager/node/session/internal/appsync"
 	"session-manager/node/session/internal/chatlimit"
 	"session-manager/node/session/internal/contacts"
+	"session-manager/node/session/internal/groups"
 	"session-manager/node/session/internal/history"
 	"session-manager/node/session/internal/keyed"
 	"session-manager/node/session/internal/media"
@@ -41,6 +42,7 @@ type Store struct {
 	Ratchets    send.RatchetStore
 	Storage     send.StorageLimit
 	Requests    keyed.Store
+	Outbox      groups.Outbox
 	Stories     stories.Store
 	AddressBook appsync.AddressBookStore
 	Collections appsync.Store

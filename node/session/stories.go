@@ -13,10 +13,10 @@ import (
 )
 
 var storyHandlers = []handler{
-	on(admitted, func(ctx context.Context, s *Session, c *account.PostStory) error {
+	on(plain, func(ctx context.Context, s *Session, c *account.PostStory) error {
 		return s.stories().Post(ctx, c)
 	}),
-	on(admitted, func(ctx context.Context, s *Session, c *account.DeleteStory) error {
+	on(plain, func(ctx context.Context, s *Session, c *account.DeleteStory) error {
 		return s.stories().Delete(ctx, c)
 	}),
 }
@@ -24,8 +24,8 @@ var storyHandlers = []handler{
 // stories returns the service for statuses. The session doesn't keep it, because most accounts never need it.
 func (s *Session) stories() *stories.Service {
 	return stories.New(s.conn, stories.Config{
-		Store: s.stores.Stories, Events: s.stores.Events, Ratchets: s.stores.Ratchets, Fence: s.stores.Fence, Storage: s.stores.Storage,
-		Keyed: s.keyed, Sender: s.sender, Recipients: s.recipients, Limits: s.limits, NewChats: s.newChats, OptOuts: s.optOuts, Media: s.media,
+		Store: s.stores.Stories, Events: s.stores.Events, Ratchets: s.stores.Ratchets, Fence: s.stores.Fence,
+		Sender: s.sender, Recipients: s.recipients, Limits: s.limits, NewChats: s.newChats, Media: s.media,
 	})
 }
 

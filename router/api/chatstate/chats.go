@@ -73,14 +73,16 @@ func (h *handler) ChangeChat(ctx context.Context, req *call.Request, s account.S
 		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
 	resp, ok := h.api.Do(ctx, req, s, &change)
+	var timer account.SetChatTimer
 	if ok && seconds != nil { // last, because the other person sees it and it can't be taken back
-		timer := account.SetChatTimer{Chat: change.Chat, Seconds: uint32(*seconds), Key: req.Key, BodyHash: hashOf("timer", change.Chat, seconds)}
+		timer = account.SetChatTimer{Chat: change.Chat, Seconds: uint32(*seconds), Key: req.Key, BodyHash: hashOf("timer", change.Chat, seconds)}
 		if resp, ok = h.api.Do(ctx, req, s, &timer); ok {
 			change.Applied = append(change.Applied, "disappearing_seconds")
 		}
 	}
 	if ok {
 		resp = h.Chat(ctx, req, s)
+		resp.Replayed = timer.Replayed
 	}
 	if resp = api.WithApplied(resp, change.Applied); seconds != nil {
 		return api.WithReport(req, resp)

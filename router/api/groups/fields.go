@@ -80,6 +80,7 @@ type resultBody struct {
 
 type inviteBody struct {
 	MessageID *string `json:"message_id"`
+	OutboxID  string  `json:"outbox_id,omitempty"`
 	Expires   *string `json:"expires_at"`
 }
 
@@ -91,7 +92,7 @@ func resultsOf(list []account.MemberResult) []resultBody {
 			results[i].Code = &m.Code
 		}
 		if m.Invite != nil {
-			results[i].Invite = &inviteBody{rest.OrNull(m.Invite.MessageID), rest.TimeOrNull(m.Invite.Expires)}
+			results[i].Invite = &inviteBody{rest.OrNull(m.Invite.MessageID), m.Invite.OutboxID, rest.TimeOrNull(m.Invite.Expires)}
 		}
 	}
 	return results

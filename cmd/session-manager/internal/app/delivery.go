@@ -35,7 +35,7 @@ func (a *app) startSession(hold *ownership.Hold) claims.Session {
 			return a.hasBacklog(ctx, hold.Cliente())
 		})
 	} else {
-		running := a.engine.Start(hold, sessionStore(stored, meter))
+		running := a.engine.Start(hold, sessionStore(a.store, stored, meter))
 		queue.Inform(running)
 		s = running
 	}

@@ -80,7 +80,7 @@ func unlimitedStore(s *store.Store, hold *ownership.Hold) session.Store {
 	meter := usage.NewTracker(s.DB, 0, prometheus.NewRegistry()).Own(hold.Cliente(), func() {})
 	stored := s.Account(hold, meter)
 	meter.Attach(stored.Guard)
-	return sessionStore(stored, meter)
+	return sessionStore(s, stored, meter)
 }
 
 // start runs account 51 under a new fencing token until stop is called.

@@ -11,7 +11,7 @@ import (
 )
 
 // sessionStore connects each part of a session to the parts of the store that serve it.
-func sessionStore(a *store.Account, meter *usage.Meter) session.Store {
+func sessionStore(shared *store.Store, a *store.Account, meter *usage.Meter) session.Store {
 	messages := &struct {
 		*eventlog.MessageReader
 		*eventlog.Files
@@ -43,6 +43,7 @@ func sessionStore(a *store.Account, meter *usage.Meter) session.Store {
 		Ratchets:    a.Container,
 		Storage:     meter,
 		Requests:    a.Sends,
+		Outbox:      shared.Outbox,
 		Stories:     a.Stories,
 		AddressBook: a.History,
 		Collections: a.Collections,

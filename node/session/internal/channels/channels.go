@@ -2,7 +2,7 @@
 //
 // Channels are public and WhatsApp keeps their posts, so the event log has none of them: every command asks WhatsApp, and an
 // incoming post is only announced. WhatsApp has no idempotency key for a new channel or a post. A retry therefore looks for the result of
-// the earlier attempt before it repeats anything (create.go and send.go).
+// the earlier attempt before it repeats anything (create.go and post.go).
 package channels
 
 import (

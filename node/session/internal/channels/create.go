@@ -9,6 +9,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/keyed"
 )
 
@@ -21,6 +22,12 @@ const (
 // Create creates a channel. A retry with the same key returns the same channel, in its current state. If the earlier attempt stored no
 // result, the retry takes a channel of the account that has the requested name and didn't exist before that attempt.
 func (s Service) Create(ctx context.Context, c *account.CreateChannel) error {
+	unlock, err := s.Keyed.Lock(ctx, "create channel "+c.Name) // a request must not take another's channel for its own
+	if err != nil {
+		return err
+	}
+	defer unlock()
+
 	return s.Keyed.Run(ctx, c.Key, c.BodyHash, func(request *keyed.Request) error {
 		p, err := progressOf(request)
 		if err != nil {
@@ -31,12 +38,12 @@ func (s Service) Create(ctx context.Context, c *account.CreateChannel) error {
 			if c.Channel, err = s.Read(ctx, p.Channel); errors.Is(err, account.ErrChannelUnknown) { // deleted since
 				return err
 			}
-			return asUnknownOutcome(err)
+			return conn.UnknownOutcome(err)
 		}
 		namesakes, err := s.ownedWithName(ctx, c.Name)
 		switch {
 		case err != nil && request.Duplicate:
-			return asUnknownOutcome(err)
+			return conn.UnknownOutcome(err)
 		case err != nil:
 			return err
 		case !request.Duplicate:

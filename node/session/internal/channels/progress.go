@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/keyed"
 )
 
@@ -36,7 +37,7 @@ func (p progress) begin(ctx context.Context, request *keyed.Request) error {
 
 // finish stores the result of a request that WhatsApp has applied.
 func (p progress) finish(ctx context.Context, request *keyed.Request) error {
-	return asUnknownOutcome(request.PutResult(ctx, p.encode()))
+	return conn.UnknownOutcome(request.PutResult(ctx, p.encode()))
 }
 
 func (p progress) encode() string {

@@ -84,12 +84,3 @@ func rejectionCode(err error) int {
 	}
 	return 0
 }
-
-// asUnknownOutcome converts an error that occurred after WhatsApp may have applied a request. Other errors would tell the caller that
-// nothing was done.
-func asUnknownOutcome(err error) error {
-	if err == nil || conn.IsOwnershipError(err) {
-		return err
-	}
-	return fmt.Errorf("%w: %v", ownership.ErrUnknownOutcome, err)
-}

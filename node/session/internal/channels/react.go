@@ -30,40 +30,48 @@ func normalizeReaction(emoji string) string {
 	return emoji
 }
 
-// react sets or removes the account's reaction to a post. whatsmeow doesn't report WhatsApp's acknowledgement, so react first checks for
-// the known causes of a rejection. Afterward, the response to a query shows that the connection has carried the reaction.
-func (s Service) react(ctx context.Context, channel types.JID, m *account.Message) (account.Sent, error) {
-	emoji := normalizeReaction(m.Change.Emoji)
-	if err := send.CheckEmoji(emoji); err != nil {
-		return account.Sent{}, err
-	}
-	parsed, err := strconv.ParseInt(m.Change.Of.ID, 10, 32)
-	serverID := int(parsed)
-	if err != nil || serverID <= 0 {
-		return account.Sent{}, fmt.Errorf("%w: in a channel, the path must contain the post's server_id", account.ErrInvalidMessage)
-	}
-	return s.sendOnce(ctx, channel, m, func(request *keyed.Request, id types.MessageID, p progress) (account.Sent, error) {
-		if err := s.checkReaction(ctx, channel, serverID, emoji); err != nil {
-			return account.Sent{}, err
-		}
-		err := s.Sender.InTurn(ctx, m, func() error {
-			if err := p.begin(ctx, request); err != nil {
-				return err
-			}
-			return s.change(ctx, func(ctx context.Context, client *whatsmeow.Client) error {
-				if err := client.NewsletterSendReaction(ctx, channel, serverID, emoji, id); err != nil {
-					return err
-				}
-				_, err := client.GetNewsletterMessages(ctx, channel, &whatsmeow.GetNewsletterMessagesParams{Count: 1})
-				if err != nil {
-					return fmt.Errorf("confirm the reaction: %v", err) // not wrapped, because the outcome is unknown whatever the cause
-				}
-				return nil
-			})
-		})
-		return account.Sent{Timestamp: time.Now().UTC()}, err
-	})
+// reaction is the send.Carrier that sets or removes the account's reaction to a post.
+type reaction struct {
+	*outgoing
+	emoji    string
+	serverID int
 }
+
+// Resolve checks for the known causes of a rejection, because whatsmeow doesn't report WhatsApp's acknowledgement of a reaction.
+func (r *reaction) Resolve(ctx context.Context) error {
+	r.emoji = normalizeReaction(r.message.Change.Emoji)
+	if err := send.CheckEmoji(r.emoji); err != nil {
+		return err
+	}
+
+	serverID, err := strconv.ParseInt(r.message.Change.Of.ID, 10, 32)
+	if err != nil || serverID <= 0 {
+		return fmt.Errorf("%w: in a channel, the path must contain the post's server_id", account.ErrInvalidMessage)
+	}
+	r.serverID = int(serverID)
+	return r.checkReaction(ctx, r.channel, r.serverID, r.emoji)
+}
+
+func (r *reaction) Build(context.Context, *keyed.Request) error { return nil }
+
+// Transmit follows the reaction with a query, whose response shows that the connection has carried the reaction.
+func (r *reaction) Transmit(ctx context.Context, request *keyed.Request) (send.Transmission, error) {
+	err := r.change(ctx, func(ctx context.Context, client *whatsmeow.Client) error {
+		if err := client.NewsletterSendReaction(ctx, r.channel, r.serverID, r.emoji, r.id(request)); err != nil {
+			return err
+		}
+		if _, err := client.GetNewsletterMessages(ctx, r.channel, &whatsmeow.GetNewsletterMessagesParams{Count: 1}); err != nil {
+			return fmt.Errorf("confirm the reaction: %v", err) // not wrapped, because the outcome is unknown whatever the cause
+		}
+		return nil
+	})
+	if err == nil {
+		err = r.complete(ctx, request, account.Sent{Timestamp: time.Now().UTC()})
+	}
+	return send.Transmission{MaybeArrived: true}, err
+}
+
+func (r *reaction) Explain(_ context.Context, err error) error { return err }
 
 // checkReaction returns ErrPostUnknown or ErrReactionNotAllowed if WhatsApp would reject a reaction.
 func (s Service) checkReaction(ctx context.Context, channel types.JID, serverID int, emoji string) error {

@@ -2,44 +2,38 @@ package channels
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"sync"
 	"time"
 
-	"go.mau.fi/whatsmeow"
-	"go.mau.fi/whatsmeow/proto/waE2E"
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
-	"session-manager/node/session/internal/conn"
+	"session-manager/node/sendrules"
 	"session-manager/node/session/internal/keyed"
 	"session-manager/node/session/internal/send"
 )
 
-// maxClockSkew is how far a node's clock may be ahead of WhatsApp's without a retry overlooking its post.
-const maxClockSkew = 10 * time.Minute
-
 // Send posts a message to the channel in m.To, or reacts to one of its posts. Its errors are those of send.Sender.Send, and those of
 // package account about channels.
 func (s Service) Send(ctx context.Context, m account.Message) (account.Sent, error) {
-	return s.Sender.Track(&m, func() (account.Sent, error) {
-		channel, err := parseID(m.To)
-		if err != nil {
-			return account.Sent{}, err
-		}
-		if what := unsupported(&m); what != "" {
-			return account.Sent{}, fmt.Errorf("%w: %s can't be used with a channel", account.ErrInvalidMessage, what)
-		}
-		if err := s.Conn.Admit(); err != nil {
-			return account.Sent{}, err
-		}
-		defer s.Conn.Leave()
-		if m.Change != nil {
-			return s.react(ctx, channel, &m)
-		}
-		return s.post(ctx, channel, &m)
+	channel, invalid := parseID(m.To)
+	if what := unsupported(&m); invalid == nil && what != "" {
+		invalid = fmt.Errorf("%w: %s can't be used with a channel", account.ErrInvalidMessage, what)
+	}
+
+	out := &outgoing{Service: s, channel: channel, message: &m}
+	var carrier send.Carrier = &post{outgoing: out}
+	if m.Change != nil {
+		carrier = &reaction{outgoing: out}
+	}
+
+	err := s.Sender.Run(ctx, send.Job{
+		Kind: sendrules.ChannelPost, Carrier: carrier, Key: m.Key, BodyHash: m.BodyHash, MaxPaceWait: m.MaxPaceWait, Invalid: invalid,
 	})
+	if err != nil {
+		return account.Sent{}, err
+	}
+	return out.sent, nil
 }
 
 // unsupported names the first part of a message that can't be sent to a channel, or returns "".
@@ -82,120 +76,41 @@ func unsupported(m *account.Message) string {
 	return ""
 }
 
-// sendOnce runs a post or a reaction under its key, and stores or replays its result. attempt gets the message's ID and the progress of
-// earlier attempts.
-func (s Service) sendOnce(
-	ctx context.Context, channel types.JID, m *account.Message, attempt func(*keyed.Request, types.MessageID, progress) (account.Sent, error),
-) (sent account.Sent, err error) {
-	err = s.Keyed.Run(ctx, m.Key, m.BodyHash, func(request *keyed.Request) error {
-		p, err := progressOf(request)
-		if err != nil {
-			return err
-		}
-		id := send.MessageID(s.Conn.Hold.Cliente(), request.Key, m.BodyHash)
-		if !p.SentAt.IsZero() {
-			sent = account.Sent{Replayed: true, ServerID: p.ServerID, Timestamp: p.SentAt}
-		} else if sent, err = attempt(request, id, p); err != nil {
-			return err
-		} else if err = (progress{ServerID: sent.ServerID, SentAt: sent.Timestamp}).finish(ctx, request); err != nil {
-			return err
-		}
-		sent.MessageID, sent.Chat = id, channel.String()
-		return nil
-	})
-	if err != nil {
-		return account.Sent{}, err
-	}
-	return sent, nil
+// outgoing has what the carriers of posts and reactions share.
+type outgoing struct {
+	Service
+	channel types.JID
+	message *account.Message
+
+	earlier progress
+	sent    account.Sent
 }
 
-// content is a post that is ready to be sent.
-type content struct {
-	message *waE2E.Message
-	handle  string // of its uploaded file
+// id returns the message's ID. The request's own field holds its progress instead.
+func (o *outgoing) id(request *keyed.Request) types.MessageID {
+	return keyed.MessageID(o.Conn.Hold.Cliente(), request.Key, request.BodyHash)
 }
 
-// post sends a post. It isn't known whether WhatsApp recognizes a repeated message ID in a channel, so a retry first looks for that ID
-// among the latest posts.
-func (s Service) post(ctx context.Context, channel types.JID, m *account.Message) (account.Sent, error) {
-	build := sync.OnceValues(func() (content, error) { return s.build(ctx, m) })
-	isRetry, err := s.Sender.IsRetry(ctx, m)
-	if err == nil && !isRetry { // upload before other keyed requests have to wait; a retry probably needs no upload
-		if err = s.Sender.CheckPace(m); err == nil {
-			_, err = build()
-		}
+func (o *outgoing) Recall(_ context.Context, request *keyed.Request) (_ send.Progress, err error) {
+	if o.earlier, err = progressOf(request); err != nil || o.earlier.SentAt.IsZero() {
+		return send.MaybeSent, err
 	}
-	if err != nil {
-		return account.Sent{}, err
-	}
-	return s.sendOnce(ctx, channel, m, func(request *keyed.Request, id types.MessageID, p progress) (sent account.Sent, err error) {
-		if request.Duplicate {
-			if sent, err = s.findPost(ctx, channel, id, p.StartedAt); err != nil || sent.Replayed {
-				return sent, err
-			}
-		}
-		c, err := build()
-		if err != nil {
-			return sent, err
-		}
-		err = s.Sender.InTurn(ctx, m, func() (err error) {
-			if err = (progress{StartedAt: time.Now()}).begin(ctx, request); err == nil {
-				sent, err = s.transmit(ctx, channel, id, c)
-			}
-			return err
-		})
-		return sent, err
-	})
+	o.setResult(request, account.Sent{Replayed: true, ServerID: o.earlier.ServerID, Timestamp: o.earlier.SentAt})
+	return send.Complete, nil
 }
 
-// build returns the content of a post, and uploads its file.
-func (s Service) build(ctx context.Context, m *account.Message) (c content, err error) {
-	client, err := s.Conn.CurrentClient()
-	if err != nil {
-		return c, s.Conn.CheckError(err)
-	}
-	if m.File != nil {
-		c.message, c.handle, err = s.Media.BuildPost(ctx, client, m.File, m.Text)
-		return c, s.Conn.CheckError(err)
-	}
-	if p := m.LinkPreview; p != nil && (!p.IfEnabled || s.Conn.Settings().LinkPreviews) {
-		text := &waE2E.ExtendedTextMessage{Text: &m.Text}
-		if s.Media.AddPostPreview(ctx, client, p, text); text.Title != nil {
-			return content{message: &waE2E.Message{ExtendedTextMessage: text}}, nil
-		}
-	}
-	return content{message: &waE2E.Message{Conversation: &m.Text}}, nil
+func (o *outgoing) Commit(ctx context.Context, request *keyed.Request) error {
+	return progress{StartedAt: time.Now()}.begin(ctx, request)
 }
 
-// transmit sends a post once, and waits for WhatsApp's acknowledgement.
-func (s Service) transmit(ctx context.Context, channel types.JID, id types.MessageID, c content) (account.Sent, error) {
-	var ack whatsmeow.SendResponse
-	err := s.change(ctx, func(ctx context.Context, client *whatsmeow.Client) (err error) {
-		ack, err = client.SendMessage(ctx, channel, c.message, whatsmeow.SendRequestExtra{
-			ID: id, MediaHandle: c.handle, Timeout: s.Conn.Node.AckTimeout.Or(conn.AckTimeout),
-		})
-		return err
-	})
-	if code := rejectionCode(err); code == codeUnauthorized || code == codeForbidden {
-		if current, readErr := s.Read(ctx, channel.String()); readErr == nil &&
-			(current.Role == account.ChannelFollower || current.Role == account.ChannelGuest) {
-			err = account.ErrNotChannelAdmin
-		}
-	}
-	return account.Sent{ServerID: ack.ServerID, Timestamp: ack.Timestamp.UTC()}, err
+// complete stores the result of a message that WhatsApp has accepted.
+func (o *outgoing) complete(ctx context.Context, request *keyed.Request, sent account.Sent) error {
+	o.setResult(request, sent)
+	return progress{ServerID: sent.ServerID, SentAt: sent.Timestamp}.finish(ctx, request)
 }
 
-// findPost looks for a post with an ID among those since the first attempt. Replayed is set if it exists.
-func (s Service) findPost(ctx context.Context, channel types.JID, id types.MessageID, since time.Time) (sent account.Sent, err error) {
-	const expected = 10 // posts between an attempt and its retry
-	err = s.scanPosts(ctx, channel, 0, expected, func(m *types.NewsletterMessage) bool {
-		if m.MessageID == id {
-			sent = account.Sent{Replayed: true, ServerID: m.MessageServerID, Timestamp: m.Timestamp.UTC()}
-		}
-		return !sent.Replayed && m.Timestamp.After(since.Add(-maxClockSkew))
-	})
-	if errors.Is(err, account.ErrChannelUnknown) {
-		return sent, err
-	}
-	return sent, asUnknownOutcome(err)
+func (o *outgoing) setResult(request *keyed.Request, sent account.Sent) {
+	o.sent = sent
+	o.sent.MessageID = o.id(request)
+	o.sent.Chat = o.channel.String()
 }

@@ -3,6 +3,8 @@ package conn
 import (
 	"context"
 	"time"
+
+	"session-manager/node/account"
 )
 
 const (
@@ -28,4 +30,47 @@ func AttemptDeadline(ctx context.Context) (limit time.Time, ok bool) {
 		limit = deadline.Add(-ResponseTime)
 	}
 	return limit, limit.Sub(now) >= MinAttempt
+}
+
+// WaitContext returns the context for a wait that precedes an attempt. It ends with the session, or when too little of the request's time
+// would be left for the attempt. WaitError then returns the reason.
+func (c *Conn) WaitContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	var cancel context.CancelFunc
+	if deadline, ok := ctx.Deadline(); ok {
+		ctx, cancel = context.WithDeadline(ctx, deadline.Add(-MinAttempt-ResponseTime))
+	} else {
+		ctx, cancel = context.WithCancel(ctx)
+	}
+
+	stop := context.AfterFunc(c.ctx, cancel)
+	return ctx, func() {
+		stop()
+		cancel()
+	}
+}
+
+// WaitError returns why a context from WaitContext has ended: the cause of the session's end, or else ErrBusy.
+func (c *Conn) WaitError() error {
+	if c.ctx.Err() != nil {
+		return c.Cause()
+	}
+	return account.ErrBusy
+}
+
+// Acquire takes a lock, which is a channel with capacity 1. Callers get it in order of arrival. The error is that of WaitError.
+func (c *Conn) Acquire(ctx context.Context, lock chan<- struct{}) error {
+	select {
+	case lock <- struct{}{}:
+		return nil
+	default:
+	}
+
+	ctx, cancel := c.WaitContext(ctx)
+	defer cancel()
+	select {
+	case lock <- struct{}{}:
+		return nil
+	case <-ctx.Done():
+		return c.WaitError()
+	}
 }

@@ -93,6 +93,15 @@ func IsOwnershipError(err error) bool {
 	return false
 }
 
+// UnknownOutcome converts an error that occurred after WhatsApp may have applied a request, because most errors promise that nothing was
+// done. It keeps nil, and ownership errors, which send the request to the next owner.
+func UnknownOutcome(err error) error {
+	if err == nil || IsOwnershipError(err) || errors.Is(err, ownership.ErrUnknownOutcome) {
+		return err
+	}
+	return fmt.Errorf("%w: %v", ownership.ErrUnknownOutcome, err)
+}
+
 // CheckError translates the error of an operation that is safe to repeat. A broken connection becomes ErrNotReady, so
 // that the caller retries.
 func (c *Conn) CheckError(err error) error {

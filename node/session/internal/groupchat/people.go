@@ -14,7 +14,7 @@ type Person struct {
 	JID     types.JID // as the caller named the person, with a phone number in the form that WhatsApp knows
 	Other   types.JID // the other address, if known; it may be sent to WhatsApp but not shown to callers
 	Token   []byte    // privacy token that shows that the person trusts the account, or nil
-	Missing bool      // WhatsApp has no such account
+	Skipped string    // the reason for leaving the person out of queries, such as NotOnWhatsApp; usually empty
 }
 
 // address returns the address by which a group knows a person, if that is known, and the other one.
@@ -32,7 +32,7 @@ func participants(people []Person, byNumber, isNew bool) []waBinary.Node {
 	seen := make(map[types.JID]bool, len(people))
 	for _, p := range people {
 		jid, other := p.address(byNumber)
-		if p.Missing || seen[jid] {
+		if p.Skipped != "" || seen[jid] {
 			continue
 		}
 		seen[jid] = true
@@ -77,8 +77,8 @@ func Results(
 		}
 		results[i].PersonID = personID(p.JID, other)
 		switch {
-		case p.Missing:
-			results[i].Reason = notOnWhatsApp
+		case p.Skipped != "" && row == nil:
+			results[i].Reason = p.Skipped
 		case row == nil: // the response doesn't mention this person
 			results[i].Reason = Unknown
 		default:

@@ -16,7 +16,7 @@ func row(attrs waBinary.Attrs) waBinary.Node { return waBinary.Node{Tag: "partic
 func TestResultsFindPeopleByEitherAddress(t *testing.T) {
 	people := []Person{
 		{JID: pn("1"), Other: lid("11")}, {JID: pn("2")}, {JID: lid("13"), Other: pn("3")}, {JID: lid("14"), Other: pn("4")},
-		{JID: pn("5"), Other: lid("15")}, {JID: pn("6"), Missing: true},
+		{JID: pn("5"), Other: lid("15")}, {JID: pn("6"), Skipped: NotOnWhatsApp},
 	}
 	rows := []waBinary.Node{
 		row(waBinary.Attrs{"jid": lid("14"), "phone_number": pn("4")}), row(waBinary.Attrs{"jid": pn("3"), "error": "404"}),
@@ -57,7 +57,7 @@ func TestReasonDependsOnAction(t *testing.T) {
 
 // A person who is named twice appears once, under the address that the group uses.
 func TestAQueryNamesEachPersonOnce(t *testing.T) {
-	people := []Person{{JID: pn("1"), Other: lid("11")}, {JID: lid("11"), Other: pn("1")}, {JID: pn("2"), Missing: true}}
+	people := []Person{{JID: pn("1"), Other: lid("11")}, {JID: lid("11"), Other: pn("1")}, {JID: pn("2"), Skipped: NotOnWhatsApp}}
 	for byNumber, want := range map[bool]types.JID{false: lid("11"), true: pn("1")} {
 		query := MembersQuery("remove", people, byNumber)
 		if got := query.GetChildren(); len(got) != 1 || got[0].Attrs["jid"] != want || len(got[0].Attrs) != 1 {

@@ -17,7 +17,7 @@ var (
 	notMember     = "NOT_MEMBER"
 	Privacy       = "PRIVACY" // the person's settings, or a block
 	leftRecently  = "LEFT_RECENTLY"
-	notOnWhatsApp = codes.NotOnWhatsApp.Name
+	NotOnWhatsApp = codes.NotOnWhatsApp.Name
 	banned        = codes.Banned.Name
 	full          = "FULL"
 	requested     = "REQUESTED" // an admin must approve the person
@@ -28,7 +28,7 @@ var (
 // reasons maps WhatsApp's error codes for a participant to reasons, by action.
 var reasons = map[string]map[int]string{
 	"add": {
-		401: Privacy, 402: banned, 403: Privacy, 404: notOnWhatsApp, 408: leftRecently, 409: alreadyMember, 419: full, 421: requested,
+		401: Privacy, 402: banned, 403: Privacy, 404: NotOnWhatsApp, 408: leftRecently, 409: alreadyMember, 419: full, 421: requested,
 		451: Privacy, // an invitation isn't possible either
 	},
 	"remove":  {404: notMember, 406: owner},

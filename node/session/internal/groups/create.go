@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,22 +37,23 @@ func (s *Service) createGroup(ctx context.Context, c *account.CreateGroup, reque
 		return s.replayCreation(ctx, c, m, request.Key)
 	case err == nil:
 		err = afterCreation(s.resumeCreation(ctx, c, m))
-	case len(m.people) > 0 && !m.anyExist() && !request.Duplicate:
-		return account.ErrNotOnWhatsApp // a group with only the account in it is useless
 	default: // the common case
-		err = s.create(ctx, c, &m, request)
+		_, err = s.addPeople(ctx, m.people, func(rejection error) ([]account.MemberResult, error) {
+			if len(m.people) > 0 && !m.anyRemain() && !request.Duplicate { // a group with only the account in it is useless
+				return nil, cmp.Or(rejection, account.ErrNotOnWhatsApp)
+			}
+			err := s.create(ctx, c, &m, request)
+			return c.Results, err
+		})
 	}
 	if err != nil || !c.Invite {
 		return err
 	}
-	return s.invite(ctx, request.Key, c.Group, c.Results)
+	return s.invite(ctx, request.Key, c.APIKey, c.Group, c.Results)
 }
 
 // create asks WhatsApp to create the group, and stores its JID.
 func (s *Service) create(ctx context.Context, c *account.CreateGroup, m *members, request *keyed.Request) error {
-	if err := s.addTokens(ctx, m.people); err != nil {
-		return err
-	}
 	if err := request.Put(ctx); err != nil {
 		return err
 	}
@@ -121,7 +123,7 @@ func (s *Service) replayCreation(ctx context.Context, c *account.CreateGroup, m 
 	if err := s.fillCreation(ctx, c, m, row); err != nil {
 		return err
 	}
-	return s.findInvitations(ctx, key, c.Group.ID, c.Results)
+	return s.explainAbsences(ctx, key, m, c.Results)
 }
 
 // fillCreation sets the results of c from a <group> node.

@@ -20,8 +20,9 @@ type Config struct {
 	Subjects   *resolve.Subjects
 	Media      *media.Service
 	Contacts   *contacts.Service // caches the pictures of groups
-	Sender     *send.Sender      // sends invitations
-	Lists      *fair.Pool        // MaxConcurrentLists slots, shared by all accounts of a node
+	Sender     *send.Sender      // applies the sending rules, and sends invitations
+	Outbox     Outbox
+	Lists      *fair.Pool // MaxConcurrentLists slots, shared by all accounts of a node
 }
 
 // Service runs one account's commands about groups. It is safe for concurrent use.
@@ -35,6 +36,7 @@ type Service struct {
 	media      *media.Service
 	contacts   *contacts.Service
 	sender     *send.Sender
+	outbox     Outbox
 
 	lister *groupchat.Lister
 }
@@ -43,7 +45,7 @@ type Service struct {
 func New(c *conn.Conn, cfg Config) *Service {
 	s := &Service{
 		conn: c, keyed: cfg.Keyed, recipients: cfg.Recipients, rosters: cfg.Rosters, timers: cfg.Timers, media: cfg.Media,
-		subjects: cfg.Subjects, contacts: cfg.Contacts, sender: cfg.Sender,
+		subjects: cfg.Subjects, contacts: cfg.Contacts, sender: cfg.Sender, outbox: cfg.Outbox,
 	}
 	s.lister = groupchat.NewLister(s, cfg.Lists)
 	return s

@@ -55,7 +55,7 @@ func (s *Service) changeAndInvite(ctx context.Context, c *account.ChangeMembers,
 	if !c.Invite {
 		return nil
 	}
-	return s.invite(ctx, request.Key, group, c.Results)
+	return s.invite(ctx, request.Key, c.APIKey, group, c.Results)
 }
 
 // replayMembers responds to a repeated request with the current state of each person. It doesn't add people who have
@@ -65,8 +65,13 @@ func (s *Service) replayMembers(ctx context.Context, c *account.ChangeMembers, m
 	if err != nil {
 		return err
 	}
-	c.Replayed, c.Results = true, groupchat.CurrentResults(c.Action, m.people, row.GetChildren(), m.personIDFunc(ctx))
-	return s.findInvitations(ctx, key, m.group.String(), c.Results)
+
+	c.Replayed = true
+	c.Results = groupchat.CurrentResults(c.Action, m.people, row.GetChildren(), m.personIDFunc(ctx))
+	if c.Action != "add" {
+		return nil
+	}
+	return s.explainAbsences(ctx, key, m, c.Results)
 }
 
 // DecideRequests approves or rejects requests to join a group.
@@ -92,19 +97,20 @@ type members struct {
 }
 
 func (s *Service) changeMembers(ctx context.Context, m members, action string) ([]account.MemberResult, error) {
-	if action == "add" {
-		if err := s.addTokens(ctx, m.people); err != nil {
-			return nil, err
-		}
+	change := func(error) ([]account.MemberResult, error) {
+		return s.mutateMembers(ctx, m, action, groupchat.MembersQuery(action, m.people, m.byNumber))
 	}
-	return s.mutateMembers(ctx, m, action, groupchat.MembersQuery(action, m.people, m.byNumber))
+	if action == "add" {
+		return s.addPeople(ctx, m.people, change)
+	}
+	return change(nil)
 }
 
-// mutateMembers sends a query that changes members, unless none of them is on WhatsApp, and returns the result for
+// mutateMembers sends a query that changes members, unless all of them are skipped, and returns the result for
 // each.
 func (s *Service) mutateMembers(ctx context.Context, m members, action string, query waBinary.Node) ([]account.MemberResult, error) {
 	var rows []waBinary.Node
-	if m.anyExist() {
+	if m.anyRemain() {
 		resp, err := s.mutateGroups(ctx, m.group, query)
 		s.rosters.Invalidate(m.group) // the next send must fetch the members, because it may precede WhatsApp's notification
 		if err != nil {
@@ -115,9 +121,9 @@ func (s *Service) mutateMembers(ctx context.Context, m members, action string, q
 	return groupchat.Results(action, m.people, rows, m.personIDFunc(ctx)), nil
 }
 
-// anyExist reports whether any of the people is on WhatsApp.
-func (m *members) anyExist() bool {
-	return slices.ContainsFunc(m.people, func(p groupchat.Person) bool { return !p.Missing })
+// anyRemain reports whether any of the people is not skipped.
+func (m *members) anyRemain() bool {
+	return slices.ContainsFunc(m.people, func(p groupchat.Person) bool { return p.Skipped == "" })
 }
 
 // personIDFunc returns a function that describes a person with the addresses that the account may see.
@@ -143,7 +149,7 @@ func (s *Service) findMembers(ctx context.Context, group string, names []string)
 	return m, err
 }
 
-// findPeople resolves people like the recipients of messages. It marks those who aren't on WhatsApp as Missing.
+// findPeople resolves people like the recipients of messages. It marks those who aren't on WhatsApp as skipped.
 func (s *Service) findPeople(ctx context.Context, client *whatsmeow.Client, names []string) ([]groupchat.Person, error) {
 	found := make([]groupchat.Person, len(names))
 	for i, name := range names {
@@ -166,7 +172,8 @@ func (s *Service) findPeople(ctx context.Context, client *whatsmeow.Client, name
 
 func (s *Service) findMember(ctx context.Context, client *whatsmeow.Client, p *groupchat.Person) error {
 	known, err := s.recipients.Resolve(ctx, p.JID)
-	if p.Missing = errors.Is(err, account.ErrNotOnWhatsApp) || errors.Is(err, account.ErrLIDUnknown); p.Missing {
+	if errors.Is(err, account.ErrNotOnWhatsApp) || errors.Is(err, account.ErrLIDUnknown) {
+		p.Skipped = groupchat.NotOnWhatsApp
 		return nil
 	}
 	if err != nil {
@@ -178,18 +185,4 @@ func (s *Service) findMember(ctx context.Context, client *whatsmeow.Client, p *g
 		p.Other, err = client.Store.LIDs.GetLIDForPN(ctx, known)
 	}
 	return err
-}
-
-// addTokens adds the privacy tokens that show WhatsApp that people trust the account, which lets the account add more
-// of them.
-func (s *Service) addTokens(ctx context.Context, people []groupchat.Person) (err error) {
-	for i := range people {
-		if people[i].Missing {
-			continue
-		}
-		if people[i].Token, err = s.conn.PrivacyToken(ctx, people[i].JID); err != nil {
-			return s.groupsError(err)
-		}
-	}
-	return nil
 }

@@ -23,6 +23,12 @@ const pageSize = 50
 // RequestHistory asks the phone for the messages that precede a stored one. The Importer stores the answer, if one comes. Besides the
 // errors of a send, it fails with a *HistoryPendingError, ErrNoHistoryAnchor, ErrNoSuchMessage or ErrNoPhoneSession.
 func (r *Requester) RequestHistory(ctx context.Context, c *account.RequestHistory) error {
+	unlock, err := r.keyed.Lock(ctx, "request history") // the phone answers one request at a time
+	if err != nil {
+		return err
+	}
+	defer unlock()
+
 	return r.keyed.Run(ctx, c.Key, c.BodyHash, func(request *keyed.Request) error {
 		c.ID = request.MessageID
 		earlier, _, err := r.records.get(ctx, c.ID)
@@ -33,7 +39,7 @@ func (r *Requester) RequestHistory(ctx context.Context, c *account.RequestHistor
 	})
 }
 
-// requestHistory stores and sends a request. Only one call runs at a time, because the caller holds the lock of keyed requests.
+// requestHistory stores and sends a request. Only one call runs at a time.
 func (r *Requester) requestHistory(ctx context.Context, c *account.RequestHistory, request *keyed.Request) error {
 	chat, err := r.addresses(ctx, c.Chat)
 	if err != nil {

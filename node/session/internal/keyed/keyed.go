@@ -1,17 +1,18 @@
-// Package keyed makes requests that aren't messages, such as creating a group, safe to retry under an idempotency key.
+// Package keyed makes messages and other requests, such as creating a group, safe to retry under an idempotency key.
 //
 // A request is stored as a send before it goes to WhatsApp, so a retry finds it even after a failover. The retry then knows whether an
-// earlier attempt may have been applied, and which result that attempt stored.
+// earlier attempt may have been applied, and which result that attempt stored. If the caller gave no key, unconfirmed.go recognizes a
+// retry by its body.
 package keyed
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/lib/autokey"
-	"session-manager/node/ownership"
-	"session-manager/node/session/internal/send"
+	"session-manager/node/session/internal/conn"
 )
 
 // Store stores the requests.
@@ -24,64 +25,104 @@ type Store interface {
 	PutResult(ctx context.Context, key, result string) error
 	// MarkAcked queues the write that marks a request as complete.
 	MarkAcked(key string, at time.Time)
+	// MarkResponseDelivered queues a record that the caller of a request without an idempotency key has received the response.
+	MarkResponseDelivered(key string)
+	// Open returns the requests without an idempotency key whose callers had received no response when the device was loaded.
+	Open() []account.Send
 }
 
-// Requests runs one account's keyed requests, one at a time. It is safe for concurrent use.
+// Requests tracks one account's keyed requests. Attempts at the same request run one at a time, and different requests don't wait for
+// each other. It is safe for concurrent use.
 type Requests struct {
-	cliente ownership.Cliente
-	store   Store
-	sender  *send.Sender  // recognizes retries that have no idempotency key
-	lock    chan struct{} // capacity 1: held by the request that is in flight
+	// Unconfirmed recognizes retries without an idempotency key.
+	Unconfirmed Unconfirmed
+
+	conn  *conn.Conn
+	store Store
+
+	mu    sync.Mutex // guards locks, and their users
+	locks map[string]*namedLock
+}
+
+// namedLock exists while a request holds it or waits for it.
+type namedLock struct {
+	held  chan struct{}
+	users int
 }
 
 // New returns the Requests of an account.
-func New(cliente ownership.Cliente, store Store, sender *send.Sender) *Requests {
-	return &Requests{cliente: cliente, store: store, sender: sender, lock: make(chan struct{}, 1)}
-}
-
-// Request is one attempt at a keyed request.
-type Request struct {
-	// Send is the stored record, or the one to store. Its MessageID is derived from the key until PutResult replaces it, and Acked means
-	// that an earlier attempt has completed.
-	account.Send
-	// Duplicate means that an earlier attempt has stored the request, and may have applied it.
-	Duplicate bool
-
-	store  Store
-	stored bool
+func New(c *conn.Conn, store Store) *Requests {
+	return &Requests{conn: c, store: store, locks: make(map[string]*namedLock)}
 }
 
 // Run calls attempt with the request that has this key and body hash. If attempt stores the request and returns nil, the request is
 // complete. Run returns attempt's error, ErrKeyReused, ErrBusy or a store error.
 func (r *Requests) Run(ctx context.Context, key string, hash [32]byte, attempt func(*Request) error) (err error) {
-	select {
-	case r.lock <- struct{}{}:
-		defer func() { <-r.lock }()
-	case <-ctx.Done():
-		return account.ErrBusy
-	}
-	request := &Request{store: r.store}
-	if autokey.Is(key) {
-		body, beginErr := r.sender.Unconfirmed.Begin(ctx, key, hash)
-		if beginErr != nil {
-			return beginErr
-		}
-		defer func() { r.sender.Unconfirmed.End(body, request.stored, err) }()
-		key = body.Key()
-	}
-	if request.Send, request.Duplicate, err = r.store.StoredSend(ctx, key); err != nil {
+	request, err := r.Begin(ctx, key, hash)
+	if err != nil {
 		return err
 	}
-	if request.Duplicate && request.BodyHash != hash {
-		return account.ErrKeyReused
+	defer func() { request.End(err) }()
+
+	if err := request.Load(ctx); err != nil {
+		return err
 	}
-	if request.stored = request.Duplicate; !request.Duplicate {
-		request.Send = account.Send{Key: key, MessageID: send.MessageID(r.cliente, key, hash), BodyHash: hash}
+	return attempt(request)
+}
+
+// Begin starts an attempt at a request, once any other attempt at it has ended. It doesn't read the store. The caller must call End.
+func (r *Requests) Begin(ctx context.Context, key string, hash [32]byte) (*Request, error) {
+	isKeyless := autokey.Is(key)
+	name := key
+	if isKeyless {
+		name = "body " + string(hash[:])
 	}
-	if err = attempt(request); err == nil && request.stored && !request.Acked {
-		r.store.MarkAcked(key, time.Now())
+	unlock, err := r.Lock(ctx, name)
+	if err != nil {
+		return nil, err
 	}
-	return err
+
+	request := &Request{requests: r, unlock: unlock}
+	if isKeyless {
+		if request.body, err = r.Unconfirmed.Begin(ctx, key, hash); err != nil {
+			unlock()
+			return nil, err
+		}
+		key = request.body.Key()
+	}
+	request.Send = account.Send{Key: key, MessageID: MessageID(r.conn.Hold.Cliente(), key, hash), BodyHash: hash}
+	return request, nil
+}
+
+// Lock acquires the lock with a name, for different requests that must not overlap. Begin uses keys as names, so other names must contain
+// a space, which callers' keys can't. The error is that of conn.Conn.Acquire.
+func (r *Requests) Lock(ctx context.Context, name string) (unlock func(), err error) {
+	held := r.addUsers(name, 1)
+	if err := r.conn.Acquire(ctx, held); err != nil {
+		r.addUsers(name, -1)
+		return nil, err
+	}
+	return func() {
+		<-held
+		r.addUsers(name, -1)
+	}, nil
+}
+
+// addUsers changes the number of a lock's users, and returns its channel.
+func (r *Requests) addUsers(name string, n int) chan struct{} {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	lock := r.locks[name]
+	if lock == nil {
+		lock = &namedLock{held: make(chan struct{}, 1)}
+		r.locks[name] = lock
+	}
+	lock.users += n
+	if lock.users == 0 {
+		delete(r.locks, name)
+	}
+	return lock.held
 }
 
 // StoredSend returns the message or request that is stored under a key, and whether there is one.
@@ -89,17 +130,26 @@ func (r *Requests) StoredSend(ctx context.Context, key string) (account.Send, bo
 	return r.store.StoredSend(ctx, key)
 }
 
-// Put stores the request unless it is stored already. Call it before sending the change to WhatsApp.
-func (r *Request) Put(ctx context.Context) error {
-	if r.stored {
-		return nil
+// IsRetry reports whether an earlier attempt at a request may have been sent. Between Begin and End, use Request.Load instead.
+func (r *Requests) IsRetry(ctx context.Context, key string, hash [32]byte) (bool, error) {
+	if autokey.Is(key) {
+		return r.Unconfirmed.isRetry(key, hash), nil
 	}
-	err := r.store.PutRequest(ctx, r.Send)
-	r.stored = err == nil
-	return err
+	_, ok, err := r.store.StoredSend(ctx, key)
+	return ok, err
 }
 
-// PutResult stores a result, which later attempts find in MessageID. The request must be stored.
-func (r *Request) PutResult(ctx context.Context, result string) error {
-	return r.store.PutResult(ctx, r.Key, result)
+// ResponseDelivered records that a caller without an idempotency key has received its response. A previous owner may
+// have sent that response, so the call may come at any time, even before this session has read the store.
+func (r *Requests) ResponseDelivered(key string) {
+	if stored, ok := r.Unconfirmed.confirm(key); ok {
+		r.store.MarkResponseDelivered(stored)
+	}
+}
+
+// LoadUnconfirmed takes over the requests whose callers got no response from a previous owner. Call it after the device has been loaded.
+func (r *Requests) LoadUnconfirmed() {
+	for _, key := range r.Unconfirmed.load(r.store.Open()) {
+		r.store.MarkResponseDelivered(key)
+	}
 }

@@ -36,11 +36,13 @@ type Gate struct {
 	store      Store
 	limits     *chatlimit.Tracker
 	recipients *resolve.Recipients
+
+	reserving chan struct{} // capacity 1; held by Reserve, so that concurrent requests can't take the same place in the window
 }
 
 // NewGate returns the Gate of an account.
 func NewGate(c *conn.Conn, store Store, limits *chatlimit.Tracker, recipients *resolve.Recipients) *Gate {
-	return &Gate{conn: c, store: store, limits: limits, recipients: recipients}
+	return &Gate{conn: c, store: store, limits: limits, recipients: recipients, reserving: make(chan struct{}, 1)}
 }
 
 // Check returns an *account.NewChatError if a message to a person would start a chat that the account may not start yet.
@@ -49,9 +51,13 @@ func (g *Gate) Check(ctx context.Context, to types.JID, fromOutbox bool) error {
 	return err
 }
 
-// Reserve is like Check, but also counts the chat. It returns the addresses to pass to Release, or nil if it has counted nothing. The
-// caller holds the send lock until the outcome is known, so that concurrent messages can't take the same place in the window.
+// Reserve is like Check, but also counts the chat. It returns the addresses to pass to Release, or nil if it has counted nothing.
 func (g *Gate) Reserve(ctx context.Context, to types.JID, fromOutbox bool) (counted []string, err error) {
+	if err := g.conn.Acquire(ctx, g.reserving); err != nil {
+		return nil, err
+	}
+	defer func() { <-g.reserving }()
+
 	jids, err := g.check(ctx, to, fromOutbox)
 	if jids == nil {
 		return nil, err

@@ -70,7 +70,5 @@ func (l *List) ReplyKey(ctx context.Context, k *Keyword) (string, error) {
 	return fmt.Sprint(replyKeyPrefix, entry.CreatedAt.UnixMicro()), nil
 }
 
-// Exempts reports whether a message may go to a listed person. That is the case for the reply to their opt-out, and for a deletion.
-func Exempts(m *account.Message) bool {
-	return strings.HasPrefix(m.Key, replyKeyPrefix) || m.Change != nil && m.Change.Kind == account.Revoke
-}
+// IsReplyKey reports whether an idempotency key comes from ReplyKey.
+func IsReplyKey(key string) bool { return strings.HasPrefix(key, replyKeyPrefix) }

@@ -34,6 +34,8 @@ func (s Service) SetChatTimer(ctx context.Context, c *account.SetChatTimer) erro
 	if err != nil {
 		return err
 	}
+	c.Replayed = sent.Replayed
+
 	// WhatsApp's time is in seconds, like that of the other person's changes. A replay stores the timer in case the first attempt couldn't,
 	// but must not undo a later change.
 	timer := account.ChatTimer{Seconds: c.Seconds, SetAt: sent.Timestamp}

@@ -69,7 +69,7 @@ func itemKey(parentID string, index int) string { return fmt.Sprintf("album %s %
 
 // checkNotAlbum rejects the ID of an album's parent. Phones show only the items, so changing the parent has no visible effect.
 func (b *builder) checkNotAlbum(ctx context.Context, id string) error {
-	isAlbum, err := b.isRetry(ctx, &account.Message{Key: itemKey(id, 0)})
+	_, isAlbum, err := b.sends.StoredSend(ctx, itemKey(id, 0))
 	if err == nil && isAlbum {
 		return fmt.Errorf("%w: %s is the ID of an album: use the IDs of its items, from message_ids", account.ErrInvalidMessage, id)
 	}
@@ -111,20 +111,21 @@ func (s *Sender) sendItems(
 	return sent, nil
 }
 
-// replayAlbum is the part of replayStored for an album whose parent has been acknowledged. Items are sent in order, so the album is
-// complete if its last item is.
-func (s *Sender) replayAlbum(ctx context.Context, m *account.Message, sent account.Sent, cause error) (account.Sent, error) {
-	last, ok, err := s.store.StoredSend(ctx, s.itemSend(m, sent.MessageID, len(m.Album)-1).Key)
-	if err != nil || !ok || !last.Acked {
-		if cause == nil || err == nil && reportsCause(m, cause) {
-			return account.Sent{}, cause
-		}
-		return account.Sent{}, incompleteAlbum(cause)
+// recallAlbum reports how far an album got whose parent has been acknowledged, and adds the IDs of its items to sent. Items are sent in
+// order, so the album is complete if its last item is.
+func (s *Sender) recallAlbum(ctx context.Context, m *account.Message, sent *account.Sent) (Progress, error) {
+	last, _, err := s.store.StoredSend(ctx, itemKey(sent.MessageID, len(m.Album)-1))
+	if err != nil {
+		return PartlySent, incompleteAlbum(err)
 	}
+	if !last.Acked {
+		return PartlySent, nil
+	}
+
 	for i := range m.Album {
 		sent.ItemIDs = append(sent.ItemIDs, s.itemSend(m, sent.MessageID, i).MessageID)
 	}
-	return sent, nil
+	return Complete, nil
 }
 
 // incompleteAlbum returns the error for an album that cause has interrupted. It hides cause from errors.Is, because most errors, and a move

@@ -24,7 +24,7 @@ type builder struct {
 	recipients *resolve.Recipients
 	rosters    *resolve.Rosters
 	media      *media.Service
-	isRetry    func(context.Context, *account.Message) (bool, error) // Sender.IsRetry
+	sends      Store
 }
 
 // buildAll builds a message and, if it is an album, its items. It runs before the send lock is taken, so that its lookups and uploads

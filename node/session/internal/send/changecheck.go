@@ -152,7 +152,7 @@ func (b *builder) checkStillShown(
 		return nil
 	}
 	if m.Change != nil && m.Change.Kind == account.Revoke { // the deletion may be this request's earlier attempt, which must be able to finish
-		if retry, err := b.isRetry(ctx, m); retry || err != nil {
+		if _, retry, err := b.sends.StoredSend(ctx, m.Key); retry || err != nil {
 			return err
 		}
 	}

@@ -26,9 +26,8 @@ func TestOverviewCountsAMessageOnce(t *testing.T) {
 		"without a lease":        {err: ownership.ErrLeaseLost},
 		"outcome unknown":        {err: ownership.ErrUnknownOutcome},
 	} {
-		m := new(account.Message)
-		m.OutboxID = c.outboxID
-		if got := countsOf(m, &account.Sent{Replayed: c.replayed}, outcome(c.err)); got != c.want {
+		p := pipeline{Job: Job{fromOutbox: c.outboxID != ""}, sent: Transmission{Replayed: c.replayed}}
+		if got := p.counts(outcome(c.err)); got != c.want {
 			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
 		}
 	}

@@ -31,6 +31,7 @@ var outcomes = []struct {
 	{account.ErrGroupUnknown, "group_unknown"}, {account.ErrNotInGroup, "not_in_group"}, {account.ErrAdminsOnly, "admins_only"},
 	{account.ErrChannelUnknown, "invalid"}, {account.ErrPostUnknown, "invalid"}, {account.ErrReactionNotAllowed, "invalid"},
 	{account.ErrNotChannelAdmin, "not_admin"},
+	{account.ErrStoryPrivacy, "invalid"}, {account.ErrStoryNotFound, "invalid"}, {account.ErrStoryNoRecipients, "reached_nobody"},
 	{account.ErrOptedOut, "opted_out"}, {account.ErrOutboxItemGone, "withdrawn"}, {account.ErrStorageFull, "storage_full"},
 	{account.ErrNoResponse, "no_answer"}, {account.ErrKeyReused, "key_reused"},
 	{account.ErrStoreFailed, "store_failed"}, {account.ErrStoreUnavailable, "store_unavailable"}, {account.ErrBusy, "busy"},
@@ -58,7 +59,7 @@ func outcome(err error) string {
 		return outcomeThrottled
 	case errors.As(err, &paced):
 		return outcomePaced
-	case errors.As(err, new(*account.NewChatError)):
+	case errors.As(err, new(*account.NewChatError)), errors.As(err, new(*account.StoryLimitError)):
 		return outcomeNewChat
 	}
 	for _, o := range outcomes {
@@ -69,25 +70,26 @@ func outcome(err error) string {
 	return outcomeFailed
 }
 
-// count records the result of a send in the metrics and for the overview.
-func (s *Sender) count(m *account.Message, sent *account.Sent, err error) {
-	node, label := s.conn.Node, outcome(err)
-	node.Metrics.Sends.WithLabelValues(label).Inc()
-	if counts := countsOf(m, sent, label); counts != (account.MessageCounts{}) && node.CountMessages != nil {
-		node.CountMessages(s.conn.Hold.Cliente(), counts)
+// count records the result of a job in the metrics and for the overview.
+func (p *pipeline) count(err error) {
+	c := p.sender.conn
+	label := outcome(err)
+	c.Node.Metrics.Sends.WithLabelValues(label).Inc()
+	if counts := p.counts(label); counts != (account.MessageCounts{}) && c.Node.CountMessages != nil {
+		c.Node.CountMessages(c.Hold.Cliente(), counts)
 	}
 }
 
-// countsOf returns what a send with the given outcome adds to the overview.
-func countsOf(m *account.Message, sent *account.Sent, label string) account.MessageCounts {
+// counts returns what a job with the given outcome adds to the overview.
+func (p *pipeline) counts(label string) account.MessageCounts {
 	switch label {
 	case "sent":
-		if !sent.Replayed {
+		if p.earlier != Complete && !p.sent.Replayed {
 			return account.MessageCounts{Sent: 1}
 		}
 	case "unknown", "fenced", "lease_lost", "moved", outcomePaced: // the router or the caller repeats the request
 	default:
-		if m.OutboxID == "" { // an item of the outbox is retried, and counts when it has failed for good
+		if !p.fromOutbox { // an item of the outbox is retried, and counts when it has failed for good
 			return account.MessageCounts{Failed: 1}
 		}
 	}

@@ -114,7 +114,7 @@ func (d *delivery) loadExisting() (sent account.Sent, retry bool, err error) {
 	return account.Sent{}, true, nil
 }
 
-// finalError translates the error of the last attempt, and keeps the attempt for reportFailure.
+// finalError translates the error of the last attempt, and keeps the attempt for recordFailure.
 func (d *delivery) finalError(res attemptResult) error {
 	switch {
 	case d.sender.conn.Context().Err() != nil:
@@ -129,15 +129,6 @@ func (d *delivery) finalError(res attemptResult) error {
 		res.err = err
 		d.failure = &res
 	}
-	return err
-}
-
-// reportFailure adds the expiry of a limit on new chats to the error of a send, and reports a failed attempt in a
-// message.ack event.
-func (d *delivery) reportFailure(ctx context.Context, err error) error {
-	err = d.sender.limits.Explain(ctx, err)
-	d.pauseNewChats()
-	d.recordFailure(err)
 	return err
 }
 

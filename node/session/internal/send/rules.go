@@ -8,72 +8,98 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/sendrules"
 	"session-manager/node/session/internal/addr"
-	"session-manager/node/session/internal/optout"
 )
 
-// ruleCheck applies the opt-out list and the limits on new chats to one message. Neither applies to groups.
-type ruleCheck struct {
+// Recipient applies the opt-out list and the limits on new chats to one person whom a request reaches. A nil Recipient passes all checks.
+type Recipient struct {
 	sender  *Sender
-	message *account.Message
-	to      types.JID // the recipient as the caller wrote it
+	kind    *sendrules.Kind
+	person  types.JID
+	message *account.Message // nil unless the request is a message to a chat
 
-	// The addresses and the version of the opt-out list with which the recipient last passed.
+	// The addresses and the version of the opt-out list with which the person last passed.
 	checked []types.JID
 	version int
+
+	counted []string // the addresses under which Reserve has counted a new chat
 }
 
-// beforeLookup applies both rules with what the account already knows, so that a rejected message causes no query to WhatsApp.
-func (r *ruleCheck) beforeLookup(ctx context.Context) error {
-	if err := r.checkOptOut(ctx); err != nil || !r.mayStartChat() {
+// Recipient returns the checks for a person who gets a request of the given kind.
+func (s *Sender) Recipient(kind *sendrules.Kind, person types.JID) *Recipient {
+	return &Recipient{sender: s, kind: kind, person: person}
+}
+
+func (r *Recipient) obeys(rule sendrules.Rule) bool { return r != nil && r.kind.Obeys(rule) }
+
+func (r *Recipient) fromOutbox() bool { return r.message != nil && r.message.OutboxID != "" }
+
+// Check returns ErrOptedOut or an *account.NewChatError if the request must not reach the person. It never asks WhatsApp.
+func (r *Recipient) Check(ctx context.Context) error {
+	if err := r.CheckOptOut(ctx); err != nil || !r.obeys(sendrules.NewChats) {
 		return err
 	}
-	return r.sender.newChats.Check(ctx, r.to, r.message.OutboxID != "")
+	return r.sender.newChats.Check(ctx, r.person, r.fromOutbox())
 }
 
-// beforeAttempt applies both rules again, because the message may have waited. Its results are those of newchat.Gate.Reserve. The caller
-// holds the send lock.
-func (r *ruleCheck) beforeAttempt(ctx context.Context) (counted []string, err error) {
-	if err := r.checkOptOut(ctx); err != nil || !r.mayStartChat() {
-		return nil, err
+// Reserve is like Check, but also counts a new chat.
+func (r *Recipient) Reserve(ctx context.Context) (err error) {
+	if err := r.CheckOptOut(ctx); err != nil || !r.obeys(sendrules.NewChats) {
+		return err
 	}
-	return r.sender.newChats.Reserve(ctx, r.to, r.message.OutboxID != "")
+	r.counted, err = r.sender.newChats.Reserve(ctx, r.person, r.fromOutbox())
+	return err
 }
 
-// checkOptOut returns ErrOptedOut if the recipient is listed. A repeated call reads the list only if the list has changed, or the account
-// has learned another of the recipient's addresses.
-func (r *ruleCheck) checkOptOut(ctx context.Context) error {
-	if r.to.Server == types.GroupServer || optout.Exempts(r.message) {
+// Release undoes Reserve, for a request that certainly didn't reach the person.
+func (r *Recipient) Release() {
+	if r != nil && r.counted != nil {
+		r.sender.newChats.Release(r.counted)
+	}
+}
+
+// CheckOptOut returns ErrOptedOut if the person is listed. A repeated call reads the list only if the list has changed, or the account has
+// learned another of the person's addresses.
+func (r *Recipient) CheckOptOut(ctx context.Context) error {
+	if !r.obeys(sendrules.OptOuts) {
 		return nil
 	}
 	version, err := r.sender.optOuts.Version(ctx)
 	if err != nil || !r.sender.conn.Settings().HasOptOuts {
 		return err
 	}
-	person, err := r.sender.recipients.Addresses(ctx, r.to)
-	if err != nil || version == r.version && slices.Equal(person, r.checked) {
+	addresses, err := r.sender.recipients.Addresses(ctx, r.person)
+	if err != nil || version == r.version && slices.Equal(addresses, r.checked) {
 		return err
 	}
-	r.checked, r.version = person, version
-	return r.sender.optOuts.Check(ctx, addr.Strings(person))
+
+	if err := r.sender.optOuts.Check(ctx, addr.Strings(addresses)); err != nil {
+		return err
+	}
+	r.checked = addresses
+	r.version = version
+	return nil
 }
 
-// mayStartChat reports whether the limits on new chats apply. The messages that a listed person may get always continue a chat.
-func (r *ruleCheck) mayStartChat() bool {
-	return r.to.Server != types.GroupServer && !optout.Exempts(r.message)
+// checkStorage returns ErrStorageFull if the storage limit rejects a message. An item of the outbox was checked when it was accepted, and
+// a message that may have been sent must be able to complete.
+func (p *pipeline) checkStorage(ctx context.Context) error {
+	if p.fromOutbox || !p.Kind.Obeys(sendrules.Storage) {
+		return nil
+	}
+	full := p.sender.storage.CheckStorage(ctx)
+	if full == nil {
+		return nil
+	}
+
+	if err := p.recall(ctx); err != nil || p.earlier != NotSent {
+		return err
+	}
+	return full
 }
 
 // isRuleError reports whether the opt-out list, a limit on new chats or the storage limit has rejected a message.
 func isRuleError(err error) bool {
 	return errors.Is(err, account.ErrOptedOut) || errors.Is(err, account.ErrStorageFull) || errors.As(err, new(*account.NewChatError))
-}
-
-// reportsCause reports whether the retry of an incomplete send fails with cause instead of an unknown outcome. The outbox knows that its
-// item may have been sent, and needs the cause to decide how long to wait. A direct caller retries after a limit on new chats anyway, but
-// would conclude from ErrOptedOut that nothing was sent.
-func reportsCause(m *account.Message, cause error) bool {
-	if m.OutboxID != "" {
-		return isRuleError(cause) || errors.As(cause, new(*account.PacedError))
-	}
-	return m.Album == nil && errors.As(cause, new(*account.NewChatError))
 }

@@ -13,12 +13,6 @@ type Store interface {
 	StoredSend(ctx context.Context, key string) (account.Send, bool, error)
 	// MarkAcked queues the acknowledgement of a stored send.
 	MarkAcked(key string, at time.Time)
-	// MarkResponseDelivered queues a record that the caller of a send without an idempotency key has received the
-	// response.
-	MarkResponseDelivered(key string)
-	// Open returns the sends without an idempotency key whose callers had received no response when the device was
-	// loaded.
-	Open() []account.Send
 	// RecordReceipt queues a receipt for messages that the account has sent. It doesn't block.
 	RecordReceipt(r account.Receipt)
 	// Choices returns the choices that a sent message offers, or nil. It queries the database only if the ID marks the
@@ -59,4 +53,10 @@ type FailureReporter interface {
 	// OnFailure returns a context under which the store reports failures: it calls failed before it returns from a call
 	// that it couldn't complete. This includes the device's stores.
 	OnFailure(ctx context.Context, failed func(error)) context.Context
+}
+
+// StorageLimit limits what the account stores in the database.
+type StorageLimit interface {
+	// CheckStorage returns ErrStorageFull if the account may send no new messages.
+	CheckStorage(ctx context.Context) error
 }

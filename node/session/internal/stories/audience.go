@@ -12,6 +12,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/sendrules"
 	"session-manager/node/session/internal/addr"
 )
 
@@ -194,9 +195,6 @@ func (s *Service) lookUp(ctx context.Context, people audience) error {
 
 // applyRules leaves out the people who are on the deny list, have opted out, or are strangers while WhatsApp limits new chats.
 func (s *Service) applyRules(ctx context.Context, people audience, denied []types.JID) error {
-	if _, err := s.cfg.OptOuts.Version(ctx); err != nil { // waits for a change in progress
-		return err
-	}
 	pausedUntil, err := s.cfg.Limits.PausedUntil(ctx)
 	if err != nil {
 		return err
@@ -206,7 +204,7 @@ func (s *Service) applyRules(ctx context.Context, people audience, denied []type
 		return err
 	}
 	err = people.leaveOut(account.LeftOutOptedOut, func(r *recipient) (bool, error) {
-		err := s.cfg.OptOuts.Check(ctx, addr.Strings(r.addresses))
+		err := s.cfg.Sender.Recipient(sendrules.Status, r.lid()).Check(ctx)
 		if errors.Is(err, account.ErrOptedOut) {
 			return true, nil
 		}

@@ -9,46 +9,66 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/sendrules"
 	"session-manager/node/session/internal/keyed"
+	"session-manager/node/session/internal/send"
 )
 
-// Delete deletes a status for its recipients, including those who have opted out or were put on the deny list since. The caller has called
-// conn.Conn.Admit.
+// Delete deletes a status for its recipients, including those who have opted out or were put on the deny list since.
 func (s *Service) Delete(ctx context.Context, c *account.DeleteStory) error {
-	client, err := s.conn.CurrentClient()
-	if err != nil {
-		return s.conn.CheckError(err)
-	}
-	return s.cfg.Keyed.Run(ctx, c.Key, c.BodyHash, func(request *keyed.Request) error {
-		if c.Replayed = request.Acked; c.Replayed {
-			return nil
-		}
-		key := storyKey(client, c.ID)
-		story, err := s.cfg.Store.Story(ctx, key)
-		if err != nil {
-			return err
-		}
-		if !story.Found {
-			return account.ErrStoryNotFound
-		}
-		if err := s.waitTurn(ctx, request.Duplicate, c.MaxPaceWait); err != nil {
-			return err
-		}
-		defer s.cfg.Sender.Unlock()
-		to, err := s.revokeAddresses(ctx, client, story.LIDs)
-		if err != nil {
-			return err
-		}
-		if err := request.Put(ctx); err != nil {
-			return err
-		}
-		if err := s.cfg.Store.MarkStoryDeleted(ctx, key); err != nil {
-			return err
-		}
-		revoke := client.BuildRevoke(types.StatusBroadcastJID, types.EmptyJID, c.ID)
-		_, err = s.transmit(ctx, client, outgoing{send: request.Send, content: revoke, to: to})
-		return err
+	return s.cfg.Sender.Run(ctx, send.Job{
+		Kind: sendrules.Deletion, Carrier: &deletion{outgoing: outgoing{Service: s}, command: c},
+		Key: c.Key, BodyHash: c.BodyHash, MaxPaceWait: c.MaxPaceWait,
 	})
+}
+
+// deletion is the send.Carrier that deletes a status.
+type deletion struct {
+	outgoing
+	command *account.DeleteStory
+	story   account.StoredStory
+}
+
+func (d *deletion) Recall(_ context.Context, request *keyed.Request) (send.Progress, error) {
+	if !request.Acked {
+		return send.MaybeSent, nil
+	}
+	d.command.Replayed = true
+	return send.Complete, nil
+}
+
+func (d *deletion) Resolve(ctx context.Context) (err error) {
+	if err := d.connect(); err != nil {
+		return err
+	}
+	d.story, err = d.cfg.Store.Story(ctx, storyKey(d.client, d.command.ID))
+	if err == nil && !d.story.Found {
+		return account.ErrStoryNotFound
+	}
+	return err
+}
+
+func (d *deletion) Build(context.Context, *keyed.Request) error {
+	d.content = d.client.BuildRevoke(types.StatusBroadcastJID, types.EmptyJID, d.command.ID)
+	return nil
+}
+
+func (d *deletion) Commit(ctx context.Context, request *keyed.Request) (err error) {
+	if err := d.Resolve(ctx); err != nil { // again, because a retry of the status may have reached more people
+		return err
+	}
+	if d.to, err = d.revokeAddresses(ctx, d.client, d.story.LIDs); err != nil {
+		return err
+	}
+	if err := request.Put(ctx); err != nil {
+		return err
+	}
+	return d.cfg.Store.MarkStoryDeleted(ctx, storyKey(d.client, d.command.ID))
+}
+
+func (d *deletion) Transmit(ctx context.Context, request *keyed.Request) (send.Transmission, error) {
+	sent, err := d.transmit(ctx, request.Send)
+	return send.Transmission{MaybeArrived: sent.maybeDelivered}, err
 }
 
 // revokeAddresses returns the addresses to which a deletion is sent. whatsmeow drops those on the deny list, so a recipient whose LID has

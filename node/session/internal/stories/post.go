@@ -2,150 +2,136 @@ package stories
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"time"
 
-	"go.mau.fi/whatsmeow"
 	waBinary "go.mau.fi/whatsmeow/binary"
 	"go.mau.fi/whatsmeow/proto/waE2E"
 
 	"session-manager/node/account"
-	"session-manager/node/ownership"
+	"session-manager/node/sendrules"
 	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/keyed"
+	"session-manager/node/session/internal/send"
 )
 
 // Post posts a status, and returns when WhatsApp's server has acknowledged it. A retry with the same key returns the first result, or
-// sends the status again under the same ID if the outcome was unknown. The caller has called conn.Conn.Admit.
+// sends the status again under the same ID if the outcome was unknown.
 func (s *Service) Post(ctx context.Context, c *account.PostStory) error {
-	client, err := s.conn.CurrentClient()
-	if err != nil {
-		return s.conn.CheckError(err)
-	}
-	isRetry, err := s.cfg.Sender.IsRetry(ctx, &account.Message{Key: c.Key, BodyHash: c.BodyHash})
-	if err != nil {
-		return err
-	}
-	var content *waE2E.Message
-	if !isRetry { // other keyed requests need not wait for the lookups and the upload
-		if content, err = s.prepare(ctx, client, c); err != nil {
-			return err
-		}
-	}
-	return s.cfg.Keyed.Run(ctx, c.Key, c.BodyHash, func(request *keyed.Request) error {
-		r, replayed := parseResult(request.MessageID)
-		if !replayed {
-			if r, err = s.postOnce(ctx, client, c, request, content); err != nil {
-				return err
-			}
-		}
-		c.Posted = s.describe(ctx, r, c.To)
-		c.Posted.Replayed = replayed
-		return nil
+	return s.cfg.Sender.Run(ctx, send.Job{
+		Kind: sendrules.Status, Carrier: &post{outgoing: outgoing{Service: s}, command: c},
+		Key: c.Key, BodyHash: c.BodyHash, MaxPaceWait: c.MaxPaceWait,
 	})
 }
 
-// prepare builds a status and uploads its file, unless the request would be rejected anyway.
-func (s *Service) prepare(ctx context.Context, client *whatsmeow.Client, c *account.PostStory) (*waE2E.Message, error) {
-	if _, err := s.chooseAudience(ctx, client, c.To); err != nil {
-		return nil, err
-	}
-	if c.File != nil {
-		content, err := s.cfg.Media.BuildMessage(ctx, client, c.File, c.Text, nil)
-		return content, s.conn.CheckError(err)
-	}
-	return &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{
-		Text: &c.Text, BackgroundArgb: &c.Background, TextArgb: &c.TextColor, Font: waE2E.ExtendedTextMessage_FontType(c.Font).Enum(),
-	}}, nil
+// post is the send.Carrier of a status.
+type post struct {
+	outgoing
+	command *account.PostStory
+
+	people      audience
+	isRepeating bool // an earlier attempt may have been delivered
 }
 
-// postOnce makes one attempt at a request that isn't complete. content is nil if the status hasn't been prepared.
-func (s *Service) postOnce(
-	ctx context.Context, client *whatsmeow.Client, c *account.PostStory, request *keyed.Request, content *waE2E.Message,
-) (_ result, err error) {
-	key := storyKey(client, request.MessageID)
-	var earlier account.StoredStory
-	if request.Duplicate {
-		if earlier, err = s.cfg.Store.Story(ctx, key); err != nil {
-			return result{}, unknownOutcome(err)
-		}
+func (p *post) Recall(ctx context.Context, request *keyed.Request) (send.Progress, error) {
+	if r, ok := parseResult(request.MessageID); ok {
+		p.command.Posted = p.describe(ctx, r, p.command.To)
+		p.command.Posted.Replayed = true
+		return send.Complete, nil
 	}
-	if earlier.Found { // an earlier attempt may have been delivered, so no error may claim that nothing was sent
-		defer func() { err = unknownOutcome(err) }()
-	} else if err := s.cfg.Storage.CheckStorage(ctx); err != nil {
-		return result{}, err
+	if err := p.connect(); err != nil {
+		return send.MaybeSent, err
 	}
-	if content == nil {
-		if content, err = s.prepare(ctx, client, c); err != nil {
-			return result{}, err
-		}
+
+	earlier, err := p.cfg.Store.Story(ctx, storyKey(p.client, request.MessageID))
+	if err == nil && !earlier.Found {
+		return send.NotSent, nil
 	}
-	if err := s.waitTurn(ctx, earlier.Found, c.MaxPaceWait); err != nil {
-		return result{}, err
+	p.isRepeating = true
+	return send.MaybeSent, conn.UnknownOutcome(err)
+}
+
+func (p *post) Resolve(ctx context.Context) (err error) {
+	if err := p.connect(); err != nil {
+		return err
 	}
-	defer s.cfg.Sender.Unlock()
-	people, err := s.chooseAudience(ctx, client, c.To) // again, because the request may have waited
-	if err != nil {
-		return result{}, err
+	p.people, err = p.chooseAudience(ctx, p.client, p.command.To)
+	return err
+}
+
+func (p *post) Build(ctx context.Context, _ *keyed.Request) (err error) {
+	c := p.command
+	p.nodes = &[]waBinary.Node{{Tag: "meta", Attrs: waBinary.Attrs{"status_setting": "allowlist"}}} // as for "Only share with"
+	if c.File != nil {
+		p.content, err = p.cfg.Media.BuildMessage(ctx, p.client, c.File, c.Text, nil)
+		return p.conn.CheckError(err)
+	}
+
+	p.content = &waE2E.Message{ExtendedTextMessage: &waE2E.ExtendedTextMessage{
+		Text: &c.Text, BackgroundArgb: &c.Background, TextArgb: &c.TextColor, Font: waE2E.ExtendedTextMessage_FontType(c.Font).Enum(),
+	}}
+	return nil
+}
+
+func (p *post) Commit(ctx context.Context, request *keyed.Request) error {
+	if err := p.Resolve(ctx); err != nil { // again, because the request may have waited
+		return err
 	}
 	if err := request.Put(ctx); err != nil {
-		return result{}, err
+		return err
 	}
-	var sent transmission
-	lids := people.lids()
-	if err = s.cfg.Store.PutStory(ctx, key, addr.Strings(lids), time.Now()); err == nil {
-		sent, err = s.transmit(ctx, client, outgoing{
-			send: request.Send, content: content, to: lids,
-			nodes: &[]waBinary.Node{{Tag: "meta", Attrs: waBinary.Attrs{"status_setting": "allowlist"}}}, // as for "Only share with"
-		})
-	}
+
+	p.to = p.people.lids()
+	err := p.cfg.Store.PutStory(ctx, storyKey(p.client, request.MessageID), addr.Strings(p.to), time.Now())
 	if err != nil {
-		if !earlier.Found && !sent.maybeDelivered {
-			s.discard(key)
-		}
-		return result{}, err
+		p.discard(request)
 	}
-	return s.complete(request, people, sent)
+	return err
+}
+
+func (p *post) Transmit(ctx context.Context, request *keyed.Request) (send.Transmission, error) {
+	sent, err := p.transmit(ctx, request.Send)
+	if err == nil {
+		err = p.complete(ctx, request, sent)
+	} else if !sent.maybeDelivered {
+		p.discard(request)
+	}
+	return send.Transmission{MaybeArrived: sent.maybeDelivered}, err
+}
+
+func (p *post) Explain(ctx context.Context, err error) error {
+	err = p.outgoing.Explain(ctx, err)
+	if p.isRepeating {
+		return conn.UnknownOutcome(err)
+	}
+	return err
 }
 
 // complete stores the result of a status that WhatsApp has acknowledged.
-func (s *Service) complete(request *keyed.Request, people audience, sent transmission) (result, error) {
-	for i := range people {
-		if r := &people[i]; r.leftOut == "" && !sent.reached(r.lid()) {
+func (p *post) complete(ctx context.Context, request *keyed.Request, sent transmission) error {
+	for i := range p.people {
+		if r := &p.people[i]; r.leftOut == "" && !sent.reached(r.lid()) {
 			r.leftOut = account.LeftOutUnreachable
 		}
 	}
-	r := newResult(request.MessageID, sent.at, people)
+	r := newResult(request.MessageID, sent.at, p.people)
 	if r.recipients == 0 {
-		return result{}, account.ErrNoRecipientDevice
+		return account.ErrNoRecipientDevice
 	}
-	if err := request.PutResult(s.conn.Context(), r.String()); err != nil { // a retry then sends a copy, which phones drop
-		s.conn.Log.Warn("storing the result of a status failed", "err", err)
+
+	if err := request.PutResult(p.conn.Context(), r.String()); err != nil { // a retry then sends a copy, which phones drop
+		p.conn.Log.Warn("storing the result of a status failed", "err", err)
 	}
-	return r, nil
+	p.command.Posted = p.describe(ctx, r, p.command.To)
+	return nil
 }
 
-// discard stops counting the recipients of a status that certainly wasn't delivered.
-func (s *Service) discard(key string) {
-	if err := s.cfg.Store.DiscardStory(s.conn.Context(), key); err != nil {
-		s.conn.Log.Warn("removing the recipients of an undelivered status failed", "err", err)
+// discard stops counting the recipients of a status that this attempt didn't deliver, unless an earlier attempt may have.
+func (p *post) discard(request *keyed.Request) {
+	if p.isRepeating {
+		return
 	}
-}
-
-// waitTurn acquires the send lock. As with messages, a retry doesn't wait for the account's pace, because its caller needs the outcome.
-func (s *Service) waitTurn(ctx context.Context, isRetry bool, maxWait time.Duration) error {
-	if isRetry {
-		return s.cfg.Sender.Lock(ctx)
+	if err := p.cfg.Store.DiscardStory(p.conn.Context(), storyKey(p.client, request.MessageID)); err != nil {
+		p.conn.Log.Warn("removing the recipients of an undelivered status failed", "err", err)
 	}
-	return s.cfg.Sender.WaitTurn(ctx, maxWait)
-}
-
-// unknownOutcome turns an error into ownership.ErrUnknownOutcome. It keeps ownership errors, which send the request to the next owner.
-func unknownOutcome(err error) error {
-	if err == nil || conn.IsOwnershipError(err) || errors.Is(err, ownership.ErrUnknownOutcome) {
-		return err
-	}
-	return fmt.Errorf("%w: %v", ownership.ErrUnknownOutcome, err)
 }

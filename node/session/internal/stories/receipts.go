@@ -15,7 +15,7 @@ import (
 	"session-manager/node/session/internal/addr"
 )
 
-// idPrefix begins every ID from send.MessageID. The statuses of phones have other IDs, so their receipts need no query.
+// idPrefix begins every ID from keyed.MessageID. The statuses of phones have other IDs, so their receipts need no query.
 const idPrefix = "3EB0"
 
 // HandleReceipt stores story.viewed when a recipient has opened a status that was posted through the API. It returns false if WhatsApp must

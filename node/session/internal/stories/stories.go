@@ -19,10 +19,8 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/session/internal/chatlimit"
 	"session-manager/node/session/internal/conn"
-	"session-manager/node/session/internal/keyed"
 	"session-manager/node/session/internal/media"
 	"session-manager/node/session/internal/newchat"
-	"session-manager/node/session/internal/optout"
 	"session-manager/node/session/internal/resolve"
 	"session-manager/node/session/internal/send"
 )
@@ -53,13 +51,10 @@ type Config struct {
 	Events     EventStore
 	Ratchets   send.RatchetStore
 	Fence      send.FailureReporter
-	Storage    send.StorageLimit
-	Keyed      *keyed.Requests
 	Sender     *send.Sender
 	Recipients *resolve.Recipients
 	Limits     *chatlimit.Tracker
 	NewChats   *newchat.Gate
-	OptOuts    *optout.List
 	Media      *media.Service
 }
 

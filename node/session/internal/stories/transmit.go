@@ -21,12 +21,21 @@ import (
 	"session-manager/node/session/internal/conn"
 )
 
-// outgoing is a status or its deletion.
+// outgoing has what the carriers of a status and of its deletion share.
 type outgoing struct {
-	send    account.Send // the stored request, whose MessageID the message gets
+	*Service
+	client  *whatsmeow.Client
 	content *waE2E.Message
 	to      []types.JID
 	nodes   *[]waBinary.Node // additional children of the stanza; may be nil
+
+	rejection *account.RejectedError // WhatsApp's response, if that was a rejection
+}
+
+// connect sets the client to the session's current one.
+func (o *outgoing) connect() (err error) {
+	o.client, err = o.conn.CurrentClient()
+	return o.conn.CheckError(err)
 }
 
 // transmission describes how an attempt ended.
@@ -44,29 +53,29 @@ func (r transmission) reached(lid types.JID) bool {
 
 // transmit hands a message to whatsmeow once. Its errors are those of send.Sender.Send, and ErrStoryPrivacy. The caller holds the send
 // lock.
-func (s *Service) transmit(ctx context.Context, client *whatsmeow.Client, m outgoing) (sent transmission, err error) {
+func (o *outgoing) transmit(ctx context.Context, stored account.Send) (sent transmission, err error) {
 	start := time.Now()
 	deadline, ok := conn.AttemptDeadline(ctx)
 	if !ok {
 		return sent, account.ErrBusy
 	}
-	if err := s.conn.Hold.Check(start); err != nil {
+	if err := o.conn.Hold.Check(start); err != nil {
 		return sent, err
 	}
-	attempt, cancel := context.WithDeadline(s.conn.Context(), deadline) // a caller that gives up must not interrupt the attempt
+	attempt, cancel := context.WithDeadline(o.conn.Context(), deadline) // a caller that gives up must not interrupt the attempt
 	defer cancel()
 	attempt, fail := context.WithCancelCause(attempt)
 	defer fail(nil)
-	attempt = s.cfg.Fence.OnFailure(attempt, fail)
-	err = s.conn.SafeCall(func() error {
-		if err := replaceSenderKey(attempt, client); err != nil {
+	attempt = o.cfg.Fence.OnFailure(attempt, fail)
+	err = o.conn.SafeCall(func() error {
+		if err := replaceSenderKey(attempt, o.client); err != nil {
 			return err
 		}
-		sending, finish := s.cfg.Ratchets.BeginSend(attempt, m.send, false)
+		sending, finish := o.cfg.Ratchets.BeginSend(attempt, stored, false)
 		defer func() { sent.addresses, _ = finish() }()
-		sending = conn.WithAudience(conn.SetMessageSecret(sending, client, m.content, m.send.MessageID), m.to)
-		response, err := client.SendMessage(sending, types.StatusBroadcastJID, m.content, whatsmeow.SendRequestExtra{
-			ID: m.send.MessageID, AdditionalNodes: m.nodes, Timeout: min(s.conn.Node.AckTimeout.Or(conn.AckTimeout), time.Until(deadline)),
+		sending = conn.WithAudience(conn.SetMessageSecret(sending, o.client, o.content, stored.MessageID), o.to)
+		response, err := o.client.SendMessage(sending, types.StatusBroadcastJID, o.content, whatsmeow.SendRequestExtra{
+			ID: stored.MessageID, AdditionalNodes: o.nodes, Timeout: min(o.conn.Node.AckTimeout.Or(conn.AckTimeout), time.Until(deadline)),
 		})
 		sent.at = response.Timestamp
 		return err
@@ -78,29 +87,30 @@ func (s *Service) transmit(ctx context.Context, client *whatsmeow.Client, m outg
 	case errors.Is(err, account.ErrStoryPrivacy): // the privacy has changed since denyList
 		return sent, errOverridden
 	case conn.MessageErrorCode(err) != 0:
-		return sent, s.explainRejection(ctx, err)
+		err = o.conn.TranslateError(err)
+		o.rejection, _ = errors.AsType[*account.RejectedError](err)
+		return sent, err
 	case len(sent.addresses) > 0: // the ratchets are stored just before the frame is transmitted
 		if errors.Is(err, whatsmeow.ErrMessageTimedOut) {
-			s.conn.TryPost(conn.AckTimedOut(start))
+			o.conn.TryPost(conn.AckTimedOut(start))
 		}
 		sent.maybeDelivered = true
-		return sent, unknownOutcome(s.conn.SendError(err))
-	case errors.Is(cause, account.ErrStoreUnavailable) && s.conn.Context().Err() == nil:
+		return sent, conn.UnknownOutcome(o.conn.SendError(err))
+	case errors.Is(cause, account.ErrStoreUnavailable) && o.conn.Context().Err() == nil:
 		return sent, fmt.Errorf("%w: %w", cause, err)
-	case cause == nil && !s.conn.SameConnection(client, start):
-		return sent, s.conn.InterruptedError(err, false)
+	case cause == nil && !o.conn.SameConnection(o.client, start):
+		return sent, o.conn.InterruptedError(err, false)
 	case cause == nil && errors.Is(err, context.Canceled): // the store cancels a message that no device could read
 		return sent, account.ErrNoRecipientDevice
 	}
-	return sent, s.conn.QueryError(err)
+	return sent, o.conn.QueryError(err)
 }
 
-// explainRejection translates WhatsApp's rejection of a status, which pauses the account's new chats as that of a message does.
-func (s *Service) explainRejection(ctx context.Context, err error) error {
-	rejected := s.conn.TranslateError(err)
-	err = s.cfg.Limits.Explain(ctx, rejected)
-	if rejection, ok := errors.AsType[*account.RejectedError](rejected); ok {
-		s.cfg.Limits.HandleRejection(rejection)
+// Explain adds the expiry of a limit to WhatsApp's rejection of a status, which pauses the account's new chats as that of a message does.
+func (o *outgoing) Explain(ctx context.Context, err error) error {
+	if o.rejection != nil {
+		err = o.cfg.Limits.Explain(ctx, err)
+		o.cfg.Limits.HandleRejection(o.rejection)
 	}
 	return err
 }

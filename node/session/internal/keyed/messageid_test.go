@@ -1,4 +1,4 @@
-package send
+package keyed
 
 import (
 	"crypto/sha256"

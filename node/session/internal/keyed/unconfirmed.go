@@ -1,4 +1,4 @@
-package send
+package keyed
 
 import (
 	"context"
@@ -15,7 +15,7 @@ import (
 
 // Unconfirmed tracks sends without an idempotency key whose callers may not know the outcome. A caller knows it once
 // the response has been written to its connection, which the node that accepted the request confirms through
-// Sender.ResponseDelivered. Until then, a request with the same body counts as a retry: it is sent under the same ID,
+// Requests.ResponseDelivered. Until then, a request with the same body counts as a retry: it is sent under the same ID,
 // and phones show it once.
 //
 // An entry starts as inFlight, and changes state as follows:
@@ -99,8 +99,8 @@ func (u *Unconfirmed) put(e *UnconfirmedSend) {
 }
 
 // Begin returns the entry for a request without an idempotency key: a new one, or that of an earlier request with the
-// same body whose caller may not know the outcome. The send must use the entry's Key. The caller holds the send lock,
-// or the lock for keyed group requests, until it has called End, so that requests with the same body don't overlap.
+// same body whose caller may not know the outcome. The send must use the entry's Key. The caller holds the body's lock
+// until it has called End, so that requests with the same body don't overlap.
 func (u *Unconfirmed) Begin(ctx context.Context, key string, hash [32]byte) (*UnconfirmedSend, error) {
 	for {
 		e, wait := u.claim(key, hash)

@@ -1,0 +1,159 @@
+package endtoend_test
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"session-manager/bench/testkit"
+	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/testbin"
+)
+
+const (
+	dayNewChats = 3
+	dayGoodbye  = "You will get no more messages."
+)
+
+// workingDay runs one account with all protections turned on, and keeps a model of what each customer must see.
+type workingDay struct {
+	*outboxFixture
+	group string
+
+	step      int
+	customers []*customer
+	newChats  int
+}
+
+// customer is the model of one person's chat with the account.
+type customer struct {
+	number string
+
+	optedOut bool
+	isKnown  bool // they have written, or have been counted as a new chat
+	isMember bool
+
+	shown     []string // the texts on their phone
+	last      string   // the text of the chat's last message
+	unread    int
+	noReceipt []string // the IDs of their messages that have no read receipt yet
+
+	lastSend   keyedRequest // the latest successful POST /send
+	lastResult []byte
+}
+
+// TestWorkingDay interleaves what customers, the phone's owner and callers do, in an order that the seed determines. After each step, the
+// customer's phone and GET /chats must match the model. A feature joins the test with a row in dayActions.
+func TestWorkingDay(t *testing.T) {
+	t.Parallel()
+	seeds := 3
+	if testbin.All() {
+		seeds = 12
+	}
+
+	for seed := range uint64(seeds) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			t.Parallel()
+			d := startWorkingDay(t, []string{cluster.SQLite, cluster.Postgres}[seed%2])
+			d.run(rand.New(rand.NewPCG(seed, seed)))
+		})
+	}
+}
+
+func startWorkingDay(t *testing.T, store string) *workingDay {
+	t.Helper()
+	args := []string{"--account-storage", "1MB", "--store-key-file", createKeyFile(t)}
+	d := &workingDay{outboxFixture: startCluster(t, 1, cluster.Options{Nodes: 1, Embedded: true, Store: store, NodeArgs: args}).withOutbox()}
+
+	d.group = d.create("/groups", groupWith(d.ana)).ID
+	d.set(settings{
+		"send_pace_ms": 20, "outbox_pace_ms": 20, "new_chats_per_day": dayNewChats,
+		"opt_out_keywords": []string{"stop"}, "opt_in_keywords": []string{"start"}, "opt_out_reply": dayGoodbye,
+	})
+	return d
+}
+
+func (d *workingDay) run(random *rand.Rand) {
+	var actions []dayAction
+	for _, action := range dayActions {
+		actions = append(actions, slices.Repeat([]dayAction{action}, action.times)...)
+	}
+	random.Shuffle(len(actions), reflect.Swapper(actions))
+
+	// Customers come and go, so that there are always strangers, and each one takes part in several steps.
+	const stepsPerCustomer, active = 10, 2
+	for step, action := range actions {
+		if step%stepsPerCustomer == 0 {
+			d.customers = append(d.customers, &customer{number: d.addPhone("Customer")})
+		}
+		c := d.customers[max(0, len(d.customers)-1-random.IntN(active))]
+
+		d.step = step
+		d.t.Logf("step %d, %s: %s", step, c.number, action.name)
+		action.do(d, c)
+		d.check(c)
+	}
+
+	for _, c := range d.customers {
+		d.check(c)
+	}
+	d.wantNoViolations(0)
+}
+
+// text returns a text that no other step uses.
+func (d *workingDay) text(kind string) string { return fmt.Sprint(kind, "-", d.step) }
+
+// reach applies the sending rules to the model. It returns the code with which they reject a request to reach a customer, or "".
+func (d *workingDay) reach(c *customer) string {
+	switch {
+	case c.optedOut:
+		return "RECIPIENT_OPTED_OUT"
+	case c.isKnown:
+		return ""
+	case d.newChats == dayNewChats:
+		return "NEW_CHAT_LIMIT"
+	}
+	d.newChats++
+	c.isKnown = true
+	return ""
+}
+
+// gets records a message from the account.
+func (c *customer) gets(text string) {
+	c.shown = append(c.shown, text)
+	c.last = text
+}
+
+// check compares a customer's phone, their chat and the group with the model.
+func (d *workingDay) check(c *customer) {
+	d.t.Helper()
+	d.wantChat(c.number, c.shown...)
+
+	type chat struct {
+		Phone  string
+		Unread int
+		Last   struct{ Text string } `json:"last_message"`
+	}
+	want := fmt.Sprintf("%d unread, ending with %q", c.unread, c.last)
+	d.must(testkit.Await(waitCtx(d.t), "a chat with "+want, func(context.Context) (bool, string, error) {
+		var list struct{ Chats []chat }
+		d.call("GET", "/chats", nil, http.StatusOK, &list)
+
+		var got chat
+		if i := slices.IndexFunc(list.Chats, func(found chat) bool { return found.Phone == c.number }); i >= 0 {
+			got = list.Chats[i]
+		}
+		return got.Unread == c.unread && got.Last.Text == c.last, fmt.Sprintf("%+v", got), nil
+	}))
+
+	group, err := d.Emulator.Group(waitCtx(d.t), d.group)
+	d.must(err)
+	if isMember := strings.Contains(fmt.Sprint(group.Participants), c.number); isMember != c.isMember {
+		d.t.Fatalf("%s is in the group: got %v, want %v", c.number, isMember, c.isMember)
+	}
+}

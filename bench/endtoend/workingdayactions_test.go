@@ -1,0 +1,157 @@
+package endtoend_test
+
+import (
+	"bytes"
+	"cmp"
+	"net/http"
+	"slices"
+
+	"session-manager/bench/emulator/phone"
+	"session-manager/bench/emulator/referee"
+	"session-manager/bench/testkit/cluster"
+	"session-manager/node/lib/testwait"
+)
+
+// dayAction is something that happens during a working day. It acts on the product, and updates the model.
+type dayAction struct {
+	name  string
+	times int // per day
+	do    func(*workingDay, *customer)
+}
+
+var dayActions = []dayAction{
+	{"the customer writes", 22, func(d *workingDay, c *customer) { d.customerWrites(c, d.text("question")) }},
+	{"the customer opts out", 7, (*workingDay).optOut},
+	{"the customer opts in", 5, (*workingDay).optIn},
+	{"the owner writes on the phone", 5, (*workingDay).ownerWrites},
+	{"the owner reads on the phone", 4, (*workingDay).ownerReads},
+	{"a bot sends", 18, func(d *workingDay, c *customer) { d.sendDirectly(c, nil) }},
+	{"an agent sends", 6, func(d *workingDay, c *customer) { d.sendDirectly(c, object{"by_person": true}) }},
+	{"a caller repeats a send", 6, (*workingDay).repeatSend},
+	{"a caller marks the chat as read", 14, (*workingDay).markRead},
+	{"a caller adds the customer to the group", 12, (*workingDay).addToGroup},
+	{"reminders are queued", 9, func(d *workingDay, c *customer) { d.remind(c, func() {}) }},
+	{"reminders are queued, and the node is killed", 2, func(d *workingDay, c *customer) { d.remind(c, d.crash) }},
+	{"the node restarts", 1, func(d *workingDay, _ *customer) { d.restartAs(currentProgram(d.t)) }},
+}
+
+func (d *workingDay) customerWrites(c *customer, text string) {
+	c.noReceipt = append(c.noReceipt, d.hear(c.number, text))
+	c.isKnown = true
+	c.last = text
+	c.unread++
+}
+
+func (d *workingDay) optOut(c *customer) {
+	d.customerWrites(c, "STOP")
+	if !c.optedOut {
+		c.gets(dayGoodbye)
+	}
+	c.optedOut = true
+}
+
+func (d *workingDay) optIn(c *customer) {
+	d.customerWrites(c, "Start")
+	c.optedOut = false
+}
+
+func (d *workingDay) ownerWrites(c *customer) {
+	d.receive(d.c, cluster.NumberOf(d.c), phone.SendRequest{To: c.number, Text: d.text("owner")})
+	c.gets(d.text("owner"))
+	c.unread = 0
+	c.noReceipt = nil // the phone sends them
+}
+
+func (d *workingDay) ownerReads(c *customer) {
+	if len(c.noReceipt) > 0 {
+		d.must(d.Emulator.Read(waitCtx(d.t), cluster.NumberOf(d.c), phone.ReadRequest{IDs: c.noReceipt, To: c.number, Sender: c.number}))
+	}
+	c.unread = 0
+	c.noReceipt = nil
+}
+
+func (d *workingDay) sendDirectly(c *customer, fields object) {
+	text := d.text("answer")
+	body := textTo(c.number, text, fields)
+	response := d.post(d.node, "/send", d.marshal(body), "Idempotency-Key", text, "Prefer", "wait=20")
+	if code := d.reach(c); !d.wantOutcome(response, code) {
+		return
+	}
+
+	c.gets(text)
+	c.unread = 0
+	c.lastSend = keyedRequest{text, "POST", "/send", body}
+	c.lastResult = response.body
+}
+
+// wantOutcome checks that a request has failed with a code, or has succeeded if the code is empty. It reports the latter.
+func (d *workingDay) wantOutcome(response rawResponse, code string) bool {
+	d.t.Helper()
+	succeeded := response.status < http.StatusBadRequest && !bytes.Contains(response.body, []byte(`"ok":false`))
+	if succeeded != (code == "") || !bytes.Contains(response.body, []byte(code)) {
+		d.t.Fatalf("got %d %s, want %s", response.status, response.body, cmp.Or(code, "success"))
+	}
+	return succeeded
+}
+
+// repeatSend must get the first result whatever has happened since, and changes nothing.
+func (d *workingDay) repeatSend(c *customer) {
+	if c.lastResult == nil {
+		return
+	}
+	if _, got := d.roundTrip(d.node, "", c.lastSend); !bytes.Equal(got, c.lastResult) {
+		d.t.Fatalf("got %s, want %s", got, c.lastResult)
+	}
+}
+
+func (d *workingDay) markRead(c *customer) {
+	d.call("POST", "/chats/"+c.number+"/read", nil, http.StatusNoContent, nil)
+	for _, id := range c.noReceipt {
+		testwait.Eventually(d.t, "the read receipt for "+id, func() bool {
+			events, err := d.Emulator.Events(waitCtx(d.t), 0)
+			d.must(err)
+			return slices.ContainsFunc(events, func(e referee.Event) bool {
+				return e.Kind == referee.KindReceipt && e.Detail == "read" && e.ID == id
+			})
+		})
+	}
+	c.unread = 0
+	c.noReceipt = nil
+}
+
+func (d *workingDay) addToGroup(c *customer) {
+	if !c.isMember {
+		body := d.marshal(object{"action": "add", "participants": []string{c.number}})
+		c.isMember = d.wantOutcome(d.post(d.node, "/groups/"+d.group+"/participants", body, "Idempotency-Key", d.text("add")), d.reach(c))
+	}
+}
+
+// remind queues two reminders, and calls meanwhile before it waits for them.
+func (d *workingDay) remind(c *customer, meanwhile func()) {
+	texts := []string{d.text("reminder"), d.text("second-reminder")}
+	code := d.reach(c)
+	if code == "RECIPIENT_OPTED_OUT" {
+		d.wantError("POST", "/outbox", textTo(c.number, texts[0]), http.StatusForbidden, code)
+		meanwhile()
+		return
+	}
+
+	first := d.enqueue(textTo(c.number, texts[0], object{"tag": "reminders"}))
+	second := d.enqueue(textTo(c.number, texts[1], object{"tag": "reminders"}))
+	meanwhile()
+	if code == "NEW_CHAT_LIMIT" {
+		d.waitItem(first.ID, "queued new_chat_limit")
+		d.call("DELETE", "/outbox?tag=reminders", nil, http.StatusOK, nil)
+		return
+	}
+
+	d.waitItem(second.ID, "sent")
+	c.gets(texts[0])
+	c.gets(texts[1])
+}
+
+func (d *workingDay) crash() {
+	d.must(d.node.Restart(testCtx(d.t)))
+	_, err := d.Client().WaitReady(waitCtx(d.t), d.c)
+	d.must(err)
+}
