@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"session-manager/bench/emulator/fault"
+	"session-manager/bench/emulator/phone"
 	"session-manager/bench/testkit/samples"
 	"session-manager/node/account"
 	"session-manager/node/lib/netguard"
@@ -140,5 +141,24 @@ func TestUploadFailsOverBetweenHosts(t *testing.T) {
 	}
 	if inbox := fx.inbox(friend); len(inbox) != 3 {
 		t.Errorf("%d messages arrived, want 3", len(inbox))
+	}
+}
+
+// A file record outlives its event, so it must not have the message's text.
+func TestFileRecordHasNoCaption(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	const caption = "my diagnosis"
+	document := &phone.Attachment{Data: []byte("x")}
+
+	for _, id := range []string{
+		fx.mustSend(s, "file", account.Message{To: friend, Text: caption, File: fileOf("document", []byte("%PDF-1.4 hola"))}),
+		fx.receiveMessage(acct, friend, phone.SendRequest{To: mine, Type: "document", Caption: caption, File: document}),
+	} {
+		if record, ok, err := acct.File(t.Context(), id); !ok || bytes.Contains(record.Message, []byte(caption)) {
+			t.Errorf("got the record %q, %v", record.Message, err)
+		}
 	}
 }

@@ -100,12 +100,13 @@ func filePart(m *waE2E.Message) []byte {
 	return part
 }
 
-// stripped returns a copy of a message without its large fields and its nested messages, such as a quoted one.
+// stripped returns a copy of a message without its large fields and its nested messages, such as a quoted one. It also omits the
+// caption, which must expire with the event.
 func stripped(m protoreflect.Message) protoreflect.Message {
 	out := m.New()
 	m.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 		switch {
-		case field.IsList(), field.IsMap(), field.Message() != nil,
+		case field.IsList(), field.IsMap(), field.Message() != nil, field.Name() == "caption",
 			field.Kind() == protoreflect.BytesKind && len(value.Bytes()) > maxFieldSize,
 			field.Kind() == protoreflect.StringKind && len(value.String()) > maxFieldSize:
 		default:
