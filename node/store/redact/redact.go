@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"regexp"
+	"slices"
 	"strings"
 
 	"go.mau.fi/whatsmeow/proto/waE2E"
@@ -16,9 +17,8 @@ import (
 
 // Person matches one person by phone number and LID.
 type Person struct {
-	names   map[string]bool // the addresses as they appear in payloads
-	digits  []string        // the digits of the phone number and the LID
-	pattern *regexp.Regexp  // matches digits within a text
+	names  map[string]bool // the addresses as they appear in payloads
+	digits []string        // the digits of the phone number and the LID
 }
 
 // NewPerson returns the person with a phone number and a LID, both as digits. One of them may be "".
@@ -32,18 +32,41 @@ func NewPerson(phone, lid string) Person {
 		p.names[lid+"@"+types.HiddenUserServer] = true
 		p.digits = append(p.digits, lid)
 	}
-	p.pattern = regexp.MustCompile(`\b(` + strings.Join(p.digits, "|") + `)\b`)
 	return p
 }
 
 // Digits returns the person's phone number and LID, as far as they are known. An event without them needs no redaction.
 func (p *Person) Digits() []string { return p.digits }
 
-// AppearsIn reports whether a payload mentions the person.
-func (p *Person) AppearsIn(payload []byte) bool { return p.pattern.Match(payload) }
+// AppearsIn reports whether a payload mentions the person. It decodes each text, because an escape sequence may end in a digit.
+func (p *Person) AppearsIn(payload []byte) bool {
+	d := json.NewDecoder(bytes.NewReader(payload))
+	d.UseNumber()
+	for {
+		token, err := d.Token()
+		if err != nil {
+			return false
+		}
+		if text, ok := token.(string); ok && p.redactText(text) != text {
+			return true
+		}
+	}
+}
 
 // placeholder replaces the person's numbers in a text.
 const placeholder = "…"
+
+var digitRun = regexp.MustCompile(`[0-9]+`)
+
+// redactText replaces the person's numbers, also after the dialing prefix 00, unless they are part of a longer number.
+func (p *Person) redactText(text string) string {
+	return digitRun.ReplaceAllStringFunc(text, func(number string) string {
+		if slices.Contains(p.digits, strings.TrimPrefix(number, "00")) {
+			return placeholder
+		}
+		return number
+	})
+}
 
 // RedactEvent returns the payload of an event without the person. about is true if the event is about the person, and
 // must be deleted instead.
@@ -86,7 +109,7 @@ var identifyingFields = []string{"chat", "from", "sender", "phone", "lid"}
 func (p *Person) redactValue(value any) (redacted any, ok bool) {
 	switch v := value.(type) {
 	case string:
-		return p.pattern.ReplaceAllString(v, placeholder), !p.names[v]
+		return p.redactText(v), !p.names[v]
 	case []any:
 		kept := v[:0]
 		for _, item := range v {
@@ -140,7 +163,7 @@ func (p *Person) redactProto(m protoreflect.Message) {
 			list := m.NewField(field).List()
 			for i := range value.List().Len() {
 				if text := value.List().Get(i).String(); !p.names[text] {
-					list.Append(protoreflect.ValueOfString(p.pattern.ReplaceAllString(text, placeholder)))
+					list.Append(protoreflect.ValueOfString(p.redactText(text)))
 				}
 			}
 			m.Set(field, protoreflect.ValueOfList(list))
@@ -148,7 +171,7 @@ func (p *Person) redactProto(m protoreflect.Message) {
 		case field.Message() != nil:
 			p.redactProto(value.Message())
 		case field.Kind() == protoreflect.StringKind:
-			m.Set(field, protoreflect.ValueOfString(p.pattern.ReplaceAllString(value.String(), placeholder)))
+			m.Set(field, protoreflect.ValueOfString(p.redactText(value.String())))
 		}
 		return true
 	})

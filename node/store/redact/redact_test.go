@@ -80,3 +80,13 @@ func TestRedactMessage(t *testing.T) {
 		t.Errorf("%v", &got)
 	}
 }
+
+func TestNumberIsRedactedAtAnyPositionOfAText(t *testing.T) {
+	eva := NewPerson(phone, lid)
+	for _, text := range []string{`call\n#`, `\t#`, `\u003c#\u003e`, `a\u0026#`, `_#_`, `tel#`, `#hs`, `# #`, `00#`} {
+		payload := []byte(`{"text":"` + strings.ReplaceAll(text, "#", phone) + `"}`)
+		if got, _ := eva.RedactEvent(payload); !eva.AppearsIn(payload) || strings.Contains(string(got), phone) {
+			t.Errorf("%s: found: %v, redacted to %s", text, eva.AppearsIn(payload), got)
+		}
+	}
+}
