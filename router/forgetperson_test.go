@@ -1,6 +1,7 @@
 package router
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -61,6 +62,24 @@ func TestForgetPersonSaysWhetherCopiesAreLeft(t *testing.T) {
 		got := fetch(t, "DELETE", "http://"+start(t, w, nil).public+"/contacts/5491155550001/data", "", "X-Cliente-Id: 51")
 		if reason := got.header.Get("X-Session-Error"); got.code != 204 || strings.Contains(reason, "ERASURE_PENDING") != pending {
 			t.Errorf("%v: got %d with %q, want 204 and pending = %v", err, got.code, reason, pending)
+		}
+	}
+}
+
+func TestUnresolvedNumberIsReportedInAHeader(t *testing.T) {
+	t.Parallel()
+	w := newFixture()
+	w.move(51, account.OwnerLocation{Mine: true})
+	w.session = &funcSession{newFakeSession(account.Snapshot{State: account.Reconnecting}), func(c account.Command) error {
+		return json.Unmarshal([]byte(`{"Unresolved":true}`), c)
+	}}
+	r := start(t, w, nil)
+
+	for _, route := range []string{"DELETE /contacts/5491155550001/data", "PUT /opt-outs/5491155550001", "DELETE /opt-outs/5491155550001"} {
+		method, path, _ := strings.Cut(route, " ")
+		got := fetch(t, method, "http://"+r.public+path, "", cliente)
+		if reason := got.header.Get("X-Session-Error"); got.code >= 300 || !strings.Contains(reason, "NUMBER_NOT_RESOLVED") {
+			t.Errorf("%s: got %d with %q", route, got.code, reason)
 		}
 	}
 }

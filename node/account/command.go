@@ -28,11 +28,15 @@ type (
 	NextNewChat struct{ At time.Time }
 	// AddOptOut puts a person on the opt-out list, and sets Entry. It needs no connection to WhatsApp. Who is a phone number or a JID.
 	AddOptOut struct {
-		Who   string
-		Entry OptOut
+		Who        string
+		Entry      OptOut
+		Unresolved bool // result: the number needed a lookup, which wasn't possible
 	}
 	// RemoveOptOut takes a person off the opt-out list, if they are on it. It needs no connection to WhatsApp.
-	RemoveOptOut struct{ Who string }
+	RemoveOptOut struct {
+		Who        string
+		Unresolved bool // result: see AddOptOut
+	}
 	// MarkRead marks messages in a chat as read. Sender is their author, and is required for group messages that aren't
 	// in the event log. Without IDs, it marks the chat's unread messages.
 	MarkRead struct {

@@ -21,7 +21,10 @@ type (
 	// ListBlocked reads the account's blocklist.
 	ListBlocked struct{ People []PersonID }
 	// ForgetPerson deletes the data that is stored about a person: messages, files, names and webhook deliveries.
-	ForgetPerson struct{ Who string }
+	ForgetPerson struct {
+		Who        string
+		Unresolved bool // result: see AddOptOut
+	}
 	// RejectCall rejects a ringing call. It can fail with ErrNoCall.
 	RejectCall struct{ ID string }
 )

@@ -82,12 +82,22 @@ var coreHandlers = []handler{
 		c.At, err = s.newChats.Next(ctx)
 		return err
 	}),
-	on(usesSettings, func(ctx context.Context, s *Session, c *account.AddOptOut) (err error) {
-		c.Entry, err = s.optOuts.Add(ctx, c.Who)
+	on(usesSettings, func(ctx context.Context, s *Session, c *account.AddOptOut) error {
+		jids, unresolved, err := s.recipients.Identify(ctx, c.Who)
+		if err != nil {
+			return err
+		}
+		c.Unresolved = unresolved
+		c.Entry, err = s.optOuts.Add(ctx, jids)
 		return err
 	}),
 	on(usesSettings, func(ctx context.Context, s *Session, c *account.RemoveOptOut) error {
-		return s.optOuts.Remove(ctx, c.Who)
+		jids, unresolved, err := s.recipients.Identify(ctx, c.Who)
+		if err != nil {
+			return err
+		}
+		c.Unresolved = unresolved
+		return s.optOuts.Remove(ctx, jids)
 	}),
 
 	// Pairing.
@@ -190,7 +200,12 @@ var coreHandlers = []handler{
 		return s.contacts.ListBlocked(ctx, c)
 	}),
 	on(chatLimited, func(ctx context.Context, s *Session, c *account.ForgetPerson) error {
-		return s.contacts.ForgetPerson(ctx, c.Who)
+		jids, unresolved, err := s.recipients.Identify(ctx, c.Who)
+		if err != nil {
+			return err
+		}
+		c.Unresolved = unresolved
+		return s.contacts.ForgetPerson(ctx, jids)
 	}),
 	on(chatLimited, func(ctx context.Context, s *Session, c *account.RejectCall) error {
 		return s.calls.Reject(ctx, c.ID)

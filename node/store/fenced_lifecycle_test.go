@@ -72,7 +72,7 @@ func TestRule11LifecycleWritesOfAStaleOwnerChangeNothing(t *testing.T) {
 // otherMethods lists, for each field of Account, the methods that are in neither accountWrites nor lifecycleWrites.
 var otherMethods = map[string][]string{
 	// These write nothing.
-	"NumberForms": {"KnownForm"},
+	"NumberForms": {"KnownForm", "MayBeHidden"},
 	"Settings":    {"Settings", "ReadSettings", "ReadLocked", "BeginRead", "EndRead", "Restore", "MayHaveOptOuts", "MarkOptOuts"},
 	"Messages": {
 		"Messages", "EventsWithID", "Changes", "RecentMessages", "Acks", "Choices", "RingingCall", "EventAt", "LastMessage", "OldestMessages",

@@ -89,15 +89,16 @@ func (h *Handler) AddOptOut(ctx context.Context, req *call.Request, s account.Se
 	if err := s.Do(ctx, &add); err != nil {
 		return rejectOptOut(req, err)
 	}
-	return call.JSON(http.StatusOK, optOutOf(add.Entry))
+	return WarnIfUnresolved(call.JSON(http.StatusOK, optOutOf(add.Entry)), add.Unresolved)
 }
 
 // RemoveOptOut handles DELETE /opt-outs/{number}.
 func (h *Handler) RemoveOptOut(ctx context.Context, req *call.Request, s account.Session) call.Response {
-	if err := s.Do(ctx, &account.RemoveOptOut{Who: req.Arg("number")}); err != nil {
+	remove := account.RemoveOptOut{Who: req.Arg("number")}
+	if err := s.Do(ctx, &remove); err != nil {
 		return rejectOptOut(req, err)
 	}
-	return call.NoContent
+	return WarnIfUnresolved(call.NoContent, remove.Unresolved)
 }
 
 // rejectOptOut maps the error of a change to the opt-out list to a response.

@@ -1,12 +1,14 @@
 package optouts
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
 	"go.mau.fi/util/dbutil"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/numberform"
 	"session-manager/node/ownership"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
@@ -49,7 +51,24 @@ func (s *Store) OptOuts(
 			next = e.Phone + "-" + e.LID
 		}
 	}
-	return list, next, nil
+	return list, next, s.addLIDs(ctx, c, list)
+}
+
+// addLIDs completes the entries whose pair the account has learned since they were stored. find matches them in the same way.
+func (s *Store) addLIDs(ctx context.Context, c ownership.Cliente, list []account.OptOut) error {
+	var phones []string // both national forms for each entry
+	for _, e := range list {
+		phones = append(phones, e.Phone, numberform.Other(e.Phone))
+	}
+	people, err := s.contacts.People(ctx, c, phones, nil)
+	if err != nil {
+		return err
+	}
+
+	for i, e := range list {
+		list[i].LID = strings.TrimSuffix(cmp.Or(e.LID, people[2*i].LID, people[2*i+1].LID), "@lid")
+	}
+	return nil
 }
 
 // IsOptedOut reports whether the person with these addresses is on an account's list.

@@ -162,9 +162,10 @@ func (h *handler) Blocked(ctx context.Context, req *call.Request, s account.Sess
 
 // ForgetPerson handles DELETE /contacts/{number}/data. The session need not be connected.
 func (h *handler) ForgetPerson(ctx context.Context, req *call.Request, s account.Session) call.Response {
-	switch err := s.Do(ctx, &account.ForgetPerson{Who: req.Arg("number")}); {
+	forget := account.ForgetPerson{Who: req.Arg("number")}
+	switch err := s.Do(ctx, &forget); {
 	case err == nil:
-		return h.api.FinishForget(ctx, req)
+		return api.WarnIfUnresolved(h.api.FinishForget(ctx, req), forget.Unresolved)
 	case errors.Is(err, ownership.ErrUnknownOutcome):
 		return req.Reject(codes.OutcomeUnknown, "The deletion is still in progress; repeat the request until it returns 204")
 	case errors.Is(err, account.ErrStoreUnavailable):

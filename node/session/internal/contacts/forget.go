@@ -6,30 +6,20 @@ import (
 	"strings"
 	"time"
 
-	"go.mau.fi/whatsmeow/types"
-
 	"session-manager/node/account"
 	"session-manager/node/ownership"
-	"session-manager/node/session/internal/addr"
 )
 
 // forgetTimeout is how long the caller waits for a deletion. Deleting 100,000 messages takes longer.
 const forgetTimeout = 15 * time.Second
 
-// ForgetPerson deletes the stored data of a person. Concurrent calls for one person share the deletion. After
+// ForgetPerson deletes the stored data of the person with these addresses. Concurrent calls for one person share the deletion. After
 // ownership.ErrUnknownOutcome the deletion continues until the session ends, and a repeated call reports whether it has
 // finished. The other errors are ErrInvalidRecipient and store and ownership errors.
-func (s *Service) ForgetPerson(ctx context.Context, person string) error {
-	names, err := addr.ParseChat(person)
-	if err != nil {
-		return err
-	}
+func (s *Service) ForgetPerson(ctx context.Context, names []string) error {
 	own := s.conn.Current()
 	for _, name := range names {
-		switch user, server, _ := strings.Cut(name, "@"); {
-		case server == types.GroupServer:
-			return fmt.Errorf("%w: expected a person, not a group", account.ErrInvalidRecipient)
-		case "+"+user == own.Phone, user == own.LID:
+		if user, _, _ := strings.Cut(name, "@"); "+"+user == own.Phone || user == own.LID {
 			return fmt.Errorf("%w: this is the account's own number; use DELETE /session to delete the account's data", account.ErrInvalidRecipient)
 		}
 	}

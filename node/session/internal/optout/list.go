@@ -4,15 +4,10 @@ package optout
 
 import (
 	"context"
-	"fmt"
-	"strings"
 	"time"
-
-	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
 	"session-manager/node/payload"
-	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/conn"
 )
 
@@ -66,12 +61,8 @@ func (l *List) Check(ctx context.Context, jids []string) error {
 	return err
 }
 
-// Add lists the person with a phone number or JID, and returns the entry. It stores contact.opted_out unless they were listed already.
-func (l *List) Add(ctx context.Context, who string) (entry account.OptOut, err error) {
-	jids, err := parsePerson(who)
-	if err != nil {
-		return entry, err
-	}
+// Add lists the person with these addresses, and returns the entry. It stores contact.opted_out unless they were listed already.
+func (l *List) Add(ctx context.Context, jids []string) (entry account.OptOut, err error) {
 	err = l.change(ctx, jids, func(_ account.OptOut, listed bool) (err error) {
 		ctx := l.conn.Context() // a caller that gives up must not separate the change from its event
 		if entry, err = l.store.PutOptOut(ctx, jids, account.OptOutByAPI); err != nil || listed {
@@ -82,12 +73,8 @@ func (l *List) Add(ctx context.Context, who string) (entry account.OptOut, err e
 	return entry, err
 }
 
-// Remove takes the person with a phone number or JID off the list. It stores contact.opted_in if they were listed.
-func (l *List) Remove(ctx context.Context, who string) error {
-	jids, err := parsePerson(who)
-	if err != nil {
-		return err
-	}
+// Remove takes the person with these addresses off the list. It stores contact.opted_in if they were listed.
+func (l *List) Remove(ctx context.Context, jids []string) error {
 	return l.change(ctx, jids, func(entry account.OptOut, listed bool) error {
 		if !listed {
 			return nil
@@ -129,12 +116,3 @@ func (l *List) lock(ctx context.Context) error {
 }
 
 func (l *List) unlock() { <-l.busy }
-
-// parsePerson returns the addresses that a phone number or a person's JID stands for.
-func parsePerson(who string) ([]string, error) {
-	jids, err := addr.ParseChat(who)
-	if err == nil && strings.HasSuffix(jids[0], "@"+types.GroupServer) {
-		return nil, fmt.Errorf("%w: expected a person, not a group", account.ErrInvalidRecipient)
-	}
-	return jids, err
-}

@@ -19,6 +19,8 @@ type FormStore interface {
 	KnownForm(ctx context.Context, requested string) (string, error)
 	// PutForm stores such a form for all accounts. An empty known deletes it.
 	PutForm(ctx context.Context, requested, known string) error
+	// MayBeHidden reports whether one of the account's chats with a hidden number may be with the person who has these addresses.
+	MayBeHidden(ctx context.Context, jids []string) (bool, error)
 }
 
 // Recipients resolves the phone numbers and LIDs that an account's callers name. It is safe for concurrent use.
