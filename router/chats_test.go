@@ -117,6 +117,19 @@ func (f *fakeEvents) People(_ context.Context, _ ownership.Cliente, phones, lids
 	return list, nil
 }
 
+func (*fakeEvents) LinkedNumber(context.Context, ownership.Cliente) (string, error) {
+	return "999", nil
+}
+
+func TestMCPMarksAChatOfAPreviousNumber(t *testing.T) {
+	t.Parallel()
+	w := newFixture()
+	w.events.rows = []account.Event{
+		{Sequence: 1, Name: account.EventMessage, Payload: []byte(`{"id":"M","chat":"111@s.whatsapp.net","account_phone":"888"}`)},
+	}
+	wantTool(t, start(t, w, nil), "list_chats", `{}`, `"previous_account_phone":"888"`, cliente)
+}
+
 // Any node lists chats and their messages, in pages, for keys that can read the account.
 func TestChats(t *testing.T) {
 	t.Parallel()

@@ -220,3 +220,16 @@ func TestReadMarksThatCannotWorkAreRejected(t *testing.T) {
 		}
 	}
 }
+
+func TestReactionToAMessageOfThePreviousNumberIsRejected(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	s := fx.pair(acct)
+	old := payload.Message{ID: "OLD", Chat: friend + "@s.whatsapp.net", From: friend + "@s.whatsapp.net", Own: neighbor}
+	fx.must(acct.Put(t.Context(), account.EventMessage, time.Now(), old.JSON()))
+
+	if _, err := fx.trySend(s, "react", changeOf(account.React, friend, old.ID, "👍")); !errors.Is(err, account.ErrInvalidMessage) {
+		t.Errorf("got %v, want ErrInvalidMessage", err)
+	}
+}

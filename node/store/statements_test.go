@@ -88,6 +88,7 @@ var exemptWrites = map[string]int{
 	"device.Collections.FollowCollection":   1,
 	"device.Collections.PutRecoveryRequest": 1,
 	"device.Collections.putBatch":           7,
+	"chatindex.MarkPreviousChatsRead":       1,
 	"device.Delete":                         3,
 	"device.DeleteChatState":                2,
 	"eventlog.Delete":                       2,

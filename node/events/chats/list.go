@@ -19,6 +19,9 @@ type Chat struct {
 	Group  bool            `json:"is_group"`
 	Last   json.RawMessage `json:"last_message"`
 	Unread int             `json:"unread"`
+
+	// PreviousNumber is the number that the account had at the last message, if it is now linked to another one.
+	PreviousNumber string `json:"account_phone,omitempty"`
 }
 
 const (
@@ -55,10 +58,14 @@ func (r Reader) Chats(ctx context.Context, c ownership.Cliente, f Filter, from s
 	if covered < len(threads) {
 		next = FormatCursor(threads[covered-1].Last)
 	}
+	linked, err := r.Log.LinkedNumber(ctx, c)
+	if err != nil {
+		return nil, "", err
+	}
 	list = make([]Chat, 0, len(last))
 	for _, t := range threads {
 		if len(last) > 0 && last[0].Sequence == t.Last.Sequence { // otherwise the message has just been deleted
-			list, last = append(list, describe(t, &last[0])), last[1:]
+			list, last = append(list, describe(t, &last[0], linked)), last[1:]
 		}
 	}
 	return list, next, nil
@@ -102,9 +109,12 @@ func (r Reader) threadsNamed(ctx context.Context, c ownership.Cliente, f Filter,
 	return r.threadsOf(ctx, c, f, rows, len(rows))
 }
 
-// describe converts a thread and its last message to the API form.
-func describe(t *thread, last *Message) Chat {
+// describe converts a thread and its last message to the API form. linked is the account's number, or "".
+func describe(t *thread, last *Message, linked string) Chat {
 	chat := Chat{Chat: t.Chat, Name: nilIfEmpty(t.name()), Group: isGroup(t.Chat), Last: last.JSON, Unread: t.unread}
+	if linked != "" && last.entry.Own != linked {
+		chat.PreviousNumber = last.entry.Own
+	}
 	if chat.Group {
 		return chat
 	}

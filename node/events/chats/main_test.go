@@ -151,3 +151,5 @@ func expectStates(t *testing.T, l *fakeLog, want ...string) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func (*fakeLog) LinkedNumber(context.Context, ownership.Cliente) (string, error) { return "", nil }

@@ -31,6 +31,8 @@ type Log interface {
 	EventsAt(ctx context.Context, c ownership.Cliente, sequences []int64) ([]account.Event, error)
 	// Acks returns the delivery status of those outgoing messages that have receipts.
 	Acks(ctx context.Context, c ownership.Cliente, messageIDs []string) (map[string]account.Ack, error)
+	// LinkedNumber returns the digits of the account's number, or "" if it isn't linked.
+	LinkedNumber(ctx context.Context, c ownership.Cliente) (string, error)
 	// People returns what the account knows about each of the given phone numbers (digits) and LIDs (JIDs), in that
 	// order.
 	People(ctx context.Context, c ownership.Cliente, phones, lids []string) ([]account.Person, error)

@@ -14,6 +14,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/node/store/chatindex"
 	"session-manager/node/store/database"
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
@@ -105,7 +106,10 @@ func (c *Container) PutDevice(ctx context.Context, device *wastore.Device) error
 			ON CONFLICT (cliente) DO UPDATE SET jid = excluded.jid, paired = true, restriction = 0,
 				desired = CASE WHEN $4 AND clientes.desired = 'deleted' THEN 'running' ELSE clientes.desired END`,
 			int64(c.guard.Hold.Cliente()), device.ID.String(), database.Micros(time.Now()), first)
-		return err
+		if err != nil || !first {
+			return err
+		}
+		return chatindex.MarkPreviousChatsRead(ctx, c.guard.DB, c.guard.Hold.Cliente())
 	})
 	if first {
 		// Like whatsmeow, install the stores even if the save has failed. Later saves must not, because other goroutines read the fields.
@@ -193,10 +197,10 @@ func (c *Container) clearChatState() {
 	c.parts.Questions.Clear()
 }
 
-// EvictPerson removes a person from the account's caches, after their rows were deleted. addresses are the person's JIDs.
-func (c *Container) EvictPerson(addresses ...string) {
-	c.parts.Timers.evict(addresses...)
-	c.parts.Questions.Evict(addresses...)
+// EvictPerson removes the person with these JIDs from the account's caches, after their rows were deleted. A timer stays under the LID.
+func (c *Container) EvictPerson(lid, pn string) {
+	c.parts.Timers.evict(pn)
+	c.parts.Questions.Evict(lid, pn)
 	if s, err := c.currentStores(); err == nil {
 		s.clearCaches()
 	}

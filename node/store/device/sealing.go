@@ -22,7 +22,7 @@ const (
 	tokenColumn         seal.Column = "whatsmeow_privacy_tokens.token"
 	saltColumn          seal.Column = "whatsmeow_nct_salt.salt"
 	bufferedColumn      seal.Column = "whatsmeow_event_buffer.plaintext"
-	textColumn          seal.Column = "whatsmeow_retry_buffer.plaintext"
+	TextColumn          seal.Column = "whatsmeow_retry_buffer.plaintext"
 )
 
 // withSealing calls write, which stores secrets in the form that w gives them. It returns the error of write unchanged, and translates

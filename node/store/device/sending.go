@@ -179,7 +179,7 @@ func (s *sessionStore) putInStatement(
 	var chat, id, format any // NULL if there is no text to keep
 	var text []byte
 	if e := sending.event; e != nil {
-		chat, id, format, text = e.chat, e.id, e.format, w.Seal(textColumn, e.plaintext)
+		chat, id, format, text = e.chat, e.id, e.format, w.Seal(TextColumn, e.plaintext)
 	}
 	now := time.Now()
 	if event != nil {

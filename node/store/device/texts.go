@@ -27,7 +27,7 @@ var (
 func (b *eventBuffer) GetOutgoingEvent(
 	ctx context.Context, chat, altChat types.JID, id types.MessageID,
 ) (format string, plaintext []byte, err error) {
-	plaintext, err = readSecret(ctx, b.guard, textColumn, func(ctx context.Context) (plaintext []byte, err error) {
+	plaintext, err = readSecret(ctx, b.guard, TextColumn, func(ctx context.Context) (plaintext []byte, err error) {
 		format, plaintext, err = b.inner.GetOutgoingEvent(ctx, chat, altChat, id)
 		return plaintext, err
 	})
@@ -42,7 +42,7 @@ type outgoing struct {
 
 // args returns the arguments of put_text.sql.
 func (e *outgoing) args(w seal.Write, device string) []any {
-	return []any{device, e.chat, e.id, e.format, w.Seal(textColumn, e.plaintext), time.Now().UnixMilli()}
+	return []any{device, e.chat, e.id, e.format, w.Seal(TextColumn, e.plaintext), time.Now().UnixMilli()}
 }
 
 // AddOutgoingEvent keeps a message for retry receipts. During a send, the message is stored later, together with its

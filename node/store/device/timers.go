@@ -28,13 +28,11 @@ type Timers struct {
 // NewTimers returns the timers of guard's account. The cache is empty until the device is loaded.
 func NewTimers(guard *fence.Guard) *Timers { return &Timers{guard: guard} }
 
-// evict removes the timers of these chats from the cache, after their rows were deleted.
-func (ts *Timers) evict(chats ...string) {
+// evict removes the timer of a chat from the cache, after its row was deleted.
+func (ts *Timers) evict(chat string) {
 	ts.mu.Lock()
 	defer ts.mu.Unlock()
-	for _, chat := range chats {
-		delete(ts.timers, chat)
-	}
+	delete(ts.timers, chat)
 }
 
 // clear empties the cache, after all rows of the account were deleted.

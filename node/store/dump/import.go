@@ -8,6 +8,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/importexport"
+	"session-manager/node/store/chatindex"
 	"session-manager/node/store/database"
 	"session-manager/node/store/device"
 	"session-manager/node/store/purge"
@@ -121,7 +122,10 @@ func (im *Importer) StartImported(ctx context.Context, m importexport.Move, shar
 		}
 		_, err = im.db.Exec(ctx, "UPDATE clientes SET jid = $2, paired = true, desired = 'running', restriction = 0 WHERE cliente = $1",
 			int64(m.Cliente), m.JID.String())
-		return err
+		if err != nil {
+			return err
+		}
+		return chatindex.MarkPreviousChatsRead(ctx, im.db, m.Cliente)
 	})
 }
 

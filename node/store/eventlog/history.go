@@ -60,6 +60,9 @@ func (r *MessageReader) oldestPlaces(ctx context.Context, chat []string, firstID
 		places = append(places, found...)
 	}
 	slices.SortFunc(places, account.Place.Compare)
+	if firstID != "" && !slices.Contains(places, first) { // the message belongs to a previous number
+		return nil, nil
+	}
 	return places[:min(len(places), limit)], nil
 }
 

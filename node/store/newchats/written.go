@@ -2,16 +2,29 @@ package newchats
 
 import (
 	"context"
-	_ "embed"
 
+	"session-manager/node/store/contacts"
 	"session-manager/node/store/fence"
 )
 
-//go:embed statements/has_written.sql
-var hasWrittenSQL string
+// hasWrittenSQL reads whether the log of account $1 has an incoming private message from the sender $2, which is LID@lid or PHONE@pn.
+// $3 is $2 with its last letter replaced by the next one in the alphabet.
+//
+// An identity begins with the sender, after a '?' if the message is undecryptable or provisional. LIKE can't use the
+// index under most Postgres collations, so a range finds the identities. Its bounds differ in a letter, because a
+// collation may ignore punctuation or sort it in any order. The range may include other senders, which substr removes.
+// The text of a message can't imitate a field of the payload, because its quotes are escaped.
+// The lookup is a scalar subquery for the reason given in put_event.sql.
+const hasWrittenSQL = `SELECT EXISTS (SELECT 1 FROM (SELECT '' AS mark UNION ALL SELECT '?') AS marks WHERE (
+	SELECT 1 FROM events e WHERE e.cliente = $1 AND e.identity > mark || $2::text AND e.identity < mark || $3::text
+		AND substr(e.identity, 1, length(mark || $2::text) + 1) = mark || $2::text || '/'
+		AND e.event IN ('message', 'message.undecryptable') AND e.payload LIKE '%"is_group":false%'
+		AND e.payload NOT LIKE '%"is_group":true%' AND ` + contacts.OfLinkedNumber + `
+	ORDER BY e.identity LIMIT 1
+) IS NOT NULL)`
 
 // HasWritten reports whether the account's log has an incoming private message from a person, readable or not. Messages in groups don't
-// count.
+// count, nor do those to a previous number.
 func (n *Counter) HasWritten(ctx context.Context, jids []string) (bool, error) {
 	return fence.Read(ctx, n.guard, func(ctx context.Context) (found bool, err error) {
 		c := n.guard.Hold.Cliente()
@@ -19,7 +32,7 @@ func (n *Counter) HasWritten(ctx context.Context, jids []string) (bool, error) {
 		if err != nil {
 			return false, err
 		}
-		var ranges [][2]string // see has_written.sql
+		var ranges [][2]string // see hasWrittenSQL
 		for _, lid := range p.LIDs {
 			ranges = append(ranges, [2]string{lid + "@lid", lid + "@lie"})
 		}

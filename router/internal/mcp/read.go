@@ -102,6 +102,7 @@ func (c *toolCall) listChats(context.Context) (any, error) {
 			Chat, Name string
 			Unread     int
 			Last       storedMessage `json:"last_message"`
+			Previous   string        `json:"account_phone"`
 		}
 		pageEnd
 	}
@@ -111,10 +112,12 @@ func (c *toolCall) listChats(context.Context) (any, error) {
 		Name   string  `json:"name,omitempty"`
 		Unread int     `json:"unread,omitempty"`
 		Last   message `json:"last_message"`
+
+		Previous string `json:"previous_account_phone,omitempty"`
 	}
 	items := make([]item, len(page.Chats))
 	for i, chat := range page.Chats {
-		items[i] = item{chat.Chat, shorten(chat.Name, maxName), chat.Unread, chat.Last.view(maxPreview)}
+		items[i] = item{chat.Chat, shorten(chat.Name, maxName), chat.Unread, chat.Last.view(maxPreview), chat.Previous}
 	}
 	return struct {
 		Notice string `json:"notice"`

@@ -40,6 +40,9 @@ func (b *builder) changeTarget(
 	if err == nil && target.stored == nil {
 		err = checkWithoutContent(c.Kind, &target)
 	}
+	if err == nil && target.stored != nil {
+		err = checkLinkedNumber(people, target.stored)
+	}
 	if err == nil {
 		err = target.assumeAuthor(people, chat, fallback)
 	}
@@ -78,6 +81,15 @@ func (b *builder) checkUnlogged(ctx context.Context, people payload.People, chat
 	}
 	target.author, target.at, target.otherChat = people.Own, file.At, !addr.SameChat(people, chat, file.Chat)
 	return target.mismatchError()
+}
+
+// checkLinkedNumber rejects a direct message from or to a previous number of the account, because the person's phone has it in another
+// chat. A group is the same chat for both numbers.
+func checkLinkedNumber(people payload.People, p *payload.Message) error {
+	if !p.Group && p.Own != "" && p.Own != people.Own.User {
+		return fmt.Errorf("%w: message %s belongs to a number that the account was linked to before", account.ErrInvalidMessage, p.ID)
+	}
+	return nil
 }
 
 // checkWithoutContent checks that a change can be built although the event log doesn't have its target.

@@ -95,6 +95,7 @@ function ChatRow({chat, inbox, linkTo}) {
     <span class="inbox-preview">
       <span class="inbox-line grow">
         ${!isOpen && inbox.hasDraft(chat.chat) && html`<span class="text-warn">${t("Draft")} ·</span>`}
+        ${chat.account_phone && html`<span class="text-warn">${t("Previous number")} ·</span>`}
         <${DeliveryMark} message=${last} />
         ${chat.is_group && !last.from_me && html`<span class="inbox-author truncate"><bdi>${senderName(last)}</bdi>:</span>`}
         <${Summary} message=${last} />

@@ -58,6 +58,7 @@ export default {
   "Play": "Reproducir",
   "Played|message": "Reproducido",
   "Poll": "Encuesta",
+  "Previous number": "Número anterior",
   "Product": "Producto",
   "Read more": "Leer más",
   "Read|message": "Leído",
