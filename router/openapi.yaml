@@ -3383,8 +3383,8 @@ paths:
         Deletes what the account has stored about a person: messages to and from them, their messages in groups, references to them in other
         events, files, names, outbox items and undelivered webhook events. Cached files are removed within seconds.
 
-        These are kept: the encryption keys and privacy tokens needed to read the person's next message, idempotency keys, the account's
-        own group messages (for 7 days), and the person's entry in the opt-out list.
+        These are kept: the encryption keys and privacy tokens needed to read the person's next message, idempotency keys, the chat's
+        disappearing-message timer, and the person's entry in the opt-out list.
 
         A 504 means that deletion is still running. Repeat the request until it returns 204.
 
@@ -3402,6 +3402,9 @@ paths:
           description: |-
             The data is deleted. The `X-Session-Error` header contains `ERASURE_PENDING` if copies in a SQLite file are still being erased.
             That continues in the background, so don't repeat the request.
+
+            `X-Session-Error` contains `NUMBER_NOT_RESOLVED` if a chat in which the number is hidden may have been missed.
+            In that case, repeat the request when the account is `READY` and can look up numbers.
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -3492,7 +3495,9 @@ paths:
           example: "5491100000002"
       responses:
         "200":
-          description: The person is on the list.
+          description: >-
+            The person is on the list.
+            `X-Session-Error` contains `NUMBER_NOT_RESOLVED` if a chat in which the number is hidden may have been missed.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
           content:
             application/json:
@@ -3524,7 +3529,10 @@ paths:
           schema: {$ref: "#/components/schemas/PersonAddress"}
           example: "5491100000002"
       responses:
-        "204": {description: The person is not on the list.}
+        "204":
+          description: >-
+            The person is not on the list.
+            `X-Session-Error` contains `NUMBER_NOT_RESOLVED` if a chat in which the number is hidden may have been missed.
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -6240,6 +6248,9 @@ components:
           description: >-
             The name from the address book, or else the person's profile name. For a group, its subject.
         is_group: {type: boolean}
+        account_phone:
+          type: string
+          description: Present only if the last message belongs to a number that the account was linked to before. That number, in digits.
         last_message: {$ref: "#/components/schemas/ChatMessage"}
         unread:
           type: integer
@@ -7494,7 +7505,7 @@ components:
       properties:
         id: {type: string, description: The item's ID. Treat it as opaque.}
         state: {$ref: "#/components/schemas/OutboxState"}
-        to: {type: string, description: The recipient that you passed.}
+        to: {type: string, description: The recipient that you passed. Empty after that person's data was deleted.}
         tag: {type: [string, "null"]}
         created_at: {type: string, format: date-time}
         send_at: {type: string, format: date-time}

@@ -74,7 +74,7 @@ func (s *Store) Account(hold *ownership.Hold, listener eventlog.Listener) *Accou
 	a.Inbox, a.History, a.Collections = a.Container.Inbox(), a.Container.History(), a.Container.Collections()
 	a.OptOuts = optouts.NewList(guard, s.OptOuts, a.Settings)
 	a.Purge = purge.NewAccount(guard, s.Eraser, purge.Parts{
-		Log: a.Log, Container: a.Container, Settings: a.Settings, Outbox: a.Outbox, OptOuts: a.OptOuts,
+		Log: a.Log, Container: a.Container, Timers: a.Timers, Settings: a.Settings, Outbox: a.Outbox, OptOuts: a.OptOuts,
 	})
 	return a
 }

@@ -95,8 +95,9 @@ func testForgettingEva(t *testing.T, jids []string) {
 		if err := a.Purge.ErasePerson(ctx, jids, func([]byte) {}); err != nil {
 			t.Fatal(err)
 		}
-		if left := storetest.Column(t, s, "SELECT chat FROM outbox_items"); !slices.Equal(left, []string{storetest.Leo.PN.String()}) {
-			t.Errorf("items are left in %v, want only Leo's", left)
+		chats := storetest.Column(t, s, "SELECT chat FROM outbox_items WHERE chat <> ''")
+		if !slices.Equal(chats, []string{storetest.Leo.PN.String()}) {
+			t.Errorf("items are left in %v, want only Leo's", chats)
 		}
 		left := storetest.Column(t, s, "SELECT event FROM events ORDER BY sequence")
 		if want := []string{account.EventOutboxFailed, account.EventMessage}; !slices.Equal(left, want) {

@@ -18,6 +18,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/store"
 	"session-manager/node/store/purge"
+	"session-manager/node/store/schema"
 	"session-manager/node/store/storetest"
 )
 
@@ -104,9 +105,8 @@ func accountRows(t *testing.T, s *store.Store, c ownership.Cliente, device *wast
 	t.Helper()
 	for _, row := range strings.Split(storetest.DumpTables(t, s), "\n") {
 		table, _, _ := strings.Cut(row, " ")
-		isKept := slices.Contains([]string{
-			"whatsmeow_sessions", "whatsmeow_identity_keys", "whatsmeow_sender_keys", "whatsmeow_privacy_tokens",
-		}, table)
+		declared, _ := schema.Find(table)
+		isKept := declared.Person != "" && declared.Person != schema.None && declared.Person != schema.Deleted
 		if !isKept && (strings.Contains(row, fmt.Sprintf(" cliente=%d ", c)) || strings.Contains(row, "our_jid="+device.ID.String())) {
 			rows = append(rows, row)
 		}
@@ -189,6 +189,57 @@ func TestForgettingAnUnknownPersonChangesNothing(t *testing.T) {
 		storetest.Exec(t, s, "DELETE FROM erasures") // has only the time of the request
 		if after := storetest.DumpTables(t, s); after != before {
 			t.Errorf("rows have changed")
+		}
+	})
+}
+
+func TestForgottenPersonKeepsTheirTimerUnderTheirLID(t *testing.T) {
+	onFilledAccount(t, func(t *testing.T, s *store.Store, a *store.Account) {
+		storetest.Must(t, a.Purge.ErasePerson(storetest.Context(t), evaByPhone, func([]byte) {}))
+
+		if timer := a.Timers.Timer(storetest.Eva.LID.String()); timer.Seconds != 86400 {
+			t.Errorf("got the timer %+v", timer)
+		}
+		if tablesWith(t, s, storetest.Eva.PN.User)["timers"] {
+			t.Error("a timer still has the number")
+		}
+	})
+}
+
+func TestOnlyCopiesThatNameAForgottenPersonAreDeleted(t *testing.T) {
+	t.Parallel()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.OpenEncrypted(t, url)
+		a, device, _ := storetest.PairedAccount(t, s, 5, 10, firstNumber)
+		learnPair(t, device, storetest.Eva)
+		for id, text := range map[string]string{"OUT": "hola", "COPY": "call " + storetest.Eva.PN.User} {
+			storetest.Must(t, device.EventBuffer.AddOutgoingEvent(storetest.Context(t), storetest.Leo.LID, id, "f", []byte(text)))
+		}
+		storetest.Exec(t, s, `INSERT INTO whatsmeow_retry_buffer (our_jid, chat_jid, message_id, format, plaintext, timestamp)
+			SELECT our_jid, chat_jid, 'COPY' || n, format, plaintext, timestamp FROM whatsmeow_retry_buffer, `+storetest.NumbersUpTo(600)+`
+			WHERE message_id = 'COPY'`)
+		storetest.Must(t, a.Purge.ErasePerson(storetest.Context(t), evaByPhone, func([]byte) {}))
+
+		if left := storetest.Column(t, s, "SELECT message_id FROM whatsmeow_retry_buffer"); !slices.Equal(left, []string{"OUT"}) {
+			t.Errorf("%d copies are left, want only the other one to Leo", len(left))
+		}
+	})
+}
+
+func TestKeyOfAForgottenPersonsItemStillReplays(t *testing.T) {
+	storetest.OnOutbox(t, func(t *testing.T, f *storetest.Outbox) {
+		f.Add("a queued")
+		storetest.Exec(t, f.Store, "UPDATE outbox_items SET state = 'sending' WHERE id = $1", f.Add("a sending").ID)
+		sent := account.OutboxResult{ID: f.Add("a sent").ID, State: account.OutboxSent}
+		f.Check(f.Account.Outbox.EndTurn(f.Ctx, account.OutboxTurn{Results: []account.OutboxResult{sent}}))
+
+		f.Check(f.Account.Outbox.EraseChats(f.Ctx, []string{"a"}))
+
+		for name, want := range map[string]account.OutboxState{"a queued": "canceled", "a sending": "failed", "a sent": "sent"} {
+			item, replayed, err := f.Store.Outbox.Accept(f.Ctx, 5, storetest.OutboxRequest(name))
+			if err != nil || !replayed || item.ID != f.IDs[name] || item.State != want || item.To != "" {
+				t.Errorf("%s: got %+v, replayed: %v, %v", name, item, replayed, err)
+			}
 		}
 	})
 }

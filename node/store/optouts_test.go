@@ -212,3 +212,18 @@ func TestOwnerNeverOverlooksTheOptOutList(t *testing.T) {
 		}
 	})
 }
+
+func TestOptOutGainsItsLIDWhenThePairIsLearned(t *testing.T) {
+	t.Parallel()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s := storetest.Open(t, url, "n1")
+		a, device, _ := storetest.PairedAccount(t, s, 5, 10, firstNumber)
+		putOptOut(t, a, evaByPhone, account.OptOutByAPI)
+		learnPair(t, device, storetest.Eva)
+
+		list, _, err := s.OptOuts.OptOuts(storetest.Context(t), 5, "", 10)
+		if err != nil || len(list) != 1 || list[0].LID != storetest.Eva.LID.User {
+			t.Errorf("got %+v, %v", list, err)
+		}
+	})
+}

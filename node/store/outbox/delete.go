@@ -2,7 +2,6 @@ package outbox
 
 import (
 	"context"
-	"database/sql"
 	"time"
 
 	"session-manager/node/codes"
@@ -25,7 +24,8 @@ func (s *Store) Prune(ctx context.Context, age time.Duration, limit int) (int64,
 	return n, s.db.WrapError(err)
 }
 
-// EraseChats deletes the items, in any state, whose chat is one of jids.
+// EraseChats ends the items whose chat is one of jids, and erases their recipient and content. The rows stay until they are pruned, so that
+// a retry of a request doesn't write to the person again.
 func (q *Queue) EraseChats(ctx context.Context, jids []string) error {
 	db := q.guard.DB
 	for after := ""; ; {
@@ -49,7 +49,7 @@ func (q *Queue) EraseChats(ctx context.Context, jids []string) error {
 	}
 }
 
-// erase deletes items in any state. ids is sorted.
+// erase implements EraseChats for some items. ids is sorted.
 func (q *Queue) erase(ctx context.Context, ids []string) error {
 	db := q.guard.DB
 	return q.guard.Transact(ctx, func(ctx context.Context) error {
@@ -60,17 +60,21 @@ func (q *Queue) erase(ctx context.Context, ids []string) error {
 		if err != nil {
 			return err
 		}
-		deleted, err := queryColumn[sql.NullString](database.Typed(ctx), db, `DELETE FROM outbox_items
-			WHERE `+inBatch+` RETURNING CASE WHEN finished_at = 0 THEN id END`, q.cliente, ids, ids[0], ids[len(ids)-1])
+
+		// An item that is being sent can't be canceled, because its message may have arrived.
+		unfinished, err := queryColumn[string](database.Typed(ctx), db, `UPDATE outbox_items SET
+			state = CASE WHEN state = 'sending' THEN 'failed' ELSE 'canceled' END,
+			error_code = CASE WHEN state = 'sending' THEN $5::text ELSE '' END, `+setFinished+`
+			WHERE `+inBatch+` AND state IN ('queued', 'sending') RETURNING id`, q.cliente, ids, ids[0], ids[len(ids)-1], codes.OutcomeUnknown.Name)
 		if err != nil {
 			return err
 		}
-		var unfinished []string
-		for _, id := range deleted {
-			if id.Valid {
-				unfinished = append(unfinished, id.String)
-			}
+		_, err = db.Exec(database.Typed(ctx), `UPDATE outbox_items SET recipient = '', chat = '', tag = '', error_message = '',
+			unreported = false WHERE `+inBatch, q.cliente, ids, ids[0], ids[len(ids)-1])
+		if err != nil {
+			return err
 		}
+
 		if err := freeRoom(ctx, db, q.cliente, unfinished); err != nil {
 			return err
 		}

@@ -28,7 +28,7 @@ const (
 	selectShown  = "SELECT i.id, " + shownState + ", " + itemColumns + ", " + shownReason
 	selectStored = "SELECT i.id, i.state, " + itemColumns + ", i.waiting_for"
 
-	pageSQL = selectShown + " FROM outbox_items i WHERE i.cliente = $1 AND i.id > $2 AND $3::text IN ('', " + shownState + ")"
+	pageSQL = selectShown + " FROM outbox_items i WHERE i.cliente = $1 AND i.id > $2 AND i.chat <> '' AND $3::text IN ('', " + shownState + ")"
 )
 
 // scanItem returns the item in a row. rest has the destinations of any columns that follow the item's.
@@ -83,7 +83,7 @@ func (s *Store) wrapReadError(err error) error {
 	return s.db.WrapError(err)
 }
 
-// Items returns up to limit items that were accepted after the one with the ID after, in order.
+// Items returns up to limit items that were accepted after the one with the ID after, in order. It omits erased ones.
 func (s *Store) Items(
 	ctx context.Context, c ownership.Cliente, f account.OutboxFilter, after string, limit int,
 ) (items []account.OutboxItem, err error) {

@@ -20,6 +20,7 @@ type Account struct {
 type Parts struct {
 	Log       *eventlog.Log
 	Container *device.Container
+	Timers    *device.Timers
 	Settings  *settings.Cache
 	Outbox    *outbox.Queue
 	OptOuts   *optouts.List

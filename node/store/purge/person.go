@@ -10,15 +10,14 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/lib/numberform"
-	"session-manager/node/ownership"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/redact"
 )
 
-// These statements delete the rows of device $1 or account $1 that name the person with the JIDs $3 and $4. Ratchets,
-// identity keys and privacy tokens stay: without them, the person's next message could be neither read nor answered.
+// These statements delete the rows of device $1 or account $1 that name the person with the LID $3 and the number $4. schema.Tables says
+// why other rows stay.
 var (
 	erasePersonOfDevice = []string{
 		database.BatchDelete("whatsmeow_contacts", "our_jid = $1 AND their_jid IN ($3, $4)", "our_jid, their_jid"),
@@ -29,7 +28,7 @@ var (
 	}
 	erasePersonOfAccount = []string{
 		database.BatchDelete("collection_values", "cliente = $1 AND (chat IN ($3, $4) OR sender IN ($3, $4))", "cliente, name, path"),
-		database.BatchDelete("timers", "cliente = $1 AND chat IN ($3, $4)", "cliente, chat"),
+		database.BatchDelete("timers", "cliente = $1 AND (chat = $3 AND seconds = 0 OR chat = $4)", "cliente, chat"),
 		database.BatchDelete("questions", "cliente = $1 AND chat IN ($3, $4)", "cliente, chat"),
 		// The row stays with the person's hash, so that they still count against the daily limit of statuses.
 		`UPDATE story_recipients SET lid = '' WHERE (cliente, story, person) IN (
@@ -55,13 +54,14 @@ func (p person) jids() (jids []string) {
 // others. jids are the addresses that the caller may mean: the first one with a known pair is used, or else the first.
 // onFile is called with the protobuf of each deleted message, or part of one, that may have a file.
 //
-// The person's outbox items are deleted under both national forms of their number. An opt-out stays, with both addresses.
+// The person's outbox items are erased under both national forms of their number. An opt-out stays, with both addresses.
 //
 // Each transaction deletes one batch, so a long log doesn't block other writers. After an interruption, another call
 // deletes the rest. Eraser.Run then wipes a SQLite file in the background.
 func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(message []byte)) error {
 	p, err := fence.Read(ctx, a.guard, func(ctx context.Context) (person, error) {
-		return a.eraser.identify(ctx, a.guard.Hold.Cliente(), jids)
+		known, err := a.eraser.contacts.Identify(ctx, a.guard.Hold.Cliente(), jids)
+		return personOf(known), err
 	})
 	if err != nil {
 		return err
@@ -72,6 +72,7 @@ func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(me
 	if err != nil {
 		return err
 	}
+
 	if err := a.parts.OptOuts.KeepAddresses(ctx, p.jids()); err != nil {
 		return err
 	}
@@ -82,7 +83,9 @@ func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(me
 	if err := a.parts.Outbox.EraseChats(ctx, all); err != nil { // before the events, because an item that fails adds one
 		return err
 	}
-	if err := a.eraseEventsOf(ctx, redact.NewPerson(p.pn.User, p.lid.User), allEvents, onFile); err != nil {
+
+	redacted := redact.NewPerson(p.pn.User, p.lid.User)
+	if err := a.eraseEventsOf(ctx, redacted, allEvents, onFile); err != nil {
 		return err
 	}
 	if otherForm != "" {
@@ -90,22 +93,30 @@ func (a *Account) ErasePerson(ctx context.Context, jids []string, onFile func(me
 			return err
 		}
 	}
+
 	if err := a.eraseFilesOf(ctx, p, onFile); err != nil {
 		return err
 	}
 	if err := a.eraseAll(ctx, erasePersonOfDevice, device, database.DeleteBatchSize, p.lid.String(), p.pn.String()); err != nil {
 		return err
 	}
+	if err := a.eraseCopiesWith(ctx, device, redacted.Digits()); err != nil {
+		return err
+	}
+	if err := a.keepTimer(ctx, p); err != nil {
+		return err
+	}
 	if err := a.eraseAll(ctx, erasePersonOfAccount, int64(a.guard.Hold.Cliente()), database.DeleteBatchSize,
 		p.lid.String(), p.pn.String()); err != nil {
 		return err
 	}
-	if err := a.redactSubjects(ctx, redact.NewPerson(p.pn.User, p.lid.User)); err != nil {
+	if err := a.redactSubjects(ctx, redacted); err != nil {
 		return err
 	}
 	if err := a.unwatch(ctx, all); err != nil {
 		return err
 	}
+
 	defer a.eraser.wake()
 	return a.erasePairOf(ctx, p)
 }
@@ -124,27 +135,21 @@ func (a *Account) erasePairOf(ctx context.Context, p person) error {
 	})
 }
 
-// identify returns both addresses of the first JID whose pair the account knows, or else just the first JID.
-func (e *Eraser) identify(ctx context.Context, c ownership.Cliente, jids []string) (person, error) {
-	for _, name := range jids {
-		both, err := e.contacts.BothAddresses(ctx, c, []string{name})
-		if err != nil {
-			return person{}, err
-		}
-		if len(both) > 1 {
-			return personOf(both), nil
-		}
+// keepTimer stores the timer of a person's chat under their LID, so that it outlasts their number.
+func (a *Account) keepTimer(ctx context.Context, p person) error {
+	timer := a.parts.Timers.Timer(p.jids()...)
+	if timer.SetAt.IsZero() || p.lid.IsEmpty() {
+		return nil
 	}
-	return personOf(jids[:1]), nil
+	return a.parts.Timers.PutTimer(ctx, p.lid.String(), timer)
 }
 
-func personOf(jids []string) (p person) {
-	for _, text := range jids {
-		if jid, err := types.ParseJID(text); err == nil && jid.Server == types.HiddenUserServer {
-			p.lid = jid
-		} else if err == nil {
-			p.pn = jid
-		}
+func personOf(known contacts.Person) (p person) {
+	if known.LID != "" {
+		p.lid = types.NewJID(known.LID, types.HiddenUserServer)
+	}
+	if known.Phone != "" {
+		p.pn = types.NewJID(known.Phone, types.DefaultUserServer)
 	}
 	return p
 }
