@@ -39,6 +39,7 @@ func (w *worker) deferEvent(h *hook, e *account.Event, res callResult, pauseAcco
 	case pauseAccount:
 		b.pauseEnd = ev.notBefore
 		b.holdFor(ev, b.pauseEnd)
+	case b.holdForDeployment(ev, h):
 	case res.isAttempt():
 		b.holdFor(ev, earlier(e.StoredAt, ev.At)) // later events have waited no longer than this one
 	}
@@ -78,6 +79,19 @@ func (b *backlog) holdFor(ev *deferredEvent, since time.Time) {
 	if end := since.Add(maxHold); len(b.deferred) == 1 && ev.due.Before(end) {
 		b.holdUntil = end
 	}
+}
+
+// holdForDeployment makes the ordered lane wait for the third attempt of an event that has got a 502, and reports whether it does. A proxy
+// responds with 502 while the receiver restarts, which usually takes less time than that.
+func (b *backlog) holdForDeployment(ev *deferredEvent, h *hook) bool {
+	t := b.owner.dispatcher.timing
+	end := ev.FirstAttempt.Add(deferredRetry + t.Probe + 2*h.timeout(t)) // the latest end of the third attempt
+	if !ev.badGateway || ev.Attempts >= attemptsPerMinute || len(b.deferred) > 1 || !ev.due.Before(end) {
+		return false
+	}
+
+	b.holdUntil = end
+	return true
 }
 
 // releaseHold ends the wait of the ordered lane.
@@ -231,7 +245,10 @@ func (w *worker) retryFailed(h *hook, ev *deferredEvent, res callResult) {
 	if pauseAccount { // before the ordered lane is released
 		b.pauseEnd = ev.notBefore
 	}
-	if b.releaseHold(); pauseAccount {
+	if b.holdUntil.IsZero() || !b.holdForDeployment(ev, h) {
+		b.releaseHold()
+	}
+	if pauseAccount {
 		b.holdFor(ev, b.pauseEnd)
 	}
 	w.mu.Unlock()

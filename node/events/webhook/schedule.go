@@ -32,6 +32,7 @@ type deferredEvent struct {
 	notBefore    time.Time // from the last Retry-After
 	blamed       time.Time // when the endpoint showed that this event is at fault, by accepting another one; zero: it hasn't
 	misses       int       // consecutive failed calls that weren't attempts
+	badGateway   bool      // a call has got a 502
 	retriedEarly bool      // the event was already retried ahead of its schedule
 	due          time.Time
 	index        int // position in backlog.deferred
@@ -44,6 +45,7 @@ func (h *hook) maxAttempts() int { return cmp.Or(h.MaxAttempts, defaultMaxAttemp
 func (ev *deferredEvent) record(res callResult, t Timing) {
 	ev.Status, ev.Reason, ev.At = res.status, res.reason(), time.Now()
 	ev.notBefore = ev.At.Add(min(res.retryAfter, t.MaxAge))
+	ev.badGateway = ev.badGateway || res.status == http.StatusBadGateway
 	if !res.isAttempt() {
 		ev.misses++
 		return

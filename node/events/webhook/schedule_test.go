@@ -155,6 +155,39 @@ func TestOrderSurvivesASingleFailure(t *testing.T) {
 	}
 }
 
+func TestLaterEventsWaitForTheThirdAttemptAfterA502(t *testing.T) {
+	for name, row := range map[string]struct {
+		statuses []int // of the first calls
+		want     []int64
+	}{
+		"a deployment":           {[]int{502, 502}, []int64{1, 1, 1, 2, 3, 4}},
+		"the proxy restarts too": {[]int{502, 0, 503, 502}, []int64{1, 1, 1, 1, 1, 2, 3, 4}},
+		"a bad event":            {[]int{502, 502, 502}, []int64{1, 1, 1, 2, 3, 4}},
+	} {
+		withCluster(t, func(t *testing.T, c *cluster) {
+			n := c.start(Timing{})
+			defer n.stop()
+			o := n.own(51)
+			n.addWebhook(51, hubURL, nil)
+			c.setHandler(func(*call, context.Context) (int, []string) {
+				if i := len(c.received()) - 1; i < len(row.statuses) {
+					return row.statuses[i], nil
+				}
+				return 200, nil
+			})
+
+			for _, pause := range []time.Duration{0, 5 * time.Second, 10 * time.Second, 20 * time.Second} {
+				o.store("message", 0)
+				time.Sleep(pause)
+			}
+
+			if got := c.sequences(hubURL, 51); !slices.Equal(got, row.want) {
+				t.Errorf("%s: got the calls %v, want %v", name, got, row.want)
+			}
+		})
+	}
+}
+
 // A proxy responds for a receiver that is down. Shortly before the outage ends, the receiver accepts one event and
 // fails again.
 func TestLongOutageBehindAProxyLosesNothing(t *testing.T) {
