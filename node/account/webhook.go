@@ -45,6 +45,9 @@ type Webhook struct {
 	LastError    string    `json:"-"` // why delivery is failing
 	Waiting      int       `json:"-"` // undelivered events; an estimate above 10,000
 	Dead         int       `json:"-"` // dead letters, capped at 10,000
+
+	// Damaged means that the stored configuration can't be read. The webhook is then disabled, and Reason has the cause.
+	Damaged bool `json:"-"`
 }
 
 // StartPoint selects the first event that a new webhook receives. The zero value selects the events after its creation.
@@ -62,6 +65,8 @@ var (
 	// ErrTooManyWebhooks means that an account has MaxWebhooks already. It wraps ErrInvalidWebhook.
 	ErrTooManyWebhooks = fmt.Errorf("%w: the limit of %d webhooks is reached; delete one before you create another",
 		ErrInvalidWebhook, MaxWebhooks)
+	// ErrDamagedWebhook means that a webhook is Damaged. It wraps ErrInvalidWebhook.
+	ErrDamagedWebhook = fmt.Errorf("%w: its stored settings can't be read; delete it and create another", ErrInvalidWebhook)
 	// ErrTooManyTests means that a test event or a challenge wasn't sent, because too many others are in flight.
 	ErrTooManyTests = errors.New("too many webhook tests and verifications are in progress; retry")
 	// ErrUnverified means that an endpoint didn't echo the verification challenge. The wrapping error gives the reason.
@@ -92,5 +97,5 @@ type DeadLetter struct {
 	FirstAttempt time.Time
 }
 
-// IsGone reports whether the webhook is disabled because its endpoint returned 410 Gone.
+// IsGone reports whether the webhook is disabled because its endpoint returned 410 Gone, or because it is damaged.
 func (w Webhook) IsGone() bool { return !w.Enabled && w.Reason != "" }

@@ -138,6 +138,9 @@ func (d *Dispatcher) replaceHooks(own *accountHooks, read targetSet, webhooks []
 		if h == nil || !sameConfig(h.Webhook, w) {
 			h = newHook(w, h, d.version+1)
 			d.hooks.byID[w.ID], changed = h, append(changed, w.ID)
+			if w.Damaged {
+				d.log.Error("webhook is damaged; delete it and create another", "webhook", w.ID, "cliente", w.Cliente, "cause", w.Reason)
+			}
 		}
 		list[i], found[w.ID] = h, true
 		if !w.FailingSince.IsZero() {

@@ -35,7 +35,7 @@ func newMetrics(r prometheus.Registerer, d *Dispatcher) *metrics {
 		}, func() float64 { return d.lag().Seconds() }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "session_manager_webhooks_disabled",
-			Help: "Webhooks in the whole cluster that were disabled because their endpoint returned 410.",
+			Help: "Webhooks in the whole cluster that were disabled because their endpoint returned 410, plus this node's damaged ones.",
 		}, func() float64 { return float64(d.countDisabled()) }))
 	return m
 }

@@ -42,8 +42,10 @@ type redrive struct {
 // were marked within redriveWait. If there are more, this node continues in the background. If the node dies, the next
 // call marks the rest.
 func (s *Service) Redrive(ctx context.Context, c ownership.Cliente, id string) (int, error) {
-	if _, err := s.find(ctx, c, id); err != nil {
+	if w, err := s.find(ctx, c, id); err != nil {
 		return 0, err
+	} else if w.Damaged {
+		return 0, account.ErrDamagedWebhook
 	}
 	r := &redrive{Service: s, cliente: c, webhook: id, done: make(chan struct{})}
 	if !s.Dispatcher.spawn(r.run) {

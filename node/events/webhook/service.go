@@ -85,6 +85,9 @@ func (s *Service) Change(
 	if err != nil {
 		return w, err
 	}
+	if w.Damaged {
+		return w, account.ErrDamagedWebhook
+	}
 	old := w
 	change(&w)
 	if err := s.validate(&w, &old); err != nil { // validate before Registry.Change, which locks the stored webhook
@@ -148,6 +151,9 @@ func (s *Service) Test(ctx context.Context, c ownership.Cliente, id, phone strin
 	w, err := s.find(ctx, c, id)
 	if err != nil {
 		return 0, "", err
+	}
+	if w.Damaged {
+		return 0, "", account.ErrDamagedWebhook
 	}
 	h := &hook{Webhook: w}
 	release, err := s.Dispatcher.acquireTestSlot(ctx, h)

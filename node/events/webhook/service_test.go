@@ -85,3 +85,24 @@ func TestWebhookSizeIsLimited(t *testing.T) {
 		expect("deleting it", n.service.Delete(ctx, 51, w.ID), false)
 	})
 }
+
+func TestDamagedWebhookCanOnlyBeDeleted(t *testing.T) {
+	withCluster(t, func(t *testing.T, c *cluster) {
+		n := c.start(Timing{})
+		defer n.stop()
+		w := n.addWebhook(51, hubURL, func(w *account.Webhook) { w.Damaged = true })
+
+		_, changeErr := n.service.Change(t.Context(), 51, w.ID, func(*account.Webhook) {})
+		_, _, testErr := n.service.Test(t.Context(), 51, w.ID, "")
+		_, redriveErr := n.service.Redrive(t.Context(), 51, w.ID)
+		for name, err := range map[string]error{"change": changeErr, "test": testErr, "redrive": redriveErr} {
+			if !errors.Is(err, account.ErrDamagedWebhook) {
+				t.Errorf("%s: got %v, want ErrDamagedWebhook", name, err)
+			}
+		}
+
+		if err := n.service.Delete(t.Context(), 51, w.ID); err != nil {
+			t.Error(err)
+		}
+	})
+}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"go.mau.fi/util/dbutil"
@@ -41,7 +42,7 @@ type webhookRow struct {
 
 func scanRow(row dbutil.Scannable) (r webhookRow, err error) {
 	var since int64
-	err = row.Scan(&r.cliente, &r.config, &since, &r.columns.LastError, &r.columns.MaxAttempts, &r.columns.UserIDInFrom)
+	err = row.Scan(&r.columns.ID, &r.cliente, &r.config, &since, &r.columns.LastError, &r.columns.MaxAttempts, &r.columns.UserIDInFrom)
 	r.columns.FailingSince = database.FromMicros(since)
 	return r, err
 }
@@ -58,7 +59,8 @@ func (s *Store) queryWebhook(ctx context.Context, query string, args ...any) (ac
 // queryWebhooks returns the webhooks that a query selects with webhookColumns. It returns errors untranslated.
 func (s *Store) queryWebhooks(ctx context.Context, query string, args ...any) ([]account.Webhook, error) {
 	webhooks, err := s.readWebhooks(ctx, query, args)
-	if errors.Is(err, seal.ErrCorrupt) { // an account may have been erased between reading its webhook and reading its key
+	// An account may have been erased between reading its webhook and reading its key.
+	if slices.ContainsFunc(webhooks, func(w account.Webhook) bool { return w.Damaged }) {
 		return s.readWebhooks(ctx, query, args)
 	}
 	return webhooks, err
@@ -84,13 +86,29 @@ func (s *Store) readWebhooks(ctx context.Context, query string, args []any) ([]a
 
 func (s *Store) decodeWebhook(ctx context.Context, row webhookRow) (account.Webhook, error) {
 	config, err := openConfig(ctx, s.keyring.Sealer(row.cliente), row.config)
+	if errors.Is(err, seal.ErrCorrupt) {
+		return row.damaged(err), nil
+	}
 	if err != nil {
 		return account.Webhook{}, fmt.Errorf("a webhook of account %d: %w", int64(row.cliente), err)
 	}
+
 	stored := storedWebhook{Webhook: row.columns}
-	err = json.Unmarshal(config, &stored)
+	if err := json.Unmarshal(config, &stored); err != nil {
+		return row.damaged(err), nil
+	}
 	stored.FailingSince, stored.Enabled = row.columns.FailingSince, stored.Enabled || stored.IsCloudEnabled
-	return stored.Webhook, err
+	return stored.Webhook, nil
+}
+
+// damaged returns a disabled webhook in place of one whose configuration can't be read. An error would also fail all webhooks that are
+// read with it.
+func (r webhookRow) damaged(cause error) account.Webhook {
+	return account.Webhook{
+		ID: r.columns.ID, Cliente: int64(r.cliente), Damaged: true, Reason: "the webhook's settings can't be read: " + cause.Error(),
+		Events: []string{}, Ignore: []string{}, Headers: map[string]string{}, Metadata: map[string]string{},
+		Signature: "none", Format: "event", Media: "link",
+	}
 }
 
 // encodeWebhook returns the value of the column config. write must have begun in the transaction that stores the value, so that the

@@ -42,7 +42,7 @@ func NewStore(db *database.Client, keyring *seal.Keyring) *Store {
 	return &Store{db: db, keyring: keyring}
 }
 
-const webhookColumns = "SELECT cliente, config, failing_since, last_answer, max_attempts, user_id_in_from FROM webhooks "
+const webhookColumns = "SELECT id, cliente, config, failing_since, last_answer, max_attempts, user_id_in_from FROM webhooks "
 
 // Webhooks returns all webhooks of the given accounts and those with the given IDs, including paused and disabled ones. Account 0 has
 // the webhooks for all accounts.
@@ -182,6 +182,10 @@ func (s *Store) ChangeWebhook(ctx context.Context, id string, change func(*accou
 		}
 		if w, err = s.queryWebhook(ctx, webhookColumns+"WHERE id = $1", id); err != nil {
 			return err
+		}
+		if w.Damaged { // the stored value may still be repaired, for example by restoring its key
+			changeErr = account.ErrDamagedWebhook
+			return changeErr
 		}
 		if changeErr = change(&w); changeErr != nil {
 			return changeErr

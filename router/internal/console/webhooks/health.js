@@ -8,7 +8,7 @@ import {Badge} from "../lib/ui.js";
 export function Endpoint({webhook: w}) {
   const names = w.events.map(name => name === "*" ? t("Default events") : name).join(", ");
   const format = {event: "", cloud: t("Cloud API format"), hub: t("Legacy format")}[w.format];
-  return html`<strong class="break">${w.url}</strong><small>${[names, format].filter(Boolean).join(" · ")}</small>`;
+  return html`<strong class="break">${w.url || w.id}</strong><small>${[names, format].filter(Boolean).join(" · ")}</small>`;
 }
 
 /** Health shows whether a webhook delivers, and if not, why. @param {{webhook: import("#api").Webhook}} props */

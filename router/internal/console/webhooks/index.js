@@ -70,7 +70,7 @@ export default function Webhooks({cliente}) {
   /** @param {Webhook} w */
   const remove = w => confirm({
     title: t("Delete this webhook?"), action: t("Delete"), run: () => change("DELETE", w),
-    text: t("{url} will get no more events, and its queued and failed events are dropped.", {url: w.url}),
+    text: t("{url} will get no more events, and its queued and failed events are dropped.", {url: w.url || w.id}),
   });
 
   /** @param {Webhook} w */
@@ -100,7 +100,7 @@ export default function Webhooks({cliente}) {
       </button>`},
     {title: t("Actions"), class: "actions", cell: w => html`
       <${Button} small onClick=${() => test(w)}>${t("Test")}<//>
-      <${Menu} small label=${t("Actions for {name}", {name: w.url})} items=${menuOf(w)} />`},
+      <${Menu} small label=${t("Actions for {name}", {name: w.url || w.id})} items=${menuOf(w)} />`},
   ];
 
   const description = cliente ? t("These endpoints receive this account's events as signed requests.")
