@@ -243,6 +243,7 @@ func (r *Router) serve(req *call.Request) call.Response {
 
 // dispatch runs a request's handler on this node, or routes the request to the account's owner.
 func (r *Router) dispatch(req *call.Request) call.Response {
+	req.SetReadableGroups()
 	if req.Action.Local == nil {
 		return r.route(req)
 	}

@@ -119,7 +119,7 @@ type Poll struct {
 	Selectable int      `json:"Selectable"` // maximum number of options that one person may pick; 0 means no limit
 }
 
-// Reference identifies a message in the same chat.
+// Reference identifies a message in the same chat or, for a private reply, in a group.
 type Reference struct {
 	ID     string `json:"ID"`
 	Sender string `json:"Sender"` // phone number or JID; taken from the event log if empty
@@ -127,7 +127,12 @@ type Reference struct {
 
 	// OwnOnly keeps a received file out of a quotation in a group, because the caller may not read received messages.
 	OwnOnly bool `json:"-"`
+	// ReadableGroups holds the JIDs of the groups whose messages the caller may quote in a private reply, or AllGroups.
+	ReadableGroups []string `json:"-"`
 }
+
+// AllGroups stands for every group in Reference.ReadableGroups.
+const AllGroups = "*"
 
 // Typing is the state of the account's typing indicator in a chat.
 type Typing string

@@ -2,6 +2,7 @@ package session
 
 import (
 	"encoding/json"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -36,7 +37,6 @@ func TestRepliesQuoteWhatTheChatShows(t *testing.T) {
 	theirs(phone.SendRequest{ID: price, Text: "price: 1"})
 	fx.storeChange(acct, account.EventEdited, friend, friend, price, friend)
 	fx.storeChange(acct, account.EventRevoked, friend, friend, price, friend)
-	private := fx.mustSend(s, "private", account.Message{To: neighbor, Text: "for Eva only"})
 	mention := fx.mustSend(s, "mention", account.Message{To: group, Text: "hi @" + friend, Mentions: []string{friend}})
 
 	for name, c := range map[string]struct {
@@ -54,7 +54,6 @@ func TestRepliesQuoteWhatTheChatShows(t *testing.T) {
 		"deleted":            {friend, account.Reference{ID: deleted, Text: "my card"}, "", ""},
 		"reused ID":          {friend, account.Reference{ID: price}, "price: 5", ""},
 		"caller's excerpt":   {friend, account.Reference{ID: price, Text: "5"}, "5", ""},
-		"another chat":       {friend, account.Reference{ID: private}, "", ""},
 		"unknown to the log": {friend, account.Reference{ID: "UNKNOWN", Text: "long ago"}, "long ago", ""},
 		"mention":            {group, account.Reference{ID: mention}, fx.waitShown(friend, mention).Text, `"mentions":["` + friend + `"]`},
 	} {
@@ -67,6 +66,49 @@ func TestRepliesQuoteWhatTheChatShows(t *testing.T) {
 		if err != nil || got.ReplyTo == nil || got.ReplyTo.ID != c.of.ID || got.ReplyTo.Text != c.text ||
 			(got.Quoted == nil) != (c.quoted == "") || !strings.Contains(string(quoted), c.quoted) {
 			t.Errorf("%s: the phone shows %+v, %s, %v", name, got.ReplyTo, quoted, err)
+		}
+	}
+}
+
+func TestReplyWithNothingToQuoteHasNoQuotation(t *testing.T) {
+	t.Parallel()
+	fx := newPhoneFixture(t, account.Settings{})
+	private := fx.mustSend(fx.s, "private", textTo(neighbor, "for Eva only"))
+
+	for name, m := range map[string]account.Message{
+		"expired":            {To: friend, ReplyTo: &account.Reference{ID: "GONE"}},
+		"expired in a group": {To: fx.addFriendsGroup(), ReplyTo: &account.Reference{ID: "GONE", Sender: friend}},
+		"another chat":       {To: friend, ReplyTo: &account.Reference{ID: private, ReadableGroups: []string{account.AllGroups}}},
+	} {
+		m.Text = "ok"
+		if got := fx.waitShown(friend, fx.mustSend(fx.s, name, m)); got.Text != "ok" || got.ReplyTo != nil {
+			t.Errorf("%s: the phone shows %q in reply to %+v", name, got.Text, got.ReplyTo)
+		}
+	}
+}
+
+func TestPrivateReplyQuotesAGroupThatTheCallerMayRead(t *testing.T) {
+	t.Parallel()
+	fx := newPhoneFixture(t, account.Settings{})
+	group := fx.addFriendsGroup()
+	id := fx.receiveMessage(fx.acct, friend, phone.SendRequest{To: group, Text: "at 5?"})
+	fx.phoneAction(fx.acct, fx.emu.Edit, friend, phone.SendRequest{To: group, ID: id, Text: "at 6?"}, account.EventEdited)
+	quoted := &phone.ReplyTo{ID: id, Sender: friend, Text: "at 6?", Chat: group}
+
+	for name, c := range map[string]struct {
+		to       string
+		readable []string
+		want     *phone.ReplyTo
+	}{
+		"all groups":     {friend, []string{account.AllGroups}, quoted},
+		"this group":     {friend, []string{"1@g.us", group}, quoted},
+		"another group":  {friend, []string{"1@g.us"}, nil},
+		"no group":       {friend, nil, nil},
+		"not the author": {neighbor, []string{account.AllGroups}, nil},
+	} {
+		reply := account.Message{To: c.to, Text: "yes", ReplyTo: &account.Reference{ID: id, ReadableGroups: c.readable}}
+		if got := fx.waitShown(c.to, fx.mustSend(fx.s, name, reply)).ReplyTo; !reflect.DeepEqual(got, c.want) {
+			t.Errorf("%s: the phone shows %+v, want %+v", name, got, c.want)
 		}
 	}
 }

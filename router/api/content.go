@@ -83,6 +83,7 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 	}
 	if m.ReplyTo != nil {
 		m.ReplyTo.OwnOnly = !req.CanRead()
+		m.ReplyTo.ReadableGroups = req.ReadableGroups()
 	}
 	if r.Problem == "" {
 		switch kind {

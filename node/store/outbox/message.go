@@ -17,6 +17,7 @@ type storedMessage struct {
 	Files        []storedFile         `json:"files,omitempty"`          // in the order of filesOf
 	NameFromCard []bool               `json:"name_from_card,omitempty"` // in the order of Message.Contacts
 	QuoteOwnOnly bool                 `json:"quote_own_only,omitempty"`
+	QuoteGroups  []string             `json:"quote_groups,omitempty"`
 }
 
 type storedFile struct {
@@ -34,7 +35,11 @@ func filesOf(m *account.Message) []*account.File {
 }
 
 func encodeMessage(m *account.Message) ([]byte, error) {
-	s := storedMessage{Message: *m, LinkPreview: m.LinkPreview, QuoteOwnOnly: m.ReplyTo != nil && m.ReplyTo.OwnOnly}
+	s := storedMessage{Message: *m, LinkPreview: m.LinkPreview}
+	if m.ReplyTo != nil {
+		s.QuoteOwnOnly = m.ReplyTo.OwnOnly
+		s.QuoteGroups = m.ReplyTo.ReadableGroups
+	}
 	for _, f := range filesOf(m) {
 		s.Files = append(s.Files, storedFile{[]byte(f.Disposition), f.OwnOnly})
 	}
@@ -63,6 +68,7 @@ func decodeMessage(data []byte) (account.Message, error) {
 	}
 	if m.ReplyTo != nil {
 		m.ReplyTo.OwnOnly = s.QuoteOwnOnly
+		m.ReplyTo.ReadableGroups = s.QuoteGroups
 	}
 	return *m, nil
 }

@@ -2,12 +2,14 @@ package outbox
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"net/http"
 	"slices"
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
+	"session-manager/node/events/chats"
 	"session-manager/router/api"
 	"session-manager/router/call"
 )
@@ -55,6 +57,9 @@ func (h *handler) add(ctx context.Context, req *call.Request, stores Stores, r *
 			return h.rejectUnlessRetry(ctx, req, stores, r, req.Reject(codes.RecipientOptedOut))
 		}
 	}
+	if err := h.addQuotedAuthor(ctx, req, jids, r.Message.ReplyTo); err != nil {
+		return h.reject(req, err)
+	}
 	r.Chat = account.ChatKey(jids)
 	item, replayed, err := stores.Outbox.Accept(ctx, req.Cliente, *r)
 	switch {
@@ -64,6 +69,27 @@ func (h *handler) add(ctx context.Context, req *call.Request, stores Stores, r *
 		return h.rejectWrite(req, err, "look for the item with GET /outbox, because a retry without an Idempotency-Key may add it twice")
 	}
 	return h.rejectWrite(req, err, "repeat the request with the same Idempotency-Key")
+}
+
+// addQuotedAuthor fills in the author of the message that an item replies to, because that message may expire before the item is due.
+// quoted may be nil. The request's hash must have been computed already.
+func (h *handler) addQuotedAuthor(ctx context.Context, req *call.Request, chat []string, quoted *account.Reference) error {
+	if quoted == nil || quoted.Sender != "" {
+		return nil
+	}
+
+	stored, err := chats.Reader{Log: h.api.ChatLog()}.Message(ctx, req.Cliente, quoted.ID, chat)
+	if err != nil && !errors.Is(err, account.ErrIndexing) {
+		return err
+	}
+
+	var message struct {
+		From string `json:"from"`
+	}
+	if json.Unmarshal(stored, &message) == nil && h.isPerson(message.From) {
+		quoted.Sender = message.From
+	}
+	return nil
 }
 
 // allAddresses adds a person's other addresses to jids. The result is the same whether the caller named the person by LID or by number, so

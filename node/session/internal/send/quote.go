@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"go.mau.fi/whatsmeow/proto/waE2E"
 	"go.mau.fi/whatsmeow/types"
@@ -16,20 +17,30 @@ import (
 )
 
 // quote adds the quoted message to info, which makes the new message a reply. A reply carries its own copy of the
-// quoted message, which phones display, so the copy must match what the chat shows now.
+// quoted message, which phones display, so the copy must match what the chat shows now. If neither the event log nor the caller has
+// the content, nothing is quoted.
 func (b *builder) quote(
 	ctx context.Context, people payload.People, chat types.JID, byNumber bool, r account.Reference, info *waE2E.ContextInfo,
 ) error {
-	target, err := b.find(ctx, people, chat, r, types.EmptyJID)
+	target, source, err := b.findQuoted(ctx, people, chat, r)
 	if err != nil {
 		return fmt.Errorf("reply_to: %w", err)
 	}
-	info.StanzaID, info.Participant = &r.ID, proto.String(addr.Convert(people, target.author, byNumber).String())
+	if target.stored == nil && r.Text == "" {
+		return nil
+	}
+
+	if source != chat {
+		info.RemoteJID = new(source.String())
+	}
+	info.StanzaID = &r.ID
+	info.Participant = proto.String(addr.Convert(people, target.author, byNumber).String())
 	info.QuotedMessage = &waE2E.Message{Conversation: &r.Text}
 	if target.stored == nil {
 		return nil
 	}
-	state, err := b.stateOf(ctx, people, chat, &target)
+
+	state, err := b.stateOf(ctx, people, source, &target)
 	if err != nil {
 		return err
 	}
@@ -59,6 +70,22 @@ func (b *builder) quote(
 		info.QuotedMessage.Conversation = &text
 	}
 	return err
+}
+
+// findQuoted looks up the message that a reply in chat quotes. source is the chat that has it, which is a group for a private reply.
+func (b *builder) findQuoted(
+	ctx context.Context, people payload.People, chat types.JID, r account.Reference,
+) (target targetMessage, source types.JID, err error) {
+	target, err = b.find(ctx, people, chat, r, types.EmptyJID)
+	group := target.group
+	mayRead := slices.Contains(r.ReadableGroups, account.AllGroups) || slices.Contains(r.ReadableGroups, group.String())
+	if err != nil || group.IsEmpty() || !mayRead {
+		return target, chat, err
+	}
+
+	r.Sender = chat.String() // another member may have reused the ID
+	target, err = b.find(ctx, people, group, r, types.EmptyJID)
+	return target, group, err
 }
 
 // quotedText returns the text or caption of a message, and its mentions if it has any. People are written as the chat addresses them.

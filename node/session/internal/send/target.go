@@ -28,6 +28,7 @@ type targetMessage struct {
 	// If stored is nil, these fields say whether the log has the ID with other details than the caller gave.
 	otherChat   bool
 	otherAuthor types.JID
+	group       types.JID // the group in which the person of a direct chat wrote the message
 }
 
 // find looks up a message of a chat. If several have the ID, the account's own wins, otherwise the oldest. If neither the caller nor the
@@ -63,6 +64,9 @@ func (b *builder) findInLog(ctx context.Context, people payload.People, chat typ
 		case err != nil:
 		case !belongsTo(people, chat, &p):
 			m.otherChat = true
+			if p.Group && addr.SamePerson(people, from, chat) {
+				m.group, _ = types.ParseJID(p.Chat) // valid, because a node wrote it
+			}
 		case r.Sender != "" && !addr.SamePerson(people, from, m.author):
 			m.otherAuthor = from
 		default:
