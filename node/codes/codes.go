@@ -230,7 +230,7 @@ var (
 		"The account's outbox has no item with this ID")
 	OutboxAlreadySent = add("OUTBOX_ALREADY_SENT", 409, "The item can't be canceled, because its message may have been sent",
 		"The item is being sent or may have been sent, so it can't be canceled")
-	OutboxFull   = add("OUTBOX_FULL", 429, "", "The account has 100,000 queued items, or 256 MB of queued files")
+	OutboxFull   = add("OUTBOX_FULL", 429, "", "The account has 100,000 queued items, 256 MB of queued files, or half its storage queued")
 	NewChatLimit = add("NEW_CHAT_LIMIT", 429,
 		"The message was not sent because the account has reached new_chats_per_day; wait for Retry-After, or use POST /outbox",
 		"The message would start a chat beyond the setting `new_chats_per_day`")
@@ -238,7 +238,7 @@ var (
 		"The recipient is on the account's opt-out list")
 	AccountStorageFull = add("ACCOUNT_STORAGE_FULL", 429,
 		"The account's storage is full of undelivered events or outbox items. Resume, fix or delete the webhook that is behind, "+
-			"which may be a webhook for all accounts, or cancel outbox items.",
+			"which may be a webhook for all accounts, or cancel outbox items. Importing older messages needs usage below 90% of the limit.",
 		"The account's undelivered events and queued items have reached `--account-storage`")
 )
 

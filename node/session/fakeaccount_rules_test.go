@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -30,6 +31,15 @@ func (acct *fakeAccount) CheckStorage(context.Context) error {
 		return account.ErrStorageFull
 	}
 	return nil
+}
+
+func (acct *fakeAccount) HistoryRoom(context.Context) (int64, error) {
+	acct.mu.Lock()
+	defer acct.mu.Unlock()
+	if acct.storageFull {
+		return 0, nil
+	}
+	return cmp.Or(acct.historyRoom, math.MaxInt64), nil
 }
 
 func (acct *fakeAccount) setRules(rules account.SendingRules) {

@@ -37,6 +37,7 @@ type fakeAccount struct {
 	unavailable     bool
 	indexing        bool // lookups of messages fail with ErrIndexing
 	storageFull     bool
+	historyRoom     int64         // bytes; 0 means unlimited
 	failAddressBook int           // number of upcoming HasAddressBook calls that fail
 	recovered       notify.Change // raised by the test when the store recovers
 	delivered       []string      // keys of sends whose responses were delivered

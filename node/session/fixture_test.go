@@ -177,7 +177,7 @@ type fullStore interface {
 	send.MessageStore
 	send.Store
 	send.RatchetStore
-	send.StorageLimit
+	StorageLimit
 	keyed.Store
 	stories.Store
 	appsync.AddressBookStore

@@ -2,8 +2,15 @@ package session
 
 import (
 	"context"
+	"errors"
+	"log/slog"
+	"math"
+	"strings"
 	"testing"
+	"time"
 
+	"session-manager/bench/emulator"
+	"session-manager/bench/emulator/phone"
 	"session-manager/node/account"
 	"session-manager/node/lib/autokey"
 )
@@ -11,6 +18,8 @@ import (
 type noStorageLimit struct{}
 
 func (noStorageLimit) CheckStorage(context.Context) error { return nil }
+
+func (noStorageLimit) HistoryRoom(context.Context) (int64, error) { return math.MaxInt64, nil }
 
 func TestFullAccountSendsOnlyRetriesDeletionsAndOutboxItems(t *testing.T) {
 	t.Parallel()
@@ -37,5 +46,54 @@ func TestFullAccountSendsOnlyRetriesDeletionsAndOutboxItems(t *testing.T) {
 	fx.wantReplay(s, keyless)
 	for _, m := range []account.Message{interrupted, deletion, queuedTo(friend, "queued")} {
 		fx.wantSend(s, m, nil)
+	}
+}
+
+// roomForOneLongText is the room in which history can store longOldText once, but not twice.
+const roomForOneLongText = 200_000
+
+var longOldText = strings.Repeat("x", 60_000)
+
+func TestLinkingImportsOnlyTheLatestMessagesThatFit(t *testing.T) {
+	t.Parallel()
+	fx := &phoneFixture{fixture: newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{}), acct: newFakeAccount(t)}
+	for _, number := range []string{mine, friend} {
+		_, err := fx.emu.AddPhone(number, "phone")
+		fx.must(err)
+	}
+	var latest string
+	for range 3 {
+		var err error
+		latest, err = fx.emu.Write(friend, phone.SendRequest{To: mine, Text: longOldText})
+		fx.must(err)
+	}
+	fx.inbox(mine)
+
+	fx.acct.settings.History = account.HistoryRecent
+	fx.acct.historyRoom = roomForOneLongText
+	_, err := fx.emu.Scan(t.Context(), mine, fx.waitState(fx.start(fx.acct), account.QRRequired).QR)
+	fx.must(err)
+
+	fx.waitMessage(latest, account.EventMessage)
+	fx.wantChat([]string{latest})
+}
+
+func TestOlderMessagesNeedRoom(t *testing.T) {
+	t.Parallel()
+	fx := newPhoneFixture(t, account.Settings{})
+	long := phone.OldMessage{Text: longOldText, At: time.Now().Add(-time.Hour)}
+	old, err := fx.emu.AddOldMessages(mine, phone.OldChat{Chat: friend, Messages: []phone.OldMessage{long, long, long}})
+	fx.must(err)
+	recent := fx.receiveText("recent")
+
+	fx.acct.update(func() { fx.acct.historyRoom = roomForOneLongText })
+	if answer := fx.fetchHistory("some room", friend, ""); !answer.More {
+		t.Errorf("got %+v, want more", answer)
+	}
+	fx.wantChat(old[2:], []string{recent})
+
+	fx.acct.update(func() { fx.acct.historyRoom = 1 })
+	if _, err := fx.requestHistory("no room", friend, ""); !errors.Is(err, account.ErrStorageFull) {
+		t.Errorf("got %v, want ErrStorageFull", err)
 	}
 }

@@ -40,7 +40,7 @@ type Store struct {
 	Messages    send.MessageStore
 	Sends       send.Store
 	Ratchets    send.RatchetStore
-	Storage     send.StorageLimit
+	Storage     StorageLimit
 	Requests    keyed.Store
 	Outbox      groups.Outbox
 	Stories     stories.Store
@@ -129,4 +129,10 @@ type EventStore interface {
 	Put(ctx context.Context, event string, at time.Time, payload []byte) error
 	// Announce broadcasts an event to connected clients. It doesn't store the event, and doesn't block.
 	Announce(event string, payload []byte)
+}
+
+// StorageLimit limits what the account stores in the database.
+type StorageLimit interface {
+	send.StorageLimit
+	history.StorageLimit
 }

@@ -267,7 +267,9 @@ func TestFullAccountAcceptsOnlyRetriesIntoItsOutbox(t *testing.T) {
 	onUsage(t, func(t *testing.T, f *usageFixture) {
 		tracker := f.tracker(storageLimit)
 		f.Store.Outbox.Storage = tracker
-		large := storetest.Uploading(strings.Repeat(unitText, 11))
+		f.pausedWebhook(0)
+		f.receive(1, 7)
+		large := storetest.Uploading(strings.Repeat(unitText, 4))
 		first := f.Add("a1", large)
 		f.waitUsage(tracker, isFull)
 		if _, err := f.TryAdd("a2"); !errors.Is(err, account.ErrStorageFull) {
@@ -278,6 +280,60 @@ func TestFullAccountAcceptsOnlyRetriesIntoItsOutbox(t *testing.T) {
 		}
 		f.Cancel("a1")
 		testwait.Eventually(t, "room for an item", func() bool { _, err := f.TryAdd("a2"); return err == nil })
+	})
+}
+
+func TestOutboxFilesGetHalfOfTheStorage(t *testing.T) {
+	onUsage(t, func(t *testing.T, f *usageFixture) {
+		f.Store.Outbox.Storage = f.tracker(storageLimit)
+		add := func(key string, units int, want error) {
+			t.Helper()
+			if _, err := f.TryAdd(key, storetest.Uploading(strings.Repeat(unitText, units))); !errors.Is(err, want) {
+				t.Fatalf("%s: got %v, want %v", key, err, want)
+			}
+		}
+
+		add("a1", 11, account.ErrOutboxFull)
+		add("a2", 4, nil)
+		add("a3", 4, nil) // the same file is stored once
+		add("a4", 2, account.ErrOutboxFull)
+
+		f.Cancel("a2")
+		f.Cancel("a3")
+		add("a4", 2, nil)
+	})
+}
+
+func TestOutboxTextsGetHalfOfTheStorage(t *testing.T) {
+	onUsage(t, func(t *testing.T, f *usageFixture) {
+		long := func(r *account.OutboxRequest) { r.Message.Text = strings.Repeat(unitText, 3) }
+		f.Add("a1", long)
+		tracker := f.tracker(storageLimit)
+		f.Store.Outbox.Storage = tracker
+		f.waitUsage(tracker, isAny)
+
+		if _, err := f.TryAdd("a2", long); !errors.Is(err, account.ErrOutboxFull) {
+			t.Errorf("got %v, want ErrOutboxFull", err)
+		}
+		f.Add("a1", long) // a retry
+
+		f.Cancel("a1")
+		testwait.Eventually(t, "room for an item", func() bool { _, err := f.TryAdd("a2", long); return err == nil })
+	})
+}
+
+func TestHistoryGetsOnlyFreeStorage(t *testing.T) {
+	onUsage(t, func(t *testing.T, f *usageFixture) {
+		f.receive(1, 6)
+		_, meter := f.own()
+		if room, err := meter.HistoryRoom(f.Ctx); room/unit != 3 || err != nil {
+			t.Errorf("at 60%% of the limit: got %d bytes, %v; want 30%%", room, err)
+		}
+
+		f.receive(7, 10)
+		if room, err := meter.HistoryRoom(f.Ctx); room != 0 || err != nil {
+			t.Errorf("just below the limit: got %d bytes, %v; want none", room, err)
+		}
 	})
 }
 

@@ -32,9 +32,10 @@ func (s *Store) Accept(
 		return account.OutboxItem{}, false, err
 	}
 	var item account.OutboxItem
-	if err = s.Storage.Check(ctx, c); err == nil {
+	room, err := s.Storage.OutboxRoom(ctx, c)
+	if err == nil {
 		err = s.transact(ctx, func(ctx context.Context) (err error) {
-			item, err = s.insert(ctx, c, &r, message, files)
+			item, err = s.insert(ctx, c, &r, message, files, room)
 			return err
 		})
 	}
@@ -53,9 +54,9 @@ func (s *Store) Accept(
 	return account.OutboxItem{}, false, err
 }
 
-// insert stores an item within a transaction.
+// insert stores an item within a transaction. room is the result of StorageLimit.OutboxRoom.
 func (s *Store) insert(
-	ctx context.Context, c ownership.Cliente, r *account.OutboxRequest, message []byte, files map[string][]byte,
+	ctx context.Context, c ownership.Cliente, r *account.OutboxRequest, message []byte, files map[string][]byte, room int64,
 ) (item account.OutboxItem, err error) {
 	q, err := s.lockOrCreateQueue(ctx, c)
 	if err != nil {
@@ -81,7 +82,11 @@ func (s *Store) insert(
 	if err != nil || n == 0 {
 		return item, cmp.Or[error](err, rejection{errKeyTaken})
 	}
-	added, err := s.putFiles(ctx, q, item.ID, files)
+	room -= q.fileBytes + int64(len(message))
+	if room < 0 {
+		return item, rejection{errNoRoom}
+	}
+	added, err := s.putFiles(ctx, q, item.ID, files, room)
 	if err != nil {
 		return item, err
 	}

@@ -31,8 +31,9 @@ func readUploads(m *account.Message) (map[string][]byte, error) {
 	return files, nil
 }
 
-// putFiles records that an item needs some files, and stores those that the account doesn't have yet. It returns their total size.
-func (s *Store) putFiles(ctx context.Context, q lockedQueue, item string, files map[string][]byte) (added int64, _ error) {
+// putFiles records that an item needs some files, and stores those that the account doesn't have yet. It returns their total size,
+// which is at most room.
+func (s *Store) putFiles(ctx context.Context, q lockedQueue, item string, files map[string][]byte, room int64) (added int64, _ error) {
 	for hash, content := range files {
 		_, err := s.db.Exec(ctx, "INSERT INTO outbox_item_files (cliente, item, sha256) VALUES ($1, $2, $3)", q.cliente, item, hash)
 		if err != nil {
@@ -48,6 +49,9 @@ func (s *Store) putFiles(ctx context.Context, q lockedQueue, item string, files 
 		}
 		if added += int64(len(content)); q.fileBytes+added > s.MaxBytes {
 			return 0, rejection{fmt.Errorf("%w: an account can have at most %d MiB of queued files", account.ErrOutboxFull, s.MaxBytes>>20)}
+		}
+		if added > room {
+			return 0, rejection{errNoRoom}
 		}
 		for n, part := range slices.Collect(slices.Chunk(content, partSize)) {
 			if _, err := s.db.Exec(ctx, "INSERT INTO outbox_files (cliente, sha256, part, size, content) VALUES ($1, $2, $3, $4, $5)",

@@ -2,22 +2,30 @@ package outbox
 
 import (
 	"context"
+	"fmt"
+	"math"
 
+	"session-manager/node/account"
 	"session-manager/node/ownership"
 )
 
 // StorageLimit limits what an account stores in the whole database.
 type StorageLimit interface {
-	// Check returns account.ErrStorageFull if the account may add no items.
-	Check(ctx context.Context, c ownership.Cliente) error
+	// OutboxRoom returns how many bytes all files of the outbox and one more item may take together, or account.ErrStorageFull.
+	OutboxRoom(ctx context.Context, c ownership.Cliente) (int64, error)
 	// Add records that n bytes were stored for the account.
 	Add(c ownership.Cliente, n int64)
 }
 
+var errNoRoom = fmt.Errorf("%w: queued items and their files can take at most half of the account's storage limit", account.ErrOutboxFull)
+
 type noStorageLimit struct{}
 
-func (noStorageLimit) Check(context.Context, ownership.Cliente) error { return nil }
-func (noStorageLimit) Add(ownership.Cliente, int64)                   {}
+func (noStorageLimit) OutboxRoom(context.Context, ownership.Cliente) (int64, error) {
+	return math.MaxInt64, nil
+}
+
+func (noStorageLimit) Add(ownership.Cliente, int64) {}
 
 // itemSize returns how many bytes an item adds at most. It adds less if another item has the same file.
 func itemSize(message []byte, files map[string][]byte) int64 {

@@ -8,5 +8,5 @@
 // the limit. Any node can find that out, which the outbox needs, but only the owner prunes: two nodes would each free the same excess.
 //
 // tracker.go decides when to measure, and meter.go connects an owner to it. measure.go reads the rows, keep.go decides which ones must
-// stay, and prune.go deletes the others.
+// stay, and prune.go deletes the others. room.go keeps the outbox and imported history from evicting recent messages.
 package usage

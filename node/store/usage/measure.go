@@ -57,6 +57,7 @@ type measurement struct {
 
 	used          int64
 	kept          int64 // the part of used that is needed for delivering events and sending outbox items
+	items         int64 // the part of kept that outbox items take, without their files
 	events, texts int64 // the parts of used that may be pruned, besides files
 	rows          int64 // the number of rows read
 }
@@ -119,6 +120,7 @@ func (m *measurement) measureItems(ctx context.Context) error {
 	items := &table[string]{statement: itemsSQL, owner: m.cliente, args: []any{m.tracker.limit > 0}, columns: []any{&messageID, &message}}
 	return items.each(ctx, m, func(_ string, size int64) {
 		m.add(size, true)
+		m.items += size
 		m.rows += int64(len(message)) / bytesPerRow
 		m.needed.addItem(messageID, message)
 	})

@@ -27,7 +27,7 @@ const (
 	stepPerRow = 10
 
 	// A measurement is reused for longer the more rows it has read, so that polling a large account can't keep the database busy. One
-	// that rejects requests is repeated sooner.
+	// that may reject requests is repeated sooner.
 	reusePerRow     = 20 * time.Millisecond
 	reusePerRowFull = 100 * time.Microsecond
 	minReuse        = time.Second
@@ -60,6 +60,7 @@ type Tracker struct {
 // entry is what this node knows about one account.
 type entry struct {
 	usage   account.Storage
+	items   int64 // bytes of unfinished outbox items, without their files
 	rows    int64 // the cost of the last measurement
 	current bool  // false until the first measurement, and again once this node has acquired the account
 	added   int64 // estimated bytes that this node has written since that measurement began
@@ -102,9 +103,7 @@ func (t *Tracker) Usage(ctx context.Context, c ownership.Cliente) account.Storag
 	return t.read(ctx, c, true)
 }
 
-// Check returns account.ErrStorageFull if an account is full. It serves any node, whereas an owner uses its Meter.
-func (t *Tracker) Check(ctx context.Context, c ownership.Cliente) error { return t.check(ctx, c, true) }
-
+// check returns account.ErrStorageFull if an account is full.
 func (t *Tracker) check(ctx context.Context, c ownership.Cliente, expires bool) error {
 	if t.limit == 0 || !t.read(ctx, c, expires).Full {
 		return nil
@@ -167,6 +166,7 @@ func (t *Tracker) Forget(accounts []ownership.Cliente) {
 	for _, c := range accounts {
 		if e := t.accounts[c]; e != nil { // the entry stays, because the next account may already have an owner
 			e.usage, e.current = account.Storage{Limit: t.limit}, false
+			e.items = 0
 			e.resets++
 		}
 	}
@@ -183,7 +183,8 @@ func (t *Tracker) step(e *entry) int64 {
 // reuse returns for how long the last measurement is valid.
 func (e *entry) reuse() time.Duration {
 	perRow := reusePerRow
-	if e.usage.Full {
+	hasLargeOutbox := e.usage.Limit > 0 && e.items > e.usage.Limit/steps
+	if e.usage.Full || hasLargeOutbox {
 		perRow = reusePerRowFull
 	}
 	return min(max(time.Duration(e.rows)*perRow, minReuse), maxReuse)
@@ -252,6 +253,7 @@ func (t *Tracker) update(c ownership.Cliente, e *entry, owner *Meter, added int6
 	}
 	wasFull := e.usage.Full
 	e.usage, e.rows, e.current, e.added = usage, m.rows, e.owner == owner, e.added-added
+	e.items = m.items
 	t.mu.Unlock()
 	if usage.Full && !wasFull {
 		t.db.Logger.Warn("account is at its storage limit; rejecting its sends", "cliente", c, "bytes", m.kept, "limit", t.limit)

@@ -70,6 +70,12 @@ func (a *answer) collect(ctx context.Context, client *whatsmeow.Client, visitor 
 
 // storeAnswer stores the messages of an answer, oldest first, and then the event chat.history. Repeating it has no effect.
 func (im *Importer) storeAnswer(ctx context.Context, client *whatsmeow.Client, a *answer) error {
+	trimmed, err := im.trimToRoom(ctx, &a.messages)
+	if err != nil {
+		return err
+	}
+	a.phoneHasMore = a.phoneHasMore || trimmed
+
 	// Times in history are whole seconds, and the order of storing breaks ties. So a message from the anchor's second would follow it.
 	latest := time.UnixMicro(a.Anchor - 1)
 	for _, m := range a.messages.oldestFirst() {

@@ -81,6 +81,8 @@ type Importer struct {
 	work sync.WaitGroup // the import goroutine
 	wake chan struct{}  // capacity 1: signals a new chunk
 
+	outOfRoom bool // see trimChunk; used only by the import goroutine
+
 	mu      sync.Mutex // guards the fields below; acquired before conn's lock
 	pending bool       // the store may have chunks
 	running bool       // a goroutine is importing

@@ -54,7 +54,7 @@ func (r *Requester) requestHistory(ctx context.Context, c *account.RequestHistor
 	if err != nil {
 		return err
 	}
-	if err := r.storage.CheckStorage(ctx); err != nil {
+	if err := r.checkRoom(ctx); err != nil {
 		return err
 	}
 	last, err := r.log.LastMessage(ctx, chat)

@@ -37,7 +37,7 @@ type LogStore interface {
 type RequesterConfig struct {
 	Log        LogStore
 	Records    keyed.Store
-	Storage    send.StorageLimit
+	Storage    StorageLimit
 	Keyed      *keyed.Requests
 	Recipients *resolve.Recipients
 	Sender     *send.Sender
@@ -49,7 +49,7 @@ type Requester struct {
 	conn       *conn.Conn
 	log        LogStore
 	records    records
-	storage    send.StorageLimit
+	storage    StorageLimit
 	keyed      *keyed.Requests
 	recipients *resolve.Recipients
 	sender     *send.Sender

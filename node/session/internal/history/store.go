@@ -78,6 +78,9 @@ func (im *Importer) readChunk(
 	if expected != nil && readErr == nil {
 		return im.storeAnswer(ctx, client, expected)
 	}
+	if err := im.trimChunk(ctx, kind, &old); err != nil {
+		return err
+	}
 	if err := im.storeOld(ctx, client, old); err != nil {
 		return err
 	}
