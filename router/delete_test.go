@@ -6,6 +6,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
+	"session-manager/router/keys"
 )
 
 func TestDeleteSaysWhetherDataIsLeft(t *testing.T) {
@@ -39,6 +40,24 @@ func TestDeleteSaysWhetherDataIsLeft(t *testing.T) {
 		got := fetch(t, "DELETE", "http://"+start(t, w, nil).public+"/session", "", "X-Cliente-Id: 51")
 		if reason := got.header.Get("X-Session-Error"); got.code != c.code || strings.Contains(reason, "ERASURE_PENDING") != c.pending {
 			t.Errorf("%s: got %d with %q, want %d and pending = %v", name, got.code, reason, c.code, c.pending)
+		}
+	}
+}
+
+func TestDeleteWarnsOfKeysThatNameTheAccount(t *testing.T) {
+	t.Parallel()
+	set, headers := openKeys(t,
+		keys.Grant{Name: "operator", All: true, Scopes: keys.Control},
+		keys.Grant{Name: "shop", Clientes: []ownership.Cliente{50, 51}, Scopes: keys.Read})
+	w := newFixture()
+	w.known = false
+	w.fakeStore.settings = map[ownership.Cliente]account.Settings{51: {}, 52: {}}
+	node := start(t, w, func(c *Config) { c.Keys = set })
+
+	for id, want := range map[string]bool{"51": true, "52": false} {
+		got := fetch(t, "DELETE", "http://"+node.public+"/session", "", "X-Cliente-Id: "+id, headers["operator"])
+		if reason := got.header.Get("X-Session-Error"); got.code != 204 || strings.Contains(reason, "KEYS_NOT_REVOKED") != want {
+			t.Errorf("account %s: got %d with %q, want a warning: %v", id, got.code, reason, want)
 		}
 	}
 }

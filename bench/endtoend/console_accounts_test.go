@@ -66,6 +66,27 @@ func TestConsoleManagesAnAccount(t *testing.T) {
 	b.waitText("main", "This account doesn't exist yet")
 }
 
+func TestConsoleOffersToRevokeTheKeysOfADeletedAccount(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	f, operator := startClusterWithKeys(t, 1)
+	n := f.Nodes()[0]
+	f.doAs(n, operator, "POST /keys", `{"name":"neighbor","clientes":"510"}`)
+	f.doAs(n, operator, "POST /keys", `{"name":"shop","clientes":"51"}`)
+	f.doAs(n, operator, "POST /session/start", "", "X-Cliente-Id: 51")
+	b := f.browse(n, "/#/accounts/51/settings")
+	b.signIn(operator)
+
+	b.chooseFromMenu(commands, "Delete account")
+	b.clickButton("dialog", "Delete account")
+	b.clickButton(`dialog[@aria-label="Revoke shop too?"]`, "Revoke key")
+	b.run(chromedp.WaitNotPresent("dialog"))
+
+	b.open("#/keys")
+	b.waitText("keys", "neighbor")
+	b.waitNoText("keys", "shop")
+}
+
 func TestConsoleLinksByPairingCode(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()

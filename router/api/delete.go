@@ -29,6 +29,7 @@ const EraseWait = 10 * time.Second
 const (
 	erasurePending       = "ERASURE_PENDING: the account is deleted, but some of its data is still being erased"
 	personErasurePending = "ERASURE_PENDING: the person's data is deleted, but copies in the database file are still being erased"
+	keysNotRevoked       = "KEYS_NOT_REVOKED: API keys still name this ID; revoke them before you give it to someone else"
 )
 
 // Delete handles DELETE /session.
@@ -53,7 +54,7 @@ func (h *Handler) FinishDelete(ctx context.Context, req *call.Request, resp call
 	if store := h.Erasures(); store != nil && ctx.Err() == nil && store.Resume(ctx, req.Cliente, req.Epoch) == nil {
 		return resp
 	}
-	return withErasurePending(resp)
+	return withWarning(resp, erasurePending)
 }
 
 // FinishForget returns the response to a request that has deleted a person's rows. It waits a limited time for their copies to be erased.
@@ -67,15 +68,24 @@ func (h *Handler) FinishForget(ctx context.Context, req *call.Request) call.Resp
 	return resp
 }
 
-func withErasurePending(resp call.Response) call.Response {
+func withWarning(resp call.Response, warning string) call.Response {
 	if resp.Reason != "" {
 		resp.Reason += "; "
 	}
-	resp.Reason += erasurePending
+	resp.Reason += warning
 	return resp
 }
 
-// deleteIfExists handles DELETE /session. It also deletes settings and webhooks that were stored before the account existed.
+// deleteAndCheckKeys handles DELETE /session on the node that received it. The warning names no key, because only operators may list them.
+func (h *Handler) deleteAndCheckKeys(ctx context.Context, req *call.Request) call.Response {
+	resp := h.deleteIfExists(ctx, req)
+	if resp.Status == http.StatusNoContent && h.HasKeys(req.Cliente) {
+		return withWarning(resp, keysNotRevoked)
+	}
+	return resp
+}
+
+// deleteIfExists deletes an account. It also deletes settings and webhooks that were stored before the account existed.
 func (h *Handler) deleteIfExists(ctx context.Context, req *call.Request) call.Response {
 	var resp call.Response
 	if h.IsOwned(req.Cliente) { // the owner may not know yet that the account was deleted
@@ -91,7 +101,7 @@ func (h *Handler) deleteIfExists(ctx context.Context, req *call.Request) call.Re
 	defer cancel()
 	switch found, err := store.EraseRemains(ctx, req.Cliente); {
 	case found && err != nil:
-		return withErasurePending(call.NoContent)
+		return withWarning(call.NoContent, erasurePending)
 	case found:
 		return call.NoContent
 	case err != nil:

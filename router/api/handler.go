@@ -45,6 +45,8 @@ type Handler struct {
 	// Exists reports whether an account exists, and IsOwned whether it has an owner.
 	Exists  func(ctx context.Context, c ownership.Cliente) (bool, error)
 	IsOwned func(c ownership.Cliente) bool
+	// HasKeys reports whether an API key names an account.
+	HasKeys func(c ownership.Cliente) bool
 	// Person returns the JID for a phone number or JID in a request, or account.ErrInvalidRecipient.
 	Person func(text string) (jid string, err error)
 	// Chat is like Person, but accepts groups and returns all JIDs that the text may mean, the likeliest first.

@@ -32,7 +32,7 @@ func (h *Handler) sessionRoutes() []call.Action {
 		{Name: "logout", Route: "POST /session/logout", Scope: keys.Control, Number: 12, Flags: known | call.Slow,
 			Owner: h.Logout, Local: h.ForwardIfExists},
 		{Name: "delete", Route: "DELETE /session", Scope: keys.Control, Number: 13, Flags: known | call.Slow | call.Deletes,
-			Owner: h.Delete, Local: h.deleteIfExists},
+			Owner: h.Delete, Local: h.deleteAndCheckKeys},
 	}
 }
 

@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync/atomic"
 	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/lib/tick"
+	"session-manager/node/ownership"
 )
 
 // Store holds the keys that are valid at all nodes.
@@ -103,6 +105,11 @@ func (f *File) usedKeys() (names []string) {
 
 // Has reports whether the file has a key of that name.
 func (f *File) Has(name string) bool { return f.set.Load().find(name) >= 0 }
+
+// NamesAccount reports whether a valid key lists the account. Keys for all accounts don't count. f may be nil.
+func (f *File) NamesAccount(c ownership.Cliente) bool {
+	return f != nil && slices.ContainsFunc(*f.set.Load(), func(g *Grant) bool { return !g.All && g.Allows(c) && !g.expired() })
+}
 
 // Line returns the grant as a line of a keys file.
 func (g *Grant) Line() string { return Set{g}.String() }

@@ -7,6 +7,7 @@ export default {
   "Account ID": "ID de cuenta",
   "Account actions": "Acciones de la cuenta",
   "Account deleted.": "Cuenta eliminada.",
+  "Account deleted. API keys still name its ID.": "Cuenta eliminada. Todavía hay claves de API con su ID.",
   "Account stopped.": "Cuenta detenida.",
   "Code confirmed.": "Código confirmado.",
   "Connected since": "Conectada desde",
@@ -32,6 +33,7 @@ export default {
     "En un navegador que tenga la llave de acceso, ve a web.whatsapp.com y abre la consola para desarrolladores.",
   "Inbox": "Entrada",
   "Include the country code.": "Incluye el código de país.",
+  "Keep key": "Conservar clave",
   "Last error": "Último error",
   "Last phone": "Último teléfono",
   "Let the phone's owner link it": "Deja que el titular vincule su teléfono",
@@ -66,6 +68,9 @@ export default {
   "Restricted since": "Restringida desde",
   "Revoke URLs": "Revocar las URL",
   "Revoke all linking URLs?": "¿Revocar todas las URL de vinculación?",
+  "Revoke key": "Revocar clave",
+  "Revoke {name} too?": "¿Revocar también {name}?",
+  "Revoking it also ends its access to other accounts.": "Al revocarla, también pierde el acceso a otras cuentas.",
   "Run the script below. It copies a response to your clipboard.": "Ejecuta el siguiente script. La respuesta se copiará al portapapeles.",
   "Scan the QR code": "Escanea el código QR",
   "Script for web.whatsapp.com": "Script para web.whatsapp.com",
@@ -84,6 +89,8 @@ export default {
   "Storage": "Almacenamiento",
   "The account can't send or receive until the phone's owner links it again. Webhooks and settings are kept.":
     "La cuenta no podrá enviar ni recibir hasta que el titular vuelva a vincularla. Los webhooks y la configuración se conservan.",
+  "This API key would also work for the next account with the ID {id}.":
+    "Esta clave de API también serviría para la próxima cuenta con el ID {id}.",
   "This account doesn't exist yet": "Esta cuenta aún no existe",
   "This code has expired. Get a new one.": "El código venció. Solicita uno nuevo.",
   "This response isn't valid. Run the script again and paste the result.":

@@ -1,6 +1,6 @@
 // An account's page: its header and tabs. Most tabs are areas of their own.
 import {stateOf} from "../lib/accountstate.js";
-import {nullOn, request} from "../lib/api.js";
+import {nullOn, request, send} from "../lib/api.js";
 import {Area} from "../lib/area.js";
 import {problemFinder} from "../lib/health.js";
 import {useGet, useLoad} from "../lib/hooks.js";
@@ -10,6 +10,7 @@ import {href, navigate} from "../lib/route.js";
 import {Empty, Loading, Tabs, toast} from "../lib/ui.js";
 import {Connection} from "./connection.js";
 import {Header, Problems} from "./header.js";
+import {offerToRevokeKeys} from "./leftoverkeys.js";
 
 /** Each tab needs one of its scopes. */
 const allTabs = [
@@ -51,11 +52,13 @@ export default function Account({me, cliente, path: [name, ...path], query}) {
   async function remove() {
     setDeleting(true);
     try {
-      await request("DELETE", "session", {cliente});
+      const response = await send("DELETE", "session", {cliente});
+      const hasKeys = response.headers.get("X-Session-Error")?.includes("KEYS_NOT_REVOKED");
       await status.reload();
       navigate(href("accounts"));
       await new Promise(resolve => addEventListener("hashchange", resolve, {once: true}));
-      toast(t("Account deleted."));
+      toast(hasKeys ? t("Account deleted. API keys still name its ID.") : t("Account deleted."));
+      if (me.may("operator")) await offerToRevokeKeys(cliente);
     } finally {
       setDeleting(false);
     }

@@ -1,0 +1,27 @@
+// The API keys that still name a deleted account.
+import {nullOn, request} from "../lib/api.js";
+import {t} from "../lib/i18n.js";
+import {confirm} from "../lib/ui.js";
+
+/** offerToRevokeKeys asks about each key separately, because some may also serve other accounts. @param {string} cliente */
+export async function offerToRevokeKeys(cliente) {
+  let cursor = "";
+  do {
+    /** @type {{keys: import("#api").ApiKey[], next_cursor: string | null}} */
+    const page = await request("GET", "keys", {query: {limit: 200, cursor}});
+    for (const key of page.keys) {
+      if (key.clientes.split(",").includes(cliente)) await offerToRevoke(key, cliente);
+    }
+    cursor = page.next_cursor ?? "";
+  } while (cursor);
+}
+
+/** @param {import("#api").ApiKey} key @param {string} id */
+function offerToRevoke({name, clientes}, id) {
+  return confirm({
+    title: t("Revoke {name} too?", {name}), action: t("Revoke key"), dismiss: t("Keep key"),
+    text: [t("This API key would also work for the next account with the ID {id}.", {id}),
+      clientes === id ? "" : t("Revoking it also ends its access to other accounts.")].join(" "),
+    run: () => request("DELETE", `keys/${encodeURIComponent(name)}`).catch(nullOn(404)),
+  });
+}
