@@ -190,7 +190,8 @@ paths:
         "204":
           description: |-
             The account is deleted. The `X-Session-Error` header contains `LOGOUT_NOT_CONFIRMED` if WhatsApp didn't confirm the logout, and
-            `ERASURE_PENDING` if data is still being erased. Repeat the request to check on that.
+            `ERASURE_PENDING` if data is still being erased. Repeat the request to check on that. It contains `KEYS_NOT_REVOKED` if API keys
+            still name the account's ID.
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -7154,7 +7155,7 @@ components:
             - `LABEL_NOT_FOUND` (404): The label doesn't exist or was deleted
             - `OUTBOX_ITEM_NOT_FOUND` (404): The account's outbox has no item with this ID
             - `OUTBOX_ALREADY_SENT` (409): The item is being sent or may have been sent, so it can't be canceled
-            - `OUTBOX_FULL` (429): The account has 100,000 queued items, or 256 MB of queued files
+            - `OUTBOX_FULL` (429): The account has 100,000 queued items, 256 MB of queued files, or half its storage queued
             - `NEW_CHAT_LIMIT` (429): The message would start a chat beyond the setting `new_chats_per_day`
             - `RECIPIENT_OPTED_OUT` (403): The recipient is on the account's opt-out list
             - `ACCOUNT_STORAGE_FULL` (429): The account's undelivered events and queued items have reached `--account-storage`
@@ -7719,7 +7720,9 @@ components:
             rest.
           minimum: 0
     ReplyTarget:
-      description: The ID of the message to quote. If that message is no longer stored, pass an object with its sender and text.
+      description: |-
+        The ID of the message to quote: one of the same chat, or one that the recipient wrote in a group that the API key may read. If that
+        message is no longer stored, pass an object with its sender and text. Without a text, nothing is quoted.
       anyOf: [{type: string, pattern: "^[A-Za-z0-9-]{0,128}$"}, {$ref: "#/components/schemas/ReplyToMessage"}, {type: "null"}]
     ReplyToMessage:
       type: object
@@ -8353,7 +8356,7 @@ components:
       properties:
         id: {type: string}
         cliente_id: {type: [integer, "null"], description: "The account's ID, or `null` if the webhook covers all accounts."}
-        url: {type: string, format: uri}
+        url: {type: string, description: "The endpoint. It is empty if the webhook's stored settings are damaged; see `reason`."}
         events: {type: array, items: {type: string}}
         headers: {type: object, additionalProperties: {type: string}}
         metadata: {type: object, additionalProperties: {type: string}}
