@@ -9,9 +9,5 @@ func WarnIfUnresolved(resp call.Response, unresolved bool) call.Response {
 	if !unresolved {
 		return resp
 	}
-	if resp.Reason != "" {
-		resp.Reason += "; "
-	}
-	resp.Reason += numberNotResolved
-	return resp
+	return withWarning(resp, numberNotResolved)
 }

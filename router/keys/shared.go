@@ -108,7 +108,8 @@ func (f *File) Has(name string) bool { return f.set.Load().find(name) >= 0 }
 
 // NamesAccount reports whether a valid key lists the account. Keys for all accounts don't count. f may be nil.
 func (f *File) NamesAccount(c ownership.Cliente) bool {
-	return f != nil && slices.ContainsFunc(*f.set.Load(), func(g *Grant) bool { return !g.All && g.Allows(c) && !g.expired() })
+	names := func(g *Grant) bool { return !g.All && g.Allows(c) && !g.expired() }
+	return f != nil && (slices.ContainsFunc(*f.set.Load(), names) || slices.ContainsFunc(*f.shared.Load(), names))
 }
 
 // Line returns the grant as a line of a keys file.
