@@ -152,6 +152,14 @@ func (o *fakeOutbox) OptOuts(_ context.Context, _ ownership.Cliente, cursor stri
 	return o.optOuts[from:], "", nil
 }
 
+// LastLiveMessage reports that only knownPhone has just written.
+func (*fakeOutbox) LastLiveMessage(_ context.Context, _ ownership.Cliente, jids []string) (m account.LiveMessage, _ error) {
+	if slices.Contains(jids, knownPhone) {
+		m.WrittenAt = time.Now()
+	}
+	return m, nil
+}
+
 func (o *fakeOutbox) IsOptedOut(_ context.Context, _ ownership.Cliente, jids []string) (bool, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

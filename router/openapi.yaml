@@ -1650,7 +1650,7 @@ paths:
       summary: Mark messages as read
       description: |-
         Sends read receipts for incoming messages in a chat, and lowers the chat's `unread` count. Without `message_ids`, it marks all
-        unread messages of the chat.
+        messages that have no read receipt yet, and removes the chat's "marked as unread".
 
         Required scope: `send`.
       parameters:
@@ -1664,7 +1664,7 @@ paths:
         content:
           application/json: {schema: {$ref: "#/components/schemas/MarkReadRequest"}, example: {message_ids: ["3EB0C4D1E2F3A4B5C6D7E8"]}}
       responses:
-        "204": {description: "The read receipts were sent, or no message was unread."}
+        "204": {description: "The read receipts were sent, or none was due."}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -6130,6 +6130,9 @@ components:
         opt_out_reply:
           type: string
           description: A text to send once to a person who opts out with a keyword. If it is empty, nothing is sent.
+        reply_after_opt_out:
+          type: boolean
+          description: Whether a reply with `by_person` may go to someone who has written again since opting out.
     AccountState:
       type: string
       description: An account's connection state. Only `READY` can send messages.
@@ -6233,6 +6236,11 @@ components:
       type: object
       required: [contacts]
       properties: {contacts: {type: array, items: {$ref: "#/components/schemas/Person"}}}
+    ByPerson:
+      type: [boolean, "null"]
+      description: >-
+        Whether a person wrote the message. Its `origin` is then `person`, unless it has `send_at`. In the outbox, a person's reply to a
+        private message of the last 24 hours goes first and ignores the sending hours, unless it has `send_at` or `tag`.
     CallbackData:
       type: [string, "null"]
       description: Your own reference. It is repeated in the message's `message.sent` and `message.ack` events.
@@ -6257,7 +6265,7 @@ components:
           type: integer
           description: >-
             The number of incoming messages since the account last read, wrote or reacted in the chat, up to 2,000. Always 0 with the
-            `mark_read` setting.
+            `mark_read` setting. Messages with the origin `outbox` or `automatic` don't reset it.
           minimum: 0
     ChatSettings:
       type: object
@@ -6460,6 +6468,9 @@ components:
         source:
           $ref: "#/components/schemas/MessageSource"
           description: Where the account's own message came from. Reactions, edits, deletions, pins and votes made on the phone can lack it.
+        origin:
+          $ref: "#/components/schemas/MessageOrigin"
+          description: Who sent the account's own message.
         callback_data: {type: string, description: "The `callback_data` of the request that sent the message."}
         reason: {type: string, description: "Why the content is missing, in words."}
         text: {type: [string, "null"], description: "The text. `null` if the message has a file, in which case the text is in `caption`."}
@@ -7759,6 +7770,7 @@ components:
           description: When the message disappears. `0` means never. Defaults to the chat's timer.
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
+        by_person: {$ref: "#/components/schemas/ByPerson"}
     SendContactsRequest:
       type: object
       description: One or more contact cards.
@@ -7784,6 +7796,7 @@ components:
           description: When the message disappears. `0` means never. Defaults to the chat's timer.
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
+        by_person: {$ref: "#/components/schemas/ByPerson"}
     SendFileForm:
       type: object
       description: >-
@@ -7841,6 +7854,7 @@ components:
           description: When the message disappears. `0` means never. Defaults to the chat's timer.
           enum: [0, 86400, 604800, 7776000]
         callback_data: {type: string, maxLength: 512}
+        by_person: {type: boolean, description: Whether a person wrote the message.}
         choices: {$ref: "#/components/schemas/Choices"}
     SendFileRequest:
       type: object
@@ -7883,6 +7897,7 @@ components:
           description: When the message disappears. `0` means never. Defaults to the chat's timer.
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
+        by_person: {$ref: "#/components/schemas/ByPerson"}
         choices: &fileChoices {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
       if: {properties: {type: {enum: [video_note, sticker, audio, voice]}}}
       then: {properties: {caption: {maxLength: 0}}}
@@ -7938,6 +7953,7 @@ components:
           description: When the message disappears. `0` means never. Defaults to the chat's timer.
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
+        by_person: {$ref: "#/components/schemas/ByPerson"}
     SendPollRequest:
       type: object
       description: A poll. Votes arrive as `poll.vote` events.
@@ -7959,6 +7975,7 @@ components:
           description: When the message disappears. `0` means never. Defaults to the chat's timer.
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
+        by_person: {$ref: "#/components/schemas/ByPerson"}
     SendRequest:
       description: A message to send. `type` selects the kind of message, and defaults to `text`.
       anyOf:
@@ -8019,6 +8036,7 @@ components:
           description: When the message disappears. `0` means never. Defaults to the chat's timer.
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
+        by_person: {$ref: "#/components/schemas/ByPerson"}
         choices: {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
     # The requests of POST /outbox. allOf can't extend a schema that rejects unknown fields, so these repeat its fields as YAML aliases.
     OutboxRequest:
@@ -8063,6 +8081,7 @@ components:
         typing_ms: *typingMs
         expires_in_seconds: *expiresInSeconds
         callback_data: {$ref: "#/components/schemas/CallbackData"}
+        by_person: {$ref: "#/components/schemas/ByPerson"}
         send_at: *sendAt
         expires_at: *expiresAt
         tag: *tag
@@ -8080,6 +8099,7 @@ components:
         typing_ms: *typingMs
         expires_in_seconds: *expiresInSeconds
         callback_data: {$ref: "#/components/schemas/CallbackData"}
+        by_person: {$ref: "#/components/schemas/ByPerson"}
         send_at: *sendAt
         expires_at: *expiresAt
         tag: *tag
@@ -8108,6 +8128,7 @@ components:
         typing_ms: *formTypingMs
         expires_in_seconds: *formExpiresInSeconds
         callback_data: {type: string, maxLength: 512}
+        by_person: {type: boolean, description: Whether a person wrote the message.}
         choices: {$ref: "#/components/schemas/Choices"}
         send_at: {type: string, format: date-time, description: As in `OutboxTextRequest`.}
         expires_at: {type: string, format: date-time, description: As in `OutboxTextRequest`.}
@@ -8131,6 +8152,7 @@ components:
         typing_ms: *typingMs
         expires_in_seconds: *expiresInSeconds
         callback_data: {$ref: "#/components/schemas/CallbackData"}
+        by_person: {$ref: "#/components/schemas/ByPerson"}
         choices: *fileChoices
         send_at: *sendAt
         expires_at: *expiresAt
@@ -8154,6 +8176,7 @@ components:
         typing_ms: *typingMs
         expires_in_seconds: *expiresInSeconds
         callback_data: {$ref: "#/components/schemas/CallbackData"}
+        by_person: {$ref: "#/components/schemas/ByPerson"}
         send_at: *sendAt
         expires_at: *expiresAt
         tag: *tag
@@ -8171,6 +8194,7 @@ components:
         typing_ms: *typingMs
         expires_in_seconds: *expiresInSeconds
         callback_data: {$ref: "#/components/schemas/CallbackData"}
+        by_person: {$ref: "#/components/schemas/ByPerson"}
         send_at: *sendAt
         expires_at: *expiresAt
         tag: *tag
@@ -8292,6 +8316,9 @@ components:
           type: [string, "null"]
           description: A text to send once to a person who opts out with a keyword. If it is empty, nothing is sent.
           maxLength: 4096
+        reply_after_opt_out:
+          type: [boolean, "null"]
+          description: Whether a reply with `by_person` may go to someone who has written again since opting out.
     UpdateWebhookRequest:
       type: object
       additionalProperties: false
@@ -8599,6 +8626,7 @@ components:
             from: "5491100000051@s.whatsapp.net"
             from_me: true
             source: "api"
+            origin: "api"
             account_phone: "5491100000051"
             phone: "5491100000001"
             lid: "585720288172606@lid"
@@ -9616,8 +9644,17 @@ components:
         source:
           $ref: "#/components/schemas/MessageSource"
           description: Where the account's own message came from. Reactions, edits, deletions, pins and votes made on the phone can lack it.
+        origin:
+          $ref: "#/components/schemas/MessageOrigin"
+          description: Who sent the account's own message.
         callback_data: {type: string, description: "The `callback_data` of the request that sent the message."}
         reason: {type: string, description: "Why the content is missing, in words."}
+    MessageOrigin:
+      description: >-
+        Who sent the account's own message: the `phone` or another linked device, a `person` (`by_person`), another caller of the `api`,
+        the `outbox`, or the node itself (`automatic`). Absent without `source`, and in events that an older release stored.
+      type: string
+      enum: [phone, person, api, outbox, automatic]
     MessageSource:
       description: "`api` for a request to this API, and `phone` for the phone or another linked device."
       type: string

@@ -10,10 +10,14 @@ import (
 )
 
 func (r *Router) outboxConfig() outbox.Config {
-	return outbox.Config{FileGuard: r.cfg.FileGuard, CanSend: r.canSendOutbox, Stores: func() outbox.Stores {
+	return outbox.Config{FileGuard: r.cfg.FileGuard, CanSend: r.canSendOutbox, Missing: r.missingAbilities, Stores: func() outbox.Stores {
 		s := r.cfg.Stores()
 		return outbox.Stores{Outbox: s.Outbox, Addresses: s.Addresses, OptOuts: s.OptOuts, Settings: s.Settings}
 	}}
+}
+
+func (r *Router) missingAbilities(c ownership.Cliente) account.Abilities {
+	return r.directory().Locate(c).Missing
 }
 
 // canSendOutbox reports whether an account is READY on a node that sends the items of its outbox. It queries the store only if another

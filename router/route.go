@@ -166,7 +166,7 @@ func (r *Router) attempt(req *call.Request, at account.OwnerLocation) (resp call
 			result = notStarted
 		}
 	case at.Missing != 0 && req.Action.Needs != nil && req.Action.Needs(req)&at.Missing != 0:
-		resp = req.Reject(codes.OwnerUnavailable, "The account's node runs an older release that can't do this; upgrade all nodes")
+		resp = req.Reject(codes.OwnerUnavailable, api.OlderOwner)
 	case at.Owner != "":
 		w = atOwner
 		resp, result = r.forward(req, at.Address)

@@ -202,14 +202,14 @@ func TestConsoleEditsEverySetting(t *testing.T) {
 		chromedp.Click("[name=days][value=sun]"))
 	save("hours")
 	b.run(chromedp.SetValue("#opt_out_keywords", "STOP\n\n no, thanks "), chromedp.SetValue("#opt_in_keywords", "START"),
-		chromedp.SetValue("#opt_out_reply", "Goodbye."))
+		chromedp.SetValue("#opt_out_reply", "Goodbye."), chromedp.Click("#reply_after_opt_out"))
 	save("opt-outs")
 
 	f.must(json.Unmarshal([]byte(`{"label": "Shop", "device_name": "Changed elsewhere", "proxy": "socks5://ana:xxxxx@proxy.invalid:1080",
 		"history": "recent", "mark_read": true, "reject_calls": true, "reject_calls_text": "Please write.", "send_pace_ms": 1001,
 		"outbox_pace_ms": 10000, "new_chats_per_day": 40, "link_previews": true, "sending_hours": {"from": "09:00", "to": "24:00",
 		"timezone": "Europe/Madrid", "days": ["mon", "tue", "wed", "thu", "fri", "sat"]}, "opt_out_keywords": ["STOP", "no, thanks"],
-		"opt_in_keywords": ["START"], "opt_out_reply": "Goodbye."}`), &want))
+		"opt_in_keywords": ["START"], "opt_out_reply": "Goodbye.", "reply_after_opt_out": true}`), &want))
 	f.mustDo(n, "GET", "/session/settings", c, nil, 200, &got)
 	for name := range defaults { // a new setting fails here until the console has a field for it
 		if !reflect.DeepEqual(got[name], want[name]) || reflect.DeepEqual(got[name], defaults[name]) {

@@ -16,7 +16,9 @@ const (
 	Communities
 	// Channels covers a channel as the recipient of a message or a reaction.
 	Channels
+	// Origins covers the field by_person.
+	Origins
 
 	// AllAbilities are those of this release.
-	AllAbilities = RichMessages | Outbox | ChatReads | Channels | Communities
+	AllAbilities = RichMessages | Outbox | ChatReads | Channels | Communities | Origins
 )

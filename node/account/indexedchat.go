@@ -28,6 +28,9 @@ type IndexedChat struct {
 	Read         int64  // the position up to which messages have been read
 }
 
+// HasUnread reports whether the last incoming message under this address is unread.
+func (c *IndexedChat) HasUnread() bool { return c.LastIncoming > c.Read }
+
 // IndexedMessage is what the index has for one message.
 type IndexedMessage struct {
 	Place

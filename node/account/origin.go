@@ -11,3 +11,6 @@ const (
 	OriginOutbox    Origin = "outbox"    // an item of the outbox
 	OriginAutomatic Origin = "automatic" // the node itself, such as the reply to a rejected call
 )
+
+// IsUnattended reports whether messages of this origin are sent regardless of what the recipient has written.
+func (o Origin) IsUnattended() bool { return o == OriginOutbox || o == OriginAutomatic }

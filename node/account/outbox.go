@@ -79,6 +79,7 @@ type OutboxRequest struct {
 	SendAt    time.Time // zero means now
 	ExpiresAt time.Time // zero means DefaultOutboxTTL after SendAt
 	Tag       string
+	IsReply   bool   // see OutboxItem
 	APIKey    string // an opaque reference to the caller's API key; empty if no key was required
 }
 
@@ -102,6 +103,7 @@ type OutboxItem struct {
 	To         string // the recipient as the caller wrote it
 	Chat       string // see ChatKey
 	Tag        string
+	IsReply    bool // a person answers a recent message, so the item goes first and ignores the sending hours
 	CreatedAt  time.Time
 	SendAt     time.Time
 	ExpiresAt  time.Time

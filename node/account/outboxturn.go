@@ -28,6 +28,7 @@ type OutboxStatus struct {
 	NextAttempt   time.Time // the earliest time after Now at which an item is scheduled or retried
 	NextDeadline  time.Time // the earliest time at which an item expires or is given up; it may have passed
 	HasHeld       bool      // an item waits until the account may start chats again
+	HasReplies    bool      // an item is a reply
 	HasUnreported bool      // an item has failed or expired, and its event isn't stored yet
 }
 

@@ -4,12 +4,13 @@ import "time"
 
 // ReadMark says how far the account has read a chat: up to the newest incoming message that has one of IDs, or was stored by Until.
 type ReadMark struct {
-	Chat  []string // the chat's JIDs; a person may have two
-	IDs   []string
-	Until time.Time // zero if only IDs count
+	Chat   []string // the chat's JIDs; a person may have two
+	IDs    []string
+	Until  time.Time // zero if only IDs count
+	Silent bool      // no read receipts were sent
 }
 
-// UnreadMessage is an incoming message that the account hasn't read.
+// UnreadMessage is an incoming message for which the account hasn't sent a read receipt.
 type UnreadMessage struct {
 	ID   string
 	From string // the author's JID

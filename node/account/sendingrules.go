@@ -24,6 +24,8 @@ type SendingRules struct {
 	OptOutKeywords   Keywords     `json:"opt_out_keywords,omitempty"`
 	OptInKeywords    Keywords     `json:"opt_in_keywords,omitempty"`
 	OptOutReply      string       `json:"opt_out_reply,omitempty"`
+	// ReplyAfterOptOut lets a person answer someone who has written again since opting out. An older node that drops it only blocks more.
+	ReplyAfterOptOut bool `json:"reply_after_opt_out,omitempty"`
 }
 
 // OutboxPace returns the minimum time between two messages of the outbox.

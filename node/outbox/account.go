@@ -16,6 +16,7 @@ import (
 type Queue interface {
 	Status(ctx context.Context) (account.OutboxStatus, error)
 	DueItems(ctx context.Context, now time.Time, withHeld bool, limit int) ([]account.DueItem, error)
+	DueReplies(ctx context.Context, now time.Time, limit int) ([]account.DueItem, error)
 	File(ctx context.Context, sha256 [32]byte) ([]byte, error)
 	Overdue(ctx context.Context, now time.Time, limit int) ([]account.OutboxItem, error)
 	Unreported(ctx context.Context, limit int) ([]account.OutboxItem, error)
@@ -54,6 +55,7 @@ type Account struct {
 	slot           slot
 	wasRateLimited bool      // WhatsApp has rejected a message with a rate limit, and accepted none since
 	throttledUntil time.Time // by the database's clock
+	lastReply      time.Time // when the last attempt to send a reply ended, by the database's clock
 
 	mu      sync.Mutex // guards the fields below
 	writers []string   // the chats of the people who have written since the last turn began

@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"math/rand/v2"
@@ -39,7 +40,7 @@ func (t *turn) attempt(ctx context.Context, item *account.DueItem) (r account.Ou
 	if !t.awaitSlot(ctx, pool, holder) || t.scheduler.yieldToDirectSends(ctx) != nil {
 		return r, false
 	}
-	if now := t.now(); t.firstSlot(now).After(now) {
+	if now := t.now(); !item.IsReply && t.firstSlot(now).After(now) {
 		return r, false
 	}
 	ctx, cancel := context.WithTimeout(fair.WithHolder(ctx, holder), timeout)
@@ -75,6 +76,8 @@ func (t *turn) deliver(ctx context.Context, item *account.DueItem) error {
 	}
 	send := account.SendMessage{Message: item.Message}
 	send.Key, send.OutboxID = account.OutboxKeyPrefix+item.ID, item.ID
+	send.Origin = cmp.Or(send.Origin, account.OriginOutbox)
+	send.QueuedAsReply = item.IsReply
 	release, err := t.loadUploads(ctx, &send.Message)
 	if err != nil {
 		return err

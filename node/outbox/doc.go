@@ -22,4 +22,6 @@
 // An account sends one item at a time, in the order of send_at and then of acceptance. An item that must wait is postponed: it blocks the
 // later items of its chat, and no others. A postponed item that would start a chat is also held, which means that no turn reads it until
 // the account may start chats again or that person writes.
+//
+// A person's replies go ahead of all other items, at their own pace (reply.go).
 package outbox

@@ -89,6 +89,7 @@ func (q *fakeQueue) Status(context.Context) (s account.OutboxStatus, _ error) {
 				s.NextAttempt = earliest(s.NextAttempt, at)
 			}
 			s.NextDeadline, s.HasHeld = earliest(s.NextDeadline, i.deadline), s.HasHeld || i.held
+			s.HasReplies = s.HasReplies || i.IsReply
 		}
 	})
 	return s, nil
@@ -100,6 +101,19 @@ func (q *fakeQueue) DueItems(_ context.Context, now time.Time, withHeld bool, li
 		for _, i := range q.open() {
 			blocked[i.Chat] = blocked[i.Chat] || i.retryAt.After(now) || i.held && !withHeld
 			if !blocked[i.Chat] && !i.SendAt.After(now) && i.deadline.After(now) && len(due) < limit {
+				due = append(due, i.DueItem)
+			}
+		}
+	})
+	return due, nil
+}
+
+func (q *fakeQueue) DueReplies(_ context.Context, now time.Time, limit int) (due []account.DueItem, _ error) {
+	q.with(func() {
+		blocked := make(map[string]bool)
+		for _, i := range q.open() {
+			blocked[i.Chat] = blocked[i.Chat] || i.IsReply && (i.retryAt.After(now) || i.held)
+			if i.IsReply && !blocked[i.Chat] && i.deadline.After(now) && len(due) < limit {
 				due = append(due, i.DueItem)
 			}
 		}

@@ -30,6 +30,7 @@ type turn struct {
 	results    []account.OutboxResult
 	pacedUntil time.Time
 	next       time.Time // when an item may be ready to send, ignoring the pace and the sending hours; zero if none is expected
+	nextReply  time.Time // like next, for replies
 	blocked    bool      // items are due, but the account is offline
 }
 
@@ -128,12 +129,15 @@ func (t *turn) expire(ctx context.Context) error {
 	return err
 }
 
-// send sends due items for as long as the pace, the sending hours and turnTime allow.
+// send sends a reply, or else due items for as long as the pace, the sending hours and turnTime allow.
 func (t *turn) send(ctx context.Context) error {
 	_, online := t.parts.Session.Online()
 	now := t.now()
 	if online { // the pace may have been lowered since the last message
 		t.pacedUntil = earliest(latest(t.pacedUntil, now), now.Add(max(t.pace(1), minBackoff)))
+	}
+	if found, err := t.sendReply(ctx, online); found || err != nil {
+		return err
 	}
 	if t.firstSlot(now).After(now) {
 		t.expect(now)
@@ -208,6 +212,9 @@ func (t *turn) end(ctx context.Context) (wait time.Duration, err error) {
 	dueAt := t.status.NextDeadline
 	if !t.next.IsZero() {
 		dueAt = earliest(dueAt, t.firstSlot(latest(t.next, t.now())))
+	}
+	if !t.nextReply.IsZero() {
+		dueAt = earliest(dueAt, latest(t.nextReply, t.replySlot()))
 	}
 	if t.status.HasUnreported || slices.ContainsFunc(t.results, needsReport) {
 		dueAt = t.now()

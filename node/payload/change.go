@@ -64,6 +64,7 @@ func (m *Message) DescribeViewOnce() (event string) {
 func (m *Message) messageEvent() string {
 	if m.FromMe {
 		m.Source = SourcePhone
+		m.Origin = account.OriginPhone
 		return account.EventSent
 	}
 	return account.EventMessage

@@ -33,6 +33,7 @@ type Message struct {
 	Offline  bool       `json:"offline"`           // delivered late, because the account was offline
 	History  bool       `json:"history,omitempty"` // imported from the phone's old chats, at linking or on request
 	account.Annotations
+	Origin account.Origin  `json:"origin,omitempty"` // set whenever Source is
 	Choice *account.Choice `json:"choice,omitempty"` // the option that the sender tapped, or that the text names
 
 	people People

@@ -96,7 +96,7 @@ func TestChat(t *testing.T) {
 // Messages of API callers and of the account's phone are message.sent events with their recipient.
 func TestSent(t *testing.T) {
 	text := &waE2E.Message{Conversation: proto.String("hola")}
-	const want = `{"id":"ID1","chat":"52@s.whatsapp.net","from":"51@s.whatsapp.net","from_me":true,"source":"api",
+	const want = `{"id":"ID1","chat":"52@s.whatsapp.net","from":"51@s.whatsapp.net","from_me":true,"source":"api","origin":"api",
 		"account_phone":"51","phone":"52","lid":"520@lid",
 		"name":null,"is_group":false,"type":"text","text":"hola","caption":null,"reply_to":null,"mentions":[],"media":null,
 		"timestamp":"2026-01-02T12:00:00.000Z","offline":false}`

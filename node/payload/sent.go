@@ -1,6 +1,7 @@
 package payload
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"time"
 
@@ -24,7 +25,11 @@ func Sent(
 	} else {
 		event = p.Describe(m, nil)
 	}
-	p.Source, p.Annotations = SourceAPI, annotations
+
+	p.Source = SourceAPI
+	p.Annotations = annotations
+	p.Origin = cmp.Or(annotations.Origin, account.OriginAPI)
+
 	switch {
 	case event == "":
 		return "", nil

@@ -167,6 +167,9 @@ func TestCallsSurviveFailover(t *testing.T) {
 		return err == nil && calls[len(calls)-1].ID == ringing.ID && calls[len(calls)-1].State == "rejected"
 	})
 	fx.eventually("the text", func() bool { return len(fx.inbox(friend)) == 1 })
+	if got := fx.waitEvent(acct, 0, account.EventSent)["origin"]; got != "automatic" {
+		t.Errorf("the text has the origin %v, want automatic", got)
+	}
 }
 
 // If WhatsApp never reports the end of a call, the call counts as missed after the longest possible ring time.

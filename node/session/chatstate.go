@@ -14,6 +14,19 @@ func (s *Session) chatState() *chatstate.Service {
 	}
 }
 
+// markRead sends read receipts. For a whole chat it also removes "marked as unread", as opening the chat on the phone does.
+func (s *Session) markRead(ctx context.Context, c *account.MarkRead) error {
+	if err := s.sender.MarkRead(ctx, c); err != nil || len(c.IDs) > 0 {
+		return err
+	}
+
+	// The receipts were sent, so app state that is unavailable must not fail the request.
+	if err := s.chatState().ClearUnreadMark(ctx, c.Chat); err != nil {
+		s.conn.Log.Warn("removing a chat's unread mark failed", "err", err)
+	}
+	return nil
+}
+
 var chatStateHandlers = []handler{
 	on(plain, func(ctx context.Context, s *Session, c *account.ReadChatSettings) (err error) {
 		c.Settings, err = s.chatState().ReadSettings(ctx, c.Chat)

@@ -57,7 +57,7 @@ var coreHandlers = []handler{
 		return err
 	}),
 	on(plain, func(ctx context.Context, s *Session, c *account.MarkRead) error {
-		return s.sender.MarkRead(ctx, c)
+		return s.markRead(ctx, c)
 	}),
 	on(plain, func(ctx context.Context, s *Session, c *account.ShowTyping) error {
 		return s.sender.ShowTyping(ctx, c.Chat, c.State)

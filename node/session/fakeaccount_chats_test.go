@@ -93,6 +93,12 @@ func (*fakeAccount) MarkRead(context.Context, account.ReadMark) error           
 func (*fakeAccount) MarkAllRead(context.Context) error                                  { return nil }
 func (*fakeAccount) MarkImportedUnread(context.Context, []string, time.Time, int) error { return nil }
 
+func (*fakeAccount) SentChats(context.Context, string) ([]string, error) { return nil, nil }
+
+func (*fakeAccount) LastLiveMessage(context.Context, []string) (account.LiveMessage, error) {
+	return account.LiveMessage{}, nil
+}
+
 func (*fakeAccount) UnreadMessages(context.Context, []string) ([]account.UnreadMessage, error) {
 	return nil, nil
 }

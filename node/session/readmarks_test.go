@@ -72,7 +72,9 @@ func (r *reader) unread(chat string) (ids []string) {
 	}
 	messages, err := r.stored.Chats.UnreadMessages(r.t.Context(), []string{chat})
 	r.must(err)
-	for _, m := range messages {
+	counts, err := r.db.Index.CountUnread(r.t.Context(), 51, []string{chat}, 0, len(messages))
+	r.must(err)
+	for _, m := range messages[len(messages)-counts[chat]:] { // the earlier ones only lack a receipt
 		ids = append(ids, m.ID)
 	}
 	return ids

@@ -69,7 +69,7 @@ func (s *Store) Account(hold *ownership.Hold, listener eventlog.Listener) *Accou
 		Restrictions: admin.NewRestrictions(guard),
 	}
 	a.Container = device.NewContainer(guard, s.Devices, device.Parts{
-		Log: a.Log, Sends: a.Sends, Questions: a.Questions, Timers: a.Timers, Settings: a.Settings,
+		Log: a.Log, Sends: a.Sends, Questions: a.Questions, Timers: a.Timers, Settings: a.Settings, Chats: a.Chats,
 	})
 	a.Inbox, a.History, a.Collections = a.Container.Inbox(), a.Container.History(), a.Container.Collections()
 	a.OptOuts = optouts.NewList(guard, s.OptOuts, a.Settings)

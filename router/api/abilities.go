@@ -9,18 +9,24 @@ import (
 	"session-manager/router/internal/jsonbody"
 )
 
+// OlderOwner is the error message for a request that needs an ability which the account's node lacks.
+const OlderOwner = "The account's node runs an older release that can't do this; upgrade all nodes"
+
 // sendNeeds returns the abilities that a node must have to handle a request to POST /send. It returns none for a malformed request,
 // which every node rejects.
 func sendNeeds(req *call.Request) account.Abilities {
+	in, err := jsonbody.Object(req.Body)
+	if string(in["by_person"]) == "true" { // a node that has this ability has the older ones too
+		return account.Origins
+	}
 	if req.File != nil && req.File.Parts != nil { // an older node would take the parts for one file
 		return account.RichMessages
 	}
-	in, err := jsonbody.Object(req.Body)
 	if err != nil {
 		return 0
 	}
 	r := Fields{Raw: in}
-	if account.IsChannel(r.Text("to")) { // a node that has this ability has the older ones too
+	if account.IsChannel(r.Text("to")) {
 		return account.Channels
 	}
 	choices := Field[map[string]json.RawMessage](&r, "choices", "")

@@ -32,6 +32,20 @@ func (r *Fields) annotations(m *account.Message) {
 	}
 }
 
+// takeOrigin reads by_person and removes it from a request's fields. If the value isn't a boolean, the field stays, and ok is false.
+func takeOrigin(in map[string]json.RawMessage) (origin account.Origin, ok bool) {
+	switch string(in["by_person"]) {
+	case "true":
+		origin = account.OriginPerson
+	case "false", "null", "":
+	default:
+		return "", false
+	}
+
+	delete(in, "by_person")
+	return origin, true
+}
+
 // choices reads the options that a message offers as replies.
 func (r *Fields) choices() *account.Choices {
 	c := Fields{Raw: Field[map[string]json.RawMessage](r, "choices", `{"kind","options"}`)}

@@ -34,8 +34,9 @@ var settingDescriptions = map[string]string{
 		"`POST /send` gets 429 `NEW_CHAT_LIMIT` and the outbox waits. `null` or `0` means no limit.",
 	"opt_out_keywords": "Up to 50 words or phrases of up to 50 characters. A private message that is just one of them, ignoring case, " +
 		"accents, punctuation and emoji, adds its sender to the opt-out list. A keyword without letters or digits must match exactly.",
-	"opt_in_keywords": "Like `opt_out_keywords`, but removes the sender from the opt-out list. A keyword can't be in both lists.",
-	"opt_out_reply":   "A message that is sent once to a person who opts out with a keyword, up to 4,096 characters.",
+	"opt_in_keywords":     "Like `opt_out_keywords`, but removes the sender from the opt-out list. A keyword can't be in both lists.",
+	"reply_after_opt_out": "Lets a person [answer](bans.md#answer-a-person-who-has-opted-out) someone who writes again after opting out.",
+	"opt_out_reply":       "A message that is sent once to a person who opts out with a keyword, up to 4,096 characters.",
 }
 
 // The names and defaults come from the response for an account without settings.

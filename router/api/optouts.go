@@ -31,6 +31,8 @@ type OptOutStore interface {
 	OptOuts(ctx context.Context, c ownership.Cliente, cursor string, limit int) (list []account.OptOut, next string, err error)
 	// IsOptedOut reports whether the person with these addresses is on the list.
 	IsOptedOut(ctx context.Context, c ownership.Cliente, jids []string) (bool, error)
+	// LastLiveMessage returns a person's last live message. It is zero if none arrived within account.ReplyWindow.
+	LastLiveMessage(ctx context.Context, c ownership.Cliente, jids []string) (account.LiveMessage, error)
 }
 
 // isOptOutCursor matches the cursors of OptOutStore.OptOuts.

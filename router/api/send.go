@@ -198,7 +198,8 @@ func parseSend(req *call.Request, in map[string]json.RawMessage, routeFields ...
 	isMissing := func(name string) bool {
 		return len(in[name]) == 0 || string(in[name]) == "null" || string(in[name]) == `""`
 	}
-	var toOK, textOK bool
+	var toOK, textOK, originOK bool
+	m.Origin, originOK = takeOrigin(in)
 	m.To, toOK = DigitsOrText(in["to"])
 	m.Text, textOK = DigitsOrText(in["message"])
 	needsText := isTextType(in["type"])
@@ -222,6 +223,8 @@ func parseSend(req *call.Request, in map[string]json.RawMessage, routeFields ...
 		return invalid(invalidTo)
 	case needsText && !textOK:
 		return invalid("message must be a string")
+	case !needsText && !originOK: // in a text, it may be a field of the caller's own
+		return invalid("by_person must be true or false")
 	}
 	if named, ok := in["cliente_id"]; ok && !matchesCliente(named, req.Cliente) {
 		return invalid("cliente_id does not match X-Cliente-Id")

@@ -10,12 +10,13 @@ import (
 
 // rulesBody is the part of an account's settings that shows its account.SendingRules.
 type rulesBody struct {
-	OutboxPace     int64      `json:"outbox_pace_ms"`
-	Hours          *hoursBody `json:"sending_hours"`
-	NewChatsPerDay *int       `json:"new_chats_per_day"`
-	OptOutKeywords []string   `json:"opt_out_keywords"`
-	OptInKeywords  []string   `json:"opt_in_keywords"`
-	OptOutReply    string     `json:"opt_out_reply"`
+	OutboxPace       int64      `json:"outbox_pace_ms"`
+	Hours            *hoursBody `json:"sending_hours"`
+	NewChatsPerDay   *int       `json:"new_chats_per_day"`
+	OptOutKeywords   []string   `json:"opt_out_keywords"`
+	OptInKeywords    []string   `json:"opt_in_keywords"`
+	OptOutReply      string     `json:"opt_out_reply"`
+	ReplyAfterOptOut bool       `json:"reply_after_opt_out"`
 }
 
 type hoursBody struct {
@@ -27,10 +28,11 @@ type hoursBody struct {
 
 func showRules(r *account.SendingRules) rulesBody {
 	body := rulesBody{
-		OutboxPace:     r.OutboxPace().Milliseconds(),
-		OptOutKeywords: r.OptOutKeywords.List(),
-		OptInKeywords:  r.OptInKeywords.List(),
-		OptOutReply:    r.OptOutReply,
+		OutboxPace:       r.OutboxPace().Milliseconds(),
+		OptOutKeywords:   r.OptOutKeywords.List(),
+		OptInKeywords:    r.OptInKeywords.List(),
+		OptOutReply:      r.OptOutReply,
+		ReplyAfterOptOut: r.ReplyAfterOptOut,
 	}
 	if h := r.Hours; h != (account.SendingHours{}) {
 		body.Hours = &hoursBody{From: h.From, To: h.To, Timezone: h.Timezone, Days: h.DayNames()}
@@ -68,6 +70,9 @@ var ruleSetters = map[string]func(r *account.SendingRules, name string, value js
 	},
 	"opt_out_reply": func(r *account.SendingRules, name string, value json.RawMessage) error {
 		return setRuleField(&r.OptOutReply, name, value, "a string")
+	},
+	"reply_after_opt_out": func(r *account.SendingRules, name string, value json.RawMessage) error {
+		return setRuleField(&r.ReplyAfterOptOut, name, value, "true or false")
 	},
 }
 

@@ -17,9 +17,10 @@ import (
 
 const (
 	defaultRules = `"outbox_pace_ms":3000,"sending_hours":null,"new_chats_per_day":null,"opt_out_keywords":[],"opt_in_keywords":[],` +
-		`"opt_out_reply":""`
+		`"opt_out_reply":"","reply_after_opt_out":false`
 	allRules = `"outbox_pace_ms":0,"sending_hours":{"from":"22:00","to":"06:00","timezone":"Europe/Madrid","days":["mon","sun"]},` +
-		`"new_chats_per_day":20,"opt_out_keywords":["BAJA","no más"],"opt_in_keywords":["alta"],"opt_out_reply":"Listo"`
+		`"new_chats_per_day":20,"opt_out_keywords":["BAJA","no más"],"opt_in_keywords":["alta"],"opt_out_reply":"Listo",` +
+		`"reply_after_opt_out":true`
 )
 
 func patchSettings(set account.Settings, body string) (account.Settings, error) {
@@ -38,7 +39,7 @@ func TestSendingRulesAreChangedAndShown(t *testing.T) {
 		{allRules, allRules},
 		{`"label":"Sales"`, allRules},
 		{`"outbox_pace_ms":null,"sending_hours":null,"new_chats_per_day":null,"opt_out_keywords":null,"opt_in_keywords":null,` +
-			`"opt_out_reply":null`, defaultRules},
+			`"opt_out_reply":null,"reply_after_opt_out":null`, defaultRules},
 		{allRules, allRules},
 		{`"opt_out_keywords":["alta"],"opt_in_keywords":[" baja "]`, `"opt_out_keywords":["alta"],"opt_in_keywords":["baja"]`},
 		{`"sending_hours":{"from":"00:00","to":"24:00","timezone":"UTC"}`, `{"from":"00:00","to":"24:00","timezone":"UTC"}`},

@@ -64,7 +64,7 @@ func Settings(set account.Settings) call.Response {
 // ErrInvalidSettings means that a request to change settings has an unknown field.
 var ErrInvalidSettings = fmt.Errorf("%w: the body is a JSON object of proxy, device_name, reject_calls, reject_calls_text, mark_read, "+
 	"send_pace_ms, history, label, link_previews, outbox_pace_ms, sending_hours, new_chats_per_day, opt_out_keywords, "+
-	"opt_in_keywords, opt_out_reply", account.ErrInvalidSetting)
+	"opt_in_keywords, opt_out_reply, reply_after_opt_out", account.ErrInvalidSetting)
 
 // ParseSettings parses a patch of an account's settings. null restores a default, and absent fields are unchanged.
 // Sending back the masked proxy URL keeps its password.

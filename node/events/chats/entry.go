@@ -23,6 +23,8 @@ type payloadFields struct {
 	From     string  `json:"from"`
 	FromMe   bool    `json:"from_me"`
 	Source   string  `json:"source"`
+	Origin   string  `json:"origin"`
+	OutboxID string  `json:"outbox_id"`
 	Phone    *string `json:"phone"` // the sender, or the recipient of an outgoing message; nil for an outgoing group message
 	LID      *string `json:"lid"`   // the same person as Phone
 	Name     *string `json:"name"`

@@ -49,7 +49,7 @@ func (r Reader) Chats(ctx context.Context, c ownership.Cliente, f Filter, from s
 	}
 	sequences := make([]int64, min(limit, len(threads)))
 	for i := range sequences {
-		sequences[i] = threads[i].Last.Sequence
+		sequences[i] = threads[i].newest().Sequence
 	}
 	last, covered, err := r.Load(ctx, c, sequences)
 	if err != nil {
@@ -64,7 +64,7 @@ func (r Reader) Chats(ctx context.Context, c ownership.Cliente, f Filter, from s
 	}
 	list = make([]Chat, 0, len(last))
 	for _, t := range threads {
-		if len(last) > 0 && last[0].Sequence == t.Last.Sequence { // otherwise the message has just been deleted
+		if len(last) > 0 && last[0].Sequence == t.newest().Sequence { // otherwise the message has just been deleted
 			list, last = append(list, describe(t, &last[0], linked)), last[1:]
 		}
 	}
@@ -104,7 +104,9 @@ func (r Reader) threadsNamed(ctx context.Context, c ownership.Cliente, f Filter,
 	if err != nil {
 		return nil, err
 	}
-	rows = slices.DeleteFunc(rows, func(row account.IndexedChat) bool { return row.Last.Compare(before) >= 0 })
+	rows = slices.DeleteFunc(rows, func(row account.IndexedChat) bool {
+		return row.Last.Compare(before) >= 0 || f.Unread && !row.HasUnread()
+	})
 	slices.SortFunc(rows, func(a, b account.IndexedChat) int { return b.Last.Compare(a.Last) })
 	return r.threadsOf(ctx, c, f, rows, len(rows))
 }

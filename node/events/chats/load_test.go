@@ -57,3 +57,15 @@ func TestLongEditsAndReactionsAreLimited(t *testing.T) {
 		t.Errorf("got %d reactions and the text %.5q, want 4 and the last edit", reactions, m.Text)
 	}
 }
+
+func TestOlderMessagesGetAnOrigin(t *testing.T) {
+	for want, fields := range map[string]map[string]any{
+		"api": nil, "phone": {"source": "phone"}, "outbox": {"outbox_id": "out_1"}, "person": {"outbox_id": "out_1", "origin": "person"},
+	} {
+		l := new(fakeLog)
+		l.put("message.sent", to("M", "111", "", fields))
+		if got := string(l.load(t)[0].JSON); strings.Count(got, `"origin"`) != 1 || !strings.Contains(got, `"origin":"`+want+`"`) {
+			t.Errorf("got %s, want the origin %s", got, want)
+		}
+	}
+}

@@ -9,11 +9,12 @@ import (
 
 // messageState holds the fields that are added to the payload of a message.
 type messageState struct {
-	Edited    *edit        `json:"edited"`
-	Revoked   *revoke      `json:"revoked"`
-	Reactions []reaction   `json:"reactions"`
-	Ack       *account.Ack `json:"ack"` // nil for an incoming message
-	AckName   *string      `json:"ack_name"`
+	Origin    account.Origin `json:"origin,omitempty"` // only if the payload lacks it
+	Edited    *edit          `json:"edited"`
+	Revoked   *revoke        `json:"revoked"`
+	Reactions []reaction     `json:"reactions"`
+	Ack       *account.Ack   `json:"ack"` // nil for an incoming message
+	AckName   *string        `json:"ack_name"`
 }
 
 type edit struct {
@@ -63,8 +64,22 @@ func stateOf(m *entry, changes []*entry, acks map[string]account.Ack) messageSta
 			ack = account.AckServer
 		}
 		f.Ack, f.AckName = &ack, new(ack.String())
+		f.Origin = missingOrigin(m)
 	}
 	return f
+}
+
+// missingOrigin returns the origin of an outgoing message that an older release has stored without one, and "" for any other.
+func missingOrigin(m *entry) account.Origin {
+	switch {
+	case m.Origin != "":
+		return ""
+	case m.OutboxID != "":
+		return account.OriginOutbox
+	case m.Source == "api":
+		return account.OriginAPI
+	}
+	return account.OriginPhone
 }
 
 // appendTo returns a copy of a message's payload, extended by the state.

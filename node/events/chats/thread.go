@@ -14,13 +14,21 @@ const maxUnread = 2000
 
 // thread is a chat under all of its addresses.
 type thread struct {
-	account.IndexedChat                      // the address with the newest message
-	older               *account.IndexedChat // a person's other address, or nil if it has no messages
+	account.IndexedChat                      // the address at which the chat is listed
+	other               *account.IndexedChat // a person's other address, or nil if it has no messages
 	person              account.Person       // zero for a group
 	unread              int
 }
 
 func (t *thread) name() string { return cmp.Or(t.person.Name, t.Name) }
+
+// newest returns the place of the last message under either address.
+func (t *thread) newest() account.Place {
+	if t.other != nil && t.other.Last.Compare(t.Last) > 0 {
+		return t.other.Last
+	}
+	return t.Last
+}
 
 // threadsOf returns the threads of the first rows that match a filter, up to limit. A person with two rows is listed only at the newer
 // one. That rule needs no memory of earlier pages, so it holds across them.
@@ -40,7 +48,7 @@ func (r Reader) threadsOf(ctx context.Context, c ownership.Cliente, f Filter, ro
 			threads = append(threads, t)
 		}
 	}
-	if threads, err = r.mergeAddresses(ctx, c, threads); err != nil {
+	if threads, err = r.mergeAddresses(ctx, c, f, threads); err != nil {
 		return nil, err
 	}
 	if !f.Unread {
@@ -53,8 +61,9 @@ func (r Reader) threadsOf(ctx context.Context, c ownership.Cliente, f Filter, ro
 	return threads[:min(limit, len(threads))], nil
 }
 
-// mergeAddresses sets the older address of each thread, and removes the threads whose other address is the newer one.
-func (r Reader) mergeAddresses(ctx context.Context, c ownership.Cliente, threads []*thread) ([]*thread, error) {
+// mergeAddresses sets the other address of each thread, and removes the threads that are listed there. A list of unread chats doesn't
+// visit an address that has only a reminder, so such a thread stays at its older address.
+func (r Reader) mergeAddresses(ctx context.Context, c ownership.Cliente, f Filter, threads []*thread) ([]*thread, error) {
 	var jids []string
 	for _, t := range threads {
 		if jid := otherAddress(t.Chat, t.person); jid != "" {
@@ -70,9 +79,9 @@ func (r Reader) mergeAddresses(ctx context.Context, c ownership.Cliente, threads
 		others[rows[i].Chat] = &rows[i]
 	}
 	for _, t := range threads {
-		t.older = others[otherAddress(t.Chat, t.person)]
+		t.other = others[otherAddress(t.Chat, t.person)]
 	}
-	return slices.DeleteFunc(threads, func(t *thread) bool { return t.older != nil && t.older.Last.Compare(t.Last) > 0 }), err
+	return slices.DeleteFunc(threads, func(t *thread) bool { return t.newest() != t.Last && (!f.Unread || t.other.HasUnread()) }), err
 }
 
 // countUnread sets the number of unread messages of each thread. What was read under one of a person's addresses counts for both.
@@ -89,11 +98,11 @@ func (r Reader) countUnread(ctx context.Context, c ownership.Cliente, threads []
 		}
 	}
 	for _, t := range threads {
-		if t.older == nil {
+		if t.other == nil {
 			add(t, &t.IndexedChat, 0)
 		} else {
-			add(t, &t.IndexedChat, t.older.Read)
-			add(t, t.older, t.Read)
+			add(t, &t.IndexedChat, t.other.Read)
+			add(t, t.other, t.Read)
 		}
 	}
 	for read, jids := range byRead {

@@ -51,12 +51,13 @@ func EntryOf(event string, payload []byte) *Entry {
 		return nil
 	}
 	var p struct {
-		ID       string `json:"id"`
-		Chat     string `json:"chat"`
-		FromMe   bool   `json:"from_me"`
-		Phone    string `json:"phone"`
-		LID      string `json:"lid"`
-		History  bool   `json:"history"`
+		ID       string         `json:"id"`
+		Chat     string         `json:"chat"`
+		FromMe   bool           `json:"from_me"`
+		Phone    string         `json:"phone"`
+		LID      string         `json:"lid"`
+		History  bool           `json:"history"`
+		Origin   account.Origin `json:"origin"`
 		RefersTo struct {
 			ID string `json:"id"`
 		} `json:"refers_to"`
@@ -78,7 +79,7 @@ func EntryOf(event string, payload []byte) *Entry {
 	}
 	return &Entry{
 		Chat: database.SafeKey(p.Chat), MessageID: database.SafeKey(p.ID), Kind: kind, Imported: p.History,
-		Seen: kind == Outgoing || p.FromMe || p.History && kind == Incoming,
+		Seen: (kind == Outgoing || p.FromMe) && !p.Origin.IsUnattended() || p.History && kind == Incoming,
 	}
 }
 

@@ -1,6 +1,8 @@
 package chatindex
 
 import (
+	lru "github.com/hashicorp/golang-lru/v2"
+
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
 )
@@ -11,8 +13,15 @@ type Index struct {
 	// before the index is used.
 	OnBackfilled func(c ownership.Cliente)
 
-	db *database.Client
+	db        *database.Client
+	sentChats *lru.Cache[sentMessage, []string]
 }
 
 // New returns the index in db.
-func New(db *database.Client) *Index { return &Index{db: db} }
+func New(db *database.Client) *Index {
+	sentChats, err := lru.New[sentMessage, []string](maxSentChats)
+	if err != nil {
+		panic(err) // the size is a constant above 0
+	}
+	return &Index{db: db, sentChats: sentChats}
+}

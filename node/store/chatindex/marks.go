@@ -60,9 +60,14 @@ func (w *Writer) MarkRead(ctx context.Context, mark account.ReadMark) error {
 	if !mark.Until.IsZero() {
 		position = max(position, database.Micros(mark.Until))
 	}
+	var receipts int64
+	if !mark.Silent {
+		receipts = position
+	}
+
 	// One statement for each row, because one for both could deadlock with the backfill.
 	for i := 0; err == nil && position > 0 && i < len(addresses); i++ {
-		_, err = w.guard.ExecChecked(ctx, raiseReadPositionSQL, addresses[i], position)
+		_, err = w.guard.ExecChecked(ctx, raiseReadPositionSQL, addresses[i], position, receipts)
 	}
 	return err
 }
@@ -89,14 +94,15 @@ func (w *Writer) lastPosition(ctx context.Context, addresses, ids []string) (int
 	})
 }
 
-// MarkAllRead marks the messages of all chats as read.
+// MarkAllRead marks the messages of all chats as read, and as needing no receipts.
 func (w *Writer) MarkAllRead(ctx context.Context) error {
 	if err := w.catchUp(ctx); err != nil {
 		return err
 	}
 	return w.guard.Transact(ctx, func(ctx context.Context) error {
-		_, err := w.guard.DB.Exec(ctx, "UPDATE chats SET read_position = last_incoming WHERE cliente = $1 AND read_position < last_incoming",
-			w.cliente())
+		_, err := w.guard.DB.Exec(ctx, `UPDATE chats SET receipt_position = last_incoming,
+			read_position = CASE WHEN read_position < last_incoming THEN last_incoming ELSE read_position END
+			WHERE cliente = $1 AND (read_position < last_incoming OR receipt_position < last_incoming)`, w.cliente())
 		return err
 	})
 }
@@ -108,7 +114,8 @@ func (w *Writer) MarkImportedUnread(ctx context.Context, chat []string, last tim
 	return err
 }
 
-// UnreadMessages returns the latest unread messages of a chat, oldest first.
+// UnreadMessages returns the latest messages of a chat that need a read receipt, oldest first. Unlike the chat's unread count, it
+// includes those that the account has answered.
 func (w *Writer) UnreadMessages(ctx context.Context, chat []string) ([]account.UnreadMessage, error) {
 	if err := w.catchUp(ctx); err != nil {
 		return nil, err

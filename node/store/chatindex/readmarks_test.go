@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/events/chats"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
 	"session-manager/node/store/storetest"
@@ -143,6 +144,33 @@ func TestRule11StaleOwnerChangesNoChat(t *testing.T) {
 		f.wantUnread("NEW", chat...)
 		if subject, _, err := f.account.Chats.Subject(ctx, marksGroup); subject != "" || err != nil {
 			f.Errorf("got the subject %q, %v, want none", subject, err)
+		}
+	})
+}
+
+func TestAReminderUnderAnotherAddressLeavesAChatUnread(t *testing.T) {
+	onIndexedLog(t, func(t *testing.T, l *indexedLog) {
+		l.receive(byPhone(1, "CANCEL"))
+		l.meet(1, "Ana")
+		reminder := storetest.Incoming("REMINDER", storetest.Ana, "", account.EventSent)
+		reminder.JSON = fmt.Appendf(nil, `{"id":"REMINDER","chat":%q,"from_me":true,"origin":"outbox"}`, storetest.LID(1))
+		l.must(l.a.Inbox.PutIncoming(storetest.Context(t), reminder))
+
+		for _, f := range []chats.Filter{{}, {Unread: true}, {Unread: true, Names: []string{storetest.Phone(1).String()}}} {
+			l.wantList(f, listed(1, "Ana REMINDER 1"))
+		}
+	})
+}
+
+func TestLastLiveMessageIgnoresImportedOnes(t *testing.T) {
+	onBothWithMarks(t, func(f marksFixture) {
+		f.receive(marksPhone, "FIRST", time.Time{})
+		f.receive(marksPhone, "LAST", time.Time{})
+		f.receive(marksLID, "IMPORTED", time.Now())
+
+		last, err := f.store.OptOuts.LastLiveMessage(storetest.Context(f.T), 5, []string{marksLID, marksPhone})
+		if err != nil || !strings.Contains(string(last.Payload), "LAST") {
+			f.Errorf("got %s, %v", last.Payload, err)
 		}
 	})
 }

@@ -30,7 +30,7 @@ var indexReads = []struct{ name, args, indexes string }{
 	{"chatindex.messagesAtSQL", "5, '{" + oddNumbers + "}'", "PRIMARY sqlite_autoindex_events_1 messages_by_id sqlite_autoindex_events_1"},
 	{"chatindex.queuedAfterSQL", "5, 7", "sqlite_autoindex_unindexed_events_1"},
 	{"chatindex.incomingPositionsSQL", "5, '{M1,M3,M5,M7,popular}'", "messages_by_id"},
-	{"chatindex.unreadMessagesSQL", "5, 'busy', '{busy,3}', 20", "messages_by_chat PRIMARY sqlite_autoindex_events_1"},
+	{"chatindex.unreadMessagesSQL", "5, 'busy', '{busy,3}', 20", "messages_by_chat PRIMARY PRIMARY sqlite_autoindex_events_1"},
 	{"searchindex.sourcesSQL", "5, '{" + oddNumbers + ",3001}', 3", "PRIMARY"},
 	{"searchindex.countSQL", "5, '{" + oddNumbers + ",3001}'", "PRIMARY"},
 	{"searchindex.targetsSQL", "5, '{M1,M3,M5,M7,popular}'", "messages_by_id"},

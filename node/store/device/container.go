@@ -31,6 +31,7 @@ type Parts struct {
 	Log       *eventlog.Log
 	Sends     *eventlog.Sends
 	Questions *eventlog.Questions
+	Chats     *chatindex.Writer
 	Timers    *Timers
 	Settings  *settings.Cache
 }

@@ -191,6 +191,7 @@ func (s *sessionStore) putInStatement(
 	if event != nil {
 		args = append(args, event.Sequence, event.ID, string(event.Payload), event.Node, event.Name)
 		entry = chatindex.EntryOf(event.Name, event.Payload)
+		s.container.parts.Chats.RememberSent(sending.send.MessageID, entry)
 	} else {
 		args = append(args, nil, nil, nil, nil, nil)
 	}

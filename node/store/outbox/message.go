@@ -18,6 +18,7 @@ type storedMessage struct {
 	NameFromCard []bool               `json:"name_from_card,omitempty"` // in the order of Message.Contacts
 	QuoteOwnOnly bool                 `json:"quote_own_only,omitempty"`
 	QuoteGroups  []string             `json:"quote_groups,omitempty"`
+	Origin       account.Origin       `json:"origin,omitempty"`
 }
 
 type storedFile struct {
@@ -35,7 +36,7 @@ func filesOf(m *account.Message) []*account.File {
 }
 
 func encodeMessage(m *account.Message) ([]byte, error) {
-	s := storedMessage{Message: *m, LinkPreview: m.LinkPreview}
+	s := storedMessage{Message: *m, LinkPreview: m.LinkPreview, Origin: m.Origin}
 	if m.ReplyTo != nil {
 		s.QuoteOwnOnly = m.ReplyTo.OwnOnly
 		s.QuoteGroups = m.ReplyTo.ReadableGroups
@@ -56,6 +57,7 @@ func decodeMessage(data []byte) (account.Message, error) {
 	}
 	m := &s.Message
 	m.LinkPreview = s.LinkPreview
+	m.Origin = s.Origin
 	files := filesOf(m)
 	if len(files) != len(s.Files) || len(m.Contacts) != len(s.NameFromCard) {
 		return account.Message{}, errors.New("the message of an outbox item doesn't match the details of its files or cards")

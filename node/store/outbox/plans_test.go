@@ -14,7 +14,8 @@ import (
 // outboxStatements are the statements that search a long queue in a turn, an acceptance, a cancellation or a poll. The arguments are for
 // account 5 at time 1,000,000. indexes are those that SQLite must use in the tables of items and files, in the order of its plan.
 var outboxStatements = []struct{ name, args, indexes string }{
-	{"statusSQL", "5", "order retry deadline order unreported"},
+	{"statusSQL", "5", "order retry deadline order replies unreported"},
+	{"dueRepliesSQL", "5, 1000000, 1", "replies postponed"},
 	{"dueItemsSQL", "5, 1000000, false, false, 32", "order postponed"},
 	{"dueItemsSQL", "5, 1000000, true, true, 32", "order postponed"},
 	{"rescheduleSQL", "5, 1000000, 9000000000", "order order unreported"},

@@ -30,7 +30,7 @@ func (q *Queue) Status(ctx context.Context) (account.OutboxStatus, error) {
 		var now, paced int64
 		var send, retry, deadline sql.NullInt64
 		err = q.guard.DB.QueryRow(ctx, statusSQL, q.cliente).
-			Scan(&now, &s.Version, &paced, &send, &retry, &deadline, &s.HasHeld, &s.HasUnreported)
+			Scan(&now, &s.Version, &paced, &send, &retry, &deadline, &s.HasHeld, &s.HasReplies, &s.HasUnreported)
 		if errors.Is(err, sql.ErrNoRows) {
 			return s, nil
 		}
@@ -47,19 +47,24 @@ func (q *Queue) Status(ctx context.Context) (account.OutboxStatus, error) {
 // leaves out the held items and the later ones in their chats.
 func (q *Queue) DueItems(ctx context.Context, now time.Time, withHeld bool, limit int) ([]account.DueItem, error) {
 	// Held items have their own range in the index, so that they cost nothing while they wait.
-	items, err := q.dueItems(ctx, now, false, withHeld, limit)
+	items, err := q.queryDue(ctx, dueItemsSQL, q.cliente, database.Micros(now), false, withHeld, limit)
 	if err != nil || !withHeld {
 		return items, err
 	}
-	held, err := q.dueItems(ctx, now, true, withHeld, limit)
+	held, err := q.queryDue(ctx, dueItemsSQL, q.cliente, database.Micros(now), true, withHeld, limit)
 	items = append(items, held...)
 	slices.SortFunc(items, func(a, b account.DueItem) int { return cmp.Or(a.SendAt.Compare(b.SendAt), cmp.Compare(a.ID, b.ID)) })
 	return items[:min(limit, len(items))], err
 }
 
-func (q *Queue) dueItems(ctx context.Context, now time.Time, held, withHeld bool, limit int) ([]account.DueItem, error) {
+// DueReplies returns the first replies that can be sent at the time now, in the order of acceptance. Other items don't block them.
+func (q *Queue) DueReplies(ctx context.Context, now time.Time, limit int) ([]account.DueItem, error) {
+	return q.queryDue(ctx, dueRepliesSQL, q.cliente, database.Micros(now), limit)
+}
+
+func (q *Queue) queryDue(ctx context.Context, query string, args ...any) ([]account.DueItem, error) {
 	return fence.Read(ctx, q.guard, func(ctx context.Context) ([]account.DueItem, error) {
-		rows, err := q.guard.DB.Query(ctx, dueItemsSQL, q.cliente, database.Micros(now), held, withHeld, limit)
+		rows, err := q.guard.DB.Query(ctx, query, args...)
 		return dbutil.ConvertRowFn[account.DueItem](func(row dbutil.Scannable) (d account.DueItem, err error) {
 			var message []byte
 			if d.OutboxItem, err = scanItem(row, &d.Phone, &d.APIKey, &d.Attempts, &message); err == nil {

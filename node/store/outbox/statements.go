@@ -5,6 +5,8 @@ import _ "embed"
 var (
 	//go:embed statements/due_items.sql
 	dueItemsSQL string
+	//go:embed statements/due_replies.sql
+	dueRepliesSQL string
 	//go:embed statements/needing_owner.sql
 	needingOwnerSQL string
 	//go:embed statements/reschedule.sql

@@ -37,6 +37,9 @@ func (h *handler) add(ctx context.Context, req *call.Request, stores Stores, r *
 	if req.Arg(call.OnlyRetry) != "" {
 		return h.rejectUnlessRetry(ctx, req, stores, r, req.Reject(codes.InvalidRequest, "The request is not a retry"))
 	}
+	if r.Message.Origin == account.OriginPerson && h.Missing(req.Cliente)&account.Origins != 0 {
+		return h.rejectUnlessRetry(ctx, req, stores, r, req.Reject(codes.OwnerUnavailable, api.OlderOwner))
+	}
 	if uploadedSize(&r.Message) > 0 {
 		holder := req.Holder()
 		if h.uploads.Acquire(ctx, holder, 1) != nil {
@@ -51,9 +54,12 @@ func (h *handler) add(ctx context.Context, req *call.Request, stores Stores, r *
 		if jids, err = h.allAddresses(ctx, req, stores, jids); err != nil {
 			return h.reject(req, err)
 		}
-		if isListed, err := stores.OptOuts.IsOptedOut(ctx, req.Cliente, jids); err != nil {
+		if r.IsReply, err = stores.isReply(ctx, req.Cliente, r, jids); err != nil {
 			return h.reject(req, err)
-		} else if isListed {
+		}
+		if blocked, err := stores.isBlockedByOptOut(ctx, req.Cliente, r, jids); err != nil {
+			return h.reject(req, err)
+		} else if blocked {
 			return h.rejectUnlessRetry(ctx, req, stores, r, req.Reject(codes.RecipientOptedOut))
 		}
 	}

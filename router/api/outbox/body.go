@@ -68,7 +68,7 @@ func (r *renderer) waitingFor(ctx context.Context, item *account.OutboxItem) (ac
 		r.shared = &reason
 	}
 	switch {
-	case *r.shared != "":
+	case *r.shared == account.WaitAccount, *r.shared == account.WaitSendingHours && !item.IsReply:
 		return *r.shared, nil
 	case item.WaitingFor == "" && item.State == account.OutboxQueued:
 		return account.WaitPace, nil

@@ -22,8 +22,8 @@ import (
 // ownFields are the fields that POST /outbox adds to the body of POST /send.
 var ownFields = []string{"send_at", "expires_at", "tag"}
 
-// parseRequest parses the body of POST /outbox, and sets all of r except Chat. ignored names the fields that have no effect. A response
-// with a nonzero status rejects the request.
+// parseRequest parses the body of POST /outbox, and sets all of r except Chat and IsReply. ignored names the fields that have no effect.
+// A response with a nonzero status rejects the request.
 func parseRequest(req *call.Request) (r account.OutboxRequest, ignored []string, rejected call.Response) {
 	in, err := jsonbody.Object(req.Body)
 	if err != nil {
@@ -51,6 +51,9 @@ func parseRequest(req *call.Request) (r account.OutboxRequest, ignored []string,
 			return r, nil, req.Reject(codes.InvalidRequest, "The unknown field "+name+" has a future time, but send_at is missing; "+
 				"use send_at to schedule the message, or set it to the current time to send the message now")
 		}
+	}
+	if !r.SendAt.IsZero() {
+		r.Message.Origin = "" // nobody is looking at the chat when a scheduled message leaves
 	}
 	hashed.Message, hashed.Tag = r.Message.BodyHash, r.Tag
 	if p := r.Message.LinkPreview; p != nil {

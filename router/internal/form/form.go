@@ -109,6 +109,7 @@ func (f *Form) store(mimetype, filename string, write func(io.Writer) error) (er
 // structured lists the fields whose value in a form may be JSON.
 var structured = []string{
 	"file", "reply_to", "mentions", "typing_ms", "expires_in_seconds", "link_preview", "choices", "view_once", "convert", "items",
+	"by_person",
 }
 
 // maxFields limits the number of fields in a form.

@@ -82,6 +82,15 @@ func (s *Syncer) subscriptions() set {
 // mayFollow reports whether the account may follow a collection. It makes no query.
 func (s *Syncer) mayFollow() bool { return s.cfg.Store.MayHaveCollections() || s.subscriptions() != 0 }
 
+// Follows reports whether the account follows a collection.
+func (s *Syncer) Follows(ctx context.Context, name appstate.WAPatchName) (bool, error) {
+	if !s.mayFollow() {
+		return false, nil
+	}
+	_, followed, err := s.cfg.Store.Collection(ctx, string(name))
+	return followed, err
+}
+
 // InspectStanza fetches the followed collections whose changes a stanza announces. It doesn't block.
 func (s *Syncer) InspectStanza(stanza *waBinary.Node) {
 	if stanza.Tag != "notification" || stanza.Attrs["type"] != "server_sync" {

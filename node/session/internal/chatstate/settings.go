@@ -162,9 +162,31 @@ func (s *Service) changeList(ctx context.Context, c chat, change *account.Change
 	return s.resetUnreadCount(ctx, c, messages)
 }
 
+// ClearUnreadMark removes a chat's "marked as unread", if it has that mark. It does nothing unless the account follows these marks, so that
+// an account that only sends read receipts need not fetch and store its app state.
+func (s *Service) ClearUnreadMark(ctx context.Context, name string) error {
+	if follows, err := s.Sync.Follows(ctx, appstate.WAPatchRegularLow); err != nil || !follows {
+		return err
+	}
+	if err := s.Conn.Admit(); err != nil {
+		return err
+	}
+	defer s.Conn.Leave()
+
+	c, err := s.resolveChat(ctx, name)
+	if err != nil {
+		return err
+	}
+	marks, err := s.entriesOf(ctx, c, appstate.WAPatchRegularLow, appstate.IndexMarkChatAsRead)
+	if err != nil || !isUnread(newest(marks)) {
+		return err
+	}
+	return s.changeList(ctx, c, &account.ChangeChatSettings{Unread: new(false)})
+}
+
 // resetUnreadCount marks these messages of a chat, and all earlier ones, as read in the chat index.
 func (s *Service) resetUnreadCount(ctx context.Context, c chat, messages []account.Event) error {
-	mark := account.ReadMark{Chat: c.addresses}
+	mark := account.ReadMark{Chat: c.addresses, Silent: true}
 	for _, event := range messages {
 		var m payload.Message
 		if json.Unmarshal(event.Payload, &m) == nil {

@@ -19,6 +19,8 @@ type Store interface {
 	PutOptOut(ctx context.Context, jids []string, source account.OptOutSource) (account.OptOut, error)
 	// DeleteOptOut removes a person, if they are listed.
 	DeleteOptOut(ctx context.Context, jids []string) error
+	// LastLiveMessage returns a person's last live message. It is zero if none arrived within account.ReplyWindow.
+	LastLiveMessage(ctx context.Context, jids []string) (account.LiveMessage, error)
 }
 
 // EventStore stores the events that report a change of the list.

@@ -87,6 +87,7 @@ func (cs *Calls) Reply(c *payload.Call, text string) {
 	for retry := err == nil; retry && cs.conn.WaitReady(ctx, true); retry = errors.Is(err, account.ErrNotReady) {
 		_, err = cs.sender.Send(ctx, account.Message{
 			To: c.From, Text: text, Key: replyKey(c, hour), BodyHash: sha256.Sum256([]byte(text)), MaxPaceWait: replyTimeout,
+			Annotations: account.Annotations{Origin: account.OriginAutomatic},
 		})
 	}
 	// ErrKeyReused means that the text was changed within the hour.

@@ -70,6 +70,7 @@ func (rc *Receiver) confirmOptOut(connCtx context.Context, k *optout.Keyword, to
 		ctx, cancel := context.WithTimeout(rc.conn.Context(), replyTimeout)
 		defer cancel()
 		m := account.Message{To: to, Text: text, Key: key, BodyHash: sha256.Sum256([]byte(text)), MaxPaceWait: replyTimeout}
+		m.Origin = account.OriginAutomatic
 		err := account.ErrNotReady
 		for errors.Is(err, account.ErrNotReady) && rc.conn.WaitReady(ctx, true) { // a queued keyword may arrive before READY
 			_, err = rc.sender.Send(ctx, m)

@@ -13,10 +13,12 @@ import (
 	"session-manager/node/session/internal/addr"
 )
 
-// ReadStore records how far the account has read its chats.
+// ReadStore records how far the account has read its chats, and finds the chats of its own messages.
 type ReadStore interface {
 	// MarkRead marks the incoming messages of a chat as read, up to the newest one that the mark covers.
 	MarkRead(ctx context.Context, mark account.ReadMark) error
+	// SentChats returns the JIDs of the chats in which the account has sent a message with an ID, or none if that is unknown.
+	SentChats(ctx context.Context, id string) ([]string, error)
 }
 
 // handleOwnReceipt stores that another device of the account has shown messages. The type is read-self if the account has turned read
@@ -35,7 +37,7 @@ func (rc *Receiver) HandleChatMark(connCtx context.Context, client *whatsmeow.Cl
 	if !e.Action.GetRead() {
 		return
 	}
-	mark := account.ReadMark{Chat: addr.OfChat(addr.People(connCtx, client), e.JID, types.EmptyJID)}
+	mark := account.ReadMark{Chat: addr.OfChat(addr.People(connCtx, client), e.JID, types.EmptyJID), Silent: true}
 	for _, m := range e.Action.GetMessageRange().GetMessages() {
 		mark.IDs = append(mark.IDs, m.GetKey().GetID())
 	}

@@ -230,7 +230,8 @@ func (rc *Receiver) recordDelivery(connCtx context.Context, client *whatsmeow.Cl
 	}
 	people := addr.People(connCtx, client)
 	r.By, _ = people.Chat(e.Sender, e.SenderAlt)
-	rc.store.RecordReceipt(addr.InReceipt(r, people, e.Chat, e.SenderAlt))
+	r = addr.InReceipt(r, people, e.Chat, e.SenderAlt)
+	rc.store.RecordReceipt(rc.withoutForeignIDs(connCtx, r))
 }
 
 // markRead sends a read receipt for a message, if the account's settings ask for that.

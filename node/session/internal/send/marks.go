@@ -19,7 +19,7 @@ import (
 
 // ReadStore records how far the account has read its chats.
 type ReadStore interface {
-	// UnreadMessages returns the messages that count as unread in a chat, oldest first. A person's chat may have two JIDs.
+	// UnreadMessages returns the messages of a chat that need a read receipt, oldest first. A person's chat may have two JIDs.
 	UnreadMessages(ctx context.Context, chat []string) ([]account.UnreadMessage, error)
 	// MarkRead marks the incoming messages of a chat as read, up to the newest one that the mark covers.
 	MarkRead(ctx context.Context, mark account.ReadMark) error
@@ -50,7 +50,7 @@ func (s *Sender) MarkRead(ctx context.Context, m *account.MarkRead) error {
 	return err
 }
 
-// readChat sends receipts for the unread messages of a chat, which has these addresses. It returns the ID of the last one, if any.
+// readChat sends the receipts that are due in a chat, which has these addresses. It returns the ID of the last message, if any.
 func (s *Sender) readChat(ctx context.Context, client *whatsmeow.Client, chat types.JID, addresses []string) (last []string, err error) {
 	unread, err := s.reads.UnreadMessages(ctx, addresses)
 	if err != nil || len(unread) == 0 {

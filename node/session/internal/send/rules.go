@@ -74,12 +74,18 @@ func (r *Recipient) CheckOptOut(ctx context.Context) error {
 		return err
 	}
 
-	if err := r.sender.optOuts.Check(ctx, addr.Strings(addresses)); err != nil {
-		return err
+	jids := addr.Strings(addresses)
+	switch err = r.sender.optOuts.Check(ctx, jids); {
+	case err == nil:
+		r.checked = addresses
+		r.version = version
+	case errors.Is(err, account.ErrOptedOut) && r.message != nil:
+		// This pass isn't remembered, because the exception can end without a change to the list.
+		if allowed, err := r.sender.optOuts.AllowsReply(ctx, r.message, jids); allowed || err != nil {
+			return err
+		}
 	}
-	r.checked = addresses
-	r.version = version
-	return nil
+	return err
 }
 
 // checkStorage returns ErrStorageFull if the storage limit rejects a message. An item of the outbox was checked when it was accepted, and

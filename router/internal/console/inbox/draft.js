@@ -99,11 +99,12 @@ export function fileType(file, caption) {
  * @param {Content} content
  */
 function requestBody(to, {text, file, quoted}) {
-  if (!file) return {to, message: text.trim(), reply_to: quoted?.id};
+  if (!file) return {to, message: text.trim(), reply_to: quoted?.id, by_person: true};
   const form = new FormData();
   for (const [name, value] of Object.entries({to, type: fileType(file, text), caption: text.trim(), reply_to: quoted?.id})) {
     if (value) form.append(name, value);
   }
+  form.append("by_person", "true");
   form.append("file", file);
   return form;
 }

@@ -3,6 +3,7 @@ export default {
   "A person who sends just a keyword is added to the opt-out list or removed from it. Case, accents and punctuation are ignored.":
     "Quien envía solo una palabra clave entra en la lista de bajas o sale de ella. Se ignoran mayúsculas, acentos y puntuación.",
   "Allow link previews in Cloud API messages": "Permitir vistas previas de enlaces en los mensajes de la Cloud API",
+  "Allow replies after an opt-out": "Permitir respuestas después de una baja",
   "Applies the next time the account connects to WhatsApp. If you edit it, enter the password again.":
     "Se aplica la próxima vez que la cuenta se conecte a WhatsApp. Si lo editas, vuelve a ingresar la contraseña.",
   "Days": "Días",
@@ -13,6 +14,8 @@ export default {
   "How many chats with new people the account may start in any 24 hours.":
     "Cuántos chats con personas nuevas puede iniciar la cuenta en 24 horas.",
   "How the account is named, and how it connects to WhatsApp.": "Cómo se llama la cuenta y cómo se conecta a WhatsApp.",
+  "If the person writes again, you can answer by hand for 24 hours.":
+    "Si la persona vuelve a escribir, se le puede responder a mano durante 24 horas.",
   "Import recent chats": "Importar chats recientes",
   "Imports up to 2,000 messages the next time you link a phone.": "Importa hasta 2000 mensajes la próxima vez que vincules un teléfono.",
   "Incoming messages and calls": "Mensajes y llamadas entrantes",

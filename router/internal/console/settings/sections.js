@@ -122,11 +122,14 @@ export const sections = [{
     </div>
     <${Field} label=${t("Reply to an opt-out")} optional hint=${t("Sent once to a person who opts out with a keyword.")}>
       ${textarea("opt_out_reply", s.opt_out_reply, {maxlength: 4096})}
-    <//>`,
+    <//>
+    ${checkbox("reply_after_opt_out", s.reply_after_opt_out, t("Allow replies after an opt-out"),
+      t("If the person writes again, you can answer by hand for 24 hours."))}`,
   read: data => ({
     opt_out_keywords: lines(data, "opt_out_keywords"),
     opt_in_keywords: lines(data, "opt_in_keywords"),
     opt_out_reply: text(data, "opt_out_reply"),
+    reply_after_opt_out: data.has("reply_after_opt_out"),
   }),
 }];
 

@@ -7,6 +7,6 @@ WITH f AS MATERIALIZED (
 	WHERE cliente = $1 AND chat = ANY ($4::text[]) AND kind < 2 AND kind <> 1 AND position <= $5::bigint
 	ORDER BY position DESC LIMIT $6::bigint
 )
-UPDATE chats SET read_position = (SELECT MIN(position) - 1 FROM unread)
+UPDATE chats SET read_position = (SELECT MIN(position) - 1 FROM unread), receipt_position = 0
 WHERE cliente = $1 AND chat = ANY ($4::text[]) AND read_position BETWEEN (SELECT MIN(position) FROM unread) AND $5::bigint
 	AND EXISTS (SELECT 1 FROM f)
