@@ -85,6 +85,10 @@ func (f *fakeEvents) MessagesAt(_ context.Context, _ ownership.Cliente, sequence
 	return f.indexed(func(_ string, m account.IndexedMessage) bool { return slices.Contains(sequences, m.Sequence) }), nil
 }
 
+func (f *fakeEvents) ContactsAt(context.Context, ownership.Cliente, []string) ([]account.KnownContact, error) {
+	return nil, nil
+}
+
 func (f *fakeEvents) EarlierMessages(context.Context, ownership.Cliente, int64, int) ([]account.Event, error) {
 	return nil, nil
 }

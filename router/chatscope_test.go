@@ -46,10 +46,12 @@ func messageProbe(path string) chatProbe {
 
 // chatProbes has a probe for each route that accepts a key that is limited to chats, except for routesWithoutChats.
 var chatProbes = map[string]chatProbe{
-	"GET /status":   {request: "/status", reveals: "data:image"},
-	"GET /events":   {request: "/events"},
-	"GET /groups":   {request: "/groups", more: []string{"/groups?limit=1", "/groups?cursor=10&limit=1"}},
-	"GET /contacts": {request: "/contacts", more: []string{"/contacts?q=optica"}, reveals: "5511900000002"},
+	"GET /status": {request: "/status", reveals: "data:image"},
+	"GET /events": {request: "/events"},
+	"GET /groups": {request: "/groups", more: []string{"/groups?limit=1", "/groups?cursor=10&limit=1"}},
+	"GET /contacts": {
+		request: "/contacts", more: []string{"/contacts?q=optica", "/contacts?q=5511900000002@s.whatsapp.net"}, reveals: "5511900000002",
+	},
 	"GET /chats":    {request: "/chats", more: []string{"/chats?q=6666", "/chats?q=" + otherGroup, "/chats?unread=true"}},
 	"GET /messages": {request: "/messages?chat=CHAT", more: []string{"/messages", "/messages?chat=" + otherGroup + "&chat=" + ownGroup}},
 

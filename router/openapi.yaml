@@ -2948,7 +2948,7 @@ paths:
       summary: List contacts
       description: |-
         Returns the account's address book and everyone who has written to it, in order of address. With `q`, a page can be short or empty,
-        so continue until `next_cursor` is `null`.
+        so continue until `next_cursor` is `null`. If `q` is a JID, the list has only that person.
 
         Required scope: `read`.
       parameters:
@@ -6448,7 +6448,7 @@ components:
         indexing: {type: boolean, description: "Present and `true` while older messages are missing, because they are still being indexed."}
     ChatMessage:
       type: object
-      description: The payload of a `message` or `message.sent` event, with later edits, deletion, reactions and delivery status.
+      description: The payload of a `message`, `message.sent` or `message.undecryptable` event, with later changes and delivery status.
       required: [id, chat, from, from_me, phone, lid, name, is_group, text, caption, timestamp, edited, revoked, reactions, ack, ack_name]
       properties:
         id: {type: string, description: The message's ID.}
@@ -6465,6 +6465,8 @@ components:
         timestamp: {type: string, format: date-time, description: When the message was sent.}
         offline: {type: boolean, description: Whether the message arrived late because the account was offline.}
         history: {type: boolean, description: "`true` if the message was imported from the phone's chat history, at linking or on request."}
+        history_ack: {type: integer, description: "The `ack` of the account's message when it was imported, if it had been delivered."}
+        broadcast: {type: boolean, description: "`true` if the phone sent it to a broadcast list. Each recipient's copy has the same `id`."}
         source:
           $ref: "#/components/schemas/MessageSource"
           description: Where the account's own message came from. Reactions, edits, deletions, pins and votes made on the phone can lack it.
@@ -6514,6 +6516,10 @@ components:
         edited: {anyOf: [{$ref: "#/components/schemas/ChatMessageEdit"}, {type: "null"}]}
         revoked: {anyOf: [{$ref: "#/components/schemas/ChatMessageDeletion"}, {type: "null"}]}
         reactions: {type: array, description: Each person's latest reaction., items: {$ref: "#/components/schemas/ChatMessageReaction"}}
+        poll_votes:
+          type: array
+          description: Each person's current vote in a poll. Absent if there are none.
+          items: {$ref: "#/components/schemas/ChatMessageVote"}
         ack:
           type: [integer, "null"]
           description: The delivery status of a sent message, as in `message.ack`. `null` for an incoming message.
@@ -6549,6 +6555,14 @@ components:
         from: {type: string}
         from_me: {type: boolean}
         emoji: {type: string}
+        timestamp: {type: string, format: date-time}
+    ChatMessageVote:
+      type: object
+      required: [from, from_me, options, timestamp]
+      properties:
+        from: {type: string}
+        from_me: {type: boolean}
+        options: {type: array, items: {type: string}}
         timestamp: {type: string, format: date-time}
     CheckContactsRequest:
       type: object
@@ -9641,6 +9655,8 @@ components:
         timestamp: {type: string, format: date-time, description: When the message was sent.}
         offline: {type: boolean, description: Whether the message arrived late because the account was offline.}
         history: {type: boolean, description: "`true` if the message was imported from the phone's chat history, at linking or on request."}
+        history_ack: {type: integer, description: "The `ack` of the account's message when it was imported, if it had been delivered."}
+        broadcast: {type: boolean, description: "`true` if the phone sent it to a broadcast list. Each recipient's copy has the same `id`."}
         source:
           $ref: "#/components/schemas/MessageSource"
           description: Where the account's own message came from. Reactions, edits, deletions, pins and votes made on the phone can lack it.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -32,6 +33,12 @@ func (b *fakeStore) Contacts(
 		}
 	}
 	return list, "", nil
+}
+
+func (b *fakeStore) ContactsAt(_ context.Context, _ ownership.Cliente, jids []string) ([]account.KnownContact, error) {
+	return slices.DeleteFunc(slices.Clone(people), func(p account.KnownContact) bool {
+		return !slices.Contains(jids, p.Phone+"@s.whatsapp.net")
+	}), nil
 }
 
 // Any node lists an account's contacts in pages, and searches them by partial names and numbers.

@@ -71,6 +71,9 @@ type Snapshot struct {
 	Unlinked  ErrorInfo `json:"Unlinked,omitzero"`
 	LastPhone string    `json:"LastPhone,omitzero"` // that device's number, formatted like Phone
 	Fetches   int       `json:"Fetches,omitzero"`   // how often callers fetched a new account's QR code, capped at ConfirmingFetches
+	// UnlinkedAt is when the last unlinked device stopped receiving messages, and RelinkedAt is when its successor first logged in.
+	UnlinkedAt time.Time `json:"UnlinkedAt,omitzero"`
+	RelinkedAt time.Time `json:"RelinkedAt,omitzero"`
 }
 
 // LastOnline returns when the account was last connected. It returns the zero time if the account is connected or the

@@ -36,6 +36,9 @@ type Message struct {
 	Origin account.Origin  `json:"origin,omitempty"` // set whenever Source is
 	Choice *account.Choice `json:"choice,omitempty"` // the option that the sender tapped, or that the text names
 
+	Broadcast  bool        `json:"broadcast,omitempty"`   // one recipient's copy of the account's message to a broadcast list
+	HistoryAck account.Ack `json:"history_ack,omitempty"` // the delivery status of the account's message when it was imported
+
 	people People
 }
 
@@ -50,7 +53,7 @@ func NewMessage(info *types.MessageInfo, people People, offline bool) Message {
 	m := Message{
 		ID: info.ID, From: people.address(info.Sender, info.SenderAlt), FromMe: info.IsFromMe, Name: textOrNil(info.PushName),
 		Own: people.Own.User, Group: info.Chat.Server == types.GroupServer, At: Time(info.Timestamp), Offline: offline,
-		Content: Content{Mentions: []string{}}, people: people,
+		Content: Content{Mentions: []string{}}, people: people, Broadcast: len(info.BroadcastRecipients) > 0,
 	}
 	switch {
 	case info.IsFromMe:

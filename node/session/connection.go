@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -290,8 +291,12 @@ func (s *Session) restoreState(device *wastore.Device, err error) {
 	}
 	if s.state.startPublishing(state) {
 		last := s.stores.Device.LastSnapshot()
+		if last.UnlinkedAt.IsZero() && last.Unlinked.Code != "" { // an earlier release stored the snapshot
+			last.UnlinkedAt = cmp.Or(last.DisconnectedAt, last.Since)
+		}
 		s.state.step(lifecycle.Restored{
 			OfflineSince: last.LastOnline(), Unlinked: last.Unlinked, LastPhone: last.LastPhone, Fetches: last.Fetches,
+			UnlinkedAt: last.UnlinkedAt, RelinkedAt: last.RelinkedAt,
 		})
 	}
 }

@@ -130,7 +130,7 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	})
 	s.history = history.NewImporter(c, history.Config{
 		Store: stores.History, Chats: stores.Chats, Shared: e.history, Timers: timers, Subjects: s.subjects, Receiver: s.receiver,
-		Requester: s.requester, Events: stores.Events,
+		Requester: s.requester, Events: stores.Events, UnlinkedAt: func() time.Time { return s.state.peek().UnlinkedAt },
 	})
 	return s
 }
@@ -259,14 +259,17 @@ func (s *Session) Paired() bool {
 	return false
 }
 
-// maxCatchUp is how long Online waits for the end of the messages that WhatsApp queued while the account was offline.
+// maxCatchUp is how long Online waits for the messages that were written while the account was offline or unlinked.
 const maxCatchUp = 2 * time.Minute
 
 // Online reports whether the outbox may send, and if so returns the account's number, such as "+549…". The session must be READY and
-// have received its queued messages, because one of them may be an opt-out. Online doesn't mark the state as seen by a caller.
+// have received the messages that it missed, because one of them may be an opt-out. Online doesn't mark the state as seen by a caller.
 func (s *Session) Online() (phone string, ok bool) {
 	current := s.conn.Current()
 	if current.State != account.Ready || current.Stopping != nil || s.conn.CatchingUp.Load() && time.Since(current.ConnectedAt) < maxCatchUp {
+		return "", false
+	}
+	if s.conn.Settings().History == account.HistoryRecent && time.Since(s.state.peek().RelinkedAt) < maxCatchUp && !s.history.Finished() {
 		return "", false
 	}
 	return current.Phone, true

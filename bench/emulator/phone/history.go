@@ -107,17 +107,15 @@ func (p *Phone) history() []*waHistorySync.HistorySync {
 		return cmp.Or(cmp.Compare(b.GetLastMsgTimestamp(), a.GetLastMsgTimestamp()), cmp.Compare(a.GetID(), b.GetID()))
 	})
 	latest := min(len(all), bootstrapChats)
-	chunks := []*waHistorySync.HistorySync{
+	return []*waHistorySync.HistorySync{
 		{SyncType: waHistorySync.HistorySync_INITIAL_BOOTSTRAP.Enum(), Conversations: all[:latest], NctSalt: p.salt[:],
 			ChunkOrder: proto.Uint32(1), Progress: proto.Uint32(100)},
 		{SyncType: waHistorySync.HistorySync_PUSH_NAME.Enum(), Pushnames: names},
 		{SyncType: waHistorySync.HistorySync_NON_BLOCKING_DATA.Enum(), PhoneNumberToLidMappings: pairs},
+		// Its progress tells the device that the history is complete.
+		{SyncType: waHistorySync.HistorySync_RECENT.Enum(), Conversations: all[latest:],
+			ChunkOrder: proto.Uint32(1), Progress: proto.Uint32(100)},
 	}
-	if len(all) > latest {
-		chunks = append(chunks, &waHistorySync.HistorySync{SyncType: waHistorySync.HistorySync_RECENT.Enum(), Conversations: all[latest:],
-			ChunkOrder: proto.Uint32(1), Progress: proto.Uint32(100)})
-	}
-	return chunks
 }
 
 // chats groups the inbox by chat JID.

@@ -40,6 +40,10 @@ type payloadFields struct {
 	} `json:"media"`
 	Own string `json:"account_phone"`
 	At  string `json:"timestamp"`
+
+	Options    []string    `json:"options"` // of a vote; nil if they are unknown
+	History    bool        `json:"history"`
+	HistoryAck account.Ack `json:"history_ack"`
 }
 
 // parseEntries returns the events that concern chats, by sequence number.
@@ -55,7 +59,7 @@ func parseEntries(events []account.Event) map[int64]*entry {
 }
 
 func (e *entry) isMessage() bool {
-	return e.event == account.EventMessage || e.event == account.EventSent
+	return e.event == account.EventMessage || e.event == account.EventSent || e.event == account.EventUndecryptable
 }
 
 // isDirect reports whether the entry's chat is with one person.
@@ -82,6 +86,14 @@ func (e *entry) addresses() []string {
 func (e *entry) sameChat(other *entry) bool {
 	addresses := other.addresses()
 	return slices.ContainsFunc(e.addresses(), func(jid string) bool { return slices.Contains(addresses, jid) })
+}
+
+// author identifies the sender. It prefers the LID, which stays the same when a phone number becomes known.
+func (e *entry) author() string {
+	if e.LID != nil && !e.FromMe {
+		return *e.LID
+	}
+	return e.From
 }
 
 // sameAuthor reports whether two entries of one chat are from the same person.

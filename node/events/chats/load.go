@@ -92,6 +92,10 @@ func (r Reader) load(ctx context.Context, c ownership.Cliente, indexed []account
 		return nil, err
 	}
 	entries := parseEntries(events)
+	if err := r.nameSenders(ctx, c, entries); err != nil {
+		return nil, err
+	}
+
 	var outgoing []string
 	for _, m := range indexed {
 		if e := entries[m.Sequence]; e != nil && e.FromMe {

@@ -33,6 +33,8 @@ type Log interface {
 	Acks(ctx context.Context, c ownership.Cliente, messageIDs []string) (map[string]account.Ack, error)
 	// LinkedNumber returns the digits of the account's number, or "" if it isn't linked.
 	LinkedNumber(ctx context.Context, c ownership.Cliente) (string, error)
+	// ContactsAt returns those of the people with these JIDs whose name the account knows.
+	ContactsAt(ctx context.Context, c ownership.Cliente, jids []string) ([]account.KnownContact, error)
 	// People returns what the account knows about each of the given phone numbers (digits) and LIDs (JIDs), in that
 	// order.
 	People(ctx context.Context, c ownership.Cliente, phones, lids []string) ([]account.Person, error)

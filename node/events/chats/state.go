@@ -13,6 +13,7 @@ type messageState struct {
 	Edited    *edit          `json:"edited"`
 	Revoked   *revoke        `json:"revoked"`
 	Reactions []reaction     `json:"reactions"`
+	Votes     []vote         `json:"poll_votes,omitempty"`
 	Ack       *account.Ack   `json:"ack"` // nil for an incoming message
 	AckName   *string        `json:"ack_name"`
 }
@@ -35,10 +36,18 @@ type reaction struct {
 	At     string `json:"timestamp"`
 }
 
+type vote struct {
+	From    string   `json:"from"`
+	FromMe  bool     `json:"from_me"`
+	Options []string `json:"options"`
+	At      string   `json:"timestamp"`
+}
+
 // stateOf returns the state of message m. Its changes are ordered newest first. acks holds the delivery status of outgoing messages.
 func stateOf(m *entry, changes []*entry, acks map[string]account.Ack) messageState {
 	f := messageState{Reactions: []reaction{}}
 	reacted := make(map[string]bool)
+	voted := make(map[string]bool)
 	for _, c := range changes {
 		switch c.event {
 		case account.EventEdited:
@@ -48,20 +57,26 @@ func stateOf(m *entry, changes []*entry, acks map[string]account.Ack) messageSta
 		case account.EventRevoked:
 			f.Revoked = &revoke{c.From, c.At}
 		case account.EventReaction:
-			author := c.From
-			if c.LID != nil && !c.FromMe {
-				author = *c.LID // the LID stays the same when a phone number becomes known
-			}
+			author := c.author()
 			if !reacted[author] && c.Emoji != nil && *c.Emoji != "" {
 				f.Reactions = append(f.Reactions, reaction{c.From, c.FromMe, *c.Emoji, c.At})
 			}
 			reacted[author] = reacted[author] || c.Emoji != nil // nil: the reaction was unreadable
+		case account.EventVote:
+			author := c.author()
+			if !voted[author] && len(c.Options) > 0 {
+				f.Votes = append(f.Votes, vote{c.From, c.FromMe, c.Options, c.At})
+			}
+			voted[author] = voted[author] || c.Options != nil
 		}
 	}
 	if m.FromMe {
 		ack, ok := acks[m.ID]
 		if !ok && m.Source != "api" { // a message sent from the phone has already passed through WhatsApp's server
 			ack = account.AckServer
+		}
+		if m.History {
+			ack = max(ack, m.HistoryAck)
 		}
 		f.Ack, f.AckName = &ack, new(ack.String())
 		f.Origin = missingOrigin(m)

@@ -7,7 +7,7 @@ import (
 	"session-manager/node/account"
 )
 
-// changesOf returns the edits, deletions and reactions that apply to message m, in their order. related holds other events with its ID.
+// changesOf returns the edits, deletions, reactions and votes of message m, in their order. related holds other events with its ID.
 func changesOf(m *entry, related []*entry) (changes []*entry) {
 	var reused []*entry // later messages of the chat with the same ID
 	for _, e := range related {

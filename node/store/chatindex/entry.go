@@ -22,16 +22,17 @@ type Kind int64
 const (
 	Incoming Kind = iota
 	Outgoing
-	Reaction
+	Reaction // or a vote in a poll
 	Edit
 	Revocation
 	Call // the start or the end of a call, under the call's ID
 )
 
-// kinds has the events that are indexed. The trigger events_unindexed and unindexed_events.sql list them too.
+// kinds has the events that are indexed. unindexed_events.sql lists them too, and the trigger events_unindexed all but the last two.
 var kinds = map[string]Kind{
 	account.EventMessage: Incoming, account.EventSent: Outgoing, account.EventEdited: Edit, account.EventRevoked: Revocation,
 	account.EventReaction: Reaction, account.EventCall: Call, account.EventCallEnded: Call,
+	account.EventUndecryptable: Incoming, account.EventVote: Reaction,
 }
 
 // Entry is what the index stores about an event. Its texts have passed through database.SafeKey.
@@ -61,6 +62,7 @@ func EntryOf(event string, payload []byte) *Entry {
 		RefersTo struct {
 			ID string `json:"id"`
 		} `json:"refers_to"`
+		Broadcast bool `json:"broadcast"`
 	}
 	if json.Unmarshal(payload, &p) != nil || p.Chat == "" {
 		return nil
@@ -77,9 +79,11 @@ func EntryOf(event string, payload []byte) *Entry {
 	case p.Phone != "":
 		p.Chat = p.Phone + "@s.whatsapp.net"
 	}
+
+	isAnswer := (kind == Outgoing || p.FromMe) && !p.Broadcast && !p.Origin.IsUnattended()
 	return &Entry{
 		Chat: database.SafeKey(p.Chat), MessageID: database.SafeKey(p.ID), Kind: kind, Imported: p.History,
-		Seen: (kind == Outgoing || p.FromMe) && !p.Origin.IsUnattended() || p.History && kind == Incoming,
+		Seen: isAnswer || p.History && kind == Incoming,
 	}
 }
 

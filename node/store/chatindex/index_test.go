@@ -43,7 +43,7 @@ func (l *indexedLog) wantIndexedConversation() {
 	l.t.Helper()
 	l.wantRows(indexRowsSQL, storetest.Ana+" BY-PHONE 0", storetest.AnaLID+" BY-LID 0", "1@g.us G 0", "status@broadcast STATUS 0",
 		"2@g.us OWN 1",
-		"1@g.us G 3", "1@g.us G 4", "1@g.us G 2", "3@g.us IMPORTED 0")
+		"1@g.us G 3", "1@g.us G 4", "1@g.us G 2", "1@g.us G 2", "3@g.us IMPORTED 0")
 	l.wantChats("2@g.us OWN 0", "1@g.us G 1", storetest.AnaLID+" BY-LID 1", storetest.Ana+" BY-PHONE 1", "3@g.us IMPORTED 0")
 	l.wantRows("SELECT cliente FROM unindexed_events")
 }
@@ -103,11 +103,11 @@ func TestReadableMessageReplacesItsPlaceholderInTheIndex(t *testing.T) {
 		undecryptable := storetest.MessageIn(storetest.Ana, "A")
 		undecryptable.Name = account.EventUndecryptable
 		l.receive(undecryptable)
-		l.wantChats()
+		l.wantChats(storetest.Ana + " A 1")
 		notice := storetest.MessageIn(storetest.Ana, "B").Incoming()
 		notice.Provisional = true
 		l.must(l.a.Inbox.PutIncoming(storetest.Context(t), notice))
-		l.wantChats(storetest.Ana + " B 1")
+		l.wantChats(storetest.Ana + " B 2")
 		l.receive(storetest.MessageIn(storetest.AnaLID, "A"), storetest.MessageIn(storetest.AnaLID, "B")) // the LID has become known
 		l.wantChats(storetest.AnaLID + " B 2")
 	})

@@ -54,6 +54,9 @@ func TestPlaceholderIsFoundUntilItsMessageArrives(t *testing.T) {
 		l.receive(unreadable)
 		wantFound(storetest.AnaLID, true)
 		wantFound("9@lid", false)
+		if last, err := l.a.Messages.LastMessage(storetest.Context(t), []string{storetest.AnaLID}); last != 0 || err != nil {
+			t.Errorf("a request for history would refer to the placeholder: got %d, %v", last, err)
+		}
 		l.receive(storetest.MessageIn(storetest.AnaLID, "A"))
 		wantFound(storetest.AnaLID, false)
 	})

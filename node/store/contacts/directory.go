@@ -5,6 +5,8 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"maps"
+	"slices"
 	"strings"
 
 	"go.mau.fi/util/dbutil"
@@ -87,6 +89,25 @@ func (d *Directory) Contacts(
 		}
 	}
 	return list, after, nil
+}
+
+// ContactsAt returns those of the people with these JIDs whose name the account knows, in any order.
+func (d *Directory) ContactsAt(ctx context.Context, c ownership.Cliente, jids []string) ([]account.KnownContact, error) {
+	device, err := d.DeviceJID(ctx, c)
+	if err != nil {
+		return nil, d.db.WrapError(err)
+	}
+	addresses, err := d.BothAddresses(ctx, c, jids)
+	if err != nil {
+		return nil, d.db.WrapError(err)
+	}
+
+	rows, err := d.contactRows(ctx, contactsAtSQL, device, addresses)
+	if err != nil {
+		return nil, err
+	}
+	people, err := d.mergeRows(ctx, c, device, rows)
+	return slices.Collect(maps.Values(people)), err
 }
 
 // mergeRows returns the people that rows describe, by address. A person with two rows appears only under the phone

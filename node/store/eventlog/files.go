@@ -95,6 +95,16 @@ func (s *Store) files(ctx context.Context, c ownership.Cliente, id string, peopl
 		}
 		list = append(own, list...)
 	}
+	if chat != "" && list[0].Mine && list[0].Chat != chat {
+		// The copies of a message to a broadcast list share one file. Each is stored under its recipient's identity.
+		copies, err := s.messagesFrom(ctx, c, id, chat)
+		if err != nil {
+			return nil, err
+		}
+		if len(copies) > 0 && isBroadcastCopy(copies[0]) {
+			list[0].Chat = chat
+		}
+	}
 	for _, filter := range []struct {
 		field func(f account.FileRecord) string
 		want  []string
@@ -115,6 +125,13 @@ func (s *Store) files(ctx context.Context, c ownership.Cliente, id string, peopl
 		return nil, nil
 	}
 	return list, nil
+}
+
+func isBroadcastCopy(e account.Event) bool {
+	var p struct {
+		Broadcast bool `json:"broadcast"`
+	}
+	return json.Unmarshal(e.Payload, &p) == nil && p.Broadcast
 }
 
 // ownMessageWithoutFile returns a record without content if the account has sent a message with this ID. That message takes precedence

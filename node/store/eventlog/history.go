@@ -24,16 +24,12 @@ func (r *MessageReader) OldestMessages(ctx context.Context, chat []string, first
 		if places, err = r.oldestPlaces(ctx, chat, firstID, limit); err != nil {
 			return nil, false, err
 		}
-		sequences := make([]int64, len(places))
-		for i, place := range places {
-			sequences[i] = place.Sequence
-		}
-		events, err := r.eventsAt(ctx, sequences)
+		events, err := r.readableAt(ctx, places)
 		return events, true, err
 	})
 	var list []account.PlacedEvent
 	for _, place := range places {
-		if i := slices.IndexFunc(events, func(e account.Event) bool { return e.Sequence == place.Sequence }); i >= 0 { // else it just expired
+		if i := slices.IndexFunc(events, func(e account.Event) bool { return e.Sequence == place.Sequence }); i >= 0 {
 			list = append(list, account.PlacedEvent{Place: place, Payload: events[i].Payload})
 		}
 	}
@@ -66,18 +62,39 @@ func (r *MessageReader) oldestPlaces(ctx context.Context, chat []string, firstID
 	return places[:min(len(places), limit)], nil
 }
 
-// LastMessage returns the sequence number of the newest message of a chat, which has these addresses, or 0 if there is none.
+// readableAt returns the messages at these places, except unreadable ones. A request can't refer to those, because a copy may replace them
+// before the phone answers.
+func (r *MessageReader) readableAt(ctx context.Context, places []account.Place) ([]account.Event, error) {
+	sequences := make([]int64, len(places))
+	for i, place := range places {
+		sequences[i] = place.Sequence
+	}
+	events, err := r.eventsAt(ctx, sequences)
+	return slices.DeleteFunc(events, func(e account.Event) bool { return e.Name == account.EventUndecryptable }), err
+}
+
+// maxUnreadable is how far LastMessage looks for a readable message.
+const maxUnreadable = 50
+
+// LastMessage returns the sequence number of the newest readable message of a chat, which has these addresses, or 0 if there is none.
 func (r *MessageReader) LastMessage(ctx context.Context, chat []string) (int64, error) {
 	return fence.Read(ctx, r.guard, func(ctx context.Context) (int64, error) {
-		var last account.Place
+		var places []account.Place
 		for _, address := range chat {
-			found, err := r.store.index.PlacesBefore(ctx, r.guard.Hold.Cliente(), address, account.Place{Position: math.MaxInt64}, 1)
+			found, err := r.store.index.PlacesBefore(ctx, r.guard.Hold.Cliente(), address, account.Place{Position: math.MaxInt64}, maxUnreadable)
 			if err != nil {
 				return 0, err
 			}
-			last = slices.MaxFunc(append(found, last), account.Place.Compare)
+			places = append(places, found...)
 		}
-		return last.Sequence, nil
+
+		slices.SortFunc(places, account.Place.Compare)
+		for _, place := range slices.Backward(places) {
+			if found, err := r.readableAt(ctx, []account.Place{place}); err != nil || len(found) > 0 {
+				return place.Sequence, err
+			}
+		}
+		return 0, nil
 	})
 }
 

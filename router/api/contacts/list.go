@@ -23,10 +23,14 @@ type ContactStore interface {
 	Contacts(
 		ctx context.Context, c ownership.Cliente, after string, limit int, want func(*account.KnownContact) bool,
 	) (list []account.KnownContact, next string, err error)
+	// ContactsAt returns those of the people with these JIDs whose name the account knows.
+	ContactsAt(ctx context.Context, c ownership.Cliente, jids []string) ([]account.KnownContact, error)
 }
 
 // isAddress matches the cursors of ContactStore.Contacts.
 var isAddress = regexp.MustCompile(`^[0-9A-Za-z.:@_-]{0,200}$`)
+
+var isPersonJID = regexp.MustCompile(`^[0-9]+@(s\.whatsapp\.net|lid)$`)
 
 // maxQuery limits the length of a search text, in characters.
 const maxQuery = 100
@@ -74,6 +78,11 @@ func jidOf(c account.KnownContact) string { return PersonOf(c.PersonID).JID }
 func contactsPage(
 	ctx context.Context, req *call.Request, store ContactStore, after string, limit int,
 ) (list []account.KnownContact, next string, err error) {
+	if q := req.Arg("q"); isPersonJID.MatchString(q) {
+		list, err = store.ContactsAt(ctx, req.Cliente, []string{q})
+		return slices.DeleteFunc(list, func(c account.KnownContact) bool { return !req.AllowsChat(jidOf(c)) }), "", err
+	}
+
 	matches := searchFor(req.Arg("q"))
 	if req.Chats == nil {
 		return store.Contacts(ctx, req.Cliente, after, limit, matches)

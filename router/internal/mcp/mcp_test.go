@@ -47,6 +47,8 @@ func TestMessagesAreShownAsOnAPhone(t *testing.T) {
 	for _, row := range []struct{ stored, want string }{
 		{`"type":"text","text":"a<b","phone":"1","name":"Ana","reply_to":{"id":"B","text":"old"}`,
 			`"from":"1","name":"Ana",TIME,"text":"a<b","reply_to":"B"`},
+		{`"type":"poll","phone":"1","poll_votes":[{"options":["a"]},{"options":["a","b"]}]`,
+			`"from":"1",TIME,"type":"poll","votes":{"a":2,"b":1}`},
 		{`"type":"text","text":"a","from_me":true,"phone":"1","ack_name":"DEVICE","reactions":[{"emoji":"👍"}]`,
 			`"from":"me",TIME,"text":"a","reactions":["👍"],"status":"delivered"`},
 		{`"type":"image","caption":"old","lid":"7@lid","edited":{"text":null,"caption":"new"},"media":{"mimetype":"image/png","url":"/x"}`,

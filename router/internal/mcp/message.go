@@ -39,7 +39,8 @@ type storedMessage struct {
 	Edited    *struct{ Text, Caption string }
 	Revoked   *struct{}
 	Reactions []struct{ Emoji string }
-	AckName   string `json:"ack_name"`
+	Votes     []struct{ Options []string } `json:"poll_votes"`
+	AckName   string                       `json:"ack_name"`
 	details
 }
 
@@ -72,8 +73,10 @@ type fileInfo struct {
 type message struct {
 	ID        string          `json:"id"`
 	Chat      string          `json:"chat,omitempty"`
+	ChatName  string          `json:"chat_name,omitempty"`
 	From      string          `json:"from"` // "me", a number or a LID
 	Name      string          `json:"name,omitempty"`
+	SavedName string          `json:"saved_name,omitempty"`
 	Time      string          `json:"time"`
 	Type      string          `json:"type,omitempty"` // empty for a text
 	Text      string          `json:"text,omitempty"`
@@ -86,6 +89,7 @@ type message struct {
 	Details   json.RawMessage `json:"details,omitempty"`
 	Missing   string          `json:"missing,omitempty"` // why there is no content
 	Reactions []string        `json:"reactions,omitempty"`
+	Votes     map[string]int  `json:"votes,omitempty"`  // by option
 	Status    string          `json:"status,omitempty"` // of the account's own message
 }
 
@@ -120,6 +124,12 @@ func (m *storedMessage) view(limit int) message {
 	for _, r := range m.Reactions[:min(len(m.Reactions), maxReactions)] {
 		v.Reactions = append(v.Reactions, shorten(r.Emoji, 16))
 	}
+	v.Votes = make(map[string]int)
+	for _, vote := range m.Votes {
+		for _, option := range vote.Options {
+			v.Votes[shorten(option, maxName)]++
+		}
+	}
 	v.Forwarded, v.ReplyTo, v.Missing, v.Status = m.Forwarded, shorten(m.ReplyTo.ID, maxName), m.Reason, statusOfAck[m.AckName]
 	return v
 }
@@ -148,6 +158,7 @@ func (c *toolCall) views(stored []storedMessage, limit int) []message {
 			m.Phone = c.phoneOf(m.Chat)
 		}
 		list[i] = m.view(limit)
+		c.addNames(&list[i], m)
 		// One person's messages arrive under a number and under a LID. A model would take those for two chats.
 		if list[i].Chat = m.Chat; m.Phone != "" && strings.HasSuffix(m.Chat, lidSuffix) {
 			list[i].Chat = m.Phone + phoneSuffix

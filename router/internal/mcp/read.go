@@ -198,20 +198,31 @@ func (c *toolCall) findContact(context.Context) (any, error) {
 func (c *toolCall) listGroups(context.Context) (any, error) {
 	var page struct {
 		Groups []struct {
-			ID, Subject string
-			Size        int
+			ID, Subject, Community string
+			IsCommunity            bool `json:"is_community"`
+			IsAnnouncements        bool `json:"is_announcement_group"`
+			Size                   int
 		}
 		pageEnd
 	}
 	err := c.getPage("GET /groups", &page, "exclude", "participants")
 	type item struct {
-		Chat string `json:"chat"`
-		Name string `json:"name,omitempty"`
-		Size int    `json:"size,omitempty"`
+		Chat      string `json:"chat"`
+		Name      string `json:"name,omitempty"`
+		Size      int    `json:"size,omitempty"`
+		Kind      string `json:"kind"`
+		Community string `json:"community,omitempty"`
 	}
 	items := make([]item, len(page.Groups))
 	for i, g := range page.Groups {
-		items[i] = item{g.ID, shorten(g.Subject, maxName), g.Size}
+		kind := "group"
+		switch {
+		case g.IsCommunity:
+			kind = "community"
+		case g.IsAnnouncements:
+			kind = "announcements"
+		}
+		items[i] = item{g.ID, shorten(g.Subject, maxName), g.Size, kind, g.Community}
 	}
 	return struct {
 		Notice string `json:"notice"`

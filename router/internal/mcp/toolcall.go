@@ -23,6 +23,7 @@ type toolCall struct {
 	args    arguments
 	account ownership.Cliente // 0 for list_accounts
 	phones  map[string]string // the numbers of the LIDs that have been looked up; "" if unknown
+	names   map[string]string // the results of nameAt
 }
 
 // callTool runs a tool. A failure is a result and not a protocol error, so that the model gets to read it.

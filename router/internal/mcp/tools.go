@@ -81,7 +81,7 @@ func readTools() []tool {
 	}, {
 		name: "search_messages", title: "Search messages", run: (*toolCall).searchMessages,
 		description: "Find messages by their text, caption or file name, newest first. A message must contain every word of the query as a " +
-			"whole word. Case and accents don't matter.",
+			"whole word. Case and accents don't matter. saved_name is from the address book, while senders choose their own name.",
 		params: []param{
 			{name: "query", about: "The words to find, without operators or wildcards. Omit it to search only by chat or time."},
 			{name: "chat", about: "Only this chat. " + chatForms},
@@ -96,7 +96,8 @@ func readTools() []tool {
 		params: []param{{name: "query", required: true, about: "Part of a name or number."}, limitParam, cursorParam, accountParam},
 	}, {
 		name: "list_groups", title: "List groups", run: (*toolCall).listGroups, params: []param{limitParam, cursorParam, accountParam},
-		description: "List the groups that the account is a member of, including those without messages.",
+		description: "List the groups that the account is a member of, including those without messages. A community has no chat; " +
+			"to reach its members, write to its group of the kind announcements.",
 	}, {
 		name: "get_file", title: "Get a message's file", run: (*toolCall).getFile,
 		description: "Get the image, audio or document of a message that has a file. The limit is 3.5 MB. For a larger image or video, " +
@@ -108,7 +109,7 @@ func readTools() []tool {
 	}, {
 		name: "wait_for_message", title: "Wait for a message", run: (*toolCall).waitForMessage,
 		description: "Wait for an incoming message, and return the messages since the cursor, including the account's own. If nothing " +
-			"arrives in time, call it again with the new wait_cursor, and you miss nothing. Skip any message whose id you have already seen.",
+			"arrives in time, call it again with the new wait_cursor, and you miss nothing. Skip any message that you have already read.",
 		params: []param{
 			{name: "cursor", about: "The wait_cursor from read_chat or from the previous call. Without it, only future messages count."},
 			{name: "chat", about: "Only this chat; the new wait_cursor then skips the messages of other chats. " + chatForms},

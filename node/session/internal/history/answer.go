@@ -13,6 +13,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/receive"
 )
 
 // EventStore stores events that don't belong to a message.
@@ -41,21 +42,22 @@ func (r *Requester) expect(ctx context.Context, id string) (*answer, error) {
 	if !ok || json.Unmarshal(event.Payload, &m) != nil || m.Chat == "" {
 		return nil, err
 	}
-	a := &answer{record: request, event: payload.ChatHistory{ID: id, Chat: m.Chat}}
+	a := &answer{record: request, event: payload.ChatHistory{ID: id, Chat: m.Chat}, messages: messageHeap{cutoffs: make(cutoffs)}}
 	if !m.Group {
 		a.event.Person = m.Person
 	}
 	return a, nil
 }
 
-// collect makes a visitor pass the requested chat to a. Other chats are ignored.
-func (a *answer) collect(ctx context.Context, client *whatsmeow.Client, visitor *Visitor) {
+// collect makes a visitor pass the requested chat to a and keywords. Other chats are ignored.
+func (a *answer) collect(ctx context.Context, client *whatsmeow.Client, visitor *Visitor, keywords *receive.ImportedKeywords) {
 	people := addr.People(ctx, client)
 	isRequested := func(chat types.JID) bool {
 		return a.event.LID != nil && *a.event.LID == chat.String() || addr.SameChat(people, chat, a.event.Chat)
 	}
 	visitor.Message = func(chat types.JID, m *waWeb.WebMessageInfo) error {
 		if event, err := client.ParseWebMessage(chat, m); err == nil && event.Message != nil && isRequested(chat) {
+			keywords.Add(event)
 			a.messages.add(event)
 		}
 		return nil

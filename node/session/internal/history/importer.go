@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"math"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -63,6 +64,8 @@ type Config struct {
 	Receiver  *receive.Receiver
 	Requester *Requester
 	Events    EventStore
+	// UnlinkedAt returns the current account.Snapshot.UnlinkedAt.
+	UnlinkedAt func() time.Time
 }
 
 // Importer imports the history of one account in the background. It has a goroutine only while there are chunks to import. It is safe
@@ -78,14 +81,15 @@ type Importer struct {
 	requester *Requester
 	events    EventStore
 
+	unlinkedAt func() time.Time
+
 	work sync.WaitGroup // the import goroutine
 	wake chan struct{}  // capacity 1: signals a new chunk
-
-	outOfRoom bool // see trimChunk; used only by the import goroutine
 
 	mu      sync.Mutex // guards the fields below; acquired before conn's lock
 	pending bool       // the store may have chunks
 	running bool       // a goroutine is importing
+	hasLast bool       // the phone has announced the last chunk of its recent history
 	closed  bool       // no more imports start
 }
 
@@ -93,7 +97,7 @@ type Importer struct {
 func NewImporter(c *conn.Conn, cfg Config) *Importer {
 	return &Importer{
 		conn: c, store: cfg.Store, chats: cfg.Chats, shared: cfg.Shared, timers: cfg.Timers, subjects: cfg.Subjects, receiver: cfg.Receiver,
-		requester: cfg.Requester, events: cfg.Events, wake: make(chan struct{}, 1),
+		requester: cfg.Requester, events: cfg.Events, unlinkedAt: cfg.UnlinkedAt, wake: make(chan struct{}, 1),
 	}
 }
 
@@ -103,6 +107,14 @@ func (im *Importer) Load() {
 	im.mu.Lock()
 	defer im.mu.Unlock()
 	im.pending = im.pending || found
+	im.hasLast = false
+}
+
+// Finished reports whether the phone's recent history is imported. It stays false if the previous owner received the last announcement.
+func (im *Importer) Finished() bool {
+	im.mu.Lock()
+	defer im.mu.Unlock()
+	return im.hasLast && !im.pending && !im.running
 }
 
 // Resume continues the import after a login, if chunks are left.
@@ -129,6 +141,11 @@ func (im *Importer) HandleNotification(connCtx context.Context, info *types.Mess
 	if !ok {
 		return true
 	}
+	isRecent := chunk.GetSyncType() == waE2E.HistorySyncType_RECENT
+	if isRecent { // each chunk is older than the one before, whose cutoffs apply to it
+		order += byte(min(chunk.GetChunkOrder(), uint32(math.MaxUint8-order)))
+	}
+
 	announcement, err := proto.Marshal(chunk)
 	if err != nil {
 		im.conn.Log.Error("marshaling a history announcement failed", "err", err) // can't happen: the message was just unmarshaled
@@ -140,6 +157,10 @@ func (im *Importer) HandleNotification(connCtx context.Context, info *types.Mess
 		return false
 	}
 	im.start(true)
+
+	im.mu.Lock()
+	defer im.mu.Unlock()
+	im.hasLast = im.hasLast || isRecent && chunk.GetProgress() == 100
 	return true
 }
 
@@ -219,6 +240,9 @@ func (im *Importer) importAll(connCtx context.Context, client *whatsmeow.Client)
 		if err != nil && !isPermanent(err) {
 			im.conn.LogLimiter.Log(im.conn.Log, slog.LevelWarn,
 				"downloading a history chunk failed; retrying", err, "piece", kind)
+			if im.importsMessages(&chunk) { // importing older messages first could leave a gap
+				return false
+			}
 			complete = false
 			continue
 		}

@@ -4,8 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"go.mau.fi/whatsmeow/proto/waE2E"
-
 	"session-manager/node/account"
 )
 
@@ -40,22 +38,13 @@ func (im *Importer) trimToRoom(ctx context.Context, old *messageHeap) (trimmed b
 	for i, m := range slices.Backward(old.oldestFirst()) {
 		room -= int64(2*m.size + eventOverhead)
 		if room < 0 {
+			for _, dropped := range old.all[:i+1] {
+				old.cutoffs.add(&dropped.event.Info)
+			}
 			old.all = old.all[i+1:]
 			im.conn.Log.Warn("the storage limit leaves no room for some old messages", "skipped", i+1)
 			return true, nil
 		}
 	}
 	return false, nil
-}
-
-// trimChunk is trimToRoom for a chunk that follows linking. Once one was trimmed, it drops all messages of the later chunks, which are
-// older and would leave a gap.
-func (im *Importer) trimChunk(ctx context.Context, kind waE2E.HistorySyncType, old *messageHeap) (err error) {
-	if im.outOfRoom && kind != waE2E.HistorySyncType_INITIAL_BOOTSTRAP {
-		old.all = nil
-		return nil
-	}
-
-	im.outOfRoom, err = im.trimToRoom(ctx, old)
-	return err
 }

@@ -51,13 +51,18 @@ func (im *Importer) readChunk(
 			return im.timers.SaveFromHistory(ctx, jid, seconds, since)
 		},
 	}
+
 	var old messageHeap
+	keywords := im.receiver.ImportedKeywords(im.unlinkedAt())
 	states := make(map[types.JID]ChatState)
-	kind := chunk.GetSyncType()
-	if im.conn.Settings().History == account.HistoryRecent &&
-		(kind == waE2E.HistorySyncType_INITIAL_BOOTSTRAP || kind == waE2E.HistorySyncType_RECENT) {
+	if im.importsMessages(chunk) {
+		var err error
+		if old.cutoffs, err = im.requester.records.cutoffs(ctx, client.Store); err != nil {
+			return err
+		}
 		visitor.Message = func(chat types.JID, m *waWeb.WebMessageInfo) error {
 			if event, err := client.ParseWebMessage(chat, m); err == nil && event.Message != nil && !addr.IsPublic(chat) {
+				keywords.Add(event)
 				old.add(event)
 			}
 			return nil
@@ -69,16 +74,21 @@ func (im *Importer) readChunk(
 		}
 	}
 	if expected != nil {
-		expected.collect(ctx, client, &visitor)
+		expected.collect(ctx, client, &visitor, keywords)
 	}
+
 	readErr := visitor.Read(ctx, in)
 	if err := b.flush(); err != nil {
 		return err
 	}
+	if err := keywords.Apply(ctx, client); err != nil {
+		return err
+	}
+
 	if expected != nil && readErr == nil {
 		return im.storeAnswer(ctx, client, expected)
 	}
-	if err := im.trimChunk(ctx, kind, &old); err != nil {
+	if _, err := im.trimToRoom(ctx, &old); err != nil {
 		return err
 	}
 	if err := im.storeOld(ctx, client, old); err != nil {
@@ -87,10 +97,21 @@ func (im *Importer) readChunk(
 	if err := im.storeChats(ctx, client, states, old.all); err != nil && !errors.Is(err, account.ErrValueRejected) {
 		return err
 	}
+	if err := im.requester.records.putCutoffs(ctx, client.Store, old.cutoffs); err != nil {
+		return err
+	}
+
 	if readErr != nil && !errors.Is(readErr, account.ErrStoreUnavailable) {
 		readErr = fmt.Errorf("%w: %w", errUnreadable, readErr)
 	}
 	return readErr
+}
+
+// importsMessages reports whether the account's settings ask for the messages of a chunk.
+func (im *Importer) importsMessages(chunk *waE2E.HistorySyncNotification) bool {
+	kind := chunk.GetSyncType()
+	return im.conn.Settings().History == account.HistoryRecent &&
+		(kind == waE2E.HistorySyncType_INITIAL_BOOTSTRAP || kind == waE2E.HistorySyncType_RECENT)
 }
 
 // storeOld stores the events of old messages in the order in which they were written. Duplicates are ignored, in case
@@ -157,35 +178,43 @@ type oldMessage struct {
 	order, size int
 }
 
+// compare orders messages oldest first. Phones list the latest first, which orders those of the same second.
+func (m oldMessage) compare(other oldMessage) int {
+	return cmp.Or(m.event.Info.Timestamp.Compare(other.event.Info.Timestamp), cmp.Compare(other.order, m.order))
+}
+
 // messageHeap keeps the latest messages, with the oldest of them on top.
 type messageHeap struct {
 	all          []oldMessage
 	added, bytes int
+	cutoffs      cutoffs
 }
 
 func (h *messageHeap) add(m *events.Message) {
+	if h.cutoffs.excludes(&m.Info) {
+		return
+	}
+
 	h.added++
-	one := oldMessage{m, h.added, proto.Size(m.Message)}
+	one := oldMessage{m, h.added, proto.Size(m.SourceWebMsg)}
 	h.bytes += one.size
 	heap.Push(h, one)
 	for len(h.all) > maxOldMessages || h.bytes > maxOldBytes {
-		h.bytes -= heap.Pop(h).(oldMessage).size
+		dropped := heap.Pop(h).(oldMessage)
+		h.bytes -= dropped.size
+		h.cutoffs.add(&dropped.event.Info)
 	}
 }
 
-// oldestFirst sorts the messages in place and returns them. Phones list the latest first, which orders those of the same second.
+// oldestFirst sorts the messages in place and returns them.
 func (h *messageHeap) oldestFirst() []oldMessage {
-	slices.SortFunc(h.all, func(a, b oldMessage) int {
-		return cmp.Or(a.event.Info.Timestamp.Compare(b.event.Info.Timestamp), cmp.Compare(b.order, a.order))
-	})
+	slices.SortFunc(h.all, oldMessage.compare)
 	return h.all
 }
 
 func (h *messageHeap) Len() int { return len(h.all) }
 
-func (h *messageHeap) Less(i, j int) bool {
-	return h.all[i].event.Info.Timestamp.Before(h.all[j].event.Info.Timestamp)
-}
+func (h *messageHeap) Less(i, j int) bool { return h.all[i].compare(h.all[j]) < 0 }
 
 func (h *messageHeap) Swap(i, j int) { h.all[i], h.all[j] = h.all[j], h.all[i] }
 

@@ -68,6 +68,9 @@ func (m *Machine) connectionEvent(now time.Time, e Event) []Effect {
 		}
 		m.renewal = true // Scanned will arrive later, from another goroutine
 	case LoggedIn:
+		if m.unproven && !m.snapshot.UnlinkedAt.IsZero() {
+			m.snapshot.RelinkedAt = now
+		}
 		m.phase, m.upSince, m.unproven, m.snapshot.Unconfirmed = Online, now, false, false
 		m.enter(account.Ready)
 		m.snapshot.Pending = m.unlinking

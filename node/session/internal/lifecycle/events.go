@@ -27,6 +27,8 @@ type (
 		OfflineSince time.Time
 		Unlinked     account.ErrorInfo
 		LastPhone    string
+		UnlinkedAt   time.Time
+		RelinkedAt   time.Time
 		Fetches      int
 	}
 	// CodeFetched reports that a caller fetched the QR code.

@@ -1,6 +1,7 @@
 package lifecycle
 
 import (
+	"cmp"
 	"time"
 
 	"session-manager/node/account"
@@ -165,6 +166,9 @@ func (m *Machine) step(now time.Time, e Event) []Effect {
 	case Deleting:
 		switch e := e.(type) {
 		case Deleted:
+			if m.paired && !m.unproven {
+				m.snapshot.UnlinkedAt = cmp.Or(m.snapshot.OfflineSince, now)
+			}
 			m.paired, m.snapshot.Restriction = false, m.afterDelete.restriction
 			if state := m.afterDelete.state; m.snapshot.Phone != "" && (state == account.DisconnectedLogout || state == account.AuthFailure) {
 				m.snapshot.LastPhone = m.snapshot.Phone

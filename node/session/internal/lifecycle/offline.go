@@ -25,6 +25,8 @@ func (m *Machine) restore(e Restored) {
 	if !e.OfflineSince.IsZero() && !m.snapshot.OfflineSince.IsZero() {
 		m.snapshot.OfflineSince = e.OfflineSince
 	}
+	m.snapshot.UnlinkedAt = cmp.Or(m.snapshot.UnlinkedAt, e.UnlinkedAt)
+	m.snapshot.RelinkedAt = cmp.Or(m.snapshot.RelinkedAt, e.RelinkedAt)
 	m.snapshot.Fetches = max(m.snapshot.Fetches, e.Fetches)
 	if m.snapshot.Unlinked.Code == "" && m.snapshot.State != account.Ready {
 		m.snapshot.Unlinked, m.snapshot.LastPhone = e.Unlinked, e.LastPhone

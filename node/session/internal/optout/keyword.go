@@ -13,18 +13,23 @@ import (
 
 // Keyword is an incoming message that is one of the account's keywords.
 type Keyword struct {
-	OptOut    bool // false for an opt-in keyword
-	Text      string
-	MessageID string
-	At        time.Time // when the message was written
-	Person    payload.Person
-	JIDs      []string // the sender's addresses
+	OptOut     bool // false for an opt-in keyword
+	Text       string
+	MessageID  string
+	At         time.Time // when the message was written
+	Person     payload.Person
+	JIDs       []string  // the sender's addresses
+	LastOptOut time.Time // for an opt-in keyword: when the sender last wrote an opt-out keyword; zero if unknown
 }
 
 // Apply adds or removes the sender of a keyword, and stores the event if that changes the list. After a failure or a failover, applying the
 // same keyword again completes the change without a second event.
 func (l *List) Apply(ctx context.Context, k *Keyword) error {
-	return l.change(ctx, k.JIDs, func(_ account.OptOut, listed bool) error {
+	return l.change(ctx, k.JIDs, func(entry account.OptOut, listed bool) error {
+		if listed && !k.OptOut && k.precedes(entry) {
+			return nil
+		}
+
 		// The event comes first: the store ignores its repetition, while a list that has changed doesn't show that its event is missing.
 		if listed != k.OptOut {
 			name := account.EventOptedIn
@@ -44,6 +49,15 @@ func (l *List) Apply(ctx context.Context, k *Keyword) error {
 		}
 		return nil
 	})
+}
+
+// precedes reports whether an opt-in keyword was written before its sender opted out.
+func (k *Keyword) precedes(entry account.OptOut) bool {
+	// If both keywords waited while the account was offline, the entry is younger than either.
+	if entry.Source == account.OptOutByKeyword && !k.LastOptOut.IsZero() {
+		return k.At.Before(k.LastOptOut)
+	}
+	return k.At.Before(entry.CreatedAt.Truncate(time.Second))
 }
 
 // eventTime returns the time of the keyword's event. WhatsApp's times are whole seconds, so a fraction of a millisecond that derives from

@@ -62,16 +62,23 @@ func (rc *Receiver) StoreHistorical(
 	people.BaseURL = rc.conn.Node.PublicURL
 	p := payload.NewMessage(&m.Info, people, true)
 	p.History = true
+	if p.FromMe {
+		p.HistoryAck = importedAcks[m.SourceWebMsg.GetStatus()]
+		p.Broadcast = m.SourceWebMsg.GetBroadcast()
+	}
+
 	if event, ok = rc.describe(ctx, client, people, m, payload.ClassifyEvent(m), &p); !ok || event == "" {
 		return event, ok
 	}
 	if known, err := rc.hasOtherIdentity(ctx, people, &m.Info); err != nil || known {
-		return event, err == nil
+		return event, err == nil && rc.storeImportedChanges(ctx, client, m, &p, at)
 	}
+
 	raw, _ := storedForm(m.Message) // never fails, as in HandleMessage
 	placed := m.Info
 	placed.Timestamp = at
-	return event, rc.media.RecordReceived(ctx, &m.Info, &p) && rc.put(ctx, &placed, event, &p, raw)
+	ok = rc.media.RecordReceived(ctx, &m.Info, &p) && rc.put(ctx, &placed, event, &p, raw)
+	return event, ok && rc.storeImportedChanges(ctx, client, m, &p, at)
 }
 
 // hasOtherIdentity reports whether a message is stored in a form that the store wouldn't recognize as a duplicate: as sent through the API,

@@ -19,10 +19,11 @@ import (
 // A keyword changes the opt-out list before its message is stored. So a bot that answers the message is already rejected, and a stored
 // message proves that its keyword has been applied.
 
-// findKeyword returns the opt-out or opt-in keyword that a live message consists of, or nil.
+// findKeyword returns the opt-out or opt-in keyword that a message consists of, or nil. An edit can only opt out.
 func (rc *Receiver) findKeyword(written time.Time, event string, p *payload.Message) *optout.Keyword {
 	rules := rc.conn.Settings().Rules
-	if rules.OptOutKeywords == "" && rules.OptInKeywords == "" || event != account.EventMessage || p.Group || p.FromMe {
+	isNew := event == account.EventMessage
+	if rules.OptOutKeywords == "" && rules.OptInKeywords == "" || !isNew && event != account.EventEdited || p.Group || p.FromMe {
 		return nil
 	}
 	var jids []string
@@ -33,7 +34,7 @@ func (rc *Receiver) findKeyword(written time.Time, event string, p *payload.Mess
 		jids = append(jids, *p.LID)
 	}
 	for _, text := range p.Answers() {
-		if optOut := rules.OptOutKeywords.Match(text); jids != nil && (optOut || rules.OptInKeywords.Match(text)) {
+		if optOut := rules.OptOutKeywords.Match(text); jids != nil && (optOut || isNew && rules.OptInKeywords.Match(text)) {
 			return &optout.Keyword{OptOut: optOut, Text: text, MessageID: p.ID, At: written, Person: p.Person, JIDs: jids}
 		}
 	}
@@ -46,13 +47,42 @@ func (rc *Receiver) applyKeyword(ctx context.Context, k *optout.Keyword) error {
 	if err != nil || slices.ContainsFunc(stored, isLiveMessage) {
 		return err
 	}
+
+	if !k.OptOut {
+		if k.LastOptOut, _, err = rc.lastKeywords(ctx, k.JIDs); err != nil {
+			return err
+		}
+	}
 	return rc.optOuts.Apply(ctx, k)
 }
 
-// isLiveMessage reports whether an event is an incoming message that wasn't imported from the history.
+// maxKeywordAge is how far back lastKeywords looks.
+const maxKeywordAge = 365 * 24 * time.Hour
+
+// lastKeywords returns when a person last wrote each kind of keyword, among the latest messages of their chat. A zero time means never.
+func (rc *Receiver) lastKeywords(ctx context.Context, jids []string) (optOut, optIn time.Time, err error) {
+	stored, err := rc.store.RecentMessages(ctx, maxKeywordAge, jids...)
+	for _, e := range stored {
+		var p payload.Message
+		if json.Unmarshal(e.Payload, &p) != nil || !slices.Contains(jids, p.Chat) {
+			continue
+		}
+
+		switch k := rc.findKeyword(e.At, e.Name, &p); {
+		case k == nil:
+		case k.OptOut && k.At.After(optOut):
+			optOut = k.At
+		case !k.OptOut && k.At.After(optIn):
+			optIn = k.At
+		}
+	}
+	return optOut, optIn, err
+}
+
+// isLiveMessage reports whether an event is an incoming message or an edit that wasn't imported from the history.
 func isLiveMessage(e account.Event) bool {
 	var p payload.Message
-	return e.Name == account.EventMessage && json.Unmarshal(e.Payload, &p) == nil && !p.History
+	return (e.Name == account.EventMessage || e.Name == account.EventEdited) && json.Unmarshal(e.Payload, &p) == nil && !p.History
 }
 
 // confirmOptOut starts sending the reply to an opt-out keyword, if the account has one. It also runs for a redelivery, because the previous

@@ -34,6 +34,8 @@ type Store interface {
 	Messages(ctx context.Context, id string, people ...string) ([]account.Event, error)
 	// EventsWithID returns the events of any kind whose own message ID is id, and that were sent through the API or by one of these people.
 	EventsWithID(ctx context.Context, id string, people ...string) ([]account.Event, error)
+	// RecentMessages returns the latest messages of a chat, which may have several addresses, that are younger than age.
+	RecentMessages(ctx context.Context, age time.Duration, chat ...string) ([]account.Event, error)
 	// Placeholder returns the event that stands in for an unreadable or view-once message from one of these people, and whether there is
 	// one.
 	Placeholder(ctx context.Context, id string, people ...string) (account.Event, bool, error)
@@ -78,15 +80,32 @@ func New(c *conn.Conn, cfg Config) *Receiver {
 	}
 }
 
-// HandleMessage stores a message, or a change to one, before it is acknowledged.
+// HandleMessage stores a message, or a change to one, before it is acknowledged. As on the phone, a message to a broadcast list goes into
+// the chat of each recipient.
 func (rc *Receiver) HandleMessage(connCtx context.Context, client *whatsmeow.Client, e *events.Message) bool {
+	c := payload.ClassifyEvent(e)
+	if len(e.Info.BroadcastRecipients) == 0 {
+		return rc.storeInChat(connCtx, client, e, c)
+	}
+
+	for _, to := range e.Info.BroadcastRecipients {
+		one := *e
+		one.Info.Chat = cmp.Or(to.LID, to.PN).ToNonAD()
+		one.Info.RecipientAlt = to.PN
+		if !addr.SamePerson(addr.People(connCtx, client), one.Info.Chat, e.Info.Sender) && !rc.storeInChat(connCtx, client, &one, c) {
+			return false
+		}
+	}
+	return true
+}
+
+func (rc *Receiver) storeInChat(connCtx context.Context, client *whatsmeow.Client, e *events.Message, c payload.Classified) bool {
 	people := addr.People(connCtx, client)
 	if !rc.completeCopy(connCtx, people, e) || !rc.timers.SaveFromMessage(connCtx, people, &e.Info, e.Message) {
 		return false
 	}
 	people.BaseURL = rc.conn.Node.PublicURL
 	p := payload.NewMessage(&e.Info, people, rc.conn.CatchingUp.Load() || isLateCopy(e))
-	c := payload.ClassifyEvent(e)
 	event, ok := rc.describe(connCtx, client, people, e, c, &p)
 	switch {
 	case !ok, event == "":
@@ -194,10 +213,15 @@ func (rc *Receiver) put(connCtx context.Context, info *types.MessageInfo, event 
 
 // newIncoming returns the event of a message in the form that the store expects.
 func newIncoming(info *types.MessageInfo, event string, p *payload.Message, message []byte) account.Incoming {
-	return account.Incoming{
+	in := account.Incoming{
 		MessageID: info.ID, Chat: info.Chat.String(), Sender: info.Sender.String(), SenderAlt: info.SenderAlt.String(),
 		Timestamp: info.Timestamp, Event: event, Kind: p.Type, JSON: p.JSON(), Payload: message,
 	}
+	if p.Broadcast { // the copies share their sender and ID, so the store would take them for duplicates
+		in.Sender = in.Chat
+		in.SenderAlt = info.RecipientAlt.String()
+	}
+	return in
 }
 
 // HandleReceipt records what a receipt reports. It returns false if WhatsApp must deliver the receipt again.

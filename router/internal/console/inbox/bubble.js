@@ -90,7 +90,7 @@ function Content({message: m, quoted, isTarget, context}) {
     ${m.forwarded && html`<small class="inbox-note"><${Icon} name="arrow-right" /> ${t("Forwarded")}</small>`}
     ${m.reply_to && html`<${Quote} quote=${m.reply_to} quoted=${quoted} context=${context} />`}
     ${m.media && html`<${Attachment} client=${context.client} message=${m} media=${m.media} />`}
-    <${Cards} message=${m} linkTo=${context.linkTo} />
+    <${Cards} message=${m} linkTo=${context.linkTo} nameOf=${context.nameOf} />
     ${text && html`<${RichText} text=${text} mentioned=${mentioned} open=${isTarget} />`}
     ${m.buttons && html`<${Buttons} buttons=${m.buttons} />`}`;
 }

@@ -42,9 +42,9 @@ function answersOf(json) {
 
 /**
  * Cards shows the content that goes above a message's text.
- * @param {{message: Message, linkTo: (address: string) => string}} props
+ * @param {{message: Message, linkTo: (address: string) => string, nameOf: (jid: string) => string}} props
  */
-export function Cards({message, linkTo}) {
+export function Cards({message, linkTo, nameOf}) {
   const {referral, link_preview: preview, location, contacts, poll, choice, form, order, product, payment, event, invite} = message;
   const point = location && `${location.latitude}, ${location.longitude}`;
   const map = location && `https://www.openstreetmap.org/?mlat=${location.latitude}&mlon=${location.longitude}&zoom=16`;
@@ -59,7 +59,7 @@ export function Cards({message, linkTo}) {
       lines=${[phone && html`<a href=${linkTo(phone)}>${formatPhone(phone)}</a>`]} />`)}
     ${poll && html`<${Panel} kind=${fieldKind("poll")} title=${poll.name}>
       <ul class="inbox-options plain ${poll.selectable === 1 ? "" : "multiple"}">
-        ${poll.options.map(option => html`<li><bdi>${option}</bdi></li>`)}
+        ${poll.options.map(option => html`<${PollOption} option=${option} votes=${message.poll_votes} nameOf=${nameOf} />`)}
       </ul>
     <//>`}
     ${choice && html`<${Panel} kind=${fieldKind("choice")} title=${choice.title} lines=${[choice.description]} />`}
@@ -73,6 +73,15 @@ export function Cards({message, linkTo}) {
       lines=${[event.canceled && t("This event was canceled."), times, event.description, hostLink(event.link)]} />`}
     ${invite && html`<${Panel} kind=${fieldKind("invite")} title=${invite.name}
       lines=${[invite.expires_at && t("Valid until {time}", {time: formatDateTime(invite.expires_at)})]} />`}`;
+}
+
+/** @param {{option: string, votes: Message["poll_votes"], nameOf: (jid: string) => string}} props */
+function PollOption({option, votes = [], nameOf}) {
+  const names = votes.filter(vote => vote.options.includes(option)).map(vote => vote.from_me ? t("You") : nameOf(vote.from));
+  return html`<li>
+    <bdi class="grow">${option}</bdi>
+    ${names.length > 0 && html`<small title=${names.join(", ")}>${t("Votes: {n}", {n: formatCount(names.length)})}</small>`}
+  </li>`;
 }
 
 /** Buttons lists the buttons of a business message. The API can't tap them. @param {{buttons: NonNullable<Message["buttons"]>}} props */

@@ -59,6 +59,7 @@ export default {
   "Played|message": "Reproducido",
   "Poll": "Encuesta",
   "Previous number": "Número anterior",
+  "Votes: {n}": "Votos: {n}",
   "Product": "Producto",
   "Read more": "Leer más",
   "Read|message": "Leído",

@@ -13,7 +13,8 @@ import {Inbox} from "./state.js";
 import {useStore} from "./store.js";
 import {Thread} from "./thread.js";
 
-const eventTypes = "message,message.sent,message.ack,message.edited,message.revoked,message.reaction,group.update";
+const eventTypes = "message,message.sent,message.ack,message.edited,message.revoked,message.reaction,message.undecryptable,poll.vote," +
+  "group.update";
 
 /**
  * Drafts by account and chat. They survive a visit to another view, and end when the user signs out.
