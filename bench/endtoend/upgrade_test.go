@@ -108,6 +108,10 @@ func TestUpgradeFromPreviousRelease(t *testing.T) {
 			t.Parallel()
 			rollBackWithChats(t, store, previous, current)
 		})
+		t.Run("origins, replies and invitations on "+store, func(t *testing.T) {
+			t.Parallel()
+			rollBackWithOrigins(t, store, previous, current)
+		})
 		t.Run("app state on "+store, func(t *testing.T) {
 			t.Parallel()
 			rollBackWithAppState(t, store, previous, current)

@@ -123,7 +123,7 @@ func (f *fixture) wantReplays(n *cluster.Node, requests []keyedRequest, results 
 			f.t.Errorf("%s: got %+v, want %+v", r.key, got, results[r.key])
 		}
 
-		// A chat's timer and an MCP call are stored under a key too, but their responses have no header that reports a replay.
+		// An MCP call, and a chat's timer in release 0.4, have no header that reports a replay.
 		if !replayed && r.method != "PATCH" && r.path != "/mcp" {
 			f.t.Errorf("%s: the request wasn't replayed", r.key)
 		}

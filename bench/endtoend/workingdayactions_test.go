@@ -110,9 +110,7 @@ func (d *workingDay) markRead(c *customer) {
 		testwait.Eventually(d.t, "the read receipt for "+id, func() bool {
 			events, err := d.Emulator.Events(waitCtx(d.t), 0)
 			d.must(err)
-			return slices.ContainsFunc(events, func(e referee.Event) bool {
-				return e.Kind == referee.KindReceipt && e.Detail == "read" && e.ID == id
-			})
+			return slices.ContainsFunc(events, func(e referee.Event) bool { return slices.Contains(e.IDs, id) })
 		})
 	}
 	c.unread = 0

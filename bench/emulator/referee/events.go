@@ -59,6 +59,7 @@ type Event struct {
 	Login  int       `json:"login,omitempty"`  // the device's login number, starting at 1
 	Peer   string    `json:"peer,omitempty"`   // the other party
 	ID     string    `json:"id,omitempty"`     // stanza ID
+	IDs    []string  `json:"ids,omitempty"`    // all messages that a read receipt covers
 	Code   int       `json:"code,omitempty"`
 	Size   int64     `json:"size,omitempty"` // bytes transferred by a media request
 	Detail string    `json:"detail,omitempty"`
