@@ -15,8 +15,8 @@
 //	newchat    whether a message may start a chat
 //	optout     the people who must get no messages
 //	media      uploads and downloads
-//	send       building, queuing, pacing and retrying messages
-//	keyed      idempotency keys of requests that aren't messages
+//	send       the pipeline that every message passes through, and messages to chats
+//	keyed      idempotency keys of messages and other requests
 //	stories    posting and deleting statuses
 //	contacts   profiles, blocks and presence
 //	appsync    app state: the address book, and the collections behind chat settings and labels

@@ -72,25 +72,10 @@ func (r *Requests) Run(ctx context.Context, key string, hash [32]byte, attempt f
 
 // Begin starts an attempt at a request, once any other attempt at it has ended. It doesn't read the store. The caller must call End.
 func (r *Requests) Begin(ctx context.Context, key string, hash [32]byte) (*Request, error) {
-	isKeyless := autokey.Is(key)
-	name := key
-	if isKeyless {
-		name = "body " + string(hash[:])
-	}
-	unlock, err := r.Lock(ctx, name)
-	if err != nil {
+	request := &Request{Send: account.Send{BodyHash: hash}, requests: r, ownKey: key}
+	if _, err := request.Resume(ctx); err != nil {
 		return nil, err
 	}
-
-	request := &Request{requests: r, unlock: unlock}
-	if isKeyless {
-		if request.body, err = r.Unconfirmed.Begin(ctx, key, hash); err != nil {
-			unlock()
-			return nil, err
-		}
-		key = request.body.Key()
-	}
-	request.Send = account.Send{Key: key, MessageID: MessageID(r.conn.Hold.Cliente(), key, hash), BodyHash: hash}
 	return request, nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/autokey"
 )
 
 // Request is one attempt at a keyed request.
@@ -18,7 +19,8 @@ type Request struct {
 	Stored bool
 
 	requests *Requests
-	unlock   func()
+	ownKey   string           // the key that the request came with; without a caller's key, a retry continues under an earlier one
+	unlock   func()           // nil while the request is suspended
 	body     *UnconfirmedSend // nil if the caller gave a key
 }
 
@@ -53,9 +55,50 @@ func (r *Request) PutResult(ctx context.Context, result string) error {
 	return r.requests.store.PutResult(ctx, r.Key, result)
 }
 
+// Suspend lets other requests with the same body proceed during a long wait, if the caller gave no key. They may be separate messages.
+func (r *Request) Suspend() {
+	if r.body != nil {
+		r.End(account.ErrBusy)
+	}
+}
+
+// Resume ends a suspension, and otherwise does nothing. isReset means that Load must be called again, because another request with the
+// same body may have been sent meanwhile.
+func (r *Request) Resume(ctx context.Context) (isReset bool, err error) {
+	if r.unlock != nil {
+		return false, nil
+	}
+
+	key := r.ownKey
+	name := key
+	if autokey.Is(key) {
+		name = "body " + string(r.BodyHash[:])
+	}
+	unlock, err := r.requests.Lock(ctx, name)
+	if err != nil {
+		return false, err
+	}
+
+	if autokey.Is(key) {
+		if r.body, err = r.requests.Unconfirmed.Begin(ctx, key, r.BodyHash); err != nil {
+			unlock()
+			return false, err
+		}
+		key = r.body.Key()
+	}
+
+	r.unlock = unlock
+	r.Send = account.Send{Key: key, MessageID: MessageID(r.requests.conn.Hold.Cliente(), key, r.BodyHash), BodyHash: r.BodyHash}
+	r.Duplicate = false
+	r.Stored = false
+	return true, nil
+}
+
 // End ends the attempt. If err is nil, a stored request is complete.
 func (r *Request) End(err error) {
-	defer r.unlock()
+	if r.unlock == nil {
+		return
+	}
 
 	if err == nil && r.Stored && !r.Acked {
 		r.requests.store.MarkAcked(r.Key, time.Now())
@@ -63,4 +106,6 @@ func (r *Request) End(err error) {
 	if r.body != nil {
 		r.requests.Unconfirmed.End(r.body, r.Stored, err)
 	}
+	r.unlock()
+	r.unlock = nil
 }

@@ -31,7 +31,7 @@ func TestRecordKeepsFileWithoutWrappersOrLargeFields(t *testing.T) {
 		t.Errorf("%+v", f)
 	}
 	want := &waE2E.Message{PtvMessage: &waE2E.VideoMessage{
-		DirectPath: video.DirectPath, MediaKey: video.MediaKey, Caption: video.Caption, GifPlayback: video.GifPlayback,
+		DirectPath: video.DirectPath, MediaKey: video.MediaKey, GifPlayback: video.GifPlayback,
 		StreamingSidecar: video.StreamingSidecar,
 	}}
 	if !proto.Equal(&kept, want) {

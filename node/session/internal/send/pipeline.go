@@ -25,7 +25,7 @@ type Job struct {
 	isLight    bool // the message is cheap to build, and Transmit itself detects a retry
 }
 
-// Carrier builds and transmits one message, and keeps its result. The pipeline calls each method at most once.
+// Carrier builds and transmits one message, and keeps its result.
 type Carrier interface {
 	// Recall reports how far the earlier attempts at a stored request got. If one is Complete, the carrier takes over its result.
 	Recall(ctx context.Context, request *keyed.Request) (Progress, error)
@@ -94,7 +94,8 @@ func (p *pipeline) send(ctx context.Context) (err error) {
 		p.checkPace,
 		p.build,
 		p.waitForTurn,
-		p.recipient.Reserve, // checks again, because the message may have waited
+		p.recognizeRetry, // this step and the next check again, because the message may have waited
+		p.recipient.Reserve,
 		p.commit,
 	} {
 		if err := step(ctx); err != nil {
@@ -120,7 +121,10 @@ func (p *pipeline) admit() error {
 	return p.sender.conn.Admit()
 }
 
-func (p *pipeline) build(ctx context.Context) error { return p.Carrier.Build(ctx, p.request) }
+func (p *pipeline) build(ctx context.Context) error {
+	p.request.Suspend() // until the turn has come
+	return p.Carrier.Build(ctx, p.request)
+}
 
 func (p *pipeline) commit(ctx context.Context) error { return p.Carrier.Commit(ctx, p.request) }
 

@@ -22,15 +22,24 @@ const (
 // recognizeRetry looks for earlier attempts. A light message that has no pace to wait for saves that query unless a step fails.
 func (p *pipeline) recognizeRetry(ctx context.Context) error {
 	if p.isLight && p.sender.MinInterval() == 0 {
-		return nil
+		return p.resume(ctx)
 	}
 	return p.recall(ctx)
 }
 
-// recall sets p.earlier. Only its first call does anything.
+// resume continues a suspended request.
+func (p *pipeline) resume(ctx context.Context) error {
+	isReset, err := p.request.Resume(ctx)
+	if isReset {
+		p.recalled = false
+	}
+	return err
+}
+
+// recall sets p.earlier, unless it is known.
 func (p *pipeline) recall(ctx context.Context) (err error) {
-	if p.recalled {
-		return nil
+	if err := p.resume(ctx); err != nil || p.recalled {
+		return err
 	}
 	p.recalled = true
 
