@@ -16,6 +16,7 @@
 //   - ownership has the rules that give an account exactly one owner, without I/O. DESIGN.md explains them.
 //   - account has the commands, states, settings and event types of an account.
 //   - codes lists the API's error codes.
+//   - sendrules declares which rules, such as opt-outs and the pace, apply to each kind of request.
 //   - payload converts WhatsApp's messages to the JSON of events.
 //   - cloudapi converts events to the format of Meta's Cloud API.
 //

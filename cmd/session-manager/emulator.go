@@ -224,16 +224,18 @@ func (e *emulator) supervise(ctx context.Context, o app.Options) error {
 // SESSION_MANAGER_URL may point to a real node.
 func emulatorInstructions(program, node, emulator string, needsKey bool) string {
 	headers := "-H 'X-Cliente-Id: 51'"
+	terminal := "another terminal"
 	if needsKey {
+		terminal += ", with an API key exported as SESSION_MANAGER_API_KEY"
 		headers += ` -H "X-API-Key: $SESSION_MANAGER_API_KEY"`
 	}
-	return strings.NewReplacer("PROGRAM", program, "NODE", node, "EMULATOR", emulator, "HEADERS", headers,
+	return strings.NewReplacer("PROGRAM", program, "NODE", node, "EMULATOR", emulator, "HEADERS", headers, "TERMINAL", terminal,
 		"OWN", accountPhone, "ANA", contactPhone).Replace(`
 This node uses an emulator instead of WhatsApp. Press Ctrl-C to stop it and delete its data.
   API and console:  NODE
   Emulator:         EMULATOR (GET /calls lists its API)
 
-Run these commands in another terminal.
+Run these commands in TERMINAL.
 Link account 51 by scanning its QR code with an emulated phone:
     curl -sS HEADERS NODE/session/qr | curl -sS EMULATOR/phones/OWN/scan -d @-
 Send a message to Ana:

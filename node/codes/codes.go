@@ -232,9 +232,9 @@ var (
 		"The item is being sent or may have been sent, so it can't be canceled")
 	OutboxFull   = add("OUTBOX_FULL", 429, "", "The account has 100,000 queued items, 256 MB of queued files, or half its storage queued")
 	NewChatLimit = add("NEW_CHAT_LIMIT", 429,
-		"The message was not sent because the account has reached new_chats_per_day; wait for Retry-After, or use POST /outbox",
+		"Nothing was sent because the account has reached new_chats_per_day; wait for Retry-After, or queue messages with POST /outbox",
 		"The message would start a chat beyond the setting `new_chats_per_day`")
-	RecipientOptedOut = add("RECIPIENT_OPTED_OUT", 403, "The message was not sent because the recipient has opted out; see GET /opt-outs",
+	RecipientOptedOut = add("RECIPIENT_OPTED_OUT", 403, "Nothing was sent because the recipient has opted out; see GET /opt-outs",
 		"The recipient is on the account's opt-out list")
 	AccountStorageFull = add("ACCOUNT_STORAGE_FULL", 429,
 		"The account's storage is full of undelivered events or outbox items. Resume, fix or delete the webhook that is behind, "+
