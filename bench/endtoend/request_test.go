@@ -39,7 +39,7 @@ func (f *fixture) doBody(n *cluster.Node, method, path string, c ownership.Clien
 	if c != 0 {
 		request.Header.Set("X-Cliente-Id", c.String())
 	}
-	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: testwait.Timeout}
+	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: testwait.FileTimeout}
 	response, err := client.Do(request)
 	if err != nil {
 		return 0, "", err

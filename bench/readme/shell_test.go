@@ -13,6 +13,7 @@ import (
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/process"
 	"session-manager/bench/testkit/testbin"
+	"session-manager/node/lib/testwait"
 )
 
 // curlConfig makes curl report each status, so that the test sees errors whose body goes into a pipe or a file.
@@ -91,7 +92,10 @@ func (f *fixture) run(s step) {
 	if backgroundJob.MatchString(s.code) {
 		f.t.Cleanup(func() { _ = syscall.Kill(-shell.PID(), syscall.SIGKILL) }) // fails if the jobs have ended
 	}
-	code, err := shell.Wait(f.ctx())
+
+	ctx, cancel := context.WithTimeout(f.t.Context(), testwait.FileTimeout)
+	defer cancel()
+	code, err := shell.Wait(ctx)
 	stderr, _ := os.ReadFile(filepath.Join(dir, "stderr")) // missing only if bash failed, and then the log says why
 	output := shell.Log() + string(stderr)
 	f.t.Logf("line %d:\n%s\n%s", s.line, strings.TrimSpace(s.code), output)

@@ -10,6 +10,10 @@ import (
 // a tight timeout fails a correct one on a busy machine.
 const Timeout = time.Minute
 
+// FileTimeout limits a wait that may include the conversion of a file. Converters run at a low priority, so they are slow on a busy
+// machine. The node gives such a request 5 minutes.
+const FileTimeout = 5*time.Minute + Timeout
+
 // The pause between polls grows with the time already waited, so that costly conditions don't starve the work that they wait for.
 const (
 	minPause = 5 * time.Millisecond
