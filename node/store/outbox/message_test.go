@@ -18,7 +18,7 @@ var unstoredFields = []string{
 	".VotedFor",            // the session sets it
 	".Choices.SharedSince", // only the Cloud API sets it
 	".Of.OwnOnly",          // it is set only in ReplyTo
-	".Of.ReadableGroups",   // likewise
+	".Of.ReadableGroups",   // it is set only in ReplyTo
 }
 
 // fillFields gives v and everything in it a value other than zero. Strings and numbers are all different. n counts the values.

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// returnGrace is how long a turn is kept for a sender that was told to come back for it.
+	// returnGrace is how long a turn is kept for a sender that is expected to retry.
 	returnGrace = 5 * time.Second
 	// maxDirectRun is how many turns in a row direct sends get before a waiting outbox is given one.
 	maxDirectRun = 3
@@ -20,7 +20,7 @@ const (
 // pacer gives out an account's turns. It does no I/O, reads no clock, and is safe for concurrent use.
 //
 // Messages leave in the order of their turns. A direct send takes the next turn if it can wait for it. If it can't, the outbox leaves that
-// turn to the caller's retry. The outbox doesn't wait here: it takes a turn that is free, or is told when to come back.
+// turn to the caller's retry. The outbox doesn't wait here: it takes a free turn, or gets the time of its next attempt.
 type pacer struct {
 	changed notify.Change // a turn has ended
 

@@ -9,7 +9,7 @@ import (
 	"session-manager/node/account"
 )
 
-// contend simulates senders that always have another message and come back when they are told to, a direct one a little late. It returns
+// contend simulates senders that always have another message and retry after the returned delay, a direct one a little late. It returns
 // who sent, as "d" for direct and "o" for the outbox.
 func contend(t *testing.T, interval, maxWait time.Duration, directSenders int) string {
 	t.Helper()
