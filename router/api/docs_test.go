@@ -23,7 +23,7 @@ var settingDescriptions = map[string]string{
 	"reject_calls":      "Rejects incoming calls with a busy signal.",
 	"reject_calls_text": "A message for callers that `reject_calls` rejected, up to 4,096 characters. Each gets it at most once an hour.",
 	"send_pace_ms": "The minimum time between messages, up to one hour, plus up to 50% jitter. An early send gets 429 `RATE_LIMITED`, " +
-		"or waits if it has `Prefer: wait=SECONDS`. A retry with the same `Idempotency-Key` doesn't wait.",
+		"or waits if it has `Prefer: wait=SECONDS`. A retry of a message that may have been sent doesn't wait.",
 	"outbox_pace_ms": "The minimum time between messages from the outbox, from 0 to one hour, plus up to 50% jitter. " +
 		"`send_pace_ms` also applies.",
 	"sending_hours": "The daily window in which the outbox sends, such as " +
