@@ -1,8 +1,9 @@
 package account
 
 import (
-	"errors"
 	"time"
+
+	"session-manager/node/codes"
 )
 
 // Change modifies an earlier message.
@@ -46,7 +47,7 @@ const DeleteWindow = 60 * time.Hour
 // Errors for a change that would have no effect. Nothing was sent.
 var (
 	// ErrDeleteClosed means that a message is too old to be deleted for everyone.
-	ErrDeleteClosed = errors.New("the message is too old to be deleted for everyone")
+	ErrDeleteClosed = codes.DeleteClosed.New("the message is too old to be deleted for everyone")
 	// ErrMessageDeleted means that a message has already been deleted for everyone.
-	ErrMessageDeleted = errors.New("the message has been deleted")
+	ErrMessageDeleted = codes.MessageDeleted.New("the message has been deleted")
 )

@@ -2,21 +2,25 @@ package account
 
 import (
 	"encoding/json"
-	"errors"
 	"strings"
 	"time"
+
+	"session-manager/node/codes"
 )
 
 // Errors of requests about channels. Nothing was sent.
 var (
 	// ErrChannelUnknown means that no channel has this ID or invite code.
-	ErrChannelUnknown = errors.New("channel not found")
+	ErrChannelUnknown = codes.ChannelUnknown.New("channel not found")
 	// ErrNotChannelAdmin means that the account may not post to the channel.
-	ErrNotChannelAdmin = errors.New("only the owner and the admins of a channel can post to it")
+	ErrNotChannelAdmin = codes.NotAdmin.NewWithMessage("only the owner and the admins of a channel can post to it",
+		"Only the owner and the admins of a channel can post to it")
 	// ErrPostUnknown means that the channel has no post with this server ID, or that the post was deleted.
-	ErrPostUnknown = errors.New("post not found")
+	ErrPostUnknown = codes.MessageNotFound.NewWithMessage("post not found",
+		"The channel has no post with this server_id")
 	// ErrReactionNotAllowed means that the channel's settings forbid a reaction.
-	ErrReactionNotAllowed = errors.New("the channel does not allow this reaction")
+	ErrReactionNotAllowed = codes.RecipientRefused.NewWithMessage("the channel does not allow this reaction",
+		"The channel does not allow this reaction; see reactions in GET /channels/{id}")
 )
 
 // IsChannel reports whether a recipient is written as the JID of a channel. It doesn't validate the JID.

@@ -1,8 +1,9 @@
 package account
 
 import (
-	"errors"
 	"time"
+
+	"session-manager/node/codes"
 )
 
 // WhatsApp's apps enforce these limits. Its server can't, because app state is encrypted.
@@ -16,13 +17,13 @@ const (
 // Errors of the commands in this file. Nothing was changed.
 var (
 	// ErrPinLimit means that MaxPinnedChats other chats are pinned.
-	ErrPinLimit = errors.New("too many chats are pinned")
+	ErrPinLimit = codes.PinLimit.New("too many chats are pinned")
 	// ErrLabelLimit means that the account has MaxLabels labels.
-	ErrLabelLimit = errors.New("the account has too many labels")
+	ErrLabelLimit = codes.LabelLimit.New("the account has too many labels")
 	// ErrLabelExists means that another label has the same name.
-	ErrLabelExists = errors.New("a label with this name exists")
+	ErrLabelExists = codes.LabelExists.New("a label with this name exists")
 	// ErrLabelUnknown means that the label doesn't exist or was deleted.
-	ErrLabelUnknown = errors.New("label not found")
+	ErrLabelUnknown = codes.LabelNotFound.New("label not found")
 )
 
 // MutedForever is the end of a mute that doesn't end. It is later than any other.

@@ -1,15 +1,16 @@
 package account
 
 import (
-	"errors"
 	"fmt"
+
+	"session-manager/node/codes"
 )
 
 var (
 	// ErrNotACommunity means that an ordinary group was named in place of a community.
-	ErrNotACommunity = errors.New("the group is not a community")
+	ErrNotACommunity = codes.NotACommunity.New("the group is not a community")
 	// ErrAlreadyLinked means that a group belongs to another community.
-	ErrAlreadyLinked = errors.New("the group belongs to another community")
+	ErrAlreadyLinked = codes.AlreadyLinked.New("the group belongs to another community")
 	// ErrCommunityHasNoChat means that a community was named as a recipient. It wraps ErrInvalidRecipient.
 	ErrCommunityHasNoChat = fmt.Errorf("%w: a community has no chat; use its announcement group", ErrInvalidRecipient)
 )

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"session-manager/node/codes"
 	"session-manager/node/ownership"
 )
 
@@ -15,66 +16,73 @@ var (
 	// ErrNotReady means that the session can't send in its current state.
 	ErrNotReady = errors.New("the account is not ready")
 	// ErrInvalidRecipient means that the recipient is neither a phone number nor a JID.
-	ErrInvalidRecipient = errors.New("invalid recipient")
+	ErrInvalidRecipient = codes.InvalidRecipient.New("invalid recipient")
 	// ErrInvalidMessage means that a message is invalid. The wrapping error gives the reason.
-	ErrInvalidMessage = errors.New("invalid message")
+	ErrInvalidMessage = codes.InvalidRequest.New("invalid message")
 	// ErrFileTooLarge means that a file exceeds the size limit of the node or of WhatsApp.
-	ErrFileTooLarge = errors.New("the file is too large")
+	ErrFileTooLarge = codes.MediaTooLarge.New("the file is too large")
 	// ErrFileUnsupported means that a file can't be sent as the requested type. The wrapping error lists what is
 	// supported.
-	ErrFileUnsupported = errors.New("unsupported file")
+	ErrFileUnsupported = codes.MediaUnsupported.New("unsupported file")
 	// ErrFetchFailed means that a file could not be fetched from its URL.
-	ErrFetchFailed = errors.New("the file could not be fetched")
+	ErrFetchFailed = codes.MediaFetchFailed.New("the file could not be fetched")
 	// ErrUploadFailed means that none of WhatsApp's media hosts accepted the file.
-	ErrUploadFailed = errors.New("uploading the file to WhatsApp failed")
+	ErrUploadFailed = codes.UploadFailed.New("uploading the file to WhatsApp failed")
 	// ErrMediaBusy means that too many file transfers are in flight.
-	ErrMediaBusy = errors.New("this node is transferring too many files")
+	ErrMediaBusy = codes.MediaBusy.New("this node is transferring too many files")
 	// ErrNoFile means that no file is known for a message.
-	ErrNoFile = errors.New("no file was found for this message")
+	ErrNoFile = codes.MediaUnknown.New("no file was found for this message")
 	// ErrReceivedFile means that a caller who may not read received messages asked to send the file of one.
 	ErrReceivedFile = errors.New("the file was received from another person")
 	// ErrFileGone means that WhatsApp's media hosts no longer have a file.
-	ErrFileGone = errors.New("WhatsApp no longer has the file")
+	ErrFileGone = codes.MediaGone.NewWithMessage("WhatsApp no longer has the file",
+		"This file has expired at WhatsApp, or is about to; send the file itself instead")
 	// ErrPhoneOffline means that the account's phone didn't respond.
-	ErrPhoneOffline = errors.New("the account's phone is not responding")
+	ErrPhoneOffline = codes.PhoneOffline.New("the account's phone is not responding")
 	// ErrEditClosed means that a message is too old to be edited.
-	ErrEditClosed = errors.New("a message can be edited for only 15 minutes")
+	ErrEditClosed = codes.EditClosed.New("a message can be edited for only 15 minutes")
 	// ErrNotAdmin means that only admins of the group may do this.
-	ErrNotAdmin = errors.New("only group admins can do this")
+	ErrNotAdmin = codes.NotAdmin.New("only group admins can do this")
 	// ErrInvalidCountry means that the default country is not a valid country code.
-	ErrInvalidCountry = errors.New("default_country must be a two-letter country code, such as AR")
+	ErrInvalidCountry = codes.InvalidRequest.New("default_country must be a two-letter country code, such as AR")
 	// ErrNoRecipientDevice means that the message couldn't be encrypted for any of the recipient's devices.
-	ErrNoRecipientDevice = errors.New("message reached no device of the recipient")
+	ErrNoRecipientDevice = codes.SendFailed.NewWithMessage("message reached no device of the recipient",
+		"Message reached no device of the recipient")
 	// ErrNotOnWhatsApp means that the number has no WhatsApp account.
-	ErrNotOnWhatsApp = errors.New("number is not on WhatsApp")
+	ErrNotOnWhatsApp = codes.NotOnWhatsApp.New("number is not on WhatsApp")
 	// ErrLIDUnknown means that no WhatsApp account has this LID.
-	ErrLIDUnknown = errors.New("WhatsApp has no user with this LID")
+	ErrLIDUnknown = codes.NotOnWhatsApp.NewWithMessage("WhatsApp has no user with this LID",
+		"WhatsApp has no user with this LID")
 	// ErrGroupUnknown means that the group doesn't exist.
-	ErrGroupUnknown = errors.New("group not found")
+	ErrGroupUnknown = codes.GroupUnknown.New("group not found")
 	// ErrNotInGroup means that the account is not in the group.
-	ErrNotInGroup = errors.New("this account is not in the group")
+	ErrNotInGroup = codes.RecipientRefused.NewWithMessage("this account is not in the group",
+		"This account is not in the group")
 	// ErrAdminsOnly means that only admins may write to the group, and the account isn't one.
-	ErrAdminsOnly = errors.New("only admins can send messages to the group")
+	ErrAdminsOnly = codes.RecipientRefused.NewWithMessage("only admins can send messages to the group",
+		"Only admins can send messages to this group")
 	// ErrGroupChanged means that the group was changed concurrently.
-	ErrGroupChanged = errors.New("the group was changed concurrently")
+	ErrGroupChanged = codes.GroupChanged.New("the group was changed concurrently")
 	// ErrGroupFull means that a group has reached its member limit.
-	ErrGroupFull = errors.New("the group is full")
+	ErrGroupFull = codes.GroupFull.New("the group is full")
 	// ErrInviteRevoked means that an invite link was revoked or never existed.
-	ErrInviteRevoked = errors.New("the invite link was revoked")
+	ErrInviteRevoked = codes.InviteRevoked.New("the invite link was revoked")
 	// ErrNoPicture means that a person or group has no picture.
-	ErrNoPicture = errors.New("there is no picture")
+	ErrNoPicture = codes.NoPicture.New("there is no picture")
 	// ErrPictureHidden means that a person hides their picture from the account.
-	ErrPictureHidden = errors.New("the picture is hidden from this account")
+	ErrPictureHidden = codes.PictureHidden.New("the picture is hidden from this account")
 	// ErrNoCall means that no call with this ID is ringing.
-	ErrNoCall = errors.New("the call is not ringing")
+	ErrNoCall = codes.CallUnknown.New("the call is not ringing")
 	// ErrNoResponse means that WhatsApp didn't respond to a query that the message depends on.
-	ErrNoResponse = errors.New("WhatsApp did not respond to a query")
+	ErrNoResponse = codes.WhatsAppUnavailable.NewWithMessage("WhatsApp did not respond to a query",
+		"WhatsApp did not respond, and the message was not sent; retry")
 	// ErrAppStateNotReady means that nothing was read or changed, because the account is not in sync with its phone.
-	ErrAppStateNotReady = errors.New("the account is not in sync with its phone")
+	ErrAppStateNotReady = codes.AppStateNotReady.New("the account is not in sync with its phone")
 	// ErrKeyReused means that the idempotency key was already used with a different body.
-	ErrKeyReused = errors.New("idempotency key was used for another message")
+	ErrKeyReused = codes.KeyReused.New("idempotency key was used for another message")
 	// ErrBusy means that the account's send queue is full.
-	ErrBusy = errors.New("too many messages are queued for this account")
+	ErrBusy = codes.SessionBusy.NewWithMessage("too many messages are queued for this account",
+		"Too many messages are queued for this account; retry")
 )
 
 // ErrDeleted means that the account is being deleted. Afterwards, its ID refers to a new account.
@@ -104,19 +112,20 @@ var (
 var (
 	// ErrStoreUnavailable means that the database is unreachable, read-only or full. Either nothing was written, or the
 	// commit wasn't confirmed.
-	ErrStoreUnavailable = errors.New("database unavailable")
+	ErrStoreUnavailable = codes.StoreUnavailable.NewWithMessage("database unavailable",
+		"Credential store unavailable, message not sent - retry")
 	// ErrStoreFailed means that the database is reachable but failed a statement for an unexpected reason. It matches
 	// ErrStoreUnavailable, because code handles both alike and only the message differs.
-	ErrStoreFailed error = storeFailed{}
+	ErrStoreFailed error = storeFailed{codes.StoreFailed.New("database query failed")}
 	// ErrValueRejected means that the database rejected a value. Nothing was written.
 	ErrValueRejected = errors.New("the database rejected a value")
 	// ErrCorrupt means that the account's stored credentials cannot be read.
 	ErrCorrupt = errors.New("stored credentials are corrupt")
 )
 
-type storeFailed struct{}
+type storeFailed struct{ error }
 
-func (storeFailed) Error() string        { return "database query failed" }
+func (e storeFailed) Unwrap() error      { return e.error }
 func (storeFailed) Is(target error) bool { return target == ErrStoreUnavailable }
 
 // RejectedError is an error code that WhatsApp's server returned for a message, or for a query that the message depends

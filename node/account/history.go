@@ -1,9 +1,10 @@
 package account
 
 import (
-	"errors"
 	"fmt"
 	"time"
+
+	"session-manager/node/codes"
 )
 
 // HistoryChunk is a chunk of an account's history that its phone has announced.
@@ -16,17 +17,18 @@ type HistoryChunk struct {
 // Errors of RequestHistory and RecoverMessage. Nothing was sent to the phone.
 var (
 	// ErrNoHistoryAnchor means that the event log has no message of the chat from which the phone would go back.
-	ErrNoHistoryAnchor = errors.New("the chat has no stored message that the phone can start from")
+	ErrNoHistoryAnchor = codes.NoHistoryAnchor.New("the chat has no stored message that the phone can start from")
 	// ErrNoSuchMessage means that the event log doesn't have the message that a request to the phone names.
-	ErrNoSuchMessage = errors.New("the chat has no stored message with this ID")
+	ErrNoSuchMessage = codes.MessageNotFound.New("the chat has no stored message with this ID")
 	// ErrMessageReadable means that the event log has the message's content.
-	ErrMessageReadable = errors.New("the message is readable")
+	ErrMessageReadable = codes.MessageReadable.New("the message is readable")
 	// ErrRecoveryClosed means that a message is too old for the phone to supply a copy.
-	ErrRecoveryClosed = errors.New("a message can be recovered for only 14 days")
+	ErrRecoveryClosed = codes.RecoveryClosed.New("a message can be recovered for only 14 days")
 	// ErrNotRecoverable means that phones never pass this kind of message to linked devices.
-	ErrNotRecoverable = errors.New("the phone doesn't share this kind of message")
+	ErrNotRecoverable = codes.NotRecoverable.New("the phone doesn't share this kind of message")
 	// ErrNoPhoneSession means that the device has no Signal session with its phone yet.
-	ErrNoPhoneSession = errors.New("the account has not exchanged any message with its phone yet")
+	ErrNoPhoneSession = codes.PhoneOffline.NewWithMessage("the account has not exchanged any message with its phone yet",
+		"The account has no encrypted session with its phone yet; send any message, then retry")
 )
 
 // HistoryPendingError means that the phone hasn't answered the account's previous request for history.

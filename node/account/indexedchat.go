@@ -2,11 +2,12 @@ package account
 
 import (
 	"cmp"
-	"errors"
+
+	"session-manager/node/codes"
 )
 
 // ErrIndexing means that a lookup needs events that haven't been indexed yet, which happens for a while after an upgrade.
-var ErrIndexing = errors.New("the account's older messages are still being indexed")
+var ErrIndexing = codes.Indexing.New("the account's older messages are still being indexed")
 
 // Place orders an account's messages in time.
 type Place struct {

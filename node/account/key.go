@@ -1,8 +1,9 @@
 package account
 
 import (
-	"errors"
 	"time"
+
+	"session-manager/node/codes"
 )
 
 // Key is an API key that is stored in the database, so all nodes accept it.
@@ -15,4 +16,4 @@ type Key struct {
 }
 
 // ErrNameTaken means that a key with that name already exists.
-var ErrNameTaken = errors.New("a key with that name already exists")
+var ErrNameTaken = codes.KeyExists.New("a key with that name already exists")

@@ -1,12 +1,13 @@
 package account
 
 import (
-	"errors"
 	"time"
+
+	"session-manager/node/codes"
 )
 
 // ErrOptedOut means that a message was not sent because its recipient is on the account's opt-out list.
-var ErrOptedOut = errors.New("the recipient has opted out")
+var ErrOptedOut = codes.RecipientOptedOut.New("the recipient has opted out")
 
 // OptOutSource says how a person came to be added to the opt-out list, or removed from it.
 type OptOutSource string

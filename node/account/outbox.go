@@ -25,17 +25,18 @@ const (
 // Errors of the outbox.
 var (
 	// ErrOutboxFull means that an item would exceed MaxOutboxItems or MaxOutboxBytes. The wrapping error says which.
-	ErrOutboxFull = errors.New("the outbox is full")
+	ErrOutboxFull = codes.OutboxFull.New("the outbox is full")
 	// ErrNoOutboxItem means that the account has no item with an ID.
-	ErrNoOutboxItem = errors.New("outbox item not found")
+	ErrNoOutboxItem = codes.OutboxItemNotFound.New("outbox item not found")
 	// ErrOutboxItemSent means that an item can't be canceled, because its message may have been sent.
-	ErrOutboxItemSent = errors.New("the outbox item may have been sent")
+	ErrOutboxItemSent = codes.OutboxAlreadySent.New("the outbox item may have been sent")
 	// ErrOutboxItemGone means that a message was not sent because its item was canceled, has expired or was deleted.
 	ErrOutboxItemGone = errors.New("the outbox item is no longer queued")
 	// ErrExpiresEarly means that an item would expire before it can be sent.
-	ErrExpiresEarly = errors.New("expires_at must be later than send_at and in the future; by default, it is 24 hours after send_at")
+	ErrExpiresEarly = codes.InvalidRequest.New(
+		"expires_at must be later than send_at and in the future; by default, it is 24 hours after send_at")
 	// ErrNoAccount means that an account doesn't exist.
-	ErrNoAccount = errors.New("the account does not exist")
+	ErrNoAccount = codes.SessionNotFound.New("the account does not exist")
 )
 
 // OutboxState is the state of an outbox item. The values are stored, and shown in the API.

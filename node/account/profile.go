@@ -1,8 +1,9 @@
 package account
 
 import (
-	"errors"
 	"time"
+
+	"session-manager/node/codes"
 )
 
 // Profile is the account's own profile.
@@ -60,7 +61,7 @@ type BusinessHours struct {
 }
 
 // ErrNoBusinessProfile means that a person doesn't use WhatsApp Business.
-var ErrNoBusinessProfile = errors.New("there is no business profile")
+var ErrNoBusinessProfile = codes.NoBusinessProfile.New("there is no business profile")
 
 // Commands about profiles and timers. Besides the errors that a command lists, each can fail with an error of SendMessage.
 type (

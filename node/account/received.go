@@ -49,5 +49,5 @@ type GoneError struct{ Command Reupload }
 
 func (*GoneError) Error() string { return ErrFileGone.Error() }
 
-// Is reports whether target is ErrFileGone.
-func (*GoneError) Is(target error) bool { return target == ErrFileGone }
+// Unwrap returns ErrFileGone.
+func (*GoneError) Unwrap() error { return ErrFileGone }

@@ -1,7 +1,6 @@
 package account
 
 import (
-	"errors"
 	"fmt"
 	"net/url"
 	"slices"
@@ -9,6 +8,8 @@ import (
 	"time"
 	"unicode"
 	"unicode/utf8"
+
+	"session-manager/node/codes"
 )
 
 // Settings are the settings of one account. A zero field selects the node's default.
@@ -66,7 +67,7 @@ const (
 )
 
 // ErrInvalidSetting means that a setting has an invalid value.
-var ErrInvalidSetting = errors.New("invalid setting")
+var ErrInvalidSetting = codes.InvalidSetting.New("invalid setting")
 
 const (
 	// maxDeviceName is the number of characters of a device name that a phone shows.

@@ -156,7 +156,7 @@ type Restriction struct {
 	Since  time.Time `json:"Since,omitzero"`
 }
 
-// Session is a running session, as the router uses it. The errorTable in router/api maps its errors to responses.
+// Session is a running session, as the router uses it. Its errors carry the codes of their responses; see codes.Of.
 type Session interface {
 	// Wake reports a request for the account. It wakes a resting session whose state a caller has already seen, but
 	// doesn't shorten a backoff between connection attempts.

@@ -1,13 +1,14 @@
 package account
 
 import (
-	"errors"
 	"time"
+
+	"session-manager/node/codes"
 )
 
 // ErrStorageFull means that an account's undelivered events and unfinished outbox items have reached --account-storage. Nothing was sent
 // or queued.
-var ErrStorageFull = errors.New("the account has reached its storage limit")
+var ErrStorageFull = codes.AccountStorageFull.New("the account has reached its storage limit")
 
 // Storage is how much an account stores in the database.
 type Storage struct {

@@ -1,9 +1,10 @@
 package account
 
 import (
-	"errors"
 	"fmt"
 	"time"
+
+	"session-manager/node/codes"
 )
 
 // WhatsApp's statuses are called stories in the API and in the code, because "status" already means the state of an account.
@@ -96,11 +97,11 @@ type StoredStory struct {
 // Errors about statuses, after which nothing was sent.
 var (
 	// ErrStoryPrivacy means that the status privacy on the account's phone would change who gets a status or its deletion.
-	ErrStoryPrivacy = errors.New("the status privacy on the phone overrides the recipients")
+	ErrStoryPrivacy = codes.StoryPrivacy.New("the status privacy on the phone overrides the recipients")
 	// ErrStoryNoRecipients means that everyone was left out. The wrapping error gives the reasons.
-	ErrStoryNoRecipients = errors.New("none of the recipients can get the status")
+	ErrStoryNoRecipients = codes.StoryNoRecipients.New("none of the recipients can get the status")
 	// ErrStoryNotFound means that the account has posted no status with this ID through the API, or that it has expired.
-	ErrStoryNotFound = errors.New("status not found")
+	ErrStoryNotFound = codes.StoryNotFound.New("status not found")
 )
 
 // StoryLimitError means that a status was not posted because it would exceed MaxStoryAudience. The same request fits from Until on.

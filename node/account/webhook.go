@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"session-manager/node/codes"
 )
 
 // MaxWebhooks limits the webhooks of one account, and separately those for all accounts.
@@ -59,9 +61,9 @@ type StartPoint struct {
 // Webhook errors.
 var (
 	// ErrNoWebhook means that no webhook has that ID.
-	ErrNoWebhook = errors.New("webhook not found")
+	ErrNoWebhook = codes.WebhookNotFound.New("webhook not found")
 	// ErrInvalidWebhook means that a webhook's configuration is invalid. The wrapping error gives the reason.
-	ErrInvalidWebhook = errors.New("invalid webhook")
+	ErrInvalidWebhook = codes.InvalidWebhook.New("invalid webhook")
 	// ErrTooManyWebhooks means that an account has MaxWebhooks already. It wraps ErrInvalidWebhook.
 	ErrTooManyWebhooks = fmt.Errorf("%w: the limit of %d webhooks is reached; delete one before you create another",
 		ErrInvalidWebhook, MaxWebhooks)
@@ -70,7 +72,7 @@ var (
 	// ErrTooManyTests means that a test event or a challenge wasn't sent, because too many others are in flight.
 	ErrTooManyTests = errors.New("too many webhook tests and verifications are in progress; retry")
 	// ErrUnverified means that an endpoint didn't echo the verification challenge. The wrapping error gives the reason.
-	ErrUnverified = errors.New("the endpoint failed webhook verification")
+	ErrUnverified = codes.WebhookUnverified.New("the endpoint failed webhook verification")
 )
 
 // Cursor is a webhook's position in an account's event log.

@@ -66,20 +66,10 @@ func (h *Handler) reject(req *call.Request, err error) call.Response {
 		return req.RejectScope(scope.missing, scope.Error())
 	}
 	switch {
-	case errors.Is(err, account.ErrInvalidWebhook):
-		return req.Reject(codes.InvalidWebhook, err.Error())
 	case errors.Is(err, errInvalidKey), errors.Is(err, keys.ErrInvalidName):
 		return req.Reject(codes.InvalidRequest, err.Error())
-	case errors.Is(err, account.ErrUnverified):
-		return req.Reject(codes.WebhookUnverified, err.Error())
 	case errors.Is(err, account.ErrTooManyTests):
 		return req.Reject(codes.ServerBusy, err.Error())
-	case errors.Is(err, account.ErrNoWebhook):
-		return req.Reject(codes.WebhookNotFound)
-	case errors.Is(err, errExpired):
-		return req.Reject(codes.AlreadyExpired)
-	case errors.Is(err, account.ErrNameTaken):
-		return req.Reject(codes.KeyExists)
 	}
 	return rest.RejectError(h.cfg.Log, req, err)
 }

@@ -99,7 +99,7 @@ func (h *Handler) ListKeys(ctx context.Context, req *call.Request) call.Response
 
 var errInvalidKey = errors.New(`want {"name":"shop","clientes":"51,52","scopes":"read,send","expires_at":"2026-12-31T00:00:00Z"}`)
 
-var errExpired = errors.New("the key has already expired")
+var errExpired = codes.AlreadyExpired.New("the key has already expired")
 
 // CreateKey handles POST /keys. The new key is valid on all nodes, and appears only in this response.
 func (h *Handler) CreateKey(ctx context.Context, req *call.Request) call.Response {

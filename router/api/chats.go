@@ -104,7 +104,7 @@ func (h *Handler) Messages(ctx context.Context, req *call.Request) call.Response
 }
 
 // errNoMessage is the error with which a read makes readChats respond with MESSAGE_NOT_FOUND.
-var errNoMessage = errors.New("message not found")
+var errNoMessage = codes.MessageNotFound.New("message not found")
 
 // Message handles GET /messages/{id}.
 func (h *Handler) Message(ctx context.Context, req *call.Request) call.Response {
@@ -197,8 +197,6 @@ func (h *Handler) readChats(
 	switch {
 	case errors.Is(err, chats.ErrCursor):
 		return req.Reject(codes.InvalidRequest, err.Error())
-	case errors.Is(err, errNoMessage):
-		return req.Reject(codes.MessageNotFound)
 	case err != nil:
 		return rest.RejectError(h.Log, req, err)
 	}

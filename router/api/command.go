@@ -35,8 +35,6 @@ func RejectCommand(req *call.Request, err error) call.Response {
 			"This account has reached its daily limit of number checks; wait for Retry-After, or send without checking")
 	case errors.As(err, &pending):
 		return req.RejectFor(pending.Remaining, codes.HistoryPending)
-	case errors.Is(err, account.ErrInvalidCountry):
-		return req.Reject(codes.InvalidRequest, err.Error())
 	case errors.Is(err, account.ErrNoResponse):
 		return req.Reject(codes.WhatsAppUnavailable)
 	case errors.Is(err, ownership.ErrUnknownOutcome):

@@ -2,6 +2,7 @@ package api
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 	"time"
@@ -13,108 +14,44 @@ import (
 	"session-manager/router/internal/rest"
 )
 
-// errorRow maps a session error to a response.
-type errorRow struct {
-	err     error       // nil matches every error
-	code    *codes.Code // nil means retry on the next owner
-	message string      // defaults to the code's text, and then to the error's
+// moveErrors mean that the session has ended on this node.
+var moveErrors = []error{
+	ownership.ErrFenced, ownership.ErrLeaseLost, ownership.ErrNotOwner, ownership.ErrReleased, ownership.ErrDraining,
+	ownership.ErrHandedOver,
 }
 
-// errorTable maps session errors to responses. The first row that matches with errors.Is wins, so an error must come
-// before any cause that it may wrap. 503 means that nothing was done and a retry is safe; 504 means that the outcome is
-// unknown.
-var errorTable = []errorRow{
-	{ownership.ErrUnknownOutcome, codes.OutcomeUnknown,
-		"WhatsApp did not acknowledge in time - outcome unknown, repeat with the same Idempotency-Key"},
-	{err: ownership.ErrFenced},
-	{err: ownership.ErrLeaseLost},
-	{err: ownership.ErrNotOwner},
-	{err: ownership.ErrReleased},
-	{err: ownership.ErrDraining},
-	{err: ownership.ErrHandedOver},
-	{err: account.ErrInvalidRecipient, code: codes.InvalidRecipient},
-	{err: account.ErrInvalidMessage, code: codes.InvalidRequest},
-	{err: account.ErrFileTooLarge, code: codes.MediaTooLarge},
-	{err: account.ErrFileUnsupported, code: codes.MediaUnsupported},
-	{err: account.ErrFetchFailed, code: codes.MediaFetchFailed},
-	{err: account.ErrUploadFailed, code: codes.UploadFailed},
-	{err: account.ErrMediaBusy, code: codes.MediaBusy},
-	{err: account.ErrNoFile, code: codes.MediaUnknown},
-	{err: account.ErrPhoneOffline, code: codes.PhoneOffline},
-	{account.ErrFileGone, codes.MediaGone, "This file has expired at WhatsApp, or is about to; send the file itself instead"},
-	{account.ErrNoPhoneSession, codes.PhoneOffline, "The account has no encrypted session with its phone yet; send any message, then retry"},
-	{err: account.ErrNoHistoryAnchor, code: codes.NoHistoryAnchor},
-	{err: account.ErrNoSuchMessage, code: codes.MessageNotFound},
-	{err: account.ErrMessageReadable, code: codes.MessageReadable},
-	{err: account.ErrRecoveryClosed, code: codes.RecoveryClosed},
-	{err: account.ErrNotRecoverable, code: codes.NotRecoverable},
-	{err: account.ErrEditClosed, code: codes.EditClosed},
-	{err: account.ErrDeleteClosed, code: codes.DeleteClosed},
-	{err: account.ErrMessageDeleted, code: codes.MessageDeleted},
-	{err: account.ErrNotAdmin, code: codes.NotAdmin},
-	{account.ErrNoRecipientDevice, codes.SendFailed, "Message reached no device of the recipient"},
-	{err: account.ErrNotOnWhatsApp, code: codes.NotOnWhatsApp},
-	{account.ErrLIDUnknown, codes.NotOnWhatsApp, "WhatsApp has no user with this LID"},
-	{err: account.ErrGroupUnknown, code: codes.GroupUnknown},
-	{err: account.ErrChannelUnknown, code: codes.ChannelUnknown},
-	{account.ErrNotChannelAdmin, codes.NotAdmin, "Only the owner and the admins of a channel can post to it"},
-	{account.ErrPostUnknown, codes.MessageNotFound, "The channel has no post with this server_id"},
-	{account.ErrReactionNotAllowed, codes.RecipientRefused, "The channel does not allow this reaction; see reactions in GET /channels/{id}"},
-	{err: account.ErrGroupChanged, code: codes.GroupChanged},
-	{err: account.ErrGroupFull, code: codes.GroupFull},
-	{err: account.ErrNotACommunity, code: codes.NotACommunity},
-	{err: account.ErrAlreadyLinked, code: codes.AlreadyLinked},
-	{err: account.ErrInviteRevoked, code: codes.InviteRevoked},
-	{err: account.ErrNoPicture, code: codes.NoPicture},
-	{err: account.ErrNoBusinessProfile, code: codes.NoBusinessProfile},
-	{err: account.ErrPictureHidden, code: codes.PictureHidden},
-	{err: account.ErrNoCall, code: codes.CallUnknown},
-	{err: account.ErrPinLimit, code: codes.PinLimit},
-	{err: account.ErrLabelLimit, code: codes.LabelLimit},
-	{err: account.ErrLabelExists, code: codes.LabelExists},
-	{err: account.ErrLabelUnknown, code: codes.LabelNotFound},
-	{account.ErrNotInGroup, codes.RecipientRefused, "This account is not in the group"},
-	{account.ErrAdminsOnly, codes.RecipientRefused, "Only admins can send messages to this group"},
-	{account.ErrNoResponse, codes.WhatsAppUnavailable, "WhatsApp did not respond, and the message was not sent; retry"},
-	{err: account.ErrAppStateNotReady, code: codes.AppStateNotReady},
-	{err: account.ErrOptedOut, code: codes.RecipientOptedOut},
-	{err: account.ErrStorageFull, code: codes.AccountStorageFull},
-	{err: account.ErrStoryPrivacy, code: codes.StoryPrivacy},
-	{err: account.ErrStoryNoRecipients, code: codes.StoryNoRecipients},
-	{err: account.ErrStoryNotFound, code: codes.StoryNotFound},
-	{err: account.ErrKeyReused, code: codes.KeyReused},
-	{err: account.ErrIndexing, code: codes.Indexing},
-	{err: account.ErrStoreFailed, code: codes.StoreFailed},
-	{account.ErrStoreUnavailable, codes.StoreUnavailable, "Credential store unavailable, message not sent - retry"},
-	{account.ErrBusy, codes.SessionBusy, "Too many messages are queued for this account; retry"},
-	{nil, codes.SendFailed, ""},
-}
+// describe returns the code and the message for a session's error. The code is nil if the request should go to the next owner.
+func describe(err error) (code *codes.Code, message string) {
+	switch {
+	case errors.Is(err, ownership.ErrUnknownOutcome): // whatever its cause, because any other code promises that nothing was done
+		return codes.OutcomeUnknown, "WhatsApp did not acknowledge in time - outcome unknown, repeat with the same Idempotency-Key"
+	case slices.ContainsFunc(moveErrors, func(moved error) bool { return errors.Is(err, moved) }):
+		return nil, ""
+	}
 
-// rowOf returns the first row of errorTable that matches err.
-func rowOf(err error) errorRow {
-	return errorTable[slices.IndexFunc(errorTable, func(r errorRow) bool { return r.err == nil || errors.Is(err, r.err) })]
+	if code, message = codes.Of(err); code == nil {
+		return codes.SendFailed, fmt.Sprint(err)
+	}
+	return code, message
 }
 
 // storagePause is the Retry-After for an account at its storage limit. Nothing tells when its webhooks or its outbox will catch up.
 const storagePause = 10 * time.Second
 
-// RejectError returns the response that errorTable specifies for err.
+// RejectError returns the response to a session's error.
 func RejectError(req *call.Request, err error) call.Response {
-	r := rowOf(err)
+	code, message := describe(err)
 	fetch, isFetch := errors.AsType[*account.FetchError](err)
+
 	switch {
-	case r.code == nil:
+	case code == nil:
 		return call.NotStarted(reasonMoved + ": " + err.Error())
-	case r.code == codes.MediaFetchFailed && isFetch:
+	case code == codes.MediaFetchFailed && isFetch:
 		return rejectFetch(req, fetch)
-	case r.code == codes.AccountStorageFull:
-		return req.RejectFor(storagePause, r.code)
-	case r.message != "":
-		return req.Reject(r.code, r.message)
-	case r.code.Text != "":
-		return req.Reject(r.code)
+	case code == codes.AccountStorageFull:
+		return req.RejectFor(storagePause, code)
 	}
-	return req.Reject(r.code, err.Error())
+	return req.Reject(code, message)
 }
 
 // rejectSend maps the error of a send, or of a lookup that preceded it, to a response.
@@ -226,8 +163,11 @@ func rejectFetch(req *call.Request, err *account.FetchError) call.Response {
 	return call.JSON(codes.MediaFetchFailed.Status, body)
 }
 
-// CodeOf returns the code that errorTable specifies for err, or nil if the request should go to the next owner.
-func CodeOf(err error) *codes.Code { return rowOf(err).code }
+// CodeOf returns the code for a session's error, or nil if the request should go to the next owner.
+func CodeOf(err error) *codes.Code {
+	code, _ := describe(err)
+	return code
+}
 
 // OwnerMoved reports whether err means that the session has ended here, so that the request should go to the next owner.
-func OwnerMoved(err error) bool { return rowOf(err).code == nil }
+func OwnerMoved(err error) bool { return CodeOf(err) == nil }

@@ -170,7 +170,7 @@ func rejectPairing(req *call.Request, err error) call.Response {
 		return req.Reject(codes.InvalidRequest, err.Error())
 	case limited:
 		return rejectWhatsAppError(req, rejected)
-	case rowOf(err).code == nil:
+	case OwnerMoved(err):
 		return RejectError(req, err)
 	}
 	return req.Reject(codes.WhatsAppUnavailable, "Linking could not continue; retry: "+err.Error())

@@ -16,13 +16,19 @@ import (
 var mentionsRetry = regexp.MustCompile(`(?i)\b(retry|repeat)\b`)
 
 func TestDescribeSendErrorFollowsTheErrorTable(t *testing.T) {
-	for _, row := range errorTable {
-		if row.err == nil {
+	for _, code := range codes.All {
+		if code.Status == 0 {
 			continue
 		}
-		f, ok := DescribeSendError(fmt.Errorf("sending: %w", row.err))
-		if ok != (row.code != nil) || f.Code != row.code || ok && f.Message == "" || mentionsRetry.MatchString(f.Message) {
-			t.Errorf("%v: got %+v, %v", row.err, f, ok)
+		f, ok := DescribeSendError(fmt.Errorf("sending: %w", code.NewWithMessage("it failed", "It failed; retry later")))
+		if !ok || f.Code != code || f.Message == "" || mentionsRetry.MatchString(f.Message) {
+			t.Errorf("%s: got %+v, %v", code.Name, f, ok)
+		}
+	}
+
+	for _, err := range moveErrors {
+		if f, ok := DescribeSendError(fmt.Errorf("%w: %w", account.ErrStoreUnavailable, err)); ok {
+			t.Errorf("%v: got %+v, want a retry at the next owner", err, f)
 		}
 	}
 }

@@ -34,7 +34,7 @@ func (h *Handler) ReadSettings(ctx context.Context, req *call.Request, s account
 	switch err := s.Do(ctx, &account.ReloadSettings{}); {
 	case err == nil:
 		return call.NoContent
-	case rowOf(err).code == nil:
+	case OwnerMoved(err):
 		return RejectError(req, err)
 	}
 	return req.Reject(codes.StoreUnavailable)

@@ -138,16 +138,8 @@ func (h *Handler) fetch(ctx context.Context, req *call.Request, of account.FileR
 // rejectFile maps the error of a file request to a response.
 func (h *Handler) rejectFile(req *call.Request, err error) call.Response {
 	switch {
-	case errors.Is(err, account.ErrNoFile):
-		return req.Reject(codes.MediaUnknown)
 	case errors.Is(err, account.ErrFileGone):
 		return req.Reject(codes.MediaGone)
-	case errors.Is(err, account.ErrPhoneOffline):
-		return req.Reject(codes.PhoneOffline)
-	case errors.Is(err, account.ErrFileTooLarge):
-		return req.Reject(codes.MediaTooLarge)
-	case errors.Is(err, account.ErrMediaBusy):
-		return req.Reject(codes.MediaBusy)
 	case errors.Is(err, account.ErrFetchFailed):
 		return req.Reject(codes.WhatsAppUnavailable, "Downloading the file from WhatsApp failed; retry: "+err.Error())
 	}

@@ -101,35 +101,14 @@ func (h *handler) withStores(
 	}
 }
 
-// errorTable maps the errors of Store to their codes. A code without a text uses the error's.
-var errorTable = []struct {
-	err  error
-	code *codes.Code
-}{
-	{account.ErrNoAccount, codes.SessionNotFound},
-	{account.ErrDeleted, codes.SessionNotFound},
-	{account.ErrNoOutboxItem, codes.OutboxItemNotFound},
-	{account.ErrOutboxItemSent, codes.OutboxAlreadySent},
-	{account.ErrOutboxFull, codes.OutboxFull},
-	{account.ErrKeyReused, codes.KeyReused},
-	{account.ErrExpiresEarly, codes.InvalidRequest},
-}
-
 // reject returns the response to an error after which nothing has changed.
 func (h *handler) reject(req *call.Request, err error) call.Response {
-	for _, row := range errorTable {
-		switch {
-		case !errors.Is(err, row.err):
-		case row.code.Text == "":
-			return req.Reject(row.code, err.Error())
-		default:
-			return req.Reject(row.code)
-		}
-	}
-	if errors.Is(err, account.ErrStorageFull) {
+	switch {
+	case errors.Is(err, account.ErrStorageFull):
 		return api.RejectError(req, err)
-	}
-	if errors.Is(err, account.ErrValueRejected) {
+	case errors.Is(err, account.ErrDeleted):
+		err = account.ErrNoAccount
+	case errors.Is(err, account.ErrValueRejected):
 		err = rest.InvalidError("The request contains a value that the database can't store")
 	}
 	return rest.RejectError(h.api.Log, req, err)

@@ -14,7 +14,6 @@ import (
 	"slices"
 	"time"
 
-	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/events/chats"
 	"session-manager/node/ownership"
@@ -90,9 +89,6 @@ func (e forbiddenError) Error() string {
 func (g *Guard) reject(req *call.Request, err error) call.Response {
 	if _, ok := errors.AsType[forbiddenError](err); ok {
 		return req.Reject(codes.Forbidden, err.Error())
-	}
-	if errors.Is(err, account.ErrInvalidRecipient) {
-		return req.Reject(codes.InvalidRecipient, err.Error())
 	}
 	return rest.RejectError(g.Log, req, err)
 }

@@ -47,61 +47,52 @@ var (
 	metaTemplateParams    = metaError{status: 400, code: 132000, title: "Number of parameters does not match"}
 )
 
-// errorTable maps every native error code to a Cloud API error, including codes that no Cloud API route can produce.
-var errorTable = []struct {
-	as metaError
-	of []*codes.Code
-}{
-	{metaInvalid, []*codes.Code{
-		codes.BadRequest, codes.MissingHeader, codes.InvalidHeader, codes.InvalidClientID, codes.RequestTimeout, codes.BodyTooLarge,
-		codes.Encoding, codes.HeaderTooLarge, codes.EventsExpired,
-	}},
-	{metaNotFound, []*codes.Code{
-		codes.NotFound, codes.MethodNotAllowed, codes.SessionNotFound, codes.MediaUnknown, codes.WebhookNotFound, codes.KeyNotFound,
-		codes.NodeNotFound, codes.NoPicture, codes.CallUnknown, codes.OutboxItemNotFound, codes.MessageNotFound, codes.ChannelUnknown,
-		codes.NoBusinessProfile, codes.LabelNotFound, codes.StoryNotFound,
-	}},
-	{metaInvalidToken, []*codes.Code{codes.Unauthorized}},
-	{metaForbidden, []*codes.Code{codes.Forbidden, codes.HostNotAllowed, codes.OriginNotAllowed, codes.NotAdmin, codes.PictureHidden}},
-	{metaInvalidParam, []*codes.Code{
-		codes.InvalidRequest, codes.InvalidRecipient, codes.TextTooLong, codes.KeyReused, codes.InvalidSetting, codes.InvalidPhone,
-		codes.InvalidWebhook, codes.KeyExists, codes.AlreadyExpired, codes.EditClosed, codes.GroupChanged, codes.GroupFull, codes.InviteRevoked,
-		codes.DeleteClosed, codes.MessageDeleted, codes.OutboxAlreadySent, codes.NoHistoryAnchor, codes.MessageReadable, codes.RecoveryClosed,
-		codes.NotRecoverable, codes.NotACommunity, codes.AlreadyLinked, codes.PinLimit, codes.LabelLimit, codes.LabelExists, codes.StoryPrivacy,
-		codes.StoryNoRecipients,
-	}},
-	{metaUndeliverable, []*codes.Code{codes.NotOnWhatsApp, codes.RecipientRefused}},
-	{metaOptedOut, []*codes.Code{codes.RecipientOptedOut}},
-	{metaUnknownGroup, []*codes.Code{codes.GroupUnknown}},
-	{metaSpamLimit, []*codes.Code{codes.ReachoutLocked, codes.NewChatLimit}},
-	{metaRateLimit, []*codes.Code{
-		codes.WhatsAppLimited, codes.RateLimited, codes.OutboxFull, codes.AccountStorageFull, codes.HistoryPending, codes.StoryLimit,
-	}},
-	{metaRejected, []*codes.Code{codes.SendRefused}},
-	{metaInternal, []*codes.Code{codes.InternalError, codes.CommandFailed, codes.SendFailed, codes.QRFailed}},
-	{metaUnknownOutcome, []*codes.Code{codes.OutcomeUnknown, codes.LogoutNotConfirmed, codes.SettingsNotApplied}},
-	{metaUploadFailed, []*codes.Code{codes.MediaFetchFailed, codes.MediaTooLarge, codes.MediaUnsupported}},
-	{metaUploadUnavailable, []*codes.Code{codes.UploadFailed, codes.MediaBusy, codes.PhoneOffline}},
-	{metaDownloadFailed, []*codes.Code{codes.MediaGone}},
-	{metaNotRegistered, []*codes.Code{
-		codes.SessionNotReady, codes.SessionStopped, codes.QRNotAvailable, codes.QRNotRequired, codes.AlreadyConnected, codes.PasskeyRequired,
-		codes.PasskeyNotExpected, codes.PasskeyRefused, codes.PairingExpired, codes.LinkExpired, codes.LinkUsed, codes.TooManyPairingCodes,
-	}},
-	{metaUnsupportedType, []*codes.Code{codes.NotDelivered}},
-	{metaUnverified, []*codes.Code{codes.WebhookUnverified}},
-	{metaUnavailable, []*codes.Code{
-		codes.TooManyConnections, codes.SessionBusy, codes.OwnerUnavailable, codes.NotOwner, codes.NotReady, codes.ServerBusy, codes.NodeFull,
-		codes.TooManyUnpaired, codes.EtcdRefuses, codes.StoreUnavailable, codes.StoreFailed, codes.WhatsAppUnavailable, codes.CommandNotAccepted,
-		codes.Indexing, codes.AppStateNotReady,
-	}},
+// byStatus gives the usual Cloud API error for the status of a native one. Any other status means an invalid parameter.
+var byStatus = map[int]metaError{
+	401: metaInvalidToken,
+	403: metaForbidden,
+	404: metaNotFound,
+	429: metaRateLimit,
+	500: metaInternal,
+	503: metaUnavailable,
+	504: metaUnknownOutcome,
 }
 
-// metaErrors indexes errorTable by code name.
+// byCode lists the native codes for which the Cloud API has a better error than that of their status.
+var byCode = map[metaError][]*codes.Code{
+	metaInvalid: {
+		codes.BadRequest, codes.MissingHeader, codes.InvalidHeader, codes.InvalidClientID, codes.RequestTimeout, codes.BodyTooLarge,
+		codes.Encoding, codes.HeaderTooLarge, codes.EventsExpired,
+	},
+	metaNotFound:          {codes.MethodNotAllowed},
+	metaUndeliverable:     {codes.NotOnWhatsApp, codes.RecipientRefused},
+	metaOptedOut:          {codes.RecipientOptedOut},
+	metaUnknownGroup:      {codes.GroupUnknown},
+	metaSpamLimit:         {codes.ReachoutLocked, codes.NewChatLimit},
+	metaRejected:          {codes.SendRefused},
+	metaUnknownOutcome:    {codes.LogoutNotConfirmed},
+	metaUploadFailed:      {codes.MediaFetchFailed, codes.MediaTooLarge, codes.MediaUnsupported},
+	metaUploadUnavailable: {codes.UploadFailed, codes.MediaBusy, codes.PhoneOffline},
+	metaDownloadFailed:    {codes.MediaGone},
+	metaNotRegistered: {
+		codes.SessionNotReady, codes.SessionStopped, codes.QRNotAvailable, codes.QRNotRequired, codes.AlreadyConnected,
+		codes.PasskeyRequired, codes.PasskeyNotExpected, codes.PasskeyRefused, codes.PairingExpired, codes.LinkExpired, codes.LinkUsed,
+		codes.TooManyPairingCodes,
+	},
+	metaUnsupportedType: {codes.NotDelivered},
+	metaUnverified:      {codes.WebhookUnverified},
+	metaUnavailable:     {codes.NotOwner},
+}
+
+// metaErrors has the Cloud API error for the name of each native code.
 var metaErrors = func() map[string]metaError {
 	all := make(map[string]metaError)
-	for _, row := range errorTable {
-		for _, code := range row.of {
-			all[code.Name] = row.as
+	for _, code := range codes.All {
+		all[code.Name] = cmp.Or(byStatus[code.Status], metaInvalidParam)
+	}
+	for meta, list := range byCode {
+		for _, code := range list {
+			all[code.Name] = meta
 		}
 	}
 	return all

@@ -9,20 +9,18 @@ import (
 	"session-manager/router/call"
 )
 
-// Every native error code appears in the table exactly once.
-func TestEveryCodeHasACloudError(t *testing.T) {
-	rows := make(map[*codes.Code]int)
-	for _, row := range errorTable {
-		for _, code := range row.of {
-			rows[code]++
+func TestEveryCodeHasOneCloudError(t *testing.T) {
+	for meta, list := range byCode {
+		for _, code := range list {
+			if metaErrors[code.Name] != meta {
+				t.Errorf("%s is in the table twice", code.Name)
+			}
 		}
 	}
+
 	for _, code := range codes.All {
-		if want := min(1, code.Status); rows[code] != want {
-			t.Errorf("%s is in the table %d times, want %d", code.Name, rows[code], want)
-		}
-		if f := metaErrors[code.Name]; code.Status == 503 && f.status != 503 {
-			t.Errorf("%s is a 503, but maps to %d", code.Name, f.status)
+		if f := metaErrors[code.Name]; f.code == 0 || code.Status == 503 && f.status != 503 {
+			t.Errorf("%s is a %d, but maps to %+v", code.Name, code.Status, f)
 		}
 	}
 }

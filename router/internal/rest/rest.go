@@ -16,7 +16,7 @@ import (
 )
 
 // ErrStarting means that the node has not opened its store yet.
-var ErrStarting = errors.New("this node is starting")
+var ErrStarting = codes.NotReady.New("this node is starting")
 
 // InvalidError describes an invalid request. The caller sees its text.
 type InvalidError string
@@ -27,15 +27,13 @@ func (e InvalidError) Error() string { return string(e) }
 // know.
 func RejectError(log *slog.Logger, req *call.Request, err error) call.Response {
 	_, invalid := errors.AsType[InvalidError](err)
+	code, message := codes.Of(err)
+
 	switch {
-	case errors.Is(err, ErrStarting):
-		return req.Reject(codes.NotReady)
 	case invalid:
 		return req.Reject(codes.InvalidRequest, err.Error())
-	case errors.Is(err, account.ErrInvalidSetting):
-		return req.Reject(codes.InvalidSetting, err.Error())
-	case errors.Is(err, account.ErrIndexing):
-		return req.Reject(codes.Indexing)
+	case code != nil && !errors.Is(err, account.ErrStoreUnavailable):
+		return req.Reject(code, message)
 	case errors.Is(err, account.ErrDeleted):
 		return req.Reject(codes.SessionBusy, "This account's data is still being deleted; retry")
 	}
