@@ -198,7 +198,7 @@ func TestChats(t *testing.T) {
 	get("/chats/111/messages?limit=many", 400, "limit must be 1 to 500")
 	get("/chats/Ana/messages", 400, "INVALID_RECIPIENT")
 	get("/chats?cursor=Ev3", 400, "start again from the first page")
-	get("/chats?unread=1", 400, "unread must be true or false")
+	get("/chats?unread=2", 400, "unread must be true or false")
 	get("/chats?q="+strings.Repeat("a", 101), 400, "q must be at most 100 characters")
 	get("/chats?of=111", 400, "use q, unread, limit, cursor")
 	get("/messages/M2?chat=Ana", 400, "INVALID_RECIPIENT")

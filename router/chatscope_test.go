@@ -53,7 +53,7 @@ var chatProbes = map[string]chatProbe{
 		request: "/contacts", more: []string{"/contacts?q=optica", "/contacts?q=5511900000002@s.whatsapp.net"}, reveals: "5511900000002",
 	},
 	"GET /chats":    {request: "/chats", more: []string{"/chats?q=6666", "/chats?q=" + otherGroup, "/chats?unread=true"}},
-	"GET /messages": {request: "/messages?chat=CHAT", more: []string{"/messages", "/messages?chat=" + otherGroup + "&chat=" + ownGroup}},
+	"GET /messages": {request: "/messages?chat=CHAT", more: []string{"/messages"}},
 
 	"GET /messages/{id}": {request: "/messages/CHAT", own: "SAME", other: "OTHER",
 		more: []string{"/messages/SAME", "/messages/SAME?chat=", "/messages/SAME?chat=" + otherGroup}},

@@ -94,7 +94,8 @@ func (o *fakeOutbox) Items(
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, item := range o.items {
-		if item.ID > after && len(page) < limit && cmp.Or(f.State, item.State) == item.State && cmp.Or(f.Tag, item.Tag) == item.Tag {
+		hasState := f.States == nil || slices.Contains(f.States, item.State)
+		if item.ID > after && len(page) < limit && hasState && cmp.Or(f.Tag, item.Tag) == item.Tag {
 			page = append(page, item)
 		}
 	}

@@ -34,7 +34,7 @@ func TestSchemaOfFileDataMatchesTheDecoder(t *testing.T) {
 		"QUJD", "QUI=", "QQ==", "QQ", "+/+/", "-_-_", "QUJD\r\nQQ==\n", "data:text/csv;charset=utf-8;base64,QQ==",
 		"", "Q", "QUJDR", "QQ==QUJD", "data:text/csv,QUJD", "https://files.example/a",
 	} {
-		if _, _, err := forms.DecodeData(data); pattern.MatchString(data) != (err == nil) {
+		if _, err := forms.DecodeData(data); pattern.MatchString(data) != (err == nil) {
 			t.Errorf("%q: the schema accepts it: %t, but decoding returns %v", data, pattern.MatchString(data), err)
 		}
 	}

@@ -66,7 +66,7 @@ func TestListGroups(t *testing.T) {
 			!strings.Contains(got.body, `"next_cursor":null`) {
 			t.Errorf("unexpected response: %d %s", got.code, got.body)
 		}
-		for _, wrong := range []string{"limit=0", "limit=501", "limit=x", "cursor=x", "cursor=1@g.us", "exclude=members", "refresh=1", "page=2"} {
+		for _, wrong := range []string{"limit=0", "limit=501", "limit=x", "cursor=x", "cursor=1@g.us", "exclude=members", "refresh=2", "page=2"} {
 			got := fetch(t, "GET", "http://"+node.public+"/groups?"+wrong, "", cliente)
 			if got.code != 400 || !strings.Contains(got.body, "INVALID_REQUEST") {
 				t.Errorf("%s: %d %s", wrong, got.code, got.body)

@@ -39,8 +39,8 @@ func TestWrongFieldsAreNamedWithTheirPosition(t *testing.T) {
 	for _, row := range []struct{ path, body, want string }{
 		{"/webhooks", `{"url":"https://a.example","event":["message"]}`, `Unknown field \"event\" at line 1, column 28`},
 		{"/webhooks", `{"url":"https://a.example"} {"paused":true}`, `column 29: extra text follows`},
-		{"/keys", `{"name":"shop","clientes":51}`,
-			`Field \"clientes\" at line 1, column 16 must be a comma-separated string or a list of single values, not a number`},
+		{"/keys", `{"name":"shop","clientes":true}`,
+			`Field \"clientes\" at line 1, column 16 must be a comma-separated string or a list of single values, not true`},
 		{"/presence", `{"state":true}`, `Field \"state\" at line 1, column 2 must be a string, not true`},
 	} {
 		if a := fetch(t, "POST", "http://"+node.public+row.path, row.body, cliente); a.code != 400 || !strings.Contains(a.body, row.want) {

@@ -34,13 +34,13 @@ func TestKeyWithInvalidChatsIsNotCreated(t *testing.T) {
 	t.Parallel()
 	url := "http://" + start(t, newFixture(), func(c *Config) { c.Chat = parseChat }).public + "/keys"
 	for fields, want := range map[string]string{
-		`"chats":[]`:                                 "the list of chats is empty",
-		`"chats":""`:                                 "must be a list",
-		`"chats":[5491100000001]`:                    "must be a list in which each item is a string",
-		`"chats":[null]`:                             "chats: ",
-		`"chats":["7@lid","Ana"]`:                    "Ana",
-		`"chats":["7@lid,8@lid"]`:                    "7@lid,8@lid",
-		`"chats":["7@lid"],"scopes":"read,webhooks"`: "only the scopes read and send, not webhooks",
+		`"chats":[]`:              "the list of chats is empty",
+		`"chats":""`:              "must be a list",
+		`"chats":[true]`:          "must be a list in which each item is a string",
+		`"chats":[null]`:          "chats: ",
+		`"chats":["7@lid","Ana"]`: "Ana",
+		`"chats":["7@lid,8@lid"]`: "7@lid,8@lid",
+		`"chats":["7@lid"],"scopes":"read,webhooks"`:                         "only the scopes read and send, not webhooks",
 		`"chats":[` + strings.Repeat(`"7@lid",`, keys.MaxChats) + `"7@lid"]`: "at most 200 chats",
 	} {
 		got := fetch(t, "POST", url, `{"name":"bot","clientes":"51",`+fields+"}")

@@ -8,8 +8,22 @@ info:
 
     **Authentication.** Send an API key as `Authorization: Bearer KEY` or `X-API-Key: KEY`. Each operation names the scope that it requires.
 
-    **Accounts.** `X-Cliente-Id` selects the account. You choose its ID, which can be any positive integer. Headers and fields call an
+    **Accounts.** `X-Cliente-Id` selects the account. You choose its ID, an integer from 1 to 9007199254740991. Headers and fields call an
     account a *cliente*.
+
+    **Spellings.** The schemas show the usual form of each value. Bodies, forms and queries also accept these:
+
+    | Value | Other spellings |
+    |---|---|
+    | String | A whole number without a sign, such as `7` for `"7"` |
+    | Integer, number | In quotes, with an exponent, or with a zero fraction: `"86400"`, `86400.0` |
+    | Boolean | In quotes and in any case, or as `1`, `0`, `"t"` or `"f"` |
+    | Time | Any time with an offset, such as `2027-01-05 09:00-0300`; Unix seconds or milliseconds since 2001-09-09 |
+    | Phone number | With spaces, hyphens, periods or parentheses; with `+` or `00` in front; with a spreadsheet's `.0` at the end |
+    | Time of day, day, zone | `9:00`, `09:00:00`; `Monday`; `america/sao_paulo` |
+    | `state`, `owner` or `types` in a query | Several values, repeated or separated by commas; a state in any case, and `cancelled` |
+
+    Text must be UTF-8. Anything that would need a guess gets a 400 that names the field, such as a time without an offset.
 
     **Errors.** Handle errors by their `code`. A 503 means that the request had no effect, so retry it after `Retry-After`. A 502 or 504
     means that the outcome is unknown, so retry a message with the same `Idempotency-Key`. Any route can reject a malformed, slow or
@@ -840,6 +854,7 @@ paths:
         Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/CountryQuery"}
         - {$ref: "#/components/parameters/IdempotencyKey"}
         - name: Prefer
           in: header
@@ -931,6 +946,7 @@ paths:
         Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/CountryQuery"}
         - {$ref: "#/components/parameters/IdempotencyKey"}
       requestBody:
         required: true
@@ -949,6 +965,7 @@ paths:
               file:
                 summary: File from a URL
                 value: {to: "5491100000001", type: document, file: {url: "https://app.example/invoice.pdf"}, tag: invoices}
+              location: {summary: Location, value: {to: "5491100000001", type: location, latitude: -34.6037, longitude: -58.3816}}
           multipart/form-data: {schema: {$ref: "#/components/schemas/OutboxFileForm"}}
       responses:
         "202":
@@ -1620,11 +1637,11 @@ paths:
         - name: thumbnail
           in: query
           description: "`1` returns the small JPEG preview that came with the message."
-          schema: {type: string, enum: ["1"]}
+          schema: {type: string, enum: ["1", "0"]}
         - name: download
           in: query
           description: "`1` makes browsers save images, video and audio instead of displaying them."
-          schema: {type: string, enum: ["1"]}
+          schema: {type: string, enum: ["1", "0"]}
       responses:
         "200":
           description: The file, with the content type that its sender declared.
@@ -3488,6 +3505,7 @@ paths:
         Required scope: `send`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/CountryQuery"}
         - name: number
           in: path
           description: A phone number with its country code, or a JID.
@@ -3523,6 +3541,7 @@ paths:
         Required scope: `control`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/CountryQuery"}
         - name: number
           in: path
           description: A phone number with its country code, or a JID.
@@ -5882,6 +5901,11 @@ components:
       schema: {type: string, pattern: "^[!-~]{1,128}$"}
     RetryAfter: {description: How many seconds to wait before retrying., required: true, schema: {type: integer, minimum: 1}}
   parameters:
+    CountryQuery:
+      name: default_country
+      in: query
+      description: The country of a number that lacks a country code.
+      schema: {$ref: "#/components/schemas/DefaultCountry"}
     IdempotencyKey:
       name: Idempotency-Key
       in: header
@@ -6236,6 +6260,11 @@ components:
       type: object
       required: [contacts]
       properties: {contacts: {type: array, items: {$ref: "#/components/schemas/Person"}}}
+    DefaultCountry:
+      type: string
+      description: >-
+        The two-letter code of the country in which to read the recipient's number, such as `AR`. A number that starts with `+` or `00`
+        is read as it is. Digits that are valid both with and without a country code get 400.
     ByPerson:
       type: [boolean, "null"]
       description: >-
@@ -7085,8 +7114,8 @@ components:
             For programs. A code never changes; new ones are added.
             - `BAD_REQUEST` (400): The request is not valid HTTP
             - `MISSING_HEADER` (400): `X-Cliente-Id` is missing
-            - `INVALID_HEADER` (400): `X-Cliente-Id` is not a positive integer
-            - `INVALID_CLIENT_ID` (400): The account ID in the path is not a positive integer
+            - `INVALID_HEADER` (400): `X-Cliente-Id` is not an integer from 1 to 9007199254740991
+            - `INVALID_CLIENT_ID` (400): The account ID in the path is not an integer from 1 to 9007199254740991
             - `INVALID_REQUEST` (400): A field, header or parameter is missing or invalid; `message` names it
             - `UNAUTHORIZED` (401): The API key is missing, unknown, expired or revoked
             - `FORBIDDEN` (403): The API key lacks a scope, or doesn't cover this account
@@ -7785,6 +7814,7 @@ components:
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        default_country: {$ref: "#/components/schemas/DefaultCountry"}
     SendContactsRequest:
       type: object
       description: One or more contact cards.
@@ -7811,6 +7841,7 @@ components:
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        default_country: {$ref: "#/components/schemas/DefaultCountry"}
     SendFileForm:
       type: object
       description: >-
@@ -7869,6 +7900,7 @@ components:
           enum: [0, 86400, 604800, 7776000]
         callback_data: {type: string, maxLength: 512}
         by_person: {type: boolean, description: Whether a person wrote the message.}
+        default_country: {$ref: "#/components/schemas/DefaultCountry"}
         choices: {$ref: "#/components/schemas/Choices"}
     SendFileRequest:
       type: object
@@ -7912,6 +7944,7 @@ components:
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        default_country: {$ref: "#/components/schemas/DefaultCountry"}
         choices: &fileChoices {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
       if: {properties: {type: {enum: [video_note, sticker, audio, voice]}}}
       then: {properties: {caption: {maxLength: 0}}}
@@ -7968,6 +8001,7 @@ components:
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        default_country: {$ref: "#/components/schemas/DefaultCountry"}
     SendPollRequest:
       type: object
       description: A poll. Votes arrive as `poll.vote` events.
@@ -7990,6 +8024,7 @@ components:
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        default_country: {$ref: "#/components/schemas/DefaultCountry"}
     SendRequest:
       description: A message to send. `type` selects the kind of message, and defaults to `text`.
       anyOf:
@@ -8051,6 +8086,7 @@ components:
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        default_country: {$ref: "#/components/schemas/DefaultCountry"}
         choices: {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
     # The requests of POST /outbox. allOf can't extend a schema that rejects unknown fields, so these repeat its fields as YAML aliases.
     OutboxRequest:
@@ -8096,6 +8132,7 @@ components:
         expires_in_seconds: *expiresInSeconds
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        default_country: {$ref: "#/components/schemas/DefaultCountry"}
         send_at: *sendAt
         expires_at: *expiresAt
         tag: *tag
@@ -8114,6 +8151,7 @@ components:
         expires_in_seconds: *expiresInSeconds
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        default_country: {$ref: "#/components/schemas/DefaultCountry"}
         send_at: *sendAt
         expires_at: *expiresAt
         tag: *tag
@@ -8143,6 +8181,7 @@ components:
         expires_in_seconds: *formExpiresInSeconds
         callback_data: {type: string, maxLength: 512}
         by_person: {type: boolean, description: Whether a person wrote the message.}
+        default_country: {$ref: "#/components/schemas/DefaultCountry"}
         choices: {$ref: "#/components/schemas/Choices"}
         send_at: {type: string, format: date-time, description: As in `OutboxTextRequest`.}
         expires_at: {type: string, format: date-time, description: As in `OutboxTextRequest`.}
@@ -8167,6 +8206,7 @@ components:
         expires_in_seconds: *expiresInSeconds
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        default_country: {$ref: "#/components/schemas/DefaultCountry"}
         choices: *fileChoices
         send_at: *sendAt
         expires_at: *expiresAt
@@ -8191,6 +8231,7 @@ components:
         expires_in_seconds: *expiresInSeconds
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        default_country: {$ref: "#/components/schemas/DefaultCountry"}
         send_at: *sendAt
         expires_at: *expiresAt
         tag: *tag
@@ -8209,6 +8250,7 @@ components:
         expires_in_seconds: *expiresInSeconds
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        default_country: {$ref: "#/components/schemas/DefaultCountry"}
         send_at: *sendAt
         expires_at: *expiresAt
         tag: *tag

@@ -112,8 +112,8 @@ func TestOutboxRejectsInvalidRequests(t *testing.T) {
 	for fields, want := range map[string]string{
 		`"message":""`:                                                      "Missing required fields",
 		`"message":"a","to":"nobody"`:                                       "INVALID_RECIPIENT",
-		text + `"send_at":"2030-01-01T09:00:00"`:                            "send_at must be a time in RFC 3339 with an offset",
-		text + `"send_at":1893456000`:                                       "send_at must be a time",
+		text + `"send_at":"2030-01-01T09:00:00"`:                            "send_at must be a time with an offset",
+		text + `"send_at":3600`:                                             "send_at must be a time",
 		text + `"send_at":""`:                                               "send_at must be a time",
 		text + `"send_at":"0001-01-01T00:00:00Z"`:                           "send_at must be after 1970",
 		text + `"expires_at":"tomorrow"`:                                    "expires_at must be a time",
@@ -340,7 +340,7 @@ func TestOutboxItemsAreCanceled(t *testing.T) {
 		code int
 		want string
 	}{
-		{"", 400, "tag is required"}, {"/", 400, "tag is required"}, {"?tag=x&tag=y", 400, "one tag"},
+		{"", 400, "tag is required"}, {"/", 400, "tag is required"}, {"?tag=x&tag=y", 400, "only one value"},
 		{"/out_51_d", 200, `"state":"canceled"`}, {"/out_51_d", 200, `"state":"canceled"`}, {"/out_51_b", 200, `"state":"failed"`},
 		{"/out_51_a", 409, "OUTBOX_ALREADY_SENT"}, {"/out_51_z", 404, "OUTBOX_ITEM_NOT_FOUND"},
 		{"?tag=x", 200, `{"canceled":1}`}, {"?tag=x", 200, `{"canceled":0}`},

@@ -69,7 +69,7 @@ func TestKnownContacts(t *testing.T) {
 	}
 	get("?limit=0", 400, "limit must be 1 to 500")
 	get("?cursor=%00", 400, "cursor must be the next_cursor of a previous response")
-	get("?cursor=%FF", 400, "cursor must be the next_cursor of a previous response")
+	get("?cursor=%FF", 400, "cursor is not valid UTF-8")
 	get("?q="+strings.Repeat("a", 101), 400, "q must be at most 100 characters")
 	w.known = false
 	get("", 404, "SESSION_NOT_FOUND")

@@ -28,7 +28,7 @@ func TestTargetAndDrainRoutes(t *testing.T) {
 		{"PUT", "/owners/51/target", `n2`, 400, `{"error":true,"code":"INVALID_REQUEST","message":"Body is not valid JSON at line 1, ` +
 			`column 2: expected an object that starts with {; use {\"node\":\"NAME\"}"}`, ""},
 		{"PUT", "/owners/x/target", `{"node":"n2"}`, 400,
-			`{"error":true,"code":"INVALID_CLIENT_ID","message":"The account ID in the path must be a positive integer."}`, ""},
+			`{"error":true,"code":"INVALID_CLIENT_ID","message":"The account ID in the path must be an integer from 1 to 9007199254740991."}`, ""},
 		{"POST", "/owners/51/target", `{"node":"n2"}`, 405,
 			`{"error":true,"code":"METHOD_NOT_ALLOWED","message":"Method not allowed; this route accepts DELETE, PUT"}`,
 			""}, // a browser page could send a POST

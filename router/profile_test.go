@@ -23,7 +23,7 @@ func TestInvalidProfileRequestsChangeNothing(t *testing.T) {
 		{"PATCH", "/profile", `{"name":"Two\nlines"}`, "one line"},
 		{"PATCH", "/profile", `{"name":"` + strings.Repeat("ñ", 26) + `"}`, "name"},
 		{"PATCH", "/profile", `{"name":"Shop","about":"` + strings.Repeat("ñ", 51) + `"}`, "about"},
-		{"PATCH", "/profile", `{"about":1}`, "about"},
+		{"PATCH", "/profile", `{"about":true}`, "about"},
 		{"PATCH", "/profile", `{"disappearing_seconds":60}`, "disappearing_seconds"},
 		{"PATCH", "/profile", `{"disappearing_seconds":null}`, "disappearing_seconds"},
 		{"PATCH", "/profile/privacy", `{}`, "at least one field"},

@@ -165,7 +165,7 @@ func (r *Router) attempt(req *call.Request, at account.OwnerLocation) (resp call
 		if w, resp = here, r.startAndRun(req); resp.NotStarted != "" {
 			result = notStarted
 		}
-	case at.Missing != 0 && req.Action.Needs != nil && req.Action.Needs(req)&at.Missing != 0:
+	case at.Missing != 0 && req.NeededAbilities()&at.Missing != 0:
 		resp = req.Reject(codes.OwnerUnavailable, api.OlderOwner)
 	case at.Owner != "":
 		w = atOwner

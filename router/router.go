@@ -46,6 +46,7 @@ import (
 	"session-manager/router/internal/accesslog"
 	"session-manager/router/internal/chatscope"
 	"session-manager/router/internal/edge"
+	"session-manager/router/internal/intake"
 	"session-manager/router/internal/quota"
 	"session-manager/router/internal/sse"
 	"session-manager/router/keys"
@@ -234,7 +235,10 @@ func (r *Router) onPanic(req *call.Request, p any) call.Response {
 }
 
 // serve serves an authorized request from a caller.
-func (r *Router) serve(req *call.Request) call.Response {
+func (r *Router) serve(req *call.Request) call.Response { return intake.Serve(req, r.confine) }
+
+// confine keeps a request within the chats of its key, and serves it.
+func (r *Router) confine(req *call.Request) call.Response {
 	if chatscope.Applies(req) {
 		return r.chatScope.Serve(fair.WithHolder(r.ctx, req.Holder()), req)
 	}

@@ -88,7 +88,7 @@ func TestLabelIsReturnedWithTheAccount(t *testing.T) {
 		{"PATCH", "/session/settings", `{"label":"` + longest + `"}`, `"label":"` + longest + `"`},
 		{"PATCH", "/session/settings", `{"label":"` + longest + `x"}`, "INVALID_SETTING"},
 		{"PATCH", "/session/settings", `{"label":"a\u0000"}`, "INVALID_SETTING"},
-		{"PATCH", "/session/settings", `{"label":7}`, "INVALID_SETTING"},
+		{"PATCH", "/session/settings", `{"label":true}`, "INVALID_SETTING"},
 		{"PATCH", "/session/settings", `{"label":"Sales"}`, `"label":"Sales"`},
 		{"PATCH", "/session/settings", `{"mark_read":true}`, `"label":"Sales"`},
 		{"POST", "/session/stop", "", `"label":"Sales"`},

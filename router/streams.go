@@ -19,6 +19,7 @@ import (
 	"session-manager/router/api"
 	"session-manager/router/call"
 	"session-manager/router/internal/cloud"
+	"session-manager/router/internal/rest"
 	"session-manager/router/internal/sse"
 	"session-manager/router/keys"
 	"session-manager/router/peer"
@@ -70,15 +71,7 @@ func (r *Router) chats() chats.Log {
 	return nil
 }
 
-func typesOf(req *call.Request) sse.Types {
-	var names []string
-	for _, a := range req.Args {
-		if a.Name == "types" {
-			names = append(names, a.Value)
-		}
-	}
-	return sse.ParseTypes(strings.Join(names, ","))
-}
+func typesOf(req *call.Request) sse.Types { return rest.ListArg(req, "types") }
 
 // events serves GET /events: the events of one account from its owner, or those of all accounts from the store.
 func (r *Router) events(ctx context.Context, req *call.Request) call.Response {

@@ -22,7 +22,7 @@ type accountID uint64
 func (id *accountID) UnmarshalText(text []byte) error {
 	cliente, err := ownership.ParseCliente(string(text))
 	if err != nil {
-		return fmt.Errorf("%q is not an account ID; expected a positive integer, such as 51", text)
+		return fmt.Errorf("%q is not an account ID; expected a positive integer up to %d, such as 51", text, ownership.MaxCliente)
 	}
 	*id = accountID(cliente)
 	return nil

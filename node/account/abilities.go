@@ -18,7 +18,9 @@ const (
 	Channels
 	// Origins covers the field by_person.
 	Origins
+	// Spellings covers the values that older nodes misread or ignore, such as a phone number that ends in ".0".
+	Spellings
 
 	// AllAbilities are those of this release.
-	AllAbilities = RichMessages | Outbox | ChatReads | Channels | Communities | Origins
+	AllAbilities = RichMessages | Outbox | ChatReads | Channels | Communities | Origins | Spellings
 )

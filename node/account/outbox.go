@@ -118,8 +118,8 @@ type OutboxItem struct {
 
 // OutboxFilter selects items. Empty fields match all items.
 type OutboxFilter struct {
-	State OutboxState
-	Tag   string
+	States []OutboxState
+	Tag    string
 }
 
 // SendFailure describes the error of a send as the API would report it.

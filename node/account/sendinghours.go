@@ -2,12 +2,9 @@ package account
 
 import (
 	"fmt"
-	"regexp"
-	"slices"
-	"strings"
-	"sync"
 	"time"
-	_ "time/tzdata" // the container image has no zone files
+
+	"session-manager/node/lib/parse"
 )
 
 // SendingHours is the daily window in which the outbox sends. It is open while the wall clock in Timezone shows a time from From up to,
@@ -32,16 +29,24 @@ func NewSendingHours(from, to, timezone string, days []string) (SendingHours, er
 		return SendingHours{}, fmt.Errorf("%w: sending_hours.days must not be empty; omit it to send on every day", ErrInvalidSetting)
 	}
 	for _, name := range days {
-		day := slices.Index(dayNames, strings.ToLower(name))
-		if day < 0 {
+		day, ok := parse.Weekday(name)
+		if !ok {
 			return SendingHours{}, fmt.Errorf("%w: sending_hours.days can contain mon, tue, wed, thu, fri, sat and sun, but not %.64q",
 				ErrInvalidSetting, name)
 		}
 		h.Days |= 1 << day
 	}
-	if _, err := h.parse(); err != nil {
+
+	w, err := h.parse()
+	if err != nil {
 		return SendingHours{}, err
 	}
+
+	// Older releases read only these spellings.
+	end, _ := parse.Clock(to)
+	h.From = formatClock(w.from)
+	h.To = formatClock(end)
+	h.Timezone = w.zone.String()
 	return h, nil
 }
 
@@ -100,9 +105,9 @@ type window struct {
 
 func (h SendingHours) parse() (window, error) {
 	const everyDay = 1<<7 - 1
-	from, fromOK := parseClock(h.From)
-	to, toOK := parseClock(h.To)
-	zone, zoneOK := loadZone(h.Timezone)
+	from, fromOK := parse.Clock(h.From)
+	to, toOK := parse.Clock(h.To)
+	zone, zoneOK := parse.Zone(h.Timezone)
 	problem := ""
 	switch {
 	case !fromOK || from == fullDay:
@@ -141,33 +146,7 @@ func (w window) untilOpen(local time.Time) time.Duration {
 	}
 }
 
-// parseClock parses a time from "00:00" to "24:00" as the duration since midnight.
-func parseClock(text string) (time.Duration, bool) {
-	if text == "24:00" {
-		return fullDay, true
-	}
-	t, err := time.Parse("15:04", text)
-	return time.Duration(t.Hour())*time.Hour + time.Duration(t.Minute())*time.Minute, err == nil && len(text) == len("15:04")
-}
-
-// zoneName excludes the files that only some hosts have in their zone directory, such as "localtime" and "right/UTC". Every node must
-// read a name in the same way.
-var zoneName = regexp.MustCompile(`^[A-Z][\w+-]*(/[A-Z][\w+-]*)*$`)
-
-// zones caches a *time.Location by name, because time.LoadLocation reads a file on every call. It holds only zones that exist.
-var zones sync.Map
-
-func loadZone(name string) (*time.Location, bool) {
-	if zone, ok := zones.Load(name); ok {
-		return zone.(*time.Location), true
-	}
-	if name == "Local" || !zoneName.MatchString(name) {
-		return nil, false
-	}
-	zone, err := time.LoadLocation(name)
-	if err != nil {
-		return nil, false
-	}
-	zones.Store(name, zone)
-	return zone, true
+// formatClock returns a time of day as HH:MM.
+func formatClock(sinceMidnight time.Duration) string {
+	return fmt.Sprintf("%02d:%02d", sinceMidnight/time.Hour, sinceMidnight%time.Hour/time.Minute)
 }

@@ -164,17 +164,17 @@ func TestInvalidSendingHoursAreRejected(t *testing.T) {
 			t.Errorf("%q to %q in %q on %q: got %v, want an error about %s", from, to, zone, days, err, field)
 		}
 	}
-	for _, clock := range []string{"", "9:00", "09", "0900", "09:60", "24:01", "25:00", "09:00:00", "-1:00", " 9:00", "9am"} {
+	for _, clock := range []string{"", "9:0", "09", "0900", "09:60", "24:01", "25:00", "09:00:30", "-1:00", "9am"} {
 		check("from", clock, "20:00", "UTC", nil)
 		check("to", "08:00", clock, "UTC", nil)
 	}
 	check("from", "24:00", "06:00", "UTC", nil)
 	check("from", "09:00", "09:00", "UTC", nil)
 	check("from", "00:00", "00:00", "UTC", nil)
-	for _, zone := range []string{"", "Local", "localtime", "right/UTC", "Europe//Madrid", "Europe", "Mars/Gale", "-03:00", "utc"} {
+	for _, zone := range []string{"", "Local", "localtime", "right/UTC", "Europe//Madrid", "Europe", "Mars/Gale", "-03:00"} {
 		check("timezone", "09:00", "20:00", zone, nil)
 	}
-	for _, days := range [][]string{{}, {""}, {"monday"}, {"mon", "lun"}} {
+	for _, days := range [][]string{{}, {""}, {"mo"}, {"mon", "lun"}} {
 		check("days", "09:00", "20:00", "UTC", days)
 	}
 }

@@ -34,11 +34,12 @@ func add(name string, status int, text, description string) *Code {
 
 // Malformed and unauthorized requests.
 var (
-	BadRequest      = add("BAD_REQUEST", 400, "Malformed HTTP request", "The request is not valid HTTP")
-	MissingHeader   = add("MISSING_HEADER", 400, "Header X-Cliente-Id es requerido", "`X-Cliente-Id` is missing")
-	InvalidHeader   = add("INVALID_HEADER", 400, "X-Cliente-Id debe ser un número positivo", "`X-Cliente-Id` is not a positive integer")
+	BadRequest    = add("BAD_REQUEST", 400, "Malformed HTTP request", "The request is not valid HTTP")
+	MissingHeader = add("MISSING_HEADER", 400, "Header X-Cliente-Id es requerido", "`X-Cliente-Id` is missing")
+	InvalidHeader = add("INVALID_HEADER", 400, "X-Cliente-Id debe ser un número positivo",
+		"`X-Cliente-Id` is not an integer from 1 to 9007199254740991")
 	InvalidClientID = add("INVALID_CLIENT_ID", 400, "clienteId debe ser un número positivo",
-		"The account ID in the path is not a positive integer")
+		"The account ID in the path is not an integer from 1 to 9007199254740991")
 	InvalidRequest = add("INVALID_REQUEST", 400, "", "A field, header or parameter is missing or invalid; `message` names it")
 	Unauthorized   = add("UNAUTHORIZED", 401, "A valid API key is required: send it as X-API-Key, or as Authorization: Bearer KEY",
 		"The API key is missing, unknown, expired or revoked")

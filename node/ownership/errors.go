@@ -4,7 +4,7 @@ import "errors"
 
 var (
 	// ErrInvalidCliente means that an account ID is not a decimal integer from 1 to MaxCliente.
-	ErrInvalidCliente = errors.New("the ID must be a positive integer")
+	ErrInvalidCliente = errors.New("the ID must be a positive integer, up to 9007199254740991")
 	// ErrNotOwner means that this process does not own the account.
 	ErrNotOwner = errors.New("not the owner")
 	// ErrFenced means that the store holds a higher token, so the account has a newer owner. Code that detects this

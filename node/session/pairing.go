@@ -13,7 +13,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/lib/numberform"
-	"session-manager/node/session/internal/addr"
+	"session-manager/node/lib/phonenumber"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/lifecycle"
 )
@@ -27,9 +27,8 @@ type pairer struct {
 }
 
 const (
-	// minPhoneDigits and maxPhoneDigits bound the length of a number with its country code. The maximum is that of
-	// ITU-T E.164, section 6.2.1. The shortest numbers on WhatsApp have 7 digits.
-	minPhoneDigits, maxPhoneDigits = 7, 15
+	// minPhoneDigits is the length of the shortest number that whatsmeow pairs, with its country code.
+	minPhoneDigits = 7
 	// displayName is the device name that the phone shows while the user types the code. WhatsApp accepts only the
 	// names of common browsers and operating systems.
 	displayName = "Chrome (Linux)"
@@ -37,8 +36,8 @@ const (
 
 // phoneDigits validates a formatted phone number and returns its digits.
 func phoneDigits(phone string) (string, error) {
-	number := addr.NormalizeNumber(phone)
-	if !addr.IsDigits(number) || len(number) < minPhoneDigits || len(number) > maxPhoneDigits || number[0] == '0' {
+	number, err := phonenumber.Parse(phone)
+	if err != nil || len(number) < minPhoneDigits {
 		return "", account.ErrInvalidPhone
 	}
 	return number, nil

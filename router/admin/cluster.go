@@ -22,7 +22,7 @@ func (h *Handler) clusterRoutes() []call.Action {
 		operatorRoute("GET /owners/{cliente}", 0, h.Owner),
 		commandRoute("PUT /owners/{cliente}/target", "", call.HasBody|call.Audited, h.Target),
 		commandRoute("DELETE /owners/{cliente}/target", "", call.Audited, h.Untarget),
-		commandRoute("PUT /drains/{node}", "", call.Audited, h.Drain),
+		commandRoute("PUT /drains/{node}", "", call.Audited|call.Sweeping, h.Drain),
 		commandRoute("DELETE /drains/{node}", "", call.Audited, h.Undrain),
 	}
 }

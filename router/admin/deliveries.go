@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"session-manager/node/account"
@@ -76,7 +78,7 @@ type deliveryBody struct {
 
 // Deliveries handles GET /webhooks/{id}/deliveries, which lists dead letters.
 func (q *WebhookRequest) Deliveries(ctx context.Context) (resp call.Response, err error) {
-	if state := q.Arg("state"); state != "" && state != "dead" {
+	if slices.ContainsFunc(rest.ListArg(q.Request, "state"), func(state string) bool { return !strings.EqualFold(state, "dead") }) {
 		return resp, fmt.Errorf("%w: state must be dead", account.ErrInvalidWebhook)
 	}
 	limit, before, err := q.page()

@@ -7,9 +7,11 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
-	"time"
+
+	"encoding/json"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/parse"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
@@ -69,7 +71,7 @@ type webhookParams struct {
 	Timeout     *int               `json:"timeout_seconds"`
 	Enabled     *bool              `json:"enabled"`
 	Paused      *bool              `json:"paused"`
-	From        any                `json:"from"`
+	From        json.RawMessage    `json:"from"`
 	MaxAttempts *int               `json:"max_attempts"`
 	// UserIDInFrom, VerifyToken and Secret are for format cloud.
 	UserIDInFrom *bool   `json:"user_id_in_from"`
@@ -161,21 +163,17 @@ func (q *WebhookRequest) checkEventScopes(events []string) error {
 }
 
 // parseFrom parses the starting point of a new webhook: "now", a time, or an event's sequence number.
-func parseFrom(from any) (account.StartPoint, error) {
-	switch from := from.(type) {
-	case nil:
+// No account has enough events for a sequence number to look like a Unix time.
+func parseFrom(raw json.RawMessage) (account.StartPoint, error) {
+	from := jsonbody.Literal(raw)
+	if jsonbody.IsNull(raw) || from == "now" {
 		return account.StartPoint{}, nil
-	case float64:
-		if from >= 1 && from <= float64(ownership.MaxCliente) && from == float64(int64(from)) { // larger numbers are not exact in JSON
-			return account.StartPoint{Sequence: int64(from)}, nil
-		}
-	case string:
-		if from == "now" {
-			return account.StartPoint{}, nil
-		}
-		if at, err := time.Parse(time.RFC3339, from); err == nil {
-			return account.StartPoint{Time: at}, nil
-		}
+	}
+	if at, ok := parse.Time(from); ok {
+		return account.StartPoint{Time: at}, nil
+	}
+	if n, ok := parse.Int(from); ok && n >= 1 && n <= int64(ownership.MaxCliente) { // larger numbers are not exact in JSON
+		return account.StartPoint{Sequence: n}, nil
 	}
 	return account.StartPoint{}, fmt.Errorf(`%w: from must be "now", a time such as 2026-01-04T12:34:56Z, or an event's sequence`,
 		account.ErrInvalidWebhook)
@@ -262,7 +260,7 @@ func (q *WebhookRequest) Change(ctx context.Context) (resp call.Response, err er
 	if err != nil {
 		return resp, err
 	}
-	if p.From != nil {
+	if !jsonbody.IsNull(p.From) {
 		return resp, fmt.Errorf("%w: from can be set only when a webhook is created", account.ErrInvalidWebhook)
 	}
 	if !q.HasScope(keys.Control | keys.Read) {

@@ -23,7 +23,7 @@ func (h *Handler) webhookRoutes() []call.Action {
 		row("DELETE /webhooks/{id}", "", call.Audited, h.Webhook((*WebhookRequest).Remove)),
 		row("POST /webhooks/{id}/test", "", call.Slow|call.Audited, h.Webhook((*WebhookRequest).Test)),
 		row("POST /webhooks/{id}/rotate-secret", "", call.Audited, h.Webhook((*WebhookRequest).Rotate)),
-		row("POST /webhooks/{id}/redrive", "", call.Audited, h.Webhook((*WebhookRequest).Redrive)),
+		row("POST /webhooks/{id}/redrive", "", call.Audited|call.Sweeping, h.Webhook((*WebhookRequest).Redrive)),
 		row("POST /webhooks/{id}/pause", "", call.HasBody|call.Audited, h.Webhook((*WebhookRequest).Pause)),
 		row("GET /webhooks/{id}/deliveries", "limit cursor state", 0, h.Webhook((*WebhookRequest).Deliveries)),
 	}

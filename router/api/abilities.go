@@ -3,8 +3,10 @@ package api
 import (
 	"encoding/json"
 	"slices"
+	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/phonenumber"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
 )
@@ -16,7 +18,10 @@ const OlderOwner = "The account's node runs an older release that can't do this;
 // which every node rejects.
 func sendNeeds(req *call.Request) account.Abilities {
 	in, err := jsonbody.Object(req.Body)
-	if string(in["by_person"]) == "true" { // a node that has this ability has the older ones too
+	if isMisreadByOlderNodes(in) { // a node that has an ability has the older ones too
+		return account.Spellings
+	}
+	if byPerson, _ := jsonbody.Bool(in["by_person"]); byPerson {
 		return account.Origins
 	}
 	if req.File != nil && req.File.Parts != nil { // an older node would take the parts for one file
@@ -41,6 +46,13 @@ func sendNeeds(req *call.Request) account.Abilities {
 		return account.RichMessages
 	}
 	return 0
+}
+
+// isMisreadByOlderNodes reports whether a node without account.Spellings would send a message wrongly instead of rejecting it.
+func isMisreadByOlderNodes(in map[string]json.RawMessage) bool {
+	to, _ := jsonbody.Text(in["to"])
+	return phonenumber.TrimFraction(to) != to || IsRespelledPreview(in["link_preview"]) ||
+		call.CannotSchedule(in) != "" && !jsonbody.IsFutureTime(in["send_at"], time.Now())
 }
 
 // reactionNeeds is like sendNeeds, for POST /messages/{id}/reaction.

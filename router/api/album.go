@@ -7,6 +7,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
 )
 
 const partsNeedAlbum = `files and items can be sent only with "type":"album"`
@@ -59,5 +60,5 @@ func (r *Fields) album(req *call.Request, m *account.Message) {
 // namesSource reports whether the field file has a source. Base64 content that was streamed to disk has left an empty string behind.
 func (r *Fields) namesSource() bool {
 	file := Field[map[string]json.RawMessage](r, "file", "an object")
-	return slices.ContainsFunc(sourceFields, func(name string) bool { return !isEmpty(file[name]) })
+	return slices.ContainsFunc(sourceFields, func(name string) bool { return !jsonbody.IsEmpty(file[name]) })
 }

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"session-manager/node/account"
+	"session-manager/router/internal/jsonbody"
 )
 
 const (
@@ -24,7 +25,7 @@ func (r *Fields) annotations(m *account.Message) {
 	if utf8.RuneCountInString(m.CallbackData) > maxCallbackData {
 		r.Fail("callback_data must be at most %d characters", maxCallbackData)
 	}
-	if !isEmpty(r.Raw["choices"]) {
+	if !jsonbody.IsEmpty(r.Raw["choices"]) {
 		m.Choices = r.choices()
 	}
 	for _, name := range annotationFields {
@@ -34,14 +35,14 @@ func (r *Fields) annotations(m *account.Message) {
 
 // takeOrigin reads by_person and removes it from a request's fields. If the value isn't a boolean, the field stays, and ok is false.
 func takeOrigin(in map[string]json.RawMessage) (origin account.Origin, ok bool) {
-	switch string(in["by_person"]) {
-	case "true":
-		origin = account.OriginPerson
-	case "false", "null", "":
-	default:
+	var byPerson bool
+	if !jsonbody.Unmarshal(in["by_person"], &byPerson) {
 		return "", false
 	}
 
+	if byPerson {
+		origin = account.OriginPerson
+	}
 	delete(in, "by_person")
 	return origin, true
 }
@@ -64,7 +65,7 @@ func (r *Fields) choices() *account.Choices {
 	for _, in := range list {
 		o := Fields{Raw: in}
 		o.only([]string{"id", "title", "description"})
-		option := account.Option{ID: o.digits("id"), Title: o.digits("title"), Description: o.Text("description")}
+		option := account.Option{ID: o.Text("id"), Title: o.Text("title"), Description: o.Text("description")}
 		if option.ID == "" || strings.TrimSpace(option.Title) == "" || isLong(option.ID) || isLong(option.Title) || isLong(option.Description) {
 			o.Fail("id and title must be 1 to %[1]d characters, and description at most %[1]d", account.MaxTitle)
 		}

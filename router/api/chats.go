@@ -69,13 +69,10 @@ func (h *Handler) Chats(ctx context.Context, req *call.Request) call.Response {
 const maxChatQuery = 100
 
 func (h *Handler) chatFilter(req *call.Request) (f chats.Filter, err error) {
-	switch req.Arg("unread") {
-	case "true":
-		f.Unread = true
-	case "", "false":
-	default:
-		return f, rest.InvalidError("unread must be true or false")
+	if f.Unread, err = rest.BoolArg(req, "unread"); err != nil {
+		return f, err
 	}
+
 	q := strings.TrimSpace(req.Arg("q"))
 	if utf8.RuneCountInString(q) > maxChatQuery {
 		return f, rest.InvalidError("q must be at most 100 characters")

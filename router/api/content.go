@@ -40,14 +40,11 @@ var (
 	unsupportedTypes = []string{"buttons", "list", "interactive", "template"}
 )
 
+const nativeNeedsText = "choices: native buttons can be sent only with a text that has no link preview"
+
 // isTextType reports whether the type field is "text" or absent.
 func isTextType(raw json.RawMessage) bool {
-	return len(raw) == 0 || string(raw) == `"text"` || string(raw) == "null"
-}
-
-// isEmpty reports whether a field is absent, null or the empty string.
-func isEmpty(raw json.RawMessage) bool {
-	return len(raw) == 0 || string(raw) == "null" || string(raw) == `""`
+	return jsonbody.IsNull(raw) || string(raw) == `"text"`
 }
 
 // parseContent parses everything beyond a plain text into m. A response with a nonzero status rejects the request.
@@ -74,8 +71,8 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 	default:
 		if kind != "text" {
 			m.Text = ""
-			if jsonbody.IsFutureTime(in["send_at"], time.Now()) {
-				r.Fail(call.CannotSchedule)
+			if reason := call.CannotSchedule(in); reason != "" {
+				r.Fail("%s", reason)
 			}
 			r.only(slices.Concat([]string{"to", "cliente_id"}, sharedFields, own, routeFields))
 		}
@@ -103,8 +100,8 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 	if m.Choices != nil && m.Text == "" && m.File == nil { // a voice note can offer choices too
 		r.Fail("choices can be sent only with a text or a file")
 	}
-	if m.Choices != nil && m.Choices.Native && (kind != "text" || wantsPreview(in["link_preview"])) {
-		r.Fail("choices: native buttons can be sent only with a text that has no link preview")
+	if m.Choices != nil && m.Choices.Native && kind != "text" {
+		r.Fail(nativeNeedsText)
 	}
 	if r.Problem != "" {
 		return req.Reject(codes.InvalidRequest, r.Problem)
@@ -120,7 +117,7 @@ func parseContent(req *call.Request, in map[string]json.RawMessage, m *account.M
 
 func (r *Fields) shared(m *account.Message) {
 	m.ReplyTo = r.reference("reply_to")
-	if !isEmpty(r.Raw["mentions"]) {
+	if !jsonbody.IsEmpty(r.Raw["mentions"]) {
 		m.Mentions = r.Texts("mentions", maxMentions)
 	}
 	typing := Field[float64](r, "typing_ms", "a number of milliseconds")
@@ -140,14 +137,14 @@ func (r *Fields) shared(m *account.Message) {
 // reference reads a message ID, or an object {"id","sender","text"}.
 func (r *Fields) reference(name string) *account.Reference {
 	raw := r.Raw[name]
-	if isEmpty(raw) {
+	if jsonbody.IsEmpty(raw) {
 		return nil
 	}
 	to := new(account.Reference)
 	if raw[0] == '{' {
 		inner := Fields{Raw: Field[map[string]json.RawMessage](r, name, "an object")}
 		inner.only([]string{"id", "sender", "text"})
-		*to = account.Reference{ID: inner.Text("id"), Sender: inner.digits("sender"), Text: inner.Text("text")}
+		*to = account.Reference{ID: inner.Text("id"), Sender: inner.Text("sender"), Text: inner.Text("text")}
 		if inner.Problem != "" {
 			r.Fail("%s: %s", name, inner.Problem)
 		}
@@ -183,7 +180,7 @@ func (r *Fields) contacts(m *account.Message) {
 	for _, one := range list {
 		c := Fields{Raw: one}
 		c.only([]string{"name", "phone", "organization", "vcard"})
-		card := account.Card{Name: c.Text("name"), Phone: c.digits("phone"), Organization: c.Text("organization"), VCard: c.Text("vcard")}
+		card := account.Card{Name: c.Text("name"), Phone: c.Text("phone"), Organization: c.Text("organization"), VCard: c.Text("vcard")}
 		switch {
 		case card.VCard == "" && (card.Name == "" || card.Phone == ""):
 			c.Fail("a contact needs name and phone, or vcard")

@@ -46,7 +46,7 @@ func TestParseContent(t *testing.T) {
 		`"type":"image","file":{"url":"https://a","data":"AAAA"}`: "exactly one of",
 		`"type":"image","file":{"message_id":"a b"}`:              "not a valid message ID",
 		`"type":"image","message":"a"`:                            "no field message here",
-		`"type":7`:                                                "type must be a string",
+		`"type":true`:                                             "type must be a string",
 		`"type":"location"`:                                       "latitude (-90 to 90)",
 		`"type":"location","latitude":"x","longitude":1`:          "latitude must be a number of degrees",
 		`"type":"location","latitude":91,"longitude":1`:           "latitude (-90 to 90)",
@@ -65,7 +65,7 @@ func TestParseContent(t *testing.T) {
 		`"message":"a","expires_in_seconds":5`:                             "expires_in_seconds must be 0, 86400",
 		`"type":"buttons"`:                                                 "does not reliably show",
 		`"type":"image","file":{"media_id":"52900000000000000001"}`:        "File not found",
-		`"message":"a","callback_data":7`:                                  "callback_data must be a string",
+		`"message":"a","callback_data":true`:                               "callback_data must be a string",
 		`"message":"a","callback_data":"` + strings.Repeat("ñ", 513) + `"`: "callback_data must be at most 512 characters",
 		`"type":"poll","poll":{"name":"a","options":["b","c"]},` +
 			`"choices":{"kind":"list","options":[{"id":"a","title":"b"}]}`: "choices can be sent only with a text or a file",
@@ -88,7 +88,7 @@ func TestMessageHashes(t *testing.T) {
 		if rejected.Code != "" {
 			t.Fatal(rejected)
 		}
-		return hashOf(&m)
+		return HashOf(&m)
 	}
 	plain := hash(`"message":"a"`)
 	if plain != hash(`"message":"a","type":"text"`) {

@@ -32,11 +32,7 @@ func ReadFields(req *call.Request, fields ...string) Fields {
 // Field decodes a field, or returns the zero value if it is absent or null. want describes the expected type in the
 // error message.
 func Field[T any](r *Fields, name, want string) (v T) {
-	raw, ok := r.Raw[name]
-	if !ok || string(raw) == "null" {
-		return v
-	}
-	if json.Unmarshal(raw, &v) != nil {
+	if !jsonbody.Unmarshal(r.Raw[name], &v) {
 		r.Fail("%s must be %s", name, want)
 	}
 	return v
@@ -62,31 +58,15 @@ func (r *Fields) Name(limit int) *string {
 // Bool reads a boolean.
 func (r *Fields) Bool(name string) bool { return Field[bool](r, name, "true or false") }
 
-// digits reads a string, or an integer as its digits.
-func (r *Fields) digits(name string) string {
-	raw, ok := r.Raw[name]
-	if !ok || string(raw) == "null" {
-		return ""
-	}
-	text, ok := DigitsOrText(raw)
-	if !ok {
-		r.Fail("%s must be a string", name)
-	}
-	return text
-}
-
 // Texts reads a list of up to limit strings. A single string counts as a list of one.
 func (r *Fields) Texts(name string, limit int) []string {
-	if text, ok := DigitsOrText(r.Raw[name]); ok {
+	if text, ok := jsonbody.Text(r.Raw[name]); ok {
 		return []string{text}
 	}
-	list := Field[[]json.RawMessage](r, name, "a list of strings")
-	texts := make([]string, len(list))
-	for i, raw := range list {
-		ok := false
-		if texts[i], ok = DigitsOrText(raw); !ok || texts[i] == "" {
-			r.Fail("%s must be a list of strings", name)
-		}
+
+	texts := append([]string{}, Field[[]string](r, name, "a list of strings")...) // nil would change the hash of a request
+	if slices.Contains(texts, "") {
+		r.Fail("%s must be a list of strings", name)
 	}
 	if len(texts) > limit {
 		r.Fail("%s can have at most %d entries", name, limit)

@@ -1,9 +1,7 @@
 package api
 
 import (
-	"bytes"
 	"cmp"
-	"crypto/sha256"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -31,7 +29,8 @@ func (r *Fields) file(req *call.Request, attached *account.File, kind string) *a
 		return nil
 	}
 	f.only([]string{"url", "data", "message_id", "media_id", "chat", "sender", "mimetype", "filename"})
-	file := f.fileSource(attached)
+	file, doubt := f.fileSource(attached)
+	req.RejectUnlessRetry(doubt)
 	file.Type, file.OwnOnly = kind, !req.CanRead() && (file.Of != nil || file.MediaID != "")
 	file.Mimetype = cmp.Or(f.Text("mimetype"), r.Text("mimetype"), file.Mimetype)
 	file.Filename = cmp.Or(f.Text("filename"), r.Text("filename"), file.Filename)
@@ -44,22 +43,25 @@ func (r *Fields) file(req *call.Request, attached *account.File, kind string) *a
 // sourceFields are the fields that say where a file comes from.
 var sourceFields = []string{"url", "data", "message_id", "media_id"}
 
-// fileSource reads where a file comes from. There must be exactly one source, counting attached if it isn't nil.
-func (r *Fields) fileSource(attached *account.File) *account.File {
+// fileSource reads where a file comes from. There must be exactly one source, counting attached if it isn't nil. doubt is
+// as in form.Form.
+func (r *Fields) fileSource(attached *account.File) (file *account.File, doubt string) {
 	file, sources := new(account.File), 0
 	if attached != nil {
 		*file = *attached
 		sources++
 	}
 	if data := r.Text("data"); data != "" {
-		b, mimetype, err := form.DecodeData(data)
+		decoded, err := form.DecodeData(data)
 		if err == form.ErrEmpty {
 			r.Fail("data is empty")
 		} else if err != nil {
 			r.Fail("data is not base64")
+		} else {
+			file = decoded.File
+			doubt = decoded.Doubt
 		}
 		sources++
-		file.Mimetype, file.Content, file.Size, file.SHA256 = mimetype, bytes.NewReader(b), int64(len(b)), sha256.Sum256(b)
 	}
 	if file.URL = r.Text("url"); file.URL != "" {
 		sources++
@@ -71,12 +73,12 @@ func (r *Fields) fileSource(attached *account.File) *account.File {
 	}
 	if id := r.Text("message_id"); id != "" {
 		sources++
-		file.Of, file.OfChat = &account.Reference{ID: id, Sender: r.digits("sender")}, r.digits("chat")
+		file.Of, file.OfChat = &account.Reference{ID: id, Sender: r.Text("sender")}, r.Text("chat")
 		if !account.IsMessageID(id) {
 			r.Fail("message_id is not a valid message ID")
 		}
 	}
-	if file.MediaID = r.digits("media_id"); file.MediaID != "" {
+	if file.MediaID = r.Text("media_id"); file.MediaID != "" {
 		sources++
 	}
 	if sources == 0 && string(r.Raw["data"]) == `""` {
@@ -84,7 +86,7 @@ func (r *Fields) fileSource(attached *account.File) *account.File {
 	} else if sources != 1 {
 		r.Fail("exactly one of url, data, message_id and media_id is required")
 	}
-	return file
+	return file, doubt
 }
 
 // fileOptions says how a file is sent.

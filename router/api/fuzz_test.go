@@ -41,7 +41,7 @@ func FuzzSendBody(f *testing.F) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if to2, text2, rejected := parse(string(plain)); rejected != (call.ErrorBody{}) || to2 != to || text2 != text {
+		if to2, text2, rejected := parseBody(string(plain)); rejected != (call.ErrorBody{}) || to2 != to || text2 != text {
 			t.Errorf("%q parses as %q to %q, but its canonical form as %q to %q: %v", body, text, to, text2, to2, rejected)
 		}
 	})

@@ -46,7 +46,7 @@ func (h *Handler) RequestHistory(ctx context.Context, req *call.Request, s accou
 // RecoverMessage handles POST /messages/{id}/recover.
 func (h *Handler) RecoverMessage(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	r := ReadFields(req, "chat", "sender")
-	c := account.RecoverMessage{Chat: r.digits("chat"), Sender: r.digits("sender"), Key: req.Key}
+	c := account.RecoverMessage{Chat: r.Text("chat"), Sender: r.Text("sender"), Key: req.Key}
 	if c.ID = messageInPath(req, &r, c.Chat); r.Problem != "" {
 		return req.Reject(codes.InvalidRequest, r.Problem)
 	}

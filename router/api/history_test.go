@@ -46,7 +46,7 @@ func TestRequestsToThePhoneAreValidated(t *testing.T) {
 		{historyRoute, `{"before":null}`, 202},
 		{historyRoute, `{"before":"3A01"}`, 202},
 		{historyRoute, `{"before":""}`, 400},
-		{historyRoute, `{"before":7}`, 400},
+		{historyRoute, `{"before":true}`, 400},
 		{historyRoute, `{"before":"a b"}`, 400},
 		{historyRoute, `{"count":5}`, 400},
 		{historyRoute, `[]`, 400},

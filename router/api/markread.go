@@ -31,7 +31,7 @@ func parseMarkRead(req *call.Request) (mark account.MarkRead, r Fields) {
 		return mark, r
 	}
 	r = ReadFields(req, "message_ids", "sender")
-	mark.Sender, mark.IDs = r.digits("sender"), r.Texts("message_ids", maxRead)
+	mark.Sender, mark.IDs = r.Text("sender"), r.Texts("message_ids", maxRead)
 	for _, id := range mark.IDs {
 		if !account.IsMessageID(id) {
 			r.Fail("message_ids must be a list of message IDs")

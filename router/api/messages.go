@@ -8,6 +8,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
 	"session-manager/router/keys"
 )
 
@@ -17,14 +18,14 @@ func (h *Handler) messageRoutes() []call.Action {
 			Needs: reactionNeeds, Owner: h.React},
 		{Name: "edit", Route: "PUT /messages/{id}", Scope: keys.Send, Number: 24, Flags: call.Slow | call.Idempotent | call.HasBody,
 			Owner: h.Edit},
-		{Name: "revoke", Route: "DELETE /messages/{id}", Scope: keys.Send, Number: 25, Flags: call.Slow | call.Idempotent, Query: "chat sender",
-			Owner: h.Revoke},
+		{Name: "revoke", Route: "DELETE /messages/{id}", Scope: keys.Send, Number: 25, Flags: call.Slow | call.Idempotent | call.Replays,
+			Query: "chat sender", Owner: h.Revoke},
 		{Name: "forward", Route: "POST /messages/{id}/forward", Scope: keys.Read | keys.Send, Number: 53,
 			Flags: call.Slow | call.Idempotent | call.HasBody, Owner: h.ForwardMessage},
 		{Name: "pin", Route: "POST /messages/{id}/pin", Scope: keys.Send, Number: 54, Flags: call.Slow | call.Idempotent | call.HasBody,
 			Owner: h.Pin},
-		{Name: "pin", Route: "DELETE /messages/{id}/pin", Scope: keys.Send, Number: 55, Flags: call.Slow | call.Idempotent, Query: "chat sender",
-			Owner: h.Unpin},
+		{Name: "pin", Route: "DELETE /messages/{id}/pin", Scope: keys.Send, Number: 55, Flags: call.Slow | call.Idempotent | call.Replays,
+			Query: "chat sender", Owner: h.Unpin},
 		{Name: "vote", Route: "POST /messages/{id}/vote", Scope: keys.Send, Number: 56, Flags: call.Slow | call.Idempotent | call.HasBody,
 			Owner: h.Vote},
 	}
@@ -47,7 +48,7 @@ func (h *Handler) change(ctx context.Context, req *call.Request, s account.Sessi
 	if r.Problem != "" {
 		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
-	return h.send(ctx, req, s, m, "")
+	return h.send(ctx, req, s, m)
 }
 
 // React handles POST /messages/{id}/reaction.
@@ -56,24 +57,24 @@ func (h *Handler) React(ctx context.Context, req *call.Request, s account.Sessio
 	if _, ok := r.Raw["emoji"]; !ok {
 		r.Fail(`emoji is required; use "" to remove a reaction`)
 	}
-	return h.change(ctx, req, s, &r, account.Message{To: r.digits("chat"), Change: &account.Change{
-		Kind: account.React, Emoji: r.Text("emoji"), Of: account.Reference{Sender: r.digits("sender")},
+	return h.change(ctx, req, s, &r, account.Message{To: r.Text("chat"), Change: &account.Change{
+		Kind: account.React, Emoji: r.Text("emoji"), Of: account.Reference{Sender: r.Text("sender")},
 	}})
 }
 
 // Edit handles PUT /messages/{id}.
 func (h *Handler) Edit(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	r := ReadFields(req, "chat", "message", "caption", "mentions")
-	m := account.Message{To: r.digits("chat"), Text: r.digits("message"), Change: &account.Change{Kind: account.Edit}}
-	if !isEmpty(r.Raw["mentions"]) { // without the field, the message keeps its mentions
+	m := account.Message{To: r.Text("chat"), Text: r.Text("message"), Change: &account.Change{Kind: account.Edit}}
+	if !jsonbody.IsEmpty(r.Raw["mentions"]) { // without the field, the message keeps its mentions
 		m.Mentions = r.Texts("mentions", maxMentions)
 	}
 	caption, hasCaption := r.Raw["caption"]
 	switch {
 	case hasCaption && m.Text != "":
 		r.Fail("exactly one of message and caption is required")
-	case hasCaption && string(caption) != "null":
-		m.Text, m.Change.Kind = r.digits("caption"), account.EditCaption
+	case !jsonbody.IsNull(caption):
+		m.Text, m.Change.Kind = r.Text("caption"), account.EditCaption
 	case m.Text == "":
 		r.Fail("message is required; to delete the message, use DELETE")
 	}
@@ -93,15 +94,15 @@ func (h *Handler) Revoke(ctx context.Context, req *call.Request, s account.Sessi
 // ForwardMessage handles POST /messages/{id}/forward.
 func (h *Handler) ForwardMessage(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	r := ReadFields(req, "to", "chat", "sender")
-	to, chat := r.digits("to"), r.digits("chat")
+	to, chat := r.Text("to"), r.Text("chat")
 	if to == "" {
 		r.Fail("to is required: the phone number or JID that receives the message")
 	}
-	of := account.Reference{ID: messageInPath(req, &r, chat), Sender: r.digits("sender")}
+	of := account.Reference{ID: messageInPath(req, &r, chat), Sender: r.Text("sender")}
 	if r.Problem != "" {
 		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
-	return h.send(ctx, req, s, account.Message{To: to, Forward: &account.Forward{Of: of, Chat: chat}, IncludeChat: true}, "")
+	return h.send(ctx, req, s, account.Message{To: to, Forward: &account.Forward{Of: of, Chat: chat}, IncludeChat: true})
 }
 
 // Pin handles POST /messages/{id}/pin.
@@ -115,8 +116,8 @@ func (h *Handler) Pin(ctx context.Context, req *call.Request, s account.Session)
 	if seconds != account.PinDay && seconds != account.PinWeek && seconds != account.PinMonth {
 		r.Fail("seconds must be %s", durations)
 	}
-	return h.change(ctx, req, s, &r, account.Message{To: r.digits("chat"), Change: &account.Change{
-		Kind: account.Pin, Seconds: seconds, Of: account.Reference{Sender: r.digits("sender")},
+	return h.change(ctx, req, s, &r, account.Message{To: r.Text("chat"), Change: &account.Change{
+		Kind: account.Pin, Seconds: seconds, Of: account.Reference{Sender: r.Text("sender")},
 	}})
 }
 
@@ -133,14 +134,14 @@ const maxVoteOptions = 100
 // Vote handles POST /messages/{id}/vote.
 func (h *Handler) Vote(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	r := ReadFields(req, "chat", "options", "sender")
-	if raw, ok := r.Raw["options"]; !ok || string(raw) == "null" {
+	if jsonbody.IsNull(r.Raw["options"]) {
 		r.Fail("options is required: the names of the chosen options, or [] to withdraw the vote")
 	}
 	options := r.Texts("options", maxVoteOptions)
 	if len(slices.Compact(slices.Sorted(slices.Values(options)))) < len(options) {
 		r.Fail("options must not contain duplicates")
 	}
-	return h.change(ctx, req, s, &r, account.Message{To: r.digits("chat"), Change: &account.Change{
-		Kind: account.Vote, Options: options, Of: account.Reference{Sender: r.digits("sender")},
+	return h.change(ctx, req, s, &r, account.Message{To: r.Text("chat"), Change: &account.Change{
+		Kind: account.Vote, Options: options, Of: account.Reference{Sender: r.Text("sender")},
 	}})
 }

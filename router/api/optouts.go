@@ -5,9 +5,11 @@ import (
 	"errors"
 	"net/http"
 	"regexp"
+	"strings"
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
+	"session-manager/node/lib/phonenumber"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
@@ -15,13 +17,13 @@ import (
 )
 
 func (h *Handler) optOutRoutes() []call.Action {
-	const change = call.Slow | call.Idempotent | call.MustExist
+	const change = call.Slow | call.Idempotent | call.MustExist | call.TakesCountry
 	return []call.Action{
 		{Name: "opt-outs", Route: "GET /opt-outs", Scope: keys.Read, Query: "limit cursor", Local: h.ListOptOuts},
 		{Name: "opt-out", Route: "PUT /opt-outs/{number}", Scope: keys.Send, Number: 58, Flags: change,
-			Owner: h.AddOptOut, Local: h.ForwardIfExists},
+			Query: "default_country", Owner: h.AddOptOut, Local: h.forwardIfPossible},
 		{Name: "opt-out", Route: "DELETE /opt-outs/{number}", Scope: keys.Control, Number: 59, Flags: change | call.Audited,
-			Owner: h.RemoveOptOut, Local: h.ForwardIfExists},
+			Query: "default_country", Owner: h.RemoveOptOut, Local: h.ForwardIfExists},
 	}
 }
 
@@ -83,6 +85,16 @@ func (h *Handler) ListOptOuts(ctx context.Context, req *call.Request) call.Respo
 		OptOuts []optOutBody `json:"opt_outs"`
 		Next    *string      `json:"next_cursor"`
 	}{entries, rest.OrNull(next)})
+}
+
+// forwardIfPossible rejects an opt-out that would protect nobody. A JID as events have it is exempt, because WhatsApp may know numbers
+// that the numbering plans don't.
+func (h *Handler) forwardIfPossible(ctx context.Context, req *call.Request) call.Response {
+	number, err := phonenumber.Parse(strings.TrimSuffix(req.Arg("number"), "@c.us"))
+	if err == nil && !phonenumber.IsPossible(number) {
+		return req.Reject(codes.InvalidRecipient, "The number +"+number+" can't exist; add its country code, or pass default_country")
+	}
+	return h.ForwardIfExists(ctx, req)
 }
 
 // AddOptOut handles PUT /opt-outs/{number}.

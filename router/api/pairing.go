@@ -28,8 +28,8 @@ func (h *Handler) pairingRoutes() []call.Action {
 		{Name: "pairing-code", Route: "POST /pairing-code", Scope: keys.Control, Number: PairingCodeNumber, Flags: steps, Owner: h.PairingCode},
 		{Name: "passkey", Route: "GET /passkey", Scope: keys.Control, Number: 17, Flags: call.Quick, Owner: Show(Passkey)},
 		{Name: "passkey-answer", Route: "POST /passkey", Scope: keys.Control, Number: 18, Flags: steps | call.NoRetry, Owner: h.AnswerPasskey},
-		{Name: "passkey-confirm", Route: "POST /passkey/confirm", Scope: keys.Control, Number: 19, Flags: steps | call.NoRetry,
-			Owner: h.ConfirmPasskey},
+		{Name: "passkey-confirm", Route: "POST /passkey/confirm", Scope: keys.Control, Number: 19,
+			Flags: call.Slow | call.Audited | call.NoRetry, Owner: h.ConfirmPasskey},
 	}
 }
 
@@ -44,7 +44,7 @@ func (h *Handler) PairingCode(ctx context.Context, req *call.Request, s account.
 	if err != nil { // callers expect this code for every invalid body
 		return req.Reject(codes.InvalidPhone, err.Error())
 	}
-	phone, ok := DigitsOrText(in["phone"])
+	phone, ok := jsonbody.Text(in["phone"])
 	if !ok {
 		return rejectPairing(req, account.ErrInvalidPhone)
 	}

@@ -1,17 +1,26 @@
 package api
 
 import (
+	"cmp"
 	"encoding/json"
 	"strings"
 
 	"session-manager/node/account"
 	"session-manager/node/media/linkpreview"
+	"session-manager/router/internal/jsonbody"
 )
 
 // wantsPreview reports whether the field link_preview is true or an object. Earlier releases ignored the field, so other values are not
 // an error.
 func wantsPreview(raw json.RawMessage) bool {
-	return string(raw) == "true" || len(raw) > 0 && raw[0] == '{'
+	wanted, _ := jsonbody.Bool(raw)
+	return wanted || len(raw) > 0 && raw[0] == '{'
+}
+
+// IsRespelledPreview reports whether the field link_preview is true in a spelling that earlier releases ignored, such as "true".
+func IsRespelledPreview(raw json.RawMessage) bool {
+	wanted, _ := jsonbody.Bool(raw)
+	return wanted && string(raw) != "true"
 }
 
 // linkPreview reads the field link_preview of a text. It returns nil if the caller wants no preview, or if the field is invalid.
@@ -43,7 +52,7 @@ func (r *Fields) linkPreview(text string) *account.LinkPreview {
 // previewImage reads the field image, which is a URL, a data: URL, {"url"} or {"data"}.
 func (r *Fields) previewImage() *account.File {
 	raw := r.Raw["image"]
-	if isEmpty(raw) {
+	if jsonbody.IsEmpty(raw) {
 		return nil
 	}
 	source := Fields{Raw: map[string]json.RawMessage{"url": raw}}
@@ -53,9 +62,9 @@ func (r *Fields) previewImage() *account.File {
 	} else if strings.HasPrefix(r.Text("image"), "data:") {
 		source.Raw = map[string]json.RawMessage{"data": raw}
 	}
-	image := source.fileSource(nil)
-	if source.Problem != "" {
-		r.Fail("image: %s", source.Problem)
+	image, doubt := source.fileSource(nil)
+	if problem := cmp.Or(source.Problem, doubt); problem != "" {
+		r.Fail("image: %s", problem)
 	}
 	return image
 }

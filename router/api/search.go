@@ -3,9 +3,6 @@ package api
 import (
 	"context"
 	"encoding/json"
-	"slices"
-	"strings"
-	"time"
 
 	"session-manager/node/codes"
 	"session-manager/node/events/chats"
@@ -39,7 +36,7 @@ func (h *Handler) Search(ctx context.Context, req *call.Request) call.Response {
 		return req.Reject(codes.InvalidRequest, err.Error())
 	}
 	var names []string
-	if hasArg(req, "chat") {
+	if req.HasArg("chat") {
 		if names, err = h.Chat(req.Arg("chat")); err != nil {
 			return req.Reject(codes.InvalidRecipient, err.Error())
 		}
@@ -64,29 +61,9 @@ func parseSearch(req *call.Request) (q search.Query, err error) {
 	if q.Phrases, err = search.ParsePhrases(req.Arg("q")); err != nil {
 		return q, err
 	}
-	if q.Since, err = timeArg(req, "since"); err != nil {
+	if q.Since, err = rest.TimeArg(req, "since"); err != nil {
 		return q, err
 	}
-	q.Until, err = timeArg(req, "until")
+	q.Until, err = rest.TimeArg(req, "until")
 	return q, err
-}
-
-// timeArg returns the time in a query parameter, or the zero time if there is none.
-func timeArg(req *call.Request, name string) (time.Time, error) {
-	if !hasArg(req, name) {
-		return time.Time{}, nil
-	}
-	text := req.Arg(name)
-	// The RFC allows "t" and "z". The plus sign of an offset arrives as a space unless the caller has escaped it.
-	at, err := time.Parse(time.RFC3339, strings.ToUpper(strings.ReplaceAll(text, " ", "+")))
-	if err != nil {
-		return time.Time{}, rest.InvalidError(name + " must be an RFC 3339 time, such as 2026-12-26T00:00:00Z")
-	}
-	return at, nil
-}
-
-// hasArg reports whether a request has a parameter, even an empty one. An empty filter is an error, because ignoring it would return more
-// than the caller asked for.
-func hasArg(req *call.Request, name string) bool {
-	return slices.ContainsFunc(req.Args, func(a call.Arg) bool { return a.Name == name })
 }

@@ -17,6 +17,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/lib/autokey"
+	"session-manager/node/lib/parse"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
@@ -27,8 +28,9 @@ import (
 func (h *Handler) sendRoutes() []call.Action {
 	return []call.Action{
 		{Name: "send", Route: "POST /send", Scope: keys.Send, Number: 3,
-			Flags: call.Contract | call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile | call.AcceptsAlbum,
-			Needs: sendNeeds, Owner: h.Send},
+			Flags: call.Contract | call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile | call.AcceptsAlbum | call.Replays |
+				call.TakesCountry,
+			Query: "default_country", Needs: sendNeeds, Owner: h.Send},
 		{Name: "sends", Route: "GET /sends/{id}", Scope: keys.Read, Local: h.Sent},
 	}
 }
@@ -39,55 +41,56 @@ func (h *Handler) Send(ctx context.Context, req *call.Request, s account.Session
 	if rejected.Status != 0 {
 		return rejected
 	}
-	m, rejected := parseSend(req, in)
+	m, ignored, rejected := ParseMessage(req, in, nil)
 	if rejected.Status != 0 {
 		return rejected
 	}
+
 	if m.Choices != nil && req.Arg(call.SharedNumbering) != "" {
 		m.Choices.SharedSince = time.Now()
 	}
-	preview := Fields{Raw: in} // earlier releases ignored this field, so a mistake in it must not fail the retry of a delivered message
-	if m.LinkPreview = preview.linkPreview(m.Text); req.Arg(call.CloudPreview) != "" {
+	if req.Arg(call.CloudPreview) != "" {
 		m.LinkPreview = &account.LinkPreview{IfEnabled: true}
 	}
-	unused := findUnused(in, &m)
-	resp := h.send(ctx, req, s, m, cmp.Or(unused.rejection, preview.Problem))
-	resp.Ignore(unused.fields)
+
+	resp := h.send(ctx, req, s, m)
+	resp.Ignore(ignored)
 	return resp
 }
 
-// ParseMessage parses the fields of POST /send for another route that accepts them, and sets m.BodyHash. ignored names the fields that have
-// no effect. A response with a nonzero status rejects the request; that includes those that POST /send accepts only as retries.
-// routeFields are the fields that the caller has removed from in, for the error about an unknown field.
+// ParseMessage parses the fields of POST /send. ignored names the fields that have no effect. A response with a nonzero status rejects the
+// request, and a mistake that earlier releases accepted is recorded with req.RejectUnlessRetry. routeFields are the fields that another
+// route has removed from in, for the error about an unknown field.
 func ParseMessage(
 	req *call.Request, in map[string]json.RawMessage, routeFields []string,
 ) (m account.Message, ignored []string, rejected call.Response) {
 	if m, rejected = parseSend(req, in, routeFields...); rejected.Status != 0 {
 		return m, nil, rejected
 	}
+
 	preview := Fields{Raw: in}
 	m.LinkPreview = preview.linkPreview(m.Text)
-	unused := findUnused(in, &m)
-	if reason := cmp.Or(unused.rejection, preview.Problem); reason != "" {
-		return m, nil, req.Reject(codes.InvalidRequest, reason)
+	if m.LinkPreview != nil && m.Choices != nil && m.Choices.Native {
+		preview.Fail(nativeNeedsText)
 	}
-	m.BodyHash = hashOf(&m)
+
+	unused := findUnused(in, &m)
+	req.RejectUnlessRetry(cmp.Or(unused.rejection, preview.Problem))
 	return m, unused.fields, rejected
 }
 
-// send sends a message and responds once WhatsApp has acknowledged it. If rejection is set, it accepts only a retry.
-func (h *Handler) send(ctx context.Context, req *call.Request, s account.Session, m account.Message, rejection string) call.Response {
+// send sends a message and responds once WhatsApp has acknowledged it.
+func (h *Handler) send(ctx context.Context, req *call.Request, s account.Session, m account.Message) call.Response {
 	wait, _ := strconv.Atoi(req.Arg(call.Wait)) // seconds; already validated
-	m.BodyHash = hashOf(&m)
+	m.BodyHash = HashOf(&m)
 	if m.File != nil && req.Arg(call.Unconverted) != "" {
 		m.File.Convert = new(false)
 	}
 	m.Key, m.MaxPaceWait = req.Key, time.Duration(wait)*time.Second
-	if reason := cmp.Or(rejection, req.Arg(call.Rejection)); reason != "" {
-		if resp, ok := rejectUnlessRetry(ctx, req, s, account.FindSend{Key: m.Key, BodyHash: m.BodyHash}, reason); !ok {
-			return resp
-		}
+	if resp, ok := CheckRejection(ctx, req, s, m.BodyHash); !ok {
+		return resp
 	}
+
 	send := account.SendMessage{Message: m}
 	for {
 		if resp, ok := h.AwaitReady(ctx, req, s); !ok {
@@ -143,9 +146,9 @@ func sentOf(m *account.SendMessage) sentBody {
 	return b
 }
 
-// hashOf returns the hash that compares requests with the same idempotency key. The hashes are stored, so they must not
+// HashOf returns the hash that compares requests with the same idempotency key. The hashes are stored, so they must not
 // change between releases.
-func hashOf(m *account.Message) [sha256.Size]byte {
+func HashOf(m *account.Message) [sha256.Size]byte {
 	if m.IsPlain() {
 		return sha256.Sum256([]byte(strconv.Itoa(len(m.To)) + ":" + m.To + m.Text))
 	}
@@ -195,13 +198,11 @@ func parseSend(req *call.Request, in map[string]json.RawMessage, routeFields ...
 	for name := range in {
 		m.IncludeChat = m.IncludeChat || slices.Contains(contentFields, name)
 	}
-	isMissing := func(name string) bool {
-		return len(in[name]) == 0 || string(in[name]) == "null" || string(in[name]) == `""`
-	}
+	isMissing := func(name string) bool { return jsonbody.IsEmpty(in[name]) }
 	var toOK, textOK, originOK bool
 	m.Origin, originOK = takeOrigin(in)
-	m.To, toOK = DigitsOrText(in["to"])
-	m.Text, textOK = DigitsOrText(in["message"])
+	m.To, toOK = jsonbody.Text(in["to"])
+	m.Text, textOK = jsonbody.Text(in["message"])
 	needsText := isTextType(in["type"])
 	switch {
 	case isMissing("to"), needsText && isMissing("message"), strings.TrimSpace(m.To) == "" && toOK,
@@ -240,27 +241,10 @@ func parseSend(req *call.Request, in map[string]json.RawMessage, routeFields ...
 	return m, rejected
 }
 
-// DigitsOrText returns the value of a JSON string, or the digits of an integer.
-func DigitsOrText(raw json.RawMessage) (string, bool) {
-	var value any
-	if json.Unmarshal(raw, &value) != nil {
-		return "", false
-	}
-	switch v := value.(type) {
-	case string:
-		return v, true
-	case float64:
-		whole, fraction, _ := strings.Cut(string(raw), ".") // some clients write an integer as 5491100000001.0
-		return whole, strings.Trim(whole, "0123456789") == "" && strings.Trim(fraction, "0") == ""
-	}
-	return "", false
-}
-
 // matchesCliente reports whether a body's cliente_id is empty or equal to c, written as 51, 51.0 or "51".
 func matchesCliente(raw json.RawMessage, c ownership.Cliente) bool {
-	text := strings.Trim(string(raw), `"`)
-	number, err := strconv.ParseFloat(text, 64) // exact, because an account ID has at most 53 bits
-	return text == "null" || text == "" || err == nil && number == float64(c)
+	id, ok := parse.Int(jsonbody.Literal(raw))
+	return jsonbody.IsEmpty(raw) || string(raw) == `"null"` || ok && id == int64(c)
 }
 
 // shouldFailFast reports whether waiting for READY is pointless, because the store or WhatsApp has been unreachable for

@@ -52,7 +52,7 @@ func TestParseSendBody(t *testing.T) {
 			message: missingFields + "; unknown field text"},
 	} {
 		t.Run(row.name, func(t *testing.T) {
-			to, text, rejected := parse(row.body)
+			to, text, rejected := parseBody(row.body)
 			if to != row.to || text != row.text || rejected.Code != row.code || rejected.Message != row.message {
 				t.Errorf("got to %q, a text of %d bytes, %s %q", to, len(text), rejected.Code, rejected.Message)
 			}
@@ -60,8 +60,8 @@ func TestParseSendBody(t *testing.T) {
 	}
 }
 
-// parse parses the body of a POST /send for account 51.
-func parse(body string) (to, text string, rejected call.ErrorBody) {
+// parseBody parses the body of a POST /send for account 51.
+func parseBody(body string) (to, text string, rejected call.ErrorBody) {
 	m, rejected := parseMessage(body)
 	return m.To, m.Text, rejected
 }

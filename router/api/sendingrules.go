@@ -47,18 +47,14 @@ func showRules(r *account.SendingRules) rulesBody {
 // account.ErrInvalidSetting.
 var ruleSetters = map[string]func(r *account.SendingRules, name string, value json.RawMessage) error{
 	"outbox_pace_ms": func(r *account.SendingRules, name string, value json.RawMessage) error {
-		if r.OutboxPaceMillis = nil; string(value) == "null" {
-			return nil
-		}
-		r.OutboxPaceMillis = new(int) // copies of the settings share the old value
-		return setRuleField(r.OutboxPaceMillis, name, value, "a whole number")
+		return setField(&r.OutboxPaceMillis, name, value)
 	},
 	"sending_hours": func(r *account.SendingRules, _ string, value json.RawMessage) (err error) {
 		r.Hours, err = parseSendingHours(value)
 		return err
 	},
 	"new_chats_per_day": func(r *account.SendingRules, name string, value json.RawMessage) error {
-		return setRuleField(&r.NewChatsPerDay, name, value, "a whole number")
+		return setField(&r.NewChatsPerDay, name, value)
 	},
 	"opt_out_keywords": func(r *account.SendingRules, name string, value json.RawMessage) (err error) {
 		r.OptOutKeywords, err = parseKeywords(name, value)
@@ -69,10 +65,10 @@ var ruleSetters = map[string]func(r *account.SendingRules, name string, value js
 		return err
 	},
 	"opt_out_reply": func(r *account.SendingRules, name string, value json.RawMessage) error {
-		return setRuleField(&r.OptOutReply, name, value, "a string")
+		return setField(&r.OptOutReply, name, value)
 	},
 	"reply_after_opt_out": func(r *account.SendingRules, name string, value json.RawMessage) error {
-		return setRuleField(&r.ReplyAfterOptOut, name, value, "true or false")
+		return setField(&r.ReplyAfterOptOut, name, value)
 	},
 }
 
@@ -87,17 +83,9 @@ func affectsOutbox(patch []byte) bool {
 	return false
 }
 
-// setRuleField is like setField, with an error for the caller. want describes the expected type.
-func setRuleField(field any, name string, value json.RawMessage, want string) error {
-	if setField(field, value) != nil {
-		return fmt.Errorf("%w: %s must be %s", account.ErrInvalidSetting, name, want)
-	}
-	return nil
-}
-
 func parseKeywords(name string, value json.RawMessage) (account.Keywords, error) {
 	var list []string
-	if err := setRuleField(&list, name, value, "a list of strings"); err != nil {
+	if err := setField(&list, name, value); err != nil {
 		return "", err
 	}
 	return account.NewKeywords(name, list)
@@ -106,18 +94,21 @@ func parseKeywords(name string, value json.RawMessage) (account.Keywords, error)
 func parseSendingHours(value json.RawMessage) (account.SendingHours, error) {
 	const want = "an object with from, to, timezone and optionally days"
 	var in map[string]json.RawMessage
-	if err := setRuleField(&in, "sending_hours", value, want); err != nil || in == nil {
-		return account.SendingHours{}, err
+	if !jsonbody.Unmarshal(value, &in) {
+		return account.SendingHours{}, fmt.Errorf("%w: sending_hours must be %s", account.ErrInvalidSetting, want)
+	} else if in == nil {
+		return account.SendingHours{}, nil
 	}
+
 	var h hoursBody
 	texts := map[string]*string{"from": &h.From, "to": &h.To, "timezone": &h.Timezone}
 	for name, value := range in {
 		var err error
 		switch {
 		case texts[name] != nil:
-			err = setRuleField(texts[name], "sending_hours."+name, value, "a string")
+			err = setField(texts[name], "sending_hours."+name, value)
 		case name == "days":
-			err = setRuleField(&h.Days, "sending_hours.days", value, `a list such as ["mon","tue"]`)
+			err = setField(&h.Days, "sending_hours.days", value)
 		default:
 			err = fmt.Errorf("%w: sending_hours must be %s: unknown field %.64q", account.ErrInvalidSetting, want, name)
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -258,12 +259,19 @@ func (h *Handler) ListSessions(ctx context.Context, req *call.Request) call.Resp
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}
-	state, owner := req.Arg("state"), req.Arg("owner")
-	if state != "" && !account.State(state).IsKnown() {
-		return req.Reject(codes.InvalidRequest, "state must be an account state, such as READY")
+
+	var states []account.State
+	for _, name := range rest.ListArg(req, "state") {
+		state := account.State(strings.ToUpper(name))
+		if !state.IsKnown() {
+			return req.Reject(codes.InvalidRequest, "state must be an account state, such as READY")
+		}
+		states = append(states, state)
 	}
+	owners := rest.ListArg(req, "owner")
+
 	found, next, err := all.List(ctx, ownership.Cliente(cursor), limit, func(a *Account) bool {
-		return !a.IsTentative() && (state == "" || state == string(a.State)) && (owner == "" || owner == a.Owner)
+		return !a.IsTentative() && (states == nil || slices.Contains(states, a.State)) && (owners == nil || slices.Contains(owners, a.Owner))
 	})
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)

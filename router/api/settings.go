@@ -3,10 +3,9 @@ package api
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"math"
 	"net/http"
+	"reflect"
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
@@ -91,8 +90,8 @@ func ParseSettings(body []byte) (func(*account.Settings) error, error) {
 			if !known {
 				return fmt.Errorf("%w: unknown field %q", ErrInvalidSettings, name)
 			}
-			if err := setField(field, value); err != nil {
-				return fmt.Errorf("%w: %s cannot be %s", account.ErrInvalidSetting, name, value)
+			if err := setField(field, name, value); err != nil {
+				return err
 			}
 		}
 		if set.Proxy != "" && set.Proxy == account.RedactProxy(proxy) {
@@ -102,28 +101,13 @@ func ParseSettings(body []byte) (func(*account.Settings) error, error) {
 	}, nil
 }
 
-// setField decodes value into field. null sets the zero value.
-func setField(field any, value json.RawMessage) error {
-	isNull := string(value) == "null"
-	switch f := field.(type) {
-	case *string:
-		if *f = ""; isNull {
-			return nil
-		}
-	case *bool:
-		if *f = false; isNull {
-			return nil
-		}
-	case *int:
-		var number float64 // accept 1000.0 as 1000
-		err := json.Unmarshal(value, &number)
-		if err == nil && number != math.Trunc(number) {
-			err = errors.New("not an integer")
-		}
-		*f = int(max(-1, min(number, math.MaxInt32)))
-		return err
+// setField decodes the value of a setting into the variable that field points to. null sets the zero value.
+func setField(field any, name string, value json.RawMessage) error {
+	reflect.ValueOf(field).Elem().SetZero()
+	if !jsonbody.Unmarshal(value, field) {
+		return fmt.Errorf("%w: %s must be %s", account.ErrInvalidSetting, name, jsonbody.Expected(field))
 	}
-	return json.Unmarshal(value, field)
+	return nil
 }
 
 // SettingsStore holds the settings of accounts.

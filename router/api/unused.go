@@ -1,14 +1,11 @@
 package api
 
 import (
-	"context"
 	"encoding/json"
 	"slices"
 	"strings"
-	"time"
 
 	"session-manager/node/account"
-	"session-manager/node/codes"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
 )
@@ -16,14 +13,14 @@ import (
 // unused describes the parts of a send request that its message does not contain.
 type unused struct {
 	fields    []string // for X-Ignored-Fields
-	rejection string   // set if the message would be wrong without those parts; see rejectUnlessRetry
+	rejection string   // set if the message would be wrong without those parts; see CheckRejection
 }
 
 // findUnused compares the fields of a request with the message that was parsed from them.
 func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 	add := func(prefix string, object map[string]json.RawMessage, names ...string) {
 		for _, name := range names {
-			if !isEmpty(object[name]) {
+			if !jsonbody.IsEmpty(object[name]) {
 				u.fields = append(u.fields, prefix+name)
 			}
 		}
@@ -51,7 +48,7 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 	case m.Album != nil: // every field is used
 	case m.Contacts != nil:
 		for _, card := range Field[[]map[string]json.RawMessage](&r, "contacts", "") {
-			if !isEmpty(card["vcard"]) {
+			if !jsonbody.IsEmpty(card["vcard"]) {
 				add("contacts.", card, "phone", "organization")
 			}
 		}
@@ -61,7 +58,7 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 		}
 	case m.Location == nil: // a text message, to which existing callers add fields of their own
 		for name := range in {
-			isPreview := name == "link_preview" && (m.LinkPreview != nil || string(in[name]) == "false")
+			isPreview := name == "link_preview" && (m.LinkPreview != nil || jsonbody.Unmarshal(in[name], new(bool)))
 			isKnown := slices.Contains(plainFields, name) || slices.Contains(sharedFields, name) || slices.Contains(annotationFields, name)
 			if !isKnown && !isPreview {
 				add("", in, name)
@@ -90,33 +87,13 @@ func wrongTypeHint(in map[string]json.RawMessage) string {
 		return `poll needs "type":"poll" and no message`
 	case jsonbody.HasContent(in["contacts"]):
 		return `contacts needs "type":"contact" and no message`
-	case isCoordinate(in["latitude"]), !isEmpty(in["latitude"]) && isCoordinate(in["longitude"]): // the equator has latitude 0
+	case isCoordinate(in["latitude"]), !jsonbody.IsEmpty(in["latitude"]) && isCoordinate(in["longitude"]): // the equator has latitude 0
 		return `latitude and longitude need "type":"location" and no message`
-	case jsonbody.IsFutureTime(in["send_at"], time.Now()):
-		return call.CannotSchedule
 	}
-	return ""
+	return call.CannotSchedule(in)
 }
 
 // isCoordinate reports whether a value is set and is not zero. In a form, zero is a string.
 func isCoordinate(raw json.RawMessage) bool {
 	return jsonbody.HasContent(raw) && strings.Trim(string(raw), `"0.`) != ""
-}
-
-// rejectUnlessRetry rejects a message with 400, unless an earlier attempt is stored under its idempotency key. Earlier releases accepted
-// such requests, and a caller that got 400 for a delivered message would correct it and send it twice. If ok is true, the message takes
-// the usual path, which replays or completes the earlier attempt, or reports that the key was used for another body.
-func rejectUnlessRetry(
-	ctx context.Context, req *call.Request, s account.Session, find account.FindSend, reason string,
-) (resp call.Response, ok bool) {
-	if pending := awaitKnown(ctx, s); pending != "" {
-		return call.NotStarted(pending), false
-	}
-	if err := s.Do(ctx, &find); err != nil {
-		return rejectSend(req, err), false
-	}
-	if !find.Found {
-		return req.Reject(codes.InvalidRequest, reason), false
-	}
-	return resp, true
 }

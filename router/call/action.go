@@ -61,6 +61,9 @@ const (
 	NeedsBaseURL                      // needs Request.BaseURL
 	NeedsCredential                   // needs Request.Credential
 	Nests                             // runs other actions through Request.Caller
+	Replays                           // stores its Idempotency-Key, and its handler applies Request.RejectUnlessRetry
+	Sweeping                          // has no body and affects many items at once, so a body that selects some of them is a mistake
+	TakesCountry                      // default_country applies to the field to, or to the number in the path
 )
 
 // AccountSource says where a request identifies its account.
@@ -110,6 +113,17 @@ func (a *Action) Cliente(header string, hasHeader bool, args PathArgs) (ownershi
 		return 0, invalid
 	}
 	return c, nil
+}
+
+// NeededAbilities returns the abilities that the owner must have for a request.
+func (req *Request) NeededAbilities() (needed account.Abilities) {
+	if req.Action.Needs != nil {
+		needed = req.Action.Needs(req)
+	}
+	if req.Arg(Rejection) != "" && req.Action.Route != "POST /send" { // older owners apply it only to messages
+		needed |= account.Spellings
+	}
+	return needed
 }
 
 // accountInPath reports whether the path's wildcard identifies the account.

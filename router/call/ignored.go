@@ -1,12 +1,23 @@
 package call
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
+	"time"
+
+	"session-manager/router/internal/jsonbody"
 )
 
-// CannotSchedule is the reason for rejecting a message with a send_at in the future.
-const CannotSchedule = "send_at is in the future, but this route sends immediately: use POST /outbox to schedule a message"
+// CannotSchedule returns the reason for rejecting a message whose fields ask to send it later, or "" if they don't.
+func CannotSchedule(fields map[string]json.RawMessage) string {
+	for _, name := range []string{"send_at", "sendAt", "scheduled_at"} {
+		if fields[name] != nil && jsonbody.IsFutureTime(fields[name], time.Now()) {
+			return name + " is in the future, but this route sends immediately: use POST /outbox to schedule a message"
+		}
+	}
+	return ""
+}
 
 const (
 	maxIgnoredFields = 16

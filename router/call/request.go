@@ -49,12 +49,17 @@ const (
 	Accept    = "Accept"
 )
 
-// OnlyRetry names an argument that only a nested request can have. With it, POST /outbox returns an existing item but adds none.
-const OnlyRetry = "only-retry"
-
-// Rejection names an argument that only nodes set. It holds the reason why a message must be rejected unless the request is a retry.
-// Nodes of the previous release ignore it.
+// Rejection names an argument that only nodes set. It holds the reason from RejectUnlessRetry.
 const Rejection = "rejection"
+
+// RejectUnlessRetry marks a request to be rejected with 400, unless an earlier attempt is stored under its idempotency key. It is for
+// mistakes that earlier releases accepted: a caller that got 400 for a delivered message would correct it and send it twice. The first
+// reason counts, and an empty one has no effect. Only an action with the flag Replays has earlier attempts.
+func (req *Request) RejectUnlessRetry(reason string) {
+	if reason != "" && req.Arg(Rejection) == "" {
+		req.Set(Rejection, reason)
+	}
+}
 
 // SharedNumbering names an argument that only nodes set. It lets the owner renumber a message's choices to continue the previous question.
 // It is not part of the body, because that would change the request's hash. Nodes of the previous release ignore it.
@@ -83,6 +88,11 @@ func (req *Request) Arg(name string) string {
 		}
 	}
 	return ""
+}
+
+// HasArg reports whether the request has an argument, even an empty one.
+func (req *Request) HasArg(name string) bool {
+	return slices.ContainsFunc(req.Args, func(a Arg) bool { return a.Name == name })
 }
 
 // AddPathArgs adds the arguments from the path, unless the path identifies the account.

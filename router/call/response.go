@@ -134,8 +134,8 @@ func (req *Request) isLegacy() bool { return req.Action == nil || req.Action.Fla
 // englishTexts replaces the default messages that the contract fixes in Spanish, on all routes that aren't legacy.
 var englishTexts = map[*codes.Code]string{
 	codes.MissingHeader:   "The X-Cliente-Id header is required, unless the API key covers exactly one account.",
-	codes.InvalidHeader:   "X-Cliente-Id must be one positive integer.",
-	codes.InvalidClientID: "The account ID in the path must be a positive integer.",
+	codes.InvalidHeader:   "X-Cliente-Id must be one integer from 1 to 9007199254740991.",
+	codes.InvalidClientID: "The account ID in the path must be an integer from 1 to 9007199254740991.",
 }
 
 // contractCodes are the codes whose responses must stay byte-identical on the routes of the first release.

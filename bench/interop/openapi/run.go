@@ -106,6 +106,7 @@ func Run(ctx context.Context, o Options) (err error) {
 		"--request-timeout", "30",
 		"--exclude-path", "/events") // the stream never ends
 	run.Dir = dir
+	run.Env = append(os.Environ(), "SCHEMATHESIS_HOOKS="+filepath.Join(o.Dir, "spellings.py"), "PYTHONDONTWRITEBYTECODE=1")
 	run.Stdout, run.Stderr = o.Out, o.Out
 	if err := run.Run(); err != nil {
 		return fmt.Errorf("schemathesis: %w", err)
@@ -126,6 +127,8 @@ var (
 	fileRequest   = regexp.MustCompile(`(?m)^    SendFileRequest:$`)
 	formRequired  = regexp.MustCompile(`required: \[to, type\]`)
 	formAlbum     = regexp.MustCompile(`, album\]`)
+	// A country must exist, and can make a number ambiguous.
+	countries = regexp.MustCompile(`(?m)^ {8}.*/(DefaultCountry|CountryQuery)"}\n`)
 	// No schema can state the rules of these fields: a preview's link must be in the text, an album needs one part for each item, and
 	// native buttons depend on the rest of the message. Sending hours need a real time zone and two different times, and a keyword
 	// must be visible and in only one list. The document's examples still cover previews. A field may have a YAML anchor or be an alias.
@@ -163,6 +166,7 @@ func narrowDocument(document, dir string) (copied string, stop func(), err error
 		formRequired:    "required: [to, type, file]",
 		formAlbum:       "]",
 		dependentFields: "",
+		countries:       "",
 	} {
 		if !pattern.Match(text) {
 			server.Close()

@@ -5,6 +5,8 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
+	"strings"
 
 	"go.mau.fi/util/dbutil"
 
@@ -28,7 +30,9 @@ const (
 	selectShown  = "SELECT i.id, " + shownState + ", " + itemColumns + ", " + shownReason
 	selectStored = "SELECT i.id, i.state, " + itemColumns + ", i.waiting_for"
 
-	pageSQL = selectShown + " FROM outbox_items i WHERE i.cliente = $1 AND i.id > $2 AND i.chat <> '' AND $3::text IN ('', " + shownState + ")"
+	// pageSQL takes the wanted states as one text, such as "(sent)(failed)".
+	pageSQL = selectShown + ` FROM outbox_items i WHERE i.cliente = $1 AND i.id > $2 AND i.chat <> ''
+		AND ($3::text = '' OR $3::text LIKE '%(' || ` + shownState + ` || ')%')`
 )
 
 // scanItem returns the item in a row. rest has the destinations of any columns that follow the item's.
@@ -87,7 +91,12 @@ func (s *Store) wrapReadError(err error) error {
 func (s *Store) Items(
 	ctx context.Context, c ownership.Cliente, f account.OutboxFilter, after string, limit int,
 ) (items []account.OutboxItem, err error) {
-	args := []any{int64(c), database.SafeKey(after), string(f.State), limit}
+	var states strings.Builder
+	for _, state := range f.States {
+		fmt.Fprintf(&states, "(%s)", state)
+	}
+
+	args := []any{int64(c), database.SafeKey(after), states.String(), limit}
 	if f.Tag == "" {
 		items, err = queryItems(ctx, s.db, pageSQL+" ORDER BY i.id LIMIT $4", args...)
 	} else {

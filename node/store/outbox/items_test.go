@@ -2,6 +2,7 @@ package outbox_test
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -25,13 +26,22 @@ func TestOutboxItemExpiresWithoutAnOwner(t *testing.T) {
 		if got := f.item("b1"); got.State != account.OutboxSending {
 			t.Errorf("an item that may have been sent is %s", got.State)
 		}
-		f.wantItems("a1")(f.Store.Outbox.Items(f.Ctx, 5, account.OutboxFilter{State: account.OutboxExpired}, "", 10))
-		f.wantItems("")(f.Store.Outbox.Items(f.Ctx, 5, account.OutboxFilter{State: account.OutboxQueued}, "", 10))
+		f.wantItems("a1")(f.Store.Outbox.Items(f.Ctx, 5, filterOf("expired", ""), "", 10))
+		f.wantItems("")(f.Store.Outbox.Items(f.Ctx, 5, filterOf("queued", ""), "", 10))
 		overdue, err := f.Account.Outbox.Overdue(f.Ctx, time.Now(), 10)
 		if err != nil || len(overdue) != 2 || overdue[0].State.IsFinal() || overdue[1].State.IsFinal() {
 			t.Errorf("the owner must see the stored states, and got %+v, %v", overdue, err)
 		}
 	})
+}
+
+// filterOf returns the filter for a tag and for states that are separated by spaces.
+func filterOf(states, tag string) account.OutboxFilter {
+	f := account.OutboxFilter{Tag: tag}
+	for state := range strings.FieldsSeq(states) {
+		f.States = append(f.States, account.OutboxState(state))
+	}
+	return f
 }
 
 func TestOutboxListsItemsInTheOrderOfAcceptance(t *testing.T) {
@@ -43,7 +53,7 @@ func TestOutboxListsItemsInTheOrderOfAcceptance(t *testing.T) {
 		f.Add("e", storetest.TaggedAs("x"))
 		f.Cancel("c")
 		for _, c := range []struct {
-			state      account.OutboxState
+			states     string
 			tag, after string
 			limit      int
 			want       string
@@ -51,8 +61,9 @@ func TestOutboxListsItemsInTheOrderOfAcceptance(t *testing.T) {
 			{"", "", "", 10, "a b c d e"}, {"", "", "", 2, "a b"}, {"", "", "b", 2, "c d"}, {"", "", "e", 2, ""},
 			{"", "x", "", 10, "a c e"}, {"", "x", "a", 1, "c"}, {"", "none", "", 10, ""},
 			{"canceled", "", "", 10, "c"}, {"queued", "", "b", 1, "d"}, {"queued", "x", "", 2, "a e"},
+			{"canceled queued", "x", "", 10, "a c e"}, {"sent canceled", "", "", 10, "c"},
 		} {
-			f.wantItems(c.want)(f.Store.Outbox.Items(f.Ctx, 5, account.OutboxFilter{State: c.state, Tag: c.tag}, f.IDs[c.after], c.limit))
+			f.wantItems(c.want)(f.Store.Outbox.Items(f.Ctx, 5, filterOf(c.states, c.tag), f.IDs[c.after], c.limit))
 		}
 		f.wantItems("")(f.Store.Outbox.Items(f.Ctx, 6, account.OutboxFilter{}, "", 10))
 	})

@@ -12,6 +12,8 @@ import (
 	"session-manager/node/payload"
 	"session-manager/router/api"
 	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
+	"session-manager/router/internal/rest"
 )
 
 // chatBody is the JSON form of a chat's settings.
@@ -92,19 +94,19 @@ func (h *handler) ChangeChat(ctx context.Context, req *call.Request, s account.S
 
 // readMutedUntil reads muted_until. It returns nil if the field is absent, and the zero time if it is null.
 func readMutedUntil(r *api.Fields) *time.Time {
-	const want = `a future time in RFC 3339, "forever", or null to unmute`
+	const want = `a future time with an offset, "forever", or null to unmute`
 	if _, present := r.Raw["muted_until"]; !present {
 		return nil
 	}
-	text := api.Field[*string](r, "muted_until", want)
-	switch {
-	case text == nil:
+	switch raw := r.Raw["muted_until"]; {
+	case jsonbody.IsNull(raw):
 		return new(time.Time)
-	case *text == "forever":
+	case jsonbody.Literal(raw) == "forever":
 		return new(account.MutedForever)
 	}
-	until, err := time.Parse(time.RFC3339, *text)
-	if err != nil || !until.After(time.Now()) {
+
+	until := api.Field[time.Time](r, "muted_until", want)
+	if !until.After(time.Now()) {
 		r.Fail("muted_until must be %s", want)
 	}
 	return &until
@@ -117,17 +119,20 @@ func (h *handler) DeleteChat(ctx context.Context, req *call.Request, s account.S
 
 // ClearChat handles DELETE /chats/{chat}/messages.
 func (h *handler) ClearChat(ctx context.Context, req *call.Request, s account.Session) call.Response {
-	for _, a := range req.Args {
-		if a.Name == "include_starred" && a.Value != "true" && a.Value != "false" {
-			return req.Reject(codes.InvalidRequest, "include_starred must be true or false")
-		}
+	includeStarred, err := rest.BoolArg(req, "include_starred")
+	if err != nil {
+		return req.Reject(codes.InvalidRequest, err.Error())
 	}
-	return h.clear(ctx, req, s, account.ClearChat{IncludeStarred: req.Arg("include_starred") == "true"})
+	return h.clear(ctx, req, s, account.ClearChat{IncludeStarred: includeStarred})
 }
 
 func (h *handler) clear(ctx context.Context, req *call.Request, s account.Session, c account.ClearChat) call.Response {
 	c.Chat, c.Key = req.Arg("chat"), req.Key
 	c.BodyHash = hashOf("clear chat", c.Chat, c.Delete, c.IncludeStarred)
+	if resp, ok := api.CheckRejection(ctx, req, s, c.BodyHash); !ok {
+		return resp
+	}
+
 	resp := h.api.Run(ctx, req, s, &c)
 	resp.Replayed = c.Replayed
 	return api.WithReport(req, resp)
@@ -136,11 +141,7 @@ func (h *handler) clear(ctx context.Context, req *call.Request, s account.Sessio
 // Star handles PUT /messages/{id}/star.
 func (h *handler) Star(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	r := api.ReadFields(req, "chat", "sender")
-	chat, ok := api.DigitsOrText(r.Raw["chat"])
-	if !ok && r.Raw["chat"] != nil {
-		r.Fail("chat must be a string")
-	}
-	star := account.StarMessage{Chat: chat, Starred: true}
+	star := account.StarMessage{Chat: r.Text("chat"), Starred: true}
 	if sender := optional[string](&r, "sender", "a string"); sender != nil {
 		if star.Of.Sender = *sender; *sender == "" {
 			r.Fail("sender must be a phone number or a JID")

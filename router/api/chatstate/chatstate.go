@@ -16,12 +16,13 @@ import (
 // Routes returns the rows of the route table for chat settings, stars, labels and saved contacts.
 func Routes(base *api.Handler) []call.Action {
 	const change = call.Slow | call.Idempotent
+	const clears = change | call.Audited | call.Replays | call.Sweeping
 	h := &handler{base}
 	return []call.Action{
 		{Name: "chat", Route: "GET /chats/{chat}", Scope: keys.Read, Number: 67, Flags: call.Slow, Owner: h.Chat},
 		{Name: "change-chat", Route: "PATCH /chats/{chat}", Scope: keys.Send, Number: 68, Flags: change | call.HasBody, Owner: h.ChangeChat},
-		{Name: "clear-chat", Route: "DELETE /chats/{chat}", Scope: keys.Control, Number: 69, Flags: change | call.Audited, Owner: h.DeleteChat},
-		{Name: "clear-chat", Route: "DELETE /chats/{chat}/messages", Scope: keys.Control, Number: 70, Flags: change | call.Audited,
+		{Name: "clear-chat", Route: "DELETE /chats/{chat}", Scope: keys.Control, Number: 69, Flags: clears, Owner: h.DeleteChat},
+		{Name: "clear-chat", Route: "DELETE /chats/{chat}/messages", Scope: keys.Control, Number: 70, Flags: clears,
 			Query: "include_starred", Owner: h.ClearChat},
 		{Name: "star", Route: "PUT /messages/{id}/star", Scope: keys.Send, Number: 71, Flags: change | call.HasBody, Owner: h.Star},
 		{Name: "star", Route: "DELETE /messages/{id}/star", Scope: keys.Send, Number: 72, Flags: change, Query: "chat sender", Owner: h.Unstar},
@@ -29,7 +30,8 @@ func Routes(base *api.Handler) []call.Action {
 		{Name: "labels", Route: "GET /labels", Scope: keys.Read, Number: 73, Flags: call.Slow, Query: "limit cursor", Owner: h.Labels},
 		{Name: "change-label", Route: "POST /labels", Scope: keys.Send, Number: 74, Flags: change | call.HasBody, Owner: h.CreateLabel},
 		{Name: "change-label", Route: "PATCH /labels/{id}", Scope: keys.Send, Number: 75, Flags: change | call.HasBody, Owner: h.ChangeLabel},
-		{Name: "change-label", Route: "DELETE /labels/{id}", Scope: keys.Send, Number: 76, Flags: change, Owner: h.DeleteLabel},
+		{Name: "change-label", Route: "DELETE /labels/{id}", Scope: keys.Send, Number: 76, Flags: change | call.Sweeping,
+			Owner: h.DeleteLabel},
 		{Name: "labels", Route: "GET /labels/{id}/chats", Scope: keys.Read, Number: 77, Flags: call.Slow, Query: "limit cursor",
 			Owner: h.LabeledChats},
 		{Name: "label-chat", Route: "PUT /chats/{chat}/labels/{id}", Scope: keys.Send, Number: 78, Flags: change, Owner: h.AttachLabel},

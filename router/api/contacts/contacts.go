@@ -12,6 +12,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/router/api"
 	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
 	"session-manager/router/internal/rest"
 	"session-manager/router/keys"
 )
@@ -29,7 +30,7 @@ func (h *handler) contactRoutes() []call.Action {
 			Owner: h.Unblock},
 		{Name: "person", Route: "GET /blocklist", Scope: keys.Read, Number: 48, Flags: call.Slow, Owner: h.Blocked},
 		{Name: "forget", Route: "DELETE /contacts/{number}/data", Scope: keys.Control, Number: 49,
-			Flags: call.Slow | call.Idempotent | call.Audited | call.MustExist, Owner: h.ForgetPerson, Local: h.api.ForwardIfExists},
+			Flags: call.Slow | call.Idempotent | call.Audited | call.MustExist | call.Sweeping, Owner: h.ForgetPerson, Local: h.api.ForwardIfExists},
 	}
 }
 
@@ -102,7 +103,7 @@ func readNumbers(r *api.Fields) []string {
 	numbers := make([]string, len(list))
 	for i, raw := range list {
 		ok := false
-		if numbers[i], ok = api.DigitsOrText(raw); !ok {
+		if numbers[i], ok = jsonbody.Text(raw); !ok {
 			r.Fail("numbers must be a list of strings, but contains %.40s", raw)
 		}
 	}

@@ -3,7 +3,6 @@ package contacts
 import (
 	"context"
 	"regexp"
-	"slices"
 	"strings"
 
 	"session-manager/node/account"
@@ -42,7 +41,7 @@ var isPairCursor = regexp.MustCompile(`^([lp][0-9]{1,20})?$`)
 
 // LIDs handles GET /lids. With the phone parameter, it returns a single mapping.
 func (h *handler) LIDs(ctx context.Context, req *call.Request) call.Response {
-	if slices.ContainsFunc(req.Args, func(a call.Arg) bool { return a.Name == "phone" }) {
+	if req.HasArg("phone") {
 		names, err := h.api.Chat(req.Arg("phone"))
 		if err != nil || !strings.HasSuffix(names[0], "@s.whatsapp.net") {
 			return req.Reject(codes.InvalidRecipient, "phone must be a number with its country code")

@@ -1,6 +1,8 @@
 package contacts
 
 import (
+	"cmp"
+
 	"session-manager/node/account"
 	"session-manager/router/api"
 	"session-manager/router/call"
@@ -29,5 +31,5 @@ func ReadPictureFile(req *call.Request) (file *account.File, problem string) {
 	if m.File != nil && (m.File.Of != nil || m.File.MediaID != "") {
 		r.Fail("file: exactly one of url and data is required")
 	}
-	return m.File, r.Problem
+	return m.File, cmp.Or(r.Problem, req.Arg(call.Rejection))
 }

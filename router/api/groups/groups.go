@@ -37,7 +37,7 @@ func Routes(base *api.Handler) []call.Action {
 		{Name: "change-group", Route: "POST /groups/{id}/requests", Scope: keys.Send, Number: 42,
 			Flags: call.Slow | call.Idempotent | call.HasBody,
 			Owner: h.DecideRequests},
-		{Name: "leave-group", Route: "POST /groups/{id}/leave", Scope: keys.Send, Number: 43, Flags: call.Slow | call.Idempotent,
+		{Name: "leave-group", Route: "POST /groups/{id}/leave", Scope: keys.Send, Number: 43, Flags: call.Slow | call.Idempotent | call.Sweeping,
 			Owner: h.LeaveGroup},
 
 		{Name: "group", Route: "GET /groups/{id}/subgroups", Scope: keys.Read, Number: 90, Flags: call.Slow, Query: "limit cursor",

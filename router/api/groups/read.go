@@ -1,10 +1,10 @@
 package groups
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"regexp"
-	"strconv"
 	"strings"
 
 	"session-manager/node/account"
@@ -62,32 +62,22 @@ var groupCursor = regexp.MustCompile(`^[0-9]{1,20}(-[0-9]{1,20})?$`)
 
 // parseList parses the parameters of a list of groups. If one is invalid, problem describes it.
 func parseList(req *call.Request) (list account.ListGroups, problem string) {
-	list = account.ListGroups{Limit: 50, WithMembers: true}
-	for _, a := range req.Args {
-		var err error
-		switch a.Name {
-		case "limit":
-			if list.Limit, err = strconv.Atoi(a.Value); err != nil || list.Limit < 1 || list.Limit > 500 {
-				return list, "limit must be 1 to 500"
-			}
-		case "cursor":
-			if a.Value != "" && !groupCursor.MatchString(a.Value) {
-				return list, "cursor must be the next_cursor of a previous response"
-			}
-			if a.Value != "" {
-				list.After = a.Value + groupServer
-			}
-		case "exclude":
-			if a.Value != "participants" {
-				return list, "exclude must be participants"
-			}
-			list.WithMembers = false
-		case "refresh":
-			if a.Value != "true" && a.Value != "false" {
-				return list, "refresh must be true or false"
-			}
-			list.Refresh = a.Value == "true"
+	limit, _, limitErr := rest.Page(req, false)
+	refresh, refreshErr := rest.BoolArg(req, "refresh")
+	if err := cmp.Or(limitErr, refreshErr); err != nil {
+		return list, err.Error()
+	}
+
+	list = account.ListGroups{Limit: limit, Refresh: refresh, WithMembers: !req.HasArg("exclude")}
+	if !list.WithMembers && req.Arg("exclude") != "participants" {
+		return list, "exclude must be participants"
+	}
+
+	if cursor := req.Arg("cursor"); cursor != "" {
+		if !groupCursor.MatchString(cursor) {
+			return list, "cursor must be the next_cursor of a previous response"
 		}
+		list.After = cursor + groupServer
 	}
 	return list, ""
 }

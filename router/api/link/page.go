@@ -137,7 +137,7 @@ func (h *handler) pairingCode(ctx context.Context, v visit) call.Response {
 	if err != nil {
 		return v.Reject(codes.InvalidPhone, err.Error())
 	}
-	if _, ok := api.DigitsOrText(fields["phone"]); !ok {
+	if _, ok := jsonbody.Text(fields["phone"]); !ok {
 		return v.Reject(codes.InvalidPhone)
 	}
 	if v.state != account.Linkable {

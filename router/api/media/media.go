@@ -3,6 +3,7 @@
 package media
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"mime"
@@ -64,11 +65,12 @@ func (h *Handler) Media(ctx context.Context, req *call.Request) call.Response {
 	if !account.IsMessageID(of.MessageID) {
 		return req.Reject(codes.MediaUnknown)
 	}
-	for _, name := range []string{"thumbnail", "download"} {
-		if value := req.Arg(name); value != "" && value != "1" {
-			return req.Reject(codes.InvalidRequest, name+" must be 1")
-		}
+	thumbnail, thumbnailErr := rest.BoolArg(req, "thumbnail")
+	download, downloadErr := rest.BoolArg(req, "download")
+	if err := cmp.Or(thumbnailErr, downloadErr); err != nil {
+		return h.rejectFile(req, err)
 	}
+
 	senders, chats := []string{""}, []string{""} // a number can have several national forms
 	var err error
 	if sender := req.Arg("sender"); sender != "" {
@@ -95,7 +97,7 @@ func (h *Handler) Media(ctx context.Context, req *call.Request) call.Response {
 search:
 	for _, of.Sender = range senders {
 		for _, of.Chat = range chats {
-			if f, err = h.file(ctx, req, of); !errors.Is(err, account.ErrNoFile) {
+			if f, err = h.file(ctx, req, of, thumbnail); !errors.Is(err, account.ErrNoFile) {
 				break search
 			}
 		}
@@ -104,13 +106,13 @@ search:
 		return h.rejectFile(req, err)
 	}
 	f.Mimetype = mediaType(f.Mimetype)
-	f.Inline = req.Arg("download") == "" && isInlineSafe(f.Mimetype)
+	f.Inline = !download && isInlineSafe(f.Mimetype)
 	return call.Response{Status: http.StatusOK, Type: f.Mimetype, File: f}
 }
 
 // file returns a file, or its thumbnail.
-func (h *Handler) file(ctx context.Context, req *call.Request, of account.FileRef) (*account.ReceivedFile, error) {
-	if req.Arg("thumbnail") != "" {
+func (h *Handler) file(ctx context.Context, req *call.Request, of account.FileRef, thumbnail bool) (*account.ReceivedFile, error) {
+	if thumbnail {
 		return h.files.Thumbnail(ctx, req.Cliente, of)
 	}
 	return h.fetch(ctx, req, of)

@@ -34,8 +34,8 @@ func (h *handler) add(ctx context.Context, req *call.Request, stores Stores, r *
 	if err != nil {
 		return api.RejectError(req, err)
 	}
-	if req.Arg(call.OnlyRetry) != "" {
-		return h.rejectUnlessRetry(ctx, req, stores, r, req.Reject(codes.InvalidRequest, "The request is not a retry"))
+	if reason := req.Arg(call.Rejection); reason != "" {
+		return h.rejectUnlessRetry(ctx, req, stores, r, req.Reject(codes.InvalidRequest, reason))
 	}
 	if r.Message.Origin == account.OriginPerson && h.Missing(req.Cliente)&account.Origins != 0 {
 		return h.rejectUnlessRetry(ctx, req, stores, r, req.Reject(codes.OwnerUnavailable, api.OlderOwner))

@@ -79,12 +79,14 @@ func Routes(base *api.Handler, cfg Config) []call.Action {
 	h := &handler{Config: cfg, api: base, uploads: fair.NewPool(maxUploads)}
 	return []call.Action{
 		{Name: "outbox-add", Route: "POST /outbox", Scope: keys.Send,
-			Flags: call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile | call.AcceptsAlbum, Local: h.withStores(h.accept)},
+			Flags: call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile | call.AcceptsAlbum | call.Replays | call.TakesCountry,
+			Query: "default_country", Local: h.withStores(h.accept)},
 		{Name: "outbox", Route: "GET /outbox", Scope: keys.Read, Query: "limit cursor state tag", Flags: call.Expensive,
 			Local: h.withStores(h.list)},
 		{Name: "outbox", Route: "GET /outbox/{id}", Scope: keys.Read, Local: h.withStores(h.show)},
 		{Name: "outbox-cancel", Route: "DELETE /outbox/{id}", Scope: keys.Send, Local: h.withStores(h.cancel)},
-		{Name: "outbox-cancel", Route: "DELETE /outbox", Scope: keys.Send, Query: "tag", Flags: call.Slow, Local: h.withStores(h.cancelTag)},
+		{Name: "outbox-cancel", Route: "DELETE /outbox", Scope: keys.Send, Query: "tag", Flags: call.Slow | call.Sweeping,
+			Local: h.withStores(h.cancelTag)},
 	}
 }
 

@@ -1,10 +1,12 @@
 package outbox
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"regexp"
 	"slices"
+	"strings"
 
 	"session-manager/node/account"
 	"session-manager/router/call"
@@ -18,13 +20,14 @@ const errCursor = rest.InvalidError("cursor must be the next_cursor of a previou
 
 // list handles GET /outbox.
 func (h *handler) list(ctx context.Context, req *call.Request, stores Stores) call.Response {
-	filter, after := account.OutboxFilter{State: account.OutboxState(req.Arg("state")), Tag: req.Arg("tag")}, req.Arg("cursor")
+	states, statesErr := parseStates(req)
+	filter := account.OutboxFilter{States: states, Tag: req.Arg("tag")}
+	after := req.Arg("cursor")
 	limit, _, err := rest.Page(req, false)
+
 	switch {
-	case err != nil:
-		return h.reject(req, err)
-	case filter.State != "" && !slices.Contains(account.OutboxStates, filter.State):
-		return h.reject(req, rest.InvalidError("state must be queued, sending, sent, failed, expired or canceled"))
+	case err != nil, statesErr != nil:
+		return h.reject(req, cmp.Or(err, statesErr))
 	case !isTag(filter.Tag):
 		return h.reject(req, rest.InvalidError(invalidTag))
 	case after != "" && !isItemID.MatchString(after):
@@ -51,6 +54,18 @@ func (h *handler) list(ctx context.Context, req *call.Request, stores Stores) ca
 		}
 	}
 	return call.JSON(http.StatusOK, page)
+}
+
+// parseStates parses the query parameter state.
+func parseStates(req *call.Request) (states []account.OutboxState, err error) {
+	for _, name := range rest.ListArg(req, "state") {
+		state := account.OutboxState(strings.Replace(strings.ToLower(name), "cancelled", "canceled", 1))
+		if !slices.Contains(account.OutboxStates, state) {
+			return nil, rest.InvalidError("state must be queued, sending, sent, failed, expired or canceled")
+		}
+		states = append(states, state)
+	}
+	return states, nil
 }
 
 // checkExists returns account.ErrNoAccount if the request's account doesn't exist.
@@ -116,7 +131,7 @@ func (h *handler) respond(ctx context.Context, req *call.Request, stores Stores,
 func (h *handler) cancelTag(ctx context.Context, req *call.Request, stores Stores) call.Response {
 	tag := req.Arg("tag")
 	switch {
-	case tag == "" || len(req.Args) > 1: // the items of a second tag would silently stay queued
+	case tag == "":
 		return h.reject(req, rest.InvalidError("Exactly one tag is required; to cancel a single item, use DELETE /outbox/{id}"))
 	case !isTag(tag):
 		return h.reject(req, rest.InvalidError(invalidTag))

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -14,6 +15,8 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/lib/autokey"
+	"session-manager/node/lib/parse"
+	"session-manager/node/lib/phonenumber"
 	"session-manager/router/api"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
@@ -30,7 +33,7 @@ func parseRequest(req *call.Request) (r account.OutboxRequest, ignored []string,
 		return r, nil, req.Reject(codes.InvalidRequest, req.DescribeBodyError(err))
 	}
 	f := api.Fields{Raw: in}
-	checkNames(&f)
+	req.RejectUnlessRetry(findNearMiss(in))
 	var hashed hashedRequest
 	r.SendAt, hashed.SendAt = timeField(&f, "send_at")
 	r.ExpiresAt, hashed.ExpiresAt = timeField(&f, "expires_at")
@@ -48,19 +51,22 @@ func parseRequest(req *call.Request) (r account.OutboxRequest, ignored []string,
 	}
 	for _, name := range ignored {
 		if r.SendAt.IsZero() && isFutureDate(in[name]) {
-			return r, nil, req.Reject(codes.InvalidRequest, "The unknown field "+name+" has a future time, but send_at is missing; "+
+			req.RejectUnlessRetry("The unknown field " + name + " has a future time, but send_at is missing; " +
 				"use send_at to schedule the message, or set it to the current time to send the message now")
 		}
 	}
 	if !r.SendAt.IsZero() {
 		r.Message.Origin = "" // nobody is looking at the chat when a scheduled message leaves
 	}
-	hashed.Message, hashed.Tag = r.Message.BodyHash, r.Tag
-	if p := r.Message.LinkPreview; p != nil {
+
+	hashed.Message = api.HashOf(&r.Message)
+	hashed.Tag = r.Tag
+	if p := r.Message.LinkPreview; p != nil && !api.IsRespelledPreview(in["link_preview"]) {
 		hashed.Preview = &hashedPreview{p.URL, p.Title, p.Description, p.Image}
 	}
 	r.Message.Key, r.Message.BodyHash, r.APIKey = req.Key, hashed.sum(), req.Grant.Reference()
-	if req.Key == "" { // unlike POST /send, the outbox never takes an identical body for a retry
+	r.Message.To = phonenumber.TrimFraction(r.Message.To) // an older node may send the item
+	if req.Key == "" {                                    // unlike POST /send, the outbox never takes an identical body for a retry
 		r.Message.Key = autokey.NewKey()
 	}
 	return r, ignored, rejected
@@ -71,26 +77,23 @@ var nearMisses = map[string][]string{
 	"send_at": {
 		"sendat", "sentat", "sendon", "sendafter", "sendtime", "senddate", "deliverat", "notbefore", "delay", "schedule", "scheduled",
 		"scheduleat", "scheduledat", "schedulefor", "scheduledfor", "scheduletime", "scheduledtime", "scheduledate", "scheduleddate",
+		"delayms", "delayseconds", "delayminutes", "delayhours", "delayuntil", "sendin", "sendinseconds", "sendinminutes", "sendlater",
+		"runat", "executeat",
 	},
-	"expires_at": {"expiresat", "expireat", "expires", "expiry", "expiration", "validuntil", "ttl"},
+	"expires_at": {"expiresat", "expireat", "expires", "expiry", "expiration", "validuntil", "ttl", "ttlseconds", "expiresin"},
 }
 
-// checkNames records a problem if a field was probably meant as one of the times. A text ignores unknown fields, so it would be sent at the
-// wrong time.
-func checkNames(f *api.Fields) {
-	for _, name := range slices.Sorted(maps.Keys(f.Raw)) {
-		letters := strings.Map(func(r rune) rune {
-			if !unicode.IsLetter(r) {
-				return -1
-			}
-			return unicode.ToLower(r)
-		}, name)
+// findNearMiss returns the reason for rejecting a field that was probably meant as one of the times, or "" if there is none. A text
+// ignores unknown fields, so it would be sent at the wrong time.
+func findNearMiss(in map[string]json.RawMessage) string {
+	for _, name := range slices.Sorted(maps.Keys(in)) {
 		for meant, names := range nearMisses {
-			if name != meant && slices.Contains(names, letters) && jsonbody.HasContent(f.Raw[name]) {
-				f.Fail("There is no field %s here: use %s, with %s", name, meant, wantTime)
+			if jsonbody.IsNull(in[meant]) && slices.Contains(names, jsonbody.BareName(name)) && jsonbody.HasContent(in[name]) {
+				return fmt.Sprintf("There is no field %s here: use %s, with %s", name, meant, parse.WantTime)
 			}
 		}
 	}
+	return ""
 }
 
 // isFutureDate reports whether a value is a future time that starts with a date. Numbers don't count, because most are IDs.
@@ -98,22 +101,18 @@ func isFutureDate(raw json.RawMessage) bool {
 	return bytes.Contains(raw, []byte("-")) && jsonbody.IsFutureTime(raw, time.Now())
 }
 
-const wantTime = `a time in RFC 3339 with an offset, such as "2030-01-31T09:00:00-03:00"`
-
 // timeField returns a time and its text, or zero values if the field is absent or null. An empty string is invalid, because it usually
 // comes from a variable that wasn't set, and would send the message now.
 func timeField(f *api.Fields, name string) (at time.Time, text string) {
-	given := api.Field[*string](f, name, wantTime)
-	if given == nil {
+	if jsonbody.IsNull(f.Raw[name]) {
 		return time.Time{}, ""
 	}
-	at, err := time.Parse(time.RFC3339, strings.ToUpper(*given)) // the RFC allows "t" and "z"
-	if err != nil {
-		f.Fail("%s must be %s", name, wantTime)
-	} else if at.Unix() <= 0 { // the zero value of a date type, which must not be mistaken for an absent field
+
+	at = api.Field[time.Time](f, name, parse.WantTime)
+	if at.Unix() <= 0 { // the zero value of a date type, which must not be mistaken for an absent field
 		f.Fail("%s must be after 1970; omit the field to use its default", name)
 	}
-	return at, *given
+	return at, jsonbody.Literal(f.Raw[name])
 }
 
 const (

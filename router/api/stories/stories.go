@@ -22,8 +22,9 @@ func Routes(base *api.Handler) []call.Action {
 	h := &handler{base}
 	return []call.Action{
 		{Name: "story", Route: "POST /stories", Scope: keys.Control, Number: 93,
-			Flags: call.Slow | call.Idempotent | call.HasBody | call.AcceptsFile, Owner: h.post},
-		{Name: "story", Route: "DELETE /stories/{id}", Scope: keys.Control, Number: 94, Flags: call.Slow | call.Idempotent, Owner: h.delete},
+			Flags: call.Slow | call.Idempotent | call.HasBody | call.AcceptsFile | call.Replays, Owner: h.post},
+		{Name: "story", Route: "DELETE /stories/{id}", Scope: keys.Control, Number: 94,
+			Flags: call.Slow | call.Idempotent | call.Replays | call.Sweeping, Owner: h.delete},
 	}
 }
 
@@ -52,6 +53,10 @@ func (h *handler) post(ctx context.Context, req *call.Request, s account.Session
 	}
 	encoded, _ := json.Marshal(story) // can't fail for this type
 	c := account.PostStory{Story: story, Key: req.Key, BodyHash: hashOf(req, encoded), MaxPaceWait: paceWait(req)}
+	if resp, ok := api.CheckRejection(ctx, req, s, c.BodyHash); !ok {
+		return resp
+	}
+
 	resp, ok := h.api.Do(ctx, req, s, &c)
 	if ok {
 		body := postedBody{c.Posted.ID, rest.TimeOrNull(c.Posted.Timestamp), c.Posted.Recipients, []leftOutBody{}}
@@ -72,6 +77,10 @@ func (h *handler) delete(ctx context.Context, req *call.Request, s account.Sessi
 		return req.Reject(codes.InvalidRequest, "The path must end with the id from POST /stories")
 	}
 	c := account.DeleteStory{ID: id, Key: req.Key, BodyHash: hashOf(req, []byte(id)), MaxPaceWait: paceWait(req)}
+	if resp, ok := api.CheckRejection(ctx, req, s, c.BodyHash); !ok {
+		return resp
+	}
+
 	resp, ok := h.api.Do(ctx, req, s, &c)
 	if ok {
 		resp = call.NoContent

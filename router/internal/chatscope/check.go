@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"session-manager/router/api"
+	"session-manager/node/lib/phonenumber"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
 	"session-manager/router/internal/rest"
@@ -87,7 +87,7 @@ func (g *Guard) checkMessage(req *call.Request) error {
 	if err := g.checkField(req, "to", body["to"]); err != nil {
 		return err
 	}
-	if preview := body["link_preview"]; isSet(preview) && string(preview) != "false" {
+	if wanted, ok := jsonbody.Bool(body["link_preview"]); wanted || !ok && isSet(body["link_preview"]) {
 		return forbiddenError("can't use link_preview")
 	}
 	var items []object
@@ -122,16 +122,18 @@ func (g *Guard) checkFile(req *call.Request, raw json.RawMessage) error {
 }
 
 // isSet reports whether a field has a value other than null and the empty string.
-func isSet(raw json.RawMessage) bool {
-	return len(raw) > 0 && string(raw) != "null" && string(raw) != `""`
-}
+func isSet(raw json.RawMessage) bool { return !jsonbody.IsEmpty(raw) }
 
 // checkField checks the chat in a field of the body.
 func (g *Guard) checkField(req *call.Request, name string, raw json.RawMessage) error {
-	text, ok := api.DigitsOrText(raw)
+	text, ok := jsonbody.Text(raw)
 	if !ok && isSet(raw) {
 		return rest.InvalidError(name + ` must be a string, such as "5491100000001"`)
 	}
+	if phonenumber.TrimFraction(text) != text { // an older owner would read another number
+		return rest.InvalidError(name + ` must not end in ".0"`)
+	}
+
 	_, err := g.checkChat(req, name, text)
 	return err
 }

@@ -11,6 +11,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
+	"session-manager/router/internal/rest"
 	"session-manager/router/internal/sse"
 )
 
@@ -24,11 +25,10 @@ const (
 
 // events serves GET /events.
 func (g *Guard) events(req *call.Request) call.Response {
-	for _, a := range req.Args {
-		if a.Name == "types" && slices.Contains(sse.ParseTypes(a.Value), account.EventQR) {
-			return g.reject(req, forbiddenError("can't receive "+account.EventQR))
-		}
+	if slices.Contains(rest.ListArg(req, "types"), account.EventQR) {
+		return g.reject(req, forbiddenError("can't receive "+account.EventQR))
 	}
+
 	resp := g.Next(req)
 	if source, granted := resp.Stream, req.Grant.Chats; source != nil {
 		resp.Stream = func(ctx context.Context, to io.Writer) error {

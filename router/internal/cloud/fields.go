@@ -3,9 +3,6 @@ package cloud
 import (
 	"encoding/json"
 	"fmt"
-	"math"
-	"strconv"
-	"strings"
 
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
@@ -47,27 +44,18 @@ func (o object) fail(f metaError, format string, args ...any) {
 // has reports whether a field is present. Every accessor calls it, so it also marks the field as read.
 func (o object) has(name string) bool {
 	o.used.read[o.at+name] = true
-	raw := o.in[name]
-	return len(raw) > 0 && string(raw) != "null"
+	return !jsonbody.IsNull(o.in[name])
 }
 
-// text returns a string, or the digits of a number, because some clients send IDs as numbers. It returns "" for an
-// absent field.
-func (o object) text(name string) string {
-	if !o.has(name) {
-		return ""
+// field decodes a field, or returns the zero value if it is absent.
+func field[T any](o object, name string) (value T) {
+	if o.has(name) && !jsonbody.Unmarshal(o.in[name], &value) {
+		o.fail(metaInvalidParam, "%s%s must be %s", o.at, name, jsonbody.Expected(&value))
 	}
-	raw := o.in[name]
-	var text string
-	if json.Unmarshal(raw, &text) == nil {
-		return text
-	}
-	if number := string(raw); strings.Trim(number, "0123456789") == "" {
-		return number
-	}
-	o.fail(metaInvalidParam, "%s%s must be a string", o.at, name)
-	return ""
+	return value
 }
+
+func (o object) text(name string) string { return field[string](o, name) }
 
 // require is like text, but records an error if the field is absent or empty.
 func (o object) require(name string) string {
@@ -78,40 +66,20 @@ func (o object) require(name string) string {
 	return text
 }
 
-// degrees returns a required number, which some clients send as a string.
+// degrees returns a required number.
 func (o object) degrees(name string) float64 {
-	var n float64
-	if raw := o.in[name]; json.Unmarshal(raw, &n) == nil && o.has(name) {
-		return n
+	if jsonbody.IsEmpty(o.in[name]) {
+		o.fail(metaMissingParam, "%s%s is required", o.at, name)
 	}
-	n, err := strconv.ParseFloat(strings.TrimSpace(o.require(name)), 64)
-	if err != nil || math.IsNaN(n) || math.IsInf(n, 0) {
-		o.fail(metaInvalidParam, "%s%s must be a number", o.at, name)
-		return 0
-	}
-	return n
+	return field[float64](o, name)
 }
 
 // flag returns a boolean field and whether it is present.
-func (o object) flag(name string) (value, ok bool) {
-	if !o.has(name) {
-		return false, false
-	}
-	value, err := strconv.ParseBool(strings.Trim(string(o.in[name]), `"`))
-	if err != nil {
-		o.fail(metaInvalidParam, "%s%s must be true or false", o.at, name)
-	}
-	return value, true
-}
+func (o object) flag(name string) (value, ok bool) { return field[bool](o, name), o.has(name) }
 
 // structure decodes an object or a list. Chatwoot sends some of them as a string that contains the JSON.
 func (o object) structure(name string, to any) error {
-	raw := o.in[name]
-	var text string
-	if json.Unmarshal(raw, &text) == nil {
-		raw = json.RawMessage(text)
-	}
-	return json.Unmarshal(raw, to)
+	return json.Unmarshal([]byte(jsonbody.Literal(o.in[name])), to)
 }
 
 // object returns a nested object, which is empty if the field is absent.

@@ -5,8 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -14,6 +12,7 @@ import (
 	"session-manager/node/cloudapi"
 	"session-manager/node/codes"
 	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
 )
 
 const (
@@ -92,7 +91,7 @@ func compose(in object, input string) (route string, m message, args []call.Arg)
 
 // wantsPreview reports whether a text has preview_url set to true. A malformed value is ignored, because a preview never fails a send.
 func wantsPreview(text object) bool {
-	wanted, _ := strconv.ParseBool(strings.Trim(string(text.in["preview_url"]), `"`))
+	wanted, _ := jsonbody.Bool(text.in["preview_url"])
 	return wanted && text.has("preview_url") // has marks the field as read
 }
 

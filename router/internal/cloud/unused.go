@@ -7,7 +7,6 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"time"
 
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
@@ -65,11 +64,8 @@ func rejection(in object, unread []string) string {
 			return fmt.Sprintf("%s cannot be part of a message of type %s: send it separately, with type %[1]s", other, kind)
 		}
 	}
-	switch {
-	case (kind == "audio" || kind == "sticker") && slices.Contains(unread, kind+".caption"):
+	if (kind == "audio" || kind == "sticker") && slices.Contains(unread, kind+".caption") {
 		return "WhatsApp shows no caption on type " + kind + ": send the text as a separate message"
-	case jsonbody.IsFutureTime(in.in["send_at"], time.Now()):
-		return call.CannotSchedule
 	}
-	return ""
+	return call.CannotSchedule(in.in)
 }

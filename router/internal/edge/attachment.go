@@ -56,6 +56,7 @@ func (b *bodyBuffer) readAttached(ctx *fasthttp.RequestCtx, req *call.Request) e
 		return err
 	}
 	req.File = f.File
+	req.RejectUnlessRetry(f.Doubt)
 	return nil
 }
 

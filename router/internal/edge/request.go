@@ -105,7 +105,9 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 // readAndServe reads the body of an authorized request, runs the request and audits it.
 func (s *Server) readAndServe(ctx *fasthttp.RequestCtx, req *call.Request) (resp call.Response) {
 	action := req.Action
-	if action.Flags&call.HasBody != 0 {
+	length := ctx.Request.Header.ContentLength()
+	checksBody := (length > 0 || length == chunked) && action.Flags&(call.Contract|call.Cloud) == 0 // see package intake
+	if action.Flags&call.HasBody != 0 || checksBody {
 		b, rejected := s.body(ctx, req)
 		if b == nil {
 			return rejected

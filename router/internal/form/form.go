@@ -18,6 +18,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/lib/fair"
+	"session-manager/node/lib/parse"
 	"session-manager/node/media/cpulimit"
 )
 
@@ -40,6 +41,8 @@ type Form struct {
 	Holder  fair.Holder             // whose turn at the CPU a large file takes
 	File    *account.File           // set by Read; nil if the request has no file; for an album, it has Parts
 
+	// Doubt is set by Read if a text or a file was readable, but is probably garbled. It gives the cause.
+	Doubt string
 	// AcceptsAlbum treats the form parts named "files" and the strings items[].file.data as files. Otherwise they are ordinary fields.
 	AcceptsAlbum bool
 
@@ -112,6 +115,9 @@ var structured = []string{
 	"by_person",
 }
 
+// freeText lists the fields that accept any text, so that nothing else would notice a wrong encoding.
+var freeText = []string{"message", "caption", "filename", "name", "address", "tag", "callback_data"}
+
 // maxFields limits the number of fields in a form.
 const maxFields = 100
 
@@ -154,10 +160,14 @@ func (f *Form) readParts(parts *multipart.Reader) error {
 				return err
 			}
 		}
+		if err := parse.CheckEncoding(name, string(value)); err != nil && slices.Contains(freeText, name) {
+			f.Doubt = err.Error()
+		}
+
 		var field any = string(value)
 		if slices.Contains(structured, name) && json.Valid(value) {
 			field = json.RawMessage(value)
-		} else if slices.Contains(structured, name) && (field == "True" || field == "False") { // as Python formats a boolean
+		} else if slices.Contains(structured, name) && (field == "True" || field == "False") { // from Python; older owners need JSON
 			field = field == "True"
 		}
 		if before, ok := fields[name]; ok { // a repeated field is a list

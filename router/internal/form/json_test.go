@@ -41,7 +41,11 @@ func compareWithEncodingJSON(t *testing.T, body string) {
 	var wantType string
 	var wantErr error
 	if data != "" {
-		want, wantType, wantErr = DecodeData(data)
+		var decoded *Form
+		if decoded, wantErr = DecodeData(data); wantErr == nil {
+			want = decoded.storage.(*buffered).Bytes()
+			wantType = decoded.File.Mimetype
+		}
 	}
 	for _, from := range []io.Reader{strings.NewReader(body), iotest.OneByteReader(strings.NewReader(body))} {
 		var fields bytes.Buffer

@@ -1,9 +1,8 @@
 package jsonbody
 
 import (
-	"encoding/json"
 	"errors"
-	"reflect"
+	"slices"
 	"strings"
 )
 
@@ -12,21 +11,14 @@ type CommaList string
 
 // UnmarshalJSON implements json.Unmarshaler. It rejects an item with a comma, which would count as two.
 func (l *CommaList) UnmarshalJSON(data []byte) error {
-	if json.Unmarshal(data, (*string)(l)) == nil {
+	if Unmarshal(data, (*string)(l)) {
 		return nil
 	}
-	var items []json.RawMessage
-	if json.Unmarshal(data, &items) != nil {
-		return &json.UnmarshalTypeError{Value: describe(data), Type: reflect.TypeFor[CommaList]()}
+
+	var items []string
+	if !Unmarshal(data, &items) || slices.ContainsFunc(items, func(item string) bool { return item == "" || strings.Contains(item, ",") }) {
+		return errors.New("not a list of single values")
 	}
-	texts := make([]string, len(items))
-	for i, item := range items {
-		if describe(item) == "a number" {
-			texts[i] = string(item)
-		} else if json.Unmarshal(item, &texts[i]) != nil || texts[i] == "" || strings.Contains(texts[i], ",") {
-			return errors.New("item is not a single value")
-		}
-	}
-	*l = CommaList(strings.Join(texts, ","))
+	*l = CommaList(strings.Join(items, ","))
 	return nil
 }

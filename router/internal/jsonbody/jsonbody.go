@@ -8,10 +8,11 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"regexp"
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"session-manager/node/lib/parse"
 )
 
 // ErrNotUTF8 is wrapped by the error for a body with invalid UTF-8.
@@ -50,10 +51,7 @@ func DecodeKnown(body []byte, target any) (unknown []string, err error) {
 	return unknown, err
 }
 
-// zeroFraction matches a whole number that is written as 15.0, as some languages do. encoding/json rejects it for an integer field.
-var zeroFraction = regexp.MustCompile(`^-?\d+(\.0+)$`)
-
-// decode decodes one field at a time, so that every error has a field and a position, even one from a type's own UnmarshalJSON.
+// decode decodes one field at a time, so that every error has a field and a position.
 func decode(body []byte, target any, onUnknown func(name, position string) error) error {
 	if _, err := Object(body); err != nil {
 		return err
@@ -70,20 +68,13 @@ func decode(body []byte, target any, onUnknown func(name, position string) error
 		var value json.RawMessage
 		_ = fields.Decode(&value)
 
-		pair := string(body[start:fields.InputOffset()])
-		if fraction := zeroFraction.FindSubmatch(value); fraction != nil {
-			pair = strings.TrimSuffix(pair, string(fraction[1]))
-		}
-		one := json.NewDecoder(strings.NewReader("{" + pair + "}"))
-		one.DisallowUnknownFields()
-		switch err := one.Decode(target); {
-		case err == nil:
-		case strings.HasPrefix(err.Error(), "json: unknown field "): // this error has no type
+		field, known := fieldNamed(target, name)
+		if !known {
 			if err := onUnknown(name, at.String()); err != nil {
 				return err
 			}
-		default:
-			return problem(fmt.Sprintf("Field %s at %s %s", quote(name), at, explainValue(value, target, name, err)))
+		} else if !unmarshal(value, field) {
+			return problem(fmt.Sprintf("Field %s at %s must be %s", quote(name), at, explainValue(value, field.Type())))
 		}
 	}
 	return nil
@@ -94,27 +85,32 @@ type problem string
 
 func (p problem) Error() string { return string(p) }
 
-// explainValue says why a field's value could not be decoded.
-func explainValue(value json.RawMessage, target any, name string, err error) string {
-	fields := reflect.TypeOf(target).Elem()
-	for field := range fields.Fields() {
-		if tag, _, _ := strings.Cut(field.Tag.Get("json"), ","); !strings.EqualFold(tag, name) {
-			continue
+// fieldNamed returns a field of the struct that target points to. As in encoding/json, the case of the name doesn't matter.
+func fieldNamed(target any, name string) (reflect.Value, bool) {
+	for field, value := range reflect.ValueOf(target).Elem().Fields() {
+		if strings.EqualFold(field.Tag.Get("json"), name) {
+			return value, true
 		}
-		want := expected(field.Type)
-		wrongType, ok := errors.AsType[*json.UnmarshalTypeError](err)
-		if ok && expected(wrongType.Type) == want && !strings.HasPrefix(wrongType.Value, "number ") {
-			return "must be " + want + ", not " + describe(value)
-		}
-		return "must be " + want // the value has the right kind, but is out of range or has a wrong element
 	}
-	return "has an invalid value"
+	return reflect.Value{}, false
 }
+
+// explainValue says what an invalid value should have been.
+func explainValue(value json.RawMessage, t reflect.Type) string {
+	want := expected(t)
+	if got := describe(value); want != parse.WantTime && !strings.HasPrefix(want, got) && (got != "a number" || want == "a string") {
+		return want + ", not " + got
+	}
+	return want // the value may have the right kind, but be out of range or have a wrong element
+}
+
+// Expected names the JSON values that Unmarshal accepts for target.
+func Expected(target any) string { return expected(reflect.TypeOf(target)) }
 
 // expected names the JSON values that a Go type accepts.
 func expected(t reflect.Type) string {
 	if t == reflect.TypeFor[time.Time]() {
-		return `a time such as "2026-12-31T00:00:00Z"`
+		return parse.WantTime
 	}
 	if t == reflect.TypeFor[CommaList]() {
 		return "a comma-separated string or a list of single values"
@@ -132,8 +128,6 @@ func expected(t reflect.Type) string {
 		return "a list in which each item is " + expected(t.Elem())
 	case reflect.Map:
 		return "an object in which each value is " + expected(t.Elem())
-	case reflect.Struct:
-		return "an object"
 	}
 	return "a whole number"
 }

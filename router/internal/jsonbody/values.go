@@ -3,9 +3,18 @@ package jsonbody
 import (
 	"encoding/json"
 	"slices"
-	"strconv"
+	"strings"
 	"time"
+	"unicode"
+
+	"session-manager/node/lib/parse"
 )
+
+// IsNull reports whether a field is absent or null.
+func IsNull(raw json.RawMessage) bool { return len(raw) == 0 || string(raw) == "null" }
+
+// IsEmpty reports whether a field is absent, null or the empty string.
+func IsEmpty(raw json.RawMessage) bool { return IsNull(raw) || string(raw) == `""` }
 
 // HasContent reports whether a value is more than a default that a client library fills in: null, "", 0, false, or a list or an object
 // of those. Flags inside an object are options and not content, so {"body":"","preview_url":true} has none.
@@ -29,40 +38,15 @@ func hasContent(value any) bool {
 	return value != nil && value != "" && value != 0.0 && value != false
 }
 
-const (
-	// clockSkew is how far a caller's clock may run ahead before its "now" counts as the future.
-	clockSkew = 10 * time.Second
-	// maxZoneOffset is how far a local time can be ahead of UTC.
-	maxZoneOffset = 14 * time.Hour
-	// minUnixMillis separates Unix times in milliseconds (after 1973) from those in seconds (before the year 5138).
-	minUnixMillis = 1e11
-)
+// IsFutureTime reports whether a value is a time after now, as parse.IsFuture defines it.
+func IsFutureTime(raw json.RawMessage, now time.Time) bool { return parse.IsFuture(Literal(raw), now) }
 
-// IsFutureTime reports whether a value is a time after now, in ISO 8601 or as Unix seconds or milliseconds. A time without an offset
-// counts only if it is in the future in every time zone.
-func IsFutureTime(raw json.RawMessage, now time.Time) bool {
-	text := string(raw)
-	_ = json.Unmarshal(raw, &text) // a number stays as it is
-	now = now.Add(clockSkew)
-	if n, err := strconv.ParseFloat(text, 64); err == nil {
-		if n >= minUnixMillis {
-			n /= 1000
+// BareName returns the letters of a field's name in lower case, so that send_at, sendAt and Send-At are equal.
+func BareName(name string) string {
+	return strings.Map(func(r rune) rune {
+		if !unicode.IsLetter(r) {
+			return -1
 		}
-		return n > float64(now.Unix())
-	}
-	const date = len(time.DateOnly)
-	if len(text) > date {
-		text = text[:date] + "T" + text[date+1:] // SQL and Python separate the time with a space
-	}
-	for _, clock := range []string{"T15:04:05", "T15:04", ""} {
-		for _, zone := range []string{"Z07:00", "Z0700", "Z07", " Z0700", " UTC"} {
-			if at, err := time.Parse(time.DateOnly+clock+zone, text); err == nil {
-				return at.After(now)
-			}
-		}
-		if at, err := time.Parse(time.DateOnly+clock, text); err == nil {
-			return at.After(now.Add(maxZoneOffset))
-		}
-	}
-	return false
+		return unicode.ToLower(r)
+	}, name)
 }

@@ -18,3 +18,15 @@ func TestFutureTimes(t *testing.T) {
 		}
 	}
 }
+
+func TestNumberIsTextOnlyIfItHasAllItsDigits(t *testing.T) {
+	for value, want := range map[string]string{
+		`5491100000001`: "5491100000001", `5491100000001.0`: "5491100000001", `5.491100000001E12`: "5491100000001",
+		`5.49110000001e12`: "5491100000010", `12345678901234567890123`: "12345678901234567890123", `"1.50"`: "1.50",
+		`5.4911E+12`: "", `5491100000001.5`: "", `-1`: "", `true`: "", `false`: "", `null`: "", `["1"]`: "", ``: "",
+	} {
+		if got, ok := Text([]byte(value)); got != want || ok != (want != "") {
+			t.Errorf("%s is %q, %v; want %q", value, got, ok, want)
+		}
+	}
+}

@@ -1,13 +1,14 @@
 package mcp
 
 import (
-	"bytes"
 	"encoding/json"
 	"maps"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
+
+	"session-manager/node/lib/parse"
+	"session-manager/router/internal/jsonbody"
 )
 
 // kind is the JSON type of a parameter.
@@ -77,20 +78,17 @@ func (a arguments) integer(name string, fallback int64) int64 {
 // parseArguments validates the arguments of a call. It is more lenient than the schema, because models often pass a phone number as a
 // number, a number as a string, and null or "" for an argument that they mean to omit.
 func parseArguments(raw json.RawMessage, params []param) (arguments, error) {
-	var values map[string]any
-	if len(raw) > 0 {
-		d := json.NewDecoder(bytes.NewReader(raw))
-		d.UseNumber()
-		if d.Decode(&values) != nil {
-			return nil, invalid("The arguments must be a JSON object")
-		}
+	var values map[string]json.RawMessage
+	if !jsonbody.Unmarshal(raw, &values) {
+		return nil, invalid("The arguments must be a JSON object")
 	}
+
 	a := make(arguments)
 	return a, a.add("", values, params)
 }
 
 // add validates the fields of an object, and stores them with a prefix before their names.
-func (a arguments) add(prefix string, values map[string]any, params []param) error {
+func (a arguments) add(prefix string, values map[string]json.RawMessage, params []param) error {
 	var names []string
 	for _, p := range params {
 		if _, given := values[p.name]; given || !p.hidden {
@@ -104,13 +102,15 @@ func (a arguments) add(prefix string, values map[string]any, params []param) err
 	}
 	for _, p := range params {
 		name, value := prefix+p.name, values[p.name]
-		fields, isObject := value.(map[string]any)
+		var fields map[string]json.RawMessage
+		isObject := p.kind == object && jsonbody.Unmarshal(value, &fields)
+
 		var err error
-		switch isAbsent := value == nil || value == "" && !p.mayBeEmpty || isObject && len(fields) == 0 && p.kind == object; {
+		switch isAbsent := jsonbody.IsNull(value) || jsonbody.IsEmpty(value) && !p.mayBeEmpty || isObject && len(fields) == 0; {
 		case isAbsent && p.required:
 			err = invalid("%s is required", name)
 		case isAbsent:
-		case p.kind == object && isObject:
+		case isObject:
 			err = a.add(name+".", fields, p.fields)
 		default:
 			a[name], err = p.scalar(name, value)
@@ -123,43 +123,36 @@ func (a arguments) add(prefix string, values map[string]any, params []param) err
 }
 
 // scalar validates a value that is not an object, and returns it as a string.
-func (p *param) scalar(name string, value any) (string, error) {
-	s, ok := value.(string)
-	switch v := value.(type) {
-	case json.Number:
-		s, ok = numberText(v), true
-	case bool:
-		s, ok = strconv.FormatBool(v), p.kind == boolean
-	}
+func (p *param) scalar(name string, value json.RawMessage) (string, error) {
 	switch p.kind {
 	case integer:
-		n, err := strconv.ParseInt(s, 10, 64)
-		if p.max != 0 && (err != nil || n < p.min || n > p.max) {
+		n, ok := parse.Int(jsonbody.Literal(value))
+		if p.max != 0 && (!ok || n < p.min || n > p.max) {
 			return "", invalid("%s must be an integer from %d to %d", name, p.min, p.max)
-		} else if err != nil || n < p.min {
+		} else if !ok || n < p.min {
 			return "", invalid("%s must be an integer of at least %d", name, p.min)
 		}
+		return strconv.FormatInt(n, 10), nil
 	case boolean:
-		if s != "true" && s != "false" {
+		flag, ok := jsonbody.Bool(value)
+		if !ok {
 			return "", invalid("%s must be true or false", name)
 		}
+		return strconv.FormatBool(flag), nil
 	case object:
 		return "", invalid("%s must be an object", name)
-	case text:
-		if !ok {
-			return "", invalid("%s must be a string", name)
-		}
-		if p.choices != nil && !slices.Contains(p.choices, s) {
-			return "", invalid("%s must be one of %s", name, strings.Join(p.choices, ", "))
-		}
+	}
+
+	s, ok := jsonbody.Text(value)
+	if !ok { // a model may answer with a bare number, such as -2.5
+		s = string(value)
+		_, ok = parse.Float(s)
+	}
+	switch {
+	case !ok:
+		return "", invalid("%s must be a string", name)
+	case p.choices != nil && !slices.Contains(p.choices, s):
+		return "", invalid("%s must be one of %s", name, strings.Join(p.choices, ", "))
 	}
 	return s, nil
-}
-
-// numberText returns the text of a number. A whole number that a client has encoded as a float, such as 5.491100000001e12, becomes digits.
-func numberText(n json.Number) string {
-	if f, err := n.Float64(); err == nil && f == math.Trunc(f) && math.Abs(f) < 1<<53 {
-		return strconv.FormatFloat(f, 'f', -1, 64)
-	}
-	return n.String()
 }

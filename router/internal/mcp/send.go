@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"session-manager/node/codes"
+	"session-manager/node/lib/parse"
 	"session-manager/router/call"
 	"session-manager/router/keys"
 )
@@ -37,7 +38,7 @@ func (c *toolCall) sendMessage(context.Context) (any, error) {
 		// Unlike POST /send, the outbox doesn't detect a repeated body. The same message for the same time is certainly a retry.
 		n.Route, n.Key = "POST /outbox", cmp.Or(n.Key, fmt.Sprintf("mcp-%x", sha256.Sum256(n.Body)))
 		if rejection != nil { // the checks may have passed when the same call was first made
-			n.Args = argsOf(call.OnlyRetry, "true")
+			n.Args = argsOf(call.Rejection, rejection.Error())
 		}
 	} else if rejection != nil {
 		return nil, rejection
@@ -71,7 +72,7 @@ func (c *toolCall) sendMessage(context.Context) (any, error) {
 
 // checkSendAt rejects a time in the past. The outbox reports a time that is malformed.
 func checkSendAt(text string) error {
-	if at, err := time.Parse(time.RFC3339, text); err == nil && time.Since(at) > maxLateness {
+	if at, ok := parse.Time(text); ok && time.Since(at) > maxLateness {
 		return invalid("send_at is in the past; the current time is %s. Pass a later time, or omit send_at to send now", now())
 	}
 	return nil

@@ -1,13 +1,10 @@
-// Package rest holds the conventions that tenant and operator routes share: pagination, JSON values, and the responses to errors of the
-// store.
+// Package rest holds the conventions that tenant and operator routes share: query parameters, JSON values, and the responses to errors
+// of the store.
 package rest
 
 import (
-	"cmp"
 	"errors"
 	"log/slog"
-	"slices"
-	"strconv"
 	"time"
 
 	"session-manager/node/account"
@@ -39,25 +36,6 @@ func RejectError(log *slog.Logger, req *call.Request, err error) call.Response {
 	}
 	log.Warn("database request failed", "err", err, "request_id", req.RequestID)
 	return req.Reject(codes.StoreUnavailable)
-}
-
-// Page parses the limit of a list request and, if numeric is true, its cursor.
-func Page(req *call.Request, numeric bool) (limit int, cursor int64, err error) {
-	limit = 50
-	if slices.ContainsFunc(req.Args, func(a call.Arg) bool { return a.Name == "limit" }) {
-		limit, err = strconv.Atoi(req.Arg("limit"))
-	}
-	if err != nil || limit < 1 || limit > 500 {
-		return 0, 0, InvalidError("limit must be 1 to 500")
-	}
-	if !numeric {
-		return limit, 0, nil
-	}
-	cursor, err = strconv.ParseInt(cmp.Or(req.Arg("cursor"), "0"), 10, 64)
-	if err != nil || cursor < 0 {
-		return 0, 0, InvalidError("cursor must be the next_cursor of a previous response")
-	}
-	return limit, cursor, nil
 }
 
 // OrNull returns a pointer to text, or nil if text is empty.

@@ -50,7 +50,7 @@ func TestTypes(t *testing.T) {
 		feed, _ := newTestFeed(t, 7)
 		r := NewReceivers(func(p any) { t.Error(p) })
 		defer r.Close()
-		in := connect(t, r, always, newTestMetrics().Follow(feed, 7, ParseTypes("session.status, chat.presence")))
+		in := connect(t, r, always, newTestMetrics().Follow(feed, 7, Types{"session.status", "chat.presence"}))
 		block(t, in)
 		feed.Publish(account.Event{Sequence: 8, Epoch: "1.7", Name: "session.status", Payload: []byte(`{}`)})
 		feed.Publish(account.Event{Sequence: 9, Epoch: "1.7", Name: "message", Payload: []byte(`{}`)})
@@ -62,7 +62,7 @@ func TestTypes(t *testing.T) {
 		}
 	})
 	for types, want := range map[string]bool{"": true, "*": true, "message": true, "call.received,message": true, "message.ack": false} {
-		if ParseTypes(types).Has("message") != want {
+		if Types(strings.Fields(strings.ReplaceAll(types, ",", " "))).Has("message") != want {
 			t.Errorf("%q has message: %v", types, !want)
 		}
 	}

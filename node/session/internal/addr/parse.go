@@ -1,6 +1,7 @@
 package addr
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 
@@ -8,16 +9,17 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/lib/numberform"
+	"session-manager/node/lib/phonenumber"
 )
 
 // errNotRecipient means that a text is not a recipient.
 var errNotRecipient = fmt.Errorf("%w: use a phone number with its country code, or a JID", account.ErrInvalidRecipient)
 
-// ParseRecipient parses a phone number with country code, in any common format (NormalizeNumber), or the JID of a person
+// ParseRecipient parses a phone number with country code, in any common format, or the JID of a person
 // (@c.us, @s.whatsapp.net, @lid) or of a group (@g.us).
 func ParseRecipient(text string) (types.JID, error) {
 	user, server, isJID := strings.Cut(text, "@")
-	server = strings.ToLower(StripInvisible(server))
+	server = strings.ToLower(phonenumber.StripInvisible(server))
 	if !isJID {
 		server = types.DefaultUserServer
 	}
@@ -26,20 +28,19 @@ func ParseRecipient(text string) (types.JID, error) {
 		server = types.DefaultUserServer
 		fallthrough
 	case types.DefaultUserServer:
-		if user = NormalizeNumber(user); strings.HasPrefix(user, "0") {
-			return types.JID{}, fmt.Errorf("%w: %q begins with 0 instead of a country code", errNotRecipient, text)
-		}
-		// E.164 allows at most 15 digits. The shortest numbers have 5, country code included.
-		if !IsDigits(user) || len(user) < 5 || len(user) > 15 {
+		var err error
+		if user, err = phonenumber.Parse(user); errors.Is(err, phonenumber.ErrTrunkPrefix) {
+			return types.JID{}, fmt.Errorf("%w: %q %w", errNotRecipient, text, err)
+		} else if err != nil {
 			return types.JID{}, fmt.Errorf("%w: %q", errNotRecipient, text)
 		}
 	case types.HiddenUserServer:
-		if user = StripInvisible(user); !IsDigits(user) || len(user) > 20 {
+		if user = phonenumber.StripInvisible(user); !phonenumber.IsDigits(user) || len(user) > 20 {
 			return types.JID{}, fmt.Errorf("%w: %q", errNotRecipient, text)
 		}
 	case types.GroupServer:
-		user = StripInvisible(user)
-		if !IsDigits(strings.Replace(user, "-", "", 1)) || len(user) > 40 {
+		user = phonenumber.StripInvisible(user)
+		if !phonenumber.IsDigits(strings.Replace(user, "-", "", 1)) || len(user) > 40 {
 			return types.JID{}, fmt.Errorf("%w: %q", errNotRecipient, text)
 		}
 	case types.NewsletterServer:
@@ -66,11 +67,6 @@ func ParseChat(text string) ([]string, error) {
 		names = append(names, types.NewJID(other, types.DefaultUserServer).String())
 	}
 	return names, nil
-}
-
-// IsDigits reports whether s consists of one or more ASCII digits.
-func IsDigits(s string) bool {
-	return s != "" && strings.Trim(s, "0123456789") == ""
 }
 
 // Forms returns a phone number followed by its other national form, if it has one. It returns nil for any other JID.

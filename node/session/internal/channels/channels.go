@@ -17,8 +17,8 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/phonenumber"
 	"session-manager/node/payload"
-	"session-manager/node/session/internal/addr"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/keyed"
 	"session-manager/node/session/internal/media"
@@ -37,7 +37,7 @@ type Service struct {
 func parseID(id string) (types.JID, error) {
 	const maxDigits = 20
 	user, ok := strings.CutSuffix(id, "@"+types.NewsletterServer)
-	if !ok || !addr.IsDigits(user) || len(user) > maxDigits {
+	if !ok || !phonenumber.IsDigits(user) || len(user) > maxDigits {
 		return types.JID{}, fmt.Errorf("%w: %.50q is not a channel JID, such as 120363100000000001@newsletter", account.ErrInvalidRecipient, id)
 	}
 	return types.NewJID(user, types.NewsletterServer), nil

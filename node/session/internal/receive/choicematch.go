@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"session-manager/node/account"
-	"session-manager/node/session/internal/addr"
+	"session-manager/node/lib/phonenumber"
 )
 
 // chosenOption returns the option that a text chooses. See chosenIndex for the rules.
@@ -79,7 +79,7 @@ func simplify(text string) string {
 		case r > unicode.MaxASCII && unicode.In(r, unicode.So, unicode.Sk, unicode.Me, unicode.Cf, unicode.Variation_Selector):
 			return -1
 		case unicode.IsDigit(r):
-			return addr.LatinDigit(r)
+			return phonenumber.LatinDigit(r)
 		}
 		return unicode.ToLower(r)
 	}, norm.NFKD.String(strings.ReplaceAll(text, "🔟", "10")))

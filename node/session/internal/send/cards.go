@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 
-	"github.com/nyaruka/phonenumbers"
 	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/proto/waE2E"
 	"go.mau.fi/whatsmeow/types"
@@ -14,6 +12,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/lib/contactcard"
+	"session-manager/node/lib/phonenumber"
 	"session-manager/node/session/internal/addr"
 )
 
@@ -123,13 +122,12 @@ func cardNumber(p contactcard.Phone) (number types.JID, isFull bool) {
 			return types.JID{}, false
 		}
 	}
-	if written := strings.TrimPrefix(addr.StripInvisible(p.Number), "("); strings.HasPrefix(written, "+") || strings.HasPrefix(written, "00") {
+	if phonenumber.HasPlus(p.Number) {
 		return number, true
 	}
 	if p.WAID == "" {
 		return number, false
 	}
 	// Programs copy the digits of any number into waid, and so does the Cloud API route, whose cards are part of the request's hash.
-	parsed, err := phonenumbers.Parse("+"+number.User, "")
-	return number, len(number.User) >= longNumber || err == nil && phonenumbers.IsValidNumber(parsed)
+	return number, len(number.User) >= longNumber || phonenumber.IsValid(number.User)
 }

@@ -24,7 +24,8 @@ export const phoneOf = address => /^(\d+)@s\.whatsapp\.net$/.exec(jidOf(address)
  * typedNumber returns the digits of a phone number as people write it, or null if the text isn't one.
  * @param {string} text
  */
-export const typedNumber = text => /^(?:\+|00)?([1-9]\d{6,14})$/.exec(text.replace(/\(0\)|[\s().\p{Pd}\p{Cf}]/gu, ""))?.[1] ?? null;
+export const typedNumber = text =>
+  /^(?:\+|00)?([1-9]\d{6,14})$/.exec(text.trim().replace(/^(\+?\d+)\.00?$/, "$1").replace(/\(0\)|[\s().\p{Pd}\p{Cf}]/gu, ""))?.[1] ?? null;
 
 /**
  * personAddresses returns the JIDs of the person that a chat or a message names.

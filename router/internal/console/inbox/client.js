@@ -35,8 +35,20 @@ export class Client {
     return response.catch(e => hasStatus(e, 400, 404) ? null : Promise.reject(e));
   }
 
-  /** @param {object} body @param {string} key */
-  send(body, key) { return request("POST", "send", {cliente: this.cliente, body, headers: {"Idempotency-Key": key}}); }
+  /** @param {object} body @param {string} key @param {string} [country] */
+  send(body, key, country) {
+    return request("POST", "send", {cliente: this.cliente, body, query: {default_country: country}, headers: {"Idempotency-Key": key}});
+  }
+
+  /**
+   * lookUp asks WhatsApp for a number.
+   * @param {string} number @param {string} country
+   * @returns {Promise<{exists: boolean, phone: string | null, error?: {message: string}}>}
+   */
+  async lookUp(number, country) {
+    const body = {numbers: [number], default_country: country};
+    return (await request("POST", "contacts/check", {cliente: this.cliente, body})).results[0];
+  }
 
   /** @param {string} chat */
   markRead(chat) { return request("POST", `chats/${escape(chat)}/read`, {cliente: this.cliente, body: {}}); }

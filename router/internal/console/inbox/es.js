@@ -59,6 +59,7 @@ export default {
   "Played|message": "Reproducido",
   "Poll": "Encuesta",
   "Previous number": "Número anterior",
+  "That number isn't on WhatsApp.": "Ese número no está en WhatsApp.",
   "Votes: {n}": "Votos: {n}",
   "Product": "Producto",
   "Read more": "Leer más",

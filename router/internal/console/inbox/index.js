@@ -71,6 +71,6 @@ function Panes({inbox, me, cliente, account, path: [address = "", messageID = ""
           ${t("Opening a chat doesn't send read receipts.")}
         <//>
       </div>`}
-    ${isAsking && html`<${NewChat} onOpen=${openNumber} onClose=${() => setAsking(false)} />`}
+    ${isAsking && html`<${NewChat} client=${inbox.client} onOpen=${openNumber} onClose=${() => setAsking(false)} />`}
   </div>`;
 }

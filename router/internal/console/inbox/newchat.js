@@ -1,4 +1,5 @@
 // Writing to a phone number that has no chat yet.
+import {CountryField, defaultCountry} from "../lib/country.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {Card, Dialog, Field, Form, toast} from "../lib/ui.js";
@@ -8,13 +9,22 @@ import {Composer} from "./composer.js";
 const example = "+54 9 11 0000 0001";
 
 /**
- * NewChat asks for a number. It doesn't look the number up, because sending does that.
- * @param {{onOpen: (number: string) => void, onClose: () => void}} props
+ * NewChat asks for a number. It looks up only a number that may lack its country code, because a chat needs the full number.
+ * @param {{client: import("./client.js").Client, onOpen: (number: string) => void, onClose: () => void}} props
  */
-export function NewChat({onOpen, onClose}) {
+export function NewChat({client, onOpen, onClose}) {
   /** @param {FormData} data */
-  function open(data) {
-    const number = typedNumber(String(data.get("to")));
+  async function open(data) {
+    const typed = String(data.get("to"));
+    const country = defaultCountry();
+    if (country && !typed.includes("+")) {
+      const found = await client.lookUp(typed, country);
+      if (!found.exists || !found.phone) throw new Error(found.error?.message ?? t("That number isn't on WhatsApp."));
+      onOpen(found.phone);
+      return;
+    }
+
+    const number = typedNumber(typed);
     if (!number) throw new Error(t("Enter a phone number with its country code, such as {example}.", {example}));
     onOpen(number);
   }
@@ -23,6 +33,7 @@ export function NewChat({onOpen, onClose}) {
       <${Field} label=${t("Phone number")} hint=${t("Include the country code.")}>
         <input id="to" name="to" type="tel" required autocomplete="off" placeholder=${example} />
       <//>
+      <${CountryField} />
     <//>
   <//>`;
 }
@@ -31,7 +42,7 @@ export function NewChat({onOpen, onClose}) {
 export function SendOnly({inbox}) {
   const [to, setTo] = useState(""), draft = inbox.draftFor("");
   async function send() {
-    if (await draft.send(to.trim(), (body, key) => inbox.client.send(body, key))) toast(t("Message sent."));
+    if (await draft.send(to.trim(), (body, key) => inbox.client.send(body, key, defaultCountry()))) toast(t("Message sent."));
   }
   return html`<${Card} class="inbox-send-only" title=${t("Send a message")}
     description=${t("Your API key can send messages, but it needs the read scope to show chats.")}>
@@ -39,6 +50,7 @@ export function SendOnly({inbox}) {
       <input id="to" type="tel" autocomplete="off" placeholder=${example} value=${to}
         onInput=${(/** @type {{currentTarget: HTMLInputElement}} */ e) => setTo(e.currentTarget.value)} />
     <//>
+    <${CountryField} />
     <${Composer} draft=${draft} onSend=${send} />
   <//>`;
 }

@@ -19,6 +19,7 @@ export default {
   "Copy it now. It won't be shown again.": "Copia este valor ahora. No se volverá a mostrar.",
   "Couldn't copy the text. Select it and copy it yourself.": "No se pudo copiar el texto. Selecciónalo y cópialo manualmente.",
   "Couldn't load this view": "No se pudo cargar esta vista",
+  "Country": "País",
   "Data sent to this account crashed a node, so the account is paused. Other accounts keep running.":
     "Esta cuenta está en pausa porque recibió datos que hicieron fallar un nodo. Las demás cuentas siguen funcionando.",
   "Dismiss": "Descartar",
@@ -55,6 +56,8 @@ export default {
   "Too many connection attempts. The account will retry automatically.":
     "Hubo demasiados intentos de conexión. La cuenta volverá a intentarlo automáticamente.",
   "Try again": "Reintentar",
+  "Two letters, such as AR. Numbers from there need no country code.":
+    "Dos letras, como AR. Los números de ese país no necesitan el código de país.",
   "Unlinked": "Desvinculada",
   "WhatsApp blocks new chats": "WhatsApp bloquea los chats nuevos",
   "WhatsApp has banned or locked this number. Restart the account to link it again.":

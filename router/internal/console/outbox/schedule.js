@@ -1,5 +1,6 @@
 // The dialog that adds a text to the outbox.
 import {newIdempotencyKey, request} from "../lib/api.js";
+import {CountryField, defaultCountry} from "../lib/country.js";
 import {formatDateTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useRef} from "../lib/preact.js";
@@ -15,7 +16,8 @@ export function ScheduleDialog({cliente, onAdded, onClose}) {
     // The API would send such a text at once, but a past time is more likely a slip than a wish.
     if (due && due.getTime() < Date.now() - 60_000) throw new Error(t("That time has passed. Clear it to send the text now."));
     const tag = String(data.get("tag")).trim() || undefined;
-    const body = {to: String(data.get("to")).trim(), message: data.get("message"), send_at: due?.toISOString(), tag};
+    const to = String(data.get("to")).trim();
+    const body = {to, default_country: defaultCountry(), message: data.get("message"), send_at: due?.toISOString(), tag};
     // Submitting the same text again after an error keeps its key, so that it can't be added twice.
     if (last.current.body !== JSON.stringify(body)) last.current = {body: JSON.stringify(body), key: newIdempotencyKey()};
     await request("POST", "outbox", {cliente, body, headers: {"Idempotency-Key": last.current.key}});
@@ -30,6 +32,7 @@ export function ScheduleDialog({cliente, onAdded, onClose}) {
       <${Field} label=${t("Recipient")} hint=${t("A phone number with its country code, or a group's ID.")}>
         <input name="to" required autocomplete="off" placeholder="+54 9 11 2345 6789" />
       <//>
+      <${CountryField} />
       <${Field} label=${t("Message")}><textarea name="message" required rows="4" dir="auto"></textarea><//>
       <${Field} label=${t("Send at")} optional hint=${t("Time zone: {zone}. Leave it empty to send as soon as possible.", {zone})}>
         <input name="send_at" type="datetime-local" max="9999-12-31T23:59" />

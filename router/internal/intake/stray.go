@@ -1,0 +1,128 @@
+package intake
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"session-manager/node/lib/parse"
+	"session-manager/node/lib/phonenumber"
+	"session-manager/router/call"
+	"session-manager/router/internal/jsonbody"
+)
+
+// Callers who know another gateway send bodies to routes that take none. Most fields are harmless, but with some the route would do more
+// than the caller asked for, or the opposite. These lists have the names of such fields as jsonbody.BareName returns them.
+var (
+	// switchesOn are true if the caller means PUT or POST, and switchesOff if the caller means DELETE.
+	switchesOn = strings.Fields(`add block blocked drain draining follow following labeled linked optedout optout pin pinned star starred
+		subscribe subscribed`)
+	switchesOff = strings.Fields(`optedin optin remove unblock undo unfollow unpin unstar`)
+	// plainSwitches are like switchesOn, but mean something else on a route that deletes an object or runs a command.
+	plainSwitches = strings.Fields(`active enable enabled value`)
+	// confirmations must be true, and restraints false or empty.
+	confirmations = strings.Fields(`all confirm confirmed deleteforeveryone everyone foreveryone reject`)
+	restraints    = strings.Fields(`deleteforme dryrun duration forme keepdata keephistory keepmessages onlyforme onlylocal until`)
+	// selectors choose some of the items that an action with call.Sweeping affects.
+	selectors = strings.Fields(`after before chat chatid chats clientes count days eventid eventids except exclude filter from fromme id ids
+		items key keys limit message messageid messageids messages number numbers olderthan only participants phone sender sequence since
+		state tags to type types`)
+)
+
+// takeStrayBody removes the body from a request whose route takes none, and returns its fields.
+func takeStrayBody(req *call.Request) fields {
+	stray, isReadable := readStrayBody(bytes.TrimSpace(req.Body))
+	req.Body = nil
+
+	method, _, _ := strings.Cut(req.Action.Route, " ")
+	if method == http.MethodGet {
+		return stray
+	}
+
+	if !isReadable && req.Action.Flags&call.Sweeping != 0 {
+		req.RejectUnlessRetry(req.Action.Route + " takes no body, and can't be limited to some items; nothing was done")
+	}
+	for _, name := range slices.Sorted(maps.Keys(stray)) {
+		if contradicts(req, method, name, stray[name]) {
+			req.RejectUnlessRetry(fmt.Sprintf("%s takes no body, and can't do what the field %.64q asks for; nothing was done",
+				req.Action.Route, name))
+		}
+	}
+	return stray
+}
+
+// urlEncoded matches the start of a body such as curl sends for -d blocked=false.
+var urlEncoded = regexp.MustCompile(`^[\w%.\[\]-]+=`)
+
+// readStrayBody returns the fields of a JSON object or of a URL-encoded form. It reports false for any other content.
+func readStrayBody(body []byte) (stray fields, ok bool) {
+	if !urlEncoded.Match(body) {
+		stray, err := jsonbody.Object(body)
+		return stray, err == nil || !jsonbody.HasContent(body)
+	}
+
+	form, err := url.ParseQuery(string(body))
+	stray = make(fields)
+	for name := range form {
+		stray[name], _ = json.Marshal(form.Get(name)) // can't fail for a string
+	}
+	return stray, err == nil
+}
+
+// contradicts reports whether a field could narrow or reverse what a request does.
+func contradicts(req *call.Request, method, name string, raw json.RawMessage) bool {
+	text := jsonbody.Literal(raw)
+	isTrue, isBool := parse.Bool(text)
+	isFalse := isBool && !isTrue
+	bare := jsonbody.BareName(name)
+	if bare == "action" || bare == "status" { // as in {"action":"unblock"}
+		bare = jsonbody.BareName(text)
+		isTrue = true
+		isBool = true
+	}
+
+	switch turnsOn := method != http.MethodDelete; {
+	case jsonbody.IsEmpty(raw):
+		return false
+	case name == "cliente_id":
+		return req.Cliente != 0 && !isSame(text, req.Cliente.String())
+	case req.Action.HasParam(name) && req.HasArg(name):
+		return !isSame(text, req.Arg(name))
+	case slices.Contains(switchesOn, bare), slices.Contains(plainSwitches, bare) && method == http.MethodPut:
+		return !isBool || isTrue != turnsOn
+	case slices.Contains(switchesOff, bare):
+		return !isBool || isTrue == turnsOn
+	case slices.Contains(confirmations, bare):
+		return isFalse || strings.EqualFold(text, "no")
+	case slices.Contains(restraints, bare):
+		return !isFalse && jsonbody.HasContent(raw)
+	case slices.Contains(selectors, bare) && req.Action.Flags&call.Sweeping != 0:
+		return !slices.ContainsFunc(req.Args, func(a call.Arg) bool { return isSame(text, a.Value) })
+	}
+	return false
+}
+
+// isSame reports whether two texts are spellings of one value.
+func isSame(a, b string) bool {
+	canonical := func(text string) string {
+		user, _, _ := strings.Cut(text, "@")
+		if number, err := phonenumber.Parse(user); err == nil {
+			return number
+		}
+		if n, ok := parse.Int(text); ok {
+			text = strconv.FormatInt(n, 10)
+		}
+		if flag, ok := parse.Bool(text); ok {
+			return strconv.FormatBool(flag)
+		}
+		return text
+	}
+	return strings.EqualFold(canonical(a), canonical(b))
+}
