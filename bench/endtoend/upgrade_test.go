@@ -99,6 +99,10 @@ func TestUpgradeFromPreviousRelease(t *testing.T) {
 			t.Parallel()
 			upgradeWithOutboxItems(t, store, previous, current, previous)
 		})
+		t.Run("spellings on "+store, func(t *testing.T) {
+			t.Parallel()
+			upgradeWithSpellings(t, store, previous, current)
+		})
 		t.Run("encryption on "+store, func(t *testing.T) {
 			t.Parallel()
 			options := cluster.Options{Store: store, NodeArgs: []string{"--store-key-file", createKeyFile(t)}}
