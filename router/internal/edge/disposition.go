@@ -25,7 +25,8 @@ func contentDisposition(disposition, filename string) string {
 	}, norm.NFD.String(filename))
 	header := mime.FormatMediaType(disposition, map[string]string{"filename": ascii})
 	if ascii != filename {
-		header += strings.TrimPrefix(mime.FormatMediaType(disposition, map[string]string{"filename": filename}), disposition)
+		extended := strings.TrimPrefix(mime.FormatMediaType(disposition, map[string]string{"filename": filename}), disposition)
+		header += strings.Replace(extended, "*=utf-8''", "*=UTF-8''", 1) // some downloaders read only upper case
 	}
 	return header
 }
