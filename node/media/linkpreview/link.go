@@ -30,7 +30,7 @@ func First(text string) string {
 		if end := strings.IndexFunc(link, endsLink); end >= 0 {
 			link = linkPattern().FindString(link[:end])
 		}
-		if link = trimFormatting(before, link); link != "" {
+		if link = trimFormatting(before, trimQuotation(before, link)); link != "" {
 			return link
 		}
 	}
@@ -59,6 +59,23 @@ func endsInsideName(text string) bool {
 // endsLink reports whether r is an emoji or punctuation that URLs may contain, but that people write after a link without a space.
 func endsLink(r rune) bool {
 	return unicode.Is(unicode.So, r) || strings.ContainsRune("，。、！？：；（）「」…", r)
+}
+
+// quotationMarks holds the opening and closing marks that linkPattern takes for a part of a link.
+var quotationMarks = [][2]string{
+	{"“", "”"}, {"‘", "’"}, {"„", "“"}, {"„", "”"}, {"”", "”"}, {"‚", "‘"}, {"«", "»"}, {"»", "«"}, {"‹", "›"},
+	{"『", "』"}, {"【", "】"}, {"《", "》"},
+}
+
+// trimQuotation ends a link at the mark that closes a quotation around it. A link outside a quotation may contain such marks.
+func trimQuotation(before, link string) string {
+	for _, marks := range quotationMarks {
+		inside, after, found := strings.Cut(link, marks[1])
+		if found && strings.Contains(before, marks[0]) && !strings.Contains(inside+after, marks[0]) {
+			link = linkPattern().FindString(inside)
+		}
+	}
+	return link
 }
 
 // trimFormatting removes the markers from the end of a link that close _italics_ or ~strikethrough~. A link may also end in these

@@ -47,7 +47,9 @@ func Read(body io.Reader, contentType string, from *url.URL) (Page, error) {
 		// The tags come first, so a page that breaks off may still have them.
 		var content []byte
 		content, err = io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(head), body), maxPageSize))
-		page = readTags(decode(content, contentType)).page(from)
+		if found := readTags(decode(content, contentType)); !found.onlyRedirects() {
+			page = found.page(from)
+		}
 	}
 	if page == (Page{}) {
 		return Page{}, cmp.Or(err, ErrNoPreview)
@@ -60,9 +62,17 @@ func Read(body io.Reader, contentType string, from *url.URL) (Page, error) {
 func decode(content []byte, contentType string) io.Reader {
 	encoding, name, certain := charset.DetermineEncoding(content, contentType)
 	// windows-1252 is also the guess for any page that declares nothing and starts with a kilobyte of ASCII.
-	if !certain && name == "windows-1252" && utf8.Valid(trimPartialRune(content)) {
-		return bytes.NewReader(content)
+	if !certain && name == "windows-1252" {
+		if utf8.Valid(trimPartialRune(content)) {
+			return bytes.NewReader(content)
+		}
+
+		// DetermineEncoding misses a declaration after the first kilobyte. A page whose tags can be read as ASCII isn't UTF-16.
+		if late, name := charset.Lookup(readTags(bytes.NewReader(content)).charset()); late != nil && !strings.HasPrefix(name, "utf-16") {
+			encoding = late
+		}
 	}
+
 	return encoding.NewDecoder().Reader(bytes.NewReader(content))
 }
 

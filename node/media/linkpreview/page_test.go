@@ -40,8 +40,11 @@ func TestPagesAreRead(t *testing.T) {
 			"<title>" + strings.Repeat("ñ", 999) + `</title><meta name=description content=` + strings.Repeat("é", 999) + ">",
 			Page{strings.Repeat("ñ", maxTitle-1) + "…", strings.Repeat("é", maxDescription-1) + "…", ""}},
 
-		"charset in the header":   {"text/html; charset=windows-1251", "<title>\xd5\xeb\xe5\xe1</title>", Page{Title: "Хлеб"}},
-		"charset in the page":     {"text/html", `<meta charset="Shift_JIS"><title>` + "\x83p\x83\x93</title>", Page{Title: "パン"}},
+		"charset in the header": {"text/html; charset=windows-1251", "<title>\xd5\xeb\xe5\xe1</title>", Page{Title: "Хлеб"}},
+		"charset in the page":   {"text/html", `<meta charset="Shift_JIS"><title>` + "\x83p\x83\x93</title>", Page{Title: "パン"}},
+		"late charset":          {"text/html", padding + "<title>\xd5\xeb\xe5\xe1</title><meta charset=windows-1251>", Page{Title: "Хлеб"}},
+		"late content type": {"text/html", padding + `<meta http-equiv="Content-Type" content="text/html; charset=Shift_JIS">` +
+			"<title>\x83p\x83\x93</title>", Page{Title: "パン"}},
 		"undeclared UTF-8":        {"text/html", padding + "<title>Café</title>\xc3", Page{Title: "Café"}},
 		"undeclared Latin-1":      {"text/html", padding + "<title>Caf\xe9</title>", Page{Title: "Café"}},
 		"invalid UTF-8":           {"text/html; charset=utf-8", "<title>Caf\xe9</title>", Page{Title: "Caf\ufffd"}},
@@ -81,5 +84,21 @@ func TestPageThatBreaksOffIsUsedIfItsTagsArrived(t *testing.T) {
 	}
 	if page, err := Read(broken("<html>"), "text/html", pageURL); !errors.Is(err, io.ErrUnexpectedEOF) {
 		t.Errorf("without a title: got %q, %v", page, err)
+	}
+}
+
+func TestPageThatOnlyRedirectsHasNoPreview(t *testing.T) {
+	t.Parallel()
+	for tags, want := range map[string]error{
+		`<meta http-equiv="refresh" content="0; url=/new">`:                                   ErrNoPreview,
+		`<meta http-equiv=Refresh content="3,URL='https://b.example'">`:                       ErrNoPreview,
+		`<meta http-equiv=refresh content="5">`:                                               nil,
+		`<meta http-equiv=refresh content="900; url=/logout">`:                                nil,
+		`<noscript><meta http-equiv=refresh content="0; url=/plain"></noscript>`:              nil,
+		`<meta http-equiv=refresh content="0; url=/app"><meta property=og:title content=Rye>`: nil,
+	} {
+		if page, err := Read(strings.NewReader("<title>Wait</title>"+tags), "text/html", pageURL); !errors.Is(err, want) {
+			t.Errorf("%s: got %q, %v; want the error %v", tags, page, err, want)
+		}
 	}
 }

@@ -3,7 +3,9 @@ package linkpreview
 import (
 	"cmp"
 	"io"
+	"mime"
 	"net/url"
+	"regexp"
 	"strings"
 
 	"golang.org/x/net/html"
@@ -16,6 +18,8 @@ type tags map[string]string
 const (
 	titleElement = "<title>"
 	baseElement  = "<base>"
+	charsetKey   = "<charset>"
+	headerPrefix = "<http-equiv>" // followed by the header's name in lower case
 )
 
 // readTags reads the whole page, because some frameworks write their <meta> elements into the body.
@@ -36,6 +40,8 @@ func readTags(page io.Reader) tags {
 		case atom.Meta: // Open Graph specifies property, and Twitter name, but pages mix them up
 			found.add(strings.ToLower(attribute(token, "property")), attribute(token, "content"))
 			found.add(strings.ToLower(attribute(token, "name")), attribute(token, "content"))
+			found.add(headerPrefix+strings.ToLower(attribute(token, "http-equiv")), attribute(token, "content"))
+			found.add(charsetKey, attribute(token, "charset"))
 		}
 	}
 	return found
@@ -50,6 +56,20 @@ func attribute(token html.Token, name string) string {
 		}
 	}
 	return ""
+}
+
+// charset returns the name of the encoding that the page declares, or "".
+func (t tags) charset() string {
+	_, parameters, _ := mime.ParseMediaType(t[headerPrefix+"content-type"])
+	return cmp.Or(t[charsetKey], parameters["charset"])
+}
+
+// redirectPattern matches a refresh that names a URL and waits at most 10 seconds. A page with a longer delay is meant to be read.
+var redirectPattern = regexp.MustCompile(`^(\d|10)(\.\d*)?[\s;,]+[^\s;,]`)
+
+// onlyRedirects reports whether a page sends browsers elsewhere, and has no title that was written for previews.
+func (t tags) onlyRedirects() bool {
+	return redirectPattern.MatchString(t[headerPrefix+"refresh"]) && t["og:title"] == "" && t["twitter:title"] == ""
 }
 
 // page prefers Open Graph to Twitter cards, and those to plain HTML.
