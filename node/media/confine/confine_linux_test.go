@@ -111,6 +111,25 @@ func TestProgramReachesNoOtherFile(t *testing.T) {
 	}
 }
 
+func TestProgramFindsItsLibrariesAndPlugins(t *testing.T) {
+	t.Parallel()
+	prefix := t.TempDir()
+	for _, dir := range []string{"bin", "lib/pulseaudio", "lib/libheif/plugins"} {
+		must(t, os.MkdirAll(filepath.Join(prefix, dir), 0o700))
+	}
+	must(t, os.WriteFile(prefix+"/lib/pulseaudio/libpulsecommon.so", nil, 0o600))
+
+	for _, command := range []string{"cat lib/pulseaudio/libpulsecommon.so", "ls lib/libheif/plugins", "ls /usr/lib"} {
+		c := withFiles(t, shell(""))
+		c.Path = prefix + "/bin/program"
+		writeProgram(t, c.Path, "cd "+prefix+"; exec "+command)
+
+		if _, err := Run(t.Context(), c); err != nil {
+			t.Errorf("%s: %v", command, err)
+		}
+	}
+}
+
 // writeProgram writes a shell script. It keeps other tests from forking meanwhile, since a child that inherits the open file would make
 // it "text file busy".
 func writeProgram(t *testing.T, path, script string) {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"unsafe"
@@ -14,20 +15,27 @@ import (
 // systemPaths holds the system's programs and libraries, and the dynamic linker's index of them.
 var systemPaths = []string{"/bin", "/lib", "/lib64", "/usr/bin", "/usr/lib", "/usr/lib64", "/nix/store", "/etc/ld.so.cache"}
 
-// executablePaths returns what a program needs to start. Outside the system's directories, these are single files, because an operator
-// may keep data or keys next to the program.
-func executablePaths(program string) []string {
+// programPaths returns what a program needs to start, and the directories that it may list to find plugins. Outside the system's
+// directories, only libraries are included, because an operator may keep data or keys next to the program.
+func programPaths(program string) (executable, listable []string) {
 	if resolved, err := filepath.EvalSymlinks(program); err == nil {
 		program = resolved
 	}
-	paths := append(slices.Clone(systemPaths), program)
+	executable = append(slices.Clone(systemPaths), program)
+	listable = []string{"/usr/lib", "/usr/lib64"}
+
 	for _, dir := range []string{"/usr/local/lib", filepath.Join(program, "../../lib")} {
-		if !slices.Contains(systemPaths, dir) {
-			libraries, _ := filepath.Glob(filepath.Join(dir, "lib*.so*")) // a malformed pattern matches nothing
-			paths = append(paths, libraries...)
+		if slices.Contains(systemPaths, dir) {
+			continue
+		}
+
+		listable = append(listable, filepath.Join(dir, "libheif"))
+		for _, subdirectory := range []string{".", "*", "libheif/plugins"} {
+			libraries, _ := filepath.Glob(filepath.Join(dir, subdirectory, "lib*.so*")) // a malformed pattern matches nothing
+			executable = append(executable, libraries...)
 		}
 	}
-	return paths
+	return executable, listable
 }
 
 // landlockVersion returns the version of the kernel's Landlock interface, or 0 if it is missing or disabled.
@@ -64,8 +72,15 @@ func restrictFiles(version int, program string, hasOutput bool) error {
 	if hasOutput {
 		rules[OutputPath] = read | write // moving an MP4's index to the front reads the output
 	}
-	for _, path := range executablePaths(program) {
+
+	executable, listable := programPaths(program)
+	for _, path := range executable {
 		rules[path] = read | execute
+	}
+	for _, path := range listable {
+		if info, err := os.Stat(path); err == nil && info.IsDir() { // Landlock rejects this right for anything else
+			rules[path] |= unix.LANDLOCK_ACCESS_FS_READ_DIR
+		}
 	}
 
 	attributes := unix.LandlockRulesetAttr{Handled_access_fs: knownRights(version)}
