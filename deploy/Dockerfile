@@ -41,9 +41,10 @@ ENTRYPOINT ["/session-manager"]
 CMD ["serve"]
 
 # Debian's packages carry their own licenses. The node only runs ffmpeg and heif-convert as separate programs.
-FROM debian:bookworm-slim
+# HDR photos from iOS 18 need libheif 1.18 or newer, and therefore Debian 13.
+FROM debian:trixie-slim
 RUN apt-get update \
- && apt-get install -y --no-install-recommends ca-certificates ffmpeg libheif-examples \
+ && apt-get install -y --no-install-recommends ca-certificates ffmpeg libheif-examples libheif-plugin-libde265 \
  && rm -rf /var/lib/apt/lists/*
 LABEL org.opencontainers.image.licenses="GPL-3.0-or-later AND MPL-2.0 AND Apache-2.0 AND MIT AND BSD-3-Clause AND GPL-2.0-or-later" \
       org.opencontainers.image.description="Self-hosted WhatsApp gateway; sources Apache-2.0, the binary as a whole GPL-3.0: \

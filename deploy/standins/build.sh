@@ -11,7 +11,7 @@ haproxy=haproxy:2.6
 postgres=postgres:15
 etcd=gcr.io/etcd-development/etcd:v3.7.3
 golang=golang:1.26-bookworm
-slim=debian:bookworm-slim
+slim=debian:trixie-slim
 debian=session-manager-standin:debian
 
 present() { docker image inspect "$1" >/dev/null 2>&1; }
@@ -19,12 +19,13 @@ have() { present "$1" || timeout 120 docker pull -q "$1" >/dev/null 2>&1; }
 build() { docker build -q --label session-manager.standin="${4:-1}" -t "$1" -f "$2.Dockerfile" "$3" >/dev/null && echo "built a stand-in for $1"; }
 label() { docker image inspect -f '{{index .Config.Labels "session-manager.standin"}}' "$1" 2>/dev/null || true; }
 
-# bootstrap ROOT [OPTION...] creates a minimal Debian system in the directory ROOT.
+# bootstrap SUITE ROOT [OPTION...] creates a minimal Debian system in the directory ROOT.
 bootstrap() {
-    target=$1
-    shift
+    suite=$1
+    target=$2
+    shift 2
     ../install.sh debootstrap >/dev/null
-    debootstrap --variant=minbase "$@" bookworm "$target" http://deb.debian.org/debian >"$work/log" 2>&1 || { cat "$work/log" >&2; exit 1; }
+    debootstrap --variant=minbase "$@" "$suite" "$target" http://deb.debian.org/debian >"$work/log" 2>&1 || { cat "$work/log" >&2; exit 1; }
 }
 
 # import ROOT IMAGE [OPTION...] turns the directory ROOT into an image, and deletes the directory.
@@ -42,7 +43,7 @@ import() {
 need_debian() {
     present $debian && return
     root=$work/debian
-    bootstrap "$root" --include=ca-certificates,haproxy,postgresql-15
+    bootstrap bookworm "$root" --include=ca-certificates,haproxy,postgresql-15
     # Remove the default Postgres cluster and Postgres's JIT.
     rm -rf "$root"/var/lib/postgresql/15 "$root"/etc/postgresql/15 \
         "$root"/usr/lib/postgresql/15/lib/bitcode "$root"/usr/lib/postgresql/15/lib/llvmjit* "$root"/usr/lib/x86_64-linux-gnu/libLLVM*
@@ -75,7 +76,7 @@ packages=$(sed -n 's/.*apt-get install -y --no-install-recommends \(.*\) \\$/\1/
 case $(label $slim) in "" | "$packages") ;; *) docker image rm -f $slim >/dev/null ;; esac
 if ! have $slim; then
     root=$work/slim
-    bootstrap "$root"
+    bootstrap trixie "$root"
     # debootstrap's --include can't resolve ffmpeg's dependencies.
     # shellcheck disable=SC2086
     DEBIAN_FRONTEND=noninteractive chroot "$root" apt-get install -qy --no-install-recommends $packages >"$work/log" 2>&1 ||
