@@ -3,6 +3,7 @@ package convert
 import (
 	"cmp"
 	"context"
+	"strings"
 	"time"
 
 	"session-manager/node/media/inspect"
@@ -29,6 +30,12 @@ func (j *job) audioLane(duration time.Duration) Lane {
 	return Quick
 }
 
+// isDoubtfulAudio reports whether phones may fail to play a recording that package inspect accepts as a t, or show a wrong length. An MP4
+// can hold any codec.
+func (s source) isDoubtfulAudio(t inspect.Type) bool {
+	return s.demuxer == "mov" || s.Joined || s.Duration == 0 || s.Channels > 2 || t == inspect.Voice && s.Channels > 1
+}
+
 // planAudio returns the plan for a voice note or an audio file.
 func (j *job) planAudio(ctx context.Context, t inspect.Type, from source) (*plan, error) {
 	c, err := j.probe(ctx, from.demuxer)
@@ -37,18 +44,25 @@ func (j *job) planAudio(ctx context.Context, t inspect.Type, from source) (*plan
 	}
 	audio := c.first("audio")
 	if audio == nil {
-		return nil, rejectf("the file has no sound")
+		return nil, unreadableError{rejectf("the file has no sound")}
 	}
 	p := &plan{target: t, input: inputArgs(from.demuxer), duration: c.durationOf(audio)}
 	switch from.demuxer {
 	case "mp3", "aac", "amr": // ffprobe estimates their duration from the first frames, whereas package inspect counts all
 		p.duration = from.Duration
+	case "mov":
+		p.isRedundant = t == inspect.Audio && from.Mimetype == "audio/mp4" && audio.isPlainAAC()
 	}
+
 	p.lane = j.audioLane(cmp.Or(p.duration, c.duration()))
+
+	args := aacArgs + mp4Args
 	if t == inspect.Voice {
-		p.attempts = []string{audio.selector() + voiceArgs}
-	} else {
-		p.attempts = []string{audio.selector() + aacArgs + mp4Args}
+		args = voiceArgs
 	}
+	if from.Joined && from.demuxer == "ogg" { // ffmpeg's clock jumps between the parts, although no sound is missing
+		args = strings.Replace(args, fillGaps, "asetpts=N/SR/TB", 1)
+	}
+	p.attempts = []string{audio.selector() + args}
 	return p, nil
 }

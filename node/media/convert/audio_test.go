@@ -21,6 +21,9 @@ func TestRecordingsAreConverted(t *testing.T) {
 		{tone + "memo.m4a", inspect.Voice, "opus 1ch"},
 		{tone + "-c:a libvorbis vorbis.ogg", inspect.Voice, "opus 1ch"},
 		{tone + "-live 1 browser.webm", inspect.Voice, "opus 1ch"},
+		{tone + "-ac 2 stereo.opus", inspect.Voice, "opus 1ch"},
+		{tone + "-c:a libopus -movflags empty_moov browser.mp4", inspect.Audio, "aac 1ch"},
+		{tone + "-c:a alac lossless.m4a", inspect.Audio, "aac 1ch"},
 		{tone + "-ar 8000 phone.wav", inspect.Audio, "aac 1ch"},
 		{tone + "-ac 6 -ar 96000 surround.flac", inspect.Audio, "aac 2ch"},
 	} {
@@ -32,6 +35,21 @@ func TestRecordingsAreConverted(t *testing.T) {
 			}
 			if c.as == inspect.Voice && (f.Info.Waveform == nil || bytes.Contains(out, []byte("Lavf"))) {
 				t.Error("the voice note has no waveform, or has ffmpeg's tags")
+			}
+		})
+	}
+}
+
+func TestJoinedRecordingsHaveTheirWholeLength(t *testing.T) {
+	t.Parallel()
+	for _, input := range []string{"-write_id3v1 1 -metadata title=a tagged.mp3", "-id3v2_version 0 untagged.mp3", "chained.opus"} {
+		t.Run(lastWord(input), func(t *testing.T) {
+			t.Parallel()
+			joined := append(generate(t, tone+input), generate(t, tone+input)...)
+
+			f, _ := prepare(t, newConverter(t), request(joined, inspect.Audio))
+			if f.Info.Mimetype != "audio/mp4" || f.Info.Duration.Round(time.Second) != 4*time.Second {
+				t.Errorf("got %s of %v, want audio/mp4 of 4 seconds", f.Info.Mimetype, f.Info.Duration)
 			}
 		})
 	}

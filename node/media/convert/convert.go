@@ -30,6 +30,17 @@ const (
 	Strict               // like IfNeeded, but also convert an MP4 with HEVC, and fail if an MP4 can't be converted
 )
 
+// ModeOf returns the mode for a request's field convert, which may be absent.
+func ModeOf(convert *bool) Mode {
+	switch {
+	case convert == nil:
+		return IfNeeded
+	case *convert:
+		return Strict
+	}
+	return Never
+}
+
 // Request is a file to prepare.
 type Request struct {
 	Content *io.SectionReader
@@ -45,7 +56,7 @@ type Request struct {
 type File struct {
 	Content *io.SectionReader
 	Info    inspect.Info
-	Skipped error // why a video that should have been converted is sent as it is; usually nil
+	Skipped error // why a recording that should have been converted is sent as it is; usually nil
 
 	output *spool.File // nil unless the file was converted
 }
@@ -91,6 +102,15 @@ func (c *Converter) Prepare(ctx context.Context, r Request) (*File, error) {
 	return f, nil
 }
 
+// Validate returns an inspect.RejectedError if Prepare would reject a file on every node, whatever programs it has. It runs none.
+func Validate(ctx context.Context, content *io.SectionReader, opts inspect.Options, mode Mode) error {
+	_, err := inspect.File(ctx, content, content.Size(), opts)
+	if isRejected(err) && mode != Never {
+		_, err = convertible(ctx, content, opts.Type, err)
+	}
+	return err
+}
+
 // WouldChange reports whether Prepare would change a file. It returns the errors of inspect.File.
 func (c *Converter) WouldChange(ctx context.Context, r Request) (bool, error) {
 	info, err := inspect.File(ctx, r.Content, r.Content.Size(), r.Options)
@@ -105,6 +125,10 @@ func (c *Converter) WouldChange(ctx context.Context, r Request) (bool, error) {
 	if plan, err := j.planImprovement(ctx, info.Type); plan != nil || err != nil && !isUnreadable(err) {
 		return true, nil
 	}
+	if info.Type.IsAudio() {
+		return false, nil
+	}
+
 	scrubbed, err := scrub.Metadata(r.Content, r.Content.Size())
 	if err != nil {
 		return false, err
@@ -114,7 +138,7 @@ func (c *Converter) WouldChange(ctx context.Context, r Request) (bool, error) {
 
 // keepsBytes reports whether an acceptable file of a type is sent without any change.
 func (j *job) keepsBytes(t inspect.Type) bool {
-	return j.Mode == Never || t == inspect.Document || t == inspect.Audio || t == inspect.Voice
+	return j.Mode == Never || t == inspect.Document
 }
 
 // improve prepares a file that inspect.File has accepted.
@@ -133,6 +157,10 @@ func (j *job) improve(ctx context.Context, info inspect.Info) (*File, error) {
 	if skipped != nil && (j.Mode == Strict || ctx.Err() != nil) {
 		return nil, skipped
 	}
+	if info.Type.IsAudio() { // its tags hold the title and the artist
+		return &File{Content: j.Content, Info: info, Skipped: skipped}, nil
+	}
+
 	scrubbed, err := scrub.Metadata(j.Content, j.Content.Size())
 	if err != nil {
 		return nil, fmt.Errorf("removing metadata: %w", err)
@@ -140,41 +168,38 @@ func (j *job) improve(ctx context.Context, info inspect.Info) (*File, error) {
 	return &File{Content: scrubbed, Info: info, Skipped: skipped}, nil
 }
 
-// planImprovement returns the plan for an accepted video that phones may not play, or nil for any other accepted file.
+// planImprovement returns the plan for an accepted recording that phones may not play, or nil for any other accepted file.
 func (j *job) planImprovement(ctx context.Context, t inspect.Type) (*plan, error) {
-	if !t.IsVideo() || j.Programs.FFmpeg == "" {
+	if !t.IsVideo() && !t.IsAudio() || j.Programs.FFmpeg == "" {
 		return nil, nil
 	}
-	id, err := inspect.Identify(ctx, j.Content, j.Content.Size())
+
+	from, err := identify(ctx, j.Content)
 	if err != nil {
 		return nil, err
 	}
-	p, err := j.planVideo(ctx, t, source{id, formats[id.Mimetype]})
-	if err != nil || p.isRedundant {
+
+	var p *plan
+	switch {
+	case t.IsVideo():
+		p, err = j.planVideo(ctx, t, from)
+	case from.isDoubtfulAudio(t):
+		p, err = j.planAudio(ctx, t, from)
+	}
+	if p == nil || p.isRedundant {
 		return nil, err
 	}
 	return p, nil
 }
 
-// convert converts a file that inspect.File has rejected. It returns that rejection if no conversion applies.
+// convert converts a file that inspect.File has rejected.
 func (j *job) convert(ctx context.Context, rejection inspect.RejectedError) (*File, error) {
 	t := j.Options.Type
-	id, err := inspect.Identify(ctx, j.Content, j.Content.Size())
-	from := source{id, formats[id.Mimetype]}
-	switch {
-	case ctx.Err() != nil:
-		return nil, ctx.Err()
-	case !from.convertsTo(t) && from.demuxer != "" && sourceKinds[t] != nil:
-		return nil, rejectf("the file is %s, which can't be converted to the type %s. Choose another type, or send it as a document",
-			id.Mimetype, t)
-	case !from.convertsTo(t):
-		return nil, rejection
-	case err != nil:
+	from, err := convertible(ctx, j.Content, t, rejection)
+	if err != nil {
 		return nil, err
 	}
-	if err := from.check(t); err != nil {
-		return nil, err
-	}
+
 	switch {
 	case from.demuxer == heif && j.Programs.HEIF == "":
 		return nil, rejection + ". To convert such files, this node needs ffmpeg and heif-convert"
@@ -185,7 +210,7 @@ func (j *job) convert(ctx context.Context, rejection inspect.RejectedError) (*Fi
 	switch {
 	case t.IsVideo():
 		p, err = j.planVideo(ctx, t, from)
-	case t == inspect.Audio || t == inspect.Voice:
+	case t.IsAudio():
 		p, err = j.planAudio(ctx, t, from)
 	default:
 		p, err = j.planPicture(ctx, t, from)

@@ -24,6 +24,7 @@ func TestFilesThatNeedNoChangeKeepTheirBytes(t *testing.T) {
 		"image":            {generate(t, halves+oneFrame+"a.png"), inspect.Image, IfNeeded},
 		"voice":            {generate(t, tone+"a.opus"), inspect.Voice, IfNeeded},
 		"audio":            {generate(t, tone+"a.mp3"), inspect.Audio, IfNeeded},
+		"AAC":              {generate(t, tone+"a.m4a"), inspect.Audio, IfNeeded},
 		"document":         {photo, inspect.Document, Strict},
 		"unchanged photo":  {photo, inspect.Image, Never},
 		"unchanged video":  {generate(t, halves+"-pix_fmt yuv444p a.mp4"), inspect.Video, Never},
@@ -65,10 +66,28 @@ func TestFilesAreRejectedIfConversionIsOffOrImpossible(t *testing.T) {
 	wantRejection(t, c, request(wav, inspect.Voice), "needs ffmpeg")
 }
 
+func TestUnsupportedFormatsAreNamed(t *testing.T) {
+	t.Parallel()
+	c := newConverter(t)
+	wantRejection(t, c, request(generate(t, tone+"a.wma"), inspect.Voice), "can't be converted to the type voice")
+
+	const subfileType, compression, dngVersion = 254, 259, 50706
+	wantRejection(t, c, request(tiffWith(compression, 7), inspect.Image), "a TIFF with JPEG compression")
+	wantRejection(t, c, request(tiffWith(dngVersion, 1), inspect.Image), "a raw photo")
+	wantRejection(t, c, request(tiffWith(subfileType, 1), inspect.Image), "a raw photo")
+}
+
+func TestMissingEncoderIsNotBlamedOnTheFile(t *testing.T) {
+	t.Parallel()
+	c := newConverter(t)
+	c.Programs.FFmpeg = save(t, "ffmpeg", []byte("#!/bin/sh\necho \"Unknown encoder 'libopus'\" >&2; exit 1"))
+	wantRejection(t, c, request(generate(t, tone+"a.wav"), inspect.Voice), "ffmpeg lacks a codec or an option (Unknown encoder 'libopus')")
+}
+
 func TestPlaylistsAreNotFollowed(t *testing.T) {
 	t.Parallel()
 	playlist := "#EXTM3U\n#EXT-X-TARGETDURATION:2\n#EXTINF:2,\n" + save(t, "other.mp3", generate(t, tone+"a.mp3")) + "\n#EXT-X-ENDLIST\n"
-	wantRejection(t, newConverter(t), request([]byte(playlist), inspect.Voice), "must be Ogg with Opus")
+	wantRejection(t, newConverter(t), request([]byte(playlist), inspect.Voice), "can't be converted")
 }
 
 func TestHangingConverterIsStopped(t *testing.T) {

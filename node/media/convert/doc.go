@@ -6,6 +6,7 @@
 //     metadata of pictures and videos.
 //   - A video whose codecs are right is remuxed, which is quick and loses nothing. An MP4 that package inspect accepts may still have the
 //     wrong codecs, so ffprobe examines every video. If such an MP4 can't be improved, it is sent as it is, as on a node without ffmpeg.
+//   - Audio that package inspect accepts is encoded only if its codec, its channels or its length would be wrong on a phone.
 //   - Any other file is encoded by ffmpeg: see audio.go, picture.go and video.go. ffmpeg can't read HEIC, so heif-convert decodes that
 //     first (heif.go).
 //

@@ -1,7 +1,10 @@
 package convert
 
 import (
+	"cmp"
+	"context"
 	"fmt"
+	"io"
 	"slices"
 
 	"session-manager/node/media/inspect"
@@ -61,6 +64,33 @@ type source struct {
 	format
 }
 
+// identify describes a file. It returns the errors of inspect.Identify, along with what is known about the file.
+func identify(ctx context.Context, content *io.SectionReader) (source, error) {
+	id, err := inspect.Identify(ctx, content, content.Size())
+	return source{id, formats[id.Mimetype]}, err
+}
+
+// suggestions names formats for each type that work on every node.
+var suggestions = map[inspect.Type]string{
+	inspect.Image: "JPEG or PNG", inspect.Sticker: "a 512x512 WebP", inspect.Audio: "MP3", inspect.Voice: "Ogg with Opus",
+	inspect.Video: "MP4", inspect.GIF: "MP4", inspect.VideoNote: "a square MP4",
+}
+
+// convertible describes a file that inspect.File has rejected as a t. It returns a RejectedError if no program could convert the file.
+func convertible(ctx context.Context, content *io.SectionReader, t inspect.Type, rejection error) (source, error) {
+	from, err := identify(ctx, content)
+	switch {
+	case ctx.Err() != nil:
+		return from, ctx.Err()
+	case from.convertsTo(t):
+		return from, cmp.Or(err, from.check(t))
+	case sourceKinds[t] == nil || slices.Contains([]string{"", "text/html", "application/json"}, from.Mimetype):
+		return from, rejection // it names the cause, such as an empty file or a login page
+	}
+	return from, rejectf("the file is %s, which can't be converted to the type %s. Use a format such as %s, or send it as a document",
+		from.Mimetype, t, suggestions[t])
+}
+
 func (s source) convertsTo(t inspect.Type) bool { return slices.Contains(sourceKinds[t], s.kind) }
 
 // maxPixels is the size of the largest picture or frame that is decoded. It covers phones' cameras of 64 megapixels.
@@ -71,7 +101,9 @@ func (s source) check(t inspect.Type) error {
 	switch {
 	case int64(s.Width)*int64(s.Height) > maxPixels:
 		return rejectf("the picture is too large at %dx%d pixels. Any file can be sent as a document", s.Width, s.Height)
-	case s.Animated:
+	case s.Variant != "": // ffmpeg reports success, but produces a blank picture or only the preview
+		return rejectf("the file is %s, which can't be converted. Export it as a JPEG, or send it as a document", s.Variant)
+	case s.Animated && s.kind == still:
 		return rejectf("an animated WebP can't be converted. It can be sent as a sticker if it has 512x512 pixels and at most 500 KB, " +
 			"and otherwise as a document")
 	case t == inspect.VideoNote:

@@ -153,11 +153,18 @@ func run(ctx context.Context, c confine.Command) ([]byte, error) {
 		return nil, rejectf("%s stopped responding while it read the file. %s", name, advice)
 	case hasFailed && strings.Contains(exit.Stderr, "No space left on device"):
 		return nil, spool.ErrFull
+	case hasFailed && missingFeature.MatchString(exit.Stderr):
+		cause := noise.ReplaceAllString(missingFeature.FindString(exit.Stderr), "")
+		return nil, unreadableError{rejectf("this node's %s lacks a codec or an option (%s). %s", name, cause, advice)}
 	case hasFailed:
 		return nil, unreadableError{rejectf("%s can't convert the file, which may be damaged (%s). %s", name, summarize(exit), advice)}
 	}
 	return nil, fmt.Errorf("running %s: %w", name, err)
 }
+
+// missingFeature matches the errors of a program that was built or installed without something that a conversion needs.
+var missingFeature = regexp.MustCompile(
+	`(Unknown encoder|Unrecognized option|No such filter|No decoding plugin|Unsupported codec\b).{0,100}`)
 
 // unreadableError wraps the RejectedError for a file that a program has read and failed on.
 type unreadableError struct{ error }

@@ -3,6 +3,8 @@ package convert
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 
 	"session-manager/node/media/inspect"
 )
@@ -34,6 +36,12 @@ func animatedStickerArgs(fps, quality int) string {
 	return fmt.Sprintf(format, fps, fitSticker, quality)
 }
 
+// uprightFilters holds the start of a filter chain for each EXIF orientation that needs one.
+var uprightFilters = map[int]string{
+	2: "hflip,", 3: "hflip,vflip,", 4: "vflip,",
+	5: "transpose=cclock_flip,", 6: "transpose=clock,", 7: "transpose=clock_flip,", 8: "transpose=cclock,",
+}
+
 // planPicture returns the plan for an image or a sticker.
 func (j *job) planPicture(ctx context.Context, t inspect.Type, from source) (_ *plan, err error) {
 	p := &plan{target: t, input: inputArgs(from.demuxer), attempts: []string{imageArgs}}
@@ -42,13 +50,20 @@ func (j *job) planPicture(ctx context.Context, t inspect.Type, from source) (_ *
 			return nil, err
 		}
 	}
-	if t == inspect.Image {
+	if t == inspect.Sticker {
+		p.attempts = slices.Clone(stillSticker)
+	}
+
+	if filter := uprightFilters[from.Orientation]; filter != "" { // only newer versions of ffmpeg would turn these formats
+		p.input = inputArgs(from.demuxer, "-noautorotate")
+		for i, args := range p.attempts {
+			p.attempts[i] = strings.Replace(args, "-vf ", "-vf "+filter, 1)
+		}
+	}
+	if t == inspect.Image || from.kind == still {
 		return p, nil
 	}
-	p.attempts = stillSticker
-	if from.kind == still {
-		return p, nil
-	}
+
 	c, err := j.probe(ctx, from.demuxer)
 	if err != nil {
 		return nil, err

@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"encoding/binary"
 	"hash/crc32"
+	"image"
+	"maps"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	_ "golang.org/x/image/webp"
@@ -122,5 +125,60 @@ func TestHugePicturesAreRejected(t *testing.T) {
 	binary.BigEndian.PutUint32(file[29:], crc32.ChecksumIEEE(file[12:29]))
 	for _, as := range []inspect.Type{inspect.Image, inspect.Sticker} {
 		wantRejection(t, newConverter(t), request(file, as), "too large at 30000x30000 pixels")
+	}
+}
+
+// tiffWith returns a gray TIFF of 32x16 pixels that is black except for its top left quarter, with one more tag.
+func tiffWith(tag, value uint16) []byte {
+	const width, height = 32, 16
+	pixels := make([]byte, width*height)
+	for y := range height / 2 {
+		copy(pixels[y*width:], bytes.Repeat([]byte{255}, width/2))
+	}
+
+	tags := map[uint16]uint16{256: width, 257: height, 258: 8, 259: 1, 262: 1, 273: 8, 277: 1, 278: height, 279: width * height}
+	tags[tag] = value
+
+	order := binary.LittleEndian
+	file := append(order.AppendUint32([]byte("II*\x00"), 8+width*height), pixels...)
+	file = order.AppendUint16(file, uint16(len(tags)))
+	for _, tag := range slices.Sorted(maps.Keys(tags)) {
+		file, _ = binary.Append(file, order, []uint16{tag, 3, 1, 0, tags[tag], 0}) // one value of the type SHORT
+	}
+	return order.AppendUint32(file, 0)
+}
+
+const orientationTag = 274
+
+func TestTIFFIsTurnedUpright(t *testing.T) {
+	t.Parallel()
+	c := newConverter(t)
+	whitePixels := map[uint16]image.Point{2: {28, 4}, 3: {28, 12}, 4: {4, 12}, 5: {4, 4}, 6: {12, 4}, 7: {12, 28}, 8: {4, 28}}
+
+	for orientation, white := range whitePixels {
+		f, out := prepare(t, c, request(tiffWith(orientationTag, orientation), inspect.Image))
+		m, _, err := image.Decode(bytes.NewReader(out))
+		must(t, err)
+
+		if got := colorName(m.At(white.X, white.Y)); got != "white" || (f.Info.Width == 16) != (orientation >= 5) {
+			t.Errorf("orientation %d: got a width of %d, and %s at %v", orientation, f.Info.Width, got, white)
+		}
+	}
+}
+
+func TestWebPIsTurnedUpright(t *testing.T) {
+	t.Parallel()
+	chunk := func(name string, data ...[]byte) []byte {
+		all := slices.Concat(data...)
+		return append(binary.LittleEndian.AppendUint32([]byte(name), uint32(len(all))), all...)
+	}
+	plain := generate(t, halves+oneFrame+"-c:v libwebp photo.webp")
+	header := chunk("VP8X", []byte{8, 0, 0, 0, 63, 0, 0, 47, 0, 0})
+	file := chunk("RIFF", []byte("WEBP"), header, plain[12:], chunk("EXIF", tiffWith(orientationTag, 8)))
+
+	for as, want := range map[inspect.Type]string{inspect.Image: "48x64 blue red", inspect.Sticker: "512x512 transparent transparent"} {
+		if _, out := prepare(t, newConverter(t), request(file, as)); corners(t, out) != want {
+			t.Errorf("%s: got %s, want %s", as, corners(t, out), want)
+		}
 	}
 }

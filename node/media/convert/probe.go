@@ -82,5 +82,8 @@ func parseSeconds(text string) time.Duration {
 	return time.Duration(seconds * float64(time.Second))
 }
 
+// isPlainAAC reports whether all phones play an audio stream in an MP4.
+func (s *stream) isPlainAAC() bool { return s.Codec == "aac" && s.Channels <= 2 }
+
 // selector returns the arguments that put a stream into the output.
 func (s *stream) selector() string { return " -map 0:" + strconv.Itoa(s.Index) + " " }

@@ -14,6 +14,7 @@ import (
 type Programs struct {
 	FFmpeg, FFprobe string // both are set, or neither
 	HEIF            string // heif-convert; optional
+	HEIFInfo        string // heif-info, which comes with heif-convert; optional
 }
 
 // Find locates ffmpeg, given its path or its name on PATH. It looks for the other programs next to ffmpeg, and then on PATH.
@@ -28,6 +29,9 @@ func Find(ffmpeg string) (Programs, error) {
 	p := Programs{FFmpeg: path, FFprobe: findNear(path, "ffprobe"), HEIF: findNear(path, "heif-convert")}
 	if p.FFprobe == "" {
 		return Programs{}, fmt.Errorf("ffprobe is neither next to %s nor on PATH", path)
+	}
+	if p.HEIF != "" {
+		p.HEIFInfo = findNear(p.HEIF, "heif-info")
 	}
 	return p, nil
 }

@@ -15,6 +15,8 @@ const (
 	fitVideoNote = "crop='min(iw,ih/sar)':'min(ih,iw*sar)',scale='min(640,trunc(ih/2)*2)':ow,setsar=1"
 	// toneMap converts HDR, which recent phones record by default, to standard colors. Without it, the video looks washed out.
 	toneMap = ",zscale=t=linear:npl=203,format=gbrpf32le,zscale=p=bt709,tonemap=mobius:desat=0,zscale=t=bt709:m=bt709:r=tv"
+	// keepPauses repeats each frame of a GIF for as long as it is shown. ffmpeg 5 would otherwise drop the last frame's delay.
+	keepPauses = ",fps=30:eof_action=pass"
 	// h264Args continues a filter chain.
 	h264Args = ",scale=out_range=tv,format=yuv420p -fpsmax 30 -c:v libx264 -preset veryfast -crf 26"
 )
@@ -38,7 +40,7 @@ func (j *job) planVideo(ctx context.Context, t inspect.Type, from source) (*plan
 	case audio == nil:
 	case t == inspect.GIF:
 		p.isRedundant = false
-	case audio.Codec == "aac" && audio.Channels <= 2:
+	case audio.isPlainAAC():
 		p.duration, rest = c.durationOf(video, audio), audio.selector()+"-c:a copy"+rest
 	default:
 		p.duration, rest = c.durationOf(video, audio), audio.selector()+aacArgs+rest
@@ -61,7 +63,7 @@ func (j *job) planVideo(ctx context.Context, t inspect.Type, from source) (*plan
 		filter = fitVideoNote
 	}
 	if from.kind == animation {
-		filter += "," + onWhite
+		filter += keepPauses + "," + onWhite
 	}
 	p.lane, p.isRedundant, p.attempts = Video, false, []string{video.selector() + "-vf " + filter + h264Args + rest}
 	if video.Transfer == "arib-std-b67" || video.Transfer == "smpte2084" { // some builds of ffmpeg lack zscale, hence two attempts

@@ -151,3 +151,13 @@ func TestQueuedVideoHoldsNoCopyOfItsInput(t *testing.T) {
 		t.Errorf("reserved %v bytes while waiting", reserved)
 	}
 }
+
+func TestGIFKeepsThePauseOnItsLastFrame(t *testing.T) {
+	t.Parallel()
+	file := generate(t, moving+"-t 1 -final_delay 150 pause.gif")
+
+	f, _ := prepare(t, newConverter(t), request(file, inspect.GIF))
+	if got := f.Info.Duration.Round(100 * time.Millisecond); got != 2300*time.Millisecond {
+		t.Errorf("got %v, want 2.3 seconds", got)
+	}
+}

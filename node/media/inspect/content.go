@@ -109,7 +109,7 @@ func (c content) isSticker(size int64) bool {
 
 // defaultType chooses the type of a file whose sender specified none.
 func (c content) defaultType(size int64) Type {
-	if size > maxInlineSize || c.picture != nil && c.hasTooManyPixels() {
+	if size > MaxInlineSize || c.picture != nil && c.hasTooManyPixels() {
 		return Document
 	}
 	if c.isSticker(size) {
@@ -131,9 +131,10 @@ func (c content) checkType(t Type, size int64) error {
 	case supportedMimetypes[t] == nil:
 		return RejectedError(fmt.Sprintf("unknown type %q; use image, video, gif, video_note, document, sticker, audio or voice", t))
 	case c.mimetype == "text/html" || c.mimetype == "application/json":
-		return RejectedError(fmt.Sprintf("the file is %s, probably a login page or an error message; %s", c.mimetype, formatHints[t]))
+		return RejectedError(fmt.Sprintf("the file is %s, probably a login page or an error message. Check how it is downloaded", c.mimetype))
 	case !slices.Contains(supportedMimetypes[t], c.mimetype):
-		return RejectedError(fmt.Sprintf("the file is %s; %s. Any file can be sent as a document", c.mimetype, formatHints[t]))
+		return RejectedError(fmt.Sprintf("the file is %s; without conversion, %s. Any file can be sent as a document",
+			c.mimetype, formatHints[t]))
 	case t == Sticker && !c.isSticker(size):
 		return RejectedError(fmt.Sprintf("the file has %dx%d pixels and %d bytes; %s", c.width, c.height, size, formatHints[t]))
 	case t == Image && c.hasTooManyPixels():

@@ -34,6 +34,9 @@ const (
 // IsVideo reports whether files of this type are videos.
 func (t Type) IsVideo() bool { return t == Video || t == GIF || t == VideoNote }
 
+// IsAudio reports whether files of this type hold only sound.
+func (t Type) IsAudio() bool { return t == Audio || t == Voice }
+
 // Options holds what the caller has declared about a file.
 type Options struct {
 	Type     Type   // "" selects the type by content
@@ -63,8 +66,8 @@ type RejectedError string
 
 func (r RejectedError) Error() string { return string(r) }
 
-// maxInlineSize is the size in bytes above which WhatsApp's own clients send any file as a document.
-const maxInlineSize = 16 << 20
+// MaxInlineSize is the size in bytes above which WhatsApp's own clients send any file as a document.
+const MaxInlineSize = 16 << 20
 
 // File inspects size bytes of f. The error is a RejectedError, the context's error, or a read error of f.
 func File(ctx context.Context, f io.ReaderAt, size int64, opts Options) (Info, error) {
@@ -99,7 +102,7 @@ func File(ctx context.Context, f io.ReaderAt, size int64, opts Options) (Info, e
 		}
 	}
 	if t == Audio && info.Duration == 0 {
-		info.Duration = audioDuration(in, c.mimetype)
+		info.Duration, _ = audioDuration(in, c.mimetype)
 	}
 	if c.opus != nil && t != Document {
 		info.Waveform = c.opus.waveform(in)

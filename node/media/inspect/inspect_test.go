@@ -114,7 +114,7 @@ func TestTypeIsChosenByContent(t *testing.T) {
 			t.Errorf("%s: %s, %s", name, info.Type, info.Mimetype)
 		}
 	}
-	large := append(asJPEG(t, picture), make([]byte, maxInlineSize)...)
+	large := append(asJPEG(t, picture), make([]byte, MaxInlineSize)...)
 	if info := inspect(t, large, Options{}); info.Type != Document || info.Thumbnail == nil {
 		t.Errorf("an image over 16 MB has type %s, want document", info.Type)
 	}

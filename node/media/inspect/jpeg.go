@@ -32,7 +32,7 @@ func readJPEG(in *io.SectionReader) jpegHeader {
 			return h
 		case 0xe1:
 			if tiff, ok := bytes.CutPrefix(segment, []byte("Exif\x00\x00")); ok {
-				h.orientation = readOrientation(tiff)
+				h.orientation = readTIFF(bytes.NewReader(tiff)).orientation()
 			}
 		}
 	}

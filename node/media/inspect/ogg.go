@@ -12,6 +12,7 @@ type oggPackets struct {
 	r       *bufio.Reader
 	serial  uint32
 	started bool
+	chained bool // another stream begins after this one's audio
 
 	lacing  []byte // unread segment lengths of the current page
 	granule int64  // granule position of the current page
@@ -84,6 +85,9 @@ func (o *oggPackets) page() error {
 		serial := binary.LittleEndian.Uint32(head[14:])
 		if !o.started {
 			o.started, o.serial = true, serial
+		}
+		if isFirstPage := head[5]&2 != 0; isFirstPage && o.granule > 0 {
+			o.chained = true
 		}
 		if serial == o.serial {
 			continued := head[5]&1 != 0

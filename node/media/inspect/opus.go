@@ -13,8 +13,10 @@ import (
 // opusStream holds the result of scanning all packets of an Ogg Opus file. Lengths are in samples at 48 kHz, whatever
 // the recording's rate.
 type opusStream struct {
-	packets int64 // total length of all packets
-	played  int64 // length after trimming both ends
+	packets  int64 // total length of all packets
+	played   int64 // length after trimming both ends
+	channels int
+	chained  bool // another recording follows
 }
 
 func (s opusStream) duration() time.Duration {
@@ -23,28 +25,34 @@ func (s opusStream) duration() time.Duration {
 
 var errNoOpus = errors.New("not Opus")
 
-// openOpus returns the packets after the two headers, and the number of samples that players skip at the start.
-func openOpus(in *io.SectionReader) (*oggPackets, int64, error) {
+// opusHeader holds information from the first packet.
+type opusHeader struct {
+	channels int
+	preSkip  int64 // samples that players skip at the start
+}
+
+// openOpus returns the packets after the two headers.
+func openOpus(in *io.SectionReader) (*oggPackets, opusHeader, error) {
 	packets := newOggPackets(in)
 	head, _, err := packets.next()
 	if err != nil {
-		return nil, 0, err
+		return nil, opusHeader{}, err
 	}
 	if len(head) < 19 || string(head[:8]) != "OpusHead" {
-		return nil, 0, errNoOpus
+		return nil, opusHeader{}, errNoOpus
 	}
-	preSkip := int64(binary.LittleEndian.Uint16(head[10:]))
+	header := opusHeader{channels: int(head[9]), preSkip: int64(binary.LittleEndian.Uint16(head[10:]))}
 	_, _, _ = packets.next() // OpusTags; if the file ends here, it has no packets
-	return packets, preSkip, nil
+	return packets, header, nil
 }
 
 // readOpus measures a file. A truncated one ends with its last complete page.
 func readOpus(in *io.SectionReader) (opusStream, error) {
-	packets, preSkip, err := openOpus(in)
+	packets, header, err := openOpus(in)
 	if err != nil {
 		return opusStream{}, err
 	}
-	var s opusStream
+	s := opusStream{channels: header.channels}
 	start, end := int64(-1), int64(0)
 	for {
 		packet, granule, err := packets.next()
@@ -61,8 +69,9 @@ func readOpus(in *io.SectionReader) (opusStream, error) {
 		end = granule
 	}
 	if start >= 0 {
-		s.played = max(0, min(end-start, s.packets)-preSkip)
+		s.played = max(0, min(end-start, s.packets)-header.preSkip)
 	}
+	s.chained = packets.chained
 	return s, nil
 }
 

@@ -43,6 +43,7 @@ func readPicture(in *io.SectionReader, kind string) (picture, error) {
 		config, p.decode = gif.DecodeConfig, gif.Decode
 	case "image/webp":
 		config, p.decode = webp.DecodeConfig, webp.Decode
+		p.orientation = webpOrientation(in)
 	}
 	c, err := config(bufio.NewReader(io.NewSectionReader(in, 0, in.Size())))
 	if err != nil {
@@ -82,4 +83,18 @@ func animatedWebP(in io.ReaderAt) bool {
 	var head [21]byte // RIFF, size, WEBP, VP8X, size, flags
 	_, err := in.ReadAt(head[:], 0)
 	return err == nil && string(head[12:16]) == "VP8X" && head[20]&2 != 0
+}
+
+// animatedGIF reports whether a GIF has at least two of the blocks that hold a frame's delay.
+func animatedGIF(in *io.SectionReader) bool {
+	r := bufio.NewReaderSize(io.NewSectionReader(in, 0, in.Size()), 64<<10)
+	for frames := 0; frames < 2; {
+		if _, err := r.ReadSlice('!'); err != nil && err != bufio.ErrBufferFull {
+			return false
+		}
+		if b, err := r.Peek(8); err == nil && string(b[:2]) == "\xf9\x04" && b[6] == 0 && (b[7] == ',' || b[7] == '!') {
+			frames++
+		}
+	}
+	return true
 }

@@ -3,6 +3,7 @@ package inspect
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"io"
 	"time"
 )
@@ -13,7 +14,8 @@ type frameParser func(head [7]byte) (size int, duration time.Duration)
 
 // audioDuration adds up the frames of MP3, AAC and AMR, which have no header with their duration. It returns 0 for
 // other formats, and for files that are partly unreadable, since a missing duration is better than a wrong one.
-func audioDuration(in *io.SectionReader, kind string) time.Duration {
+// isJoined reports whether another MP3 file's header follows the first frame.
+func audioDuration(in *io.SectionReader, kind string) (length time.Duration, isJoined bool) {
 	r := bufio.NewReaderSize(io.NewSectionReader(in, 0, in.Size()), 64<<10)
 	next, skip := frameParser(nil), 0
 	start, _ := r.Peek(10)
@@ -27,18 +29,24 @@ func audioDuration(in *io.SectionReader, kind string) time.Duration {
 	case bytes.HasPrefix(start, []byte("#!AMR-WB\n")):
 		next, skip = amrFrame([]int{17, 23, 32, 36, 40, 46, 50, 58, 60, 5}), 9
 	default:
-		return 0
+		return 0, false
 	}
+
 	_, _ = r.Discard(skip)
-	left, length := in.Size()-int64(skip), time.Duration(0)
+	left := in.Size() - int64(skip)
 	for left > 0 {
 		var head [7]byte
-		begin, _ := r.Peek(len(head))
+		begin, _ := r.Peek(mp3HeadSize)
 		copy(head[:], begin)
 		size, duration := next(head)
+		if kind == "audio/mpeg" {
+			isJoined = isJoined || length > 0 && startsMP3(begin)
+			size = cmp.Or(size, tagSize(begin))
+		}
 		if size == 0 {
 			break
 		}
+
 		length += duration
 		n, _ := r.Discard(size)
 		left -= int64(size)
@@ -46,10 +54,27 @@ func audioDuration(in *io.SectionReader, kind string) time.Duration {
 			break
 		}
 	}
+
 	if left > maxTags {
-		return 0
+		return 0, isJoined
 	}
-	return length
+	return length, isJoined
+}
+
+// mp3HeadSize is how many bytes startsMP3 needs.
+const mp3HeadSize = 40
+
+// startsMP3 reports whether head starts with a file's tag, or with the empty frame in which encoders store a file's length.
+func startsMP3(head []byte) bool {
+	return id3Size(head) > 0 || bytes.Contains(head, []byte("\x00\x00\x00Xing")) || bytes.Contains(head, []byte("\x00\x00\x00Info"))
+}
+
+// tagSize returns the size of the ID3 tag of either version that head starts with, or 0.
+func tagSize(head []byte) int {
+	if bytes.HasPrefix(head, []byte("TAG")) {
+		return 128
+	}
+	return id3Size(head)
 }
 
 // id3Size returns the size of the tag at the start of an MP3 file, given its first 10 bytes. Each byte of the length holds 7 bits.

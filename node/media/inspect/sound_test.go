@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"bytes"
+	"slices"
 	"testing"
 	"time"
 )
@@ -21,6 +22,7 @@ func TestAudioDuration(t *testing.T) {
 	}{
 		"mp3":             {mp3, 100 * 1152 * time.Second / 44100, "audio/mpeg"},
 		"mp3 with tags":   {append(append(tag, mp3...), "TAG and 125 bytes more"...), 100 * 1152 * time.Second / 44100, "audio/mpeg"},
+		"joined mp3s":     {slices.Concat(tag, mp3, frames(1, 128, 'T', 'A', 'G'), tag, mp3), 200 * 1152 * time.Second / 44100, "audio/mpeg"},
 		"mp3 at 16 kHz":   {frames(100, 144, 0xff, 0xf3, 0x48, 0xc4), 100 * 576 * time.Second / 16000, "audio/mpeg"},
 		"mp3 with a hole": {append(append(bytes.Clone(mp3), make([]byte, 1000)...), mp3...), 0, "audio/mpeg"},
 		"truncated mp3":   {mp3[:len(mp3)-9], 100 * 1152 * time.Second / 44100, "audio/mpeg"},

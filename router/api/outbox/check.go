@@ -4,13 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
+	"io"
 	"strings"
 	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
 	"session-manager/node/lib/contactcard"
+	"session-manager/node/media/convert"
 	"session-manager/node/media/inspect"
 	"session-manager/router/api"
 	"session-manager/router/call"
@@ -101,7 +102,8 @@ func (h *handler) checkFile(ctx context.Context, f *account.File) error {
 			return fmt.Errorf("%w: file: url: %w", account.ErrInvalidMessage, err)
 		}
 	case f.Content != nil:
-		err := inspectContent(ctx, f)
+		opts := inspect.Options{Type: inspect.Type(f.Type), Mimetype: f.Mimetype, Filename: f.Filename}
+		err := convert.Validate(ctx, io.NewSectionReader(f.Content, 0, f.Size), opts, convert.ModeOf(f.Convert))
 		if rejection, ok := errors.AsType[inspect.RejectedError](err); ok {
 			return fmt.Errorf("%w: %s", account.ErrFileUnsupported, rejection)
 		} else if err != nil {
@@ -109,34 +111,4 @@ func (h *handler) checkFile(ctx context.Context, f *account.File) error {
 		}
 	}
 	return nil
-}
-
-// inspectContent returns an inspect.RejectedError if no node could send a file, whatever converters it has.
-func inspectContent(ctx context.Context, f *account.File) error {
-	t := inspect.Type(f.Type)
-	_, rejection := inspect.File(ctx, f.Content, f.Size, inspect.Options{Type: t, Mimetype: f.Mimetype, Filename: f.Filename})
-	if _, ok := errors.AsType[inspect.RejectedError](rejection); !ok || f.Convert != nil && !*f.Convert {
-		return rejection
-	}
-	id, err := inspect.Identify(ctx, f.Content, f.Size)
-	if ctx.Err() == nil && !mayConvert(id.Mimetype, t) {
-		return rejection
-	}
-	return err
-}
-
-// sources lists, as prefixes, the media types that each type of file can be converted from. It must include all that package convert
-// accepts, and may include more.
-var sources = map[inspect.Type][]string{
-	inspect.Image:     {"image/"},
-	inspect.Sticker:   {"image/", "video/"},
-	inspect.Audio:     {"audio/", "video/"},
-	inspect.Voice:     {"audio/", "video/"},
-	inspect.Video:     {"video/", "image/gif"},
-	inspect.GIF:       {"video/", "image/gif"},
-	inspect.VideoNote: {"video/", "image/gif"},
-}
-
-func mayConvert(mimetype string, t inspect.Type) bool {
-	return slices.ContainsFunc(sources[t], func(prefix string) bool { return strings.HasPrefix(mimetype, prefix) })
 }

@@ -14,17 +14,6 @@ import (
 	"session-manager/node/session/internal/metrics"
 )
 
-// modeOf returns how much a request allows its file to be changed.
-func modeOf(f *account.File) convert.Mode {
-	switch {
-	case f.Convert == nil:
-		return convert.IfNeeded
-	case *f.Convert:
-		return convert.Strict
-	}
-	return convert.Never
-}
-
 // prepare returns a file in the form in which it is uploaded. ctx must come from withSlots. The caller must close the result.
 func (s *Service) prepare(ctx context.Context, f *account.File, opts inspect.Options) (*convert.File, error) {
 	request, hasRunProgram := s.convertRequest(ctx, f, opts), false
@@ -44,7 +33,7 @@ func (s *Service) prepare(ctx context.Context, f *account.File, opts inspect.Opt
 		outcomes.WithLabelValues(metrics.ConversionDone).Inc()
 	case prepared.Skipped != nil:
 		outcomes.WithLabelValues(metrics.ConversionSkipped).Inc()
-		s.conn.Log.Info("sending a video without conversion", "reason", prepared.Skipped)
+		s.conn.Log.Info("sending a recording without conversion", "reason", prepared.Skipped)
 	}
 	if err := slotsOf(ctx).upload.acquire(ctx); err != nil {
 		prepared.Close()
@@ -55,7 +44,7 @@ func (s *Service) prepare(ctx context.Context, f *account.File, opts inspect.Opt
 
 func (s *Service) convertRequest(ctx context.Context, f *account.File, opts inspect.Options) convert.Request {
 	return convert.Request{
-		Content: io.NewSectionReader(f.Content, 0, f.Size), Options: opts, Mode: modeOf(f), Holder: fair.HolderOf(ctx),
+		Content: io.NewSectionReader(f.Content, 0, f.Size), Options: opts, Mode: convert.ModeOf(f.Convert), Holder: fair.HolderOf(ctx),
 		Acquire: s.acquireLane,
 	}
 }

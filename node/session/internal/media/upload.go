@@ -11,6 +11,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/lib/fair"
+	"session-manager/node/media/convert"
 	"session-manager/node/media/cpulimit"
 	"session-manager/node/media/inspect"
 	"session-manager/node/media/spool"
@@ -52,7 +53,7 @@ func (s *Service) uploadOnce(ctx context.Context, client *whatsmeow.Client, f *a
 }
 
 func (s *Service) uploadKey(f *account.File, opts inspect.Options) uploadKey {
-	return uploadKey{s.conn.Hold.Cliente(), f.SHA256, opts, modeOf(f)}
+	return uploadKey{s.conn.Hold.Cliente(), f.SHA256, opts, convert.ModeOf(f.Convert)}
 }
 
 // upload prepares and encrypts a file, and uploads it to WhatsApp's media hosts. ctx must come from withSlots.

@@ -65,7 +65,7 @@ func New(r prometheus.Registerer, sendOutcomes []string) *Metrics {
 			Name: "session_manager_whatsapp_reachable", Help: "0 if the last attempt to connect to WhatsApp failed, otherwise 1."}),
 		Conversions: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "session_manager_conversions_total",
-			Help: "Files given to ffmpeg, by outcome: converted, failed, or skipped (an MP4 that was sent as it is)."}, []string{"outcome"}),
+			Help: "Files given to ffmpeg, by outcome: converted, failed, or skipped (a file that was sent as it is)."}, []string{"outcome"}),
 		ConversionsWaiting: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "session_manager_conversions_waiting", Help: "Files that are waiting for their turn to be converted."}),
 	}
