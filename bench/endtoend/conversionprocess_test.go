@@ -30,6 +30,7 @@ func newFakeFFmpeg(t *testing.T, script string) fakeFFmpeg {
 	t.Helper()
 	ffmpeg.Require(t) // nodes run the real ffprobe
 
+	script = "case $* in *-encoders) exit; esac\n" + script // passes the trial at startup, with no encoders
 	dir := t.TempDir()
 	syscall.ForkLock.RLock() // a child process that inherits the open script would make it "text file busy"
 	err := os.WriteFile(filepath.Join(dir, "script"), []byte("#!/bin/sh\n"+script+"\n"), 0o700)
@@ -148,6 +149,10 @@ func TestHangingConverterIsStopped(t *testing.T) {
 	ffmpeg := newFakeFFmpeg(t, `trap "" TERM INT; exec sleep 3600`)
 	f := startCluster(t, 1, cluster.Options{Nodes: 1, Embedded: true, NodeArgs: []string{"--ffmpeg", string(ffmpeg)}})
 	node, mp3 := f.runningNode(), f.generate("speech.mp3", tone)
+	if !strings.Contains(node.Log(), "ffmpeg lacks an encoder") {
+		t.Error("the node didn't try ffmpeg at startup")
+	}
+
 	children := f.childrenOf(node)
 	f.wantUnsupported(f.fileRequest("voice", mp3), "ffmpeg stopped responding")
 	f.wantNothingLeft(node, children)

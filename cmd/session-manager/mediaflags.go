@@ -59,6 +59,8 @@ func (c *serveCmd) findConverters(o *app.Options) (err error) {
 	if c.FFmpeg == "off" {
 		return nil
 	}
+
+	o.Media.IsCustomFFmpeg = c.FFmpeg != ""
 	if o.Media.Converters, err = convert.Find(cmp.Or(c.FFmpeg, "ffmpeg")); err != nil && c.FFmpeg != "" {
 		return fmt.Errorf("--ffmpeg: %w", err)
 	}

@@ -134,7 +134,8 @@ type Media struct {
 	Cache        int64  // bytes of cached downloads; 0 disables the cache
 	AllowPrivate bool   // allow callers to send files from non-public URLs
 
-	Converters convert.Programs // the zero value converts nothing
+	Converters     convert.Programs // the zero value converts nothing
+	IsCustomFFmpeg bool             // the operator has named the program
 }
 
 // Webhooks configures webhook delivery.

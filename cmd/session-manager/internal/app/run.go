@@ -90,6 +90,8 @@ func Run(ctx context.Context, o Options) (err error) {
 	peerAuth := &peer.Authenticator{Node: o.Name, Address: peerAddress}
 	peerAuth.SetSecrets(secrets)
 
+	o.Media.Converters = o.usableConverters(ctx)
+
 	//  2. Start the router, which reports that the node is not ready yet.
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	registry.MustRegister(o.Collectors...)
