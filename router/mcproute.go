@@ -13,7 +13,7 @@ func (r *Router) mcpRoute() call.Action {
 	l := &r.cfg.Limits
 	return mcp.Route(mcp.Config{
 		Version: r.cfg.Version, Chat: r.cfg.Chat, LastSequence: r.lastSequence, OnPanic: r.onPanic, Stopping: r.streamCtx,
-		Timeout: l.FileTimeout,
+		Timeout: l.FileTimeout, ChooseType: r.api.ChooseType,
 	})
 }
 

@@ -34,6 +34,7 @@ import (
 	"session-manager/node/lib/fair"
 	"session-manager/node/lib/lograte"
 	"session-manager/node/lib/netguard"
+	"session-manager/node/media/convert"
 	"session-manager/node/media/spool"
 	"session-manager/node/ownership"
 	"session-manager/router/admin"
@@ -65,12 +66,13 @@ type Config struct {
 	Peers       *peer.Authenticator                       // authenticates nodes to each other; nil trusts any peer
 	PeerTLS     *tls.Config                               // for connections to other nodes; nil disables TLS
 	Origins     Origins
-	Guard       netguard.Guard // restricts the addresses of tenants' proxies
-	FileGuard   netguard.Guard // restricts the URLs of files that the outbox accepts; the same guard as the sessions have
-	Keys        *keys.File     // API keys for the public port; nil disables authentication
-	Events      func() Events  // returns nil while this node is starting
-	Spool       *spool.Spool   // holds uploaded files; nil uses the system's temporary directory
-	Files       media.Files    // provides the files of messages
+	Guard       netguard.Guard   // restricts the addresses of tenants' proxies
+	FileGuard   netguard.Guard   // restricts the URLs of files that the outbox accepts; the same guard as the sessions have
+	Converters  convert.Programs // the same programs as the sessions have
+	Keys        *keys.File       // API keys for the public port; nil disables authentication
+	Events      func() Events    // returns nil while this node is starting
+	Spool       *spool.Spool     // holds uploaded files; nil uses the system's temporary directory
+	Files       media.Files      // provides the files of messages
 	Limits      Limits
 	PublicURL   string // the base URL for callers; if empty, it is derived from each request
 	// DefaultCliente is the account for requests without X-Cliente-Id, unless their key implies one. If it is 0, they are rejected.

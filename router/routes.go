@@ -45,6 +45,7 @@ func (r *Router) newHandlers() {
 		Node: cfg.Node, MaxReconnections: cfg.MaxReconnections, ReadyWait: l.ReadyWait, QRWait: l.QRWait, StoreTimeout: l.RequestTimeout,
 		Guard: cfg.Guard, Log: cfg.Log, Sessions: cfg.Sessions, Sends: r.sends, ChatLog: r.chats,
 		Exists: cfg.Operator.Known, IsOwned: r.isOwned, Person: cfg.Person, Chat: cfg.Chat, Forward: r.route, WakeOutbox: r.wakeOutbox,
+		Converters:     cfg.Converters,
 		HasKeys:        cfg.Keys.NamesAccount,
 		ActionByNumber: func(n uint8) *call.Action { return r.table.ByNumber(n) },
 		Settings:       func() api.SettingsStore { return cfg.Stores().Settings },

@@ -16,7 +16,7 @@ const (
 	Communities
 	// Channels covers a channel as the recipient of a message or a reaction.
 	Channels
-	// Origins covers the field by_person.
+	// Origins covers the field by_person, and the type auto.
 	Origins
 
 	// AllAbilities are those of this release.

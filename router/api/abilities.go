@@ -16,7 +16,7 @@ const OlderOwner = "The account's node runs an older release that can't do this;
 // which every node rejects.
 func sendNeeds(req *call.Request) account.Abilities {
 	in, err := jsonbody.Object(req.Body)
-	if string(in["by_person"]) == "true" { // a node that has this ability has the older ones too
+	if string(in["by_person"]) == "true" || string(in["type"]) == autoType { // a node that has this ability has the older ones too
 		return account.Origins
 	}
 	if req.File != nil && req.File.Parts != nil { // an older node would take the parts for one file

@@ -20,6 +20,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/events/chats"
 	"session-manager/node/lib/netguard"
+	"session-manager/node/media/convert"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 )
@@ -33,6 +34,8 @@ type Handler struct {
 	StoreTimeout     time.Duration  // limit for checking whether an account exists
 	Guard            netguard.Guard // addresses that a tenant's proxy may have
 	Log              *slog.Logger
+
+	Converters convert.Programs // never run here; the type auto depends on which are installed
 
 	Sessions func() Sessions
 	Settings func() SettingsStore

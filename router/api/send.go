@@ -35,6 +35,10 @@ func (h *Handler) sendRoutes() []call.Action {
 
 // Send handles POST /send.
 func (h *Handler) Send(ctx context.Context, req *call.Request, s account.Session) call.Response {
+	return h.WithAutoType(ctx, req, func(req *call.Request) call.Response { return h.parseAndSend(ctx, req, s) })
+}
+
+func (h *Handler) parseAndSend(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	in, rejected := decodeSend(req)
 	if rejected.Status != 0 {
 		return rejected

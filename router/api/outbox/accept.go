@@ -16,6 +16,10 @@ import (
 
 // accept handles POST /outbox.
 func (h *handler) accept(ctx context.Context, req *call.Request, stores Stores) call.Response {
+	return h.api.WithAutoType(ctx, req, func(req *call.Request) call.Response { return h.parseAndAdd(ctx, req, stores) })
+}
+
+func (h *handler) parseAndAdd(ctx context.Context, req *call.Request, stores Stores) call.Response {
 	r, ignored, rejected := parseRequest(req)
 	if rejected.Status != 0 {
 		return rejected

@@ -20,6 +20,7 @@ import (
 
 	"session-manager/node/codes"
 	"session-manager/node/lib/fair"
+	"session-manager/node/media/inspect"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
@@ -31,6 +32,8 @@ type Config struct {
 	Version string
 	// Chat returns the JIDs that a phone number or JID may refer to.
 	Chat func(text string) (jids []string, err error)
+	// ChooseType returns the type that suits the file of a request to POST /send.
+	ChooseType func(ctx context.Context, req *call.Request) (inspect.Type, error)
 	// LastSequence returns the position at which an account's event log ends.
 	LastSequence func(ctx context.Context, c ownership.Cliente) (int64, error)
 	// OnPanic returns the response for a tool that panicked.

@@ -124,15 +124,3 @@ func TestFilesAreReturnedByTheirKind(t *testing.T) {
 		}
 	}
 }
-
-func TestTypeOfAFileIsGuessed(t *testing.T) {
-	t.Parallel()
-	for _, row := range []struct{ field, value, want string }{
-		{"url", "https://example.com/a.JPG?size=2", "image"}, {"data", "data:audio/ogg;base64,AA==", "audio"}, {"filename", "a.mp4", "video"},
-		{"mimetype", "image/svg+xml", "document"}, {"data", "AA==", "document"},
-	} {
-		if got := typeOf(map[string]string{row.field: row.value}); got != row.want {
-			t.Errorf("%s %s: got %s, want %s", row.field, row.value, got, row.want)
-		}
-	}
-}

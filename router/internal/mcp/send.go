@@ -5,8 +5,6 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
-	"net/url"
-	"path"
 	"strings"
 	"time"
 
@@ -26,8 +24,8 @@ const repeatCall = "It may have worked. Repeating this call is safe."
 // has probably guessed the date or the time zone.
 const maxLateness = 5 * time.Minute
 
-func (c *toolCall) sendMessage(context.Context) (any, error) {
-	body, err := c.messageBody()
+func (c *toolCall) sendMessage(ctx context.Context) (any, error) {
+	body, err := c.messageBody(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +88,7 @@ func (c *toolCall) checkMessage(id, chat string) error {
 }
 
 // messageBody returns the body of the request that sends the message. The same arguments give the same body, so a retry is recognized.
-func (c *toolCall) messageBody() (map[string]any, error) {
+func (c *toolCall) messageBody(ctx context.Context) (map[string]any, error) {
 	body, file := map[string]any{"to": c.args["to"]}, make(map[string]string)
 	for name, value := range c.args {
 		if field, ok := strings.CutPrefix(name, "file."); ok {
@@ -109,33 +107,22 @@ func (c *toolCall) messageBody() (map[string]any, error) {
 	case (file["url"] == "") == (file["data"] == ""):
 		return nil, invalid("file needs exactly one source, such as data")
 	}
-	body["type"], body["file"] = cmp.Or(file["type"], typeOf(file)), file
+
+	body["type"] = cmp.Or(file["type"], "auto")
+	body["file"] = file
 	delete(file, "type")
 	if words != "" {
 		body["caption"] = words
 	}
-	return body, nil
-}
 
-// typeOf guesses how a file should be shown. A document can be any file, so it is the default.
-func typeOf(file map[string]string) string {
-	name, mimetype := file["filename"], file["mimetype"]
-	if u, err := url.Parse(file["url"]); err == nil {
-		name = cmp.Or(name, u.Path)
+	if body["type"] == "auto" { // resolved here, because stored idempotency keys were derived from bodies that name a type
+		chosen, err := c.ChooseType(ctx, &call.Request{Body: encode(body)})
+		if err != nil {
+			return nil, temporary(codes.MediaBusy)
+		}
+		body["type"] = chosen
 	}
-	if rest, ok := strings.CutPrefix(file["data"], "data:"); ok && mimetype == "" {
-		mimetype, _, _ = strings.Cut(rest, ",")
-	}
-	mimetype, _, _ = strings.Cut(mimetype, ";")
-	switch strings.ToLower(cmp.Or(mimetype, path.Ext(name))) {
-	case "image/jpeg", "image/png", "image/webp", ".jpg", ".jpeg", ".png", ".webp":
-		return "image"
-	case "video/mp4", ".mp4":
-		return "video"
-	case "audio/mpeg", "audio/mp4", "audio/ogg", ".mp3", ".m4a", ".ogg", ".opus":
-		return "audio"
-	}
-	return "document"
+	return body, nil
 }
 
 var succeeded = struct {

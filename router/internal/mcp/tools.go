@@ -126,8 +126,8 @@ func sendTools(a audience) []tool {
 		{name: "data", about: "The content in base64. The limit is about 750 KB before encoding, because a call is limited to 1 MiB."},
 		{name: "filename", about: "The file's name, such as invoice.pdf."},
 		{name: "mimetype", about: "The media type, such as image/png."},
-		{name: "type", choices: []string{"image", "video", "audio", "voice", "sticker", "document"},
-			about: "How phones show the file. The default follows from its media type or name."},
+		{name: "type", choices: []string{"image", "video", "audio", "voice", "sticker", "document", "auto"},
+			about: "How phones show the file. The default is auto, which goes by the content of data, or the name of a URL."},
 	}
 	return []tool{{
 		name: "send_message", title: "Send a message", writes: true, run: (*toolCall).sendMessage,

@@ -112,6 +112,7 @@ func Run(ctx context.Context, o Options) (err error) {
 			MaxPeerConns: fds.peers, StartWait: o.Timing.Failover(), Rate: o.RateLimit, MaxFile: o.Media.MaxSize, IdleTimeout: o.IdleTimeout},
 		Spool:            mediaSpool,
 		FileGuard:        o.addressGuard(o.Media.AllowPrivate),
+		Converters:       o.Media.Converters,
 		PublicURL:        o.PublicURL,
 		DefaultCliente:   o.DefaultCliente,
 		MaxReconnections: session.MaxReconnections, Person: session.ParsePerson, Chat: session.ParseChat,
