@@ -7532,6 +7532,7 @@ components:
         id: {type: string, description: The item's ID. Treat it as opaque.}
         state: {$ref: "#/components/schemas/OutboxState"}
         to: {type: string, description: The recipient that you passed. Empty after that person's data was deleted.}
+        type: {type: string, description: "The type that the node chose. Present only in the response to a request with the type `auto`."}
         tag: {type: [string, "null"]}
         created_at: {type: string, format: date-time}
         send_at: {type: string, format: date-time}
@@ -7822,8 +7823,10 @@ components:
         to: {$ref: "#/components/schemas/ChatOrChannelAddress"}
         type: &formType
           type: string
-          description: How phones show the file. A `gif` is a silent video that loops, and a `video_note` is a round video.
-          enum: [image, video, gif, video_note, document, sticker, audio, voice, album]
+          description: >-
+            How phones show the file. A `gif` is a silent video that loops, and a `video_note` is a round video. With `auto`, the node
+            chooses by the content of an upload or the name of a URL, and the response has `type`. Other sources need a specific type.
+          enum: [image, video, gif, video_note, document, sticker, audio, voice, auto, album]
         file: {type: string, format: binary, description: "The file to send, of up to 100 MB by default (`--media-max`).", minLength: 1}
         caption: &formCaption {type: string, description: "The text to show with an `image`, `video`, `gif` or `document`."}
         mimetype: &formMimetype
@@ -7879,8 +7882,10 @@ components:
         to: {$ref: "#/components/schemas/RecipientOrChannel"}
         type: &fileType
           type: string
-          description: How phones show the file. A `gif` is a silent video that loops, and a `video_note` is a round video.
-          enum: [image, video, gif, video_note, document, sticker, audio, voice]
+          description: >-
+            How phones show the file. A `gif` is a silent video that loops, and a `video_note` is a round video. With `auto`, the node
+            chooses by the content of an upload or the name of a URL, and the response has `type`. Other sources need a specific type.
+          enum: [image, video, gif, video_note, document, sticker, audio, voice, auto]
         file: &fileSource
           description: The file to send, of up to 100 MB by default (`--media-max`). The outbox accepts 16 MiB as base64.
           anyOf:
@@ -7915,6 +7920,7 @@ components:
         choices: &fileChoices {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
       if: {properties: {type: {enum: [video_note, sticker, audio, voice]}}}
       then: {properties: {caption: {maxLength: 0}}}
+      not: {properties: {type: {const: auto}, file: {anyOf: [{required: [message_id]}, {required: [media_id]}]}}}
     SendingHours:
       type: object
       description: A daily window in local time. If `to` is earlier than `from`, the window ends on the next day. They can't be equal.
@@ -8007,6 +8013,7 @@ components:
         ok: {type: boolean, const: true}
         message_id: {type: string}
         server_id: {type: integer, description: "For a post in a channel, its number there. It is present even for a plain text."}
+        type: {type: string, description: "The type that the node chose. Present only in the response to a request with the type `auto`."}
         message_ids:
           type: array
           items: {type: string}
@@ -8173,6 +8180,7 @@ components:
         tag: *tag
       if: {properties: {type: {enum: [video_note, sticker, audio, voice]}}}
       then: {properties: {caption: {maxLength: 0}}}
+      not: {properties: {type: {const: auto}, file: {anyOf: [{required: [message_id]}, {required: [media_id]}]}}}
     OutboxLocationRequest:
       type: object
       description: A location.

@@ -77,6 +77,10 @@ func TestUpgradeFromPreviousRelease(t *testing.T) {
 		t.Parallel()
 		enqueueForOldOwner(t, previous, current)
 	})
+	t.Run("the type auto works with an old owner", func(t *testing.T) {
+		t.Parallel()
+		chooseTypeForOldOwner(t, previous, current)
+	})
 	t.Run("API keys and link tokens work at both releases", func(t *testing.T) {
 		t.Parallel()
 		shareKeysAcrossReleases(t, previous, current)

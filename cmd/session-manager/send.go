@@ -14,8 +14,6 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
-
-	"session-manager/node/media/inspect"
 )
 
 type sendCmd struct {
@@ -23,7 +21,7 @@ type sendCmd struct {
 	Number         string    `arg:""`
 	Text           string    `arg:"" optional:""`
 	File           string    `env:"-"`
-	Type           string    `env:"-" enum:",image,video,audio,voice,sticker,document" default:""`
+	Type           string    `env:"-" enum:",auto,image,video,audio,voice,sticker,document" default:""`
 	IdempotencyKey string    `env:"-"`
 	jsonFlag
 	remote
@@ -41,7 +39,7 @@ func (c *sendCmd) Run(ctx context.Context, s streams) error {
 			return usageError{fmt.Errorf("--file: %w", err)}
 		}
 		defer file.Close()
-		if body, err = c.form(ctx, file, header); err != nil {
+		if body, err = c.form(file, header); err != nil {
 			return usageError{fmt.Errorf("--file: %w", err)}
 		}
 	case c.Type != "":
@@ -88,7 +86,7 @@ func mayHaveBeenSent(err error) bool {
 }
 
 // form returns a multipart body that streams file, and sets its content type in header.
-func (c *sendCmd) form(ctx context.Context, file *os.File, header http.Header) (io.Reader, error) {
+func (c *sendCmd) form(file *os.File, header http.Header) (io.Reader, error) {
 	stat, err := file.Stat()
 	if err != nil {
 		return nil, err
@@ -96,23 +94,19 @@ func (c *sendCmd) form(ctx context.Context, file *os.File, header http.Header) (
 	if !stat.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s is not a regular file", c.File)
 	}
-	name, kind := filepath.Base(c.File), c.Type
-	if kind == "" {
-		info, err := inspect.File(ctx, file, stat.Size(), inspect.Options{SourceName: name})
-		if err != nil {
-			return nil, err
-		}
-		kind = string(info.Type)
+	if stat.Size() == 0 {
+		return nil, errors.New("the file is empty")
 	}
+
 	// Writes to a bytes.Buffer can't fail.
 	var envelope bytes.Buffer
 	form := multipart.NewWriter(&envelope)
 	_ = form.WriteField("to", c.Number)
-	_ = form.WriteField("type", kind)
+	_ = form.WriteField("type", cmp.Or(c.Type, "auto"))
 	if c.Text != "" {
 		_ = form.WriteField("caption", c.Text)
 	}
-	_, _ = form.CreateFormFile("file", name)
+	_, _ = form.CreateFormFile("file", filepath.Base(c.File))
 	split := envelope.Len()
 	_ = form.Close()
 	header.Set("Content-Type", form.FormDataContentType())

@@ -7,9 +7,6 @@ import {Store} from "./store.js";
 /** @typedef {{text: string, file: File | null, quoted: Message | null}} Content */
 /** @typedef {Error & {status?: number}} SendError */
 
-// WhatsApp's apps send larger photos, videos and audio as documents.
-const maxInlineSize = 16_000_000;
-
 export class Draft extends Store {
   /** @type {Content} */
   content = {text: "", file: null, quoted: null};
@@ -83,25 +80,13 @@ const remainder = (now, sent) => ({
 });
 
 /**
- * fileType returns the type of message that a file is sent as. Audio can't have a caption, so with one it is a document.
- * @param {File} file
- * @param {string} caption
- */
-export function fileType(file, caption) {
-  if (file.size > maxInlineSize) return "document";
-  if (/^image\/(jpeg|png|webp)$/.test(file.type)) return "image";
-  if (file.type === "video/mp4") return "video";
-  return /^audio\/(mpeg|mp4|ogg)$/.test(file.type) && !caption.trim() ? "audio" : "document";
-}
-
-/**
  * @param {string} to
  * @param {Content} content
  */
 function requestBody(to, {text, file, quoted}) {
   if (!file) return {to, message: text.trim(), reply_to: quoted?.id, by_person: true};
   const form = new FormData();
-  for (const [name, value] of Object.entries({to, type: fileType(file, text), caption: text.trim(), reply_to: quoted?.id})) {
+  for (const [name, value] of Object.entries({to, type: "auto", caption: text.trim(), reply_to: quoted?.id})) {
     if (value) form.append(name, value);
   }
   form.append("by_person", "true");
