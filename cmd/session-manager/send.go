@@ -15,7 +15,7 @@ import (
 	"path/filepath"
 	"syscall"
 
-	"session-manager/node/media/inspect"
+	"session-manager/node/lib/parse"
 )
 
 type sendCmd struct {
@@ -23,7 +23,7 @@ type sendCmd struct {
 	Number         string    `arg:""`
 	Text           string    `arg:"" optional:""`
 	File           string    `env:"-"`
-	Type           string    `env:"-" enum:",image,video,audio,voice,sticker,document" default:""`
+	Type           string    `env:"-" enum:",auto,image,video,audio,voice,sticker,document" default:""`
 	IdempotencyKey string    `env:"-"`
 	jsonFlag
 	remote
@@ -31,6 +31,10 @@ type sendCmd struct {
 
 // Run sends one message and prints its ID. Every send has an idempotency key, so that it can be retried if the outcome is unknown.
 func (c *sendCmd) Run(ctx context.Context, s streams) error {
+	if err := parse.CheckEncoding("the text", c.Text); err != nil {
+		return usageError{err}
+	}
+
 	key := cmp.Or(c.IdempotencyKey, "cli-"+rand.Text())
 	r, header := c.forAccount(c.Account), http.Header{"Idempotency-Key": {key}}
 	var body io.Reader
@@ -41,7 +45,7 @@ func (c *sendCmd) Run(ctx context.Context, s streams) error {
 			return usageError{fmt.Errorf("--file: %w", err)}
 		}
 		defer file.Close()
-		if body, err = c.form(ctx, file, header); err != nil {
+		if body, err = c.form(file, header); err != nil {
 			return usageError{fmt.Errorf("--file: %w", err)}
 		}
 	case c.Type != "":
@@ -88,7 +92,7 @@ func mayHaveBeenSent(err error) bool {
 }
 
 // form returns a multipart body that streams file, and sets its content type in header.
-func (c *sendCmd) form(ctx context.Context, file *os.File, header http.Header) (io.Reader, error) {
+func (c *sendCmd) form(file *os.File, header http.Header) (io.Reader, error) {
 	stat, err := file.Stat()
 	if err != nil {
 		return nil, err
@@ -96,23 +100,19 @@ func (c *sendCmd) form(ctx context.Context, file *os.File, header http.Header) (
 	if !stat.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s is not a regular file", c.File)
 	}
-	name, kind := filepath.Base(c.File), c.Type
-	if kind == "" {
-		info, err := inspect.File(ctx, file, stat.Size(), inspect.Options{SourceName: name})
-		if err != nil {
-			return nil, err
-		}
-		kind = string(info.Type)
+	if stat.Size() == 0 {
+		return nil, errors.New("the file is empty")
 	}
+
 	// Writes to a bytes.Buffer can't fail.
 	var envelope bytes.Buffer
 	form := multipart.NewWriter(&envelope)
 	_ = form.WriteField("to", c.Number)
-	_ = form.WriteField("type", kind)
+	_ = form.WriteField("type", cmp.Or(c.Type, "auto"))
 	if c.Text != "" {
 		_ = form.WriteField("caption", c.Text)
 	}
-	_, _ = form.CreateFormFile("file", name)
+	_, _ = form.CreateFormFile("file", filepath.Base(c.File))
 	split := envelope.Len()
 	_ = form.Close()
 	header.Set("Content-Type", form.FormDataContentType())

@@ -18,7 +18,7 @@ const OlderOwner = "The account's node runs an older release that can't do this;
 // which every node rejects.
 func sendNeeds(req *call.Request) account.Abilities {
 	in, err := jsonbody.Object(req.Body)
-	if isMisreadByOlderNodes(in) { // a node that has an ability has the older ones too
+	if isMisreadByOlderNodes(in) || string(in["type"]) == autoType { // a node that has an ability has the older ones too
 		return account.Spellings
 	}
 	if byPerson, _ := jsonbody.Bool(in["by_person"]); byPerson {

@@ -90,6 +90,8 @@ func Run(ctx context.Context, o Options) (err error) {
 	peerAuth := &peer.Authenticator{Node: o.Name, Address: peerAddress}
 	peerAuth.SetSecrets(secrets)
 
+	o.Media.Converters = o.usableConverters(ctx)
+
 	//  2. Start the router, which reports that the node is not ready yet.
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	registry.MustRegister(o.Collectors...)
@@ -110,6 +112,7 @@ func Run(ctx context.Context, o Options) (err error) {
 			MaxPeerConns: fds.peers, StartWait: o.Timing.Failover(), Rate: o.RateLimit, MaxFile: o.Media.MaxSize, IdleTimeout: o.IdleTimeout},
 		Spool:            mediaSpool,
 		FileGuard:        o.addressGuard(o.Media.AllowPrivate),
+		Converters:       o.Media.Converters,
 		PublicURL:        o.PublicURL,
 		DefaultCliente:   o.DefaultCliente,
 		MaxReconnections: session.MaxReconnections, Person: session.ParsePerson, Chat: session.ParseChat,

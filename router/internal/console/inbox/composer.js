@@ -2,7 +2,7 @@
 import {formatBytes} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useLayoutEffect, useRef} from "../lib/preact.js";
-import {Button, Icon, Notice} from "../lib/ui.js";
+import {Button, Checkbox, Icon, Notice} from "../lib/ui.js";
 import {Summary} from "./bubble.js";
 import {senderName} from "./labels.js";
 import {useStore} from "./store.js";
@@ -14,7 +14,7 @@ export const isTouchScreen = () => matchMedia("(pointer: coarse)").matches;
 export function Composer({draft, onSend}) {
   useStore(draft);
   const field = useRef(/** @type {HTMLTextAreaElement | null} */ (null)), picker = useRef(/** @type {HTMLInputElement | null} */ (null));
-  const {text, file, quoted} = draft.content;
+  const {text, file, asDocument, quoted} = draft.content;
   useLayoutEffect(() => { if (quoted) field.current?.focus(); }, [quoted]);
 
   /** @param {Partial<import("./draft.js").Content>} change */
@@ -67,6 +67,7 @@ export function Composer({draft, onSend}) {
       <div class="inbox-panel inbox-file grow">
         <${Icon} name="attach" /><bdi class="truncate">${file.name}</bdi><small class="nowrap">${formatBytes(file.size)}</small>
       </div>
+      <${Checkbox} label=${t("As a document")} checked=${Boolean(asDocument)} onChange=${() => edit({asDocument: !asDocument})} />
       <${Button} kind="ghost" small icon="close" label=${t("Remove the file")} onClick=${() => edit({file: null})} />
     </div>`}
     <div class="inbox-entry">

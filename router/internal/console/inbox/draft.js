@@ -4,11 +4,8 @@ import {Store} from "./store.js";
 
 /** @import {ChatMessage as Message} from "#api" */
 
-/** @typedef {{text: string, file: File | null, quoted: Message | null}} Content */
+/** @typedef {{text: string, file: File | null, asDocument?: boolean, quoted: Message | null}} Content */
 /** @typedef {Error & {status?: number}} SendError */
-
-// WhatsApp's apps send larger photos, videos and audio as documents.
-const maxInlineSize = 16_000_000;
 
 export class Draft extends Store {
   /** @type {Content} */
@@ -70,7 +67,8 @@ export class Draft extends Store {
 const rejected = ({status = 0}) => status === 503 || status >= 400 && status < 500;
 
 /** @type {(a: Content, b: Content) => boolean} */
-const sameContent = (a, b) => a.text.trim() === b.text.trim() && a.file === b.file && a.quoted?.id === b.quoted?.id;
+const sameContent = (a, b) =>
+  a.text.trim() === b.text.trim() && a.file === b.file && !a.asDocument === !b.asDocument && a.quoted?.id === b.quoted?.id;
 
 /**
  * remainder returns what was added to a draft while it was being sent.
@@ -79,29 +77,18 @@ const sameContent = (a, b) => a.text.trim() === b.text.trim() && a.file === b.fi
 const remainder = (now, sent) => ({
   text: now.text.startsWith(sent.text) ? now.text.slice(sent.text.length).trimStart() : now.text,
   file: now.file === sent.file ? null : now.file,
+  asDocument: now.file !== sent.file && now.asDocument,
   quoted: now.quoted === sent.quoted ? null : now.quoted,
 });
-
-/**
- * fileType returns the type of message that a file is sent as. Audio can't have a caption, so with one it is a document.
- * @param {File} file
- * @param {string} caption
- */
-export function fileType(file, caption) {
-  if (file.size > maxInlineSize) return "document";
-  if (/^image\/(jpeg|png|webp)$/.test(file.type)) return "image";
-  if (file.type === "video/mp4") return "video";
-  return /^audio\/(mpeg|mp4|ogg)$/.test(file.type) && !caption.trim() ? "audio" : "document";
-}
 
 /**
  * @param {string} to
  * @param {Content} content
  */
-function requestBody(to, {text, file, quoted}) {
+function requestBody(to, {text, file, asDocument, quoted}) {
   if (!file) return {to, message: text.trim(), reply_to: quoted?.id, by_person: true};
   const form = new FormData();
-  for (const [name, value] of Object.entries({to, type: fileType(file, text), caption: text.trim(), reply_to: quoted?.id})) {
+  for (const [name, value] of Object.entries({to, type: asDocument ? "document" : "auto", caption: text.trim(), reply_to: quoted?.id})) {
     if (value) form.append(name, value);
   }
   form.append("by_person", "true");

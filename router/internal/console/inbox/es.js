@@ -1,6 +1,7 @@
 export default {
   "Add a caption": "Añade un comentario",
   "All|chats": "Todos",
+  "As a document": "Como documento",
   "Attach a file": "Adjuntar un archivo",
   "Audio": "Audio",
   "Back to the chats": "Volver a los chats",
