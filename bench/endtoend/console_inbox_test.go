@@ -17,6 +17,7 @@ import (
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/samples"
 	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
@@ -193,6 +194,13 @@ func TestInboxRetriesWithoutDuplicates(t *testing.T) {
 	b.received(func(m phone.Message) bool {
 		return m.File != nil && m.File.Filename == "notes.txt" && m.Caption == "For you"
 	})
+
+	photo := filepath.Join(t.TempDir(), "original.jpg")
+	f.must(os.WriteFile(photo, samples.JPEG(8, 8, 0), 0o600))
+	b.waitScript(`reply.value === ""`)
+	b.run(chromedp.SetUploadFiles("#attachment", []string{photo}), chromedp.Click("#composer .checkbox"))
+	b.run(chromedp.SendKeys("#reply", kb.Enter))
+	b.received(func(m phone.Message) bool { return m.File != nil && m.File.Filename == "original.jpg" }) // only documents have names
 	f.must(f.WaitShownOnce(waitCtx(t), f.ana, text))
 }
 

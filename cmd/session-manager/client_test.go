@@ -166,6 +166,7 @@ func TestMistakesSendNoRequest(t *testing.T) {
 	for want, args := range map[string][]string{
 		"unlinks account 51 .* --yes": {"accounts", "logout", "51"},
 		"not an account ID":           {"accounts", "stop", "0"},
+		"not valid UTF-8":             {"send", "51", contactPhone, "a\xf1o"},
 		"nothing to send":             {"send", "51", contactPhone},
 		"requires --file":             {"send", "51", contactPhone, "Hello", "--type", "image"},
 		"no such file":                {"send", "51", contactPhone, "--file", file + ".missing"},
