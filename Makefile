@@ -13,7 +13,7 @@ LDFLAGS := -s -w -X main.version=$(VERSION)
 STATIC  := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "$(LDFLAGS)"
 
 .PHONY: build programs install release release-test run demo fidelity signatures cloud-client check-api test test-all newest check
-.PHONY: $(BIN)/session-manager $(BIN)/whatsapp-emulator test-deps go-test check-macos
+.PHONY: $(BIN)/session-manager $(BIN)/whatsapp-emulator test-deps go-test fuzz check-macos
 .PHONY: check-typescript check-n8n n8n-package test-n8n clients mcp-clients licenses bench secrets
 .PHONY: image image-minimal compose-test unit clean
 
@@ -175,6 +175,10 @@ test-all: build test-deps
 	deploy/install.sh node-express npm
 	TEST_ALL=1 $(MAKE) test FULL=1
 	$(MAKE) check-macos fidelity signatures cloud-client clients mcp-clients check-n8n compose-test
+
+# Runs each fuzz target for FUZZTIME, a minute by default. JOBS=4 runs four at once. PACKAGES="./router ./node/media" selects directories.
+fuzz:
+	GO="$(GO)" FUZZTIME="$(FUZZTIME)" JOBS="$(JOBS)" deploy/fuzz.sh $(PACKAGES:/...=)
 
 # Checks that all programs and tests compile for macOS.
 check-macos:

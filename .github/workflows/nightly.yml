@@ -89,6 +89,23 @@ jobs:
           node-version: 24
       - run: make test-n8n
 
+  fuzz:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: 1.26.x
+          check-latest: true
+      - run: make fuzz
+        timeout-minutes: 80 # leaves time for the upload
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: fuzz-inputs
+          path: "**/testdata/fuzz/"
+
   kubernetes:
     runs-on: ubuntu-latest
     timeout-minutes: 15
