@@ -20,14 +20,20 @@ type wipeFixture struct {
 	t *testing.T
 }
 
-func newWipeFixture(t *testing.T, pragma string) wipeFixture {
+// openWipeFixture opens a file without adding rows.
+func openWipeFixture(t *testing.T, url string) wipeFixture {
 	t.Helper()
-	db, err := Open(t.Context(), Config{URL: "sqlite:" + filepath.Join(t.TempDir(), "store.db")})
+	db, err := Open(t.Context(), Config{URL: url})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = db.Close() })
-	f := wipeFixture{db, t}
+	return wipeFixture{db, t}
+}
+
+func newWipeFixture(t *testing.T, pragma string) wipeFixture {
+	t.Helper()
+	f := openWipeFixture(t, "sqlite:"+filepath.Join(t.TempDir(), "store.db"))
 	f.exec(pragma + "; CREATE TABLE t (owner TEXT, number TEXT, body TEXT, PRIMARY KEY (owner, number)); CREATE INDEX i ON t (number); BEGIN")
 	random := rand.New(rand.NewPCG(1, 2))
 	for i := range 4000 {
@@ -39,6 +45,13 @@ func newWipeFixture(t *testing.T, pragma string) wipeFixture {
 	}
 	f.exec("COMMIT")
 	return f
+}
+
+func (f wipeFixture) must(err error) {
+	f.t.Helper()
+	if err != nil {
+		f.t.Fatal(err)
+	}
 }
 
 func (f wipeFixture) exec(statement string, args ...any) {
