@@ -22,27 +22,17 @@ func TestEveryEventTypeHasASchemaAndAValidExample(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := append(slices.Clone(account.EventNames), testEvent)
-	slices.Sort(want)
-	if got := schema.Names(); !slices.Equal(got, want) {
-		t.Fatalf("the schema Event has the events %q, want %q", got, want)
-	}
-	for _, name := range want {
+
+	for _, name := range append(slices.Clone(account.EventNames), testEvent) {
 		examples := schema.Examples(name)
 		if len(examples) == 0 {
-			t.Errorf("%s has no example", name)
+			t.Errorf("%s has no schema with an example", name)
 		}
 		for _, example := range examples {
 			if err := schema.Validate(example); err != nil {
 				t.Errorf("example of %s: %v", name, err)
 			}
 		}
-	}
-	// An event that UnknownEvent doesn't exclude would match two members of the union.
-	excluded := loadSchemaDocs(t).unknownEventExclusions()
-	slices.Sort(excluded)
-	if !slices.Equal(excluded, want) {
-		t.Errorf("UnknownEvent excludes %q, want %q", excluded, want)
 	}
 }
 
@@ -93,9 +83,13 @@ func eventPage(name string) string {
 	return "account-and-chat-events.md"
 }
 
-// The event reference is generated from account.EventTypes and openapi.yaml. To rewrite it, run
+// The lists of events and the event reference are generated from account.EventTypes and openapi.yaml. To rewrite them, run
 // `go test ./router -run EventsAreDocumented -update`.
 func TestEventsAreDocumented(t *testing.T) {
+	generateOpenAPIEvents(t) // first, because the reference finds the schemas through these lists
+	generateConsoleEvents(t)
+	generateN8nEvents(t)
+
 	events := "| Event | Sent when | Stored | Included in `*` |\n|---|---|---|---|\n"
 	cloud := "| Event | Delivered as | Included in `*` |\n|---|---|---|\n"
 	yesNo := map[bool]string{true: "Yes", false: "No"}

@@ -76,11 +76,6 @@ func (d schemaDocs) eventSchema(name string) *yaml.Node {
 	return d.schema(yamlAt(d.schema("Event"), "discriminator", "mapping", name).Value)
 }
 
-// unknownEventExclusions returns the names that the schema UnknownEvent doesn't match.
-func (d schemaDocs) unknownEventExclusions() []string {
-	return yamlStrings(yamlAt(d.field(d.schema("UnknownEvent"), "event"), "not", "enum"))
-}
-
 // schemaField is a property of an object.
 type schemaField struct {
 	name     string

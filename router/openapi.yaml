@@ -4397,7 +4397,9 @@ paths:
           schema:
             type: string
             default: "*"
-            pattern: "^(message|channel[.]message|message[.](sent|ack|reaction|edited|revoked|pinned|starred|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|chat[.](update|cleared|deleted|label)|label[.]update|outbox[.]failed|contact[.](opted_out|opted_in|update)|chat[.]history|story[.]viewed|[*])(,(message|channel[.]message|message[.](sent|ack|reaction|edited|revoked|pinned|starred|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|chat[.](update|cleared|deleted|label)|label[.]update|outbox[.]failed|contact[.](opted_out|opted_in|update)|chat[.]history|story[.]viewed|[*]))*$"
+            # generated: event names
+            pattern: "^(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*])(,(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*]))*$"
+            # end: event names
       responses:
         "200":
           description: An open stream. The `data` of each frame is one event, as JSON.
@@ -7209,7 +7211,9 @@ components:
     EventName:
       type: string
       description: An event name, or `*` for the default set. Later releases add names.
-      pattern: "^(message|channel[.]message|message[.](sent|ack|reaction|edited|revoked|pinned|starred|undecryptable)|poll[.]vote|session[.](status|qr|passkey|restriction)|group[.](joined|left|participants|update|join_request)|call[.](received|ended)|chat[.]presence|chat[.](update|cleared|deleted|label)|label[.]update|outbox[.]failed|contact[.](opted_out|opted_in|update)|chat[.]history|story[.]viewed|[*])$"
+      # generated: event name
+      pattern: "^(message|message[.]sent|message[.]ack|message[.]reaction|message[.]edited|message[.]revoked|message[.]pinned|message[.]undecryptable|poll[.]vote|outbox[.]failed|contact[.]opted_out|contact[.]opted_in|session[.]status|session[.]qr|session[.]passkey|session[.]restriction|profile[.]update|group[.]joined|group[.]left|group[.]participants|group[.]update|group[.]join_request|call[.]received|call[.]ended|chat[.]update|chat[.]cleared|chat[.]deleted|message[.]starred|label[.]update|chat[.]label|contact[.]update|chat[.]history|channel[.]message|story[.]viewed|chat[.]presence|[*])$"
+      # end: event name
     FileData:
       type: object
       description: A file included in the request.
@@ -8471,6 +8475,7 @@ components:
         An event, as a webhook or a stream delivers it. Check `event` to find the type of `payload`. Later releases add event names and
         fields, so ignore those that you don't know.
       oneOf:
+        # generated: event union
         - {$ref: "#/components/schemas/IncomingMessageEvent"}
         - {$ref: "#/components/schemas/MessageSentEvent"}
         - {$ref: "#/components/schemas/MessageAckEvent"}
@@ -8480,6 +8485,9 @@ components:
         - {$ref: "#/components/schemas/MessagePinnedEvent"}
         - {$ref: "#/components/schemas/MessageUndecryptableEvent"}
         - {$ref: "#/components/schemas/PollVoteEvent"}
+        - {$ref: "#/components/schemas/OutboxFailedEvent"}
+        - {$ref: "#/components/schemas/ContactOptedOutEvent"}
+        - {$ref: "#/components/schemas/ContactOptedInEvent"}
         - {$ref: "#/components/schemas/SessionStatusEvent"}
         - {$ref: "#/components/schemas/SessionQrEvent"}
         - {$ref: "#/components/schemas/SessionPasskeyEvent"}
@@ -8492,13 +8500,6 @@ components:
         - {$ref: "#/components/schemas/GroupJoinRequestEvent"}
         - {$ref: "#/components/schemas/CallReceivedEvent"}
         - {$ref: "#/components/schemas/CallEndedEvent"}
-        - {$ref: "#/components/schemas/ChatHistoryEvent"}
-        - {$ref: "#/components/schemas/ChannelMessageEvent"}
-        - {$ref: "#/components/schemas/ChatPresenceEvent"}
-        - {$ref: "#/components/schemas/OutboxFailedEvent"}
-        - {$ref: "#/components/schemas/ContactOptedOutEvent"}
-        - {$ref: "#/components/schemas/ContactOptedInEvent"}
-        - {$ref: "#/components/schemas/StoryViewedEvent"}
         - {$ref: "#/components/schemas/ChatUpdateEvent"}
         - {$ref: "#/components/schemas/ChatClearedEvent"}
         - {$ref: "#/components/schemas/ChatDeletedEvent"}
@@ -8506,11 +8507,17 @@ components:
         - {$ref: "#/components/schemas/LabelUpdateEvent"}
         - {$ref: "#/components/schemas/ChatLabelEvent"}
         - {$ref: "#/components/schemas/ContactUpdateEvent"}
+        - {$ref: "#/components/schemas/ChatHistoryEvent"}
+        - {$ref: "#/components/schemas/ChannelMessageEvent"}
+        - {$ref: "#/components/schemas/StoryViewedEvent"}
+        - {$ref: "#/components/schemas/ChatPresenceEvent"}
         - {$ref: "#/components/schemas/WebhookTestEvent"}
+        # end: event union
         - {$ref: "#/components/schemas/UnknownEvent"}
       discriminator:
         propertyName: event
         mapping:
+          # generated: event mapping
           message: "#/components/schemas/IncomingMessageEvent"
           message.sent: "#/components/schemas/MessageSentEvent"
           message.ack: "#/components/schemas/MessageAckEvent"
@@ -8520,6 +8527,9 @@ components:
           message.pinned: "#/components/schemas/MessagePinnedEvent"
           message.undecryptable: "#/components/schemas/MessageUndecryptableEvent"
           poll.vote: "#/components/schemas/PollVoteEvent"
+          outbox.failed: "#/components/schemas/OutboxFailedEvent"
+          contact.opted_out: "#/components/schemas/ContactOptedOutEvent"
+          contact.opted_in: "#/components/schemas/ContactOptedInEvent"
           session.status: "#/components/schemas/SessionStatusEvent"
           session.qr: "#/components/schemas/SessionQrEvent"
           session.passkey: "#/components/schemas/SessionPasskeyEvent"
@@ -8532,13 +8542,6 @@ components:
           group.join_request: "#/components/schemas/GroupJoinRequestEvent"
           call.received: "#/components/schemas/CallReceivedEvent"
           call.ended: "#/components/schemas/CallEndedEvent"
-          chat.history: "#/components/schemas/ChatHistoryEvent"
-          channel.message: "#/components/schemas/ChannelMessageEvent"
-          chat.presence: "#/components/schemas/ChatPresenceEvent"
-          outbox.failed: "#/components/schemas/OutboxFailedEvent"
-          contact.opted_out: "#/components/schemas/ContactOptedOutEvent"
-          contact.opted_in: "#/components/schemas/ContactOptedInEvent"
-          story.viewed: "#/components/schemas/StoryViewedEvent"
           chat.update: "#/components/schemas/ChatUpdateEvent"
           chat.cleared: "#/components/schemas/ChatClearedEvent"
           chat.deleted: "#/components/schemas/ChatDeletedEvent"
@@ -8546,7 +8549,12 @@ components:
           label.update: "#/components/schemas/LabelUpdateEvent"
           chat.label: "#/components/schemas/ChatLabelEvent"
           contact.update: "#/components/schemas/ContactUpdateEvent"
+          chat.history: "#/components/schemas/ChatHistoryEvent"
+          channel.message: "#/components/schemas/ChannelMessageEvent"
+          story.viewed: "#/components/schemas/StoryViewedEvent"
+          chat.presence: "#/components/schemas/ChatPresenceEvent"
           webhook.test: "#/components/schemas/WebhookTestEvent"
+          # end: event mapping
           unknown: "#/components/schemas/UnknownEvent"
     EventFrame:
       description: One frame of `GET /events`. In generated clients that parse only objects, such as Python's, use it to decode an `Event`.
@@ -9629,12 +9637,45 @@ components:
             event:
               type: string
               not:
-                enum: [message, message.sent, message.ack, message.reaction, message.edited, message.revoked, message.pinned,
-                  message.undecryptable, poll.vote, session.status, session.qr, session.passkey, session.restriction, group.joined,
-                  group.left, group.participants, group.update, group.join_request, call.received, call.ended, chat.presence, outbox.failed,
-                  chat.update, chat.cleared, chat.deleted, message.starred, label.update, chat.label, contact.update,
-                  profile.update, chat.history, channel.message, contact.opted_out, contact.opted_in,
-                  story.viewed, webhook.test]
+                enum:
+                  # generated: known events
+                  - message
+                  - message.sent
+                  - message.ack
+                  - message.reaction
+                  - message.edited
+                  - message.revoked
+                  - message.pinned
+                  - message.undecryptable
+                  - poll.vote
+                  - outbox.failed
+                  - contact.opted_out
+                  - contact.opted_in
+                  - session.status
+                  - session.qr
+                  - session.passkey
+                  - session.restriction
+                  - profile.update
+                  - group.joined
+                  - group.left
+                  - group.participants
+                  - group.update
+                  - group.join_request
+                  - call.received
+                  - call.ended
+                  - chat.update
+                  - chat.cleared
+                  - chat.deleted
+                  - message.starred
+                  - label.update
+                  - chat.label
+                  - contact.update
+                  - chat.history
+                  - channel.message
+                  - story.viewed
+                  - chat.presence
+                  - webhook.test
+                  # end: known events
             payload: {$ref: "#/components/schemas/EventData"}
     MessageHeader:
       description: The fields of every event about a message, except `message.ack`.

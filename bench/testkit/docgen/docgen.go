@@ -5,6 +5,7 @@ package docgen
 import (
 	"flag"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -16,6 +17,25 @@ var update = flag.Bool("update", false, "rewrite the generated parts of document
 func Section(t *testing.T, path, name, want string) {
 	t.Helper()
 	Between(t, path, "<!-- generated: "+name+" -->\n", "<!-- end: "+name+" -->\n", want)
+}
+
+// Lines checks the generated lines of a YAML, JavaScript or TypeScript file. They are between the comments "generated: NAME" and
+// "end: NAME", and are indented like them.
+func Lines(t *testing.T, path, name string, lines ...string) {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	match := regexp.MustCompile(`( *)(?:#|//) generated: ` + regexp.QuoteMeta(name) + `\n`).FindStringSubmatch(string(text))
+	if match == nil {
+		t.Fatalf("%s lacks the comment %q", path, "generated: "+name)
+	}
+
+	begin := match[0]
+	indent := match[1]
+	Between(t, path, begin, strings.Replace(begin, "generated", "end", 1), indent+strings.Join(lines, "\n"+indent)+"\n")
 }
 
 // Between fails the test unless the text of a file between begin and end is want. With -update, it replaces that text instead. Tests that

@@ -40,11 +40,12 @@ func Load(path string) (*Schema, error) {
 	return s, nil
 }
 
-// Names returns the sorted names of the events that have a schema.
-func (s *Schema) Names() []string { return slices.Sorted(maps.Keys(s.byName)) }
-
-// Examples returns the examples of an event as JSON.
+// Examples returns the examples of an event as JSON, or nil if the event has no schema.
 func (s *Schema) Examples(name string) (examples [][]byte) {
+	if s.byName[name] == nil {
+		return nil
+	}
+
 	for _, example := range s.byName[name].Examples {
 		text, _ := json.Marshal(example) // can't fail: the loader decoded it from JSON
 		examples = append(examples, text)

@@ -18,6 +18,7 @@ export interface Options {
 
 /** eventTypes lists the stored events. Live events aren't retried, and some would put linking secrets into the execution log. */
 export const eventTypes: INodePropertyOptions[] = [
+  // generated: events
   { name: 'Account Restricted', value: 'session.restriction' },
   { name: 'Account Status Changed', value: 'session.status' },
   { name: 'Call Ended', value: 'call.ended' },
@@ -49,6 +50,7 @@ export const eventTypes: INodePropertyOptions[] = [
   { name: 'Profile Updated', value: 'profile.update' },
   { name: 'Scheduled Message Failed', value: 'outbox.failed' },
   { name: 'Status Update Viewed', value: 'story.viewed' },
+  // end: events
 ];
 
 /** isWanted reports whether an event starts the workflow. By default, nothing that a workflow sends does, which prevents reply loops. */

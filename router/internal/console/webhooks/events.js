@@ -3,18 +3,58 @@ import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
 import {Checkbox} from "../lib/ui.js";
 
+// These lists come from node/account/eventtypes.go. Optional events are stored too, but the wildcard leaves them out.
+// generated: events
 const stored = [
-  "message", "message.sent", "message.ack", "message.reaction", "message.edited", "message.revoked", "message.pinned",
-  "message.undecryptable", "poll.vote", "outbox.failed", "contact.opted_out", "contact.opted_in", "session.status", "session.restriction",
-  "group.joined", "group.left", "group.participants", "group.update", "group.join_request", "call.received", "call.ended",
+  "message",
+  "message.sent",
+  "message.ack",
+  "message.reaction",
+  "message.edited",
+  "message.revoked",
+  "message.pinned",
+  "message.undecryptable",
+  "poll.vote",
+  "outbox.failed",
+  "contact.opted_out",
+  "contact.opted_in",
+  "session.status",
+  "session.restriction",
+  "group.joined",
+  "group.left",
+  "group.participants",
+  "group.update",
+  "group.join_request",
+  "call.received",
+  "call.ended",
 ];
-// Stored events that the wildcard leaves out.
 const optional = [
-  "chat.update", "chat.cleared", "chat.deleted", "message.starred", "label.update", "chat.label", "contact.update", "profile.update",
-  "chat.history", "story.viewed",
+  "profile.update",
+  "chat.update",
+  "chat.cleared",
+  "chat.deleted",
+  "message.starred",
+  "label.update",
+  "chat.label",
+  "contact.update",
+  "chat.history",
+  "story.viewed",
 ];
-const live = ["channel.message", "chat.presence", "session.qr", "session.passkey"];
-const cloud = stored.slice(0, 6);
+const live = [
+  "session.qr",
+  "session.passkey",
+  "channel.message",
+  "chat.presence",
+];
+const cloud = [
+  "message",
+  "message.sent",
+  "message.ack",
+  "message.reaction",
+  "message.edited",
+  "message.revoked",
+];
+// end: events
 
 /** @param {{chosen: string[], format: string, onChange: (chosen: string[]) => void}} props */
 export function EventPicker({chosen, format, onChange}) {
