@@ -96,14 +96,15 @@ func (c *Container) loadWithoutRow(ctx context.Context) (*wastore.Device, error)
 	var status sql.NullString
 	var desired account.Desired
 	var last, settings sql.NullString
+	var readyUntil sql.NullInt64
 	err := c.guard.DB.QueryRow(ctx, noDeviceSQL, int64(c.guard.Hold.Cliente())).
-		Scan(&jid, &restriction.Code, &restriction.Reason, &since, &r.left, &r.cause, &status, &desired, &last, &settings)
+		Scan(&jid, &restriction.Code, &restriction.Reason, &since, &r.left, &r.cause, &status, &desired, &last, &readyUntil, &settings)
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return nil, c.guard.Fail(ctx, err)
 	}
 	c.parts.Log.Listen()
 	c.setStatus(status)
-	c.setLast(last)
+	c.setLast(last, readyUntil)
 	if errors.Is(err, sql.ErrNoRows) { // settings may exist without a row in the table clientes
 		if _, err := c.parts.Settings.ReadLocked(ctx); err != nil {
 			return nil, err

@@ -30,13 +30,20 @@ func (c *Container) LastStatus() account.State {
 	return c.status
 }
 
-// setLast caches the last state that the previous session reported.
-func (c *Container) setLast(snapshot sql.NullString) {
+// setLast caches the last state that the previous session reported. readyUntil is when the account last stopped being READY, if the event
+// log still says so.
+func (c *Container) setLast(snapshot sql.NullString, readyUntil sql.NullInt64) {
 	var last *account.Snapshot
 	if snapshot.Valid {
 		last = new(account.Snapshot)
 		_ = json.Unmarshal([]byte(snapshot.String), last)
+
+		// Release 0.4 drops both times when it starts an unlinked account.
+		if last.Unlinked.Code != "" && last.UnlinkedAt.IsZero() && last.DisconnectedAt.IsZero() && readyUntil.Valid {
+			last.UnlinkedAt = database.FromMicros(readyUntil.Int64)
+		}
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.last = last

@@ -1,6 +1,6 @@
 -- Reads the state of account $1, which has no device row: its JID, if it should have one; its restriction; the
 -- remaining time and the cause of a quarantine; the last published state; the desired state; the last session snapshot;
--- and the settings.
+-- when the account last stopped being READY; and the settings.
 SELECT jid, restriction, restriction_reason, restricted_at,
 	(SELECT rests_until - (extract(epoch FROM clock_timestamp()) * 1000000)::bigint FROM crashes x
 		WHERE x.cliente = c.cliente AND rests_until > (extract(epoch FROM clock_timestamp()) * 1000000)::bigint),
@@ -8,6 +8,8 @@ SELECT jid, restriction, restriction_reason, restricted_at,
 	(SELECT s.payload FROM events s WHERE s.cliente = c.cliente AND s.event = 'session.status' ORDER BY s.sequence DESC LIMIT 1),
 	desired,
 	(SELECT snapshot FROM states l WHERE l.cliente = c.cliente),
+	(SELECT s.happened_at FROM events s WHERE s.cliente = c.cliente AND s.event = 'session.status' AND s.payload LIKE '%"previous":"READY"%'
+		ORDER BY s.sequence DESC LIMIT 1),
 	(SELECT json_build_array(t.settings, t.online::integer, t.watched, t.link_previews::integer, t.sending_rules, t.has_opt_outs::integer)
 		FROM settings t WHERE t.cliente = c.cliente)
 FROM clientes c WHERE cliente = $1
