@@ -2,9 +2,14 @@ package control
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 
+	"go.mau.fi/whatsmeow/proto/waHistorySync"
+	"google.golang.org/protobuf/proto"
+
 	"session-manager/bench/emulator/phone"
+	"session-manager/bench/emulator/server"
 )
 
 // oldMessageIDs is the response to POST /phones/{number}/history.
@@ -12,7 +17,12 @@ type oldMessageIDs struct {
 	IDs []string `json:"ids"`
 }
 
-// routeHistory registers the routes for the messages that linked devices request from their phone.
+// historyChunk is the body of POST /phones/{number}/chunks.
+type historyChunk struct {
+	Data []byte `json:"data"` // an encoded waHistorySync.HistorySync
+}
+
+// routeHistory registers the routes for the old messages that linked devices get from their phone.
 func (e API) routeHistory(mux *http.ServeMux) {
 	mux.HandleFunc("POST /phones/{number}/history", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in phone.OldChat
@@ -21,6 +31,18 @@ func (e API) routeHistory(mux *http.ServeMux) {
 		}
 		ids, err := e.Phones.AddOldMessages(r.PathValue("number"), in)
 		return oldMessageIDs{ids}, err
+	}))
+	mux.HandleFunc("POST /phones/{number}/chunks", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
+		var in historyChunk
+		if err := decode(r, &in); err != nil {
+			return nil, err
+		}
+
+		var chunk waHistorySync.HistorySync
+		if err := proto.Unmarshal(in.Data, &chunk); err != nil {
+			return nil, fmt.Errorf("%w: data: %w", server.ErrBadInput, err)
+		}
+		return struct{}{}, e.Phones.ShareHistory(r.PathValue("number"), &chunk)
 	}))
 	mux.HandleFunc("POST /phones/{number}/requests", jsonHandler(http.StatusOK, func(r *http.Request) (any, error) {
 		var in phone.RequestPolicy
@@ -39,6 +61,15 @@ func (c *Client) AddOldMessages(ctx context.Context, number string, old phone.Ol
 	var out oldMessageIDs
 	err := c.call(ctx, http.MethodPost, phonePath(number, "history"), old, &out)
 	return out.IDs, err
+}
+
+// ShareHistory sends an additional history chunk to a phone's linked devices.
+func (c *Client) ShareHistory(ctx context.Context, number string, chunk *waHistorySync.HistorySync) error {
+	data, err := proto.Marshal(chunk)
+	if err != nil {
+		return err
+	}
+	return c.call(ctx, http.MethodPost, phonePath(number, "chunks"), historyChunk{data}, nil)
 }
 
 // SetRequestPolicy sets how a phone treats its linked devices' requests for messages.
