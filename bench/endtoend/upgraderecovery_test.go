@@ -146,6 +146,7 @@ func rollBackWhileUnlinked(t *testing.T, store, previous, current string) {
 	f.must(err)
 	f.wantChat(number, "stop")
 	time.Sleep(time.Second) // WhatsApp's times are whole seconds, and the rollback must be later than the message
+	whileUnlinked := time.Now()
 
 	f.switchProgram(f.node, previous)
 	f.waitQR(f.c)
@@ -164,6 +165,12 @@ func rollBackWhileUnlinked(t *testing.T, store, previous, current string) {
 
 	f.wantError("POST", "/send", textTo(f.ana, "offer"), http.StatusForbidden, "RECIPIENT_OPTED_OUT")
 	f.deliver(early, "offer")
+
+	// So must one in a chunk that only the next owner gets.
+	late := f.addPhone("Late")
+	f.restartAs(current)
+	f.shareChunk(3, importedChats{late: {importedText("LATE", "stop", whileUnlinked)}})
+	f.waitBody(f.c, "/opt-outs", late)
 	f.wantNoViolations(0)
 }
 

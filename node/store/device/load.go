@@ -46,6 +46,7 @@ func (c *Container) Device(ctx context.Context) (*wastore.Device, error) {
 	}
 	c.parts.Log.Restore(extras.lastEvent, extras.hasLegacy)
 	c.setStatus(extras.status)
+	c.setLinkTimes(extras.snapshot)
 	if err := c.parts.Settings.Restore(ctx, extras.settings); err != nil {
 		return nil, fmt.Errorf("settings of account %s: %w", c.guard.Hold.Cliente(), err)
 	}

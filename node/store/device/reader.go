@@ -43,6 +43,7 @@ type deviceExtras struct {
 	sharedUntil int64
 	questions   []byte
 	follows     bool // the account follows an app state collection
+	snapshot    sql.NullString
 }
 
 // scanDevice returns the device in a row of device.sql, without stores or private keys. A test compares the loaded device with what
@@ -57,7 +58,7 @@ func scanDevice(row dbutil.Scannable) (c ownership.Cliente, device *wastore.Devi
 		&d.Platform, &d.BusinessName, &d.PushName, &facebook, &d.LIDMigrationTimestamp, &d.CompanionMetaNonce, &extras.keys.Sealed,
 		&extras.prekeys, &extras.lastEvent, &extras.hasLegacy, &extras.status, &extras.openSends,
 		&extras.quarantine.left, &extras.quarantine.cause, &extras.desired, &extras.settings, &extras.timers, &extras.hasChunks,
-		&extras.sharedUntil, &extras.questions, &extras.follows)
+		&extras.sharedUntil, &extras.questions, &extras.follows, &extras.snapshot)
 	if err != nil {
 		return c, nil, extras, err
 	}

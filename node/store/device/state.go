@@ -49,6 +49,20 @@ func (c *Container) setLast(snapshot sql.NullString, readyUntil sql.NullInt64) {
 	c.last = last
 }
 
+// setLinkTimes is like setLast for a linked account, whose session needs only the times that an unfinished history import depends on.
+func (c *Container) setLinkTimes(snapshot sql.NullString) {
+	var stored, last account.Snapshot
+	_ = json.Unmarshal([]byte(snapshot.String), &stored) // without a snapshot, the times stay zero
+	last.UnlinkedAt = stored.UnlinkedAt
+	last.RelinkedAt = stored.RelinkedAt
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.last == nil && !last.UnlinkedAt.IsZero() {
+		c.last = &last
+	}
+}
+
 // setLoggedIn records whether the device has ever logged in. Uploaded prekeys show that: the first login uploads them,
 // and some always remain.
 func (c *Container) setLoggedIn(uploaded bool) {
@@ -64,7 +78,7 @@ func (c *Container) NeverLoggedIn() bool {
 	return c.neverLoggedIn
 }
 
-// LastSnapshot returns the last state that the previous session reported. Device reads it only if no device is linked.
+// LastSnapshot returns the last state that the previous session reported. For a linked device, see setLinkTimes.
 func (c *Container) LastSnapshot() account.Snapshot {
 	c.mu.Lock()
 	defer c.mu.Unlock()

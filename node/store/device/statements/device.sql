@@ -4,8 +4,8 @@
 -- The device's columns are followed by: the number of uploaded prekeys; the last event's sequence number; whether there
 -- are legacy messages to move; the last published state; the open sends; the remaining time and the cause
 -- of a quarantine; the desired state; the settings; the $6 latest chat timers; whether history chunks are pending (with
--- keys between $7 and $8); until when another gateway may have the same keys; the $9 latest questions; and whether the
--- account follows an app state collection.
+-- keys between $7 and $8); until when another gateway may have the same keys; the $9 latest questions; whether the
+-- account follows an app state collection; and the last session snapshot.
 -- Open sends are those whose callers may not know the outcome: the newest $5 since $4, with generated keys between $2
 -- and $3. Release 5496dd9 left the column told NULL, so its sends are open until they are done.
 -- ORDER BY + makes SQLite compute all rows before it returns the first, because its driver cannot interrupt a statement
@@ -41,6 +41,7 @@ SELECT c.cliente, d.jid, d.lid, d.registration_id, d.noise_key, d.identity_key,
 	(SELECT json_agg(json_build_array(chat, message, asked_at)) FROM (
 		SELECT chat, message, asked_at FROM questions q WHERE q.cliente = c.cliente ORDER BY q.asked_at DESC LIMIT $9
 	) AS q),
-	EXISTS (SELECT 1 FROM collections l WHERE l.cliente = c.cliente)
+	EXISTS (SELECT 1 FROM collections l WHERE l.cliente = c.cliente),
+	(SELECT snapshot FROM states l WHERE l.cliente = c.cliente)
 FROM clientes c JOIN whatsmeow_device d ON d.jid = c.jid WHERE c.cliente = ANY ($1::bigint[])
 ORDER BY +c.cliente
