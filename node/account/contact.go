@@ -17,4 +17,6 @@ type Person struct {
 	Phone string // digits
 	LID   string // a JID
 	Name  string // the name in the account's address book, or else the person's own profile name
+
+	PushName, BusinessName string // as in KnownContact
 }

@@ -31,7 +31,6 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"acks":         {storetest.SQL("eventlog.acksSQL"), "7, '{ack:ID:1,ack:ID:2}'"},
 	"by phone":     {storetest.SQL("contacts.pairsByPhoneSQL"), "7, '7', '{5490001,5490002}'"},
 	"by LID":       {storetest.SQL("contacts.pairsByLIDSQL"), "7, '7', '{9000001,9000002}'"},
-	"names":        {storetest.SQL("contacts.namesSQL"), "'7', '{1,2}'"},
 	"contact page": {storetest.SQL("contacts.contactsSQL"), "'7', '1', 50"},
 	"contact rows": {storetest.SQL("contacts.contactsAtSQL"), "'7', '{1,2}'"},
 	"known pairs":  {storetest.SQL("contacts.knownPairsSQL"), "7, '7', '{5490001,5490002}', '{9000001,9000002}'"},

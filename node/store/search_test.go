@@ -191,3 +191,23 @@ func TestDeletingAPersonDropsTheSearchTermsOfTheirBlocks(t *testing.T) {
 		}
 	})
 }
+
+func TestBlocksOfAnEarlierVersionAreSearchedAndIndexedAgain(t *testing.T) {
+	t.Parallel()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		f := newSearchFixture(t, url)
+		f.put(account.EventMessage, "CITY", storetest.Eva, storetest.Eva.PN, `"text":"Łódź"`)
+		f.nextBlock()
+		f.put(account.EventMessage, "LAST", storetest.Eva, storetest.Eva.PN, `"text":"hola"`)
+		f.update("0")
+		storetest.Exec(t, f.s, "UPDATE search_terms SET version = 0, postings = $1", []byte{255, 255, 255, 255})
+
+		for _, want := range []string{"0", fmt.Sprint(account.SearchVersion)} {
+			versions := storetest.Column(t, f.s, "SELECT DISTINCT version FROM search_terms")
+			if got := f.find(5, "lodz"); got != "CITY" || !slices.Equal(versions, []string{want}) {
+				t.Errorf("found %q with the versions %s, want CITY with %s", got, versions, want)
+			}
+			f.update("0")
+		}
+	})
+}

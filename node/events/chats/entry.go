@@ -44,6 +44,8 @@ type payloadFields struct {
 	Options    []string    `json:"options"` // of a vote; nil if they are unknown
 	History    bool        `json:"history"`
 	HistoryAck account.Ack `json:"history_ack"`
+
+	parts
 }
 
 // parseEntries returns the events that concern chats, by sequence number.

@@ -21,6 +21,7 @@ type Message struct {
 	Size                    int // bytes that were read for the message and its changes
 
 	entry *entry
+	parts *parts // nil if the message was deleted for everyone
 }
 
 // Anyone can send an account many texts of 256 KB, or change a reaction without end, so a request limits what it reads.
@@ -146,6 +147,8 @@ func newMessage(indexed account.IndexedMessage, e *entry, state messageState) Me
 	if state.Revoked != nil {
 		return m
 	}
+
+	m.parts = &e.parts
 	m.Text, m.Caption = emptyIfNil(e.Text), emptyIfNil(e.Caption)
 	if edit := state.Edited; edit != nil {
 		m.Text, m.Caption = emptyIfNil(edit.Text), emptyIfNil(edit.Caption)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/fold"
 	"session-manager/node/ownership"
 )
 
@@ -42,9 +43,10 @@ func (r Reader) threadsOf(ctx context.Context, c ownership.Cliente, f Filter, ro
 		return nil, err
 	}
 	var threads []*thread
-	q := parseQuery(f.Query)
+	q := fold.ParseQuery(f.Query)
 	for _, row := range rows {
-		if t := (&thread{IndexedChat: row, person: people[row.Chat]}); q.matches(t.name(), t.person.Phone) {
+		t := &thread{IndexedChat: row, person: people[row.Chat]}
+		if q.Matches(t.person.Phone, t.name(), t.person.PushName, t.person.BusinessName) {
 			threads = append(threads, t)
 		}
 	}

@@ -46,7 +46,7 @@ const (
 	pauseFactor = 3
 
 	// Once a block has reached one of these limits, its remaining messages aren't read, and every search checks them instead. That bounds
-	// the time to index a block of very long texts, and the size of its rows. An ordinary block has 200 KB of messages and 3,000 postings.
+	// the time to index a block of very long texts, and the size of its rows. An ordinary block has 200 KB of messages and 5,000 postings.
 	maxBlockBytes    = 2 << 20
 	maxBlockPostings = 128 << 10
 	// indexBatch is how many messages are loaded at a time. It is small so that few are loaded in vain.
@@ -81,8 +81,8 @@ func (x *Index) Run(ctx context.Context) {
 // Notify tells Run that an account may have blocks to index. It doesn't block.
 func (x *Index) Notify(c ownership.Cliente) { x.queue.add(c, false) }
 
-// Update indexes the newest few of an account's complete blocks that have no rows, and reports whether more remain. It does nothing while
-// the index of messages is incomplete.
+// Update indexes the newest few of an account's complete blocks that have no current rows, and reports whether more remain. It does
+// nothing while the index of messages is incomplete.
 func (x *Index) Update(ctx context.Context, c ownership.Cliente) (more bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, turnTimeout)
 	defer cancel()
@@ -121,7 +121,13 @@ func (x *Index) indexBlock(ctx context.Context, c ownership.Cliente, b account.S
 	var p postings
 	terms := make(map[termHash]bool)
 	unread, size := sequences, 0
-	isFull := func() bool { return size >= maxBlockBytes || p.count >= maxBlockPostings }
+	isFull := func() bool { return size >= maxBlockBytes || p.count+len(terms) >= maxBlockPostings }
+	addTerm := func(term string) {
+		if !isFull() {
+			terms[hashTerm(term)] = true
+		}
+	}
+
 	for len(unread) > 0 && !isFull() {
 		list, covered, err := x.messages.Load(ctx, c, unread[:min(len(unread), indexBatch)])
 		if err != nil {
@@ -134,19 +140,25 @@ func (x *Index) indexBlock(ctx context.Context, c ownership.Cliente, b account.S
 				p.addUnread(events[m.Sequence])
 				continue
 			}
-			size += m.Size
-			clear(terms)
-			terms[hashTerm(m.Chat)] = true
-			for _, text := range textsOf(m) {
-				for term := range wordsOf(text).terms() {
-					terms[hashTerm(term)] = true
-				}
+
+			addTerm(m.Chat)
+			for _, text := range m.Texts() {
+				eachTerm(text, addTerm)
+			}
+
+			if isFull() { // some of the terms may be missing
+				p.addUnread(events[m.Sequence])
+				continue
 			}
 			p.add(events[m.Sequence], terms)
+			size += m.Size
+			clear(terms)
 		}
 	}
 	for _, sequence := range unread {
 		p.addUnread(events[sequence])
 	}
+
+	b.Version = account.SearchVersion
 	return x.store.PutBlock(ctx, c, b, p.encode(), sequences)
 }

@@ -1,10 +1,8 @@
 package search
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -40,27 +38,4 @@ func ParsePhrases(query string) (Phrases, error) {
 		return nil, ErrNoWords
 	}
 	return list, nil
-}
-
-// match reports whether each phrase occurs in one of the texts.
-func (p Phrases) match(texts []string) bool {
-	if len(p) == 0 {
-		return true
-	}
-	var all string
-	for _, text := range texts {
-		all += string(wordsOf(text)) // no phrase spans two texts, because two spaces separate them
-	}
-	return !slices.ContainsFunc(p, func(phrase words) bool { return !strings.Contains(all, string(phrase)) })
-}
-
-// terms returns the longest terms of the phrases, which are likely to be the rarest.
-func (p Phrases) terms() []string {
-	var list []string
-	for _, phrase := range p {
-		list = slices.AppendSeq(list, phrase.terms())
-	}
-	slices.SortFunc(list, func(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(a, b)) })
-	list = slices.Compact(list)
-	return list[:min(len(list), maxTerms)]
 }

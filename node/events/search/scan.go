@@ -17,6 +17,7 @@ type scan struct {
 	*Index
 	cliente ownership.Cliente
 	query   Query
+	matcher matcher
 	since   int64 // the lowest position
 	left    limits
 
@@ -98,16 +99,25 @@ func (s *scan) run(ctx context.Context) (ended bool, err error) {
 func (s *scan) narrow(ctx context.Context) error {
 	next := s.blocks[:min(len(s.blocks), s.narrowBatch)]
 	s.narrowed, s.narrowBatch = len(next), min(8*s.narrowBatch, maxNarrowBatch)
-	for _, term := range s.query.Phrases.terms() {
-		if err := s.requireAny(ctx, next, term); err != nil {
+
+	var all, current []*block
+	for i := range next {
+		all = append(all, &next[i])
+		if hasAllTerms(next[i].SearchBlock) {
+			current = append(current, &next[i])
+		}
+	}
+
+	for _, terms := range s.matcher.lookups() {
+		if err := s.requireAny(ctx, current, terms...); err != nil {
 			return err
 		}
 	}
-	return s.requireAny(ctx, next, s.query.Chats...)
+	return s.requireAny(ctx, all, s.query.Chats...)
 }
 
 // requireAny removes the offsets that have none of the terms. It leaves a block alone if its rows have just been deleted.
-func (s *scan) requireAny(ctx context.Context, blocks []block, terms ...string) error {
+func (s *scan) requireAny(ctx context.Context, blocks []*block, terms ...string) error {
 	var numbers []int64
 	for i := range blocks {
 		if blocks[i].offsets != (offsets{}) {
@@ -174,7 +184,7 @@ func (s *scan) check(ctx context.Context, n int) error {
 	}
 	for i := range list {
 		m := &list[i]
-		if s.left.bytes -= m.Size; len(s.found) <= s.query.Limit && s.query.Phrases.match(textsOf(m)) {
+		if s.left.bytes -= m.Size; len(s.found) <= s.query.Limit && s.matcher.match(m.Texts()) {
 			s.found = append(s.found, *m)
 		}
 	}

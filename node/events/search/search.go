@@ -34,6 +34,7 @@ type Messages interface {
 // Query says which messages to find. Its zero value, with a limit, finds all.
 type Query struct {
 	Phrases      Phrases
+	Prefix       bool      // a word of four letters or more also matches the words that start with it
 	Chats        []string  // the keys of the chats, as chats.Reader.Addresses returns them; nil for any chat
 	Since, Until time.Time // Until is exclusive; the zero time is no limit
 	Cursor       string
@@ -55,7 +56,7 @@ type limits struct {
 	postings int // total size of the postings, in bytes
 }
 
-// defaultLimits keep a request below a second of CPU. A word has about 2 MB of postings in an ordinary log of a million events.
+// defaultLimits keep a request below a second of CPU. A word has about 3 MB of postings in an ordinary log of a million events.
 var defaultLimits = limits{direct: 16, checked: 10_000, bytes: 8 << 20, postings: 32 << 20}
 
 // Search returns the next page of the messages that match a query, or chats.ErrCursor. A page is short or even empty if the request reaches
@@ -76,6 +77,7 @@ func (x *Index) Search(ctx context.Context, c ownership.Cliente, q Query) (Page,
 		x.queue.add(c, true)
 	}
 	s := &scan{Index: x, cliente: c, query: q, since: math.MinInt64, before: before, left: x.limits}
+	s.matcher = newMatcher(q.Phrases, q.Prefix)
 	if !q.Since.IsZero() {
 		s.since = q.Since.UnixMicro()
 	}
@@ -96,10 +98,9 @@ func (x *Index) Search(ctx context.Context, c ownership.Cliente, q Query) (Page,
 	return page, nil
 }
 
-// unindexed returns the complete blocks that have no rows. The last block of a log may still grow.
+// unindexed returns the complete blocks that have no rows, or those of an earlier version. The last block of a log may still grow.
 func unindexed(blocks []account.SearchBlock) []account.SearchBlock {
-	return slices.DeleteFunc(slices.Clone(blocks[min(1, len(blocks)):]), func(b account.SearchBlock) bool { return b.Indexed })
+	return slices.DeleteFunc(slices.Clone(blocks[min(1, len(blocks)):]), hasAllTerms)
 }
 
-// textsOf returns the texts of a message that a search looks at.
-func textsOf(m *chats.Message) []string { return []string{m.Text, m.Caption, m.Filename} }
+func hasAllTerms(b account.SearchBlock) bool { return b.Version >= account.SearchVersion }

@@ -9,7 +9,7 @@ import (
 	"session-manager/node/lib/fold"
 )
 
-// The index stores hashes of the terms that this file defines. A change to them needs a migration that empties the table search_terms.
+// The index stores hashes of the terms that this file defines. A change to them must raise account.SearchVersion.
 
 // class says how a character combines with its neighbors.
 type class int
@@ -49,29 +49,6 @@ func classify(r rune) class {
 	return letter
 }
 
-// respell replaces characters that keyboards and writers use interchangeably.
-func respell(r rune) rune {
-	switch {
-	case r < utf8.RuneSelf:
-		return r
-	case r == '\u0649', r == '\u06cc': // alef maksura and Persian yeh
-		return '\u064a'
-	case r == '\u06a9': // Persian kaf
-		return '\u0643'
-	case r == '\u0629': // teh marbuta
-		return '\u0647'
-	case r == '\u093c': // the nukta of Devanagari
-		return -1
-	case unicode.IsDigit(r): // Unicode encodes digits in runs from 0 to 9
-		first := r
-		for unicode.IsDigit(first - 1) {
-			first--
-		}
-		return '0' + (r-first)%10
-	}
-	return r
-}
-
 // arabicArticles are the definite article and its combinations with a preposition or conjunction, which are written as part of a word.
 var arabicArticles = []string{"ال", "وال", "بال", "كال", "فال", "لل"}
 
@@ -85,15 +62,16 @@ func withoutArticle(word string) string {
 	return word
 }
 
-// words is the normal form of a text: its folded words, with a space before and after each. One such form contains another exactly if the
-// text has the other's words in a row.
+// words is the normal form of a text: its folded words, with a space before and after each.
 type words string
 
 // noWords is the normal form of a text that has only spaces and punctuation.
 const noWords words = " "
 
-func wordsOf(text string) words {
-	text = strings.Map(respell, fold.Text(text))
+func wordsOf(text string) words { return split(fold.Text(text)) }
+
+// split returns the words of a folded text.
+func split(text string) words {
 	out := append(make([]byte, 0, len(text)+2), ' ')
 	start, current := 0, separator
 	flush := func(end int) {
@@ -111,7 +89,7 @@ func wordsOf(text string) words {
 	return words(out)
 }
 
-// terms returns what the index stores of a text, with repetitions: each word, and each pair of adjacent single characters, because one
+// terms returns the basic terms of a text, with repetitions: each word, and each pair of adjacent single characters, because one
 // such character alone occurs in too many messages.
 func (w words) terms() iter.Seq[string] {
 	return func(yield func(string) bool) {
@@ -129,6 +107,67 @@ func (w words) terms() iter.Seq[string] {
 				previous = start
 			}
 			start = end + 1
+		}
+	}
+}
+
+const (
+	// stemLength is the fewest letters with which a word also finds longer words.
+	stemLength = 4
+	// A number of this many digits matches however it is grouped. A shorter one would find times and prices, such as 10:30 for 1030.
+	minNumber, maxNumber = 5, 24
+)
+
+// stem returns the term that a word shares with all words that start like it, or "" if the word only matches as a whole.
+func stem(word string) string {
+	count := 0
+	for i, r := range word {
+		if i == 0 && classify(r) != letter {
+			break
+		}
+		if count++; count == stemLength {
+			return word[:i+utf8.RuneLen(r)] + "*"
+		}
+	}
+	return ""
+}
+
+func isDigits(word string) bool { return word != "" && '0' <= word[0] && word[0] <= '9' }
+
+// isNumber reports whether a word matches however its digits are grouped.
+func isNumber(word string) bool {
+	return isDigits(word) && minNumber <= len(word) && len(word) <= maxNumber
+}
+
+// eachTerm calls add with every term that the index stores of a text, with repetitions.
+func eachTerm(text string, add func(term string)) {
+	basic := fold.Basic(text)
+	plain := fold.Plain(basic)
+	if basic != plain { // nodes of release 0.4 look these up
+		for term := range split(basic).terms() {
+			add(term)
+		}
+	}
+
+	w := split(plain)
+	for term := range w.terms() {
+		add(term)
+	}
+
+	list := strings.Fields(string(w))
+	for i, word := range list {
+		if term := stem(word); term != "" {
+			add(term)
+		}
+
+		// A number may start and end at any group of digits, like a phone number after its country code.
+		for _, next := range list[i+1:] {
+			if !isDigits(word) || !isDigits(next) || len(word)+len(next) > maxNumber {
+				break
+			}
+			if word += next; isNumber(word) {
+				add(word)
+			}
 		}
 	}
 }

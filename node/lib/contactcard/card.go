@@ -90,6 +90,18 @@ func (c *Card) read() {
 	}
 }
 
+// Texts returns the values that a phone shows when the card is opened.
+func (c *Card) Texts() []string {
+	texts := []string{c.Name}
+	for _, l := range c.lines {
+		switch name := propertyName(l.text); name {
+		case vcard.FieldTelephone, vcard.FieldEmail, vcard.FieldOrganization, vcard.FieldTitle, vcard.FieldAddress, vcard.FieldURL:
+			texts = append(texts, readable(decode(name, modernize(l.text)).Value))
+		}
+	}
+	return texts
+}
+
 // literalSemicolon replaces an escaped semicolon while go-vcard splits a value, which it does at every semicolon. It is
 // a noncharacter.
 const literalSemicolon = "\uffff"

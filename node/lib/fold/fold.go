@@ -1,4 +1,5 @@
 // Package fold removes the differences between texts that people ignore when they type a word, such as case and accents.
+// Keywords, choices and all searches compare texts in this form, and Query finds people by it.
 package fold
 
 import (
@@ -13,14 +14,42 @@ import (
 // caseFolder is stateless, and so safe for concurrent use.
 var caseFolder = cases.Fold()
 
-// Text returns text in lower case, without accents and invisible characters, and with variants such as full-width letters and ligatures
-// replaced by ordinary ones. Spaces, punctuation and symbols stay. The result is for comparisons, not for display.
+// Text returns text in lower case, with ASCII digits, without accents, strokes, skin tones and invisible characters, and with variants such
+// as full-width letters and ligatures replaced by ordinary ones. Spaces, punctuation and symbols stay. The result is not for display.
 //
-// The search index stores hashes of folded words, so a change to the result must also rebuild that index.
-func Text(text string) string {
-	if !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf }) {
+// The search index stores hashes of folded words, so a change to the result must raise account.SearchVersion.
+func Text(text string) string { return Plain(Basic(text)) }
+
+// Answer is like Text, for a reply that triggers an action. It keeps đ apart from d, because the Vietnamese "đúng" (correct) would
+// otherwise equal "dừng" (stop).
+func Answer(text string) string { return Plain(strings.ReplaceAll(Basic(text), "đ", "dd")) }
+
+// plainForms lists the characters that Unicode doesn't decompose, each with what people type in its place.
+var plainForms = strings.NewReplacer(
+	"ł", "l", "ø", "o", "đ", "d", "ð", "d", "ħ", "h", "ŧ", "t", "æ", "ae", "œ", "oe", "þ", "th",
+	"ɓ", "b", "ɗ", "d", "ƙ", "k", "ƴ", "y",
+	"‘", "'", "’", "'", "ʻ", "'", "ʼ", "'", "‐", "-", "–", "-",
+	"🏻", "", "🏼", "", "🏽", "", "🏾", "", "🏿", "",
+)
+
+// Plain is the second step of Text. It replaces letters such as ł and æ and typographic punctuation, and removes skin tones.
+func Plain(basic string) string {
+	if isASCII(basic) {
+		return basic
+	}
+	return plainForms.Replace(basic)
+}
+
+func isASCII(text string) bool {
+	return !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf })
+}
+
+// Basic is the first step of Text. Its result must not change, because nodes of release 0.4 look up words in this form.
+func Basic(text string) string {
+	if isASCII(text) {
 		return strings.ToLower(text)
 	}
+
 	text = Visible(text)
 	var folded strings.Builder
 	folded.Grow(len(text))
@@ -35,7 +64,30 @@ func Text(text string) string {
 		}
 	}
 	folded.WriteString(letters(text[start:]))
-	return folded.String()
+	return strings.Map(respell, folded.String())
+}
+
+// respell replaces characters that keyboards and writers use interchangeably.
+func respell(r rune) rune {
+	switch {
+	case r < utf8.RuneSelf:
+		return r
+	case r == '\u0649', r == '\u06cc': // alef maksura and Persian yeh
+		return '\u064a'
+	case r == '\u06a9': // Persian kaf
+		return '\u0643'
+	case r == '\u0629': // teh marbuta
+		return '\u0647'
+	case r == '\u093c': // the nukta of Devanagari
+		return -1
+	case unicode.IsDigit(r): // Unicode encodes digits in runs from 0 to 9
+		first := r
+		for unicode.IsDigit(first - 1) {
+			first--
+		}
+		return '0' + (r-first)%10
+	}
+	return r
 }
 
 // Visible returns text without format characters, variation selectors and the Arabic tatweel, which only stretches a word.

@@ -176,10 +176,6 @@ func userOf(address string) string {
 	return user
 }
 
-// namesSQL reads the names that device $1 has for the addresses $2: the address book name, or else the person's own.
-const namesSQL = `SELECT their_jid, COALESCE(NULLIF(full_name, ''), NULLIF(first_name, ''), NULLIF(business_name, ''), push_name, '')
-	FROM whatsmeow_contacts WHERE our_jid = $1::text AND their_jid = ANY ($2::text[])`
-
 // People returns what an account knows about the people with these phone numbers (digits) and LIDs (JIDs), in that
 // order.
 func (d *Directory) People(ctx context.Context, c ownership.Cliente, phones, lids []string) ([]account.Person, error) {
@@ -212,13 +208,20 @@ func (d *Directory) People(ctx context.Context, c ownership.Cliente, phones, lid
 	for _, p := range people {
 		jids = append(jids, p.Phone+"@"+types.DefaultUserServer, p.LID)
 	}
-	list, err := d.queryPairs(ctx, namesSQL, device, jids)
-	names := make(map[string]string, len(list))
-	for _, name := range list {
-		names[name[0]] = name[1]
+
+	rows, err := d.contactRows(ctx, contactsAtSQL, device, jids)
+	byAddress := make(map[string]contactRow, len(rows))
+	for _, row := range rows {
+		byAddress[row.address] = row
 	}
+
 	for i := range people {
-		people[i].Name = cmp.Or(names[people[i].Phone+"@"+types.DefaultUserServer], names[people[i].LID])
+		p := &people[i]
+		pn := byAddress[p.Phone+"@"+types.DefaultUserServer]
+		lid := byAddress[p.LID]
+		p.Name = cmp.Or(pn.name, pn.business, pn.push, lid.name, lid.business, lid.push)
+		p.PushName = cmp.Or(pn.push, lid.push)
+		p.BusinessName = cmp.Or(pn.business, lid.business)
 	}
 	return people, err
 }

@@ -53,7 +53,7 @@ func TestPeopleHidesNumbersKnownToOtherAccounts(t *testing.T) {
 			informed, uninformed []account.Person
 		}{
 			{nil, []string{lid.String(), stranger.LID}, []account.Person{{Phone: pn.User, LID: lid.String(), Name: "Ana Roja"}, stranger},
-				[]account.Person{{LID: lid.String(), Name: "anita"}, stranger}},
+				[]account.Person{{LID: lid.String(), Name: "anita", PushName: "anita"}, stranger}},
 			{[]string{pn.User, "12345"}, nil, []account.Person{{Phone: pn.User, LID: lid.String(), Name: "Ana Roja"}, {Phone: "12345"}},
 				[]account.Person{{Phone: pn.User}, {Phone: "12345"}}},
 			{nil, nil, []account.Person{}, []account.Person{}},

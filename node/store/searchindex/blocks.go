@@ -28,7 +28,7 @@ var (
 // Postgres may read all of an account's rows for MIN, MAX or = ANY if it estimates that there are few. These statements use an order, a
 // range or a lookup by keys (see database.translator) instead.
 const (
-	indexedBlocksSQL = "SELECT block, oldest, newest FROM search_terms WHERE cliente = $1 AND bucket = 0 ORDER BY block DESC"
+	indexedBlocksSQL = "SELECT block, oldest, newest, version FROM search_terms WHERE cliente = $1 AND bucket = 0 ORDER BY block DESC"
 	sequenceRangeSQL = `SELECT COALESCE((SELECT sequence FROM messages WHERE cliente = $1 ORDER BY sequence LIMIT 1), 0),
 		COALESCE((SELECT sequence FROM messages WHERE cliente = $1 ORDER BY sequence DESC LIMIT 1), 0)`
 	postingsSQL = `SELECT block, postings FROM search_terms
@@ -57,7 +57,7 @@ func (x *Index) Blocks(ctx context.Context, c ownership.Cliente) ([]account.Sear
 	first, last = first/account.SearchBlockSize, last/account.SearchBlockSize
 	rows, err := x.db.Query(ctx, indexedBlocksSQL, int64(c))
 	blocks, err := dbutil.NewRowIterWithError(rows, func(row dbutil.Scannable) (b account.SearchBlock, err error) {
-		b.Indexed, err = true, row.Scan(&b.Number, &b.Oldest, &b.Newest)
+		b.Indexed, err = true, row.Scan(&b.Number, &b.Oldest, &b.Newest, &b.Version)
 		return b, err
 	}, err).AsList()
 	if err != nil {
@@ -117,7 +117,7 @@ func (x *Index) PutBlock(ctx context.Context, c ownership.Cliente, b account.Sea
 				return err
 			}
 		}
-		_, err := x.db.Exec(ctx, putBlockSQL, int64(c), b.Number, last, b.Oldest, b.Newest, buckets, postings)
+		_, err := x.db.Exec(ctx, putBlockSQL, int64(c), b.Number, last, b.Oldest, b.Newest, buckets, postings, b.Version)
 		return err
 	}))
 }

@@ -5,12 +5,10 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
 	"session-manager/node/account"
+	"session-manager/node/lib/fold"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
@@ -83,7 +81,8 @@ func contactsPage(
 		return slices.DeleteFunc(list, func(c account.KnownContact) bool { return !req.AllowsChat(jidOf(c)) }), "", err
 	}
 
-	matches := searchFor(req.Arg("q"))
+	query := fold.ParseQuery(req.Arg("q"))
+	matches := func(c *account.KnownContact) bool { return query.Matches(c.Phone, c.Name, c.PushName, c.BusinessName) }
 	if req.Chats == nil {
 		return store.Contacts(ctx, req.Cliente, after, limit, matches)
 	}
@@ -104,32 +103,4 @@ func contactsPage(
 		return list[:limit], jidOf(list[limit-1]), nil
 	}
 	return list, "", nil
-}
-
-// searchFor returns a filter for contacts whose names or number contain text. It ignores case, accents and punctuation
-// between digits.
-func searchFor(text string) func(*account.KnownContact) bool {
-	name, number := fold(strings.TrimSpace(text)), ""
-	if strings.Trim(text, "+-()./ 0123456789") == "" {
-		number = strings.Map(func(r rune) rune {
-			if r < '0' || r > '9' {
-				return -1
-			}
-			return r
-		}, text)
-	}
-	return func(c *account.KnownContact) bool {
-		return name == "" || number != "" && strings.Contains(c.Phone, number) ||
-			strings.Contains(fold(c.Name), name) || strings.Contains(fold(c.PushName), name) || strings.Contains(fold(c.BusinessName), name)
-	}
-}
-
-// fold converts text to lower case and removes accents.
-func fold(text string) string {
-	return strings.ToLower(strings.Map(func(r rune) rune {
-		if unicode.Is(unicode.Mn, r) {
-			return -1
-		}
-		return r
-	}, norm.NFD.String(text)))
 }
