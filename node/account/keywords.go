@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"unicode"
@@ -40,7 +41,7 @@ func checkKeywords(setting string, list []string) error {
 		case utf8.RuneCountInString(word) > maxKeyword || strings.ContainsFunc(word, unicode.IsControl):
 			return fmt.Errorf("%w: each keyword in %s must have at most %d characters and no control characters",
 				ErrInvalidSetting, setting, maxKeyword)
-		case foldKeyword(word).joined == "":
+		case foldKeyword(word) == "":
 			return fmt.Errorf("%w: %s must not contain an empty keyword", ErrInvalidSetting, setting)
 		}
 	}
@@ -55,59 +56,54 @@ func (k Keywords) List() []string {
 	return strings.Split(string(k), "\n")
 }
 
-// Match reports whether a text is just one of the keywords, ignoring case, accents, punctuation, symbols, and surrounding or repeated
-// white space. A keyword without letters or digits, such as an emoji, matches only the same symbols.
+// Match reports whether a text is just one of the keywords, ignoring case, accents, punctuation, symbols and white space. A keyword
+// without letters or digits, such as an emoji, matches only the same symbols, in any skin tone.
 func (k Keywords) Match(text string) bool {
 	if k == "" || len(text) > maxKeywordMessage {
 		return false
 	}
+
 	message := foldKeyword(text)
 	for word := range strings.SplitSeq(string(k), "\n") {
-		if keyword := foldKeyword(word); keyword.joined == message.joined || keyword.split == message.split {
+		if foldKeyword(word) == message {
 			return true
 		}
 	}
 	return false
 }
 
-// overlap returns a keyword of k that one message could match together with a keyword of other. It ignores spaces, because "opt-out"
-// matches both "opt out" and "optout".
-func (k Keywords) overlap(other Keywords) (word string, found bool) {
-	key := func(word string) string { return strings.ReplaceAll(foldKeyword(word).joined, " ", "") }
-	taken := make(map[string]bool)
-	for _, word := range other.List() {
-		taken[key(word)] = true
-	}
+// Warning describes a keyword that looks like a list, or returns "". Such a keyword is valid, because it may be a phrase: "no, thanks".
+func (k Keywords) Warning() string {
 	for _, word := range k.List() {
-		if taken[key(word)] {
+		if strings.ContainsAny(fold.Text(word), ",;|،、") {
+			return fmt.Sprintf("The keyword %q is one phrase, and matches only as a whole. List separate keywords separately.", word)
+		}
+	}
+	return ""
+}
+
+// overlap returns a keyword of k that also matches other.
+func (k Keywords) overlap(other Keywords) (word string, found bool) {
+	for _, word := range k.List() {
+		if other.Match(word) {
 			return word, true
 		}
 	}
 	return "", false
 }
 
-// foldedText is a text in the forms that Match compares. There are two, because punctuation between letters may be part of a word, as in
-// "don't", or separate two words, as in "no,thanks".
-type foldedText struct {
-	joined string // punctuation and symbols are removed
-	split  string // punctuation and symbols count as spaces
-}
-
-func foldKeyword(text string) foldedText {
-	const gap = '-' // stands for any punctuation or symbol
+// foldKeyword returns the form that Match compares: a text's letters and digits, or its symbols if it has neither.
+func foldKeyword(text string) string {
 	letters := strings.Map(func(r rune) rune {
-		if !fold.IsSymbol(r) && (unicode.In(r, unicode.Letter, unicode.Mark, unicode.Number) || unicode.IsSpace(r)) {
-			return r
+		if fold.IsSymbol(r) || !unicode.In(r, unicode.Letter, unicode.Mark, unicode.Number) {
+			return -1
 		}
-		return gap
-	}, fold.Text(text))
+		return r
+	}, fold.Answer(text))
+	if letters != "" {
+		return letters
+	}
 
-	words := func(gapAs string) string {
-		return strings.Join(strings.Fields(strings.ReplaceAll(letters, string(gap), gapAs)), " ")
-	}
-	if joined := words(""); joined != "" {
-		return foldedText{joined: joined, split: words(" ")}
-	}
 	symbols := strings.Join(strings.Fields(fold.Visible(text)), "")
-	return foldedText{joined: symbols, split: symbols}
+	return cmp.Or(fold.Plain(symbols), symbols) // a skin tone alone is a symbol too
 }

@@ -15,11 +15,15 @@ func TestKeywordsMatchWholeMessages(t *testing.T) {
 	}{
 		{"", nil, []string{"", "stop", "👍"}},
 		{"baja\nSTOP",
-			[]string{"¡Bája!", "ba\u0301ja", " STOP. ", "stop\n", "ＳＴＯＰ", "*stop*", "S.T.O.P.",
+			[]string{"¡Bája!", "ba\u0301ja", " STOP. ", "stop\n", "ＳＴＯＰ", "*stop*", "S.T.O.P.", "S T O P",
 				"🛑 stop 🙅🏽‍♀️", "stop™", "ℹ️stop", "\u200estop", "𝐒𝐓𝐎𝐏"},
-			[]string{"", " ", "!", "🛑", "don't stop", "stops", "st op", "stop 2", "baja\nSTOP", "rebaja", "st\xffp"}},
-		{"no más", []string{"NO  MAS", "no\u00a0más", "no,más", "No... más!", "no\nmas"}, []string{"no", "nomas"}},
+			[]string{"", " ", "!", "🛑", "don't stop", "stops", "stop 2", "baja\nSTOP", "rebaja", "st\xffp"}},
+		{"no más", []string{"NO  MAS", "no\u00a0más", "no,más", "No... más!", "no\nmas"}, []string{"no"}},
 		{"opt-out", []string{"opt out", "optout", "OPT–OUT"}, []string{"opt"}},
+		{"opt out", []string{"optout", "opt-out"}, []string{"out"}},
+		{"👎\n✋🏻", []string{"👎🏽", "✋", "✋🏿"}, []string{"👍🏽", "🏽"}},
+		{"wyłącz", []string{"WYLACZ"}, nil},
+		{"dừng", []string{"dung"}, []string{"Đúng"}},
 		{"don't", []string{"dont", "Don’t"}, []string{"don"}},
 		{"çıkış\niptal", []string{"ÇIKIŞ", "cikis", "İPTAL", "IPTAL"}, nil},
 		{"schließen", []string{"SCHLIESSEN", "SCHLIEẞEN"}, []string{"schliesen"}},
@@ -32,7 +36,7 @@ func TestKeywordsMatchWholeMessages(t *testing.T) {
 		{"ไม่", []string{"ไม่!"}, []string{"ไม้", "ไม"}},
 		{"バス", []string{"ﾊﾞｽ", "ハ\u3099ス。"}, []string{"ハス", "パス"}},
 		{"그만", []string{"그만~"}, []string{"그마"}},
-		{"1", []string{"1.", "１", "1️⃣"}, []string{"11", "2"}},
+		{"1", []string{"1.", "１", "١", "1️⃣"}, []string{"11", "2"}},
 		{"🛑\n✖️", []string{"🛑", " 🛑 ", "✖"}, []string{"", "👍", "!", "🛑👍", "🛑 no"}},
 		{"-", []string{"-"}, []string{"", "?", "--", "🛑"}},
 	} {
@@ -60,7 +64,7 @@ func TestMatchDoesNoWorkWithoutKeywordsOrForLongTexts(t *testing.T) {
 func TestKeywordListsAreChecked(t *testing.T) {
 	t.Parallel()
 	longest := strings.Repeat("𠮷", 50)
-	for _, list := range [][]string{{}, {"Baja", "BAJA", "🛑"}, slices.Repeat([]string{longest}, 50)} {
+	for _, list := range [][]string{{}, {"Baja", "BAJA", "🛑", "🏽", "no, thanks"}, slices.Repeat([]string{longest}, 50)} {
 		k, err := NewKeywords("words", list)
 		if err != nil || !slices.Equal(k.List(), list) || len(list) > 0 && !k.Match(list[0]) {
 			t.Errorf("%q: got %q, %v", list, k, err)

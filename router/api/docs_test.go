@@ -33,7 +33,8 @@ var settingDescriptions = map[string]string{
 	"new_chats_per_day": "The maximum number of new chats that the account starts in any 24 hours, up to 100,000. Beyond it, " +
 		"`POST /send` gets 429 `NEW_CHAT_LIMIT` and the outbox waits. `null` or `0` means no limit.",
 	"opt_out_keywords": "Up to 50 words or phrases of up to 50 characters. A private message that is just one of them, ignoring case, " +
-		"accents, punctuation and emoji, adds its sender to the opt-out list. A keyword without letters or digits must match exactly.",
+		"accents, spaces, punctuation and emoji, adds its sender to the opt-out list. A keyword without letters or digits matches " +
+		"the same symbols, in any skin tone.",
 	"opt_in_keywords":     "Like `opt_out_keywords`, but removes the sender from the opt-out list. A keyword can't be in both lists.",
 	"reply_after_opt_out": "Lets a person [answer](bans.md#answer-a-person-who-has-opted-out) someone who writes again after opting out.",
 	"opt_out_reply":       "A message that is sent once to a person who opts out with a keyword, up to 4,096 characters.",

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"session-manager/node/account"
-	"session-manager/node/session/internal/addr"
+	"session-manager/node/lib/fold"
 )
 
 // chosenOption returns the option that a text chooses. See chosenIndex for the rules.
@@ -73,15 +73,10 @@ func sameTitle(typed, title string) bool {
 // simplify returns a text in lower case, with ASCII digits and single spaces, and without accents, emoji and invisible characters.
 func simplify(text string) string {
 	text = strings.Map(func(r rune) rune {
-		switch {
-		case r >= 0x300 && r <= 0x36f: // accents; the combining marks of other scripts distinguish words
+		if r > unicode.MaxASCII && unicode.In(r, unicode.So, unicode.Sk) {
 			return -1
-		case r > unicode.MaxASCII && unicode.In(r, unicode.So, unicode.Sk, unicode.Me, unicode.Cf, unicode.Variation_Selector):
-			return -1
-		case unicode.IsDigit(r):
-			return addr.LatinDigit(r)
 		}
-		return unicode.ToLower(r)
-	}, norm.NFKD.String(strings.ReplaceAll(text, "🔟", "10")))
+		return r
+	}, fold.Answer(norm.NFKC.String(strings.ReplaceAll(text, "🔟", "10")))) // NFKC turns symbols such as Ⓐ into letters
 	return strings.Join(strings.Fields(text), " ")
 }

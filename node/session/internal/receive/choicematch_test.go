@@ -39,3 +39,15 @@ func TestAnswersMatchOnlyOneOption(t *testing.T) {
 		}
 	}
 }
+
+func TestAnswersAreFoldedLikeKeywords(t *testing.T) {
+	c := &account.Choices{Options: []account.Option{
+		{ID: "city", Title: "Łódź"}, {ID: "close", Title: "Schließen"}, {ID: "no", Title: "I can't"}, {ID: "stop", Title: "Dừng"},
+	}}
+
+	for text, want := range map[string]string{"lodz": "city", "schliessen": "close", "I can’t": "no", "dung": "stop", "đúng": ""} {
+		if o, _ := chosenOption(c, text); o.ID != want {
+			t.Errorf("%q chooses %q, want %q", text, o.ID, want)
+		}
+	}
+}
