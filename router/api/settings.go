@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -41,7 +42,14 @@ func (h *Handler) ReadSettings(ctx context.Context, req *call.Request, s account
 }
 
 // Settings builds the response with an account's settings. The proxy password is masked.
-func Settings(set account.Settings) call.Response {
+func Settings(set account.Settings) call.Response { return settingsWithWarning(set, "") }
+
+// changedSettings is like Settings, and warns of a keyword that is probably a mistake.
+func changedSettings(set account.Settings) call.Response {
+	return settingsWithWarning(set, cmp.Or(set.Rules.OptOutKeywords.Warning(), set.Rules.OptInKeywords.Warning()))
+}
+
+func settingsWithWarning(set account.Settings, warning string) call.Response {
 	body := struct {
 		Proxy       *string `json:"proxy"`
 		DeviceName  *string `json:"device_name"`
@@ -53,8 +61,9 @@ func Settings(set account.Settings) call.Response {
 		Label       *string `json:"label"`
 		Previews    bool    `json:"link_previews"`
 		rulesBody
+		Warning string `json:"warning,omitempty"`
 	}{rest.OrNull(account.RedactProxy(set.Proxy)), rest.OrNull(set.DeviceName), set.RejectCalls, set.RejectCallsText, set.MarkRead,
-		set.SendPace, account.HistoryNone, rest.OrNull(set.Label), set.LinkPreviews, showRules(&set.Rules)}
+		set.SendPace, account.HistoryNone, rest.OrNull(set.Label), set.LinkPreviews, showRules(&set.Rules), warning}
 	if set.History != "" {
 		body.History = set.History
 	}
@@ -73,6 +82,8 @@ func ParseSettings(body []byte) (func(*account.Settings) error, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", account.ErrInvalidSetting, err)
 	}
+	delete(in, "warning") // callers may send a response back
+
 	return func(set *account.Settings) error {
 		proxy := set.Proxy
 		fields := map[string]any{
@@ -152,7 +163,7 @@ func (h *Handler) ChangeSettings(ctx context.Context, req *call.Request) call.Re
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}
-	resp := h.UpdateSettings(ctx, req, change, Settings)
+	resp := h.UpdateSettings(ctx, req, change, changedSettings)
 	// Waiting items are scheduled by the old rules. The request counts rather than the difference that it made, so that a caller can
 	// repeat it after a failure.
 	if resp.Status == http.StatusOK && affectsOutbox(req.Body) {

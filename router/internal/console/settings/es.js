@@ -24,7 +24,7 @@ export default {
   "New chats per day": "Chats nuevos por día",
   "No limit": "Sin límite",
   "One per line, such as START.": "Una por línea, por ejemplo ALTA.",
-  "One per line, such as STOP.": "Una por línea, por ejemplo BAJA.",
+  "One per line, such as STOP. A line with commas is one phrase.": "Una por línea, por ejemplo BAJA. Una línea con comas es una frase.",
   "Opt-in keywords": "Palabras clave de alta",
   "Opt-out keywords": "Palabras clave de baja",
   "Opt-outs": "Bajas",

@@ -113,7 +113,7 @@ export const sections = [{
     t("A person who sends just a keyword is added to the opt-out list or removed from it. Case, accents and punctuation are ignored."),
   Fields: ({settings: s}) => html`
     <div class="columns">
-      <${Field} label=${t("Opt-out keywords")} hint=${t("One per line, such as STOP.")}>
+      <${Field} label=${t("Opt-out keywords")} hint=${t("One per line, such as STOP. A line with commas is one phrase.")}>
         ${textarea("opt_out_keywords", s.opt_out_keywords.join("\n"), {rows: 3})}
       <//>
       <${Field} label=${t("Opt-in keywords")} hint=${t("One per line, such as START.")}>
