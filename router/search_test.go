@@ -44,6 +44,7 @@ func TestSearchParameters(t *testing.T) {
 		{"since=yesterday", 400, "since must be an RFC 3339 time"},
 		{"until=2026-12-26", 400, "until must be an RFC 3339 time"},
 		{"until=", 400, "until must be an RFC 3339 time"},
+		{"match=fuzzy", 400, "match must be word or prefix"},
 		{"limit=0", 400, "limit must be"},
 		{"chat=", 400, "INVALID_RECIPIENT"},
 		{"chat=Ana", 400, "INVALID_RECIPIENT"},

@@ -23,7 +23,7 @@ type Searcher interface {
 
 func (h *Handler) searchRoutes() []call.Action {
 	return []call.Action{
-		{Name: "chats", Route: "GET /messages", Scope: keys.Read, Query: "q chat since until limit cursor", Flags: call.Expensive,
+		{Name: "chats", Route: "GET /messages", Scope: keys.Read, Query: "q match chat since until limit cursor", Flags: call.Expensive,
 			Local: h.Search},
 	}
 }
@@ -64,6 +64,15 @@ func parseSearch(req *call.Request) (q search.Query, err error) {
 	if q.Phrases, err = search.ParsePhrases(req.Arg("q")); err != nil {
 		return q, err
 	}
+
+	switch req.Arg("match") {
+	case "prefix":
+		q.Prefix = true
+	case "", "word":
+	default:
+		return q, rest.InvalidError("match must be word or prefix")
+	}
+
 	if q.Since, err = timeArg(req, "since"); err != nil {
 		return q, err
 	}

@@ -162,7 +162,9 @@ func (c *toolCall) message(id, chat string) (m storedMessage, err error) {
 func (c *toolCall) searchMessages(context.Context) (any, error) {
 	var page storedPage
 	a := c.args
-	if err := c.getPage("GET /messages", &page, "q", a["query"], "chat", a["chat"], "since", a["since"], "until", a["until"]); err != nil {
+	err := c.getPage("GET /messages", &page, "q", a["query"], "match", "prefix",
+		"chat", a["chat"], "since", a["since"], "until", a["until"])
+	if err != nil {
 		return nil, err
 	}
 	return messageList{Notice: notice, Messages: c.views(page.Messages, maxText), pageEnd: page.pageEnd}, nil

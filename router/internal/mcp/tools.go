@@ -80,8 +80,9 @@ func readTools() []tool {
 		},
 	}, {
 		name: "search_messages", title: "Search messages", run: (*toolCall).searchMessages,
-		description: "Find messages by their text, caption or file name, newest first. A message must contain every word of the query as a " +
-			"whole word. Case and accents don't matter. saved_name is from the address book, while senders choose their own name.",
+		description: "Find messages by their visible words, newest first. A message must contain every word of the query. A word of four " +
+			"letters or more also matches longer words. Case and accents don't matter. " +
+			"saved_name is from the address book, while senders choose their own name.",
 		params: []param{
 			{name: "query", about: "The words to find, without operators or wildcards. Omit it to search only by chat or time."},
 			{name: "chat", about: "Only this chat. " + chatForms},
