@@ -119,7 +119,7 @@ func TestInboxReadsRepliesAndSearches(t *testing.T) {
 		t.Error("opening the chat sent a read receipt")
 	}
 
-	b.run(chromedp.SendKeys("#inbox-search", "AZUCAR"), chromedp.Click(`//*[@id="chats"]//mark[.="azúcar"]`),
+	b.run(chromedp.SendKeys("#inbox-search", "AZUC"), chromedp.Click(`//*[@id="chats"]//mark[.="azúc"]`),
 		chromedp.WaitVisible(bubble(asked)+".target"))
 	wantNoElements()
 }

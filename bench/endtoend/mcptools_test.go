@@ -55,7 +55,7 @@ func TestMCPHoldsAConversation(t *testing.T) {
 	f.useTool("list_chats", object{"unread": true}, `"chat":"`+chat+`","name":"Ana","unread":1`, "untrusted")
 	f.waitBody(c, "/contacts", f.ana) // whatsmeow stores a profile name after it has delivered the message
 	f.useTool("find_contact", object{"query": f.ana}, chat)
-	f.useTool("search_messages", object{"query": "order"}, question, `"chat_name":"Ana"`)
+	f.useTool("search_messages", object{"query": "orde"}, question, `"chat_name":"Ana"`)
 	f.useTool("find_contact", object{"query": server.LIDOf(f.ana) + "@lid"}, chat)
 	cursor := f.useTool("read_chat", object{"chat": server.LIDOf(f.ana) + "@lid"}, question, chat).StructuredContent.WaitCursor
 

@@ -1,7 +1,9 @@
 package endtoend_test
 
 import (
+	"net/http"
 	"net/url"
+	"strings"
 	"testing"
 
 	"session-manager/bench/emulator/phone"
@@ -36,4 +38,63 @@ func TestSearchFollowsEditsAndDeletions(t *testing.T) {
 			f.waitBody(c, search("发票"), nothing)
 		})
 	}
+}
+
+// wantFound checks that the response to a GET request contains a text.
+func (f *outboxFixture) wantFound(path, want string) {
+	f.t.Helper()
+	if status, got, err := f.do(f.node, "GET", path, f.c); err != nil || status != http.StatusOK || !strings.Contains(got, want) {
+		f.t.Errorf("%s: got %d %.200s, %v, want %s", path, status, got, err, want)
+	}
+}
+
+func TestSearchFindsWordsAsPeopleTypeThem(t *testing.T) {
+	t.Parallel()
+	onPostgres(t, func(t *testing.T, f *outboxFixture) {
+		text := f.hear(f.ana, "Presupuestos de Łódź: 123.456.789-09")
+		for _, q := range []string{"presupuesto&match=prefix", "lodz", "12345678909"} {
+			f.wantFound("/messages?q="+q, text)
+		}
+		f.wantFound("/messages?q=presupuesto", `"messages":[]`)
+
+		place := f.receive(f.c, f.ana, phone.SendRequest{To: cluster.NumberOf(f.c), Type: "location", Latitude: 1, Name: "Café Tortoni"})
+		f.wantFound("/messages?q=tortoni", place)
+	})
+}
+
+func TestChatsAndContactsFindTheSamePeople(t *testing.T) {
+	t.Parallel()
+	onPostgres(t, func(t *testing.T, f *outboxFixture) {
+		f.must(f.Emulator.ChangeAppState(waitCtx(t), cluster.NumberOf(f.c), phone.AppStateChange{ShareKeys: true}))
+		f.waitBody(f.c, "/labels") // contacts can be saved from now on
+
+		maria := f.addPhone("Majo")
+		f.hear(maria, "hola")
+		f.waitBody(f.c, "/contacts", "Majo")
+		f.call("PUT", "/contacts/"+maria, object{"name": "María José Pérez"}, http.StatusOK, nil)
+		f.waitBody(f.c, "/contacts", "Pérez")
+
+		for _, q := range []string{"maria+perez", "majo", "00" + maria} {
+			f.wantFound("/chats?q="+q, maria)
+			f.wantFound("/contacts?q="+q, maria)
+		}
+	})
+}
+
+func TestKeywordsMatchAsPeopleTypeThem(t *testing.T) {
+	t.Parallel()
+	onPostgres(t, func(t *testing.T, f *outboxFixture) {
+		var saved object
+		patch := settings{"opt_out_keywords": []string{"👎", "opt out", "stop, baja"}}
+		got := f.call("PATCH", "/session/settings", patch, http.StatusOK, &saved)
+		if !strings.Contains(got, "is one phrase") {
+			t.Errorf("got no warning: %s", got)
+		}
+		f.call("PATCH", "/session/settings", saved, http.StatusOK, nil)
+
+		ben := f.addPhone("Ben")
+		f.hear(f.ana, "👎🏽")
+		f.hear(ben, "optout")
+		f.wantOptOuts(f.ana, ben)
+	})
 }

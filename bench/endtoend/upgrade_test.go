@@ -112,6 +112,10 @@ func TestUpgradeFromPreviousRelease(t *testing.T) {
 			t.Parallel()
 			rollBackWithOrigins(t, store, previous, current)
 		})
+		t.Run("search and keywords on "+store, func(t *testing.T) {
+			t.Parallel()
+			rollBackWithSearch(t, store, previous, current)
+		})
 		t.Run("app state on "+store, func(t *testing.T) {
 			t.Parallel()
 			rollBackWithAppState(t, store, previous, current)

@@ -1,12 +1,17 @@
 package endtoend_test
 
 import (
+	"context"
 	"fmt"
 	"net/http"
+	"net/url"
 	"strings"
 	"testing"
 
+	"session-manager/bench/emulator/phone"
+	"session-manager/bench/testkit"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/node/account"
 )
 
 // upgradeWithChats runs a single node with each program in turn, and checks that each lists the messages that the earlier ones stored.
@@ -40,4 +45,55 @@ func rollBackWithChats(t *testing.T, store, previous, current string) {
 	if got := f.mustDo(node, "GET", "/chats", c, nil, http.StatusOK, nil); !strings.Contains(got, `"chats":[]`) {
 		t.Errorf("after the old release has deleted the person's data, the chats are %s", got)
 	}
+}
+
+// rollBackWithSearch lets each release index a block of messages, and checks that each finds the messages in the other's block.
+func rollBackWithSearch(t *testing.T, store, previous, current string) {
+	f := startForStoredData(t, store, current).withOutbox()
+	f.set(settings{"opt_out_keywords": []string{"👎", "no, thanks"}})
+	db := openDatabase(t, f.Store.URL())
+	defer db.Close()
+
+	var texts, places []string
+	fillBlock := func() {
+		texts = append(texts, f.hear(f.ana, "Presupuestos de Łódź: 123.456.789-09"))
+		place := phone.SendRequest{To: cluster.NumberOf(f.c), Type: "location", Latitude: 1, Name: "Café Tortoni"}
+		places = append(places, f.receive(f.c, f.ana, place))
+		for range account.SearchBlockSize {
+			f.sendInbound(f.c, "filler")
+		}
+		f.hear(f.ana, "the end")
+	}
+	waitVersions := func(want string) {
+		f.must(testkit.Await(waitCtx(t), "blocks of the versions "+want, func(ctx context.Context) (bool, string, error) {
+			got := strings.Join(column(ctx, t, db, "SELECT version FROM search_terms WHERE bucket = 0 ORDER BY block"), " ")
+			return got == want, got, nil
+		}))
+	}
+	wantAll := func(ids []string, queries ...string) {
+		for _, q := range queries {
+			for _, id := range ids {
+				f.wantFound("/messages?q="+q, id)
+			}
+		}
+	}
+
+	fillBlock()
+	waitVersions("1")
+
+	f.restartAs(previous)
+	fillBlock()
+	waitVersions("1 0")
+	wantAll(texts, "presupuestos", url.QueryEscape("Łódź"), "123.456.789-09")
+	f.set(settings{"opt_in_keywords": []string{"start, alta"}})
+	f.optOutByKeyword(f.addPhone("Ben"), "No thanks")
+
+	f.restartAs(current)
+	for range 2 { // the first search starts the indexing
+		wantAll(texts, "lodz", "presupuesto&match=prefix", "12345678909", "123.456.789-09")
+		wantAll(places, "tortoni")
+		waitVersions("1 1")
+	}
+	f.optOutByKeyword(f.addPhone("Eva"), "👎🏽")
+	f.wantNoViolations(0)
 }

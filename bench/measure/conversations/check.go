@@ -14,6 +14,8 @@ import (
 
 var oldChatPath = "/chats/" + phoneOf(oldChat) + "/messages"
 
+var rarePrefixPath = searchPath(rareWord[:6]) + "&match=prefix"
+
 func searchPath(word string) string { return "/messages?q=" + url.QueryEscape(word) }
 
 // listFaults counts what a listing must not have.
@@ -27,7 +29,7 @@ func checkLists(client *testbed.Client, logs ...*log) (faults listFaults, err er
 			want int
 		}{
 			{"/chats?limit=50", l.chats}, {oldChatPath + "?limit=50", oldChatMessages}, {"/messages?limit=500", l.messages},
-			{searchPath(rareWord), 1}, {searchPath(rareChineseWord), 1},
+			{searchPath(rareWord), 1}, {rarePrefixPath, 1}, {searchPath(rareChineseWord), 1},
 		} {
 			got, err := faults.read(client, l.account, list.path)
 			if err != nil {

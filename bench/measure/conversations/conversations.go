@@ -123,6 +123,7 @@ func (c *Conversations) runOn(ctx context.Context, env measure.Env, store string
 		{name: "a page of an old chat", path: oldChatPath},
 		{name: "a message by ID", path: "/messages/" + rareMessageID},
 		{name: "a search for a rare word", path: searchPath(rareWord), isSearch: true},
+		{name: "a search for a rare prefix", path: rarePrefixPath, isSearch: true},
 		{name: "a search for a rare Chinese word", path: searchPath(rareChineseWord), isSearch: true},
 	}
 	for round := range env.Rounds {

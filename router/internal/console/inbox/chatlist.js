@@ -78,7 +78,7 @@ function Rows({list, automatic, more, children}) {
 function NothingFound({inbox, action}) {
   if (inbox.query) {
     return html`<${Empty} icon="search" title=${t("No results")} action=${action}>
-      ${t("Search by name, phone number, message ID, or whole words of a message.")}
+      ${t("Search by name, phone number, message ID, or words of a message.")}
     <//>`;
   }
   if (inbox.unreadOnly) return html`<${Empty} icon="check-circle" title=${t("No unread chats")} />`;

@@ -23,7 +23,7 @@ export class Client {
   async search(q, cursor) {
     // The node rejects a query without words, which the user may still be typing.
     if (!/[\p{L}\p{N}\p{Extended_Pictographic}]/u.test(q)) return {items: [], cursor: null, indexing: false};
-    return this.#page("messages", "messages", {q, cursor, limit: 25});
+    return this.#page("messages", "messages", {q, match: "prefix", cursor, limit: 25});
   }
 
   /**

@@ -67,8 +67,8 @@ export default {
   "Remove the file": "Quitar el archivo",
   "Remove the quotation": "Quitar la cita",
   "Reply": "Responder",
-  "Search by name, phone number, message ID, or whole words of a message.":
-    "Busca por nombre, número de teléfono, ID de mensaje o palabras completas de un mensaje.",
+  "Search by name, phone number, message ID, or words of a message.":
+    "Busca por nombre, número de teléfono, ID de mensaje o palabras de un mensaje.",
   "Search chats and messages": "Buscar chats y mensajes",
   "Select a chat": "Elige un chat",
   "Selected option": "Opción elegida",
