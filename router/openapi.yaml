@@ -2953,7 +2953,10 @@ paths:
         Required scope: `read`.
       parameters:
         - {$ref: "#/components/parameters/AccountHeader"}
-        - {name: q, in: query, description: Part of a name or number. Case and accents are ignored., schema: {type: string, maxLength: 100}}
+        - name: q
+          in: query
+          description: Parts of a person's names, in any order, or a part of their number. Case and accents are ignored.
+          schema: {type: string, maxLength: 100}
         - {$ref: "#/components/parameters/PageLimit"}
         - name: cursor
           in: query
@@ -4343,9 +4346,14 @@ paths:
         - name: q
           in: query
           description: |-
-            Whole words that the message's current text, caption or file name must all contain, ignoring case and accents. In scripts
-            without spaces, such as Chinese, any run of characters matches. A query that has only punctuation is rejected.
+            Words that the message must all contain, ignoring case, accents and how a number of 5 to 24 digits is grouped. All visible
+            words count, such as those of a caption, file name, place, contact card, poll or link preview. In scripts without spaces, such
+            as Chinese, any run of characters matches. A query that has only punctuation is rejected.
           schema: {type: string, maxLength: 200}
+        - name: match
+          in: query
+          description: With `prefix`, a word of four letters or more also matches the words that start with it.
+          schema: {type: string, enum: [word, prefix], default: word}
         - name: chat
           in: query
           description: Only messages of this chat, given as a phone number with its country code or as a JID.
@@ -6118,8 +6126,8 @@ components:
         opt_out_keywords:
           type: array
           description: >-
-            A private message that is just one of these words adds its sender to the opt-out list. Case, accents and punctuation are
-            ignored.
+            A private message that is just one of these words adds its sender to the opt-out list. Case, accents, spaces, skin tones
+            and punctuation are ignored.
           maxItems: 50
           items: {type: string}
         opt_in_keywords:
@@ -6127,6 +6135,7 @@ components:
           description: A private message that is just one of these words removes its sender from the opt-out list.
           maxItems: 50
           items: {type: string}
+        warning: {type: string, description: "Names a keyword that looks like a list, but is one phrase. Only an update returns it."}
         opt_out_reply:
           type: string
           description: A text to send once to a person who opts out with a keyword. If it is empty, nothing is sent.
@@ -8317,8 +8326,8 @@ components:
         opt_out_keywords:
           type: [array, "null"]
           description: >-
-            A private message that is just one of these words adds its sender to the opt-out list. Case, accents and punctuation are
-            ignored.
+            A private message that is just one of these words adds its sender to the opt-out list. Case, accents, spaces, skin tones
+            and punctuation are ignored.
           maxItems: 50
           items: {$ref: "#/components/schemas/Keyword"}
         opt_in_keywords:
@@ -8326,6 +8335,7 @@ components:
           description: A private message that is just one of these words removes its sender from the opt-out list.
           maxItems: 50
           items: {$ref: "#/components/schemas/Keyword"}
+        warning: {description: "Ignored, so that you can send a response back."}
         opt_out_reply:
           type: [string, "null"]
           description: A text to send once to a person who opts out with a keyword. If it is empty, nothing is sent.
