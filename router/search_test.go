@@ -44,6 +44,7 @@ func TestSearchParameters(t *testing.T) {
 		{"since=yesterday", 400, "since must be a time with an offset"},
 		{"until=2026-12-26", 400, "until must be a time with an offset"},
 		{"until=", 400, "until must be a time with an offset"},
+		{"match=fuzzy", 400, "match must be word or prefix"},
 		{"limit=0", 400, "limit must be"},
 		{"chat=", 400, "INVALID_RECIPIENT"},
 		{"chat=Ana", 400, "INVALID_RECIPIENT"},
