@@ -133,8 +133,9 @@ func TestConsoleInSpanish(t *testing.T) {
 }
 
 // The API documentation can execute a request, and loads nothing from another host.
+//
+// It doesn't run in parallel: Swagger UI needs seconds of CPU on one thread, which would wait behind those of all other clusters.
 func TestDocsPageExecutesRequest(t *testing.T) {
-	t.Parallel()
 	f := joinShared(t, cluster.SQLite, 1)
 	b := f.browse(f.Nodes()[0], "/docs")
 	const list = "operations-accounts-listSessions"
