@@ -10,7 +10,9 @@ BIN     := bin
 # All of staticcheck except its rule for initialisms and underscores in names.
 CHECKS  := all,-ST1003
 LDFLAGS := -s -w -X main.version=$(VERSION)
-STATIC  := CGO_ENABLED=0 $(GO) build -trimpath -ldflags "$(LDFLAGS)"
+# With less garbage collection, the compiler and the checkers need about a quarter less CPU.
+TOOL_GC := 400
+STATIC  := GOGC=$(TOOL_GC) CGO_ENABLED=0 $(GO) build -trimpath -ldflags "$(LDFLAGS)"
 
 .PHONY: build programs install release release-test run demo fidelity signatures cloud-client check-api test test-all newest check
 .PHONY: $(BIN)/session-manager $(BIN)/whatsapp-emulator test-deps go-test fuzz check-macos
@@ -148,7 +150,8 @@ RACE := -race -gcflags='modernc.org/sqlite/lib=-race=false -d=checkptr=0'
 
 # The test cache can't see the programs that tests run, hence -count=1. Many tests wait more than they compute, hence -p and -parallel.
 SKIPPED := $(CURDIR)/$(BIN)/skipped-tests
-TEST    := TEST_PROGRAMS="$(CURDIR)/$(BIN)" TEST_SKIPPED="$(SKIPPED)" TEST_FULL=$(FULL) $(GO) test -vet=off -count=1 -p 3 -timeout 30m
+TEST    := TEST_PROGRAMS="$(CURDIR)/$(BIN)" TEST_SKIPPED="$(SKIPPED)" TEST_FULL=$(FULL) GOGC=$(TOOL_GC) \
+           $(GO) test -exec "env -u GOGC" -vet=off -count=1 -p 3 -timeout 30m
 
 # Runs the tests, and lists what they skipped for lack of a program or of root. It installs nothing. With FULL=1, a missing program is a
 # failure, and the race detector runs.
@@ -191,6 +194,7 @@ newest: test-deps
 
 # Runs the static checks. It uses the compiler flags of build, so that both share the build cache.
 check: export CGO_ENABLED = 0
+check: export GOGC = $(TOOL_GC)
 check: export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath
 check:
 	@unformatted=$$(gofmt -l bench cmd deploy node ring router); test -z "$$unformatted" || { echo "not formatted: $$unformatted"; exit 1; }
