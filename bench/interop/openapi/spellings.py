@@ -6,8 +6,8 @@ from typing import Any
 
 import jsonschema_rs
 import schemathesis
+from schemathesis.core.failures import AcceptedNegativeData
 from schemathesis.core.parameters import ParameterLocation
-from schemathesis.openapi.checks import AcceptedNegativeData
 from schemathesis.specs.openapi.checks import negative_data_rejection
 
 BOOLEANS = {"true": True, "t": True, "1": True, "false": False, "f": False, "0": False}
