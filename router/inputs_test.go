@@ -65,6 +65,8 @@ func TestBodyThatNarrowsOrReversesARouteIsRejected(t *testing.T) {
 	for _, row := range [][3]string{
 		{"DELETE /chats/5491100000001/messages", `{"message_ids":["X"]}`, "message_ids"},
 		{"DELETE /chats/5491100000001/messages", `{"messageIds":[]}`, "messageIds"},
+		{"DELETE /chats/5491100000001/messages", `{"idMessage":"X"}`, "idMessage"},
+		{"PUT /opt-outs/5491100000001", `{"unsubscribed":"False"}`, "unsubscribed"},
 		{"DELETE /chats/5491100000001/messages", `["X"]`, "no body"},
 		{"DELETE /chats/5491100000001", `{"before":"2026-01-01"}`, "before"},
 		{"PUT /contacts/5491100000001/block", `{"blocked":false}`, "blocked"},

@@ -74,7 +74,7 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 // withoutCaption lists the types of files that cannot have a caption.
 var withoutCaption = []string{"audio", "voice", "sticker", "video_note"}
 
-const fileNeedsType = "file needs the type image, video, gif, video_note, document, sticker, audio or voice; " +
+const fileNeedsType = "file needs the type image, video, gif, video_note, document, sticker, audio or voice, or auto; " +
 	"put its text in caption instead of message"
 
 // wrongTypeHint explains why a request of type text was probably meant as another type. It returns "" for an ordinary

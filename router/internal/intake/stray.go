@@ -22,8 +22,8 @@ import (
 // than the caller asked for, or the opposite. These lists have the names of such fields as jsonbody.BareName returns them.
 var (
 	// switchesOn are true if the caller means PUT or POST, and switchesOff if the caller means DELETE.
-	switchesOn = strings.Fields(`add block blocked drain draining follow following labeled linked optedout optout pin pinned star starred
-		subscribe subscribed`)
+	switchesOn = strings.Fields(`add block blocked donotcontact drain draining follow following isblocked labeled linked optedout optout pin
+		pinned star starred unsubscribed`)
 	switchesOff = strings.Fields(`optedin optin remove unblock undo unfollow unpin unstar`)
 	// plainSwitches are like switchesOn, but mean something else on a route that deletes an object or runs a command.
 	plainSwitches = strings.Fields(`active enable enabled value`)
@@ -31,9 +31,8 @@ var (
 	confirmations = strings.Fields(`all confirm confirmed deleteforeveryone everyone foreveryone reject`)
 	restraints    = strings.Fields(`deleteforme dryrun duration forme keepdata keephistory keepmessages onlyforme onlylocal until`)
 	// selectors choose some of the items that an action with call.Sweeping affects.
-	selectors = strings.Fields(`after before chat chatid chats clientes count days eventid eventids except exclude filter from fromme id ids
-		items key keys limit message messageid messageids messages number numbers olderthan only participants phone sender sequence since
-		state tags to type types`)
+	selectors = regexp.MustCompile(`message|msg|event|after|before|since|older|newer|^(chat|chatid|cliente|count|day|except|exclude|` +
+		`filter|from|fromme|id|item|key|limit|number|only|participant|phone|sender|sequence|state|tag|to|type)s?$`)
 )
 
 // takeStrayBody removes the body from a request whose route takes none, and returns its fields.
@@ -51,7 +50,7 @@ func takeStrayBody(req *call.Request) fields {
 	}
 	for _, name := range slices.Sorted(maps.Keys(stray)) {
 		if contradicts(req, method, name, stray[name]) {
-			req.RejectUnlessRetry(fmt.Sprintf("%s takes no body, and can't do what the field %.64q asks for; nothing was done",
+			req.RejectUnlessRetry(fmt.Sprintf("%s can't do what the field %.64q asks for, so nothing was done; use another route or method",
 				req.Action.Route, name))
 		}
 	}
@@ -103,7 +102,7 @@ func contradicts(req *call.Request, method, name string, raw json.RawMessage) bo
 		return isFalse || strings.EqualFold(text, "no")
 	case slices.Contains(restraints, bare):
 		return !isFalse && jsonbody.HasContent(raw)
-	case slices.Contains(selectors, bare) && req.Action.Flags&call.Sweeping != 0:
+	case selectors.MatchString(bare) && req.Action.Flags&call.Sweeping != 0:
 		return !slices.ContainsFunc(req.Args, func(a call.Arg) bool { return isSame(text, a.Value) })
 	}
 	return false
