@@ -249,6 +249,10 @@ func (r *Router) confine(req *call.Request) call.Response {
 
 // dispatch runs a request's handler on this node, or routes the request to the account's owner.
 func (r *Router) dispatch(req *call.Request) call.Response {
+	if err := intake.CheckQuery(req); err != nil {
+		return req.Reject(codes.InvalidRequest, err.Error())
+	}
+
 	req.SetReadableGroups()
 	if req.Action.Local == nil {
 		return r.route(req)

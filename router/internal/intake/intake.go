@@ -19,12 +19,6 @@ import (
 // Serve prepares a request and passes it to next, unless it must be rejected.
 func Serve(req *call.Request, next func(*call.Request) call.Response) call.Response {
 	flags := req.Action.Flags
-	if flags&(call.Contract|call.Cloud) == 0 {
-		if err := checkArgs(req); err != nil {
-			return req.Reject(codes.InvalidRequest, err.Error())
-		}
-	}
-
 	var stray fields
 	if flags&call.HasBody == 0 && len(req.Body) > 0 {
 		stray = takeStrayBody(req)
@@ -52,8 +46,13 @@ func Serve(req *call.Request, next func(*call.Request) call.Response) call.Respo
 // fields holds the fields of a JSON object.
 type fields = map[string]json.RawMessage
 
-// checkArgs returns an error if a query parameter isn't text, or has a second value that a handler would overlook.
-func checkArgs(req *call.Request) error {
+// CheckQuery returns an error if a query parameter isn't text, or has a second value that a handler would overlook. It runs after the check
+// of a key's chats, whose 403 takes precedence.
+func CheckQuery(req *call.Request) error {
+	if req.Action.Flags&(call.Contract|call.Cloud) != 0 {
+		return nil
+	}
+
 	for _, a := range req.Args {
 		if !req.Action.HasParam(a.Name) {
 			continue
