@@ -44,7 +44,7 @@ func TestChatKeyReadsNothingOfOtherChats(t *testing.T) {
 		"/chats", "/chats?unread=true", "/chats?q=Eva", "/chats?q=" + lidOf(f.eva), "/chats?q=" + f.closedGroup,
 		"/contacts", "/contacts?q=Eva",
 		"/groups", "/groups?refresh=true", "/lids", "/lids?phone=" + f.eva, "/opt-outs", "/outbox", "/messages?q=parcel",
-		"/messages?q=parcel&chat=" + f.eva + "&chat=" + f.ana, "/messages/" + f.evaText + "?chat=",
+		"/messages/" + f.evaText + "?chat=",
 		"/messages/" + f.evaPicture + "/media?chat=", "/messages/" + f.groupPicture + "/media?sender=" + f.ana,
 	} {
 		if all := f.asOperator("GET", path, nil); f.secretIn(all, "") == "" {
@@ -73,6 +73,7 @@ func TestChatKeyReadsNothingOfOtherChats(t *testing.T) {
 			}
 		}
 	}
+	f.wantForbidden("GET", "/messages?q=parcel&chat="+f.eva+"&chat="+f.ana, nil)
 }
 
 // allPages follows the cursors of a list, and returns the concatenated responses.

@@ -13,9 +13,9 @@ func upgradeWithSpellings(t *testing.T, store, previous, current string) {
 	f := startForStoredData(t, store, previous).withOutbox()
 	f.hear(f.ana, "hello")
 	requests := []keyedRequest{
-		f.keyedSend("misnamed time", object{"message": "a", "sendAt": time.Now().Add(time.Hour)}),
-		f.keyedSend("own country", object{"message": "b", "default_country": "AR"}),
-		f.keyedSend("lost plus", object{"type": "document", "file": object{"data": "QU DREVG", "filename": "a.txt"}}),
+		f.keyedSend("misnamed-time", object{"message": "a", "sendAt": time.Now().Add(time.Hour)}),
+		f.keyedSend("own-country", object{"message": "b", "default_country": "AR"}),
+		f.keyedSend("lost-plus", object{"type": "document", "file": object{"data": "QU DREVG", "filename": "a.txt"}}),
 		{"latin-1", "POST", "/send", f.formOf(map[string]string{"to": f.ana, "message": "a\xf1o"}, "file")},
 		{"delay", "POST", "/outbox", textTo(f.ana, "c", object{"delay_seconds": 60, "link_preview": "true"})},
 		{"clear", "DELETE", "/chats/" + f.ana + "/messages", object{"message_ids": []string{"X"}}},
