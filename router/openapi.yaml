@@ -7773,8 +7773,8 @@ components:
       type: [string, integer]
       description: >-
         A phone number with its country code, or the JID of a person or a group. Numbers can contain spaces, hyphens, periods and
-        parentheses.
-      pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid|([0-9]{1,40}|[0-9]{1,20}-[0-9]{1,19})@g[.]us)$"
+        parentheses. A national number needs `default_country`.
+      pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid|([0-9]{1,40}|[0-9]{1,20}-[0-9]{1,19})@g[.]us|[(0][0-9 ().-]{4,24})$"
       minimum: 10000
       maximum: 999999999999999
     RedriveResult:

@@ -34,7 +34,8 @@ func upgradeWithSpellings(t *testing.T, store, previous, current string) {
 
 	// The window opens only on a day that is far off, so the items stay queued.
 	day := time.Now().AddDate(0, 0, 3).Weekday().String()
-	f.set(settings{"sending_hours": object{"from": "9:00", "to": "18:00:00", "timezone": "america/sao_paulo", "days": []string{day}}})
+	hours := object{"from": "9:00", "to": "18:00:00", "timezone": "america/sao_paulo", "days": []string{day}}
+	f.doKeyed(f.node, keyedRequest{method: "PATCH", path: "/session/settings", body: settings{"sending_hours": hours}})
 	const person, stranger = "4915112345678", "49151123456780"
 	for _, number := range []string{person, stranger} {
 		_, err := f.Emulator.AddPhone(waitCtx(t), number, "")

@@ -128,7 +128,8 @@ var (
 	formRequired  = regexp.MustCompile(`required: \[to, type\]`)
 	formAlbum     = regexp.MustCompile(`, album\]`)
 	// A country must exist, and can make a number ambiguous.
-	countries = regexp.MustCompile(`(?m)^ {8}.*/(DefaultCountry|CountryQuery)"}\n`)
+	countries      = regexp.MustCompile(`(?m)^ {8}.*/(DefaultCountry|CountryQuery)"}\n`)
+	nationalNumber = regexp.MustCompile(regexp.QuoteMeta(`|[(0][0-9 ().-]{4,24}`))
 	// No schema can state the rules of these fields: a preview's link must be in the text, an album needs one part for each item, and
 	// native buttons depend on the rest of the message. Sending hours need a real time zone and two different times, and a keyword
 	// must be visible and in only one list. The document's examples still cover previews. A field may have a YAML anchor or be an alias.
@@ -166,6 +167,7 @@ func narrowDocument(document, dir string) (copied string, stop func(), err error
 		formRequired:    "required: [to, type, file]",
 		formAlbum:       "]",
 		dependentFields: "",
+		nationalNumber:  "",
 		countries:       "",
 	} {
 		if !pattern.Match(text) {
