@@ -6464,13 +6464,13 @@ components:
     ChatOrChannelAddress:
       type: string
       description: A phone number with its country code, or the JID of a person, a group or a channel.
-      pattern: &chatOrChannel "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid|([0-9]{1,40}|[0-9]{1,20}-[0-9]{1,19})@g[.]us|[0-9]{1,20}@newsletter)$"
+      pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid|([0-9]{1,40}|[0-9]{1,20}-[0-9]{1,19})@g[.]us|[0-9]{1,20}@newsletter)$"
     RecipientOrChannel:
       type: [string, integer]
       description: >-
         A phone number with its country code, or the JID of a person, a group or a channel. Numbers can contain spaces, hyphens, periods
         and parentheses.
-      pattern: *chatOrChannel
+      pattern: "^((\\+|00)?[1-9]([ ().-]{0,3}[0-9]){4,14}(@(c[.]us|s[.]whatsapp[.]net))?|[0-9]{1,20}@lid|([0-9]{1,40}|[0-9]{1,20}-[0-9]{1,19})@g[.]us|[0-9]{1,20}@newsletter|[(0][0-9 ().-]{4,24})$"
       minimum: 10000
       maximum: 999999999999999
     ChatAddress:
