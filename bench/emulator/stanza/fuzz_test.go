@@ -10,7 +10,7 @@ import (
 // Every accepted Raw must survive encoding and decoding.
 func FuzzRaw(f *testing.F) {
 	for _, raw := range []string{
-		`{"tag":"a"}`,
+		`{"tag":"a"}`, `{"tag":"0"}`,
 		`{"tag":"iq","attrs":{"id":"1","n":7,"yes":true,"to":"jid:s.whatsapp.net","from":"jid:5491100000001:2@lid"}}`,
 		`{"tag":"a","content":[{"tag":"b","content":"text"},{"tag":"c","content":{"base64":"AAEC"}},{"tag":"d"}]}`,
 		`{"tag":"a","attrs":{"x":1.5}}`, `{"tag":"a","attrs":{"x":"jid:"}}`, `{"tag":"a","attrs":{"x":"jid:1:x@lid"}}`,

@@ -48,6 +48,9 @@ func (r Raw) read() (Node, error) {
 	if r.Tag == "" {
 		return n, fmt.Errorf("tag is missing")
 	}
+	if r.Tag == "0" {
+		return n, fmt.Errorf("the tag 0 is encoded as an empty list, which isn't a stanza")
+	}
 	if len(r.Attrs) > maxAttrs {
 		return n, fmt.Errorf("<%s> has %d attributes, the most is %d", r.Tag, len(r.Attrs), maxAttrs)
 	}
