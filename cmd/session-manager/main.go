@@ -21,6 +21,7 @@ import (
 
 	"session-manager/cmd/session-manager/internal/app"
 	"session-manager/cmd/session-manager/internal/crash"
+	"session-manager/node/lib/parse"
 )
 
 // version is set by the linker.
@@ -104,6 +105,12 @@ func run(args []string, out, errOut io.Writer) int {
 		args, parser.Stdout = []string{"--help"}, errOut
 		parser.Exit = func(int) { exited = 2 }
 	}
+
+	if err := parse.CheckEncoding("an argument", strings.Join(args, " ")); err != nil { // the parser would silently replace the bytes
+		fmt.Fprintln(errOut, "session-manager:", err)
+		return 2
+	}
+
 	command, err := parser.Parse(args)
 	if exited >= 0 {
 		return exited

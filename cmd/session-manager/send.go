@@ -14,8 +14,6 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
-
-	"session-manager/node/lib/parse"
 )
 
 type sendCmd struct {
@@ -31,10 +29,6 @@ type sendCmd struct {
 
 // Run sends one message and prints its ID. Every send has an idempotency key, so that it can be retried if the outcome is unknown.
 func (c *sendCmd) Run(ctx context.Context, s streams) error {
-	if err := parse.CheckEncoding("the text", c.Text); err != nil {
-		return usageError{err}
-	}
-
 	key := cmp.Or(c.IdempotencyKey, "cli-"+rand.Text())
 	r, header := c.forAccount(c.Account), http.Header{"Idempotency-Key": {key}}
 	var body io.Reader
