@@ -125,6 +125,9 @@ check-api: build
 	deploy/install.sh python
 	python3 -m venv $(BIN)/schemathesis
 	$(BIN)/schemathesis/bin/pip install -q --disable-pip-version-check --only-binary :all: --require-hashes -r bench/interop/openapi/requirements.txt
+	$(BIN)/schemathesis/bin/pip install -q --disable-pip-version-check --only-binary :all: -r bench/interop/openapi/lint-requirements.txt
+	$(BIN)/schemathesis/bin/ruff check --no-cache bench/interop/openapi/spellings.py
+	$(BIN)/schemathesis/bin/mypy --cache-dir $(BIN)/mypy bench/interop/openapi/spellings.py
 	cd bench/interop/openapi/client && mkdir -p generated && \
 		$(GO) tool oapi-codegen -generate types,client -package generated -o generated/client.go ../../../../router/openapi.yaml && \
 		$(GO) build -o $(CURDIR)/$(BIN)/api-client .
