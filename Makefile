@@ -179,7 +179,7 @@ test-deps:
 
 # Installs and runs everything: make test with its slow tests, and the checks that need package downloads or Docker.
 test-all: build test-deps
-	deploy/install.sh node-express npm
+	deploy/install.sh node-express npm patroni
 	TEST_ALL=1 $(MAKE) test FULL=1
 	$(MAKE) check-macos fidelity signatures cloud-client clients mcp-clients check-n8n compose-test
 

@@ -1,8 +1,13 @@
 #!/bin/sh
 # Installs missing dependencies of the tests and benchmarks. Needs Debian, and root or sudo. It changes no existing configuration.
 #   install.sh gcc postgres network docker nginx haproxy node-express npm python systemd openssl pgbouncer chromium promtool curl
-#              jq node debootstrap rpm libdeflate ffmpeg
+#              jq node debootstrap rpm libdeflate ffmpeg patroni
 set -eu
+
+sudo=""
+if [ "$(id -u)" != 0 ]; then
+    sudo=sudo
+fi
 
 need=""
 for what in "$@"; do
@@ -28,6 +33,10 @@ for what in "$@"; do
     npm) { command -v node && command -v npm; } >/dev/null || need="$need npm" ;;
     systemd) command -v systemd-analyze >/dev/null || need="$need systemd" ;;
     python) python3 -c 'import ensurepip, venv' 2>/dev/null || need="$need python3-venv" ;;
+    patroni)
+        PATH=/usr/bin:$PATH "$0" python # Patroni runs on the system's Python
+        $sudo "$(dirname "$0")/patroni/install.sh"
+        ;;
     *) echo "install.sh: unknown dependency: $what" >&2; exit 2 ;;
     esac
 done
@@ -36,10 +45,6 @@ done
 if ! command -v apt-get >/dev/null; then
     echo "install.sh: apt-get is not available; install these packages manually:$need" >&2
     exit 1
-fi
-sudo=""
-if [ "$(id -u)" != 0 ]; then
-    sudo=sudo
 fi
 
 # temporary FILE MODE writes its input to a file that is removed when the script ends. An existing file is left alone.

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Sets up Postgres on node1, node2 and node3 for docs/cluster.md: one primary and two standbys, with each commit waiting for one standby.
+# Sets up Postgres on node1, node2 and node3 for docs/postgres.md: one primary and two standbys, with each commit waiting for one standby.
 # Run it as root on those Debian machines:
 #   ssh root@node1 sh -s primary < deploy/postgres.sh    sets up the primary, with the nodes' role and database
 #   ssh root@node2 sh -s standby < deploy/postgres.sh    deletes the local Postgres data and clones the current primary
@@ -33,6 +33,10 @@ main() {
 $(pg_lsclusters -h)
 END
     hba=/etc/postgresql/$version/$name/pg_hba.conf
+    if [ "$1" != status ] && [ -e "/etc/postgresql/$version/$name/postgresql.base.conf" ]; then
+        echo "postgres.sh: Patroni manages Postgres on $me, so use patronictl" >&2
+        exit 1
+    fi
 
     case $1 in
     primary)
@@ -40,7 +44,7 @@ END
         pg_ctlcluster "$version" "$name" restart
         # There is no standby yet, so a synchronous commit would block.
         as_postgres env PGOPTIONS='-c synchronous_commit=local' psql -q -v ON_ERROR_STOP=1 <<END
-CREATE ROLE session_manager LOGIN PASSWORD '$password';
+CREATE ROLE session_manager LOGIN PASSWORD '$password' IN ROLE pg_read_all_stats;
 CREATE ROLE standby LOGIN REPLICATION PASSWORD '$password';
 CREATE DATABASE session_manager OWNER session_manager;
 END

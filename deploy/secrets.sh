@@ -1,9 +1,9 @@
 #!/bin/sh
 # Generates a cluster's secrets in DIR. Existing secrets are kept, so it is safe to run again.
 #   secrets.sh [PROGRAM [DIR [NAMES]]]
-# PROGRAM is the session-manager binary, and NAMES are the subject alternative names of the etcd members. The defaults suit
-# docker-compose.yml. Only its owner can enter DIR, but the mounted files are world-readable because the containers run as different
-# users.
+# PROGRAM is the session-manager binary, and NAMES are the subject alternative names of the machines that run etcd and Patroni. The
+# defaults suit docker-compose.yml. Only its owner can enter DIR, but the mounted files are world-readable because the containers run as
+# different users.
 set -eu
 manager=${1:-$(dirname "$0")/../bin/session-manager}
 dir=${2:-$(dirname "$0")/secrets}
@@ -16,6 +16,7 @@ random() { head -c "$1" /dev/urandom | od -An -tx1 | tr -d ' \n'; }
 
 [ -s "$dir/cluster" ] || head -c 32 /dev/urandom >"$dir/cluster"
 [ -s "$dir/postgres_password" ] || random 24 >"$dir/postgres_password"
+[ -s "$dir/rewind_password" ] || random 24 >"$dir/rewind_password"
 [ -s "$dir/pgpass" ] || printf '*:*:*:session_manager:%s\n' "$(cat "$dir/postgres_password")" >"$dir/pgpass"
 if [ ! -s "$dir/api_keys" ]; then
     "$manager" keys make --file "$dir/api_keys" --name admin --clientes '*,operator' >"$dir/admin_key"
@@ -42,6 +43,8 @@ certificate etcd etcd serverAuth,clientAuth "$names,DNS:localhost,IP:127.0.0.1"
 certificate etcd etcd_client clientAuth DNS:node
 authority peer
 certificate peer peer serverAuth,clientAuth DNS:node
+authority patroni
+certificate patroni patroni serverAuth,clientAuth "$names"
 
 cd "$dir"
 chmod 0444 etcd_ca etcd_cert etcd_key etcd_client_cert etcd_client_key peer_ca peer_cert peer_key

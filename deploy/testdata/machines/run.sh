@@ -15,7 +15,7 @@ export HOME="$MACHINES/home" PATH="$here:$PATH"
 cp /etc/hosts "$MACHINES/hosts"
 mount --bind "$MACHINES/hosts" /etc/hosts
 ip link set lo up
-ip link add lan type bridge
+ip link add lan address 02:00:00:00:01:00 type bridge
 ip addr add 10.0.0.100/24 dev lan
 ip link set lan up
 
