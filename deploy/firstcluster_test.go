@@ -2,6 +2,7 @@ package deploy_test
 
 import (
 	"context"
+	"fmt"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -14,50 +15,147 @@ import (
 	"session-manager/node/lib/platform"
 )
 
-// The commands in docs/cluster.md must build a cluster that sends messages, both before and after the Postgres
-// primary's machine fails. They run unmodified, with Linux namespaces as machines and with fake ssh, scp, sudo and
-// systemctl (testdata/machines).
+// The commands in docs/cluster.md must build a cluster that survives the loss of the primary's machine without an operator. The manual's
+// other procedures for that cluster must work on it too.
 func TestFirstCluster(t *testing.T) {
+	out := runOnMachines(t,
+		commands(t, "cluster.md", "1.", "2.", "3.", "4.", "5.", "6.", "7."),
+		refused("ssh root@node3 sh -s standby < deploy/postgres.sh"),
+		refused("curl -sS --cacert ~/cluster/patroni_ca https://node1:8008/config"),
+
+		"power off 10.0.0.1",
+		sendText("failover"),
+		"power on 10.0.0.1",
+		awaitStandbys,
+		"ssh -n root@node1 grep 'pg_rewind.exit.code=0' /var/log/services/patroni",
+		commands(t, "cluster.md", "When a machine fails"),
+
+		commands(t, "postgres.md", "Switch over"),
+		sendText("switchover"),
+		awaitStandbys,
+
+		commands(t, "backups.md", "Back up the three-node cluster", "Replace etcd under Patroni"),
+		sendText("new-etcd"),
+		commands(t, "backups.md", "Restore the three-node cluster"),
+		sendText("restore"),
+		awaitStandbys,
+	)
+
+	expectOutput(t, out,
+		`{"health":"true"`,
+		`(?m)^node3 +ready +true .* etcd$`,
+		"Account 51 is READY",
+		"Patroni manages Postgres on node3",
+		`Successfully switched over to "node1"`,
+		`shown: .*"hola".*"failover".*"switchover".*"new-etcd".*"restore"`,
+	)
+}
+
+// A cluster that postgres.sh has set up must keep its linked account through a manual promotion and the adoption of Patroni.
+func TestClusterAdoptsPatroni(t *testing.T) {
+	out := runOnMachines(t,
+		commands(t, "cluster.md", "1.", "2.", "3."),
+		"rm ~/cluster/patroni_* ~/cluster/rewind_password", // release 0.4 didn't generate them
+		commands(t, "postgres.md", "Without Patroni"),
+		commands(t, "cluster.md", "5.", "6.", "7."),
+
+		// The page promotes node2, so node3 must not be ahead of it.
+		"ssh -n root@node3 systemctl stop postgresql",
+		sendText("one-standby"),
+		"power off 10.0.0.1",
+		"ssh -n root@node3 systemctl start postgresql",
+		commands(t, "postgres.md", "Promote a standby"),
+		sendText("promotion"),
+		"power on 10.0.0.1",
+		"until ssh root@node1 sh -s status < deploy/postgres.sh; do sleep 1; done",
+		commands(t, "postgres.md", "Rejoin the former primary"),
+
+		commands(t, "backups.md", "Back up the three-node cluster"),
+		commands(t, "postgres.md", "Prepare the machines"),
+		refused("ssh -n root@node2 /etc/patroni/setup.sh clone"),
+		refused("ssh -n root@node3 /etc/patroni/setup.sh adopt"),
+		commands(t, "postgres.md", "Hand Postgres over"),
+		sendText("adoption"),
+
+		commands(t, "postgres.md", "Switch over"),
+		sendText("switchover"),
+		awaitStandbys,
+	)
+
+	expectOutput(t, out,
+		"node1: primary, standbys: node2, node3\n",
+		"node2 is the primary\n",
+		"node1: primary, standbys: none\n",
+		"node2: primary, standbys: node1, node3\n",
+		"Postgres on node2 has data",
+		"set up the primary first",
+		`Successfully switched over to "node1"`,
+		`shown: .*"hola".*"promotion".*"adoption".*"switchover"`,
+	)
+}
+
+const awaitStandbys = `until [ "$(ssh -n root@node2 patronictl list | grep -c 'Quorum Standby | streaming')" = 2 ]; do sleep 1; done`
+
+// sendText returns a command that retries a message until account 51 has sent it, and waits until the recipient has decrypted it.
+func sendText(text string) string {
+	return fmt.Sprintf(`until curl -sf -m 5 --cacert ~/cluster/site_cert -H "X-API-Key: $SESSION_MANAGER_API_KEY" -H 'X-Cliente-Id: 51' \
+	-H 'Idempotency-Key: %[1]s' https://node2/send -d '{"to":"5491100000001","message":"%[1]s"}'; do sleep 1; done
+until curl -s http://10.0.0.100:4000/phones/5491100000001/inbox | grep -q '"%[1]s"'; do sleep 1; done`, text)
+}
+
+// refused returns a command that fails the test if the given command succeeds.
+func refused(command string) string {
+	return "if " + command + "; then exit 1; fi"
+}
+
+// runOnMachines runs shell commands unmodified and returns their output. The machines are Linux namespaces, with fake ssh, scp, sudo and
+// systemctl (testdata/machines). They have no internet access, and find the host's packages and Patroni already installed.
+func runOnMachines(t *testing.T, script ...string) []byte {
+	t.Helper()
 	testbin.Slow(t)
 	testbin.RequireRoot(t)
 	testbin.Require(t, "curl", "curl")
-	before, after, found := strings.Cut(read(t, "docs/cluster.md"), "\n## When a machine fails\n")
-	failover := shellBlocks(after)
-	if !found || len(shellBlocks(before)) < 9 || len(failover) != 2 {
-		t.Fatal("docs/cluster.md does not have the expected shell blocks")
-	}
-	// Retry until the nodes have reconnected to the new primary.
-	const send = `
-until curl -sf -m 30 --cacert ~/cluster/site_cert -H "X-API-Key: $SESSION_MANAGER_API_KEY" -H 'X-Cliente-Id: 51' \
-	-H 'Idempotency-Key: again' https://node2/send -d '{"to":"5491100000001","message":"otra vez"}'; do sleep 1; done
-`
-	page := strings.Join(shellBlocks(before), "\n") + "\npower off 10.0.0.1\n" + failover[0] + send +
-		"\npower on 10.0.0.1\n" + failover[1] +
-		"\nssh root@node2 sh -s status < deploy/postgres.sh\n"
+	testbin.Require(t, "/opt/patroni/bin/patroni", "patroni")
+
 	dir := t.TempDir()
-	write(t, dir+"/page", page)
+	write(t, dir+"/page", strings.Join(script, "\n"))
 	here, err := filepath.Abs(".")
 	must(t, err)
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute) // run.sh gives up earlier, and prints the machines' logs
 	defer cancel()
 	command := exec.CommandContext(ctx, "unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc",
 		"testdata/machines/run.sh", dir, built.Dir(t), here)
 	command.SysProcAttr = platform.EndWithParent(syscall.SIGKILL)
 	out, err := command.CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
-	for _, want := range []string{
-		`{"health":"true"`, "\nnode1: primary, standbys: node2, node3\n", `(?m)^node3 +ready +true .* etcd$`, "Account 51 is READY",
-		`"message_id"`, "\nnode2 is the primary\n", "\nnode2: primary, standbys: node1, node3\n", `shown: .*"hola".*"otra vez"`,
-	} {
-		if !regexp.MustCompile(want).Match(out) {
-			t.Errorf("output does not match %s", want)
+	t.Logf("%s", out)
+	must(t, err)
+	return out
+}
+
+func expectOutput(t *testing.T, out []byte, patterns ...string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		if !regexp.MustCompile(pattern).Match(out) {
+			t.Errorf("output does not match %s", pattern)
 		}
 	}
-	if t.Failed() {
-		t.Logf("%s", out)
+}
+
+// commands returns the shell code in the sections of a page whose headings start with the given texts, without their subsections.
+func commands(t *testing.T, page string, headings ...string) string {
+	t.Helper()
+	var all []string
+	for _, heading := range headings {
+		_, rest, _ := strings.Cut(read(t, "docs/"+page), "## "+heading)
+		section, _, _ := strings.Cut(rest, "\n##")
+		blocks := shellBlocks(section)
+		if len(blocks) == 0 {
+			t.Fatalf("%s has no commands under %q", page, heading)
+		}
+		all = append(all, blocks...)
 	}
+	return strings.Join(all, "\n")
 }
 
 // shellBlocks returns the shell code blocks of a Markdown page.

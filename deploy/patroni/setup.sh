@@ -32,6 +32,7 @@ check_database() {
 
 grant_roles() {
     sql <<END
+SET client_min_messages = warning;
 SELECT 'CREATE ROLE rewind' WHERE to_regrole('rewind') IS NULL \gexec
 ALTER ROLE rewind LOGIN PASSWORD '$rewind_password';
 GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),
@@ -64,7 +65,8 @@ bootstrap:
   method: never
   never: {command: /bin/false}
 END
-    chmod -R g+rX .
+    chgrp -R postgres .
+    chmod -R g=rX .
 
     mkdir -p ~/.config/patroni
     ln -sfn /etc/patroni ~/.config/patroni/patronictl.yaml
@@ -74,14 +76,15 @@ END
     timeout 60 patronictl list >/dev/null || fail "Patroni can't read from etcd"
 }
 
-# release_postgres stops Postgres, and removes the settings that Patroni now decides.
+# release_postgres admits the other machines, stops Postgres, and removes the settings that Patroni now decides.
 release_postgres() {
-    pg_ctlcluster "$version" "$name" stop
-    pg_conftool "$version" "$name" remove primary_conninfo
-    pg_conftool "$version" "$name" remove synchronous_standby_names
     for access in "session_manager session_manager" "replication standby" "postgres rewind"; do
         grep -q "^host[a-z]* $access " "$config/pg_hba.conf" || echo "host $access samenet scram-sha-256" >>"$config/pg_hba.conf"
     done
+
+    pg_ctlcluster "$version" "$name" stop
+    pg_conftool "$version" "$name" remove primary_conninfo
+    pg_conftool "$version" "$name" remove synchronous_standby_names
 }
 
 hand_over() {
@@ -103,8 +106,8 @@ main() {
     esac
 
     cd /etc/patroni
-    chmod 2750 .
-    chgrp -R postgres .
+    chgrp postgres .
+    chmod 750 .
     me=$(hostname)
     standby_password=$(cat /etc/session-manager/postgres_password)
     rewind_password=$(cat rewind_password)

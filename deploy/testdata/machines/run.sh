@@ -36,7 +36,7 @@ cd "$MACHINES/repository"
 ln -s "$programs" bin
 ln -s "$deploy" deploy
 status=0
-sh -eux "$dir/page" || status=$?
+timeout 8m sh -eux "$dir/page" || status=$?
 echo "shown: $(curl -s $whatsapp/phones/5491100000001/inbox)"
 [ $status = 0 ] || tail -n 20 "$MACHINES"/10.0.0.*/var/log/services/*
 exit $status
