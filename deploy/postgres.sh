@@ -63,7 +63,8 @@ END
         ;;
     status)
         as_postgres psql -At <<END
-SELECT '$me: ' || CASE WHEN pg_is_in_recovery() THEN 'standby, has received ' || greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
+SELECT '$me: ' || CASE WHEN pg_is_in_recovery()
+THEN 'standby, has received ' || greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())
 ELSE 'primary, standbys: ' || coalesce((SELECT string_agg(application_name, ', ' ORDER BY application_name) FROM pg_stat_replication), 'none') END
 END
         ;;

@@ -1,4 +1,4 @@
-# Patroni's settings for node1, node2 and node3 in docs/cluster.md. setup.sh adds machine.yml, with each machine's name, paths and passwords.
+# Patroni's settings for node1, node2 and node3 in docs/cluster.md. setup.sh adds machine.yml, with a machine's name, paths and passwords.
 scope: session-manager
 namespace: /patroni/
 
