@@ -34,6 +34,8 @@ type Options struct {
 	// Host is the address to listen on, 127.0.0.1 by default. The server trusts every client on that network, so the
 	// network must be private to the caller.
 	Host string
+	// Primary, if set, makes the server a streaming standby of that one. It is asynchronous unless the primary is set to wait for it.
+	Primary *Server
 }
 
 // Server is a Postgres server.
@@ -72,7 +74,7 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 			return nil, err
 		}
 	}
-	if err := s.initAndRun(ctx); err != nil {
+	if err := s.initAndRun(ctx, o.Primary); err != nil {
 		s.Close()
 		return nil, err
 	}
@@ -80,9 +82,9 @@ func Start(ctx context.Context, o Options) (*Server, error) {
 }
 
 // initAndRun initializes the data directory if necessary, reserves a port and starts the server.
-func (s *Server) initAndRun(ctx context.Context) error {
+func (s *Server) initAndRun(ctx context.Context, primary *Server) error {
 	if _, err := os.Stat(filepath.Join(s.data(), "PG_VERSION")); errors.Is(err, os.ErrNotExist) {
-		if err := s.create(ctx); err != nil {
+		if err := s.create(ctx, primary); err != nil {
 			return err
 		}
 	}
@@ -141,7 +143,11 @@ func (s *Server) command(ctx context.Context, name string, args ...string) *exec
 
 func (s *Server) data() string { return filepath.Join(s.dir, "data") }
 
-func (s *Server) create(ctx context.Context) error {
+func (s *Server) create(ctx context.Context, primary *Server) error {
+	if primary != nil {
+		return s.clone(ctx, primary)
+	}
+
 	out, err := s.command(ctx, "initdb", "--pgdata", s.data(), "--username=postgres", "--auth=trust", "--encoding=UTF8", "--locale=C",
 		"--no-sync").CombinedOutput()
 	if err != nil {

@@ -19,6 +19,31 @@ func Require(tb testing.TB) {
 	}
 }
 
+// StartPair starts a primary and its synchronous standby, which are closed when the test ends. The standby waits for no other server once
+// it is promoted.
+func StartPair(tb testing.TB) (primary, standby *Server) {
+	tb.Helper()
+	Require(tb)
+	start := func(o Options) *Server {
+		s, err := Start(tb.Context(), o)
+		if err != nil {
+			tb.Fatal(err)
+		}
+		tb.Cleanup(s.Close)
+		return s
+	}
+
+	primary = start(Options{})
+	standby = start(Options{Primary: primary})
+	if err := primary.Set(tb.Context(), "synchronous_standby_names", "*"); err != nil {
+		tb.Fatal(err)
+	}
+	if _, err := primary.NewDatabase(tb.Context(), "replicated"); err != nil { // the commit waits until the standby is streaming
+		tb.Fatal(err)
+	}
+	return primary, standby
+}
+
 // shared is a server that starts when a test first needs it.
 type shared struct {
 	mu     sync.Mutex // guards the fields below
