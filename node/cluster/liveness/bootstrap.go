@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 
 	"github.com/oklog/ulid/v2"
 
@@ -40,6 +41,11 @@ type Binding struct {
 	Store   IdentityStore
 	Log     *slog.Logger
 	Metrics *Metrics
+	// ChooseHost, if set, looks for a newer primary among the store's hosts. A node that started while only a former primary was reachable
+	// would otherwise stay with that one.
+	ChooseHost func(ctx context.Context)
+
+	foundOldStore atomic.Bool // by the last Bind
 
 	mu   sync.Mutex        // guards seen
 	seen ownership.Lineage // the store's lineage at the last Bind
@@ -48,7 +54,12 @@ type Binding struct {
 // Bind binds etcd and the store and returns the cluster's identity. If the store has failed over since the last call (rule 13), the
 // identity has a new generation, in which all sessions start again.
 func (b *Binding) Bind(ctx context.Context) (ownership.Identity, error) {
+	if b.foundOldStore.Load() && b.ChooseHost != nil {
+		b.ChooseHost(ctx)
+	}
+
 	record, err := bind(ctx, b.Etcd, b.Store)
+	b.foundOldStore.Store(errors.Is(err, ownership.ErrOldStore))
 	if err != nil {
 		return ownership.Identity{}, err
 	}

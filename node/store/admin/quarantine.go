@@ -49,7 +49,7 @@ func NewQuarantineStore(db *database.DB) *QuarantineStore { return &QuarantineSt
 // connects on first use.
 func OpenQuarantineStore(cfg database.Config) (*QuarantineStore, error) {
 	cfg.MaxConns = 2
-	ctx, cancel := context.WithTimeout(context.Background(), database.HostTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), 2*database.HostTimeout) // to choose a host, and to connect to it
 	defer cancel()
 	db, err := database.Open(ctx, cfg)
 	if err != nil {

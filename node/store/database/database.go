@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgxpool"
+
 	"session-manager/node/ownership"
 )
 
@@ -28,6 +30,8 @@ type Config struct {
 	Process      ownership.Process // names this node's connections
 	MaxConns     int               // limit for Postgres; 0 means 16. SQLite has one for writes and two for reads
 
+	// discover sets these.
+	hosts  *hostChoice
 	pooler bool // Postgres is behind a pooler
 }
 
@@ -41,6 +45,8 @@ type DB struct {
 	Address string // without the password, for messages
 	File    File   // empty for Postgres
 
+	config     Config        // zero for SQLite
+	pool       *pgxpool.Pool // nil for SQLite
 	otherNodes func(ctx context.Context) ([]string, error)
 	openPolls  func() (*sql.DB, error)
 	lock       func(ctx context.Context, fn func() error) error
@@ -49,15 +55,13 @@ type DB struct {
 	wipes      wipeBudget
 }
 
-// Open checks for a pooler in front of Postgres and prepares the connections. Errors name the address, never the
-// password.
+// Open prepares the connections to a database. Errors name the address, never the password.
 func Open(ctx context.Context, cfg Config) (*DB, error) {
 	address := withoutPassword(cfg.URL)
 	var open func(Config) (*DB, error)
 	switch {
 	case strings.HasPrefix(cfg.URL, "postgres://"), strings.HasPrefix(cfg.URL, "postgresql://"):
-		var err error
-		if cfg.pooler, err = detectPooler(ctx, cfg); err != nil {
+		if err := cfg.discover(ctx); err != nil {
 			return nil, fmt.Errorf("store %s: %w", address, err)
 		}
 		open = openPostgres

@@ -66,8 +66,8 @@ func (d *DB) hasTable(ctx context.Context, name string) (bool, error) {
 
 // ConnectBulk opens one connection to Postgres for copying whole tables. It lacks the short timeouts of a node's connections, because
 // either side may be busy for longer than those allow.
-func ConnectBulk(ctx context.Context, cfg Config) (_ *pgx.Conn, err error) {
-	if cfg.pooler, err = detectPooler(ctx, cfg); err != nil {
+func ConnectBulk(ctx context.Context, cfg Config) (*pgx.Conn, error) {
+	if err := cfg.discover(ctx); err != nil {
 		return nil, err
 	}
 	pool, err := postgresConfig(cfg)
@@ -76,7 +76,7 @@ func ConnectBulk(ctx context.Context, cfg Config) (_ *pgx.Conn, err error) {
 	}
 	c := pool.ConnConfig
 	c.ConnectTimeout, c.DialFunc = StatementTimeout, (&net.Dialer{Timeout: StatementTimeout}).DialContext
-	if err := cfg.setPassword(ctx, c); err != nil {
+	if err := cfg.beforeConnect(ctx, c); err != nil {
 		return nil, err
 	}
 	conn, err := pgx.ConnectConfig(ctx, c)

@@ -9,6 +9,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"session-manager/node/account"
 )
 
 // A pooler such as PgBouncer rejects settings in the startup message, so they are set right after connecting. That
@@ -34,8 +36,9 @@ func detectPooler(ctx context.Context, cfg Config) (pooler bool, err error) {
 	if err != nil || cfg.setPassword(ctx, c.ConnConfig) != nil {
 		return false, nil // connecting will report the error
 	}
+	cfg.hosts.reorder(&c.ConnConfig.Config)
+
 	const probe = "1501" // differs from our own value, which release 700ff08 may have set for the role
-	c.ConnConfig.AfterConnect = nil
 	c.ConnConfig.RuntimeParams["idle_in_transaction_session_timeout"] = probe
 	first, err := pgx.ConnectConfig(ctx, c.ConnConfig)
 	switch {
@@ -50,22 +53,46 @@ func detectPooler(ctx context.Context, cfg Config) (pooler bool, err error) {
 	case !isUnsupportedParameter(err):
 		return false, nil
 	}
+
 	extractSettings(c.ConnConfig)
-	var servers [2]int
-	for i := range servers { // keep the first connection open and idle
-		conn, err := pgx.ConnectConfig(ctx, c.ConnConfig)
-		if err != nil {
-			return true, nil
-		}
-		defer conn.Close(ctx)
-		if err := conn.QueryRow(ctx, "SELECT pg_backend_pid()", pgx.QueryExecModeSimpleProtocol).Scan(&servers[i]); err != nil {
-			return true, nil
-		}
-	}
-	if servers[0] == servers[1] {
+	shared, err := sharesServers(ctx, c.ConnConfig)
+	switch {
+	case err != nil:
+		return true, fmt.Errorf("%w: checking the connection pooler's mode: %w", account.ErrStoreUnavailable, Explain(err))
+	case shared:
 		return true, fmt.Errorf("%w: %w", ErrMisconfigured, errTransactionPooling)
 	}
 	return true, nil
+}
+
+// sharesServers reports whether a pooler lends its servers for less than a session. Such a pooler either gives two clients the same
+// server, or rotates its servers and gives one client several.
+func sharesServers(ctx context.Context, c *pgx.ConnConfig) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, StatementTimeout)
+	defer cancel()
+
+	const clients = 2
+	const queries = 5 // the pooler's other clients can make a rotation return the same server
+	servers := make(map[string]bool)
+	for client := 1; client <= clients; client++ {
+		conn, err := pgconn.ConnectConfig(ctx, &c.Config)
+		if err != nil {
+			return false, err
+		}
+		defer conn.Close(ctx) // it stays open and idle during the next client's queries
+
+		for range queries {
+			row, err := queryRow(ctx, conn, "SELECT pg_backend_pid()")
+			if err != nil {
+				return false, err
+			}
+			servers[row[0]] = true
+			if len(servers) != client {
+				return true, nil
+			}
+		}
+	}
+	return false, nil
 }
 
 // extractSettings removes the settings that a pooler rejects from the startup message, and returns the statements that

@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 
@@ -32,6 +33,15 @@ const (
 	migrationLock = 0x5e55_1047
 )
 
+// discover chooses the host to connect to, and checks for a pooler in front of it.
+func (c *Config) discover(ctx context.Context) (err error) {
+	c.hosts = &hostChoice{}
+	chooseHost(ctx, *c)
+
+	c.pooler, err = detectPooler(ctx, *c)
+	return err
+}
+
 func openPostgres(cfg Config) (*DB, error) {
 	c, err := postgresConfig(cfg)
 	if err != nil {
@@ -45,14 +55,21 @@ func openPostgres(cfg Config) (*DB, error) {
 		conns = defaultConns
 	}
 	c.MaxConns = int32(max(conns, 2)) // one holds the migration lock while another migrates
+
+	c.BeforeConnect = cfg.beforeConnect
+	c.PrepareConn = func(_ context.Context, conn *pgx.Conn) (bool, error) { return !cfg.hosts.isStale(conn.PgConn()), nil }
+	c.ShouldPing = func(_ context.Context, p pgxpool.ShouldPingParams) bool {
+		return p.IdleDuration > time.Second && !cfg.hosts.isStale(p.Conn.PgConn()) // pgx's default, but a former host may be dead
+	}
 	pool, err := pgxpool.NewWithConfig(context.Background(), c)
 	if err != nil {
 		return nil, err
 	}
+
 	db := sql.OpenDB(fifoConnector{connector{stdlib.GetPoolConnector(pool)}, pool})
 	db.SetMaxIdleConns(0) // the pool keeps idle connections
 	return &DB{
-		DB: db, Kind: "postgres",
+		DB: db, Kind: "postgres", pool: pool, config: cfg,
 		otherNodes: func(ctx context.Context) ([]string, error) { return connectedNodes(ctx, db, cfg.Process) },
 		openPolls:  func() (*sql.DB, error) { return openPostgresPolls(cfg) },
 		lock:       func(ctx context.Context, fn func() error) error { return advisoryLock(ctx, db, fn) },
@@ -77,12 +94,20 @@ func openPostgresPolls(cfg Config) (*sql.DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	db := sql.OpenDB(connector{stdlib.GetConnector(*c.ConnConfig, stdlib.OptionBeforeConnect(cfg.setPassword))})
+	dropStale := stdlib.OptionResetSession(func(_ context.Context, conn *pgx.Conn) error {
+		if cfg.hosts.isStale(conn.PgConn()) {
+			return driver.ErrBadConn
+		}
+		return nil
+	})
+
+	db := sql.OpenDB(connector{stdlib.GetConnector(*c.ConnConfig, stdlib.OptionBeforeConnect(cfg.beforeConnect), dropStale)})
 	db.SetMaxOpenConns(pollConns)
 	db.SetMaxIdleConns(pollConns) // never close an idle one
 	return db, nil
 }
 
+// postgresConfig parses the URL and adds the settings of the startup message. Config.beforeConnect completes the result.
 func postgresConfig(cfg Config) (*pgxpool.Config, error) {
 	pool, err := parseURL(cfg.URL)
 	if file := (*fs.PathError)(nil); errors.As(err, &file) {
@@ -102,15 +127,10 @@ func postgresConfig(cfg Config) (*pgxpool.Config, error) {
 	c.RuntimeParams["tcp_user_timeout"] = fmt.Sprint(deadPeerTimeout.Milliseconds())
 	c.RuntimeParams["tcp_keepalives_idle"] = "10" // in seconds; otherwise Postgres would list a dead machine's connections for hours
 	c.RuntimeParams["tcp_keepalives_interval"] = "2"
-	var setup []string
-	if cfg.pooler {
-		setup = extractSettings(c)
-	}
-	setAfterConnect(c, setup)
+
 	c.ConnectTimeout = HostTimeout
 	dialer := &net.Dialer{Timeout: HostTimeout, KeepAlive: 5 * time.Second, Control: setUserTimeout}
 	c.DialFunc = dialer.DialContext
-	pool.BeforeConnect = cfg.setPassword
 	return pool, nil
 }
 
@@ -144,10 +164,11 @@ func advisoryLock(ctx context.Context, db *sql.DB, fn func() error) error {
 }
 
 // EndTransactions terminates the Postgres connections of a process that are in a transaction, and returns how many
-// there were.
+// there were. It skips those that are committing, whose rows would become visible before a standby has them.
 func (d *DB) EndTransactions(ctx context.Context, process ownership.Process) (ended int, err error) {
 	err = d.QueryRowContext(ctx, `SELECT count(*) FILTER (WHERE pg_terminate_backend(pid)) FROM pg_stat_activity
-		WHERE starts_with(application_name, $1) AND pid <> pg_backend_pid() AND xact_start IS NOT NULL`, applicationPrefix(process)).Scan(&ended)
+		WHERE starts_with(application_name, $1) AND pid <> pg_backend_pid() AND xact_start IS NOT NULL
+			AND coalesce(wait_event, '') !~* '^(SyncRep|WAL)'`, applicationPrefix(process)).Scan(&ended)
 	return ended, err
 }
 

@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"strings"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
@@ -15,31 +14,33 @@ import (
 // would also apply to other clients, such as pg_dump, and would remain after the product is removed.
 
 // initSQL makes commits wait for the disk, whatever the default is: a ratchet step undone by a crash would be used
-// twice. It keeps remote_apply, which is stricter. It also returns the timeout that setAfterConnect verifies.
+// twice. It keeps remote_apply, which is stricter. Its first two columns are for applySettings.
 //
 // It also disables JIT compilation, which on large tables adds at least 300 ms to a statement that takes 10 ms.
-const initSQL = `SELECT current_setting('idle_in_transaction_session_timeout'), set_config('synchronous_commit',
-	CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, false),
+const initSQL = `SELECT current_setting('idle_in_transaction_session_timeout'),
+	current_setting('synchronous_standby_names') <> '' AND NOT pg_is_in_recovery(),
+	set_config('synchronous_commit', CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, false),
 	set_config('jit', 'off', false)`
+
+// watchClientSQL makes the server abort a statement whose connection has closed, in place of a cancel request (replicated.go). Before
+// Postgres 14, and on Windows, the server rejects the setting and runs such a statement to its end.
+const watchClientSQL = `DO $$ BEGIN SET client_connection_check_interval = '100ms';
+	EXCEPTION WHEN undefined_object OR invalid_parameter_value THEN END $$`
 
 // errSettingsDropped means that settings are dropped by a pooler that was added after the store was opened.
 var errSettingsDropped = errors.New("the connection's settings are not in effect")
 
-// setAfterConnect makes new connections run the setup statements and then initSQL, and verifies that the settings are
-// in effect.
-func setAfterConnect(c *pgx.ConnConfig, setup []string) {
-	query := strings.Join(append(setup, initSQL), ";")
-	want := fmt.Sprintf("%dms", deadPeerTimeout.Milliseconds())
-	c.AfterConnect = func(ctx context.Context, conn *pgconn.PgConn) error {
-		results, err := conn.Exec(ctx, query).ReadAll()
-		if err != nil {
-			return err
-		}
-		if got := string(results[len(results)-1].Rows[0][0]); got != want {
-			return fmt.Errorf("%w: idle_in_transaction_session_timeout is %s", errSettingsDropped, got)
-		}
-		return nil
+// applySettings runs the setup statements and the store's own on a new connection, and verifies that the settings are in effect. It
+// reports whether the server's commits wait for a standby.
+func applySettings(ctx context.Context, conn *pgconn.PgConn, setup []string) (synchronous bool, err error) {
+	row, err := queryRow(ctx, conn, strings.Join(append(setup, watchClientSQL, initSQL), ";"))
+	if err != nil {
+		return false, err
 	}
+	if row[0] != fmt.Sprintf("%dms", deadPeerTimeout.Milliseconds()) {
+		return false, fmt.Errorf("%w: idle_in_transaction_session_timeout is %s", errSettingsDropped, row[0])
+	}
+	return row[1] == "t", nil
 }
 
 // ResetRole removes the timeouts that release 700ff08 set for the database role. It keeps values that an operator has

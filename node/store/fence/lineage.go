@@ -3,11 +3,7 @@ package fence
 import (
 	"context"
 	_ "embed"
-	"errors"
-	"slices"
 	"strings"
-
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
@@ -29,21 +25,14 @@ var (
 // to change.
 type lineage struct{ identity, newGeneration, put, poll string }
 
-const (
-	currentSystemID = "(SELECT system_identifier::text FROM pg_control_system())"
-	// currentTimeline comes from the WAL position. pg_control_checkpoint would show a promotion only after the next
-	// checkpoint.
-	currentTimeline = "('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint"
-)
-
 // newLineage returns the statements for a database that reveals its system identifier, its timeline, both or neither.
 func newLineage(system, timeline bool) lineage {
 	var hidden []string
 	if !system {
-		hidden = append(hidden, currentSystemID, "system_id")
+		hidden = append(hidden, database.SystemIDSQL, "system_id")
 	}
 	if !timeline {
-		hidden = append(hidden, currentTimeline, "timeline")
+		hidden = append(hidden, database.TimelineSQL, "timeline")
 	}
 	replace := strings.NewReplacer(hidden...).Replace
 	return lineage{
@@ -60,33 +49,19 @@ func (sqliteDialect) lineage(context.Context, *database.Client) (lineage, error)
 
 // lineage checks whether the server reveals its system identifier and its timeline. Managed servers may hide both.
 func (postgresDialect) lineage(ctx context.Context, db *database.Client) (lineage, error) {
-	reveals := func(what, query string) (bool, error) {
-		var value any
-		err := db.QueryRow(ctx, query).Scan(&value)
-		if err != nil && isHidden(err) {
-			db.Logger.Warn("cannot identify the database; a failover or a switch to another database will not be detected",
-				"what", what, "err", err)
-			return false, nil
-		}
-		return err == nil, err
-	}
-	system, err := reveals("system identifier", "SELECT "+currentSystemID)
+	current, err := db.Pool.Lineage(ctx)
 	if err != nil {
 		return lineage{}, err
 	}
-	timeline, err := reveals("timeline", "SELECT "+currentTimeline)
-	return newLineage(system, timeline), err
-}
 
-// isHidden reports whether a query failed because this role lacks the privilege, or because the server doesn't support
-// the function.
-func isHidden(err error) bool {
-	var e *pgconn.PgError
-	return errors.As(err, &e) && slices.Contains([]string{
-		"42501", // insufficient_privilege
-		"42883", // undefined_function
-		"0A000", // feature_not_supported
-	}, e.Code)
+	hasSystem := current.System != ""
+	hasTimeline := current.Timeline != 0
+	for what, revealed := range map[string]bool{"system identifier": hasSystem, "timeline": hasTimeline} {
+		if !revealed {
+			db.Logger.Warn("cannot identify the database; a failover or a switch to another database will not be detected", "what", what)
+		}
+	}
+	return newLineage(hasSystem, hasTimeline), nil
 }
 
 // PutLineage records the lineage of the current database, provided that the identity row still holds recorded. If the

@@ -106,7 +106,9 @@ func (a *app) establishSecrets(ctx context.Context) (err error) {
 func (a *app) bind(ctx context.Context) error {
 	if a.binding == nil {
 		identity := keyedIdentity{a.store.Identity, a.store.Keyring, a.fail}
-		a.binding = &liveness.Binding{Etcd: a.etcd, Store: identity, Log: a.opts.Log, Metrics: a.leaseMetrics}
+		a.binding = &liveness.Binding{
+			Etcd: a.etcd, Store: identity, ChooseHost: a.store.DB.Pool.ChooseHost, Log: a.opts.Log, Metrics: a.leaseMetrics,
+		}
 		a.recovery = localRecovery{others: a.store.DB.OtherNodes, wait: a.opts.Timing.Failover(), newGeneration: func(ctx context.Context) error {
 			_, err := a.store.Identity.NewGeneration(ctx)
 			return err
