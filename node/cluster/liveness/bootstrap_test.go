@@ -266,3 +266,24 @@ func TestRule13StoreFailover(t *testing.T) {
 	f.stored.Recorded = ownership.Lineage{} // as written by a version without lineages
 	want("upgraded", 2, 1)
 }
+
+func TestRule13NodeLeavesAFormerPrimary(t *testing.T) {
+	f := &identityFakes{revision: 1, stored: fence.IdentityRecord{Current: ownership.Lineage{System: "d", Timeline: 1}}}
+	b := &Binding{Etcd: f, Store: f, Log: slog.New(slog.DiscardHandler), Metrics: NewMetrics(prometheus.NewRegistry())}
+	wantBind := func(want error) {
+		t.Helper()
+		if _, err := b.Bind(t.Context()); !errors.Is(err, want) {
+			t.Fatalf("got %v, want %v", err, want)
+		}
+	}
+	wantBind(nil)
+	former := f.stored
+	f.stored.Current.Timeline = 2
+	wantBind(nil)
+	promoted := f.stored
+
+	f.stored = former
+	b.ChooseHost = func(context.Context) { f.stored = promoted }
+	wantBind(ownership.ErrOldStore)
+	wantBind(nil)
+}

@@ -129,6 +129,8 @@ func (l *Leaser) request(ctx context.Context) (*ownership.Lease, int64, error) {
 	if err != nil {
 		return nil, 0, err
 	}
+	l.forgetLossesBefore(id.Generation)
+
 	ctx, cancel := context.WithTimeout(ctx, l.Timing.TTL-l.Timing.Margin)
 	defer cancel()
 	if err := l.revokePending(ctx); err != nil {

@@ -157,6 +157,20 @@ func TestRule8NodeRestsAfterThreeLosses(t *testing.T) {
 	})
 }
 
+func TestRule13FailoversDoNotMakeANodeRest(t *testing.T) {
+	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {
+		for generation := int64(2); generation <= 4; generation++ {
+			l.Binding.Store(&livenesstest.Binding{Generation: generation})
+			l.Recheck(t.Context())
+			time.Sleep(3 * time.Second)
+		}
+
+		if token := l.Own(t, 5).Hold.Token(); token.Generation != 4 {
+			t.Errorf("the account runs with token %s, want generation 4", token)
+		}
+	})
+}
+
 // A node rests to leave accounts to more stable nodes. If no other node takes accounts, it doesn't rest.
 func TestNodeDoesNotRestIfNoOtherIsReady(t *testing.T) {
 	livenesstest.With(t, func(t *testing.T, l *livenesstest.Node) {

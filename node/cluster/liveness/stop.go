@@ -24,6 +24,17 @@ func (l *Leaser) handleLoss(lease *ownership.Lease) {
 	l.mu.Unlock()
 }
 
+// forgetLossesBefore stops counting the leases that were lost in earlier generations. A failover of the store ends the leases of all
+// nodes, so a few of them in a row would otherwise leave all accounts to one node.
+func (l *Leaser) forgetLossesBefore(generation int64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	if generation > l.generation {
+		l.flaps = ownership.NewFlaps(l.Timing)
+	}
+}
+
 // stop ends the sessions on a lease and then revokes it. If the sessions don't end in time, it ends the process, because other
 // nodes are about to own the accounts.
 func (l *Leaser) stop(lease *ownership.Lease) {
