@@ -24,8 +24,10 @@ func (f *fixture) do(n *cluster.Node, method, path string, c ownership.Cliente) 
 }
 
 // doBody sends a request for an account, and validates the response against the OpenAPI document. In the path, the
-// segments N and sender_N stand for the account's ID. A request for account 0 names no account.
-func (f *fixture) doBody(n *cluster.Node, method, path string, c ownership.Cliente, requestBody string) (int, string, error) {
+// segments N and sender_N stand for the account's ID. A request for account 0 names no account. header has names and values.
+func (f *fixture) doBody(
+	n *cluster.Node, method, path string, c ownership.Cliente, requestBody string, header ...string,
+) (int, string, error) {
 	parts := strings.Split(path, "/")
 	for i, part := range parts {
 		if part == "N" || part == "sender_N" {
@@ -38,6 +40,9 @@ func (f *fixture) doBody(n *cluster.Node, method, path string, c ownership.Clien
 	}
 	if c != 0 {
 		request.Header.Set("X-Cliente-Id", c.String())
+	}
+	for pair := range slices.Chunk(header, 2) {
+		request.Header.Set(pair[0], pair[1])
 	}
 	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: testwait.FileTimeout}
 	response, err := client.Do(request)

@@ -128,13 +128,15 @@ func testSessionPooling(t *testing.T, options string) {
 // to configure.
 func TestTransactionPoolingIsRejected(t *testing.T) {
 	t.Parallel()
-	for _, options := range []string{"", ignoreStartupParameters} {
+	for _, options := range []string{"", ignoreStartupParameters, "server_round_robin = 1"} {
 		testTransactionPooling(t, options)
 	}
 }
 
 func testTransactionPooling(t *testing.T, options string) {
 	url := startPooler(t, "transaction", options)
+	openServers(t, url, 3)
+
 	s, err := store.Open(storetest.Context(t), store.Config{URL: url,
 		Process: ownership.Process{Node: "n1", Incarnation: "i1"}, Log: storetest.DiscardLogger})
 	if err == nil {
@@ -154,5 +156,18 @@ func testTransactionPooling(t *testing.T, options string) {
 		pgx.QueryExecModeSimpleProtocol).Scan(&timeout)
 	if err != nil || timeout != "0" {
 		t.Errorf("another client's connection has a timeout of %s, want 0: %v", timeout, err)
+	}
+}
+
+// openServers makes a pooler open n connections to Postgres, and leaves them idle.
+func openServers(t *testing.T, url string, n int) {
+	for range n {
+		conn, err := pgx.Connect(t.Context(), url)
+		storetest.Must(t, err)
+		defer conn.Close(t.Context())
+
+		tx, err := conn.Begin(t.Context())
+		storetest.Must(t, err)
+		defer tx.Rollback(t.Context())
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"strconv"
 	"sync/atomic"
 
 	"github.com/jackc/pgx/v5"
@@ -21,7 +22,7 @@ type connectAttempt struct {
 	hosts    *hostChoice   // nil if the URL has one host
 	setup    []string      // statements that apply the settings that a pooler rejects at startup
 
-	names    map[string]string // host names by IP address
+	names    map[string]string // hosts as the URL names them, by address
 	rejected map[string]error  // results of failed validations, by address
 	accepted atomic.Pointer[pgconn.PgConn]
 }
@@ -48,12 +49,18 @@ func (c Config) beforeConnect(ctx context.Context, conn *pgx.ConnConfig) error {
 	return nil
 }
 
+// lookup records which host each address belongs to, because pgx's other hooks see only addresses.
 func (a *connectAttempt) lookup(ctx context.Context, host string) ([]string, error) {
-	addresses, err := a.original.LookupFunc(ctx, host)
-	for _, address := range addresses {
-		a.names[address] = host
+	ips, err := a.original.LookupFunc(ctx, host)
+	for _, t := range targets(&a.original) {
+		if t.Host != host {
+			continue
+		}
+		for _, ip := range ips {
+			a.names[net.JoinHostPort(ip, strconv.Itoa(int(t.Port)))] = hostName(t)
+		}
 	}
-	return addresses, err
+	return ips, err
 }
 
 // dial connects to a host. Once a connection is accepted, pgx dials again only to cancel a statement, which could expose an unreplicated
@@ -75,7 +82,7 @@ func (a *connectAttempt) validate(ctx context.Context, conn *pgconn.PgConn) erro
 	if err := a.rejected[address]; err != nil {
 		return err
 	}
-	if err := a.prepare(ctx, conn); err != nil {
+	if err := a.prepare(ctx, conn, cmp.Or(a.names[address], address)); err != nil {
 		a.rejected[address] = err
 		return err
 	}
@@ -85,7 +92,7 @@ func (a *connectAttempt) validate(ctx context.Context, conn *pgconn.PgConn) erro
 }
 
 // prepare applies the store's settings to conn, and checks that its server is the current primary and can commit.
-func (a *connectAttempt) prepare(ctx context.Context, conn *pgconn.PgConn) error {
+func (a *connectAttempt) prepare(ctx context.Context, conn *pgconn.PgConn, host string) error {
 	if checkSessionAttrs := a.original.ValidateConnect; checkSessionAttrs != nil {
 		if err := checkSessionAttrs(ctx, conn); err != nil {
 			return err
@@ -104,19 +111,8 @@ func (a *connectAttempt) prepare(ctx context.Context, conn *pgconn.PgConn) error
 	if err != nil {
 		return err
 	}
-	host := a.hostOf(conn)
 	conn.CustomData()[hostKey] = host
 	return a.hosts.accept(host, lineage)
-}
-
-// hostOf returns the host of conn as the URL names it.
-func (a *connectAttempt) hostOf(conn *pgconn.PgConn) string {
-	address := conn.Conn().RemoteAddr().String()
-	ip, port, err := net.SplitHostPort(address)
-	if err != nil {
-		return address // a Unix socket
-	}
-	return net.JoinHostPort(cmp.Or(a.names[ip], ip), port)
 }
 
 // queryRow runs statements without preparing them, and returns the first row of the last one as text.

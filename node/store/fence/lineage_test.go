@@ -10,6 +10,7 @@ import (
 
 	"session-manager/node/ownership"
 	"session-manager/node/store"
+	"session-manager/node/store/database"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/storetest"
 )
@@ -57,6 +58,9 @@ func TestFailover(t *testing.T) {
 		if b, err := s.Identity.ReadIdentity(ctx); err == nil {
 			t.Fatalf("the identity was read from the standby: %+v", b)
 		}
+	}
+	if _, err := fence.OpenIdentityStore(ctx, s.DB); !errors.Is(err, database.ErrStandby) {
+		t.Errorf("a standby was taken for a server that hides its timeline: %v", err)
 	}
 	if err := server.Promote(ctx); err != nil {
 		t.Fatal(err)
@@ -139,5 +143,18 @@ func TestServerThatHidesItsLineageIsUsable(t *testing.T) {
 	}
 	if n := strings.Count(log.String(), "cannot identify the database"); n != 2 {
 		t.Errorf("got %d warnings, want one for each hidden function: %s", n, log.String())
+	}
+}
+
+// Aurora's pg_current_wal_lsn fails with the same code as a standby's.
+func TestServerWithoutAWALPositionIsUsable(t *testing.T) {
+	t.Parallel()
+	url := storetest.NewPostgres(t)
+	storetest.Exec(t, storetest.Open(t, url, "admin"), `CREATE FUNCTION public.pg_current_wal_lsn() RETURNS pg_lsn LANGUAGE plpgsql
+		AS $$ BEGIN RAISE object_not_in_prerequisite_state; END $$`)
+
+	s := storetest.OpenBootstrapped(t, url+"&search_path=public,pg_catalog")
+	if got := storetest.ReadIdentity(t, s).Current; got.System == "" || got.Timeline != 0 {
+		t.Errorf("got %+v, want only a system identifier", got)
 	}
 }
