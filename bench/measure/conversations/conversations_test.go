@@ -34,7 +34,7 @@ func TestConversations(t *testing.T) {
 			t.Errorf("%s: got %v, want none", f.Name, f.Values)
 		}
 	}
-	if ratios != 10 {
-		t.Errorf("got %d ratios, want five for each database", ratios)
+	if ratios != 12 {
+		t.Errorf("got %d ratios, want six for each database", ratios)
 	}
 }
