@@ -31,6 +31,7 @@ func TestFirstCluster(t *testing.T) {
 		commands(t, "cluster.md", "When a machine fails"),
 
 		commands(t, "postgres.md", "Switch over"),
+		awaitSwitchover,
 		sendText("switchover"),
 		awaitStandbys,
 
@@ -46,7 +47,6 @@ func TestFirstCluster(t *testing.T) {
 		`(?m)^node3 +ready +true .* etcd$`,
 		"Account 51 is READY",
 		"Patroni manages Postgres on node3",
-		`Successfully switched over to "node1"`,
 		`shown: .*"hola".*"failover".*"switchover".*"new-etcd".*"restore"`,
 	)
 }
@@ -78,6 +78,7 @@ func TestClusterAdoptsPatroni(t *testing.T) {
 		sendText("adoption"),
 
 		commands(t, "postgres.md", "Switch over"),
+		awaitSwitchover,
 		sendText("switchover"),
 		awaitStandbys,
 	)
@@ -89,12 +90,14 @@ func TestClusterAdoptsPatroni(t *testing.T) {
 		"node2: primary, standbys: node1, node3\n",
 		"Postgres on node2 has data",
 		"set up the primary first",
-		`Successfully switched over to "node1"`,
 		`shown: .*"hola".*"promotion".*"adoption".*"switchover"`,
 	)
 }
 
-const awaitStandbys = `until [ "$(ssh -n root@node2 patronictl list | grep -c 'Quorum Standby | streaming')" = 2 ]; do sleep 1; done`
+const (
+	awaitStandbys   = `until [ "$(ssh -n root@node2 patronictl list | grep -c 'Quorum Standby | streaming')" = 2 ]; do sleep 1; done`
+	awaitSwitchover = `until ssh -n root@node2 patronictl list | grep 'node1 | Leader'; do sleep 1; done`
+)
 
 // sendText returns a command that retries a message until account 51 has sent it, and waits until the recipient has decrypted it.
 func sendText(text string) string {
