@@ -35,7 +35,9 @@ func (l *Leaser) stop(lease *ownership.Lease) {
 		select {
 		case <-ended:
 		case <-limit.C:
-			l.Log.Error("sessions did not end with their lease; exiting to prevent two owners")
+			l.Log.Error("sessions did not end with their lease; exiting to prevent two owners. "+
+				"The usual cause is an overloaded or paused machine: check its CPU load, CPU limit and swapping",
+				"sessions", len(sessions), "limit", l.Timing.Exit)
 			l.Exit()
 			return
 		}
