@@ -5224,7 +5224,7 @@ paths:
       tags: [operator]
       summary: Get the cluster's status
       description: |-
-        Returns every node with its state and number of accounts.
+        Returns every node with its state and number of accounts, and whether the cluster can lose a machine.
 
         Required scope: `operator`.
       responses:
@@ -6763,6 +6763,22 @@ components:
       properties:
         nodes: {type: array, items: {$ref: "#/components/schemas/ClusterNode"}}
         ring: {type: object}
+        redundancy: {$ref: "#/components/schemas/Redundancy"}
+    Redundancy:
+      type: object
+      description: The result of the responding node's latest check, which it repeats about every 10 seconds.
+      required: [survives_machine_loss, problems, expected]
+      properties:
+        survives_machine_loss:
+          type: [boolean, "null"]
+          description: Whether the cluster can lose any one machine. `null` if the database hides its replication, or the node is starting.
+        problems:
+          type: array
+          description: What reduces the redundancy, as sentences whose wording may change.
+          items: {type: string}
+        expected:
+          type: boolean
+          description: Whether the cluster is set up to be redundant. `false` for a single node, and for a database without standbys.
     ClusterNode:
       type: object
       required: [name, state, address, sessions, owned, vouched_by]

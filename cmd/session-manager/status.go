@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
 	"text/tabwriter"
 )
 
@@ -35,6 +36,7 @@ func (c *statusCmd) Run(ctx context.Context, s streams) error {
 		Self     struct {
 			WhatsApp string `json:"whatsapp"` // why WhatsApp is unreachable; empty if it is reachable
 		} `json:"self"`
+		Redundancy *redundancyStatus `json:"redundancy"` // nil if the node is of an older release
 	}
 	if err := c.get(ctx, "/cluster", &cluster); err != nil {
 		return err
@@ -60,7 +62,29 @@ func (c *statusCmd) Run(ctx context.Context, s streams) error {
 	for _, trouble := range cluster.Troubles {
 		fmt.Fprintln(s.out, "TROUBLE on the responding node:", trouble)
 	}
+	if cluster.Redundancy != nil {
+		cluster.Redundancy.print(s.out)
+	}
 	return nil
+}
+
+type redundancyStatus struct {
+	Survives *bool    `json:"survives_machine_loss"`
+	Problems []string `json:"problems"`
+}
+
+func (r redundancyStatus) print(out io.Writer) {
+	verdict := "no"
+	if r.Survives == nil {
+		verdict = "unknown (the database hides its replication, or the node is starting)"
+	} else if *r.Survives {
+		verdict = "yes"
+	}
+
+	fmt.Fprintln(out, "Survives the loss of a machine:", verdict)
+	for _, problem := range r.Problems {
+		fmt.Fprintln(out, "  -", problem)
+	}
 }
 
 type healthCmd struct{ remote }

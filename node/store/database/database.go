@@ -33,6 +33,8 @@ type Config struct {
 	// discover sets these.
 	hosts  *hostChoice
 	pooler bool // Postgres is behind a pooler
+
+	timer statementTimer // set by Open
 }
 
 // DB is a pool of connections to Postgres or SQLite. It opens them on demand.
@@ -45,7 +47,7 @@ type DB struct {
 	Address string // without the password, for messages
 	File    File   // empty for Postgres
 
-	config     Config        // zero for SQLite
+	config     Config
 	pool       *pgxpool.Pool // nil for SQLite
 	otherNodes func(ctx context.Context) ([]string, error)
 	openPolls  func() (*sql.DB, error)
@@ -70,11 +72,13 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	default:
 		return nil, errors.New("invalid store; use postgres://... or sqlite:FILE") // a password could be anywhere in it
 	}
+	cfg.timer = newStatementTimer()
 	db, err := open(cfg)
 	if err != nil {
 		return nil, fmt.Errorf("%w: store %s: %w", ErrMisconfigured, address, err)
 	}
 	db.Address = address
+	db.config = cfg
 	return db, nil
 }
 

@@ -56,6 +56,7 @@ func openPostgres(cfg Config) (*DB, error) {
 	}
 	c.MaxConns = int32(max(conns, 2)) // one holds the migration lock while another migrates
 
+	c.ConnConfig.Tracer = cfg.timer
 	c.BeforeConnect = cfg.beforeConnect
 	c.PrepareConn = func(_ context.Context, conn *pgx.Conn) (bool, error) { return !cfg.hosts.isStale(conn.PgConn()), nil }
 	c.ShouldPing = func(_ context.Context, p pgxpool.ShouldPingParams) bool {
@@ -69,7 +70,7 @@ func openPostgres(cfg Config) (*DB, error) {
 	db := sql.OpenDB(fifoConnector{connector{stdlib.GetPoolConnector(pool)}, pool})
 	db.SetMaxIdleConns(0) // the pool keeps idle connections
 	return &DB{
-		DB: db, Kind: "postgres", pool: pool, config: cfg,
+		DB: db, Kind: "postgres", pool: pool,
 		otherNodes: func(ctx context.Context) ([]string, error) { return connectedNodes(ctx, db, cfg.Process) },
 		openPolls:  func() (*sql.DB, error) { return openPostgresPolls(cfg) },
 		lock:       func(ctx context.Context, fn func() error) error { return advisoryLock(ctx, db, fn) },

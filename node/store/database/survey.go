@@ -12,23 +12,42 @@ import (
 
 // Host is the state of one of the hosts in a Postgres URL.
 type Host struct {
-	Name    string // host:port
-	Err     error  // why the host couldn't be inspected; the other fields are then unknown
-	Standby bool
-	Lineage ownership.Lineage // zero for a standby
+	Name     string // host:port
+	Err      error  // why the host couldn't be inspected; the other fields are then unknown
+	Standby  bool
+	Detached bool // the host is a standby that receives no WAL
+
+	// These are zero for a standby.
+	Lineage     ownership.Lineage
+	Started     string // when the server started
+	Replication Replication
 }
 
 // IsPrimary reports whether the host responded and isn't a standby.
 func (h Host) IsPrimary() bool { return h.Err == nil && !h.Standby }
 
+// IsSamePrimary reports whether both hosts lead to the same primary, as two proxies in front of it do.
+func (h Host) IsSamePrimary(other Host) bool {
+	return h.IsPrimary() && h.Lineage == other.Lineage && h.Started == other.Started
+}
+
+// Survey returns the state of each host in the URL, even while commits hang. It returns nil on SQLite.
+func (d *DB) Survey(ctx context.Context) []Host {
+	if d.Kind != "postgres" {
+		return nil
+	}
+	return survey(ctx, d.config)
+}
+
 // survey inspects all hosts of the URL concurrently, within HostTimeout. It opens its own connections, which don't wait for a standby.
 func survey(ctx context.Context, cfg Config) []Host {
 	pool, err := postgresConfig(cfg)
 	if err != nil {
-		return nil
+		return []Host{{Name: withoutPassword(cfg.URL), Err: err}} // a certificate file may have become unreadable
 	}
 	extractSettings(pool.ConnConfig) // a pooler would reject them
 	pool.ConnConfig.ValidateConnect = nil
+	pool.ConnConfig.DefaultQueryExecMode = pgx.QueryExecModeExec // prepares nothing, because a pooler's mode may still be unknown
 
 	ctx, cancel := context.WithTimeout(ctx, HostTimeout)
 	defer cancel()
@@ -59,7 +78,16 @@ func (h *Host) inspect(ctx context.Context, cfg Config, c *pgx.ConnConfig) error
 	h.Lineage, err = readLineage(ctx, conn.PgConn())
 	if errors.Is(err, ErrStandby) {
 		h.Standby = true
-		return nil
+		h.Detached, err = isDetached(ctx, conn)
+		return err
 	}
+	if err != nil {
+		return err
+	}
+
+	if h.Started, err = readUnlessHidden(ctx, conn.PgConn(), "extract(epoch FROM pg_postmaster_start_time())"); err != nil {
+		return err
+	}
+	h.Replication, err = readReplication(ctx, conn)
 	return err
 }

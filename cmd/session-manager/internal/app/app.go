@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"session-manager/cmd/session-manager/internal/redundancy"
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/etcd/local"
@@ -23,6 +24,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/session"
 	"session-manager/node/store"
+	"session-manager/node/store/database"
 	"session-manager/node/store/usage"
 	"session-manager/ring/gossip"
 	"session-manager/router/keys"
@@ -60,6 +62,7 @@ type app struct {
 	offline    *offlineCounter
 	detector   *takeover.Detector
 	health     *health
+	redundancy *redundancy.Monitor
 	grace      *takeover.Grace
 	directory  *placement.Directory
 
@@ -74,6 +77,7 @@ type app struct {
 	binding        *liveness.Binding // binds etcd and the store to each other
 	recovery       localRecovery     // set together with binding
 	leaseMetrics   *liveness.Metrics
+	storeMetrics   *database.Metrics
 	rejectedValues prometheus.Counter // values that the store rejected
 	usage          *usage.Tracker
 	overviews      overviewCache
@@ -104,6 +108,7 @@ func (a *app) assemble(ctx context.Context, public, peerAddress string) error {
 	a.buildOutbox()
 	a.buildOwnership(public, peerAddress)
 	a.buildPlacement()
+	a.buildMonitoring()
 	return nil
 }
 
@@ -114,7 +119,7 @@ func (a *app) startLoops() {
 	for _, loop := range []func(context.Context){
 		a.placement.Run, a.keeper.Run, a.leaser.Run, a.reconciler.Run, a.rebalancer.Run, a.retention.Run,
 		a.detector.Run, a.health.Run, a.handleReloads, a.dispatcher.Run, a.outbox.Run, a.offline.Run, a.monitorWhatsApp,
-		a.store.Eraser.Run, a.store.Index.Run, a.search.Run, a.watchErasures, a.keepNodeRecord,
+		a.store.Eraser.Run, a.store.Index.Run, a.search.Run, a.watchErasures, a.keepNodeRecord, a.redundancy.Run, a.storeMetrics.Run,
 	} {
 		a.loops.Go(func() { loop(ctx) })
 	}

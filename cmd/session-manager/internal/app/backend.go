@@ -5,6 +5,7 @@ import (
 	"errors"
 	"sync/atomic"
 
+	"session-manager/cmd/session-manager/internal/redundancy"
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/ownership"
@@ -49,7 +50,9 @@ func (b *backend) Reachable() error {
 
 // Cluster returns the body of /cluster.
 func (b *backend) Cluster() any {
-	info := clusterInfo{Nodes: []nodeInfo{}, Ring: ringInfo{Members: []string{}}, Troubles: b.startupTroubles()}
+	info := clusterInfo{
+		Nodes: []nodeInfo{}, Ring: ringInfo{Members: []string{}}, Troubles: b.startupTroubles(), Redundancy: redundancy.Unknown(),
+	}
 	if a := b.app.Load(); a != nil {
 		info = a.clusterInfo()
 	}

@@ -6,6 +6,7 @@ import (
 	"net"
 	"time"
 
+	"session-manager/cmd/session-manager/internal/redundancy"
 	"session-manager/node/account"
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/etcd"
@@ -16,6 +17,7 @@ import (
 	"session-manager/node/lib/tick"
 	"session-manager/node/ownership"
 	"session-manager/node/session"
+	"session-manager/node/store/database"
 	"session-manager/node/store/outbox"
 	"session-manager/node/store/purge"
 	"session-manager/node/store/usage"
@@ -142,6 +144,12 @@ func (a *app) buildPlacement() {
 	})
 	a.health = &health{store: a.store.Probe, log: o.Log, outdated: a.engine.Outdated, onCheck: a.leaser.RecordStoreCheck}
 	a.health.registerMetrics(a.registry)
+}
+
+// buildMonitoring builds the components that only report: on the cluster's redundancy, and on the database.
+func (a *app) buildMonitoring() {
+	a.redundancy = redundancy.NewMonitor(a.redundancyFacts, a.registry, a.opts.Log)
+	a.storeMetrics = database.NewMetrics(a.store.DB.Pool, a.registry)
 }
 
 // retentionStore joins the parts of the store that delete old data.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"session-manager/cmd/session-manager/internal/redundancy"
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/ownership"
@@ -15,8 +16,9 @@ type clusterInfo struct {
 	Nodes []nodeInfo `json:"nodes"`
 	Ring  ringInfo   `json:"ring"`
 	// Troubles lists the problems that the responding node knows of.
-	Troubles []string `json:"troubles"`
-	Self     selfInfo `json:"self"`
+	Troubles   []string          `json:"troubles"`
+	Self       selfInfo          `json:"self"`
+	Redundancy redundancy.Report `json:"redundancy"`
 }
 
 // selfInfo describes the responding node, including details that /readyz and /health hide from unauthenticated callers.
@@ -67,7 +69,9 @@ func (a *app) clusterInfo() clusterInfo {
 		alive[m.Name] = true
 	}
 	info := clusterInfo{
-		Nodes: []nodeInfo{}, Ring: ringInfo{Members: a.placement.RingMembers(), Revision: a.view.Revision()}, Troubles: a.troubles()}
+		Nodes: []nodeInfo{}, Ring: ringInfo{Members: a.placement.RingMembers(), Revision: a.view.Revision()}, Troubles: a.troubles(),
+		Redundancy: a.redundancy.Report(),
+	}
 	for _, m := range a.view.Members() {
 		if text := liveness.Describe(m); text != "" && m.Name != a.opts.Name {
 			info.Troubles = append(info.Troubles, text)
