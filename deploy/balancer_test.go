@@ -37,7 +37,7 @@ type fakeNode struct {
 func newFakeNode(t *testing.T, hanging bool) *fakeNode {
 	n := &fakeNode{hung: make(chan string, 10), release: make(chan struct{})}
 	n.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path != "/readyz" && hanging {
+		if !isProbe(r) && hanging {
 			n.hangs.Store(true)
 			n.hung <- r.Method
 		}
@@ -50,6 +50,8 @@ func newFakeNode(t *testing.T, hanging bool) *fakeNode {
 	t.Cleanup(func() { close(n.release); n.Server.CloseClientConnections(); n.Server.Close() })
 	return n
 }
+
+func isProbe(r *http.Request) bool { return r.URL.Path == "/readyz" || r.URL.Path == "/livez" }
 
 func (n *fakeNode) address() string { return strings.TrimPrefix(n.URL, "http://") }
 
@@ -141,7 +143,7 @@ func TestBalancersForwardLargeUploads(t *testing.T) {
 			t.Parallel()
 			received := make(chan string, 1)
 			n := &fakeNode{Server: httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-				if r.URL.Path == "/readyz" {
+				if isProbe(r) {
 					return
 				}
 				size, _ := io.Copy(io.Discard, r.Body)
@@ -236,7 +238,7 @@ func TestHAProxyAbortsSendsToHungNode(t *testing.T) {
 	bad, other := newFakeNode(t, true), newFakeNode(t, true)
 	addr := startBalancer(t, "haproxy", bad, other)
 	code, body := roundTrip(addr, http.MethodPost, "/send")
-	if code == http.StatusOK || strings.Contains(body, "Timeout") {
+	if code != http.StatusBadGateway { // a 503 would say that the request had no effect
 		t.Errorf("%d %s", code, body)
 	}
 	if n := len(bad.hung) + len(other.hung); n != 1 {
@@ -256,7 +258,7 @@ func TestBalancersDoNotRetryWrites(t *testing.T) {
 				var nodes []*fakeNode
 				for range 2 {
 					n := &fakeNode{Server: httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
-						if r.URL.Path != "/readyz" {
+						if !isProbe(r) {
 							sent.Add(1)
 							panic(http.ErrAbortHandler) // closes the connection
 						}
