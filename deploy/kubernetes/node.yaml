@@ -27,6 +27,14 @@ spec:
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
           labelSelector: {matchLabels: {app.kubernetes.io/component: node}}
+      # Prefer different zones. A second spread constraint would turn off the first on machines without a zone label.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector: {matchLabels: {app.kubernetes.io/component: node}}
       containers:
         - name: node
           image: session-manager
