@@ -68,6 +68,33 @@ groups:
           summary: "The {{ $labels.port }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           row: Certificate expires soon
 
+      # Ten minutes leave time for a reboot.
+      - alert: SessionManagerRedundancyLost
+        expr: count by (job) (session_manager_survives_machine_loss == 0 and session_manager_redundancy_expected == 1) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster would not survive the loss of a machine; run session-manager status"
+          row: Redundancy is lost
+      - alert: SessionManagerAsynchronousReplication
+        expr: >-
+          max by (job) (session_manager_redundancy_problems{kind="asynchronous"}) > 0 and
+          max by (job) (session_manager_redundancy_expected) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Postgres replicates asynchronously, so a failover can lose messages and encryption keys"
+          row: Postgres replicates asynchronously
+      - alert: SessionManagerTwoPrimaries
+        expr: >-
+          max by (job) (session_manager_redundancy_problems{kind="primaries"}) > 0 and
+          max by (job) (session_manager_redundancy_expected) == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Two Postgres hosts accept writes"
+          row: Two Postgres hosts accept writes
+
       - alert: SessionManagerAccountsWithoutOwner
         expr: max by (job) (session_manager_clientes_unowned) > 0
         for: 5m

@@ -74,6 +74,7 @@ func TestCommandsManageAnAccount(t *testing.T) {
 	expect(0, `Phone: +5491100000051\n`, "accounts", "show", "51")
 	expect(0, `"cliente_id": 51`, "accounts", "show", "51", "--json")
 	expect(0, `^\{\n  "nodes": \[`, "status", "--json")
+	eventually(`\nSurvives the loss of a machine: no\n  - This is a single node`, "status")
 
 	var picture bytes.Buffer
 	if err := png.Encode(&picture, image.NewGray(image.Rect(0, 0, 8, 8))); err != nil {

@@ -206,3 +206,50 @@ tests:
             exp_annotations:
               summary: "Webhook events that became dead letters in the last hour: 60"
               row: "Dead letters"
+
+  - name: a reboot, a single node and a managed database raise no alert about redundancy
+    interval: 1m
+    input_series:
+      - {series: 'session_manager_survives_machine_loss{job="reboot", instance="n1"}', values: 1x10 0x6 1x20}
+      - {series: 'session_manager_redundancy_expected{job="reboot", instance="n1"}', values: 1x30}
+      - {series: 'session_manager_redundancy_problems{job="reboot", instance="n1", kind="asynchronous"}', values: 0x30}
+      - {series: 'session_manager_redundancy_problems{job="reboot", instance="n1", kind="primaries"}', values: 0x14 1 0x15}
+      - {series: 'session_manager_survives_machine_loss{job="single", instance="n1"}', values: 0x30}
+      - {series: 'session_manager_redundancy_expected{job="single", instance="n1"}', values: 0x30}
+      - {series: 'session_manager_redundancy_problems{job="single", instance="n1", kind="asynchronous"}', values: 1x30}
+      - {series: 'session_manager_survives_machine_loss{job="managed", instance="n1"}', values: NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN}
+      - {series: 'session_manager_redundancy_expected{job="managed", instance="n1"}', values: 1x30}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS{alertstate="firing"}[30m])', eval_time: 30m}
+
+  - name: redundancy stays lost while the nodes restart in turn
+    interval: 1m
+    input_series:
+      - {series: 'session_manager_survives_machine_loss{job="session-manager", instance="n1"}', values: 0x24 NaN 0x5}
+      - {series: 'session_manager_redundancy_expected{job="session-manager", instance="n1"}', values: 1x24 0 1x5}
+      - {series: 'session_manager_survives_machine_loss{job="session-manager", instance="n2"}', values: 0x26 NaN 0x3}
+      - {series: 'session_manager_redundancy_expected{job="session-manager", instance="n2"}', values: 1x26 0 1x3}
+      - {series: 'session_manager_redundancy_problems{job="session-manager", instance="n1", kind="asynchronous"}', values: 1x30}
+      - {series: 'session_manager_redundancy_problems{job="session-manager", instance="n1", kind="primaries"}', values: 1x30}
+    alert_rule_test:
+      - alertname: SessionManagerRedundancyLost
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: session-manager}
+            exp_annotations:
+              summary: "The cluster would not survive the loss of a machine; run session-manager status"
+              row: "Redundancy is lost"
+      - alertname: SessionManagerAsynchronousReplication
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: session-manager}
+            exp_annotations:
+              summary: "Postgres replicates asynchronously, so a failover can lose messages and encryption keys"
+              row: "Postgres replicates asynchronously"
+      - alertname: SessionManagerTwoPrimaries
+        eval_time: 30m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: session-manager}
+            exp_annotations:
+              summary: "Two Postgres hosts accept writes"
+              row: "Two Postgres hosts accept writes"

@@ -32,6 +32,8 @@ export default {
   "Its accounts will move to other nodes without losing data. It won't accept accounts until you return it to service.":
     "Sus cuentas pasarán a otros nodos sin perder datos. No aceptará cuentas hasta que lo vuelvas a poner en servicio.",
   "Last seen": "Visto por última vez",
+  "Losing a machine now could stop all accounts or lose data.":
+    "Perder un servidor ahora podría detener todas las cuentas o causar una pérdida de datos.",
   "Neither etcd nor the database confirms the node's lease, so it has stopped its accounts. It resumes automatically.":
     "El nodo detuvo sus cuentas porque ni etcd ni la base de datos confirman su concesión. Se reanudará automáticamente.",
   "No activity since you opened this page. Account moves and failovers will appear here.":
@@ -40,6 +42,8 @@ export default {
   "Nodes": "Nodos",
   "Nodes: {nodes}. Running accounts: {accounts}.": "Nodos: {nodes}. Cuentas activas: {accounts}.",
   "Raise the limit or add nodes.": "Aumenta el límite o agrega nodos.",
+  "Redundancy is lost": "Se perdió la redundancia",
+  "Redundancy is unknown.": "Se desconoce si hay redundancia.",
   "Repair etcd. The log and /cluster show the cause.": "Repara etcd. El registro y /cluster muestran la causa.",
   "Requests for new accounts return 503 immediately. The node retries at least every 5 s.":
     "Las solicitudes de cuentas nuevas reciben un 503 de inmediato. El nodo reintenta al menos cada 5 s.",
@@ -47,9 +51,12 @@ export default {
   "Return to service": "Poner en servicio",
   "Share of accounts on {node}": "Proporción de cuentas en {node}",
   "State": "Estado",
+  "The cluster can lose any one machine.": "El clúster tolera la pérdida de cualquiera de sus servidores.",
   "The cluster is healthy.": "El clúster funciona correctamente.",
   "The cluster's status is unknown.": "Se desconoce el estado del clúster.",
   "The database didn't respond.": "La base de datos no respondió.",
+  "The database hides its replication, or this node is starting.":
+    "La base de datos oculta su replicación o este nodo se está iniciando.",
   "The database is read-only or full, or its synchronous standby is down. Sending resumes when it accepts writes again.":
     "La base de datos está llena, es de solo lectura o perdió su réplica síncrona. Los envíos se reanudarán cuando acepte escrituras.",
   "The node checks for a newer version every 10 minutes and on SIGHUP.":
@@ -64,6 +71,7 @@ export default {
   "This node": "Este nodo",
   "This node isn't responding, so what you see may be out of date.":
     "Este nodo no responde, así que lo que ves puede estar desactualizado.",
+  "This setup wouldn't survive the loss of a machine.": "Esta instalación no toleraría la pérdida de un servidor.",
   "Two nodes have the same --node-name. Rename one.": "Dos nodos tienen el mismo --node-name. Cambia el nombre de uno.",
   "{node} can't reach WhatsApp: {why}": "{node} no puede conectarse a WhatsApp: {why}",
   "{node} can't reach etcd": "{node} no puede conectarse a etcd",

@@ -53,5 +53,20 @@ function Health({status: {cluster, missing, missingError}, isStale}) {
     ${!isStale && !missingError && !problems.length && html`<${Notice} tone="good" title=${t("The cluster is healthy.")}>
       ${t("Nodes: {nodes}. Running accounts: {accounts}.", {nodes: cluster.nodes.length, accounts})}
     <//>`}
+    ${!isStale && cluster.redundancy && html`<${Redundancy} report=${cluster.redundancy} />`}
   </div>`;
+}
+
+/** Redundancy shows the verdict, unless problemsOf has reported it. @param {{report: import("#api").Redundancy}} props */
+function Redundancy({report: {survives_machine_loss: survives, expected, problems}}) {
+  const details = problems.length > 0 && html`<p lang="en">${problems.join(" ")}</p>`;
+  if (survives === null) {
+    return html`<${Notice} title=${t("Redundancy is unknown.")}>
+      ${t("The database hides its replication, or this node is starting.")}${details}
+    <//>`;
+  }
+  if (survives) {
+    return html`<${Notice} tone=${details ? "warn" : "good"} title=${t("The cluster can lose any one machine.")}>${details}<//>`;
+  }
+  return expected ? null : html`<${Notice} title=${t("This setup wouldn't survive the loss of a machine.")}>${details}<//>`;
 }

@@ -7,6 +7,7 @@ const advice = {
   whatsapp: t("Check the connection from this machine to web.whatsapp.com on port 443, or to --proxy."),
   resting:
     t("It accepts no accounts for a minute, and for longer after each further loss. Check the node's load and its connection to etcd."),
+  redundancy: t("Losing a machine now could stop all accounts or lose data."),
   full: t("Raise the limit or add nodes."),
 };
 
@@ -48,5 +49,8 @@ export function problemsOf(cluster, missing) {
   const {name: node, ready, reason, whatsapp} = cluster.self;
   if (whatsapp) add(t("{node} can't reach WhatsApp: {why}", {node, why: whatsapp}), advice.whatsapp);
   if (!ready && !cluster.troubles.length) add(t("{node} is not ready: {why}", {node, why: reason}));
+  if (cluster.redundancy?.expected && cluster.redundancy.survives_machine_loss === false) {
+    add(t("Redundancy is lost"), `${advice.redundancy} ${cluster.redundancy.problems.join(" ")}`);
+  }
   return all;
 }
