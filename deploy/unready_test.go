@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"session-manager/bench/testkit/ports"
 	"session-manager/node/lib/testwait"
 )
 
@@ -16,12 +17,16 @@ import (
 type failingNode struct {
 	fakeNode
 	unready atomic.Bool
+	dead    atomic.Bool
 	probes  atomic.Int32 // failed ones
 }
 
 func newFailingNode(t *testing.T, name string) *failingNode {
 	n := &failingNode{fakeNode: fakeNode{hung: make(chan string, 10), release: make(chan struct{})}}
 	n.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if n.dead.Load() {
+			panic(http.ErrAbortHandler)
+		}
 		if r.URL.Query().Has("hold") {
 			n.hung <- r.Method
 			select {
@@ -96,9 +101,12 @@ func TestHAProxyRespondsWithJSONIfNoNodeRuns(t *testing.T) {
 	t.Parallel()
 	n := newFailingNode(t, "a")
 	haproxy := startBalancer(t, "haproxy", &n.fakeNode)
-	n.Close()
+	n.dead.Store(true)
+	closed, err := ports.Reserve(ports.Loopback)
+	must(t, err)
+	t.Cleanup(closed.Close)
 
-	for _, addr := range []string{startClusterProxy(t, "51 a\n", n.URL, n.URL), haproxy} {
+	for _, addr := range []string{startClusterProxy(t, "51 a\n", closed.Address(), closed.Address()), haproxy} {
 		testwait.Eventually(t, "a JSON error", func() bool {
 			return strings.HasPrefix(summarize(addr, "GET /status"), `503 [1] {"error":true,"code":"NOT_READY"`)
 		})
