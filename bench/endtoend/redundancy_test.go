@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chromedp/chromedp"
+
 	"session-manager/bench/testkit/balancer"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/ports"
@@ -31,7 +33,7 @@ func TestRedundancyFollowsTheCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	f := startCluster(t, 1, cluster.Options{Nodes: 2, Etcd: 3, Store: postgres.ClusterURL(primary, standby, lost)})
+	f := startCluster(t, 0, cluster.Options{Nodes: 2, Etcd: 3, Store: postgres.ClusterURL(primary, standby, lost)})
 	n := f.Nodes()[0]
 	f.waitBody(0, "/metrics", `redundancy_problems{kind="asynchronous"} 1`)
 	testwait.Eventually(t, "a warning", func() bool { return strings.Contains(n.Log(), "replicates asynchronously") })
@@ -56,16 +58,17 @@ func TestRedundancyFollowsTheCluster(t *testing.T) {
 	url := f.startHAProxy()
 	primary.Kill()
 	f.waitBody(0, "/cluster", primary.Address()+" is unreachable", `"ready":false`)
+	b.run(chromedp.Navigate(url + "/#/cluster"))
+	b.waitText("health", "No Postgres primary")
 	if out := f.runCLI("status", "--url", url); !strings.Contains(out, primary.Address()+" is unreachable") {
 		t.Errorf("status doesn't name the primary:\n%s", out)
 	}
-	for path, want := range map[string]int{"/": http.StatusOK, "/sessions": http.StatusServiceUnavailable} {
-		resp, err := http.Get(url + path)
-		f.must(err)
-		resp.Body.Close()
-		if resp.StatusCode != want || want != http.StatusOK && (resp.Header.Get("Retry-After") == "" || resp.Header.Get("X-Request-Id") == "") {
-			t.Errorf("%s: got %s with %v, want %d from a node", path, resp.Status, resp.Header, want)
-		}
+
+	resp, err := http.Get(url + "/sessions")
+	f.must(err)
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusServiceUnavailable || resp.Header.Get("Retry-After") == "" || resp.Header.Get("X-Request-Id") == "" {
+		t.Errorf("got %s with %v, want a node's 503", resp.Status, resp.Header)
 	}
 }
 

@@ -49,7 +49,7 @@ function Health({status: {cluster, missing, missingError}, isStale}) {
       ${t("This node isn't responding, so what you see may be out of date.")}
     <//>`}
     ${missingError && !isStale && html`<${Notice} tone="warn" title=${t("Can't check for missing nodes.")}>${missingError}<//>`}
-    ${problems.map(p => html`<${Notice} key=${p.title} tone="bad" title=${p.title}><p>${p.advice}</p><//>`)}
+    ${problems.map(p => html`<${Notice} key=${p.title} tone="bad" title=${p.title}><p>${p.advice}</p><${Causes} causes=${p.causes} /><//>`)}
     ${!isStale && !missingError && !problems.length && html`<${Notice} tone="good" title=${t("The cluster is healthy.")}>
       ${t("Nodes: {nodes}. Running accounts: {accounts}.", {nodes: cluster.nodes.length, accounts})}
     <//>`}
@@ -57,16 +57,21 @@ function Health({status: {cluster, missing, missingError}, isStale}) {
   </div>`;
 }
 
+/** Causes lists sentences from the node, which aren't translated. @param {{causes?: string[]}} props */
+function Causes({causes}) {
+  return causes?.length ? html`<ul class="cluster-causes" lang="en">${causes.map(text => html`<li>${text}</li>`)}</ul>` : null;
+}
+
 /** Redundancy shows the verdict, unless problemsOf has reported it. @param {{report: import("#api").Redundancy}} props */
 function Redundancy({report: {survives_machine_loss: survives, expected, problems}}) {
-  const details = problems.length > 0 && html`<p lang="en">${problems.join(" ")}</p>`;
+  const details = html`<${Causes} causes=${problems} />`;
   if (survives === null) {
     return html`<${Notice} title=${t("Redundancy is unknown.")}>
       ${t("The database hides its replication, or this node is starting.")}${details}
     <//>`;
   }
   if (survives) {
-    return html`<${Notice} tone=${details ? "warn" : "good"} title=${t("The cluster can lose any one machine.")}>${details}<//>`;
+    return html`<${Notice} tone=${problems.length ? "warn" : "good"} title=${t("The cluster can lose any one machine.")}>${details}<//>`;
   }
   return expected ? null : html`<${Notice} title=${t("This setup wouldn't survive the loss of a machine.")}>${details}<//>`;
 }

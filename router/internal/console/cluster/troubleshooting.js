@@ -29,7 +29,7 @@ const troubles = [
 /**
  * problemsOf returns the cluster's problems with advice, starting with the nodes that are down.
  * @param {import("./status.js").Cluster | null | undefined} cluster @param {import("#api").MissingNode[]} missing
- * @returns {{title: string, advice: string, since?: string}[]}
+ * @returns {{title: string, advice: string, since?: string, causes?: string[]}[]}
  */
 export function problemsOf(cluster, missing) {
   /** @param {string} node @param {string} [since] */
@@ -50,7 +50,7 @@ export function problemsOf(cluster, missing) {
   if (whatsapp) add(t("{node} can't reach WhatsApp: {why}", {node, why: whatsapp}), advice.whatsapp);
   if (!ready && !cluster.troubles.length) add(t("{node} is not ready: {why}", {node, why: reason}));
   if (cluster.redundancy?.expected && cluster.redundancy.survives_machine_loss === false) {
-    add(t("Redundancy is lost"), `${advice.redundancy} ${cluster.redundancy.problems.join(" ")}`);
+    all.push({title: t("Redundancy is lost"), advice: advice.redundancy, causes: cluster.redundancy.problems});
   }
   return all;
 }
