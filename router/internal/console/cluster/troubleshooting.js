@@ -7,6 +7,7 @@ const advice = {
   whatsapp: t("Check the connection from this machine to web.whatsapp.com on port 443, or to --proxy."),
   resting:
     t("It accepts no accounts for a minute, and for longer after each further loss. Check the node's load and its connection to etcd."),
+  redundancy: t("Losing a machine now could stop all accounts or lose data."),
   full: t("Raise the limit or add nodes."),
 };
 
@@ -28,7 +29,7 @@ const troubles = [
 /**
  * problemsOf returns the cluster's problems with advice, starting with the nodes that are down.
  * @param {import("./status.js").Cluster | null | undefined} cluster @param {import("#api").MissingNode[]} missing
- * @returns {{title: string, advice: string, since?: string}[]}
+ * @returns {{title: string, advice: string, since?: string, causes?: string[]}[]}
  */
 export function problemsOf(cluster, missing) {
   /** @param {string} node @param {string} [since] */
@@ -48,5 +49,8 @@ export function problemsOf(cluster, missing) {
   const {name: node, ready, reason, whatsapp} = cluster.self;
   if (whatsapp) add(t("{node} can't reach WhatsApp: {why}", {node, why: whatsapp}), advice.whatsapp);
   if (!ready && !cluster.troubles.length) add(t("{node} is not ready: {why}", {node, why: reason}));
+  if (cluster.redundancy?.expected && cluster.redundancy.survives_machine_loss === false) {
+    all.push({title: t("Redundancy is lost"), advice: advice.redundancy, causes: cluster.redundancy.problems});
+  }
   return all;
 }
