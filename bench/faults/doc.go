@@ -3,7 +3,7 @@
 //
 // This package selects and runs the scenarios. Package harness sets up and checks each cluster; start reading there.
 // The scenarios themselves are under internal, in one package per subject: nodes, outages, overload, messages,
-// outbox and accounts.
+// outbox, accounts and nemesis.
 //
 // The evidence comes from the clients, the emulator, a webhook receiver and an audit inside Postgres. The nodes get
 // only the requests that a client would make.

@@ -192,6 +192,23 @@ func TestCutOffNodesLoseTheirAccounts(t *testing.T) {
 	}
 }
 
+// Nothing that was acknowledged is lost, duplicated or forked while overlapping faults strike three machines. Each run has a new seed.
+func TestNemesis(t *testing.T) {
+	testbin.Slow(t)
+	testbin.Require(t, "patroni", "patroni")
+	if !harness.InNamespace() {
+		runInNamespace(t, 15*time.Minute)
+		return
+	}
+
+	r := runSlow(t, "nemesis", harness.Options{For: 3 * time.Minute, PatroniConfig: "../../deploy/patroni/patroni.yml"})
+	for _, name := range []string{"faults while messages flowed", "messages with an event", "items", "cancellations with 200", "opt-outs"} {
+		if r.figure(t, name) == 0 {
+			t.Errorf("no %s: %s", name, r)
+		}
+	}
+}
+
 func TestChecksDetectPlantedViolations(t *testing.T) {
 	testbin.Slow(t)
 	o := harness.Options{BinDir: built.Dir(t), Out: &bytes.Buffer{}}.WithDefaults(harness.Options{Clientes: 2, Rate: 20})

@@ -32,7 +32,7 @@ func About(name string) string { return scenarios[name].About }
 func Run(ctx context.Context, o harness.Options) error {
 	names := strings.Split(o.Scenario, ",")
 	if o.Scenario == "all" {
-		names = Names()
+		names = slices.DeleteFunc(Names(), func(name string) bool { return scenarios[name].MustFail })
 	}
 	for _, name := range names {
 		if _, ok := scenarios[name]; !ok {
@@ -98,7 +98,13 @@ func Measure(ctx context.Context, name string, o harness.Options) *harness.Resul
 		o.Dir = filepath.Join(o.Dir, name) // nodes reject an etcd that belongs to another scenario's store
 	}
 	r := &harness.Result{Scenario: name, Started: time.Now()}
-	err := func() error {
+	temporary := s.KeepsHistory && o.Dir == ""
+	err := func() (err error) {
+		if temporary {
+			if o.Dir, err = os.MkdirTemp("", name+"-"); err != nil {
+				return err
+			}
+		}
 		var args []string
 		if s.NodeArgs != nil {
 			args = s.NodeArgs(o)
@@ -115,6 +121,12 @@ func Measure(ctx context.Context, name string, o harness.Options) *harness.Resul
 	}()
 	if err != nil {
 		r.Err = err.Error()
+	}
+
+	if s.KeepsHistory && r.Failed() {
+		r.Notes = append(r.Notes, fmt.Sprintf("failed with --seed %d; the history, logs and data are in %s", o.Seed, o.Dir))
+	} else if temporary {
+		_ = os.RemoveAll(o.Dir) // leftovers don't change the result
 	}
 	r.Took = time.Since(r.Started).Seconds()
 	return r

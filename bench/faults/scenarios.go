@@ -6,6 +6,7 @@ import (
 	"session-manager/bench/faults/harness"
 	"session-manager/bench/faults/internal/accounts"
 	"session-manager/bench/faults/internal/messages"
+	"session-manager/bench/faults/internal/nemesis"
 	"session-manager/bench/faults/internal/nodes"
 	"session-manager/bench/faults/internal/outages"
 	"session-manager/bench/faults/internal/outbox"
@@ -14,7 +15,7 @@ import (
 
 // subjects lists the scenarios of each subject. Their names are unique across all subjects.
 var subjects = []map[string]harness.Scenario{
-	accounts.Scenarios, messages.Scenarios, nodes.Scenarios, outages.Scenarios, outbox.Scenarios, overload.Scenarios,
+	accounts.Scenarios, messages.Scenarios, nemesis.Scenarios, nodes.Scenarios, outages.Scenarios, outbox.Scenarios, overload.Scenarios,
 }
 
 // scenarios holds all scenarios by name.

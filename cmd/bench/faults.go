@@ -33,6 +33,7 @@ type faultsCommand struct {
 	Runs     int           `default:"1" help:"${runs}"`
 	Busy     int           `help:"Number of busy-loop processes that compete for the CPU."`
 	Seed     uint64        `help:"Random seed. Default: derived from the clock and included in the results."`
+	Patroni  string        `name:"patroni-config" default:"deploy/patroni/patroni.yml" type:"path" help:"Patroni's configuration file."`
 }
 
 // Run runs the scenarios, re-executing itself in new namespaces if one of them needs that.
@@ -49,7 +50,7 @@ func (c *faultsCommand) Run(ctx context.Context) error {
 	o := harness.Options{
 		Scenario: strings.ReplaceAll(c.Scenario, " ", ""), BinDir: c.BinDir, Dir: c.Dir, Out: os.Stdout, File: c.Out, Verbose: c.Verbose,
 		Clientes: c.Clientes, Rate: c.Rate, For: c.For, Rounds: c.Rounds, PauseMin: c.PauseMin, PauseMax: c.PauseMax, Start: c.Start,
-		Seed: c.Seed,
+		Seed: c.Seed, PatroniConfig: c.Patroni,
 		Many: c.Many, Size: c.Size, Form: upload.Form(c.Form), Every: c.Every, Runs: c.Runs, Busy: c.Busy,
 	}
 	if faults.NeedsNamespaces(o) && !harness.InNamespace() {

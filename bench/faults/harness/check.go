@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"session-manager/bench/testkit"
+	"session-manager/bench/testkit/receiver"
 	"session-manager/bench/testkit/workload"
 )
 
@@ -93,6 +94,27 @@ func (fx *Fixture) checkReferee(ctx context.Context, r *Result, maxOverlaps int)
 	}
 	r.NoteAll("emulator violation: %s", violations)
 	return nil
+}
+
+// CheckEvents waits for up to the timeout until every message of a stopped load has reached a webhook, and records the events that were
+// lost, duplicated or forged. It leaves their order to the caller, because some failures of an endpoint may change it.
+func (fx *Fixture) CheckEvents(ctx context.Context, r *Result, l *workload.Load, hook *receiver.Receiver,
+	timeout time.Duration) receiver.Findings {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	all := workload.IDs(slices.Concat(l.Incoming(), l.Outgoing()))
+	lost := hook.Await(ctx, all)
+
+	f := hook.Findings()
+	r.Record("messages with an event", float64(len(all)-len(lost)), "")
+	r.RequireNone("messages without an event", lost)
+	r.RequireNone("messages with duplicated events", f.Duplicated)
+	r.RequireNone("sequence numbers used twice", f.Reused)
+	r.RequireNone("deliveries with an invalid signature", f.Forged)
+	r.Record("injected delivery failures", float64(f.Failed), "")
+	r.Record("events redelivered", float64(f.Repeated), "")
+	fx.Explain(r, lost)
+	return f
 }
 
 // maxExplained limits how many messages Explain covers, since their histories are mostly alike.

@@ -67,6 +67,9 @@ func Start(ctx context.Context, o Options, s Scenario, nodeArgs ...string) (*Fix
 			return nil, err
 		}
 		fx.Network, clusterOpts.Place = network, network.place
+		if clusterOpts.Store == cluster.Patroni {
+			clusterOpts.Place = network.placeOnMachines
+		}
 		args, err := network.nodeArgs()
 		if err != nil {
 			return nil, err
@@ -100,7 +103,7 @@ func (fx *Fixture) setUp(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if fx.Store.Server != nil { // the store is Postgres
+	if fx.Store.Server != nil || fx.Store.Members != nil { // the store is Postgres
 		if fx.Audit, err = newAudit(ctx, fx.Store.URL()); err != nil {
 			return err
 		}

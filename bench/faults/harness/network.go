@@ -24,9 +24,11 @@ import (
 const (
 	namespaceEnv = "BENCH_FAULTS_NETWORK" // set in the re-executed process
 	bridgeName   = "hub"
-	bridgeHost   = "10.77.0.1"
 	netnsDir     = "/run/netns" // where ip keeps named namespaces
 )
+
+// BridgeHost is the address at which the nodes reach the harness and the emulator.
+const BridgeHost = "10.77.0.1"
 
 // InNamespace reports whether this process was started by Reexec.
 func InNamespace() bool { return os.Getenv(namespaceEnv) != "" }
@@ -75,7 +77,7 @@ func newNetwork(ctx context.Context) (n *Network, err error) {
 	if n.dir, err = os.MkdirTemp("", "faults-"); err != nil {
 		return nil, err
 	}
-	for _, line := range []string{"link add " + bridgeName + " type bridge", "addr add " + bridgeHost + "/24 dev " + bridgeName,
+	for _, line := range []string{"link add " + bridgeName + " type bridge", "addr add " + BridgeHost + "/24 dev " + bridgeName,
 		"link set " + bridgeName + " up"} {
 		if err := command(ctx, "", "ip", strings.Fields(line)...); err != nil {
 			return n, err
@@ -96,7 +98,7 @@ func (n *Network) nodeArgs() ([]string, error) {
 // place gives each node a namespace named after it. All other processes listen on the bridge.
 func (n *Network) place(name string) (cluster.Place, error) {
 	if !strings.HasPrefix(name, "node") {
-		return cluster.Place{Host: bridgeHost}, nil
+		return cluster.Place{Host: BridgeHost}, nil
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -122,15 +124,25 @@ func (n *Network) place(name string) (cluster.Place, error) {
 	return place, nil
 }
 
+// placeOnMachines is like place, but etcd1 and patroni1 share the namespace of node1, and so on.
+func (n *Network) placeOnMachines(name string) (cluster.Place, error) {
+	return n.place(strings.NewReplacer("etcd", "node", "patroni", "node").Replace(name))
+}
+
 // Drop installs nft rules for a node's outgoing and incoming packets, replacing any earlier ones.
 func (n *Network) Drop(ctx context.Context, node string, out, in []string) error {
-	text := fmt.Sprintf(`table inet cut
-delete table inet cut
-table inet cut {
+	return n.DropInTable(ctx, node, "cut", out, in)
+}
+
+// DropInTable is like Drop, but replaces only the rules in the named table, so that faults can overlap.
+func (n *Network) DropInTable(ctx context.Context, node, table string, out, in []string) error {
+	text := fmt.Sprintf(`table inet %[1]s
+delete table inet %[1]s
+table inet %[1]s {
 	chain out { type filter hook output priority 0; policy accept; %s; }
 	chain in { type filter hook input priority 0; policy accept; %s; }
 }
-`, statements(out), statements(in))
+`, table, statements(out), statements(in))
 	return command(ctx, text, "ip", "netns", "exec", node, "nft", "-f", "-")
 }
 

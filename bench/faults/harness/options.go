@@ -19,6 +19,8 @@ type Options struct {
 	File     string // if set, the results are written here as JSON
 	Verbose  bool   // also print progress
 
+	PatroniConfig string // path of deploy/patroni/patroni.yml
+
 	Clientes int           // number of accounts to pair, across all nodes
 	Rate     int           // sends per second; negative for none
 	For      time.Duration // how long the fault lasts
@@ -44,6 +46,8 @@ type Scenario struct {
 	NeedsNetwork bool    // needs network namespaces, and therefore root
 	StoreMB      int     // if positive, the store gets a file system of this size; needs root
 	EtcdMembers  int     // 0 means 1
+	KeepsHistory bool    // a failed run keeps its directory, even a temporary one
+	MustFail     bool    // shows that the checks can fail, so "all" leaves it out
 	NodeArgs     func(o Options) []string
 	Configure    func(o Options, c *cluster.Options) error // adjusts the cluster's options
 	Run          func(ctx context.Context, fx *Fixture, r *Result) error
@@ -63,7 +67,7 @@ func (o Options) WithDefaults(d Options) Options {
 	fill(&o.Size, d.Size, 1_000_000)
 	fill(&o.Form, upload.Multipart)
 	fill(&o.Every, d.Every, 150*time.Millisecond)
-	fill(&o.Seed, uint64(time.Now().UnixNano()), 1)
+	fill(&o.Seed, uint64(time.Now().UnixMilli()), 1) // small enough for a figure to hold it exactly
 	return o
 }
 

@@ -122,6 +122,12 @@ func (r *Result) RequireZero(name string, n int) {
 	r.Figures = append(r.Figures, report.NewFigure(name, "", &report.Threshold{Invariant: true}, float64(n)))
 }
 
+// RequireNone is like RequireZero for a list of violations, which it also adds to the notes.
+func (r *Result) RequireNone(name string, violations []string) {
+	r.RequireZero(name, len(violations))
+	r.NoteAll(name+": %s", violations)
+}
+
 // NoteAll adds a note for each of the first ten items, and one that counts the rest.
 func (r *Result) NoteAll(format string, all []string) {
 	const maxNotes = 10 // enough to diagnose the problem

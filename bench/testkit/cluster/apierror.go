@@ -42,6 +42,15 @@ func NotExecuted(err error) bool {
 	return isDialError(err)
 }
 
+// ShouldRetry reports whether router/docs/retries.md tells callers to repeat a request that ended with err, which may be nil.
+func ShouldRetry(err error) bool {
+	var apiErr *APIError
+	if errors.As(err, &apiErr) {
+		return apiErr.Status == http.StatusTooManyRequests || apiErr.Status >= http.StatusInternalServerError
+	}
+	return err != nil
+}
+
 func isDialError(err error) bool {
 	var op *net.OpError
 	return errors.As(err, &op) && op.Op == "dial"

@@ -124,7 +124,11 @@ type Info struct {
 	Ring  struct {
 		Members []string `json:"members"`
 	} `json:"ring"`
-	Troubles []string `json:"troubles"`
+	Troubles   []string `json:"troubles"`
+	Redundancy struct {
+		SurvivesMachineLoss bool     `json:"survives_machine_loss"` // also false if it is unknown
+		Problems            []string `json:"problems"`
+	} `json:"redundancy"`
 }
 
 // NodeInfo describes a node as the responding node sees it.

@@ -86,6 +86,11 @@ func (c *Cluster) start(ctx context.Context) error {
 	if err := runConcurrently(ctx, steps...); err != nil {
 		return err
 	}
+	if c.o.Store == Patroni {
+		if err := c.startPatroni(ctx); err != nil {
+			return err
+		}
+	}
 	steps = nil
 	for range c.o.Nodes {
 		n, err := c.newNode()
@@ -156,12 +161,15 @@ func (c *Cluster) AddNode(ctx context.Context) (*Node, error) {
 	return n, runConcurrently(ctx, n.Start)
 }
 
-// newProcess creates a process and registers it for Close.
+// newProcess creates a process and registers it for Close. A relative program is in BinDir.
 func (c *Cluster) newProcess(name string, at Place, program string, args []string,
 	ready func(context.Context, string) (bool, error),
 ) (*Process, error) {
+	if !filepath.IsAbs(program) {
+		program = filepath.Join(c.o.BinDir, program)
+	}
 	p := process.New(process.Spec{
-		Name: name, Enter: at.Enter, Path: filepath.Join(c.o.BinDir, program), Args: args,
+		Name: name, Enter: at.Enter, Path: program, Args: args,
 		Log: filepath.Join(c.dir, name+".log"), Ready: ready, Trace: c.o.Log,
 	})
 	c.mu.Lock()

@@ -14,6 +14,7 @@ import (
 const (
 	SQLite   = "sqlite"   // one file that all nodes share; works on a single machine only
 	Postgres = "postgres" // a temporary server
+	Patroni  = "patroni"  // one server for each etcd member, with automatic failover; needs root, and a Place with its own address for each
 )
 
 // Options configures a cluster.
@@ -24,11 +25,14 @@ type Options struct {
 	// BinDir.
 	Program string
 	Dir     string // directory for data and logs; defaults to a temporary one that Close removes
-	// Store is SQLite (the default), Postgres, or the URL of an existing store.
+	// Store is SQLite (the default), Postgres, Patroni, or the URL of an existing store.
 	Store string
 	// StoreDir is the data directory of a store that Start creates. The default is Dir for SQLite, and a temporary
 	// directory for Postgres.
 	StoreDir string
+	// PatroniConfig is the path of deploy/patroni/patroni.yml, and PatroniSettings replaces settings in its section bootstrap.dcs.
+	PatroniConfig   string
+	PatroniSettings string // such as "ttl: 30, loop_wait: 5"
 	// Etcd is the number of etcd members, 1 by default. If Embedded is set, there are none, and the single node
 	// coordinates by itself.
 	Etcd     int
@@ -42,7 +46,7 @@ type Options struct {
 	RefreshCodes bool
 	NodeArgs     []string // extra flags for every node
 	EtcdArgs     []string // extra flags for every etcd member
-	// Place returns the network of a process, given its name: node1, etcd1, emulator or postgres. If Place is nil, all
+	// Place returns the network of a process, given its name: node1, etcd1, patroni1, emulator or postgres. If Place is nil, all
 	// processes use this machine's loopback interface.
 	Place func(name string) (Place, error)
 	Log   *slog.Logger

@@ -14,6 +14,8 @@ type Store struct {
 	// Server is the Postgres server that Start created, which a test may pause, stop and restart. It is nil for SQLite
 	// and for an existing store.
 	Server *postgres.Server
+	// Members lists the servers of a Patroni store.
+	Members []*Member
 }
 
 // URL returns the value of the nodes' --store flag.
@@ -38,6 +40,8 @@ func (c *Cluster) startStore(ctx context.Context) error {
 			return err
 		}
 		c.Store.url = url
+	case Patroni:
+		c.Store = &Store{} // startPatroni follows when etcd is running
 	default:
 		c.Store = &Store{url: c.o.Store}
 	}

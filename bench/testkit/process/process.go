@@ -135,6 +135,12 @@ func (p *Process) Start(ctx context.Context) error {
 	return nil
 }
 
+// Launch starts the program without waiting until it is ready, as a service manager would.
+func (p *Process) Launch() error {
+	_, _, err := p.launch()
+	return err
+}
+
 // SetProgram sets the path of the program for later runs, as an upgrade would.
 func (p *Process) SetProgram(path string) {
 	p.mu.Lock()

@@ -33,6 +33,7 @@ type Findings struct {
 	Forged        []string // requests with an invalid signature, headers or body
 	OutOfOrder    []string // events that arrived after a later event of the same account
 	Duplicated    []string // messages that arrived as two different events
+	Reused        []string // sequence numbers that two different events of an account had
 }
 
 // history records the requests that a receiver has seen.
@@ -118,7 +119,21 @@ func (r *Receiver) Findings() Findings {
 	defer r.mu.Unlock()
 	h := &r.history
 	return Findings{Calls: h.calls, Failed: h.failed, MaxConcurrent: h.maxInFlight, Repeated: h.repeated, Forged: slices.Clone(h.forged),
-		OutOfOrder: slices.Clone(h.outOfOrder), Duplicated: slices.Clone(h.duplicated)}
+		OutOfOrder: slices.Clone(h.outOfOrder), Duplicated: slices.Clone(h.duplicated), Reused: reusedSequences(h.arrivals)}
+}
+
+// reusedSequences describes the events that have the sequence number of an earlier event of their account.
+func reusedSequences(arrivals []Arrival) (reused []string) {
+	type position struct{ account, sequence int64 }
+	ids := make(map[position]string)
+	for _, a := range arrivals {
+		p := position{a.Cliente, a.Sequence}
+		if id, ok := ids[p]; ok && a.Sequence != 0 {
+			reused = append(reused, fmt.Sprintf("account %d: %d is both %s and %s", a.Cliente, a.Sequence, id, a.ID))
+		}
+		ids[p] = a.ID
+	}
+	return reused
 }
 
 // Arrivals returns the accepted events after the first n, in order of arrival.

@@ -55,8 +55,11 @@ type Receiver struct {
 }
 
 // Start starts a receiver, which the caller must close. seed determines which requests fail under Behavior.FailRate.
-func Start(seed uint64) (*Receiver, error) {
-	port, err := ports.Reserve(ports.Loopback)
+func Start(seed uint64) (*Receiver, error) { return StartOn(ports.Loopback, seed) }
+
+// StartOn is like Start, but listens on another IP address of this machine.
+func StartOn(host string, seed uint64) (*Receiver, error) {
+	port, err := ports.Reserve(host)
 	if err != nil {
 		return nil, err
 	}

@@ -118,6 +118,18 @@ func TestReceiverFindsViolations(t *testing.T) {
 	}
 }
 
+func TestReceiverFindsReusedSequenceNumbers(t *testing.T) {
+	r, s := start(t)
+	s.want(204, s.post(51, 2, "A", ""))
+	s.want(204, s.post(51, 2, "A", "")) // a redelivery
+	s.want(204, s.post(51, 1, "B", "")) // only late
+	s.want(204, s.post(52, 2, "C", ""))
+	s.want(204, s.postAs("evt_other", 51, 2, "D", ""))
+	if got := r.Findings().Reused; len(got) != 1 || got[0] != "account 51: 2 is both evt_51_2 and evt_other" {
+		t.Errorf("reused: %q", got)
+	}
+}
+
 func TestParseEventRejectsInvalidEvents(t *testing.T) {
 	for body, id := range map[string]string{
 		`{"id":"evt_1","event":"message","cliente_id":51,"sequence":1}`: "evt_2",

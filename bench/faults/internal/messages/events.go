@@ -166,23 +166,10 @@ func writeToOffline(ctx context.Context, fx *harness.Fixture, l *workload.Load, 
 func checkEvents(ctx context.Context, fx *harness.Fixture, r *harness.Result, l *workload.Load, hook *receiver.Receiver,
 	outages []harness.Span,
 	queued []workload.Message, sinceOffline func(workload.Message) bool) error {
-	all := workload.IDs(slices.Concat(l.Incoming(), l.Outgoing()))
-	waitCtx, cancel := context.WithTimeout(ctx, drainTimeout)
-	defer cancel()
-	lost := hook.Await(waitCtx, all)
-	f := hook.Findings()
-	r.Record("messages with an event", float64(len(all)-len(lost)), "")
-	r.RequireZero("messages without an event", len(lost))
-	r.NoteAll("no event for message %s", lost)
+	f := fx.CheckEvents(ctx, r, l, hook, drainTimeout)
 	r.RequireZero("events out of order", len(f.OutOfOrder))
 	r.NoteAll("out of order: %s", f.OutOfOrder)
-	r.RequireZero("messages with duplicated events", len(f.Duplicated))
-	r.NoteAll("duplicated event: %s", f.Duplicated)
-	r.RequireZero("deliveries with an invalid signature", len(f.Forged))
-	r.NoteAll("invalid signature: %s", f.Forged)
 	r.RequireZero("offline backlog events out of order", len(workload.Compare(queued, webhookArrivals(hook, queued)).Reordered))
-	r.Record("injected delivery failures", float64(f.Failed), "")
-	r.Record("events redelivered", float64(f.Repeated), "")
 	var waits, netWaits, after []time.Duration
 	var late []string
 	for _, m := range l.Incoming() {
@@ -205,7 +192,6 @@ func checkEvents(ctx context.Context, fx *harness.Fixture, r *harness.Result, l 
 	r.RecordDurations("webhook latency excluding outages", netWaits, 0, 0, maxEventLatency)
 	r.NoteAll("late: %s", late)
 	r.RecordDurations("webhook latency after reconnecting", after, 0, 0, 0)
-	fx.Explain(r, lost)
 	return nil
 }
 

@@ -112,8 +112,7 @@ func (f findings) record(r *harness.Result) {
 		{"lost items", f.lost}, {"duplicated items", f.duplicated}, {"items sent early", f.early}, {"reordered items", f.reordered},
 		{"canceled items that arrived", f.canceledButShown}, {"items with a wrong state or message ID", f.misreported},
 	} {
-		r.RequireZero(kind.name, len(kind.lines))
-		r.NoteAll(kind.name+": %s", kind.lines)
+		r.RequireNone(kind.name, kind.lines)
 	}
 }
 
