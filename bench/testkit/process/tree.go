@@ -1,37 +1,38 @@
 package process
 
 import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
-
-	"github.com/prometheus/procfs"
 )
 
 // SignalTree sends a signal to those of the process and its descendants whose command line contains match, and returns their IDs. Unlike
 // Signal, it reaches descendants that have left the process group, as those of Postgres do.
-func (p *Process) SignalTree(s syscall.Signal, match string) (pids []int) {
+func (p *Process) SignalTree(s syscall.Signal, match string) []int {
 	if !p.Running() {
 		return nil // the process ID may have been reused
 	}
+	return signalTree(p.PID(), s, match)
+}
 
-	var tree []procfs.Proc
-	children := make(map[int][]procfs.Proc)
-	all, _ := procfs.AllProcs() // an unreadable process counts as exited
-	for _, proc := range all {
-		if proc.PID == p.PID() {
-			tree = append(tree, proc)
-		} else if stat, err := proc.Stat(); err == nil {
-			children[stat.PPID] = append(children[stat.PPID], proc)
+// signalTree treats a process that it can't read as one that has exited.
+func signalTree(pid int, s syscall.Signal, match string) (pids []int) {
+	lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", pid))
+	for _, list := range lists {
+		children, _ := os.ReadFile(list)
+		for field := range strings.FieldsSeq(string(children)) {
+			if child, err := strconv.Atoi(field); err == nil {
+				pids = append(pids, signalTree(child, s, match)...)
+			}
 		}
 	}
 
-	for len(tree) > 0 {
-		proc := tree[0]
-		tree = append(tree[1:], children[proc.PID]...)
-		words, _ := proc.CmdLine()
-		if strings.Contains(strings.Join(words, " "), match) && syscall.Kill(proc.PID, s) == nil {
-			pids = append(pids, proc.PID)
-		}
+	line, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
+	if err == nil && strings.Contains(strings.ReplaceAll(string(line), "\x00", " "), match) && syscall.Kill(pid, s) == nil {
+		pids = append(pids, pid)
 	}
 	return pids
 }

@@ -13,13 +13,13 @@ import (
 var Scenarios = map[string]harness.Scenario{
 	"nemesis": {About: "random, overlapping faults strike three machines that run Patroni",
 		Defaults: harness.Options{Clientes: 6, Rate: 6, For: 10 * time.Minute}, NeedsNetwork: true, KeepsHistory: true,
-		Configure: withPatroni(""), Run: underTraffic(randomFaults)},
+		Configure: withPatroni(""), Run: underTraffic(adaptive, randomFaults)},
 	"nemesis-async": {About: "the nemesis with asynchronous replication, which must report violations",
 		Defaults: harness.Options{Clientes: 6, Rate: 6, For: time.Minute}, NeedsNetwork: true, KeepsHistory: true, MustFail: true,
-		Configure: withPatroni(asynchronous), Run: underTraffic(randomFaults)},
+		Configure: withPatroni(asynchronous), Run: underTraffic(adaptive, randomFaults)},
 	"machine-loss": {About: "each of three machines loses power in turn; then a switchover, and all of etcd stops",
 		Defaults: harness.Options{Clientes: 6, Rate: 6, For: time.Minute}, NeedsNetwork: true, KeepsHistory: true,
-		Configure: withPatroni(""), Run: underTraffic(fixedFaults)},
+		Configure: withPatroni(""), Run: underTraffic(steady, fixedFaults)},
 }
 
 // asynchronous lets Patroni promote a standby that lacks commits.

@@ -19,6 +19,14 @@ import (
 // minRetryDelay keeps the sends that pile up in an outage from overloading the machine.
 const minRetryDelay = 2 * time.Second
 
+// pacing decides whether a send waits for the account's previous one.
+type pacing int
+
+const (
+	steady   pacing = iota // it doesn't, so a request that hangs can't hide when sends resume
+	adaptive               // it does, so long outages build no backlog of retries
+)
+
 // traffic is everything that callers and phones do during a trial.
 type traffic struct {
 	fx      *harness.Fixture
@@ -29,7 +37,7 @@ type traffic struct {
 }
 
 // startTraffic starts the traffic. The caller closes it.
-func startTraffic(ctx context.Context, fx *harness.Fixture) (*traffic, error) {
+func startTraffic(ctx context.Context, fx *harness.Fixture, pace pacing) (*traffic, error) {
 	if fx.Opts.Rate <= 0 {
 		return nil, errors.New("this scenario needs a positive rate")
 	}
@@ -53,6 +61,10 @@ func startTraffic(ctx context.Context, fx *harness.Fixture) (*traffic, error) {
 	}
 
 	config := fx.LoadConfig(fx.Opts.Rate)
+	if pace == adaptive {
+		config.PerAccount = true
+		config.OutgoingEvery *= time.Duration(len(fx.Accounts))
+	}
 	config.IncomingEvery = 2 * config.OutgoingEvery
 	config.Timeout = recoveryTimeout
 	config.Retry = retryAsDocumented

@@ -36,7 +36,7 @@ type trial struct {
 type script func(ctx context.Context, t *trial, r *harness.Result) error
 
 // underTraffic returns a scenario that runs a script under traffic, and then checks that traffic.
-func underTraffic(inject script) func(context.Context, *harness.Fixture, *harness.Result) error {
+func underTraffic(pace pacing, inject script) func(context.Context, *harness.Fixture, *harness.Result) error {
 	return func(ctx context.Context, fx *harness.Fixture, r *harness.Result) error {
 		fx.Audit.DB.SetMaxIdleConns(0) // an idle connection may lead to a former primary
 		file, err := os.Create(filepath.Join(fx.Dir(), "history.log"))
@@ -46,7 +46,7 @@ func underTraffic(inject script) func(context.Context, *harness.Fixture, *harnes
 		defer file.Close()
 
 		t := &trial{machines: machinesOf(fx), history: log.New(file, "", log.Lmicroseconds)}
-		if t.traffic, err = startTraffic(ctx, fx); err != nil {
+		if t.traffic, err = startTraffic(ctx, fx, pace); err != nil {
 			return err
 		}
 		defer t.close()
