@@ -37,10 +37,11 @@ type health struct {
 	store interface {
 		CheckSpace(ctx context.Context) error
 	}
-	log      *slog.Logger
-	onCheck  func(start time.Time, err error) // called with the outcome of each check; may be nil
-	state    liveness.Reason                  // why the store isn't writable
-	outdated func() error                     // returns advice if WhatsApp rejects this node's version; may be nil
+	log        *slog.Logger
+	onCheck    func(start time.Time, err error) // called with the outcome of each check; may be nil
+	onRecovery func(context.Context)            // called when a check succeeds after a failure; may be nil
+	state      liveness.Reason                  // why the store isn't writable
+	outdated   func() error                     // returns advice if WhatsApp rejects this node's version; may be nil
 }
 
 func (h *health) versionError() error {
@@ -70,6 +71,9 @@ func (h *health) Run(ctx context.Context) {
 		case ctx.Err() != nil:
 			return
 		case err == nil:
+			if failures > 0 && h.onRecovery != nil {
+				h.onRecovery(ctx)
+			}
 			failures = 0
 			if h.state.Set(nil) {
 				h.log.Info("the database accepts writes again")

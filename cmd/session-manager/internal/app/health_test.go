@@ -133,3 +133,20 @@ func TestReadinessAfterEtcdIsWipedOrRestored(t *testing.T) {
 		})
 	}
 }
+
+func TestRecoveryOfTheStoreIsReportedOnce(t *testing.T) {
+	bubble.Test(t, func(t *testing.T) {
+		recoveries := 0
+		st := &fakeStore{}
+		h := &health{store: st, log: slog.New(slog.DiscardHandler), onRecovery: func(context.Context) { recoveries++ }}
+		time.AfterFunc(time.Minute, func() { st.set(account.ErrStoreUnavailable, false) })
+		time.AfterFunc(2*time.Minute, func() { st.set(nil, false) })
+
+		ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
+		defer cancel()
+		h.Run(ctx)
+		if recoveries != 1 {
+			t.Errorf("got %d recoveries, want 1", recoveries)
+		}
+	})
+}
