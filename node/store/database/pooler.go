@@ -21,7 +21,7 @@ import (
 
 // errTransactionPooling means that the pooler gives each transaction another server.
 var errTransactionPooling = errors.New("the connection pooler is in transaction mode, which is not supported: " +
-	"set pool_mode = session for this database, with a pool_size of --store-connections + 4 per node, or connect directly to Postgres")
+	"set pool_mode = session for this database, with a pool_size of --store-connections + 5 per node, or connect directly to Postgres")
 
 // isUnsupportedParameter reports whether err is a pooler's rejection of a connection's settings.
 func isUnsupportedParameter(err error) bool {
