@@ -24,7 +24,7 @@ type Process = process.Process
 var ErrNotRunning = process.ErrNotRunning
 
 // startTimeout limits the start of one process. It allows for a busy machine.
-const startTimeout = time.Minute
+const startTimeout = 3 * time.Minute
 
 var errClosed = errors.New("cluster is closed")
 
