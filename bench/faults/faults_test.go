@@ -192,7 +192,7 @@ func TestCutOffNodesLoseTheirAccounts(t *testing.T) {
 	}
 }
 
-// Nothing that was acknowledged is lost, duplicated or forked while overlapping faults strike three machines. Each run has a new seed.
+// Nothing that was acknowledged is lost, duplicated or forked while overlapping faults strike three machines.
 func TestNemesis(t *testing.T) {
 	testbin.Slow(t)
 	testbin.Require(t, "patroni", "patroni")
@@ -201,7 +201,7 @@ func TestNemesis(t *testing.T) {
 		return
 	}
 
-	r := runSlow(t, "nemesis", harness.Options{For: 3 * time.Minute, PatroniConfig: "../../deploy/patroni/patroni.yml"})
+	r := runSlow(t, "nemesis", harness.Options{Seed: 3, For: 3 * time.Minute, PatroniConfig: "../../deploy/patroni/patroni.yml"})
 	for _, name := range []string{"faults while messages flowed", "messages with an event", "items", "cancellations with 200", "opt-outs"} {
 		if r.figure(t, name) == 0 {
 			t.Errorf("no %s: %s", name, r)

@@ -143,7 +143,7 @@ func (a *app) buildPlacement() {
 		return ok && node == o.Name && a.keeper.Accepting()
 	})
 	a.health = &health{store: a.store.Probe, log: o.Log, outdated: a.engine.Outdated, onCheck: a.leaser.RecordStoreCheck}
-	a.health.onRecovery = a.leaser.Recheck // after a failover, sessions should restart before they resume, not seconds later
+	a.health.onRecovery = a.leaser.Recheck // after a failover, sessions restart now instead of at the next sweep
 	a.health.registerMetrics(a.registry)
 }
 
