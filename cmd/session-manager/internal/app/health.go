@@ -97,7 +97,7 @@ func (h *health) check(ctx context.Context) error {
 	err := h.store.CheckSpace(ctx)
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = fmt.Errorf("%w: a write timed out after %v; "+
-			"if Postgres has synchronous_standby_names, check that the standby is running", err, liveness.CheckTimeout)
+			"check that the database is running, and also its standby if Postgres has synchronous_standby_names", err, liveness.CheckTimeout)
 	}
 	return err
 }
