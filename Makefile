@@ -141,9 +141,12 @@ UNRACED := ./node/store $(STORE) ./node/store/chatindex ./node/store/outbox ./be
            ./node/session/internal/lifecycle
 # The in-package tests of STORE cover its concurrent parts and are quick, so they run once more with the race detector.
 STORE_UNITS = $(shell grep -L '^package .*_test$$' $(STORE:=/*_test.go) | xargs grep -oh '^func Test\w*' | cut -c6- | paste -sd'|' -)
-# make test-all races everything that runs the product in the test's own process.
+# make test-all races everything that runs the product in the test's own process, except for the decoding of pictures, which would exceed
+# the product's time limit.
 ifdef TEST_ALL
-UNRACED := ./bench/endtoend ./bench/faults/... ./bench/measure/... ./bench/readme ./deploy/...
+UNRACED := ./bench/endtoend ./bench/faults/... ./bench/measure/... ./bench/readme ./deploy/... ./node/media/inspect
+# The benchmarks' slow tests use all CPUs, and requests beside them would time out.
+ALONE   := ./bench/measure/...
 endif
 RACED = $(filter-out $(shell $(GO) list $(UNRACED)),$(shell $(GO) list ./...))
 
@@ -154,7 +157,7 @@ RACE := -race -gcflags='modernc.org/sqlite/lib=-race=false -d=checkptr=0'
 # The test cache can't see the programs that tests run, hence -count=1. Many tests wait more than they compute, hence -p and -parallel.
 SKIPPED := $(CURDIR)/$(BIN)/skipped-tests
 TEST    := TEST_PROGRAMS="$(CURDIR)/$(BIN)" TEST_SKIPPED="$(SKIPPED)" TEST_FULL=$(FULL) GOGC=$(TOOL_GC) \
-           $(GO) test -exec "env -u GOGC" -vet=off -count=1 -p 3 -timeout 30m
+           $(GO) test -exec "env -u GOGC" -vet=off -count=1 -p 3 -timeout 45m
 
 # Runs the tests, and lists what they skipped for lack of a program or of root. It installs nothing. With FULL=1, a missing program is a
 # failure, and the race detector runs.
@@ -167,7 +170,8 @@ go-test:
 ifdef FULL
 	$(TEST) -parallel 4 $(RACE) $(filter-out $(UNRACED),./node/store) ./node/session ./router ./node/events/webhook $(RACED)
 	$(TEST) $(RACE) -run '^($(STORE_UNITS))$$' $(STORE)
-	CGO_ENABLED=0 $(TEST) -parallel 6 -trimpath ./bench/endtoend $(UNRACED)
+	CGO_ENABLED=0 $(TEST) -parallel 6 -trimpath ./bench/endtoend $(filter-out $(ALONE),$(UNRACED))
+	$(if $(ALONE),CGO_ENABLED=0 $(TEST) -p 1 -trimpath $(ALONE))
 else
 	CGO_ENABLED=0 $(TEST) -parallel 6 -trimpath ./bench/endtoend ./node/session ./...
 endif

@@ -175,8 +175,8 @@ func TestOutboxRejectsInvalidItemsAtOnce(t *testing.T) {
 	f.wantItems("", f.enqueue(with(object{"send_at": now.Add(89 * 24 * time.Hour), "tag": strings.Repeat("ñ", 128)})).ID)
 }
 
+// The test isn't parallel, because beside other clusters its writes of 16 MiB exceed the database's time limit.
 func TestOutboxLimitsItsFiles(t *testing.T) {
-	t.Parallel()
 	testbin.Slow(t)
 	for _, store := range []string{cluster.Postgres, cluster.SQLite} {
 		t.Run(store, func(t *testing.T) {
