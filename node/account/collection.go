@@ -5,6 +5,7 @@ import "time"
 // Collection is the stored state of an app state collection that an account follows. See package appsync.
 type Collection struct {
 	Synced            bool // the stored MACs and values are complete, and belong to Version and Hash
+	Unverified        bool // the values are authentic, but their writer had another Hash, so no patch may be built on it
 	Version           uint64
 	Hash              [128]byte
 	RecoveryRequested time.Time // when the phone was last asked for its copy; zero if never
@@ -22,9 +23,10 @@ type CollectionValue struct {
 
 // CollectionUpdate takes a collection to a new version.
 type CollectionUpdate struct {
-	Version uint64
-	Hash    [128]byte
-	Replace bool              // all stored MACs and values are deleted first
-	MACs    map[string][]byte // value MACs by index MAC; nil deletes one
-	Values  []CollectionValue // at most one for each path
+	Version    uint64
+	Hash       [128]byte
+	Unverified bool
+	Replace    bool              // all stored MACs and values are deleted first
+	MACs       map[string][]byte // value MACs by index MAC; nil deletes one
+	Values     []CollectionValue // at most one for each path
 }

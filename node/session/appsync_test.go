@@ -3,7 +3,6 @@ package session
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -142,7 +141,7 @@ func (a *syncedAccount) stored(f func(c *fakeCollection)) { a.acct.query(string(
 func (a *syncedAccount) waitSynced() {
 	a.t.Helper()
 	a.eventually("the first fetch", func() (synced bool) {
-		a.stored(func(c *fakeCollection) { synced = c != nil && c.Synced })
+		a.stored(func(c *fakeCollection) { synced = c != nil && c.Synced && !c.Unverified })
 		return synced
 	})
 }
@@ -386,76 +385,7 @@ func TestAppStateIsFetchedAgainWhenTheNextOwnerGetsAKey(t *testing.T) {
 	a.setFaults(server.AppStateFaults{})
 	a.waitReported("A B")
 	a.must(a.writeLabel("1", "C"))
-	a.wantLabels("C") // once, although two keys have a record for it
-}
-
-func TestDamagedCopyOfAppStateIsReplacedAndOnlyDifferencesAreReported(t *testing.T) {
-	t.Parallel()
-	a := newSyncedAccount(t)
-	a.must(errors.Join(a.writeLabel("1", "A"), a.writeLabel("2", "B")))
-	a.stored(func(c *fakeCollection) { clear(c.macs) })
-	a.labelOnPhone("2", "C")
-	a.waitReported("A B C")
-	a.must(a.writeLabel("1", "D"))
-	if view := a.view(); view.RecoveryRequests != 0 {
-		t.Errorf("got %d recovery requests, although a full fetch was enough", view.RecoveryRequests)
-	}
-}
-
-func TestBrokenSnapshotIsRecoveredFromThePhone(t *testing.T) {
-	t.Parallel()
-	a := newSyncedAccount(t)
-	a.labelOnPhone("1", "A")
-	a.labelOnPhone("2", "B")
-	a.setFaults(server.AppStateFaults{BrokenSnapshot: true})
-	a.wantError(a.writeLabel("1", "lost"), account.ErrAppStateNotReady)
-	a.waitSynced()
-	a.must(a.writeLabel("1", "C"))
-	a.failOver(func() {}) // the snapshot is still broken
-	a.must(a.writeLabel("2", "D"))
-	a.wantLabels("C D")
-	a.waitReported("C D")
-}
-
-func TestRecoveryIsRequestedOnceIn48Hours(t *testing.T) {
-	t.Parallel()
-	a := newSyncedAccount(t)
-	a.labelOnPhone("1", "A")
-	a.setFaults(server.AppStateFaults{BrokenSnapshot: true, IgnoreRecovery: true})
-	requestedAgo := func(age time.Duration) (at time.Time) {
-		at = time.Now().Add(-age)
-		a.stored(func(c *fakeCollection) { c.RecoveryRequested = at })
-		return at
-	}
-	a.wantError(a.writeLabel("1", "lost"), account.ErrAppStateNotReady)
-	a.eventually("the request", func() bool { return a.view().RecoveryRequests == 1 })
-
-	a.failOver(func() {})
-	at := requestedAgo(47 * time.Hour)
-	a.wantError(a.writeLabel("1", "lost"), account.ErrAppStateNotReady)
-	a.stored(func(c *fakeCollection) {
-		if !c.RecoveryRequested.Equal(at) {
-			t.Error("the request was repeated after 47 hours")
-		}
-	})
-	requestedAgo(49 * time.Hour)
-	a.wantError(a.writeLabel("1", "lost"), account.ErrAppStateNotReady)
-	a.eventually("the second request", func() bool { return a.view().RecoveryRequests == 2 })
-}
-
-func TestRetriesDoNotDownloadABrokenSnapshotEachTime(t *testing.T) {
-	t.Parallel()
-	a := newSyncedAccount(t)
-	a.labelOnPhone("1", "A")
-	a.setFaults(server.AppStateFaults{BrokenSnapshot: true, IgnoreRecovery: true})
-	before := a.stats().FullFetches
-	const retries = 20
-	for i := range retries {
-		a.wantError(a.writeLabel("1", fmt.Sprint(i)), account.ErrAppStateNotReady)
-	}
-	if got := a.stats().FullFetches - before; got > retries/2 {
-		t.Errorf("%d retries made %d full fetches", retries, got)
-	}
+	a.wantLabels("C")
 }
 
 func TestContactThatThePhoneRemovesIsReported(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"go.mau.fi/util/dbutil"
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
@@ -89,6 +90,7 @@ func (f *fakeCollections) UpdateCollection(_ context.Context, _ types.JID, name 
 			clear(c.values)
 		}
 		c.Synced, c.Version, c.Hash = true, u.Version, u.Hash
+		c.Unverified = u.Unverified
 		maps.Copy(c.macs, u.MACs)
 		for _, v := range u.Values {
 			c.values[string(v.Path)] = v
@@ -100,4 +102,9 @@ func (f *fakeCollections) UpdateCollection(_ context.Context, _ types.JID, name 
 func (f *fakeCollections) PutRecoveryRequest(_ context.Context, _ types.JID, name string, at time.Time) error {
 	f.query(name, func(c *fakeCollection) { c.RecoveryRequested = at })
 	return nil
+}
+
+func (a *fakeAccount) AppStateKeyIDs(ctx context.Context, device types.JID) ([][]byte, error) {
+	rows, err := a.db.QueryContext(ctx, "SELECT key_id FROM whatsmeow_app_state_sync_keys WHERE jid = $1", device.String())
+	return dbutil.ConvertRowFn[[]byte](dbutil.ScanSingleColumn[[]byte]).NewRowIter(rows, err).AsList()
 }

@@ -83,7 +83,7 @@ var otherMethods = map[string][]string{
 	"Questions":    {"Question", "Restore", "Evict", "Clear"},
 	"History":      {"HasChunks", "NextChunk", "HasAddressBook"},
 	"Timers":       {"Timer"},
-	"Collections":  {"MayHaveCollections", "Collection", "CollectionMAC", "CollectionValues"},
+	"Collections":  {"MayHaveCollections", "Collection", "CollectionMAC", "CollectionValues", "AppStateKeyIDs"},
 	"Outbox":       {"Status", "DueItems", "DueReplies", "Overdue", "Unreported", "File"},
 	"OptOuts":      {"OptOut", "LastLiveMessage"},
 	"NewChats":     {"HasWritten", "NewChats", "HasNewChat"},

@@ -49,8 +49,8 @@ func migrate(ctx context.Context, db *database.Client, masters *seal.MasterKeys)
 		if err := sqlstore.NewWithWrappedDB(db.Database, nil).Upgrade(ctx); err != nil {
 			return fmt.Errorf("migrate whatsmeow's tables: %w", err)
 		}
-		if err := device.AddColumns(ctx, db); err != nil {
-			return fmt.Errorf("add a column to whatsmeow's tables: %w", err)
+		if err := device.ExtendTables(ctx, db); err != nil {
+			return fmt.Errorf("extend whatsmeow's tables: %w", err)
 		}
 		if err := seal.Prepare(ctx, db, masters); err != nil {
 			return fmt.Errorf("prepare encryption: %w", err)

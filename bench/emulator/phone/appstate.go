@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/hmac"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"maps"
@@ -14,6 +15,8 @@ import (
 	"go.mau.fi/whatsmeow/proto/waServerSync"
 	"go.mau.fi/whatsmeow/proto/waSyncAction"
 	"google.golang.org/protobuf/proto"
+
+	"session-manager/bench/emulator/server"
 )
 
 // appState holds the encrypted collections that a phone shares with its linked devices, such as its address book. Each change is a patch
@@ -124,14 +127,22 @@ func (s *appState) seal(c *collection, entries []entry) ([]*mutation, error) {
 	return mutations, nil
 }
 
-// encode returns the next patch of a collection. hash is the LTHash that the patch claims to produce.
-func (s *appState) encode(c *collection, mutations []*mutation, hash []byte) ([]byte, error) {
+// encode returns the next patch of a collection.
+func (s *appState) encode(c *collection, mutations []*mutation, faults server.AppStateFaults) ([]byte, error) {
+	hash := c.hashAfter(mutations)
+	if faults.WrongHash {
+		hash = random(len(hash))
+	}
+
 	key, version := s.newestKey(), c.version+1
 	patch := &waServerSync.SyncdPatch{
 		KeyID: &waServerSync.KeyId{ID: key.id}, Version: &waServerSync.SyncdVersion{Version: &version},
 		SnapshotMAC: key.signSnapshot(c.name, version, hash),
 	}
 	patch.PatchMAC = key.signPatch(c.name, version, patch.SnapshotMAC, mutations)
+	if faults.ForgedPatches {
+		patch.PatchMAC = random(len(patch.PatchMAC))
+	}
 	for _, m := range mutations {
 		patch.Mutations = append(patch.Mutations, &waServerSync.SyncdMutation{Operation: m.operation.Enum(), Record: m.record})
 	}
@@ -160,6 +171,9 @@ func (s *appState) verify(c *collection, encoded []byte) ([]*mutation, error) {
 		}
 		seen[m.indexMAC()], mutations = true, append(mutations, m)
 	}
+	if err := s.checkOldRecords(c, mutations, seen); err != nil {
+		return nil, err
+	}
 	switch key, version := s.key(patch.GetKeyID().GetID()), c.version+1; {
 	case key == nil:
 		return nil, errors.New("unknown key")
@@ -171,18 +185,36 @@ func (s *appState) verify(c *collection, encoded []byte) ([]*mutation, error) {
 	return mutations, nil
 }
 
+// checkOldRecords rejects a patch that sets an index and leaves its record under another key. WhatsApp's clients keep one record for each
+// index, so their hash would differ from the server's. changed holds the index MACs in the patch.
+func (s *appState) checkOldRecords(c *collection, mutations []*mutation, changed map[string]bool) error {
+	for _, m := range mutations {
+		for _, key := range s.keys {
+			indexMAC := string(mac(sha256.New, key.index, m.data.Index))
+			if m.isSet() && c.records[indexMAC] != nil && !changed[indexMAC] {
+				return fmt.Errorf("an index of the type %s keeps its record under an older key", m.index[0])
+			}
+		}
+	}
+	return nil
+}
+
 // snapshot returns an encoded snapshot and its version, which is 0 if there is none. Like WhatsApp's, a snapshot lags behind: it omits the
-// last patch. A broken snapshot repeats a record, and is current so that every collection with a record has one.
-func (s *appState) snapshot(c *collection, broken bool) (encoded []byte, version uint64, err error) {
+// last patch. A faulty snapshot is current, so that every collection with a record has one.
+func (s *appState) snapshot(c *collection, faults server.AppStateFaults) (encoded []byte, version uint64, err error) {
 	if c == nil || c.version == 0 {
 		return nil, 0, nil
 	}
 	version, hash, records := c.version, c.hash, maps.Clone(c.records)
-	if !broken {
+	if !faults.BrokenSnapshot && !faults.WrongHash {
 		version, hash = version-1, c.previousHash
 		maps.Copy(records, c.replaced)
 		maps.DeleteFunc(records, func(_ string, m *mutation) bool { return m == nil })
 	}
+	if faults.WrongHash {
+		hash = random(len(hash))
+	}
+
 	key := s.newestKey()
 	snapshot := &waServerSync.SyncdSnapshot{
 		Version: &waServerSync.SyncdVersion{Version: &version}, KeyID: &waServerSync.KeyId{ID: key.id},
@@ -191,7 +223,7 @@ func (s *appState) snapshot(c *collection, broken bool) (encoded []byte, version
 	for _, m := range oldestFirst(records) {
 		snapshot.Records = append(snapshot.Records, m.record)
 	}
-	if broken && len(records) > 0 {
+	if faults.BrokenSnapshot && len(records) > 0 {
 		snapshot.Records = append(snapshot.Records, snapshot.Records[len(records)-1])
 	}
 	encoded, err = proto.Marshal(snapshot)

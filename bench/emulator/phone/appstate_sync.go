@@ -66,11 +66,7 @@ func (p *Phone) publishLocked(name appstate.WAPatchName, entries ...entry) error
 		if err != nil {
 			return err
 		}
-		hash := c.hashAfter(mutations)
-		if p.server.AppStateFaultsOf(p.self, string(name)).WrongHash {
-			hash = random(len(hash))
-		}
-		patch, err := p.state.encode(c, mutations, hash)
+		patch, err := p.state.encode(c, mutations, p.server.AppStateFaultsOf(p.self, string(name)))
 		if err != nil {
 			return err
 		}
@@ -117,7 +113,15 @@ func (p *Phone) catchUpLocked(name appstate.WAPatchName) *collection {
 
 func (p *Phone) commitLocked(c *collection, mutations []*mutation) {
 	c.commit(mutations)
+
+	isSet := make(map[string]bool, len(mutations)) // by index
 	for _, m := range mutations {
+		isSet[string(m.data.Index)] = isSet[string(m.data.Index)] || m.isSet()
+	}
+	for _, m := range mutations {
+		if !m.isSet() && isSet[string(m.data.Index)] { // the entry has only moved to a newer key
+			continue
+		}
 		if err := p.state.display.apply(m, p.chatName); err != nil {
 			p.state.display.problems = append(p.state.display.problems, fmt.Sprintf("ignored %s: %v", m.data.Index, err))
 		}
@@ -132,8 +136,8 @@ func (p *Phone) Snapshot(name string) (version int, ref []byte, err error) {
 		p.mu.Unlock()
 		return 0, nil, nil
 	}
-	broken := p.server.AppStateFaultsOf(p.self, name).BrokenSnapshot
-	all, snapVersion, err := p.state.snapshot(p.state.collections[appstate.WAPatchName(name)], broken)
+	faults := p.server.AppStateFaultsOf(p.self, name)
+	all, snapVersion, err := p.state.snapshot(p.state.collections[appstate.WAPatchName(name)], faults)
 	p.mu.Unlock()
 	if err != nil || snapVersion == 0 {
 		return 0, nil, err

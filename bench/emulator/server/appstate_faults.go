@@ -23,8 +23,10 @@ type AppStateFaults struct {
 	PatchCount int        `json:"patch_count,omitempty"`
 	// BrokenSnapshot makes snapshots repeat a record, so that whatsmeow computes the wrong hash in every full fetch.
 	BrokenSnapshot bool `json:"broken_snapshot,omitempty"`
-	// WrongHash gives the phone's patches a snapshot MAC that matches no hash. A full fetch fails too, until a good patch follows.
+	// WrongHash gives snapshots and the phone's patches a snapshot MAC that matches no hash. Their other MACs are right.
 	WrongHash bool `json:"wrong_hash,omitempty"`
+	// ForgedPatches gives the phone's patches a wrong patch MAC.
+	ForgedPatches bool `json:"forged_patches,omitempty"`
 	// IgnoreRecovery makes the phone ignore requests for a plaintext copy of a collection.
 	IgnoreRecovery bool `json:"ignore_recovery,omitempty"`
 	// Keys restricts how the phone shares its keys.

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -170,6 +172,59 @@ func TestCollectionIsUpdatedAndReplaced(t *testing.T) {
 			t.Errorf("got %s MACs after a replacement with one", got[0])
 		}
 	})
+}
+
+func TestUnverifiedCollectionLooksUnfetchedToThePreviousRelease(t *testing.T) {
+	t.Parallel()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, device, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
+		storetest.Must(t, a.Collections.FollowCollection(ctx, *device.ID, "regular"))
+
+		for _, unverified := range []bool{true, false} {
+			update := storetest.CollectionWith(1, "a")
+			update.Unverified = unverified
+			storetest.Must(t, a.Collections.UpdateCollection(ctx, *device.ID, "regular", update))
+
+			want := account.Collection{Synced: true, Unverified: unverified, Version: 1, Hash: update.Hash}
+			if got, _, err := a.Collections.Collection(ctx, "regular"); got != want || err != nil {
+				t.Errorf("got %+v and %v, want %+v", got, err, want)
+			}
+			// The previous release writes on top of any hash of this length.
+			if usable := storetest.Column(t, s, "SELECT name FROM collections WHERE length(hash) = 128"); (len(usable) == 0) != unverified {
+				t.Errorf("unverified: %t, but the previous release would write to %q", unverified, usable)
+			}
+		}
+	})
+}
+
+func TestAppStateKeyIDsAreThoseOfOneDevice(t *testing.T) {
+	t.Parallel()
+	storetest.OnBoth(t, func(t *testing.T, url string) {
+		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
+		a, device, _ := storetest.PairedAccount(t, s, 5, 10, "5491100000001")
+		_, other, _ := storetest.PairedAccount(t, s, 6, 11, "5491100000002")
+		key := wastore.AppStateSyncKey{Data: storetest.MACOf("key"), Fingerprint: []byte{1}, Timestamp: 1}
+		storetest.Must(t, device.AppStateKeys.PutAppStateSyncKey(ctx, []byte("ours"), key))
+		storetest.Must(t, other.AppStateKeys.PutAppStateSyncKey(ctx, []byte("theirs"), key))
+
+		if ids, err := a.Collections.AppStateKeyIDs(ctx, *device.ID); len(ids) != 1 || string(ids[0]) != "ours" || err != nil {
+			t.Errorf("got %q and %v", ids, err)
+		}
+	})
+}
+
+func TestAppStateMACIsFoundWithoutReadingItsCollection(t *testing.T) {
+	t.Parallel()
+	s := storetest.Open(t, "sqlite:"+filepath.Join(t.TempDir(), "store.db"), "n1")
+	for _, statement := range []string{ // whatsmeow's
+		"SELECT value_mac FROM whatsmeow_app_state_mutation_macs WHERE jid=$1 AND name=$2 AND index_mac=$3 ORDER BY version DESC LIMIT 1",
+		"DELETE FROM whatsmeow_app_state_mutation_macs WHERE jid=$1 AND name=$2 AND index_mac IN ($3, $4)",
+	} {
+		if plan := strings.Join(storetest.PlanOnSQLite(t, s, statement), "; "); !strings.Contains(plan, "index_mac=?") {
+			t.Errorf("%s\nhas the plan %s", statement, plan)
+		}
+	}
 }
 
 func TestLargeCollectionIsNotSyncedUntilItsLastBatch(t *testing.T) {

@@ -43,7 +43,9 @@ func (cs *Collections) Collection(ctx context.Context, name string) (c account.C
 		if errors.Is(err, sql.ErrNoRows) {
 			return false, nil
 		}
-		c.Synced, c.RecoveryRequested = len(hash) == len(c.Hash), database.FromMicros(requested)
+		c.Synced = len(hash) >= len(c.Hash)
+		c.Unverified = len(hash) > len(c.Hash) // see storedHash
+		c.RecoveryRequested = database.FromMicros(requested)
 		copy(c.Hash[:], hash)
 		return true, err
 	})
@@ -72,6 +74,14 @@ func (cs *Collections) CollectionValues(ctx context.Context, name string, prefix
 			err = row.Scan(&v.Path, &v.IndexMAC, &v.Data)
 			return v, err
 		}).NewRowIter(rows, err).AsList()
+	})
+}
+
+// AppStateKeyIDs returns the IDs of the app state keys that a device has. whatsmeow lists only the keys themselves.
+func (cs *Collections) AppStateKeyIDs(ctx context.Context, device types.JID) ([][]byte, error) {
+	return fence.Read(ctx, cs.guard, func(ctx context.Context) ([][]byte, error) {
+		rows, err := cs.guard.DB.Query(ctx, "SELECT key_id FROM whatsmeow_app_state_sync_keys WHERE jid = $1", device.String())
+		return dbutil.ConvertRowFn[[]byte](dbutil.ScanSingleColumn[[]byte]).NewRowIter(rows, err).AsList()
 	})
 }
 
@@ -111,12 +121,21 @@ func (cs *Collections) UpdateCollection(ctx context.Context, device types.JID, n
 		n := min(len(u.Values), CollectionBatchSize)
 		batch.Values, u.Values, u.Replace = u.Values[:n], u.Values[n:], false
 		if len(indexMACs)+len(u.Values) == 0 {
-			return cs.putBatch(ctx, device, name, batch, u.Hash[:])
+			return cs.putBatch(ctx, device, name, batch, storedHash(u))
 		}
 		if err := cs.putBatch(ctx, device, name, batch, nil); err != nil {
 			return err
 		}
 	}
+}
+
+// storedHash returns the value of the hash column. An unverified hash has an extra byte. Nodes that don't know unverified copies then
+// take the collection as never fetched, instead of writing a patch on top of it.
+func storedHash(u account.CollectionUpdate) []byte {
+	if u.Unverified {
+		return append(u.Hash[:], 0)
+	}
+	return u.Hash[:]
 }
 
 // putBatch stores a part of an update in one transaction. hash is nil unless it is the last part.

@@ -11,7 +11,7 @@ import (
 	"session-manager/node/store/database"
 )
 
-// Message secrets expire by the column expires_at, which AddColumns adds to whatsmeow's table. A row that is inserted without the
+// Message secrets expire by the column expires_at, which ExtendTables adds to whatsmeow's table. A row that is inserted without the
 // column may belong to a poll, so it gets the longer lifetime. Such rows come from before the upgrade, from nodes of an earlier release,
 // from an import, or from the phone's history.
 

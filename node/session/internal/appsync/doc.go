@@ -17,7 +17,8 @@
 //   - Release 03a8744c may have stored a version without its MACs.
 //
 // So an account that follows a collection has a second copy, which only the Syncer changes, one operation at a time. The Syncer sends its
-// own queries, and leaves all cryptography to whatsmeow's appstate.Processor. The price is a second fetch for each announced change.
+// own queries, and leaves encryption and verification to whatsmeow's appstate.Processor. The price is a second fetch for each announced
+// change.
 //
 // A copy begins with a full fetch. Every fetch collects its pages in a draft, and stores version, MACs and values in one transaction
 // (draft.go). A failed fetch changes nothing, and no older release writes these tables. So the next owner continues from the stored copy,
@@ -38,7 +39,10 @@
 // # Failures
 //
 // If a patch doesn't match the copy, the Syncer fetches the whole collection. If that doesn't verify either, it asks the phone for its
-// plaintext copy, at most once in 48 hours (recovery.go). If a key is missing, whatsmeow asks the phone for it, and requests wait a few
-// seconds (keys.go). Reads and writes then fail with account.ErrAppStateNotReady until the phone answers. The Syncer never sends the fatal
-// exception notification, which unlinks all devices.
+// plaintext copy, at most once in 48 hours (recovery.go). Some phones never answer. So if only the hash differs and the records are
+// authentic, the copy is stored as unverified, which serves reads and events but no writes (decode.go). It is verified again by the
+// phone's copy, or by a later patch that has the same hash.
+//
+// If a key is missing, whatsmeow asks the phone for it, and requests wait a few seconds (keys.go). Reads and writes then fail with
+// account.ErrAppStateNotReady until the phone answers. The Syncer never sends the fatal exception notification, which unlinks all devices.
 package appsync

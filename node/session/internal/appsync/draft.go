@@ -34,13 +34,16 @@ type draft struct {
 	macs     map[string][]byte // changed value MACs by index MAC; nil if removed
 	values   map[string]value  // changed values by path
 	changes  []Change          // in the order of the patches; unused if replaces is set
+
+	unverified bool // see account.Collection
+	hasRepeats bool // the snapshot repeats a record, so whatsmeow needs the phone's copy for its own
 }
 
 // newDraft returns a draft that continues from the stored state.
 func (s *Syncer) newDraft(client *whatsmeow.Client, name appstate.WAPatchName, base account.Collection) *draft {
 	d := &draft{
 		syncer: s, client: client, name: name, base: base, state: appstate.HashState{Version: base.Version, Hash: base.Hash},
-		macs: make(map[string][]byte), values: make(map[string]value),
+		macs: make(map[string][]byte), values: make(map[string]value), unverified: base.Unverified,
 	}
 	d.processor = appstate.NewProcessor(&wastore.Device{AppStateKeys: client.Store.AppStateKeys, AppState: d}, waLog.Noop)
 	return d
@@ -48,7 +51,10 @@ func (s *Syncer) newDraft(client *whatsmeow.Client, name appstate.WAPatchName, b
 
 // reset empties the draft for a snapshot.
 func (d *draft) reset() {
-	d.state, d.replaces, d.changes = appstate.HashState{}, true, nil
+	d.state = appstate.HashState{}
+	d.replaces = true
+	d.changes = nil
+	d.unverified = false
 	clear(d.macs)
 	clear(d.values)
 }
@@ -181,7 +187,8 @@ func (d *draft) differences(ctx context.Context) ([]Change, error) {
 
 // commit stores the draft's events, and then the draft.
 func (d *draft) commit(ctx context.Context) error {
-	if d.base.Synced && d.state == (appstate.HashState{Version: d.base.Version, Hash: d.base.Hash}) && len(d.macs) == 0 {
+	sameState := d.state == appstate.HashState{Version: d.base.Version, Hash: d.base.Hash} && d.unverified == d.base.Unverified
+	if d.base.Synced && sameState && len(d.macs) == 0 {
 		return nil
 	}
 	changes, err := d.differences(ctx)
@@ -196,7 +203,9 @@ func (d *draft) commit(ctx context.Context) error {
 			}
 		}
 	}
-	update := account.CollectionUpdate{Version: d.state.Version, Hash: d.state.Hash, Replace: d.replaces, MACs: d.macs}
+	update := account.CollectionUpdate{
+		Version: d.state.Version, Hash: d.state.Hash, Unverified: d.unverified, Replace: d.replaces, MACs: d.macs,
+	}
 	for _, v := range d.values {
 		stored, err := v.encode()
 		if err != nil {

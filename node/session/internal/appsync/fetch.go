@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"slices"
 	"time"
 
 	"go.mau.fi/whatsmeow"
@@ -43,11 +42,11 @@ func isUndecodable(err error) bool {
 }
 
 // sync follows a collection, brings its stored copy up to date, and returns the new state. The caller must have the turn.
-func (s *Syncer) sync(ctx context.Context, client *whatsmeow.Client, name appstate.WAPatchName) (appstate.HashState, error) {
+func (s *Syncer) sync(ctx context.Context, client *whatsmeow.Client, name appstate.WAPatchName) (account.Collection, error) {
 	var failed failures
 	s.update(func(a *activity) { failed = a.failures[name] })
 	if failed.count >= maxFailures && time.Since(failed.at) < failurePause {
-		return appstate.HashState{}, failed.err
+		return account.Collection{}, failed.err
 	}
 	s.update(func(a *activity) { a.current |= setOf(name) }) // first, so that an announcement during the fetch clears it
 	state, err := s.fetchAndCommit(ctx, client, name)
@@ -70,27 +69,33 @@ func (s *Syncer) sync(ctx context.Context, client *whatsmeow.Client, name appsta
 }
 
 // fetchAndCommit fetches the changes of a collection, or all of it if they don't verify. If that fails too, it asks the phone for help.
-func (s *Syncer) fetchAndCommit(ctx context.Context, client *whatsmeow.Client, name appstate.WAPatchName) (appstate.HashState, error) {
+func (s *Syncer) fetchAndCommit(ctx context.Context, client *whatsmeow.Client, name appstate.WAPatchName) (account.Collection, error) {
 	base, followed, err := s.cfg.Store.Collection(ctx, string(name))
 	if err == nil && !followed {
 		err = s.cfg.Store.FollowCollection(ctx, client.Store.GetJID(), string(name))
 	}
 	if err != nil {
-		return appstate.HashState{}, err
+		return account.Collection{}, err
 	}
-	d, full := s.newDraft(client, name, base), !base.Synced || base.Version == 0
-	if err = d.fetch(ctx, full); errors.Is(err, errMismatch) && !full {
+
+	d := s.newDraft(client, name, base)
+	full := !base.Synced || base.Version == 0
+	err = d.fetch(ctx, full)
+	mayBeDamaged := errors.Is(err, errMismatch) || err == nil && d.unverified && d.state.Version != base.Version
+	if mayBeDamaged && !full {
 		err = d.fetch(ctx, true)
 	}
+	if err == nil {
+		err = d.commit(ctx)
+	}
+
 	switch {
-	case err == nil:
-		return d.state, d.commit(ctx)
 	case errors.Is(err, appstate.ErrKeyNotFound):
 		s.requestKeys(client, name)
-	case errors.Is(err, errMismatch):
+	case errors.Is(err, errMismatch), err == nil && (d.unverified || d.hasRepeats):
 		s.requestRecovery(ctx, client, name, base)
 	}
-	return appstate.HashState{}, err
+	return account.Collection{Synced: true, Unverified: d.unverified, Version: d.state.Version, Hash: d.state.Hash}, err
 }
 
 // fetch applies all pages of a collection to the draft, starting with a snapshot if full is set.
@@ -155,41 +160,6 @@ func (d *draft) fetchPage(ctx context.Context, wantSnapshot bool) (*appstate.Pat
 		return nil, fmt.Errorf("WhatsApp sent nothing of a collection that has version %d", version)
 	}
 	return page, nil
-}
-
-// applyPage verifies a page and applies it.
-func (d *draft) applyPage(ctx context.Context, page *appstate.PatchList) error {
-	if page.Snapshot != nil {
-		d.reset()
-		records, err := d.decode(ctx, &appstate.PatchList{Name: d.name, Snapshot: page.Snapshot})
-		if err != nil {
-			return err
-		}
-		d.applySnapshot(records)
-	}
-	for patch := range slices.Chunk(page.Patches, 1) {
-		mutations, err := d.decode(ctx, &appstate.PatchList{Name: d.name, Patches: patch})
-		if err != nil {
-			return err
-		}
-		if err := d.applyPatch(ctx, mutations); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// decode verifies and decrypts a snapshot or a patch, which advances the draft's state and MACs.
-func (d *draft) decode(ctx context.Context, list *appstate.PatchList) (mutations []appstate.Mutation, err error) {
-	err = d.syncer.conn.SafeCall(func() (err error) {
-		mutations, _, err = d.processor.DecodePatches(ctx, list, d.state, true)
-		return err
-	})
-	if err == nil || ctx.Err() != nil || errors.Is(err, appstate.ErrKeyNotFound) || errors.Is(err, account.ErrStoreUnavailable) ||
-		conn.IsOwnershipError(err) {
-		return mutations, err
-	}
-	return nil, fmt.Errorf("%w: %w", errMismatch, err)
 }
 
 // syncQuery returns the query that fetches a collection or, if content has a patch, writes to it.

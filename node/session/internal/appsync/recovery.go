@@ -74,7 +74,7 @@ func (s *Syncer) HandleMessage(connCtx context.Context, client *whatsmeow.Client
 
 type recoveryResponse = waE2E.PeerDataOperationRequestResponseMessage_PeerDataOperationResult_SyncDSnapshotFatalRecoveryResponse
 
-// applyRecovery replaces a collection with the phone's copy, if that was requested and is newer. The caller must have the turn.
+// applyRecovery replaces a collection with the phone's copy, if that was requested and is better. The caller must have the turn.
 func (s *Syncer) applyRecovery(ctx context.Context, client *whatsmeow.Client, response *recoveryResponse) error {
 	snapshot, err := appstate.ParseRecovery(response)
 	if err != nil {
@@ -82,9 +82,12 @@ func (s *Syncer) applyRecovery(ctx context.Context, client *whatsmeow.Client, re
 	}
 	name := appstate.WAPatchName(snapshot.GetCollectionName())
 	stored, _, err := s.cfg.Store.Collection(ctx, string(name))
-	if err != nil || stored.RecoveryRequested.IsZero() || stored.Synced && snapshot.GetVersion().GetVersion() <= stored.Version {
+	version := snapshot.GetVersion().GetVersion()
+	isBetter := !stored.Synced || version > stored.Version || version == stored.Version && stored.Unverified
+	if err != nil || stored.RecoveryRequested.IsZero() || !isBetter {
 		return err
 	}
+
 	d := s.newDraft(client, name, stored)
 	records, err := d.processor.ProcessRecovery(ctx, snapshot)
 	if err != nil {

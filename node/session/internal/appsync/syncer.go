@@ -45,6 +45,8 @@ type Store interface {
 	CollectionMAC(ctx context.Context, name string, indexMAC []byte) ([]byte, error)
 	// CollectionValues returns the values whose path starts with prefix, ordered by path.
 	CollectionValues(ctx context.Context, name string, prefix []byte) ([]account.CollectionValue, error)
+	// AppStateKeyIDs returns the IDs of the app state keys that the device has.
+	AppStateKeyIDs(ctx context.Context, device types.JID) ([][]byte, error)
 	// FollowCollection records that the account follows a collection.
 	FollowCollection(ctx context.Context, device types.JID, name string) error
 	// UpdateCollection stores a new version of a followed collection, with its MACs and values. If it fails, the collection is either
@@ -189,7 +191,7 @@ func (s *Syncer) isCurrent(name appstate.WAPatchName) (current bool) {
 
 // syncForRequest is like sync, but translates its error. A fetch that takes longer than the request is repeated in the background, so that
 // a retry finds it done.
-func (s *Syncer) syncForRequest(ctx context.Context, client *whatsmeow.Client, name appstate.WAPatchName) (appstate.HashState, error) {
+func (s *Syncer) syncForRequest(ctx context.Context, client *whatsmeow.Client, name appstate.WAPatchName) (account.Collection, error) {
 	state, err := s.sync(ctx, client, name)
 	if err != nil && ctx.Err() != nil {
 		s.refresh(setOf(name), 0)

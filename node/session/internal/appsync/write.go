@@ -50,6 +50,10 @@ func (s *Syncer) writeOnce(
 	if err != nil {
 		return err
 	}
+	if state.Unverified {
+		return s.notReady(errMismatch)
+	}
+
 	patch, err := build(context.WithValue(ctx, buildingKey{}, name))
 	if err != nil || len(patch.Mutations) == 0 {
 		return err
@@ -87,7 +91,7 @@ func checkPatch(name appstate.WAPatchName, patch appstate.PatchInfo) error {
 }
 
 // encode returns a patch that follows the stored copy, whose state is given.
-func (s *Syncer) encode(ctx context.Context, client *whatsmeow.Client, state appstate.HashState, patch appstate.PatchInfo) ([]byte, error) {
+func (s *Syncer) encode(ctx context.Context, client *whatsmeow.Client, state account.Collection, patch appstate.PatchInfo) ([]byte, error) {
 	keyID, err := client.Store.AppStateKeys.GetLatestAppStateSyncKeyID(ctx)
 	if err != nil {
 		return nil, err
@@ -96,8 +100,7 @@ func (s *Syncer) encode(ctx context.Context, client *whatsmeow.Client, state app
 		s.requestKeys(client, appstate.WAPatchCriticalBlock) // this collection is never empty, so it names a key
 		return nil, appstate.ErrKeyNotFound
 	}
-	d := s.newDraft(client, patch.Type, account.Collection{Synced: true, Version: state.Version, Hash: state.Hash})
-	return d.processor.EncodePatch(ctx, keyID, state, patch)
+	return s.newDraft(client, patch.Type, state).encode(ctx, keyID, patch)
 }
 
 // send sends a patch that follows the given version, once.
