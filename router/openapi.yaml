@@ -6546,7 +6546,7 @@ components:
         album: {type: string, description: An ID that the items of one album share.}
         view_once: {type: boolean, description: "`true` for a view-once message."}
         forwarded: {type: boolean, description: "`true` if the message was forwarded."}
-        forwarding_score: {type: integer, description: How many times the message has been forwarded.}
+        forwarding_score: {type: integer, description: How many times the message has been forwarded. 127 means five times or more.}
         type:
           type: string
           description: >-
@@ -9828,7 +9828,7 @@ components:
         album: {type: string, description: An ID that the items of one album share.}
         view_once: {type: boolean, description: "`true` for a view-once message."}
         forwarded: {type: boolean, description: "`true` if the message was forwarded."}
-        forwarding_score: {type: integer, description: How many times the message has been forwarded.}
+        forwarding_score: {type: integer, description: How many times the message has been forwarded. 127 means five times or more.}
     EmptyMessageContent:
       description: Content fields that are present but empty in events without content.
       type: object

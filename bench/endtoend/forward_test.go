@@ -102,7 +102,7 @@ func TestForwardKeepsTheContent(t *testing.T) {
 	n := f.nonOwner(c)
 	video, picture := &phone.Attachment{Data: samples.MP4(240, 240, 1000)}, &phone.Attachment{Data: samples.JPEG(64, 48, 128)}
 	for _, w := range []phone.SendRequest{
-		{Type: "text", Text: "hola", ForwardingScore: 4},
+		{Type: "text", Text: "hola", ForwardingScore: 3},
 		{Type: "text", Text: "see https://shop.example", LinkPreview: &phone.LinkPreview{URL: "https://shop.example", Title: "Shop"}},
 		{Type: "image", File: picture, Caption: "look"},
 		{Type: "video", File: video},

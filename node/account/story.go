@@ -84,7 +84,7 @@ const (
 	LeftOutHidden        LeftOutReason = "hidden" // on the phone's deny list
 	LeftOutOptedOut      LeftOutReason = "opted_out"
 	LeftOutRestricted    LeftOutReason = "restricted"  // a new person, while WhatsApp limits the account's new chats
-	LeftOutUnreachable   LeftOutReason = "unreachable" // encryption failed for all of the person's devices
+	LeftOutUnreachable   LeftOutReason = "unreachable" // the person's number is unknown, or encryption failed for all their devices
 )
 
 // StoredStory is what the store keeps about a status. The zero value means that the status is unknown.

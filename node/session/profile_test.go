@@ -65,9 +65,36 @@ func TestAboutTextAndDefaultTimerCanBeChanged(t *testing.T) {
 		if !reflect.DeepEqual(c.Profile, want) {
 			t.Errorf("got the profile %+v, want %+v", c.Profile, want)
 		}
-		if view := fx.viewProfile(friend); view.Status != text || view.TextStatus.Text != text || view.TextStatus.Seconds != 0 {
+		if view := fx.viewProfile(friend); view.Status != text || view.TextStatus.Text != text || view.TextStatus.Seconds > 0 {
 			t.Errorf("another phone shows %+v, want %q as both texts, without an expiry", view, text)
 		}
+	}
+}
+
+func TestOlderAboutTextIsSetAlthoughTheNewOneIsRejected(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	fx.must(s.Do(t.Context(), &account.ChangeProfile{Change: account.ProfileChange{About: new("")}}))
+	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:mex", Code: 400})
+
+	c := account.ChangeProfile{Change: account.ProfileChange{About: new("Open today")}}
+	fx.must(s.Do(t.Context(), &c))
+	if view := fx.viewProfile(friend); view.Status != "Open today" || c.Profile.About != "Open today" {
+		t.Errorf("another phone shows %+v, and the response %q", view, c.Profile.About)
+	}
+}
+
+func TestRejectedAboutTextIsAnErrorWhileThePreviousOneShows(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	fx.must(s.Do(t.Context(), &account.ChangeProfile{Change: account.ProfileChange{About: new("Closed")}}))
+	fx.setFault(fault.Fault{Kind: fault.IQ, XMLNS: "w:mex", Code: 400})
+
+	err := s.Do(t.Context(), &account.ChangeProfile{Change: account.ProfileChange{About: new("Open today")}})
+	if !errors.Is(err, errUnknown) {
+		t.Errorf("got %v, want an unknown outcome", err)
 	}
 }
 
@@ -79,7 +106,7 @@ func TestFailedProfileChangeReportsWhatWasApplied(t *testing.T) {
 		unknown          bool // otherwise the error is a rejection
 		applied          []string
 	}{
-		"a GraphQL error":              {about: strings.Repeat("x", 51), namespace: "none", code: 403},
+		"two rejected texts":           {about: strings.Repeat("x", 51), namespace: "status", code: 403},
 		"a rejected timer":             {about: "x", namespace: "disappearing_mode", code: 403, applied: []string{"about"}},
 		"a server error":               {about: "x", namespace: "w:mex", code: 500, unknown: true},
 		"an older text that remains":   {about: "", namespace: "status", code: 403, unknown: true},
@@ -174,6 +201,18 @@ func TestProfileChangesOnThePhoneBecomeEvents(t *testing.T) {
 }
 
 // Each setting is changed alone, so that a mix-up of two categories can't pass.
+func TestRefusedPrivacyChangeIsAnError(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	fx.setFault(fault.Fault{Kind: fault.Privacy})
+
+	change := account.ChangePrivacy{Change: account.Privacy{"last_seen": "none"}}
+	if err := s.Do(t.Context(), &change); !errors.As(err, new(*account.RejectedError)) || len(change.Applied) > 0 {
+		t.Errorf("got %v, with %q applied; want a rejection", err, change.Applied)
+	}
+}
+
 func TestEveryPrivacySettingReachesWhatsApp(t *testing.T) {
 	t.Parallel()
 	fx := newFixture(t)

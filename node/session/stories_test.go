@@ -357,6 +357,30 @@ func TestNextOwnerDeletesAStoryForTheSamePeople(t *testing.T) {
 	}
 }
 
+func TestStoryNeedsTheNumberOfEachRecipient(t *testing.T) {
+	t.Parallel()
+	fx := newStoryFixture(t)
+	hidden := types.NewJID(server.LIDOf(addPhone(t, fx.fixture, "5491154080003")), types.HiddenUserServer)
+	fx.must(fx.s.conn.Current().Client.Store.Contacts.PutContactName(testContext(t), hidden, "Saved", "Saved"))
+
+	posted := fx.post("first", friend, viewer, hidden.String())
+	fx.wantLeftOut(posted, hidden.String()+" unreachable")
+	fx.wantShown(posted.ID, friend, viewer)
+
+	fx.setPrivacy(types.StatusPrivacyTypeBlacklist, false, viewer)
+	if err := fx.tryDelete("denied", posted.ID); !errors.Is(err, account.ErrStoryPrivacy) {
+		t.Errorf("with a recipient's number on the deny list: got %v", err)
+	}
+
+	fx.setPrivacy(types.StatusPrivacyTypeContacts, false)
+	key := server.LIDOf(mine) + "/" + posted.ID
+	fx.must(fx.acct.PutStory(t.Context(), key, []string{hidden.String()}, time.Now())) // as the previous release would have
+	if err := fx.tryDelete("unknown", posted.ID); !errors.Is(err, account.ErrStoryPrivacy) {
+		t.Errorf("with a recipient whose number is unknown: got %v", err)
+	}
+	fx.wantShown(posted.ID, friend, viewer)
+}
+
 func TestStoryIsResentOnlyToItsRecipients(t *testing.T) {
 	t.Parallel()
 	fx := newStoryFixture(t)

@@ -26,6 +26,8 @@ const (
 	Quota       = "quota"        // new chats beyond Chats get Code (default 475); ForMS is the rest of the cycle
 	Retired     = "retired"      // the GraphQL query whose ID is Tag gets 400
 	Nack        = "nack"         // messages get Code and aren't delivered
+	Swallow     = "swallow"      // messages are acknowledged, but not delivered
+	Privacy     = "privacy"      // changes of privacy settings get an error inside a successful response
 	Buttons     = "buttons"      // messages with native buttons get Code (405, 473 or 479) and aren't delivered
 	DupAck      = "dup_ack"      // messages are acknowledged twice
 	StreamError = "stream_error" // streams get an error; see At
@@ -74,7 +76,7 @@ type Fault struct {
 	// media.
 	Backoff int `json:"backoff,omitempty"`
 	// Tag is the child of a stream_error, such as "conflict" or "xml-not-well-formed". For iq, it matches the query's
-	// first child, and empty matches any.
+	// first child, and for nack and swallow the type of the message's stanza, such as "reaction" or "media". Empty matches any.
 	Tag string `json:"tag,omitempty"`
 	// XMLNS is the namespace that iq matches, such as "w:g2".
 	XMLNS string `json:"xmlns,omitempty"`
@@ -141,7 +143,7 @@ func (f Fault) Replaces(old Fault) bool {
 // Validate checks the fields that the fault's kind uses. The server checks the number.
 func (f Fault) Validate() error {
 	switch f.Kind {
-	case Drop, Delay, Refuse, Outdated, Deaf, LoseAck, Away, DupAck, Lookup, Reachout:
+	case Drop, Delay, Refuse, Outdated, Deaf, LoseAck, Away, DupAck, Lookup, Reachout, Swallow, Privacy:
 	case Ban:
 		if f.Code >= 400 && !slices.Contains(bans, f.Code) {
 			return fmt.Errorf("code %d: want 402, 403 or 406, or a temporary ban's own, such as 101", f.Code)
@@ -181,7 +183,7 @@ func (f Fault) Validate() error {
 		}
 	default:
 		return fmt.Errorf("fault kind %q: want drop, delay, refuse, ban, outdated, deaf, lose_ack, away, fail, nack, dup_ack, "+
-			"stream_error, lookup, iq, media, reachout, quota, buttons or retired", f.Kind)
+			"stream_error, lookup, iq, media, reachout, quota, buttons, swallow, privacy or retired", f.Kind)
 	}
 	if f.ForMS < 0 || f.DelayMS < 0 || f.Count < 0 || f.Every < 0 || f.Backoff < 0 {
 		return errors.New("for_ms, delay_ms, count, every and backoff cannot be negative")

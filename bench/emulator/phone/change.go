@@ -1,6 +1,7 @@
 package phone
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -45,6 +46,9 @@ func (p *Phone) readChange(n *node, sender types.JID, m *waE2E.Message) (*change
 	case *waE2E.ReactionMessage:
 		setTarget(typeReaction, v.GetKey())
 		c.emoji = v.GetText()
+		if p.server.IsAnnouncementGroup(stanza.JID(n, "from")) {
+			return c, errors.New("a reaction in a community's announcement group must be encrypted")
+		}
 	case *waE2E.EncReactionMessage:
 		setTarget(typeReaction, v.GetTargetMessageKey())
 		var reaction waE2E.ReactionMessage

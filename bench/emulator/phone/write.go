@@ -123,9 +123,19 @@ func (ps *Phones) React(number string, w SendRequest) (string, error) {
 	if w.Emoji == "" {
 		msg.edit = editSenderRevoke
 	}
-	msg.message = &waE2E.Message{ReactionMessage: &waE2E.ReactionMessage{
-		Key: key, Text: proto.String(w.Emoji), SenderTimestampMS: proto.Int64(time.Now().UnixMilli()),
-	}}
+
+	reaction := &waE2E.ReactionMessage{Text: proto.String(w.Emoji), SenderTimestampMS: proto.Int64(time.Now().UnixMilli())}
+	if !p.server.IsAnnouncementGroup(msg.to) {
+		reaction.Key = key
+		msg.message = &waE2E.Message{ReactionMessage: reaction}
+		return msg.id, p.send(msg)
+	}
+
+	payload, iv, err := p.encryptWithSecret(secretReaction, msg.target, reaction)
+	if err != nil {
+		return "", err
+	}
+	msg.message = &waE2E.Message{EncReactionMessage: &waE2E.EncReactionMessage{TargetMessageKey: key, EncPayload: payload, EncIV: iv}}
 	return msg.id, p.send(msg)
 }
 

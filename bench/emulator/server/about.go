@@ -22,11 +22,11 @@ var aboutQueries = map[string]mexHandler{"9152604461510864": (*Server).mexSetAbo
 type TextStatus struct {
 	Text    string    `json:"text"`
 	Emoji   string    `json:"emoji,omitempty"`
-	Seconds int       `json:"seconds,omitempty"` // how long apps show it; 0 for no limit
+	Seconds int       `json:"seconds,omitempty"` // how long apps show it; -1 for no limit, as is 0 in a change
 	At      time.Time `json:"at,omitzero"`       // when it was set; in a change, it defaults to now
 }
 
-// mexSetAbout sets the text status. A null text clears it.
+// mexSetAbout sets the text status. A null text clears it, and only then may the duration be 0.
 func (s *Server) mexSetAbout(d *device, variables json.RawMessage) (map[string]any, *iqError) {
 	const field = "xwa2_update_text_status"
 	var in struct {
@@ -41,7 +41,7 @@ func (s *Server) mexSetAbout(d *device, variables json.RawMessage) (map[string]a
 	}
 	status := TextStatus{Emoji: in.Input.Emoji.Content, Seconds: *in.Input.Seconds, At: time.Now()}
 	if text := in.Input.Text; text != nil {
-		if *text == "" || utf8.RuneCountInString(*text) > maxTextStatus {
+		if *text == "" || status.Seconds == 0 || utf8.RuneCountInString(*text) > maxTextStatus {
 			return mexFailure(field, 400, "Bad Request"), nil
 		}
 		status.Text = *text

@@ -6,15 +6,22 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// nackLocked returns the code with which the nack fault rejects a message, or 0. Resends and peer messages are exempt.
+// nackLocked returns the code with which the nack fault rejects a message, or 0.
 func (s *Server) nackLocked(m *envelope) int {
-	if m.resend() {
+	if !s.faultMatchesLocked(fault.Nack, m) {
 		return 0
 	}
 	if a := s.useFaultLocked(fault.Nack, m.sender.Number); a != nil {
 		return int(a.Code)
 	}
 	return 0
+}
+
+// faultMatchesLocked reports whether the sender has a fault of the given kind whose Tag matches a message. Resends and peer messages are
+// exempt.
+func (s *Server) faultMatchesLocked(kind string, m *envelope) bool {
+	f := s.faults.Find(kind, m.sender.Number)
+	return f != nil && !m.resend() && (f.Tag == "" || f.Tag == stanza.Text(m.node, "type"))
 }
 
 func (s *Server) losesAckLocked(d *device) bool {

@@ -252,3 +252,12 @@ func (s *Server) joinCommunityLocked(g *group, by *account, people []*account) {
 		s.notifyJoinedLocked(shared, by, added, nil)
 	}
 }
+
+// IsAnnouncementGroup reports whether a chat is the announcement group of a community.
+func (s *Server) IsAnnouncementGroup(chat types.JID) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	g := s.groups[chat.User]
+	return g != nil && g.isAnnouncementGroup()
+}

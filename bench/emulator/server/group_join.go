@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"crypto/rand"
+	"errors"
 	"slices"
 
 	"session-manager/bench/emulator/stanza"
@@ -35,7 +36,7 @@ func (s *Server) followLinkLocked(a *account, code string, joins bool) ([]node, 
 			return []node{g.node()}, nil
 		}
 	}
-	return nil, errNotAcceptable
+	return nil, badRequest(errors.New("unknown invite code"))
 }
 
 // joinLocked adds an account that uses the invite link, or files a join request if the group requires approval. It

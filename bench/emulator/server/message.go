@@ -7,6 +7,7 @@ import (
 
 	"go.mau.fi/whatsmeow/types"
 
+	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/emulator/stanza"
 	"session-manager/bench/emulator/vouch"
@@ -48,7 +49,7 @@ func (s *Server) receiveMessage(c *conn, d *device, n *node) {
 	if code == 0 {
 		code = s.quotaLocked(m)
 	}
-	if code == 0 {
+	if code == 0 && !s.faultMatchesLocked(fault.Swallow, m) {
 		code = s.routeLocked(m)
 	}
 	ack := attrs{"class": "message", "id": id, "from": to, "t": time.Now().Unix()}
@@ -90,7 +91,7 @@ func (s *Server) routeLocked(m *envelope) int {
 		if m.group == nil {
 			return nackNotFound
 		}
-		if !m.group.has(m.sender) || m.group.community != nil || m.group.announce && !m.group.admin(m.sender) {
+		if !m.group.has(m.sender) || m.group.community != nil || !m.group.accepts(m) {
 			return nackForbidden
 		}
 	default:
@@ -117,6 +118,11 @@ func (s *Server) routeLocked(m *envelope) int {
 		}
 	}
 	return 0
+}
+
+// accepts reports whether a member may send a message to the group. Everyone may react, even where only admins may write.
+func (g *group) accepts(m *envelope) bool {
+	return !g.announce || g.admin(m.sender) || stanza.Text(m.node, "type") == "reaction"
 }
 
 // checkPartsLocked rejects a message that has no recipient. whatsmeow sends such a message, and reports success, when

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/stanza"
 )
 
@@ -106,8 +107,21 @@ func (s *Server) handlePrivacy(d *device, n *node, set bool) ([]node, *iqError) 
 	if err := checkPrivacy(values); err != nil {
 		return nil, badRequest(err)
 	}
+	if s.faults.Find(fault.Privacy, d.account.Number) != nil {
+		return []node{privacyRefusal(values)}, nil
+	}
 	s.setPrivacyLocked(d.account, d, values)
 	return []node{privacyNode(values)}, nil
+}
+
+// privacyRefusal returns the response that refuses a change of each of the given settings.
+func privacyRefusal(values map[string]string) node {
+	var categories []node
+	for name := range values {
+		refusal := node{Tag: "error", Attrs: attrs{"code": 406, "text": "not-acceptable"}}
+		categories = append(categories, node{Tag: "category", Attrs: attrs{"name": name, "value": "error"}, Content: []node{refusal}})
+	}
+	return node{Tag: "privacy", Content: categories}
 }
 
 // setPrivacyLocked stores valid settings. by is nil for the phone.

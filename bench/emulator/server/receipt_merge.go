@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"slices"
 
 	"go.mau.fi/whatsmeow/types"
@@ -8,50 +9,69 @@ import (
 	"session-manager/bench/emulator/stanza"
 )
 
-// mergeReceiptsLocked merges the queued receipts for each group message and receipt type into one that lists the
-// participants. Otherwise a group of 1,000 would queue 1,000 receipts per message. It runs before the offline preview.
-// Client code shows that the real server merges receipts too, but not when.
+// groupMessage identifies the message that a group's receipt is about.
+type groupMessage struct {
+	group types.JID
+	id    string
+}
+
+// mergeable returns the message of a queued receipt, and reports whether the receipt can be merged with others.
+func mergeable(q *queued) (groupMessage, bool) {
+	ok := q.class == "receipt" && !q.raw && !q.by.IsEmpty() && stanza.Text(&q.node, "type") != "retry" && q.node.Content == nil &&
+		stanza.JID(&q.node, "recipient").IsEmpty()
+	return groupMessage{q.from, q.id}, ok
+}
+
+// mergeReceiptsLocked merges the queued receipts for each group message into one that lists the participants. Otherwise a group of 1,000
+// would queue 1,000 receipts per message. It runs before the offline preview. Client code shows that the real server merges receipts too,
+// but not when.
 func (d *device) mergeReceiptsLocked() {
-	type mergeKey struct {
-		group    types.JID
-		id, kind string
-	}
-	keyOf := func(q *queued) (mergeKey, bool) {
-		key := mergeKey{q.from, q.id, stanza.Text(&q.node, "type")}
-		return key, q.class == "receipt" && !q.raw && !q.by.IsEmpty() && key.kind != "retry" && q.node.Content == nil &&
-			stanza.JID(&q.node, "recipient").IsEmpty()
-	}
-	counts := map[mergeKey]int{}
+	receipts := make(map[groupMessage][]*queued)
 	for _, q := range d.queue {
-		if key, ok := keyOf(q); ok {
-			counts[key]++
+		if message, ok := mergeable(q); ok {
+			receipts[message] = append(receipts[message], q)
 		}
 	}
-	merged := map[mergeKey]*queued{}
+
 	var queue []*queued
 	for _, q := range d.queue {
-		key, ok := keyOf(q)
-		if !ok || counts[key] < 2 {
+		message, ok := mergeable(q)
+		switch all := receipts[message]; {
+		case !ok || len(all) == 1:
 			queue = append(queue, q)
-			continue
+		case q == all[0]:
+			queue = append(queue, mergeReceipts(all))
 		}
-		user := node{Tag: "user", Attrs: attrs{"jid": q.by.ToNonAD(), "t": q.node.Attrs["t"]}}
-		if combined := merged[key]; combined != nil {
-			people := &combined.node.Content.([]node)[0]
-			if all := people.GetChildren(); !slices.ContainsFunc(all, func(n node) bool { return n.Attrs["jid"] == user.Attrs["jid"] }) {
-				people.Content = append(all, user) // list each person once, whichever device sent the receipt
-			}
-			continue
-		}
-		a := attrs{"from": q.from, "id": q.id, "t": q.node.Attrs["t"]}
-		if key.kind != "" {
-			a["type"] = key.kind
-		}
-		combined := &queued{id: q.id, class: q.class, from: q.from, node: node{Tag: "receipt", Attrs: a, Content: []node{
-			{Tag: "participants", Attrs: attrs{"key": q.id}, Content: []node{user}},
-		}}}
-		merged[key] = combined
-		queue = append(queue, combined)
 	}
 	d.queue = queue
+}
+
+// mergeReceipts returns one receipt for several about the same message. WhatsApp has two forms. If all have one type, the receipt has that
+// type, and "key" names the message. Otherwise each user has a type, and "message_id" names the message.
+func mergeReceipts(all []*queued) *queued {
+	first := all[0]
+	kind := stanza.Text(&first.node, "type")
+	isMixed := slices.ContainsFunc(all, func(q *queued) bool { return stanza.Text(&q.node, "type") != kind })
+
+	var users []node
+	for _, q := range all {
+		user := node{Tag: "user", Attrs: attrs{"jid": q.by.ToNonAD(), "t": q.node.Attrs["t"]}}
+		if isMixed {
+			user.Attrs["type"] = cmp.Or(stanza.Text(&q.node, "type"), "delivery")
+		}
+		isSame := func(n node) bool { return n.Attrs["jid"] == user.Attrs["jid"] && n.Attrs["type"] == user.Attrs["type"] }
+		if !slices.ContainsFunc(users, isSame) { // list each person once, whichever device sent the receipt
+			users = append(users, user)
+		}
+	}
+
+	receipt := node{Tag: "receipt", Attrs: attrs{"from": first.from, "id": first.id, "t": first.node.Attrs["t"]}}
+	participants := node{Tag: "participants", Attrs: attrs{"key": first.id}, Content: users}
+	if isMixed {
+		participants.Attrs = attrs{"message_id": first.id}
+	} else if kind != "" {
+		receipt.Attrs["type"] = kind
+	}
+	receipt.Content = []node{participants}
+	return &queued{id: first.id, class: first.class, from: first.from, node: receipt}
 }

@@ -2,6 +2,7 @@ package server
 
 import (
 	"fmt"
+	"slices"
 
 	"go.mau.fi/whatsmeow/types"
 
@@ -97,7 +98,7 @@ func (s *Server) routeStatusLocked(m *envelope) int {
 	if stanza.Text(m.node, "addressing_mode") != "" {
 		return nackStatusAddressing
 	}
-	if m.direct == nil {
+	if m.direct == nil || mixesAddresses(m.parts) {
 		return nackBadRequest
 	}
 	if len(m.parts) == 0 {
@@ -119,4 +120,9 @@ func (s *Server) routeStatusLocked(m *envelope) int {
 		s.deliverToJIDLocked(p.to, n)
 	}
 	return 0
+}
+
+// mixesAddresses reports whether some devices are named by phone number and others by LID.
+func mixesAddresses(parts []part) bool {
+	return slices.ContainsFunc(parts, func(p part) bool { return p.to.Server != parts[0].to.Server })
 }

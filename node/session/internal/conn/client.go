@@ -34,13 +34,14 @@ type Hooks struct {
 // NewClient returns a client for a device, and the CloseReason of its connections. The client never connects by itself, and doesn't
 // become the current one before SetClient.
 func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client, CloseReason) {
-	var log waLog.Logger = clientLog{c.Log, &c.LogLimiter, "client", c.Node.Metrics}
+	var log waLog.Logger = clientLog{c.Log, &c.LogLimiter, "client", c.Node}
 	if device.ID == nil {
 		log = newRefreshLog(log, device, c.Post)
 	}
 	closing := make(CloseReason, 1)
 	client := whatsmeow.NewClient(device, stanzaLog{log, func(n *waBinary.Node) {
 		closing.Record(n)
+		adaptStanza(n)
 		hooks.Stanza(n)
 		if isDirtyGroups(n) {
 			hooks.GroupsOutdated()
@@ -64,7 +65,12 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 	}
 	client.SetMaxParallelRetryReceiptHandling(1)                          // concurrent ones would modify the same message
 	client.RefreshCAT = func(context.Context) error { return errNoToken } // without this, codes 413 and 414 crash the process
-	client.AddEventHandlerWithSuccessStatus(func(event any) bool { return hooks.Event(client, event) })
+	client.AddEventHandlerWithSuccessStatus(func(event any) bool {
+		if receipt, ok := event.(*events.Receipt); ok && len(receipt.MessageIDs) > 0 {
+			c.correctReceipt(receipt)
+		}
+		return hooks.Event(client, event)
+	})
 	return client, closing
 }
 

@@ -34,6 +34,8 @@ type Node struct {
 	LastDirectSend atomic.Pointer[time.Time] // when a send that is not from an outbox last began; nil if none has
 
 	QueryTimeout, AckTimeout TimeoutOverride // replace the constants of the same names in tests
+
+	warnings lograte.Limiter // of whatsmeow's warnings
 }
 
 // SettingsStore returns the account's settings from memory.

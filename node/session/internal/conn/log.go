@@ -9,21 +9,20 @@ import (
 	waLog "go.mau.fi/whatsmeow/util/log"
 
 	"session-manager/node/lib/lograte"
-	"session-manager/node/session/internal/metrics"
 )
 
-// clientLog forwards whatsmeow's errors to the account's logger. It drops the other levels, which may contain whole
+// clientLog forwards whatsmeow's errors and warnings to the account's logger. It drops the other levels, which may contain whole
 // stanzas; the session logs its own state changes.
 type clientLog struct {
 	log     *slog.Logger
 	limiter *lograte.Limiter
 	module  string
-	metrics *metrics.Metrics
+	node    *Node
 }
 
 func (l clientLog) Errorf(msg string, args ...any) {
 	if isFailedResend(msg) {
-		l.metrics.Unanswered.Inc()
+		l.node.Metrics.Unanswered.Inc()
 	}
 	if strings.HasPrefix(msg, "Client outdated (405)") { // this line names a different version than the rejected one
 		return
@@ -34,14 +33,21 @@ func (l clientLog) Errorf(msg string, args ...any) {
 	}
 }
 
-func (clientLog) Warnf(string, ...any) {}
+// Warnf counts a warning, and logs its format without the arguments, which may be phone numbers or whole stanzas. A change of WhatsApp's
+// protocol causes the same warning for many accounts, so the rate is limited for the whole node.
+func (l clientLog) Warnf(format string, _ ...any) {
+	l.node.Metrics.Warnings.Inc()
+	if allowed, skipped := l.node.warnings.Allow(format, time.Now()); allowed {
+		l.log.Info("whatsmeow warning", "module", l.module, "format", format, "repeated", skipped)
+	}
+}
 
 func (clientLog) Infof(string, ...any) {}
 
 func (clientLog) Debugf(string, ...any) {}
 
 func (l clientLog) Sub(module string) waLog.Logger {
-	return clientLog{l.log, l.limiter, l.module + "/" + module, l.metrics}
+	return clientLog{l.log, l.limiter, l.module + "/" + module, l.node}
 }
 
 // isFailedResend reports whether a log line says that whatsmeow failed to resend a message at its recipient's request.

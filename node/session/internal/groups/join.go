@@ -20,7 +20,7 @@ func (s *Service) JoinGroup(ctx context.Context, c *account.JoinGroup) error {
 	var rejection *account.RejectedError
 	if errors.As(err, &rejection) {
 		switch rejection.Code {
-		case 404, 406, 410:
+		case 400, 404, 406, 410:
 			return account.ErrInviteRevoked
 		case 409: // the account is already a member
 			group, err := s.PreviewGroup(ctx, c.Code)

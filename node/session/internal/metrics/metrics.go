@@ -18,6 +18,7 @@ type Metrics struct {
 	Retries, Unanswered prometheus.Counter
 	SlowStops           prometheus.Counter
 	Panics              prometheus.Counter
+	Warnings            prometheus.Counter
 	Rests               prometheus.Counter
 	Restrictions        *prometheus.CounterVec // by WhatsApp's code
 	Reachable           prometheus.Gauge
@@ -55,6 +56,9 @@ func New(r prometheus.Registerer, sendOutcomes []string) *Metrics {
 			Name: "session_manager_slow_stops_total", Help: "Sessions that exceeded their shutdown deadline."}),
 		Panics: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "session_manager_session_panics_total", Help: "Panics that were recovered and affected only one account."}),
+		Warnings: prometheus.NewCounter(prometheus.CounterOpts{
+			Name: "session_manager_whatsmeow_warnings_total",
+			Help: "Warnings of the WhatsApp library. A lasting rise on all nodes suggests that WhatsApp has changed its protocol."}),
 		Rests: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "session_manager_crash_rests_total",
 			Help: "Accounts that were paused because data sent to them had crashed a node."}),
@@ -77,7 +81,7 @@ func New(r prometheus.Registerer, sendOutcomes []string) *Metrics {
 		m.Sends.WithLabelValues(label)
 	}
 	r.MustRegister(m.States, m.Logins, m.Sends, m.Rejections, m.Incoming, m.Retries, m.Unanswered,
-		m.SlowStops, m.Panics, m.Rests, m.Restrictions, m.Reachable, m.Conversions, m.ConversionsWaiting)
+		m.SlowStops, m.Panics, m.Warnings, m.Rests, m.Restrictions, m.Reachable, m.Conversions, m.ConversionsWaiting)
 	return m
 }
 

@@ -2,11 +2,14 @@ package profile
 
 import (
 	"context"
+	"net/http"
 
 	"go.mau.fi/whatsmeow"
+	waBinary "go.mau.fi/whatsmeow/binary"
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/session/internal/conn"
 )
 
 // ReadPrivacy reads the account's privacy settings. It also refreshes whatsmeow's copy, which determines the type of read receipts. It
@@ -41,7 +44,26 @@ func (s Service) ChangePrivacy(ctx context.Context, c *account.ChangePrivacy) (e
 		}); err != nil {
 			return err
 		}
-		c.Privacy[setting.Name], changed[setting.Name], c.Applied = value, value, append(c.Applied, setting.Name)
+		if err := s.confirmPrivacy(ctx, setting.Name, value); err != nil {
+			return err
+		}
+
+		c.Privacy[setting.Name] = value
+		changed[setting.Name] = value
+		c.Applied = append(c.Applied, setting.Name)
+	}
+	return nil
+}
+
+// confirmPrivacy checks that a setting has its new value. WhatsApp refuses a change inside a successful response, which whatsmeow doesn't
+// read.
+func (s Service) confirmPrivacy(ctx context.Context, name, value string) error {
+	current, err := s.ReadPrivacy(ctx)
+	switch {
+	case err != nil:
+		return conn.UnknownOutcome(err)
+	case current[name] != value:
+		return s.Conn.QueryRejection("change", http.StatusNotAcceptable, new(waBinary.Node))
 	}
 	return nil
 }

@@ -99,22 +99,44 @@ func (s Service) setName(ctx context.Context, name string) error {
 // setAbout writes both of a profile's about texts, as WhatsApp Web does. Otherwise older clients would keep the previous text, and
 // clearing the new one would reveal it to everyone.
 func (s Service) setAbout(ctx context.Context, text string) error {
-	var status types.SetStatusInput // a null text clears it, and a duration of 0 means that it doesn't expire
+	var status types.SetStatusInput // a null text with a duration of 0 clears it
 	if text != "" {
 		status.Text = &text
+		status.Duration.Duration = untilChanged
 	}
-	err := s.Conn.RunMutation(ctx, func(ctx context.Context, client *whatsmeow.Client) error { return client.SetStatusMessage(ctx, status) })
-	if err != nil {
-		return err
+	currentErr := s.Conn.RunMutation(ctx, func(ctx context.Context, client *whatsmeow.Client) error {
+		return client.SetStatusMessage(ctx, status)
+	})
+	if currentErr != nil && !isRejection(currentErr) {
+		return currentErr
 	}
-	_, err = s.Conn.Mutate(ctx, conn.IQ{Namespace: "status", Type: "set", Content: []waBinary.Node{{Tag: "status", Content: []byte(text)}}})
+
+	_, olderErr := s.Conn.Mutate(ctx, conn.IQ{
+		Namespace: "status", Type: "set", Content: []waBinary.Node{{Tag: "status", Content: []byte(text)}},
+	})
 	switch {
-	case err == nil, conn.IsOwnershipError(err):
-		return err
-	case text != "" && errors.As(err, new(*account.RejectedError)): // WhatsApp may retire the older text, which the new one hides anyway
+	case currentErr == nil && olderErr == nil, conn.IsOwnershipError(olderErr):
+		return olderErr
+	case currentErr != nil && isRejection(olderErr):
+		return currentErr
+	case currentErr == nil && text != "" && isRejection(olderErr): // WhatsApp may retire the older text, which the new one hides anyway
+		return nil
+	case olderErr == nil && s.showsAbout(ctx, text): // some accounts have only the older text
 		return nil
 	}
-	return fmt.Errorf("%w: only one of the two about texts is known to have changed: %v", ownership.ErrUnknownOutcome, err)
+	return fmt.Errorf("%w: not both of the two about texts are known to have changed: %v",
+		ownership.ErrUnknownOutcome, errors.Join(currentErr, olderErr))
+}
+
+// untilChanged is the duration of an about text that doesn't expire. WhatsApp rejects 0.
+const untilChanged = -time.Second
+
+func isRejection(err error) bool { return errors.As(err, new(*account.RejectedError)) }
+
+// showsAbout reports whether the account's profile is known to show a text.
+func (s Service) showsAbout(ctx context.Context, text string) bool {
+	p, err := s.Read(ctx)
+	return err == nil && p.About == text
 }
 
 func (s Service) setDefaultTimer(ctx context.Context, seconds int) error {

@@ -27,8 +27,9 @@ type Rosters struct {
 	subjects *Subjects
 	queries  singleflight.Group // keyed by group
 
-	mu       sync.Mutex         // guards writable
-	writable map[types.JID]bool // groups that the current client has loaded, and that the account may write to
+	mu            sync.Mutex         // guards the fields below
+	writable      map[types.JID]bool // groups that the current client has loaded, and that the account may write to
+	announcements map[types.JID]bool // loaded groups that are a community's announcement group, which never changes
 }
 
 // NewRosters returns the Rosters of an account.
@@ -46,6 +47,22 @@ func (r *Rosters) Prepare(ctx context.Context, client *whatsmeow.Client, chat ty
 		return nil
 	}
 	return r.Refresh(ctx, client, chat)
+}
+
+// IsAnnouncementGroup reports whether a prepared chat is the announcement group of a community.
+func (r *Rosters) IsAnnouncementGroup(chat types.JID) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.announcements[chat]
+}
+
+func (r *Rosters) markAnnouncements(group types.JID) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.announcements == nil {
+		r.announcements = make(map[types.JID]bool)
+	}
+	r.announcements[group] = true
 }
 
 // Refresh fetches a group from WhatsApp. Concurrent calls share one query. It returns nil if the account may write to
@@ -73,6 +90,9 @@ func (r *Rosters) fetchGroup(client *whatsmeow.Client, group types.JID) error {
 	r.subjects.remember(group, info.Name, start)
 	if info.IsParent {
 		return account.ErrCommunityHasNoChat
+	}
+	if info.IsDefaultSubGroup {
+		r.markAnnouncements(group)
 	}
 	t := account.ChatTimer{SetAt: time.Now()}
 	if info.IsEphemeral {

@@ -55,7 +55,8 @@ func (s *Sender) attempt(to types.JID, content *waE2E.Message, send account.Send
 	var response whatsmeow.SendResponse
 	var addresses []string
 	err := s.conn.SafeCall(func() (err error) {
-		if err = s.rosters.Prepare(ctx, client, to); err != nil { // the client may have changed while the message was queued
+		// The client may have changed while the message was queued.
+		if err = s.prepareGroup(ctx, client, to, content.ReactionMessage != nil); err != nil {
 			return err
 		}
 		message := copyForAttempt(content)
@@ -63,6 +64,10 @@ func (s *Sender) attempt(to types.JID, content *waE2E.Message, send account.Send
 		resolve.SetExpiration(message, s.timers.Get(send.Chat[:]...))
 		name, event := payload.Sent(send.MessageID, res.to, message, start, res.people, send.Annotations)
 		send.EventName, send.Event = name, string(event)
+		if err = s.encryptReaction(ctx, client, res.to, message); err != nil {
+			return err
+		}
+
 		sending, finish := s.ratchets.BeginSend(ctx, send, reserve)
 		defer func() { addresses, res.duplicate = finish() }()
 		sending = conn.SetMessageSecret(sending, client, message, send.MessageID)

@@ -31,7 +31,7 @@ func (b *builder) buildChange(
 	}
 	switch m.Change.Kind {
 	case account.React:
-		return client.BuildReaction(chat, author, id, m.Change.Emoji), nil
+		return client.BuildReaction(chat, author, id, m.Change.Emoji), b.checkReactionSecret(ctx, client, to, &target)
 	case account.Pin, account.Unpin:
 		return b.buildPin(ctx, client, to, client.BuildMessageKey(chat, author, id), m.Change)
 	case account.Vote:

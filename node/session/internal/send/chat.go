@@ -99,7 +99,8 @@ func (c *chatMessage) Resolve(ctx context.Context) error {
 	c.to = to
 
 	// A group's members are fetched now, so that other messages don't wait for the query.
-	if err := s.rosters.Prepare(ctx, s.conn.Current().Client, to); err != nil && !conn.IsDisconnect(err) {
+	isReaction := c.message.Change != nil && c.message.Change.Kind == account.React
+	if err := s.prepareGroup(ctx, s.conn.Current().Client, to, isReaction); err != nil && !conn.IsDisconnect(err) {
 		return s.conn.SendError(err)
 	}
 	return nil

@@ -73,15 +73,25 @@ func (b *builder) forwardSource(
 // forwardContext returns the context that marks a copy as forwarded. As on phones, forwarding the account's own message doesn't count, so
 // the result is nil unless that message was itself forwarded.
 func forwardContext(source *targetMessage) *waE2E.ContextInfo {
-	score := source.shown.ForwardingScore
-	switch {
-	case !source.mine:
-		score = max(score, score+1) // the sender chose the score, so it may overflow
-	case !source.shown.Forwarded:
+	if source.mine && !source.shown.Forwarded {
 		return nil
+	}
+
+	score := min(source.shown.ForwardingScore, manyForwards)
+	if !source.mine {
+		score++
+	}
+	if score >= manyForwards {
+		score = manyForwardsScore
 	}
 	return &waE2E.ContextInfo{IsForwarded: new(true), ForwardingScore: &score}
 }
+
+// From the fifth forward on, WhatsApp's apps stop counting and send a fixed score, which shows as "Forwarded many times".
+const (
+	manyForwards      = 5
+	manyForwardsScore = 127
+)
 
 // forwardedText returns a text with its link preview. The preview's pictures come from original, which may be nil.
 func forwardedText(c *payload.Content, original *waE2E.ExtendedTextMessage, info *waE2E.ContextInfo) *waE2E.Message {

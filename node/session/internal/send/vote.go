@@ -47,24 +47,25 @@ func checkVote(target *targetMessage, chosen []string) error {
 	return nil
 }
 
-// secretAuthor returns the address, phone number or LID, under which a poll's secret is stored. A vote must be encrypted for the form in
-// which the poll came.
-func secretAuthor(ctx context.Context, client *whatsmeow.Client, chat types.JID, poll *targetMessage) (types.JID, error) {
-	secret, author, err := client.Store.MsgSecrets.GetMessageSecret(ctx, chat, poll.author, poll.id)
+// secretAuthor returns the address, phone number or LID, under which a message's secret is stored. A vote or a reaction must be encrypted
+// for the form in which the message came.
+func secretAuthor(ctx context.Context, client *whatsmeow.Client, chat types.JID, target *targetMessage) (types.JID, error) {
+	secret, author, err := client.Store.MsgSecrets.GetMessageSecret(ctx, chat, target.author, target.id)
 	isStored := secret != nil
-	if err == nil && isStored && poll.mine {
-		// For the account's own message, package conn derives a missing secret, which is wrong for a poll from the phone. A derived secret
-		// comes with the address that wasn't asked for.
+	if err == nil && isStored && target.mine {
+		// For the account's own message, package conn derives a missing secret, which is wrong for a message from the phone. A derived
+		// secret comes with the address that wasn't asked for.
 		var again types.JID
-		_, again, err = client.Store.MsgSecrets.GetMessageSecret(ctx, chat, author, poll.id)
+		_, again, err = client.Store.MsgSecrets.GetMessageSecret(ctx, chat, author, target.id)
 		isStored = again == author
 	}
+
 	switch {
 	case err != nil:
-		return types.EmptyJID, fmt.Errorf("read the poll's secret: %w", err)
+		return types.EmptyJID, fmt.Errorf("read the message's secret: %w", err)
 	case !isStored:
-		return types.EmptyJID, fmt.Errorf("%w: the secret that encrypts votes in poll %s has expired or never reached this device; "+
-			"vote on the phone instead", account.ErrInvalidMessage, poll.id)
+		return types.EmptyJID, fmt.Errorf("%w: the secret that encrypts votes and reactions for message %s has expired or never reached "+
+			"this device; use the phone instead", account.ErrInvalidMessage, target.id)
 	}
 	return author, nil
 }

@@ -19,6 +19,7 @@ import (
 // recipient is one entry of a request's list of people.
 type recipient struct {
 	addresses []types.JID // all known addresses, the likeliest first
+	number    types.JID   // the address to which the status is sent
 	leftOut   account.LeftOutReason
 }
 
@@ -44,6 +45,16 @@ func (a audience) lids() (lids []types.JID) {
 		}
 	}
 	return lids
+}
+
+// numbers returns the addresses of the people who get the status. A person may occur more than once.
+func (a audience) numbers() (numbers []types.JID) {
+	for _, r := range a {
+		if r.leftOut == "" {
+			numbers = append(numbers, r.number)
+		}
+	}
+	return numbers
 }
 
 // leaveOut gives a reason to each remaining recipient who matches.
@@ -115,6 +126,13 @@ func (s *Service) chooseAudience(ctx context.Context, client *whatsmeow.Client, 
 		return nil, err
 	}
 	if err := s.lookUp(ctx, people); err != nil {
+		return nil, err
+	}
+	err = people.leaveOut(account.LeftOutUnreachable, func(r *recipient) (_ bool, err error) {
+		r.number, err = numberOf(ctx, client, r.lid())
+		return r.number.IsEmpty(), err
+	})
+	if err != nil {
 		return nil, err
 	}
 	if err := s.applyRules(ctx, people, denied); err != nil {
@@ -193,6 +211,12 @@ func (s *Service) lookUp(ctx context.Context, people audience) error {
 	return nil
 }
 
+// numberOf returns the phone number of a LID, or the zero JID if it is unknown. A status must name all devices in one way, or WhatsApp
+// rejects it, and whatsmeow names the account's own by number.
+func numberOf(ctx context.Context, client *whatsmeow.Client, lid types.JID) (types.JID, error) {
+	return client.Store.LIDs.GetPNForLID(ctx, lid)
+}
+
 // applyRules leaves out the people who are on the deny list, have opted out, or are strangers while WhatsApp limits new chats.
 func (s *Service) applyRules(ctx context.Context, people audience, denied []types.JID) error {
 	pausedUntil, err := s.cfg.Limits.PausedUntil(ctx)
@@ -223,11 +247,10 @@ func (s *Service) applyRules(ctx context.Context, people audience, denied []type
 	})
 }
 
-// isDenied reports whether a deny list may name a person. If the person's number is unknown, any number on the list could be theirs.
+// isDenied reports whether a deny list names a person.
 func isDenied(r *recipient, denied []types.JID) bool {
-	numberUnknown := r.phone().IsEmpty()
 	return slices.ContainsFunc(denied, func(jid types.JID) bool {
-		return slices.Contains(r.addresses, jid.ToNonAD()) || numberUnknown && jid.Server != types.HiddenUserServer
+		return jid.ToNonAD() == r.number || slices.Contains(r.addresses, jid.ToNonAD())
 	})
 }
 

@@ -14,7 +14,7 @@ import (
 	"session-manager/node/session/internal/send"
 )
 
-// Delete deletes a status for its recipients, including those who have opted out or were put on the deny list since.
+// Delete deletes a status for its recipients, including those who have opted out since.
 func (s *Service) Delete(ctx context.Context, c *account.DeleteStory) error {
 	return s.cfg.Sender.Run(ctx, send.Job{
 		Kind: sendrules.Deletion, Carrier: &deletion{outgoing: outgoing{Service: s}, command: c},
@@ -71,27 +71,30 @@ func (d *deletion) Transmit(ctx context.Context, request *keyed.Request) (send.T
 	return send.Transmission{MaybeArrived: sent.maybeDelivered}, err
 }
 
-// revokeAddresses returns the addresses to which a deletion is sent. whatsmeow drops those on the deny list, so a recipient whose LID has
-// been listed since is addressed by phone number.
+// revokeAddresses returns the phone numbers to which a deletion is sent. It fails if the deletion would skip a recipient: whatsmeow drops
+// the numbers on the deny list, and can't address a LID.
 func (s *Service) revokeAddresses(ctx context.Context, client *whatsmeow.Client, lids []string) ([]types.JID, error) {
 	denied, err := s.denyList(ctx)
 	if err != nil {
 		return nil, err
 	}
-	to := make([]types.JID, len(lids))
-	for i, lid := range lids {
-		if to[i], err = types.ParseJID(lid); err != nil {
+
+	numbers := make([]types.JID, len(lids))
+	for i, text := range lids {
+		lid, err := types.ParseJID(text)
+		if err != nil {
 			return nil, err
 		}
-		if !slices.Contains(denied, to[i]) {
-			continue
-		}
-		if to[i], err = client.Store.LIDs.GetPNForLID(ctx, to[i]); err != nil {
+
+		numbers[i], err = numberOf(ctx, client, lid)
+		switch {
+		case err != nil:
 			return nil, err
-		}
-		if to[i].IsEmpty() || slices.Contains(denied, to[i]) {
+		case numbers[i].IsEmpty():
+			return nil, fmt.Errorf("%w: a recipient hides their number; delete the status on the phone", account.ErrStoryPrivacy)
+		case slices.Contains(denied, numbers[i]):
 			return nil, fmt.Errorf("%w: it now hides statuses from a recipient; delete the status on the phone", account.ErrStoryPrivacy)
 		}
 	}
-	return to, nil
+	return numbers, nil
 }

@@ -81,8 +81,8 @@ func (p *post) Commit(ctx context.Context, request *keyed.Request) error {
 		return err
 	}
 
-	p.to = p.people.lids()
-	err := p.cfg.Store.PutStory(ctx, storyKey(p.client, request.MessageID), addr.Strings(p.to), time.Now())
+	p.to = p.people.numbers()
+	err := p.cfg.Store.PutStory(ctx, storyKey(p.client, request.MessageID), addr.Strings(p.people.lids()), time.Now())
 	if err != nil {
 		p.discard(request)
 	}
