@@ -43,6 +43,7 @@ Examples:
   session-manager events 51 --after 0                   # stored events first`},
 	"webhooks":      {"Inspect webhooks.", ""},
 	"webhooks list": {"List webhooks and their delivery status.", ""},
+	"selftest":      {"Check the features between two of your own numbers.", selftestHelp},
 	"status":        {"Show the cluster's nodes and any problems.", ""},
 	"move":          {"Move an account to a node and pin it there.", ""},
 	"drain":         {"Move all accounts off a node and keep new ones away.", ""},
@@ -71,6 +72,14 @@ Examples:
 	"version":          {"Print the version.", ""},
 	"licenses":         {"Print the license notices of all components.", ""},
 }
+
+const selftestHelp = `One account acts, and a check passes when the other sees the result. Use spare numbers, and first
+send a message from one phone to the other. Without --yes, the command only reads.
+
+Examples:
+  session-manager selftest 51 52                        # print the plan
+  session-manager selftest 51 52 --yes --report selftest.json
+  session-manager selftest 51 52 --yes --with groups,profile,history,status`
 
 const logoutHelp = `The phone's owner must link the account again before it can send or receive messages. Its webhooks
 and settings are kept. To disconnect an account and keep it linked, use 'accounts stop'.`
@@ -146,6 +155,15 @@ var valueDocs = map[string]valueDoc{
 	"send --file":            {"FILE", "File to send.", ""},
 	"send --type":            {"TYPE", "Send the file as image, video, audio, voice, sticker or document.", "detected from the file"},
 	"send --idempotency-key": {"KEY", "Repeating a send with the same key doesn't deliver it twice.", "a random key"},
+
+	"selftest FIRST":    {"", "Account that sends most of the messages.", ""},
+	"selftest SECOND":   {"", "Account that receives them. It is stopped and started once.", ""},
+	"selftest --yes":    {"", "Send the messages, 40 at most.", ""},
+	"selftest --with":   {"NAME,...", "More checks: groups, profile, history or status.", ""},
+	"selftest --force":  {"", "Run although an account has active webhooks or queued messages.", ""},
+	"selftest --pace":   {"DURATION", "Time between two messages.", ""},
+	"selftest --wait":   {"DURATION", "How long each check waits for a result.", ""},
+	"selftest --report": {"FILE", "Write the results as JSON, without numbers or content.", ""},
 
 	"events ACCOUNT": {"", "Account ID. Omit it to follow every account.", ""},
 	"events --types": {"NAME,...", "Event types to print, such as message,message.ack.", "the default types"},

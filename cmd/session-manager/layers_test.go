@@ -75,7 +75,7 @@ var layers = [][]string{
 	{"router"},
 
 	// The program.
-	{"cmd/session-manager/internal/crash", "cmd/session-manager/internal/redundancy"},
+	{"cmd/session-manager/internal/crash", "cmd/session-manager/internal/redundancy", "cmd/session-manager/internal/selftest"},
 	{"cmd/session-manager/internal/app"},
 	{"cmd/session-manager"},
 }

@@ -57,6 +57,7 @@ type cli struct {
 	Send          sendCmd          `cmd:""`
 	Events        eventsCmd        `cmd:""`
 	Webhooks      webhooksCmd      `cmd:""`
+	Selftest      selftestCmd      `cmd:""`
 	Status        statusCmd        `cmd:""`
 	Move          moveCmd          `cmd:""`
 	Drain         drainCmd         `cmd:""`

@@ -147,8 +147,9 @@ func (r remote) open(ctx context.Context, method, path string, header http.Heade
 
 // apiError is an error response from a node.
 type apiError struct {
-	Code    string `json:"code"`
-	Message string `json:"message"`
+	Code         string `json:"code"`
+	Message      string `json:"message"`
+	WhatsAppCode int    `json:"whatsapp_code"`
 
 	status    int
 	requestID string
