@@ -425,11 +425,15 @@ func TestNewKeyReplacesRecordsOfTheOldKey(t *testing.T) {
 	f.setFaults(server.AppStateFaults{Keys: server.KeysOnRequest})
 	f.change(phone.AppStateChange{NewKey: true, Chat: beto, Pinned: new(false)})
 	await(f.client, func(e *events.Pin) bool { return !e.Action.GetPinned() })
-	f.write(appstate.BuildPin(lidJID(caro), false), appstate.BuildPin(lidJID(beto), true)) // with the new key
+	f.write(appstate.BuildPin(lidJID(beto), true)) // with the new key
 	f.must(f.FetchAppState(t.Context(), appstate.WAPatchRegularLow, true, false))
 	view := f.view()
-	f.wantEqual("chats", view.Chats, map[string]phone.ChatView{beto: {Pinned: true}, caro: {}})
-	f.wantEqual("counts", view.AppStateCounts, phone.AppStateCounts{Verified: 4, KeyRequests: 1})
+	f.wantEqual("chats", view.Chats, map[string]phone.ChatView{beto: {Pinned: true}, caro: {Pinned: true}})
+	f.wantEqual("counts", view.AppStateCounts, phone.AppStateCounts{Verified: 3, KeyRequests: 1})
+
+	// whatsmeow leaves this entry's record under the old key. The socket may close before the response.
+	_ = f.SendAppState(t.Context(), appstate.BuildPin(lidJID(caro), false))
+	testwait.Eventually(t, "the rejection of the patch", func() bool { return f.view().Rejected == 1 })
 }
 
 func TestWithheldKeyArrivesWhenTheFaultEnds(t *testing.T) {

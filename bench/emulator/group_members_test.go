@@ -113,8 +113,9 @@ func TestGroupInvitation(t *testing.T) {
 	if err := c.JoinGroupWithInvite(t.Context(), created.JID, lidJID(ana), code, until); !errors.Is(err, whatsmeow.ErrIQNotAcceptable) {
 		t.Errorf("accepting as another person: got %v, want 406", err)
 	}
-	if _, err := c.JoinGroupWithLink(t.Context(), code); !errors.Is(err, whatsmeow.ErrInviteLinkInvalid) {
-		t.Errorf("using the code as an invite link: got %v, want an invalid link", err)
+	_, err = c.JoinGroupWithLink(t.Context(), code)
+	if rejected, ok := errors.AsType[*whatsmeow.IQError](err); !ok || rejected.Code != 400 {
+		t.Errorf("using the code as an invite link: got %v, want 400", err)
 	}
 	sent, err := a.SendMessage(t.Context(), userJID(beto), &waE2E.Message{GroupInviteMessage: &waE2E.GroupInviteMessage{
 		GroupJID: &group, GroupName: &created.Name, InviteCode: &code, InviteExpiration: &until,
