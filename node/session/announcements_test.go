@@ -84,15 +84,3 @@ func TestMemberReactsWhereOnlyAdminsWrite(t *testing.T) {
 	fx.must(err)
 	fx.waitReaction(neighbor, id, "🎉")
 }
-
-func TestGroupChangeWithoutOptionalAttributesIsReported(t *testing.T) {
-	t.Parallel()
-	fx := newFixture(t)
-	acct := newFakeAccount(t)
-	fx.pair(acct)
-	group := fx.addFriendsGroup()
-
-	fx.sendStanza(`{"tag":"notification","attrs":{"id":"1","type":"w:gp2","t":"1700000000","from":"jid:` + group + `"},"content":[
-		{"tag":"subject","attrs":{"subject":"News"}},{"tag":"announcement"}]}`)
-	fx.waitPayload(acct, account.EventGroupUpdate, map[string]string{"subject": `"News"`, "announce": "true"})
-}

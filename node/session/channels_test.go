@@ -404,3 +404,15 @@ func TestReactionsToPosts(t *testing.T) {
 		}
 	}
 }
+
+func TestDeletedChannelIsNotListed(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t)
+	s := fx.pair(newFakeAccount(t))
+	active := fx.addChannel(server.NewChannel{Owner: friend, Followers: []string{mine}})
+	fx.addChannel(server.NewChannel{Owner: friend, Followers: []string{mine}, Deleted: true})
+
+	if got := fx.channelsOf(s); len(got) != 1 || got[0].ID != active.ID {
+		t.Errorf("got %+v, want only the active channel", got)
+	}
+}

@@ -72,7 +72,8 @@ type channel struct {
 	roles             map[*account]string // without guests
 	reactions         string              // ALL, BASIC or NONE
 	partial           bool                // see NewChannel.Partial
-	posts             []*post             // oldest first
+	deleted           bool
+	posts             []*post // oldest first
 }
 
 func (ch *channel) canPost(a *account) bool {
@@ -95,6 +96,9 @@ func (ch *channel) metadata(viewer *account) map[string]any {
 			"picture":           noPicture("IMAGE"), "preview": noPicture("PREVIEW"),
 			"settings": map[string]any{"reaction_codes": map[string]any{"value": ch.reactions}},
 		},
+	}
+	if ch.deleted {
+		out["state"] = map[string]any{"type": "DELETED"}
 	}
 	if role, ok := ch.roles[viewer]; ok {
 		out["viewer_metadata"] = map[string]any{"role": role, "mute": map[bool]string{true: "ON", false: "OFF"}[role == channelFollower]}

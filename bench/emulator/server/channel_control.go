@@ -23,6 +23,8 @@ type NewChannel struct {
 	Reactions   string   `json:"reactions,omitempty"` // all (the default), basic or none
 	// Partial adds a GraphQL error to every successful response about the channel, as WhatsApp does if it fails to load one field.
 	Partial bool `json:"partial,omitempty"`
+	// Deleted gives the channel the state DELETED. WhatsApp still lists such a channel for its followers.
+	Deleted bool `json:"deleted,omitempty"`
 }
 
 // ChannelInfo is a channel as its owner sees it.
@@ -79,6 +81,7 @@ func (s *Server) AddChannel(in NewChannel) (ChannelInfo, error) {
 		return ChannelInfo{}, err
 	}
 	ch.roles, ch.reactions, ch.partial = roles, reactions, in.Partial
+	ch.deleted = in.Deleted
 	return ch.info(), nil
 }
 

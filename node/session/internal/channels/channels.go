@@ -57,13 +57,16 @@ func (s Service) List(ctx context.Context) ([]account.Channel, error) {
 	}
 	var list []account.Channel
 	for _, m := range found {
-		if m != nil && !m.ID.IsEmpty() {
+		if m != nil && !m.ID.IsEmpty() && m.State.Type != stateDeleted {
 			list = append(list, channelOf(m))
 		}
 	}
 	slices.SortFunc(list, func(a, b account.Channel) int { return cmp.Compare(a.ID, b.ID) })
 	return list, nil
 }
+
+// stateDeleted is the state of a deleted channel, which WhatsApp still lists for its followers.
+const stateDeleted types.NewsletterState = "deleted"
 
 // Read returns a channel by its JID. The account doesn't have to follow it.
 func (s Service) Read(ctx context.Context, id string) (account.Channel, error) {

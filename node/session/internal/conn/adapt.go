@@ -15,26 +15,36 @@ func adaptStanza(stanza *waBinary.Node) {
 	}
 }
 
-// optionalGroupAttrs lists, for each change of a group, an attribute that whatsmeow requires and WhatsApp Web doesn't.
-var optionalGroupAttrs = map[string]string{
-	"subject": "s_t", "announcement": "v_id", "not_announcement": "v_id", "unlink": "unlink_reason",
-}
-
-// adaptGroupNotification adds the missing attributes of optionalGroupAttrs.
+// adaptGroupNotification adds what whatsmeow requires of a group's changes and WhatsApp Web doesn't, and gives changes of a community's
+// admins the tags that whatsmeow knows.
 func adaptGroupNotification(stanza *waBinary.Node) {
 	changes := stanza.GetChildren()
-	for i, change := range changes {
-		name, ok := optionalGroupAttrs[change.Tag]
-		if !ok || change.Attrs[name] != nil {
-			continue
+	for i := range changes {
+		switch change := &changes[i]; change.Tag {
+		case "subject":
+			setDefault(change, "s_t", stanza.Attrs["t"])
+		case "announcement", "not_announcement":
+			setDefault(change, "v_id", "")
+		case "unlink":
+			setDefault(change, "unlink_reason", "")
+		case "description":
+			if len(change.GetChildren()) == 0 {
+				change.Content = []waBinary.Node{{Tag: "delete"}}
+			}
+		case "linked_group_promote":
+			change.Tag = "promote"
+		case "linked_group_demote":
+			change.Tag = "demote"
 		}
+	}
+}
 
-		if change.Attrs == nil {
-			changes[i].Attrs = waBinary.Attrs{}
-		}
-		changes[i].Attrs[name] = ""
-		if name == "s_t" { // the time of the change
-			changes[i].Attrs[name] = stanza.Attrs["t"]
-		}
+// setDefault sets an attribute that is missing.
+func setDefault(n *waBinary.Node, name string, value any) {
+	if n.Attrs == nil {
+		n.Attrs = waBinary.Attrs{}
+	}
+	if n.Attrs[name] == nil {
+		n.Attrs[name] = value
 	}
 }

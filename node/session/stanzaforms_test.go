@@ -96,3 +96,20 @@ func TestReceiptFromABusinessCoversAllListedMessages(t *testing.T) {
 		})
 	})
 }
+
+func TestGroupChangesThatOnlyWhatsAppWebParsesAreReported(t *testing.T) {
+	t.Parallel()
+	fx := newFixture(t)
+	acct := newFakeAccount(t)
+	fx.pair(acct)
+	group := fx.addFriendsGroup()
+
+	fx.sendStanza(fmt.Sprintf(`{"tag":"notification","attrs":{"id":"1","type":"w:gp2","t":"1700000000","from":"jid:%s"},"content":[
+		{"tag":"subject","attrs":{"subject":"News"}},
+		{"tag":"announcement"},
+		{"tag":"description","attrs":{"id":"1"}},
+		{"tag":"linked_group_promote","content":[{"tag":"participant","attrs":{"jid":"jid:%s@lid"}}]}]}`, group, server.LIDOf(friend)))
+
+	fx.waitPayload(acct, account.EventGroupUpdate, map[string]string{"subject": `"News"`, "announce": "true", "description": `""`})
+	fx.waitPayload(acct, account.EventParticipants, map[string]string{"action": `"promote"`})
+}
