@@ -64,14 +64,13 @@ func (f *selftestFixture) command(args ...string) *exec.Cmd {
 }
 
 // run runs the command, and checks its exit code and that its output has a text.
-func (f *selftestFixture) run(wantExit int, wantText string, args ...string) selftestReport {
+func (f *selftestFixture) run(wantExit int, wantText string, args ...string) {
 	f.t.Helper()
 	command := f.command(args...)
 	out, _ := command.CombinedOutput()
 	if got := command.ProcessState.ExitCode(); got != wantExit || !strings.Contains(string(out), wantText) {
 		f.t.Fatalf("%v: got the exit code %d, want %d and %q in:\n%s", args, got, wantExit, wantText, out)
 	}
-	return f.report()
 }
 
 // report returns the last run's report, and checks that it has no number and no text.
@@ -118,7 +117,8 @@ func TestSelftestPassesAndReachesNoThirdNumber(t *testing.T) {
 		t.Fatalf("without --yes, the second phone got %+v", got)
 	}
 
-	report := f.run(0, "the voice note plays", "--yes", "--with", "groups,profile,history,status")
+	f.run(0, "the voice note plays", "--yes", "--with", "groups,profile,history,status")
+	report := f.report()
 	for _, c := range report.Checks {
 		if c.Result != "passed" && c != (selftestOutcome{Name: "status", Result: "unconfirmed"}) {
 			t.Errorf("got %+v", c)
@@ -156,7 +156,8 @@ func TestSelftestNamesTheFeatureThatFails(t *testing.T) {
 	f.must(f.Emulator.SetFault(waitCtx(t), fault.Fault{Kind: fault.Nack, Number: cluster.NumberOf(f.first), Tag: "poll", Code: 479}))
 	f.must(f.Emulator.SetFault(waitCtx(t), fault.Fault{Kind: fault.Swallow, Number: cluster.NumberOf(f.second), Tag: "reaction"}))
 
-	report := f.run(1, "reaction, poll", "--yes", "--wait", "20s")
+	f.run(1, "reaction, poll", "--yes", "--wait", "20s")
+	report := f.report()
 	for _, want := range []selftestOutcome{
 		{Name: "reaction", Result: "failed", Code: "NOT_SEEN"},
 		{Name: "poll", Result: "failed", Code: "SEND_REFUSED", WhatsAppCode: 479},
@@ -174,7 +175,8 @@ func TestSelftestStopsAtALimit(t *testing.T) {
 	f.acquaint()
 	f.must(f.Emulator.SetFault(waitCtx(t), fault.Fault{Kind: fault.Nack, Number: cluster.NumberOf(f.first), Code: 463}))
 
-	report := f.run(1, "sending limit", "--yes")
+	f.run(1, "sending limit", "--yes")
+	report := f.report()
 	if last := report.Checks[len(report.Checks)-1]; report.Stopped != "limited" || last.Name != "text" {
 		t.Errorf("got %+v, want a stop after the first text", report)
 	}
@@ -190,6 +192,9 @@ func TestSelftestRefusesAccountsThatMayBeCustomers(t *testing.T) {
 	f.run(1, "has queued messages", "--yes")
 	f.mustDo(f.node, "POST", "/webhooks", f.first, object{"url": f.serveFile(nil), "events": []string{"call.received"}}, 201, nil)
 	f.run(1, "has an active webhook", "--yes")
+	if _, err := os.Stat(f.reportFile); err == nil {
+		t.Error("a refused run wrote a report, which could replace a good one")
+	}
 	f.run(0, "Nothing is sent now", "--force")
 
 	if got := f.inboxOf(cluster.NumberOf(f.second)); len(got) > 0 {

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"path/filepath"
 	"time"
 
 	"session-manager/cmd/session-manager/internal/selftest"
@@ -37,24 +38,20 @@ func (c *selftestCmd) Run(ctx context.Context, s streams) error {
 		return usageError{errors.New("--wait: must be positive")}
 	}
 
-	// The file is opened first, so that a wrong path doesn't waste a run.
-	var file *os.File
-	if c.Report != "" {
-		var err error
-		file, err = os.Create(c.Report)
-		if err != nil {
-			return usageError{fmt.Errorf("--report: %w", err)}
-		}
+	if _, err := os.Stat(filepath.Dir(c.Report)); err != nil { // a wrong path must not waste a run
+		return usageError{fmt.Errorf("--report: %w", err)}
 	}
 
 	report, err := selftest.Run(ctx, selftestAPI{c.remote}, selftest.Options{
 		First: uint64(c.First), Second: uint64(c.Second), Send: c.Yes, With: c.With, Force: c.Force,
 		Pace: c.Pace, Wait: c.Wait, Version: version, Out: s.out,
 	})
-	if file == nil {
+	if c.Report == "" || report == nil {
 		return err
 	}
-	return errors.Join(err, printJSON(file, report), file.Close())
+
+	var text bytes.Buffer
+	return errors.Join(err, printJSON(&text, report), os.WriteFile(c.Report, text.Bytes(), 0o644))
 }
 
 // selftestAPI implements selftest.API with a node's HTTP API.

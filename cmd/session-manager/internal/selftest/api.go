@@ -33,12 +33,7 @@ type APIError struct {
 	WhatsAppCode int // 0 if there is none
 }
 
-func (e *APIError) Error() string {
-	if e.WhatsAppCode != 0 {
-		return fmt.Sprintf("%v; WhatsApp's code is %d", e.Err, e.WhatsAppCode)
-	}
-	return e.Err.Error()
-}
+func (e *APIError) Error() string { return e.Err.Error() }
 
 // isLimit reports whether an error means that an account is throttled or restricted. More messages could make that worse.
 func isLimit(err error) bool {
@@ -124,5 +119,5 @@ func (r *run) deliver(ctx context.Context, from *side, body object) (payload, er
 	return r.awaitMessage(ctx, to, id)
 }
 
-// label returns a text that tells the phones' owner where a message comes from.
+// label returns a text that shows the phones' owner where a message comes from.
 func (r *run) label(what string) string { return fmt.Sprintf("Self-test %s: %s", r.id, what) }

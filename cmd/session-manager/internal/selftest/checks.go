@@ -37,15 +37,15 @@ func allChecks() []check {
 		reads("channel list", reading("/channels")),
 		sends("text", "sends a text from the first account to the second", (*run).checkText),
 		sends("delivery receipt", "waits for the text's delivery receipt", (*run).checkDelivered),
-		sends("read receipt", "marks the text as read", (*run).checkRead),
+		sends("read receipt", "marks the text as read on the second account", (*run).checkRead),
 		sends("reply", "answers from the second account, with a quote", (*run).checkReply),
-		sends("reaction", "reacts to the text", (*run).checkReaction),
+		sends("reaction", "reacts to the text from the second account", (*run).checkReaction),
 		sends("edit", "edits the text", (*run).checkEdit),
 		sends("pin", "pins the text, and unpins it", (*run).checkPin),
 		sends("forward", "forwards the reply", (*run).checkForward),
 		sends("deletion", "sends a text, and deletes it for everyone", (*run).checkDeletion),
 		sends("poll", "sends a poll", (*run).checkPoll),
-		sends("vote", "votes in the poll", (*run).checkVote),
+		sends("vote", "votes in the poll from the second account", (*run).checkVote),
 	}
 	for _, f := range files {
 		checks = append(checks, sends(f.kind, "sends a small file, and downloads it", f.check))
@@ -57,8 +57,8 @@ func allChecks() []check {
 		check{level: "groups", name: "group", plan: "writes in a group of the two, and creates it once", run: (*run).checkGroup},
 		check{level: "profile", name: "about", plan: "changes the first account's About text, and restores it", run: (*run).checkAbout},
 		check{level: "history", name: "history", plan: "asks the first phone for older messages of this chat", run: (*run).checkHistory},
-		check{level: "status", name: "status", plan: "posts a status to the second number only, and deletes it", run: (*run).checkStatus,
-			needsPhone: true},
+		check{level: "status", name: "status", plan: "posts a status to the second number, which the first phone must have saved, and deletes it",
+			run: (*run).checkStatus, needsPhone: true},
 	)
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/codes"
 )
 
 // groupSubject is the name of the test group. Runs reuse the group, because WhatsApp restricts numbers that create many.
@@ -146,9 +147,14 @@ func (r *run) checkStatus(ctx context.Context) error {
 		Body: object{"to": []string{r.second.Phone}, "message": r.label("status")},
 	}
 	var status struct{ ID string }
-	if err := r.write(context.WithoutCancel(ctx), 1, request, &status); err != nil { // the deletion needs the ID, also after Ctrl-C
+	err := r.write(context.WithoutCancel(ctx), 1, request, &status) // the deletion needs the ID, also after Ctrl-C
+	if failure, ok := errors.AsType[*APIError](err); ok && failure.Code == codes.StoryNoRecipients.Name {
+		return fmt.Errorf("%w; has the first phone saved the second number as a contact?", err)
+	}
+	if err != nil {
 		return err
 	}
+
 	remove := r.change("delete the status", func(ctx context.Context) error {
 		return r.write(ctx, 1, Request{Account: r.first.id, Method: http.MethodDelete, Path: "/stories/" + status.ID}, nil)
 	})

@@ -19,7 +19,6 @@ type Report struct {
 
 // The values of Report.Stopped.
 const (
-	stoppedRefused     = "refused"
 	stoppedInterrupted = "interrupted"
 	stoppedLimited     = "limited"
 	stoppedLoggedOut   = "logged_out"

@@ -49,13 +49,12 @@ type restore struct {
 	undo func(context.Context) error
 }
 
-// Run runs the checks and prints their progress. It returns an error if a check failed, or if it refused to start or stopped early. The
-// report is valid in every case.
-func Run(ctx context.Context, api API, o Options) (Report, error) {
+// Run runs the checks and prints their progress. It returns an error if a check failed, or if it stopped early. If it refuses to start, the
+// report is nil.
+func Run(ctx context.Context, api API, o Options) (*Report, error) {
 	r := &run{Options: o, api: api, first: &side{id: o.First}, second: &side{id: o.Second}, id: rand.Text()[:8], report: newReport(o)}
 	if err := r.identify(ctx); err != nil {
-		r.report.Stopped = stoppedRefused
-		return r.report, err
+		return nil, err
 	}
 
 	selected := slices.DeleteFunc(allChecks(), func(c check) bool {
@@ -68,15 +67,23 @@ func Run(ctx context.Context, api API, o Options) (Report, error) {
 
 	stopFollowing, err := r.follow(ctx)
 	if err != nil {
-		r.report.Stopped = stoppedRefused
-		return r.report, err
+		return nil, err
 	}
 	defer stopFollowing()
 
 	stopped := r.runChecks(ctx, selected)
 	restored := r.restoreAll(context.WithoutCancel(ctx))
-	failed := r.printSummary()
-	return r.report, errors.Join(stopped, restored, failed)
+	failed := r.printSummary(len(selected))
+	return &r.report, joinInLine(stopped, restored, failed)
+}
+
+// joinInLine is like errors.Join, but separates the messages with semicolons, because the command prints its error as one line.
+func joinInLine(errs ...error) error {
+	err := errors.Join(errs...)
+	if err == nil {
+		return nil
+	}
+	return errors.New(strings.ReplaceAll(err.Error(), "\n", "; "))
 }
 
 func (r *run) printf(format string, args ...any) { fmt.Fprintf(r.Out, format+"\n", args...) }
@@ -105,16 +112,20 @@ func (r *run) runChecks(ctx context.Context, checks []check) error {
 		line := fmt.Sprintf("[%2d/%d] %-11s %s", i+1, len(checks), outcome.Result, c.name)
 		if err != nil {
 			line += ": " + err.Error()
+		} else if c.needsPhone {
+			line += ": WhatsApp accepted it, but only the phone can show the result"
 		}
 		r.printf("%s", line)
 
-		switch {
-		case isLimit(err):
+		if isLimit(err) {
 			r.report.Stopped = stoppedLimited
 			return errors.New("stopped, because an account has reached a sending limit")
-		case r.first.isLoggedOut() || r.second.isLoggedOut():
-			r.report.Stopped = stoppedLoggedOut
-			return errors.New("stopped, because an account was logged out or banned")
+		}
+		for _, s := range []*side{r.first, r.second} {
+			if s.isLoggedOut() {
+				r.report.Stopped = stoppedLoggedOut
+				return fmt.Errorf("stopped, because account %d was logged out or banned", s.id)
+			}
 		}
 	}
 	return nil
@@ -146,13 +157,16 @@ func (r *run) restoreAll(ctx context.Context) (failed error) {
 }
 
 // printSummary prints the totals and what to look at. It returns an error that names the failed checks, if there are any.
-func (r *run) printSummary() error {
+func (r *run) printSummary(planned int) error {
 	byResult := make(map[result][]string)
 	for _, outcome := range r.report.Checks {
 		byResult[outcome.Result] = append(byResult[outcome.Result], outcome.Name)
 	}
 	r.printf("\nPassed: %d. Failed: %d. Skipped or unconfirmed: %d. Messages sent: %d.",
 		len(byResult[passed]), len(byResult[failed]), len(byResult[skipped])+len(byResult[unconfirmed]), r.sent)
+	if left := planned - len(r.report.Checks); left > 0 {
+		r.printf("The run stopped early, before %d of its checks.", left)
+	}
 
 	if len(r.toLookAt) > 0 {
 		r.printf("\nNow look at the phone of +%s, and check that:", r.second.Phone)
