@@ -104,7 +104,7 @@ func (f *fakeCollections) PutRecoveryRequest(_ context.Context, _ types.JID, nam
 	return nil
 }
 
-func (a *fakeAccount) AppStateKeyIDs(ctx context.Context, device types.JID) ([][]byte, error) {
-	rows, err := a.db.QueryContext(ctx, "SELECT key_id FROM whatsmeow_app_state_sync_keys WHERE jid = $1", device.String())
+func (acct *fakeAccount) AppStateKeyIDs(ctx context.Context, device types.JID) ([][]byte, error) {
+	rows, err := acct.db.QueryContext(ctx, "SELECT key_id FROM whatsmeow_app_state_sync_keys WHERE jid = $1", device.String())
 	return dbutil.ConvertRowFn[[]byte](dbutil.ScanSingleColumn[[]byte]).NewRowIter(rows, err).AsList()
 }

@@ -190,8 +190,8 @@ func (s *appState) verify(c *collection, encoded []byte) ([]*mutation, error) {
 func (s *appState) checkOldRecords(c *collection, mutations []*mutation, changed map[string]bool) error {
 	for _, m := range mutations {
 		for _, key := range s.keys {
-			indexMAC := string(mac(sha256.New, key.index, m.data.Index))
-			if m.isSet() && c.records[indexMAC] != nil && !changed[indexMAC] {
+			indexMAC := mac(sha256.New, key.index, m.data.Index)
+			if m.isSet() && c.records[string(indexMAC)] != nil && !changed[string(indexMAC)] {
 				return fmt.Errorf("an index of the type %s keeps its record under an older key", m.index[0])
 			}
 		}
