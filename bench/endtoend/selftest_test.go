@@ -43,6 +43,9 @@ type selftestOutcome struct {
 func newSelftestFixture(t *testing.T) *selftestFixture {
 	t.Helper()
 	f := joinShared(t, cluster.SQLite, 2)
+	for _, c := range f.accounts { // the command reads the stored state, which lags behind the session's
+		f.waitBody(c, "/session", `"state":"READY"`)
+	}
 	return &selftestFixture{f, f.runningNode(), f.accounts[0], f.accounts[1], filepath.Join(t.TempDir(), "report.json")}
 }
 
