@@ -215,6 +215,9 @@ func (f *fixture) channelRequests() []keyedRequest {
 
 // statusRequests returns a status of every type, and a deletion.
 func (f *fixture) statusRequests() []keyedRequest {
+	// WhatsApp rejects the way in which the previous release addresses a status.
+	f.must(f.Emulator.SetStatusSettings(waitCtx(f.t), cluster.NumberOf(f.accounts[0]), server.StatusSettings{AllowMixed: true}))
+
 	viewers := f.saveStoryContacts(f.Nodes()[0], f.accounts[0], 2)
 	post := func(key string, body object) keyedRequest {
 		body["to"] = viewers

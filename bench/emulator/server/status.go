@@ -25,13 +25,16 @@ type StatusSettings struct {
 	ByLID bool     `json:"by_lid,omitempty"`
 	// Stanzas makes the account's linked devices receive statuses as <status> instead of <message>.
 	Stanzas bool `json:"stanzas,omitempty"`
+	// AllowMixed accepts the account's statuses although they name devices both by number and by LID, as earlier releases do.
+	AllowMixed bool `json:"allow_mixed,omitempty"`
 }
 
 // statusState is the stored form of StatusSettings.
 type statusState struct {
-	privacy types.StatusPrivacyType
-	list    []types.JID
-	stanzas bool
+	privacy    types.StatusPrivacyType
+	list       []types.JID
+	stanzas    bool
+	allowMixed bool
 }
 
 var statusPrivacyTypes = []types.StatusPrivacyType{
@@ -59,7 +62,7 @@ func (s *Server) SetStatusSettings(number string, settings StatusSettings) error
 	if err != nil {
 		return err
 	}
-	a.statuses = statusState{privacy: settings.Privacy, stanzas: settings.Stanzas}
+	a.statuses = statusState{privacy: settings.Privacy, stanzas: settings.Stanzas, allowMixed: settings.AllowMixed}
 	for _, person := range listed {
 		address := person.PN
 		if settings.ByLID {
@@ -98,7 +101,7 @@ func (s *Server) routeStatusLocked(m *envelope) int {
 	if stanza.Text(m.node, "addressing_mode") != "" {
 		return nackStatusAddressing
 	}
-	if m.direct == nil || mixesAddresses(m.parts) {
+	if m.direct == nil || mixesAddresses(m.parts) && !m.sender.statuses.allowMixed {
 		return nackBadRequest
 	}
 	if len(m.parts) == 0 {
