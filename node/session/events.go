@@ -37,9 +37,10 @@ func (s *Session) newClient(device *wastore.Device) (client *whatsmeow.Client) {
 			s.rosters.Reset()
 			s.subjects.MarkOutdated()
 		},
-		DeviceSaved:  s.onDeviceSaved,
-		AllowResend:  s.allowResend,
-		LoginPayload: func() *waWa6.ClientPayload { return s.clientPayload(device) },
+		WaitForReceipts: s.receiver.WaitForReceipts,
+		DeviceSaved:     s.onDeviceSaved,
+		AllowResend:     s.allowResend,
+		LoginPayload:    func() *waWa6.ClientPayload { return s.clientPayload(device) },
 	})
 	return client
 }

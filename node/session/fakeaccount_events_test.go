@@ -74,6 +74,8 @@ func (acct *fakeAccount) RecordReceipt(r account.Receipt) {
 	acct.receipts = append(acct.receipts, r)
 }
 
+func (*fakeAccount) WaitForReceipts(context.Context) error { return nil }
+
 func (acct *fakeAccount) LastStatus() account.State {
 	acct.mu.Lock()
 	defer acct.mu.Unlock()

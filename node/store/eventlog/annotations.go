@@ -95,9 +95,7 @@ func (b *receiptBatcher) readCallbackData(logs []*Log, pending map[*Log]map[stri
 			n := pending[l][id]
 			if n.callbackData = found[sentBy(l.guard.Hold.Cliente(), id)].CallbackData; err != nil {
 				delete(pending[l], id)
-				if l.guard.Hold.Context().Err() == nil {
-					b.add(l, id, n)
-				}
+				b.retry(l, id, n)
 			}
 		}
 	}

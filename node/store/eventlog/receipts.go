@@ -20,7 +20,7 @@ import (
 // receiptBatcher turns the receipts of all accounts into events. A message gets an event only when it reaches a new level,
 // so the 2,000 receipts for a message to a group of 1,000 become two or three events.
 //
-// WhatsApp doesn't repeat every receipt, so some are lost if the process dies.
+// WhatsApp doesn't repeat a receipt that was acknowledged, so a session calls Log.WaitForReceipts first.
 type receiptBatcher struct {
 	*database.Batcher
 	db *database.Client
@@ -28,6 +28,8 @@ type receiptBatcher struct {
 	mu      sync.Mutex // guards the fields below
 	pending map[*Log]map[string]*pendingReceipt
 	known   *simplelru.LRU[messageKey, account.Ack] // the log has at least this level for the message
+	waiters map[*Log][]chan struct{}                // closed after the next write that leaves none of the log's receipts behind
+	retried map[*Log]bool                           // the current write has queued some of the log's receipts again
 }
 
 // messageKey identifies a message under one ownership. Other ownerships don't share it, because a stale owner may be
@@ -59,7 +61,10 @@ func startReceiptBatcher(db *database.Client) *receiptBatcher {
 	if err != nil {
 		panic(err) // the size is a constant above 0
 	}
-	b := &receiptBatcher{db: db, pending: make(map[*Log]map[string]*pendingReceipt), known: known}
+	b := &receiptBatcher{
+		db: db, pending: make(map[*Log]map[string]*pendingReceipt), known: known,
+		waiters: make(map[*Log][]chan struct{}), retried: make(map[*Log]bool),
+	}
 	b.Batcher = database.StartBatcher(receiptDelay, b.write)
 	return b
 }
@@ -72,6 +77,53 @@ func (l *Log) RecordReceipt(r account.Receipt) {
 	for _, id := range r.MessageIDs {
 		l.store.receipts.add(l, id, &pendingReceipt{Receipt: r})
 	}
+}
+
+// WaitForReceipts returns nil once the receipts that were recorded before the call are stored.
+func (l *Log) WaitForReceipts(ctx context.Context) error {
+	b := l.store.receipts
+	stored := make(chan struct{})
+	b.mu.Lock()
+	b.waiters[l] = append(b.waiters[l], stored)
+	b.mu.Unlock()
+	b.Schedule()
+
+	select {
+	case <-stored:
+		return l.guard.Hold.Context().Err() // the receipts of an ownership that has ended are dropped
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// retry queues a receipt again that the current write couldn't store, unless its ownership has ended.
+func (b *receiptBatcher) retry(l *Log, id string, n *pendingReceipt) {
+	if l.guard.Hold.Context().Err() != nil {
+		return
+	}
+	b.add(l, id, n)
+
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.retried[l] = true
+}
+
+// release ends the waits that began before the write that has just ended, or extends them to the next one.
+func (b *receiptBatcher) release(waiters map[*Log][]chan struct{}) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+
+	for l, list := range waiters {
+		if b.retried[l] {
+			b.waiters[l] = append(b.waiters[l], list...)
+			b.Schedule()
+			continue
+		}
+		for _, stored := range list {
+			close(stored)
+		}
+	}
+	clear(b.retried)
 }
 
 // add queues a receipt for a message, and merges it with the one that is already pending.
@@ -115,7 +167,10 @@ func (b *receiptBatcher) write() {
 	b.mu.Lock()
 	pending := b.pending
 	b.pending = make(map[*Log]map[string]*pendingReceipt)
+	defer b.release(b.waiters)
+	b.waiters = make(map[*Log][]chan struct{})
 	b.mu.Unlock()
+
 	logs := slices.SortedFunc(maps.Keys(pending), func(x, y *Log) int {
 		return cmp.Compare(x.guard.Hold.Cliente(), y.guard.Hold.Cliente())
 	})
@@ -198,9 +253,9 @@ func (b *receiptBatcher) addAcks(logs []*Log, pending map[*Log]map[string]*pendi
 		if l.tryLock(ctx) {
 			ready[l.guard.Hold] = l
 			defer l.unlock()
-		} else if l.guard.Hold.Context().Err() == nil {
+		} else {
 			for id, n := range pending[l] {
-				b.add(l, id, n)
+				b.retry(l, id, n)
 			}
 		}
 	}
@@ -248,9 +303,7 @@ func (l *Log) recordAck(e *ackEvent) {
 	switch {
 	case e.uncertain:
 		l.markUncertain()
-		if l.guard.Hold.Context().Err() == nil {
-			l.store.receipts.add(l, e.messageID, e.receipt)
-		}
+		l.store.receipts.retry(l, e.messageID, e.receipt)
 		return
 	case e.stored:
 		l.last = e.event.Sequence

@@ -21,6 +21,8 @@ type Hooks struct {
 	Event func(client *whatsmeow.Client, event any) bool
 	// Stanza sees each incoming stanza before whatsmeow handles it. It must not block.
 	Stanza func(*waBinary.Node)
+	// WaitForReceipts returns nil once the receipts that Event has handled are stored.
+	WaitForReceipts func(ctx context.Context) error
 	// GroupsOutdated is called when WhatsApp reports that the device has missed notifications about its groups. It must not block.
 	GroupsOutdated func()
 	// DeviceSaved is called with the account's name whenever whatsmeow saves the device.
@@ -39,9 +41,11 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 		log = newRefreshLog(log, device, c.Post)
 	}
 	closing := make(CloseReason, 1)
+	acks := &receiptAcks{conn: c, waitForStored: hooks.WaitForReceipts}
 	client := whatsmeow.NewClient(device, stanzaLog{log, func(n *waBinary.Node) {
 		closing.Record(n)
 		adaptStanza(n)
+		acks.remember(n)
 		hooks.Stanza(n)
 		if isDirtyGroups(n) {
 			hooks.GroupsOutdated()
@@ -66,10 +70,18 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 	client.SetMaxParallelRetryReceiptHandling(1)                          // concurrent ones would modify the same message
 	client.RefreshCAT = func(context.Context) error { return errNoToken } // without this, codes 413 and 414 crash the process
 	client.AddEventHandlerWithSuccessStatus(func(event any) bool {
-		if receipt, ok := event.(*events.Receipt); ok && len(receipt.MessageIDs) > 0 {
-			c.correctReceipt(receipt)
+		receipt, ok := event.(*events.Receipt)
+		if !ok || len(receipt.MessageIDs) == 0 {
+			return hooks.Event(client, event)
 		}
-		return hooks.Event(client, event)
+
+		stanza := acks.take(receipt)
+		c.correctReceipt(receipt)
+		if handled := hooks.Event(client, event); !handled || stanza == nil {
+			return handled
+		}
+		acks.acknowledgeLater(client, stanza, len(receipt.MessageIDs))
+		return false
 	})
 	return client, closing
 }

@@ -38,6 +38,12 @@ func SendUnifiedSession(client *whatsmeow.Client) {
 	client.DangerousInternals().SendUnifiedSession()
 }
 
+// sendAck acknowledges a stanza.
+func sendAck(connCtx context.Context, client *whatsmeow.Client, stanza *waBinary.Node) {
+	//lint:ignore SA1019 whatsmeow acknowledges a stanza only when its handler returns
+	client.DangerousInternals().SendAck(connCtx, stanza, 0)
+}
+
 // MediaHosts returns the media hosts that the account may use, and the token for uploads. If renew is set, it bypasses whatsmeow's cache.
 func MediaHosts(ctx context.Context, client *whatsmeow.Client, renew bool) (transfer.Connection, error) {
 	//lint:ignore SA1019 whatsmeow names the hosts in no other way, and its own uploads try one host, once

@@ -29,6 +29,8 @@ type Store interface {
 	PutIncoming(ctx context.Context, in account.Incoming) error
 	// RecordReceipt queues a receipt for messages that the account has sent. It doesn't block.
 	RecordReceipt(r account.Receipt)
+	// WaitForReceipts returns nil once the queued receipts are stored.
+	WaitForReceipts(ctx context.Context) error
 	// Messages returns the stored messages with an ID: the account's own first, then the oldest. people are the JIDs of likely
 	// senders. It fails with ErrIndexing if it finds nothing while older events are being indexed.
 	Messages(ctx context.Context, id string, people ...string) ([]account.Event, error)
@@ -237,6 +239,9 @@ func (rc *Receiver) HandleReceipt(connCtx context.Context, client *whatsmeow.Cli
 	}
 	return true
 }
+
+// WaitForReceipts returns nil once what HandleReceipt has recorded is stored.
+func (rc *Receiver) WaitForReceipts(ctx context.Context) error { return rc.store.WaitForReceipts(ctx) }
 
 // recordDelivery records the delivery state of the account's messages. It skips inactive receipts: they come from an idle linked device,
 // the phone sends its own, and apps show no check mark for them.
