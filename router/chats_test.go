@@ -212,3 +212,7 @@ func TestChats(t *testing.T) {
 	get("/messages/M2", 404, "SESSION_NOT_FOUND")
 	get("/chats/111/messages", 404, "SESSION_NOT_FOUND")
 }
+
+func (*fakeEvents) Rejection(context.Context, ownership.Cliente, string) (*account.Rejection, error) {
+	return nil, nil
+}

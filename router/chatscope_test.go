@@ -60,6 +60,7 @@ var chatProbes = map[string]chatProbe{
 	"GET /messages/{id}/media": {request: "/messages/CHAT/media", own: "SAME", other: "OTHER",
 		more: []string{"/messages/SAME/media", "/messages/SAME/media?chat=", "/messages/SAME/media?chat=" + otherGroup}},
 	"GET /sends/{id}":     {request: "/sends/CHAT", own: "OWN", other: "OTHER", more: []string{"/sends/SAME"}, reveals: "played"},
+	"GET /outbox":         {request: "/outbox?to=CHAT", more: []string{"/outbox"}},
 	"GET /outbox/{id}":    {request: "/outbox/CHAT", own: "out_own", other: "out_other"},
 	"DELETE /outbox/{id}": {request: "/outbox/CHAT", own: "out_own", other: "out_other"},
 

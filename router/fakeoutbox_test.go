@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/batches"
 	"session-manager/node/ownership"
 )
 
@@ -23,7 +24,7 @@ type fakeOutbox struct {
 	files    []string                // the content of their uploaded files
 	optOuts  []account.OptOut
 	readErr  error // returned by BothAddresses
-	writeErr error // returned by Accept, Cancel and CancelTag
+	writeErr error // returned by Accept, Cancel and CancelAll
 	woken    []ownership.Cliente
 }
 
@@ -88,18 +89,49 @@ func (o *fakeOutbox) Item(_ context.Context, _ ownership.Cliente, id string) (ac
 	return account.OutboxItem{}, account.ErrNoOutboxItem
 }
 
+func isSelected(item *account.OutboxItem, f account.OutboxFilter) bool {
+	jids, _ := parseChat(item.To)
+	hasChat := f.Chats == nil || slices.ContainsFunc(jids, func(jid string) bool { return slices.Contains(f.Chats, jid) })
+	return (f.States == nil || slices.Contains(f.States, item.State)) && cmp.Or(f.Tag, item.Tag) == item.Tag && hasChat
+}
+
 func (o *fakeOutbox) Items(
-	_ context.Context, _ ownership.Cliente, f account.OutboxFilter, after string, limit int,
-) (page []account.OutboxItem, err error) {
+	_ context.Context, _ ownership.Cliente, f batches.Filter, after string, limit int,
+) (page []batches.Item, next string, err error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, item := range o.items {
-		hasState := f.States == nil || slices.Contains(f.States, item.State)
-		if item.ID > after && len(page) < limit && hasState && cmp.Or(f.Tag, item.Tag) == item.Tag {
-			page = append(page, item)
+		switch {
+		case item.ID <= after || !isSelected(&item, f.OutboxFilter):
+		case len(page) == limit:
+			return page, page[limit-1].ID, nil
+		default:
+			page = append(page, batches.Item{OutboxItem: item})
 		}
 	}
-	return page, nil
+	return page, "", nil
+}
+
+// The end-to-end tests cover results and batches, so these methods have none.
+
+func (*fakeOutbox) Describe(_ context.Context, _ ownership.Cliente, item account.OutboxItem) (batches.Item, error) {
+	return batches.Item{OutboxItem: item}, nil
+}
+
+func (*fakeOutbox) MayExpire(context.Context, ownership.Cliente, *account.OutboxItem) (bool, error) {
+	return false, nil
+}
+
+func (*fakeOutbox) Summary(context.Context, ownership.Cliente, string, time.Time) (batches.Summary, error) {
+	return batches.Summary{}, account.ErrNoBatch
+}
+
+func (*fakeOutbox) Summaries(context.Context, ownership.Cliente, string, int) ([]batches.Summary, string, error) {
+	return nil, "", nil
+}
+
+func (*fakeOutbox) ChangeBatch(context.Context, ownership.Cliente, string, account.BatchChange) error {
+	return account.ErrNoBatch
 }
 
 func (o *fakeOutbox) Cancel(ctx context.Context, c ownership.Cliente, id string) (account.OutboxItem, error) {
@@ -113,8 +145,8 @@ func (o *fakeOutbox) Cancel(ctx context.Context, c ownership.Cliente, id string)
 	return item, err
 }
 
-func (o *fakeOutbox) CancelTag(_ context.Context, _ ownership.Cliente, tag string) (int, error) {
-	return o.cancel(func(item *account.OutboxItem) bool { return item.Tag == tag })
+func (o *fakeOutbox) CancelAll(_ context.Context, _ ownership.Cliente, f account.OutboxFilter) (int, error) {
+	return o.cancel(func(item *account.OutboxItem) bool { return isSelected(item, f) })
 }
 
 func (o *fakeOutbox) cancel(want func(*account.OutboxItem) bool) (canceled int, err error) {
@@ -161,10 +193,18 @@ func (*fakeOutbox) LastLiveMessage(_ context.Context, _ ownership.Cliente, jids 
 	return m, nil
 }
 
-func (o *fakeOutbox) IsOptedOut(_ context.Context, _ ownership.Cliente, jids []string) (bool, error) {
+func (o *fakeOutbox) Entries(_ context.Context, _ ownership.Cliente, addresses [][]string) ([]account.OptOut, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return slices.ContainsFunc(o.optOuts, func(e account.OptOut) bool { return slices.Contains(jids, e.Phone+"@s.whatsapp.net") }), nil
+	entries := make([]account.OptOut, len(addresses))
+	for i, jids := range addresses {
+		for _, e := range o.optOuts {
+			if slices.Contains(jids, e.Phone+"@s.whatsapp.net") {
+				entries[i] = e
+			}
+		}
+	}
+	return entries, nil
 }
 
 // parseChat mimics session.ParseChat.

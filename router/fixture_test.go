@@ -61,7 +61,7 @@ func (w *fixture) stores() Stores {
 	s := &w.fakeStore
 	return Stores{
 		Settings: s, Contacts: s, LIDs: s, Keys: s, Audit: s, Erasures: s, Outbox: &w.outbox, OptOuts: &w.outbox, Addresses: &w.outbox,
-		Overviews: fakeOverviews{}, Search: echoSearcher{},
+		Overviews: fakeOverviews{}, Search: echoSearcher{}, Batches: &w.outbox,
 	}
 }
 

@@ -139,6 +139,9 @@ paths:
                   restricted_accounts: {total: 0, items: []}
                   offline_accounts: {total: 0, items: []}
                   stuck_outboxes: {total: 0, items: []}
+                  paused_outboxes: {total: 0, items: []}
+                  expiring_batches: {total: 0, items: []}
+                  failed_messages: {total: 1, items: [{cliente_id: 51, label: "Shop", failed: 1, last_error_code: "NOT_ON_WHATSAPP"}]}
                   failing_webhooks: {total: 0, items: []}
                   missing_nodes: null
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -941,7 +944,10 @@ paths:
         If you repeat the request with the same `Idempotency-Key`, you get the item in its current state. These keys are separate from those
         of `POST /send`, and last as long as the item.
 
-        The `message.sent` event of an item has its ID in `outbox_id`. An `outbox.failed` event reports an item that failed or expired.
+        The response has `"warning":"MAY_EXPIRE"` if the pace, the sending hours or a limit on new chats will probably hold the item past
+        `expires_at`.
+
+        The `message.sent` event of an item has its `outbox_id` and `tag`. An `outbox.failed` event reports an item that failed or expired.
 
         Required scope: `send`.
       parameters:
@@ -1004,7 +1010,11 @@ paths:
       tags: [outbox]
       summary: List outbox items
       description: |-
-        Returns the account's items, oldest first. Finished items are kept as long as events, which is 7 days by default.
+        Returns the account's items, oldest first. Finished items are kept as long as events, which is 7 days by default. A page can be
+        short or empty, so continue until `next_cursor` is `null`.
+
+        With `format=csv`, the response is a file with all matching items, and `limit` and `cursor` get 400. In that file, an apostrophe
+        precedes each text that a spreadsheet would take for a formula or a number.
 
         Required scope: `read`.
       parameters:
@@ -1012,10 +1022,16 @@ paths:
         - {name: state, in: query, description: Return only items in this state., schema: {$ref: "#/components/schemas/OutboxState"}}
         - {name: tag, in: query, description: Return only items with this tag., schema: {$ref: "#/components/schemas/OutboxTag"}}
         - {$ref: "#/components/parameters/PageLimit"}
-        - name: cursor
+        - {$ref: "#/components/parameters/OutboxCursor"}
+        - {$ref: "#/components/parameters/OutboxRecipient"}
+        - {$ref: "#/components/parameters/CountryQuery"}
+        - {$ref: "#/components/parameters/OutboxSince"}
+        - {name: result, in: query, description: Return only items with this result., schema: {$ref: "#/components/schemas/OutboxResult"}}
+        - name: error
           in: query
-          description: The `next_cursor` of the previous page.
-          schema: {type: string, pattern: "^(out_[0-9a-z_]{1,60})?$"}
+          description: Return only items that failed or expired with this code.
+          schema: {type: string, pattern: "^[A-Za-z_]{0,64}$"}
+        - {name: format, in: query, description: The format of the response., schema: {$ref: "#/components/schemas/OutboxFormat"}}
       responses:
         "200":
           description: A page of items.
@@ -1036,6 +1052,7 @@ paths:
                     message_id: null
                     error: null
                 next_cursor: null
+            text/csv: {schema: {type: string}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -1045,9 +1062,10 @@ paths:
     delete:
       operationId: cancelOutboxTag
       tags: [outbox]
-      summary: Cancel items by tag
+      summary: Cancel items by tag or recipient
       description: |-
-        Cancels all `queued` items with a tag. Items that are being sent or have finished are unchanged.
+        Cancels all `queued` items that match `tag` and `to`. At least one of them is required. Items that are being sent or have finished
+        are unchanged.
 
         Required scope: `send`.
       parameters:
@@ -1055,9 +1073,10 @@ paths:
         - name: tag
           in: query
           description: The tag of the items to cancel.
-          required: true
           schema: {allOf: [{$ref: "#/components/schemas/OutboxTag"}], minLength: 1}
           example: "reminders-12-27"
+        - {$ref: "#/components/parameters/OutboxRecipient"}
+        - {$ref: "#/components/parameters/CountryQuery"}
       responses:
         "200":
           description: The items are canceled.
@@ -1144,6 +1163,125 @@ paths:
         "403": {$ref: "#/components/responses/Forbidden"}
         "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /batches:
+    get:
+      operationId: listBatches
+      tags: [outbox]
+      summary: List batches
+      description: |-
+        Returns the account's batches, starting with the one that has most recently gained an item. A batch is the outbox items that share
+        a `tag`. A page with large batches is short, so continue until `next_cursor` is `null`.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/PageLimit"}
+        - {$ref: "#/components/parameters/OutboxCursor"}
+      responses:
+        "200":
+          description: A page of batches.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BatchList"}
+              example:
+                batches:
+                  - tag: "reminders-12-27"
+                    paused: false
+                    counts:
+                      {queued: 120, sending: 0, sent: 177, failed: 3, expired: 0, canceled: 0,
+                       delivered: 170, read: 96, answered: 21, opted_out: 2}
+                    errors: {NOT_ON_WHATSAPP: 3}
+                    waiting_for: "pace"
+                    estimated_finish_at: "2026-12-27T12:18:45.000Z"
+                    expires_at: "2026-12-28T12:00:00.000Z"
+                    since: "2026-12-26T18:30:00.000Z"
+                next_cursor: null
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+  /batches/{tag}:
+    get:
+      operationId: getBatch
+      tags: [outbox]
+      summary: Get a batch
+      description: |-
+        Returns a batch's progress and results. They are counted on request from the stored items and events, so poll a large batch rarely.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/BatchTag"}
+        - {$ref: "#/components/parameters/OutboxSince"}
+      responses:
+        "200":
+          description: The batch.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Batch"}
+              example:
+                tag: "reminders-12-27"
+                paused: false
+                counts:
+                  {queued: 120, sending: 0, sent: 177, failed: 3, expired: 0, canceled: 0,
+                   delivered: 170, read: 96, answered: 21, opted_out: 2}
+                errors: {NOT_ON_WHATSAPP: 3}
+                waiting_for: "pace"
+                estimated_finish_at: "2026-12-27T12:18:45.000Z"
+                expires_at: "2026-12-28T12:00:00.000Z"
+                since: "2026-12-26T18:30:00.000Z"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+    patch:
+      operationId: updateBatch
+      tags: [outbox]
+      summary: Pause, resume or extend a batch
+      description: |-
+        After a pause has returned, no further item of the batch begins. The pause also covers items that you add later. Paused items don't
+        hold up other messages to their chat, and they still expire. This request is safe to repeat.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/BatchTag"}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/UpdateBatchRequest"}, example: {paused: true}}}
+      responses:
+        "200":
+          description: The batch after the change.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Batch"}
+              example:
+                tag: "reminders-12-27"
+                paused: true
+                counts:
+                  {queued: 120, sending: 0, sent: 177, failed: 3, expired: 0, canceled: 0,
+                   delivered: 170, read: 96, answered: 21, opted_out: 2}
+                errors: {NOT_ON_WHATSAPP: 3}
+                waiting_for: "paused"
+                estimated_finish_at: null
+                expires_at: "2026-12-28T12:00:00.000Z"
+                since: "2026-12-26T18:30:00.000Z"
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
@@ -3496,7 +3634,75 @@ paths:
         "404": {$ref: "#/components/responses/NotFound"}
         "429": {$ref: "#/components/responses/RateLimited"}
         "503": {$ref: "#/components/responses/Unavailable"}
+    post:
+      operationId: importOptOuts
+      tags: [contacts]
+      summary: Add many opt-outs
+      description: |-
+        Adds up to 10,000 people to the opt-out list, without asking WhatsApp about them. An invalid number doesn't affect the others, so
+        check each result. Each new entry has a `contact.opted_out` event. This request is safe to repeat.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/CountryQuery"}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/ImportOptOutsRequest"}
+            example: {numbers: ["5491100000002", "+54 9 11 0000-0003"]}
+      responses:
+        "200":
+          description: A result for each number, in the same order.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/OptOutImport"}
+              example: {results: [{input: "5491100000002", result: already_listed}, {input: "+54 9 11 0000-0003", result: added}]}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /opt-outs/{number}:
+    get:
+      operationId: getOptOut
+      tags: [contacts]
+      summary: Get an opt-out
+      description: |-
+        Returns a person's entry in the opt-out list, or 404 `OPT_OUT_NOT_FOUND`.
+
+        Required scope: `read`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - {$ref: "#/components/parameters/CountryQuery"}
+        - name: number
+          in: path
+          description: A phone number with its country code, or a JID.
+          required: true
+          schema: {$ref: "#/components/schemas/PersonAddress"}
+          example: "5491100000002"
+      responses:
+        "200":
+          description: The person is on the list.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/OptOut"}
+              example: {phone: "5491100000002", lid: "584620776544395@lid", source: api, created_at: "2026-12-26T18:30:00.000Z"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "503": {$ref: "#/components/responses/Unavailable"}
     put:
       operationId: addOptOut
       tags: [contacts]
@@ -5954,6 +6160,28 @@ components:
       description: The webhook's ID.
       required: true
       schema: {type: string, minLength: 1}
+    BatchTag:
+      name: tag
+      in: path
+      description: The tag of the batch's items, URL-encoded.
+      required: true
+      schema: {allOf: [{$ref: "#/components/schemas/OutboxTag"}], minLength: 1}
+      example: "reminders-12-27"
+    OutboxCursor:
+      name: cursor
+      in: query
+      description: The `next_cursor` of the previous page.
+      schema: {type: string, pattern: "^(out_[0-9a-z_]{1,60})?$"}
+    OutboxRecipient:
+      name: to
+      in: query
+      description: Select only the items for this person or group, however their address was written.
+      schema: {$ref: "#/components/schemas/ChatAddress"}
+    OutboxSince:
+      name: since
+      in: query
+      description: Select only the items that were added at or after this time.
+      schema: {type: string, format: date-time}
     OutboxItemID:
       name: id
       in: path
@@ -6566,6 +6794,16 @@ components:
           minimum: -1
           maximum: 4
         ack_name: {type: [string, "null"], description: "The name of `ack`.", enum: [ERROR, PENDING, SERVER, DEVICE, READ, PLAYED, null]}
+        error: {$ref: "#/components/schemas/MessageRejection", description: Why the message wasn't delivered. Present only if `ack` is -1.}
+        outbox_id: {type: string, description: "The ID of the outbox item, if the message came from the outbox."}
+        tag: {type: string, description: "The `tag` of that item, if it has one."}
+    MessageRejection:
+      type: object
+      required: [code, message]
+      properties:
+        code: {type: string, description: The error code that `POST /send` returned for the message.}
+        message: {type: string, description: An explanation for people. Don't parse it.}
+        whatsapp_code: {type: integer, description: "WhatsApp's own code, if it gave one."}
     ChatMessageDeletion:
       type: object
       description: Who deleted the message for everyone, and when.
@@ -6687,12 +6925,53 @@ components:
         restricted_accounts: {$ref: "#/components/schemas/AccountProblems"}
         offline_accounts: {$ref: "#/components/schemas/AccountProblems"}
         stuck_outboxes: {$ref: "#/components/schemas/AccountProblems"}
+        paused_outboxes:
+          $ref: "#/components/schemas/OutboxProblems"
+          description: Outboxes that wait for a limit or for their sending hours, and paused batches that have queued items.
+        expiring_batches:
+          $ref: "#/components/schemas/OutboxProblems"
+          description: Batches whose items will probably expire within 24 hours, or within 6 if they are paused or the account is offline.
+        failed_messages: {$ref: "#/components/schemas/AccountFailureList"}
         failing_webhooks:
           description: Null if the key lacks the `webhooks` scope.
           anyOf: [{$ref: "#/components/schemas/WebhookProblems"}, {type: "null"}]
         missing_nodes:
           description: Null if the key lacks the `operator` scope, or the request names an account.
           anyOf: [{$ref: "#/components/schemas/NodeProblems"}, {type: "null"}]
+    OutboxProblems:
+      type: object
+      description: Outboxes and batches that have one kind of problem.
+      required: [total, items]
+      properties:
+        total: {type: integer, description: The number of such outboxes and batches.}
+        items: {type: array, description: The first of them., items: {$ref: "#/components/schemas/OutboxProblem"}}
+    OutboxProblem:
+      type: object
+      description: An outbox, or a batch in it, that needs attention.
+      required: [cliente_id, label, tag, waiting, waiting_for, until, expires_at]
+      properties:
+        cliente_id: {type: integer, format: int64, description: The account's ID.}
+        label: {type: [string, "null"], description: The account's label.}
+        tag: {type: [string, "null"], description: "The batch, or `null` for the whole outbox."}
+        waiting: {type: integer, description: The number of unfinished items.}
+        waiting_for: {type: [string, "null"], description: "The reason, as in an item. `null` for a batch that is only too slow."}
+        until: {type: [string, "null"], format: date-time, description: "When the wait ends, if that is known."}
+        expires_at: {type: [string, "null"], format: date-time, description: When the batch's next item expires.}
+    AccountFailureList:
+      type: object
+      description: The accounts with failed messages in the last 24 hours, the most recent first.
+      required: [total, items]
+      properties:
+        total: {type: integer, description: The number of such accounts.}
+        items: {type: array, description: The first of them., items: {$ref: "#/components/schemas/AccountFailures"}}
+    AccountFailures:
+      type: object
+      required: [cliente_id, label, failed, last_error_code]
+      properties:
+        cliente_id: {type: integer, format: int64, description: The account's ID.}
+        label: {type: [string, "null"], description: The account's label.}
+        failed: {type: integer, description: "Sends that failed, and outbox items that failed or expired."}
+        last_error_code: {type: [string, "null"], description: "The code of the last failure, if it is known."}
     WebhookProblems:
       type: object
       description: Webhooks that are failing, or that a 410 has disabled.
@@ -7562,6 +7841,25 @@ components:
         lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
         source: {$ref: "#/components/schemas/OptOutSource"}
         created_at: {type: string, format: date-time, description: When the person was added to the list.}
+    ImportOptOutsRequest:
+      type: object
+      additionalProperties: false
+      required: [numbers]
+      properties:
+        numbers: {type: array, minItems: 1, maxItems: 10000, description: Phone numbers or JIDs., items: {type: string}}
+        default_country: {$ref: "#/components/schemas/DefaultCountry"}
+    OptOutImport:
+      type: object
+      required: [results]
+      properties:
+        results: {type: array, items: {$ref: "#/components/schemas/OptOutImportResult"}}
+    OptOutImportResult:
+      type: object
+      required: [input, result]
+      properties:
+        input: {type: string, description: The number as you passed it.}
+        result: {type: string, enum: [added, already_listed, invalid]}
+        error: {$ref: "#/components/schemas/OutboxError", description: Why the number is invalid.}
     OptOutList:
       type: object
       required: [opt_outs, next_cursor]
@@ -7598,11 +7896,96 @@ components:
         waiting_for:
           type: [string, "null"]
           description: Why an unfinished item hasn't been sent yet. `account` means that the account isn't `READY`.
-          enum: [send_at, account, pace, sending_hours, new_chat_limit, restriction, retry, null]
+          enum: [send_at, account, pace, sending_hours, new_chat_limit, restriction, retry, paused, null]
         message_id: {type: [string, "null"], description: "The message's ID, from the time that the item is `sending`."}
         error:
           description: Why the item failed or expired, or why its last attempt was postponed.
           anyOf: [{$ref: "#/components/schemas/OutboxError"}, {type: "null"}]
+        content:
+          description: The message, until it is sent or canceled. `null` for a key without the scope `read`, like the next three fields.
+          anyOf: [{$ref: "#/components/schemas/OutboxContent"}, {type: "null"}]
+        ack_name:
+          type: [string, "null"]
+          description: The delivery status, as in `message.ack`. `null` while the item has no `message_id`.
+          enum: [ERROR, PENDING, SERVER, DEVICE, READ, PLAYED, null]
+        answered_at:
+          type: [string, "null"]
+          format: date-time
+          description: When the recipient first wrote within 72 hours of the message, other than with an opt-out keyword.
+        opted_out_at:
+          type: [string, "null"]
+          format: date-time
+          description: When the recipient opted out, if that was within 72 hours of the message and they are still on the list.
+        warning: {$ref: "#/components/schemas/OutboxWarning", description: Present only in the response to `POST /outbox`.}
+    OutboxContent:
+      type: object
+      required: [type, text, caption, filename]
+      properties:
+        type: {type: string, description: "The message's type, as in `POST /send`."}
+        text: {type: [string, "null"], description: "The text, the question of a poll, or the name of a place or of contact cards."}
+        caption: {type: [string, "null"], description: "The caption of a file, or of an album's first item."}
+        filename: {type: [string, "null"], description: "The file's name, if the request had one."}
+    OutboxWarning:
+      type: string
+      description: "`MAY_EXPIRE`: the pace, the sending hours or a limit on new chats will probably hold an item past `expires_at`."
+      enum: [MAY_EXPIRE]
+    OutboxResult:
+      type: string
+      description: What became of a message after it was sent. `read` implies `delivered`.
+      enum: [delivered, read, answered, opted_out]
+    OutboxFormat: {type: string, description: The format of a list of items., enum: [json, csv]}
+    Batch:
+      type: object
+      description: The outbox items that share a tag.
+      required: [tag, paused, counts, errors, waiting_for, estimated_finish_at, expires_at, since]
+      properties:
+        tag: {type: string}
+        paused: {type: boolean, description: Whether the batch is paused.}
+        counts: {$ref: "#/components/schemas/BatchCounts"}
+        errors: {type: object, description: The failed and expired items by error code., additionalProperties: {type: integer}}
+        waiting_for: {type: [string, "null"], description: The `waiting_for` of the item that is due first.}
+        estimated_finish_at:
+          type: [string, "null"]
+          format: date-time
+          description: >-
+            When the last item will probably have left or expired. `null` if the batch is finished or paused, or the account is offline.
+        expires_at: {type: [string, "null"], format: date-time, description: When the next queued item expires.}
+        since:
+          type: [string, "null"]
+          format: date-time
+          description: The start of the period that the counts cover. Earlier items and events may have been deleted.
+        warning: {$ref: "#/components/schemas/OutboxWarning"}
+    BatchCounts:
+      type: object
+      description: The number of items in each state, and with each result. A key without the scope `read` doesn't get the results.
+      required: [queued, sending, sent, failed, expired, canceled]
+      properties:
+        queued: {type: integer}
+        sending: {type: integer}
+        sent: {type: integer}
+        failed: {type: integer}
+        expired: {type: integer}
+        canceled: {type: integer}
+        delivered: {type: integer, description: Items that reached the recipient's phone.}
+        read: {type: integer, description: Items that the recipient has read. People can turn read receipts off.}
+        answered: {type: integer, description: Items with an `answered_at`.}
+        opted_out: {type: integer, description: Items with an `opted_out_at`.}
+    BatchList:
+      type: object
+      required: [batches, next_cursor]
+      properties:
+        batches: {type: array, items: {$ref: "#/components/schemas/Batch"}}
+        next_cursor: {type: [string, "null"], description: "The `cursor` of the next page, or `null` on the last page."}
+    UpdateBatchRequest:
+      type: object
+      additionalProperties: false
+      minProperties: 1
+      properties:
+        paused: {type: boolean, description: "`true` pauses the batch, and `false` resumes it."}
+        expires_at:
+          type: string
+          format: date-time
+          description: The new expiry of all queued items. It must be in the future, and later than each `send_at`.
     OutboxItemList:
       type: object
       required: [items, next_cursor]
@@ -7615,7 +7998,7 @@ components:
       enum: [queued, sending, sent, failed, expired, canceled]
     OutboxTag:
       type: string
-      description: Your name for a batch of items, by which you can list or cancel them.
+      description: Your name for a batch of items, by which you can follow, pause or cancel them.
       pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]{0,128}$"
     PairingCode:
       type: object
@@ -7635,6 +8018,10 @@ components:
           minimum: 1
           maximum: 604800
           description: How long the URL works. The default is 3600. The URL never outlasts the API key that creates it.
+        business_name:
+          type: [string, "null"]
+          pattern: "^[^\\x00-\\x1f\\x7f-\\x9f]{0,80}$"
+          description: The name by which the page identifies the sender of the link.
     HostedLink:
       type: object
       required: [url, expires_at]
@@ -7653,6 +8040,7 @@ components:
             account is stopped, banned or has failed.
         qr: {type: [string, "null"], description: The QR code as a data URL of a PNG.}
         pairing_code_active: {type: boolean, description: Whether the last pairing code can still be entered.}
+        business_name: {type: string, description: "The `business_name` of the link, if it has one."}
     PairingCodeRequest:
       type: object
       required: [phone]
@@ -8096,6 +8484,7 @@ components:
           description: "`unknown` means that the message isn't in the account's stored events."
           enum: [pending, sent, delivered, read, played, failed, unknown]
         at: {type: [string, "null"], format: date-time, description: When the message reached this state.}
+        error: {$ref: "#/components/schemas/MessageRejection", description: Present only in the state `failed`.}
     SendTextRequest:
       type: object
       description: A text message. If the body has a `cliente_id`, it must match the account of the request.
@@ -9863,6 +10252,7 @@ components:
             type: {type: string, description: "The message's type, as in the `message` event."}
             choices: {$ref: "#/components/schemas/OfferedChoices", description: "The `choices` of the request that sent the message."}
             outbox_id: {type: string, description: "The ID of the outbox item, if the message came from the outbox."}
+            tag: {type: string, description: "The `tag` of that item, if it has one."}
     MessageAckPayload:
       description: The delivery status of a message that the account sent.
       type: object

@@ -110,6 +110,7 @@ type Stores struct {
 	Outbox    outbox.Store
 	OptOuts   api.OptOutStore
 	Addresses outbox.AddressStore
+	Batches   outbox.Reports
 
 	Links       link.Store
 	Revocations keys.Revocations

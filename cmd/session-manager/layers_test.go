@@ -56,7 +56,7 @@ var layers = [][]string{
 
 	// Event delivery and the outbox.
 	{"node/events", "node/events/chats", "node/outbox"},
-	{"node/events/search", "node/events/webhook"},
+	{"node/events/search", "node/events/webhook", "node/batches"},
 
 	// Which node owns which account.
 	{"node/cluster", "node/cluster/etcd/local", "node/cluster/etcd/etcdtest"},

@@ -20,7 +20,9 @@ const (
 	Origins
 	// Spellings covers the type auto, and values that older nodes misread or ignore, such as a phone number that ends in ".0".
 	Spellings
+	// Batches covers pausing a batch. An older node never reads a paused item, but would send one that it has read before the pause.
+	Batches
 
 	// AllAbilities are those of this release.
-	AllAbilities = RichMessages | Outbox | ChatReads | Channels | Communities | Origins | Spellings
+	AllAbilities = RichMessages | Outbox | ChatReads | Channels | Communities | Origins | Spellings | Batches
 )

@@ -13,6 +13,7 @@ type Annotations struct {
 
 	// OutboxID is the item that a message from the outbox belongs to. Reserving the send moves that item to OutboxSending.
 	OutboxID string `json:"outbox_id,omitempty"`
+	Tag      string `json:"tag,omitempty"` // of that item
 
 	// Origin is empty for OriginAPI. It isn't hashed, because it doesn't change what the recipient gets.
 	Origin Origin `json:"-"`

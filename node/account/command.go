@@ -32,6 +32,12 @@ type (
 		Entry      OptOut
 		Unresolved bool // result: the number needed a lookup, which wasn't possible
 	}
+	// ImportOptOuts puts many people on the opt-out list, without asking WhatsApp for their addresses. Each of People has the JIDs of one
+	// person, the likeliest first.
+	ImportOptOuts struct {
+		People [][]string
+		Added  []bool // result: for each person, whether they weren't listed yet
+	}
 	// RemoveOptOut takes a person off the opt-out list, if they are on it. It needs no connection to WhatsApp.
 	RemoveOptOut struct {
 		Who        string

@@ -1,7 +1,6 @@
 package account
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"time"
@@ -127,22 +126,6 @@ type storeFailed struct{ error }
 
 func (e storeFailed) Unwrap() error      { return e.error }
 func (storeFailed) Is(target error) bool { return target == ErrStoreUnavailable }
-
-// RejectedError is an error code that WhatsApp's server returned for a message, or for a query that the message depends
-// on. The message was not delivered.
-type RejectedError struct {
-	Code    int
-	Until   time.Time     // the end of the account's lock that explains the code; zero if none is known
-	Backoff time.Duration // how long WhatsApp will reject the same query; 0 if unspecified
-	What    string        // what was rejected; empty for a message
-}
-
-func (r *RejectedError) Error() string {
-	if r.Until.IsZero() {
-		return fmt.Sprintf("WhatsApp rejected the %s with code %d", cmp.Or(r.What, "message"), r.Code)
-	}
-	return fmt.Sprintf("WhatsApp rejected the message with code %d: new chats are locked until %s", r.Code, r.Until.UTC().Format(time.RFC3339))
-}
 
 // PacedError means that a message was not sent because the account's send pace doesn't allow it yet.
 type PacedError struct{ Remaining time.Duration }

@@ -30,7 +30,7 @@ var (
 	ErrNoOutboxItem = codes.OutboxItemNotFound.New("outbox item not found")
 	// ErrOutboxItemSent means that an item can't be canceled, because its message may have been sent.
 	ErrOutboxItemSent = codes.OutboxAlreadySent.New("the outbox item may have been sent")
-	// ErrOutboxItemGone means that a message was not sent because its item was canceled, has expired or was deleted.
+	// ErrOutboxItemGone means that a message was not sent because its item was canceled, paused or deleted, or has expired.
 	ErrOutboxItemGone = errors.New("the outbox item is no longer queued")
 	// ErrExpiresEarly means that an item would expire before it can be sent.
 	ErrExpiresEarly = codes.InvalidRequest.New(
@@ -70,6 +70,7 @@ const (
 	WaitNewChatLimit WaitReason = "new_chat_limit" // the setting new_chats_per_day
 	WaitRestriction  WaitReason = "restriction"    // a limit of WhatsApp
 	WaitRetry        WaitReason = "retry"          // the backoff after a temporary error
+	WaitPaused       WaitReason = "paused"         // the item's batch is paused
 )
 
 // OutboxRequest is a message that a caller adds to the outbox.
@@ -110,8 +111,8 @@ type OutboxItem struct {
 	ExpiresAt  time.Time
 	FinishedAt time.Time // zero until State is final
 	MessageID  string    // WhatsApp's message ID; empty until the send is reserved
-	// WaitingFor is WaitNewChatLimit, WaitRestriction or WaitRetry if the last attempt was postponed, and otherwise empty. The other
-	// reasons apply to the whole account, and aren't stored.
+	// WaitingFor is WaitPaused, or WaitNewChatLimit, WaitRestriction or WaitRetry if the last attempt was postponed, or else empty. The
+	// other reasons apply to the whole account, and aren't stored.
 	WaitingFor WaitReason
 	Error      ErrorInfo // why the item failed or expired, or why its last attempt was postponed
 }
@@ -120,6 +121,8 @@ type OutboxItem struct {
 type OutboxFilter struct {
 	States []OutboxState
 	Tag    string
+	Chats  []string  // see ChatKey
+	Since  time.Time // the earliest time of acceptance
 }
 
 // SendFailure describes the error of a send as the API would report it.

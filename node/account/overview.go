@@ -1,16 +1,25 @@
 package account
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // OverviewHours is the number of hours for which messages are counted, including the current one.
 const OverviewHours = 24
 
 // MessageCounts are numbers of messages.
-type MessageCounts struct{ Sent, Failed, Received int64 }
+type MessageCounts struct {
+	Sent, Failed, Received int64
+	LastError              string // the code of the last failure; empty if it is unknown
+}
 
-// Add adds other to c.
+// Add adds other to c. It takes the LastError of other only if c has none.
 func (c *MessageCounts) Add(other MessageCounts) {
-	c.Sent, c.Failed, c.Received = c.Sent+other.Sent, c.Failed+other.Failed, c.Received+other.Received
+	c.Sent += other.Sent
+	c.Failed += other.Failed
+	c.Received += other.Received
+	c.LastError = cmp.Or(c.LastError, other.LastError)
 }
 
 // HourlyCounts are the messages of the hour that begins at Hour.
@@ -27,6 +36,29 @@ type Overview struct {
 
 	Unlinked, Restricted, Offline, StuckOutboxes Sample[Problem]
 	FailingWebhooks                              Sample[Webhook]
+
+	PausedOutboxes, ExpiringBatches Sample[OutboxProblem]
+	FailedMessages                  Sample[Failures]
+}
+
+// OutboxProblem describes an outbox, or one batch in it, whose items wait or are about to expire.
+type OutboxProblem struct {
+	Cliente    int64
+	Label      string
+	Tag        string // empty for the whole outbox
+	Waiting    int    // the number of items
+	WaitingFor WaitReason
+	Until      time.Time // when the wait ends; zero if unknown
+	ExpiresAt  time.Time // when the batch's next item expires; zero for the whole outbox
+	LastID     string    // the last item of an expiring batch
+}
+
+// Failures describes an account's failed messages within OverviewHours.
+type Failures struct {
+	Cliente   int64
+	Label     string
+	Count     int64
+	LastError string // a code; empty if it is unknown
 }
 
 // Problem describes why an account needs attention.
@@ -47,11 +79,10 @@ type Sample[T any] struct {
 	Items []T
 }
 
-// Add counts an item, and keeps it if there is room.
-func (s *Sample[T]) Add(item T) {
-	if s.Total++; len(s.Items) < maxSampleItems {
-		s.Items = append(s.Items, item)
-	}
+// Add counts items, and keeps those for which there is room.
+func (s *Sample[T]) Add(items ...T) {
+	s.Total += len(items)
+	s.Items = append(s.Items, items[:min(len(items), maxSampleItems-len(s.Items))]...)
 }
 
 // NodeRecord describes a node that has joined the cluster and hasn't shut down cleanly.

@@ -80,11 +80,35 @@ func (h SendingHours) NextOpen(now time.Time) time.Time {
 		if !end.IsZero() && !end.After(start) { // on December 31 of a leap year, ZoneBounds can return an end that has passed
 			end = start.Add(time.Hour)
 		}
-		if open := start.Add(w.untilOpen(local)); end.IsZero() || open.Before(end) {
+		untilOpen, _ := w.next(local)
+		if open := start.Add(untilOpen); end.IsZero() || open.Before(end) {
 			return open
 		}
 		start = end.In(now.Location())
 	}
+}
+
+// maxWindows limits how many windows After passes.
+const maxWindows = 366
+
+// After returns the time at which the window has been open for d since from. It is exact unless the clocks change within a window, or
+// the time is more than a year away.
+func (h SendingHours) After(from time.Time, d time.Duration) time.Time {
+	w, err := h.parse()
+	if err != nil { // also for the zero value
+		return h.NextOpen(from).Add(d)
+	}
+
+	for range maxWindows {
+		from = h.NextOpen(from)
+		_, left := w.next(from.In(w.zone))
+		if d < left {
+			break
+		}
+		from = from.Add(left)
+		d -= left
+	}
+	return from.Add(d)
 }
 
 // check validates the window. Its error wraps ErrInvalidSetting.
@@ -134,14 +158,14 @@ func (h SendingHours) parse() (window, error) {
 	return w, nil
 }
 
-// untilOpen returns how long the window stays closed after a local time, assuming that the clocks don't change.
-func (w window) untilOpen(local time.Time) time.Duration {
+// next returns how long after a local time the current or next window opens and closes, assuming that the clocks don't change.
+func (w window) next(local time.Time) (untilOpen, untilClosed time.Duration) {
 	hour, minute, second := local.Clock()
 	clock := time.Duration(hour*3600+minute*60+second)*time.Second + time.Duration(local.Nanosecond())
 	for day := -1; ; day++ { // yesterday's window may still be open
 		midnight := time.Duration(day)*fullDay - clock
 		if weekday := (int(local.Weekday()) + 7 + day) % 7; w.days&(1<<weekday) != 0 && midnight+w.to > 0 {
-			return max(midnight+w.from, 0)
+			return max(midnight+w.from, 0), midnight + w.to
 		}
 	}
 }

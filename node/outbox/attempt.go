@@ -77,6 +77,7 @@ func (t *turn) deliver(ctx context.Context, item *account.DueItem) error {
 	send := account.SendMessage{Message: item.Message}
 	send.Key, send.OutboxID = account.OutboxKeyPrefix+item.ID, item.ID
 	send.Origin = cmp.Or(send.Origin, account.OriginOutbox)
+	send.Tag = item.Tag
 	send.QueuedAsReply = item.IsReply
 	release, err := t.loadUploads(ctx, &send.Message)
 	if err != nil {
@@ -126,7 +127,7 @@ func (t *turn) resultOf(item *account.DueItem, err error) (r account.OutboxResul
 			ID: item.ID, RetryAt: t.now().Add(minBackoff), WaitingFor: newChat.Reason, Attempts: item.Attempts, Held: true, Error: item.Error,
 		}, true
 	case errors.Is(err, account.ErrOutboxItemGone):
-		// The rest of the batch may be canceled too. The backoff matters only if the item turns out to be still queued.
+		// The rest of the batch may be canceled or paused too. The backoff matters only if the item turns out to be still queued.
 		return t.postponed(item, account.SendFailure{}), false
 	case errors.Is(err, errNumberChanged):
 		return failed(&item.OutboxItem, codes.OutboxNumberChanged, codes.OutboxNumberChanged.Text), true

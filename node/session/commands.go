@@ -91,6 +91,10 @@ var coreHandlers = []handler{
 		c.Entry, err = s.optOuts.Add(ctx, jids)
 		return err
 	}),
+	on(usesSettings, func(ctx context.Context, s *Session, c *account.ImportOptOuts) (err error) {
+		c.Added, err = s.optOuts.Import(ctx, c.People)
+		return err
+	}),
 	on(usesSettings, func(ctx context.Context, s *Session, c *account.RemoveOptOut) error {
 		jids, unresolved, err := s.recipients.Identify(ctx, c.Who)
 		if err != nil {

@@ -57,8 +57,8 @@ type Config struct {
 	CacheSize        int64              // size in bytes of the cache of received files in Dir; 0 disables it
 	Converters       convert.Programs   // programs that convert outgoing files; optional
 
-	// CountMessages, if not nil, is called to count sent and failed messages. It must not block.
-	CountMessages func(ownership.Cliente, account.MessageCounts)
+	// CountMessages, if not nil, is called to count sent and failed messages, with the error of a failed one. It must not block.
+	CountMessages func(ownership.Cliente, account.MessageCounts, error)
 }
 
 // MaxReconnections is the default of Config.MaxReconnections. The API calls it max_reconnection_attempts.

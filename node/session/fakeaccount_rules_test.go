@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"errors"
 	"math"
 	"slices"
 	"strings"
@@ -98,6 +99,16 @@ func (acct *fakeAccount) PutOptOut(_ context.Context, jids []string, source acco
 	}
 	acct.settings.HasOptOuts = true
 	return *entry, nil
+}
+
+// ImportOptOuts and PutWith need transactions, so the end-to-end tests cover them.
+
+func (*fakeAccount) ImportOptOuts(context.Context, [][]string) ([]account.OptOut, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (*fakeAccount) PutWith(context.Context, string, func(context.Context) ([][]byte, error)) error {
+	return errors.ErrUnsupported
 }
 
 func (acct *fakeAccount) DeleteOptOut(_ context.Context, jids []string) error {

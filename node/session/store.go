@@ -125,8 +125,7 @@ type SettingsStore interface {
 
 // EventStore publishes events that don't belong to a message.
 type EventStore interface {
-	// Put stores an event that doesn't belong to a message.
-	Put(ctx context.Context, event string, at time.Time, payload []byte) error
+	optout.EventStore
 	// Announce broadcasts an event to connected clients. It doesn't store the event, and doesn't block.
 	Announce(event string, payload []byte)
 }

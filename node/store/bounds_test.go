@@ -68,6 +68,7 @@ var cappedTables = map[string]func(*testing.T){
 var manualTables = map[string]string{
 	"goose_db_version":              "a migration",
 	"key_holders":                   "an operator who starts a node with a new name; a clean shutdown or a later start deletes it",
+	"paused_batches":                "a caller who pauses a batch that has items; resuming it deletes the row",
 	"webhooks":                      "a caller who creates a webhook, up to account.MaxWebhooks for each account",
 	"whatsmeow_app_state_sync_keys": "a phone that rotates its key, which is rare; old keys are needed to read old settings",
 	"whatsmeow_version":             "the first start",
@@ -203,7 +204,7 @@ func TestFilesOfTheOutboxAreCapped(t *testing.T) {
 		}
 		const countSQL = "SELECT count(*) FROM outbox_files UNION ALL SELECT count(*) FROM outbox_item_files"
 		before := storetest.Column(t, s, countSQL)
-		_, err := s.Outbox.CancelTag(ctx, 5, "all")
+		_, err := s.Outbox.CancelAll(ctx, 5, account.OutboxFilter{Tag: "all"})
 		if got := slices.Concat(before, storetest.Column(t, s, countSQL)); err != nil || !slices.Equal(got, []string{"1", "1", "0", "0"}) {
 			t.Errorf("rows before and after the cancellation: %v, %v", got, err)
 		}

@@ -96,7 +96,7 @@ var otherMethods = map[string][]string{
 	// InsertSent and Reserve are steps of the listed writes. Restore and Listen may move legacy messages, in a fenced transaction.
 	"Reporter": {"SaveSnapshot", "FlushSnapshots"},
 	"Sends":    {"MarkAcked", "MarkResponseDelivered", "Reserve", "Open", "Restore"},
-	"Log":      {"RecordReceipt", "Append", "AppendOnce", "Insert", "InsertSent", "Restore", "Listen", "Events", "Announce"},
+	"Log":      {"RecordReceipt", "WaitForReceipts", "Append", "AppendOnce", "Insert", "InsertSent", "Restore", "Listen", "Events", "Announce"},
 }
 
 // TestEveryMethodOfAnAccountIsListed checks that a new part of Account, or a new method of a part, is either tested as a

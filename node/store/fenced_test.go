@@ -170,6 +170,12 @@ func accountWrites(a *store.Account, device *wastore.Device) map[string]func(ctx
 		"KeepAddresses": func(ctx context.Context) error {
 			return a.OptOuts.KeepAddresses(ctx, []string{them.String(), lid.String()})
 		},
+		"ImportOptOuts": func(ctx context.Context) error {
+			return storetest.ErrorOf(a.OptOuts.ImportOptOuts(ctx, [][]string{{"5491100000077@s.whatsapp.net"}}))
+		},
+		"PutWith": func(ctx context.Context) error {
+			return a.Log.PutWith(ctx, account.EventOptedOut, func(context.Context) ([][]byte, error) { return [][]byte{[]byte("{}")}, nil })
+		},
 		"DeleteOptOut":  func(ctx context.Context) error { return a.OptOuts.DeleteOptOut(ctx, []string{them.String()}) },
 		"PutNewChat":    func(ctx context.Context) error { return a.NewChats.PutNewChat(ctx, []string{lid.String()}, time.Now()) },
 		"DeleteNewChat": func(ctx context.Context) error { return a.NewChats.DeleteNewChat(ctx, []string{them.String()}) },
@@ -211,6 +217,7 @@ func seedOutbox(t *testing.T, a *store.Account, chat string) {
 			deadline, retry_at, held, unreported)
 		SELECT $1::bigint, id, id, 'h', 'queued', chat, chat, '', '', '', 1, 1, 9e15, 9e15, 1, true, true
 		FROM (SELECT '` + seededItem + `' AS id, 'seeded@lid' AS chat UNION ALL SELECT 'out_other', '` + chat + `') AS items`,
+		"INSERT INTO paused_batches (cliente, tag, paused_at) VALUES ($1, 'paused', 1)",
 		"INSERT INTO outbox_files (cliente, sha256, size, content) VALUES ($1, 'f', 1, 'x')",
 		"INSERT INTO outbox_item_files (cliente, item, sha256) SELECT cliente, id, 'f' FROM outbox_items WHERE cliente = $1",
 	} {

@@ -46,7 +46,8 @@ func putOptOut(t *testing.T, a *store.Account, jids []string, source account.Opt
 func wantOptedOut(t *testing.T, s *store.Store, a *store.Account, jids []string, want bool) {
 	t.Helper()
 	_, found, err1 := a.OptOuts.OptOut(storetest.Context(t), jids)
-	listed, err2 := s.OptOuts.IsOptedOut(storetest.Context(t), a.Guard.Hold.Cliente(), jids)
+	entries, err2 := s.OptOuts.Entries(storetest.Context(t), a.Guard.Hold.Cliente(), [][]string{jids})
+	listed := entries[0] != account.OptOut{}
 	if err := errors.Join(err1, err2); err != nil || found != want || listed != want {
 		t.Errorf("%v: the owner finds %v and other nodes %v, want %v: %v", jids, found, listed, want, err)
 	}

@@ -71,6 +71,10 @@ type attentionBody struct {
 	Outboxes   *sampleBody[problemBody]        `json:"stuck_outboxes"`
 	Webhooks   *sampleBody[failingWebhookBody] `json:"failing_webhooks"`
 	Nodes      *sampleBody[missingNodeBody]    `json:"missing_nodes"`
+
+	Paused   *sampleBody[outboxProblemBody] `json:"paused_outboxes"`
+	Expiring *sampleBody[outboxProblemBody] `json:"expiring_batches"`
+	Failed   *sampleBody[failuresBody]      `json:"failed_messages"`
 }
 
 type sampleBody[T any] struct {
@@ -96,6 +100,34 @@ type problemBody struct {
 
 func problemOf(p account.Problem) problemBody {
 	return problemBody{p.Cliente, rest.OrNull(p.Label), rest.OrNull(account.Sanitize(p.Reason)), rest.TimeOrNull(p.Since), p.Waiting}
+}
+
+type outboxProblemBody struct {
+	Cliente    int64   `json:"cliente_id"`
+	Label      *string `json:"label"`
+	Tag        *string `json:"tag"`
+	Waiting    int     `json:"waiting"`
+	WaitingFor *string `json:"waiting_for"`
+	Until      *string `json:"until"`
+	ExpiresAt  *string `json:"expires_at"`
+}
+
+func outboxProblemOf(p account.OutboxProblem) outboxProblemBody {
+	return outboxProblemBody{
+		Cliente: p.Cliente, Label: rest.OrNull(p.Label), Tag: rest.OrNull(p.Tag), Waiting: p.Waiting,
+		WaitingFor: rest.OrNull(string(p.WaitingFor)), Until: rest.TimeOrNull(p.Until), ExpiresAt: rest.TimeOrNull(p.ExpiresAt),
+	}
+}
+
+type failuresBody struct {
+	Cliente   int64   `json:"cliente_id"`
+	Label     *string `json:"label"`
+	Failed    int64   `json:"failed"`
+	LastError *string `json:"last_error_code"`
+}
+
+func failuresOf(f account.Failures) failuresBody {
+	return failuresBody{f.Cliente, rest.OrNull(f.Label), f.Count, rest.OrNull(f.LastError)}
 }
 
 type failingWebhookBody struct {
@@ -153,6 +185,8 @@ func overview(ctx context.Context, req *call.Request, source Overviews) (call.Re
 	b := overviewBody{AsOf: rest.Time(o.AsOf), Attention: attentionBody{
 		Unlinked: sampleOf(o.Unlinked, limit, problemOf), Restricted: sampleOf(o.Restricted, limit, problemOf),
 		Offline: sampleOf(o.Offline, limit, problemOf), Outboxes: sampleOf(o.StuckOutboxes, limit, problemOf),
+		Paused: sampleOf(o.PausedOutboxes, limit, outboxProblemOf), Expiring: sampleOf(o.ExpiringBatches, limit, outboxProblemOf),
+		Failed: sampleOf(o.FailedMessages, limit, failuresOf),
 	}}
 	b.Accounts.States = o.States
 	for _, n := range o.States {

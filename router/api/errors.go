@@ -1,10 +1,10 @@
 package api
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"session-manager/node/account"
@@ -72,7 +72,7 @@ func rejectSend(req *call.Request, err error) call.Response {
 		resp := call.JSON(codes.WhatsAppLimited.Status, whatsAppErrorBody{
 			FullErrorBody: req.ErrorBody(codes.WhatsAppLimited,
 				"WhatsApp has paused number lookups for this account, and nothing was sent; wait for Retry-After"),
-			WhatsAppCode: codeRateLimited,
+			WhatsAppCode: account.RejectedRate,
 		})
 		resp.RetryAfter = call.Seconds(throttled.Remaining)
 		return resp
@@ -99,34 +99,21 @@ type whatsAppErrorBody struct {
 	Until        *string `json:"until,omitempty"`
 }
 
-// WhatsApp error codes with a known meaning. Unknown codes become SEND_REFUSED.
-const (
-	codeRateLimited = 429
-	codeSlowDown    = 420
-)
-
-// rateLimitPause is the Retry-After, in seconds, for a WhatsApp rate limit that specifies no backoff.
-const rateLimitPause = 60
+// rateLimitPause is the Retry-After for a WhatsApp rate limit that specifies no backoff.
+const rateLimitPause = time.Minute
 
 func rejectWhatsAppError(req *call.Request, r *account.RejectedError) call.Response {
-	code, message, wait := codes.SendRefused, r.Error(), 0
-	var until *string
-	switch {
-	case !r.Until.IsZero():
-		code, message, until = codes.ReachoutLocked, codes.ReachoutLocked.Text, rest.TimeOrNull(r.Until)
-		wait = max(1, int(time.Until(r.Until).Seconds()))
-	case r.Code == account.RejectedReachout:
-		code = codes.RecipientRefused
-		message = "WhatsApp does not allow this account to message this recipient (463); the recipient has to write first"
-	case r.Code == codeRateLimited, r.Code == codeSlowDown:
-		code, wait = codes.WhatsAppLimited, rateLimitPause
-		message = "WhatsApp is rate limiting this account (" + strconv.Itoa(r.Code) + "); send more slowly"
-		if r.Backoff > 0 {
-			wait, message = call.Seconds(r.Backoff), "WhatsApp is rate limiting this account; wait for Retry-After"
-		}
+	code, message := r.Describe()
+	resp := call.JSON(code.Status, whatsAppErrorBody{
+		FullErrorBody: req.ErrorBody(code, message), WhatsAppCode: r.Code, Until: rest.TimeOrNull(r.Until),
+	})
+
+	switch code {
+	case codes.ReachoutLocked:
+		resp.RetryAfter = max(1, int(time.Until(r.Until).Seconds()))
+	case codes.WhatsAppLimited:
+		resp.RetryAfter = call.Seconds(cmp.Or(r.Backoff, rateLimitPause))
 	}
-	resp := call.JSON(code.Status, whatsAppErrorBody{FullErrorBody: req.ErrorBody(code, message), WhatsAppCode: r.Code, Until: until})
-	resp.RetryAfter = wait
 	return resp
 }
 

@@ -74,6 +74,24 @@ func (r *Fields) Texts(name string, limit int) []string {
 	return texts
 }
 
+// Numbers reads the field numbers: a list of 1 to limit phone numbers, each a JSON string or number.
+func (r *Fields) Numbers(limit int) []string {
+	var list []json.RawMessage
+	if json.Unmarshal(r.Raw["numbers"], &list) != nil || len(list) == 0 || len(list) > limit {
+		r.Fail(`Body must be {"numbers":["5491100000001"]}, with 1 to %d numbers`, limit)
+		return nil
+	}
+
+	numbers := make([]string, len(list))
+	for i, raw := range list {
+		ok := false
+		if numbers[i], ok = jsonbody.Text(raw); !ok {
+			r.Fail("numbers must be a list of strings, but contains %.40s", raw)
+		}
+	}
+	return numbers
+}
+
 // Fail records a problem, unless there already is one.
 func (r *Fields) Fail(format string, args ...any) {
 	if r.Problem == "" {

@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"regexp"
 	"strings"
@@ -20,6 +21,10 @@ func (h *Handler) optOutRoutes() []call.Action {
 	const change = call.Slow | call.Idempotent | call.MustExist | call.TakesCountry
 	return []call.Action{
 		{Name: "opt-outs", Route: "GET /opt-outs", Scope: keys.Read, Query: "limit cursor", Local: h.ListOptOuts},
+		{Name: "opt-outs", Route: "GET /opt-outs/{number}", Scope: keys.Read, Flags: call.TakesCountry, Query: "default_country",
+			Local: h.ShowOptOut},
+		{Name: "opt-out", Route: "POST /opt-outs", Scope: keys.Send, Number: 95, Flags: change&^call.TakesCountry | call.HasBody,
+			Query: "default_country", Owner: h.ImportOptOuts, Local: h.ForwardIfExists},
 		{Name: "opt-out", Route: "PUT /opt-outs/{number}", Scope: keys.Send, Number: 58, Flags: change,
 			Query: "default_country", Owner: h.AddOptOut, Local: h.forwardIfPossible},
 		{Name: "opt-out", Route: "DELETE /opt-outs/{number}", Scope: keys.Control, Number: 59, Flags: change | call.Audited,
@@ -31,8 +36,8 @@ func (h *Handler) optOutRoutes() []call.Action {
 type OptOutStore interface {
 	// OptOuts returns a page of an account's list. cursor is "" for the first page, and next is "" after the last one.
 	OptOuts(ctx context.Context, c ownership.Cliente, cursor string, limit int) (list []account.OptOut, next string, err error)
-	// IsOptedOut reports whether the person with these addresses is on the list.
-	IsOptedOut(ctx context.Context, c ownership.Cliente, jids []string) (bool, error)
+	// Entries returns the entry of each person, given their addresses. It is zero for a person who isn't listed.
+	Entries(ctx context.Context, c ownership.Cliente, addresses [][]string) ([]account.OptOut, error)
 	// LastLiveMessage returns a person's last live message. It is zero if none arrived within account.ReplyWindow.
 	LastLiveMessage(ctx context.Context, c ownership.Cliente, jids []string) (account.LiveMessage, error)
 }
@@ -87,12 +92,57 @@ func (h *Handler) ListOptOuts(ctx context.Context, req *call.Request) call.Respo
 	}{entries, rest.OrNull(next)})
 }
 
-// forwardIfPossible rejects an opt-out that would protect nobody. A JID as events have it is exempt, because WhatsApp may know numbers
+// ShowOptOut handles GET /opt-outs/{number}.
+func (h *Handler) ShowOptOut(ctx context.Context, req *call.Request) call.Response {
+	store := h.OptOuts()
+	if store == nil {
+		return rest.RejectError(h.Log, req, rest.ErrStarting)
+	}
+	jids, err := h.parseOptOut(req.Arg("number"))
+	if err != nil {
+		return req.Reject(codes.InvalidRecipient, err.Error())
+	}
+	if known, err := h.Exists(ctx, req.Cliente); err != nil {
+		return rest.RejectError(h.Log, req, err)
+	} else if !known {
+		return req.Reject(codes.SessionNotFound)
+	}
+
+	entries, err := store.Entries(ctx, req.Cliente, [][]string{jids})
+	switch {
+	case err != nil:
+		return rest.RejectError(h.Log, req, err)
+	case entries[0] == account.OptOut{}:
+		return req.Reject(codes.OptOutNotFound)
+	}
+	return call.JSON(http.StatusOK, optOutOf(entries[0]))
+}
+
+// parseOptOut returns the JIDs that a person's address may mean, or an error for the caller.
+func (h *Handler) parseOptOut(address string) ([]string, error) {
+	if err := checkPossible(address); err != nil {
+		return nil, err
+	}
+	jids, err := h.Chat(address)
+	if err == nil && IsGroupJID(jids[0]) {
+		err = fmt.Errorf("%w: expected a person, not a group", account.ErrInvalidRecipient)
+	}
+	return jids, err
+}
+
+// checkPossible rejects a number whose opt-out would protect nobody. A JID as events have it is exempt, because WhatsApp may know numbers
 // that the numbering plans don't.
-func (h *Handler) forwardIfPossible(ctx context.Context, req *call.Request) call.Response {
-	number, err := phonenumber.Parse(strings.TrimSuffix(req.Arg("number"), "@c.us"))
+func checkPossible(address string) error {
+	number, err := phonenumber.Parse(strings.TrimSuffix(address, "@c.us"))
 	if err == nil && !phonenumber.IsPossible(number) {
-		return req.Reject(codes.InvalidRecipient, "The number +"+number+" can't exist; add its country code, or pass default_country")
+		return rest.InvalidError("The number +" + number + " can't exist; add its country code, or pass default_country")
+	}
+	return nil
+}
+
+func (h *Handler) forwardIfPossible(ctx context.Context, req *call.Request) call.Response {
+	if err := checkPossible(req.Arg("number")); err != nil {
+		return req.Reject(codes.InvalidRecipient, err.Error())
 	}
 	return h.ForwardIfExists(ctx, req)
 }

@@ -138,7 +138,7 @@ var errPending = errors.New(reasonPending)
 // rejectPairing maps the error of a pairing step to a response.
 func rejectPairing(req *call.Request, err error) call.Response {
 	var rejected *account.RejectedError
-	limited := errors.As(err, &rejected) && rejected.Code == codeRateLimited
+	limited := errors.As(err, &rejected) && rejected.Code == account.RejectedRate
 	var restricted *account.RestrictedError
 	switch {
 	case errors.Is(err, errPending):

@@ -36,14 +36,21 @@ func (h *Handler) Sent(ctx context.Context, req *call.Request) call.Response {
 	if known && err == nil && req.Chats != nil {
 		known, err = h.isSentToAllowedChat(ctx, req, id)
 	}
+	var rejection *account.Rejection
+	if known && err == nil && ack == account.AckError {
+		rejection, err = h.ChatLog().Rejection(ctx, req.Cliente, id)
+	}
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}
+
 	body := struct {
 		MessageID string  `json:"message_id"`
 		State     string  `json:"state"`
 		At        *string `json:"at"` // when the state was reached; null if unknown
-	}{MessageID: id, State: "unknown"}
+
+		Error *account.Rejection `json:"error,omitempty"`
+	}{MessageID: id, State: "unknown", Error: rejection}
 	if known {
 		body.State, body.At = sentStates[ack], new(rest.Time(at))
 	}

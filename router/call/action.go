@@ -63,7 +63,8 @@ const (
 	Nests                             // runs other actions through Request.Caller
 	Replays                           // stores its Idempotency-Key, and its handler applies Request.RejectUnlessRetry
 	Sweeping                          // has no body and affects many items at once, so a body that selects some of them is a mistake
-	TakesCountry                      // default_country applies to the field to, or to the number in the path
+	TakesCountry                      // default_country applies to the field or parameter to, or to the number in the path
+	TextInPath                        // the final wildcard is a caller's text, whose slashes and dots must not be normalized
 )
 
 // AccountSource says where a request identifies its account.

@@ -21,6 +21,7 @@ type Response struct {
 	Body   []byte
 	File   *account.ReceivedFile // replaces Body; the writer of the response closes it
 	Stream Stream                // if not nil, replaces the Body of a 200 response
+	Export *Export               // replaces Body; it can't be forwarded
 
 	// NotStarted, if not empty, is the reason why the node did nothing. The request can then be retried on the next
 	// owner.
@@ -46,6 +47,12 @@ const Here = "here"
 
 // Stream writes a response body until it is complete, ctx is done, or a write fails.
 type Stream func(ctx context.Context, to io.Writer) error
+
+// Export is a file that is generated while it is sent. If reading it fails, the response ends in a way that clients detect.
+type Export struct {
+	io.Reader
+	Filename string
+}
 
 // NotStarted returns the response of a node that did nothing with the request.
 func NotStarted(reason string) Response { return Response{NotStarted: reason} }

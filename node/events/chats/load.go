@@ -124,7 +124,14 @@ func (r Reader) load(ctx context.Context, c ownership.Cliente, indexed []account
 		if err := r.completeAddresses(ctx, c, e, related); err != nil {
 			return nil, err
 		}
-		list = append(list, newMessage(m, e, stateOf(e, changesOf(e, related), acks)))
+
+		state := stateOf(e, changesOf(e, related), acks)
+		if e.FromMe && *state.Ack == account.AckError {
+			if state.Error, err = r.Log.Rejection(ctx, c, e.ID); err != nil {
+				return nil, err
+			}
+		}
+		list = append(list, newMessage(m, e, state))
 	}
 	return list, nil
 }

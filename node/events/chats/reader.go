@@ -31,6 +31,8 @@ type Log interface {
 	EventsAt(ctx context.Context, c ownership.Cliente, sequences []int64) ([]account.Event, error)
 	// Acks returns the delivery status of those outgoing messages that have receipts.
 	Acks(ctx context.Context, c ownership.Cliente, messageIDs []string) (map[string]account.Ack, error)
+	// Rejection returns why WhatsApp has rejected an outgoing message, or nil.
+	Rejection(ctx context.Context, c ownership.Cliente, messageID string) (*account.Rejection, error)
 	// LinkedNumber returns the digits of the account's number, or "" if it isn't linked.
 	LinkedNumber(ctx context.Context, c ownership.Cliente) (string, error)
 	// ContactsAt returns those of the people with these JIDs whose name the account knows.
@@ -59,21 +61,29 @@ func (r Reader) Addresses(ctx context.Context, c ownership.Cliente, names []stri
 }
 
 // AddressesOfAll is like Addresses for several chats, and returns their JIDs in one list.
-func (r Reader) AddressesOfAll(ctx context.Context, c ownership.Cliente, chats [][]string) (list []string, err error) {
+func (r Reader) AddressesOfAll(ctx context.Context, c ownership.Cliente, chats [][]string) ([]string, error) {
+	lists, err := r.AddressesOfEach(ctx, c, chats)
+	return slices.Concat(lists...), err
+}
+
+// AddressesOfEach is like Addresses for several chats, and returns a list for each.
+func (r Reader) AddressesOfEach(ctx context.Context, c ownership.Cliente, chats [][]string) ([][]string, error) {
 	people, err := r.people(ctx, c, slices.Concat(chats...))
 	if err != nil {
 		return nil, err
 	}
-	for _, names := range chats {
+
+	lists := make([][]string, len(chats))
+	for i, names := range chats {
 		for _, name := range names {
-			list = append(list, name)
+			lists[i] = append(lists[i], name)
 			if other := otherAddress(name, people[name]); other != "" {
-				list = append(list, other)
+				lists[i] = append(lists[i], other)
 				break // WhatsApp knows this form of the number; a later one may belong to another person
 			}
 		}
 	}
-	return list, nil
+	return lists, nil
 }
 
 // people returns what the account knows about those JIDs that name a person.

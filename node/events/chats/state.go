@@ -16,6 +16,8 @@ type messageState struct {
 	Votes     []vote         `json:"poll_votes,omitempty"`
 	Ack       *account.Ack   `json:"ack"` // nil for an incoming message
 	AckName   *string        `json:"ack_name"`
+
+	Error *account.Rejection `json:"error,omitempty"`
 }
 
 type edit struct {

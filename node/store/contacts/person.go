@@ -18,7 +18,43 @@ type Person struct {
 
 // Identify returns the person with the given addresses, of which the likeliest comes first. It adds only pairs that the account knows,
 // and ignores JIDs that don't name a person. It returns errors untranslated.
-func (d *Directory) Identify(ctx context.Context, c ownership.Cliente, jids []string) (p Person, err error) {
+func (d *Directory) Identify(ctx context.Context, c ownership.Cliente, jids []string) (Person, error) {
+	people, err := d.IdentifyAll(ctx, c, [][]string{jids})
+	return people[0], err
+}
+
+// IdentifyAll is like Identify for several people. The result has an element for each, even after an error.
+func (d *Directory) IdentifyAll(ctx context.Context, c ownership.Cliente, addresses [][]string) ([]Person, error) {
+	people := make([]Person, len(addresses))
+	var phones, lids []string
+	for i, jids := range addresses {
+		people[i] = personAt(jids)
+		phones = append(phones, people[i].Phones...)
+		lids = append(lids, people[i].LIDs...)
+	}
+	if len(phones)+len(lids) == 0 {
+		return people, nil
+	}
+
+	device, err := d.DeviceJID(ctx, c)
+	if err != nil {
+		return people, err
+	}
+	pairs, err := d.queryPairs(ctx, knownPairsSQL, int64(c), device, phones, lids)
+	if err != nil {
+		return people, err
+	}
+
+	for i := range people {
+		if !people[i].IsEmpty() {
+			people[i].complete(pairs)
+		}
+	}
+	return people, nil
+}
+
+// personAt returns a person who has only the addresses to look for.
+func personAt(jids []string) (p Person) {
 	for _, jid := range jids {
 		lid, pn, _ := SplitAddresses(jid, "")
 		if lid, ok := lid.(string); ok {
@@ -28,23 +64,24 @@ func (d *Directory) Identify(ctx context.Context, c ownership.Cliente, jids []st
 			p.Phones = appendNew(p.Phones, pn)
 		}
 	}
-	if p.IsEmpty() {
-		return p, nil
-	}
-	device, err := d.DeviceJID(ctx, c)
-	if err != nil {
-		return p, err
-	}
-	pairs, err := d.queryPairs(ctx, knownPairsSQL, int64(c), device, p.Phones, p.LIDs)
-	if err != nil {
-		return p, err
-	}
-	p.LID, p.Phone = p.likeliest(pairs)
+	return p
+}
+
+// complete adds the addresses in those pairs of a LID and a number that belong to the person, and chooses the addresses to store.
+func (p *Person) complete(pairs [][2]string) {
+	var own [][2]string
 	for _, pair := range pairs {
-		p.LIDs, p.Phones = appendNew(p.LIDs, pair[0]), appendNew(p.Phones, pair[1])
+		if slices.Contains(p.LIDs, pair[0]) || slices.Contains(p.Phones, pair[1]) {
+			own = append(own, pair)
+		}
+	}
+
+	p.LID, p.Phone = p.likeliest(own)
+	for _, pair := range own {
+		p.LIDs = appendNew(p.LIDs, pair[0])
+		p.Phones = appendNew(p.Phones, pair[1])
 	}
 	p.OtherPhone = OtherThan(p.Phone, p.Phones...)
-	return p, nil
 }
 
 // IsEmpty reports whether the person has no address.

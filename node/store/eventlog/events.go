@@ -53,6 +53,42 @@ func (l *Log) Put(ctx context.Context, name string, at time.Time, payload []byte
 	})
 }
 
+// PutWith runs change in a fenced transaction, which also stores an event for each payload that it returns. change may run more than once.
+func (l *Log) PutWith(ctx context.Context, name string, change func(ctx context.Context) (payloads [][]byte, err error)) error {
+	if err := l.lock(ctx); err != nil {
+		return err
+	}
+	defer l.unlock()
+
+	var stored []account.Event
+	err := l.guard.Transact(ctx, func(ctx context.Context) error {
+		payloads, err := change(ctx)
+		now := database.FromMicros(database.Micros(time.Now()))
+		stored = nil
+		for i := 0; err == nil && i < len(payloads); i++ {
+			e := account.Event{
+				ID: newEventID(now), Sequence: l.last + 1 + int64(i), Name: name, At: now, StoredAt: now, Payload: payloads[i],
+				Node: l.guard.DB.Process.Node, Epoch: l.guard.Hold.Token().String(),
+			}
+			stored = append(stored, e)
+			_, err = l.Insert(ctx, e, name+":"+e.ID)
+		}
+		return err
+	})
+	if err != nil {
+		l.markUncertain()
+		return err
+	}
+
+	for _, e := range stored {
+		l.last = e.Sequence
+		if l.listener != nil {
+			l.listener.Publish(e)
+		}
+	}
+	return nil
+}
+
 // SentIdentity returns the identity of the event of a sent message. send.sql builds it too.
 func SentIdentity(messageID string) string { return "sent:" + messageID }
 

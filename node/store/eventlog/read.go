@@ -3,7 +3,9 @@ package eventlog
 import (
 	"context"
 	_ "embed"
+	"encoding/json"
 	"strconv"
+	"time"
 
 	"go.mau.fi/util/dbutil"
 
@@ -32,6 +34,14 @@ const (
 	// acksSQL reads which of the receipts $2 the log of account $1 has.
 	acksSQL = "SELECT identity" + fromEventsNamed
 )
+
+// FirstEventTime returns when the oldest event in an account's log was stored, or the zero time if the log is empty.
+func (s *Store) FirstEventTime(ctx context.Context, c ownership.Cliente) (time.Time, error) {
+	var at int64
+	err := s.db.QueryRow(ctx, "SELECT COALESCE((SELECT created_at FROM events WHERE cliente = $1 ORDER BY sequence LIMIT 1), 0)", int64(c)).
+		Scan(&at)
+	return database.FromMicros(at), s.db.WrapError(err)
+}
 
 // SequenceRange returns the lowest and highest sequence numbers in an account's log, or 0 and 0 if it is empty.
 func (s *Store) SequenceRange(ctx context.Context, c ownership.Cliente) (first, last int64, err error) {
@@ -103,4 +113,20 @@ func (s *Store) Acks(ctx context.Context, c ownership.Cliente, messageIDs []stri
 		}
 	}
 	return acks, s.db.WrapError(err)
+}
+
+// Rejection returns why WhatsApp has rejected a message that an account has sent, or nil if the log has no such receipt.
+func (s *Store) Rejection(ctx context.Context, c ownership.Cliente, messageID string) (*account.Rejection, error) {
+	identity := "ack:" + database.SafeKey(messageID) + ":" + strconv.Itoa(int(account.AckError))
+	events, err := s.queryPayloads(ctx, "SELECT sequence, event, payload"+fromEventsNamed, int64(c), []string{identity})
+	if err != nil || len(events) == 0 {
+		return nil, err
+	}
+
+	var receipt struct {
+		Code  int       `json:"whatsapp_code"`
+		Until time.Time `json:"until"`
+	}
+	_ = json.Unmarshal(events[0].Payload, &receipt) // the batcher of receipts wrote it
+	return account.RejectionOf(receipt.Code, receipt.Until), nil
 }

@@ -2,6 +2,7 @@ package optouts
 
 import (
 	"cmp"
+	"slices"
 
 	"session-manager/node/account"
 	"session-manager/node/store/contacts"
@@ -36,6 +37,11 @@ func merge(added entry, stored []entry) (merged entry, replaced []entry) {
 		replaced = append(replaced, e)
 	}
 	return merged, replaced
+}
+
+// matches reports whether the entry has one of a person's addresses, as matchesSQL does.
+func (e *entry) matches(p *contacts.Person) bool {
+	return slices.Contains(p.Phones, e.Phone) || slices.Contains(p.Phones, e.otherPhone) || slices.Contains(p.LIDs, e.LID)
 }
 
 // agreesWith reports whether one entry can hold the addresses of both.

@@ -61,6 +61,36 @@ func (l *List) PutOptOut(ctx context.Context, jids []string, source account.OptO
 	return merged.OptOut, nil
 }
 
+// ImportOptOuts adds those people who aren't listed yet. For each person it returns the new entry, or the zero value.
+func (l *List) ImportOptOuts(ctx context.Context, addresses [][]string) ([]account.OptOut, error) {
+	l.settings.MarkOptOuts() // as in PutOptOut
+	c := l.guard.Hold.Cliente()
+	added := make([]account.OptOut, len(addresses))
+
+	err := l.guard.Transact(ctx, func(ctx context.Context) error {
+		if err := settings.Lock(ctx, l.guard.DB, c); err != nil {
+			return err
+		}
+		people, listed, err := l.store.findAll(ctx, c, addresses)
+		if err != nil {
+			return err
+		}
+
+		clear(added)
+		before := len(listed)
+		now := database.FromMicros(database.Micros(time.Now()))
+		for i, p := range people {
+			if !p.IsEmpty() && firstMatch(listed, &p) == nil {
+				e := newEntry(p, account.OptOutByAPI, now)
+				added[i] = e.OptOut
+				listed = append(listed, e)
+			}
+		}
+		return l.insert(ctx, listed[before:]...)
+	})
+	return added, err
+}
+
 // KeepAddresses copies the pair that the account knows for a listed person into their entry, so that the entry still matches both
 // addresses once the pair is deleted. It does nothing if the person isn't listed.
 func (l *List) KeepAddresses(ctx context.Context, jids []string) error {
@@ -106,11 +136,21 @@ func (l *List) change(ctx context.Context, jids []string, decide func(contacts.P
 		if put == nil {
 			return nil
 		}
+		return l.insert(ctx, *put)
+	})
+}
+
+// insert stores entries. The caller has locked the list in a fenced transaction.
+func (l *List) insert(ctx context.Context, entries ...entry) error {
+	db := l.guard.DB
+	c := int64(l.guard.Hold.Cliente())
+	for _, e := range entries {
 		if _, err := db.Exec(ctx, `INSERT INTO opt_outs (cliente, phone, other_phone, lid, source, created_at) VALUES ($1, $2, $3, $4, $5, $6)
-			ON CONFLICT DO NOTHING`, int64(c), put.Phone, put.otherPhone, put.LID, string(put.Source), database.Micros(put.CreatedAt)); err != nil {
+			ON CONFLICT DO NOTHING`, c, e.Phone, e.otherPhone, e.LID, string(e.Source), database.Micros(e.CreatedAt)); err != nil {
 			return err
 		}
-		_, err = db.Exec(ctx, "UPDATE settings SET has_opt_outs = true WHERE cliente = $1 AND NOT has_opt_outs", int64(c))
-		return err
-	})
+	}
+
+	_, err := db.Exec(ctx, "UPDATE settings SET has_opt_outs = true WHERE cliente = $1 AND NOT has_opt_outs", c)
+	return err
 }

@@ -71,24 +71,54 @@ func (s *Store) addLIDs(ctx context.Context, c ownership.Cliente, list []account
 	return nil
 }
 
-// IsOptedOut reports whether the person with these addresses is on an account's list.
-func (s *Store) IsOptedOut(ctx context.Context, c ownership.Cliente, jids []string) (bool, error) {
+// Entries returns the oldest entry of each person, given their addresses. It is zero for a person who isn't listed.
+func (s *Store) Entries(ctx context.Context, c ownership.Cliente, addresses [][]string) ([]account.OptOut, error) {
+	list := make([]account.OptOut, len(addresses))
 	hasEntries, err := s.db.Exists(ctx, "SELECT 1 FROM settings WHERE cliente = $1 AND has_opt_outs", c)
 	if err != nil || !hasEntries {
-		return false, s.db.WrapError(err)
+		return list, s.db.WrapError(err)
 	}
-	_, entries, err := s.find(ctx, c, jids)
-	return len(entries) > 0, s.db.WrapError(err)
+
+	people, entries, err := s.findAll(ctx, c, addresses)
+	for i := range people {
+		if e := firstMatch(entries, &people[i]); e != nil {
+			list[i] = e.OptOut
+			list[i].LID = cmp.Or(e.LID, people[i].LID)
+		}
+	}
+	return list, s.db.WrapError(err)
+}
+
+// firstMatch returns the first of the entries that matches a person, or nil.
+func firstMatch(entries []entry, p *contacts.Person) *entry {
+	for i := range entries {
+		if entries[i].matches(p) {
+			return &entries[i]
+		}
+	}
+	return nil
 }
 
 // find returns the person with these addresses, and the entries that match any address of theirs, oldest first.
 func (s *Store) find(ctx context.Context, c ownership.Cliente, jids []string) (contacts.Person, []entry, error) {
-	p, err := s.contacts.Identify(ctx, c, jids)
-	if err != nil || p.IsEmpty() {
-		return p, nil, err
+	people, entries, err := s.findAll(ctx, c, [][]string{jids})
+	return people[0], entries, err
+}
+
+// findAll is like find for several people, and returns their entries in one list.
+func (s *Store) findAll(ctx context.Context, c ownership.Cliente, addresses [][]string) ([]contacts.Person, []entry, error) {
+	people, err := s.contacts.IdentifyAll(ctx, c, addresses)
+	var phones, lids []string
+	for _, p := range people {
+		phones = append(phones, p.Phones...)
+		lids = append(lids, p.LIDs...)
 	}
-	entries, err := s.query(ctx, matchesSQL, int64(c), p.Phones, p.LIDs)
-	return p, entries, err
+	if err != nil || len(phones)+len(lids) == 0 {
+		return people, nil, err
+	}
+
+	entries, err := s.query(ctx, matchesSQL, int64(c), phones, lids)
+	return people, entries, err
 }
 
 func (s *Store) query(ctx context.Context, query string, args ...any) ([]entry, error) {

@@ -90,6 +90,14 @@ func (s *Store) insert(
 	if err != nil {
 		return item, err
 	}
+	if item.Tag != "" {
+		if paused, err := s.isPaused(ctx, q.cliente, item.Tag); err != nil {
+			return item, err
+		} else if paused { // the trigger outbox_items_added has paused the item
+			item.WaitingFor = account.WaitPaused
+			sendAt = database.Micros(item.ExpiresAt)
+		}
+	}
 	_, err = s.db.Exec(ctx,
 		"UPDATE outbox_queues SET due_at = $2, open_items = open_items + 1, file_bytes = file_bytes + $3 WHERE cliente = $1",
 		q.cliente, min(q.dueAt, max(sendAt, q.now)), added)

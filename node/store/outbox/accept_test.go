@@ -158,7 +158,9 @@ func TestOutboxHasRoomAgainWhenAnItemEnds(t *testing.T) {
 			"failed":   func(name string) { f.endTurn(f.finished(name, account.OutboxFailed)) },
 			"expired":  func(name string) { f.endTurn(f.finished(name, account.OutboxExpired)) },
 			"canceled": f.Cancel,
-			"untagged": func(string) { f.Check(storetest.ErrorOf(f.Store.Outbox.CancelTag(f.Ctx, 5, "tag"))) },
+			"untagged": func(string) {
+				f.Check(storetest.ErrorOf(f.Store.Outbox.CancelAll(f.Ctx, 5, account.OutboxFilter{Tag: "tag"})))
+			},
 			"erased":   func(string) { f.Check(f.Account.Outbox.EraseChats(f.Ctx, []string{"a"})) },
 			"restored": func(string) { f.Check(outbox.FailRestored(f.Ctx, f.Store.DB)) },
 		} {

@@ -10,7 +10,7 @@ import (
 	"session-manager/node/store/database"
 )
 
-// batchSize is the maximum number of items that one transaction cancels or deletes.
+// batchSize is the maximum number of items that one transaction changes or deletes.
 const batchSize = 500
 
 // inBatch selects the items of account $1 whose IDs are in the sorted list $2, which runs from $3 to $4. Without that range, Postgres may
@@ -51,20 +51,20 @@ func (s *Store) Cancel(ctx context.Context, c ownership.Cliente, id string) (acc
 	return item, nil
 }
 
-// CancelTag cancels the queued items with a tag, and returns their number. It works in batches, so after an error some of them may be
-// canceled; the error then wraps ownership.ErrUnknownOutcome.
-func (s *Store) CancelTag(ctx context.Context, c ownership.Cliente, tag string) (canceled int, err error) {
+// CancelAll cancels the queued items that have a filter's tag and chats, and returns their number. It works in steps, so after an error
+// some of them may be canceled; the error then wraps ownership.ErrUnknownOutcome.
+func (s *Store) CancelAll(ctx context.Context, c ownership.Cliente, f account.OutboxFilter) (canceled int, err error) {
 	for after := ""; ; {
-		// The search may pass many finished items, so it runs outside the transaction.
-		ids, err := queryColumn[string](ctx, s.db, `SELECT id FROM outbox_items WHERE cliente = $1 AND tag <> '' AND tag = $2 AND id > $3
-			AND state = 'queued' ORDER BY id LIMIT $4`, int64(c), tag, after, batchSize)
+		ids, err := s.queuedIDs(ctx, c, f, after)
 		var length, n int
 		if err == nil {
 			length, err = batchLength(ctx, s.db, int64(c), ids)
+			err = s.db.WrapError(err)
 		}
-		if err = s.db.WrapError(err); err == nil && length > 0 {
+		if err == nil && length > 0 {
 			n, err = s.cancelBatch(ctx, c, ids[:length])
 		}
+
 		if err != nil && canceled > 0 {
 			err = errors.Join(ownership.ErrUnknownOutcome, err)
 		}
@@ -73,6 +73,22 @@ func (s *Store) CancelTag(ctx context.Context, c ownership.Cliente, tag string) 
 		}
 		after = ids[length-1]
 	}
+}
+
+// queuedIDs returns up to batchSize queued items that match a filter and follow the item after. The search may pass many finished items,
+// so it must run outside a transaction.
+func (s *Store) queuedIDs(ctx context.Context, c ownership.Cliente, f account.OutboxFilter, after string) ([]string, error) {
+	f.States = []account.OutboxState{account.OutboxQueued}
+	items, err := s.Items(ctx, c, f, after, batchSize)
+	return idsOf(items), err
+}
+
+func idsOf(items []account.OutboxItem) []string {
+	ids := make([]string, len(items))
+	for i := range items {
+		ids[i] = items[i].ID
+	}
+	return ids
 }
 
 // cancelBatch runs cancel in a transaction of its own.

@@ -29,10 +29,9 @@ func (s *Store) Prune(ctx context.Context, age time.Duration, limit int) (int64,
 func (q *Queue) EraseChats(ctx context.Context, jids []string) error {
 	db := q.guard.DB
 	for after := ""; ; {
-		// No index has the chats of all items, so the search runs outside the transaction.
 		ids, err := fence.Read(ctx, q.guard, func(ctx context.Context) ([]string, error) {
-			ids, err := queryColumn[string](database.Typed(ctx), db, `SELECT id FROM outbox_items WHERE cliente = $1::bigint AND id > $2::text
-				AND chat = ANY ($3::text[]) ORDER BY id LIMIT $4::bigint`, q.cliente, after, jids, batchSize)
+			ids, err := queryColumn[string](database.Typed(ctx), db, `SELECT id FROM outbox_items WHERE cliente + 0 = $1::bigint
+				AND id > $2::text AND chat <> '' AND chat = ANY ($3::text[]) ORDER BY id LIMIT $4::bigint`, q.cliente, after, jids, batchSize)
 			if err != nil {
 				return nil, err
 			}
@@ -70,7 +69,7 @@ func (q *Queue) erase(ctx context.Context, ids []string) error {
 			return err
 		}
 		_, err = db.Exec(database.Typed(ctx), `UPDATE outbox_items SET recipient = '', chat = '', tag = '', error_message = '',
-			unreported = false WHERE `+inBatch, q.cliente, ids, ids[0], ids[len(ids)-1])
+			failed_message = NULL, unreported = false WHERE `+inBatch, q.cliente, ids, ids[0], ids[len(ids)-1])
 		if err != nil {
 			return err
 		}
@@ -83,10 +82,12 @@ func (q *Queue) erase(ctx context.Context, ids []string) error {
 }
 
 // FailRestored fails the due items of all accounts in a store that was restored from a backup, because they may have been sent after the
-// backup was made. Call it in the transaction that accepts the backup. It returns errors untranslated.
+// backup was made. That includes paused items, which may have been resumed. Call it in the transaction that accepts the backup. It returns
+// errors untranslated.
 func FailRestored(ctx context.Context, db *database.Client) error {
-	if _, err := db.Exec(ctx, `UPDATE outbox_items SET state = 'failed', error_code = $1, error_message = $2, unreported = true, `+
-		setFinished+" WHERE finished_at = 0 AND send_at <= "+nowSQL, codes.OutboxRestored.Name, codes.OutboxRestored.Text); err != nil {
+	if _, err := db.Exec(ctx, `UPDATE outbox_items SET state = 'failed', error_code = $1, error_message = $2, unreported = true,
+		failed_message = message, `+setFinished+" WHERE finished_at = 0 AND "+realSendAt+" <= "+nowSQL,
+		codes.OutboxRestored.Name, codes.OutboxRestored.Text); err != nil {
 		return err
 	}
 	for _, statement := range []string{

@@ -9,6 +9,8 @@
 // node finds the work of all its accounts with one query. It counts the unfinished items and the bytes of their files, so whatever finishes
 // or deletes an unfinished item must call freeRoom.
 //
+// A paused item is scheduled for its own deadline, so the statements of a turn need not know about pauses (batches.go).
+//
 // An account can gain 100,000 items before Postgres updates its statistics, so no statement may rely on them. The statements use ORDER BY
 // with LIMIT instead of MIN, and change a turn's items one by one. "cliente + 0" rules out the indexes that begin with that column.
 package outbox

@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"go.mau.fi/util/dbutil"
@@ -20,19 +21,27 @@ const (
 	// shownState is an item's state as callers see it. An item expires on time even if its account has no owner to store that.
 	shownState = "CASE WHEN i.state = 'queued' AND i.deadline <= " + nowSQL + " THEN 'expired' ELSE i.state END"
 	// shownReason is why an item waits. An item behind a postponed one in its chat waits for the same reason.
-	shownReason = `CASE WHEN i.waiting_for <> '' OR i.finished_at > 0 THEN i.waiting_for ELSE COALESCE((SELECT p.waiting_for
+	shownReason = `CASE WHEN i.waiting_for <> '' OR i.finished_at > 0 THEN i.waiting_for
+		WHEN i.paused_send_at > 0 THEN 'paused' ELSE COALESCE((SELECT p.waiting_for
 		FROM outbox_items p WHERE p.cliente = i.cliente AND p.chat = i.chat AND p.retry_at > 0 AND (p.reply OR NOT i.reply)
 		AND (p.send_at < i.send_at OR p.send_at = i.send_at AND p.id < i.id) LIMIT 1), '') END`
+	// realSendAt is the time for which an item was scheduled, even while it is paused.
+	realSendAt = "COALESCE(NULLIF(paused_send_at, 0), send_at)"
 	// itemColumns are what scanItem reads between the state and the reason to wait.
-	itemColumns = `i.recipient, i.chat, i.tag, i.created_at, i.send_at, i.expires_at, i.finished_at, i.message_id, i.error_code,
+	itemColumns = `i.recipient, i.chat, i.tag, i.created_at, ` + realSendAt + `, i.expires_at, i.finished_at, i.message_id, i.error_code,
 		i.error_message, i.reply`
 
 	selectShown  = "SELECT i.id, " + shownState + ", " + itemColumns + ", " + shownReason
 	selectStored = "SELECT i.id, i.state, " + itemColumns + ", i.waiting_for"
 
-	// pageSQL takes the wanted states as one text, such as "(sent)(failed)".
-	pageSQL = selectShown + ` FROM outbox_items i WHERE i.cliente = $1 AND i.id > $2 AND i.chat <> ''
-		AND ($3::text = '' OR $3::text LIKE '%(' || ` + shownState + ` || ')%')`
+	// onPage selects the items after $2 that have one of the states $3, such as "(sent)(failed)", and were accepted from the time $5 on.
+	onPage = ` AND i.id > $2 AND i.chat <> '' AND i.created_at >= $5 AND ($3::text = '' OR $3::text LIKE '%(' || ` + shownState + ` || ')%')
+		ORDER BY i.id LIMIT $4`
+	// These statements read a page of $4 items of account $1. $6 is a tag, and $7 are chats.
+	allPageSQL  = selectShown + " FROM outbox_items i WHERE i.cliente = $1" + onPage
+	tagPageSQL  = selectShown + " FROM outbox_items i WHERE i.cliente = $1 AND i.tag <> '' AND i.tag = $6" + onPage
+	chatPageSQL = selectShown + " FROM outbox_items i WHERE i.chat = ANY ($7::text[]) AND i.cliente + 0 = $1 AND $6::text IN ('', i.tag)" +
+		onPage
 )
 
 // scanItem returns the item in a row. rest has the destinations of any columns that follow the item's.
@@ -96,11 +105,49 @@ func (s *Store) Items(
 		fmt.Fprintf(&states, "(%s)", state)
 	}
 
-	args := []any{int64(c), database.SafeKey(after), states.String(), limit}
-	if f.Tag == "" {
-		items, err = queryItems(ctx, s.db, pageSQL+" ORDER BY i.id LIMIT $4", args...)
-	} else {
-		items, err = queryItems(ctx, s.db, pageSQL+" AND i.tag <> '' AND i.tag = $5 ORDER BY i.id LIMIT $4", append(args, f.Tag)...)
+	args := []any{int64(c), database.SafeKey(after), states.String(), limit, database.Micros(f.Since)}
+	switch {
+	case len(f.Chats) > 0:
+		items, err = queryItems(ctx, s.db, chatPageSQL, append(args, f.Tag, f.Chats)...)
+	case f.Tag != "":
+		items, err = queryItems(ctx, s.db, tagPageSQL, append(args, f.Tag)...)
+	default:
+		items, err = queryItems(ctx, s.db, allPageSQL, args...)
 	}
 	return items, s.db.WrapError(err)
+}
+
+// maxContentBytes limits the messages that Contents reads, not counting the last one.
+const maxContentBytes = 8 << 20
+
+// Contents returns the contents of items, in the order of their sorted IDs. An item that was sent or canceled has the zero Content. If the
+// messages are very large, the result is shorter than ids, but never empty.
+func (s *Store) Contents(ctx context.Context, c ownership.Cliente, ids []string) ([]account.Content, error) {
+	if len(ids) == 0 {
+		return nil, nil
+	}
+	rows, err := s.db.Query(database.Typed(ctx), "SELECT id, COALESCE(message, failed_message) FROM outbox_items WHERE "+inBatch+
+		" ORDER BY id", int64(c), ids, ids[0], ids[len(ids)-1])
+	if err != nil {
+		return nil, s.db.WrapError(err)
+	}
+	defer rows.Close()
+
+	contents := make([]account.Content, len(ids))
+	for budget := maxContentBytes; rows.Next(); {
+		var id string
+		var data []byte
+		if err := rows.Scan(&id, &data); err != nil {
+			return nil, s.db.WrapError(err)
+		}
+
+		i := slices.Index(ids, id)
+		if m, err := decodeMessage(data); err == nil {
+			contents[i] = m.Content()
+		}
+		if budget -= len(data); budget <= 0 {
+			return contents[:i+1], nil
+		}
+	}
+	return contents, s.db.WrapError(rows.Err())
 }

@@ -156,7 +156,7 @@ func TestOutboxCancelsATagInBatches(t *testing.T) {
 			tag  string
 			want int
 		}{{"", 0}, {"tag", 1101}, {"tag", 0}} {
-			if n, err := f.Store.Outbox.CancelTag(f.Ctx, 5, c.tag); n != c.want || err != nil {
+			if n, err := f.Store.Outbox.CancelAll(f.Ctx, 5, account.OutboxFilter{Tag: c.tag}); n != c.want || err != nil {
 				t.Errorf("tag %q: got %d, %v; want %d", c.tag, n, err, c.want)
 			}
 		}

@@ -32,7 +32,7 @@ func TestOutboxExpiresLargeFilesInSmallBatches(t *testing.T) {
 func TestOutboxCancelsEveryBatchOfLargeFiles(t *testing.T) {
 	onOutbox(t, func(t *testing.T, f *outboxFixture) {
 		f.addLargeItems()
-		if n, err := f.Store.Outbox.CancelTag(f.Ctx, 5, "large"); n != 4 || err != nil {
+		if n, err := f.Store.Outbox.CancelAll(f.Ctx, 5, account.OutboxFilter{Tag: "large"}); n != 4 || err != nil {
 			t.Errorf("canceled %d items with the error %v, want 4", n, err)
 		}
 		f.wantFiles()

@@ -32,6 +32,9 @@ var outboxStatements = []struct{ name, args, indexes string }{
 	{"Store.readItem#1", "5, 'out_1001'", "1 postponed"},
 	{"Store.ItemByKey#1", "5, '1001'", "key postponed"},
 	{"Store.cancel#1", "5, '{out_1001,out_1002}', 'out_1001', 'out_1002'", "1"},
+	{"Store.Contents#1", "5, '{out_1001,out_1002}', 'out_1001', 'out_1002'", "1"},
+	{"changeItemsSQL", "5, '{out_1001,out_1002}', 'out_1001', 'out_1002', 0, true", "1"},
+	{"Store.CountScheduled#1", "5, false, 0, 1000000, 1000", "order"},
 	{"Store.Due#1", "500000, 300000000", ""},
 	{"needingOwnerSQL", "0, 1000000", "deadline unreported"},
 }

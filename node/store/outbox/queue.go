@@ -91,11 +91,7 @@ func (q *Queue) Overdue(ctx context.Context, now time.Time, limit int) ([]accoun
 		if err != nil {
 			return nil, err
 		}
-		ids := make([]string, len(items))
-		for i := range items {
-			ids[i] = items[i].ID
-		}
-		length, err := batchLength(ctx, q.guard.DB, q.cliente, ids)
+		length, err := batchLength(ctx, q.guard.DB, q.cliente, idsOf(items))
 		return items[:length], err
 	})
 }
@@ -140,7 +136,8 @@ func (q *Queue) transact(ctx context.Context, fn func(ctx context.Context) error
 	})
 }
 
-// EndTurn stores the outcome of a turn. It ignores the result of an item that was canceled or deleted in the meantime.
+// EndTurn stores the outcome of a turn. It ignores the result of an item that was canceled or deleted in the meantime, and doesn't
+// postpone one that was paused.
 func (q *Queue) EndTurn(ctx context.Context, t account.OutboxTurn) error {
 	return q.guard.Transact(ctx, func(ctx context.Context) error {
 		var version, dueAt, now int64
@@ -173,7 +170,7 @@ func (q *Queue) putResults(ctx context.Context, results []account.OutboxResult) 
 	for _, r := range results {
 		if r.State == "" {
 			if _, err := q.guard.DB.Exec(ctx, `UPDATE outbox_items SET retry_at = $3, waiting_for = $4, attempts = $5, held = $6, error_code = $7,
-				error_message = $8 WHERE cliente = $1 AND id = $2 AND state IN ('queued', 'sending')`,
+				error_message = $8 WHERE cliente = $1 AND id = $2 AND state IN ('queued', 'sending') AND paused_send_at = 0`,
 				q.cliente, r.ID, database.Micros(r.RetryAt), string(r.WaitingFor), r.Attempts, r.Held, r.Error.Code, r.Error.Message); err != nil {
 				return err
 			}
@@ -184,7 +181,7 @@ func (q *Queue) putResults(ctx context.Context, results []account.OutboxResult) 
 		}
 		// An item whose send is reserved can't expire, because its message may have arrived.
 		n, err := database.RowsAffected(q.guard.DB.Exec(ctx, `UPDATE outbox_items SET state = $3, error_code = $4, error_message = $5,
-			unreported = ($3 <> 'sent'), `+setFinished+`
+			unreported = ($3 <> 'sent'), failed_message = CASE WHEN $3 <> 'sent' THEN message END, `+setFinished+`
 			WHERE cliente = $1 AND id = $2 AND (state = 'queued' OR state = 'sending' AND $3 <> 'expired')`,
 			q.cliente, r.ID, string(r.State), r.Error.Code, r.Error.Message))
 		if err != nil {

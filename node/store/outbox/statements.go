@@ -3,6 +3,8 @@ package outbox
 import _ "embed"
 
 var (
+	//go:embed statements/backlog.sql
+	backlogSQL string
 	//go:embed statements/due_items.sql
 	dueItemsSQL string
 	//go:embed statements/due_replies.sql

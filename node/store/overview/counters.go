@@ -4,10 +4,13 @@ import (
 	"bytes"
 	"context"
 	_ "embed"
+	"encoding/json"
 	"maps"
 	"slices"
 	"sync"
 	"time"
+
+	"go.mau.fi/util/dbutil"
 
 	"session-manager/node/account"
 	"session-manager/node/ownership"
@@ -78,10 +81,12 @@ func (c *Counters) write() {
 func (c *Counters) writeBatch(batch []ownership.Cliente, counts map[ownership.Cliente]account.MessageCounts) error {
 	var total account.MessageCounts
 	var sent, failed, received []int64
+	var lastErrors []string
 	for _, cliente := range batch {
 		n := counts[cliente]
 		total.Add(n)
 		sent, failed, received = append(sent, n.Sent), append(failed, n.Failed), append(received, n.Received)
+		lastErrors = append(lastErrors, n.LastError)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), writeTimeout)
 	defer cancel()
@@ -90,7 +95,7 @@ func (c *Counters) writeBatch(batch []ownership.Cliente, counts map[ownership.Cl
 		return err
 	}
 	return c.db.WrapError(c.db.DoTxn(ctx, nil, func(ctx context.Context) error {
-		if _, err := c.db.Exec(ctx, addCountsSQL, hour, database.ClienteList(batch), sent, failed, received); err != nil {
+		if _, err := c.db.Exec(ctx, addCountsSQL, hour, database.ClienteList(batch), sent, failed, received, lastErrors); err != nil {
 			return err
 		}
 		// All nodes write this row, so it is locked last.
@@ -138,6 +143,26 @@ func (c *Counters) Hourly(ctx context.Context, among []ownership.Cliente) ([]acc
 	return hours, c.db.WrapError(rows.Err())
 }
 
+// Failures returns those of the given accounts, or of all for nil, that have failed messages in the hours that Hourly covers. The latest
+// failures come first.
+func (c *Counters) Failures(ctx context.Context, among []ownership.Cliente) ([]account.Failures, error) {
+	last, err := c.currentHour(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	filter, args := database.AmongAccounts(among, last-account.OverviewHours)
+	rows, err := c.db.Query(ctx, `SELECT cliente, COALESCE((SELECT label FROM settings s WHERE s.cliente = m.cliente), ''), failures,
+		(SELECT last_error FROM message_counts l WHERE l.cliente = m.cliente AND l.slot = m.last_hour % 24) FROM (
+		SELECT cliente, SUM(failed)::bigint AS failures, MAX(hour) AS last_hour FROM message_counts WHERE hour > $1 AND failed > 0
+		AND `+filter+` GROUP BY cliente) AS m ORDER BY last_hour DESC, failures DESC, cliente`, args...)
+	all, err := dbutil.ConvertRowFn[account.Failures](func(row dbutil.Scannable) (f account.Failures, err error) {
+		err = row.Scan(&f.Cliente, &f.Label, &f.Count, &f.LastError)
+		return f, err
+	}).NewRowIter(rows, err).AsList()
+	return all, c.db.WrapError(err)
+}
+
 // EventCounter is an eventlog.Listener that counts an account's incoming messages and failed outbox items. The log publishes an event
 // only once, even if WhatsApp delivers its message again.
 type EventCounter struct {
@@ -154,7 +179,13 @@ func (l EventCounter) Publish(e account.Event) {
 	case e.Name == account.EventMessage && !bytes.Contains(e.Payload, historyField):
 		l.Counters.Add(l.Cliente, account.MessageCounts{Received: 1})
 	case e.Name == account.EventOutboxFailed:
-		l.Counters.Add(l.Cliente, account.MessageCounts{Failed: 1})
+		var item struct {
+			Error struct {
+				Code string `json:"code"`
+			} `json:"error"`
+		}
+		_ = json.Unmarshal(e.Payload, &item) // this node has just encoded it
+		l.Counters.Add(l.Cliente, account.MessageCounts{Failed: 1, LastError: item.Error.Code})
 	}
 }
 

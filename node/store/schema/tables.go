@@ -91,11 +91,12 @@ var Tables = []Table{
 	// The outbox and the rules for sending.
 	{Name: "outbox_queues", Account: "cliente", Person: None, Number: None, Content: None},
 	{
-		Name: "outbox_items", Account: "cliente", Plain: []string{"body_hash", "message"},
+		Name: "outbox_items", Account: "cliente", Plain: []string{"body_hash", "message", "failed_message"},
 		Person:  Deleted,
 		Number:  "the items fail when they are due, so that callers learn of it",
-		Content: unsent,
+		Content: "a message is here until it is sent, and a failed one until its item expires with the events",
 	},
+	{Name: "paused_batches", Account: "cliente", Person: None, Number: None, Content: None},
 	{Name: "outbox_files", Account: "cliente", Person: Deleted, Number: None, Content: unsent, Plain: []string{"content"}},
 	{Name: "outbox_item_files", Account: "cliente", Person: None, Number: None, Content: None},
 	{Name: "opt_outs", Account: "cliente", Person: "the person must still get no messages", Number: None, Content: None},

@@ -32,6 +32,8 @@ const (
 	// $4 is the webhook.
 	deadLettersSQL = `SELECT sequence, octet_length(reason) FROM dead_letters
 		WHERE cliente = $1::bigint AND webhook = $4::text AND sequence > $2::bigint ORDER BY sequence LIMIT $3::bigint`
+	failedItemsSQL = `SELECT id, octet_length(failed_message) FROM outbox_items
+		WHERE cliente = $1::bigint AND id > $2::text ORDER BY id LIMIT $3::bigint`
 	// $4 says whether to read the messages.
 	itemsSQL = `SELECT id, octet_length(message), message_id, CASE WHEN $4::boolean THEN message END FROM outbox_items
 		WHERE cliente = $1::bigint AND id > $2::text ORDER BY id LIMIT $3::bigint`
@@ -66,7 +68,7 @@ type measurement struct {
 func (m *measurement) measure(ctx context.Context) error {
 	// The cursors are read before the dead letters, because they are written after them.
 	for _, part := range []func(context.Context) error{
-		m.readSummary, m.measureDeadLetters, m.measureItems, m.measureEvents, m.measureFiles, m.measureDevice,
+		m.readSummary, m.measureDeadLetters, m.measureItems, m.measureFailedItems, m.measureEvents, m.measureFiles, m.measureDevice,
 	} {
 		if err := part(ctx); err != nil {
 			return err
@@ -126,6 +128,10 @@ func (m *measurement) measureItems(ctx context.Context) error {
 	})
 }
 
+func (m *measurement) measureFailedItems(ctx context.Context) error {
+	return m.failedItemTable().each(ctx, m, func(_ string, size int64) { m.add(size, false) })
+}
+
 func (m *measurement) measureEvents(ctx context.Context) error {
 	events := m.eventTable()
 	return events.each(ctx, m, func(sequence, size int64) {
@@ -168,6 +174,10 @@ func (m *measurement) eventTable() *table[int64] {
 
 func (m *measurement) textTable() *table[int64] {
 	return &table[int64]{statement: textsSQL, owner: m.device, after: math.MinInt64, isKept: func(int64) bool { return false }}
+}
+
+func (m *measurement) failedItemTable() *table[string] {
+	return &table[string]{statement: failedItemsSQL, owner: m.cliente, isKept: func(string) bool { return false }}
 }
 
 // table reads the rows of an account in one table, in the order of their key of type K.

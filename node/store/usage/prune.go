@@ -15,6 +15,8 @@ var (
 	evictTextsSQL string
 	//go:embed statements/fenced/evict_files.sql
 	evictFilesSQL string
+	//go:embed statements/fenced/evict_failed_items.sql
+	evictFailedItemsSQL string
 )
 
 // maxBatchBytes limits what one statement deletes, because on SQLite all other writes wait for it.
@@ -33,6 +35,8 @@ func (m *measurement) prune(ctx context.Context, guard *fence.Guard, want int64)
 	p := &pruning{measurement: m, guard: guard, want: want}
 	// File references outlive their events, so they are the oldest data.
 	p.pruneFiles(ctx)
+	// The outbox must not evict conversations, even with the messages that it couldn't send.
+	evict(ctx, p, m.failedItemTable(), p.want, evictFailedItemsSQL)
 	// Texts and events shrink in proportion, so that both reach back about equally far.
 	textShare := int64(float64(p.want) * float64(m.texts) / float64(max(m.texts+m.events, 1)))
 	evict(ctx, p, m.textTable(), textShare, evictTextsSQL, m.device)

@@ -2,7 +2,6 @@ package contacts
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 	"strings"
@@ -12,7 +11,6 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/router/api"
 	"session-manager/router/call"
-	"session-manager/router/internal/jsonbody"
 	"session-manager/router/internal/rest"
 	"session-manager/router/keys"
 )
@@ -74,7 +72,7 @@ func (h *handler) Contact(ctx context.Context, req *call.Request, s account.Sess
 // Contacts handles POST /contacts/check.
 func (h *handler) Contacts(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	r := api.ReadFields(req, "numbers", "default_country")
-	check := account.CheckNumbers{Numbers: readNumbers(&r), Country: readCountry(&r)}
+	check := account.CheckNumbers{Numbers: r.Numbers(MaxContacts), Country: readCountry(&r)}
 	if r.Problem != "" {
 		return req.Reject(codes.InvalidRequest, r.Problem)
 	}
@@ -91,23 +89,6 @@ func (h *handler) Contacts(ctx context.Context, req *call.Request, s account.Ses
 	return call.JSON(http.StatusOK, struct {
 		Results []checkedBody `json:"results"`
 	}{results})
-}
-
-// readNumbers reads the numbers to check, each a JSON string or number.
-func readNumbers(r *api.Fields) []string {
-	var list []json.RawMessage
-	if json.Unmarshal(r.Raw["numbers"], &list) != nil || len(list) == 0 || len(list) > MaxContacts {
-		r.Fail(`Body must be {"numbers":["5491100000001"]}, with 1 to %d numbers`, MaxContacts)
-		return nil
-	}
-	numbers := make([]string, len(list))
-	for i, raw := range list {
-		ok := false
-		if numbers[i], ok = jsonbody.Text(raw); !ok {
-			r.Fail("numbers must be a list of strings, but contains %.40s", raw)
-		}
-	}
-	return numbers
 }
 
 // readCountry reads the default country for numbers without a country code. It returns "" if there is none.

@@ -7,7 +7,10 @@ import (
 	"crypto/rand"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
@@ -18,7 +21,7 @@ import (
 
 // create handles POST /session/link. It starts no session: the page does that when it is opened.
 func (h *handler) create(ctx context.Context, req *call.Request) call.Response {
-	seconds, err := parseLifetime(req.Body)
+	params, err := parseParams(req.Body)
 	if err != nil {
 		return req.Reject(codes.InvalidRequest, err.Error())
 	}
@@ -28,8 +31,8 @@ func (h *handler) create(ctx context.Context, req *call.Request) call.Response {
 	}
 	secret, now := newSeed(req.Credential, cmp.Or(req.Key, rand.Text())), time.Now()
 	t := account.LinkToken{
-		Cliente: req.Cliente, Request: secret.request(), Salt: rand.Text(), APIKey: req.Grant.Reference(), Seconds: seconds,
-		Created: now, Expires: now.Add(time.Duration(seconds) * time.Second),
+		Cliente: req.Cliente, Request: secret.request(), Salt: rand.Text(), APIKey: req.Grant.Reference(), Seconds: params.Seconds,
+		BusinessName: params.BusinessName, Created: now, Expires: now.Add(time.Duration(params.Seconds) * time.Second),
 	}
 	t.Hash = hashOf(secret.token(t.Salt))
 	if g := req.Grant; g != nil && !g.Expires.IsZero() && g.Expires.Before(t.Expires) { // a key can't grant more than it has
@@ -45,7 +48,7 @@ func (h *handler) create(ctx context.Context, req *call.Request) call.Response {
 		return req.Reject(codes.SessionStopped)
 	case state == account.LinkBanned:
 		return req.Reject(codes.SessionNotReady, "WhatsApp has banned or locked this account; call POST /session/restart to link it again")
-	case stored.Seconds != seconds:
+	case stored.Seconds != t.Seconds, stored.BusinessName != t.BusinessName:
 		return req.Reject(codes.KeyReused)
 	}
 	resp := call.JSON(http.StatusCreated, struct {
@@ -56,20 +59,32 @@ func (h *handler) create(ctx context.Context, req *call.Request) call.Response {
 	return resp
 }
 
-// parseLifetime returns the expires_in_seconds of a body, which may be empty.
-func parseLifetime(body []byte) (seconds int64, err error) {
-	params := struct {
-		Seconds int64 `json:"expires_in_seconds"`
-	}{int64(defaultLifetime.Seconds())}
+// createParams is the body of POST /session/link.
+type createParams struct {
+	Seconds      int64  `json:"expires_in_seconds"`
+	BusinessName string `json:"business_name"`
+}
+
+// maxBusinessName is the maximum length of business_name, in characters.
+const maxBusinessName = 80
+
+// parseParams parses a body, which may be empty.
+func parseParams(body []byte) (createParams, error) {
+	params := createParams{Seconds: int64(defaultLifetime.Seconds())}
 	if len(bytes.TrimSpace(body)) > 0 {
 		if err := jsonbody.Decode(body, &params); err != nil {
-			return 0, err
+			return params, err
 		}
 	}
+	params.BusinessName = strings.TrimSpace(params.BusinessName)
+
 	if limit := int64(maxLifetime.Seconds()); params.Seconds < 1 || params.Seconds > limit {
-		return 0, fmt.Errorf("expires_in_seconds must be 1 to %d (7 days)", limit)
+		return params, fmt.Errorf("expires_in_seconds must be 1 to %d (7 days)", limit)
 	}
-	return params.Seconds, nil
+	if utf8.RuneCountInString(params.BusinessName) > maxBusinessName || strings.ContainsFunc(params.BusinessName, unicode.IsControl) {
+		return params, fmt.Errorf("business_name must be one line of at most %d characters", maxBusinessName)
+	}
+	return params, nil
 }
 
 // revoke handles DELETE /session/link.

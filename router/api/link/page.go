@@ -86,13 +86,15 @@ type statusBody struct {
 	QR    *string `json:"qr"`
 	// CodeActive reports whether a pairing code can be entered. A failover or a lost connection ends a code before it expires.
 	CodeActive bool `json:"pairing_code_active"`
+
+	BusinessName string `json:"business_name,omitempty"`
 }
 
 // status handles GET /link/status. Like every request for the QR code, it starts a pairing and keeps it alive. It uses only an action that
 // the previous release has, so the page also works for an account whose owner isn't upgraded yet.
 func (h *handler) status(ctx context.Context, v visit) call.Response {
 	if v.state != account.Linkable {
-		return call.JSON(http.StatusOK, statusBody{State: "blocked"})
+		return call.JSON(http.StatusOK, statusBody{State: "blocked", BusinessName: v.token.BusinessName})
 	}
 	code := h.forward(v, api.QRTextNumber, nil)
 	if code.Status >= http.StatusInternalServerError {
@@ -102,7 +104,8 @@ func (h *handler) status(ctx context.Context, v visit) call.Response {
 	if err != nil {
 		return unavailable(v.Request)
 	}
-	body := statusBody{State: "waiting", CodeActive: snap.Pairing.Method == account.ByPhoneCode && time.Now().Before(snap.Pairing.Expires)}
+	body := statusBody{State: "waiting", BusinessName: v.token.BusinessName}
+	body.CodeActive = snap.Pairing.Method == account.ByPhoneCode && time.Now().Before(snap.Pairing.Expires)
 	switch {
 	case code.Status == http.StatusOK:
 		image, err := h.QRImage(string(code.Body))

@@ -135,10 +135,15 @@ func (h *handler) rejectUnlessRetry(
 
 // accepted responds with an item that is stored.
 func (h *handler) accepted(ctx context.Context, req *call.Request, stores Stores, item *account.OutboxItem, replayed bool) call.Response {
-	body, err := h.newRenderer(req, stores).render(ctx, item)
-	if err != nil { // the item will be sent, so the response must not be an error
-		h.api.Log.Warn("reading what an outbox item waits for failed", "cliente", req.Cliente, "err", err, "request_id", req.RequestID)
+	body, err := h.describe(ctx, req, stores, item)
+	h.logIncomplete(req, err)
+
+	mayExpire, err := stores.Reports.MayExpire(ctx, req.Cliente, item)
+	h.logIncomplete(req, err)
+	if mayExpire {
+		body.Warning = warningMayExpire
 	}
+
 	resp := call.JSON(http.StatusAccepted, body)
 	resp.Replayed = replayed
 	return resp

@@ -1,14 +1,17 @@
 package outbox
 
 import (
+	"cmp"
 	"context"
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/batches"
 	"session-manager/node/ownership"
 	"session-manager/router/api"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
+	"session-manager/router/keys"
 )
 
 // itemBody is the JSON form of an item.
@@ -23,11 +26,47 @@ type itemBody struct {
 	WaitingFor *string             `json:"waiting_for"`
 	MessageID  *string             `json:"message_id"`
 	Error      *api.ErrorSummary   `json:"error"`
+
+	// These fields are null for a key without the scope read.
+	Content    *contentBody `json:"content"`
+	AckName    *string      `json:"ack_name"`
+	AnsweredAt *string      `json:"answered_at"`
+	OptedOutAt *string      `json:"opted_out_at"`
+
+	Warning string `json:"warning,omitempty"` // only in the response to POST /outbox
+}
+
+type contentBody struct {
+	Type     string  `json:"type"`
+	Text     *string `json:"text"`
+	Caption  *string `json:"caption"`
+	Filename *string `json:"filename"`
+}
+
+// describe returns the JSON form of one item, with its content and results if the caller may read them. After an error, the body has the
+// stored fields.
+func (h *handler) describe(ctx context.Context, req *call.Request, stores Stores, stored *account.OutboxItem) (itemBody, error) {
+	item := batches.Item{OutboxItem: *stored}
+	var readErr error
+	if req.HasScope(keys.Read) {
+		item, readErr = stores.Reports.Describe(ctx, req.Cliente, *stored)
+	}
+
+	body, err := h.newRenderer(req, stores).render(ctx, &item)
+	return body, cmp.Or(readErr, err)
+}
+
+// logIncomplete logs an error that leaves a response incomplete. The request has taken effect, so its response must not be an error.
+func (h *handler) logIncomplete(req *call.Request, err error) {
+	if err != nil {
+		h.api.Log.Warn("reading the details of an outbox item failed", "cliente", req.Cliente, "err", err, "request_id", req.RequestID)
+	}
 }
 
 // renderer renders the items of one response. It reads the account's state and settings at most once, and only for an item that is due.
 type renderer struct {
 	cliente  ownership.Cliente
+	canRead  bool
 	now      time.Time
 	canSend  func(ctx context.Context, c ownership.Cliente) (bool, error)
 	settings api.SettingsStore
@@ -36,12 +75,12 @@ type renderer struct {
 }
 
 func (h *handler) newRenderer(req *call.Request, stores Stores) *renderer {
-	return &renderer{cliente: req.Cliente, now: time.Now(), canSend: h.CanSend, settings: stores.Settings}
+	return &renderer{cliente: req.Cliente, canRead: req.HasScope(keys.Read), now: time.Now(), canSend: h.CanSend, settings: stores.Settings}
 }
 
 // render returns the JSON form of an item. After an error, the body is complete except for waiting_for.
-func (r *renderer) render(ctx context.Context, item *account.OutboxItem) (itemBody, error) {
-	reason, err := r.waitingFor(ctx, item)
+func (r *renderer) render(ctx context.Context, item *batches.Item) (itemBody, error) {
+	reason, err := r.waitingFor(ctx, &item.OutboxItem)
 	body := itemBody{
 		ID: item.ID, State: item.State, To: item.To, Tag: rest.OrNull(item.Tag),
 		CreatedAt: rest.Time(item.CreatedAt), SendAt: rest.Time(item.SendAt), ExpiresAt: rest.Time(item.ExpiresAt),
@@ -50,6 +89,18 @@ func (r *renderer) render(ctx context.Context, item *account.OutboxItem) (itemBo
 	if item.Error.Code != "" {
 		body.Error = &api.ErrorSummary{Code: item.Error.Code, Message: item.Error.Message}
 	}
+	if !r.canRead {
+		return body, err
+	}
+
+	if c := item.Content; c.Type != "" {
+		body.Content = &contentBody{c.Type, rest.OrNull(c.Text), rest.OrNull(c.Caption), rest.OrNull(c.Filename)}
+	}
+	if item.MessageID != "" {
+		body.AckName = new(item.Ack.String())
+	}
+	body.AnsweredAt = rest.TimeOrNull(item.AnsweredAt)
+	body.OptedOutAt = rest.TimeOrNull(item.OptedOutAt)
 	return body, err
 }
 
@@ -58,6 +109,8 @@ func (r *renderer) waitingFor(ctx context.Context, item *account.OutboxItem) (ac
 	switch {
 	case item.State.IsFinal():
 		return "", nil
+	case item.WaitingFor == account.WaitPaused:
+		return account.WaitPaused, nil
 	case item.SendAt.After(r.now) && item.SendAt.After(item.CreatedAt): // CreatedAt may come from a clock that is ahead of this node's
 		return account.WaitSendAt, nil
 	case r.shared == nil:

@@ -1,15 +1,17 @@
 // Package outbox serves the routes of an account's outbox. All of them run on the node that received the request, and need only the store,
 // so they work while the account is offline or moving. Package node/outbox sends the items.
 //
-// accept.go adds an item, after request.go has parsed it and check.go has validated it. items.go reads and cancels items, and body.go
-// renders them.
+// accept.go adds an item, after request.go has parsed it and check.go has validated it. items.go reads and cancels items, which
+// filter.go selects, and body.go and csv.go render. batches.go serves the items that share a tag.
 package outbox
 
 import (
 	"context"
 	"errors"
+	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/batches"
 	"session-manager/node/codes"
 	"session-manager/node/lib/fair"
 	"session-manager/node/lib/netguard"
@@ -30,14 +32,23 @@ type Store interface {
 	ItemByKey(ctx context.Context, c ownership.Cliente, key string, bodyHash [32]byte) (account.OutboxItem, error)
 	// Item fails with ErrNoOutboxItem.
 	Item(ctx context.Context, c ownership.Cliente, id string) (account.OutboxItem, error)
-	// Items returns up to limit items that follow the item after, oldest first. after is "" for the first page.
-	Items(ctx context.Context, c ownership.Cliente, f account.OutboxFilter, after string, limit int) ([]account.OutboxItem, error)
 	// Cancel fails with ErrNoOutboxItem or ErrOutboxItemSent.
 	Cancel(ctx context.Context, c ownership.Cliente, id string) (account.OutboxItem, error)
-	// CancelTag cancels the queued items that have a tag.
-	CancelTag(ctx context.Context, c ownership.Cliente, tag string) (canceled int, err error)
+	// CancelAll cancels the queued items that match a filter.
+	CancelAll(ctx context.Context, c ownership.Cliente, f account.OutboxFilter) (canceled int, err error)
+	// ChangeBatch fails with ErrNoBatch or ErrBatchExpiresEarly.
+	ChangeBatch(ctx context.Context, c ownership.Cliente, tag string, change account.BatchChange) error
 	// Wake makes the account's owner look at its items again.
 	Wake(ctx context.Context, c ownership.Cliente) error
+}
+
+// Reports reads items and batches with their results. batches.Reader documents the methods.
+type Reports interface {
+	Items(ctx context.Context, c ownership.Cliente, f batches.Filter, after string, limit int) (items []batches.Item, next string, err error)
+	Describe(ctx context.Context, c ownership.Cliente, item account.OutboxItem) (batches.Item, error)
+	MayExpire(ctx context.Context, c ownership.Cliente, item *account.OutboxItem) (bool, error)
+	Summary(ctx context.Context, c ownership.Cliente, tag string, since time.Time) (batches.Summary, error)
+	Summaries(ctx context.Context, c ownership.Cliente, cursor string, limit int) (list []batches.Summary, next string, err error)
 }
 
 // AddressStore holds the pairs of phone numbers and LIDs that accounts know.
@@ -49,6 +60,7 @@ type AddressStore interface {
 // Stores are the parts of the store that this package uses. All fields are nil while the node is starting.
 type Stores struct {
 	Outbox    Store
+	Reports   Reports
 	Addresses AddressStore
 	OptOuts   api.OptOutStore
 	Settings  api.SettingsStore
@@ -72,21 +84,29 @@ type handler struct {
 	Config
 	api     *api.Handler
 	uploads *fair.Pool
+	exports *fair.Pool // see maxExports
 }
 
 // Routes returns the rows of the route table for the outbox.
 func Routes(base *api.Handler, cfg Config) []call.Action {
-	h := &handler{Config: cfg, api: base, uploads: fair.NewPool(maxUploads)}
+	h := &handler{Config: cfg, api: base, uploads: fair.NewPool(maxUploads), exports: fair.NewPool(maxExports)}
 	return []call.Action{
 		{Name: "outbox-add", Route: "POST /outbox", Scope: keys.Send,
 			Flags: call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile | call.AcceptsAlbum | call.Replays | call.TakesCountry,
 			Query: "default_country", Local: h.withStores(h.accept)},
-		{Name: "outbox", Route: "GET /outbox", Scope: keys.Read, Query: "limit cursor state tag", Flags: call.Expensive,
-			Local: h.withStores(h.list)},
+		{Name: "outbox", Route: "GET /outbox", Scope: keys.Read, Flags: call.Expensive | call.Slow | call.TakesCountry,
+			Query: "limit cursor state tag to default_country since result error format", Local: h.withStores(h.list)},
 		{Name: "outbox", Route: "GET /outbox/{id}", Scope: keys.Read, Local: h.withStores(h.show)},
 		{Name: "outbox-cancel", Route: "DELETE /outbox/{id}", Scope: keys.Send, Local: h.withStores(h.cancel)},
-		{Name: "outbox-cancel", Route: "DELETE /outbox", Scope: keys.Send, Query: "tag", Flags: call.Slow | call.Sweeping,
-			Local: h.withStores(h.cancelTag)},
+		{Name: "outbox-cancel", Route: "DELETE /outbox", Scope: keys.Send, Flags: call.Slow | call.Sweeping | call.TakesCountry,
+			Query: "tag to default_country", Local: h.withStores(h.cancelAll)},
+
+		{Name: "batches", Route: "GET /batches", Scope: keys.Read, Flags: call.Expensive | call.Slow, Query: "limit cursor",
+			Local: h.withStores(h.listBatches)},
+		{Name: "batches", Route: "GET /batches/{tag...}", Scope: keys.Read, Flags: call.Expensive | call.Slow | call.TextInPath,
+			Query: "since", Local: h.withStores(h.showBatch)},
+		{Name: "batch-change", Route: "PATCH /batches/{tag...}", Scope: keys.Send,
+			Flags: call.Expensive | call.Slow | call.TextInPath | call.HasBody, Local: h.withStores(h.changeBatch)},
 	}
 }
 

@@ -1,14 +1,13 @@
 package outbox
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 	"regexp"
-	"slices"
 	"strings"
 
 	"session-manager/node/account"
+	"session-manager/node/batches"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
 )
@@ -20,52 +19,68 @@ const errCursor = rest.InvalidError("cursor must be the next_cursor of a previou
 
 // list handles GET /outbox.
 func (h *handler) list(ctx context.Context, req *call.Request, stores Stores) call.Response {
-	states, statesErr := parseStates(req)
-	filter := account.OutboxFilter{States: states, Tag: req.Arg("tag")}
-	after := req.Arg("cursor")
-	limit, _, err := rest.Page(req, false)
-
-	switch {
-	case err != nil, statesErr != nil:
-		return h.reject(req, cmp.Or(err, statesErr))
-	case !isTag(filter.Tag):
-		return h.reject(req, rest.InvalidError(invalidTag))
-	case after != "" && !isItemID.MatchString(after):
-		return h.reject(req, errCursor)
+	limit, cursor, err := parsePage(req)
+	if err != nil {
+		return h.reject(req, err)
 	}
-	items, err := stores.Outbox.Items(ctx, req.Cliente, filter, after, limit+1) // the extra item shows whether there is another page
+	filter, err := h.parseFilter(ctx, req, stores)
+	if err != nil {
+		return h.reject(req, err)
+	}
+
+	switch strings.ToLower(req.Arg("format")) {
+	case "csv":
+		return h.export(ctx, req, stores, filter)
+	case "", "json":
+	default:
+		return h.reject(req, rest.InvalidError("format must be json or csv"))
+	}
+
+	items, next, err := h.readPage(ctx, req, stores, filter, cursor, limit)
+	if err != nil {
+		return h.reject(req, err)
+	}
+	return call.JSON(http.StatusOK, struct {
+		Items []itemBody `json:"items"`
+		Next  *string    `json:"next_cursor"`
+	}{items, rest.OrNull(next)})
+}
+
+// parsePage parses the limit and the cursor of a list of items or batches.
+func parsePage(req *call.Request) (limit int, cursor string, err error) {
+	cursor = req.Arg("cursor")
+	if cursor != "" && !isItemID.MatchString(cursor) {
+		return 0, "", errCursor
+	}
+	limit, _, err = rest.Page(req, false)
+	return limit, cursor, err
+}
+
+// readPage returns a page of the items that the caller may see, and the cursor of the next page or "".
+func (h *handler) readPage(
+	ctx context.Context, req *call.Request, stores Stores, f batches.Filter, cursor string, limit int,
+) (page []itemBody, next string, err error) {
+	items, next, err := stores.Reports.Items(ctx, req.Cliente, f, cursor, limit)
 	if err == nil && len(items) == 0 {
 		err = h.checkExists(ctx, req)
 	}
 	if err != nil {
-		return h.reject(req, err)
+		return nil, "", err
 	}
-	page := struct {
-		Items []itemBody `json:"items"`
-		Next  *string    `json:"next_cursor"`
-	}{Items: make([]itemBody, min(limit, len(items)))}
-	if len(items) > limit {
-		page.Next = &items[limit-1].ID
-	}
-	r := h.newRenderer(req, stores)
-	for i := range page.Items {
-		if page.Items[i], err = r.render(ctx, &items[i]); err != nil {
-			return h.reject(req, err)
-		}
-	}
-	return call.JSON(http.StatusOK, page)
-}
 
-// parseStates parses the query parameter state.
-func parseStates(req *call.Request) (states []account.OutboxState, err error) {
-	for _, name := range rest.ListArg(req, "state") {
-		state := account.OutboxState(strings.Replace(strings.ToLower(name), "cancelled", "canceled", 1))
-		if !slices.Contains(account.OutboxStates, state) {
-			return nil, rest.InvalidError("state must be queued, sending, sent, failed, expired or canceled")
+	page = make([]itemBody, 0, len(items))
+	r := h.newRenderer(req, stores)
+	for i := range items {
+		if !h.isVisible(req, &items[i].OutboxItem) {
+			continue
 		}
-		states = append(states, state)
+		body, err := r.render(ctx, &items[i])
+		if err != nil {
+			return nil, "", err
+		}
+		page = append(page, body)
 	}
-	return states, nil
+	return page, next, nil
 }
 
 // checkExists returns account.ErrNoAccount if the request's account doesn't exist.
@@ -86,19 +101,30 @@ func (h *handler) show(ctx context.Context, req *call.Request, stores Stores) ca
 	if err != nil {
 		return h.reject(req, err)
 	}
-	return h.respond(ctx, req, stores, &item)
+
+	body, err := h.describe(ctx, req, stores, &item)
+	if err != nil {
+		return h.reject(req, err)
+	}
+	return call.JSON(http.StatusOK, body)
 }
 
 // visibleItem returns the item in a request's path. For a key that is limited to other chats, the item doesn't exist.
 func (h *handler) visibleItem(ctx context.Context, req *call.Request, stores Stores) (account.OutboxItem, error) {
 	item, err := stores.Outbox.Item(ctx, req.Cliente, req.Arg("id"))
-	if err != nil || req.Chats == nil {
-		return item, err
-	}
-	if jids, err := h.api.Chat(item.To); err != nil || !req.AllowsChat(jids[0]) { // item.Chat is the same for both forms of a number
+	if err == nil && !h.isVisible(req, &item) {
 		return account.OutboxItem{}, account.ErrNoOutboxItem
 	}
-	return item, nil
+	return item, err
+}
+
+// isVisible reports whether the caller's key covers an item's chat.
+func (h *handler) isVisible(req *call.Request, item *account.OutboxItem) bool {
+	if req.Chats == nil {
+		return true
+	}
+	jids, err := h.api.Chat(item.To) // item.Chat is the same for both forms of a number
+	return err == nil && req.AllowsChat(jids[0])
 }
 
 // cancel handles DELETE /outbox/{id}.
@@ -115,28 +141,23 @@ func (h *handler) cancel(ctx context.Context, req *call.Request, stores Stores) 
 	if err != nil {
 		return h.rejectWrite(req, err, "repeat the request")
 	}
-	return h.respond(ctx, req, stores, &item) // the item is finished, so rendering it reads nothing and can't fail
-}
 
-// respond responds with an item.
-func (h *handler) respond(ctx context.Context, req *call.Request, stores Stores, item *account.OutboxItem) call.Response {
-	body, err := h.newRenderer(req, stores).render(ctx, item)
-	if err != nil {
-		return h.reject(req, err)
-	}
+	body, err := h.describe(ctx, req, stores, &item)
+	h.logIncomplete(req, err)
 	return call.JSON(http.StatusOK, body)
 }
 
-// cancelTag handles DELETE /outbox.
-func (h *handler) cancelTag(ctx context.Context, req *call.Request, stores Stores) call.Response {
-	tag := req.Arg("tag")
-	switch {
-	case tag == "":
-		return h.reject(req, rest.InvalidError("Exactly one tag is required; to cancel a single item, use DELETE /outbox/{id}"))
-	case !isTag(tag):
-		return h.reject(req, rest.InvalidError(invalidTag))
+// cancelAll handles DELETE /outbox.
+func (h *handler) cancelAll(ctx context.Context, req *call.Request, stores Stores) call.Response {
+	if req.Arg("tag") == "" && (req.HasArg("tag") || !req.HasArg("to")) {
+		return h.reject(req, rest.InvalidError("Exactly one tag is required, or a recipient in to; to cancel one item, use DELETE /outbox/{id}"))
 	}
-	canceled, err := stores.Outbox.CancelTag(ctx, req.Cliente, tag)
+	filter, err := h.parseFilter(ctx, req, stores)
+	if err != nil {
+		return h.reject(req, err)
+	}
+
+	canceled, err := stores.Outbox.CancelAll(ctx, req.Cliente, filter.OutboxFilter)
 	if err != nil {
 		return h.rejectWrite(req, err, "repeat the request")
 	}

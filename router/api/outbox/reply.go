@@ -20,9 +20,12 @@ func (s Stores) isReply(ctx context.Context, c ownership.Cliente, r *account.Out
 // isBlockedByOptOut reports whether the recipient's opt-out rejects a request. With reply_after_opt_out, the account's owner decides about
 // a reply when it leaves.
 func (s Stores) isBlockedByOptOut(ctx context.Context, c ownership.Cliente, r *account.OutboxRequest, jids []string) (bool, error) {
-	listed, err := s.OptOuts.IsOptedOut(ctx, c, jids)
-	if err != nil || !listed || !r.IsReply {
-		return listed, err
+	entries, err := s.OptOuts.Entries(ctx, c, [][]string{jids})
+	switch {
+	case err != nil, entries[0] == account.OptOut{}:
+		return false, err
+	case !r.IsReply:
+		return true, nil
 	}
 
 	set, err := s.Settings.Settings(ctx, c)

@@ -43,6 +43,14 @@ func inArg(name string) check {
 	}
 }
 
+// checkOutboxList checks GET /outbox, which must name one recipient.
+func (g *Guard) checkOutboxList(req *call.Request) error {
+	if !req.HasArg("to") {
+		return forbiddenError("needs the parameter to, with one of them")
+	}
+	return inArg("to")(g, req)
+}
+
 // checkLID checks the path of GET /lids/{lid}, where bare digits are a LID.
 func (g *Guard) checkLID(req *call.Request) error {
 	lid := req.Arg("lid")

@@ -30,6 +30,7 @@ var rules = map[string]rule{
 	"GET /chats":               {check: narrowed},
 	"GET /contacts":            {check: narrowed},
 	"GET /sends/{id}":          {check: narrowed},
+	"GET /outbox":              {check: (*Guard).checkOutboxList},
 	"GET /outbox/{id}":         {check: narrowed},
 	"DELETE /outbox/{id}":      {check: narrowed},
 	"GET /messages":            {check: narrowedTo("chat")},

@@ -52,6 +52,14 @@ func (s *Server) file(ctx *fasthttp.RequestCtx, req *call.Request, h *headers, f
 	ctx.Response.SetBodyStream(&fileStream{io.NewSectionReader(f, first, size), f, ctx.Conn(), s.cfg.ReadTimeout}, int(size))
 }
 
+// export responds with a file of unknown length.
+func (s *Server) export(ctx *fasthttp.RequestCtx, e *call.Export) {
+	head := &ctx.Response.Header
+	head.Set(fasthttp.HeaderXContentTypeOptions, "nosniff")
+	head.Set(fasthttp.HeaderContentDisposition, contentDisposition("attachment", e.Filename))
+	ctx.Response.SetBodyStream(&fileStream{e, io.NopCloser(e), ctx.Conn(), s.cfg.ReadTimeout}, chunked)
+}
+
 // rejectRange replaces the response for a file of the given size with a 416 error.
 func rejectRange(ctx *fasthttp.RequestCtx, req *call.Request, h *headers, size int64) {
 	length := strconv.FormatInt(size, 10)
@@ -75,10 +83,11 @@ type fileStream struct {
 	limit time.Duration
 }
 
-// Read extends the write deadline and reads the next chunk.
+// Read reads the next chunk and extends the write deadline.
 func (p *fileStream) Read(b []byte) (int, error) {
+	n, err := p.Reader.Read(b)
 	_ = p.to.SetWriteDeadline(time.Now().Add(p.limit)) // if this fails, so does the write
-	return p.Reader.Read(b)
+	return n, err
 }
 
 // Close closes the file.

@@ -79,6 +79,9 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 	if action == nil {
 		return s.notFound(req, string(trimmed(path)))
 	}
+	if action.Flags&call.TextInPath != 0 {
+		args[0].Value = exactText(ctx, action, args[0].Value)
+	}
 	usesKey := isForOwner(action) || action.Flags&call.Idempotent != 0
 	if req.Key = string(h.key); usesKey && !isIdempotencyKey(h.key) {
 		return req.Reject(codes.InvalidRequest, invalidIdempotencyKey)

@@ -52,6 +52,10 @@ func (s *Server) write(ctx *fasthttp.RequestCtx, req *call.Request, h *headers, 
 		s.file(ctx, req, h, resp.File)
 		return
 	}
+	if resp.Export != nil {
+		s.export(ctx, resp.Export)
+		return
+	}
 	ctx.Response.SetBodyRaw(resp.Body)
 	if conn, ok := ctx.Conn().(interface{ onceWritten(func()) }); ok && resp.Report != "" {
 		to, epoch := resp.Report, resp.Epoch

@@ -3,26 +3,36 @@ package intake
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
-	"session-manager/node/account"
 	"session-manager/node/lib/phonenumber"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
+	"session-manager/router/internal/rest"
 )
 
 const countryField = "default_country"
 
-// resolvePath replaces the number in a request's path with the full number.
-func resolvePath(req *call.Request, body fields) {
-	number, err := resolve(phonenumber.TrimFraction(req.Arg("number")), takeCountry(req, body))
-	if err != nil {
-		req.RejectUnlessRetry(err.Error())
+// resolveArg replaces the number in a request's path, or in its query parameter to, with the full number.
+func resolveArg(req *call.Request, body fields) {
+	name := "number"
+	if req.Action.HasParam("to") {
+		name = "to"
 	}
-	req.Set("number", number)
+
+	country := takeCountry(req, body)
+	req.Args = slices.Clone(req.Args)
+	for i, a := range req.Args {
+		if a.Name != name {
+			continue
+		}
+		number, err := rest.ResolveNumber(phonenumber.TrimFraction(a.Value), country)
+		if err != nil {
+			req.RejectUnlessRetry(err.Error())
+		}
+		req.Args[i].Value = number
+	}
 }
 
 // resolveRecipient replaces the field to of a message with the full number, and removes default_country.
@@ -40,7 +50,7 @@ func resolveRecipient(req *call.Request) {
 		return
 	}
 
-	number, err := resolve(to, takeCountry(req, body))
+	number, err := rest.ResolveNumber(to, takeCountry(req, body))
 	if err != nil {
 		req.RejectUnlessRetry("to: " + err.Error())
 	} else if number != to {
@@ -72,26 +82,4 @@ func takeCountry(req *call.Request, body fields) string {
 	delete(body, countryField)
 	req.Args = slices.DeleteFunc(req.Args, func(a call.Arg) bool { return a.Name == countryField })
 	return country
-}
-
-// resolve returns the full number for an address in a country, which may be empty. An address that the country doesn't change keeps its
-// spelling, because the stored hash of a request depends on it.
-func resolve(address, country string) (string, error) {
-	if country == "" {
-		return address, nil
-	}
-	country, ok := phonenumber.Country(country)
-	if !ok {
-		return address, account.ErrInvalidCountry
-	}
-
-	number, err := phonenumber.ParseIn(address, country)
-	asWritten, _ := phonenumber.Parse(address)
-	switch {
-	case errors.Is(err, phonenumber.ErrAmbiguous):
-		return address, fmt.Errorf("the number %.40q %w", address, err)
-	case err != nil, number == asWritten: // the handler reads a JID, and rejects what is no address
-		return address, nil
-	}
-	return number, nil
 }

@@ -29,7 +29,7 @@ func Serve(req *call.Request, next func(*call.Request) call.Response) call.Respo
 	case flags&call.HasBody != 0:
 		resolveRecipient(req)
 	default:
-		resolvePath(req, stray)
+		resolveArg(req, stray)
 	}
 
 	if reason := req.Arg(call.Rejection); reason != "" && flags&call.Replays == 0 {

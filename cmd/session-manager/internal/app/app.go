@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/cmd/session-manager/internal/redundancy"
+	"session-manager/node/batches"
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/etcd/local"
@@ -71,6 +72,7 @@ type app struct {
 	webhooks     *webhook.Service
 	deliveryOnly deliveryOnlySet
 	outbox       *outbox.Scheduler
+	batches      *batches.Reader
 	search       *search.Index
 
 	endpoints      []string          // etcd endpoints

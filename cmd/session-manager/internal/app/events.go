@@ -30,6 +30,10 @@ func (b *backend) Events() router.Events {
 	if a == nil {
 		return nil
 	}
+	return a.eventSource()
+}
+
+func (a *app) eventSource() eventSource {
 	return eventSource{a.store.Events, a.store.Contacts, a.store.Index, a.store.DB, &a.feeds, a.opts.EventsRetention}
 }
 

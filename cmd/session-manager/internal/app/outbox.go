@@ -4,13 +4,14 @@ import (
 	"context"
 	"slices"
 
+	"session-manager/node/batches"
 	"session-manager/node/outbox"
 	"session-manager/node/ownership"
 	"session-manager/node/session"
 	"session-manager/router/api"
 )
 
-// buildOutbox builds the scheduler that sends the outbox items of this node's accounts.
+// buildOutbox builds the scheduler that sends the outbox items of this node's accounts, and the reader of their results.
 func (a *app) buildOutbox() {
 	a.outbox = outbox.New(outbox.Config{
 		Store: a.store.Outbox, Describe: api.DescribeSendError, ParseChat: session.ParseChat, LastDirectSend: a.engine.LastDirectSend,
@@ -19,6 +20,9 @@ func (a *app) buildOutbox() {
 		},
 		TenantOf: a.apiKeys.TenantOf, Metrics: a.registry, Log: a.opts.Log,
 	})
+	a.batches = &batches.Reader{
+		Outbox: a.store.Outbox, Log: a.eventSource(), OptOuts: a.store.OptOuts, Settings: a.store.Settings, ParseChat: session.ParseChat,
+	}
 }
 
 // withBacklog returns accounts that are unpaired or stopped, but need an owner to deliver events or to expire outbox items. It reads the

@@ -74,14 +74,42 @@ func (a *app) computeOverview(ctx context.Context, among []ownership.Cliente) (o
 	if err != nil {
 		return nil, err
 	}
-	for _, p := range stuck {
-		o.StuckOutboxes.Add(p)
-	}
+	o.StuckOutboxes.Add(stuck...)
 	limits, err := a.store.Problems.ChatLimits(ctx, among)
 	if err != nil {
 		return nil, err
 	}
-	return o, a.accounts().each(ctx, among, func(info *api.Account) { addToOverview(o, info, limits[info.Cliente]) })
+	failures, err := a.store.Counters.Failures(ctx, among)
+	if err != nil {
+		return nil, err
+	}
+	o.FailedMessages.Add(failures...)
+
+	offline := make(map[int64]bool)
+	err = a.accounts().each(ctx, among, func(info *api.Account) {
+		addToOverview(o, info, limits[info.Cliente])
+		if info.State != account.Ready {
+			offline[int64(info.Cliente)] = true
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+
+	if err := a.addPauses(ctx, o, among); err != nil {
+		return nil, err
+	}
+	return o, a.addExpiringBatches(ctx, o, among, offline)
+}
+
+// countMessages counts messages for the overview. err is the error of a failed one.
+func (a *app) countMessages(c ownership.Cliente, counts account.MessageCounts, err error) {
+	if err != nil {
+		if f, ok := api.DescribeSendError(err); ok {
+			counts.LastError = f.Code.Name
+		}
+	}
+	a.store.Counters.Add(c, counts)
 }
 
 // each calls visit for the given accounts that exist, or for all accounts if among is nil.

@@ -29,7 +29,7 @@ type Node struct {
 	Metrics    *metrics.Metrics
 	Work       sync.WaitGroup // background goroutines, which the engine waits for when it closes
 
-	CountMessages func(ownership.Cliente, account.MessageCounts) // may be nil
+	CountMessages func(ownership.Cliente, account.MessageCounts, error) // may be nil
 
 	LastDirectSend atomic.Pointer[time.Time] // when a send that is not from an outbox last began; nil if none has
 

@@ -4,6 +4,7 @@ package optout
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"session-manager/node/account"
@@ -17,6 +18,8 @@ type Store interface {
 	OptOut(ctx context.Context, jids []string) (entry account.OptOut, found bool, err error)
 	// PutOptOut adds a person, and sets HasOptOuts. It keeps an existing entry, adding an address that it lacked.
 	PutOptOut(ctx context.Context, jids []string, source account.OptOutSource) (account.OptOut, error)
+	// ImportOptOuts adds those people who aren't listed yet. For each person it returns the new entry, or the zero value.
+	ImportOptOuts(ctx context.Context, people [][]string) ([]account.OptOut, error)
 	// DeleteOptOut removes a person, if they are listed.
 	DeleteOptOut(ctx context.Context, jids []string) error
 	// LastLiveMessage returns a person's last live message. It is zero if none arrived within account.ReplyWindow.
@@ -27,6 +30,8 @@ type Store interface {
 type EventStore interface {
 	// Put stores an event that doesn't belong to a message, unless one with the same name, time and payload is stored.
 	Put(ctx context.Context, event string, at time.Time, payload []byte) error
+	// PutWith runs change in a transaction, which also stores an event for each payload that it returns. change may run more than once.
+	PutWith(ctx context.Context, event string, change func(ctx context.Context) (payloads [][]byte, err error)) error
 }
 
 // List is the opt-out list of one account. It is safe for concurrent use.
@@ -73,6 +78,47 @@ func (l *List) Add(ctx context.Context, jids []string) (entry account.OptOut, er
 		return l.events.Put(ctx, account.EventOptedOut, time.Now(), payload.OptOutByAPI(entry))
 	})
 	return entry, err
+}
+
+// importStep is the number of people that one transaction adds. The account's sends wait meanwhile.
+const importStep = 200
+
+// Import lists many people, each given by their addresses, and reports for each whether they weren't listed yet. It stores
+// contact.opted_out for those. If it fails, some people may be listed.
+func (l *List) Import(ctx context.Context, people [][]string) (added []bool, err error) {
+	for step := range slices.Chunk(people, importStep) {
+		if err := ctx.Err(); err != nil {
+			return nil, err
+		}
+		entries, err := l.importSome(ctx, step)
+		if err != nil {
+			return nil, err
+		}
+
+		for _, entry := range entries {
+			added = append(added, entry != account.OptOut{})
+		}
+	}
+	return added, nil
+}
+
+func (l *List) importSome(ctx context.Context, people [][]string) (entries []account.OptOut, err error) {
+	if err := l.lock(ctx); err != nil {
+		return nil, err
+	}
+	defer l.unlock()
+	l.version++
+
+	err = l.events.PutWith(l.conn.Context(), account.EventOptedOut, func(ctx context.Context) (payloads [][]byte, err error) {
+		entries, err = l.store.ImportOptOuts(ctx, people)
+		for _, entry := range entries {
+			if entry != (account.OptOut{}) {
+				payloads = append(payloads, payload.OptOutByAPI(entry))
+			}
+		}
+		return payloads, err
+	})
+	return entries, err
 }
 
 // Remove takes the person with these addresses off the list. It stores contact.opted_in if they were listed.

@@ -76,7 +76,7 @@ func (p *pipeline) count(err error) {
 	label := outcome(err)
 	c.Node.Metrics.Sends.WithLabelValues(label).Inc()
 	if counts := p.counts(label); counts != (account.MessageCounts{}) && c.Node.CountMessages != nil {
-		c.Node.CountMessages(c.Hold.Cliente(), counts)
+		c.Node.CountMessages(c.Hold.Cliente(), counts, err)
 	}
 }
 

@@ -1,0 +1,145 @@
+package batches
+
+import (
+	"context"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/events/chats"
+	"session-manager/node/ownership"
+)
+
+// forecast predicts when one item leaves, if the account is online and its settings stay as they are.
+type forecast struct {
+	item     *account.OutboxItem
+	from     time.Time // now, or the item's later send_at
+	settings account.Settings
+	backlog  account.OutboxBacklog
+
+	ahead int // the number of items that leave first
+	// startsChat says that the item starts a chat. The items ahead of it are then assumed to do so too, because most batches go either to
+	// customers or to strangers.
+	startsChat bool
+}
+
+const (
+	// minInterval is about how long WhatsApp takes to acknowledge a message. An outbox sends one at a time.
+	minInterval = 200 * time.Millisecond
+	// maxCounted limits the items that are counted for a forecast. If there are more, all unfinished items are taken to be ahead.
+	maxCounted = 1000
+	// maxDays limits how far a forecast follows the limit on new chats.
+	maxDays = 366
+)
+
+// MayExpire reports whether the pace, the sending hours or a limit on new chats will probably hold a queued item past its expiry.
+func (r *Reader) MayExpire(ctx context.Context, c ownership.Cliente, item *account.OutboxItem) (bool, error) {
+	if item.State != account.OutboxQueued || item.IsReply || item.WaitingFor == account.WaitPaused {
+		return false, nil
+	}
+	f, err := r.newForecast(ctx, c, item)
+	if err != nil || !f.isLate() {
+		return false, err
+	}
+
+	err = r.refine(ctx, c, f)
+	return err == nil && f.isLate(), err
+}
+
+// newForecast returns the forecast for the worst case, which is quick to read.
+func (r *Reader) newForecast(ctx context.Context, c ownership.Cliente, item *account.OutboxItem) (f *forecast, err error) {
+	f = &forecast{item: item, from: latest(time.Now(), item.SendAt)}
+	if f.settings, err = r.Settings.Settings(ctx, c); err != nil {
+		return nil, err
+	}
+	if f.backlog, err = r.Outbox.Backlog(ctx, c, f.from); err != nil {
+		return nil, err
+	}
+
+	f.ahead = max(f.backlog.Unfinished-1, 0)
+	f.startsChat = !isGroup(item.Chat) && (f.settings.Rules.NewChatsPerDay > 0 || f.backlog.LimitedUntil.After(f.from))
+	return f, nil
+}
+
+// refine finds out whether the item starts a chat, and how many items are ahead of it.
+func (r *Reader) refine(ctx context.Context, c ownership.Cliente, f *forecast) error {
+	if f.startsChat {
+		written, err := r.hasWritten(ctx, c, f.item.To)
+		if err != nil {
+			return err
+		}
+		f.startsChat = !written
+	}
+
+	// An item competes with those that become due within one lifetime before it. If that period has begun, it includes the overdue ones.
+	since := f.from.Add(-f.item.ExpiresAt.Sub(f.from))
+	if since.Before(time.Now()) {
+		since = time.Time{}
+	}
+	n, err := r.Outbox.CountScheduled(ctx, c, since, f.item.SendAt, false, maxCounted)
+	if err == nil && f.startsChat && n < maxCounted {
+		var held int
+		held, err = r.Outbox.CountScheduled(ctx, c, since, f.item.SendAt, true, maxCounted-n)
+		n += held
+	}
+
+	if n < maxCounted {
+		f.ahead = max(n-1, 0)
+	}
+	return err
+}
+
+// hasWritten reports whether the account has a stored message from a person.
+func (r *Reader) hasWritten(ctx context.Context, c ownership.Cliente, to string) (bool, error) {
+	names, err := r.ParseChat(to)
+	if err != nil {
+		return false, nil // the item will fail
+	}
+	addresses, err := chats.Reader{Log: r.Log}.Addresses(ctx, c, names)
+	if err != nil {
+		return false, err
+	}
+
+	positions, err := r.lastIncoming(ctx, c, addresses)
+	return len(positions) > 0, err
+}
+
+// isLate reports whether the item expires before it leaves, or would if its wait were a tenth longer.
+func (f *forecast) isLate() bool {
+	departure := f.departure()
+	return !departure.Add(departure.Sub(f.from) / 10).Before(f.item.ExpiresAt)
+}
+
+// departure returns when the item leaves, if it doesn't expire first.
+func (f *forecast) departure() time.Time {
+	rules := &f.settings.Rules
+	start := f.from
+	if f.startsChat {
+		start = latest(start, f.backlog.LimitedUntil)
+	}
+	start = rules.Hours.NextOpen(start)
+
+	// The outbox adds up to 50% to its pace.
+	interval := max(rules.OutboxPace()*5/4, time.Duration(f.settings.SendPace)*time.Millisecond, minInterval)
+	paced := rules.Hours.After(start, time.Duration(f.ahead)*interval)
+	if !f.startsChat || rules.NewChatsPerDay == 0 {
+		return paced
+	}
+
+	// A chat gets its place in the limit one day after the chat that had that place before.
+	place := f.backlog.NewChats + f.ahead
+	freed := start
+	if place%rules.NewChatsPerDay < f.backlog.NewChats {
+		freed = f.backlog.LastNewChat
+	}
+	for range min(place/rules.NewChatsPerDay, maxDays) {
+		freed = rules.Hours.NextOpen(freed.Add(account.NewChatWindow))
+	}
+	return latest(paced, freed)
+}
+
+func latest(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}

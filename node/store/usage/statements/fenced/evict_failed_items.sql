@@ -1,0 +1,5 @@
+-- Deletes the messages of the failed outbox items $4. The items stay.
+WITH f AS MATERIALIZED (
+	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
+)
+UPDATE outbox_items SET failed_message = NULL WHERE cliente = $1 AND id = ANY ($4::text[]) AND EXISTS (SELECT 1 FROM f)

@@ -1,0 +1,128 @@
+package outbox
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/csv"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+	"unicode"
+
+	"session-manager/node/batches"
+	"session-manager/node/lib/phonenumber"
+	"session-manager/router/api"
+	"session-manager/router/call"
+	"session-manager/router/internal/rest"
+)
+
+const (
+	// maxExports limits the CSV files for which a node reads the database at a time. They outlast the limit on their requests.
+	maxExports = 4
+	// exportPage is the number of items that are read at a time, and exportTimeout limits that.
+	exportPage    = 500
+	exportTimeout = time.Minute
+	// byteOrderMark makes Excel read a file as UTF-8.
+	byteOrderMark = "\uFEFF"
+)
+
+// csvColumns names the cells that csvRow returns.
+var csvColumns = []string{
+	"id", "to", "tag", "state", "waiting_for", "ack_name", "answered_at", "opted_out_at", "error_code", "error_message",
+	"created_at", "send_at", "expires_at", "message_id", "type", "text", "filename",
+}
+
+func csvRow(item *itemBody) []string {
+	failure := cmp.Or(item.Error, new(api.ErrorSummary))
+	content := cmp.Or(item.Content, new(contentBody))
+	return []string{
+		item.ID, asText(item.To), asText(orEmpty(item.Tag)), string(item.State), orEmpty(item.WaitingFor), orEmpty(item.AckName),
+		orEmpty(item.AnsweredAt), orEmpty(item.OptedOutAt), failure.Code, asText(failure.Message),
+		item.CreatedAt, item.SendAt, item.ExpiresAt, asText(orEmpty(item.MessageID)),
+		content.Type, asText(orEmpty(cmp.Or(content.Text, content.Caption))), asText(orEmpty(content.Filename)),
+	}
+}
+
+func orEmpty(text *string) string {
+	if text == nil {
+		return ""
+	}
+	return *text
+}
+
+// asText puts an apostrophe before a text that a spreadsheet would run as a formula, or turn into a number or a date. It does the same for
+// a text that starts with one, so that a program can always remove the first.
+func asText(text string) string {
+	visible := phonenumber.StripInvisible(text)
+	isLetter := func(r rune) bool { return unicode.IsLetter(r) && r != 'e' && r != 'E' } // 1E5 is a number
+	isNumeric := strings.ContainsFunc(visible, unicode.IsDigit) && !strings.ContainsFunc(visible, isLetter)
+
+	if isNumeric || strings.IndexAny(visible, "=+-@'＝＋－＠") == 0 {
+		return "'" + text
+	}
+	return text
+}
+
+// export handles GET /outbox?format=csv. It reads the first page before it responds, so that most errors get their status.
+func (h *handler) export(ctx context.Context, req *call.Request, stores Stores, filter batches.Filter) call.Response {
+	if req.HasArg("limit") || req.HasArg("cursor") {
+		return h.reject(req, rest.InvalidError("A CSV file has all matching items; omit limit and cursor"))
+	}
+
+	file := &csvFile{handler: h, req: *req, stores: stores, filter: filter}
+	file.unread.WriteString(byteOrderMark + strings.Join(csvColumns, ",") + "\r\n")
+	if err := file.addPage(ctx); err != nil {
+		return h.reject(req, err)
+	}
+	return call.Response{Status: http.StatusOK, Type: "text/csv; charset=utf-8", Export: &call.Export{Reader: file, Filename: "outbox.csv"}}
+}
+
+// csvFile reads the next page of items whenever its reader has consumed the previous one.
+type csvFile struct {
+	*handler
+	req    call.Request
+	stores Stores
+	filter batches.Filter
+
+	unread bytes.Buffer
+	next   string // the cursor; "" after the last page
+}
+
+func (f *csvFile) Read(p []byte) (int, error) {
+	for f.unread.Len() == 0 {
+		if f.next == "" {
+			return 0, io.EOF
+		}
+		if err := f.addPage(context.Background()); err != nil {
+			f.api.Log.Warn("reading outbox items for a CSV file failed", "cliente", f.req.Cliente, "err", err, "request_id", f.req.RequestID)
+			return 0, err
+		}
+	}
+	return f.unread.Read(p)
+}
+
+func (f *csvFile) addPage(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, exportTimeout)
+	defer cancel()
+	holder := f.req.Holder()
+	if err := f.exports.Acquire(ctx, holder, 1); err != nil {
+		return err
+	}
+	defer f.exports.Release(holder, 1)
+
+	items, next, err := f.readPage(ctx, &f.req, f.stores, f.filter, f.next, exportPage)
+	if err != nil {
+		return err
+	}
+	f.next = next
+
+	rows := make([][]string, len(items))
+	for i := range items {
+		rows[i] = csvRow(&items[i])
+	}
+	w := csv.NewWriter(&f.unread)
+	w.UseCRLF = true
+	return w.WriteAll(rows)
+}

@@ -1,0 +1,19 @@
+package outbox
+
+import "testing"
+
+func TestCSVKeepsTextsAsTexts(t *testing.T) {
+	for text, isMarked := range map[string]bool{
+		"=1+1": true, "+54 9 11": true, "-A1": true, "@SUM(A1)": true, " \t=cmd|x": true, "\u200b=A1": true, "＝A1": true, "'quoted": true,
+		"5491100000001": true, "007": true, "1/2": true, "1E5": true, "(11) 5555": true,
+		"": false, "Hola": false, "<b>x</b>": false, "a=b": false, "3EB09540FEE": false, "120363000000000001@g.us": false,
+	} {
+		want := text
+		if isMarked {
+			want = "'" + text
+		}
+		if got := asText(text); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
