@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"session-manager/node/codes"
 )
 
 // literal matches a JavaScript string in double quotes.
@@ -102,6 +104,18 @@ func TestAdviceMatchesGuide(t *testing.T) {
 	for _, m := range advice {
 		if !strings.Contains(plain, m[1]) {
 			t.Errorf("the guide doesn't say %q", m[1])
+		}
+	}
+}
+
+func TestCausesNameExistingCodes(t *testing.T) {
+	found := regexp.MustCompile(`(?m)^  ([A-Z_]+): t\(`).FindAllStringSubmatch(source(t, "lib/causes.js"), -1)
+	if len(found) < 10 {
+		t.Fatalf("found %d causes only", len(found))
+	}
+	for _, m := range found {
+		if !slices.ContainsFunc(codes.All, func(c *codes.Code) bool { return c.Name == m[1] }) {
+			t.Errorf("%s is not an error code", m[1])
 		}
 	}
 }

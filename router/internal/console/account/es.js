@@ -9,6 +9,7 @@ export default {
   "Account deleted.": "Cuenta eliminada.",
   "Account deleted. API keys still name its ID.": "Cuenta eliminada. Todavía hay claves de API con su ID.",
   "Account stopped.": "Cuenta detenida.",
+  "Batches": "Lotes",
   "Code confirmed.": "Código confirmado.",
   "Connected since": "Conectada desde",
   "Connection": "Conexión",
@@ -52,6 +53,7 @@ export default {
     "No enviará ni recibirá nada hasta que la inicies. WhatsApp conserva los mensajes entrantes, pero la desvincula a los 30 días.",
   "Offline since": "Sin conexión desde",
   "Open WhatsApp on your phone.": "Abre WhatsApp en tu teléfono.",
+  "Opt-outs": "Bajas",
   "Or link with a phone number": "O vincula con un número de teléfono",
   "Outbox|tab": "Salida",
   "Passkey response": "Respuesta de la llave de acceso",
@@ -111,6 +113,7 @@ export default {
   "WhatsApp's quota of new chats": "Cuota de chats nuevos de WhatsApp",
   "Yes, it matches": "Sí, coincide",
   "Your API key has no scope for this account.": "Tu clave de API no tiene permisos para esta cuenta.",
+  "Your business's name": "Nombre de tu negocio",
   "on {node}": "en {node}",
   "{used} of {limit}": "{used} de {limit}",
 };

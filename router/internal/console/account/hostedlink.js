@@ -13,7 +13,8 @@ export function HostedLink({cliente}) {
 
   /** @param {FormData} data */
   async function create(data) {
-    setCreated(await request("POST", "session/link", {cliente, body: {expires_in_seconds: Number(data.get("lifetime"))}}));
+    const body = {expires_in_seconds: Number(data.get("lifetime")), business_name: data.get("business_name") || undefined};
+    setCreated(await request("POST", "session/link", {cliente, body}));
   }
 
   const revoke = () => confirm({
@@ -29,6 +30,7 @@ export function HostedLink({cliente}) {
     description=${t("Send them the URL of a page with the QR code. It needs no API key, and stops working once the phone is linked.")}
     actions=${html`<${Button} kind="ghost" small onClick=${revoke}>${t("Revoke URLs")}<//>`}>
     <${Form} class="account-inline" submit=${t("Create URL")} onSubmit=${create}>
+      <${Field} label=${t("Your business's name")} optional><input name="business_name" maxlength="80" autocomplete="organization" /><//>
       <${Field} label=${t("Valid for")}>
         <select name="lifetime">
           <option value=${hour}>${t("1 hour")}</option>

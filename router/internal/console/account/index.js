@@ -16,6 +16,8 @@ import {offerToRevokeKeys} from "./leftoverkeys.js";
 const allTabs = [
   {name: "inbox", label: t("Inbox"), scopes: ["read", "send"]},
   {name: "outbox", label: t("Outbox|tab"), scopes: ["read", "send"]},
+  {name: "batches", label: t("Batches"), scopes: ["read"]},
+  {name: "optouts", label: t("Opt-outs"), scopes: ["read"]},
   {name: "webhooks", label: t("Webhooks"), scopes: ["webhooks"]},
   {name: "settings", label: t("Settings|tab"), scopes: ["control"]},
   {name: "connection", label: t("Connection"), scopes: ["read", "control"]},

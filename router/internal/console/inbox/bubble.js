@@ -1,4 +1,5 @@
 // One message in a conversation.
+import {causeOf} from "../lib/causes.js";
 import {formatClock, formatExact, formatPhone} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useErrorBoundary} from "../lib/preact.js";
@@ -18,7 +19,6 @@ import {textBelowCards} from "./timeline.js";
  * @property {import("./client.js").Client} client
  * @property {(jid: string) => string} nameOf
  * @property {(address: string) => string} linkTo
- * @property {Map<string, number>} rejections
  * @property {(id: string) => void} goTo
  * @property {((message: Message) => void) | null} reply
  */
@@ -30,6 +30,10 @@ const marks = [
   {icon: "checks", label: t("Read|message")},
   {icon: "checks", label: t("Played|message")},
 ];
+
+const origins = {
+  phone: t("Phone|origin"), person: t("Agent|origin"), api: t("API|origin"), outbox: t("Outbox|origin"), automatic: t("Automatic|origin"),
+};
 
 /** DeliveryMark shows how far the account's own message has come. @param {{message: Message}} props */
 export function DeliveryMark({message: {from_me, revoked, ack}}) {
@@ -49,7 +53,7 @@ export function Summary({message}) {
 /** @param {{message: Message, quoted?: Message, startsRun: boolean, isTarget: boolean, context: Context}} props */
 export function Bubble(props) {
   const {message: m, startsRun, isTarget, context} = props;
-  const showsSender = m.is_group && !m.from_me, failed = m.from_me && m.ack === -1, code = context.rejections.get(m.id);
+  const showsSender = m.is_group && !m.from_me, failed = m.from_me && m.ack === -1;
   const classes = [m.from_me ? "out" : "in", startsRun && "first", showsSender && "indented", isTarget && "target", failed && "failed"];
   return html`<li class="inbox-message ${classes.filter(Boolean).join(" ")}" data-id=${m.id}>
     ${showsSender && startsRun && html`<${Avatar} name=${m.name} seed=${authorOf(m)} />`}
@@ -60,13 +64,14 @@ export function Bubble(props) {
         </p>
         <${Content} ...${props} />
         <p class="inbox-meta">
+          ${m.origin && html`<span class="inbox-origin">${origins[m.origin] ?? m.origin} ·</span>`}
           ${m.edited && !m.revoked && html`<span title=${formatExact(m.edited.timestamp)}>${t("Edited")}</span>`}
           <time datetime=${m.timestamp} title=${formatExact(m.timestamp)}>${formatClock(m.timestamp)}</time>
           <${DeliveryMark} message=${m} />
         </p>
       </div>
-      ${failed && html`<small class="text-bad">
-        ${code ? t("Not delivered. WhatsApp rejected it with code {code}.", {code}) : t("Not delivered. WhatsApp rejected it.")}
+      ${failed && html`<small class="text-bad" title=${m.error?.message}>
+        ${t("Not delivered")}. ${causeOf(m.error ?? {code: "SEND_REFUSED"})}
       </small>`}
       ${!m.revoked && m.reactions.length > 0 && html`<${Reactions} reactions=${m.reactions} nameOf=${context.nameOf} />`}
     </div>

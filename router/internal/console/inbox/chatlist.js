@@ -88,17 +88,18 @@ function NothingFound({inbox, action}) {
 /** @param {Props & {chat: Chat}} props */
 function ChatRow({chat, inbox, linkTo}) {
   const last = chat.last_message, isOpen = inbox.conversation?.is(chat);
+  const draft = !isOpen && inbox.draftText(chat.chat);
   return html`<li><a class="inbox-row ${chat.unread ? "unread" : ""}" href=${linkTo(chat.chat)} aria-current=${isOpen ? "true" : null}>
     <${Avatar} name=${chat.is_group ? null : chat.name} seed=${chat.lid ?? chat.chat} icon=${chat.is_group ? "users" : "user"} />
     <strong class="truncate"><bdi>${chatTitle(chat.chat, chat)}</bdi></strong>
     <time datetime=${last.timestamp}>${listTime(last.timestamp)}</time>
     <span class="inbox-preview">
       <span class="inbox-line grow">
-        ${!isOpen && inbox.hasDraft(chat.chat) && html`<span class="text-warn">${t("Draft")} ·</span>`}
         ${chat.account_phone && html`<span class="text-warn">${t("Previous number")} ·</span>`}
-        <${DeliveryMark} message=${last} />
-        ${chat.is_group && !last.from_me && html`<span class="inbox-author truncate"><bdi>${senderName(last)}</bdi>:</span>`}
-        <${Summary} message=${last} />
+        ${draft ? html`<span class="text-warn">${t("Draft")} ·</span><bdi class="truncate">${draft.slice(0, 300)}</bdi>` : html`
+          <${DeliveryMark} message=${last} />
+          ${chat.is_group && !last.from_me && html`<span class="inbox-author truncate"><bdi>${senderName(last)}</bdi>:</span>`}
+          <${Summary} message=${last} />`}
       </span>
       ${chat.unread > 0 && html`<span class="inbox-count" role="img" aria-label=${t("Unread messages: {n}", {n: formatCount(chat.unread)})}>
         ${chat.unread > 99 ? "99+" : chat.unread}

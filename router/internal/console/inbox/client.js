@@ -2,7 +2,7 @@
 import {hasStatus, request, send} from "../lib/api.js";
 
 /** @import {Page} from "./pagedlist.js" */
-/** @import {Chat, ChatMessage as Message} from "#api" */
+/** @import {Chat, ChatMessage as Message, OutboxItem} from "#api" */
 
 const escape = encodeURIComponent;
 
@@ -12,6 +12,13 @@ export class Client {
 
   /** @param {string} q @param {boolean} unread @param {string | null} cursor @returns {Promise<Page<Chat>>} */
   chats(q, unread, cursor) { return this.#page("chats", "chats", {q, unread, cursor, limit: 30}); }
+
+  /** unread returns the number of unread messages, or at least 100. */
+  async unread() {
+    /** @type {Page<Chat>} */
+    const page = await this.#page("chats", "chats", {unread: true, limit: 100});
+    return page.items.reduce((sum, chat) => sum + chat.unread, 0);
+  }
 
   /** chat returns one chat, or null if it has no messages. @param {string} jid @returns {Promise<Chat | null>} */
   async chat(jid) { return (await this.chats(jid, false, null)).items[0] ?? null; }
@@ -35,9 +42,16 @@ export class Client {
     return response.catch(e => hasStatus(e, 400, 404) ? null : Promise.reject(e));
   }
 
-  /** @param {object} body @param {string} key @param {string} [country] */
+  /** unsent returns a chat's outbox items that are waiting or have failed. @param {string} to @returns {Promise<OutboxItem[]>} */
+  async unsent(to) { return (await this.#page("outbox", "items", {to, state: "queued,sending,failed,expired", limit: 500})).items; }
+
+  /** @param {string} id */
+  cancel(id) { return request("DELETE", `outbox/${escape(id)}`, {cliente: this.cliente}); }
+
+  /** send sends a message, or schedules one that has send_at. @param {object} body @param {string} key @param {string} [country] */
   send(body, key, country) {
-    return request("POST", "send", {cliente: this.cliente, body, query: {default_country: country}, headers: {"Idempotency-Key": key}});
+    const route = (body instanceof FormData ? body.has("send_at") : "send_at" in body) ? "outbox" : "send";
+    return request("POST", route, {cliente: this.cliente, body, query: {default_country: country}, headers: {"Idempotency-Key": key}});
   }
 
   /**

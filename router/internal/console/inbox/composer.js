@@ -1,5 +1,5 @@
 // The reply box.
-import {formatBytes} from "../lib/format.js";
+import {formatBytes, formatInput} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useLayoutEffect, useRef} from "../lib/preact.js";
 import {Button, Checkbox, Icon, Notice} from "../lib/ui.js";
@@ -14,7 +14,9 @@ export const isTouchScreen = () => matchMedia("(pointer: coarse)").matches;
 export function Composer({draft, onSend}) {
   useStore(draft);
   const field = useRef(/** @type {HTMLTextAreaElement | null} */ (null)), picker = useRef(/** @type {HTMLInputElement | null} */ (null));
-  const {text, file, asDocument, quoted} = draft.content;
+  const time = useRef(/** @type {HTMLInputElement | null} */ (null));
+  const {text, file, asDocument, quoted, sendAt} = draft.content;
+  const isScheduled = sendAt !== undefined;
   useLayoutEffect(() => { if (quoted) field.current?.focus(); }, [quoted]);
 
   /** @param {Partial<import("./draft.js").Content>} change */
@@ -26,6 +28,7 @@ export function Composer({draft, onSend}) {
   /** @param {Event} e */
   function submit(e) {
     e.preventDefault();
+    if (time.current?.reportValidity() === false) return; // Enter bypasses the form's own check
     field.current?.focus();
     if (!draft.empty && !draft.sending) onSend();
   }
@@ -70,6 +73,13 @@ export function Composer({draft, onSend}) {
       <${Checkbox} label=${t("As a document")} checked=${Boolean(asDocument)} onChange=${() => edit({asDocument: !asDocument})} />
       <${Button} kind="ghost" small icon="close" label=${t("Remove the file")} onClick=${() => edit({file: null})} />
     </div>`}
+    ${isScheduled && html`<div class="inbox-pending inbox-schedule">
+      <label for="send-at" class="nowrap">${t("Send at")}</label>
+      <input id="send-at" ref=${time} type="datetime-local" required min=${draft.isRetry ? null : formatInput(Date.now())}
+        max="9999-12-31T23:59" value=${sendAt}
+        onInput=${(/** @type {{currentTarget: HTMLInputElement}} */ e) => draft.edit({sendAt: e.currentTarget.value})} />
+      <${Button} kind="ghost" small icon="close" label=${t("Don't schedule")} onClick=${() => edit({sendAt: undefined})} />
+    </div>`}
     <div class="inbox-entry">
       <input type="file" id="attachment" hidden ref=${picker} onChange=${choose} />
       <${Button} kind="ghost" icon="attach" label=${t("Attach a file")} onClick=${() => picker.current?.click()} />
@@ -78,7 +88,10 @@ export function Composer({draft, onSend}) {
           placeholder=${file ? t("Add a caption") : t("Write a message")} onKeyDown=${onKeyDown} onPaste=${attach}
           onInput=${(/** @type {{currentTarget: HTMLTextAreaElement}} */ e) => draft.edit({text: e.currentTarget.value})}></textarea>
       </div>
-      <${Button} type="submit" kind="primary" icon="send" label=${t("Send")} busy=${draft.sending} />
+      ${!isScheduled && html`<${Button} id="send-later" kind="ghost" icon="clock" label=${t("Send later")}
+        onClick=${() => edit({sendAt: formatInput(Date.now() + 3_600_000)})} />`}
+      <${Button} type="submit" kind="primary" icon=${isScheduled ? "clock" : "send"} label=${isScheduled ? t("Schedule") : t("Send")}
+        busy=${draft.sending} />
     </div>
   </form>`;
 }

@@ -15,8 +15,8 @@ export class Conversation extends Store {
   chat;
   /** Whether an event has made the loaded messages outdated. */
   stale = false;
-  /** @type {Map<string, number>} WhatsApp's error codes by message ID. Only events have them. */
-  rejections = new Map();
+  /** @type {import("#api").OutboxItem[]} The chat's items that are waiting or have failed. */
+  unsent = [];
   /** @type {Set<string>} The IDs of messages that events have changed. */
   #changedIDs = new Set();
   /** @type {Set<string>} The IDs on the newest page, which a refresh brings up to date without further requests. */
@@ -53,7 +53,7 @@ export class Conversation extends Store {
 
   /**
    * notice records an event for the next refresh.
-   * @param {Addressed & {id?: string, ack?: number, whatsapp_code?: number, refers_to?: {id: string}}} payload
+   * @param {Addressed & {id?: string, ack?: number, refers_to?: {id: string}}} payload
    */
   notice(payload) {
     // Until a chat has a message, its other addresses are unknown, so any event may concern it.
@@ -61,14 +61,17 @@ export class Conversation extends Store {
     this.stale = true;
     const id = payload.ack === undefined ? payload.refers_to?.id : payload.id;
     if (id) this.#changedIDs.add(id);
-    if (id && payload.whatsapp_code) this.rejections.set(id, payload.whatsapp_code);
   }
 
   async refresh() {
     const changedIDs = this.#changedIDs;
     this.#changedIDs = new Set();
     this.stale = false;
+    // The items are read first, so that one which leaves in between is in both lists instead of neither.
+    const unsent = await this.#client.unsent(this.address).catch(() => this.unsent);
     await this.messages.refresh();
+    this.unsent = unsent;
+    this.changed();
     for (const m of this.messages.items) {
       if (this.messages.error || !changedIDs.has(m.id) || this.#newestIDs.has(m.id)) continue;
       await this.messages.reload(m, () => this.#client.message(m.id, m.chat));

@@ -4,7 +4,10 @@ import {Store} from "./store.js";
 
 /** @import {ChatMessage as Message} from "#api" */
 
-/** @typedef {{text: string, file: File | null, asDocument?: boolean, quoted: Message | null}} Content */
+/**
+ * @typedef {{text: string, file: File | null, asDocument?: boolean, quoted: Message | null, sendAt?: string}} Content
+ *   sendAt is the local time of a scheduled message.
+ */
 /** @typedef {Error & {status?: number}} SendError */
 
 export class Draft extends Store {
@@ -68,7 +71,8 @@ const rejected = ({status = 0}) => status === 503 || status >= 400 && status < 5
 
 /** @type {(a: Content, b: Content) => boolean} */
 const sameContent = (a, b) =>
-  a.text.trim() === b.text.trim() && a.file === b.file && !a.asDocument === !b.asDocument && a.quoted?.id === b.quoted?.id;
+  a.text.trim() === b.text.trim() && a.file === b.file && !a.asDocument === !b.asDocument && a.quoted?.id === b.quoted?.id &&
+  a.sendAt === b.sendAt;
 
 /**
  * remainder returns what was added to a draft while it was being sent.
@@ -79,19 +83,22 @@ const remainder = (now, sent) => ({
   file: now.file === sent.file ? null : now.file,
   asDocument: now.file !== sent.file && now.asDocument,
   quoted: now.quoted === sent.quoted ? null : now.quoted,
+  sendAt: now.sendAt === sent.sendAt ? undefined : now.sendAt,
 });
 
 /**
  * @param {string} to
  * @param {Content} content
  */
-function requestBody(to, {text, file, asDocument, quoted}) {
-  if (!file) return {to, message: text.trim(), reply_to: quoted?.id, by_person: true};
+function requestBody(to, {text, file, asDocument, quoted, sendAt}) {
+  const schedule = sendAt ? {send_at: new Date(sendAt).toISOString()} : {};
+  if (!file) return {to, message: text.trim(), reply_to: quoted?.id, by_person: true, ...schedule};
+
   const form = new FormData();
-  for (const [name, value] of Object.entries({to, type: asDocument ? "document" : "auto", caption: text.trim(), reply_to: quoted?.id})) {
+  const fields = {to, type: asDocument ? "document" : "auto", caption: text.trim(), reply_to: quoted?.id, by_person: "true", ...schedule};
+  for (const [name, value] of Object.entries(fields)) {
     if (value) form.append(name, value);
   }
-  form.append("by_person", "true");
   form.append("file", file);
   return form;
 }

@@ -3,6 +3,7 @@
 // state.js, conversation.js, pagedlist.js and draft.js hold the state, and client.js makes the requests. The components only show it.
 import {useEvents} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
+import {useUnreadInTitle} from "../lib/layout.js";
 import {html, useLayoutEffect, useMemo, useRef, useState} from "../lib/preact.js";
 import {href, navigate} from "../lib/route.js";
 import {Button, Empty} from "../lib/ui.js";
@@ -14,7 +15,7 @@ import {useStore} from "./store.js";
 import {Thread} from "./thread.js";
 
 const eventTypes = "message,message.sent,message.ack,message.edited,message.revoked,message.reaction,message.undecryptable,poll.vote," +
-  "group.update";
+  "group.update,outbox.failed";
 
 /**
  * Drafts by account and chat. They survive a visit to another view, and end when the user signs out.
@@ -36,6 +37,7 @@ export default function InboxTab(props) {
 /** @param {TabProps & {inbox: Inbox}} props */
 function Panes({inbox, me, cliente, account, path: [address = "", messageID = ""]}) {
   useStore(inbox);
+  useUnreadInTitle(inbox.unread);
   const stream = useEvents(cliente, eventTypes, e => inbox.notice(e.payload), () => inbox.invalidate());
   useLayoutEffect(() => {
     const controller = new AbortController(), {signal} = controller;

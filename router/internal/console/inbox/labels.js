@@ -68,6 +68,12 @@ export function absence(m) {
   return {icon: "phone", label};
 }
 
+/** kindOfType returns the kind of an outbox item that isn't plain text. @param {string} type */
+export function kindOfType(type) {
+  const similar = {gif: "video", video_note: "video", album: "image", contact: "contacts"}[type] ?? type;
+  return kindsByType.get(similar) ?? kindsByField.find(([field]) => field === similar)?.[1];
+}
+
 /** kindOf returns the kind of a message that isn't plain text. @param {Message} m */
 export const kindOf = m => kindsByType.get(m.media?.type ?? m.type ?? "") ?? kindsByField.find(([field]) => m[field])?.[1];
 

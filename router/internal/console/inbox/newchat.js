@@ -42,7 +42,8 @@ export function NewChat({client, onOpen, onClose}) {
 export function SendOnly({inbox}) {
   const [to, setTo] = useState(""), draft = inbox.draftFor("");
   async function send() {
-    if (await draft.send(to.trim(), (body, key) => inbox.client.send(body, key, defaultCountry()))) toast(t("Message sent."));
+    const done = draft.content.sendAt ? t("Message scheduled.") : t("Message sent.");
+    if (await draft.send(to.trim(), (body, key) => inbox.client.send(body, key, defaultCountry()))) toast(done);
   }
   return html`<${Card} class="inbox-send-only" title=${t("Send a message")}
     description=${t("Your API key can send messages, but it needs the read scope to show chats.")}>

@@ -19,6 +19,8 @@ export class Inbox extends Store {
   paused = false;
   query = "";
   unreadOnly = false;
+  /** The number of unread messages in all chats. It is kept current while refreshes are paused, because the tab's title shows it. */
+  unread = 0;
   /** @type {PagedList<Message> | null} The messages that match the query, if there is one. */
   hits = null;
   /** @type {Conversation | null} */
@@ -50,9 +52,15 @@ export class Inbox extends Store {
     while (!signal.aborted) {
       this.#stale = false;
       if (!this.paused) await Promise.all([this.chats.refresh(), this.conversation?.stale && this.conversation.refresh()]);
+      await this.#countUnread();
       await sleep(burstInterval, signal);
       if (!this.#stale && !signal.aborted) await this.#idle();
     }
+  }
+
+  async #countUnread() {
+    this.unread = await this.client.unread().catch(() => this.unread);
+    this.changed();
   }
 
   /** #idle waits until there is a reason to refresh. */
@@ -114,8 +122,11 @@ export class Inbox extends Store {
     return draft;
   }
 
-  /** @param {string} address */
-  hasDraft(address) { return this.#drafts.get(this.#draftKey(address))?.empty === false; }
+  /** draftText returns the text or the file's name of a chat's draft, or "". @param {string} address */
+  draftText(address) {
+    const content = this.#drafts.get(this.#draftKey(address))?.content;
+    return content?.text.trim() || content?.file?.name || "";
+  }
 
   /** @param {string} address */
   #draftKey(address) { return `${this.client.cliente} ${jidOf(address)}`; }
@@ -127,6 +138,9 @@ export class Inbox extends Store {
     return sent;
   }
 
+  /** cancel cancels an outbox item. @param {Conversation} conversation @param {string} id */
+  cancel(conversation, id) { return this.client.cancel(id).finally(() => conversation.refresh()); }
+
   /** @param {Conversation} conversation */
   async markRead(conversation) {
     await this.client.markRead(conversation.address);
@@ -135,7 +149,7 @@ export class Inbox extends Store {
 
   /** @param {Conversation} conversation */
   async #refreshAfterWrite(conversation) {
-    await Promise.all([conversation.refresh(), this.chats.refresh()]);
+    await Promise.all([conversation.refresh(), this.chats.refresh(), this.#countUnread()]);
     // The chat may be on an older page of the list, which a refresh doesn't cover.
     const current = conversation.chat, listed = this.chats.items.find(chat => conversation.is(chat));
     if (current && listed && listed.unread !== current.unread) {

@@ -3,14 +3,15 @@ import {formatCount} from "../lib/format.js";
 import {useLoad} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {Fragment, html, useLayoutEffect, useRef, useState} from "../lib/preact.js";
-import {Avatar, Button, Dialog, Empty, ErrorState, Loading, Notice, toast} from "../lib/ui.js";
+import {Avatar, Button, confirm, Dialog, Empty, ErrorState, Loading, Notice, toast} from "../lib/ui.js";
 import {isGroup, phoneOf} from "./addresses.js";
 import {Bubble} from "./bubble.js";
 import {Composer, isTouchScreen} from "./composer.js";
 import {chatTitle, dayLabel, numberOf} from "./labels.js";
+import {ItemBubble} from "./queued.js";
 import {Older, useScrollAnchor} from "./scroll.js";
 import {useStore} from "./store.js";
-import {profileNames, timeline} from "./timeline.js";
+import {placeItems, profileNames, timeline} from "./timeline.js";
 
 /** @import {Conversation} from "./conversation.js" */
 
@@ -40,7 +41,7 @@ export function Thread(props) {
   const names = profileNames(messages.items), own = [`${account?.phone}@s.whatsapp.net`, account?.lid];
   /** @type {import("./bubble.js").Context} */
   const context = {
-    client: inbox.client, linkTo, rejections: conversation.rejections, goTo: target.goTo,
+    client: inbox.client, linkTo, goTo: target.goTo,
     nameOf: jid => own.includes(jid) ? t("You") : inbox.chatAt(jid)?.name || names.get(jid) || numberOf(jid),
     reply: maySend ? quoted => draft.edit({quoted}) : null,
   };
@@ -48,6 +49,14 @@ export function Thread(props) {
     scroll.toEnd();
     return inbox.send(conversation);
   }
+  /** @param {string} id */
+  const cancel = id => confirm({
+    title: t("Cancel this message?"), text: t("It won't be sent."), action: t("Cancel message"), dismiss: t("Keep it"),
+    run: () => inbox.cancel(conversation, id),
+  });
+  const rows = timeline(messages.items, chat?.unread ?? 0);
+  const gaps = placeItems(rows, conversation.unsent)
+    .map(items => items.map(item => html`<${ItemBubble} key=${item.id} item=${item} onCancel=${maySend ? cancel : null} />`));
   /** @param {{target: Element}} e */
   const onClick = e => e.target.closest("[aria-expanded=false]") && scroll.release();
 
@@ -63,11 +72,13 @@ export function Thread(props) {
           <${Older} list=${messages} automatic label=${t("Load older messages")} />
           <${Status} conversation=${conversation} />
           <ol class="plain">
-            ${timeline(messages.items, chat?.unread ?? 0).map(({key, startsDay, startsUnread, ...row}) => html`<${Fragment} key=${key}>
+            ${rows.map(({key, startsDay, startsUnread, ...row}, i) => html`<${Fragment} key=${key}>
+              ${gaps[i]}
               ${startsDay && html`<li class="inbox-divider">${dayLabel(row.message.timestamp)}</li>`}
               ${startsUnread && html`<li class="inbox-divider unread">${t("Unread messages")}</li>`}
               <${Bubble} ...${row} isTarget=${row.message.id === target.id} context=${context} />
             <//>`)}
+            ${gaps.at(-1)}
           </ol>
         </div>
       </div>
@@ -125,5 +136,5 @@ function Status({conversation}) {
   if (!loaded) return error ? html`<${ErrorState} error=${error} retry=${() => conversation.refresh()} />` : html`<${Loading} />`;
   if (cursor) return null;
   if (indexing) return html`<p class="inbox-older muted">${t("Older messages are still being indexed.")}</p>`;
-  return items.length === 0 && html`<${Empty} icon="chat" title=${t("No messages in this chat yet")} />`;
+  return items.length + conversation.unsent.length === 0 && html`<${Empty} icon="chat" title=${t("No messages in this chat yet")} />`;
 }

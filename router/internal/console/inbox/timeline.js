@@ -2,7 +2,7 @@
 import {isSameDay} from "../lib/format.js";
 import {authorOf, messageKey, personAddresses} from "./addresses.js";
 
-/** @import {ChatMessage as Message} from "#api" */
+/** @import {ChatMessage as Message, OutboxItem as Item} from "#api" */
 
 /**
  * @typedef {object} Row
@@ -33,6 +33,26 @@ export function timeline(messages, unread) {
     const quoted = quote ? messages.findLast(m => m.id === quote.id && (!quote.sender || isFrom(m, quote.sender))) : undefined;
     return {key: messageKey(message), message, startsDay, startsUnread, startsRun: startsDay || startsUnread || !continues, quoted};
   }).reverse();
+}
+
+/** @param {Item} item */
+export const hasFailed = item => item.state === "failed" || item.state === "expired";
+
+/**
+ * placeItems puts the outbox's items between the rows. It leaves out an item whose message has a row. The result has the items before each
+ * row, and then those after the last one.
+ * @param {Row[]} rows
+ * @param {Item[]} items
+ */
+export function placeItems(rows, items) {
+  /** @type {Item[][]} */
+  const gaps = [...rows.map(() => []), []];
+  for (const item of items.toSorted((a, b) => a.send_at.localeCompare(b.send_at))) {
+    if (rows.some(row => row.message.id === item.message_id)) continue;
+    const next = hasFailed(item) ? rows.findIndex(row => row.message.timestamp > item.send_at) : -1;
+    gaps.at(next)?.push(item);
+  }
+  return gaps;
 }
 
 /** @type {(message: Message, sender: string) => boolean} */

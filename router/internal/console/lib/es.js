@@ -2,10 +2,13 @@
 export default {
   "(optional)": "(opcional)",
   "1 webhook is failing": "1 webhook está fallando",
+  "A backup was restored while the message was due, so it may have arrived.":
+    "Se restauró una copia de seguridad cuando tocaba enviar el mensaje, así que puede haber llegado.",
   "Account {n}": "Cuenta {n}",
   "Another program is using this account's credentials. Stop that program.":
     "Otro programa está usando las credenciales de esta cuenta. Detén ese programa.",
   "Banned": "Bloqueada",
+  "Batches about to expire: {n}": "Lotes por vencer: {n}",
   "Can't reach this node.": "No se puede conectar con este nodo.",
   "Cancel": "Cancelar",
   "Check the proxy in this account's settings.": "Revisa el proxy en la configuración de esta cuenta.",
@@ -24,6 +27,7 @@ export default {
     "Esta cuenta está en pausa porque recibió datos que hicieron fallar un nodo. Las demás cuentas siguen funcionando.",
   "Dismiss": "Descartar",
   "Error": "Error",
+  "Error {code}": "Error {code}",
   "Failing|accounts": "Con errores",
   "If it stays offline, WhatsApp will unlink it on {day}.": "Si sigue sin conexión, WhatsApp la desvinculará el {day}.",
   "If this device still appears under Linked devices on the phone, remove it there.":
@@ -33,25 +37,48 @@ export default {
   "Linking was interrupted by a node or network failure. Link the phone again.":
     "La vinculación se interrumpió por una falla del nodo o de la red. Vuelve a vincular el teléfono.",
   "Loading…": "Cargando…",
+  "Not due yet": "Aún no es la hora",
   "Not linked": "Sin vincular",
   "Not started": "Sin iniciar",
+  "Outside the account's sending hours": "Fuera del horario de envío de la cuenta",
   "Part of the console couldn't be downloaded.": "No se pudo descargar una parte de la consola.",
+  "Paused batches: {n}": "Lotes en pausa: {n}",
   "Reconnecting": "Reconectando",
   "Show more": "Mostrar más",
   "Start this account to send and receive messages.": "Inicia esta cuenta para enviar y recibir mensajes.",
   "Stopped": "Detenida",
   "Storage is full": "El almacenamiento está lleno",
+  "The API key that added the message was revoked.": "Se revocó la clave de API que agregó el mensaje.",
   "The account couldn't connect and will retry later. Restart it to retry now.":
     "La cuenta no pudo conectarse y volverá a intentarlo más tarde. Reiníciala para intentarlo ahora.",
+  "The account had reached its daily limit on new chats.": "La cuenta había alcanzado su límite diario de chats nuevos.",
+  "The account isn't connected": "La cuenta no está conectada",
+  "The account was linked to another number in the meantime.": "Mientras tanto, la cuenta se vinculó a otro número.",
+  "The account was sending too fast for WhatsApp.": "La cuenta enviaba demasiado rápido para WhatsApp.",
+  "The account wasn't connected.": "La cuenta no estaba conectada.",
   "The account will reconnect automatically.": "La cuenta se reconectará automáticamente.",
+  "The account's storage is full.": "El almacenamiento de la cuenta está lleno.",
+  "The batch is paused": "El lote está en pausa",
+  "The daily limit on new chats is reached": "Se alcanzó el límite diario de chats nuevos",
   "The database is an old copy. An operator must accept it, as described in the backup guide.":
     "La base de datos es una copia antigua. Un operador debe aceptarla, como se indica en la guía de copias de seguridad.",
+  "The file couldn't be downloaded from its URL.": "No se pudo descargar el archivo de su URL.",
+  "The file couldn't be uploaded to WhatsApp.": "No se pudo subir el archivo a WhatsApp.",
+  "The file is damaged, or WhatsApp doesn't support its format.": "El archivo está dañado, o WhatsApp no admite su formato.",
+  "The file is too large.": "El archivo es demasiado grande.",
+  "The message couldn't be sent, or reached none of the recipient's devices.":
+    "El mensaje no se pudo enviar, o no llegó a ningún dispositivo del destinatario.",
+  "The message expired before it could be sent.": "El mensaje venció antes de poder enviarse.",
   "The outbox is stuck": "La bandeja de salida está atascada",
   "The phone removed this device": "El teléfono quitó este dispositivo",
+  "The recipient has opted out of this account's messages.": "El destinatario se dio de baja de los mensajes de esta cuenta.",
   "This account isn't running. Start it to connect or to link a phone.":
     "Esta cuenta no está activa. Iníciala para conectarla o vincular un teléfono.",
   "This device was unlinked from the phone or by WhatsApp. Link the phone again.":
     "Este dispositivo fue desvinculado desde el teléfono o por WhatsApp. Vuelve a vincular el teléfono.",
+  "This group doesn't exist.": "Este grupo no existe.",
+  "This isn't a valid number or group.": "No es un número ni un grupo válido.",
+  "This number isn't on WhatsApp.": "Este número no está en WhatsApp.",
   "This view may be out of date.": "Esta vista puede estar desactualizada.",
   "Too many connection attempts. The account will retry automatically.":
     "Hubo demasiados intentos de conexión. La cuenta volverá a intentarlo automáticamente.",
@@ -59,11 +86,19 @@ export default {
   "Two letters, such as AR. Numbers from there need no country code.":
     "Dos letras, como AR. Los números de ese país no necesitan el código de país.",
   "Unlinked": "Desvinculada",
+  "Waiting for its turn": "Esperando su turno",
+  "Waiting to retry": "Esperando para reintentar",
   "WhatsApp blocks new chats": "WhatsApp bloquea los chats nuevos",
+  "WhatsApp doesn't let this account write there. A person must write first, and a group must allow it.":
+    "WhatsApp no deja que esta cuenta escriba ahí. Una persona debe escribir primero, y un grupo debe permitirlo.",
   "WhatsApp has banned or locked this number. Restart the account to link it again.":
     "WhatsApp bloqueó o suspendió este número. Reinicia la cuenta para volver a vincularla.",
+  "WhatsApp has temporarily blocked this account from starting chats.": "WhatsApp bloqueó temporalmente los chats nuevos de esta cuenta.",
+  "WhatsApp is limiting this account": "WhatsApp está limitando esta cuenta",
+  "WhatsApp never confirmed the message, so it may have arrived.": "WhatsApp nunca confirmó el mensaje, así que puede haber llegado.",
   "WhatsApp no longer accepts this client version. Nodes check for a newer one every 10 minutes.":
     "WhatsApp ya no acepta esta versión del cliente. Los nodos buscan una más reciente cada 10 minutos.",
+  "WhatsApp rejected the message.": "WhatsApp rechazó el mensaje.",
   "just now": "ahora",
   "{n} webhooks are failing": "{n} webhooks están fallando",
 };

@@ -36,6 +36,12 @@ export const formatDateTime = time => dayAndClock.format(new Date(time));
 /** formatExact returns a date and time with seconds and the time zone. @param {Moment} time */
 export const formatExact = time => exact.format(new Date(time));
 
+/** formatInput returns a time as the value of a datetime-local input. @param {Moment} time */
+export function formatInput(time) {
+  const date = new Date(time);
+  return new Date(date.getTime() - date.getTimezoneOffset() * 60_000).toISOString().slice(0, 16);
+}
+
 /** isSameDay reports whether two times fall on the same local day. @param {Moment} a @param {Moment} b */
 export const isSameDay = (a, b) => new Date(a).toDateString() === new Date(b).toDateString();
 

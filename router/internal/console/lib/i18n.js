@@ -2,7 +2,8 @@
 export const language = navigator.language.toLowerCase().startsWith("es") ? "es" : "en";
 
 const directories = [
-  "lib", "shell", "overview", "cluster", "accounts", "account", "inbox", "outbox", "webhooks", "settings", "keys", "audit",
+  "lib", "shell", "overview", "cluster", "accounts", "account", "inbox", "outbox", "batches", "optouts", "webhooks", "settings", "keys",
+  "audit",
 ];
 
 /** @type {Map<string, string>} */

@@ -2,13 +2,30 @@
 import {formatExact, formatRelative} from "./format.js";
 import {useNow} from "./hooks.js";
 import {Icon} from "./icons.js";
-import {html, useEffect, useRef} from "./preact.js";
+import {html, useEffect, useLayoutEffect, useRef} from "./preact.js";
 
 /** @typedef {"good" | "warn" | "bad" | "info" | "neutral"} Tone */
 
-/** useTitle names the browser's tab. @param {string} title */
-export function useTitle(title) {
-  useEffect(() => { document.title = `${title} · session-manager`; }, [title]);
+// The parts of the browser tab's title.
+const tab = {name: "", unread: 0};
+
+/** @param {Partial<typeof tab>} change */
+function setTitle(change) {
+  const {name, unread} = Object.assign(tab, change);
+  document.title = `${unread ? `(${unread > 99 ? "99+" : unread}) ` : ""}${name} · session-manager`;
+}
+
+/** useTitle names the browser's tab. @param {string} name */
+export function useTitle(name) {
+  useEffect(() => setTitle({name}), [name]);
+}
+
+/** useUnreadInTitle puts a count before the name of the browser's tab. @param {number} unread */
+export function useUnreadInTitle(unread) {
+  useLayoutEffect(() => {
+    setTitle({unread});
+    return () => setTitle({unread: 0});
+  }, [unread]);
 }
 
 /**
@@ -33,7 +50,7 @@ export function Title({text}) {
 
 /**
  * Card is a bordered section. With flush, its content has no padding, which suits tables and lists.
- * @param {{title?: string, description?: Children, actions?: Children, flush?: boolean, class?: string, children?: Children}} props
+ * @param {{title?: Children, description?: Children, actions?: Children, flush?: boolean, class?: string, children?: Children}} props
  */
 export function Card({title, description, actions, flush, class: extra = "", children, ...rest}) {
   return html`<section class="card ${extra}" ...${rest}>

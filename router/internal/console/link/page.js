@@ -1,6 +1,7 @@
 // The hosted linking page. It polls GET /link/status with the token from the URL's fragment until the account is linked. All URLs are
 // relative, because a proxy may serve the page under a path prefix.
-import {element, render, translate} from "./view.js";
+import {texts} from "./texts.js";
+import {element, languageButtons, render, translate} from "./view.js";
 
 /** @typedef {import("./view.js").State} State */
 
@@ -10,9 +11,13 @@ const pollInterval = 1500, slowAfter = 20_000, requestTimeout = 30_000, codeLife
 const token = /^#(lnk_[a-z2-7]{32})/.exec(location.hash)?.[1];
 const phone = /** @type {HTMLInputElement} */ (element("phone"));
 
+/** supported returns the first of some language tags for which the page has texts, or English. @param {readonly string[]} tags */
+const supported = tags => /** @type {State["language"]} */ (tags.map(tag => tag.split("-")[0]).find(tag => tag in texts) ?? "en");
+
 /** @type {State} */
 const state = {
-  language: navigator.languages.find(tag => /^(en|es)\b/.test(tag))?.startsWith("es") ? "es" : "en",
+  language: supported(navigator.languages),
+  sender: "",
   screen: token ? "loading" : "incomplete",
   method: matchMedia("(pointer: coarse) and (max-width: 600px)").matches ? "code" : "qr", // a phone can't scan its own screen
   qr: null, code: null, isRequesting: false, isCopied: false, codeError: null, trouble: null,
@@ -50,7 +55,7 @@ function update(change) {
  * request returns the body of a response. If there is none, it returns an error body with the code OFFLINE.
  * @param {string} route
  * @param {object} [body]
- * @returns {Promise<{error?: true, code?: string, state?: string, qr?: string | null, pairing_code_active?: boolean}>}
+ * @returns {Promise<{error?: true, code?: string} & Partial<import("#api").LinkPageStatus>>}
  */
 async function request(route, body) {
   const abort = new AbortController(), timer = setTimeout(() => abort.abort(), requestTimeout); // older phones lack AbortSignal.timeout
@@ -88,7 +93,7 @@ async function poll() {
   if (status.state === "qr" && !status.pairing_code_active && state.code && state.code.received < started) endCode();
   update({
     screen: status.state === "passkey" || status.state === "blocked" ? status.state : "linking",
-    qr: status.qr ?? null, trouble: Date.now() - lastProgress > slowAfter ? "slow" : null,
+    sender: status.business_name ?? "", qr: status.qr ?? null, trouble: Date.now() - lastProgress > slowAfter ? "slow" : null,
   });
 }
 
@@ -143,10 +148,12 @@ element("other-number").addEventListener("click", () => {
   update({code: null});
   phone.select();
 });
-element("language").addEventListener("click", () => {
-  update({language: state.language === "en" ? "es" : "en"});
-  translate(state.language);
-});
+for (const button of languageButtons) {
+  button.addEventListener("click", () => {
+    update({language: supported([button.lang])});
+    translate(state.language);
+  });
+}
 addEventListener("hashchange", () => location.reload()); // a new link was opened in this tab
 document.addEventListener("visibilitychange", () => {
   if (state.qr) update({qr: null}); // the QR code is stale when the page is shown again

@@ -2,6 +2,8 @@
 
 const en = {
   title: "Link your WhatsApp",
+  languageName: "English",
+  sender: "{name} asks you to link your WhatsApp.",
   intro: "It takes about a minute, and WhatsApp keeps working on your phone.",
   byCode: "Enter a code",
   byQR: "Scan a QR code",
@@ -55,6 +57,8 @@ const en = {
 /** @type {typeof en} */
 const es = {
   title: "Vincula tu WhatsApp",
+  languageName: "Español",
+  sender: "{name} te pide que vincules tu WhatsApp.",
   intro: "Lleva alrededor de un minuto, y WhatsApp sigue funcionando en tu teléfono.",
   byCode: "Usar un código",
   byQR: "Escanear un QR",
@@ -105,6 +109,63 @@ const es = {
   blockedText: "Comunícate con quien te envió este enlace. Esta página continuará automáticamente cuando se pueda vincular de nuevo.",
 };
 
-export const texts = {en, es};
+/** @type {typeof en} */
+const pt = {
+  title: "Conecte seu WhatsApp",
+  languageName: "Português",
+  sender: "{name} pede que você conecte seu WhatsApp.",
+  intro: "Leva cerca de um minuto, e o WhatsApp continua funcionando no seu celular.",
+  byCode: "Usar um código",
+  byQR: "Escanear um QR code",
+  open: "Abra o WhatsApp.",
+  openOnPhone: "Abra o WhatsApp no seu celular.",
+  findDevices: "Toque em *⋮* no Android ou em *Configurações* no iPhone, e depois em *Dispositivos conectados*.",
+  linkDevice: "Toque em *Conectar dispositivo*.",
+  pointCamera: "Aponte o celular para este QR code.",
+  linkByNumber: "Toque em *Conectar dispositivo*, e depois em *Conectar com número de telefone*.",
+  enterCode: "Digite o código e volte para esta página.",
+  qr: "QR code para escanear com o WhatsApp",
+  preparing: "Preparando seu QR code…",
+  scanAgain: "Se aparecer um erro, escaneie de novo.",
+  phone: "Seu número de WhatsApp",
+  phoneHint: "Comece com o código do país, como em +55\u00a011\u00a091234\u00a05678.",
+  getCode: "Obter código",
+  gettingCode: "Obtendo seu código…",
+  codeFor: "Seu código para {phone}",
+  codeLeft: "Expira em {time}",
+  copy: "Copiar",
+  copied: "Copiado",
+  otherNumber: "Usar outro número",
+  caution: "Continue somente se você confia em quem enviou este link. Essa pessoa poderá ler suas conversas e enviar mensagens em seu " +
+    "nome. Você pode desconectar quando quiser em *Dispositivos conectados*.",
+
+  offline: "A conexão foi interrompida. Tentando de novo…",
+  slow: "Está demorando mais que o normal. Mantenha esta página aberta.",
+  badPhone: "Confira o número. Ele deve começar com o código do país e ser o que você usa no WhatsApp.",
+  codeEnded: "Esse código não é mais válido. Peça um novo.",
+  noMoreCodes: "Este link não pode gerar mais códigos. Escaneie o QR code ou peça um novo link.",
+  tooFast: "Muitas tentativas. Aguarde alguns minutos e tente de novo.",
+  codeFailed: "Não foi possível obter um código. Tente de novo.",
+
+  loadingTitle: "Um momento…",
+  loadingText: "",
+  linkedTitle: "Seu WhatsApp está conectado",
+  linkedText: "Você pode fechar esta página. Deixe o WhatsApp aberto no celular por um minuto para que ele conclua.",
+  usedTitle: "Este link já foi usado",
+  usedText: "Se você conectou seu WhatsApp com ele, não precisa fazer mais nada. Caso contrário, avise quem o enviou.",
+  expiredTitle: "Este link não é mais válido",
+  expiredText: "Peça um novo a quem o enviou.",
+  incompleteTitle: "Este link está incompleto",
+  incompleteText: "Abra-o de novo pela mensagem que você recebeu, ou copie o endereço completo no navegador.",
+  passkeyTitle: "O WhatsApp está pedindo sua chave de acesso",
+  passkeyText: "Seu WhatsApp está protegido por uma chave de acesso (passkey), e esta página não consegue concluir essa etapa. " +
+    "Fale com quem enviou este link para receber ajuda.",
+  blockedTitle: "Não é possível conectar agora",
+  blockedText: "Fale com quem enviou este link. Esta página continua automaticamente quando for possível conectar de novo.",
+};
+
+export const texts = {en, es, pt};
+
+/** @typedef {keyof typeof texts} Language */
 
 /** @typedef {keyof typeof en} TextName */

@@ -5,7 +5,8 @@ import {texts} from "./texts.js";
 
 /**
  * @typedef {object} State
- * @property {"en" | "es"} language
+ * @property {import("./texts.js").Language} language
+ * @property {string} sender The name of the business that sent the link, or "".
  * @property {"linking" | keyof typeof icons} screen
  * @property {"qr" | "code"} method
  * @property {string | null} qr The data URL of the current QR code.
@@ -32,6 +33,9 @@ const icons = {
 /** @param {string} id */
 export const element = id => /** @type {HTMLElement} */ (document.getElementById(id));
 
+/** The buttons that offer the other languages. */
+export const languageButtons = [element("language"), element("other-language")];
+
 /**
  * setText leaves an unchanged text alone, so that a selection survives and screen readers don't repeat it.
  * @param {string} id
@@ -54,8 +58,9 @@ export function translate(language) {
     target.replaceChildren(...parts.map((part, i) => i % 2 ? Object.assign(document.createElement("b"), {textContent: part}) : part));
   }
   element("qr").setAttribute("alt", t.qr);
-  Object.assign(element("language"), language === "en" ? {textContent: "Español", lang: "es"} : {textContent: "English", lang: "en"});
-  element("language").hidden = false;
+
+  const others = Object.entries(texts).filter(([tag]) => tag !== language);
+  others.forEach(([lang, other], i) => Object.assign(languageButtons[i], {lang, textContent: other.languageName, hidden: false}));
 }
 
 /** @param {State} state */
@@ -72,6 +77,8 @@ export function render(state) {
     if (isNew) element("notice-title").focus(); // so that screen readers announce it
     return;
   }
+  element("sender").hidden = !state.sender;
+  setText("sender", t.sender.replace("{name}", () => `\u2068${state.sender}\u2069`)); // the marks keep the name's direction to itself
   element("by-qr").setAttribute("aria-pressed", String(method === "qr"));
   element("by-code").setAttribute("aria-pressed", String(method === "code"));
   setText("trouble", state.trouble ? t[state.trouble] : "");

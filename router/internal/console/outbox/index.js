@@ -1,23 +1,27 @@
 // An account's outbox: what is queued and why, and what became of earlier items.
 import {request} from "../lib/api.js";
-import {formatCount, formatPhone, formatTime} from "../lib/format.js";
+import {causeOf} from "../lib/causes.js";
+import {formatPhone, formatTime} from "../lib/format.js";
 import {useDebounced, usePages} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useEffect, useState} from "../lib/preact.js";
-import {Async, Button, confirm, Empty, LoadMore, Menu, SearchInput, Segmented, Table, Time, toast} from "../lib/ui.js";
+import {href} from "../lib/route.js";
+import {Async, Button, confirm, Empty, LoadMore, Menu, Notice, SearchInput, Segmented, Table, Time, toast} from "../lib/ui.js";
+import {cancelTag, saveCSV} from "./commands.js";
 import {ScheduleDialog} from "./schedule.js";
-import {states, Status} from "./status.js";
+import {results, states, Status} from "./status.js";
 
 /** @typedef {import("#api").OutboxItem} Item */
 
 /** @param {TabProps} props */
-export default function Outbox({me, cliente}) {
+export default function Outbox({me, cliente, query}) {
   const [isScheduling, setScheduling] = useState(false);
   const [scheduled, setScheduled] = useState(0); // counts new items, so that the list reloads
   const schedule = me.may("send") &&
     html`<${Button} id="schedule" kind="primary" icon="plus" onClick=${() => setScheduling(true)}>${t("Schedule a text")}<//>`;
   return html`
-    ${me.may("read") ? html`<${Items} me=${me} cliente=${cliente} version=${scheduled} schedule=${schedule} />` : html`
+    ${me.may("read") ? html`
+      <${Items} key=${String(query)} me=${me} cliente=${cliente} query=${query} version=${scheduled} schedule=${schedule} />` : html`
       <${Empty} icon="clock" title=${t("This key can't list the outbox")} action=${schedule}>
         ${t("It can add texts. Listing them needs the read scope.")}
       <//>`}
@@ -25,11 +29,21 @@ export default function Outbox({me, cliente}) {
       onAdded=${() => setScheduled(n => n + 1)} />`}`;
 }
 
-/** Items lists the items that match the filters. @param {{me: Me, cliente: string, version: number, schedule: Children}} props */
-function Items({me, cliente, version, schedule}) {
-  const [state, setState] = useState("queued"), [typed, setTyped] = useState("");
-  const tag = useDebounced(typed.trim());
-  const pages = usePages("outbox", "items", {cliente, query: {state, tag, limit: 50}, every: 3000});
+const unsent = "failed,expired";
+
+/**
+ * Items lists the items that match the filters. A link can set them in its query, which without a state selects all.
+ * @param {{me: Me, cliente: string, query: URLSearchParams, version: number, schedule: Children}} props
+ */
+function Items({me, cliente, query, version, schedule}) {
+  const [{state, result, error}, setChoice] = useState({
+    state: query.get("state") ?? (String(query) ? "" : "queued"), result: query.get("result") ?? "", error: query.get("error") ?? "",
+  });
+  const setState = (/** @type {string} */ value) => setChoice({state: value, result: "", error: ""});
+  const [typed, setTyped] = useState(query.get("tag") ?? "");
+  const tag = useDebounced(typed === query.get("tag") ? typed : typed.trim());
+  const filter = {state, tag, result, error};
+  const pages = usePages("outbox", "items", {cliente, query: {...filter, limit: 50}, every: result ? 30_000 : 3000});
   useEffect(() => {
     if (version) pages.reload();
   }, [version]);
@@ -44,19 +58,11 @@ function Items({me, cliente, version, schedule}) {
     },
   });
 
-  /** @param {string} name */
-  const cancelTag = name => confirm({
-    title: t("Cancel all messages with this tag?"), text: t("No queued message with the tag “{tag}” will be sent.", {tag: name}),
-    action: t("Cancel messages"), dismiss: t("Keep them"),
-    async run() {
-      const {canceled} = await request("DELETE", "outbox", {cliente, query: {tag: name}}).finally(pages.reload);
-      toast(t("Messages canceled: {n}", {n: formatCount(canceled)}));
-    },
-  });
-
   /** @type {(import("../lib/table.js").Column<Item> | false)[]} */
   const columns = [
-    {title: t("Recipient"), class: "outbox-recipient", cell: item => html`<strong>${formatPhone(item.to)}</strong>`},
+    {title: t("Recipient"), class: "outbox-recipient", cell: item => html`
+      <a href=${href("accounts", cliente, "inbox", addressOf(item))}><strong>${formatPhone(item.to)}</strong></a>
+      ${item.content && html`<small class="outbox-content" dir="auto">${summaryOf(item.content)}</small>`}`},
     {title: t("Status"), class: "outbox-status", cell: item => html`<${Status} item=${item} />`},
     {title: t("Tag"), cell: item => item.tag && html`<button type="button" class="badge outbox-tag" title=${t("Show only this tag")}
       onClick=${() => setTyped(item.tag ?? "")}><span class="truncate">${item.tag}</span></button>`},
@@ -65,28 +71,42 @@ function Items({me, cliente, version, schedule}) {
     me.may("send") && {title: t("Actions"), class: "actions", cell: item => item.state === "queued" && html`
       <${Menu} small label=${t("Actions for {name}", {name: formatPhone(item.to)})} items=${[
         {label: t("Cancel message"), icon: "ban", danger: true, onSelect: () => cancelItem(item)},
-        item.tag && {label: t("Cancel all with this tag"), icon: "ban", danger: true, onSelect: () => cancelTag(item.tag ?? "")},
+        item.tag && {label: t("Cancel all with this tag"), icon: "ban", danger: true, onSelect: () => cancelTag(cliente, item.tag ?? "", pages.reload)},
       ]} />`},
   ];
 
   const options = [...Object.entries(states).map(([value, {filter}]) => ({value, label: filter})), {value: "", label: t("All|messages")}];
+  const narrowed = state === unsent ? t("Failed or expired") : results[result] ?? (error && causeOf({code: error}));
   return html`
     <div class="toolbar">
-      <${Segmented} id="outbox-states" label=${t("Status")} value=${state} options=${options} onChange=${setState} />
+      <${Segmented} id="outbox-states" label=${t("Status")} value=${narrowed ? null : state} options=${options} onChange=${setState} />
       <${SearchInput} id="outbox-tag" label=${t("Filter by exact tag")} maxlength="128" value=${typed} onInput=${setTyped} />
-      <div class="outbox-add">${schedule}</div>
+      <div class="outbox-add row">
+        <${Button} id="outbox-csv" icon="download" label=${t("Download CSV")} onClick=${() => saveCSV(cliente, filter)} />
+        ${schedule}
+      </div>
     </div>
-    <div class="stack" id="outbox"><${Async} of=${pages}>${(/** @type {Item[]} */ items) => items.length ? html`
-      <${Table} label=${t("Outbox")} columns=${columns} rows=${items} rowKey=${(/** @type {Item} */ item) => item.id} />
-      <${LoadMore} of=${pages} />` : html`<${NoItems} state=${state} tag=${tag} />`}
+    ${narrowed && html`<${Notice} id="outbox-filter" tone="neutral" title=${t("Showing only: {filter}", {filter: narrowed})}
+      action=${html`<${Button} small onClick=${() => setState("")}>${t("Show all")}<//>`}>
+      ${state === unsent && html`<p>${t("Direct sends aren't listed here. Their callers got the error in the response.")}</p>`}
+    <//>`}
+    <div class="stack" id="outbox"><${Async} of=${pages}>${(/** @type {Item[]} */ items) => html`
+      ${items.length > 0 && html`
+        <${Table} label=${t("Outbox")} columns=${columns} rows=${items} rowKey=${(/** @type {Item} */ item) => item.id} />`}
+      ${items.length === 0 && !pages.hasMore && html`<${NoItems} isFiltered=${tag || narrowed || state && state !== "queued"} />`}
+      <${LoadMore} of=${pages} />`}
     <//></div>`;
 }
 
-/** @param {{state: string, tag: string}} props */
-function NoItems({state, tag}) {
-  if (tag || state && state !== "queued") {
-    return html`<${Empty} icon="search" title=${t("No messages match")}>${t("Try another status or tag.")}<//>`;
-  }
+/** addressOf returns an item's recipient as the inbox writes it. @param {Item} item */
+const addressOf = ({to}) => to.includes("@") ? to.replace("@c.us", "") : to.replace(/\(0\)|\D/g, "").replace(/^00/, "");
+
+/** @param {NonNullable<Item["content"]>} content */
+const summaryOf = ({text, caption, filename}) => [filename, text ?? caption].filter(Boolean).join(" · ").slice(0, 300);
+
+/** @param {{isFiltered: boolean}} props */
+function NoItems({isFiltered}) {
+  if (isFiltered) return html`<${Empty} icon="search" title=${t("No messages match")}>${t("Try another status or tag.")}<//>`;
   return html`<${Empty} icon="clock" title=${t("Nothing is waiting to be sent")}>
     ${t("The outbox holds messages until they are due, and sends them at the account's pace, even if it is offline when you add them.")}
   <//>`;

@@ -20,9 +20,10 @@ export function ScheduleDialog({cliente, onAdded, onClose}) {
     const body = {to, default_country: defaultCountry(), message: data.get("message"), send_at: due?.toISOString(), tag};
     // Submitting the same text again after an error keeps its key, so that it can't be added twice.
     if (last.current.body !== JSON.stringify(body)) last.current = {body: JSON.stringify(body), key: newIdempotencyKey()};
-    await request("POST", "outbox", {cliente, body, headers: {"Idempotency-Key": last.current.key}});
+    const item = await request("POST", "outbox", {cliente, body, headers: {"Idempotency-Key": last.current.key}});
     onAdded();
     onClose();
+    if (item.warning) return toast(t("Added, but the account's limits will probably let it expire."), {error: true});
     toast(due ? t("Scheduled for {time}.", {time: formatDateTime(due)}) : t("Added to the outbox."));
   }
 
@@ -37,7 +38,7 @@ export function ScheduleDialog({cliente, onAdded, onClose}) {
       <${Field} label=${t("Send at")} optional hint=${t("Time zone: {zone}. Leave it empty to send as soon as possible.", {zone})}>
         <input name="send_at" type="datetime-local" max="9999-12-31T23:59" />
       <//>
-      <${Field} label=${t("Tag")} optional hint=${t("Messages with the same tag can be listed and canceled together.")}>
+      <${Field} label=${t("Tag")} optional hint=${t("Messages with the same tag form a batch, which you can follow and pause.")}>
         <input name="tag" maxlength="128" autocomplete="off" />
       <//>
     <//>

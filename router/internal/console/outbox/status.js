@@ -1,4 +1,5 @@
-// The state of an outbox item, with the reason why it waits or has failed.
+// The state of an outbox item, with the reason why it waits or has failed, or with its results.
+import {causeOf, waitOf} from "../lib/causes.js";
 import {t} from "../lib/i18n.js";
 import {html} from "../lib/preact.js";
 import {Badge} from "../lib/ui.js";
@@ -13,26 +14,23 @@ export const states = {
   canceled: {label: t("Canceled|item"), filter: t("Canceled|items"), tone: "neutral"},
 };
 
-/** The values of waiting_for. An item is held up if it won't leave just by waiting for its turn. */
-const reasons = {
-  send_at: {text: t("Not due yet")},
-  pace: {text: t("Waiting for its turn")},
-  sending_hours: {text: t("Outside the account's sending hours")},
-  account: {text: t("The account isn't connected"), isHeldUp: true},
-  new_chat_limit: {text: t("The daily limit on new chats is reached"), isHeldUp: true},
-  restriction: {text: t("WhatsApp is limiting this account"), isHeldUp: true},
-  retry: {text: t("Waiting to retry"), isHeldUp: true},
+/** The names of the items that have a result. @type {Record<string, string>} */
+export const results = {
+  delivered: t("Delivered|items"), read: t("Read|items"), answered: t("Answered|items"), opted_out: t("Opted out|items"),
 };
+
+/** @type {Record<string, string>} */
+const acks = {DEVICE: t("Delivered|message"), READ: t("Read|message"), PLAYED: t("Played|message")};
 
 /** @param {{item: import("#api").OutboxItem}} props */
 export function Status({item}) {
   const {label, tone} = states[item.state] ?? {label: item.state, tone: "neutral"};
-  /** @type {{text: string, isHeldUp?: boolean} | null} */
-  const reason = item.waiting_for && (reasons[item.waiting_for] ?? {text: item.waiting_for});
+  const wait = waitOf(item.waiting_for);
+  const facts = [wait?.text, acks[item.ack_name ?? ""], item.answered_at && t("Answered|item"), item.opted_out_at && t("Opted out|item")];
   return html`
     <div class="row">
-      <${Badge} tone=${reason?.isHeldUp ? "warn" : tone}>${label}<//>
-      ${reason && html`<span class="muted">${reason.text}</span>`}
+      <${Badge} tone=${wait?.isHeldUp ? "warn" : tone}>${label}<//>
+      <span class="muted">${facts.filter(Boolean).join(" · ")}</span>
     </div>
-    ${item.error && html`<small class="break" title=${item.error.code}>${item.error.message}</small>`}`;
+    ${item.error && html`<small class="break" title="${item.error.code}: ${item.error.message}">${causeOf(item.error)}</small>`}`;
 }

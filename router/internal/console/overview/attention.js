@@ -1,6 +1,7 @@
 // The list of problems. Each entry links to the view where it can be fixed.
 import {nameOf, reasonText} from "../lib/accountstate.js";
-import {formatCount} from "../lib/format.js";
+import {causeOf, waitOf} from "../lib/causes.js";
+import {formatCount, formatTime} from "../lib/format.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {href} from "../lib/route.js";
@@ -33,6 +34,30 @@ function ofWebhook({id, cliente_id: n, url, reason, since, disabled}) {
   return {key: id, title: disabled ? gone : failing, detail: [address, reason].filter(Boolean).join(" · "), since, link};
 }
 
+/**
+ * @param {import("#api").OutboxProblems | undefined} problems A node of the previous release has none.
+ * @param {(names: {account: string, tag: string | null}) => string} titleOf
+ */
+function ofOutboxes({total, items} = {total: 0, items: []}, titleOf) {
+  return {total, entries: items.map(p => ({
+    key: `${p.cliente_id} ${p.tag}`, title: titleOf({account: nameOf(p), tag: p.tag}),
+    link: href("accounts", p.cliente_id, p.tag ? "batches" : "outbox"),
+    detail: [
+      waitOf(p.waiting_for)?.text, p.until && t("Until {time}", {time: formatTime(p.until)}),
+      t("Messages waiting: {n}", {n: formatCount(p.waiting)}), p.expires_at && t("Next expiry: {time}", {time: formatTime(p.expires_at)}),
+    ].filter(Boolean).join(" · "),
+  }))};
+}
+
+/** @param {import("#api").AccountFailureList} [failures] */
+function ofFailures({total, items} = {total: 0, items: []}) {
+  return {total, entries: items.map(f => ({
+    key: String(f.cliente_id), link: `${href("accounts", f.cliente_id, "outbox")}?state=failed,expired`,
+    title: t("Failed messages of {account} in the last 24 hours: {n}", {account: nameOf(f), n: formatCount(f.failed)}),
+    detail: f.last_error_code ? t("Last cause: {cause}", {cause: causeOf({code: f.last_error_code})}) : "",
+  }))};
+}
+
 /** groupsOf returns the problems, the most serious first. @param {Problems} a @param {ClusterProblems} cluster @returns {Group[]} */
 function groupsOf(a, cluster) {
   const webhooks = a.failing_webhooks ?? {total: 0, items: []};
@@ -49,6 +74,11 @@ function groupsOf(a, cluster) {
     {icon: "webhook", tone: "warn", action: t("View webhooks"), total: webhooks.total, entries: webhooks.items.map(ofWebhook)},
     {icon: "clock", tone: "warn", action: t("View outbox"), ...ofAccounts(a.stuck_outboxes, "outbox", (account, p) =>
       [t("The outbox of {account} is stuck", {account}), t("Messages waiting: {n}", {n: formatCount(p.waiting ?? 0)})])},
+    {icon: "clock", tone: "warn", action: t("View batches"),
+      ...ofOutboxes(a.expiring_batches, names => t("The batch “{tag}” of {account} is about to expire", names))},
+    {icon: "pause", tone: "warn", action: t("View messages"), ...ofOutboxes(a.paused_outboxes, names =>
+      names.tag ? t("The batch “{tag}” of {account} is waiting", names) : t("The outbox of {account} is waiting", names))},
+    {icon: "alert", tone: "warn", action: t("View causes"), ...ofFailures(a.failed_messages)},
   ];
 }
 

@@ -19,7 +19,7 @@ const sections = [
 ];
 
 /** resolve returns the section and the area that a path selects, and the rest of the path. @param {Me} me @param {string[]} path */
-function resolve(me, [name, ...path]) {
+function resolve(me, [name = me.accounts.length === 1 ? "accounts" : "", ...path]) {
   const section = sections.find(s => s.allowed(me) && (!name || s.name === name))?.name;
   if (section !== "accounts") return {section, area: section, cliente: "", path};
   const id = path[0] ?? (me.accounts.length === 1 ? me.accounts[0] : "");
@@ -70,7 +70,7 @@ function Sidebar({me, section, onSignOut}) {
         onClick=${() => setOpen(!isOpen)} />
     </div>
     <nav id="nav" aria-label=${t("Main navigation")} onClick=${() => setOpen(false)}>
-      ${sections.filter(s => s.allowed(me)).map(s => html`<a id="to-${s.name}" href=${s.name === "overview" ? "#/" : href(s.name)}
+      ${sections.filter(s => s.allowed(me)).map(s => html`<a id="to-${s.name}" href=${href(s.name)}
         aria-current=${s.name === section ? "page" : null}>
         <${Icon} name=${s.icon} />${s.name === "accounts" && me.accounts.length === 1 ? t("Account") : s.label}
       </a>`)}

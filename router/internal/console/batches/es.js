@@ -1,0 +1,28 @@
+export default {
+  "Actions for {name}": "Acciones para {name}",
+  "Batch paused.": "Lote en pausa.",
+  "Batch resumed.": "Lote reanudado.",
+  "Cancel queued messages": "Cancelar mensajes en cola",
+  "Causes of failures": "Causas de los fallos",
+  "Change expiry": "Cambiar vencimiento",
+  "Download CSV": "Descargar CSV",
+  "Estimated finish: {time}": "Fin estimado: {time}",
+  "Expiry changed.": "Se cambió el vencimiento.",
+  "Finished|batch": "Terminado",
+  "Messages that you add to the outbox with the same tag form a batch. Its progress and results appear here.":
+    "Los mensajes que agregas a la bandeja de salida con la misma etiqueta forman un lote. Aquí verás su avance y sus resultados.",
+  "Next expiry: {time}": "Próximo vencimiento: {time}",
+  "No batches yet": "Aún no hay lotes",
+  "Paused|batch": "En pausa",
+  "Pause|batch": "Pausar",
+  "Queued messages that haven't left by then are dropped.": "Los mensajes en cola que no hayan salido para entonces se descartan.",
+  "Resume|batch": "Reanudar",
+  "Send until": "Enviar hasta",
+  "Sending|batch": "Enviando",
+  "Since {time}": "Desde: {time}",
+  "The account's limits will probably let some of these messages expire.":
+    "Es probable que algunos de estos mensajes venzan por los límites de la cuenta.",
+  "Total": "Total",
+  "Waiting|batch": "En espera",
+  "{done} of {total} finished": "{done} de {total} terminados",
+};

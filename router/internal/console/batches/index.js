@@ -1,0 +1,25 @@
+// An account's batches: how far each has come, and what became of its messages.
+import {usePages} from "../lib/hooks.js";
+import {t} from "../lib/i18n.js";
+import {html, useEffect, useState} from "../lib/preact.js";
+import {Async, Empty, LoadMore} from "../lib/ui.js";
+import {Batch, sizeOf} from "./batch.js";
+
+/** @param {TabProps} props */
+export default function Batches({me, cliente, refresh}) {
+  // The node counts on request, so large batches are polled less often.
+  const [every, setEvery] = useState(3000);
+  const pages = usePages("batches", "batches", {cliente, query: {limit: 10}, every});
+  const size = pages.items.reduce((sum, batch) => sum + sizeOf(batch), 0);
+  useEffect(() => setEvery(Math.max(3000, size)), [size]);
+
+  const reload = () => Promise.all([pages.reload(), refresh()]);
+  return html`<div class="stack" id="batches"><${Async} of=${pages}>${(/** @type {import("#api").Batch[]} */ batches) => html`
+    ${batches.map(batch => html`
+      <${Batch} key=${batch.tag} batch=${batch} cliente=${cliente} maySend=${me.may("send")} reload=${reload} />`)}
+    ${batches.length === 0 && html`<${Empty} icon="list" title=${t("No batches yet")}>
+      ${t("Messages that you add to the outbox with the same tag form a batch. Its progress and results appear here.")}
+    <//>`}
+    <${LoadMore} of=${pages} />`}
+  <//></div>`;
+}

@@ -1,0 +1,28 @@
+export default {
+  "Actions": "Acciones",
+  "Add numbers": "Agregar números",
+  "Add to the list": "Agregar a la lista",
+  "Added by you": "Agregado por ti",
+  "Added: {added}. Already listed: {listed}.": "Agregados: {added}. Ya estaban: {listed}.",
+  "Check a full number": "Consultar un número completo",
+  "Hidden number": "Número oculto",
+  "Include the country code.": "Incluye el código de país.",
+  "No one has opted out": "Nadie se dio de baja",
+  "One per line. You can paste a column from a spreadsheet.": "Uno por línea. Puedes pegar una columna de una hoja de cálculo.",
+  "Opt-out removed.": "Se quitó la baja.",
+  "Opt-outs": "Bajas",
+  "People on this list get no messages from this account.": "Las personas de esta lista no reciben mensajes de esta cuenta.",
+  "Phone number": "Número de teléfono",
+  "Phone numbers": "Números de teléfono",
+  "Remove opt-out": "Quitar la baja",
+  "Remove {name}": "Quitar a {name}",
+  "Remove {name} from the list?": "¿Quitar a {name} de la lista?",
+  "Since|optout": "Desde",
+  "Source": "Origen",
+  "The account can then write to this person again. Do this only if they have asked for it.":
+    "La cuenta podrá volver a escribirle a esta persona. Hazlo solo si te lo pidió.",
+  "The lines that remain aren't valid numbers. Check their country code, or start them with +.":
+    "Las líneas que quedan no son números válidos. Revisa el código de país, o empiézalas con +.",
+  "This number isn't on the list": "Este número no está en la lista",
+  "Wrote a keyword": "Escribió una palabra clave",
+};

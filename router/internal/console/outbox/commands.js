@@ -1,0 +1,25 @@
+// Commands for many outbox items, which the outbox and the batches both offer.
+import {download, request} from "../lib/api.js";
+import {formatCount} from "../lib/format.js";
+import {t} from "../lib/i18n.js";
+import {confirm, toast} from "../lib/ui.js";
+
+/**
+ * cancelTag cancels a batch's queued items if the user confirms it, and then calls reload.
+ * @param {string} cliente @param {string} tag @param {() => unknown} reload
+ */
+export const cancelTag = (cliente, tag, reload) => confirm({
+  title: t("Cancel all messages with this tag?"), text: t("No queued message with the tag “{tag}” will be sent.", {tag}),
+  action: t("Cancel messages"), dismiss: t("Keep them"),
+  async run() {
+    const {canceled} = await request("DELETE", "outbox", {cliente, query: {tag}}).finally(reload);
+    toast(t("Messages canceled: {n}", {n: formatCount(canceled)}));
+  },
+});
+
+/** saveCSV downloads the items that match a filter. @param {string} cliente @param {Record<string, string>} filter */
+export async function saveCSV(cliente, filter) {
+  const url = URL.createObjectURL(await download("outbox", {cliente, query: {...filter, format: "csv"}}));
+  Object.assign(document.createElement("a"), {href: url, download: `${filter.tag || "outbox"}.csv`}).click();
+  setTimeout(() => URL.revokeObjectURL(url), 60_000); // the browser reads the file after the click has returned
+}
