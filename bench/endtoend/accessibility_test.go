@@ -87,6 +87,22 @@ var accessibleViews = []accessibleView{
 	{name: "scheduling a text", fragment: "#/accounts/51/outbox", visible: "#schedule", act: func(b browser) {
 		b.run(chromedp.Click("#schedule"), chromedp.WaitVisible("dialog"))
 	}},
+	{name: "batches", fragment: "#/accounts/51/batches", visible: ".batch-errors", prepare: prepareBatch},
+	{name: "changing a batch's expiry", fragment: "#/accounts/51/batches", visible: ".batch", prepare: prepareBatch, act: func(b browser) {
+		b.chooseFromMenu(`*[@id="batches"]`, "Change expiry")
+		b.run(chromedp.WaitVisible("dialog"))
+	}},
+	{name: "failed items", fragment: "#/accounts/51/outbox?state=failed,expired", visible: "#outbox table", prepare: prepareBatch},
+	{name: "unsent messages in a chat", fragment: "#/accounts/51/inbox/5491199999999", visible: "#messages .queued", prepare: prepareBatch,
+		act: func(b browser) { b.run(chromedp.Click("#send-later"), chromedp.WaitVisible("#send-at")) }},
+	{name: "adding opt-outs", fragment: "#/accounts/51/optouts", visible: "#add-opt-outs", act: func(b browser) {
+		b.run(chromedp.Click("#add-opt-outs"), chromedp.SendKeys("dialog textarea", "5491100000077,x"), chromedp.Click("dialog [type=submit]"),
+			chromedp.WaitVisible("dialog [role=alert]"))
+	}},
+	{name: "opt-outs", fragment: "#/accounts/51/optouts", visible: "#add-opt-outs", act: func(b browser) {
+		b.run(chromedp.Click("#add-opt-outs"), chromedp.SendKeys("dialog textarea", "5491100000078"), chromedp.Click("dialog [type=submit]"),
+			chromedp.WaitVisible("#opt-outs table"), chromedp.WaitNotPresent("dialog"))
+	}},
 	{name: "webhooks", fragment: "#/accounts/51/webhooks", visible: ".webhooks-failed", prepare: prepareDeadLetter},
 	{name: "failed events", fragment: "#/accounts/51/webhooks", visible: ".webhooks-failed", prepare: prepareDeadLetter,
 		act: func(b browser) {

@@ -1,6 +1,7 @@
 package endtoend_test
 
 import (
+	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -223,6 +224,41 @@ func TestOptOutsCanBeEditedWhileTheAccountIsStopped(t *testing.T) {
 		out, in := f.eventsSoFar("contact.opted_out"), f.eventsSoFar("contact.opted_in")
 		if len(out) != 2 || len(in) != 1 || !in[0].has(map[string]string{"phone": ben, "source": "api", "keyword": "<nil>"}) {
 			t.Errorf("got the events %v and %v, want one for each change", out, in)
+		}
+	})
+}
+
+func TestOptOutsCanBeImported(t *testing.T) {
+	t.Parallel()
+	onBothDatabases(t, func(t *testing.T, f *outboxFixture) {
+		ben := f.addPhone("Ben")
+		f.wantError("GET", "/opt-outs/"+ben, nil, http.StatusNotFound, "OPT_OUT_NOT_FOUND")
+
+		numbers := []string{ben[3:], "+" + ben, "12", "120363000000000001@g.us"}
+		want := []string{"added", "already_listed", "invalid", "invalid"}
+		for len(numbers) < 450 || testbin.All() && len(numbers) < 10_000 {
+			numbers = append(numbers, fmt.Sprint("+", 5491133300000+len(numbers)))
+			want = append(want, "added")
+		}
+		var response struct {
+			Results []struct{ Input, Result string }
+		}
+		f.call("POST", "/opt-outs", object{"numbers": numbers, "default_country": "AR"}, http.StatusOK, &response)
+		for i, number := range numbers {
+			if got := response.Results[i]; got.Input != number || got.Result != want[i] {
+				t.Fatalf("%s: got %+v, want %s", number, got, want[i])
+			}
+		}
+
+		f.wantError("POST", "/send", textTo(ben, "offer"), http.StatusForbidden, "RECIPIENT_OPTED_OUT")
+		f.waitBody(f.c, "/opt-outs/"+ben, `"source":"api"`)
+		if again := f.call("POST", "/opt-outs", object{"numbers": numbers[4:9]}, http.StatusOK, nil); strings.Contains(again, "added") {
+			t.Errorf("a repeated import returned %s", again)
+		}
+		last := numbers[len(numbers)-1][1:]
+		f.waitEvent(f.c, func(e *envelope) bool { return e.Event == "contact.opted_out" && e.Payload["phone"] == last })
+		if n := f.countRows("opt_outs"); n != len(numbers)-3 {
+			t.Errorf("got %d entries, want %d", n, len(numbers)-3)
 		}
 	})
 }

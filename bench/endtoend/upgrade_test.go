@@ -77,6 +77,10 @@ func TestUpgradeFromPreviousRelease(t *testing.T) {
 		t.Parallel()
 		enqueueForOldOwner(t, previous, current)
 	})
+	t.Run("a pause needs a new owner", func(t *testing.T) {
+		t.Parallel()
+		pauseAtOldOwner(t, previous, current)
+	})
 	t.Run("the type auto works with an old owner", func(t *testing.T) {
 		t.Parallel()
 		chooseTypeForOldOwner(t, previous, current)
@@ -119,6 +123,10 @@ func TestUpgradeFromPreviousRelease(t *testing.T) {
 		t.Run("origins, replies and invitations on "+store, func(t *testing.T) {
 			t.Parallel()
 			rollBackWithOrigins(t, store, previous, current)
+		})
+		t.Run("batches on "+store, func(t *testing.T) {
+			t.Parallel()
+			rollBackWithBatches(t, store, previous, current)
 		})
 		t.Run("search and keywords on "+store, func(t *testing.T) {
 			t.Parallel()

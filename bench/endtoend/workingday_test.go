@@ -45,7 +45,11 @@ type customer struct {
 
 	lastSend   keyedRequest // the latest successful POST /send
 	lastResult []byte
+
+	offers []offer // the items of their paused batch
 }
+
+type offer struct{ id, text string }
 
 // TestWorkingDay interleaves what customers, the phone's owner and callers do, in an order that the seed determines. After each step, the
 // customer's phone and GET /chats must match the model. A feature joins the test with a row in dayActions.

@@ -32,6 +32,8 @@ var dayActions = []dayAction{
 	{"a caller adds the customer to the group", 12, (*workingDay).addToGroup},
 	{"reminders are queued", 9, func(d *workingDay, c *customer) { d.remind(c, func() {}) }},
 	{"reminders are queued, and the node is killed", 2, func(d *workingDay, c *customer) { d.remind(c, d.crash) }},
+	{"an offer joins a paused batch", 8, (*workingDay).queueOffer},
+	{"the paused batch is resumed", 6, (*workingDay).resumeOffers},
 	{"the node restarts", 1, func(d *workingDay, _ *customer) { d.restartAs(currentProgram(d.t)) }},
 }
 
@@ -146,6 +148,46 @@ func (d *workingDay) remind(c *customer, meanwhile func()) {
 	d.waitItem(second.ID, "sent")
 	c.gets(texts[0])
 	c.gets(texts[1])
+}
+
+// queueOffer adds an item to the customer's own batch, which stays paused through the following steps.
+func (d *workingDay) queueOffer(c *customer) {
+	if c.optedOut {
+		return
+	}
+	if len(c.offers) == 0 {
+		d.closeHours()
+		defer d.openHours()
+	}
+
+	text := d.text("offer")
+	c.offers = append(c.offers, offer{d.enqueue(textTo(c.number, text, object{"tag": c.number})).ID, text})
+	if len(c.offers) == 1 {
+		d.changeBatch(c.number, object{"paused": true})
+	}
+}
+
+// resumeOffers applies the rules as they are now, not as they were when the offers were queued.
+func (d *workingDay) resumeOffers(c *customer) {
+	if len(c.offers) == 0 {
+		return
+	}
+	d.changeBatch(c.number, object{"paused": false})
+
+	switch code := d.reach(c); code {
+	case "NEW_CHAT_LIMIT":
+		d.waitItem(c.offers[0].id, "queued new_chat_limit")
+		d.changeBatch(c.number, object{"paused": true})
+		return
+	case "":
+		for _, o := range c.offers {
+			d.waitItem(o.id, "sent")
+			c.gets(o.text)
+		}
+	default:
+		d.waitItem(c.offers[len(c.offers)-1].id, "failed "+code)
+	}
+	c.offers = nil
 }
 
 func (d *workingDay) crash() {

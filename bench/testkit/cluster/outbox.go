@@ -29,6 +29,9 @@ type OutboxItem struct {
 	WaitingFor         string    `json:"waiting_for"`
 	MessageID          string    `json:"message_id"`
 	Error              *struct{ Code, Message string }
+	Content            *struct{ Type, Text, Caption, Filename string }
+	AckName            string `json:"ack_name"`
+	Warning            string
 }
 
 // Enqueue adds a text to the outbox without retrying.
