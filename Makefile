@@ -92,6 +92,7 @@ check-typescript:
 	deploy/install.sh npm
 	cd bench/interop/clients/typescript && npm ci --loglevel=error && npm run --silent build
 	cd bench/interop/mcp/js && npm ci --loglevel=error && npm run --silent build
+	cd router/docs/bot && npm ci --loglevel=error && npm run --silent check
 	cd router/internal/console && npm ci --loglevel=error && npm run --silent check
 
 # Checks the n8n node with n8n's linter, tsc in strict mode and its unit tests. Needs Node.js 20 and npm.

@@ -71,6 +71,8 @@ var chatProbes = map[string]chatProbe{
 	"DELETE /messages/{id}/star":     {request: "/messages/SAME/star?chat=CHAT"},
 	"POST /chats/{chat}/read":        {request: "/chats/CHAT/read"},
 	"POST /chats/{chat}/typing":      {request: `/chats/CHAT/typing {"state":"typing"}`},
+	"PUT /chats/{chat}/bot-pause":    {request: `/chats/CHAT/bot-pause {"minutes":5}`},
+	"DELETE /chats/{chat}/bot-pause": {request: "/chats/CHAT/bot-pause"},
 	"GET /contacts/{number}":         {request: "/contacts/CHAT"},
 	"GET /contacts/{number}/about":   {request: "/contacts/CHAT/about"},
 	"GET /contacts/{number}/picture": {request: "/contacts/CHAT/picture"},

@@ -1907,6 +1907,71 @@ paths:
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+  /chats/{chat}/bot-pause:
+    put:
+      operationId: pauseBot
+      tags: [chats]
+      summary: Pause the bot in a chat
+      description: |-
+        Hands a chat to a person. Webhooks with `unless_bot_paused` skip its messages, and sends with that field get 409 `BOT_PAUSED`. The
+        request replaces any earlier pause. The account doesn't have to be connected.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: chat
+          in: path
+          description: A phone number with its country code, or a JID.
+          required: true
+          schema: {$ref: "#/components/schemas/ChatAddress"}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: "#/components/schemas/BotPauseRequest"}, example: {minutes: 60}}}
+      responses:
+        "200":
+          description: The bot is paused.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/BotPause"}
+              example: {bot_paused_until: "2026-12-26T19:30:00.000Z"}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+    delete:
+      operationId: resumeBot
+      tags: [chats]
+      summary: Hand a chat back to the bot
+      description: |-
+        Ends the chat's pause. The account doesn't have to be connected. This request is safe to repeat.
+
+        Required scope: `send`.
+      parameters:
+        - {$ref: "#/components/parameters/AccountHeader"}
+        - name: chat
+          in: path
+          description: A phone number with its country code, or a JID.
+          required: true
+          schema: {$ref: "#/components/schemas/ChatAddress"}
+      responses:
+        "204": {description: The bot isn't paused in the chat.}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "429": {$ref: "#/components/responses/RateLimited"}
+        "500": {$ref: "#/components/responses/InternalError"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
   /contacts/{number}:
     get:
       operationId: getContact
@@ -6396,6 +6461,9 @@ components:
         reply_after_opt_out:
           type: boolean
           description: Whether a reply with `by_person` may go to someone who has written again since opting out.
+        pause_bot_minutes:
+          type: integer
+          description: How long a message from the phone, or with `by_person`, pauses the bot in its private chat. With `0`, no message does.
     AccountState:
       type: string
       description: An account's connection state. Only `READY` can send messages.
@@ -6509,6 +6577,34 @@ components:
       description: >-
         Whether a person wrote the message. Its `origin` is then `person`, unless it has `send_at`. In the outbox, a person's reply to a
         private message of the last 24 hours goes first and ignores the sending hours, unless it has `send_at` or `tag`.
+    Markdown:
+      type: [boolean, "null"]
+      description: Whether to convert the text or the captions from Markdown to WhatsApp's formatting.
+    UnlessBotPaused:
+      type: [boolean, "null"]
+      description: Whether to reject the message with 409 `BOT_PAUSED` if the bot is paused in the chat. Only for `POST /send`.
+    BotPauseRequest:
+      type: object
+      additionalProperties: false
+      required: [minutes]
+      properties: {minutes: {type: integer, minimum: 1, maximum: 43200}}
+    BotPause:
+      type: object
+      required: [bot_paused_until]
+      properties: {bot_paused_until: {type: string, format: date-time}}
+    WebhookBurst:
+      type: [object, "null"]
+      description: >-
+        Joins the messages that a person writes in quick succession. The webhook then gets `message.burst` in place of `message`. `null`
+        turns this off. It requires the format `event`.
+      additionalProperties: false
+      properties:
+        quiet_seconds: {type: integer, description: The silence that ends a burst. The default is 3., minimum: 1, maximum: 300}
+        max_seconds:
+          type: integer
+          description: The longest that a burst lasts, at least `quiet_seconds`. The default is 20.
+          minimum: 1
+          maximum: 300
     CallbackData:
       type: [string, "null"]
       description: Your own reference. It is repeated in the message's `message.sent` and `message.ack` events.
@@ -6529,6 +6625,7 @@ components:
           type: string
           description: Present only if the last message belongs to a number that the account was linked to before. That number, in digits.
         last_message: {$ref: "#/components/schemas/ChatMessage"}
+        bot_paused_until: {type: [string, "null"], format: date-time, description: "When the bot's pause ends, or `null` if there is none."}
         unread:
           type: integer
           description: >-
@@ -6548,6 +6645,7 @@ components:
         unread: {type: boolean, description: Whether the chat is marked as unread. Unread messages don't set this.}
         disappearing_seconds: {type: integer, description: The timer for disappearing messages. `0` means off or unknown.}
         labels: {type: array, items: {$ref: "#/components/schemas/Label"}}
+        bot_paused_until: {type: [string, "null"], format: date-time, description: "When the bot's pause ends, or `null` if there is none."}
     UpdateChatRequest:
       type: object
       additionalProperties: false
@@ -6733,6 +6831,7 @@ components:
         timestamp: {type: string, format: date-time, description: When the message was sent.}
         offline: {type: boolean, description: Whether the message arrived late because the account was offline.}
         history: {type: boolean, description: "`true` if the message was imported from the phone's chat history, at linking or on request."}
+        bot_paused_until: {type: string, format: date-time, description: "The end of the pause, if this arrived while the bot was paused."}
         history_ack: {type: integer, description: "The `ack` of the account's message when it was imported, if it had been delivered."}
         broadcast: {type: boolean, description: "`true` if the phone sent it to a broadcast list. Each recipient's copy has the same `id`."}
         source:
@@ -7339,6 +7438,8 @@ components:
         timeout_seconds: {$ref: "#/components/schemas/WebhookTimeout"}
         max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
         user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
+        burst: {$ref: "#/components/schemas/WebhookBurst"}
+        unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
         enabled: {type: [boolean, "null"]}
         paused: {type: [boolean, "null"]}
         from:
@@ -8232,6 +8333,8 @@ components:
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        markdown: {$ref: "#/components/schemas/Markdown"}
+        unless_bot_paused: {$ref: "#/components/schemas/UnlessBotPaused"}
         default_country: {$ref: "#/components/schemas/DefaultCountry"}
     SendContactsRequest:
       type: object
@@ -8259,6 +8362,8 @@ components:
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        markdown: {$ref: "#/components/schemas/Markdown"}
+        unless_bot_paused: {$ref: "#/components/schemas/UnlessBotPaused"}
         default_country: {$ref: "#/components/schemas/DefaultCountry"}
     SendFileForm:
       type: object
@@ -8320,6 +8425,8 @@ components:
           enum: [0, 86400, 604800, 7776000]
         callback_data: {type: string, maxLength: 512}
         by_person: {type: boolean, description: Whether a person wrote the message.}
+        markdown: {type: boolean, description: Whether to convert captions from Markdown.}
+        unless_bot_paused: {type: boolean, description: "Whether to reject the message if the bot is paused. Only for `POST /send`."}
         default_country: {$ref: "#/components/schemas/DefaultCountry"}
         choices: {$ref: "#/components/schemas/Choices"}
     SendFileRequest:
@@ -8366,6 +8473,8 @@ components:
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        markdown: {$ref: "#/components/schemas/Markdown"}
+        unless_bot_paused: {$ref: "#/components/schemas/UnlessBotPaused"}
         default_country: {$ref: "#/components/schemas/DefaultCountry"}
         choices: &fileChoices {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
       if: {properties: {type: {enum: [video_note, sticker, audio, voice]}}}
@@ -8424,6 +8533,8 @@ components:
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        markdown: {$ref: "#/components/schemas/Markdown"}
+        unless_bot_paused: {$ref: "#/components/schemas/UnlessBotPaused"}
         default_country: {$ref: "#/components/schemas/DefaultCountry"}
     SendPollRequest:
       type: object
@@ -8447,6 +8558,8 @@ components:
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        markdown: {$ref: "#/components/schemas/Markdown"}
+        unless_bot_paused: {$ref: "#/components/schemas/UnlessBotPaused"}
         default_country: {$ref: "#/components/schemas/DefaultCountry"}
     SendRequest:
       description: A message to send. `type` selects the kind of message, and defaults to `text`.
@@ -8511,6 +8624,8 @@ components:
           enum: [0, 86400, 604800, 7776000, null]
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        markdown: {$ref: "#/components/schemas/Markdown"}
+        unless_bot_paused: {$ref: "#/components/schemas/UnlessBotPaused"}
         default_country: {$ref: "#/components/schemas/DefaultCountry"}
         choices: {anyOf: [{$ref: "#/components/schemas/Choices"}, {type: "null"}]}
     # The requests of POST /outbox. allOf can't extend a schema that rejects unknown fields, so these repeat its fields as YAML aliases.
@@ -8557,6 +8672,8 @@ components:
         expires_in_seconds: *expiresInSeconds
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        markdown: {$ref: "#/components/schemas/Markdown"}
+        unless_bot_paused: {$ref: "#/components/schemas/UnlessBotPaused"}
         default_country: {$ref: "#/components/schemas/DefaultCountry"}
         send_at: *sendAt
         expires_at: *expiresAt
@@ -8576,6 +8693,8 @@ components:
         expires_in_seconds: *expiresInSeconds
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        markdown: {$ref: "#/components/schemas/Markdown"}
+        unless_bot_paused: {$ref: "#/components/schemas/UnlessBotPaused"}
         default_country: {$ref: "#/components/schemas/DefaultCountry"}
         send_at: *sendAt
         expires_at: *expiresAt
@@ -8606,6 +8725,8 @@ components:
         expires_in_seconds: *formExpiresInSeconds
         callback_data: {type: string, maxLength: 512}
         by_person: {type: boolean, description: Whether a person wrote the message.}
+        markdown: {type: boolean, description: Whether to convert captions from Markdown.}
+        unless_bot_paused: {type: boolean, description: "Whether to reject the message if the bot is paused. Only for `POST /send`."}
         default_country: {$ref: "#/components/schemas/DefaultCountry"}
         choices: {$ref: "#/components/schemas/Choices"}
         send_at: {type: string, format: date-time, description: As in `OutboxTextRequest`.}
@@ -8631,6 +8752,8 @@ components:
         expires_in_seconds: *expiresInSeconds
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        markdown: {$ref: "#/components/schemas/Markdown"}
+        unless_bot_paused: {$ref: "#/components/schemas/UnlessBotPaused"}
         default_country: {$ref: "#/components/schemas/DefaultCountry"}
         choices: *fileChoices
         send_at: *sendAt
@@ -8657,6 +8780,8 @@ components:
         expires_in_seconds: *expiresInSeconds
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        markdown: {$ref: "#/components/schemas/Markdown"}
+        unless_bot_paused: {$ref: "#/components/schemas/UnlessBotPaused"}
         default_country: {$ref: "#/components/schemas/DefaultCountry"}
         send_at: *sendAt
         expires_at: *expiresAt
@@ -8676,6 +8801,8 @@ components:
         expires_in_seconds: *expiresInSeconds
         callback_data: {$ref: "#/components/schemas/CallbackData"}
         by_person: {$ref: "#/components/schemas/ByPerson"}
+        markdown: {$ref: "#/components/schemas/Markdown"}
+        unless_bot_paused: {$ref: "#/components/schemas/UnlessBotPaused"}
         default_country: {$ref: "#/components/schemas/DefaultCountry"}
         send_at: *sendAt
         expires_at: *expiresAt
@@ -8693,7 +8820,13 @@ components:
       type: object
       additionalProperties: false
       required: [state]
-      properties: {state: {type: string, enum: [typing, recording, paused]}}
+      properties:
+        state: {type: string, enum: [typing, recording, paused]}
+        seconds:
+          type: integer
+          description: How long the node renews the indicator, unless the account writes in the chat first. Not with `paused`.
+          minimum: 0
+          maximum: 120
     Subgroup:
       type: object
       required: [id, subject, size, is_announcement_group]
@@ -8802,6 +8935,11 @@ components:
         reply_after_opt_out:
           type: [boolean, "null"]
           description: Whether a reply with `by_person` may go to someone who has written again since opting out.
+        pause_bot_minutes:
+          type: [integer, "null"]
+          description: How long a message from the phone, or with `by_person`, pauses the bot in its private chat. With `0`, no message does.
+          minimum: 0
+          maximum: 43200
     UpdateWebhookRequest:
       type: object
       additionalProperties: false
@@ -8834,6 +8972,8 @@ components:
         timeout_seconds: {$ref: "#/components/schemas/WebhookTimeout"}
         max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
         user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
+        burst: {$ref: "#/components/schemas/WebhookBurst"}
+        unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
         enabled: {type: [boolean, "null"]}
         paused: {type: [boolean, "null"]}
     UserIDInFrom:
@@ -8883,6 +9023,8 @@ components:
         timeout_seconds: {$ref: "#/components/schemas/WebhookTimeout"}
         max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
         user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
+        burst: {$ref: "#/components/schemas/WebhookBurst"}
+        unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
         enabled: {type: boolean}
         paused: {type: boolean}
         reason: {type: [string, "null"], description: Why the webhook was disabled automatically.}
@@ -9087,6 +9229,52 @@ components:
             media: null
             timestamp: "2026-12-26T11:45:39.000Z"
             offline: false
+    MessageBurstEvent:
+      description: >-
+        A person has written one or more messages in quick succession. Only a webhook with `burst` receives the event, in place of
+        `message`. Its `sequence` is that of the first message.
+      allOf:
+        - {$ref: "#/components/schemas/EventEnvelope"}
+        - type: object
+          required: [event, payload]
+          properties:
+            event: {type: string, const: message.burst}
+            payload: {$ref: "#/components/schemas/MessageBurstPayload"}
+      examples:
+        - id: "evt_7hq1s2qe2zm2st1511qqrsj7v4"
+          event: "message.burst"
+          timestamp: "2026-12-26T11:45:39.000Z"
+          cliente_id: 51
+          sequence: 3
+          node: "node1"
+          epoch: "1.15"
+          metadata: {}
+          payload:
+            chat: "5491100000001@s.whatsapp.net"
+            from: "5491100000001@s.whatsapp.net"
+            phone: "5491100000001"
+            lid: "585720288172606@lid"
+            name: "Ana"
+            is_group: false
+            text: "Is my order ready?"
+            messages:
+              - id: "3AF3D3AFB5CFA1D122CF"
+                chat: "5491100000001@s.whatsapp.net"
+                from: "5491100000001@s.whatsapp.net"
+                from_me: false
+                account_phone: "5491100000051"
+                phone: "5491100000001"
+                lid: "585720288172606@lid"
+                name: "Ana"
+                is_group: false
+                type: "text"
+                text: "Is my order ready?"
+                caption: null
+                reply_to: null
+                mentions: []
+                media: null
+                timestamp: "2026-12-26T11:45:39.000Z"
+                offline: false
     MessageSentEvent:
       description: >-
         The account sent a message, through the API or from its phone. For a request to the API, this event is recorded before WhatsApp
@@ -10161,6 +10349,7 @@ components:
         timestamp: {type: string, format: date-time, description: When the message was sent.}
         offline: {type: boolean, description: Whether the message arrived late because the account was offline.}
         history: {type: boolean, description: "`true` if the message was imported from the phone's chat history, at linking or on request."}
+        bot_paused_until: {type: string, format: date-time, description: "The end of the pause, if this arrived while the bot was paused."}
         history_ack: {type: integer, description: "The `ack` of the account's message when it was imported, if it had been delivered."}
         broadcast: {type: boolean, description: "`true` if the phone sent it to a broadcast list. Each recipient's copy has the same `id`."}
         source:
@@ -10734,6 +10923,22 @@ components:
         phone: {type: [string, "null"], description: "The person's number, or `null` if it is hidden."}
         lid: {type: [string, "null"], description: "The person's LID, or `null` if it is unknown."}
         name: {type: [string, "null"], description: "The name in the address book, or `null` if it was removed."}
+    MessageBurstPayload:
+      description: The messages of a burst.
+      type: object
+      required: [chat, from, phone, lid, name, is_group, text, messages]
+      properties:
+        chat: {type: string, description: "The address to pass as `to` in `POST /send`."}
+        from: {type: string, description: The sender's JID.}
+        phone: {type: [string, "null"], description: "The sender's number, in digits, or `null` if it is hidden."}
+        lid: {type: [string, "null"], description: "The sender's LID, or `null` if it is unknown."}
+        name: {type: [string, "null"], description: "The sender's profile name, which the sender chooses."}
+        is_group: {type: boolean, description: Whether the chat is a group.}
+        text: {type: string, description: "The texts and captions, one per line. It is empty if there are none."}
+        messages:
+          type: array
+          description: "The payloads of the `message` events, oldest first: at least 1 and at most 50."
+          items: {$ref: "#/components/schemas/IncomingMessagePayload"}
     WebhookTestPayload: {description: An empty object., type: object}
     QuotedMessage:
       description: A message that another one refers to.

@@ -10,7 +10,7 @@ import (
 )
 
 func (r *Router) outboxConfig() outbox.Config {
-	return outbox.Config{FileGuard: r.cfg.FileGuard, CanSend: r.canSendOutbox, Missing: r.missingAbilities, Stores: func() outbox.Stores {
+	return outbox.Config{FileGuard: r.cfg.FileGuard, CanSend: r.canSendOutbox, Stores: func() outbox.Stores {
 		s := r.cfg.Stores()
 		return outbox.Stores{Outbox: s.Outbox, Addresses: s.Addresses, OptOuts: s.OptOuts, Settings: s.Settings, Reports: s.Batches}
 	}}

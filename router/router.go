@@ -109,6 +109,7 @@ type Stores struct {
 
 	Outbox    outbox.Store
 	OptOuts   api.OptOutStore
+	BotPauses api.BotPauseStore
 	Addresses outbox.AddressStore
 	Batches   outbox.Reports
 

@@ -20,6 +20,7 @@ var reachNoOne = map[string][]string{
 		"POST /{id}/subscribed_apps", "DELETE /{id}/subscribed_apps", "POST /{id}", "POST /{id}/media",
 		"DELETE /{id}", "PUT /opt-outs/{number}", "DELETE /opt-outs/{number}", "DELETE /outbox/{id}", "DELETE /outbox",
 		"DELETE /contacts/{number}/data", "PATCH /session/settings", "POST /opt-outs", "PATCH /batches/{tag...}",
+		"PUT /chats/{chat}/bot-pause", "DELETE /chats/{chat}/bot-pause",
 	},
 	"the account's connection": {
 		"POST /api/session-manager/sessions/{name}/qr", "POST /session/link", "DELETE /session/link", "POST /link/pairing-code",

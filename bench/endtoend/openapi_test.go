@@ -245,6 +245,8 @@ func (f *fixture) requestMessageRoutes(n *cluster.Node, c ownership.Cliente) {
 	f.mustDo(n, "POST", "/messages/"+received+"/reaction", c, object{"chat": f.ana, "emoji": "👍"}, 200, nil)
 	f.mustDo(n, "POST", "/chats/"+f.ana+"/read", c, object{"message_ids": []string{received}}, 204, nil)
 	f.mustDo(n, "POST", "/chats/"+f.ana+"/typing", c, object{"state": "typing"}, 204, nil)
+	f.mustDo(n, "PUT", "/chats/"+f.ana+"/bot-pause", c, object{"minutes": 5}, 200, nil)
+	f.mustDo(n, "DELETE", "/chats/"+f.ana+"/bot-pause", c, nil, 204, nil)
 	f.mustDo(n, "POST", "/messages/"+received+"/forward", c, object{"to": f.ana, "chat": f.ana}, 200, nil)
 	f.mustDo(n, "POST", "/messages/"+received+"/pin", c, object{"chat": f.ana, "seconds": 86400}, 200, nil)
 	f.mustDo(n, "DELETE", "/messages/"+received+"/pin?chat="+f.ana, c, nil, 200, nil)

@@ -81,6 +81,10 @@ func TestUpgradeFromPreviousRelease(t *testing.T) {
 		t.Parallel()
 		pauseAtOldOwner(t, previous, current)
 	})
+	t.Run("bots need a new owner", func(t *testing.T) {
+		t.Parallel()
+		useBotAtOldOwner(t, previous, current)
+	})
 	t.Run("the type auto works with an old owner", func(t *testing.T) {
 		t.Parallel()
 		chooseTypeForOldOwner(t, previous, current)
@@ -127,6 +131,10 @@ func TestUpgradeFromPreviousRelease(t *testing.T) {
 		t.Run("batches on "+store, func(t *testing.T) {
 			t.Parallel()
 			rollBackWithBatches(t, store, previous, current)
+		})
+		t.Run("bots on "+store, func(t *testing.T) {
+			t.Parallel()
+			rollBackWithBots(t, store, previous, current)
 		})
 		t.Run("search and keywords on "+store, func(t *testing.T) {
 			t.Parallel()

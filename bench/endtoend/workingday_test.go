@@ -24,6 +24,7 @@ const (
 type workingDay struct {
 	*outboxFixture
 	group string
+	bot   *burstRecorder
 
 	step      int
 	customers []*customer
@@ -37,6 +38,7 @@ type customer struct {
 	optedOut bool
 	isKnown  bool // they have written, or have been counted as a new chat
 	isMember bool
+	isPaused bool // a person has taken over from the bot
 
 	shown     []string // the texts on their phone
 	last      string   // the text of the chat's last message
@@ -45,6 +47,8 @@ type customer struct {
 
 	lastSend   keyedRequest // the latest successful POST /send
 	lastResult []byte
+
+	forBot []string // their texts that were written while the bot wasn't paused
 
 	offers []offer // the items of their paused batch
 }
@@ -79,6 +83,7 @@ func startWorkingDay(t *testing.T, store string) *workingDay {
 		"send_pace_ms": 20, "outbox_pace_ms": 20, "new_chats_per_day": dayNewChats,
 		"opt_out_keywords": []string{"stop"}, "opt_in_keywords": []string{"start"}, "opt_out_reply": dayGoodbye,
 	})
+	d.bot = d.addBotWebhook(1)
 	return d
 }
 
@@ -105,6 +110,7 @@ func (d *workingDay) run(random *rand.Rand) {
 
 	for _, c := range d.customers {
 		d.check(c)
+		d.bot.wantTexts(c.number, c.forBot...)
 	}
 	d.wantNoViolations(0)
 }
@@ -112,19 +118,25 @@ func (d *workingDay) run(random *rand.Rand) {
 // text returns a text that no other step uses.
 func (d *workingDay) text(kind string) string { return fmt.Sprint(kind, "-", d.step) }
 
-// reach applies the sending rules to the model. It returns the code with which they reject a request to reach a customer, or "".
-func (d *workingDay) reach(c *customer) string {
+// wouldReach returns the code with which the sending rules reject a request to reach a customer, or "".
+func (d *workingDay) wouldReach(c *customer) string {
 	switch {
 	case c.optedOut:
 		return "RECIPIENT_OPTED_OUT"
-	case c.isKnown:
-		return ""
-	case d.newChats == dayNewChats:
+	case !c.isKnown && d.newChats == dayNewChats:
 		return "NEW_CHAT_LIMIT"
 	}
-	d.newChats++
-	c.isKnown = true
 	return ""
+}
+
+// reach is like wouldReach, and counts a new chat in the model.
+func (d *workingDay) reach(c *customer) string {
+	code := d.wouldReach(c)
+	if code == "" && !c.isKnown {
+		d.newChats++
+		c.isKnown = true
+	}
+	return code
 }
 
 // gets records a message from the account.

@@ -26,6 +26,9 @@ var dayActions = []dayAction{
 	{"the owner writes on the phone", 5, (*workingDay).ownerWrites},
 	{"the owner reads on the phone", 4, (*workingDay).ownerReads},
 	{"a bot sends", 18, func(d *workingDay, c *customer) { d.sendDirectly(c, nil) }},
+	{"a bot replies unless it is paused", 8, (*workingDay).botReplies},
+	{"an agent takes over from the bot", 3, (*workingDay).pauseBot},
+	{"the chat is handed back to the bot", 4, (*workingDay).resumeBot},
 	{"an agent sends", 6, func(d *workingDay, c *customer) { d.sendDirectly(c, object{"by_person": true}) }},
 	{"a caller repeats a send", 6, (*workingDay).repeatSend},
 	{"a caller marks the chat as read", 14, (*workingDay).markRead},
@@ -42,6 +45,29 @@ func (d *workingDay) customerWrites(c *customer, text string) {
 	c.isKnown = true
 	c.last = text
 	c.unread++
+	if !c.isPaused {
+		c.forBot = append(c.forBot, text)
+	}
+}
+
+func (d *workingDay) botReplies(c *customer) {
+	if c.isPaused && d.wouldReach(c) == "" {
+		d.wantError("POST", "/send", textTo(c.number, d.text("answer"), asBot()), http.StatusConflict, "BOT_PAUSED")
+	} else {
+		d.sendDirectly(c, asBot())
+	}
+}
+
+// pauseBot first waits for the customer's bursts, because the pause would drop a waiting one.
+func (d *workingDay) pauseBot(c *customer) {
+	d.bot.wantTexts(c.number, c.forBot...)
+	d.call("PUT", "/chats/"+c.number+"/bot-pause", object{"minutes": 60}, http.StatusOK, nil)
+	c.isPaused = true
+}
+
+func (d *workingDay) resumeBot(c *customer) {
+	d.call("DELETE", "/chats/"+c.number+"/bot-pause", nil, http.StatusNoContent, nil)
+	c.isPaused = false
 }
 
 func (d *workingDay) optOut(c *customer) {
@@ -58,7 +84,7 @@ func (d *workingDay) optIn(c *customer) {
 }
 
 func (d *workingDay) ownerWrites(c *customer) {
-	d.receive(d.c, cluster.NumberOf(d.c), phone.SendRequest{To: c.number, Text: d.text("owner")})
+	d.writeOnPhone(c.number, d.text("owner"))
 	c.gets(d.text("owner"))
 	c.unread = 0
 	c.noReceipt = nil // the phone sends them

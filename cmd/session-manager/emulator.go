@@ -196,6 +196,7 @@ func (e *emulator) attach(o *app.Options, out io.Writer) {
 		scheme = "https://"
 	}
 	o.Ready = func(a app.Addresses) {
+		a.Emulator = e.address
 		ready(a)
 		fmt.Fprint(out, emulatorInstructions(invocation(), scheme+dialAddress(a.Public), "http://"+e.address, needsKey))
 	}

@@ -33,7 +33,7 @@ var layers = [][]string{
 	{"node/store/seal"},
 	{"node/store/fence"},
 	{"node/store/contacts", "node/store/settings"},
-	{"node/store/chatindex"},
+	{"node/store/chatindex", "node/store/botpauses"},
 	{"node/store/searchindex"},
 	{"node/store/eventlog", "node/store/newchats", "node/store/optouts", "node/store/outbox", "node/store/stories"},
 	{"node/store/device", "node/store/usage"},
@@ -47,7 +47,7 @@ var layers = [][]string{
 	{"node/session/webversion", "node/session/internal/lifecycle", "node/session/internal/lookup", "node/session/internal/groupchat"},
 	{"node/session/internal/addr", "node/session/internal/metrics"},
 	{"node/session/internal/conn"},
-	{"node/session/internal/chatlimit", "node/session/internal/resolve", "node/session/internal/media"},
+	{"node/session/internal/chatlimit", "node/session/internal/resolve", "node/session/internal/media", "node/session/internal/botpause"},
 	{"node/session/internal/appsync", "node/session/internal/newchat", "node/session/internal/optout", "node/session/internal/keyed"},
 	{"node/session/internal/send", "node/session/internal/contacts"},
 	{"node/session/internal/chatstate", "node/session/internal/channels", "node/session/internal/groups", "node/session/internal/receive"},
@@ -66,7 +66,7 @@ var layers = [][]string{
 	{"node/cluster/reconcile"},
 
 	// HTTP and forwarding.
-	{"router/keys", "router/listener", "router/internal/console", "router/internal/jsonbody"},
+	{"router/keys", "router/listener", "router/internal/console", "router/internal/jsonbody", "router/internal/markdown"},
 	{"router/call", "router/internal/form", "router/internal/quota", "router/internal/sse"},
 	{"router/peer", "router/internal/accesslog", "router/internal/cloud", "router/internal/mcp", "router/internal/rest"},
 	{"router/api", "router/admin", "router/internal/edge", "router/internal/intake"},

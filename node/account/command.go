@@ -49,10 +49,12 @@ type (
 		Chat, Sender string
 		IDs          []string
 	}
-	// ShowTyping shows or clears the account's typing indicator in a chat.
+	// ShowTyping shows or clears the account's typing indicator in a chat. The indicator is renewed for Duration, or until the account's
+	// next message in the chat.
 	ShowTyping struct {
-		Chat  string
-		State Typing
+		Chat     string
+		State    Typing
+		Duration time.Duration
 	}
 	// CheckNumbers looks up phone numbers and sets Contacts to the results, in the same order. Country applies to
 	// numbers without a country code, and is two capital letters or empty. It fails with ErrInvalidCountry, a

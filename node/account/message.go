@@ -25,6 +25,9 @@ type Message struct {
 	// LinkPreview adds a preview to a text. It is not hashed, because earlier releases ignored it, and a retry must still match their hash.
 	LinkPreview *LinkPreview `json:"-"`
 
+	// UnlessBotPaused rejects the message if the bot is paused in its chat. It is not hashed, because it doesn't change the message.
+	UnlessBotPaused bool `json:"-"`
+
 	ReplyTo     *Reference     `json:"ReplyTo"`
 	Mentions    []string       `json:"Mentions"` // phone numbers, JIDs or MentionAll
 	Expires     *time.Duration `json:"Expires"`  // lifetime of a disappearing message; nil uses the chat's timer

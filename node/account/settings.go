@@ -34,8 +34,14 @@ type Settings struct {
 	// LinkPreviews adds a preview to a Cloud API text that has preview_url. Many clients set that field on every text.
 	LinkPreviews bool `json:"-"`
 
-	Rules      SendingRules `json:"-"`
-	HasOptOuts bool         `json:"-"` // the opt-out list may have entries; the store sets this field, and callers can't
+	// PauseBotMinutes is how long a bot stays paused in a private chat after a person has written there for the account.
+	PauseBotMinutes int `json:"-"`
+
+	Rules SendingRules `json:"-"`
+
+	// The store sets these fields, and callers can't.
+	HasOptOuts   bool `json:"-"` // the opt-out list may have entries
+	HasBotPauses bool `json:"-"` // the bot may be paused in some chat
 }
 
 // MaxWatched is the maximum number of presence subscriptions per account.
@@ -101,6 +107,9 @@ func (s *Settings) Check() error {
 	}
 	if s.SendPace < 0 || s.SendPace > int(MaxSendPace.Milliseconds()) {
 		return fmt.Errorf("%w: send_pace_ms must be between 0 and %d", ErrInvalidSetting, MaxSendPace.Milliseconds())
+	}
+	if s.PauseBotMinutes < 0 || s.PauseBotMinutes > MaxBotPauseMinutes {
+		return fmt.Errorf("%w: pause_bot_minutes must be between 0 and %d", ErrInvalidSetting, MaxBotPauseMinutes)
 	}
 	if err := s.Rules.check(); err != nil {
 		return err

@@ -48,6 +48,9 @@ type Webhook struct {
 	Waiting      int       `json:"-"` // undelivered events; an estimate above 10,000
 	Dead         int       `json:"-"` // dead letters, capped at 10,000
 
+	Burst           Burst `json:"-"`
+	UnlessBotPaused bool  `json:"-"` // skip what people write in chats where the bot is paused
+
 	// Damaged means that the stored configuration can't be read. The webhook is then disabled, and Reason has the cause.
 	Damaged bool `json:"-"`
 }
@@ -97,7 +100,17 @@ type DeadLetter struct {
 	// ended. They limit the retries of a marked dead letter.
 	Attempts     int
 	FirstAttempt time.Time
+
+	// A burst is stored under the Sequence of its first message, from the moment that message is read. EventID is then the burst's.
+	Members  Sequences // the messages of a burst; empty for any other event
+	ChatHash int64     // equal for the bursts of one chat
 }
+
+// IsBurst reports whether the dead letter stands for a burst.
+func (l *DeadLetter) IsBurst() bool { return l.Members != "" }
+
+// NeedsBots reports whether a node without the ability Bots would deliver the webhook's events wrongly.
+func (w *Webhook) NeedsBots() bool { return w.Burst.IsSet() || w.UnlessBotPaused }
 
 // IsGone reports whether the webhook is disabled because its endpoint returned 410 Gone, or because it is damaged.
 func (w Webhook) IsGone() bool { return !w.Enabled && w.Reason != "" }

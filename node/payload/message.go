@@ -39,6 +39,8 @@ type Message struct {
 	Broadcast  bool        `json:"broadcast,omitempty"`   // one recipient's copy of the account's message to a broadcast list
 	HistoryAck account.Ack `json:"history_ack,omitempty"` // the delivery status of the account's message when it was imported
 
+	BotPausedUntil string `json:"bot_paused_until,omitempty"` // for what a person wrote while the bot was paused in the chat
+
 	people People
 }
 

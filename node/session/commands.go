@@ -44,6 +44,7 @@ var handlers = handlersByType(
 	historyHandlers,
 	chatStateHandlers,
 	profileHandlers,
+	botHandlers,
 )
 
 var coreHandlers = []handler{
@@ -60,7 +61,7 @@ var coreHandlers = []handler{
 		return s.markRead(ctx, c)
 	}),
 	on(plain, func(ctx context.Context, s *Session, c *account.ShowTyping) error {
-		return s.sender.ShowTyping(ctx, c.Chat, c.State)
+		return s.sender.ShowTyping(ctx, c)
 	}),
 	on(plain, func(ctx context.Context, s *Session, c *account.CheckNumbers) (err error) {
 		c.Contacts, err = s.recipients.Check(ctx, c.Numbers, c.Country)

@@ -14,6 +14,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/session/internal/appsync"
+	"session-manager/node/session/internal/botpause"
 	"session-manager/node/session/internal/chatlimit"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/contacts"
@@ -43,6 +44,7 @@ type Session struct {
 	limits     *chatlimit.Tracker
 	newChats   *newchat.Gate
 	optOuts    *optout.List
+	botPauses  *botpause.List
 	recipients *resolve.Recipients
 	rosters    *resolve.Rosters
 	subjects   *resolve.Subjects
@@ -99,6 +101,7 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	s.recipients = resolve.NewRecipients(c, stores.Forms, e.numbers, s.limits.Pause)
 	s.newChats = newchat.NewGate(c, stores.NewChats, s.limits, s.recipients)
 	s.optOuts = optout.NewList(c, stores.OptOuts, stores.Events)
+	s.botPauses = botpause.NewList(c, stores.BotPauses)
 	s.subjects = resolve.NewSubjects(c, stores.Chats)
 	s.rosters = resolve.NewRosters(c, timers, s.subjects)
 	s.media = media.New(c, stores.Files, e.media)
@@ -106,7 +109,7 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	s.sender = send.New(c, send.Config{
 		Store: stores.Sends, Keyed: s.keyed, Ratchets: stores.Ratchets, Messages: stores.Messages, Fence: stores.Fence,
 		Recipients: s.recipients, Rosters: s.rosters, Timers: timers, Limits: s.limits, NewChats: s.newChats, OptOuts: s.optOuts,
-		Media: s.media, MinPause: e.cfg.SendPace, Storage: stores.Storage, Reads: stores.Chats, Subjects: s.subjects,
+		Media: s.media, MinPause: e.cfg.SendPace, Storage: stores.Storage, Reads: stores.Chats, Subjects: s.subjects, BotPauses: s.botPauses,
 	})
 	s.appSync = appsync.New(c, appsync.Config{
 		Store: stores.Collections, AddressBook: stores.AddressBook, Events: stores.Events, Report: s.reportChange, Shared: e.appSync,
@@ -123,6 +126,7 @@ func (e *Engine) newSession(hold *ownership.Hold, stores Store) *Session {
 	})
 	s.receiver = receive.New(c, receive.Config{
 		Store: stores.Incoming, Reads: stores.Chats, Timers: timers, Subjects: s.subjects, Media: s.media, OptOuts: s.optOuts, Sender: s.sender,
+		BotPauses: s.botPauses,
 	})
 	s.calls = receive.NewCalls(c, stores.Calls, s.sender)
 	s.requester = history.NewRequester(c, history.RequesterConfig{

@@ -8,6 +8,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/session/internal/appsync"
+	"session-manager/node/session/internal/botpause"
 	"session-manager/node/session/internal/chatlimit"
 	"session-manager/node/session/internal/contacts"
 	"session-manager/node/session/internal/groups"
@@ -34,6 +35,7 @@ type Store struct {
 	ChatLimits  chatlimit.Store
 	NewChats    newchat.Store
 	OptOuts     optout.Store
+	BotPauses   botpause.Store
 	Forms       resolve.FormStore
 	Timers      resolve.TimerStore
 	Files       media.Store

@@ -3,6 +3,7 @@ package store
 import (
 	"session-manager/node/ownership"
 	"session-manager/node/store/admin"
+	"session-manager/node/store/botpauses"
 	"session-manager/node/store/chatindex"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/device"
@@ -42,6 +43,8 @@ type Account struct {
 	NewChats *newchats.Counter
 	Stories  *stories.Recipients
 
+	BotPauses *botpauses.List
+
 	Purge *purge.Account
 
 	Reporter     *admin.Reporter
@@ -73,6 +76,7 @@ func (s *Store) Account(hold *ownership.Hold, listener eventlog.Listener) *Accou
 	})
 	a.Inbox, a.History, a.Collections = a.Container.Inbox(), a.Container.History(), a.Container.Collections()
 	a.OptOuts = optouts.NewList(guard, s.OptOuts, a.Settings)
+	a.BotPauses = botpauses.NewList(guard, s.BotPauses, a.Settings)
 	a.Purge = purge.NewAccount(guard, s.Eraser, purge.Parts{
 		Log: a.Log, Container: a.Container, Timers: a.Timers, Settings: a.Settings, Outbox: a.Outbox, OptOuts: a.OptOuts,
 	})

@@ -25,7 +25,7 @@ func TestDeadLetters(t *testing.T) {
 			for _, n := range sequences {
 				list = append(list, account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: n, EventID: fmt.Sprint("evt_", n), Reason: "no"})
 			}
-			if err := s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: list}); err != nil {
+			if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: list}, nil); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -70,7 +70,7 @@ func TestDeadLetters(t *testing.T) {
 		if got := sequences(marked, err); !slices.Equal(got, []int64{1, 3}) {
 			t.Errorf("marked: %v", got)
 		}
-		if err := s.Deliveries.DeleteDeadLetters(ctx, lettersByHold{a.Guard.Hold: marked}); err != nil {
+		if err := s.Deliveries.Save(ctx, nil, nil, lettersByHold{a.Guard.Hold: marked}); err != nil {
 			t.Error(err)
 		}
 		if got := sequences(s.Deliveries.DeadLetters(ctx, "wh_1", 0, 0, 9)); !slices.Equal(got, []int64{2}) {

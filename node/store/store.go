@@ -9,6 +9,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/store/admin"
+	"session-manager/node/store/botpauses"
 	"session-manager/node/store/chatindex"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
@@ -57,15 +58,16 @@ type Store struct {
 	Identity   *fence.IdentityStore
 	Probe      *fence.Probe
 
-	Contacts *contacts.Directory
-	Settings *settings.Store
-	Events   *eventlog.Store
-	Index    *chatindex.Index
-	Search   *searchindex.Index
-	Devices  *device.Store
-	OptOuts  *optouts.Store
-	Outbox   *outbox.Store
-	Links    *links.Store
+	Contacts  *contacts.Directory
+	Settings  *settings.Store
+	Events    *eventlog.Store
+	Index     *chatindex.Index
+	Search    *searchindex.Index
+	Devices   *device.Store
+	OptOuts   *optouts.Store
+	BotPauses *botpauses.Store
+	Outbox    *outbox.Store
+	Links     *links.Store
 
 	Eraser *purge.Eraser
 	Pruner *purge.Pruner
@@ -172,6 +174,7 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 	}
 	s.Events = eventlog.NewStore(db, s.Contacts, s.Index)
 	s.OptOuts = optouts.NewStore(db, s.Contacts)
+	s.BotPauses = botpauses.NewStore(db, s.Contacts)
 	s.Eraser = purge.NewEraser(db, s.Contacts, s.Settings, s.Events)
 	s.Accounts = admin.NewAccounts(db, s.Webhooks)
 	s.Counters, s.Nodes, s.Problems = overview.NewCounters(db), overview.NewNodes(db), overview.NewProblems(db)

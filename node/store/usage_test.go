@@ -101,7 +101,7 @@ func (f *usageFixture) pausedWebhook(delivered int64) {
 func (f *usageFixture) deadLetter(sequence int64, reason string) {
 	f.T.Helper()
 	letter := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: sequence, Reason: reason}
-	f.Check(f.Store.Deliveries.PutDeadLetters(f.Ctx, lettersByHold{f.Account.Guard.Hold: {letter}}))
+	f.Check(f.Store.Deliveries.Save(f.Ctx, nil, lettersByHold{f.Account.Guard.Hold: {letter}}, nil))
 }
 
 // waitRows waits until a query returns the given values, separated by spaces.
@@ -231,9 +231,9 @@ func TestStorageLimitKeepsUndeliveredEvents(t *testing.T) {
 		}
 		f.receive(17, 17)
 
-		f.Check(f.Store.Deliveries.AdvanceCursors(f.Ctx, map[*ownership.Hold][]account.Cursor{
+		f.Check(f.Store.Deliveries.Save(f.Ctx, map[*ownership.Hold][]account.Cursor{
 			f.Account.Guard.Hold: {{Webhook: "wh_1", Sequence: 17}},
-		}))
+		}, nil, nil))
 		testwait.Eventually(t, "room for a send", func() bool { return meter.CheckStorage(f.Ctx) == nil })
 	})
 }

@@ -41,7 +41,7 @@ func TestDeferredEventKeepsItsAttempts(t *testing.T) {
 		letter := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: 1, Marked: true}
 		for letter.Attempts = 1; letter.Attempts <= 2; letter.Attempts++ { // an insert, then an update
 			letter.FirstAttempt = time.UnixMicro(int64(1767530096000000 + letter.Attempts))
-			if err := s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: {letter}}); err != nil {
+			if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {letter}}, nil); err != nil {
 				t.Fatal(err)
 			}
 			got, err := s.Deliveries.NextMarked(ctx, 5, "wh_1", 0, 10)

@@ -151,7 +151,7 @@ func TestRule11StaleOwnerMovesNoCursor(t *testing.T) {
 		}
 		deliver := func(positions cursorsByHold) {
 			t.Helper()
-			if err := s.Deliveries.AdvanceCursors(ctx, positions); err != nil {
+			if err := s.Deliveries.Save(ctx, positions, nil, nil); err != nil {
 				t.Error(err)
 			}
 		}
@@ -166,15 +166,15 @@ func TestRule11StaleOwnerMovesNoCursor(t *testing.T) {
 
 		dead := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: 2, EventID: "evt_1", Tries: 5, Status: 400, Reason: "no"}
 		other := account.DeadLetter{Webhook: "wh_1", Cliente: 6, Sequence: 1, EventID: "evt_2"}
-		if err := s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}, b.Guard.Hold: {other}}); err != nil {
+		if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {dead}, b.Guard.Hold: {other}}, nil); err != nil {
 			t.Fatal(err)
 		}
 		storetest.Acquire(t, storetest.Open(t, url, "n2"), 5, 20)
 		before := storetest.DumpTables(t, s)
 		deliver(cursorsByHold{a.Guard.Hold: {{Webhook: "wh_2", Sequence: 8}}})
 		dead.Reason = "stale"
-		if err := errors.Join(s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}}),
-			s.Deliveries.DeleteDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}})); err != nil {
+		if err := errors.Join(s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {dead}}, nil),
+			s.Deliveries.Save(ctx, nil, nil, lettersByHold{a.Guard.Hold: {dead}})); err != nil {
 			t.Error(err)
 		}
 		if after := storetest.DumpTables(t, s); after != before {
@@ -227,10 +227,10 @@ func TestWebhookStatus(t *testing.T) {
 		want(3, 0, 2, 0, 0, 0)
 		retried := account.DeadLetter{Webhook: "wh_5", Cliente: 5, Sequence: 1, EventID: "evt_1", Marked: true}
 		dead := account.DeadLetter{Webhook: "wh_all", Cliente: 6, Sequence: 1, EventID: "evt_2"}
-		err := errors.Join(s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: {retried}, b.Guard.Hold: {dead}}),
-			s.Deliveries.AdvanceCursors(ctx, cursorsByHold{
+		err := errors.Join(s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {retried}, b.Guard.Hold: {dead}}, nil),
+			s.Deliveries.Save(ctx, cursorsByHold{
 				a.Guard.Hold: {{Webhook: "wh_5", Sequence: 2}}, b.Guard.Hold: {{Webhook: "wh_all", Sequence: 1}},
-			}))
+			}, nil, nil))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -297,16 +297,16 @@ func TestBacklog(t *testing.T) {
 		pause(true)
 		want("webhook paused")
 		pause(false)
-		if err := s.Deliveries.AdvanceCursors(ctx, cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 1}}}); err != nil {
+		if err := s.Deliveries.Save(ctx, cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 1}}}, nil, nil); err != nil {
 			t.Fatal(err)
 		}
 		want("one event is left", 5)
-		if err := s.Deliveries.AdvanceCursors(ctx, cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 2}}}); err != nil {
+		if err := s.Deliveries.Save(ctx, cursorsByHold{a.Guard.Hold: {{Webhook: "wh_1", Sequence: 2}}}, nil, nil); err != nil {
 			t.Fatal(err)
 		}
 		want("all are delivered")
 		dead := account.DeadLetter{Webhook: "wh_1", Cliente: 5, Sequence: 1, EventID: "evt_1"}
-		if err := s.Deliveries.PutDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}}); err != nil {
+		if err := s.Deliveries.Save(ctx, nil, lettersByHold{a.Guard.Hold: {dead}}, nil); err != nil {
 			t.Fatal(err)
 		}
 		want("one dead letter")
@@ -317,7 +317,7 @@ func TestBacklog(t *testing.T) {
 		if got, err := s.Accounts.WithBacklog(ctx, 6); err != nil || len(got) != 0 {
 			t.Errorf("another account: %v, %v", got, err)
 		}
-		if err := s.Deliveries.DeleteDeadLetters(ctx, lettersByHold{a.Guard.Hold: {dead}}); err != nil {
+		if err := s.Deliveries.Save(ctx, nil, nil, lettersByHold{a.Guard.Hold: {dead}}); err != nil {
 			t.Fatal(err)
 		}
 		want("dead letter delivered")

@@ -31,6 +31,8 @@ type Config struct {
 	Keys      *keys.File // API keys of the public port; nil if none are required
 	// Chat returns the JIDs that a phone number or JID may refer to, most likely first.
 	Chat func(text string) (jids []string, err error)
+	// Missing returns the abilities that an account's node lacks.
+	Missing func(c ownership.Cliente) account.Abilities
 	// Phone returns an account's phone number as digits, or "" if it isn't known.
 	Phone          func(ctx context.Context, c ownership.Cliente) (string, error)
 	MaxAuditWrites int           // limit on concurrent audit writes

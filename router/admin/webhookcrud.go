@@ -2,6 +2,7 @@ package admin
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 	"encoding/json"
 
 	"session-manager/node/account"
+	"session-manager/node/codes"
 	"session-manager/node/lib/parse"
 	"session-manager/node/ownership"
 	"session-manager/router/call"
@@ -38,6 +40,9 @@ type webhookBody struct {
 	CreatedAt    string            `json:"created_at"`
 	MaxAttempts  int               `json:"max_attempts,omitempty"`
 	UserIDInFrom bool              `json:"user_id_in_from,omitempty"`
+
+	Burst           account.Burst `json:"burst,omitzero"`
+	UnlessBotPaused bool          `json:"unless_bot_paused,omitempty"`
 	webhookHealth
 	Secret string `json:"secret,omitempty"` // only on creation and rotation
 }
@@ -47,6 +52,7 @@ func webhookBodyOf(w *account.Webhook) webhookBody {
 		ID: w.ID, URL: w.URL, Events: w.Events, Headers: w.Headers, Metadata: w.Metadata, Ignore: w.Ignore, Signature: w.Signature,
 		Format: w.Format, Media: w.Media, Enabled: w.Enabled, Paused: w.Paused, CreatedAt: rest.Time(w.CreatedAt),
 		Timeout: w.Timeout, MaxAttempts: w.MaxAttempts, UserIDInFrom: w.UserIDInFrom, webhookHealth: healthOf(w),
+		Burst: w.Burst, UnlessBotPaused: w.UnlessBotPaused,
 	}
 	if w.Cliente != 0 {
 		b.Cliente = &w.Cliente
@@ -77,7 +83,35 @@ type webhookParams struct {
 	UserIDInFrom *bool   `json:"user_id_in_from"`
 	VerifyToken  *string `json:"verify_token"`
 	Secret       *string `json:"secret"`
+
+	UnlessBotPaused *bool           `json:"unless_bot_paused"`
+	RawBurst        json.RawMessage `json:"burst"` // null removes it, so it differs from an absent field
+	burst           *account.Burst  // RawBurst, decoded
 }
+
+// Defaults for the fields of burst. A person usually sends their next message within a few seconds, and expects a reply within half a
+// minute.
+const defaultQuietSeconds, defaultMaxSeconds = 3, 20
+
+// parseBurst decodes the field burst. It returns nil if the field is absent.
+func parseBurst(raw json.RawMessage) (*account.Burst, error) {
+	if raw == nil {
+		return nil, nil
+	}
+	if jsonbody.IsNull(raw) {
+		return new(account.Burst), nil
+	}
+
+	b := account.Burst{QuietSeconds: defaultQuietSeconds}
+	if err := jsonbody.Decode(raw, &b); err != nil {
+		return nil, rest.InvalidError(`burst must be null or an object such as {"quiet_seconds":3,"max_seconds":20}: ` + err.Error())
+	}
+	b.MaxSeconds = cmp.Or(b.MaxSeconds, max(b.QuietSeconds, defaultMaxSeconds))
+	return &b, nil
+}
+
+// errOlderOwner rejects a webhook that the account's node wouldn't deliver.
+var errOlderOwner = codes.OwnerUnavailable.New(rest.OlderOwner)
 
 // apply copies the fields that are set to w.
 func (p *webhookParams) apply(w *account.Webhook) {
@@ -114,6 +148,12 @@ func (p *webhookParams) apply(w *account.Webhook) {
 	if p.UserIDInFrom != nil {
 		w.UserIDInFrom = *p.UserIDInFrom
 	}
+	if p.burst != nil {
+		w.Burst = *p.burst
+	}
+	if p.UnlessBotPaused != nil {
+		w.UnlessBotPaused = *p.UnlessBotPaused
+	}
 	if w.Reason != "" && w.URL != oldURL { // a 410 disabled the webhook, and it applied to the former URL only
 		w.Enabled, w.Reason = true, ""
 	}
@@ -137,6 +177,15 @@ func (q *WebhookRequest) params() (*webhookParams, error) {
 	}
 	if p.Cliente != nil && *p.Cliente != q.Cliente {
 		return nil, rest.InvalidError(fmt.Sprintf("cliente_id is %s, which does not match X-Cliente-Id", p.Cliente))
+	}
+
+	var err error
+	if p.burst, err = parseBurst(p.RawBurst); err != nil {
+		return nil, err
+	}
+	var alone account.Webhook
+	if p.apply(&alone); alone.NeedsBots() && q.Cliente != 0 && q.missing(q.Cliente)&account.Bots != 0 {
+		return nil, errOlderOwner
 	}
 	return p, q.checkEventScopes(p.Events)
 }

@@ -11,14 +11,16 @@ import (
 	"session-manager/router/internal/jsonbody"
 )
 
-// OlderOwner is the error message for a request that needs an ability which the account's node lacks.
-const OlderOwner = "The account's node runs an older release that can't do this; upgrade all nodes"
-
 // sendNeeds returns the abilities that a node must have to handle a request to POST /send. It returns none for a malformed request,
 // which every node rejects.
 func sendNeeds(req *call.Request) account.Abilities {
 	in, err := jsonbody.Object(req.Body)
-	if isMisreadByOlderNodes(in) || string(in["type"]) == autoType { // a node that has an ability has the older ones too
+	markdown, _ := jsonbody.Bool(in["markdown"])
+	unlessBotPaused, _ := jsonbody.Bool(in["unless_bot_paused"])
+	if markdown || unlessBotPaused { // a node that has an ability has the older ones too
+		return account.Bots
+	}
+	if isMisreadByOlderNodes(in) || string(in["type"]) == autoType {
 		return account.Spellings
 	}
 	if byPerson, _ := jsonbody.Bool(in["by_person"]); byPerson {

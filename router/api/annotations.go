@@ -8,6 +8,7 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/router/internal/jsonbody"
+	"session-manager/router/internal/markdown"
 )
 
 const (
@@ -33,18 +34,40 @@ func (r *Fields) annotations(m *account.Message) {
 	}
 }
 
-// takeOrigin reads by_person and removes it from a request's fields. If the value isn't a boolean, the field stays, and ok is false.
-func takeOrigin(in map[string]json.RawMessage) (origin account.Origin, ok bool) {
-	var byPerson bool
-	if !jsonbody.Unmarshal(in["by_person"], &byPerson) {
-		return "", false
+// switches are the boolean fields that all types of messages have.
+type switches struct {
+	byPerson, markdown, unlessBotPaused bool
+	invalid                             string // the name of one whose value isn't a boolean
+}
+
+// takeSwitches reads the switches and removes them from a request's fields. An invalid one stays.
+func takeSwitches(in map[string]json.RawMessage) (s switches) {
+	take := func(name string, value *bool) {
+		if jsonbody.Unmarshal(in[name], value) {
+			delete(in, name)
+		} else {
+			s.invalid = name
+		}
+	}
+	take("by_person", &s.byPerson)
+	take("markdown", &s.markdown)
+	take("unless_bot_paused", &s.unlessBotPaused)
+	return s
+}
+
+// apply applies the switches to a message whose content is complete.
+func (s *switches) apply(m *account.Message) {
+	m.UnlessBotPaused = s.unlessBotPaused
+	if s.byPerson {
+		m.Origin = account.OriginPerson
 	}
 
-	if byPerson {
-		origin = account.OriginPerson
+	if s.markdown {
+		m.Text = markdown.ToWhatsApp(m.Text)
+		for i := range m.Album {
+			m.Album[i].Caption = markdown.ToWhatsApp(m.Album[i].Caption)
+		}
 	}
-	delete(in, "by_person")
-	return origin, true
 }
 
 // choices reads the options that a message offers as replies.

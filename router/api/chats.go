@@ -23,7 +23,8 @@ func (h *Handler) chatRoutes() []call.Action {
 		{Name: "chats", Route: "GET /messages/{id}", Scope: keys.Read, Query: "chat", Flags: call.Expensive, Local: h.Message},
 		{Name: "read", Route: "POST /chats/{chat}/read", Scope: keys.Send, Number: 26, Flags: call.HasBody, Needs: markReadNeeds,
 			Owner: h.MarkRead},
-		{Name: "typing", Route: "POST /chats/{chat}/typing", Scope: keys.Send, Number: 27, Flags: call.HasBody, Owner: h.ShowTyping},
+		{Name: "typing", Route: "POST /chats/{chat}/typing", Scope: keys.Send, Number: 27, Flags: call.HasBody, Needs: typingNeeds,
+			Owner: h.ShowTyping},
 	}
 }
 
@@ -50,6 +51,9 @@ func (h *Handler) Chats(ctx context.Context, req *call.Request) call.Response {
 			return nil, err
 		}
 		list, next, err := r.Chats(ctx, req.Cliente, filter, req.Arg("cursor"), limit)
+		if err == nil && set.HasBotPauses {
+			err = h.addBotPauses(ctx, req.Cliente, list)
+		}
 		if set.MarkRead { // automatic read receipts aren't recorded
 			for i := range list {
 				list[i].Unread = 0
@@ -198,18 +202,6 @@ func (h *Handler) readChats(
 		return rest.RejectError(h.Log, req, err)
 	}
 	return call.JSON(http.StatusOK, body)
-}
-
-// ShowTyping handles POST /chats/{chat}/typing.
-func (h *Handler) ShowTyping(ctx context.Context, req *call.Request, s account.Session) call.Response {
-	r := ReadFields(req, "state")
-	show := account.ShowTyping{Chat: req.Arg("chat"), State: account.Typing(r.Text("state"))}
-	switch show.State {
-	case account.TypingText, account.TypingRecording, account.TypingPaused:
-	default:
-		r.Fail("state must be typing, recording or paused")
-	}
-	return h.runIfValid(ctx, req, s, &r, &show)
 }
 
 // IsGroupJID reports whether text is a group's JID.

@@ -37,7 +37,9 @@ var settingDescriptions = map[string]string{
 		"the same symbols, in any skin tone.",
 	"opt_in_keywords":     "Like `opt_out_keywords`, but removes the sender from the opt-out list. A keyword can't be in both lists.",
 	"reply_after_opt_out": "Lets a person [answer](bans.md#answer-a-person-who-has-opted-out) someone who writes again after opting out.",
-	"opt_out_reply":       "A message that is sent once to a person who opts out with a keyword, up to 4,096 characters.",
+	"pause_bot_minutes": "How long a message from the phone, or with `by_person`, [pauses the bot](bot-reference.md#pausing-the-bot) in " +
+		"its private chat, up to 43,200. With 0, no message does.",
+	"opt_out_reply": "A message that is sent once to a person who opts out with a keyword, up to 4,096 characters.",
 }
 
 // The names and defaults come from the response for an account without settings.

@@ -45,9 +45,13 @@ type Handler struct {
 	OptOuts  func() OptOutStore
 	Erasures func() Erasures
 
+	BotPauses func() BotPauseStore
+
 	// Exists reports whether an account exists, and IsOwned whether it has an owner.
 	Exists  func(ctx context.Context, c ownership.Cliente) (bool, error)
 	IsOwned func(c ownership.Cliente) bool
+	// Missing returns the abilities that the account's node lacks.
+	Missing func(c ownership.Cliente) account.Abilities
 	// HasKeys reports whether an API key names an account.
 	HasKeys func(c ownership.Cliente) bool
 	// Person returns the JID for a phone number or JID in a request, or account.ErrInvalidRecipient.
@@ -69,7 +73,7 @@ func (h *Handler) Routes() []call.Action {
 	return slices.Concat(
 		h.statusRoutes(), h.sessionRoutes(), h.settingsRoutes(), h.qrRoutes(), h.pairingRoutes(), h.hubRoutes(),
 		h.sendRoutes(), h.messageRoutes(), h.chatRoutes(), h.searchRoutes(), h.callRoutes(), h.optOutRoutes(), h.limitRoutes(),
-		h.historyRoutes(),
+		h.historyRoutes(), h.botPauseRoutes(),
 	)
 }
 

@@ -50,7 +50,7 @@ func (h *Handler) ImportOptOuts(ctx context.Context, req *call.Request, s accoun
 
 	switch err := s.Do(ctx, &command); {
 	case err != nil && (OwnerMoved(err) || errors.Is(err, account.ErrDeleted)):
-		return rejectOptOut(req, err)
+		return rejectStoredChange(req, err)
 	case err != nil:
 		h.Log.Warn("importing opt-outs failed", "cliente", req.Cliente, "err", err, "request_id", req.RequestID)
 		return req.Reject(codes.OutcomeUnknown, "Only some of the numbers may have been added; repeat the request")

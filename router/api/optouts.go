@@ -151,7 +151,7 @@ func (h *Handler) forwardIfPossible(ctx context.Context, req *call.Request) call
 func (h *Handler) AddOptOut(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	add := account.AddOptOut{Who: req.Arg("number")}
 	if err := s.Do(ctx, &add); err != nil {
-		return rejectOptOut(req, err)
+		return rejectStoredChange(req, err)
 	}
 	return WarnIfUnresolved(call.JSON(http.StatusOK, optOutOf(add.Entry)), add.Unresolved)
 }
@@ -160,13 +160,13 @@ func (h *Handler) AddOptOut(ctx context.Context, req *call.Request, s account.Se
 func (h *Handler) RemoveOptOut(ctx context.Context, req *call.Request, s account.Session) call.Response {
 	remove := account.RemoveOptOut{Who: req.Arg("number")}
 	if err := s.Do(ctx, &remove); err != nil {
-		return rejectOptOut(req, err)
+		return rejectStoredChange(req, err)
 	}
 	return WarnIfUnresolved(call.NoContent, remove.Unresolved)
 }
 
-// rejectOptOut maps the error of a change to the opt-out list to a response.
-func rejectOptOut(req *call.Request, err error) call.Response {
+// rejectStoredChange maps the error of a change that needs only the store, such as an opt-out, to a response.
+func rejectStoredChange(req *call.Request, err error) call.Response {
 	switch {
 	case errors.Is(err, account.ErrInvalidRecipient), errors.Is(err, account.ErrStoreFailed):
 		return RejectError(req, err)

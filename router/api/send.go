@@ -203,8 +203,8 @@ func parseSend(req *call.Request, in map[string]json.RawMessage, routeFields ...
 		m.IncludeChat = m.IncludeChat || slices.Contains(contentFields, name)
 	}
 	isMissing := func(name string) bool { return jsonbody.IsEmpty(in[name]) }
-	var toOK, textOK, originOK bool
-	m.Origin, originOK = takeOrigin(in)
+	var toOK, textOK bool
+	switches := takeSwitches(in)
 	m.To, toOK = jsonbody.Text(in["to"])
 	m.Text, textOK = jsonbody.Text(in["message"])
 	needsText := isTextType(in["type"])
@@ -228,8 +228,8 @@ func parseSend(req *call.Request, in map[string]json.RawMessage, routeFields ...
 		return invalid(invalidTo)
 	case needsText && !textOK:
 		return invalid("message must be a string")
-	case !needsText && !originOK: // in a text, it may be a field of the caller's own
-		return invalid("by_person must be true or false")
+	case !needsText && switches.invalid != "": // in a text, it may be a field of the caller's own
+		return invalid(switches.invalid + " must be true or false")
 	}
 	if named, ok := in["cliente_id"]; ok && !matchesCliente(named, req.Cliente) {
 		return invalid("cliente_id does not match X-Cliente-Id")
@@ -239,10 +239,19 @@ func parseSend(req *call.Request, in map[string]json.RawMessage, routeFields ...
 			return account.Message{}, invalidContent
 		}
 	}
-	if utf8.RuneCountInString(m.Text) > MaxText { // applies to captions too
+	if !isTooLong(&m) { // limits the work of the conversion
+		switches.apply(&m)
+	}
+	if isTooLong(&m) {
 		return account.Message{}, req.Reject(codes.TextTooLong)
 	}
 	return m, rejected
+}
+
+// isTooLong reports whether a message's text or one of its captions exceeds MaxText.
+func isTooLong(m *account.Message) bool {
+	return utf8.RuneCountInString(m.Text) > MaxText ||
+		slices.ContainsFunc(m.Album, func(item account.AlbumItem) bool { return utf8.RuneCountInString(item.Caption) > MaxText })
 }
 
 // matchesCliente reports whether a body's cliente_id is empty or equal to c, written as 51, 51.0 or "51".

@@ -59,10 +59,11 @@ func settingsWithWarning(set account.Settings, warning string) call.Response {
 		History     string  `json:"history"`
 		Label       *string `json:"label"`
 		Previews    bool    `json:"link_previews"`
+		PauseBot    int     `json:"pause_bot_minutes"`
 		rulesBody
 		Warning string `json:"warning,omitempty"`
 	}{rest.OrNull(account.RedactProxy(set.Proxy)), rest.OrNull(set.DeviceName), set.RejectCalls, set.RejectCallsText, set.MarkRead,
-		set.SendPace, account.HistoryNone, rest.OrNull(set.Label), set.LinkPreviews, showRules(&set.Rules), warning}
+		set.SendPace, account.HistoryNone, rest.OrNull(set.Label), set.LinkPreviews, set.PauseBotMinutes, showRules(&set.Rules), warning}
 	if set.History != "" {
 		body.History = set.History
 	}
@@ -72,7 +73,7 @@ func settingsWithWarning(set account.Settings, warning string) call.Response {
 // ErrInvalidSettings means that a request to change settings has an unknown field.
 var ErrInvalidSettings = fmt.Errorf("%w: the body is a JSON object of proxy, device_name, reject_calls, reject_calls_text, mark_read, "+
 	"send_pace_ms, history, label, link_previews, outbox_pace_ms, sending_hours, new_chats_per_day, opt_out_keywords, "+
-	"opt_in_keywords, opt_out_reply, reply_after_opt_out", account.ErrInvalidSetting)
+	"opt_in_keywords, opt_out_reply, reply_after_opt_out, pause_bot_minutes", account.ErrInvalidSetting)
 
 // ParseSettings parses a patch of an account's settings. null restores a default, and absent fields are unchanged.
 // Sending back the masked proxy URL keeps its password.
@@ -88,7 +89,7 @@ func ParseSettings(body []byte) (func(*account.Settings) error, error) {
 		fields := map[string]any{
 			"proxy": &set.Proxy, "device_name": &set.DeviceName, "reject_calls": &set.RejectCalls,
 			"reject_calls_text": &set.RejectCallsText, "mark_read": &set.MarkRead, "send_pace_ms": &set.SendPace, "history": &set.History,
-			"label": &set.Label, "link_previews": &set.LinkPreviews,
+			"label": &set.Label, "link_previews": &set.LinkPreviews, "pause_bot_minutes": &set.PauseBotMinutes,
 		}
 		for name, value := range in {
 			if setRule := ruleSetters[name]; setRule != nil {
@@ -147,6 +148,11 @@ func (h *Handler) ChangeSettings(ctx context.Context, req *call.Request) call.Re
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}
+	var alone account.Settings
+	if change(&alone) == nil && alone.PauseBotMinutes > 0 && h.Missing(req.Cliente)&account.Bots != 0 {
+		return req.Reject(codes.OwnerUnavailable, rest.OlderOwner)
+	}
+
 	resp := h.UpdateSettings(ctx, req, change, changedSettings)
 	// Waiting items are scheduled by the old rules. The request counts rather than the difference that it made, so that a caller can
 	// repeat it after a failure.

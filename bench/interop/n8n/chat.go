@@ -47,8 +47,8 @@ type chat struct {
 	flowID string
 	number string                       // the phone's number
 	sent   map[string]phone.SendRequest // the phone's messages, by ID
-	// testRuns is the number of messages that have also started a test run in the editor.
-	testRuns int
+	// extraRuns is the number of executions minus the number of messages. A test run in the editor raises it, and a burst lowers it.
+	extraRuns int
 }
 
 // startChat activates a flow and adds a phone to write to it.
@@ -110,7 +110,7 @@ func (f *fixture) awaitWebhooks(ctx context.Context, n int) error {
 // awaitExecutions waits until the flow has finished an execution for each of the phone's messages, and returns the executions. It
 // fails if there are more, or if one has another status.
 func (c *chat) awaitExecutions(ctx context.Context, status string) (all []execution, err error) {
-	want := len(c.sent) + c.testRuns
+	want := len(c.sent) + c.extraRuns
 	err = testkit.AwaitEvery(ctx, pollInterval, "an execution for each message", func(ctx context.Context) (bool, string, error) {
 		var err error
 		all, err = c.n8n.executions(ctx, c.flowID)

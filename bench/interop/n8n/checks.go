@@ -23,6 +23,8 @@ var checks = []struct {
 	{"a forged or repeated call to the webhook starts nothing", (*fixture).checkForgedCalls},
 	{"deactivating the flow leaves no webhook behind", (*fixture).checkDeactivation},
 	{"a test run in the editor leaves the active flow's webhook and no other", (*fixture).checkTestRun},
+	{"a bot replies once to a burst, and not in a paused chat", (*fixture).checkBot},
+	{"a failed item keeps its fields on the error output", (*fixture).checkErrorOutput},
 	{"every other action works", (*fixture).checkActions},
 	{"messages that arrive while n8n is stopped each get one reply", (*fixture).checkRestart},
 	{"each message gets one reply when the account's node is killed", (*fixture).checkKilledNode},
@@ -138,7 +140,7 @@ func (f *fixture) checkTestRun(ctx context.Context) error {
 	if err := f.awaitWebhooks(ctx, 2); err != nil {
 		return err
 	}
-	c.testRuns++
+	c.extraRuns++
 	if err := c.write(ctx, textMessage()); err != nil {
 		return err
 	}

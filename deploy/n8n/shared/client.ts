@@ -23,6 +23,8 @@ export interface Request {
   retryMs?: number;
   /** An error status that counts as success. */
   acceptStatus?: number;
+  /** An error code that is a result rather than a failure. */
+  acceptCode?: string;
 }
 
 /** The server responds within 25 seconds, unless the request has a file. */
@@ -83,7 +85,7 @@ export class Client {
     let deadline: number | undefined;
     for (let backoff = firstDelayMs; ; backoff = Math.min(2 * backoff, maxDelayMs)) {
       const outcome = await this.attempt(request);
-      if (!(outcome instanceof Error) && (outcome.statusCode < 300 || outcome.statusCode === request.acceptStatus)) return outcome;
+      if (!(outcome instanceof Error) && isAccepted(outcome, request)) return outcome;
 
       deadline ??= Date.now() + (request.retryMs ?? defaultRetryMs);
       const retryAfterMs = outcome instanceof Error ? 0 : 1000 * (Number(outcome.headers['retry-after']) || 0);
@@ -141,6 +143,10 @@ export class Client {
       httpCode: String(status),
     });
   }
+}
+
+function isAccepted({ statusCode, body }: IN8nHttpFullResponse, { acceptStatus, acceptCode }: Request): boolean {
+  return statusCode < 300 || statusCode === acceptStatus || (acceptCode !== undefined && parseObject(body)?.code === acceptCode);
 }
 
 function isTemporary(outcome: IN8nHttpFullResponse | Error): boolean {

@@ -100,3 +100,17 @@ test("a time without an offset is in the workflow's time zone", () => {
   ];
   for (const [value, want] of cases) assert.equal(toTimestamp(value, 'Europe/Madrid'), want, String(value));
 });
+
+test('a paused chat is a result, and other conflicts are failures', async () => {
+  const fake = action({ 'options.markdown': true, 'options.unlessBotPaused': true });
+  fake.replies = ['BOT_PAUSED', 'SESSION_STOPPED'].map((code) => ({ status: 409, body: { code, message: 'reason' } }));
+  assert.equal((await execute(fake))[0].json.code, 'BOT_PAUSED');
+  assert.match(String(fake.requests[0].body), /"markdown":true,"unless_bot_paused":true/);
+  await assert.rejects(execute(fake), { message: 'SESSION_STOPPED: reason' });
+});
+
+test('a failed item keeps its fields when the workflow continues', async () => {
+  const context = action().context({ continueOnFail: () => true, getInputData: () => [{ json: { order: 7 } }] });
+  const [[item]] = await new SessionManager().execute.call(context);
+  assert.deepEqual(item.json, { order: 7, error: 'UNEXPECTED: no reply is queued' });
+});

@@ -110,3 +110,12 @@ test('activation adopts a webhook whose secret is lost, and deactivation deletes
   assert.deepEqual(changes, ['PATCH /webhooks/wh_1', 'POST /webhooks/wh_1/rotate-secret', 'DELETE /webhooks/wh_1']);
   assert.deepEqual(fake.staticData, { webhooks: {} });
 });
+
+test("a burst becomes one item, with its last message's ID and all its files", async () => {
+  const fake = await activate({ downloadFile: true, quietSeconds: 3 });
+  fake.replies = [{ status: 200, body: 'first' }, { status: 200, body: 'second' }];
+  const payload = { text: 'Hi', messages: [{ id: 'A', media }, { id: 'B', media }, { id: 'C', media: null }] };
+  const { item } = await deliver(fake, { ...event({}, 'message.burst'), payload });
+  assert.equal(item?.json.id, 'C');
+  assert.deepEqual([item?.binary?.data.data, item?.binary?.data_1.data], ['first', 'second']);
+});

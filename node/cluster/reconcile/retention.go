@@ -64,6 +64,7 @@ type Retention struct {
 		PruneDeadLetters(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneFiles(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneQuestions(ctx context.Context, age time.Duration, limit int) (int64, error)
+		PruneBotPauses(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneOutbox(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneNewChats(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneStories(ctx context.Context, age time.Duration, limit int) (int64, error)
@@ -92,6 +93,7 @@ func (r *Retention) jobs() []*job {
 		batchedJob("events", 0, trimEvents),
 		batchedJob("files", fileMaxAge, r.Store.PruneFiles),
 		batchedJob("questions", eventlog.QuestionTTL, r.Store.PruneQuestions),
+		batchedJob("bot_pauses", account.BotPauseRetention, r.Store.PruneBotPauses),
 		batchedJob("new_chats", account.NewChatWindow, r.Store.PruneNewChats),
 		batchedJob("story_recipients", account.StoryRetention, r.Store.PruneStories),
 		r.textsJob(),

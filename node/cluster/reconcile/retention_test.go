@@ -120,6 +120,10 @@ func (f *fakeStore) prune(rows *int64, isTheirAge bool, limit int) (n int64) {
 	return n
 }
 
+func (f *fakeStore) PruneBotPauses(context.Context, time.Duration, int) (int64, error) {
+	return 0, nil
+}
+
 func (f *fakeStore) PruneQuestions(context.Context, time.Duration, int) (int64, error) {
 	return 0, nil
 }

@@ -25,9 +25,10 @@ const (
 type lane uint8
 
 const (
-	ordered   lane = iota // stored events, in the order of the log
-	deferred              // events that are retried while later ones are delivered, and redriven dead letters
-	transient             // events that aren't stored
+	ordered    lane = iota // stored events, in the order of the log
+	deferred               // events that are retried while later ones are delivered, redriven dead letters, and bursts
+	transient              // events that aren't stored
+	burstCalls             // has no backlogs; it names the pool of a URL that limits the calls for bursts
 )
 
 // laneKey identifies a lane of a webhook.
@@ -52,7 +53,7 @@ type backlog struct {
 	queueSize int64 // bytes that queue has reserved
 	transient []account.Event
 	deferred  dueHeap[*deferredEvent]
-	retries   map[int64]*deferredEvent // the events in deferred, by sequence
+	retries   map[int64]*deferredEvent // the events in deferred and chats, by sequence
 	hasMore   bool                     // the store may have more deferred events after sequence marked
 	marked    int64
 
@@ -64,9 +65,15 @@ type backlog struct {
 	firstFailure time.Time     // first failure since the endpoint last accepted an event of this account; zero: none
 	pauseEnd     time.Time     // end of the pause from the last Retry-After for an event of this account
 
+	// The fields below are used only in the ordered lane.
+	open   []*openBurst // in the order of their first messages
+	isIdle bool         // the backlog is queued only to close a burst
+
 	// The fields below are used only in the deferred lane.
-	holdUntil  time.Time // the ordered lane waits for a retry until then
-	backoffEnd time.Time // end of the lane's pause after a failed call
+	chats      map[int64][]*deferredEvent            // by ChatHash, the bursts that keep their order; only the first one is in deferred
+	calls      map[*deferredEvent]context.CancelFunc // the bursts in flight
+	holdUntil  time.Time                             // the ordered lane waits for a retry until then
+	backoffEnd time.Time                             // end of the lane's pause after a failed call
 
 	// The fields below are used only by the worker.
 	readLimit  int   // how many events the next read of the log asks for; 0: firstReadLimit
@@ -81,17 +88,24 @@ type backlog struct {
 	abort       context.CancelFunc // stops the worker; nil: none is running
 }
 
-// cancel aborts the call in flight.
+// cancel aborts the calls in flight.
 func (b *backlog) cancel() {
 	if b.abort != nil {
 		b.abort()
 	}
+	for _, abort := range b.calls {
+		abort()
+	}
 }
+
+// isInUse reports whether a goroutine works on the backlog, and will call Dispatcher.requeue when it ends.
+func (b *backlog) isInUse() bool { return b.busy || len(b.calls) > 0 }
 
 // schedule queues the backlog at its endpoint unless it is queued or being delivered.
 func (b *backlog) schedule() {
-	if !b.busy && b.index < 0 {
-		b.endpoint.add(b, time.Now())
+	if !b.busy && b.index < 0 || b.isIdle {
+		b.isIdle = false
+		b.expedite(time.Now())
 	}
 }
 
@@ -144,8 +158,11 @@ func (b *backlog) dropQueue() {
 
 // isEmpty reports whether nothing is left to deliver.
 func (b *backlog) isEmpty() bool {
-	return (b.lane != ordered || b.after >= b.owner.last) && len(b.queue)+len(b.transient)+len(b.deferred) == 0 && !b.hasMore
+	return (b.lane != ordered || b.isCaughtUp()) && len(b.open)+len(b.transient)+len(b.deferred) == 0 && !b.hasMore
 }
+
+// isCaughtUp reports whether the ordered lane has passed the end of the log.
+func (b *backlog) isCaughtUp() bool { return b.after >= b.owner.last && len(b.queue) == 0 }
 
 // expires returns when the next event becomes a dead letter if the endpoint accepts nothing until then. The event's age
 // isn't enough, because it may have waited through a pause or while the account had no owner. An outage reported by

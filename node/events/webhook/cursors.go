@@ -62,9 +62,13 @@ func (d *Dispatcher) missingCursors() (queues []*AccountQueue, version int) {
 // readCursorBatch reads the cursors and marked dead letters of the given queues, and opens their backlogs.
 func (d *Dispatcher) readCursorBatch(ctx context.Context, queues []*AccountQueue, version int) error {
 	accounts, unsaved := make([]ownership.Cliente, len(queues)), make(map[*AccountQueue][]string)
-	d.mu.Lock() // collect unsaved letters before reading the store, since they may be saved in between
+	unsavedCursors := make(map[*AccountQueue][]account.Cursor)
+	d.mu.Lock() // collect unsaved state before reading the store, since it may be saved in between
 	for i, q := range queues {
 		accounts[i] = q.hold.Cliente()
+		for webhook, sequence := range q.cursors {
+			unsavedCursors[q] = append(unsavedCursors[q], account.Cursor{Webhook: webhook, Sequence: sequence})
+		}
 		for _, l := range q.deadLetters {
 			if l.Marked && !slices.Contains(unsaved[q], l.Webhook) {
 				unsaved[q] = append(unsaved[q], l.Webhook)
@@ -84,7 +88,8 @@ func (d *Dispatcher) readCursorBatch(ctx context.Context, queues []*AccountQueue
 	defer d.mu.Unlock()
 	for _, q := range queues {
 		if !q.closing && !q.done {
-			q.openBacklogs(cursors[q.hold.Cliente()], append(unsaved[q], marked[q.hold.Cliente()]...), version)
+			c := q.hold.Cliente()
+			q.openBacklogs(append(unsavedCursors[q], cursors[c]...), append(unsaved[q], marked[c]...), version)
 		}
 	}
 	return nil
@@ -95,7 +100,7 @@ func (d *Dispatcher) readCursorBatch(ctx context.Context, queues []*AccountQueue
 func (q *AccountQueue) openBacklogs(cursors []account.Cursor, marked []string, version int) {
 	after := make(map[string]int64, len(cursors))
 	for _, cursor := range cursors {
-		after[cursor.Webhook] = cursor.Sequence
+		after[cursor.Webhook] = max(after[cursor.Webhook], cursor.Sequence)
 	}
 	for _, h := range q.dispatcher.hooks.forAccount(q.hold.Cliente()) {
 		if !h.active() || h.version() <= q.readVersion || h.activeVersion > version {

@@ -29,7 +29,7 @@ func (w *worker) deferEvent(h *hook, e *account.Event, res callResult, pauseAcco
 		return
 	}
 	b := q.backlogFor(w.backlog.hook, deferred, 0)
-	if len(b.deferred) > maxDeferred {
+	if len(b.retries) > maxDeferred {
 		b.hasMore = true
 		return
 	}
@@ -54,13 +54,34 @@ func (b *backlog) add(ev *deferredEvent) {
 		b.retries = make(map[int64]*deferredEvent)
 	}
 	b.retries[ev.Sequence] = ev
-	heap.Push(&b.deferred, ev)
+	if ev.keepsOrder() {
+		b.joinChat(ev)
+	} else {
+		heap.Push(&b.deferred, ev)
+	}
 	b.stall()
 	b.expedite(ev.due)
 }
 
+// remove takes an event that was due out of the deferred lane.
+func (b *backlog) remove(ev *deferredEvent) {
+	heap.Remove(&b.deferred, ev.index)
+	delete(b.retries, ev.Sequence)
+	b.leaveChat(ev)
+}
+
+// reschedule sets when a deferred event is due.
+func (b *backlog) reschedule(ev *deferredEvent, due time.Time) {
+	ev.due = due
+	heap.Fix(&b.deferred, ev.index)
+}
+
 // load adds a stored event to the deferred lane. The event keeps its schedule only while the webhook is known to fail.
 func (b *backlog) load(letter account.DeadLetter, h *hook) {
+	if b.owner.isCollecting(&letter) {
+		return
+	}
+
 	d, now := b.owner.dispatcher, time.Now()
 	start := b.retryStart(now)
 	ev := &deferredEvent{DeadLetter: letter, added: now, due: start}
@@ -106,29 +127,43 @@ func (b *backlog) releaseHold() {
 }
 
 // canLoadMore reports whether the store may have more deferred events, and there is room for them in memory.
-func (b *backlog) canLoadMore() bool { return b.hasMore && len(b.deferred) <= maxDeferred }
+func (b *backlog) canLoadMore() bool { return b.hasMore && len(b.retries) <= maxDeferred }
 
-// retryDeferred sends the deferred events that are due. If none is, it reads more of them.
+// nextRetry returns when the deferred lane has something to do.
+func (b *backlog) nextRetry() time.Time {
+	switch {
+	case b.canLoadMore() && len(b.calls) == 0:
+		return time.Time{}
+	case b.canLoadMore(), len(b.calls) == maxBurstCalls, len(b.deferred) == 0: // a read could bring back a burst that is just being delivered
+		return afterCalls()
+	}
+	return b.deferred[0].due
+}
+
+// retryDeferred reads the stored events if there is room for more, and sends those that are due.
 func (w *worker) retryDeferred() {
-	for {
-		h := w.hook()
+	b := w.backlog
+	for h := w.hook(); h != nil; h = w.hook() {
 		w.mu.Lock()
-		var ev *deferredEvent
-		if b := w.backlog; len(b.deferred) > 0 && !b.deferred[0].due.After(time.Now()) {
-			ev = b.deferred[0]
-		}
-		mayRead := ev == nil && w.backlog.canLoadMore()
-		w.mu.Unlock()
 		switch {
-		case h == nil:
+		case b.nextRetry().After(time.Now()):
+			w.mu.Unlock()
 			return
-		case mayRead:
+		case b.canLoadMore():
+			w.mu.Unlock()
 			if err := w.readMarked(h); err != nil {
 				w.readFailed(err)
 				return
 			}
-		case ev == nil || !w.retryOne(h, ev):
-			return
+		case b.deferred[0].IsBurst():
+			w.startBurst(h, b.deferred[0])
+			w.mu.Unlock()
+		default:
+			ev := b.deferred[0]
+			w.mu.Unlock()
+			if !w.retryOne(h, ev) {
+				return
+			}
 		}
 	}
 }
@@ -171,26 +206,55 @@ func (w *worker) readMarked(h *hook) error {
 	return nil
 }
 
+// readDeferred returns those of a dead letter's events that are still in the log: one, or the messages of a burst.
+func (w *worker) readDeferred(l *account.DeadLetter) (found []account.Event, err error) {
+	sequences := []int64{l.Sequence}
+	if l.IsBurst() {
+		sequences = l.Members.List()
+	}
+
+	err = w.withStoreSlot(func() error {
+		for _, sequence := range sequences {
+			next, err := w.backlog.owner.log.Events(w.ctx, sequence-1, 1)
+			if err != nil {
+				return err
+			}
+			if len(next) > 0 && next[0].Sequence == sequence {
+				found = append(found, next[0])
+			}
+		}
+		return nil
+	})
+	return found, err
+}
+
 // retryOne sends a deferred event once. It reports whether the worker may continue without a pause.
 func (w *worker) retryOne(h *hook, ev *deferredEvent) bool {
-	var found []account.Event
-	err := w.withStoreSlot(func() (err error) {
-		found, err = w.backlog.owner.log.Events(w.ctx, ev.Sequence-1, 1)
-		return err
-	})
-	if err != nil {
+	found, err := w.readDeferred(&ev.DeadLetter)
+	paused := false
+	if err == nil && len(found) > 0 {
+		paused, err = w.isBotPaused(h, &found[0])
+	}
+	switch {
+	case err != nil:
 		w.postpone(ev, storeRetry)
 		return false
-	}
-	if len(found) == 0 || found[0].Sequence != ev.Sequence {
+	case len(found) == 0:
 		w.removeDeferred(ev, "the event is no longer stored")
 		return true
-	}
-	if ev.Attempts >= h.maxAttempts() { // max_attempts was lowered
+	case paused:
+		w.removeDeferred(ev, "")
+		return true
+	case ev.Attempts >= h.maxAttempts(): // max_attempts was lowered
 		w.removeDeferred(ev, ev.Reason)
 		return true
 	}
-	res := w.post(w.ctx, h, w.backlog.owner.hold.Cliente(), &found[0], ev.Tries)
+
+	e := found[0]
+	if ev.IsBurst() {
+		e = joinMessages(&ev.DeadLetter, found)
+	}
+	res := w.post(w.ctx, h, w.backlog.owner.hold.Cliente(), &e, ev.Tries)
 	switch res.outcome() {
 	case delivered:
 		w.removeDeferred(ev, "")
@@ -233,8 +297,7 @@ func (w *worker) retryFailed(h *hook, ev *deferredEvent, res callResult) {
 	}
 	blamed, exhausted := !ev.blamed.IsZero(), ev.isExhausted(b, h)
 	if !exhausted {
-		ev.due = ev.scheduled(b, h)
-		heap.Fix(&b.deferred, ev.index)
+		b.reschedule(ev, ev.scheduled(b, h))
 		if res.isAttempt() {
 			b.owner.saveDeadLetter(deadLetter{DeadLetter: ev.DeadLetter})
 		}
@@ -264,12 +327,11 @@ func (w *worker) retryFailed(h *hook, ev *deferredEvent, res callResult) {
 func (w *worker) postpone(ev *deferredEvent, pause time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	ev.due = time.Now().Add(pause)
-	heap.Fix(&w.backlog.deferred, ev.index)
+	w.backlog.reschedule(ev, time.Now().Add(pause))
 }
 
 // removeDeferred removes an event from the deferred lane. reason explains why it becomes a dead letter, or is empty if
-// it was delivered.
+// it was delivered or skipped.
 func (w *worker) removeDeferred(ev *deferredEvent, reason string) {
 	letter := ev.DeadLetter // only this worker writes it
 	letter.Marked, letter.Reason, letter.At = false, reason, time.Now()
@@ -279,8 +341,7 @@ func (w *worker) removeDeferred(ev *deferredEvent, reason string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	b := w.backlog
-	heap.Remove(&b.deferred, ev.index)
-	delete(b.retries, ev.Sequence)
+	b.remove(ev)
 	b.releaseHold()
 	if reason == "" {
 		b.tries, b.backoffEnd = 0, time.Time{}

@@ -17,11 +17,19 @@ func (w *worker) deliver(e *account.Event, rest []account.Event, upTo int64) boo
 	}
 	w.mu.Lock()
 	w.backlog.oldest = later(e.StoredAt, h.CreatedAt)
+	w.backlog.closeBursts(e.StoredAt)
 	w.mu.Unlock()
+
+	skip, err := w.skips(h, e)
 	switch {
-	case !h.wants(e):
+	case err != nil:
+		w.readFailed(err)
+		return false
+	case skip:
 		w.advanceCursor(e.Sequence)
 		return true
+	case h.collects(e):
+		return w.collect(h, e)
 	case !w.mayCall && !w.isExpired():
 		return false
 	case !w.mayCall && w.unsavedFull(): // endpoint.expire resumes this once the store has saved some
@@ -116,6 +124,11 @@ func (w *worker) probe(h *hook, e *account.Event, res callResult, rest []account
 	}
 	b.probes++
 	bad, next := found[:len(found)-1], &found[len(found)-1]
+	if h.collects(next) { // the message is sent in the deferred lane, where its burst will serve as the probe
+		w.deferAll(h, e, res, bad, res)
+		w.advanceCursor(next.Sequence - 1)
+		return true
+	}
 	probeRes := w.post(w.ctx, h, cliente, next, 0)
 	switch {
 	case probeRes.outcome() == failed && !probeRes.isAttempt():
@@ -132,11 +145,7 @@ func (w *worker) probe(h *hook, e *account.Event, res callResult, rest []account
 			return firstRes.outcome() == delivered
 		}
 	}
-	w.retryIn(0) // the backoff of e doesn't apply to the events after it
-	w.deferEvent(h, e, firstRes, false)
-	for i := range bad {
-		w.deferEvent(h, &bad[i], res, false)
-	}
+	w.deferAll(h, e, firstRes, bad, res)
 	if w.settle(h, next, probeRes) {
 		return true
 	}
@@ -144,8 +153,18 @@ func (w *worker) probe(h *hook, e *account.Event, res callResult, rest []account
 	return w.deferAndAdvance(h, next, probeRes)
 }
 
+// deferAll defers an event that keeps failing, and the later ones that have failed as probes.
+func (w *worker) deferAll(h *hook, first *account.Event, firstRes callResult, others []account.Event, res callResult) {
+	w.retryIn(0) // the backoff of the first event doesn't apply to the events after it
+	w.deferEvent(h, first, firstRes, false)
+	for i := range others {
+		w.deferEvent(h, &others[i], res, false)
+	}
+}
+
 // nextWanted returns the first n events that the webhook wants, from rest and then from the log after upTo. It returns
-// fewer if n batches of the log hold no more, and none only if there are none at all. Only the last one has its payload.
+// fewer if n batches of the log hold no more or one belongs in a burst, and none only if there are none at all. Only the last one has
+// its payload.
 func (w *worker) nextWanted(h *hook, rest []account.Event, upTo int64, n int) (found []account.Event, err error) {
 	b := w.backlog
 	if b.searchHook != h {
@@ -157,7 +176,7 @@ func (w *worker) nextWanted(h *hook, rest []account.Event, upTo int64, n int) (f
 				if len(found) > 0 {
 					found[len(found)-1].Payload = nil
 				}
-				if found = append(found, *e); len(found) == n {
+				if found = append(found, *e); len(found) == n || h.collects(e) {
 					return found, nil
 				}
 			}
@@ -255,7 +274,11 @@ func (w *worker) countTry(took time.Duration) {
 func (w *worker) advanceCursor(sequence int64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	b := w.backlog
+	w.backlog.advanceCursor(sequence)
+}
+
+// advanceCursor is like worker.advanceCursor, for a caller that holds Dispatcher.mu.
+func (b *backlog) advanceCursor(sequence int64) {
 	b.tries, b.elapsed, b.probes, b.needsProbe, b.read = 0, 0, 0, false, max(b.read, sequence)
 	if sequence > b.after {
 		b.after = sequence

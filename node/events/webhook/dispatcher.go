@@ -20,6 +20,7 @@ import (
 // Config holds the dependencies and settings of a Dispatcher.
 type Config struct {
 	Deliveries DeliveryStore
+	BotPauses  BotPauses
 	Registry   *Registry
 	Transport  http.RoundTripper // nil: HTTP connections that Guard allows
 	Guard      netguard.Guard
@@ -32,6 +33,7 @@ type Config struct {
 // Dispatcher delivers the events of all accounts that this node owns.
 type Dispatcher struct {
 	deliveries DeliveryStore
+	botPauses  BotPauses
 	registry   *Registry
 	transport  http.RoundTripper
 	timing     Timing
@@ -66,7 +68,7 @@ func New(cfg Config) *Dispatcher {
 		deliveries: cfg.Deliveries, registry: cfg.Registry, transport: cfg.Transport, timing: cfg.Timing.withDefaults(), log: cfg.Log,
 		maxCalls: max(calls/8, 1), staleCursors: make(chan struct{}, 1), pools: newPools(calls),
 		queues: make(map[*AccountQueue]struct{}), endpoints: make(map[laneKey]*endpoint), failing: make(map[string]failure),
-		urlPools: make(map[urlLane]*urlPool), hooks: newHookIndex(), unsaved: newUnsavedState(),
+		urlPools: make(map[urlLane]*urlPool), hooks: newHookIndex(), unsaved: newUnsavedState(), botPauses: cfg.BotPauses,
 	}
 	if d.transport == nil {
 		d.transport = newTransport(cfg.Guard, conns-calls)

@@ -21,4 +21,7 @@
 // After any other failure the receiver may have acted on the event, so the call counts as an attempt. The event moves
 // to the deferred lane immediately, where its attempts are limited, stored and spread over Timing.MaxAge (schedule.go).
 // Any accepted event brings the retries forward (recovery.go).
+//
+// For a webhook with bursts, the ordered lane doesn't send messages. It groups them (collect.go), and the deferred lane sends the groups
+// (burst.go).
 package webhook

@@ -69,7 +69,7 @@ func (q *AccountQueue) Finish() {
 	q.closing = true
 	for k, b := range q.backlogs {
 		b.dropQueue()
-		if !b.busy {
+		if !b.isInUse() {
 			b.endpoint.remove(b)
 			delete(q.backlogs, k)
 		}

@@ -141,7 +141,7 @@ func (c *cluster) start(timing Timing) *node {
 	registry.poll = refreshInterval + pollInterval
 	n := &node{cluster: c, Dispatcher: New(Config{
 		Deliveries: c.fakeStore, Registry: registry, Transport: c.receiver, Timing: timing, Metrics: prometheus.NewRegistry(),
-		Log: slog.New(slog.DiscardHandler),
+		BotPauses: c.fakeStore, Log: slog.New(slog.DiscardHandler),
 	})}
 	n.service = &Service{Registry: registry, DeadLetterStore: c.fakeStore, Dispatcher: n.Dispatcher}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -181,13 +181,18 @@ func (n *node) own(id ownership.Cliente) *ownedAccount {
 
 // store appends an event to the log and publishes it.
 func (o *ownedAccount) store(name string, payload any) account.Event {
+	return o.storeAt(time.Time{}, name, payload)
+}
+
+// storeAt is like store, for an event that happened at the given time.
+func (o *ownedAccount) storeAt(at time.Time, name string, payload any) account.Event {
 	text, _ := json.Marshal(payload)
 	o.fakeStore.mu.Lock()
 	next := int64(1)
 	if events := o.fakeStore.logs[o.id]; len(events) > 0 {
 		next = events[len(events)-1].Sequence + 1
 	}
-	e := account.Event{ID: fmt.Sprintf("evt_%d_%d", o.id, next), Sequence: next, Name: name, StoredAt: time.Now(), Payload: text}
+	e := account.Event{ID: fmt.Sprintf("evt_%d_%d", o.id, next), Sequence: next, Name: name, At: at, StoredAt: time.Now(), Payload: text}
 	o.fakeStore.logs[o.id] = append(o.fakeStore.logs[o.id], e)
 	o.fakeStore.mu.Unlock()
 	o.Publish(e)

@@ -37,18 +37,46 @@ func (h *hook) wants(e *account.Event) bool {
 	return true
 }
 
-// ignores reports whether the event belongs to a chat that the webhook excludes.
+// subject holds the fields of a payload that decide whether and how a webhook gets the event.
+type subject struct {
+	Chat           string `json:"chat"`
+	From           string `json:"from"`
+	FromMe         *bool  `json:"from_me"`
+	LID            string `json:"lid"`
+	IsGroup        bool   `json:"is_group"`
+	History        bool   `json:"history"`
+	BotPausedUntil string `json:"bot_paused_until"`
+}
+
+func subjectOf(e *account.Event) (s subject) {
+	_ = json.Unmarshal(e.Payload, &s) // other events may use these names for other types
+	return s
+}
+
+// addresses returns the JIDs of the subject's chat.
+func (s *subject) addresses() []string {
+	if s.IsGroup || s.LID == "" {
+		return []string{s.Chat}
+	}
+	return []string{s.Chat, s.LID}
+}
+
+// ignores reports whether the webhook's settings exclude the event.
 func (h *hook) ignores(e *account.Event) bool {
-	if len(h.Ignore) == 0 {
+	if len(h.Ignore) == 0 && !h.UnlessBotPaused && !h.collects(e) {
 		return false
 	}
-	var payload struct {
-		Chat string `json:"chat"`
+
+	s := subjectOf(e)
+	if h.UnlessBotPaused && s.BotPausedUntil != "" || h.collects(e) && s.History {
+		return true
 	}
-	if json.Unmarshal(e.Payload, &payload) != nil || payload.Chat == "" {
-		return false
-	}
-	return slices.ContainsFunc(h.Ignore, func(suffix string) bool { return strings.HasSuffix(payload.Chat, suffix) })
+	return s.Chat != "" && slices.ContainsFunc(h.Ignore, func(suffix string) bool { return strings.HasSuffix(s.Chat, suffix) })
+}
+
+// collects reports whether the webhook gets events like this one in bursts.
+func (h *hook) collects(e *account.Event) bool {
+	return h.Burst.IsSet() && e.Name == account.EventMessage
 }
 
 // version returns the latest Dispatcher.version that requires reading cursors or dead letters of the webhook.

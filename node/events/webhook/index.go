@@ -184,7 +184,7 @@ func (d *Dispatcher) updateBacklogs(changed map[string]bool) {
 func (q *AccountQueue) updateBacklog(b *backlog, h *hook) {
 	if h == nil || !h.active() {
 		b.hook = nil
-		if !b.busy {
+		if !b.isInUse() {
 			b.dropQueue()
 			b.endpoint.remove(b)
 			delete(q.backlogs, b.laneKey)

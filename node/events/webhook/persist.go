@@ -112,7 +112,10 @@ func (d *Dispatcher) writeBatch(ctx context.Context) (done bool, err error) {
 	}
 	done = len(snapshots) == len(d.unsaved.queues)
 	d.mu.Unlock()
-	err = d.commit(ctx, cursors, dead, dropped)
+	if writes > 0 {
+		// One commit, because a crash in between would lose the events that a cursor has passed, or put a message into two bursts.
+		err = d.deliveries.Save(ctx, cursors, dead, dropped)
+	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if err != nil {
@@ -137,24 +140,4 @@ func (d *Dispatcher) writeBatch(ctx context.Context) (done bool, err error) {
 		}
 	}
 	return done, nil
-}
-
-// commit writes dead letters before the cursors that skip them. In the other order a crash in between would lose the events.
-func (d *Dispatcher) commit(
-	ctx context.Context, cursors map[*ownership.Hold][]account.Cursor, dead, dropped map[*ownership.Hold][]account.DeadLetter,
-) error {
-	if len(dead) > 0 {
-		if err := d.deliveries.PutDeadLetters(ctx, dead); err != nil {
-			return err
-		}
-	}
-	if len(dropped) > 0 {
-		if err := d.deliveries.DeleteDeadLetters(ctx, dropped); err != nil {
-			return err
-		}
-	}
-	if len(cursors) == 0 {
-		return nil
-	}
-	return d.deliveries.AdvanceCursors(ctx, cursors)
 }

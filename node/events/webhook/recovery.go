@@ -35,6 +35,9 @@ func (d *Dispatcher) resume(webhook string, accepted bool) {
 	for b := range stalled {
 		start := b.retryStart(now)
 		for _, ev := range b.deferred {
+			if b.calls[ev] != nil {
+				continue
+			}
 			if !ev.blamed.IsZero() {
 				ev.due = later(ev.due, start) // the event keeps its schedule, but must not overtake older ones that wait for start
 				continue

@@ -48,21 +48,24 @@ type DeadLetterStore interface {
 	Redrive(ctx context.Context, webhook string, cliente, after, upTo int64) (n int, last int64, err error)
 }
 
-// DeliveryStore stores the delivery state that owners report. Each write is one statement for many accounts. An entry
+// DeliveryStore stores the delivery state that owners report. Each write covers many accounts. An entry
 // takes effect only if the account's fence holds the token of its Hold (Hold.PinToken), even if the Hold has already
 // ended: the last write of an ownership comes after the session has ended and before the ownership key is deleted.
 type DeliveryStore interface {
 	// Cursors returns the delivery positions of all webhooks for the given accounts. Events stored by an earlier release count as
 	// delivered.
 	Cursors(ctx context.Context, accounts []ownership.Cliente) (map[ownership.Cliente][]account.Cursor, error)
-	// AdvanceCursors advances cursors, and creates missing ones. It never moves one back, and ignores deleted webhooks.
-	AdvanceCursors(ctx context.Context, cursors map[*ownership.Hold][]account.Cursor) error
-	// PutDeadLetters stores dead letters, with their marks. One with the same webhook and event is replaced.
-	PutDeadLetters(ctx context.Context, letters map[*ownership.Hold][]account.DeadLetter) error
+	// Save advances or creates cursors, stores dead letters with their marks, and deletes those that have been delivered, all in one
+	// commit. It never moves a cursor back, replaces a dead letter with the same webhook and event, and ignores deleted webhooks.
+	Save(ctx context.Context, cursors map[*ownership.Hold][]account.Cursor, dead, delivered map[*ownership.Hold][]account.DeadLetter) error
 	// Marked returns the webhooks with events of the accounts to be redelivered: deferred ones, and dead letters that Redrive has marked.
 	Marked(ctx context.Context, accounts []ownership.Cliente) (map[ownership.Cliente][]string, error)
 	// NextMarked returns up to limit of these events for one webhook and account, in order, after a sequence.
 	NextMarked(ctx context.Context, c ownership.Cliente, webhook string, after int64, limit int) ([]account.DeadLetter, error)
-	// DeleteDeadLetters deletes dead letters that have since been delivered.
-	DeleteDeadLetters(ctx context.Context, letters map[*ownership.Hold][]account.DeadLetter) error
+}
+
+// BotPauses reads where the bots of an account are paused.
+type BotPauses interface {
+	// PauseEnds returns the end of the latest pause in each chat, or the zero time. A chat is given by its JIDs.
+	PauseEnds(ctx context.Context, c ownership.Cliente, chats [][]string) ([]time.Time, error)
 }

@@ -20,15 +20,16 @@ type fakeStore struct {
 	webhooks   map[string]account.Webhook
 	cursors    map[ownership.Cliente]map[string]int64
 	letters    []account.DeadLetter
-	number     int64    // Number of the last dead letter
-	maxBatch   int      // largest number of dead letters in one statement
-	appendOnly bool     // skip the search for a dead letter to replace, which is slow with many
-	diskFull   bool     // PutDeadLetters fails
-	reports    int      // calls of ReportWebhook
-	writes     int      // statements that stored cursors
-	reads      int      // reads of logs
-	err        error    // returned by every call
-	versions   []string // the published versions
+	number     int64                // Number of the last dead letter
+	maxBatch   int                  // largest number of dead letters in one statement
+	appendOnly bool                 // skip the search for a dead letter to replace, which is slow with many
+	diskFull   bool                 // storing dead letters fails
+	botPauses  map[string]time.Time // by chat
+	reports    int                  // calls of ReportWebhook
+	writes     int                  // statements that stored cursors
+	reads      int                  // reads of logs
+	err        error                // returned by every call
+	versions   []string             // the published versions
 	changed    chan struct{}
 }
 
@@ -169,12 +170,38 @@ func (s *fakeStore) Cursors(_ context.Context, accounts []ownership.Cliente) (ma
 	return found, s.err
 }
 
-func (s *fakeStore) AdvanceCursors(_ context.Context, cursors map[*ownership.Hold][]account.Cursor) error {
+func (s *fakeStore) Save(
+	_ context.Context, cursors map[*ownership.Hold][]account.Cursor, dead, delivered map[*ownership.Hold][]account.DeadLetter,
+) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.writes++
+	if len(cursors) > 0 {
+		s.writes++
+	}
+	if s.diskFull && len(dead) > 0 {
+		return errors.New("no space")
+	}
 	if s.err != nil {
 		return s.err
+	}
+
+	before := s.number
+	for _, batch := range dead {
+		for _, l := range batch {
+			if !s.appendOnly {
+				s.drop(l)
+			}
+			s.number++
+			l.Number = s.number
+			s.letters = append(s.letters, l)
+		}
+	}
+	s.maxBatch = max(s.maxBatch, int(s.number-before))
+
+	for _, batch := range delivered {
+		for _, l := range batch {
+			s.drop(l)
+		}
 	}
 	for hold, moved := range cursors {
 		for _, m := range moved {
@@ -186,42 +213,16 @@ func (s *fakeStore) AdvanceCursors(_ context.Context, cursors map[*ownership.Hol
 	return nil
 }
 
-func (s *fakeStore) PutDeadLetters(_ context.Context, letters map[*ownership.Hold][]account.DeadLetter) error {
+func (s *fakeStore) PauseEnds(_ context.Context, _ ownership.Cliente, chats [][]string) ([]time.Time, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.diskFull {
-		return errors.New("no space")
-	}
-	before := s.number
-	for _, batch := range letters {
-		for _, l := range batch {
-			if !s.appendOnly {
-				s.drop(l)
-			}
-			s.number++
-			l.Number = s.number
-			s.letters = append(s.letters, l)
-		}
-	}
-	s.maxBatch = max(s.maxBatch, int(s.number-before))
-	return s.err
+	return []time.Time{s.botPauses[chats[0][0]]}, s.err
 }
 
 func (s *fakeStore) drop(l account.DeadLetter) {
 	s.letters = slices.DeleteFunc(s.letters, func(o account.DeadLetter) bool {
 		return o.Webhook == l.Webhook && o.Cliente == l.Cliente && o.Sequence == l.Sequence
 	})
-}
-
-func (s *fakeStore) DeleteDeadLetters(_ context.Context, letters map[*ownership.Hold][]account.DeadLetter) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for _, batch := range letters {
-		for _, l := range batch {
-			s.drop(l)
-		}
-	}
-	return s.err
 }
 
 func (s *fakeStore) Marked(_ context.Context, accounts []ownership.Cliente) (map[ownership.Cliente][]string, error) {

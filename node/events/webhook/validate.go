@@ -24,6 +24,8 @@ const (
 	maxTimeout = 60
 	// maxAttemptsLimit is the upper bound of max_attempts.
 	maxAttemptsLimit = 100
+	// maxBurstSeconds is the upper bound of both times of a burst.
+	maxBurstSeconds = 300
 )
 
 // reservedHeaders can't be set on a webhook: they describe the body and authenticate the sender.
@@ -35,6 +37,7 @@ var reservedHeaders = []string{"host", "content-length", "content-type", "transf
 func (s *Service) validate(w, old *account.Webhook) error {
 	oldURL := old.URL
 	u, err := account.ParseURL(w.URL)
+	unknown := account.UnknownEvent(slices.DeleteFunc(slices.Clone(w.Events), func(name string) bool { return name == account.EventBurst }))
 	switch {
 	case err != nil && (w.URL == "" || w.URL != oldURL):
 		return invalid("url %w", err)
@@ -42,8 +45,8 @@ func (s *Service) validate(w, old *account.Webhook) error {
 		return invalid("url must be at most %d bytes", maxURL)
 	case len(w.Events) == 0 || slices.Contains(w.Events, ""):
 		return invalid(`events must name at least one event, or "*"`)
-	case account.UnknownEvent(w.Events) != "":
-		return invalid(`events: unknown event %q; use "*" or %s`, account.UnknownEvent(w.Events), strings.Join(account.EventNames, ", "))
+	case unknown != "":
+		return invalid(`events: unknown event %q; use "*" or %s`, unknown, strings.Join(account.EventNames, ", "))
 	case slices.Contains(w.Ignore, ""):
 		return invalid("ignore must not contain an empty string, which would match every chat")
 	case !slices.Contains([]string{"standard", "github", "none"}, w.Signature):
@@ -69,6 +72,9 @@ func (s *Service) validate(w, old *account.Webhook) error {
 		return err
 	}
 	if err := validateCloud(w, old); err != nil {
+		return err
+	}
+	if err := validateBurst(w); err != nil {
 		return err
 	}
 	for name, value := range w.Headers {
@@ -97,6 +103,22 @@ func (s *Service) validate(w, old *account.Webhook) error {
 	}
 	if err := s.Guard.Check(u); err != nil {
 		return invalid("url: %w; use a public URL, or start the nodes with --webhook-allow-private", err)
+	}
+	return nil
+}
+
+func validateBurst(w *account.Webhook) error {
+	switch b := w.Burst; {
+	case !b.IsSet() && slices.Contains(w.Events, account.EventBurst):
+		return invalid(`events: %s requires the field burst, such as {"quiet_seconds":3}`, account.EventBurst)
+	case !b.IsSet():
+		return nil
+	case b.QuietSeconds < 1 || b.MaxSeconds < b.QuietSeconds || b.MaxSeconds > maxBurstSeconds:
+		return invalid("burst: quiet_seconds must be at least 1, and max_seconds between that and %d", maxBurstSeconds)
+	case w.Format != account.FormatEvent:
+		return invalid("burst requires format event")
+	case !w.Subscribes(account.EventMessage):
+		return invalid(`burst requires that events include message or "*"`)
 	}
 	return nil
 }

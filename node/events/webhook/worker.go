@@ -30,15 +30,11 @@ func (d *Dispatcher) work(b *backlog, e *endpoint, mayCall bool) {
 	d.mu.Lock()
 	b.abort = cancel
 	b.due = time.Time{}
+	b.isIdle = false
 	w := &worker{Dispatcher: d, backlog: b, endpoint: e, mayCall: mayCall, ctx: ctx}
 	if h := b.hook; h != nil {
 		w.holder = h.holder()
-		url := urlLane{h.URL, b.lane}
-		urlPool := d.joinURLPool(url)
-		d.mu.Unlock()
-		w.runWithSlots(urlPool, d.pools.calls)
-		d.mu.Lock()
-		d.leaveURLPool(url)
+		w.runWithSlots(urlLane{h.URL, b.lane}, w.run)
 	}
 	defer d.mu.Unlock()
 	b.busy, b.abort = false, nil
@@ -50,14 +46,24 @@ func (d *Dispatcher) work(b *backlog, e *endpoint, mayCall bool) {
 	e.dispatch()
 }
 
-// runWithSlots acquires a slot from each of the pools and then runs the worker.
-func (w *worker) runWithSlots(pools ...*fair.Pool) {
-	for _, pool := range pools {
+// runWithSlots calls f once the worker has a slot for the URL and one of the node. The caller holds mu, which is released meanwhile.
+func (w *worker) runWithSlots(url urlLane, f func()) {
+	urlPool := w.joinURLPool(url)
+	defer w.leaveURLPool(url)
+	w.mu.Unlock()
+	defer w.mu.Lock()
+
+	for _, pool := range []*fair.Pool{urlPool, w.pools.calls} {
 		if pool.Acquire(w.ctx, w.holder, 1) != nil {
 			return
 		}
 		defer pool.Release(w.holder, 1)
 	}
+	f()
+}
+
+// run delivers what is due in the worker's lane.
+func (w *worker) run() {
 	switch w.backlog.lane {
 	case ordered:
 		w.runOrdered()
@@ -72,6 +78,9 @@ func (w *worker) runWithSlots(pools ...*fair.Pool) {
 func (d *Dispatcher) requeue(b *backlog, complete bool) {
 	q := b.owner
 	if q.closing || q.done || b.hook == nil || b.isEmpty() {
+		if b.isInUse() {
+			return
+		}
 		b.dropQueue()
 		b.endpoint.remove(b)
 		delete(q.backlogs, b.laneKey)
@@ -80,15 +89,15 @@ func (d *Dispatcher) requeue(b *backlog, complete bool) {
 	}
 	switch {
 	case b.lane == deferred:
-		b.due = later(b.due, b.backoffEnd)
-		if !b.canLoadMore() {
-			b.due = later(b.due, b.deferred[0].due)
-		}
+		b.due = later(b.due, later(b.backoffEnd, b.nextRetry()))
 	case !complete:
 	case len(b.queue) > 0:
 		b.oldest = b.queue[0].StoredAt
 	case b.after < q.last:
 		b.oldest = time.Time{}
+	default:
+		b.due = b.nextClose()
+		b.isIdle = true
 	}
 	b.endpoint = d.endpointFor(b.laneKey)
 	b.endpoint.add(b, later(b.due, time.Now()))
@@ -108,6 +117,12 @@ func (w *worker) runOrdered() {
 	}
 	w.advanceCursor(upTo)
 	w.complete = true
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.backlog.isCaughtUp() {
+		w.backlog.closeBursts(time.Now())
+	}
 }
 
 // readFailed logs an error of the event log and schedules a retry.

@@ -60,6 +60,7 @@ var eraseAccount = []string{
 		"webhook, cliente, sequence"),
 	database.BatchDelete("files", "cliente = $1", "cliente, id, sender"),
 	database.BatchDelete("questions", "cliente = $1", "cliente, chat"),
+	database.BatchDelete("bot_pauses", "cliente = $1", "cliente, chat"),
 	database.BatchDelete("number_forms", contacts.OwnFormCondition, "asked"),
 	database.BatchDelete("collection_macs", "cliente = $1", "cliente, name, index_mac"),
 	database.BatchDelete("collection_values", "cliente = $1", "cliente, name, path"),

@@ -53,6 +53,14 @@ func (p *Pruner) PruneQuestions(ctx context.Context, age time.Duration, limit in
 	return n, p.db.WrapError(err)
 }
 
+// PruneBotPauses deletes at most limit pauses that ended longer ago than age, and returns how many.
+func (p *Pruner) PruneBotPauses(ctx context.Context, age time.Duration, limit int) (int64, error) {
+	n, err := database.RowsAffected(p.db.Exec(ctx, `DELETE FROM bot_pauses WHERE (cliente, chat) IN (
+		SELECT cliente, chat FROM bot_pauses WHERE ends_at < $1::bigint ORDER BY ends_at LIMIT $2) AND ends_at < $1::bigint`,
+		database.Micros(time.Now().Add(-age)), limit))
+	return n, p.db.WrapError(err)
+}
+
 // PruneNewChats deletes at most limit records of chats that were started longer ago than age, and returns how many.
 func (p *Pruner) PruneNewChats(ctx context.Context, age time.Duration, limit int) (int64, error) {
 	n, err := database.RowsAffected(p.db.Exec(ctx, pruneNewChatsSQL, database.Micros(time.Now().Add(-age)), limit))

@@ -61,12 +61,20 @@ func (c *Cache) MarkOptOuts() {
 	c.set.HasOptOuts = true
 }
 
-// fill replaces the cached settings and returns them. It never clears HasOptOuts, because set may have been read before the first
-// opt-out was committed.
+// MarkBotPauses sets HasBotPauses for the rest of the ownership.
+func (c *Cache) MarkBotPauses() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.set.HasBotPauses = true
+}
+
+// fill replaces the cached settings and returns them. It never clears HasOptOuts or HasBotPauses, because set may have been read before
+// the first entry was committed.
 func (c *Cache) fill(set account.Settings) account.Settings {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	set.HasOptOuts = set.HasOptOuts || c.set.HasOptOuts
+	set.HasBotPauses = set.HasBotPauses || c.set.HasBotPauses
 	c.set, c.filled = set, true
 	return set
 }
@@ -92,24 +100,27 @@ func (c *Cache) ReadLocked(ctx context.Context) (account.Settings, error) {
 	return c.fill(set), nil
 }
 
-// Restore fills the cache from the JSON array [settings, online, watched, link_previews, sending_rules, has_opt_outs] that was read with
-// the device.
+// Restore fills the cache from the JSON array that was read with the device: [settings, online, watched, link_previews, sending_rules,
+// has_opt_outs, pause_bot_minutes, has_bot_pauses].
 func (c *Cache) Restore(ctx context.Context, data sql.NullString) (err error) {
 	var set account.Settings
 	if data.Valid {
-		var row [6]any
+		var row [8]any
 		if err := json.Unmarshal([]byte(data.String), &row); err != nil {
 			return err
 		}
 		text, _ := row[0].(string)
 		rules, _ := row[4].(string)
-		if set, err = decode(ctx, c.guard.Sealer, text, rules); err != nil {
+		if set, err = decode(ctx, c.guard.Sealer, set, text, rules); err != nil {
 			return err
 		}
 		set.Online = row[1] == 1.0
 		set.Watched, _ = row[2].(string)
 		set.LinkPreviews = row[3] == 1.0
 		set.HasOptOuts = row[5] == 1.0
+		minutes, _ := row[6].(float64)
+		set.PauseBotMinutes = int(minutes)
+		set.HasBotPauses = row[7] == 1.0
 	}
 	c.fill(set)
 	return nil

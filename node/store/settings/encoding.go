@@ -17,9 +17,9 @@ type storedSettings struct {
 	SealedProxy []byte `json:"sealed_proxy,omitempty"`
 }
 
-// decode returns the settings that are stored as JSON, in the columns settings and sending_rules.
-func decode(ctx context.Context, sealer *seal.Sealer, text, rules string) (account.Settings, error) {
-	var stored storedSettings
+// decode adds the settings that are stored as JSON, in the columns settings and sending_rules, to those of the other columns.
+func decode(ctx context.Context, sealer *seal.Sealer, columns account.Settings, text, rules string) (account.Settings, error) {
+	stored := storedSettings{Settings: columns}
 	if err := json.Unmarshal([]byte(text), &stored); err != nil {
 		return account.Settings{}, err
 	}
@@ -53,7 +53,7 @@ func Reseal(ctx context.Context, w seal.Write, text string) (converted string, c
 	if w.Seals() && stored.Proxy == "" || !w.Seals() && stored.SealedProxy == nil {
 		return text, false, nil
 	}
-	set, err := decode(ctx, w.Sealer(), text, "{}")
+	set, err := decode(ctx, w.Sealer(), account.Settings{}, text, "{}")
 	if err == nil {
 		converted, err = encode(w, set)
 	}

@@ -32,18 +32,16 @@ func (s *Store) Settings(ctx context.Context, c ownership.Cliente) (account.Sett
 
 func read(ctx context.Context, db *database.Client, sealer *seal.Sealer, c ownership.Cliente) (set account.Settings, err error) {
 	var text, rules string
-	var online, linkPreviews, hasOptOuts bool
-	var watched, label string
-	err = db.QueryRow(ctx, `SELECT settings, online, watched, label, link_previews, sending_rules, has_opt_outs FROM settings
-		WHERE cliente = $1`, int64(c)).Scan(&text, &online, &watched, &label, &linkPreviews, &rules, &hasOptOuts)
-	if errors.Is(err, sql.ErrNoRows) {
+	err = db.QueryRow(ctx, `SELECT settings, online, watched, label, link_previews, sending_rules, has_opt_outs, pause_bot_minutes,
+		has_bot_pauses FROM settings WHERE cliente = $1`, int64(c)).
+		Scan(&text, &set.Online, &set.Watched, &set.Label, &set.LinkPreviews, &rules, &set.HasOptOuts, &set.PauseBotMinutes, &set.HasBotPauses)
+	switch {
+	case errors.Is(err, sql.ErrNoRows):
 		return set, nil
+	case err != nil:
+		return set, err
 	}
-	if err == nil {
-		set, err = decode(ctx, sealer, text, rules)
-	}
-	set.Online, set.Watched, set.Label, set.LinkPreviews, set.HasOptOuts = online, watched, label, linkPreviews, hasOptOuts
-	return set, err
+	return decode(ctx, sealer, set, text, rules)
 }
 
 // Lock locks an account's row of settings until the caller's transaction ends. It creates the row if it is missing, so that other tables
@@ -55,7 +53,7 @@ func Lock(ctx context.Context, db *database.Client, c ownership.Cliente) error {
 }
 
 // ChangeSettings applies change to an account's settings while they are locked, and returns the result. If change fails,
-// nothing is stored and its error is returned. change may be called more than once, and can't alter HasOptOuts.
+// nothing is stored and its error is returned. change may be called more than once, and can't alter HasOptOuts or HasBotPauses.
 func (s *Store) ChangeSettings(
 	ctx context.Context, c ownership.Cliente, change func(*account.Settings) error,
 ) (set account.Settings, err error) {
@@ -76,11 +74,12 @@ func (s *Store) ChangeSettings(
 		if set, err = read(ctx, s.db, w.Sealer(), c); err != nil {
 			return err
 		}
-		hasOptOuts := set.HasOptOuts
+		before := set
 		if changeErr = change(&set); changeErr != nil {
 			return changeErr
 		}
-		set.HasOptOuts = hasOptOuts
+		set.HasOptOuts = before.HasOptOuts
+		set.HasBotPauses = before.HasBotPauses
 		text, err := encode(w, set)
 		if err != nil {
 			return err
@@ -89,8 +88,9 @@ func (s *Store) ChangeSettings(
 		if err != nil {
 			return err
 		}
-		_, err = s.db.Exec(ctx, `UPDATE settings SET settings = $2, online = $3, watched = $4, label = $5, link_previews = $6, sending_rules = $7
-			WHERE cliente = $1`, int64(c), text, set.Online, set.Watched, set.Label, set.LinkPreviews, string(rules))
+		_, err = s.db.Exec(ctx, `UPDATE settings SET settings = $2, online = $3, watched = $4, label = $5, link_previews = $6, sending_rules = $7,
+			pause_bot_minutes = $8 WHERE cliente = $1`,
+			int64(c), text, set.Online, set.Watched, set.Label, set.LinkPreviews, string(rules), set.PauseBotMinutes)
 		return err
 	})
 	if changeErr != nil {

@@ -22,12 +22,13 @@ var (
 	deleteDeadLettersSQL string
 )
 
-const deadLetterColumns = `SELECT number, webhook, cliente, sequence, event_id, tries, status, reason, marked, attempts, first_attempt
-	FROM dead_letters `
+const deadLetterColumns = `SELECT number, webhook, cliente, sequence, event_id, tries, status, reason, marked, attempts, first_attempt,
+	members, chat_hash FROM dead_letters `
 
 func scanDeadLetter(row dbutil.Scannable) (l account.DeadLetter, err error) {
 	var first int64
-	err = row.Scan(&l.Number, &l.Webhook, &l.Cliente, &l.Sequence, &l.EventID, &l.Tries, &l.Status, &l.Reason, &l.Marked, &l.Attempts, &first)
+	err = row.Scan(&l.Number, &l.Webhook, &l.Cliente, &l.Sequence, &l.EventID, &l.Tries, &l.Status, &l.Reason, &l.Marked, &l.Attempts, &first,
+		&l.Members, &l.ChatHash)
 	l.At, l.FirstAttempt = time.Unix(0, l.Number).UTC(), database.FromMicros(first)
 	return l, err
 }
@@ -98,31 +99,31 @@ func (d *Deliveries) NextMarked(
 	return list, d.db.WrapError(err)
 }
 
-// PutDeadLetters stores events that could not be delivered. It replaces an existing dead letter, including its mark.
-func (d *Deliveries) PutDeadLetters(ctx context.Context, letters map[*ownership.Hold][]account.DeadLetter) error {
-	owners, release := fence.PinTokens(letters)
-	defer release()
+func (d *Deliveries) putDeadLetters(ctx context.Context, owners []fence.Owner, letters map[*ownership.Hold][]account.DeadLetter) error {
 	var e entries
-	var number, tries, status, attempts, first []int64
-	var ids, reasons []string
+	var number, tries, status, attempts, first, chats []int64
+	var ids, reasons, members []string
 	var marked []bool
 	now := time.Now().UnixNano()
 	for _, o := range owners {
 		for _, l := range letters[o.Hold] {
 			e.add(o, l.Webhook, l.Sequence)
-			number, tries, status = append(number, now+int64(len(number))), append(tries, int64(l.Tries)), append(status, int64(l.Status))
-			ids, reasons = append(ids, l.EventID), append(reasons, l.Reason)
+			number = append(number, now+int64(len(number)))
+			tries = append(tries, int64(l.Tries))
+			status = append(status, int64(l.Status))
+			ids = append(ids, l.EventID)
+			reasons = append(reasons, l.Reason)
 			marked = append(marked, l.Marked)
-			attempts, first = append(attempts, int64(l.Attempts)), append(first, database.Micros(l.FirstAttempt))
+			attempts = append(attempts, int64(l.Attempts))
+			first = append(first, database.Micros(l.FirstAttempt))
+			members = append(members, string(l.Members))
+			chats = append(chats, l.ChatHash)
 		}
 	}
-	return d.putEntries(ctx, putDeadLettersSQL, e, number, ids, tries, status, reasons, marked, attempts, first)
+	return d.putEntries(ctx, putDeadLettersSQL, e, number, ids, tries, status, reasons, marked, attempts, first, members, chats)
 }
 
-// DeleteDeadLetters deletes dead letters that have since been delivered.
-func (d *Deliveries) DeleteDeadLetters(ctx context.Context, letters map[*ownership.Hold][]account.DeadLetter) error {
-	owners, release := fence.PinTokens(letters)
-	defer release()
+func (d *Deliveries) deleteDeadLetters(ctx context.Context, owners []fence.Owner, letters map[*ownership.Hold][]account.DeadLetter) error {
 	var e entries
 	for _, o := range owners {
 		for _, l := range letters[o.Hold] {

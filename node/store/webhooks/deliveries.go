@@ -3,6 +3,8 @@ package webhooks
 import (
 	"context"
 	_ "embed"
+	"iter"
+	"maps"
 
 	"go.mau.fi/util/dbutil"
 
@@ -42,10 +44,37 @@ func (d *Deliveries) Cursors(ctx context.Context, clientes []ownership.Cliente) 
 	return found, d.db.WrapError(err)
 }
 
-// AdvanceCursors moves cursors forward. It never moves one back.
-func (d *Deliveries) AdvanceCursors(ctx context.Context, cursors map[*ownership.Hold][]account.Cursor) error {
-	owners, release := fence.PinTokens(cursors)
+// Save advances cursors, stores dead letters and deletes those that have been delivered, all in one commit. A cursor never moves back.
+// An existing dead letter is replaced, including its mark.
+func (d *Deliveries) Save(
+	ctx context.Context, cursors map[*ownership.Hold][]account.Cursor, dead, delivered map[*ownership.Hold][]account.DeadLetter,
+) error {
+	holds := make(map[*ownership.Hold]bool)
+	for _, keys := range []iter.Seq[*ownership.Hold]{maps.Keys(cursors), maps.Keys(dead), maps.Keys(delivered)} {
+		for hold := range keys {
+			holds[hold] = true
+		}
+	}
+	owners, release := fence.PinTokens(holds)
 	defer release()
+
+	ctx, cancel := context.WithTimeout(ctx, d.db.Timeout)
+	defer cancel()
+	if len(dead)+len(delivered) == 0 { // the usual case needs no transaction
+		return d.db.WrapError(d.advanceCursors(ctx, owners, cursors))
+	}
+	return d.db.WrapError(d.db.DoTxn(ctx, nil, func(ctx context.Context) error {
+		if err := d.putDeadLetters(ctx, owners, dead); err != nil {
+			return err
+		}
+		if err := d.deleteDeadLetters(ctx, owners, delivered); err != nil {
+			return err
+		}
+		return d.advanceCursors(ctx, owners, cursors)
+	}))
+}
+
+func (d *Deliveries) advanceCursors(ctx context.Context, owners []fence.Owner, cursors map[*ownership.Hold][]account.Cursor) error {
 	var e entries
 	for _, o := range owners {
 		for _, c := range cursors[o.Hold] {
@@ -73,9 +102,7 @@ func (d *Deliveries) putEntries(ctx context.Context, statement string, e entries
 	if len(e.clientes) == 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, d.db.Timeout)
-	defer cancel()
 	lists := []any{e.clientes, e.generations, e.revisions, e.webhooks, e.sequences}
 	_, err := d.db.Exec(database.Typed(ctx), statement, append(lists, more...)...)
-	return d.db.WrapError(err)
+	return err
 }

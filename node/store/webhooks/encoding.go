@@ -25,6 +25,15 @@ type storedWebhook struct {
 	IsCloudEnabled bool `json:"cloud_enabled,omitempty"`
 }
 
+// extension is the column of that name, for a webhook that release 014e419c would deliver wrongly. Such a webhook's configuration is
+// stored as disabled and without events, so that release delivers nothing, and rejects a change that doesn't name new events.
+type extension struct {
+	Enabled         bool          `json:"enabled"`
+	Events          []string      `json:"events"`
+	Burst           account.Burst `json:"burst,omitzero"`
+	UnlessBotPaused bool          `json:"unless_bot_paused,omitempty"`
+}
+
 // sealedConfig is the column config in an encrypted store. The whole storedWebhook is sealed, because its URL and headers may hold
 // credentials too.
 type sealedConfig struct {
@@ -35,14 +44,16 @@ func isSealed(config string) bool { return strings.HasPrefix(config, `{"sealed":
 
 // webhookRow is a row that webhookColumns has selected.
 type webhookRow struct {
-	cliente ownership.Cliente
-	config  string
-	columns account.Webhook // the fields that have their own columns
+	cliente   ownership.Cliente
+	config    string
+	extension string
+	columns   account.Webhook // the fields that have their own columns
 }
 
 func scanRow(row dbutil.Scannable) (r webhookRow, err error) {
 	var since int64
-	err = row.Scan(&r.columns.ID, &r.cliente, &r.config, &since, &r.columns.LastError, &r.columns.MaxAttempts, &r.columns.UserIDInFrom)
+	err = row.Scan(&r.columns.ID, &r.cliente, &r.config, &since, &r.columns.LastError, &r.columns.MaxAttempts, &r.columns.UserIDInFrom,
+		&r.extension)
 	r.columns.FailingSince = database.FromMicros(since)
 	return r, err
 }
@@ -98,7 +109,20 @@ func (s *Store) decodeWebhook(ctx context.Context, row webhookRow) (account.Webh
 		return row.damaged(err), nil
 	}
 	stored.FailingSince, stored.Enabled = row.columns.FailingSince, stored.Enabled || stored.IsCloudEnabled
-	return stored.Webhook, nil
+
+	w := stored.Webhook
+	if row.extension == "" || len(w.Events) > 0 { // a caller who gives it events through an older node makes it an ordinary webhook
+		return w, nil
+	}
+	var ext extension
+	if err := json.Unmarshal([]byte(row.extension), &ext); err != nil {
+		return row.damaged(err), nil
+	}
+	w.Enabled = ext.Enabled
+	w.Events = ext.Events
+	w.Burst = ext.Burst
+	w.UnlessBotPaused = ext.UnlessBotPaused
+	return w, nil
 }
 
 // damaged returns a disabled webhook in place of one whose configuration can't be read. An error would also fail all webhooks that are
@@ -111,18 +135,30 @@ func (r webhookRow) damaged(cause error) account.Webhook {
 	}
 }
 
-// encodeWebhook returns the value of the column config. write must have begun in the transaction that stores the value, so that the
-// account's key can't be deleted in between.
-func encodeWebhook(write seal.Write, w account.Webhook) (string, error) {
+// encodeWebhook returns the values of the columns config and extension. write must have begun in the transaction that stores them, so
+// that the account's key can't be deleted in between.
+func encodeWebhook(write seal.Write, w account.Webhook) (config, ext string, err error) {
 	stored := storedWebhook{Webhook: w}
-	if w.Format == account.FormatCloud {
-		stored.Enabled, stored.IsCloudEnabled = false, w.Enabled
+	switch {
+	case w.NeedsBots():
+		text, err := json.Marshal(extension{Enabled: w.Enabled, Events: w.Events, Burst: w.Burst, UnlessBotPaused: w.UnlessBotPaused})
+		if err != nil {
+			return "", "", err
+		}
+		ext = string(text)
+		stored.Enabled = false
+		stored.Events = []string{}
+	case w.Format == account.FormatCloud:
+		stored.Enabled = false
+		stored.IsCloudEnabled = w.Enabled
 	}
-	config, err := json.Marshal(stored)
+
+	text, err := json.Marshal(stored)
 	if err != nil {
-		return "", err
+		return "", "", err
 	}
-	return sealConfig(write, config)
+	config, err = sealConfig(write, text)
+	return config, ext, err
 }
 
 func sealConfig(w seal.Write, config []byte) (string, error) {

@@ -19,12 +19,13 @@ import (
 // chatBody is the JSON form of a chat's settings.
 type chatBody struct {
 	chatID
-	Archived     bool               `json:"archived"`
-	Pinned       bool               `json:"pinned"`
-	MutedUntil   payload.MutedUntil `json:"muted_until"`
-	Unread       bool               `json:"unread"`
-	Disappearing uint32             `json:"disappearing_seconds"`
-	Labels       []labelBody        `json:"labels"`
+	Archived       bool               `json:"archived"`
+	Pinned         bool               `json:"pinned"`
+	MutedUntil     payload.MutedUntil `json:"muted_until"`
+	Unread         bool               `json:"unread"`
+	Disappearing   uint32             `json:"disappearing_seconds"`
+	Labels         []labelBody        `json:"labels"`
+	BotPausedUntil *string            `json:"bot_paused_until"`
 }
 
 // Chat handles GET /chats/{chat}.
@@ -37,10 +38,15 @@ func (h *handler) Chat(ctx context.Context, req *call.Request, s account.Session
 	if resp, ok := h.api.Do(ctx, req, keepsFormerGroups{s}, &timer); !ok {
 		return resp
 	}
+	pause := account.ReadBotPause{Chat: req.Arg("chat")}
+	if resp, ok := h.api.Do(ctx, req, s, &pause); !ok {
+		return resp
+	}
+
 	set := read.Settings
 	return call.JSON(http.StatusOK, chatBody{
 		chatID: chatIDOf(set.ChatID), Archived: set.Archived, Pinned: set.Pinned, MutedUntil: payload.MutedUntil(set.MutedUntil),
-		Unread: set.Unread, Disappearing: timer.Seconds, Labels: labelsOf(set.Labels),
+		Unread: set.Unread, Disappearing: timer.Seconds, Labels: labelsOf(set.Labels), BotPausedUntil: rest.TimeOrNull(pause.Until),
 	})
 }
 

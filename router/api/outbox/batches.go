@@ -133,8 +133,8 @@ func (h *handler) changeBatch(ctx context.Context, req *call.Request, stores Sto
 	if err != nil {
 		return h.reject(req, err)
 	}
-	if change.Paused != nil && *change.Paused && h.Missing(req.Cliente)&account.Batches != 0 {
-		return req.Reject(codes.OwnerUnavailable, api.OlderOwner)
+	if change.Paused != nil && *change.Paused && h.api.Missing(req.Cliente)&account.Batches != 0 {
+		return req.Reject(codes.OwnerUnavailable, rest.OlderOwner)
 	}
 
 	if err := stores.Outbox.ChangeBatch(ctx, req.Cliente, req.Arg("tag"), change); err != nil {

@@ -70,8 +70,6 @@ type Stores struct {
 type Config struct {
 	Stores    func() Stores
 	FileGuard netguard.Guard // addresses that the URL of a file may have
-	// Missing returns the abilities that the account's node lacks.
-	Missing func(c ownership.Cliente) account.Abilities
 	// CanSend reports whether an account is READY on a node that sends the items of its outbox.
 	CanSend func(ctx context.Context, c ownership.Cliente) (bool, error)
 }

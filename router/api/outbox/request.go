@@ -49,6 +49,9 @@ func parseRequest(req *call.Request) (r account.OutboxRequest, ignored []string,
 	if r.Message, ignored, rejected = api.ParseMessage(req, in, ownFields); rejected.Status != 0 {
 		return r, nil, rejected
 	}
+	if r.Message.UnlessBotPaused {
+		req.RejectUnlessRetry("unless_bot_paused works only with POST /send")
+	}
 	for _, name := range ignored {
 		if r.SendAt.IsZero() && isFutureDate(in[name]) {
 			req.RejectUnlessRetry("The unknown field " + name + " has a future time, but send_at is missing; " +

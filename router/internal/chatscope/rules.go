@@ -40,6 +40,8 @@ var rules = map[string]rule{
 	"GET /chats/{chat}/messages":     {check: inArg("chat")},
 	"POST /chats/{chat}/read":        {check: inArg("chat")},
 	"POST /chats/{chat}/typing":      {check: inArg("chat")},
+	"PUT /chats/{chat}/bot-pause":    {check: inArg("chat")},
+	"DELETE /chats/{chat}/bot-pause": {check: inArg("chat")},
 	"GET /contacts/{number}":         {check: inArg("number")},
 	"GET /contacts/{number}/about":   {check: inArg("number")},
 	"GET /contacts/{number}/picture": {check: inArg("number")},

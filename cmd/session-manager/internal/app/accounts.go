@@ -32,7 +32,7 @@ func (b *backend) Stores() router.Stores {
 	}
 	return router.Stores{
 		Settings: a.store.Settings, Contacts: a.store.Contacts, LIDs: a.store.Contacts, Keys: a.store.Keys, Audit: a.store.Audit,
-		Links: a.store.Links, Revocations: a.store.Keys,
+		Links: a.store.Links, Revocations: a.store.Keys, BotPauses: a.store.BotPauses,
 		Outbox: a.store.Outbox, OptOuts: a.store.OptOuts, Addresses: a.store.Contacts, Batches: a.batches,
 		Erasures: erasures{a.store.Eraser, a.webhooks.Registry, a.search}, Search: a.search,
 		Overviews: a,

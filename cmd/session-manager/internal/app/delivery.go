@@ -82,7 +82,7 @@ func (a *app) buildWebhooks() {
 	registry := webhook.NewRegistry(a.store.Webhooks, a.view, a.etcd.Notify, o.Log)
 	a.dispatcher = webhook.New(webhook.Config{
 		Deliveries: a.store.Deliveries, Registry: registry, Guard: guard, MaxConns: a.fds.webhooks, Timing: o.Webhooks.Timing,
-		Metrics: a.registry, Log: o.Log,
+		BotPauses: a.store.BotPauses, Metrics: a.registry, Log: o.Log,
 	})
 	a.webhooks = &webhook.Service{Registry: registry, DeadLetterStore: a.store.Deliveries, Dispatcher: a.dispatcher, Guard: guard}
 }

@@ -158,11 +158,18 @@ type Etcd struct {
 const ExitStuck = 3
 
 // Addresses holds a node's name and the addresses that it is bound to.
-type Addresses struct{ Node, Public, Peer, Gossip string }
+type Addresses struct {
+	Node, Public, Peer, Gossip string
+	Emulator                   string // empty unless the node has started one
+}
 
 // String returns the line that a node prints when it is ready.
 func (a Addresses) String() string {
-	return fmt.Sprintf("ready listen=%s peer=%s gossip=%s node=%s", a.Public, a.Peer, a.Gossip, a.Node)
+	line := fmt.Sprintf("ready listen=%s peer=%s gossip=%s node=%s", a.Public, a.Peer, a.Gossip, a.Node)
+	if a.Emulator != "" {
+		line += " emulator=" + a.Emulator
+	}
+	return line
 }
 
 // complete validates the options and fills in defaults.

@@ -35,6 +35,7 @@ func sessionStore(shared *store.Store, a *store.Account, meter *usage.Meter) ses
 		ChatLimits:  a.Restrictions,
 		NewChats:    a.NewChats,
 		OptOuts:     a.OptOuts,
+		BotPauses:   a.BotPauses,
 		Forms:       a.NumberForms,
 		Timers:      a.Timers,
 		Files:       messages,

@@ -33,7 +33,11 @@ export class SessionManager implements INodeType {
         const error = isDescribed ? caught : new NodeOperationError(this.getNode(), caught as Error);
         error.context.itemIndex = itemIndex;
         if (!this.continueOnFail()) throw error;
-        output.push({ json: { error: error.message }, error, pairedItem });
+        // n8n sends an item to the error output if its only field is error, and then adds the input's fields. It would drop them from an
+        // item that has the property error.
+        const { json, binary } = this.getInputData()[itemIndex];
+        const kept = this.getNode().onError === 'continueErrorOutput' ? {} : json;
+        output.push({ json: { ...kept, error: error.message }, binary, pairedItem });
       }
     }
     return [output];

@@ -41,6 +41,8 @@ export const operations: INodeProperties[] = [
     options: [
       { name: 'Get Many', value: 'getAll', action: 'Get many chats' },
       { name: 'Mark as Read', value: 'markRead', action: 'Mark a chat as read' },
+      { name: 'Pause Bot', value: 'pauseBot', action: 'Pause the bot in a chat', description: 'Hand the chat to a person' },
+      { name: 'Resume Bot', value: 'resumeBot', action: 'Resume the bot in a chat' },
       { name: 'Show Typing', value: 'typing', action: 'Show typing in a chat' },
     ],
   },
@@ -111,7 +113,7 @@ export const fields: INodeProperties[] = [
     description: "The earliest time to send, up to 90 days ahead. A time without an offset is in the workflow's time zone.",
   },
   { ...chat, displayOptions: { show: { resource: ['message'], operation: ['reply', 'react', 'getAll'] } } },
-  { ...chat, displayOptions: { show: { resource: ['chat'], operation: ['markRead', 'typing'] } } },
+  { ...chat, displayOptions: { show: { resource: ['chat'], operation: ['markRead', 'pauseBot', 'resumeBot', 'typing'] } } },
   {
     displayName: 'Message ID',
     name: 'messageId',
@@ -156,6 +158,24 @@ export const fields: INodeProperties[] = [
       { name: 'Stopped', value: 'paused' },
       { name: 'Typing', value: 'typing' },
     ],
+  },
+  {
+    displayName: 'Seconds',
+    name: 'seconds',
+    type: 'number',
+    typeOptions: { minValue: 0, maxValue: 120 },
+    displayOptions: { show: { resource: ['chat'], operation: ['typing'], state: ['typing', 'recording'] } },
+    default: 0,
+    description: 'How long to keep the indicator visible, unless a message is sent first. With 0, phones hide it after a few seconds.',
+  },
+  {
+    displayName: 'Minutes',
+    name: 'minutes',
+    type: 'number',
+    typeOptions: { minValue: 1, maxValue: 43200 },
+    required: true,
+    displayOptions: { show: { resource: ['chat'], operation: ['pauseBot'] } },
+    default: 60,
   },
   {
     displayName: 'Phone Number',

@@ -10,10 +10,13 @@ export const fileTimeoutMs = 330_000;
 export async function send(client: Client, item: Item, path: string, fields: IDataObject): Promise<IDataObject> {
   const body: IDataObject = { ...fields, ...(await content(item)) };
   if (item.value('options.typingMs')) body.typing_ms = item.number('options.typingMs');
+  if (item.value('options.markdown') === true) body.markdown = true;
+  if (item.value('options.unlessBotPaused') === true) body.unless_bot_paused = true;
   const chosenKey = item.optional('options.idempotencyKey');
   if (!/^[!-~]{0,255}$/.test(chosenKey)) throw item.invalid('The idempotency key must be up to 255 ASCII characters, without spaces');
   const idempotencyKey = chosenKey || item.idempotencyKey(body);
-  return await client.json({ method: 'POST', path, body, idempotencyKey, timeoutMs: body.file ? fileTimeoutMs : undefined });
+  const timeoutMs = body.file ? fileTimeoutMs : undefined;
+  return await client.json({ method: 'POST', path, body, idempotencyKey, timeoutMs, acceptCode: 'BOT_PAUSED' });
 }
 
 /** content returns the fields of the message itself. Undefined fields are left out of the JSON. */

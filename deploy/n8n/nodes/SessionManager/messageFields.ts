@@ -152,6 +152,13 @@ export const messageFields: INodeProperties[] = [
         description: 'Whether to show a preview of the first link',
       },
       {
+        displayName: 'Markdown',
+        name: 'markdown',
+        type: 'boolean',
+        default: false,
+        description: "Whether to convert the text from Markdown, as language models write it, to WhatsApp's formatting",
+      },
+      {
         displayName: 'Tag',
         name: 'tag',
         type: 'string',
@@ -166,6 +173,14 @@ export const messageFields: INodeProperties[] = [
         typeOptions: { minValue: 0, maxValue: 10000 },
         default: 0,
         description: 'How long to show that the account is typing before the message',
+      },
+      {
+        displayName: 'Unless Bot Is Paused',
+        name: 'unlessBotPaused',
+        type: 'boolean',
+        displayOptions: { show: { '/operation': ['send', 'reply'] } },
+        default: false,
+        description: 'Whether to send nothing if a person has taken over the chat. The item then has the code BOT_PAUSED.',
       },
     ],
   },

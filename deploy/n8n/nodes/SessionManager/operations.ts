@@ -44,8 +44,16 @@ async function call(client: Client, item: Item, operation: string): Promise<IDat
     }
     case 'chat.markRead':
       return await client.json({ method: 'POST', path: `/chats/${item.segment('chat')}/read`, body: {} });
-    case 'chat.typing':
-      return await client.json({ method: 'POST', path: `/chats/${item.segment('chat')}/typing`, body: { state: item.required('state') } });
+    case 'chat.typing': {
+      const body = { state: item.required('state'), seconds: item.value('seconds') ? item.number('seconds') : undefined };
+      return await client.json({ method: 'POST', path: `/chats/${item.segment('chat')}/typing`, body });
+    }
+    case 'chat.pauseBot': {
+      const body = { minutes: item.number('minutes') };
+      return await client.json({ method: 'PUT', path: `/chats/${item.segment('chat')}/bot-pause`, body });
+    }
+    case 'chat.resumeBot':
+      return await client.json({ method: 'DELETE', path: `/chats/${item.segment('chat')}/bot-pause` });
     case 'contact.check':
       return await client.json({ method: 'GET', path: `/contacts/${item.segment('number')}` });
     case 'group.getAll':

@@ -11,7 +11,7 @@ import type {
 
 import { Client } from '../../shared/client';
 import { download } from '../../shared/media';
-import { eventTypes, flatten, isWanted, RecentEvents } from './events';
+import { eventTypes, flatten, isWanted, messagesOf, RecentEvents } from './events';
 import type { Event, Options } from './events';
 import { adopt, create, remove, renewSecrets, secrets } from './registration';
 import { isSigned } from './signature';
@@ -80,6 +80,29 @@ export class SessionManagerTrigger implements INodeType {
             default: false,
             description: "Whether to include messages sent through the API, and the account's reactions and edits. Replies can loop.",
           },
+          {
+            displayName: 'Join Messages: Maximum Time',
+            name: 'maxSeconds',
+            type: 'number',
+            typeOptions: { minValue: 1, maxValue: 300 },
+            default: 20,
+            description: 'The seconds after which joined messages start the workflow even though the person keeps writing',
+          },
+          {
+            displayName: 'Join Messages: Quiet Time',
+            name: 'quietSeconds',
+            type: 'number',
+            typeOptions: { minValue: 1, maxValue: 300 },
+            default: 3,
+            description: "Start the workflow once for a person's messages, when they have written nothing for this many seconds",
+          },
+          {
+            displayName: 'Skip Paused Chats',
+            name: 'unlessBotPaused',
+            type: 'boolean',
+            default: false,
+            description: 'Whether to skip the chats in which the bot is paused because a person has taken over',
+          },
         ],
       },
     ],
@@ -115,7 +138,7 @@ export class SessionManagerTrigger implements INodeType {
     if (!isWanted(event, options) || recent.has(key)) return respond(this, 200);
 
     const item: INodeExecutionData = { json: flatten(event) };
-    if (options.downloadFile) await attachFile(this, event, item);
+    if (options.downloadFile) await attachFiles(this, event, item);
     // Claiming the event only now means that no redelivery is acknowledged while the first delivery could still be lost.
     return recent.claim(key) ? { workflowData: [[item]] } : respond(this, 200);
   }
@@ -127,17 +150,21 @@ function respond(context: IWebhookFunctions, status: number): IWebhookResponseDa
   return { noWebhookResponse: true };
 }
 
-/** attachFile adds the event's file to the item. A failure is reported in the item, because it must not cost the message. */
-async function attachFile(context: IWebhookFunctions, event: Event, item: INodeExecutionData): Promise<void> {
-  const media = event.payload.media as IDataObject | null | undefined;
-  if (!media) return;
-  if (typeof media.url !== 'string') {
-    item.json.download_error = "WhatsApp doesn't let linked devices download this file";
-    return;
-  }
-  try {
-    item.binary = { data: await download(context, await Client.open(context, event.cliente_id), media.url, downloadLimits) };
-  } catch (error) {
-    item.json.download_error = (error as Error).message;
-  }
+/** attachFiles adds the event's files to the item. A failure is reported in the item, because it must not cost the message. */
+async function attachFiles(context: IWebhookFunctions, event: Event, item: INodeExecutionData): Promise<void> {
+  const files = messagesOf(event).flatMap((message) => (message.media as IDataObject | null | undefined) ?? []);
+  await Promise.all(
+    files.map(async ({ url }, i) => {
+      if (typeof url !== 'string') {
+        item.json.download_error = "WhatsApp doesn't let linked devices download this file";
+        return;
+      }
+      try {
+        const file = await download(context, await Client.open(context, event.cliente_id), url, downloadLimits);
+        item.binary = { ...item.binary, [i === 0 ? 'data' : `data_${i}`]: file };
+      } catch (error) {
+        item.json.download_error = (error as Error).message;
+      }
+    }),
+  );
 }

@@ -14,6 +14,9 @@ export interface Options {
   ignoreGroups?: boolean;
   includeHistory?: boolean;
   includeOwn?: boolean;
+  maxSeconds?: number;
+  quietSeconds?: number;
+  unlessBotPaused?: boolean;
 }
 
 /** eventTypes lists the stored events. Live events aren't retried, and some would put linking secrets into the execution log. */
@@ -61,9 +64,15 @@ export function isWanted({ event, payload }: Event, options: Options): boolean {
   return event === 'message.sent' && payload.source === 'phone';
 }
 
-/** flatten returns the item for an event. Its id is the payload's, such as the message ID. */
+/** messagesOf returns the messages of a burst, or the payload of any other event. */
+export function messagesOf({ event, payload }: Pick<Event, 'event' | 'payload'>): IDataObject[] {
+  return event === 'message.burst' ? (payload.messages as IDataObject[]) : [payload];
+}
+
+/** flatten returns the item for an event. Its id is the payload's, such as the message ID. For a burst it is the last message's. */
 export function flatten({ id, event, timestamp, cliente_id, sequence, payload }: Event): IDataObject {
-  return { timestamp, ...payload, event, event_id: id, account: cliente_id, sequence };
+  const last = event === 'message.burst' ? { id: messagesOf({ event, payload }).at(-1)?.id } : {};
+  return { timestamp, ...last, ...payload, event, event_id: id, account: cliente_id, sequence };
 }
 
 /**

@@ -57,6 +57,8 @@ function settings(context: IHookFunctions): IDataObject {
     ignore: options.ignoreGroups ? ['@g.us'] : [],
     // The response waits for the file.
     timeout_seconds: options.downloadFile ? 60 : 0,
+    burst: options.quietSeconds || options.maxSeconds ? { quiet_seconds: options.quietSeconds, max_seconds: options.maxSeconds } : null,
+    unless_bot_paused: options.unlessBotPaused === true,
     enabled: true,
   };
 }

@@ -59,11 +59,19 @@ func (rc *Receiver) nameVotes(ctx context.Context, people payload.People, p *pay
 func (rc *Receiver) storeViewOnce(connCtx context.Context, client *whatsmeow.Client, info *types.MessageInfo) bool {
 	p := payload.NewMessage(info, addr.People(connCtx, client), rc.conn.CatchingUp.Load())
 	event := p.DescribeViewOnce()
-	in := newIncoming(info, event, &p, nil)
-	in.Provisional = true
-	if !rc.matchChoice(connCtx, info.Timestamp, event, &p) || !rc.conn.Persist(func() error { return rc.store.PutIncoming(connCtx, in) }) {
+	if !rc.matchChoice(connCtx, info.Timestamp, event, &p) || !rc.noteTakeover(connCtx, info.Timestamp, event, &p) {
 		return false
 	}
+
+	stored := rc.putWithPause(connCtx, info.Timestamp, &p, func() account.Incoming {
+		in := newIncoming(info, event, &p, nil)
+		in.Provisional = true
+		return in
+	})
+	if !stored {
+		return false
+	}
+
 	rc.subjects.MessageStored(info.Chat)
 	if event == account.EventMessage {
 		rc.markRead(connCtx, client, info)

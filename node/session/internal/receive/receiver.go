@@ -15,6 +15,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/payload"
 	"session-manager/node/session/internal/addr"
+	"session-manager/node/session/internal/botpause"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/media"
 	"session-manager/node/session/internal/optout"
@@ -53,32 +54,34 @@ type Store interface {
 
 // Config holds the dependencies of a Receiver.
 type Config struct {
-	Store    Store
-	Reads    ReadStore
-	Timers   *resolve.Timers
-	Subjects *resolve.Subjects
-	Media    *media.Service
-	OptOuts  *optout.List
-	Sender   *send.Sender
+	Store     Store
+	Reads     ReadStore
+	Timers    *resolve.Timers
+	Subjects  *resolve.Subjects
+	Media     *media.Service
+	OptOuts   *optout.List
+	BotPauses *botpause.List
+	Sender    *send.Sender
 }
 
 // Receiver stores the incoming messages and receipts of one account. It is safe for concurrent use.
 type Receiver struct {
-	conn     *conn.Conn
-	store    Store
-	reads    ReadStore
-	timers   *resolve.Timers
-	subjects *resolve.Subjects
-	media    *media.Service
-	optOuts  *optout.List
-	sender   *send.Sender
+	conn      *conn.Conn
+	store     Store
+	reads     ReadStore
+	timers    *resolve.Timers
+	subjects  *resolve.Subjects
+	media     *media.Service
+	optOuts   *optout.List
+	botPauses *botpause.List
+	sender    *send.Sender
 }
 
 // New returns the Receiver of an account.
 func New(c *conn.Conn, cfg Config) *Receiver {
 	return &Receiver{
 		conn: c, store: cfg.Store, reads: cfg.Reads, timers: cfg.Timers, subjects: cfg.Subjects, media: cfg.Media, optOuts: cfg.OptOuts,
-		sender: cfg.Sender,
+		botPauses: cfg.BotPauses, sender: cfg.Sender,
 	}
 }
 
@@ -122,7 +125,7 @@ func (rc *Receiver) storeInChat(connCtx context.Context, client *whatsmeow.Clien
 	case foreign:
 		return true
 	}
-	if !rc.matchChoice(connCtx, e.Info.Timestamp, event, &p) {
+	if !rc.matchChoice(connCtx, e.Info.Timestamp, event, &p) || !rc.noteTakeover(connCtx, e.Info.Timestamp, event, &p) {
 		return false
 	}
 	keyword := rc.findKeyword(e.Info.Timestamp, event, &p)
@@ -210,7 +213,7 @@ func (rc *Receiver) HandleUndecryptable(connCtx context.Context, client *whatsme
 
 // put stores the event of a message. It returns false if WhatsApp must deliver the message again.
 func (rc *Receiver) put(connCtx context.Context, info *types.MessageInfo, event string, p *payload.Message, message []byte) bool {
-	return rc.conn.Persist(func() error { return rc.store.PutIncoming(connCtx, newIncoming(info, event, p, message)) })
+	return rc.putWithPause(connCtx, info.Timestamp, p, func() account.Incoming { return newIncoming(info, event, p, message) })
 }
 
 // newIncoming returns the event of a message in the form that the store expects.

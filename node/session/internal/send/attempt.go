@@ -64,6 +64,9 @@ func (s *Sender) attempt(to types.JID, content *waE2E.Message, send account.Send
 		resolve.SetExpiration(message, s.timers.Get(send.Chat[:]...))
 		name, event := payload.Sent(send.MessageID, res.to, message, start, res.people, send.Annotations)
 		send.EventName, send.Event = name, string(event)
+		if name == account.EventSent {
+			s.indicators.endInChat(errReplaced, send.Chat[:])
+		}
 		if err = s.encryptReaction(ctx, client, res.to, message); err != nil {
 			return err
 		}

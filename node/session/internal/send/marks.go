@@ -142,35 +142,6 @@ func (b *builder) readByAuthor(
 	return byAuthor, nil
 }
 
-// ShowTyping shows the people of a chat that the account is typing, is recording, or has paused. Its errors are those of Send.
-func (s *Sender) ShowTyping(ctx context.Context, chat string, state account.Typing) error {
-	return s.inChat(ctx, chat, func(client *whatsmeow.Client, chat types.JID) error { return showTyping(ctx, client, chat, state) })
-}
-
-func showTyping(ctx context.Context, client *whatsmeow.Client, chat types.JID, state account.Typing) error {
-	presence, media := types.ChatPresenceComposing, types.ChatPresenceMediaText
-	switch state {
-	case account.TypingRecording:
-		media = types.ChatPresenceMediaAudio
-	case account.TypingPaused:
-		presence = types.ChatPresencePaused
-	}
-	return client.SendChatPresence(ctx, chat, presence, media)
-}
-
-// showTypingFor shows the typing indicator and waits for d. It ignores errors, because the send that follows reports a
-// missing connection.
-func (b *builder) showTypingFor(ctx context.Context, client *whatsmeow.Client, chat types.JID, d time.Duration) {
-	if d == 0 || b.conn.SafeCall(func() error { return showTyping(ctx, client, chat, account.TypingText) }) != nil {
-		return
-	}
-	select {
-	case <-ctx.Done():
-	case <-b.conn.Context().Done():
-	case <-time.After(d):
-	}
-}
-
 // inChat resolves the chat that a caller has named, and calls do with it through SafeCall.
 func (s *Sender) inChat(ctx context.Context, name string, do func(*whatsmeow.Client, types.JID) error) error {
 	chat, err := addr.ParseRecipient(name)

@@ -35,7 +35,7 @@ var outcomes = []struct {
 	{account.ErrOptedOut, "opted_out"}, {account.ErrOutboxItemGone, "withdrawn"}, {account.ErrStorageFull, "storage_full"},
 	{account.ErrNoResponse, "no_answer"}, {account.ErrKeyReused, "key_reused"},
 	{account.ErrStoreFailed, "store_failed"}, {account.ErrStoreUnavailable, "store_unavailable"}, {account.ErrBusy, "busy"},
-	{account.ErrIndexing, "busy"},
+	{account.ErrIndexing, "busy"}, {account.ErrBotPaused, "bot_paused"},
 }
 
 // Labels for errors that the outcomes table doesn't list.
@@ -88,6 +88,7 @@ func (p *pipeline) counts(label string) account.MessageCounts {
 			return account.MessageCounts{Sent: 1}
 		}
 	case "unknown", "fenced", "lease_lost", "moved", outcomePaced: // the router or the caller repeats the request
+	case "bot_paused": // the caller has asked for this
 	default:
 		if !p.fromOutbox { // an item of the outbox is retried, and counts when it has failed for good
 			return account.MessageCounts{Failed: 1}

@@ -91,11 +91,14 @@ func (p *pipeline) send(ctx context.Context) (err error) {
 		p.recipient.Check, // before the lookup, so that a rejected message causes no query
 		p.Carrier.Resolve,
 		p.recipient.CheckOptOut, // the lookup may have revealed a listed LID
+		p.checkBotPause,
 		p.checkPace,
 		p.build,
 		p.waitForTurn,
-		p.recognizeRetry, // this step and the next check again, because the message may have waited
+		p.recognizeRetry, // this step and the next two check again, because the message may have waited
+		p.checkBotPause,
 		p.recipient.Reserve,
+		p.pauseBot,
 		p.commit,
 	} {
 		if err := step(ctx); err != nil {

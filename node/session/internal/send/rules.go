@@ -105,7 +105,8 @@ func (p *pipeline) checkStorage(ctx context.Context) error {
 	return full
 }
 
-// isRuleError reports whether the opt-out list, a limit on new chats or the storage limit has rejected a message.
+// isRuleError reports whether the opt-out list, a limit on new chats, the storage limit or a paused bot has rejected a message.
 func isRuleError(err error) bool {
-	return errors.Is(err, account.ErrOptedOut) || errors.Is(err, account.ErrStorageFull) || errors.As(err, new(*account.NewChatError))
+	return errors.Is(err, account.ErrOptedOut) || errors.Is(err, account.ErrStorageFull) || errors.Is(err, account.ErrBotPaused) ||
+		errors.As(err, new(*account.NewChatError))
 }

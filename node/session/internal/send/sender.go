@@ -10,6 +10,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/account"
+	"session-manager/node/session/internal/botpause"
 	"session-manager/node/session/internal/chatlimit"
 	"session-manager/node/session/internal/conn"
 	"session-manager/node/session/internal/keyed"
@@ -35,6 +36,7 @@ type Config struct {
 	Limits     *chatlimit.Tracker
 	NewChats   *newchat.Gate
 	OptOuts    *optout.List
+	BotPauses  *botpause.List
 	Media      *media.Service
 	MinPause   time.Duration // the node's minimum pause between two messages of an account; 0 for none
 }
@@ -55,6 +57,7 @@ type Sender struct {
 	limits     *chatlimit.Tracker
 	newChats   *newchat.Gate
 	optOuts    *optout.List
+	botPauses  *botpause.List
 	media      *media.Service
 	builder    builder
 	minPause   time.Duration
@@ -62,6 +65,7 @@ type Sender struct {
 	lock        chan struct{}               // the send lock; capacity 1, held by the message that is being sent
 	pendingName atomic.Pointer[pendingName] // nil unless sends wait for the name of a newly linked device
 	pacer       pacer
+	indicators  indicators
 }
 
 // New returns the Sender of an account.
@@ -69,7 +73,7 @@ func New(c *conn.Conn, cfg Config) *Sender {
 	s := &Sender{
 		conn: c, store: cfg.Store, ratchets: cfg.Ratchets, fence: cfg.Fence, recipients: cfg.Recipients, rosters: cfg.Rosters,
 		timers: cfg.Timers, limits: cfg.Limits, newChats: cfg.NewChats, optOuts: cfg.OptOuts, media: cfg.Media, minPause: cfg.MinPause,
-		storage: cfg.Storage, reads: cfg.Reads, subjects: cfg.Subjects, keyed: cfg.Keyed, lock: make(chan struct{}, 1),
+		storage: cfg.Storage, reads: cfg.Reads, subjects: cfg.Subjects, keyed: cfg.Keyed, botPauses: cfg.BotPauses, lock: make(chan struct{}, 1),
 	}
 	s.builder = builder{
 		conn: c, store: cfg.Messages, recipients: cfg.Recipients, rosters: cfg.Rosters, media: cfg.Media, sends: cfg.Store,

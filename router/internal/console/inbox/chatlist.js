@@ -96,6 +96,7 @@ function ChatRow({chat, inbox, linkTo}) {
     <span class="inbox-preview">
       <span class="inbox-line grow">
         ${chat.account_phone && html`<span class="text-warn">${t("Previous number")} ·</span>`}
+        ${chat.bot_paused_until && html`<span class="text-warn">${t("Bot paused")} ·</span>`}
         ${draft ? html`<span class="text-warn">${t("Draft")} ·</span><bdi class="truncate">${draft.slice(0, 300)}</bdi>` : html`
           <${DeliveryMark} message=${last} />
           ${chat.is_group && !last.from_me && html`<span class="inbox-author truncate"><bdi>${senderName(last)}</bdi>:</span>`}

@@ -67,6 +67,9 @@ export class Client {
   /** @param {string} chat */
   markRead(chat) { return request("POST", `chats/${escape(chat)}/read`, {cliente: this.cliente, body: {}}); }
 
+  /** @param {string} chat */
+  resumeBot(chat) { return request("DELETE", `chats/${escape(chat)}/bot-pause`, {cliente: this.cliente}); }
+
   /**
    * file returns the response with a message's file. It uses only the query of media.url, whose host may be another origin.
    * @param {Message} m @param {{thumbnail?: boolean, signal?: AbortSignal}} options

@@ -148,6 +148,12 @@ export class Inbox extends Store {
   }
 
   /** @param {Conversation} conversation */
+  async resumeBot(conversation) {
+    await this.client.resumeBot(conversation.address);
+    await this.#refreshAfterWrite(conversation);
+  }
+
+  /** @param {Conversation} conversation */
   async #refreshAfterWrite(conversation) {
     await Promise.all([conversation.refresh(), this.chats.refresh(), this.#countUnread()]);
     // The chat may be on an older page of the list, which a refresh doesn't cover.

@@ -1,5 +1,5 @@
 // The open conversation: its header, its messages and the reply box.
-import {formatCount} from "../lib/format.js";
+import {formatCount, formatTime} from "../lib/format.js";
 import {useLoad} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {Fragment, html, useLayoutEffect, useRef, useState} from "../lib/preact.js";
@@ -62,6 +62,10 @@ export function Thread(props) {
 
   return html`<section class="inbox-thread" ref=${section} aria-labelledby="chat-title">
     <${Header} ...${props} />
+    ${chat?.bot_paused_until && html`<${Notice} id="bot-pause"
+      action=${maySend && html`<${Button} small onClick=${() => inbox.resumeBot(conversation)}>${t("Hand back to the bot")}<//>`}>
+      ${t("The bot is paused in this chat until {time}.", {time: formatTime(chat.bot_paused_until)})}
+    <//>`}
     ${messages.loaded && messages.error && html`<${Notice} tone="warn" role="alert" title=${t("This view may be out of date.")}>
       ${messages.error.message}
     <//>`}

@@ -6,6 +6,8 @@ export default {
   "Allow replies after an opt-out": "Permitir respuestas después de una baja",
   "Applies the next time the account connects to WhatsApp. If you edit it, enter the password again.":
     "Se aplica la próxima vez que la cuenta se conecte a WhatsApp. Si lo editas, vuelve a ingresar la contraseña.",
+  "Applies to replies from the phone and from this console. With 0, the bot is never paused automatically.":
+    "Se aplica a las respuestas desde el teléfono y desde esta consola. Con 0, el bot nunca se pausa automáticamente.",
   "Days": "Días",
   "Device name": "Nombre del dispositivo",
   "From|time": "Desde",
@@ -30,6 +32,7 @@ export default {
   "Opt-outs": "Bajas",
   "Outside these hours, the outbox holds its messages. Messages that you send directly are not affected.":
     "Fuera de este horario, la bandeja de salida retiene sus mensajes. No afecta a los mensajes que envías directamente.",
+  "Pause the bot after you reply, in minutes": "Pausar el bot después de que respondas, en minutos",
   "Proxy": "Proxy",
   "Reject incoming calls": "Rechazar las llamadas entrantes",
   "Reply to an opt-out": "Respuesta a una baja",
