@@ -3667,6 +3667,33 @@ paths:
         "429": {$ref: "#/components/responses/RateLimited"}
         "500": {$ref: "#/components/responses/InternalError"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /chatwoot/{id}/{token}:
+    post:
+      operationId: receiveChatwootEvent
+      tags: [webhooks]
+      summary: Receive an event from Chatwoot
+      description: |-
+        Chatwoot calls this route for an inbox that has a bridge, and nothing else should. The token in the path takes the place of an API
+        key. An inbox that has a secret must also sign its requests.
+      security: []
+      parameters:
+        - {name: id, in: path, description: The account's ID., required: true, schema: {type: integer, minimum: 1}, example: 51}
+        - {name: token, in: path, description: The bridge's token., required: true, schema: {type: string, minLength: 1}, example: TOKEN}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object}, example: {event: conversation_updated}}}
+      responses:
+        "200":
+          description: The event has been handled or ignored.
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
+          content: {application/json: {schema: {type: object, required: [ok], properties: {ok: {type: boolean}}}, example: {ok: true}}}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "413": {$ref: "#/components/responses/TooLarge"}
+        "415": {$ref: "#/components/responses/UnsupportedMedia"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /opt-outs:
     get:
       operationId: listOptOuts
@@ -6592,6 +6619,17 @@ components:
       type: object
       required: [bot_paused_until]
       properties: {bot_paused_until: {type: string, format: date-time}}
+    ChatwootSettings:
+      type: [object, "null"]
+      description: >-
+        For the `chatwoot` format only, which also needs the `send` scope. The node connects the inbox before it responds. A new bridge
+        needs `account_id` and `token`, and a new `url` needs `token` again.
+      additionalProperties: false
+      properties:
+        account_id: {type: integer, description: The account in Chatwoot., minimum: 1}
+        token: {type: string, description: The access token of an administrator. It is never returned., maxLength: 1024}
+        inbox_id: {type: integer, description: "An API inbox. Without it, a new inbox is created.", minimum: 1}
+        replace: {type: boolean, description: Whether to take over an inbox that calls another program.}
     WebhookBurst:
       type: [object, "null"]
       description: >-
@@ -7430,14 +7468,15 @@ components:
           enum: [standard, github, none, null]
         format:
           type: [string, "null"]
-          description: "The format of the request body: `event` (the default), `cloud` for Meta's Cloud API, or the legacy `hub`."
-          enum: [event, hub, cloud, null]
+          description: "The format of the requests: `event` (the default), `cloud` for Meta's Cloud API, `chatwoot`, or the legacy `hub`."
+          enum: [event, hub, cloud, chatwoot, null]
         verify_token: {$ref: "#/components/schemas/VerifyToken"}
         secret: {$ref: "#/components/schemas/AppSecret"}
         media: {type: [string, "null"], description: "How events refer to files. `link` is the only option.", enum: [link, null]}
         timeout_seconds: {$ref: "#/components/schemas/WebhookTimeout"}
         max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
         user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
+        chatwoot: {$ref: "#/components/schemas/ChatwootSettings"}
         burst: {$ref: "#/components/schemas/WebhookBurst"}
         unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
         enabled: {type: [boolean, "null"]}
@@ -8964,14 +9003,15 @@ components:
           enum: [standard, github, none, null]
         format:
           type: [string, "null"]
-          description: The format of the request body. It can't be changed to or from `cloud`.
-          enum: [event, hub, null]
+          description: The format of the request body. It can't be changed to or from `cloud` or `chatwoot`.
+          enum: [event, hub, chatwoot, null]
         verify_token: {$ref: "#/components/schemas/VerifyToken"}
         secret: {$ref: "#/components/schemas/AppSecret"}
         media: {type: [string, "null"], description: "How events refer to files. `link` is the only option.", enum: [link, null]}
         timeout_seconds: {$ref: "#/components/schemas/WebhookTimeout"}
         max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
         user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
+        chatwoot: {$ref: "#/components/schemas/ChatwootSettings"}
         burst: {$ref: "#/components/schemas/WebhookBurst"}
         unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
         enabled: {type: [boolean, "null"]}
@@ -9017,17 +9057,22 @@ components:
           enum: [standard, github, none]
         format:
           type: string
-          description: "The format of the request body: `event` (the default), `cloud` for Meta's Cloud API, or the legacy `hub`."
-          enum: [event, hub, cloud]
+          description: "The format of the requests: `event` (the default), `cloud` for Meta's Cloud API, `chatwoot`, or the legacy `hub`."
+          enum: [event, hub, cloud, chatwoot]
         media: {type: string, description: "How events refer to files. `link` is the only option.", enum: [link]}
         timeout_seconds: {$ref: "#/components/schemas/WebhookTimeout"}
         max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
         user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
+        chatwoot:
+          type: object
+          description: For the `chatwoot` format only.
+          required: [account_id, inbox_id]
+          properties: {account_id: {type: integer}, inbox_id: {type: integer}}
         burst: {$ref: "#/components/schemas/WebhookBurst"}
         unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
         enabled: {type: boolean}
         paused: {type: boolean}
-        reason: {type: [string, "null"], description: Why the webhook was disabled automatically.}
+        reason: {type: [string, "null"], description: "Why the webhook was disabled automatically, or why a Chatwoot bridge can't send."}
         created_at: {type: string, format: date-time}
         failing_since:
           description: When the endpoint started failing. `null` while it is healthy.

@@ -39,6 +39,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/router/admin"
 	"session-manager/router/api"
+	"session-manager/router/api/chatwoot"
 	"session-manager/router/api/contacts"
 	"session-manager/router/api/link"
 	"session-manager/router/api/media"
@@ -110,6 +111,7 @@ type Stores struct {
 	Outbox    outbox.Store
 	OptOuts   api.OptOutStore
 	BotPauses api.BotPauseStore
+	Chatwoot  chatwoot.Stores
 	Addresses outbox.AddressStore
 	Batches   outbox.Reports
 

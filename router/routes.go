@@ -5,11 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/router/admin"
 	"session-manager/router/api"
 	"session-manager/router/api/channels"
 	"session-manager/router/api/chatstate"
+	"session-manager/router/api/chatwoot"
 	"session-manager/router/api/contacts"
 	"session-manager/router/api/groups"
 	"session-manager/router/api/link"
@@ -27,7 +29,8 @@ import (
 func (r *Router) actions() []call.Action {
 	people, queued := contacts.Routes(r.api, r.contactStores), outbox.Routes(r.api, r.outboxConfig())
 	links := link.Routes(r.api, link.Config{Stores: r.linkStores, Keys: r.cfg.Keys, PublicURL: r.cfg.PublicURL})
-	return slices.Concat(r.api.Routes(), people, queued, links, groups.Routes(r.api), channels.Routes(r.api),
+	bridge := chatwoot.Routes(r.api, chatwoot.Config{Stores: r.bridgeStores, Outbox: r.outboxConfig().Stores, KeyProblem: r.bridgeKeyProblem})
+	return slices.Concat(r.api.Routes(), people, queued, links, bridge, groups.Routes(r.api), channels.Routes(r.api),
 		chatstate.Routes(r.api),
 		profile.Routes(r.api), stories.Routes(r.api),
 		r.media.Routes(), r.admin.Routes(), []call.Action{
@@ -60,7 +63,7 @@ func (r *Router) newHandlers() {
 	r.admin = admin.New(admin.Config{
 		Node: cfg.Node, Version: cfg.Version, OpenAPI: openAPI, Operator: cfg.Operator, Placement: cfg.Placement, Webhooks: cfg.Webhooks,
 		Keys: cfg.Keys, Chat: cfg.Chat, Phone: r.phone, MaxAuditWrites: int(l.MaxOperator), StoreTimeout: l.RequestTimeout, Log: cfg.Log,
-		Missing: r.missingAbilities,
+		Missing: r.missingAbilities, KeyProblem: r.bridgeKeyProblem,
 		Stores: func() admin.Stores {
 			s := cfg.Stores()
 			return admin.Stores{Keys: s.Keys, Audit: s.Audit, Overviews: s.Overviews}
@@ -86,4 +89,10 @@ func (r *Router) phone(ctx context.Context, c ownership.Cliente) (string, error)
 	}
 	found, _, _, err := sessions.Get(ctx, c)
 	return strings.TrimPrefix(found.Phone, "+"), err
+}
+
+func (r *Router) bridgeStores() chatwoot.Stores { return r.cfg.Stores().Chatwoot }
+
+func (r *Router) bridgeKeyProblem(ctx context.Context, bridge *account.Chatwoot) (string, error) {
+	return r.cfg.Keys.BridgeProblem(ctx, r.cfg.Stores().Revocations, bridge)
 }

@@ -136,6 +136,10 @@ func TestUpgradeFromPreviousRelease(t *testing.T) {
 			t.Parallel()
 			rollBackWithBots(t, store, previous, current)
 		})
+		t.Run("Chatwoot on "+store, func(t *testing.T) {
+			t.Parallel()
+			rollBackWithChatwoot(t, store, previous, current)
+		})
 		t.Run("search and keywords on "+store, func(t *testing.T) {
 			t.Parallel()
 			rollBackWithSearch(t, store, previous, current)

@@ -26,7 +26,7 @@ var layers = [][]string{
 	{"node/media/convert"},
 	{"node/account", "node/importexport"},
 	{"node/payload"},
-	{"node/cloudapi"},
+	{"node/cloudapi", "node/chatwoot"},
 
 	// The store.
 	{"node/store/database", "node/store/redact", "node/store/schema", "node/store/internal/signalrecord"},
@@ -36,7 +36,7 @@ var layers = [][]string{
 	{"node/store/chatindex", "node/store/botpauses"},
 	{"node/store/searchindex"},
 	{"node/store/eventlog", "node/store/newchats", "node/store/optouts", "node/store/outbox", "node/store/stories"},
-	{"node/store/device", "node/store/usage"},
+	{"node/store/device", "node/store/usage", "node/store/bridges"},
 	{"node/store/purge", "node/store/links"},
 	{"node/store/webhooks", "node/store/dump"},
 	{"node/store/admin", "node/store/overview", "node/store/reseal"},
@@ -72,6 +72,7 @@ var layers = [][]string{
 	{"router/api", "router/admin", "router/internal/edge", "router/internal/intake"},
 	{"router/api/contacts", "router/api/media", "router/api/outbox", "router/internal/chatscope"},
 	{"router/api/chatstate", "router/api/channels", "router/api/groups", "router/api/link", "router/api/stories", "router/api/profile"},
+	{"router/api/chatwoot"},
 	{"router"},
 
 	// The program.

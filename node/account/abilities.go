@@ -22,7 +22,7 @@ const (
 	Spellings
 	// Batches covers pausing a batch. An older node never reads a paused item, but would send one that it has read before the pause.
 	Batches
-	// Bots covers bursts, pausing a bot, and the fields markdown, unless_bot_paused and seconds.
+	// Bots covers bursts, pausing a bot, the Chatwoot bridge, and the fields markdown, unless_bot_paused and seconds.
 	Bots
 
 	// AllAbilities are those of this release.

@@ -62,6 +62,8 @@ func (m *Message) Content() Content {
 		return Content{Type: "poll", Text: m.Poll.Name}
 	case m.Invitation != nil:
 		return Content{Type: "invite", Text: m.Invitation.Subject}
+	case m.Change != nil: // only a Chatwoot bridge queues one
+		return Content{Type: "deletion"}
 	case len(m.Contacts) > 0:
 		var names []string
 		for _, card := range m.Contacts {

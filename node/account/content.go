@@ -3,6 +3,7 @@ package account
 import (
 	"io"
 	"strings"
+	"time"
 )
 
 // MentionAll is the entry of Message.Mentions that mentions every member of the group.
@@ -26,6 +27,9 @@ type File struct {
 	// Disposition is the Content-Disposition header of the multipart part that held the file. It has the full name, whereas Filename has
 	// only what follows the last slash. It is not part of the request's hash.
 	Disposition string `json:"-"`
+
+	// ExpectedBy is the time until which a 404 from URL only means that the file is still being uploaded there.
+	ExpectedBy time.Time `json:"ExpectedBy,omitzero"`
 
 	// OwnOnly restricts Of and MediaID to files that the account uploaded or sent, because the caller may not read received messages.
 	OwnOnly bool `json:"-"`

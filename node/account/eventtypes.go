@@ -47,6 +47,7 @@ type EventType struct {
 	Transient   bool        // broadcast to current subscribers, and never stored
 	Wildcard    Subscribers // subscribers whose "*" includes the event; others must subscribe to it by name
 	Hub         bool        // delivered to webhooks with FormatHub
+	Chatwoot    bool        // delivered to webhooks with FormatChatwoot
 	FirstAck    bool        // for a message sent through the API, FormatCloud reports this event as the status "sent"
 	CloudForm   string      // what it becomes in FormatCloud; empty if that format can't express it
 	Description string      // when it is sent
@@ -65,7 +66,7 @@ const (
 // EventTypes lists all types of events, in the order in which error messages and the documentation show them. Don't modify it.
 var EventTypes = []EventType{
 	{
-		Name: EventMessage, Wildcard: Streams | Webhooks | CloudWebhooks, Hub: true,
+		Name: EventMessage, Chatwoot: true, Wildcard: Streams | Webhooks | CloudWebhooks, Hub: true,
 		Description: "Someone sent a message to the account or to one of its groups",
 		CloudForm: "`messages` of type `text`, `image`, `video`, `audio`, `document`, `sticker`, `location` or `contacts`. A file has an `id` " +
 			"for `GET /{media}`. A reply to buttons, a list or a form (`nfm_reply`) is `interactive`, and a tap on a template's button is " +
@@ -74,32 +75,32 @@ var EventTypes = []EventType{
 	},
 	{
 		// Much Cloud API software would mistake the echo for an incoming message, so "*" leaves it out there.
-		Name: EventSent, Wildcard: Streams | Webhooks, FirstAck: true,
+		Name: EventSent, Chatwoot: true, Wildcard: Streams | Webhooks, FirstAck: true,
 		Description: "The account sent a message, through the API or from its phone",
 		CloudForm:   "`message_echoes` in the field `smb_message_echoes`, for messages sent from the account's phone",
 	},
 	{
-		Name: EventAck, Wildcard: Streams | Webhooks | CloudWebhooks,
+		Name: EventAck, Chatwoot: true, Wildcard: Streams | Webhooks | CloudWebhooks,
 		Description: "A sent message was accepted, delivered, read, played or rejected",
 		CloudForm:   "`statuses`: `sent`, `delivered`, `read`, or `failed` with `errors` (131048 while new chats are limited). Not for groups",
 	},
 	{
-		Name: EventReaction, Wildcard: Streams | Webhooks | CloudWebhooks, FirstAck: true,
+		Name: EventReaction, Chatwoot: true, Wildcard: Streams | Webhooks | CloudWebhooks, FirstAck: true,
 		Description: "A reaction was added, changed or removed", CloudForm: "`messages` of type `reaction`",
 	},
 	{
-		Name: EventEdited, Wildcard: Streams | Webhooks | CloudWebhooks,
+		Name: EventEdited, Chatwoot: true, Wildcard: Streams | Webhooks | CloudWebhooks,
 		Description: "A message was edited", CloudForm: "`messages` of type `edit`",
 	},
 	{
-		Name: EventRevoked, Wildcard: Streams | Webhooks | CloudWebhooks,
+		Name: EventRevoked, Chatwoot: true, Wildcard: Streams | Webhooks | CloudWebhooks,
 		Description: "A message was deleted for everyone", CloudForm: "`messages` of type `revoke`",
 	},
 	{Name: EventPinned, Wildcard: Streams | Webhooks, Description: "A message was pinned or unpinned"},
 	{Name: EventUndecryptable, Wildcard: Streams | Webhooks,
 		Description: "A message arrived that can't be decrypted yet"},
 	{Name: EventVote, Wildcard: Streams | Webhooks, Description: "Someone voted in a poll"},
-	{Name: EventOutboxFailed, Wildcard: Streams | Webhooks, Description: "An item of the outbox failed or expired"},
+	{Name: EventOutboxFailed, Chatwoot: true, Wildcard: Streams | Webhooks, Description: "An item of the outbox failed or expired"},
 	{Name: EventOptedOut, Wildcard: Streams | Webhooks, Description: "A person was added to the opt-out list"},
 	{Name: EventOptedIn, Wildcard: Streams | Webhooks, Description: "A person was removed from the opt-out list"},
 	{Name: EventStatus, Wildcard: Streams | Webhooks, Description: "The account's state changed"},
@@ -139,6 +140,7 @@ var (
 	webhooksMustName = eventNames(func(t EventType) bool { return t.Wildcard&Webhooks == 0 })
 	cloudWildcard    = eventNames(func(t EventType) bool { return t.Wildcard&CloudWebhooks != 0 })
 	hubEvents        = eventNames(func(t EventType) bool { return t.Hub })
+	chatwootEvents   = eventNames(func(t EventType) bool { return t.Chatwoot })
 	firstAcks        = eventNames(func(t EventType) bool { return t.FirstAck })
 )
 

@@ -6,6 +6,7 @@ const UserAgent = "session-manager"
 // FetchError explains why a file could not be downloaded from a caller's URL. It matches ErrFetchFailed.
 type FetchError struct {
 	Reason    string // without the URL, which may contain a secret
+	NotFound  bool   // the URL returned 404
 	Permanent bool   // repeating the request won't help
 }
 

@@ -9,7 +9,7 @@ const (
 	OriginPerson    Origin = "person"    // a person, through the API
 	OriginAPI       Origin = "api"       // a program that waits for the result
 	OriginOutbox    Origin = "outbox"    // an item of the outbox
-	OriginAutomatic Origin = "automatic" // the node itself, such as the reply to a rejected call
+	OriginAutomatic Origin = "automatic" // the node itself or Chatwoot, such as the reply to a rejected call
 )
 
 // IsUnattended reports whether messages of this origin are sent regardless of what the recipient has written.

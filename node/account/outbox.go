@@ -105,7 +105,7 @@ type OutboxItem struct {
 	To         string // the recipient as the caller wrote it
 	Chat       string // see ChatKey
 	Tag        string
-	IsReply    bool // a person answers a recent message, so the item goes first and ignores the sending hours
+	IsReply    bool // a person or a help desk answers a recent message, so the item goes first and ignores the sending hours
 	CreatedAt  time.Time
 	SendAt     time.Time
 	ExpiresAt  time.Time

@@ -4,9 +4,10 @@ import "slices"
 
 // Webhook formats.
 const (
-	FormatEvent = "event" // the same JSON as in an event stream
-	FormatHub   = "hub"   // central-hub's format, which has only text messages
-	FormatCloud = "cloud" // the format of WhatsApp's Cloud API, for software that was written for it
+	FormatEvent    = "event"    // the same JSON as in an event stream
+	FormatHub      = "hub"      // central-hub's format, which has only text messages
+	FormatCloud    = "cloud"    // the format of WhatsApp's Cloud API, for software that was written for it
+	FormatChatwoot = "chatwoot" // requests to Chatwoot's API, see package chatwoot
 )
 
 // Subscribes reports whether the webhook subscribes to events with that name.
@@ -24,6 +25,8 @@ func (w *Webhook) Subscribes(name string) bool {
 // Reads reports whether the webhook's delivery must read events with that name. It may still skip some of them.
 func (w *Webhook) Reads(name string) bool {
 	switch {
+	case w.Format == FormatChatwoot:
+		return slices.Contains(chatwootEvents, name)
 	case w.Format == FormatHub && !slices.Contains(hubEvents, name):
 		return false
 	case w.Format == FormatCloud && IsFirstAck(name) && w.Subscribes(EventAck):

@@ -20,7 +20,7 @@ type Webhook struct {
 	Headers  map[string]string `json:"headers"`  // sent with each request
 	Metadata map[string]string `json:"metadata"` // included in each event
 	Ignore   []string          `json:"ignore"`   // chats, or chat suffixes such as "@g.us"
-	// Signature is standard, github or none; Format is event, hub or cloud; Media is link or base64.
+	// Signature is standard, github or none; Format is event, hub, cloud or chatwoot; Media is link or base64.
 	Signature string `json:"signature"`
 	Format    string `json:"format"`
 	Media     string `json:"media"`
@@ -50,6 +50,8 @@ type Webhook struct {
 
 	Burst           Burst `json:"-"`
 	UnlessBotPaused bool  `json:"-"` // skip what people write in chats where the bot is paused
+
+	Chatwoot Chatwoot `json:"-"` // for FormatChatwoot
 
 	// Damaged means that the stored configuration can't be read. The webhook is then disabled, and Reason has the cause.
 	Damaged bool `json:"-"`
@@ -110,7 +112,9 @@ type DeadLetter struct {
 func (l *DeadLetter) IsBurst() bool { return l.Members != "" }
 
 // NeedsBots reports whether a node without the ability Bots would deliver the webhook's events wrongly.
-func (w *Webhook) NeedsBots() bool { return w.Burst.IsSet() || w.UnlessBotPaused }
+func (w *Webhook) NeedsBots() bool {
+	return w.Burst.IsSet() || w.UnlessBotPaused || w.Format == FormatChatwoot
+}
 
 // IsGone reports whether the webhook is disabled because its endpoint returned 410 Gone, or because it is damaged.
 func (w Webhook) IsGone() bool { return !w.Enabled && w.Reason != "" }

@@ -10,6 +10,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/store/admin"
 	"session-manager/node/store/botpauses"
+	"session-manager/node/store/bridges"
 	"session-manager/node/store/chatindex"
 	"session-manager/node/store/contacts"
 	"session-manager/node/store/database"
@@ -66,6 +67,7 @@ type Store struct {
 	Devices   *device.Store
 	OptOuts   *optouts.Store
 	BotPauses *botpauses.Store
+	Bridges   *bridges.Store
 	Outbox    *outbox.Store
 	Links     *links.Store
 
@@ -174,6 +176,7 @@ func newStore(db *database.Client, identity *fence.IdentityStore, keyring *seal.
 	}
 	s.Events = eventlog.NewStore(db, s.Contacts, s.Index)
 	s.OptOuts = optouts.NewStore(db, s.Contacts)
+	s.Bridges = bridges.NewStore(db, s.Outbox)
 	s.BotPauses = botpauses.NewStore(db, s.Contacts)
 	s.Eraser = purge.NewEraser(db, s.Contacts, s.Settings, s.Events)
 	s.Accounts = admin.NewAccounts(db, s.Webhooks)

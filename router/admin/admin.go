@@ -33,6 +33,8 @@ type Config struct {
 	Chat func(text string) (jids []string, err error)
 	// Missing returns the abilities that an account's node lacks.
 	Missing func(c ownership.Cliente) account.Abilities
+	// KeyProblem returns why a Chatwoot bridge's API key no longer lets it send, or "".
+	KeyProblem func(ctx context.Context, bridge *account.Chatwoot) (string, error)
 	// Phone returns an account's phone number as digits, or "" if it isn't known.
 	Phone          func(ctx context.Context, c ownership.Cliente) (string, error)
 	MaxAuditWrites int           // limit on concurrent audit writes

@@ -60,13 +60,14 @@ type WebhookRequest struct {
 	deliveries Deliveries
 	phone      func(context.Context, ownership.Cliente) (string, error)
 	missing    func(ownership.Cliente) account.Abilities
+	keyProblem func(context.Context, *account.Chatwoot) (string, error)
 }
 
 // Webhook adapts a method of WebhookRequest to a route handler.
 func (h *Handler) Webhook(serve func(*WebhookRequest, context.Context) (call.Response, error)) func(context.Context,
 	*call.Request) call.Response {
 	return func(ctx context.Context, req *call.Request) call.Response {
-		w := &WebhookRequest{Request: req, id: req.Arg("id"), phone: h.cfg.Phone, missing: h.cfg.Missing}
+		w := &WebhookRequest{Request: req, id: req.Arg("id"), phone: h.cfg.Phone, missing: h.cfg.Missing, keyProblem: h.cfg.KeyProblem}
 		if w.webhooks, w.deliveries = h.cfg.Webhooks(); w.webhooks == nil {
 			return h.reject(req, rest.ErrStarting)
 		}

@@ -41,7 +41,7 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 		}
 		add("", in, names...)
 		add("file.", file, names...)
-		if m.Text != "" && slices.Contains(withoutCaption, m.File.Type) {
+		if m.Text != "" && !AllowsCaption(m.File.Type) {
 			add("", in, "caption")
 			u.rejection = "WhatsApp shows no caption on type " + m.File.Type + ": send the text as a separate message"
 		}
@@ -70,6 +70,9 @@ func findUnused(in map[string]json.RawMessage, m *account.Message) (u unused) {
 	}
 	return u
 }
+
+// AllowsCaption reports whether phones show the caption of a type of file.
+func AllowsCaption(fileType string) bool { return !slices.Contains(withoutCaption, fileType) }
 
 // withoutCaption lists the types of files that cannot have a caption.
 var withoutCaption = []string{"audio", "voice", "sticker", "video_note"}

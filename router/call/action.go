@@ -38,33 +38,34 @@ type Flags uint32
 
 // Action flags.
 const (
-	Contract        Flags = 1 << iota // part of the first release, whose responses must not change by a byte
-	Quick                             // read-only, and a running session responds immediately
-	HasBody                           // the request has a body
-	Slow                              // the timeout is 25 s instead of 4.5 s
-	Idempotent                        // can be retried under its Idempotency-Key
-	NoRetry                           // must not be retried after an unknown outcome
-	Command                           // a command to an account
-	MustExist                         // starts no session for an account that doesn't exist
-	Audited                           // recorded in the audit log
-	Deletes                           // a missing account means that an earlier attempt deleted it
-	Streaming                         // the response is a stream
-	Negotiated                        // the Accept header selects the response format
-	Expensive                         // expensive for the store, so concurrency is limited overall and per key
-	Page                              // served to browsers without a key; the page prompts for one
-	AcceptsFile                       // the request may carry a file
-	AcceptsAlbum                      // with AcceptsFile: the request may carry the files of an album instead
-	AnyKey                            // open to every key except a metrics-only one, whatever its accounts and scopes
-	Cloud                             // follows Meta's Cloud API, which ignores unknown parameters
-	NeedsAppSecret                    // needs Request.AppSecret
-	OwnAccounts                       // without an account, it covers the accounts of the key instead of requiring a key for all
-	NeedsBaseURL                      // needs Request.BaseURL
-	NeedsCredential                   // needs Request.Credential
-	Nests                             // runs other actions through Request.Caller
-	Replays                           // stores its Idempotency-Key, and its handler applies Request.RejectUnlessRetry
-	Sweeping                          // has no body and affects many items at once, so a body that selects some of them is a mistake
-	TakesCountry                      // default_country applies to the field or parameter to, or to the number in the path
-	TextInPath                        // the final wildcard is a caller's text, whose slashes and dots must not be normalized
+	Contract         Flags = 1 << iota // part of the first release, whose responses must not change by a byte
+	Quick                              // read-only, and a running session responds immediately
+	HasBody                            // the request has a body
+	Slow                               // the timeout is 25 s instead of 4.5 s
+	Idempotent                         // can be retried under its Idempotency-Key
+	NoRetry                            // must not be retried after an unknown outcome
+	Command                            // a command to an account
+	MustExist                          // starts no session for an account that doesn't exist
+	Audited                            // recorded in the audit log
+	Deletes                            // a missing account means that an earlier attempt deleted it
+	Streaming                          // the response is a stream
+	Negotiated                         // the Accept header selects the response format
+	Expensive                          // expensive for the store, so concurrency is limited overall and per key
+	Page                               // served to browsers without a key; the page prompts for one
+	AcceptsFile                        // the request may carry a file
+	AcceptsAlbum                       // with AcceptsFile: the request may carry the files of an album instead
+	AnyKey                             // open to every key except a metrics-only one, whatever its accounts and scopes
+	Cloud                              // follows Meta's Cloud API, which ignores unknown parameters
+	NeedsAppSecret                     // needs Request.AppSecret
+	OwnAccounts                        // without an account, it covers the accounts of the key instead of requiring a key for all
+	NeedsBaseURL                       // needs Request.BaseURL
+	NeedsCredential                    // needs Request.Credential
+	Nests                              // runs other actions through Request.Caller
+	Replays                            // stores its Idempotency-Key, and its handler applies Request.RejectUnlessRetry
+	Sweeping                           // has no body and affects many items at once, so a body that selects some of them is a mistake
+	TakesCountry                       // default_country applies to the field or parameter to, or to the number in the path
+	SignedByChatwoot                   // needs the arguments ChatwootSignature and ChatwootTimestamp
+	TextInPath                         // the final wildcard is a caller's text, whose slashes and dots must not be normalized
 )
 
 // AccountSource says where a request identifies its account.

@@ -47,6 +47,9 @@ const (
 	LastEvent = "Last-Event-ID"
 	Wait      = "wait" // seconds that the caller is willing to wait, from "Prefer: wait="
 	Accept    = "Accept"
+
+	ChatwootSignature = "X-Chatwoot-Signature"
+	ChatwootTimestamp = "X-Chatwoot-Timestamp"
 )
 
 // Rejection names an argument that only nodes set. It holds the reason from RejectUnlessRetry.

@@ -67,6 +67,18 @@ func clusterReference(k *account.Key) string {
 	return fmt.Sprintf(clusterFormat, k.Name, k.Created.UnixMicro(), expires)
 }
 
+// BridgeProblem returns why the key that has set up a Chatwoot bridge no longer lets it send, or "" if it does. f may be nil.
+func (f *File) BridgeProblem(ctx context.Context, store Revocations, bridge *account.Chatwoot) (string, error) {
+	const advice = "; save the bridge again with a valid key"
+	if !bridge.KeyExpires.IsZero() && !time.Now().Before(bridge.KeyExpires) {
+		return "The API key that set up the bridge has expired" + advice, nil
+	}
+	if revoked, err := f.IsRevoked(ctx, store, bridge.APIKey); err != nil || !revoked {
+		return "", err
+	}
+	return "The API key that set up the bridge was revoked" + advice, nil
+}
+
 // IsRevoked reports whether the key that Grant.Reference returned ref for was revoked. A key that has only expired is not revoked. A key
 // from a keys file is revoked if this node's file lacks it. The store is queried only for a cluster key that isn't in memory.
 //

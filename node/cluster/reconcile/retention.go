@@ -65,6 +65,7 @@ type Retention struct {
 		PruneFiles(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneQuestions(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneBotPauses(ctx context.Context, age time.Duration, limit int) (int64, error)
+		PruneChatwootMessages(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneOutbox(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneNewChats(ctx context.Context, age time.Duration, limit int) (int64, error)
 		PruneStories(ctx context.Context, age time.Duration, limit int) (int64, error)
@@ -101,6 +102,8 @@ func (r *Retention) jobs() []*job {
 	}
 	if r.Events > 0 {
 		jobs = append(jobs, batchedJob("events", r.Events, r.Store.PruneEvents), batchedJob("outbox_items", r.Events, r.Store.PruneOutbox))
+		// Without its record, an agent's message would be taken for one whose first callback was lost.
+		jobs = append(jobs, batchedJob("chatwoot_messages", max(r.Events, 2*account.ChatwootLateness), r.Store.PruneChatwootMessages))
 	}
 	if r.Keep > 0 {
 		jobs = append(jobs, r.sendsJob())

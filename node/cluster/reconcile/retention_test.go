@@ -124,6 +124,10 @@ func (f *fakeStore) PruneBotPauses(context.Context, time.Duration, int) (int64, 
 	return 0, nil
 }
 
+func (f *fakeStore) PruneChatwootMessages(context.Context, time.Duration, int) (int64, error) {
+	return 0, nil
+}
+
 func (f *fakeStore) PruneQuestions(context.Context, time.Duration, int) (int64, error) {
 	return 0, nil
 }

@@ -31,10 +31,10 @@ const (
 	idleTimeout = 30 * time.Second
 )
 
-// newTransport returns the HTTP client transport for webhooks. It uses no proxy, because a proxy would resolve names
+// NewTransport returns the HTTP client transport for webhooks. It uses no proxy, because a proxy would resolve names
 // without the guard's check. All calls to an endpoint share an HTTP/2 connection, so a silent connection is pinged
 // before all of them time out. idle limits the idle connections.
-func newTransport(g netguard.Guard, idle int) *http.Transport {
+func NewTransport(g netguard.Guard, idle int) *http.Transport {
 	return &http.Transport{
 		DialContext: g.Dialer(net.Dialer{Timeout: dialTimeout}), TLSHandshakeTimeout: dialTimeout,
 		ForceAttemptHTTP2: true, HTTP2: &http.HTTP2Config{SendPingTimeout: dialTimeout, PingTimeout: dialTimeout},
@@ -109,6 +109,10 @@ func (h *hook) timeout(t Timing) time.Duration {
 
 // post sends an event once. tries is the number of earlier attempts.
 func (d *Dispatcher) post(ctx context.Context, h *hook, id ownership.Cliente, e *account.Event, tries int) callResult {
+	if h.Format == account.FormatChatwoot {
+		return bridgeResult(d.bridge.Deliver(ctx, &h.Webhook, e, tries), tries)
+	}
+
 	body, err := encodeBody(h, id, e)
 	if err != nil {
 		return callResult{err: err, unsent: true}

@@ -68,7 +68,7 @@ func TestTransportBlocksPrivateAddressesAndRedirects(t *testing.T) {
 	defer server.Close()
 	e := &account.Event{ID: "evt_1", Name: "message", Payload: json.RawMessage(`{}`)}
 	for _, private := range []bool{false, true} {
-		rt := newTransport(netguard.New(private), 1)
+		rt := NewTransport(netguard.New(private), 1)
 		c := New(Config{Transport: rt, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
 		res := c.post(t.Context(), &hook{Webhook: account.Webhook{URL: server.URL, Signature: "none"}}, 51, e, 0)
 		rt.CloseIdleConnections()

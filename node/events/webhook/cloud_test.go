@@ -81,7 +81,7 @@ func TestCloudEndpointMustEchoChallenge(t *testing.T) {
 	guard := netguard.New(true)
 	store := newFakeStore()
 	registry := NewRegistry(store, store, store.publish, slog.New(slog.DiscardHandler))
-	rt := newTransport(guard, 1)
+	rt := NewTransport(guard, 1)
 	defer rt.CloseIdleConnections()
 	dispatcher := New(Config{Registry: registry, Transport: rt, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
 	service := &Service{Registry: registry, DeadLetterStore: store, Dispatcher: dispatcher, Guard: guard}

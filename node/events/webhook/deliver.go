@@ -51,7 +51,7 @@ func (w *worker) deliver(e *account.Event, rest []account.Event, upTo int64) boo
 	// The endpoint hasn't processed the event, so it is retried in place. Later events wait meanwhile, which is why a
 	// Retry-After or slow responses end these retries early.
 	shouldProbe := w.backlog.tries >= quickTries || w.backlog.elapsed >= maxHold || res.retryAfter > 0
-	if shouldProbe && w.probe(h, e, res, rest, upTo) {
+	if shouldProbe && h.Format != account.FormatChatwoot && w.probe(h, e, res, rest, upTo) {
 		return true
 	}
 	if e.Sequence > w.backlog.after && w.isExpired() {

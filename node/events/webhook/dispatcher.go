@@ -11,9 +11,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"session-manager/node/chatwoot"
 	"session-manager/node/lib/fair"
 	"session-manager/node/lib/lograte"
-	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
 )
 
@@ -21,10 +21,10 @@ import (
 type Config struct {
 	Deliveries DeliveryStore
 	BotPauses  BotPauses
+	Bridge     *chatwoot.Bridge
 	Registry   *Registry
-	Transport  http.RoundTripper // nil: HTTP connections that Guard allows
-	Guard      netguard.Guard
-	MaxConns   int // limit of open connections: half for calls, half idle; 0: 1024
+	Transport  http.RoundTripper // usually from NewTransport, with half of MaxConns
+	MaxConns   int               // limit of open connections: half for calls, half idle; 0: 1024
 	Timing     Timing
 	Metrics    prometheus.Registerer
 	Log        *slog.Logger
@@ -34,6 +34,7 @@ type Config struct {
 type Dispatcher struct {
 	deliveries DeliveryStore
 	botPauses  BotPauses
+	bridge     *chatwoot.Bridge
 	registry   *Registry
 	transport  http.RoundTripper
 	timing     Timing
@@ -69,9 +70,7 @@ func New(cfg Config) *Dispatcher {
 		maxCalls: max(calls/8, 1), staleCursors: make(chan struct{}, 1), pools: newPools(calls),
 		queues: make(map[*AccountQueue]struct{}), endpoints: make(map[laneKey]*endpoint), failing: make(map[string]failure),
 		urlPools: make(map[urlLane]*urlPool), hooks: newHookIndex(), unsaved: newUnsavedState(), botPauses: cfg.BotPauses,
-	}
-	if d.transport == nil {
-		d.transport = newTransport(cfg.Guard, conns-calls)
+		bridge: cfg.Bridge,
 	}
 	d.ctx, d.cancel = context.WithCancel(context.Background())
 	d.metrics = newMetrics(cfg.Metrics, d)

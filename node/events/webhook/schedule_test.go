@@ -342,7 +342,7 @@ func TestWrittenRequestsCountAsAttempts(t *testing.T) {
 		}
 	}))
 	defer server.Close()
-	rt := newTransport(netguard.New(true), 1)
+	rt := NewTransport(netguard.New(true), 1)
 	c := New(Config{Transport: rt, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
 	post := func(headers map[string]string) callResult {
 		h := &hook{Webhook: account.Webhook{URL: server.URL, Signature: "none", Headers: headers}}

@@ -73,6 +73,9 @@ func (s *Service) Create(ctx context.Context, w account.Webhook, from account.St
 	if err := s.verify(ctx, &w, new(account.Webhook)); err != nil {
 		return w, err
 	}
+	if err := s.connect(ctx, &w, new(account.Webhook)); err != nil {
+		return w, err
+	}
 	return w, s.Registry.Put(ctx, w, from)
 }
 
@@ -96,12 +99,19 @@ func (s *Service) Change(
 	if err := s.verify(ctx, &w, &old); err != nil {
 		return w, err
 	}
+	if err := s.connect(ctx, &w, &old); err != nil {
+		return w, err
+	}
+	connected := w.Chatwoot
 	changed, err := s.Registry.Change(ctx, id, func(w *account.Webhook) error {
 		if err := checkOwner(c, w); err != nil {
 			return err
 		}
 		previous := *w
 		change(w)
+		if connected.Setup != nil {
+			w.Chatwoot = connected
+		}
 		if w.Secret != previous.Secret {
 			retireSecret(w, previous.Secret)
 		}
@@ -125,6 +135,9 @@ func (s *Service) Rotate(ctx context.Context, c ownership.Cliente, id string) (a
 	old, err := s.Get(ctx, c, id)
 	if err != nil {
 		return old, err
+	}
+	if old.Format == account.FormatChatwoot {
+		return old, invalid("format chatwoot has no signing secret")
 	}
 	secret := newSecret()
 	w, err := s.Registry.Change(ctx, id, func(w *account.Webhook) error {
@@ -164,6 +177,9 @@ func (s *Service) Test(ctx context.Context, c ownership.Cliente, id, phone strin
 	now := time.Now()
 	e := account.Event{ID: "evt_" + ulid.Make().String(), Name: "webhook.test", At: now, Payload: []byte(`{}`)}
 	switch w.Format {
+	case account.FormatChatwoot:
+		res := bridgeResult(s.Dispatcher.bridge.Check(ctx, &w), 0)
+		return res.status, res.reason(), nil
 	case account.FormatHub:
 		e.Name, e.Payload = "message", fmt.Appendf(nil, `{"type":"text","phone":"0","text":"session-manager: webhook.test"}`)
 	case account.FormatCloud:

@@ -21,7 +21,7 @@ func TestEndpointsWithOddURLs(t *testing.T) {
 	var got string
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { got = r.URL.Query().Get("name") }))
 	defer server.Close()
-	rt := newTransport(netguard.New(true), 0)
+	rt := NewTransport(netguard.New(true), 0)
 	c := New(Config{Transport: rt, Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
 	w := account.Webhook{URL: server.URL + "/?name=my hub", Events: []string{"*"}, Signature: "none", Format: "event", Media: "link"}
 	e := &account.Event{ID: "evt_1", Name: "message", Payload: json.RawMessage(`{}`)}
@@ -44,7 +44,7 @@ func TestEndpointsWithOddURLs(t *testing.T) {
 // errors depend only on the text of the URL.
 func TestErrorsDoNotRevealInternalNames(t *testing.T) {
 	private := netguard.New(false)
-	c := New(Config{Transport: newTransport(private, 0), Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
+	c := New(Config{Transport: NewTransport(private, 0), Metrics: prometheus.NewRegistry(), Log: slog.New(slog.DiscardHandler)})
 	service := &Service{Guard: private}
 	server := httptest.NewServer(http.NotFoundHandler())
 	defer server.Close()

@@ -1,6 +1,7 @@
 package webhook
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -51,8 +52,8 @@ func (s *Service) validate(w, old *account.Webhook) error {
 		return invalid("ignore must not contain an empty string, which would match every chat")
 	case !slices.Contains([]string{"standard", "github", "none"}, w.Signature):
 		return invalid("signature must be standard, github or none")
-	case !slices.Contains([]string{account.FormatEvent, account.FormatHub, account.FormatCloud}, w.Format):
-		return invalid("format must be event, hub or cloud")
+	case !slices.Contains([]string{account.FormatEvent, account.FormatHub, account.FormatCloud, account.FormatChatwoot}, w.Format):
+		return invalid("format must be event, hub, cloud or chatwoot")
 	case w.Media != "link":
 		return invalid("media must be link")
 	case w.Timeout < 0 || w.Timeout > maxTimeout:
@@ -68,13 +69,7 @@ func (s *Service) validate(w, old *account.Webhook) error {
 	case len(w.Ignore) > maxList:
 		return invalid("ignore can have at most %d entries", maxList)
 	}
-	if err := validateSize(w, old); err != nil {
-		return err
-	}
-	if err := validateCloud(w, old); err != nil {
-		return err
-	}
-	if err := validateBurst(w); err != nil {
+	if err := cmp.Or(validateSize(w, old), validateCloud(w, old), validateChatwoot(w, old), validateBurst(w)); err != nil {
 		return err
 	}
 	for name, value := range w.Headers {

@@ -54,6 +54,41 @@ func (s *Store) Accept(
 	return account.OutboxItem{}, false, err
 }
 
+// AcceptAll adds messages without uploaded files to an account's outbox, and calls record with their items in the same transaction. If one
+// of the keys is taken, it adds nothing and succeeds. Its errors are those of Accept.
+func (s *Store) AcceptAll(
+	ctx context.Context, c ownership.Cliente, requests []account.OutboxRequest, record func(context.Context, []account.OutboxItem) error,
+) (err error) {
+	messages := make([][]byte, len(requests))
+	for i := range requests {
+		if messages[i], err = encodeMessage(&requests[i].Message); err != nil {
+			return err
+		}
+	}
+	room, err := s.Storage.OutboxRoom(ctx, c)
+	if err != nil {
+		return err
+	}
+
+	err = s.transact(ctx, func(ctx context.Context) (err error) {
+		items := make([]account.OutboxItem, len(requests))
+		for i := range requests {
+			if items[i], err = s.insert(ctx, c, &requests[i], messages[i], nil, room); err != nil {
+				return err
+			}
+		}
+		return record(ctx, items)
+	})
+	if errors.Is(err, errKeyTaken) {
+		return nil
+	}
+
+	for i := 0; err == nil && i < len(messages); i++ {
+		s.Storage.Add(c, itemSize(messages[i], nil))
+	}
+	return err
+}
+
 // insert stores an item within a transaction. room is the result of StorageLimit.OutboxRoom.
 func (s *Store) insert(
 	ctx context.Context, c ownership.Cliente, r *account.OutboxRequest, message []byte, files map[string][]byte, room int64,

@@ -61,6 +61,8 @@ var eraseAccount = []string{
 	database.BatchDelete("files", "cliente = $1", "cliente, id, sender"),
 	database.BatchDelete("questions", "cliente = $1", "cliente, chat"),
 	database.BatchDelete("bot_pauses", "cliente = $1", "cliente, chat"),
+	database.BatchDelete("chatwoot_messages", "cliente = $1", "webhook, key"),
+	database.BatchDelete("chatwoot_contacts", "cliente = $1", "webhook, source_id"),
 	database.BatchDelete("number_forms", contacts.OwnFormCondition, "asked"),
 	database.BatchDelete("collection_macs", "cliente = $1", "cliente, name, index_mac"),
 	database.BatchDelete("collection_values", "cliente = $1", "cliente, name, path"),

@@ -31,6 +31,8 @@ var (
 		database.BatchDelete("timers", "cliente = $1 AND (chat = $3 AND seconds = 0 OR chat = $4)", "cliente, chat"),
 		database.BatchDelete("questions", "cliente = $1 AND chat IN ($3, $4)", "cliente, chat"),
 		database.BatchDelete("bot_pauses", "cliente = $1 AND chat IN ($3, $4)", "cliente, chat"),
+		database.BatchDelete("chatwoot_messages", "cliente = $1 AND chat IN ($3, $4)", "webhook, key"),
+		database.BatchDelete("chatwoot_contacts", "cliente = $1 AND (chat IN ($3, $4) OR lid = $3 AND lid <> '')", "webhook, source_id"),
 		// The row stays with the person's hash, so that they still count against the daily limit of statuses.
 		`UPDATE story_recipients SET lid = '' WHERE (cliente, story, person) IN (
 			SELECT cliente, story, person FROM story_recipients WHERE cliente = $1 AND lid <> '' AND lid IN ($3, $4) LIMIT $2)`,

@@ -61,6 +61,14 @@ func (p *Pruner) PruneBotPauses(ctx context.Context, age time.Duration, limit in
 	return n, p.db.WrapError(err)
 }
 
+// PruneChatwootMessages deletes at most limit records of bridged messages that are older than age, and returns how many.
+func (p *Pruner) PruneChatwootMessages(ctx context.Context, age time.Duration, limit int) (int64, error) {
+	n, err := database.RowsAffected(p.db.Exec(ctx, `DELETE FROM chatwoot_messages WHERE (webhook, key) IN (
+		SELECT webhook, key FROM chatwoot_messages WHERE created_at < $1::bigint ORDER BY created_at LIMIT $2)`,
+		database.Micros(time.Now().Add(-age)), limit))
+	return n, p.db.WrapError(err)
+}
+
 // PruneNewChats deletes at most limit records of chats that were started longer ago than age, and returns how many.
 func (p *Pruner) PruneNewChats(ctx context.Context, age time.Duration, limit int) (int64, error) {
 	n, err := database.RowsAffected(p.db.Exec(ctx, pruneNewChatsSQL, database.Micros(time.Now().Add(-age)), limit))

@@ -88,6 +88,8 @@ var Tables = []Table{
 	{Name: "webhooks", Account: "cliente", Person: None, Number: None, Content: None, Secret: []string{"config"}},
 	{Name: "deliveries", Account: "cliente", Person: None, Number: None, Content: None},
 	{Name: "dead_letters", Account: "cliente", Person: Deleted, Number: None, Content: None},
+	{Name: "chatwoot_contacts", Account: "cliente", Person: Deleted, Number: conversations, Content: None},
+	{Name: "chatwoot_messages", Account: "cliente", Person: Deleted, Number: conversations, Content: None},
 
 	// The outbox and the rules for sending.
 	{Name: "outbox_queues", Account: "cliente", Person: None, Number: None, Content: None},

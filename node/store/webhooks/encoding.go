@@ -111,6 +111,12 @@ func (s *Store) decodeWebhook(ctx context.Context, row webhookRow) (account.Webh
 	stored.FailingSince, stored.Enabled = row.columns.FailingSince, stored.Enabled || stored.IsCloudEnabled
 
 	w := stored.Webhook
+	if w.Format == account.FormatChatwoot {
+		if err := json.Unmarshal([]byte(w.VerifyToken), &w.Chatwoot); err != nil {
+			return row.damaged(err), nil
+		}
+		w.VerifyToken = ""
+	}
 	if row.extension == "" || len(w.Events) > 0 { // a caller who gives it events through an older node makes it an ordinary webhook
 		return w, nil
 	}
@@ -139,6 +145,14 @@ func (r webhookRow) damaged(cause error) account.Webhook {
 // that the account's key can't be deleted in between.
 func encodeWebhook(write seal.Write, w account.Webhook) (config, ext string, err error) {
 	stored := storedWebhook{Webhook: w}
+	if w.Format == account.FormatChatwoot { // these settings are secret, and need a field that older nodes keep but never show
+		text, err := json.Marshal(w.Chatwoot)
+		if err != nil {
+			return "", "", err
+		}
+		stored.VerifyToken = string(text)
+	}
+
 	switch {
 	case w.NeedsBots():
 		text, err := json.Marshal(extension{Enabled: w.Enabled, Events: w.Events, Burst: w.Burst, UnlessBotPaused: w.UnlessBotPaused})

@@ -2,14 +2,11 @@ package outbox
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
-	"slices"
 
 	"session-manager/node/account"
 	"session-manager/node/codes"
-	"session-manager/node/events/chats"
 	"session-manager/router/api"
 	"session-manager/router/call"
 	"session-manager/router/internal/rest"
@@ -55,23 +52,14 @@ func (h *handler) add(ctx context.Context, req *call.Request, stores Stores, r *
 	if rejected := h.check(ctx, req, r); rejected.Status != 0 {
 		return h.rejectUnlessRetry(ctx, req, stores, r, rejected)
 	}
-	if !api.IsGroupJID(jids[0]) {
-		if jids, err = h.allAddresses(ctx, req, stores, jids); err != nil {
-			return h.reject(req, err)
-		}
-		if r.IsReply, err = stores.isReply(ctx, req.Cliente, r, jids); err != nil {
-			return h.reject(req, err)
-		}
-		if blocked, err := stores.isBlockedByOptOut(ctx, req.Cliente, r, jids); err != nil {
-			return h.reject(req, err)
-		} else if blocked {
-			return h.rejectUnlessRetry(ctx, req, stores, r, req.Reject(codes.RecipientOptedOut))
-		}
-	}
-	if err := h.addQuotedAuthor(ctx, req, jids, r.Message.ReplyTo); err != nil {
+	if jids, err = stores.Prepare(ctx, h.api, req.Cliente, r, jids); err != nil {
 		return h.reject(req, err)
 	}
-	r.Chat = account.ChatKey(jids)
+	if blocked, err := stores.isBlockedByOptOut(ctx, req.Cliente, r, jids); err != nil {
+		return h.reject(req, err)
+	} else if blocked {
+		return h.rejectUnlessRetry(ctx, req, stores, r, req.Reject(codes.RecipientOptedOut))
+	}
 	item, replayed, err := stores.Outbox.Accept(ctx, req.Cliente, *r)
 	switch {
 	case err == nil:
@@ -80,40 +68,6 @@ func (h *handler) add(ctx context.Context, req *call.Request, stores Stores, r *
 		return h.rejectWrite(req, err, "look for the item with GET /outbox, because a retry without an Idempotency-Key may add it twice")
 	}
 	return h.rejectWrite(req, err, "repeat the request with the same Idempotency-Key")
-}
-
-// addQuotedAuthor fills in the author of the message that an item replies to, because that message may expire before the item is due.
-// quoted may be nil. The request's hash must have been computed already.
-func (h *handler) addQuotedAuthor(ctx context.Context, req *call.Request, chat []string, quoted *account.Reference) error {
-	if quoted == nil || quoted.Sender != "" {
-		return nil
-	}
-
-	stored, err := chats.Reader{Log: h.api.ChatLog()}.Message(ctx, req.Cliente, quoted.ID, chat)
-	if err != nil && !errors.Is(err, account.ErrIndexing) {
-		return err
-	}
-
-	var message struct {
-		From string `json:"from"`
-	}
-	if json.Unmarshal(stored, &message) == nil && h.isPerson(message.From) {
-		quoted.Sender = message.From
-	}
-	return nil
-}
-
-// allAddresses adds a person's other addresses to jids. The result is the same whether the caller named the person by LID or by number, so
-// that their items share a chat.
-func (h *handler) allAddresses(ctx context.Context, req *call.Request, stores Stores, jids []string) ([]string, error) {
-	known, err := stores.Addresses.BothAddresses(ctx, req.Cliente, jids)
-	for _, jid := range known {
-		if !slices.Contains(jids, jid) {
-			forms, _ := h.api.Chat(jid) // the store knows only the national form that WhatsApp uses
-			jids = append(jids, forms...)
-		}
-	}
-	return jids, err
 }
 
 // rejectUnlessRetry returns rejected, unless an earlier attempt at the request was accepted. A check can begin to fail after that, and the

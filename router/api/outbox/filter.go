@@ -60,5 +60,5 @@ func (h *handler) chatsOf(ctx context.Context, req *call.Request, stores Stores,
 	if err != nil || api.IsGroupJID(jids[0]) {
 		return jids, err
 	}
-	return h.allAddresses(ctx, req, stores, jids)
+	return stores.allAddresses(ctx, h.api, req.Cliente, jids)
 }

@@ -7,9 +7,9 @@ import (
 	"session-manager/node/ownership"
 )
 
-// isReply reports whether a request is a person's answer to a recent message from the recipient, who has these addresses.
+// isReply reports whether a request is a person's or a help desk's answer to a recent message from the recipient, who has these addresses.
 func (s Stores) isReply(ctx context.Context, c ownership.Cliente, r *account.OutboxRequest, jids []string) (bool, error) {
-	if r.Message.Origin != account.OriginPerson || r.Tag != "" {
+	if r.Message.Origin != account.OriginPerson && r.Message.Origin != account.OriginAutomatic || r.Tag != "" {
 		return false, nil
 	}
 

@@ -12,6 +12,11 @@ func (s *Server) handleKeyless(ctx *fasthttp.RequestCtx, req *call.Request, h *h
 	if flags&call.NeedsCredential != 0 {
 		req.Credential, h.isPrivate = string(h.presentedKey()), true
 	}
+	if flags&call.SignedByChatwoot != 0 {
+		for _, name := range []string{call.ChatwootSignature, call.ChatwootTimestamp} {
+			req.Set(name, string(ctx.Request.Header.Peek(name)))
+		}
+	}
 	if flags&call.HasBody != 0 {
 		b, rejected := s.body(ctx, req)
 		if b == nil {

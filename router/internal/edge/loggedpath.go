@@ -13,6 +13,9 @@ const shownDigits = 4
 // loggedPath returns the path of a request for the audit log and the node's log. A person's address is shortened to its last digits,
 // because the logs outlast the deletion of the person's data. action is nil if the path matches no route.
 func loggedPath(action *call.Action, path []byte) string {
+	if before, _, ok := strings.Cut(string(path), "/chatwoot/"); ok { // the rest is a credential, even if a proxy has added a prefix
+		return before + "/chatwoot/*"
+	}
 	if action == nil {
 		return string(path)
 	}

@@ -12,6 +12,7 @@ import (
 	"session-manager/node/store/usage"
 	"session-manager/router"
 	"session-manager/router/api"
+	"session-manager/router/api/chatwoot"
 )
 
 // accountLister implements api.Sessions. It combines the store, where owners save their sessions' snapshots, with etcd,
@@ -35,7 +36,7 @@ func (b *backend) Stores() router.Stores {
 		Links: a.store.Links, Revocations: a.store.Keys, BotPauses: a.store.BotPauses,
 		Outbox: a.store.Outbox, OptOuts: a.store.OptOuts, Addresses: a.store.Contacts, Batches: a.batches,
 		Erasures: erasures{a.store.Eraser, a.webhooks.Registry, a.search}, Search: a.search,
-		Overviews: a,
+		Overviews: a, Chatwoot: chatwoot.Stores{Bridge: a.bridge, Records: a.store.Bridges},
 	}
 }
 

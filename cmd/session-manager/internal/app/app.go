@@ -9,6 +9,7 @@ import (
 
 	"session-manager/cmd/session-manager/internal/redundancy"
 	"session-manager/node/batches"
+	"session-manager/node/chatwoot"
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/etcd/local"
@@ -70,6 +71,7 @@ type app struct {
 	feeds        events.Feeds
 	dispatcher   *webhook.Dispatcher
 	webhooks     *webhook.Service
+	bridge       *chatwoot.Bridge
 	deliveryOnly deliveryOnlySet
 	outbox       *outbox.Scheduler
 	batches      *batches.Reader

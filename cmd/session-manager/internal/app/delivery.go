@@ -3,8 +3,10 @@ package app
 import (
 	"context"
 
+	"session-manager/node/chatwoot"
 	"session-manager/node/cluster/claims"
 	"session-manager/node/events"
+	"session-manager/node/events/chats"
 	"session-manager/node/events/webhook"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/outbox"
@@ -80,11 +82,24 @@ func (a *app) buildWebhooks() {
 		guard = netguard.NewLocal().WithLogger(o.Log)
 	}
 	registry := webhook.NewRegistry(a.store.Webhooks, a.view, a.etcd.Notify, o.Log)
+	transport := webhook.NewTransport(guard, a.fds.webhooks/2)
+	a.bridge = &chatwoot.Bridge{
+		Store: a.store.Bridges, Webhooks: a.store.Webhooks, Transport: transport, PublicURL: o.PublicURL, File: a.file, Name: a.chatName,
+	}
 	a.dispatcher = webhook.New(webhook.Config{
-		Deliveries: a.store.Deliveries, Registry: registry, Guard: guard, MaxConns: a.fds.webhooks, Timing: o.Webhooks.Timing,
-		BotPauses: a.store.BotPauses, Metrics: a.registry, Log: o.Log,
+		Deliveries: a.store.Deliveries, Registry: registry, Transport: transport, MaxConns: a.fds.webhooks, Timing: o.Webhooks.Timing,
+		BotPauses: a.store.BotPauses, Bridge: a.bridge, Metrics: a.registry, Log: o.Log,
 	})
 	a.webhooks = &webhook.Service{Registry: registry, DeadLetterStore: a.store.Deliveries, Dispatcher: a.dispatcher, Guard: guard}
+}
+
+// chatName returns the name that an account has for a chat, or "".
+func (a *app) chatName(ctx context.Context, c ownership.Cliente, chat string) (string, error) {
+	list, _, err := chats.Reader{Log: a.eventSource()}.Chats(ctx, c, chats.Filter{Names: []string{chat}}, "", 1)
+	if len(list) == 0 || list[0].Name == nil {
+		return "", err
+	}
+	return *list[0].Name, err
 }
 
 // fences wraps the store's fences. Erasing an account also deletes its webhooks, and other nodes must be notified of

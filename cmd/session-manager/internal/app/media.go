@@ -13,7 +13,16 @@ import (
 // File returns a message's media file. Any node can download it from WhatsApp, through the account's proxy. Errors come
 // from session.Fetch or the store.
 func (b *backend) File(ctx context.Context, c ownership.Cliente, of account.FileRef) (*account.ReceivedFile, error) {
-	a, f, err := b.fileRecord(ctx, c, of)
+	a := b.app.Load()
+	if a == nil {
+		return nil, errStarting
+	}
+	return a.file(ctx, c, of)
+}
+
+// file implements backend.File.
+func (a *app) file(ctx context.Context, c ownership.Cliente, of account.FileRef) (*account.ReceivedFile, error) {
+	f, err := a.fileRecord(ctx, c, of)
 	if err != nil {
 		return nil, err
 	}
@@ -72,30 +81,37 @@ func (b *backend) Drop(ctx context.Context, id cloudapi.MediaID) error {
 	return nil
 }
 
-// fileRecord returns the record that locates a message's media file. Messages that predate file records are looked up
-// in the event log.
+// fileRecord is like app.fileRecord, and also returns the app.
 func (b *backend) fileRecord(ctx context.Context, c ownership.Cliente, of account.FileRef) (*app, account.FileRecord, error) {
 	a := b.app.Load()
 	if a == nil {
 		return nil, account.FileRecord{}, errStarting
 	}
+	f, err := a.fileRecord(ctx, c, of)
+	return a, f, err
+}
+
+// fileRecord returns the record that locates a message's media file. Messages that predate file records are looked up
+// in the event log.
+func (a *app) fileRecord(ctx context.Context, c ownership.Cliente, of account.FileRef) (account.FileRecord, error) {
 	f, ok, err := a.store.Events.File(ctx, c, of.MessageID, of.Sender, of.Chat)
 	switch {
 	case err == nil && of.Upload && !f.Mine:
-		return nil, account.FileRecord{}, account.ErrNoFile
+		return account.FileRecord{}, account.ErrNoFile
 	case ok || err != nil:
-		return a, f, err
+		return f, err
 	}
+
 	e, ok, err := a.store.Events.Message(ctx, c, of.MessageID, of.Sender)
 	if err != nil {
-		return nil, f, err
+		return f, err
 	}
 	if !ok {
-		return nil, f, account.ErrNoFile
+		return f, account.ErrNoFile
 	}
 	f, err = session.RecordOf(&e)
 	if err == nil && of.Chat != "" && of.Chat != f.Chat {
 		err = account.ErrNoFile
 	}
-	return a, f, err
+	return f, err
 }

@@ -57,7 +57,10 @@ func (sh *Shared) get(ctx context.Context, u *url.URL, accept string) (*http.Res
 	}
 	if response.StatusCode != http.StatusOK {
 		_ = response.Body.Close()
-		return nil, &account.FetchError{Reason: "the URL returned " + response.Status, Permanent: isPermanentStatus(response.StatusCode)}
+		return nil, &account.FetchError{
+			Reason: "the URL returned " + response.Status, Permanent: isPermanentStatus(response.StatusCode),
+			NotFound: response.StatusCode == http.StatusNotFound,
+		}
 	}
 	return response, nil
 }

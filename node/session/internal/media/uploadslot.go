@@ -3,6 +3,7 @@ package media
 import (
 	"context"
 	"errors"
+	"time"
 
 	"session-manager/node/account"
 	"session-manager/node/lib/fair"
@@ -91,6 +92,9 @@ func (s *Service) withFile(
 				return upload{}, err
 			}
 			local, err := s.shared.fetch(ctx, f.URL)
+			if failed, ok := errors.AsType[*account.FetchError](err); ok && failed.NotFound && time.Now().Before(f.ExpectedBy) {
+				failed.Permanent = false
+			}
 			if err != nil {
 				return upload{}, err
 			}

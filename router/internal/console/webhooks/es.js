@@ -1,4 +1,5 @@
 export default {
+  "Access token": "Token de acceso",
   "Account": "Cuenta",
   "Actions": "Acciones",
   "Actions for {name}": "Acciones para {name}",
@@ -6,13 +7,20 @@ export default {
   "Add one to send incoming messages and other events to your server. Failed deliveries are retried.":
     "Agrega uno para enviar los mensajes entrantes y otros eventos a tu servidor. Las entregas fallidas se reintentan.",
   "Add webhook": "Agregar webhook",
-  "Default events": "Eventos predeterminados",
+  "Address of a page in Chatwoot": "Dirección de una página de Chatwoot",
+  "An administrator finds it in Chatwoot under Profile settings.":
+    "Un administrador lo encuentra en Chatwoot, en los ajustes de su perfil.",
   "An event is listed here after its last attempt has failed.": "Un evento aparece aquí cuando falla su último intento.",
   "Attempts": "Intentos",
   "Chats to skip": "Chats que se omiten",
+  "Chatwoot inbox {id}": "Bandeja {id} de Chatwoot",
+  "Chatwoot is connected.": "Chatwoot está conectado.",
   "Choose at least one event.": "Elige al menos un evento.",
   "Cloud API format": "Formato de Cloud API",
+  "Connect": "Conectar",
+  "Connect Chatwoot": "Conectar Chatwoot",
   "Default": "Predeterminado",
+  "Default events": "Eventos predeterminados",
   "Delete": "Eliminar",
   "Delete this webhook?": "¿Eliminar este webhook?",
   "Disabled|webhook": "Desactivado",
@@ -29,12 +37,10 @@ export default {
   "Failing since {time}: {why}": "Falla desde {time}: {why}",
   "Failing|webhook": "Con fallos",
   "Headers": "Encabezados",
+  "Include groups": "Incluir grupos",
   "Last attempt": "Último intento",
   "Last error": "Último error",
   "Legacy format": "Formato antiguo",
-  "Optional events": "Eventos opcionales",
-  "These events are stored too, but a webhook gets them only if you select them.":
-    "Estos eventos también se guardan, pero un webhook solo los recibe si se seleccionan.",
   "Live events": "Eventos en vivo",
   "Live events are never queued or retried.": "Los eventos en vivo nunca se ponen en cola ni se reintentan.",
   "Maximum attempts": "Máximo de intentos",
@@ -47,6 +53,7 @@ export default {
   "One “name: value” per line. Any key that can list this webhook can read them.":
     "Un «nombre: valor» por línea. Cualquier clave que vea este webhook puede leerlos.",
   "One “name: value” per line. They are copied into every event.": "Un «nombre: valor» por línea. Se copian en cada evento.",
+  "Optional events": "Eventos opcionales",
   "Pause": "Pausar",
   "Paused|webhook": "En pausa",
   "Queued|events": "En cola",
@@ -58,9 +65,12 @@ export default {
   "Rotate the signing secret?": "¿Rotar el secreto de firma?",
   "Save": "Guardar",
   "Secret rotated": "Secreto rotado",
+  "Sign in to Chatwoot, and copy the whole address from the browser. It contains /app/accounts/.":
+    "Inicia sesión en Chatwoot y copia la dirección completa del navegador. Contiene /app/accounts/.",
   "Signature": "Firma",
   "Signing secret": "Secreto de firma",
   "Status": "Estado",
+  "Take the inbox over from another program": "Reemplazar a otro programa que use la bandeja",
   "Test": "Probar",
   "Test failed: {why}": "La prueba falló: {why}",
   "Test succeeded: HTTP {status} in {ms} ms.": "Prueba correcta: HTTP {status} en {ms} ms.",
@@ -71,7 +81,11 @@ export default {
     "Estos endpoints reciben los eventos de esta cuenta como solicitudes firmadas.",
   "These events are no longer retried. Fix the endpoint, and then resend them.":
     "Estos eventos ya no se reintentan. Corrige el endpoint y luego reenvíalos.",
+  "These events are stored too, but a webhook gets them only if you select them.":
+    "Estos eventos también se guardan, pero un webhook solo los recibe si se seleccionan.",
   "Timeout in seconds": "Tiempo límite en segundos",
+  "To use an existing API inbox, copy the address of its settings. Any other page creates a new inbox.":
+    "Para usar una bandeja de tipo API existente, copia la dirección de sus ajustes. Cualquier otra página crea una bandeja nueva.",
   "Unsigned": "Sin firma",
   "View failed events": "Ver los eventos fallidos",
   "Webhook added": "Webhook agregado",
@@ -80,6 +94,8 @@ export default {
   "With X-Hub-Signature-256": "Con X-Hub-Signature-256",
   "Your endpoint needs this secret to verify that requests come from here.":
     "Tu endpoint necesita este secreto para verificar que las solicitudes vienen de aquí.",
+  "Your team can then read and answer this account's chats in Chatwoot.":
+    "Tu equipo podrá leer y responder los chats de esta cuenta en Chatwoot.",
   "{url} will get no more events, and its queued and failed events are dropped.":
     "{url} no recibirá más eventos, y se descartarán sus eventos en cola y fallidos.",
   "“{line}” isn't of the form “name: value”.": "«{line}» no tiene la forma «nombre: valor».",

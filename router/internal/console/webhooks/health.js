@@ -6,8 +6,9 @@ import {Badge} from "../lib/ui.js";
 
 /** Endpoint shows a webhook's URL and what it receives. @param {{webhook: import("#api").Webhook}} props */
 export function Endpoint({webhook: w}) {
-  const names = w.events.map(name => name === "*" ? t("Default events") : name).join(", ");
-  const format = {event: "", cloud: t("Cloud API format"), hub: t("Legacy format")}[w.format];
+  const names = w.chatwoot ? t("Chatwoot inbox {id}", {id: w.chatwoot.inbox_id})
+    : w.events.map(name => name === "*" ? t("Default events") : name).join(", ");
+  const format = {event: "", chatwoot: "", cloud: t("Cloud API format"), hub: t("Legacy format")}[w.format];
   return html`<strong class="break">${w.url || w.id}</strong><small>${[names, format].filter(Boolean).join(" · ")}</small>`;
 }
 
@@ -16,6 +17,7 @@ export function Health({webhook: w}) {
   if (!w.enabled) {
     return html`<${Badge} tone="bad">${t("Disabled|webhook")}<//>${w.reason && html`<small class="break">${w.reason}</small>`}`;
   }
+  if (w.reason) return html`<${Badge} tone="bad">${t("Failing|webhook")}<//><small class="break">${w.reason}</small>`;
   const failure = w.failing_since && html`<small class="break">
     ${t("Failing since {time}: {why}", {time: formatTime(w.failing_since), why: w.last_answer ?? "?"})}
   </small>`;

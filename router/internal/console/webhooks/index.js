@@ -5,6 +5,7 @@ import {usePages} from "../lib/hooks.js";
 import {t} from "../lib/i18n.js";
 import {html, useState} from "../lib/preact.js";
 import {Async, Button, confirm, Empty, LoadMore, Menu, PageHeader, Table, toast} from "../lib/ui.js";
+import {ChatwootForm} from "./chatwoot.js";
 import {DeadLetters} from "./deadletters.js";
 import {WebhookForm} from "./form.js";
 import {Endpoint, Health} from "./health.js";
@@ -38,6 +39,17 @@ export default function Webhooks({cliente}) {
     setDialog(html`<${WebhookForm} onSave=${create} onClose=${close} />`);
   }
 
+  function addBridge() {
+    /** @param {object} body */
+    async function create(body) {
+      await request("POST", "webhooks", {cliente, body});
+      pages.reload();
+      close();
+      toast(t("Chatwoot is connected."));
+    }
+    setDialog(html`<${ChatwootForm} onSave=${create} onClose=${close} />`);
+  }
+
   /** @param {Webhook} w */
   function edit(w) {
     /** @param {object} body */
@@ -46,7 +58,7 @@ export default function Webhooks({cliente}) {
       close();
       toast(t("Webhook saved."));
     }
-    setDialog(html`<${WebhookForm} webhook=${w} onSave=${save} onClose=${close} />`);
+    setDialog(html`<${w.chatwoot ? ChatwootForm : WebhookForm} webhook=${w} onSave=${save} onClose=${close} />`);
   }
 
   /** @param {Webhook} w */
@@ -84,7 +96,7 @@ export default function Webhooks({cliente}) {
     {label: w.paused ? t("Resume") : t("Pause"), icon: w.paused ? "play" : "pause",
       onSelect: () => change("POST", w, "/pause", {paused: !w.paused})},
     {label: t("View failed events"), icon: "list", onSelect: () => showFailed(w)},
-    {label: t("Rotate secret"), icon: "key", onSelect: () => rotate(w)},
+    !w.chatwoot && {label: t("Rotate secret"), icon: "key", onSelect: () => rotate(w)},
     {label: t("Delete"), icon: "trash", danger: true, onSelect: () => remove(w)},
   ];
 
@@ -107,6 +119,7 @@ export default function Webhooks({cliente}) {
     : t("These endpoints receive the events of all accounts. Each account can also have its own webhooks.");
   return html`
     <${PageHeader} title=${t("Webhooks")} level=${cliente ? 2 : 1} description=${description}>
+      ${Boolean(cliente) && html`<${Button} id="add-chatwoot" icon="chat" onClick=${addBridge}>${t("Connect Chatwoot")}<//>`}
       <${Button} id="add-webhook" kind="primary" icon="plus" onClick=${add}>${t("Add webhook")}<//>
     <//>
     <div class="stack" id="webhooks"><${Async} of=${pages}>${(/** @type {Webhook[]} */ all) => all.length ? html`

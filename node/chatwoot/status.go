@@ -1,0 +1,143 @@
+package chatwoot
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"session-manager/node/account"
+)
+
+// The delivery statuses of Chatwoot's messages.
+const (
+	StatusSent      = "sent"
+	statusDelivered = "delivered"
+	statusRead      = "read"
+	statusFailed    = "failed"
+)
+
+// StatusOf returns the status of a message, which is that of its least advanced part.
+func StatusOf(parts []account.ChatwootMessage) string {
+	switch least := slices.MinFunc(parts, func(x, y account.ChatwootMessage) int { return cmp.Compare(x.Ack, y.Ack) }).Ack; {
+	case least == account.AckError:
+		return statusFailed
+	case least >= account.AckRead:
+		return statusRead
+	case least == account.AckDevice:
+		return statusDelivered
+	}
+	return StatusSent
+}
+
+// reportAck reports a receipt, or that WhatsApp has rejected a message.
+func (c client) reportAck(ctx context.Context, e *account.Event) error {
+	var receipt struct {
+		ID  string      `json:"id"`
+		Ack account.Ack `json:"ack"`
+	}
+	// Chatwoot starts with the status sent, and would let that overwrite a later one.
+	if err := json.Unmarshal(e.Payload, &receipt); err != nil || receipt.Ack == account.AckServer {
+		return err
+	}
+	records, err := c.Store.MessagesByWhatsAppID(ctx, c.webhook, receipt.ID)
+	if err != nil {
+		return err
+	}
+
+	for _, record := range records {
+		switch {
+		case record.ID == 0:
+		case receipt.Ack > record.Ack:
+			err = c.report(ctx, record, receipt.Ack, "")
+		case receipt.Ack == account.AckError && !record.IsPart(): // the outbox may retry a part, and reports when it gives up
+			err = c.report(ctx, record, receipt.Ack, "WhatsApp rejected the message.")
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// reportFailedItem reports that a part of an agent's message has failed or expired.
+func (c client) reportFailedItem(ctx context.Context, e *account.Event) error {
+	var item struct {
+		ID    string `json:"id"`
+		Error struct {
+			Message string `json:"message"`
+		} `json:"error"`
+	}
+	if err := json.Unmarshal(e.Payload, &item); err != nil {
+		return err
+	}
+
+	part, err := c.Store.MessageByKey(ctx, c.webhook, item.ID)
+	if err != nil || part.Key == "" || part.Ack >= account.AckDevice { // a receipt shows that an unknown outcome was a success
+		return err
+	}
+	return c.report(ctx, part, account.AckError, item.Error.Message)
+}
+
+// report sets the delivery state of one part. It is recorded last, so that a failure is known to have been reported.
+func (c client) report(ctx context.Context, part account.ChatwootMessage, ack account.Ack, cause string) error {
+	parts, err := c.Store.Parts(ctx, c.webhook, part.Conversation, part.ID)
+	at := slices.IndexFunc(parts, func(other account.ChatwootMessage) bool { return other.Key == part.Key })
+	if err != nil || at < 0 {
+		return err
+	}
+
+	before := StatusOf(parts)
+	parts[at].Ack = ack
+	parts[at].Restored = false
+	if status := StatusOf(parts); status != before {
+		if err := c.SetStatus(ctx, c.webhook, part.Conversation, part.ID, status, cause); err != nil {
+			return err
+		}
+	}
+	return c.Store.PutMessage(ctx, c.webhook, parts[at])
+}
+
+// SetStatus sets the status of a message. It succeeds if the message has been deleted.
+func (b *Bridge) SetStatus(ctx context.Context, w *account.Webhook, conversation, id int64, status, cause string) error {
+	c := client{b, w}
+	fields := object{"status": status}
+	if status == statusFailed {
+		fields["external_error"] = cmp.Or(cause, "The message was not delivered.")
+	}
+
+	err := c.call(ctx, http.MethodPatch, c.inAccount("/conversations/%d/messages/%d", conversation, id), fields, nil)
+	if statusOf(err) == http.StatusNotFound {
+		return nil
+	}
+	return err
+}
+
+// Fail marks a message as failed, with a cause that the agent sees.
+func (b *Bridge) Fail(ctx context.Context, w *account.Webhook, conversation, id int64, cause string) error {
+	return b.SetStatus(ctx, w, conversation, id, statusFailed, cause)
+}
+
+// Status returns the status that Chatwoot shows for a message, or "" if it has been deleted.
+func (b *Bridge) Status(ctx context.Context, w *account.Webhook, conversation, id int64) (string, error) {
+	page, err := client{b, w}.messagesAfter(ctx, conversation, id-1)
+	for _, m := range page {
+		if m.ID == id {
+			return m.Status, nil
+		}
+	}
+	return "", err
+}
+
+// SurveyURL returns the page on which a person rates a conversation.
+func (b *Bridge) SurveyURL(ctx context.Context, w *account.Webhook, conversation int64) (string, error) {
+	c := client{b, w}
+	var out struct {
+		UUID string `json:"uuid"`
+	}
+	err := c.call(ctx, http.MethodGet, c.inAccount("/conversations/%d", conversation), nil, &out)
+	return fmt.Sprint(strings.TrimRight(w.URL, "/"), "/survey/responses/", out.UUID), err
+}

@@ -1,0 +1,45 @@
+package admin
+
+import (
+	"cmp"
+	"strings"
+
+	"session-manager/node/account"
+	"session-manager/router/keys"
+)
+
+// chatwootParams is the field chatwoot of a request. Zero fields are left unchanged.
+type chatwootParams struct {
+	AccountID int64  `json:"account_id"`
+	InboxID   int64  `json:"inbox_id"`
+	Token     string `json:"token"`
+	Replace   bool   `json:"replace"`
+}
+
+// chatwootBody is the field chatwoot of a response. It has none of the tokens.
+type chatwootBody struct {
+	AccountID int64 `json:"account_id"`
+	InboxID   int64 `json:"inbox_id"`
+}
+
+// errBridgeScope rejects a key that could send messages through a bridge, but not directly.
+var errBridgeScope = scopeError{keys.Send, "a Chatwoot bridge"}
+
+// applyChatwoot copies the settings of a bridge to w, whose other fields are up to date. oldURL is its previous URL.
+func (p *webhookParams) applyChatwoot(w *account.Webhook, oldURL string) {
+	c := &w.Chatwoot
+	if w.Format == account.FormatChatwoot {
+		c.APIKey = p.grant.Reference()
+		c.KeyExpires = cmp.Or(p.grant, new(keys.Grant)).Expires
+		if w.URL != oldURL { // the token must not go to an address that was chosen by someone who doesn't know it
+			c.Token = ""
+		}
+	}
+
+	if in := p.Chatwoot; in != nil {
+		c.AccountID = cmp.Or(in.AccountID, c.AccountID)
+		c.InboxID = cmp.Or(in.InboxID, c.InboxID)
+		c.Token = cmp.Or(strings.TrimSpace(in.Token), c.Token)
+		c.Setup = &account.ChatwootSetup{Replace: in.Replace}
+	}
+}

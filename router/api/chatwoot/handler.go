@@ -1,0 +1,134 @@
+// Package chatwoot serves the callback through which Chatwoot reports its agents' messages, and turns them into outbox items. Package
+// node/chatwoot has the other direction.
+//
+// Chatwoot calls once, and waits 5 seconds. After an error it marks the message as failed, and the agent can retry it. So a callback
+// commits before it responds with 200, never waits for the account, and is safe to repeat.
+package chatwoot
+
+import (
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"net/http"
+	"strconv"
+	"time"
+
+	"session-manager/node/account"
+	"session-manager/node/chatwoot"
+	"session-manager/node/codes"
+	"session-manager/router/api"
+	"session-manager/router/api/outbox"
+	"session-manager/router/call"
+	"session-manager/router/internal/rest"
+)
+
+// Store holds what the bridges know about Chatwoot's contacts and messages.
+type Store interface {
+	chatwoot.Store
+	// ContactsKnownAs returns the contacts with a source ID or with an ID of Chatwoot.
+	ContactsKnownAs(ctx context.Context, w *account.Webhook, sourceID string, id int64) ([]account.ChatwootContact, error)
+	// MarkRestored sets Restored for the parts of a message, and reports whether it was unset.
+	MarkRestored(ctx context.Context, w *account.Webhook, conversation, id int64) (bool, error)
+	// Queue adds an outbox item for each request, and stores the part at the same index, in one transaction. If a request's key is taken,
+	// it does nothing.
+	Queue(ctx context.Context, w *account.Webhook, requests []account.OutboxRequest, parts []account.ChatwootMessage) error
+}
+
+// Stores are the dependencies that exist only once the node has started.
+type Stores struct {
+	Bridge  *chatwoot.Bridge
+	Records Store
+}
+
+// Config holds what the route needs besides the api.Handler. The functions return nil values while the node is starting.
+type Config struct {
+	Stores func() Stores
+	Outbox func() outbox.Stores
+	// KeyProblem returns why a bridge's API key no longer lets it send, or "".
+	KeyProblem func(ctx context.Context, bridge *account.Chatwoot) (string, error)
+}
+
+const (
+	// maxLookups limits the concurrent lookups of tokens. Anyone can cause one, and must not be able to take all database connections.
+	maxLookups = 4
+	// maxSkew is how far the time of a signature may be from ours.
+	maxSkew = 5 * time.Minute
+)
+
+type handler struct {
+	api     *api.Handler
+	cfg     Config
+	lookups chan struct{} // holds an element for each lookup in flight
+}
+
+// Routes returns this package's row of the route table.
+func Routes(base *api.Handler, cfg Config) []call.Action {
+	h := &handler{api: base, cfg: cfg, lookups: make(chan struct{}, maxLookups)}
+	return []call.Action{
+		{Name: "chatwoot", Route: "POST /chatwoot/{id}/{token}", Account: call.ByPath, Flags: call.HasBody | call.SignedByChatwoot,
+			Local: h.serve},
+	}
+}
+
+func (h *handler) serve(ctx context.Context, req *call.Request) call.Response {
+	stores := h.cfg.Stores()
+	c := &callback{handler: h, bridge: stores.Bridge, store: stores.Records, outbox: h.cfg.Outbox()}
+	if c.bridge == nil {
+		return rest.RejectError(h.api.Log, req, rest.ErrStarting)
+	}
+
+	var err error
+	select {
+	case h.lookups <- struct{}{}:
+		c.webhook, err = c.bridge.Find(ctx, req.Cliente, req.Arg("token"))
+		<-h.lookups
+	case <-ctx.Done():
+		return req.Reject(codes.ServerBusy)
+	}
+	if err != nil {
+		return rest.RejectError(h.api.Log, req, err)
+	}
+	if secret := c.webhook.Chatwoot.Secret; secret != "" && !isSigned(req, secret) {
+		return req.Reject(codes.Unauthorized, "The signature doesn't match the inbox's secret, or the clocks differ")
+	}
+
+	var event struct {
+		Name string `json:"event"`
+	}
+	err = json.Unmarshal(req.Body, &event)
+	if err == nil && event.Name != messageCreated && event.Name != messageUpdated { // other events use the same fields for other types
+		return accepted
+	}
+	if err != nil || json.Unmarshal(req.Body, &c.message) != nil {
+		return req.Reject(codes.InvalidRequest, "The body is not an event of Chatwoot")
+	}
+	if c.Account.ID != c.webhook.Chatwoot.AccountID || c.Inbox.ID != c.webhook.Chatwoot.InboxID {
+		return req.Reject(codes.Forbidden, "The message belongs to another inbox")
+	}
+
+	if err := c.handle(ctx); err != nil {
+		h.api.Log.Warn("handling a message from Chatwoot failed", "cliente", req.Cliente, "err", err, "request_id", req.RequestID)
+		return req.Reject(codes.ServerBusy, "The message could not be handled; retry it in Chatwoot")
+	}
+	return accepted
+}
+
+var accepted = call.JSON(http.StatusOK, struct {
+	OK bool `json:"ok"`
+}{true})
+
+// isSigned reports whether a request has a recent signature that was made with the inbox's secret.
+func isSigned(req *call.Request, secret string) bool {
+	timestamp := req.Arg(call.ChatwootTimestamp)
+	seconds, err := strconv.ParseInt(timestamp, 10, 64)
+	if err != nil || time.Since(time.Unix(seconds, 0)).Abs() > maxSkew {
+		return false
+	}
+
+	mac := hmac.New(sha256.New, []byte(secret))
+	mac.Write([]byte(timestamp + "."))
+	mac.Write(req.Body)
+	return hmac.Equal([]byte(req.Arg(call.ChatwootSignature)), []byte("sha256="+hex.EncodeToString(mac.Sum(nil))))
+}

@@ -1,0 +1,42 @@
+// The dialog that connects the account to an inbox of Chatwoot, or reconnects a bridge.
+import {t} from "../lib/i18n.js";
+import {html} from "../lib/preact.js";
+import {Checkbox, Dialog, Field, Form} from "../lib/ui.js";
+
+/**
+ * parseAddress takes the address of any page of Chatwoot apart. The settings of an inbox also name that inbox.
+ * @param {string} text
+ */
+function parseAddress(text) {
+  const [, url, account, inbox] = text.trim().match(/^(.*?)\/app\/accounts\/(\d+)(?:\/settings\/inboxes\/(\d+))?/) ?? [];
+  if (!url) throw new Error(t("Sign in to Chatwoot, and copy the whole address from the browser. It contains /app/accounts/."));
+  return {url, account_id: Number(account), inbox_id: inbox ? Number(inbox) : undefined};
+}
+
+/** @param {{webhook?: import("#api").Webhook, onSave: (body: object) => Promise<void>, onClose: () => void}} props */
+export function ChatwootForm({webhook: w, onSave, onClose}) {
+  const address = w?.chatwoot && `${w.url}/app/accounts/${w.chatwoot.account_id}/settings/inboxes/${w.chatwoot.inbox_id}`;
+
+  /** @param {FormData} data */
+  function submit(data) {
+    const {url, ...ids} = parseAddress(String(data.get("url")));
+    const ignore = [...(w?.ignore ?? []).filter(chat => chat !== "@g.us"), ...data.has("groups") ? [] : ["@g.us"]];
+    return onSave({format: "chatwoot", url, ignore, chatwoot: {...ids, token: data.get("token"), replace: data.has("replace")}});
+  }
+
+  return html`<${Dialog} title=${t("Connect Chatwoot")} onClose=${onClose}
+    description=${t("Your team can then read and answer this account's chats in Chatwoot.")}>
+    <${Form} id="chatwoot-form" submit=${t("Connect")} onSubmit=${submit} onCancel=${onClose}>
+      <${Field} label=${t("Address of a page in Chatwoot")}
+        hint=${t("To use an existing API inbox, copy the address of its settings. Any other page creates a new inbox.")}>
+        <input name="url" type="url" required autocomplete="off" placeholder="https://desk.example/app/accounts/1/dashboard"
+          defaultValue=${address} />
+      <//>
+      <${Field} label=${t("Access token")} optional=${Boolean(w)} hint=${t("An administrator finds it in Chatwoot under Profile settings.")}>
+        <input name="token" type="password" required=${!w} autocomplete="off" />
+      <//>
+      <${Checkbox} name="groups" defaultChecked=${w && !w.ignore.includes("@g.us")} label=${t("Include groups")} />
+      <${Checkbox} name="replace" label=${t("Take the inbox over from another program")} />
+    <//>
+  <//>`;
+}
