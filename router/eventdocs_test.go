@@ -23,7 +23,7 @@ func TestEveryEventTypeHasASchemaAndAValidExample(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, name := range append(slices.Clone(account.EventNames), account.EventBurst, testEvent) {
+	for _, name := range append(slices.Clone(account.EventNames), account.BurstEvent, testEvent) {
 		examples := schema.Examples(name)
 		if len(examples) == 0 {
 			t.Errorf("%s has no schema with an example", name)
@@ -112,7 +112,7 @@ func TestEventsAreDocumented(t *testing.T) {
 	docgen.Section(t, "docs/message-events.md", "header", docs.table(docs.fields(docs.schema("MessageHeader"))))
 	docgen.Section(t, "docs/message-content.md", "content", docs.content())
 	pages := make(map[string]string)
-	for _, name := range append(slices.Clone(account.EventNames), account.EventBurst, testEvent) {
+	for _, name := range append(slices.Clone(account.EventNames), account.BurstEvent, testEvent) {
 		pages[eventPage(name)] += docs.event(name)
 	}
 	for page, text := range pages {

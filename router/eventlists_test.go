@@ -15,7 +15,7 @@ import (
 
 func generateOpenAPIEvents(t *testing.T) {
 	var union, mapping, known []string
-	for _, name := range append(slices.Clone(account.EventNames), account.EventBurst, testEvent) {
+	for _, name := range append(slices.Clone(account.EventNames), account.BurstEvent, testEvent) {
 		schema := strings.ReplaceAll(eventTitle(name), " ", "") + "Event"
 		if name == account.EventMessage {
 			schema = "IncomingMessageEvent"

@@ -22,6 +22,9 @@ func TestEveryRouteExplainsInvalidJSON(t *testing.T) {
 		if action.Route == "POST /link/pairing-code" { // needs a token; see TestLinkPageLimitsPairingCodesAndHidesInternalErrors
 			continue
 		}
+		if action.Name == "chatwoot" { // needs a token too, and no person writes its body
+			continue
+		}
 		body := "{\n\"name\":\"a\",\n}"
 		if action.Route == "POST /{id}/media" {
 			body = `{"file":{"data":"` + strings.Repeat("A", 100_000) + `"},` + body[1:]

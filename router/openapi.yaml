@@ -3681,12 +3681,12 @@ paths:
         - {name: token, in: path, description: The bridge's token., required: true, schema: {type: string, minLength: 1}, example: TOKEN}
       requestBody:
         required: true
-        content: {application/json: {schema: {type: object}, example: {event: conversation_updated}}}
+        content: {application/json: {schema: {$ref: "#/components/schemas/ChatwootEvent"}, example: {event: conversation_updated}}}
       responses:
         "200":
           description: The event has been handled or ignored.
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestID"}}
-          content: {application/json: {schema: {type: object, required: [ok], properties: {ok: {type: boolean}}}, example: {ok: true}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ChatwootReceipt"}, example: {ok: true}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -6619,6 +6619,16 @@ components:
       type: object
       required: [bot_paused_until]
       properties: {bot_paused_until: {type: string, format: date-time}}
+    ChatwootEvent: {type: object, description: An event in Chatwoot's format.}
+    ChatwootReceipt:
+      type: object
+      required: [ok]
+      properties: {ok: {type: boolean}}
+    ChatwootInbox:
+      type: object
+      description: The inbox of a webhook with the `chatwoot` format.
+      required: [account_id, inbox_id]
+      properties: {account_id: {type: integer}, inbox_id: {type: integer}}
     ChatwootSettings:
       type: [object, "null"]
       description: >-
@@ -6663,7 +6673,7 @@ components:
           type: string
           description: Present only if the last message belongs to a number that the account was linked to before. That number, in digits.
         last_message: {$ref: "#/components/schemas/ChatMessage"}
-        bot_paused_until: {type: [string, "null"], format: date-time, description: "When the bot's pause ends, or `null` if there is none."}
+        bot_paused_until: {type: string, format: date-time, description: Present only while the bot is paused. The end of the pause.}
         unread:
           type: integer
           description: >-
@@ -6683,7 +6693,7 @@ components:
         unread: {type: boolean, description: Whether the chat is marked as unread. Unread messages don't set this.}
         disappearing_seconds: {type: integer, description: The timer for disappearing messages. `0` means off or unknown.}
         labels: {type: array, items: {$ref: "#/components/schemas/Label"}}
-        bot_paused_until: {type: [string, "null"], format: date-time, description: "When the bot's pause ends, or `null` if there is none."}
+        bot_paused_until: {type: string, format: date-time, description: Present only while the bot is paused. The end of the pause.}
     UpdateChatRequest:
       type: object
       additionalProperties: false
@@ -7655,9 +7665,12 @@ components:
             - `LABEL_NOT_FOUND` (404): The label doesn't exist or was deleted
             - `OUTBOX_ITEM_NOT_FOUND` (404): The account's outbox has no item with this ID
             - `OUTBOX_ALREADY_SENT` (409): The item is being sent or may have been sent, so it can't be canceled
+            - `BATCH_NOT_FOUND` (404): No stored outbox item has this tag
+            - `OPT_OUT_NOT_FOUND` (404): The person is not on the account's opt-out list
             - `OUTBOX_FULL` (429): The account has 100,000 queued items, 256 MB of queued files, or half its storage queued
             - `NEW_CHAT_LIMIT` (429): The message would start a chat beyond the setting `new_chats_per_day`
             - `RECIPIENT_OPTED_OUT` (403): The recipient is on the account's opt-out list
+            - `BOT_PAUSED` (409): The message has `unless_bot_paused`, and a person has taken over the chat
             - `ACCOUNT_STORAGE_FULL` (429): The account's undelivered events and queued items have reached `--account-storage`
             - `INVALID_WEBHOOK` (400): A webhook field has an invalid value
             - `WEBHOOK_NOT_VERIFIED` (400): The endpoint didn't echo the challenge for a new `verify_token`; `message` has its response
@@ -9063,11 +9076,7 @@ components:
         timeout_seconds: {$ref: "#/components/schemas/WebhookTimeout"}
         max_attempts: {$ref: "#/components/schemas/WebhookMaxAttempts"}
         user_id_in_from: {$ref: "#/components/schemas/UserIDInFrom"}
-        chatwoot:
-          type: object
-          description: For the `chatwoot` format only.
-          required: [account_id, inbox_id]
-          properties: {account_id: {type: integer}, inbox_id: {type: integer}}
+        chatwoot: {$ref: "#/components/schemas/ChatwootInbox"}
         burst: {$ref: "#/components/schemas/WebhookBurst"}
         unless_bot_paused: {type: [boolean, "null"], description: Whether to skip what people write in chats where the bot is paused.}
         enabled: {type: boolean}
@@ -9163,6 +9172,7 @@ components:
         - {$ref: "#/components/schemas/ChannelMessageEvent"}
         - {$ref: "#/components/schemas/StoryViewedEvent"}
         - {$ref: "#/components/schemas/ChatPresenceEvent"}
+        - {$ref: "#/components/schemas/MessageBurstEvent"}
         - {$ref: "#/components/schemas/WebhookTestEvent"}
         # end: event union
         - {$ref: "#/components/schemas/UnknownEvent"}
@@ -9205,6 +9215,7 @@ components:
           channel.message: "#/components/schemas/ChannelMessageEvent"
           story.viewed: "#/components/schemas/StoryViewedEvent"
           chat.presence: "#/components/schemas/ChatPresenceEvent"
+          message.burst: "#/components/schemas/MessageBurstEvent"
           webhook.test: "#/components/schemas/WebhookTestEvent"
           # end: event mapping
           unknown: "#/components/schemas/UnknownEvent"
@@ -10372,6 +10383,7 @@ components:
                   - channel.message
                   - story.viewed
                   - chat.presence
+                  - message.burst
                   - webhook.test
                   # end: known events
             payload: {$ref: "#/components/schemas/EventData"}

@@ -58,7 +58,7 @@ func TestOutboxAcceptsAnItemWithoutAnOwner(t *testing.T) {
 	local := at.In(time.FixedZone("", -3*3600)).Format(time.RFC3339)
 	got := fetch(t, "POST", url, sendBody(`"message":"hola","send_at":"`+local+`","tag":"año 1","order":7`), cliente)
 	expect(t, "scheduled", got, 202, `{"id":"out_51_000","state":"queued","to":"5491100000002","tag":"año 1","created_at":"`,
-		`"send_at":"`+at.UTC().Format("2006-01-02T15:04:05.000Z")+`"`, `"waiting_for":"send_at","message_id":null,"error":null}`)
+		`"send_at":"`+at.UTC().Format("2006-01-02T15:04:05.000Z")+`"`, `"waiting_for":"send_at","message_id":null,"error":null,`)
 	if ignored := got.header.Get("X-Ignored-Fields"); ignored != "order" {
 		t.Errorf("ignored fields: %q", ignored)
 	}

@@ -50,7 +50,7 @@ func TestScopesOfRoutes(t *testing.T) {
 		}
 	}
 	for _, a := range slices.Concat(r.actions(), r.cloudActions()) {
-		if a.Scope == 0 && a.Route != "" && a.Name != "probe" && a.Name != "page" && a.Name != "link-page" &&
+		if a.Scope == 0 && a.Route != "" && a.Name != "probe" && a.Name != "page" && a.Name != "link-page" && a.Name != "chatwoot" &&
 			!strings.HasPrefix(a.Route, "GET /console.") {
 			t.Errorf("%s needs no scope", a.Route)
 		}

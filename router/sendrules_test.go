@@ -22,6 +22,7 @@ var reachNoOne = map[string][]string{
 		"DELETE /contacts/{number}/data", "PATCH /session/settings", "POST /opt-outs", "PATCH /batches/{tag...}",
 		"PUT /chats/{chat}/bot-pause", "DELETE /chats/{chat}/bot-pause",
 	},
+	"it only queues messages, which obey the rules of POST /outbox when they leave": {"POST /chatwoot/{id}/{token}"},
 	"the account's connection": {
 		"POST /api/session-manager/sessions/{name}/qr", "POST /session/link", "DELETE /session/link", "POST /link/pairing-code",
 		"POST /pairing-code", "POST /passkey", "POST /passkey/confirm", "POST /session/start", "POST /session/stop", "POST /session/restart",

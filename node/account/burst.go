@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// EventBurst is the event that replaces EventMessage for a webhook with a Burst. The log doesn't have it, so EventTypes doesn't either.
-const EventBurst = "message.burst"
+// BurstEvent is the event that replaces EventMessage for a webhook with a Burst. The log doesn't have it, so EventTypes doesn't either.
+const BurstEvent = "message.burst"
 
 // Burst says how a webhook joins the messages that a person writes in quick succession. The zero value joins none.
 type Burst struct {

@@ -12,7 +12,7 @@ const (
 
 // Subscribes reports whether the webhook subscribes to events with that name.
 func (w *Webhook) Subscribes(name string) bool {
-	if slices.Contains(w.Events, name) || name == EventMessage && slices.Contains(w.Events, EventBurst) {
+	if slices.Contains(w.Events, name) || name == EventMessage && slices.Contains(w.Events, BurstEvent) {
 		return true
 	}
 	inWildcard := !slices.Contains(webhooksMustName, name)

@@ -25,6 +25,7 @@ var keyedTables = map[string]string{
 	"encryption":        "id", // always 1
 	"birth":             "id", // always 1
 	"chats":             "cliente chat",
+	"chatwoot_contacts": "webhook source_id", // one for each bridge and chat
 	"clientes":          "cliente",
 	"collections":       "cliente name", // five for each account
 	"collection_macs":   "cliente name index_mac",
@@ -112,6 +113,8 @@ func expiringTables(t *testing.T, s *store.Store, a *store.Account) map[string]e
 	return map[string]expiry{
 		"acts":              {"id = '0'", putAuditEntry},
 		"api_keys":          {"expires_at = 1", sweep}, // operators revoke the keys that don't expire
+		"bot_pauses":        {"ends_at = 1", inBatches(s.Pruner.PruneBotPauses)},
+		"chatwoot_messages": {"created_at = 1", inBatches(s.Pruner.PruneChatwootMessages)},
 		"crashes":           {"rests_until = 1", unbatched(s.Pruner.PruneCrashes)},
 		"dead_letters":      {"number = 1", inBatches(s.Pruner.PruneDeadLetters)},
 		"events":            {"created_at = 1", inBatches(s.Pruner.PruneEvents)},
@@ -146,6 +149,8 @@ INSERT INTO story_recipients (cliente, story, person, lid, posted_at) VALUES (5,
 INSERT INTO outbox_queues (cliente, due_at, version, paced_until, open_items) VALUES (5, 1, 1, 0, 0);
 INSERT INTO outbox_items (cliente, id, key, body_hash, state, recipient, chat, tag, phone, api_key, created_at, send_at, expires_at,
 	deadline) VALUES (5, 'out_1', 'key', 'h', 'sent', '1@lid', '1@lid', '', '', '', 1, 1, 2, 2);
+INSERT INTO bot_pauses (cliente, chat, ends_at) VALUES (5, '1@lid', 1);
+INSERT INTO chatwoot_messages SELECT id, 'evt_1', 5, '1@lid', 'IN1', 1, 1, 0, 0, 0, 0, 0, false, 1 FROM webhooks;
 INSERT INTO nodes (name, incarnation, seen_at) VALUES ('dead', 'dead', 1);
 INSERT INTO messages (cliente, sequence, position, kind, seen, chat, message_id) VALUES (5, 4, 1, 0, false, '1@lid', 'IN1');
 INSERT INTO probes (incarnation, payload) VALUES ('dead', 'x');
@@ -197,7 +202,8 @@ func TestFilesOfTheOutboxAreCapped(t *testing.T) {
 		storetest.Acquire(t, s, 5, 10)
 		for content, want := range map[string]error{"small": nil, "far too large": account.ErrOutboxFull} {
 			file := account.File{Content: strings.NewReader(content), Size: int64(len(content)), SHA256: sha256.Sum256([]byte(content))}
-			_, _, err := s.Outbox.Accept(ctx, 5, account.OutboxRequest{Message: account.Message{Key: content, File: &file}, Tag: "all"})
+			r := account.OutboxRequest{Message: account.Message{Key: content, File: &file}, Chat: "1@lid", Tag: "all"}
+			_, _, err := s.Outbox.Accept(ctx, 5, r)
 			if !errors.Is(err, want) {
 				t.Errorf("%s: got %v, want %v", content, err, want)
 			}

@@ -135,6 +135,13 @@ func storeMoreAboutEva(t *testing.T, s *store.Store, a *store.Account, device *w
 		device.EventBuffer.AddOutgoingEvent(ctx, storetest.Leo.LID, "COPY", "f", []byte("call "+storetest.Eva.PN.User)),
 	))
 	putOptOut(t, a, evaByPhone, account.OptOutByAPI)
+	bridge := account.Webhook{ID: "wh_bridge", Cliente: 5, Format: account.FormatChatwoot}
+	storetest.Must(t, errors.Join(
+		a.BotPauses.SetBotPause(ctx, evaByPhone, time.Now().Add(time.Hour)),
+		s.Webhooks.PutWebhook(ctx, bridge, account.StartPoint{}),
+		s.Bridges.PutContact(ctx, &bridge, account.ChatwootContact{SourceID: "source", Chat: storetest.Eva.PN.String(), LID: eva}),
+		s.Bridges.PutMessage(ctx, &bridge, account.ChatwootMessage{Key: "evt_1", Chat: eva}),
+	))
 	storetest.Exec(t, s, "INSERT INTO questions (cliente, chat, message, asked_at) VALUES (5, $1, 'Q', 1)", eva)
 	storetest.Exec(t, s, `INSERT INTO search_terms (cliente, bucket, block, last_sequence, oldest, newest, postings)
 		VALUES (5, 0, 0, $1, 1, 1, $2)`, lastSequence(t, s, 5), []byte("invoice of eva"))

@@ -73,7 +73,8 @@ func TestRule11LifecycleWritesOfAStaleOwnerChangeNothing(t *testing.T) {
 var otherMethods = map[string][]string{
 	// These write nothing.
 	"NumberForms": {"KnownForm", "MayBeHidden"},
-	"Settings":    {"Settings", "ReadSettings", "ReadLocked", "BeginRead", "EndRead", "Restore", "MayHaveOptOuts", "MarkOptOuts"},
+	"Settings":    {"Settings", "ReadSettings", "ReadLocked", "BeginRead", "EndRead", "Restore", "MayHaveOptOuts", "MarkOptOuts", "MarkBotPauses"},
+	"BotPauses":   {"BotPauseEnd"},
 	"Messages": {
 		"Messages", "EventsWithID", "Changes", "RecentMessages", "Acks", "Choices", "RingingCall", "EventAt", "LastMessage", "OldestMessages",
 		"Placeholder",

@@ -144,6 +144,9 @@ func accountWrites(a *store.Account, device *wastore.Device) map[string]func(ctx
 		"MarkRead": func(ctx context.Context) error {
 			return a.Chats.MarkRead(ctx, account.ReadMark{Chat: []string{them.String()}, Until: time.Now()})
 		},
+		"SetBotPause": func(ctx context.Context) error {
+			return a.BotPauses.SetBotPause(ctx, []string{them.String()}, time.Now())
+		},
 		"MarkAllRead": a.Chats.MarkAllRead,
 		"PutSubjects": func(ctx context.Context) error { return a.Chats.PutSubjects(ctx, map[string]string{"1@g.us": "late"}) },
 		"MarkImportedUnread": func(ctx context.Context) error {

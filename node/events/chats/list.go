@@ -20,7 +20,7 @@ type Chat struct {
 	Last   json.RawMessage `json:"last_message"`
 	Unread int             `json:"unread"`
 
-	BotPausedUntil *string `json:"bot_paused_until"` // Reader leaves it to its caller
+	BotPausedUntil *string `json:"bot_paused_until,omitempty"` // Reader leaves it to its caller
 
 	// PreviousNumber is the number that the account had at the last message, if it is now linked to another one.
 	PreviousNumber string `json:"account_phone,omitempty"`

@@ -115,7 +115,7 @@ func (w *worker) callBurst(url string, ev *deferredEvent) {
 	}
 }
 
-// burstPayload is the payload of account.EventBurst.
+// burstPayload is the payload of account.BurstEvent.
 type burstPayload struct {
 	Chat string `json:"chat"`
 	From string `json:"from"`
@@ -144,7 +144,7 @@ func joinMessages(l *account.DeadLetter, messages []account.Event) account.Event
 
 	e := messages[len(messages)-1]
 	e.ID = l.EventID
-	e.Name = account.EventBurst
+	e.Name = account.BurstEvent
 	e.Sequence = l.Sequence
 	e.Payload, _ = json.Marshal(p) // can't fail: the log holds valid JSON
 	return e

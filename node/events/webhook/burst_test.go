@@ -49,7 +49,7 @@ func (c *cluster) wantBursts(want ...string) {
 	c.Helper()
 	var got []string
 	for _, call := range c.received() {
-		if call.event.Event == account.EventBurst {
+		if call.event.Event == account.BurstEvent {
 			got = append(got, strings.ReplaceAll(call.burst().Text, "\n", "+"))
 		} else {
 			got = append(got, call.event.Event)

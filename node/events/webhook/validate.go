@@ -38,7 +38,7 @@ var reservedHeaders = []string{"host", "content-length", "content-type", "transf
 func (s *Service) validate(w, old *account.Webhook) error {
 	oldURL := old.URL
 	u, err := account.ParseURL(w.URL)
-	unknown := account.UnknownEvent(slices.DeleteFunc(slices.Clone(w.Events), func(name string) bool { return name == account.EventBurst }))
+	unknown := account.UnknownEvent(slices.DeleteFunc(slices.Clone(w.Events), func(name string) bool { return name == account.BurstEvent }))
 	switch {
 	case err != nil && (w.URL == "" || w.URL != oldURL):
 		return invalid("url %w", err)
@@ -104,8 +104,8 @@ func (s *Service) validate(w, old *account.Webhook) error {
 
 func validateBurst(w *account.Webhook) error {
 	switch b := w.Burst; {
-	case !b.IsSet() && slices.Contains(w.Events, account.EventBurst):
-		return invalid(`events: %s requires the field burst, such as {"quiet_seconds":3}`, account.EventBurst)
+	case !b.IsSet() && slices.Contains(w.Events, account.BurstEvent):
+		return invalid(`events: %s requires the field burst, such as {"quiet_seconds":3}`, account.BurstEvent)
 	case !b.IsSet():
 		return nil
 	case b.QuietSeconds < 1 || b.MaxSeconds < b.QuietSeconds || b.MaxSeconds > maxBurstSeconds:

@@ -79,7 +79,7 @@ func (t *translator) translate(query string) statement {
 	each := t.rows.MatchString(text)
 	text = t.rows.ReplaceAllStringFunc(text, func(rows string) string {
 		parts := t.rows.FindStringSubmatch(rows)
-		columns := strings.Split(parts[3], ", ")
+		columns := t.comma.Split(parts[3], -1)
 		for i, parameter := range t.comma.Split(parts[1], -1) {
 			columns[i] = parameter + " AS " + columns[i]
 		}

@@ -54,6 +54,10 @@ func (s *Store) Cancel(ctx context.Context, c ownership.Cliente, id string) (acc
 // CancelAll cancels the queued items that have a filter's tag and chats, and returns their number. It works in steps, so after an error
 // some of them may be canceled; the error then wraps ownership.ErrUnknownOutcome.
 func (s *Store) CancelAll(ctx context.Context, c ownership.Cliente, f account.OutboxFilter) (canceled int, err error) {
+	if f.Tag == "" && len(f.Chats) == 0 { // an empty filter would match every item
+		return 0, nil
+	}
+
 	for after := ""; ; {
 		ids, err := s.queuedIDs(ctx, c, f, after)
 		var length, n int

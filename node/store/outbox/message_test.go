@@ -14,7 +14,7 @@ import (
 
 // unstoredFields are the fields of a message that the outbox doesn't store, besides File.Content.
 var unstoredFields = []string{
-	".QueuedAsReply",       // it has a column
+	".UnlessBotPaused", ".QueuedAsReply", // it has a column
 	".VotedFor",            // the session sets it
 	".Choices.SharedSince", // only the Cloud API sets it
 	".Of.OwnOnly",          // it is set only in ReplyTo

@@ -34,7 +34,7 @@ var outboxStatements = []struct{ name, args, indexes string }{
 	{"Store.cancel#1", "5, '{out_1001,out_1002}', 'out_1001', 'out_1002'", "1"},
 	{"Store.Contents#1", "5, '{out_1001,out_1002}', 'out_1001', 'out_1002'", "1"},
 	{"changeItemsSQL", "5, '{out_1001,out_1002}', 'out_1001', 'out_1002', 0, true", "1"},
-	{"Store.CountScheduled#1", "5, false, 0, 1000000, 1000", "order"},
+	{"Store.CountScheduled#1", "5, false, 0, 1000000, 32", "order"},
 	{"Store.Due#1", "500000, 300000000", ""},
 	{"needingOwnerSQL", "0, 1000000", "deadline unreported"},
 }

@@ -25,7 +25,7 @@ type chatBody struct {
 	Unread         bool               `json:"unread"`
 	Disappearing   uint32             `json:"disappearing_seconds"`
 	Labels         []labelBody        `json:"labels"`
-	BotPausedUntil *string            `json:"bot_paused_until"`
+	BotPausedUntil *string            `json:"bot_paused_until,omitempty"`
 }
 
 // Chat handles GET /chats/{chat}.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"session-manager/node/account"
+	"session-manager/node/batches"
 	"session-manager/node/ownership"
 	"session-manager/router/api"
 	"session-manager/router/call"
@@ -65,10 +66,22 @@ func TestWaitingFor(t *testing.T) {
 	}
 }
 
+// failingReports can't read anything.
+type failingReports struct{ Reports }
+
+func (failingReports) Describe(_ context.Context, _ ownership.Cliente, item account.OutboxItem) (batches.Item, error) {
+	return batches.Item{OutboxItem: item}, account.ErrStoreUnavailable
+}
+
+func (failingReports) MayExpire(context.Context, ownership.Cliente, *account.OutboxItem) (bool, error) {
+	return false, account.ErrStoreUnavailable
+}
+
 func TestAcceptedItemIsReturnedEvenIfTheAccountCannotBeRead(t *testing.T) {
 	a := &fakeAccount{err: account.ErrStoreUnavailable}
 	h := handler{Config: Config{CanSend: a.canSend}, api: &api.Handler{Log: slog.New(slog.DiscardHandler)}}
-	resp := h.accepted(t.Context(), new(call.Request), Stores{}, &account.OutboxItem{ID: "out_1", State: account.OutboxQueued}, false)
+	item := account.OutboxItem{ID: "out_1", State: account.OutboxQueued}
+	resp := h.accepted(t.Context(), new(call.Request), Stores{Reports: failingReports{}}, &item, false)
 	if resp.Status != 202 || !strings.Contains(string(resp.Body), `"id":"out_1"`) {
 		t.Errorf("got %d %s", resp.Status, resp.Body)
 	}

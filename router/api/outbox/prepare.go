@@ -61,7 +61,7 @@ func addQuotedAuthor(ctx context.Context, base *api.Handler, c ownership.Cliente
 	if json.Unmarshal(stored, &message) != nil {
 		return nil
 	}
-	if _, err := base.Person(message.From); err == nil {
+	if jids, err := base.Chat(message.From); err == nil && !api.IsGroupJID(jids[0]) {
 		quoted.Sender = message.From
 	}
 	return nil

@@ -4,6 +4,7 @@ package markdown
 import (
 	"bytes"
 	"cmp"
+	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
@@ -25,8 +26,10 @@ const (
 	rule = "———"
 )
 
-// Linkify keeps the underscores and asterisks of a bare URL from being taken for emphasis.
-var parser = goldmark.New(goldmark.WithExtensions(extension.Strikethrough, extension.Table, extension.Linkify)).Parser()
+// bareURLs keeps the underscores and asterisks of a URL from being taken for emphasis. The default pattern would end at an asterisk.
+var bareURLs = extension.NewLinkify(extension.WithLinkifyURLRegexp(regexp.MustCompile("^https?://[^\\s<>`]+")))
+
+var parser = goldmark.New(goldmark.WithExtensions(extension.Strikethrough, extension.Table, bareURLs)).Parser()
 
 // ToWhatsApp converts CommonMark with GitHub's tables and strikethrough. Code, URLs and HTML stay as they are, and so do line breaks.
 // A text that would become empty is returned unchanged.

@@ -26,14 +26,15 @@ var conversions = map[string]string{
 	"about ~5 or ~6 days":          "about ~5 or ~6 days",
 	"1\\. R&amp;D <b>x</b> a < b":  "1. R&D <b>x</b> a < b",
 
-	"[shop](https://x.example/a_b_c?d=1&copy=2)":         "shop (https://x.example/a_b_c?d=1&copy=2)",
-	"[https://x.example/__a__](https://x.example/__a__)": "https://x.example/__a__",
-	"See https://x.example/__init__.py?a=*b*&copy;c now": "See https://x.example/__init__.py?a=*b*&copy;c now",
-	"<https://x.example/a> ![](https://x.example/b.png)": "https://x.example/a https://x.example/b.png",
-	"[a@x.example](mailto:a@x.example) @5491100000001":   "a@x.example @5491100000001",
-	"[shop][1]\n\n[1]: https://x.example\n\nBye":         "shop (https://x.example)\n\nBye",
-	"[only a definition]: https://x.example":             "[only a definition]: https://x.example",
-	"**Open https://x.example/a**":                       "*Open https://x.example/a*",
+	"[shop](https://x.example/a_b_c?d=1&copy=2)":             "shop (https://x.example/a_b_c?d=1&copy=2)",
+	"[https://x.example/__a__](https://x.example/__a__)":     "https://x.example/__a__",
+	"See https://x.example/__init__.py?a=*b*&copy;c now":     "See https://x.example/__init__.py?a=*b*&copy;c now",
+	"<https://x.example/a> ![](https://x.example/b.png)":     "https://x.example/a https://x.example/b.png",
+	"[a@x.example](mailto:a@x.example) @5491100000001":       "a@x.example @5491100000001",
+	"[shop][1]\n\n[1]: https://x.example\n\nBye":             "shop (https://x.example)\n\nBye",
+	"[only a definition]: https://x.example":                 "[only a definition]: https://x.example",
+	"**https://x.example/año_1**, (https://10.0.0.1/_b_/c).": "*https://x.example/año_1*, (https://10.0.0.1/_b_/c).",
+	"**Open https://x.example/a**":                           "*Open https://x.example/a*",
 }
 
 func TestToWhatsApp(t *testing.T) {
