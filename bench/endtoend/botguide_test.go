@@ -142,7 +142,8 @@ func TestGuideBotRepliesOnceToEachBurstThroughFailovers(t *testing.T) {
 	const peoplePerKill = 20
 
 	withGuideBots(t, func(t *testing.T, command []string) {
-		f := startCluster(t, 1, cluster.Options{Nodes: 2, Store: cluster.Postgres}).withOutbox()
+		options := cluster.Options{Nodes: 2, Store: cluster.Postgres, NodeArgs: []string{"--webhook-allow-private"}}
+		f := startCluster(t, 1, options).withOutbox()
 		recorder := f.startGuideBot(command)
 		voice := phone.SendRequest{Type: "voice", File: &phone.Attachment{Data: samples.OggOpus(150, 312)}}
 		written := make(map[string][]string) // message IDs by phone

@@ -97,7 +97,7 @@ func TestMarkdownIsConverted(t *testing.T) {
 	markdown := object{"markdown": true}
 
 	f.call("POST", "/send", textTo(ben, "**Open** [today](https://shop.example/a_b_)", markdown), http.StatusOK, nil)
-	f.call("POST", "/send", textTo(ben, "**as is**", object{"markdown": "my own field"}), http.StatusOK, nil)
+	f.call("POST", "/send", textTo(ben, "**as is**"), http.StatusOK, nil)
 	f.enqueue(textTo(ben, "# Queued", markdown))
 	f.accepted(f.upload(f.node, "", map[string]string{"to": ben, "type": "document", "caption": "*Caption*", "markdown": "true"}, []byte("x")))
 	f.wantChat(ben, "*Open* today (https://shop.example/a_b_)", "**as is**", "*Queued*", "_Caption_")

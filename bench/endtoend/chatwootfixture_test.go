@@ -35,7 +35,7 @@ func bridgeFlags(t *testing.T) (flags []string, attach func(*fixture)) {
 		return nodes[int(turn.Add(1))%len(nodes)].URL()
 	}))
 	t.Cleanup(balancer.Close)
-	return []string{"--public-url", balancer.URL, "--webhook-allow-private", "--media-allow-private"}, target.Store
+	return []string{"--public-url", balancer.URL, "--webhook-allow-private", cluster.FilesPrivate}, target.Store
 }
 
 // startForBridge starts a cluster with one account, which may call the test's servers.

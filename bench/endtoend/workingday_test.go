@@ -75,7 +75,7 @@ func TestWorkingDay(t *testing.T) {
 
 func startWorkingDay(t *testing.T, store string) *workingDay {
 	t.Helper()
-	args := []string{"--account-storage", "1MB", "--store-key-file", createKeyFile(t)}
+	args := []string{"--account-storage", "1MB", "--store-key-file", createKeyFile(t), "--webhook-allow-private"}
 	d := &workingDay{outboxFixture: startCluster(t, 1, cluster.Options{Nodes: 1, Embedded: true, Store: store, NodeArgs: args}).withOutbox()}
 
 	d.group = d.create("/groups", groupWith(d.ana)).ID

@@ -91,7 +91,8 @@ func (c client) openFile(ctx context.Context, m *payload.Message, tries int) (fi
 	if file.Mimetype, _, err = mime.ParseMediaType(file.Mimetype); err != nil {
 		file.Mimetype = "application/octet-stream"
 	}
-	file.Filename = cmp.Or(strings.Join(strings.FieldsFunc(file.Filename, unicode.IsControl), " "), m.Type+extensionOf(file.Mimetype))
+	declared := strings.Join(strings.FieldsFunc(textOf(m.Media.Filename), unicode.IsControl), " ")
+	file.Filename = cmp.Or(declared, m.Type+extensionOf(file.Mimetype))
 	return file, "", nil
 }
 

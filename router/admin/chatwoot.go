@@ -2,9 +2,12 @@ package admin
 
 import (
 	"cmp"
+	"encoding/json"
 	"strings"
 
 	"session-manager/node/account"
+	"session-manager/router/internal/jsonbody"
+	"session-manager/router/internal/rest"
 	"session-manager/router/keys"
 )
 
@@ -14,6 +17,19 @@ type chatwootParams struct {
 	InboxID   int64  `json:"inbox_id"`
 	Token     string `json:"token"`
 	Replace   bool   `json:"replace"`
+}
+
+// parseChatwoot decodes the field chatwoot. It returns nil if the field is absent or null.
+func parseChatwoot(raw json.RawMessage) (*chatwootParams, error) {
+	if jsonbody.IsNull(raw) {
+		return nil, nil
+	}
+
+	p := new(chatwootParams)
+	if err := jsonbody.Decode(raw, p); err != nil {
+		return nil, rest.InvalidError(`chatwoot must be an object such as {"account_id":1,"token":"…"}: ` + err.Error())
+	}
+	return p, nil
 }
 
 // chatwootBody is the field chatwoot of a response. It has none of the tokens.
@@ -36,7 +52,7 @@ func (p *webhookParams) applyChatwoot(w *account.Webhook, oldURL string) {
 		}
 	}
 
-	if in := p.Chatwoot; in != nil {
+	if in := p.chatwoot; in != nil {
 		c.AccountID = cmp.Or(in.AccountID, c.AccountID)
 		c.InboxID = cmp.Or(in.InboxID, c.InboxID)
 		c.Token = cmp.Or(strings.TrimSpace(in.Token), c.Token)

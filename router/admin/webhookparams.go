@@ -42,8 +42,10 @@ type webhookParams struct {
 	RawBurst        json.RawMessage `json:"burst"` // null removes it, so it differs from an absent field
 	burst           *account.Burst  // RawBurst, decoded
 
-	Chatwoot *chatwootParams `json:"chatwoot"`
-	grant    *keys.Grant     // the caller's
+	RawChatwoot json.RawMessage `json:"chatwoot"`
+	chatwoot    *chatwootParams // RawChatwoot, decoded
+
+	grant *keys.Grant // the caller's
 }
 
 // Defaults for the fields of burst. A person usually sends their next message within a few seconds, and expects a reply within half a
@@ -141,6 +143,10 @@ func (q *WebhookRequest) params() (*webhookParams, error) {
 	if p.burst, err = parseBurst(p.RawBurst); err != nil {
 		return nil, err
 	}
+	if p.chatwoot, err = parseChatwoot(p.RawChatwoot); err != nil {
+		return nil, err
+	}
+
 	var alone account.Webhook
 	if p.apply(&alone); alone.NeedsBots() && q.Cliente != 0 && q.missing(q.Cliente)&account.Bots != 0 {
 		return nil, errOlderOwner

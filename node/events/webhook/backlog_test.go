@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"session-manager/node/account"
+	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
 )
 
@@ -44,7 +45,7 @@ func deliverBacklog(tb testing.TB, accounts int, each int64) (took time.Duration
 	s.webhooks["wh_1"] = account.Webhook{ID: "wh_1", URL: server.URL, Events: []string{"*"}, Secret: newSecret(), Enabled: true}
 	dispatcher := New(Config{
 		Deliveries: s, Registry: NewRegistry(s, s, s.publish, slog.New(slog.DiscardHandler)), Metrics: prometheus.NewRegistry(),
-		Log: slog.New(slog.DiscardHandler),
+		Transport: NewTransport(netguard.New(true), 512), Log: slog.New(slog.DiscardHandler),
 	})
 	var before, now runtime.MemStats
 	runtime.GC()

@@ -18,6 +18,7 @@ import (
 	"session-manager/node/account"
 	"session-manager/node/chatwoot"
 	"session-manager/node/codes"
+	"session-manager/node/ownership"
 	"session-manager/router/api"
 	"session-manager/router/api/outbox"
 	"session-manager/router/call"
@@ -67,7 +68,7 @@ type handler struct {
 func Routes(base *api.Handler, cfg Config) []call.Action {
 	h := &handler{api: base, cfg: cfg, lookups: make(chan struct{}, maxLookups)}
 	return []call.Action{
-		{Name: "chatwoot", Route: "POST /chatwoot/{id}/{token}", Account: call.ByPath, Flags: call.HasBody | call.SignedByChatwoot,
+		{Name: "chatwoot", Route: "POST /chatwoot/{id}/{token}", Account: call.NoAccount, Flags: call.HasBody | call.SignedByChatwoot,
 			Local: h.serve},
 	}
 }
@@ -79,10 +80,13 @@ func (h *handler) serve(ctx context.Context, req *call.Request) call.Response {
 		return rest.RejectError(h.api.Log, req, rest.ErrStarting)
 	}
 
-	var err error
+	cliente, err := ownership.ParseCliente(req.Arg("id"))
+	if err != nil {
+		return req.Reject(codes.WebhookNotFound)
+	}
 	select {
 	case h.lookups <- struct{}{}:
-		c.webhook, err = c.bridge.Find(ctx, req.Cliente, req.Arg("token"))
+		c.webhook, err = c.bridge.Find(ctx, cliente, req.Arg("token"))
 		<-h.lookups
 	case <-ctx.Done():
 		return req.Reject(codes.ServerBusy)
@@ -109,7 +113,7 @@ func (h *handler) serve(ctx context.Context, req *call.Request) call.Response {
 	}
 
 	if err := c.handle(ctx); err != nil {
-		h.api.Log.Warn("handling a message from Chatwoot failed", "cliente", req.Cliente, "err", err, "request_id", req.RequestID)
+		h.api.Log.Warn("handling a message from Chatwoot failed", "cliente", cliente, "err", err, "request_id", req.RequestID)
 		return req.Reject(codes.ServerBusy, "The message could not be handled; retry it in Chatwoot")
 	}
 	return accepted
