@@ -162,8 +162,9 @@ func (b *bridgeFixture) retriesOnce() {
 	b.desk.Retry(lost)
 	b.waitStatus(lost, "delivered", "")
 
-	b.desk.SetFaults(fakechatwoot.Faults{LoseReceipts: 1})
-	b.desk.Repeat("message_updated", lost)
+	b.waitBody(b.c, b.webhook, `"waiting":0,`)
+	b.desk.SetFaults(fakechatwoot.Faults{LoseCallbacks: true})
+	b.desk.Repeat("message_updated", lost) // marks the delivered message as failed
 	b.desk.SetFaults(fakechatwoot.Faults{})
 	b.desk.Repeat("message_updated", lost)
 	b.waitStatus(lost, "delivered", "")
@@ -186,7 +187,7 @@ func (b *bridgeFixture) withdrawsDeletedMessages() {
 	sent := b.answer(deskMessage{Conversation: conversation, Content: "Wrong chat"})
 	id := b.wantChat(ben, "Wrong chat")[0].ID
 	b.desk.Delete(sent)
-	b.waitBody(b.c, "/messages/"+id, `"revoked":true`)
+	b.waitBody(b.c, "/messages/"+id, `"revoked":{`)
 
 	// Callbacks don't wait for the account.
 	b.call("POST", "/session/stop", nil, http.StatusOK, nil)

@@ -93,7 +93,7 @@ func summarizeDesk(m deskMessage) string {
 func (b *bridgeFixture) wantDesk(address string, want ...string) (messages []deskMessage) {
 	b.t.Helper()
 	var got []string
-	b.must(testkit.Await(testCtx(b.t), fmt.Sprintf("the messages %q in Chatwoot", want), func(context.Context) (bool, string, error) {
+	b.must(testkit.Await(waitCtx(b.t), fmt.Sprintf("the messages %q in Chatwoot", want), func(context.Context) (bool, string, error) {
 		messages = b.desk.Messages(address)
 		got = nil
 		for _, m := range messages {
@@ -110,7 +110,7 @@ func (b *bridgeFixture) wantDesk(address string, want ...string) (messages []des
 // waitStatus waits until a message has a status, and an error that contains cause.
 func (b *bridgeFixture) waitStatus(id int, status, cause string) {
 	b.t.Helper()
-	b.must(testkit.Await(testCtx(b.t), "the status "+status+" "+cause, func(context.Context) (bool, string, error) {
+	b.must(testkit.Await(waitCtx(b.t), "the status "+status+" "+cause, func(context.Context) (bool, string, error) {
 		m := b.desk.Message(id)
 		return m.Status == status && strings.Contains(fmt.Sprint(m.Attributes["external_error"]), cause), fmt.Sprintf("%+v", m), nil
 	}))
