@@ -6490,7 +6490,7 @@ components:
           description: Whether a reply with `by_person` may go to someone who has written again since opting out.
         pause_bot_minutes:
           type: integer
-          description: How long a message from the phone, or with `by_person`, pauses the bot in its private chat. With `0`, no message does.
+          description: How long a message from the phone, or with `by_person`, pauses the bot in its private chat. `0` means never.
     AccountState:
       type: string
       description: An account's connection state. Only `READY` can send messages.
@@ -8989,7 +8989,7 @@ components:
           description: Whether a reply with `by_person` may go to someone who has written again since opting out.
         pause_bot_minutes:
           type: [integer, "null"]
-          description: How long a message from the phone, or with `by_person`, pauses the bot in its private chat. With `0`, no message does.
+          description: How long a message from the phone, or with `by_person`, pauses the bot in its private chat. `0` means never.
           minimum: 0
           maximum: 43200
     UpdateWebhookRequest:

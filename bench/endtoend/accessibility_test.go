@@ -108,6 +108,14 @@ var accessibleViews = []accessibleView{
 		act: func(b browser) {
 			b.run(chromedp.Click(".webhooks-failed"), chromedp.WaitVisible("#dead-letters table"))
 		}},
+	{name: "connecting Chatwoot", fragment: "#/accounts/51/webhooks", visible: "#add-chatwoot", act: func(b browser) {
+		b.run(chromedp.Click("#add-chatwoot"), chromedp.WaitVisible("#chatwoot-form"))
+	}},
+	{name: "a paused bot", fragment: "#/accounts/51/inbox/5491100000001", visible: "#bot-pause",
+		prepare: func(b browser, ops *cluster.Client) {
+			prepareChat(b, ops)
+			b.doAs(b.Nodes()[0], ops.APIKey, "PUT /chats/5491100000001/bot-pause", `{"minutes":60}`, "X-Cliente-Id: 51")
+		}},
 	{name: "adding a webhook", fragment: "#/webhooks", visible: "#add-webhook", act: func(b browser) {
 		b.run(chromedp.Click("#add-webhook"), chromedp.Click(`dialog [value="*"]`), chromedp.Click("dialog summary"))
 	}},

@@ -147,7 +147,8 @@ func (b *bridgeFixture) findsTheRightPerson() {
 	}
 
 	migrated := b.addPhone("Migrated")
-	b.answer(deskMessage{Conversation: b.desk.StartConversation(1, fakechatwoot.Contact{Identifier: migrated + "@s.whatsapp.net"}), Content: "Hi"})
+	started = b.desk.StartConversation(1, fakechatwoot.Contact{Identifier: migrated + "@s.whatsapp.net"})
+	b.answer(deskMessage{Conversation: started, Content: "Hi"})
 	b.wantChat(migrated, "Hi")
 	nobody := b.answer(deskMessage{Conversation: b.desk.StartConversation(1, fakechatwoot.Contact{Identifier: "12345678"}), Content: "Hi"})
 	b.waitStatus(nobody, "failed", "no phone number")
@@ -269,7 +270,8 @@ func TestChatwootBridgeLosesNothingInFailovers(t *testing.T) {
 		outgoing = append(outgoing, answer.Content)
 		if round%5 == 1 {
 			pdf := fmt.Appendf(nil, "%%PDF-1.4\n%% %d\n%%%%EOF\n", round)
-			question = phone.SendRequest{To: question.To, Type: "document", Caption: question.Text, File: &phone.Attachment{Data: pdf, Filename: "q.pdf"}}
+			file := &phone.Attachment{Data: pdf, Filename: "q.pdf"}
+			question = phone.SendRequest{To: question.To, Type: "document", Caption: question.Text, File: file}
 			answer.Files = []fakechatwoot.File{{Name: "a.pdf", Data: pdf}}
 			incoming[round] += " <q.pdf>"
 		}

@@ -73,8 +73,10 @@ func TestRule11LifecycleWritesOfAStaleOwnerChangeNothing(t *testing.T) {
 var otherMethods = map[string][]string{
 	// These write nothing.
 	"NumberForms": {"KnownForm", "MayBeHidden"},
-	"Settings":    {"Settings", "ReadSettings", "ReadLocked", "BeginRead", "EndRead", "Restore", "MayHaveOptOuts", "MarkOptOuts", "MarkBotPauses"},
-	"BotPauses":   {"BotPauseEnd"},
+	"Settings": {
+		"Settings", "ReadSettings", "ReadLocked", "BeginRead", "EndRead", "Restore", "MayHaveOptOuts", "MarkOptOuts", "MarkBotPauses",
+	},
+	"BotPauses": {"BotPauseEnd"},
 	"Messages": {
 		"Messages", "EventsWithID", "Changes", "RecentMessages", "Acks", "Choices", "RingingCall", "EventAt", "LastMessage", "OldestMessages",
 		"Placeholder",
@@ -97,7 +99,9 @@ var otherMethods = map[string][]string{
 	// InsertSent and Reserve are steps of the listed writes. Restore and Listen may move legacy messages, in a fenced transaction.
 	"Reporter": {"SaveSnapshot", "FlushSnapshots"},
 	"Sends":    {"MarkAcked", "MarkResponseDelivered", "Reserve", "Open", "Restore"},
-	"Log":      {"RecordReceipt", "WaitForReceipts", "Append", "AppendOnce", "Insert", "InsertSent", "Restore", "Listen", "Events", "Announce"},
+	"Log": {
+		"RecordReceipt", "WaitForReceipts", "Append", "AppendOnce", "Insert", "InsertSent", "Restore", "Listen", "Events", "Announce",
+	},
 }
 
 // TestEveryMethodOfAnAccountIsListed checks that a new part of Account, or a new method of a part, is either tested as a

@@ -28,8 +28,9 @@ func TestRedriveAndDeleteDoNotCountBacklog(t *testing.T) {
 	s.webhooks["wh_1"] = account.Webhook{ID: "wh_1", Cliente: 51}
 	log := slog.New(slog.DiscardHandler)
 	registry := NewRegistry(countTimeoutStore{s}, s, s.publish, log)
-	dispatcher := New(Config{Deliveries: s, Registry: registry, Transport: NewTransport(netguard.New(true), 8), Metrics: prometheus.NewRegistry(),
-		Log: log})
+	dispatcher := New(Config{
+		Deliveries: s, Registry: registry, Transport: NewTransport(netguard.New(true), 8), Metrics: prometheus.NewRegistry(), Log: log,
+	})
 	d := &Service{Registry: registry, DeadLetterStore: s, Dispatcher: dispatcher}
 	if _, err := d.Redrive(t.Context(), 51, "wh_1"); err != nil {
 		t.Errorf("redrive: %v", err)

@@ -137,7 +137,8 @@ func (s *Store) changeItems(ctx context.Context, c ownership.Cliente, tag string
 				return err
 			}
 
-			_, err = s.db.Exec(database.Typed(ctx), changeItemsSQL, q.cliente, ids, ids[0], ids[len(ids)-1], database.Micros(change.ExpiresAt), paused)
+			_, err = s.db.Exec(database.Typed(ctx), changeItemsSQL,
+				q.cliente, ids, ids[0], ids[len(ids)-1], database.Micros(change.ExpiresAt), paused)
 			if err != nil {
 				return err
 			}

@@ -71,7 +71,8 @@ function Items({me, cliente, query, version, schedule}) {
     me.may("send") && {title: t("Actions"), class: "actions", cell: item => item.state === "queued" && html`
       <${Menu} small label=${t("Actions for {name}", {name: formatPhone(item.to)})} items=${[
         {label: t("Cancel message"), icon: "ban", danger: true, onSelect: () => cancelItem(item)},
-        item.tag && {label: t("Cancel all with this tag"), icon: "ban", danger: true, onSelect: () => cancelTag(cliente, item.tag ?? "", pages.reload)},
+        item.tag && {label: t("Cancel all with this tag"), icon: "ban", danger: true,
+          onSelect: () => cancelTag(cliente, item.tag ?? "", pages.reload)},
       ]} />`},
   ];
 

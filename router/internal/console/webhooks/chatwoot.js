@@ -32,7 +32,8 @@ export function ChatwootForm({webhook: w, onSave, onClose}) {
         <input name="url" type="url" required autocomplete="off" placeholder="https://desk.example/app/accounts/1/dashboard"
           defaultValue=${address} />
       <//>
-      <${Field} label=${t("Access token")} optional=${Boolean(w)} hint=${t("An administrator finds it in Chatwoot under Profile settings.")}>
+      <${Field} label=${t("Access token")} optional=${Boolean(w)}
+        hint=${t("An administrator finds it in Chatwoot under Profile settings.")}>
         <input name="token" type="password" required=${!w} autocomplete="off" />
       <//>
       <${Checkbox} name="groups" defaultChecked=${w && !w.ignore.includes("@g.us")} label=${t("Include groups")} />
