@@ -273,13 +273,19 @@ func TestBatchBeyondTheLimitOnNewChatsIsReported(t *testing.T) {
 		}
 
 		f.waitBody(f.c, "/batches/offers", `"sent":3`, `"waiting_for":"new_chat_limit"`, `"warning":"MAY_EXPIRE"`)
-		f.waitBody(f.c, "/overview", `"waiting":2,"waiting_for":"new_chat_limit"`, `"expiring_batches":{"total":1`)
+		f.waitBody(f.c, "/overview", `"tag":null,"waiting":2,"waiting_for":"new_chat_limit","until":"2`, `"expiring_batches":{"total":1`,
+			`"tag":"offers","waiting":2,"waiting_for":"new_chat_limit"`)
 
 		extended := f.changeBatch("offers", object{"expires_at": time.Now().Add(72 * time.Hour)})
 		if extended.Warning != "" || extended.FinishAt == nil || (time.Until(*extended.FinishAt)-24*time.Hour).Abs() > time.Hour {
 			t.Errorf("got %+v, want it to finish tomorrow", extended)
 		}
 		f.waitBody(f.c, "/overview", `"expiring_batches":{"total":0`)
+
+		// Once the limit is raised, the items that it has held only wait for the pace.
+		f.set(settings{"new_chats_per_day": 10, "outbox_pace_ms": 600_000})
+		f.waitBody(f.c, "/batches/offers", `"sent":4`, `"waiting_for":"pace"`)
+		f.waitBody(f.c, "/overview", `"paused_outboxes":{"total":0`)
 	})
 }
 

@@ -36,6 +36,11 @@ func (r *SendingRules) OutboxPace() time.Duration {
 	return time.Duration(*r.OutboxPaceMillis) * time.Millisecond
 }
 
+// LimitsNewChats reports whether an account that has started n chats within NewChatWindow has to wait before the next one.
+func (r *SendingRules) LimitsNewChats(n int) bool {
+	return r.NewChatsPerDay > 0 && n >= r.NewChatsPerDay
+}
+
 // check validates the rules. Its error wraps ErrInvalidSetting and describes the problem.
 func (r *SendingRules) check() error {
 	if pace := r.OutboxPaceMillis; pace != nil && (*pace < 0 || *pace > int(MaxSendPace.Milliseconds())) {

@@ -45,6 +45,17 @@ func (r *Reader) MayExpire(ctx context.Context, c ownership.Cliente, item *accou
 	return err == nil && f.isLate(), err
 }
 
+// IsAtNewChatLimit reports whether an account has used up its new_chats_per_day.
+func (r *Reader) IsAtNewChatLimit(ctx context.Context, c ownership.Cliente) (bool, error) {
+	settings, err := r.Settings.Settings(ctx, c)
+	if err != nil {
+		return false, err
+	}
+
+	backlog, err := r.Outbox.Backlog(ctx, c, time.Now())
+	return settings.Rules.LimitsNewChats(backlog.NewChats), err
+}
+
 // newForecast returns the forecast for the worst case, which is quick to read.
 func (r *Reader) newForecast(ctx context.Context, c ownership.Cliente, item *account.OutboxItem) (f *forecast, err error) {
 	f = &forecast{item: item, from: latest(time.Now(), item.SendAt)}

@@ -27,26 +27,8 @@ var (
 // PausedOutboxes returns the outboxes that are held up by a limit on new chats, by a limit of WhatsApp, or by their sending hours.
 func (p *Problems) PausedOutboxes(ctx context.Context, among []ownership.Cliente) ([]account.OutboxProblem, error) {
 	now := time.Now()
-	all, err := p.queryOutboxes(ctx, among, func(row dbutil.Scannable) (found account.OutboxProblem, err error) {
-		var text string
-		var isDue bool
-		var pausedUntil int64
-		if err := row.Scan(&found.Cliente, &found.Label, &text, &found.Waiting, &found.WaitingFor, &isDue, &pausedUntil); err != nil {
-			return found, err
-		}
-
-		var rules account.SendingRules
-		_ = json.Unmarshal([]byte(text), &rules) // unreadable settings stop the account, which its state shows
-		switch opens := rules.Hours.NextOpen(now); {
-		case pausedUntil > database.Micros(now):
-			found.WaitingFor = account.WaitRestriction
-			found.Until = database.FromMicros(pausedUntil)
-		case found.WaitingFor == "" && isDue && opens.After(now):
-			found.WaitingFor = account.WaitSendingHours
-			found.Until = opens
-		}
-		return found, nil
-	}, pausedOutboxesSQL, database.Micros(now))
+	scan := func(row dbutil.Scannable) (account.OutboxProblem, error) { return scanOutbox(row, now) }
+	all, err := p.queryOutboxes(ctx, among, scan, pausedOutboxesSQL, database.Micros(now), database.Micros(now.Add(-account.NewChatWindow)))
 
 	var paused []account.OutboxProblem
 	for _, found := range all {
@@ -55,6 +37,35 @@ func (p *Problems) PausedOutboxes(ctx context.Context, among []ownership.Cliente
 		}
 	}
 	return paused, err
+}
+
+// scanOutbox reads a row of pausedOutboxesSQL. WaitingFor is empty if nothing holds the outbox up.
+func scanOutbox(row dbutil.Scannable, now time.Time) (found account.OutboxProblem, err error) {
+	var text string
+	var isDue bool
+	var newChats int
+	var pausedUntil, firstNewChat int64
+	err = row.Scan(&found.Cliente, &found.Label, &text, &found.Waiting, &found.WaitingFor, &isDue, &pausedUntil, &newChats, &firstNewChat)
+	if err != nil {
+		return found, err
+	}
+
+	var rules account.SendingRules
+	_ = json.Unmarshal([]byte(text), &rules) // unreadable settings stop the account, which its state shows
+	switch opens := rules.Hours.NextOpen(now); {
+	case pausedUntil > database.Micros(now):
+		found.WaitingFor = account.WaitRestriction
+		found.Until = database.FromMicros(pausedUntil)
+	case opens.After(now) && (isDue || found.WaitingFor != ""):
+		found.WaitingFor = account.WaitSendingHours
+		found.Until = opens
+	case found.WaitingFor != account.WaitNewChatLimit:
+	case !rules.LimitsNewChats(newChats): // an item keeps its reason until its next attempt
+		found.WaitingFor = ""
+	case newChats == rules.NewChatsPerDay:
+		found.Until = rules.Hours.NextOpen(database.FromMicros(firstNewChat).Add(account.NewChatWindow))
+	}
+	return found, nil
 }
 
 // PausedBatches returns the paused batches that have queued items, the first to expire first.

@@ -70,12 +70,17 @@ type renderer struct {
 	now      time.Time
 	canSend  func(ctx context.Context, c ownership.Cliente) (bool, error)
 	settings api.SettingsStore
+	reports  Reports
 
-	shared *account.WaitReason // what all due items wait for; nil until it has been read
+	shared    *account.WaitReason // what all due items wait for; nil until it has been read
+	isAtLimit *bool               // whether the limit on new chats is reached; nil until it has been read
 }
 
 func (h *handler) newRenderer(req *call.Request, stores Stores) *renderer {
-	return &renderer{cliente: req.Cliente, canRead: req.HasScope(keys.Read), now: time.Now(), canSend: h.CanSend, settings: stores.Settings}
+	return &renderer{
+		cliente: req.Cliente, canRead: req.HasScope(keys.Read), now: time.Now(),
+		canSend: h.CanSend, settings: stores.Settings, reports: stores.Reports,
+	}
 }
 
 // render returns the JSON form of an item. After an error, the body is complete except for waiting_for.
@@ -125,8 +130,26 @@ func (r *renderer) waitingFor(ctx context.Context, item *account.OutboxItem) (ac
 		return *r.shared, nil
 	case item.WaitingFor == "" && item.State == account.OutboxQueued:
 		return account.WaitPace, nil
+	case item.WaitingFor == account.WaitNewChatLimit:
+		return r.heldItemWaitsFor(ctx)
 	}
 	return item.WaitingFor, nil
+}
+
+// heldItemWaitsFor returns why an item waits that the limit on new chats held at its last attempt. The limit may have been raised since.
+func (r *renderer) heldItemWaitsFor(ctx context.Context) (account.WaitReason, error) {
+	if r.isAtLimit == nil {
+		isAtLimit, err := r.reports.IsAtNewChatLimit(ctx, r.cliente)
+		if err != nil {
+			return "", err
+		}
+		r.isAtLimit = &isAtLimit
+	}
+
+	if *r.isAtLimit {
+		return account.WaitNewChatLimit, nil
+	}
+	return account.WaitPace, nil
 }
 
 // readShared returns what keeps the account from sending any item, or "".

@@ -96,10 +96,11 @@ func (a *app) computeOverview(ctx context.Context, among []ownership.Cliente) (o
 		return nil, err
 	}
 
-	if err := a.addPauses(ctx, o, among); err != nil {
+	waits, err := a.addPauses(ctx, o, among)
+	if err != nil {
 		return nil, err
 	}
-	return o, a.addExpiringBatches(ctx, o, among, offline)
+	return o, a.addExpiringBatches(ctx, o, among, offline, waits)
 }
 
 // countMessages counts messages for the overview. err is the error of a failed one.

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -19,21 +20,28 @@ const (
 	maxExpiringBatches = 500
 )
 
-// addPauses lists the outboxes and the batches that wait.
-func (a *app) addPauses(ctx context.Context, o *account.Overview, among []ownership.Cliente) error {
+// addPauses lists the outboxes and the batches that wait. It returns what each account's outbox waits for.
+func (a *app) addPauses(ctx context.Context, o *account.Overview, among []ownership.Cliente) (map[int64]account.WaitReason, error) {
 	outboxes, err := a.store.Problems.PausedOutboxes(ctx, among)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	o.PausedOutboxes.Add(outboxes...)
 
+	waits := map[int64]account.WaitReason{}
+	for _, outbox := range outboxes {
+		waits[outbox.Cliente] = outbox.WaitingFor
+	}
+
 	batches, err := a.store.Problems.PausedBatches(ctx, among)
 	o.PausedOutboxes.Add(batches...)
-	return err
+	return waits, err
 }
 
 // addExpiringBatches lists the batches that are about to lose items. offline has the accounts that aren't READY.
-func (a *app) addExpiringBatches(ctx context.Context, o *account.Overview, among []ownership.Cliente, offline map[int64]bool) error {
+func (a *app) addExpiringBatches(
+	ctx context.Context, o *account.Overview, among []ownership.Cliente, offline map[int64]bool, waits map[int64]account.WaitReason,
+) error {
 	candidates, err := a.store.Problems.ExpiringBatches(ctx, among, expiryHorizon, maxExpiringBatches)
 	if err != nil {
 		return err
@@ -51,6 +59,7 @@ func (a *app) addExpiringBatches(ctx context.Context, o *account.Overview, among
 			}
 		}
 		if isExpiring {
+			batch.WaitingFor = cmp.Or(batch.WaitingFor, waits[batch.Cliente])
 			o.ExpiringBatches.Add(batch)
 		}
 	}

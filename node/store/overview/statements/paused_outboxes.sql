@@ -1,8 +1,12 @@
 -- Reads the outboxes that have unfinished items, or that may start no chats at time $1 because WhatsApp has rejected one.
 --
 -- The columns are: the account; its label; its sending rules; the number of unfinished items; the limit for which an item waits, or '';
--- whether an item is due; and the end of the pause after a rejection.
-SELECT * FROM (
+-- whether an item is due; the end of the pause after a rejection; and the number of chats started after the time $2, with the first of
+-- their times.
+SELECT outboxes.*,
+	(SELECT count(*) FROM new_chats n WHERE n.cliente = outboxes.cliente AND started_at > $2::bigint),
+	(SELECT COALESCE(MIN(started_at), 0) FROM new_chats n WHERE n.cliente = outboxes.cliente AND started_at > $2::bigint)
+FROM (
 	SELECT cliente, (SELECT label FROM settings s WHERE s.cliente = q.cliente) AS label,
 		(SELECT sending_rules FROM settings s WHERE s.cliente = q.cliente) AS rules, open_items,
 		COALESCE((SELECT waiting_for FROM outbox_items i WHERE i.cliente = q.cliente AND waiting_for <> '' AND waiting_for <> 'retry'
