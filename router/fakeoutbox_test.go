@@ -122,6 +122,10 @@ func (*fakeOutbox) MayExpire(context.Context, ownership.Cliente, *account.Outbox
 	return false, nil
 }
 
+func (*fakeOutbox) IsAtNewChatLimit(context.Context, ownership.Cliente) (bool, error) {
+	return true, nil
+}
+
 func (*fakeOutbox) Summary(context.Context, ownership.Cliente, string, time.Time) (batches.Summary, error) {
 	return batches.Summary{}, account.ErrNoBatch
 }

@@ -17,10 +17,12 @@ import (
 // fakeAccount counts the reads of an account's state and settings.
 type fakeAccount struct {
 	api.SettingsStore
-	isReady bool
-	hours   account.SendingHours
-	err     error
-	reads   int
+	Reports
+	isReady   bool
+	isAtLimit bool
+	hours     account.SendingHours
+	err       error
+	reads     int
 }
 
 func (a *fakeAccount) canSend(context.Context, ownership.Cliente) (bool, error) {
@@ -31,6 +33,11 @@ func (a *fakeAccount) canSend(context.Context, ownership.Cliente) (bool, error) 
 func (a *fakeAccount) Settings(context.Context, ownership.Cliente) (account.Settings, error) {
 	a.reads++
 	return account.Settings{Rules: account.SendingRules{Hours: a.hours}}, nil
+}
+
+func (a *fakeAccount) IsAtNewChatLimit(context.Context, ownership.Cliente) (bool, error) {
+	a.reads++
+	return a.isAtLimit, nil
 }
 
 func TestWaitingFor(t *testing.T) {
@@ -51,13 +58,14 @@ func TestWaitingFor(t *testing.T) {
 		{"scheduled", account.OutboxItem{State: account.OutboxQueued, SendAt: later}, fakeAccount{}, account.WaitSendAt, 0},
 		{"offline", held, fakeAccount{hours: closed}, account.WaitAccount, 1},
 		{"closed", held, fakeAccount{isReady: true, hours: closed}, account.WaitSendingHours, 2},
-		{"held", held, ready, account.WaitNewChatLimit, 2},
+		{"held", held, fakeAccount{isReady: true, isAtLimit: true}, account.WaitNewChatLimit, 3},
+		{"held by a limit that was raised", held, ready, account.WaitPace, 3},
 		{"due", account.OutboxItem{State: account.OutboxQueued, SendAt: now}, ready, account.WaitPace, 2},
 		{"due by another clock", account.OutboxItem{State: account.OutboxQueued, CreatedAt: later, SendAt: later}, ready, account.WaitPace, 2},
 		{"in flight", account.OutboxItem{State: account.OutboxSending}, ready, "", 2},
 		{"postponed", account.OutboxItem{State: account.OutboxSending, WaitingFor: account.WaitRetry}, ready, account.WaitRetry, 2},
 	} {
-		r := renderer{now: now, canSend: row.of.canSend, settings: &row.of}
+		r := renderer{now: now, canSend: row.of.canSend, settings: &row.of, reports: &row.of}
 		for range 2 { // further items cost no reads
 			if got, err := r.waitingFor(t.Context(), &row.item); got != row.want || err != nil || row.of.reads != row.reads {
 				t.Errorf("%s: got %q, %v after %d reads, want %q after %d", row.name, got, err, row.of.reads, row.want, row.reads)

@@ -14,6 +14,8 @@ from urllib.request import Request, urlopen
 
 env = os.environ
 PROMPT = "You answer the customers of a small shop on WhatsApp. Be brief."
+FALLBACK = "Sorry, I have no answer to that."
+SECRET = env["BOT_SECRET"].encode()
 
 
 def answer(event: dict[str, Any]) -> None:
@@ -23,14 +25,14 @@ def answer(event: dict[str, Any]) -> None:
     spoken = [transcribe(whatsapp(account, m["media"]["url"])) for m in burst["messages"] if m["type"] == "voice" and m["media"]["url"]]
     question = "\n".join(filter(None, [burst["text"], *spoken])) or "(a message without text)"
 
-    new = {m["id"] for m in burst["messages"]}
     history = json.loads(whatsapp(account, f"/chats/{burst['chat']}/messages?limit=20"))["messages"]
-    earlier = [{"role": "assistant" if m["from_me"] else "user", "content": m["text"]} for m in history if m["text"] and m["id"] not in new]
-    messages = [{"role": "system", "content": PROMPT}, *reversed(earlier), {"role": "user", "content": question}]
+    earlier = [m for m in reversed(history) if m["text"] and (m["from_me"] or m["timestamp"] < burst["messages"][0]["timestamp"])]
+    turns = [{"role": "assistant" if m["from_me"] else "user", "content": m["text"]} for m in earlier]
+    messages = [{"role": "system", "content": PROMPT}, *turns, {"role": "user", "content": question}]
     completion = model("/chat/completions", json.dumps({"model": env["CHAT_MODEL"], "messages": messages}).encode(), "application/json")
 
-    reply = {"to": burst["chat"], "message": completion["choices"][0]["message"]["content"], "markdown": True, "unless_bot_paused": True}
-    whatsapp(account, "/send", reply, key=event["id"])
+    text = completion["choices"][0]["message"]["content"] or FALLBACK
+    whatsapp(account, "/send", {"to": burst["chat"], "message": text, "markdown": True, "unless_bot_paused": True}, key=event["id"])
 
 
 def whatsapp(account: str, path: str, body: object = None, key: str = "") -> bytes:
@@ -66,8 +68,11 @@ def transcribe(voice: bytes) -> str:
 
 def model(path: str, body: bytes, content_type: str) -> Any:
     headers = {"Authorization": "Bearer " + env.get("MODEL_KEY", ""), "Content-Type": content_type}
-    with urlopen(Request(env["MODEL_URL"] + path, body, headers), timeout=40) as response:
-        result = json.load(response)
+    try:
+        with urlopen(Request(env["MODEL_URL"] + path, body, headers), timeout=40) as response:
+            result = json.load(response)
+    except HTTPError as error:
+        raise RuntimeError(error.read()) from error
     if result.get("error"):  # whisper.cpp reports errors with status 200.
         raise RuntimeError(result["error"])
     return result
@@ -76,13 +81,19 @@ def model(path: str, body: bytes, content_type: str) -> Any:
 class Webhook(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
-        signature = "sha256=" + hmac.digest(env["BOT_SECRET"].encode(), body, "sha256").hex()
+        signature = "sha256=" + hmac.digest(SECRET, body, "sha256").hex()
         if not hmac.compare_digest(self.headers.get("X-Hub-Signature-256", "").encode(), signature.encode()):
             return self.send_error(401)
 
         event = json.loads(body)
-        if event["event"] == "message.burst":
-            answer(event)  # An exception closes the connection, so the burst is delivered again.
+        if event["event"] == "message":
+            return self.send_error(400, "The webhook needs the field burst")
+        try:
+            if event["event"] == "message.burst":
+                answer(event)
+        except Exception:
+            self.send_error(500)  # The burst is delivered again.
+            raise
         self.send_response(204)
         self.end_headers()
 

@@ -4,12 +4,13 @@ import { createServer } from 'node:http'
 import { buffer } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 
-type Message = { id: string; type: string; from_me: boolean; text: string | null; media: { url: string | null } | null }
+type Message = { timestamp: string; type: string; from_me: boolean; text: string | null; media: { url: string | null } | null }
 type BurstEvent = { id: string; event: string; cliente_id: number; payload: { chat: string; text: string; messages: Message[] } }
-type Completion = { choices: { message: { content: string } }[] }
+type Completion = { choices: { message: { content: string | null } }[] }
 
 const env = process.env
 const prompt = 'You answer the customers of a small shop on WhatsApp. Be brief.'
+const fallback = 'Sorry, I have no answer to that.'
 
 async function answer({ id, cliente_id: account, payload: burst }: BurstEvent): Promise<void> {
   await whatsapp(account, `/chats/${burst.chat}/typing`, { state: 'typing', seconds: 60 })
@@ -19,13 +20,14 @@ async function answer({ id, cliente_id: account, payload: burst }: BurstEvent): 
   const question = [burst.text, ...spoken].filter(Boolean).join('\n') || '(a message without text)'
 
   const history: Message[] = JSON.parse(await (await whatsapp(account, `/chats/${burst.chat}/messages?limit=20`)).text()).messages
-  const earlier = history.filter(m => m.text && !burst.messages.some(({ id }) => id === m.id)).reverse()
+  const earlier = history.filter(m => m.text && (m.from_me || m.timestamp < burst.messages[0].timestamp)).reverse()
   const turns = earlier.map(m => ({ role: m.from_me ? 'assistant' : 'user', content: m.text }))
   const messages = [{ role: 'system', content: prompt }, ...turns, { role: 'user', content: question }]
   const request = new Blob([JSON.stringify({ model: env.CHAT_MODEL, messages })], { type: 'application/json' })
   const { choices } = await model<Completion>('/chat/completions', request)
 
-  await whatsapp(account, '/send', { to: burst.chat, message: choices[0].message.content, markdown: true, unless_bot_paused: true }, id)
+  const message = choices[0].message.content || fallback
+  await whatsapp(account, '/send', { to: burst.chat, message, markdown: true, unless_bot_paused: true }, id)
 }
 
 /** Calls the gateway, and retries for long enough to outlast a failover. */
@@ -68,6 +70,7 @@ createServer(async (request, response) => {
     if (signature.length !== expected.length || !timingSafeEqual(signature, expected)) return response.writeHead(401).end()
 
     const event: BurstEvent = JSON.parse(body.toString())
+    if (event.event === 'message') return response.writeHead(400, 'The webhook needs the field burst').end()
     if (event.event === 'message.burst') await answer(event)
     response.writeHead(204).end()
   } catch (error) {

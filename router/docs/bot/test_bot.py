@@ -45,14 +45,22 @@ def test(gateway: str, emulator: str) -> None:
         for text in ("Hi", "Are you open", "today?"):
             call(f"{emulator}/phones/{ANA}/messages", {"to": SHOP, "text": text})
         deadline = time.monotonic() + 60
-        while not (inbox := call(f"{emulator}/phones/{ANA}/inbox")) and time.monotonic() < deadline:
+        while not call(f"{emulator}/phones/{ANA}/inbox") and time.monotonic() < deadline:
+            assert bot.poll() is None, "The bot has exited."
             time.sleep(0.1)
+
+        time.sleep(3)  # A second reply would arrive in this time.
+        inbox = call(f"{emulator}/phones/{ANA}/inbox")
         assert len(inbox) == 1 and inbox[0]["text"].startswith("*You wrote:* Hi\nAre you open\ntoday?"), inbox
     finally:
         bot.kill()
 
 
-with subprocess.Popen(["session-manager", "serve", "--emulator", "--listen", "127.0.0.1:0"], stdout=subprocess.PIPE, text=True) as node:
+if len(sys.argv) < 2:
+    sys.exit(__doc__)
+
+serve = ["session-manager", "serve", "--emulator", "--listen", "127.0.0.1:0", "--log-level", "error"]
+with subprocess.Popen(serve, stdout=subprocess.PIPE, text=True) as node:
     try:
         assert node.stdout
         ready = dict(word.split("=") for word in node.stdout.readline().split()[1:])
