@@ -10553,7 +10553,9 @@ components:
         - {$ref: "#/components/schemas/EmptyMessageContent"}
         - type: object
           required: [refers_to]
-          properties: {refers_to: {$ref: "#/components/schemas/QuotedMessage", description: The message that was deleted.}}
+          properties:
+            refers_to: {$ref: "#/components/schemas/QuotedMessage", description: The message that was deleted.}
+            outbox_id: {type: string, description: "The ID of the outbox item, if an agent deleted the message in Chatwoot."}
     MessagePinnedPayload:
       description: A pin, or its removal.
       allOf:

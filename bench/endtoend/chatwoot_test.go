@@ -150,6 +150,11 @@ func (b *bridgeFixture) findsTheRightPerson() {
 	started = b.desk.StartConversation(1, fakechatwoot.Contact{Identifier: migrated + "@s.whatsapp.net"})
 	b.answer(deskMessage{Conversation: started, Content: "Hi"})
 	b.wantChat(migrated, "Hi")
+	b.hear(migrated, "Hello")
+	if shown := b.wantDesk(migrated+"@s.whatsapp.net", "outgoing: Hi", "incoming: Hello"); shown[1].Conversation != started {
+		b.t.Error("the answer of a contact without a number started another conversation")
+	}
+
 	nobody := b.answer(deskMessage{Conversation: b.desk.StartConversation(1, fakechatwoot.Contact{Identifier: "12345678"}), Content: "Hi"})
 	b.waitStatus(nobody, "failed", "no phone number")
 }

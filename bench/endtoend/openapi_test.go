@@ -184,6 +184,7 @@ func TestOpenAPIIsWhatNodesDo(t *testing.T) {
 	f.must(err)
 	must(200, "POST", "/pairing-code", fresh, phoneBody{"phone": "5491133330000"}, nil)
 	f.requestLinkRoutes(n, fresh, "5491133330000")
+	must(404, "POST", "/chatwoot/51/unknown", 0, object{"event": "conversation_updated"}, nil)
 	must(409, "POST", "/passkey", fresh, phoneBody{}, nil)
 	must(409, "POST", "/passkey/confirm", fresh, nil, nil)
 

@@ -103,7 +103,8 @@ func phoneOf(jid string) string {
 	return ""
 }
 
-// createContact returns the ID of the contact with a source ID. The public API reuses a contact that has the same number.
+// createContact returns the ID of the contact with a source ID. The public API reuses a contact that has the same number or
+// identifier.
 func (c client) createContact(ctx context.Context, contact account.ChatwootContact, m *payload.Message) (int64, error) {
 	name, err := c.Name(ctx, ownership.Cliente(c.webhook.Cliente), m.Chat)
 	if err != nil {
@@ -113,35 +114,47 @@ func (c client) createContact(ctx context.Context, contact account.ChatwootConta
 		name = cmp.Or(name, *m.Name)
 	}
 
-	fields := object{"source_id": contact.SourceID, "name": cmp.Or(name, displayAddress(contact.Chat))}
-	if phone := phoneOf(contact.Chat); phone == "" {
-		fields["identifier"] = contact.Chat
-	} else if fields["phone_number"], err = c.numberInChatwoot(ctx, phone); err != nil {
+	fields, err := c.identify(ctx, contact.Chat)
+	if err != nil {
 		return 0, err
 	}
+	fields["source_id"] = contact.SourceID
+	fields["name"] = cmp.Or(name, displayAddress(contact.Chat))
 
 	var out created
 	err = c.call(ctx, http.MethodPost, "/public/api/v1/inboxes/"+url.PathEscape(c.webhook.Chatwoot.Identifier)+"/contacts", fields, &out)
 	return out.ID, err
 }
 
-// numberInChatwoot returns a number with a plus sign. It uses the other national form if only that one has a contact.
-func (c client) numberInChatwoot(ctx context.Context, phone string) (string, error) {
-	other := numberform.Other(phone)
-	if other == "" {
-		return "+" + phone, nil
+// identify returns the fields by which Chatwoot recognizes a chat's contact. An existing one may have the number's other national form,
+// or only a JID as its identifier.
+func (c client) identify(ctx context.Context, chat string) (object, error) {
+	phone := phoneOf(chat)
+	if phone == "" {
+		return object{"identifier": chat}, nil
 	}
 
-	type contact struct {
-		Phone string `json:"phone_number"`
-	}
 	var found struct {
-		Payload []contact `json:"payload"`
+		Payload []struct {
+			Phone      string `json:"phone_number"`
+			Identifier string `json:"identifier"`
+		} `json:"payload"`
 	}
 	const sharedDigits = 8 // both forms end with them
-	err := c.call(ctx, http.MethodGet, c.inAccount("/contacts/search?q=%s", phone[len(phone)-sharedDigits:]), nil, &found)
-	if slices.Contains(found.Payload, contact{"+" + other}) && !slices.Contains(found.Payload, contact{"+" + phone}) {
-		return "+" + other, err
+	path := c.inAccount("/contacts/search?q=%s", phone[max(0, len(phone)-sharedDigits):])
+	if err := c.call(ctx, http.MethodGet, path, nil, &found); err != nil {
+		return nil, err
 	}
-	return "+" + phone, err
+
+	for _, form := range []string{phone, cmp.Or(numberform.Other(phone), phone)} {
+		for _, contact := range found.Payload {
+			switch {
+			case contact.Phone == "+"+form:
+				return object{"phone_number": contact.Phone}, nil
+			case phoneOf(contact.Identifier) == form:
+				return object{"identifier": contact.Identifier}, nil
+			}
+		}
+	}
+	return object{"phone_number": "+" + phone}, nil
 }

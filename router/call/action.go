@@ -26,6 +26,9 @@ type Action struct {
 	// Needs returns the abilities that the owner must have for a request. It is optional, and is called only if the owner lacks some.
 	Needs func(req *Request) account.Abilities
 
+	// CheckToken authenticates a request to an action without a Scope before its body is read. Without it, such a body must be tiny.
+	CheckToken func(ctx context.Context, req *Request) (rejected Response, ok bool)
+
 	// Owner handles the request on the node that runs the account's session. It may return NotStarted.
 	Owner func(ctx context.Context, req *Request, s account.Session) Response
 	// Local handles the request on the node that received it. If Local is nil, that node only forwards the request to

@@ -13,6 +13,9 @@ func (req *Request) ForwardTenant() {
 	}
 }
 
+// SetTenant names the tenant whose shares a request without an API key counts against.
+func (req *Request) SetTenant(name string) { req.Set(tenantArg, name) }
+
 // Holder returns whose shares of the node's pools the request counts against. A key that covers all accounts counts only if the request
 // names no account.
 func (req *Request) Holder() fair.Holder {

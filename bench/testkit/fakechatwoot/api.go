@@ -160,7 +160,7 @@ func (s *Server) createContact(r *http.Request, in *fields) any {
 
 func (s *Server) searchContacts(r *http.Request, _ *fields) any {
 	return object{"payload": slices.DeleteFunc(slices.Clone(s.contacts), func(c *Contact) bool {
-		return !strings.Contains(c.Phone, r.FormValue("q"))
+		return !strings.Contains(c.Phone, r.FormValue("q")) && !strings.Contains(c.Identifier, r.FormValue("q"))
 	})}
 }
 

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -45,6 +46,8 @@ func (s *Server) eventBody(event string, m *Message) []byte {
 			"id": conversation.ID, "contact_inbox": object{"source_id": conversation.SourceID},
 			"meta":     object{"sender": s.contacts[conversation.ContactID-1]},
 			"messages": []object{s.latest(conversation.ID)},
+			// Chatwoot adds several kilobytes of avatars, times and counters, and whatever attributes its users have defined.
+			"custom_attributes": object{"notes": strings.Repeat("x", 6000)},
 		},
 	}
 	if m.IsAutomatic {

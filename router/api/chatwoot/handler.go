@@ -69,31 +69,49 @@ func Routes(base *api.Handler, cfg Config) []call.Action {
 	h := &handler{api: base, cfg: cfg, lookups: make(chan struct{}, maxLookups)}
 	return []call.Action{
 		{Name: "chatwoot", Route: "POST /chatwoot/{id}/{token}", Account: call.NoAccount, Flags: call.HasBody | call.SignedByChatwoot,
-			Local: h.serve},
+			CheckToken: h.checkToken, Local: h.serve},
 	}
 }
 
-func (h *handler) serve(ctx context.Context, req *call.Request) call.Response {
-	stores := h.cfg.Stores()
-	c := &callback{handler: h, bridge: stores.Bridge, store: stores.Records, outbox: h.cfg.Outbox()}
-	if c.bridge == nil {
-		return rest.RejectError(h.api.Log, req, rest.ErrStarting)
+// checkToken lets a request pass if its URL belongs to a bridge, whose share of the node's memory its body then counts against.
+func (h *handler) checkToken(ctx context.Context, req *call.Request) (rejected call.Response, ok bool) {
+	select {
+	case h.lookups <- struct{}{}:
+		defer func() { <-h.lookups }()
+	case <-ctx.Done():
+		return req.Reject(codes.ServerBusy), false
+	}
+
+	webhook, err := h.findBridge(ctx, req)
+	if err != nil {
+		return rest.RejectError(h.api.Log, req, err), false
+	}
+	req.SetTenant(webhook.ID)
+	return rejected, true
+}
+
+// findBridge returns the bridge that a request's URL belongs to.
+func (h *handler) findBridge(ctx context.Context, req *call.Request) (*account.Webhook, error) {
+	bridge := h.cfg.Stores().Bridge
+	if bridge == nil {
+		return nil, rest.ErrStarting
 	}
 
 	cliente, err := ownership.ParseCliente(req.Arg("id"))
 	if err != nil {
-		return req.Reject(codes.WebhookNotFound)
+		return nil, account.ErrNoWebhook
 	}
-	select {
-	case h.lookups <- struct{}{}:
-		c.webhook, err = c.bridge.Find(ctx, cliente, req.Arg("token"))
-		<-h.lookups
-	case <-ctx.Done():
-		return req.Reject(codes.ServerBusy)
-	}
+	return bridge.Find(ctx, cliente, req.Arg("token"))
+}
+
+func (h *handler) serve(ctx context.Context, req *call.Request) call.Response {
+	webhook, err := h.findBridge(ctx, req)
 	if err != nil {
 		return rest.RejectError(h.api.Log, req, err)
 	}
+
+	stores := h.cfg.Stores()
+	c := &callback{handler: h, bridge: stores.Bridge, store: stores.Records, outbox: h.cfg.Outbox(), webhook: webhook}
 	if secret := c.webhook.Chatwoot.Secret; secret != "" && !isSigned(req, secret) {
 		return req.Reject(codes.Unauthorized, "The signature doesn't match the inbox's secret, or the clocks differ")
 	}
@@ -113,7 +131,7 @@ func (h *handler) serve(ctx context.Context, req *call.Request) call.Response {
 	}
 
 	if err := c.handle(ctx); err != nil {
-		h.api.Log.Warn("handling a message from Chatwoot failed", "cliente", cliente, "err", err, "request_id", req.RequestID)
+		h.api.Log.Warn("handling a message from Chatwoot failed", "cliente", webhook.Cliente, "err", err, "request_id", req.RequestID)
 		return req.Reject(codes.ServerBusy, "The message could not be handled; retry it in Chatwoot")
 	}
 	return accepted

@@ -26,7 +26,7 @@ func (s *Server) maxBodySize(a *call.Action) int {
 	if a != nil && a.Flags&call.AcceptsFile != 0 {
 		return int(s.cfg.MaxFile)*3/2 + s.cfg.MaxBody // base64 with line breaks
 	}
-	if a != nil && a.Scope == 0 && a.Flags&call.HasBody != 0 { // callers without a key must not use up the memory for bodies
+	if a != nil && a.Scope == 0 && a.CheckToken == nil && a.Flags&call.HasBody != 0 { // strangers must not use up the memory for bodies
 		return freeBodySize / 2
 	}
 	return s.cfg.MaxBody

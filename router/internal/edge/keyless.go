@@ -1,13 +1,15 @@
 package edge
 
 import (
+	"context"
+
 	"github.com/valyala/fasthttp"
 
 	"session-manager/router/call"
 )
 
 // handleKeyless runs a request to a route that needs no API key: a probe, a page's file, or a route that checks a token of its own.
-func (s *Server) handleKeyless(ctx *fasthttp.RequestCtx, req *call.Request, h *headers) call.Response {
+func (s *Server) handleKeyless(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *call.Request, h *headers) call.Response {
 	flags := req.Action.Flags
 	if flags&call.NeedsCredential != 0 {
 		req.Credential, h.isPrivate = string(h.presentedKey()), true
@@ -17,6 +19,10 @@ func (s *Server) handleKeyless(ctx *fasthttp.RequestCtx, req *call.Request, h *h
 			req.Set(name, string(ctx.Request.Header.Peek(name)))
 		}
 	}
+	if rejected, ok := checkToken(baseCtx, req); !ok {
+		return rejected
+	}
+
 	if flags&call.HasBody != 0 {
 		b, rejected := s.body(ctx, req)
 		if b == nil {
@@ -29,4 +35,15 @@ func (s *Server) handleKeyless(ctx *fasthttp.RequestCtx, req *call.Request, h *h
 		s.audit(ctx, req, &resp, ctx.Time())
 	}
 	return resp
+}
+
+// checkToken runs the action's CheckToken, if it has one.
+func checkToken(ctx context.Context, req *call.Request) (rejected call.Response, ok bool) {
+	if req.Action.CheckToken == nil {
+		return rejected, true
+	}
+
+	ctx, cancel := context.WithDeadline(ctx, req.Deadline)
+	defer cancel()
+	return req.Action.CheckToken(ctx, req)
 }

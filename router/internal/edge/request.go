@@ -62,7 +62,7 @@ func (s *Server) handle(baseCtx context.Context, ctx *fasthttp.RequestCtx, req *
 		req.Deadline = ctx.Time().Add(s.cfg.Timeout(action))
 		if action.Scope == 0 {
 			req.AddPathArgs(args)
-			return s.handleKeyless(ctx, req, h)
+			return s.handleKeyless(baseCtx, ctx, req, h)
 		}
 	}
 	if action == nil && bytes.Contains(path, []byte("/.well-known/")) { // MCP clients look for OAuth here, and a 401 would mislead them
