@@ -267,6 +267,8 @@ func TestBatchBeyondTheLimitOnNewChatsIsReported(t *testing.T) {
 		var warnings []string
 		for _, to := range []string{f.addPhone("A"), f.addPhone("B"), known, f.addPhone("C"), f.addPhone("D")} {
 			warnings = append(warnings, f.enqueue(textTo(to, "offer", object{"tag": "offers"})).Warning)
+			// An item in flight would count both as a new chat and as waiting.
+			f.waitBody(f.c, "/batches/offers", fmt.Sprintf(`"sent":%d`, min(len(warnings), 3)))
 		}
 		if want := []string{"", "", "", "MAY_EXPIRE", "MAY_EXPIRE"}; !slices.Equal(warnings, want) {
 			t.Errorf("got the warnings %q, want %q", warnings, want)
