@@ -12,6 +12,7 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
+	"session-manager/bench/emulator/phone"
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/testbin"
 )
@@ -111,10 +112,14 @@ var accessibleViews = []accessibleView{
 	{name: "connecting Chatwoot", fragment: "#/accounts/51/webhooks", visible: "#add-chatwoot", act: func(b browser) {
 		b.run(chromedp.Click("#add-chatwoot"), chromedp.WaitVisible("#chatwoot-form"))
 	}},
-	{name: "a paused bot", fragment: "#/accounts/51/inbox/5491100000001", visible: "#bot-pause",
+	{name: "a paused bot", fragment: "#/accounts/51/inbox", visible: "#chats a",
 		prepare: func(b browser, ops *cluster.Client) {
-			prepareChat(b, ops)
-			b.doAs(b.Nodes()[0], ops.APIKey, "PUT /chats/5491100000001/bot-pause", `{"minutes":60}`, "X-Cliente-Id: 51")
+			leo := b.addPhone("Leo")
+			b.waitAcked(51, b.writeAs(leo, 51, phone.SendRequest{Text: "I want a person"}))
+			b.doAs(b.Nodes()[0], ops.APIKey, "PUT /chats/"+leo+"/bot-pause", `{"minutes":60}`, "X-Cliente-Id: 51")
+		},
+		act: func(b browser) {
+			b.run(chromedp.Click(`//*[@id="chats"]//a[contains(., "Leo")]`), chromedp.WaitVisible("#bot-pause"))
 		}},
 	{name: "adding a webhook", fragment: "#/webhooks", visible: "#add-webhook", act: func(b browser) {
 		b.run(chromedp.Click("#add-webhook"), chromedp.Click(`dialog [value="*"]`), chromedp.Click("dialog summary"))
