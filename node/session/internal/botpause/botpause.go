@@ -72,12 +72,21 @@ func (l *List) PersonWrote(ctx context.Context, chat []string, at time.Time) err
 	})
 }
 
+// locked runs f with the lock. It gives the lock up when ctx ends, because a handler that outlives its connection must not block the next
+// connection.
 func (l *List) locked(ctx context.Context, f func() error) error {
 	select {
 	case l.busy <- struct{}{}:
 	case <-ctx.Done():
 		return l.conn.CheckError(context.Cause(ctx))
 	}
-	defer func() { <-l.busy }()
+
+	release := func() { <-l.busy }
+	keep := context.AfterFunc(ctx, release)
+	defer func() {
+		if keep() {
+			release()
+		}
+	}()
 	return f()
 }

@@ -41,6 +41,13 @@ function App() {
     setReason(why);
     setMe(null);
   }
+
+  /** leave signs out, and returns to the start page, because the next key may not allow this one. */
+  function leave() {
+    signOut("");
+    location.hash = "#/";
+  }
+
   useWindowEvent("unauthorized", () => me && signOut(expired));
 
   /** @param {string} key */
@@ -52,7 +59,7 @@ function App() {
     setMe(found);
   }
 
-  if (me) return html`<${Shell} me=${me} onSignOut=${hasKey() ? () => signOut("") : null} /><${Toasts} />`;
+  if (me) return html`<${Shell} me=${me} onSignOut=${hasKey() ? leave : null} /><${Toasts} />`;
   if (me === null) return html`<${SignIn} reason=${reason} onSubmit=${signIn} />`;
   return start.error && html`<main class="centered"><${ErrorState} error=${start.error} retry=${start.reload} /></main>`;
 }
