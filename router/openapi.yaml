@@ -4895,7 +4895,7 @@ paths:
         - {$ref: "#/components/parameters/WebhookID"}
         - {$ref: "#/components/parameters/AccountOrAllHeader"}
       requestBody:
-        required: true
+        required: false
         content: {application/json: {schema: {$ref: "#/components/schemas/UpdateWebhookRequest"}, example: {events: [message]}}}
       responses:
         "200":
@@ -6647,9 +6647,9 @@ components:
         turns this off. It requires the format `event`.
       additionalProperties: false
       properties:
-        quiet_seconds: {type: integer, description: The silence that ends a burst. The default is 3., minimum: 1, maximum: 300}
+        quiet_seconds: {type: [integer, "null"], description: The silence that ends a burst. The default is 3., minimum: 1, maximum: 300}
         max_seconds:
-          type: integer
+          type: [integer, "null"]
           description: The longest that a burst lasts, at least `quiet_seconds`. The default is 20.
           minimum: 1
           maximum: 300
@@ -8134,9 +8134,9 @@ components:
       additionalProperties: false
       minProperties: 1
       properties:
-        paused: {type: boolean, description: "`true` pauses the batch, and `false` resumes it."}
+        paused: {type: [boolean, "null"], description: "`true` pauses the batch, and `false` resumes it."}
         expires_at:
-          type: string
+          type: [string, "null"]
           format: date-time
           description: The new expiry of all queued items. It must be in the future, and later than each `send_at`.
     OutboxItemList:

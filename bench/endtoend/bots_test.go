@@ -144,6 +144,7 @@ func TestBotOptionsRejectMistakes(t *testing.T) {
 
 	for _, body := range []object{
 		{"burst": true}, {"burst": object{"quiet": 3}}, {"burst": object{"quiet_seconds": 0}}, {"burst": object{"max_seconds": 2}},
+		{"burst": object{"max_seconds": 0}}, {"burst": object{"quiet_seconds": 0, "max_seconds": 0}},
 		{"burst": object{"max_seconds": 301}}, {"burst": object{}, "format": "hub"}, {"burst": object{}, "events": []string{"message.ack"}},
 		{"events": []string{"message.burst"}},
 	} {

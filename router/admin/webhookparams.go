@@ -61,12 +61,20 @@ func parseBurst(raw json.RawMessage) (*account.Burst, error) {
 		return new(account.Burst), nil
 	}
 
-	b := account.Burst{QuietSeconds: defaultQuietSeconds}
-	if err := jsonbody.Decode(raw, &b); err != nil {
+	var fields struct {
+		Quiet *int `json:"quiet_seconds"`
+		Max   *int `json:"max_seconds"`
+	}
+	if err := jsonbody.Decode(raw, &fields); err != nil {
 		return nil, rest.InvalidError(`burst must be null or an object such as {"quiet_seconds":3,"max_seconds":20}: ` + err.Error())
 	}
-	b.MaxSeconds = cmp.Or(b.MaxSeconds, max(b.QuietSeconds, defaultMaxSeconds))
-	return &b, nil
+
+	quiet := *cmp.Or(fields.Quiet, new(defaultQuietSeconds))
+	longest := *cmp.Or(fields.Max, new(max(quiet, defaultMaxSeconds)))
+	if quiet == 0 { // the webhook's validation would take two zeros for no bursts
+		return nil, fmt.Errorf("%w: burst.quiet_seconds must be at least 1", account.ErrInvalidWebhook)
+	}
+	return &account.Burst{QuietSeconds: quiet, MaxSeconds: longest}, nil
 }
 
 // errOlderOwner rejects a webhook that the account's node wouldn't deliver.
