@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"session-manager/node/account"
@@ -94,6 +95,7 @@ func TestBurstLeavesAfterTheQuietTime(t *testing.T) {
 		o.write("ana", "c")
 		time.Sleep(time.Minute)
 		n.wantBursts(account.EventAck, "a+b", "c")
+		synctest.Wait()
 		if len(n.letters) != 0 || len(o.backlogs) != 0 {
 			t.Errorf("%d dead letters and %d backlogs remain", len(n.letters), len(o.backlogs))
 		}
@@ -188,6 +190,7 @@ func TestRejectedBurstHoldsItsChatForThreeAttemptsAndCanBeRedriven(t *testing.T)
 		n.wantBursts("bad+news", "bad+news", "bad+news", "next")
 
 		time.Sleep(time.Hour)
+		synctest.Wait()
 		n.setHandler(nil)
 		before := len(n.received())
 		if count, err := n.service.Redrive(t.Context(), 51, n.letters[0].Webhook); count != 1 || err != nil {
