@@ -107,6 +107,8 @@ func sampleValue(name, kind string, position int) any {
 		return 51
 	case name == "sequence", name == "last_sequence": // messages refers to events, and search_terms to messages
 		return 1 << 31
+	case name == "webhook": // refers to webhooks.id
+		return sampleValue("id", kind, position)
 	case kind == "text":
 		return name + " \t\n\\N ñ😀"
 	case kind == "uuid":
