@@ -66,7 +66,7 @@ type File struct {
 // Faults are the ways in which the server misbehaves.
 type Faults struct {
 	Status        int  // the response to all API requests; 0 for none
-	LoseResponses int  // of so many requests that create something, one is carried out and then breaks off; 0 for none
+	LoseResponses int  // every nth request that creates something succeeds, but gets no response; 0 for none
 	LoseCallbacks bool // callbacks fail without being sent
 	LoseReceipts  int  // of so many callbacks, one counts as failed although it has succeeded; 0 for none
 }

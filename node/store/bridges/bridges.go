@@ -1,7 +1,8 @@
 // Package bridges stores what the Chatwoot bridges know about Chatwoot's contacts and messages. Chatwoot's IDs repeat across
 // installations, so every row belongs to one bridge, and is deleted with its webhook.
 //
-// The writes have no fence. Any node records an agent's message, and what the owner records is a fact about Chatwoot, whoever learns it.
+// The writes are not fenced, because any node can receive an agent's message. The owner's writes record what Chatwoot has stored, which
+// doesn't depend on who owns the account.
 package bridges
 
 import (
