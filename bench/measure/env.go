@@ -1,7 +1,7 @@
 // Package measure runs the benchmarks of "bench measure" and writes their report.
 //
 // A benchmark implements [Scenario], and [Run] calls it with an [Env]. The scenarios are in the subpackages status,
-// sessions, outbox, large, tenants, conversations, growth and placement. Package report holds the results and renders them.
+// sessions, costs, outbox, large, tenants, conversations, growth and placement. Package report holds the results and renders them.
 package measure
 
 import (
@@ -24,11 +24,10 @@ type Env struct {
 	Step func(done, total int, what string)
 }
 
-// Scenario is one benchmark.
+// Scenario is one benchmark. It is a pointer to a struct, whose exported fields are its flags.
 type Scenario interface {
 	Name() string
 	About() string
-	Params() map[string]string // the values of its flags, for the report
 	// Run runs the benchmark and adds its results to into. A missed threshold is not an error.
 	Run(ctx context.Context, env Env, into *report.Scenario) error
 }

@@ -57,7 +57,7 @@ func Run(ctx context.Context, o Options) (*report.Report, error) {
 	logs := filepath.Join(o.Out, "failed")
 	for _, s := range o.Scenarios {
 		o.Progress.Begin(s.Name())
-		into := &report.Scenario{Name: s.Name(), About: s.About(), Params: s.Params()}
+		into := &report.Scenario{Name: s.Name(), About: s.About(), Params: Params(s)}
 		r.Scenarios = append(r.Scenarios, into)
 		start := time.Now()
 		err := runScenario(ctx, s, Env{BinDir: bin, Quick: o.Quick, Rounds: rounds, Seed: r.Seed, Former: o.Former, Log: o.Log,

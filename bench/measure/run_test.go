@@ -24,9 +24,8 @@ type fake struct {
 	run  func(ctx context.Context, env Env, into *report.Scenario) error
 }
 
-func (f fake) Name() string              { return f.name }
-func (f fake) About() string             { return "About " + f.name + "." }
-func (f fake) Params() map[string]string { return map[string]string{"size": "3"} }
+func (f fake) Name() string  { return f.name }
+func (f fake) About() string { return "About " + f.name + "." }
 func (f fake) Run(ctx context.Context, env Env, into *report.Scenario) error {
 	return f.run(ctx, env, into)
 }

@@ -10,6 +10,7 @@ import (
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/conversations"
+	"session-manager/bench/measure/costs"
 	"session-manager/bench/measure/growth"
 	"session-manager/bench/measure/large"
 	"session-manager/bench/measure/outbox"
@@ -32,23 +33,24 @@ type measureCommand struct {
 	Verbose   bool     `help:"Enable info-level logging."`
 
 	Status      status.Status        `embed:"" prefix:"status-" group:"status"`
+	Turn        sessions.Turn        `embed:"" prefix:"turn-" group:"turn"`
 	Send        sessions.Send        `embed:"" prefix:"send-" group:"send"`
 	Receive     sessions.Receive     `embed:"" prefix:"receive-" group:"receive"`
-	ReceiveCost sessions.ReceiveCost `embed:"" prefix:"receive-cost-" group:"receive-cost"`
-	IndexCost   sessions.IndexCost   `embed:"" prefix:"index-cost-" group:"index-cost"`
-	Encryption  sessions.Encryption  `embed:"" prefix:"encryption-" group:"encryption"`
+	ReceiveCost costs.ReceiveCost    `embed:"" prefix:"receive-cost-" group:"receive-cost"`
+	IndexCost   costs.IndexCost      `embed:"" prefix:"index-cost-" group:"index-cost"`
+	Encryption  costs.Encryption     `embed:"" prefix:"encryption-" group:"encryption"`
 	Files       sessions.Files       `embed:"" prefix:"files-" group:"files"`
 	FilesMemory sessions.FilesMemory `embed:"" prefix:"files-memory-" group:"files-memory"`
 	FilesTexts  sessions.FilesTexts  `embed:"" prefix:"files-texts-" group:"files-texts"`
-	FilesCPU    sessions.FilesCPU    `embed:"" prefix:"files-cpu-" group:"files-cpu"`
+	FilesCPU    costs.FilesCPU       `embed:"" prefix:"files-cpu-" group:"files-cpu"`
 	Conversions sessions.Conversions `embed:"" prefix:"conversions-" group:"conversions"`
 	Groups      sessions.Groups      `embed:"" prefix:"groups-" group:"groups"`
 	Cloud       sessions.Cloud       `embed:"" prefix:"cloud-" group:"cloud"`
 
 	Start   sessions.Start   `embed:"" prefix:"start-" group:"start"`
 	Idle    sessions.Idle    `embed:"" prefix:"idle-" group:"idle"`
-	Rest    sessions.Rest    `embed:"" prefix:"rest-" group:"rest"`
-	Against sessions.Former  `embed:"" prefix:"former-" group:"former"`
+	Rest    costs.Rest       `embed:"" prefix:"rest-" group:"rest"`
+	Against costs.Former     `embed:"" prefix:"former-" group:"former"`
 	Soak    sessions.Soak    `embed:"" prefix:"soak-" group:"soak"`
 	Webhook sessions.Webhook `embed:"" prefix:"webhook-" group:"webhook"`
 	Events  sessions.Events  `embed:"" prefix:"events-" group:"events"`
@@ -77,7 +79,7 @@ type measureCommand struct {
 
 // scenarios returns all scenarios in the order in which they run.
 func (c *measureCommand) scenarios() []measure.Scenario {
-	return []measure.Scenario{&c.Status, &c.Send, &c.Cloud, &c.Files, &c.FilesMemory, &c.FilesTexts, &c.FilesCPU, &c.FilesFaults,
+	return []measure.Scenario{&c.Turn, &c.Status, &c.Send, &c.Cloud, &c.Files, &c.FilesMemory, &c.FilesTexts, &c.FilesCPU, &c.FilesFaults,
 		&c.Conversions, &c.Groups, &c.Receive, &c.ReceiveCost, &c.IndexCost, &c.Webhook, &c.Events,
 		&c.OutboxDelay, &c.OutboxDrain, &c.OutboxBurst,
 		&c.OutboxIdle, &c.Start, &c.Idle, &c.Rest, &c.Against, &c.Failover, &c.Handoff, &c.Scale, &c.Takeover, &c.MassStart, &c.Neighbors,

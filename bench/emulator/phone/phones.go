@@ -178,6 +178,7 @@ func (ps *Phones) ForgetSessions(number string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.signal.Forget()
+	clear(p.keyHolders)
 	return nil
 }
 

@@ -67,8 +67,11 @@ func (p *Phone) encrypt(msg outgoing, targets []types.JID, bundles map[types.JID
 	})
 }
 
-// encryptGroup encrypts a group message once with the phone's sender key, and distributes that key to every device in
-// the group. The caller holds p.mu.
+// keyHolder is a device that has received the phone's sender key for a group.
+type keyHolder struct{ group, device types.JID }
+
+// encryptGroup encrypts a group message once with the phone's sender key, and distributes that key to the devices that
+// don't have it yet. The caller holds p.mu.
 func (p *Phone) encryptGroup(msg outgoing, targets []types.JID, bundles map[types.JID]*prekey.Bundle) ([]node, error) {
 	key, err := p.signal.SenderKey(msg.to)
 	if err != nil {
@@ -78,10 +81,16 @@ func (p *Phone) encryptGroup(msg outgoing, targets []types.JID, bundles map[type
 	if err != nil {
 		return nil, err
 	}
+
+	targets = slices.DeleteFunc(slices.Clone(targets), func(j types.JID) bool { return p.keyHolders[keyHolder{msg.to, j}] })
 	parts, err := p.encryptEach(msg, targets, bundles, func(types.JID) []byte { return distribution })
 	if err != nil {
 		return nil, err
 	}
+	for _, j := range targets {
+		p.keyHolders[keyHolder{msg.to, j}] = msg.unreadable == ""
+	}
+
 	plain, err := proto.Marshal(msg.message)
 	if err != nil {
 		return nil, err

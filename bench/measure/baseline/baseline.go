@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"runtime"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -30,6 +31,7 @@ type Pool struct {
 	phones    *control.Client
 	http      *http.Client // shared by all clients
 	received  atomic.Int64 // number of messages received
+	replies   sync.WaitGroup
 
 	mu       sync.Mutex          // guards accounts
 	accounts map[string]*account // by number
@@ -80,6 +82,7 @@ func (p *Pool) Close() error {
 	for _, a := range p.accounts {
 		a.client.Disconnect()
 	}
+	p.replies.Wait()
 	p.http.CloseIdleConnections()
 	p.phones.Close()
 	return p.container.Close()
@@ -101,6 +104,9 @@ func (p *Pool) newAccount(device *store.Device) *account {
 			a.once.Do(func() { close(a.loggedIn) })
 		case *events.Message:
 			p.received.Add(1)
+			if strings.HasPrefix(e.Message.GetConversation(), Question) {
+				p.replies.Go(func() { a.reply(e) })
+			}
 		}
 	})
 	return a

@@ -122,7 +122,8 @@ func TestCommands(t *testing.T) {
 			call(t, "POST", url+"/connect", Logins{Numbers: accounts[:1], Concurrency: 2}, &none)
 			call(t, "POST", url+"/connect", Logins{Concurrency: 2}, &none)
 			var sent Sent
-			call(t, "POST", url+"/send", Texts{From: accounts, To: []string{friend}, Each: 3, Text: "hola"}, &sent)
+			texts := []Text{{friend, "uno"}, {friend, "dos"}, {friend, "tres"}}
+			call(t, "POST", url+"/send", Texts{From: accounts, Texts: [][]Text{texts, texts}}, &sent)
 			if len(sent.Waits) != 6 || sent.Seconds <= 0 || sent.Waits[5] <= 0 {
 				t.Errorf("%+v", sent)
 			}

@@ -1,24 +1,32 @@
 package baseline
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"strconv"
+	"log/slog"
+	"slices"
+	"strings"
 	"time"
 
+	"go.mau.fi/whatsmeow"
 	"go.mau.fi/whatsmeow/proto/waE2E"
 	"go.mau.fi/whatsmeow/types"
+	"go.mau.fi/whatsmeow/types/events"
 	"golang.org/x/sync/errgroup"
-	"google.golang.org/protobuf/proto"
 )
 
 // Texts is a command to send texts. The accounts run concurrently, and each sends its texts in sequence, as whatsmeow
 // requires.
 type Texts struct {
-	From []string `json:"from"` // the accounts' numbers
-	To   []string `json:"to"`   // recipients, assigned to the accounts round-robin
-	Each int      `json:"each"`
-	Text string   `json:"text"` // a counter is appended to make each text unique
+	From  []string `json:"from"`  // the accounts' numbers
+	Texts [][]Text `json:"texts"` // one list for each account
+}
+
+// Text is one message of a Texts command.
+type Text struct {
+	To   string `json:"to"` // a phone number or a group's JID
+	Text string `json:"text"`
 }
 
 // Sent is the result of a Texts or Files command.
@@ -29,7 +37,7 @@ type Sent struct {
 
 // Send runs a Texts command. It fails if a text is not acknowledged.
 func (p *Pool) Send(ctx context.Context, t Texts) (Sent, error) {
-	waits := make([]float64, len(t.From)*t.Each)
+	waits := make([][]float64, len(t.From))
 	g, ctx := errgroup.WithContext(ctx)
 	start := time.Now()
 	for i, from := range t.From {
@@ -37,19 +45,40 @@ func (p *Pool) Send(ctx context.Context, t Texts) (Sent, error) {
 		if err != nil {
 			return Sent{}, err
 		}
-		to := types.NewJID(t.To[i%len(t.To)], types.DefaultUserServer)
+
 		g.Go(func() error {
-			for n := range t.Each {
-				text := t.Text + " " + strconv.Itoa(n)
+			for _, text := range t.Texts[i] {
 				before := time.Now()
-				if _, err := a.client.SendMessage(ctx, to, &waE2E.Message{Conversation: proto.String(text)}); err != nil {
-					return fmt.Errorf("send from %s to %s: %w", from, to.User, err)
+				if _, err := a.client.SendMessage(ctx, jidOf(text.To), &waE2E.Message{Conversation: &text.Text}); err != nil {
+					return fmt.Errorf("send from %s to %s: %w", from, text.To, err)
 				}
-				waits[i*t.Each+n] = float64(time.Since(before)) / float64(time.Millisecond)
+				waits[i] = append(waits[i], float64(time.Since(before))/float64(time.Millisecond))
 			}
 			return nil
 		})
 	}
+
 	err := g.Wait()
-	return Sent{Seconds: time.Since(start).Seconds(), Waits: waits}, err
+	return Sent{Seconds: time.Since(start).Seconds(), Waits: slices.Concat(waits...)}, err
+}
+
+// jidOf returns the JID of a Text's recipient.
+func jidOf(to string) types.JID {
+	user, server, _ := strings.Cut(to, "@")
+	return types.NewJID(user, cmp.Or(server, types.DefaultUserServer))
+}
+
+// Question starts the texts that accounts reply to.
+const Question = "question"
+
+// ReplyID returns the ID of the reply to a question.
+func ReplyID(questionID string) string { return "A" + questionID }
+
+// reply sends a question's text back to its chat.
+func (a *account) reply(question *events.Message) {
+	reply := &waE2E.Message{Conversation: new("reply to " + question.Message.GetConversation())}
+	extra := whatsmeow.SendRequestExtra{ID: ReplyID(question.Info.ID)}
+	if _, err := a.client.SendMessage(context.Background(), question.Info.Chat, reply, extra); err != nil {
+		slog.Error("replying failed", "question", question.Info.ID, "err", err)
+	}
 }

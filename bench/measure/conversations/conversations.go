@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"strings"
 	"time"
 
 	"session-manager/bench/measure"
@@ -37,14 +36,6 @@ func (c *Conversations) Name() string { return "conversations" }
 func (c *Conversations) About() string {
 	return "Cost of listing chats, reading an old chat, getting a message and searching, on an account with a long log and on one with a " +
 		"short log."
-}
-
-// Params implements [measure.Scenario].
-func (c *Conversations) Params() map[string]string {
-	return map[string]string{
-		"stores": strings.Join(c.Stores, ","), "events": fmt.Sprint(c.Events), "chats": fmt.Sprint(c.Chats), "short": fmt.Sprint(c.Short),
-		"requests": fmt.Sprint(c.Requests),
-	}
 }
 
 // Run implements [measure.Scenario].

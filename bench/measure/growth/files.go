@@ -3,7 +3,6 @@ package growth
 import (
 	"context"
 	"errors"
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -30,11 +29,6 @@ func (f *FilesFaults) Name() string { return "files-faults" }
 func (f *FilesFaults) About() string {
 	return "Checks that each file arrives exactly once while the owner node is killed, nodes restart and media hosts fail, and that " +
 		"an emulated phone accepts every message type."
-}
-
-// Params implements [measure.Scenario].
-func (f *FilesFaults) Params() map[string]string {
-	return map[string]string{"files": fmt.Sprint(f.Files), "size": fmt.Sprint(f.Size), "large": fmt.Sprint(f.Large), "form": f.Form}
 }
 
 // fileFigures lists the name prefixes of the figures that are reported even if they meet their thresholds.

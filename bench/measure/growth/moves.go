@@ -28,11 +28,6 @@ func (f *Failover) About() string {
 	return "Kills one of three nodes, and measures the time until its accounts are READY on other nodes and the effect on send requests."
 }
 
-// Params implements [measure.Scenario].
-func (f *Failover) Params() map[string]string {
-	return map[string]string{"clientes": fmt.Sprint(f.Clientes), "rate": fmt.Sprint(f.Rate)}
-}
-
 // Run implements [measure.Scenario].
 func (f *Failover) Run(ctx context.Context, env measure.Env, into *report.Scenario) error {
 	return runFaults(ctx, env, into, f.Clientes, f.Rate, "kill")
@@ -51,11 +46,6 @@ func (h *Handoff) Name() string { return "handoff" }
 func (h *Handoff) About() string {
 	return "Downtime per account and the effect on send requests when an operator moves accounts (move), during a rolling restart " +
 		"(rolling) and when a fourth node joins (join)."
-}
-
-// Params implements [measure.Scenario].
-func (h *Handoff) Params() map[string]string {
-	return map[string]string{"clientes": fmt.Sprint(h.Clientes), "rate": fmt.Sprint(h.Rate)}
 }
 
 // Run implements [measure.Scenario].

@@ -38,13 +38,6 @@ func (s *Scale) About() string {
 		"nodes as the number of accounts grows."
 }
 
-// Params implements [measure.Scenario].
-func (s *Scale) Params() map[string]string {
-	return map[string]string{"nodes": strings.Trim(fmt.Sprint(s.Nodes), "[]"), "clientes": fmt.Sprint(s.Clientes),
-		"connections": fmt.Sprint(s.Connections), "for": s.For.String(), "texts": fmt.Sprint(s.Texts),
-		"crowds": strings.Trim(fmt.Sprint(s.Crowds), "[]")}
-}
-
 const (
 	pairConcurrency = 8
 	friend          = "5491122220000" // the phone that all accounts write to

@@ -12,6 +12,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"session-manager/bench/measure"
+	"session-manager/bench/measure/measuretest"
 	"session-manager/bench/measure/report"
 	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/testbin"
@@ -19,54 +20,12 @@ import (
 
 const own, other, ratio = ": session-manager", ": the other release", ", relative to the other release"
 
-// slowEnv returns the environment of a quick run that compares this build with itself, under make test-all only.
-func slowEnv(t *testing.T) (context.Context, measure.Env) {
-	t.Helper()
-	testbin.Slow(t)
-	bin := built.Dir(t) // build before the timeout starts
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
-	t.Cleanup(cancel)
-	return ctx, measure.Env{BinDir: bin, Dir: t.TempDir(), Rounds: 2, Quick: true, Seed: 1, Former: filepath.Join(bin, "session-manager"),
-		Log: slog.New(slog.DiscardHandler), Step: func(done, total int, what string) { t.Logf("%d of %d: %s", done, total, what) }}
-}
-
-// figures holds the values of a report by name.
-type figures map[string][]float64
-
-func runSlow(t *testing.T, s measure.Scenario) figures {
-	t.Helper()
-	ctx, env := slowEnv(t)
-	into, all := &report.Scenario{}, make(figures)
-	err := s.Run(ctx, env, into)
-	for _, f := range into.Figures {
-		t.Logf("%s: %.3g %s", f.Name, f.Values, f.Unit)
-		all[f.Name] = f.Values
-	}
-	for _, n := range into.Notes {
-		t.Log(n)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return all
-}
-
-// wantPositive checks that each named figure has the given number of values, all positive.
-func (f figures) wantPositive(t *testing.T, values int, names ...string) {
-	t.Helper()
-	for _, name := range names {
-		if got := f[name]; len(got) != values || slices.Min(got) <= 0 {
-			t.Errorf("%s: got %v, want %d positive values", name, got, values)
-		}
-	}
-}
-
-// wantTotal checks each named count for both builds.
-func (f figures) wantTotal(t *testing.T, want float64, names ...string) {
+// wantTotal checks each named sum for both releases.
+func wantTotal(t *testing.T, r measuretest.Result, want float64, names ...string) {
 	t.Helper()
 	for _, name := range names {
 		for _, side := range []string{own, other} {
-			if got := f[name+side]; !slices.Equal(got, []float64{want}) {
+			if got := r.Values(name + side); !slices.Equal(got, []float64{want}) {
 				t.Errorf("%s: got %v, want %v", name+side, got, want)
 			}
 		}
@@ -74,18 +33,18 @@ func (f figures) wantTotal(t *testing.T, want float64, names ...string) {
 }
 
 func TestTakeover(t *testing.T) {
-	f := runSlow(t, &Takeover{Clientes: 30, Rate: 50, Cases: []string{quiet, sends, dashboard}})
-	f.wantPositive(t, 1, "no callers: time until all are READY"+ratio)
+	f := measuretest.Run(t, &built, &Takeover{Clientes: 30, Rate: 50, Cases: []string{quiet, sends, dashboard}})
+	f.WantPositive(1, "no callers: time until all are READY"+ratio)
 	for _, prefix := range []string{"sends: ", "sends and status requests: "} {
-		f.wantPositive(t, 1, prefix+"accepted sends"+own, prefix+"median wait of a send"+own, prefix+"wait of a send, p99"+ratio)
-		f.wantTotal(t, 0, prefix+"sends that were never accepted", prefix+"lost messages", prefix+"duplicated messages")
+		f.WantPositive(1, prefix+"accepted sends"+own, prefix+"median wait of a send"+own, prefix+"wait of a send, p99"+ratio)
+		wantTotal(t, f, 0, prefix+"sends that were never accepted", prefix+"lost messages", prefix+"duplicated messages")
 	}
 }
 
 func TestMassStart(t *testing.T) {
-	f := runSlow(t, &MassStart{Clientes: 30, Nodes: 3, Starts: 2})
-	f.wantPositive(t, 2, "time until all are READY"+ratio)
-	f.wantTotal(t, 0, "leases lost", "nodes that exited")
+	f := measuretest.Run(t, &built, &MassStart{Clientes: 30, Nodes: 3, Starts: 2})
+	f.WantPositive(2, "time until all are READY"+ratio)
+	wantTotal(t, f, 0, "leases lost", "nodes that exited")
 }
 
 func TestTimesLeftAreReadFromTheLog(t *testing.T) {
@@ -105,14 +64,16 @@ func TestLastProblemsOmitInfoLines(t *testing.T) {
 }
 
 func TestNeighbors(t *testing.T) {
-	f := runSlow(t, &Neighbors{Clientes: 500, Nodes: 3, Moves: 5, Settle: time.Second, Watch: 2 * time.Second, LeaseTTL: 20 * time.Second})
-	f.wantPositive(t, 1, "at rest: CPU of the node and Postgres"+ratio, "at rest: memory of the node"+ratio,
+	f := measuretest.Run(t, &built, &Neighbors{
+		Clientes: 500, Nodes: 3, Moves: 5, Settle: time.Second, Watch: 2 * time.Second, LeaseTTL: 20 * time.Second,
+	})
+	f.WantPositive(1, "at rest: CPU of the node and Postgres"+ratio, "at rest: memory of the node"+ratio,
 		"startup: time until the node is ready"+ratio, "startup: CPU time of the node and Postgres"+ratio)
-	f.wantTotal(t, 10, "changes of owner")
+	wantTotal(t, f, 10, "changes of owner")
 }
 
 func TestNeighborhoodNoticesARevokedLease(t *testing.T) {
-	ctx, env := slowEnv(t)
+	ctx, env := measuretest.Env(t, &built)
 	// The node must keep its own lease even if the machine stalls.
 	f, err := newFixture(ctx, env, testbed.Config{Nodes: 1, NodeArgs: []string{"--lease-ttl", "20s"}}, 0)
 	if err != nil {

@@ -32,11 +32,6 @@ func (m *MassStart) About() string {
 		"accounts are READY."
 }
 
-// Params implements [measure.Scenario].
-func (m *MassStart) Params() map[string]string {
-	return map[string]string{"clientes": fmt.Sprint(m.Clientes), "nodes": fmt.Sprint(m.Nodes), "starts": fmt.Sprint(m.Starts)}
-}
-
 // Run implements [measure.Scenario].
 func (m *MassStart) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	o := *m

@@ -39,12 +39,6 @@ func (n *Neighbors) About() string {
 	return "CPU, memory and startup time of a node without accounts, in a cluster whose other nodes own very many and move a few."
 }
 
-// Params implements [measure.Scenario].
-func (n *Neighbors) Params() map[string]string {
-	return map[string]string{"clientes": fmt.Sprint(n.Clientes), "nodes": fmt.Sprint(n.Nodes), "moves": fmt.Sprint(n.Moves),
-		"settle": n.Settle.String(), "watch": n.Watch.String(), "lease-ttl": n.LeaseTTL.String()}
-}
-
 // Run implements [measure.Scenario].
 func (n *Neighbors) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	o, rounds := *n, min(env.Rounds, neighborsRounds)

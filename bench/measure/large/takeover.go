@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -46,11 +45,6 @@ func (t *Takeover) Name() string { return "takeover" }
 func (t *Takeover) About() string {
 	return "One of three nodes with thousands of accounts is killed: the time until all accounts are READY, and how long sends to them " +
 		"wait, also while a dashboard requests the status of each."
-}
-
-// Params implements [measure.Scenario].
-func (t *Takeover) Params() map[string]string {
-	return map[string]string{"clientes": fmt.Sprint(t.Clientes), "rate": fmt.Sprint(t.Rate), "cases": strings.Join(t.Cases, ",")}
 }
 
 // Run implements [measure.Scenario].

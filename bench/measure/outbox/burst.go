@@ -34,12 +34,6 @@ func (b *Burst) About() string {
 		"measures the time until all items are sent."
 }
 
-// Params implements [measure.Scenario].
-func (b *Burst) Params() map[string]string {
-	return map[string]string{"store": b.Store, "clientes": fmt.Sprint(b.Clientes), "each": fmt.Sprint(b.Each), "rate": fmt.Sprint(b.Rate),
-		"usual": b.Usual.String()}
-}
-
 // Run implements [measure.Scenario].
 func (b *Burst) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	o := *b

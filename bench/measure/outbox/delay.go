@@ -39,11 +39,6 @@ func (d *Delay) About() string {
 		"send_at that are accepted by a node other than the owner."
 }
 
-// Params implements [measure.Scenario].
-func (d *Delay) Params() map[string]string {
-	return map[string]string{"clientes": fmt.Sprint(d.Clientes), "items": fmt.Sprint(d.Items)}
-}
-
 // Run implements [measure.Scenario].
 func (d *Delay) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	o := *d

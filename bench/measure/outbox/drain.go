@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"session-manager/bench/emulator/referee"
 	"session-manager/bench/measure"
@@ -28,12 +27,6 @@ func (d *Drain) Name() string { return "outbox-drain" }
 // About implements [measure.Scenario].
 func (d *Drain) About() string {
 	return "Throughput of an outbox with outbox_pace_ms 0, compared with POST /send and one sequential caller per account."
-}
-
-// Params implements [measure.Scenario].
-func (d *Drain) Params() map[string]string {
-	return map[string]string{"stores": strings.Join(d.Stores, ","), "clientes": fmt.Sprint(d.Clientes), "each": fmt.Sprint(d.Each),
-		"alone": fmt.Sprint(d.Alone)}
 }
 
 // Run implements [measure.Scenario].

@@ -36,11 +36,6 @@ func (i *Idle) About() string {
 		"with an empty outbox."
 }
 
-// Params implements [measure.Scenario].
-func (i *Idle) Params() map[string]string {
-	return map[string]string{"clientes": fmt.Sprint(i.Clientes), "each": fmt.Sprint(i.Each), "watch": i.Watch.String()}
-}
-
 // idleSide is a node with its own Postgres, and its measurements.
 type idleSide struct {
 	*fixture

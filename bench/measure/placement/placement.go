@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strconv"
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
@@ -33,11 +32,6 @@ func (*Placement) Name() string { return "placement" }
 func (*Placement) About() string {
 	return "Simulation of the consistent hash ring: accounts reassigned when a node joins or leaves, balance across nodes, and " +
 		"rebuild and lookup time."
-}
-
-// Params implements [measure.Scenario].
-func (p *Placement) Params() map[string]string {
-	return map[string]string{"nodes": strconv.Itoa(p.Nodes), "clientes": strconv.Itoa(p.Clientes)}
 }
 
 // Run uses different node names in each round, because the results depend on them.

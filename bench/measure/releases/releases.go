@@ -3,6 +3,7 @@
 package releases
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -34,6 +35,8 @@ type Record func(f Figure, value float64)
 // Trial is a workload that is measured with both releases.
 type Trial struct {
 	Name string
+	// Other is the report's name for the second program, if that isn't another release.
+	Other string
 	// Run runs the workload once with a program ("" for this release), and calls record for each figure, always in the same order.
 	Run func(program string, record Record) error
 }
@@ -68,13 +71,17 @@ func Name(program string) string {
 func Compare(env measure.Env, into *report.Scenario, trials ...Trial) error {
 	done, total := 0, len(trials)*env.Rounds*len(Programs(env))
 	for _, t := range trials {
-		var results Results
+		results := Results{other: t.Other}
 		for round := range env.Rounds {
 			for _, program := range InTurn(env, round) {
-				env.Step(done, total, fmt.Sprintf("%s, %s", t.Name, Name(program)))
+				name := t.Name + ", " + Name(program)
+				if program != "" && t.Other != "" {
+					name = t.Name + ", " + t.Other
+				}
+				env.Step(done, total, name)
 				done++
 				if err := t.Run(program, results.Of(program)); err != nil {
-					return fmt.Errorf("%s, %s: %w", t.Name, Name(program), err)
+					return fmt.Errorf("%s: %w", name, err)
 				}
 			}
 		}
@@ -84,7 +91,10 @@ func Compare(env measure.Env, into *report.Scenario, trials ...Trial) error {
 }
 
 // Results collects the figures of both builds. It is not safe for concurrent use.
-type Results struct{ all []*result }
+type Results struct {
+	all   []*result
+	other string // see Trial.Other
+}
 
 type result struct {
 	Figure
@@ -114,11 +124,11 @@ func (r *Results) Of(program string) Record {
 // AddTo adds all figures to a scenario's report.
 func (r *Results) AddTo(into *report.Scenario) {
 	for _, f := range r.all {
-		f.addTo(into)
+		f.addTo(into, cmp.Or(r.other, otherName))
 	}
 }
 
-func (r *result) addTo(into *report.Scenario) {
+func (r *result) addTo(into *report.Scenario, other string) {
 	add := func(limit float64, name, unit string, values []float64) {
 		switch {
 		case limit == 0:
@@ -137,7 +147,7 @@ func (r *result) addTo(into *report.Scenario) {
 	if r.rounds[1] == nil {
 		return
 	}
-	into.Record(r.Name+": "+otherName, r.Unit, r.rounds[1]...)
+	into.Record(r.Name+": "+other, r.Unit, r.rounds[1]...)
 	if r.Total || r.MustBeZero {
 		return
 	}
@@ -145,7 +155,7 @@ func (r *result) addTo(into *report.Scenario) {
 	if r.WithinSpread && len(ratio) > 1 { // a single round has no spread
 		limit = r.spread()
 	}
-	add(limit, r.Name+", relative to "+otherName, "x", ratio)
+	add(limit, r.Name+", relative to "+other, "x", ratio)
 }
 
 // spread returns the worst ratio between two rounds of one release.

@@ -30,7 +30,7 @@ func drainBacklog(ctx context.Context, a *testbed.Accounts, events int, into *re
 	each := max(events/a.Count, 1)
 	var discarded testbed.Samples
 	for done := 0; done < each; done += backlogBatch {
-		if err := a.Receive(ctx, a.Count, min(backlogBatch, each-done), testbed.ProductOf, a.FirstNode().PID(), &discarded); err != nil {
+		if err := a.Receive(ctx, a.ProductSide(), a.Count, min(backlogBatch, each-done), &discarded); err != nil {
 			return err
 		}
 	}

@@ -31,11 +31,6 @@ func (c *Cloud) About() string {
 	return "Cost of sending text messages through the Cloud API route, compared with POST /send. Neither uses idempotency keys."
 }
 
-// Params implements [measure.Scenario].
-func (c *Cloud) Params() map[string]string {
-	return map[string]string{"clientes": fmt.Sprint(c.Clientes), "each": fmt.Sprint(c.Each)}
-}
-
 // Run implements [measure.Scenario].
 func (c *Cloud) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	o := *c

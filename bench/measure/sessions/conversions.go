@@ -43,11 +43,6 @@ func (c *Conversions) About() string {
 		"conversion, compared with no conversions."
 }
 
-// Params implements [measure.Scenario].
-func (c *Conversions) Params() map[string]string {
-	return map[string]string{"videos": fmt.Sprint(c.Videos), "length": c.Length.String(), "rate": fmt.Sprint(c.Rate), "for": c.For.String()}
-}
-
 // conversionRounds holds the results with or without conversions, one value per round.
 type conversionRounds struct {
 	testbed.Latencies
@@ -108,7 +103,7 @@ func (c *Conversions) Run(ctx context.Context, env measure.Env, into *report.Sce
 	into.Note("Each video is a MOV of %.1f MB with 1080p HEVC, as iPhones record it. Latency is measured from each message's scheduled "+
 		"send time. During the first second, the node also receives all videos at loopback speed. Memory is resident memory, sampled "+
 		"every %v; shared pages count once per process.", float64(len(video))/1e6, memoryInterval)
-	if err := s.checkShown(ctx, "video", env.Rounds*o.Videos); err != nil {
+	if err := s.CheckShown(ctx, "video", env.Rounds*o.Videos); err != nil {
 		return err
 	}
 	return tb.CheckReferee(ctx)
@@ -125,7 +120,7 @@ func (c *Conversions) textsWithVideos(ctx context.Context, s *senders, video []b
 		content := slices.Concat(video, []byte{0, 0, 0, byte(8 + len(key))}, []byte("free"+key))
 		g.Go(func() error {
 			defer sent.Add(1)
-			return s.sendMedia(ctx, textSenders+i, key, "video", content)
+			return s.SendMedia(ctx, s.client, textSenders+i, key, "video", content)
 		})
 	}
 	g.Go(func() error {

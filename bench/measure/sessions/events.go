@@ -44,12 +44,6 @@ func (o *Events) About() string {
 		"webhook endpoint outage, simulated at 100× speed."
 }
 
-// Params implements [measure.Scenario].
-func (o *Events) Params() map[string]string {
-	return map[string]string{"store": o.Store, "streams": fmt.Sprint(o.Streams), "members": fmt.Sprint(o.Members), "rate": fmt.Sprint(o.Rate),
-		"away": o.Away.String()}
-}
-
 // Run implements [measure.Scenario].
 func (o *Events) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	s := *o

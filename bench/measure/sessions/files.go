@@ -42,12 +42,6 @@ func (f *Files) About() string {
 		"SendMessage, which have neither."
 }
 
-// Params implements [measure.Scenario].
-func (f *Files) Params() map[string]string {
-	return map[string]string{"store": f.Store, "clientes": fmt.Sprint(f.Clientes), "each": fmt.Sprint(f.Each), "size": fmt.Sprint(f.Size),
-		"form": f.Form}
-}
-
 // Run implements [measure.Scenario].
 func (f *Files) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	o := *f

@@ -3,7 +3,6 @@ package sessions
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -35,12 +34,6 @@ func (f *FilesMemory) Name() string { return "files-memory" }
 // About implements [measure.Scenario].
 func (f *FilesMemory) About() string {
 	return "Peak memory increase on the owner and on a forwarding node while large documents are sent concurrently."
-}
-
-// Params implements [measure.Scenario].
-func (f *FilesMemory) Params() map[string]string {
-	return map[string]string{"clientes": fmt.Sprint(f.Clientes), "documents": fmt.Sprint(f.Documents), "size": fmt.Sprint(f.Size),
-		"forms": strings.Join(f.Forms, ",")}
 }
 
 // Run implements [measure.Scenario].

@@ -35,12 +35,6 @@ func (f *FilesTexts) About() string {
 	return "Latency of an account's text messages while it uploads documents to slow media hosts, compared with no uploads."
 }
 
-// Params implements [measure.Scenario].
-func (f *FilesTexts) Params() map[string]string {
-	return map[string]string{"uploads": fmt.Sprint(f.Uploads), "size": fmt.Sprint(f.Size), "speed": fmt.Sprint(f.Speed),
-		"rate": fmt.Sprint(f.Rate), "form": f.Form}
-}
-
 // Run implements [measure.Scenario].
 func (f *FilesTexts) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	o := *f

@@ -49,12 +49,6 @@ func (o *Groups) About() string {
 		"the send latency of other accounts."
 }
 
-// Params implements [measure.Scenario].
-func (o *Groups) Params() map[string]string {
-	return map[string]string{"groups": fmt.Sprint(o.Groups), "members": fmt.Sprint(o.Members), "rate": fmt.Sprint(o.Rate),
-		"lasts": o.Lasts.String(), "pause": o.Pause.String()}
-}
-
 // Run implements [measure.Scenario].
 func (o *Groups) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	steps := 1 + 2*env.Rounds

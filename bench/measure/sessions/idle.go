@@ -37,11 +37,6 @@ func (i *Idle) About() string {
 		"node with a large number of accounts."
 }
 
-// Params implements [measure.Scenario].
-func (i *Idle) Params() map[string]string {
-	return map[string]string{"store": i.Store, "sessions": fmt.Sprint(i.Sessions), "most": fmt.Sprint(i.Most), "watch": i.Watch.String()}
-}
-
 // idleRounds can be small, because each figure aggregates thousands of sessions.
 const idleRounds = 3
 

@@ -3,7 +3,6 @@ package sessions
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -11,33 +10,30 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/measure/testbed"
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/receiver"
 	"session-manager/bench/testkit/workload"
 	"session-manager/node/ownership"
 )
 
-// mix is the soak scenario's traffic: messages in both directions, status requests and dropped sockets, each at a steady rate.
+// mix is the soak scenario's traffic: conversation turns, further texts, status requests and dropped sockets, each at a steady rate.
 type mix struct {
 	*testbed.Accounts
 	o    Soak
-	load *workload.Load
+	hook *receiver.Receiver
+	load *workload.Load // records the replies and the further texts
 
 	mu       sync.Mutex // guards the fields below while the mix runs
 	statuses []float64  // latencies in ms
 	drops    int
-	err      error // first failure of a status request or a drop
+	err      error // first failure of a turn, a status request or a drop
 }
 
-func newMix(a *testbed.Accounts, o Soak) *mix {
+func newMix(a *testbed.Accounts, hook *receiver.Receiver, o Soak) *mix {
 	balancer := a.Client()
-	return &mix{Accounts: a, o: o, load: workload.New(workload.Config{
-		Accounts: testbed.AccountIDs(a.Count), Client: func() *cluster.Client { return balancer }, Phones: a.Emulator,
-		OutgoingEvery: workload.Every(o.Sends), IncomingEvery: workload.Every(o.Letters),
+	return &mix{Accounts: a, o: o, hook: hook, load: workload.New(workload.Config{
+		Accounts: testbed.AccountIDs(a.Count), Client: func() *cluster.Client { return balancer }, OutgoingEvery: workload.Every(o.Sends),
 		Outgoing: func(c ownership.Cliente, n int) workload.Message {
-			return workload.Message{Phone: a.Friends[int(c-1)%len(a.Friends)], Text: fmt.Sprintf("mix-%s-%d", c, n)}
-		},
-		// An account receives from another phone than it sends to. Messages that cross are a fault scenario of their own.
-		Incoming: func(c ownership.Cliente, _ int) workload.Message {
-			return workload.Message{Phone: a.Friends[int(c)%len(a.Friends)], Text: "letter"}
+			return workload.Message{Phone: a.Friends[(int(c)+n/a.Count)%len(a.Friends)], Text: fmt.Sprintf("mix-%s-%d", c, n)}
 		},
 	})}
 }
@@ -52,13 +48,18 @@ func (m *mix) run(ctx context.Context, d time.Duration) error {
 			workload.Pace(pacing, workload.Every(perSecond), func(n int) { requests.Go(func() { m.recordError(do(n)) }) })
 		})
 	}
+
 	m.load.Start(ctx)
+	if m.o.Letters > 0 {
+		requests.Go(func() { m.recordError(m.ConverseThrough(ctx, m.hook, m.load, m.o.Letters, d, new(testbed.Samples))) })
+	}
 	pace(m.o.Statuses, m.status)
 	pace(m.o.Drops, func(n int) error { return m.drop(ctx, n) })
+
 	<-pacing.Done()
 	m.load.Stop()
 	requests.Wait()
-	return cmp.Or(context.Cause(ctx), m.err, errors.Join(m.load.Errors()...))
+	return cmp.Or(context.Cause(ctx), m.err)
 }
 
 func (m *mix) recordError(err error) {

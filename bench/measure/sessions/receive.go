@@ -3,7 +3,6 @@ package sessions
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
@@ -29,11 +28,6 @@ func (r *Receive) Name() string { return "receive" }
 func (r *Receive) About() string {
 	return "Throughput of incoming messages, measured until acknowledgement. session-manager acknowledges a message after storing it; " +
 		"plain whatsmeow does so after decrypting it."
-}
-
-// Params implements [measure.Scenario].
-func (r *Receive) Params() map[string]string {
-	return map[string]string{"stores": strings.Join(r.Stores, ","), "accounts": fmt.Sprint(r.Accounts), "each": fmt.Sprint(r.Each)}
 }
 
 // Run implements [measure.Scenario].
@@ -65,16 +59,9 @@ func (r *Receive) measureStore(ctx context.Context, env measure.Env, store strin
 		return err
 	}
 	defer func() { err = tb.CloseAfter(err) }()
-	a, err := tb.NewAccounts(ctx, r.Accounts)
+	a, err := tb.NewConversations(ctx, r.Accounts)
 	if err != nil {
 		return err
-	}
-	rival := func(i int) string { return testbed.RivalNumber(i + 1) }
-	for _, number := range []func(int) string{testbed.ProductOf, rival} { // warm up: the first message consumes a prekey
-		var discarded testbed.Samples
-		if err := a.Receive(ctx, r.Accounts, 1, number, a.FirstNode().PID(), &discarded); err != nil {
-			return err
-		}
 	}
 	var both [2]testbed.Samples
 	var delivered testbed.Samples // the product, with a webhook for all events
@@ -82,9 +69,9 @@ func (r *Receive) measureStore(ctx context.Context, env measure.Env, store strin
 		env.Step(nth*steps+1+round, len(r.Stores)*steps, fmt.Sprintf("receiving on %s, round %d", database, round+1))
 		err := testbed.Alternate(round,
 			func() error {
-				return a.Receive(ctx, r.Accounts, r.Each, testbed.ProductOf, a.FirstNode().PID(), &both[0])
+				return a.Receive(ctx, a.ProductSide(), r.Accounts, r.Each, &both[0])
 			},
-			func() error { return a.Receive(ctx, r.Accounts, r.Each, rival, a.Testbed.Rival.PID(), &both[1]) })
+			func() error { return a.Receive(ctx, a.RivalSide(), r.Accounts, r.Each, &both[1]) })
 		if err != nil {
 			return err
 		}
@@ -111,10 +98,10 @@ func (r *Receive) measureStore(ctx context.Context, env measure.Env, store strin
 		var discarded testbed.Samples
 		counts, err := tb.CountStatements(ctx, "received message", float64(r.Accounts*testbed.CountedTexts), into,
 			func() error {
-				return a.Receive(ctx, r.Accounts, testbed.CountedTexts, testbed.ProductOf, a.FirstNode().PID(), &discarded)
+				return a.Receive(ctx, a.ProductSide(), r.Accounts, testbed.CountedTexts, &discarded)
 			},
 			func() error {
-				return a.Receive(ctx, r.Accounts, testbed.CountedTexts, rival, a.Testbed.Rival.PID(), &discarded)
+				return a.Receive(ctx, a.RivalSide(), r.Accounts, testbed.CountedTexts, &discarded)
 			})
 		if err != nil {
 			return err

@@ -3,7 +3,6 @@ package sessions
 import (
 	"context"
 	"fmt"
-	"strings"
 
 	"session-manager/bench/measure"
 	"session-manager/bench/measure/report"
@@ -37,12 +36,6 @@ func (s *Send) Name() string { return "send" }
 func (s *Send) About() string {
 	return "Text message throughput of POST /send, with idempotency keys and fencing, compared with plain whatsmeow, which has neither. " +
 		"Also measures database queries per message and the latency added by forwarding."
-}
-
-// Params implements [measure.Scenario].
-func (s *Send) Params() map[string]string {
-	return map[string]string{"stores": strings.Join(s.Stores, ","), "clientes": fmt.Sprint(s.Clientes), "each": fmt.Sprint(s.Each),
-		"alone": fmt.Sprint(s.Alone), "at-hand": fmt.Sprint(s.AtHand), "hops": fmt.Sprint(s.Hops)}
 }
 
 // Run implements [measure.Scenario].
@@ -82,7 +75,7 @@ func (s *Send) measureStore(ctx context.Context, env measure.Env, store string, 
 		return err
 	}
 	defer func() { err = tb.CloseAfter(err) }()
-	a, err := tb.NewAccounts(ctx, s.Clientes)
+	a, err := tb.NewConversations(ctx, s.Clientes)
 	if err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@ package sessions
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"session-manager/bench/measure"
@@ -36,12 +35,6 @@ func (s *Start) Name() string { return "start" }
 // About implements [measure.Scenario].
 func (s *Start) About() string {
 	return "Time and CPU to start accounts after a node restart, on demand and at first pairing, compared with plain whatsmeow."
-}
-
-// Params implements [measure.Scenario].
-func (s *Start) Params() map[string]string {
-	return map[string]string{"stores": strings.Join(s.Stores, ","), "sessions": fmt.Sprint(s.Sessions), "lazy": fmt.Sprint(s.Lazy),
-		"pairings": fmt.Sprint(s.Pairings)}
 }
 
 // Run implements [measure.Scenario].

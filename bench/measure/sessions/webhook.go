@@ -42,12 +42,6 @@ func (o *Webhook) About() string {
 	return "Phone-to-webhook latency at a constant rate, with and without a hanging endpoint, and the throughput of draining a backlog."
 }
 
-// Params implements [measure.Scenario].
-func (o *Webhook) Params() map[string]string {
-	return map[string]string{"store": o.Store, "clientes": fmt.Sprint(o.Clientes), "rate": fmt.Sprint(o.Rate), "for": o.For.String(),
-		"backlog": fmt.Sprint(o.Backlog)}
-}
-
 // Run implements [measure.Scenario].
 func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	s := *o
@@ -97,7 +91,7 @@ func (o *Webhook) Run(ctx context.Context, env measure.Env, into *report.Scenari
 		testbed.Ratios(p99WithHang, p99)...)
 	into.Notes = append(into.Notes, "The hanging endpoint subscribes to all accounts, so every measured endpoint shares "+
 		"both its node and its account with the hanging one.")
-	if err := e.Record(into); err != nil {
+	if err := testbed.RecordDeliveries(into, e.Hooks...); err != nil {
 		return err
 	}
 	if err := e.Remove(ctx); err != nil {

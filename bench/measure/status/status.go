@@ -13,8 +13,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"strconv"
-	"strings"
 	"time"
 
 	"session-manager/bench/measure"
@@ -39,14 +37,6 @@ func (s *Status) Name() string { return "status" }
 func (s *Status) About() string {
 	return "Throughput, CPU and latency of `GET /status` for a connected account, on the node that owns the account and forwarded " +
 		"through another node, compared with other HTTP servers and proxies."
-}
-
-// Params implements [measure.Scenario].
-func (s *Status) Params() map[string]string {
-	return map[string]string{
-		"connections": strconv.Itoa(s.Connections), "for": s.For.String(), "clientes": strconv.Itoa(s.Clientes),
-		"store": s.Store, "rivals": strings.Join(s.Rivals, "+"),
-	}
 }
 
 // Validate checks the ranges of the flags.

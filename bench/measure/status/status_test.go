@@ -48,7 +48,7 @@ func testStatus(t *testing.T, bin string, quick bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	defer cancel()
 	s := &Status{Connections: 4, For: 300 * time.Millisecond, Clientes: 2, Store: "sqlite", Rivals: []string{"none"}}
-	into := &report.Scenario{Name: s.Name(), About: s.About(), Params: s.Params()}
+	into := &report.Scenario{Name: s.Name(), About: s.About(), Params: measure.Params(s)}
 	last := -1
 	env := measure.Env{BinDir: bin, Dir: t.TempDir(), Quick: quick, Rounds: 2, Seed: 7, Log: slog.New(slog.DiscardHandler),
 		Step: func(done, total int, what string) {

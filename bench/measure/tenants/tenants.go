@@ -44,11 +44,6 @@ func (o *Tenants) About() string {
 	return "Latency and errors of one tenant while another has hanging webhooks, slow files, large webhooks and very long texts."
 }
 
-// Params implements [measure.Scenario].
-func (o *Tenants) Params() map[string]string {
-	return map[string]string{"store": o.Store, "clientes": fmt.Sprint(o.Clientes), "rate": fmt.Sprint(o.Rate), "for": o.For.String()}
-}
-
 // Run implements [measure.Scenario].
 func (o *Tenants) Run(ctx context.Context, env measure.Env, into *report.Scenario) (err error) {
 	s := *o
@@ -119,7 +114,7 @@ func (o *Tenants) compare(ctx context.Context, n *neighbor, hostile *tenant, int
 	recordLevels(levels, into)
 	peak, err := testbed.PeakMemory(tb.FirstNode().PID())
 	into.Record("peak memory of the node", "MB", peak)
-	return errors.Join(err, n.endpoints.Record(into), tb.CheckReferee(ctx))
+	return errors.Join(err, testbed.RecordDeliveries(into, n.endpoints.Hooks...), tb.CheckReferee(ctx))
 }
 
 // recordResults records the neighbor's figures. Both slices have one element per round.

@@ -20,20 +20,36 @@ type Accounts struct {
 	*Testbed
 	Count        int
 	Friends      []string
-	Batch        int  // counter that keeps idempotency keys unique
-	PhonesOnline bool // let phones decrypt while texts are timed
-	// Words, if not nil, returns what is appended to the n-th text that the i-th account sends or receives.
-	Words func(i, n int) string
+	Strangers    []string // the phones that the standard workload has added since
+	Batch        int      // counter that keeps idempotency keys unique
+	PhonesOnline bool     // let phones decrypt while texts are timed
+
+	chats map[string]*chatList // by the account's number; nil outside the standard workload
 	// afterAcks, if not nil, is an additional condition to wait for after the acknowledgements. It gets the time at
 	// which the messages were released.
 	afterAcks func(since time.Time) error
 }
 
-const friends = 16 // number of recipient phones; a single one would be the bottleneck
+const friends = 20 // the phones that the accounts chat with
 
-// NewAccounts seeds and connects count accounts on each side, or only on the product's if there is no rival. It warms each up with two
-// texts, so that the extra cost of a first text isn't measured.
+// NewAccounts seeds and connects count accounts on each side, each of which sends to a single phone. It warms them up with two texts, so
+// that the extra cost of a first text isn't measured.
 func (tb *Testbed) NewAccounts(ctx context.Context, count int) (*Accounts, error) {
+	a, err := tb.connectAccounts(ctx, count)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, side := range tb.Sides() {
+		if err := a.sendTexts(ctx, side, count, 2, new(Samples)); err != nil {
+			return nil, err
+		}
+	}
+	return a, nil
+}
+
+// connectAccounts adds the friends, and seeds and connects count accounts on each side.
+func (tb *Testbed) connectAccounts(ctx context.Context, count int) (*Accounts, error) {
 	numbers, err := tb.AddFriends(ctx)
 	if err != nil {
 		return nil, err
@@ -49,25 +65,34 @@ func (tb *Testbed) NewAccounts(ctx context.Context, count int) (*Accounts, error
 			return nil, err
 		}
 	}
-	if err := tb.AwaitReady(ctx, count); err != nil {
-		return nil, err
-	}
-	a := &Accounts{Testbed: tb, Count: count, Friends: numbers}
-	var discarded Samples
-	if err := a.SendTexts(ctx, count, 2, &discarded); err != nil {
-		return nil, err
-	}
-	if tb.Rival == nil {
-		return a, nil
-	}
-	return a, a.SendRivalTexts(ctx, count, 2, &discarded)
+	return &Accounts{Testbed: tb, Count: count, Friends: numbers}, tb.AwaitReady(ctx, count)
 }
 
-// SendTexts has accounts send texts concurrently, and adds a round to into.
+// SendTexts has the product's first accounts send texts concurrently, and adds a round to into.
 func (a *Accounts) SendTexts(ctx context.Context, accounts, each int, into *Samples) error {
+	return a.sendTexts(ctx, a.ProductSide(), accounts, each, into)
+}
+
+// SendRivalTexts is like SendTexts, for the rival's accounts.
+func (a *Accounts) SendRivalTexts(ctx context.Context, accounts, each int, into *Samples) error {
+	return a.sendTexts(ctx, a.RivalSide(), accounts, each, into)
+}
+
+func (a *Accounts) sendTexts(ctx context.Context, side Side, accounts, each int, into *Samples) error {
+	chats, err := a.plan(ctx, side, accounts, each, a.recipientOf)
+	if err != nil {
+		return err
+	}
+	return side.send(ctx, a, chats, into)
+}
+
+// recipientOf returns a friend that the i-th account has sent to.
+func (a *Accounts) recipientOf(i int) string { return a.Friends[i%len(a.Friends)] }
+
+func sendProduct(ctx context.Context, a *Accounts, chats [][]Chat, into *Samples) error {
 	a.Batch++
-	return a.SendConcurrently(ctx, accounts, each, into, func(ctx context.Context, i, n int) (time.Duration, error) {
-		return a.SendText(ctx, a.FirstClient(), i, n)
+	return a.SendConcurrently(ctx, len(chats), len(chats[0]), into, func(ctx context.Context, i, n int) (time.Duration, error) {
+		return a.sendTo(ctx, a.FirstClient(), chats[i][n].To(), i, n)
 	})
 }
 
@@ -117,29 +142,29 @@ func (a *Accounts) MeasureCPU(ctx context.Context, pid int, work func() error) (
 	return ownMS, storeMS, errors.Join(err, a.Emulator.ClearFaults(ctx), a.AwaitQuiet(ctx))
 }
 
-// SendText has the i-th account send the n-th text of the current batch through a node.
+// SendText has the i-th account send the n-th text of the current batch to a friend, through a node.
 func (a *Accounts) SendText(ctx context.Context, client *Client, i, n int) (time.Duration, error) {
+	return a.sendTo(ctx, client, a.recipientOf(i), i, n)
+}
+
+func (a *Accounts) sendTo(ctx context.Context, client *Client, to string, i, n int) (time.Duration, error) {
 	if err := ctx.Err(); err != nil {
 		return 0, err
 	}
 	key := fmt.Sprintf("%d-%d-%d", a.Batch, i, n)
-	return client.Send(ownership.Cliente(i+1), a.Friends[i%len(a.Friends)], a.withWords("text "+key, i, n), key)
+	return client.Send(ownership.Cliente(i+1), to, withWords("text "+key, i, n), key)
 }
 
-func (a *Accounts) withWords(text string, i, n int) string {
-	if a.Words == nil {
-		return text
-	}
-	return text + a.Words(i, n)
-}
-
-// SendRivalTexts is like SendTexts, for the rival's accounts.
-func (a *Accounts) SendRivalTexts(ctx context.Context, accounts, each int, into *Samples) error {
+func sendRival(ctx context.Context, a *Accounts, chats [][]Chat, into *Samples) error {
 	a.Batch++
-	t := baseline.Texts{To: a.Friends, Each: each, Text: fmt.Sprintf("text %d", a.Batch)}
-	for i := range accounts {
+	t := baseline.Texts{Texts: make([][]baseline.Text, len(chats))}
+	for i := range chats {
 		t.From = append(t.From, RivalNumber(i+1))
+		for n, chat := range chats[i] {
+			t.Texts[i] = append(t.Texts[i], baseline.Text{To: chat.To(), Text: withWords(fmt.Sprintf("text %d-%d-%d", a.Batch, i, n), i, n)})
+		}
 	}
+
 	var sent baseline.Sent
 	cpu, store, err := a.MeasureCPU(ctx, a.Testbed.Rival.PID(), func() (err error) {
 		sent, err = a.Testbed.Rival.Send(ctx, t)

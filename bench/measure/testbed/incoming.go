@@ -12,22 +12,31 @@ import (
 	"session-manager/bench/testkit"
 )
 
-// Receive queues messages for n accounts while the emulator holds them back, and then releases them. It adds a round to
+// Receive queues messages for a side's first n accounts while the emulator holds them back, and then releases them. It adds a round to
 // into with the rate of acknowledgements, by the emulator's clock.
-func (a *Accounts) Receive(ctx context.Context, n, each int, number func(i int) string, pid int, into *Samples) error {
+func (a *Accounts) Receive(ctx context.Context, side Side, n, each int, into *Samples) error {
+	chats, err := a.plan(ctx, side, n, each, a.writerTo)
+	if err != nil {
+		return err
+	}
+	return a.receive(ctx, side, chats, into)
+}
+
+func (a *Accounts) receive(ctx context.Context, side Side, chats [][]Chat, into *Samples) error {
+	total := len(chats) * len(chats[0])
 	if err := a.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Deaf, Number: "*"}); err != nil {
 		return err
 	}
-	before, err := a.write(ctx, n, each, number)
+	before, err := a.write(ctx, side, chats)
 	if err != nil {
 		return err
 	}
 	var since, last time.Time
-	cpu, store, err := CPUDuring([]int{pid}, a.PostgresPIDs(), func() error {
+	cpu, store, err := CPUDuring([]int{side.PID()}, a.PostgresPIDs(), func() error {
 		if err := a.Emulator.ClearFaults(ctx); err != nil {
 			return err
 		}
-		if since, last, err = a.awaitAcks(ctx, before, n*each); err != nil || a.afterAcks == nil {
+		if since, last, err = a.awaitAcks(ctx, before, total); err != nil || a.afterAcks == nil {
 			return err
 		}
 		return a.afterAcks(since)
@@ -35,21 +44,21 @@ func (a *Accounts) Receive(ctx context.Context, n, each int, number func(i int) 
 	if err != nil {
 		return err
 	}
-	into.Add(make([]float64, n*each), last.Sub(since).Seconds(), cpu, store)
+	into.Add(make([]float64, total), last.Sub(since).Seconds(), cpu, store)
 	return a.AwaitQuiet(ctx)
 }
 
 // writerTo returns the phone that writes to the i-th account. It isn't the recipient of SendText, so that messages don't cross.
 func (a *Accounts) writerTo(i int) string { return a.Friends[(i+1)%len(a.Friends)] }
 
-// write has the friends write to the accounts, and returns the number of the emulator's last event.
-func (a *Accounts) write(ctx context.Context, n, each int, number func(i int) string) (last int64, err error) {
+// write has the phones write in the accounts' chats, and returns the number of the emulator's last event.
+func (a *Accounts) write(ctx context.Context, side Side, chats [][]Chat) (last int64, err error) {
 	g, gctx := errgroup.WithContext(ctx)
 	g.SetLimit(8)
-	for i := range n {
+	for i := range chats {
 		g.Go(func() error {
-			for m := range each {
-				if _, err := a.Emulator.SendMessage(gctx, a.writerTo(i), number(i), a.withWords(fmt.Sprintf("letter %d", m), i, m)); err != nil {
+			for n, chat := range chats[i] {
+				if _, err := a.writeIn(gctx, chat, side.Number(i), withWords("letter", i, n)); err != nil {
 					return err
 				}
 			}

@@ -17,39 +17,14 @@ import (
 // EventTimeout is how long the last events may take to arrive.
 const EventTimeout = 60 * time.Second
 
-// NewReceivers seeds and connects n accounts of the product only. It warms each up with an incoming message, because
-// the first consumes a prekey.
+// NewReceivers seeds and connects n accounts, each of which receives from a single phone. It warms them up with a message, because the
+// first consumes a prekey.
 func (tb *Testbed) NewReceivers(ctx context.Context, n int) (*Accounts, error) {
-	numbers, err := tb.AddFriends(ctx)
+	a, err := tb.connectAccounts(ctx, n)
 	if err != nil {
 		return nil, err
 	}
-	if err := tb.SeedAccounts(ctx, 1, n); err != nil {
-		return nil, err
-	}
-	if err := tb.AwaitReady(ctx, n); err != nil {
-		return nil, err
-	}
-	a := &Accounts{Testbed: tb, Count: n, Friends: numbers}
-	var discarded Samples
-	return a, a.Receive(ctx, n, 1, ProductOf, tb.FirstNode().PID(), &discarded)
-}
-
-// NewConversations is like NewReceivers, but each account also replies to its phone. Until then, a phone repeats the key exchange in
-// every message.
-func (tb *Testbed) NewConversations(ctx context.Context, n int) (*Accounts, error) {
-	a, err := tb.NewReceivers(ctx, n)
-	if err != nil {
-		return nil, err
-	}
-	var discarded Samples
-	err = a.SendConcurrently(ctx, n, 1, &discarded, func(_ context.Context, i, _ int) (time.Duration, error) {
-		return a.FirstClient().Send(ownership.Cliente(i+1), a.writerTo(i), "reply", "reply")
-	})
-	if err != nil {
-		return nil, err
-	}
-	return a, a.Receive(ctx, n, 1, ProductOf, tb.FirstNode().PID(), &discarded) // the first message after a reply derives new keys
+	return a, a.Receive(ctx, tb.ProductSide(), n, 1, new(Samples))
 }
 
 // ProductOf returns the phone number of the product's i-th account, counting from 0.
@@ -85,7 +60,7 @@ func (a *Accounts) ReceiveAtWebhook(ctx context.Context, n, each int, into *Samp
 			return err
 		}
 		defer func() { a.afterAcks = nil }()
-		return a.Receive(ctx, n, each, ProductOf, a.FirstNode().PID(), into)
+		return a.Receive(ctx, a.ProductSide(), n, each, into)
 	})
 	return perSecond, err
 }
@@ -138,19 +113,25 @@ func (e *Endpoints) Remove(ctx context.Context) error {
 	return nil
 }
 
-// MeasureLatency has the friends write to the accounts in turn at a steady rate, and returns each message's latency to
+// MeasureLatency has the phones write to the accounts in turn at a steady rate, and returns each message's latency to
 // its endpoint in ms.
 func (e *Endpoints) MeasureLatency(ctx context.Context, perSecond int, d time.Duration) (waits []float64, err error) {
+	total := int(d.Seconds() * float64(perSecond))
+	chats, err := e.plan(ctx, e.ProductSide(), len(e.Hooks), total/len(e.Hooks)+1, e.writerTo)
+	if err != nil {
+		return nil, err
+	}
+
 	ids := make([][]string, len(e.Hooks)) // message IDs by account
 	var mu sync.Mutex                     // guards ids and err
 	var wg sync.WaitGroup
 	tick := time.NewTicker(time.Second / time.Duration(perSecond))
 	defer tick.Stop()
-	for n := range int(d.Seconds() * float64(perSecond)) {
+	for n := range total {
 		<-tick.C
 		i := n % len(e.Hooks)
 		wg.Go(func() {
-			id, err1 := e.Emulator.SendMessage(ctx, e.writerTo(i), ProductOf(i), receiver.Stamp("letter"))
+			id, err1 := e.writeIn(ctx, chats[i][n/len(e.Hooks)], ProductOf(i), receiver.Stamp("letter"))
 			mu.Lock()
 			defer mu.Unlock()
 			if err1 != nil {
@@ -177,10 +158,10 @@ func (e *Endpoints) MeasureLatency(ctx context.Context, perSecond int, d time.Du
 	return waits, nil
 }
 
-// Record adds the counts of events and of faulty deliveries. It returns an error if no event arrived.
-func (e *Endpoints) Record(into *report.Scenario) error {
+// RecordDeliveries adds the counts of events and of faulty deliveries at the receivers. It returns an error if no event arrived.
+func RecordDeliveries(into *report.Scenario, hooks ...*receiver.Receiver) error {
 	received, faulty := 0, 0
-	for _, hook := range e.Hooks {
+	for _, hook := range hooks {
 		f := hook.Findings()
 		received += hook.Count()
 		faulty += len(f.OutOfOrder) + len(f.Duplicated) + len(f.Forged)

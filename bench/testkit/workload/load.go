@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -181,7 +182,7 @@ func (l *Load) Send(ctx context.Context, m Message) Message {
 	}
 	defer publish()
 
-	request := cluster.Message{To: cmp.Or(m.To, m.Phone), Text: m.Text, Key: m.Text}
+	request := cluster.Message{To: cmp.Or(m.To, m.Phone), Text: m.Text, Key: strings.ReplaceAll(m.Text, " ", "_")}
 	for {
 		sent, err := l.config.Client().Send(ctx, m.Account, request)
 		if err == nil {

@@ -13,7 +13,7 @@ type Message struct {
 	Phone   string // number of the phone that receives or writes the message
 	// To is the address of an outgoing message if it differs from Phone: a group, or another spelling of the number.
 	To string
-	// Text must be unique among outgoing messages. It is their idempotency key, and identifies them on the phone even if a
+	// Text must be unique among outgoing messages. It yields their idempotency key, and identifies them on the phone even if a
 	// duplicate was sent under another ID.
 	Text string
 

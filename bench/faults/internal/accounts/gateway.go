@@ -54,8 +54,13 @@ func (g *gateway) run(ctx context.Context, do func(p *baseline.Process) error) e
 // chat has the account send texts and receive one.
 func (g *gateway) chat(ctx context.Context, p *baseline.Process) error {
 	g.texts++
-	_, err := p.Send(ctx, baseline.Texts{From: []string{g.number()}, To: []string{harness.FriendOf(g.cliente)}, Each: 2,
-		Text: fmt.Sprintf("%s at the other gateway %d", g.cliente, g.texts)})
+	var texts []baseline.Text
+	for n := range 2 {
+		text := fmt.Sprintf("%s at the other gateway %d %d", g.cliente, g.texts, n)
+		texts = append(texts, baseline.Text{To: harness.FriendOf(g.cliente), Text: text})
+	}
+
+	_, err := p.Send(ctx, baseline.Texts{From: []string{g.number()}, Texts: [][]baseline.Text{texts}})
 	return errors.Join(err, g.receive(ctx))
 }
 

@@ -1,4 +1,4 @@
-package sessions
+package testbed
 
 import (
 	"bytes"
@@ -11,11 +11,11 @@ import (
 	"session-manager/node/ownership"
 )
 
-// sendMedia has the i-th account send a file as a type, such as "image", through the first node. key must be unique.
-func (s *senders) sendMedia(ctx context.Context, i int, key, fileType string, content []byte) error {
+// SendMedia has the i-th account send a file as a type, such as "image", through the first node. key must be unique.
+func (a *Accounts) SendMedia(ctx context.Context, client *upload.Client, i int, key, fileType string, content []byte) error {
 	var encoded bytes.Buffer
 	form := multipart.NewWriter(&encoded)
-	if err := errors.Join(form.WriteField("to", s.Friends[i%len(s.Friends)]), form.WriteField("type", fileType)); err != nil {
+	if err := errors.Join(form.WriteField("to", a.recipientOf(i)), form.WriteField("type", fileType)); err != nil {
 		return err
 	}
 	part, err := form.CreateFormFile("file", key)
@@ -31,20 +31,20 @@ func (s *senders) sendMedia(ctx context.Context, i int, key, fileType string, co
 	body := upload.Text(encoded.Bytes())
 	body.Type = form.FormDataContentType()
 	request := upload.Request{Cliente: ownership.Cliente(i + 1), Key: key, Body: body}
-	if _, err := s.client.Send(ctx, request, s.FirstNode().URL()); err != nil {
+	if _, err := client.Send(ctx, request, a.FirstNode().URL()); err != nil {
 		return fmt.Errorf("%s: %w", key, err)
 	}
 	return nil
 }
 
-// checkShown returns an error unless the phones show exactly want files of a type, and have no problem with any of them.
-func (s *senders) checkShown(ctx context.Context, fileType string, want int) error {
-	if err := s.AwaitQuiet(ctx); err != nil {
+// CheckShown returns an error unless the phones show exactly want files of a type, and have no problem with any of them.
+func (a *Accounts) CheckShown(ctx context.Context, fileType string, want int) error {
+	if err := a.AwaitQuiet(ctx); err != nil {
 		return err
 	}
 	shown := 0
-	for _, number := range s.Friends {
-		inbox, err := s.Emulator.Inbox(ctx, number)
+	for _, number := range a.Friends {
+		inbox, err := a.Emulator.Inbox(ctx, number)
 		if err != nil {
 			return err
 		}
