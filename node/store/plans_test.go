@@ -21,6 +21,9 @@ var frequentStatements = map[string]struct{ statement, args string }{
 		"501, 'evt', '{}', 'n1', 'message.sent', 'out_1', 1, 'c', 'ID', 1, true, false"},
 	"add_acks": {storetest.SQL("eventlog.addAcksSQL"),
 		"'{7,8}', '{1,1}', '{1,1}', '{501,501}', '{a,b}', '{ID,ID}', '{2,3}', '{1,1}', '{x,y}', 'n1'"},
+	"acknowledge":  {storetest.SQL("eventlog.acknowledgeSQL"), "'{7}', '{1}', '{1}', '{1}', '{1}', '{true}'"},
+	"handled":      {storetest.SQL("device.clearPlaintextsSQL"), "'{7}', '{1}', '{1}', '{7}', '{h}'"},
+	"prefetch":     {storetest.SQL("device.prefetchSQL"), "'7', '{a:1}', '{a}'"},
 	"events":       {storetest.SQL("eventlog.eventsSQL"), "7, 490, 100"},
 	"tail":         {storetest.SQL("eventlog.tailSQL"), "499000, 7, 3, 100"},
 	"last_number":  {storetest.SQL("eventlog.lastSequenceSQL"), "7"},
@@ -130,7 +133,7 @@ func TestNewDatabasesReadNoWholeLog(t *testing.T) {
 }
 
 // TestFrequentStatementsUseIndexes checks that no statement that runs for each event or delivery scans a whole log,
-// however long the logs are.
+// however long the logs are, and that those of messages aren't planned for every call.
 func TestFrequentStatementsUseIndexes(t *testing.T) {
 	t.Parallel()
 	url := storetest.NewPostgres(t)
@@ -179,6 +182,7 @@ func TestFrequentStatementsUseIndexes(t *testing.T) {
 			deadline, finished_at)
 		SELECT c, 'out_' || n, n, '', CASE WHEN n % 2 = 0 THEN 'queued' ELSE 'sent' END, n, n, '', '', '', n, n, 1000 + n, 1000 + n, n % 2
 		FROM generate_series(1, 200) c, generate_series(1, 100) n`)
+	exec(`INSERT INTO fences (cliente, generation, revision, node, incarnation) SELECT c, 1, 1, 'n1', 'i' FROM generate_series(201, 3000) c`)
 	exec("ANALYZE")
 	all := regexp.MustCompile("Seq Scan on (events|dead_letters|sends|whatsmeow_contacts|whatsmeow_retry_buffer|whatsmeow_lid_map|" +
 		"known_numbers|files|opt_outs|new_chats|outbox_items)")
@@ -191,4 +195,26 @@ func TestFrequentStatementsUseIndexes(t *testing.T) {
 			}
 		}
 	}
+
+	for _, name := range []string{"received", "send", "add_acks", "acknowledge", "handled", "put_cursors", "by phone", "prefetch"} {
+		if c := frequentStatements[name]; !reusesPlan(t, conn, c.statement, c.args) {
+			t.Errorf("%s is planned again for every call", name)
+		}
+	}
+}
+
+// reusesPlan reports whether Postgres settles on one plan for a statement. It decides that after five calls.
+func reusesPlan(t *testing.T, conn *pgx.Conn, statement, args string) bool {
+	t.Helper()
+	storetest.PlanOf(t, conn, "auto", statement, args)
+	if _, err := conn.Exec(t.Context(), strings.Repeat("EXPLAIN EXECUTE p("+args+");", 5)); err != nil {
+		t.Fatal(err)
+	}
+
+	var reused bool
+	const query = "SELECT generic_plans > 0 FROM pg_prepared_statements WHERE name = 'p'"
+	if err := conn.QueryRow(t.Context(), query, pgx.QueryExecModeSimpleProtocol).Scan(&reused); err != nil {
+		t.Fatal(err)
+	}
+	return reused
 }

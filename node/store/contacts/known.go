@@ -27,7 +27,7 @@ const isKnown = `(EXISTS (SELECT 1 FROM known_numbers k WHERE k.cliente = $1::bi
 
 const (
 	// pairsByPhoneSQL reads the pairs that account $1 with device $2 knows for the phone numbers $3.
-	pairsByPhoneSQL = "SELECT m.lid, m.pn FROM whatsmeow_lid_map m WHERE m.pn = ANY ($3::text[]) AND " + isKnown
+	pairsByPhoneSQL = "SELECT m.lid, m.pn FROM whatsmeow_lid_map m WHERE m.pn = ANY (ARRAY(SELECT unnest($3::text[]))) AND " + isKnown
 	// pairsByLIDSQL reads the pairs that account $1 with device $2 knows for the LIDs $3.
 	pairsByLIDSQL = "SELECT m.lid, m.pn FROM whatsmeow_lid_map m WHERE m.lid = ANY ($3::text[]) AND " + isKnown
 	// knownPairsSQL reads the pairs that account $1 with device $2 knows for the phone numbers $3 and the LIDs $4.

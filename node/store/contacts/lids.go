@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 
+	"go.mau.fi/util/exmaps"
 	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types"
 
@@ -85,10 +86,29 @@ func (s *LIDStore) GetPNForLID(ctx context.Context, lid types.JID) (types.JID, e
 // maxPairRetries is how often a write of pairs is retried when another account stores the same pairs.
 const maxPairRetries = 10
 
-// PutLIDMapping stores one pair.
+// isDisclosedSQL reports whether LID $2 and phone number $3 are a current pair that was disclosed to account $1.
+const isDisclosedSQL = `SELECT EXISTS (SELECT 1 FROM known_numbers k JOIN whatsmeow_lid_map m ON m.lid = k.lid AND m.pn = k.pn
+	WHERE k.cliente = $1::bigint AND k.lid = $2::text AND k.pn = $3::text)`
+
+// PutLIDMapping stores one pair. whatsmeow calls it for every message, so a pair that the account has stored before costs at most a read.
 func (s *LIDStore) PutLIDMapping(ctx context.Context, lid, pn types.JID) error {
 	if lid.Server != types.HiddenUserServer || pn.Server != types.DefaultUserServer {
 		return fmt.Errorf("%s and %s are not a LID and a phone number", lid, pn)
+	}
+	if s.lids.Contains(pn.User, lid.User) {
+		return s.guard.Check()
+	}
+
+	isDisclosed, err := fence.Read(ctx, s.guard, func(ctx context.Context) (found bool, err error) {
+		err = s.guard.DB.QueryRow(database.Typed(ctx), isDisclosedSQL, int64(s.guard.Hold.Cliente()), lid.User, pn.User).Scan(&found)
+		return found, err
+	})
+	switch {
+	case err != nil:
+		return database.IgnoreRejected(err)
+	case isDisclosed:
+		s.cache(lid.User, pn.User)
+		return s.guard.Check()
 	}
 	return s.PutManyLIDMappings(ctx, []wastore.LIDMapping{{LID: lid, PN: pn}})
 }
@@ -175,23 +195,32 @@ func (s *LIDStore) putPairs(ctx context.Context, mappings []wastore.LIDMapping) 
 		_, err := s.guard.DB.Exec(ctx, putPairsSQL, lids, pns, int64(s.guard.Hold.Cliente()))
 		return err
 	}
-	err := s.guard.TransactRaw(ctx, put)
+	err := s.guard.TransactShared(ctx, put)
 	// Another account may store the same pair at the same moment. The row has two unique keys, and ON CONFLICT covers
 	// only one of them. On the next try the pair is already there.
 	for range maxPairRetries {
 		if !database.IsCode(err, "23505") || s.guard.InTransaction(ctx) { // unique_violation; an outer transaction can't be retried here
 			break
 		}
-		err = s.guard.TransactRaw(ctx, put)
+		err = s.guard.TransactShared(ctx, put)
 	}
 	if err := s.guard.Fail(ctx, err); err != nil {
 		return err
 	}
-	s.ClearCaches() // the new pairs may have replaced cached ones
-	for _, m := range fresh {
-		s.cache(m.LID.User, m.PN.User)
-	}
+	s.replaceCached(lids, pns)
 	return nil
+}
+
+// replaceCached caches pairs that were just stored, and drops the cached ones that they have replaced.
+func (s *LIDStore) replaceCached(lids, pns []string) {
+	newLIDs := exmaps.NewSetWithItems(lids)
+	newPNs := exmaps.NewSetWithItems(pns)
+	s.lids.DeleteFunc(func(_, lid string) bool { return newLIDs.Has(lid) })
+	s.pns.DeleteFunc(func(_, pn string) bool { return newPNs.Has(pn) })
+
+	for i := range lids {
+		s.cache(lids[i], pns[i])
+	}
 }
 
 // WriteBatchSize is the number of rows per transaction. On SQLite, other accounts' sends wait for it, for some 10 ms.

@@ -1,13 +1,16 @@
 package database
 
-import "sync"
+import (
+	"maps"
+	"sync"
+)
 
 // Cache holds values that are known to be stored, which saves writing or reading them again. That is safe because only
-// the owner writes an account's data. A Cache must be cleared after a rollback. When full, it starts over empty.
+// the owner writes an account's data. A Cache must be cleared after a rollback. When it is full, a new entry replaces a random one.
 type Cache[K, V comparable] struct {
 	mu         sync.Mutex // guards the fields below; never held during a statement
 	values     map[K]V
-	generation int // incremented by Clear
+	generation int // incremented by every deletion
 }
 
 // cacheSize is the maximum number of entries in one cache of one account. A group has up to 1,024 members with several
@@ -35,20 +38,27 @@ func (c *Cache[K, V]) Put(key K, value V) {
 	c.set(key, value)
 }
 
-// PutIfCurrent caches the result of a query that started in the given generation. If the cache was cleared since, the result
-// may be outdated, and PutIfCurrent drops it.
+// PutIfCurrent caches the result of a query that started in the given generation. If the key has got a value since, or any was deleted,
+// the result may be outdated, and PutIfCurrent drops it.
 func (c *Cache[K, V]) PutIfCurrent(generation int, key K, value V) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.generation == generation {
+	if _, exists := c.values[key]; !exists && c.generation == generation {
 		c.set(key, value)
 	}
 }
 
 // set stores a value. The caller holds mu.
 func (c *Cache[K, V]) set(key K, value V) {
-	if c.values == nil || len(c.values) >= cacheSize {
+	if c.values == nil {
 		c.values = make(map[K]V)
+	}
+
+	if _, exists := c.values[key]; !exists && len(c.values) >= cacheSize {
+		for evicted := range c.values {
+			delete(c.values, evicted)
+			break
+		}
 	}
 	c.values[key] = value
 }
@@ -58,6 +68,24 @@ func (c *Cache[K, V]) Generation() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.generation
+}
+
+// Delete removes the values under some keys, and starts a new generation.
+func (c *Cache[K, V]) Delete(keys ...K) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, key := range keys {
+		delete(c.values, key)
+	}
+	c.generation++
+}
+
+// DeleteFunc is like Delete, for the entries that match.
+func (c *Cache[K, V]) DeleteFunc(match func(K, V) bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	maps.DeleteFunc(c.values, match)
+	c.generation++
 }
 
 // Clear empties the cache and starts a new generation.

@@ -14,10 +14,14 @@ import (
 //	MATERIALIZED, FOR SHARE                          | nothing: no other write comes between BEGIN IMMEDIATE and COMMIT
 //	(extract(epoch FROM clock_timestamp()) * 1000000)| CAST(unixepoch('subsec') * 1000000 AS INTEGER)
 //	json_agg, json_build_array, encode(x, 'hex')     | json_group_array, json_array, hex(x)
+//	ARRAY(SELECT unnest($2::text[]))                 | as $2::text[]
 //	= ANY ($2::text[])                               | IN (SELECT value FROM json_each($2))
 //	unnest($5::text[], $6::bytea[]) AS v (a, b)      | (SELECT $5 AS a, $6 AS b) AS v, once for each element
 //	WITH c AS (INSERT ...) that nothing reads        | a statement of its own, before the rest
 //	a lookup by keys (see below)                     | FROM t AS a WHERE cliente = $1 AND k IN (SELECT value FROM json_each($2))
+//
+// Postgres reuses a statement's plan only if that looks no costlier than a plan for the actual parameters. It assumes ten elements in a
+// list, so it plans a statement with a shorter list again for every call. ARRAY(SELECT unnest(...)) hides the length from the planner.
 //
 // With = ANY, Postgres reads all rows of an account if it estimates that there are few, as it does for a busy account among many quiet
 // ones. A lookup by keys takes one step in the primary key (cliente, k) for each key, whatever the statistics say:
@@ -34,6 +38,7 @@ import (
 type translator struct {
 	words                       *strings.Replacer
 	comment, cast, member, rows *regexp.Regexp
+	hiddenLength                *regexp.Regexp
 	comma, writes               *regexp.Regexp
 	lookup, lookupAll           *regexp.Regexp
 	cache                       sync.Map // translations by Postgres text; unbounded, because our statements are constants
@@ -52,13 +57,14 @@ func newTranslator() *translator {
 		words: strings.NewReplacer(" MATERIALIZED", "", "FOR SHARE OF fences", "", "FOR SHARE", "",
 			"(extract(epoch FROM clock_timestamp()) * 1000000)", "CAST(unixepoch('subsec') * 1000000 AS INTEGER)",
 			"json_agg(", "json_group_array(", "json_build_array(", "json_array(", "encode(body_hash, 'hex')", "hex(body_hash)"),
-		comment:   regexp.MustCompile(`(?m)^--.*\n`),
-		member:    regexp.MustCompile(`= ANY \(([$?]\d+)::\w+\[\]\)`),
-		rows:      regexp.MustCompile(`unnest\(([^()]*)\)\s+AS (\w+) \(([^()]*)\)`),
-		cast:      regexp.MustCompile(`::\w+(\[\])?`),
-		comma:     regexp.MustCompile(`,\s+`),
-		lookup:    regexp.MustCompile(byKeys + `>= key ORDER BY \w+ LIMIT 1\) AS (\w+) WHERE \w+ = key`),
-		lookupAll: regexp.MustCompile(byKeys + `= key ([^()]+)\)`),
+		comment:      regexp.MustCompile(`(?m)^--.*\n`),
+		hiddenLength: regexp.MustCompile(`ARRAY\(SELECT unnest\(([^()]*)\)\)`),
+		member:       regexp.MustCompile(`= ANY \(([$?]\d+)::\w+\[\]\)`),
+		rows:         regexp.MustCompile(`unnest\(([^()]*)\)\s+AS (\w+) \(([^()]*)\)`),
+		cast:         regexp.MustCompile(`::\w+(\[\])?`),
+		comma:        regexp.MustCompile(`,\s+`),
+		lookup:       regexp.MustCompile(byKeys + `>= key ORDER BY \w+ LIMIT 1\) AS (\w+) WHERE \w+ = key`),
+		lookupAll:    regexp.MustCompile(byKeys + `= key ([^()]+)\)`),
 		// The body of a CTE is indented, and its closing parenthesis starts a line.
 		writes: regexp.MustCompile(`(?s)(?:WITH |, )\w+ AS \(\n\t((?:INSERT|DELETE) .*?)\n\)`),
 	}
@@ -73,6 +79,7 @@ func (t *translator) translate(query string) statement {
 		return cached.(statement)
 	}
 	text := t.words.Replace(t.comment.ReplaceAllString(query, ""))
+	text = t.hiddenLength.ReplaceAllString(text, "$1")
 	text = t.lookup.ReplaceAllString(text, "$2 AS $4 WHERE $3 = ANY ($1)")
 	text = t.lookupAll.ReplaceAllString(text, "(SELECT * FROM $2 WHERE $3 = ANY ($1) $4)")
 	text = t.member.ReplaceAllString(text, "IN (SELECT value FROM json_each($1))")

@@ -3,6 +3,9 @@ package device
 import (
 	"cmp"
 	"context"
+	"database/sql"
+	_ "embed"
+	"errors"
 	"time"
 
 	wastore "go.mau.fi/whatsmeow/store"
@@ -12,32 +15,70 @@ import (
 	"session-manager/node/store/fence"
 )
 
+//go:embed statements/fenced/put_name.sql
+var putNameSQL string
+
+const (
+	pushNameSQL     = "SELECT COALESCE(push_name, '') FROM whatsmeow_contacts WHERE our_jid = $1 AND their_jid = $2"
+	businessNameSQL = "SELECT COALESCE(business_name, '') FROM whatsmeow_contacts WHERE our_jid = $1 AND their_jid = $2"
+)
+
 // contactStore implements whatsmeow's ContactStore and ChatSettingsStore.
 type contactStore struct {
 	*scope
-	pushNames database.Cache[types.JID, string] // by sender, whose name comes with each message
+	names database.Cache[nameKey, string]
 }
 
-func (s *contactStore) PutPushName(ctx context.Context, user types.JID, pushName string) (changed bool, before string, err error) {
-	if s.pushNames.Contains(user, pushName) {
-		return false, "", s.guard.Check()
-	}
-	err = s.guard.Transact(ctx, func(ctx context.Context) (err error) {
-		changed, before, err = s.inner.PutPushName(ctx, user, pushName)
-		return err
-	})
-	if err == nil {
-		s.pushNames.Put(user, pushName)
-	}
-	return changed, before, database.IgnoreRejected(err)
+// nameKey identifies one of the names that come with a contact's messages.
+type nameKey struct {
+	user       types.JID
+	isBusiness bool
+}
+
+func (s *contactStore) PutPushName(ctx context.Context, user types.JID, name string) (changed bool, before string, err error) {
+	return s.putName(ctx, nameKey{user, false}, name)
 }
 
 func (s *contactStore) PutBusinessName(ctx context.Context, user types.JID, name string) (changed bool, before string, err error) {
-	err = s.guard.Transact(ctx, func(ctx context.Context) (err error) {
-		changed, before, err = s.inner.PutBusinessName(ctx, user, name)
-		return err
+	return s.putName(ctx, nameKey{user, true}, name)
+}
+
+// putName stores a name. It comes with every message and hardly ever changes, so it is written only if it differs from the stored one.
+func (s *contactStore) putName(ctx context.Context, key nameKey, name string) (changed bool, before string, err error) {
+	if s.names.Contains(key, name) {
+		return false, "", s.guard.Check()
+	}
+
+	query := pushNameSQL
+	args := []any{s.inner.JID, key.user.String(), name, nil}
+	if key.isBusiness {
+		query = businessNameSQL
+		args = []any{s.inner.JID, key.user.String(), nil, name}
+	}
+
+	generation := s.names.Generation()
+	before, err = fence.Read(ctx, s.guard, func(ctx context.Context) (stored string, err error) {
+		err = s.guard.DB.QueryRow(ctx, query, s.inner.JID, key.user.String()).Scan(&stored)
+		if errors.Is(err, sql.ErrNoRows) {
+			return "", nil
+		}
+		return stored, err
 	})
-	return changed, before, database.IgnoreRejected(err)
+	switch {
+	case err != nil:
+		return false, "", database.IgnoreRejected(err)
+	case before == name:
+		s.names.PutIfCurrent(generation, key, name)
+		return false, "", s.guard.Check()
+	}
+
+	written, err := s.guard.ExecChecked(ctx, putNameSQL, args...)
+	if err != nil {
+		s.names.Delete(key) // either name may be stored
+		return false, "", database.IgnoreRejected(err)
+	}
+	s.names.Put(key, name)
+	return written > 0, before, nil
 }
 
 func (s *contactStore) PutContactName(ctx context.Context, user types.JID, firstName, fullName string) error {
@@ -76,22 +117,12 @@ func (s *contactStore) GetChatSettings(ctx context.Context, chat types.JID) (typ
 	})
 }
 
-// GetContact and GetAllContacts use a transaction to avoid a deadlock: whatsmeow's store locks its contacts and then
-// takes a connection, and a fenced write does the reverse.
-func (s *contactStore) GetContact(ctx context.Context, user types.JID) (contact types.ContactInfo, err error) {
-	err = s.guard.ReadOnly(ctx, func(ctx context.Context) (err error) {
-		contact, err = s.inner.GetContact(ctx, user)
-		return err
-	})
-	return contact, err
+func (s *contactStore) GetContact(ctx context.Context, user types.JID) (types.ContactInfo, error) {
+	return fence.Read(ctx, s.guard, func(ctx context.Context) (types.ContactInfo, error) { return s.uncached().GetContact(ctx, user) })
 }
 
-func (s *contactStore) GetAllContacts(ctx context.Context) (all map[types.JID]types.ContactInfo, err error) {
-	err = s.guard.ReadOnly(ctx, func(ctx context.Context) (err error) {
-		all, err = s.inner.GetAllContacts(ctx)
-		return err
-	})
-	return all, err
+func (s *contactStore) GetAllContacts(ctx context.Context) (map[types.JID]types.ContactInfo, error) {
+	return fence.Read(ctx, s.guard, s.uncached().GetAllContacts)
 }
 
 // putNames stores many push names in one statement. whatsmeow's own store takes two per person.
@@ -108,7 +139,7 @@ func (s *contactStore) putNames(ctx context.Context, people []types.JID, names m
 	})
 	if err == nil {
 		for _, person := range people {
-			s.pushNames.Put(person, names[person])
+			s.names.Put(nameKey{person, false}, names[person])
 		}
 	}
 	return err

@@ -5,7 +5,6 @@ import (
 	_ "embed"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	wastore "go.mau.fi/whatsmeow/store"
@@ -43,8 +42,15 @@ type decryption struct {
 	ratchets   map[string][]byte // by Signal address
 	senderKey  *senderKey        // nil if no sender key has advanced
 	plaintext  *bufferedEvent    // nil if there is none
-	overflowed bool              // there is more to store, which needs a transaction
+	extra      []fencedWrite     // for the first message from a device: its identity key, and the removal of the prekey
+	overflowed bool              // there is more to store, as after a change of identity, so it is repeated in a transaction
 	failed     bool              // a write of it has failed, and may still be running
+}
+
+// fencedWrite is one of the statements in statements/fenced, with its arguments.
+type fencedWrite struct {
+	statement string
+	args      []any
 }
 
 // senderKey is the sender key of a group's member.
@@ -84,8 +90,7 @@ func decryptionOf(ctx context.Context, guard *fence.Guard) *decryption {
 // isFromAccount reports whether the message is a direct one from another device of the receiving account.
 func (d *decryption) isFromAccount(receiver *wastore.Device) bool {
 	for address := range d.ratchets {
-		user, _, _ := strings.Cut(address, ":")
-		if user == receiver.GetJID().SignalAddressUser() || user == receiver.GetLID().SignalAddressUser() {
+		if user := signalUser(address); user == receiver.GetJID().SignalAddressUser() || user == receiver.GetLID().SignalAddressUser() {
 			return true
 		}
 	}
@@ -104,16 +109,17 @@ func (d *decryption) args(w seal.Write) []any {
 // put stores the decryption in a commit without an event.
 func (d *decryption) put(ctx context.Context, guard *fence.Guard) error {
 	return withSealing(ctx, guard, func(w seal.Write) error {
-		if !guard.DB.HasWritableCTEs() {
-			return guard.Fail(ctx, guard.RunInGroup(ctx, func(ctx context.Context) error { return d.putInJob(ctx, guard, w) }))
+		if !guard.DB.HasWritableCTEs() || len(d.extra) > 0 {
+			return guard.Fail(ctx, guard.TransactShared(ctx, func(ctx context.Context) error { return d.putEach(ctx, guard, w) }))
 		}
 		_, err := guard.ExecChecked(ctx, putDecryptedSQL, d.args(w)...)
 		return err
 	})
 }
 
-// putInJob is the equivalent of put_decrypted.sql for SQLite, which needs a statement for each table. It returns errors untranslated.
-func (d *decryption) putInJob(ctx context.Context, guard *fence.Guard, w seal.Write) error {
+// putEach is the equivalent of put_decrypted.sql with a statement for each table, and also runs the extra writes. ctx must belong to a
+// transaction. It returns errors untranslated.
+func (d *decryption) putEach(ctx context.Context, guard *fence.Guard, w seal.Write) error {
 	n, err := guard.ExecRaw(ctx, putBufferedSQL, append([]any{d.device}, d.plaintext.args(w)...)...)
 	if err == nil && n == 0 {
 		err = guard.CheckFence(ctx)
@@ -124,6 +130,11 @@ func (d *decryption) putInJob(ctx context.Context, guard *fence.Guard, w seal.Wr
 	}
 	if err == nil && d.senderKey != nil {
 		_, err = guard.ExecRaw(ctx, putSenderKeySQL, append([]any{d.device}, d.senderKey.args(w)...)...)
+	}
+	for _, write := range d.extra {
+		if err == nil {
+			_, err = guard.ExecRaw(ctx, write.statement, write.args...)
+		}
 	}
 	return err
 }
@@ -136,7 +147,7 @@ func (r *ratchets) putPending(ctx context.Context) error {
 	}
 	err := r.write(ctx, d, func(ctx context.Context, d *decryption) error { return d.put(ctx, r.guard) })
 	if errors.Is(err, account.ErrValueRejected) { // keeping it would block the account's ratchets for good
-		r.clearCache()
+		r.forget(d.ratchets)
 	} else if err != nil {
 		return err
 	}

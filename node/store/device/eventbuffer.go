@@ -54,7 +54,7 @@ func (b *eventBuffer) decryptAndCollect(ctx context.Context, fn func(context.Con
 	d := &decryption{device: b.inner.JID, ratchets: make(map[string][]byte)}
 	defer func() {
 		if !done || err != nil {
-			b.stores.sessions.ratchets.clearCache()
+			b.stores.sessions.ratchets.forget(d.ratchets)
 		}
 	}()
 	if err := fn(b.guard.WithCollector(ctx, d)); err != nil && !d.overflowed {
@@ -63,7 +63,7 @@ func (b *eventBuffer) decryptAndCollect(ctx context.Context, fn func(context.Con
 	if d.overflowed || d.plaintext == nil {
 		return false, nil
 	}
-	if !fence.HasFailureHandler(ctx) || d.isFromAccount(b.stores.device.Load()) {
+	if len(d.extra) > 0 || !fence.HasFailureHandler(ctx) || d.isFromAccount(b.stores.device.Load()) {
 		return true, d.put(ctx, b.guard)
 	}
 	b.stores.sessions.ratchets.pending.Store(d)

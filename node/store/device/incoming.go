@@ -94,7 +94,7 @@ func (ib *Inbox) put(ctx context.Context, w seal.Write, in account.Incoming, d *
 			return ib.guard.ExecRaw(ctx, putReceivedSQL, slices.Concat(args, d.args(w), secret.args(w), entry.Args())...)
 		}
 		if d != nil {
-			if err := d.putInJob(ctx, ib.guard, w); err != nil {
+			if err := d.putEach(ctx, ib.guard, w); err != nil {
 				return 0, err
 			}
 		}

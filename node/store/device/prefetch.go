@@ -82,8 +82,7 @@ func (s *sessionStore) prefetch(ctx context.Context, addresses []string) (map[st
 func (s *sessionStore) usersOf(addresses []string) map[types.JID]types.JID {
 	users := make(map[types.JID]types.JID)
 	for _, address := range addresses {
-		user, _, _ := strings.Cut(address, ":")
-		lid, isLID := strings.CutSuffix(user, "_1") // types.JID.SignalAddressUser
+		lid, isLID := strings.CutSuffix(signalUser(address), "_1") // types.JID.SignalAddressUser
 		if !isLID {
 			continue
 		}

@@ -207,6 +207,12 @@ func (s *preKeyStore) UploadedPreKeyCount(ctx context.Context) (int, error) {
 
 // RemovePreKey deletes a used prekey.
 func (s *preKeyStore) RemovePreKey(ctx context.Context, id uint32) error {
-	_, err := s.guard.ExecChecked(ctx, removePreKeySQL, s.inner.JID, int64(id))
+	args := []any{s.inner.JID, int64(id)}
+	if d := decryptionOf(ctx, s.guard); d != nil {
+		d.extra = append(d.extra, fencedWrite{removePreKeySQL, args})
+		return s.guard.Check()
+	}
+
+	_, err := s.guard.ExecChecked(ctx, removePreKeySQL, args...)
 	return err
 }

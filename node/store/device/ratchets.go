@@ -3,6 +3,7 @@ package device
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -113,8 +114,24 @@ func (r *ratchets) claim(ctx context.Context, address string) error {
 	return r.lock(ctx)
 }
 
-// clearCache drops the cached ratchets, for when they may differ from the stored ones.
+// clearCache drops all cached ratchets after a rollback.
 func (r *ratchets) clearCache() { r.cache.Purge() }
+
+// forget drops the cached ratchets at the addresses of a write that may not have been stored. The caller holds the lock.
+func (r *ratchets) forget(written map[string][]byte) {
+	for address := range written {
+		r.cache.Remove(address)
+	}
+}
+
+// forgetUsers drops the cached ratchets of all devices of some Signal users. The caller holds the lock.
+func (r *ratchets) forgetUsers(users ...string) {
+	for _, address := range r.cache.Keys() {
+		if slices.Contains(users, signalUser(address)) {
+			r.cache.Remove(address)
+		}
+	}
+}
 
 // cached returns the cached ratchet of an address, or nil. The caller holds the lock.
 func (r *ratchets) cached(address string) []byte {

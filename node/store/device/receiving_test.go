@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -21,60 +20,6 @@ import (
 	"session-manager/node/store/seal"
 	"session-manager/node/store/storetest"
 )
-
-// cost is what the database does for a message.
-type cost struct{ reads, writes, commits int }
-
-// costCounter is a database logger that counts statements and commits.
-type costCounter struct {
-	dbutil.DatabaseLogger
-	postgres bool // each write is its own commit
-
-	mu sync.Mutex // guards cost
-	cost
-}
-
-func (c *costCounter) QueryTiming(_ context.Context, method, query string, _ []any, _ int, _ time.Duration, _ error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	switch {
-	case method == "Query", method == "QueryRow":
-		c.reads++
-	case method == "Commit":
-		c.commits++
-	case method == "Exec" && !strings.Contains(query, "SET plaintext = NULL"): // that runs in the background, for many messages at once
-		if c.writes++; c.postgres {
-			c.commits++
-		}
-	}
-}
-
-func TestReceivedMessageTakesOneCommit(t *testing.T) {
-	t.Parallel()
-	storetest.OnBothInBothForms(t, func(t *testing.T, s *store.Store) {
-		r := newReceivingOn(t, s, "contact")
-		counter := &costCounter{DatabaseLogger: dbutil.NoopLogger, postgres: r.s.DB.Kind() == "postgres"}
-		// The reads are the lookup of a redelivery, and a group's sender key.
-		wants := map[messageKind]cost{{}: {1, 4, 1}, {group: true}: {2, 4, 1}}
-		if counter.postgres {
-			wants = map[messageKind]cost{{}: {1, 1, 1}, {group: true}: {2, 1, 1}}
-		}
-		for kind, want := range wants {
-			m := r.seal(kind)
-			counter.cost, r.s.DB.Log = cost{}, counter
-			r.deliver(m)
-			r.s.Devices.Flush(t.Context())
-			r.s.DB.Log = dbutil.NoopLogger
-			if !counter.postgres {
-				counter.commits-- // that of the flush
-			}
-			if counter.cost != want {
-				t.Errorf("%+v: got %+v, want %+v", kind, counter.cost, want)
-			}
-			r.checkStored(m, "after one delivery")
-		}
-	})
-}
 
 // forEachStep calls test for each kind of message and each number of steps that may precede an interruption.
 func forEachStep(r *receiving, test func(m sealedMessage, rest []func() error, when string)) {

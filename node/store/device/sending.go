@@ -136,7 +136,7 @@ func (s *sessionStore) PutManySessions(ctx context.Context, sessions map[string]
 		sending.mu.Lock()
 		defer sending.mu.Unlock()
 		if err != nil {
-			s.ratchets.clearCache() // they may or may not be stored
+			s.ratchets.forget(sessions)
 			sending.duplicate = errors.Is(err, eventlog.ErrKeyTaken)
 			return err
 		}
@@ -157,10 +157,12 @@ func (s *sessionStore) putSending(ctx context.Context, w seal.Write, sending *se
 	}
 	if sending.reserve && sending.send.Event != "" {
 		e := account.Event{Name: cmp.Or(sending.send.EventName, account.EventSent), At: time.Now(), Payload: []byte(sending.send.Event)}
+		entry := chatindex.EntryOf(e.Name, e.Payload)
+		s.container.parts.Chats.RememberSent(sending.send.MessageID, entry)
 		_, err = s.container.parts.Log.Append(ctx, e, func(ctx context.Context, e account.Event) (bool, error) {
-			return put(ctx, w, sending, sessions, &e)
+			return put(ctx, w, sending, sessions, &e, entry)
 		})
-	} else if _, err = put(ctx, w, sending, sessions, nil); !errors.Is(err, eventlog.ErrKeyTaken) {
+	} else if _, err = put(ctx, w, sending, sessions, nil, nil); !errors.Is(err, eventlog.ErrKeyTaken) {
 		err = s.guard.Fail(ctx, err)
 	}
 	if err != nil {
@@ -170,10 +172,10 @@ func (s *sessionStore) putSending(ctx context.Context, w seal.Write, sending *se
 	return s.container.parts.Questions.RecordSend(ctx, &sending.send)
 }
 
-// putInStatement stores everything in one statement, which requires writable CTEs. event may be nil; the result reports
-// whether it was stored. It returns errors untranslated.
+// putInStatement stores everything in one statement, which requires writable CTEs. event and its entry in the index may
+// be nil; the result reports whether the event was stored. It returns errors untranslated.
 func (s *sessionStore) putInStatement(
-	ctx context.Context, w seal.Write, sending *sending, sessions map[string][]byte, event *account.Event,
+	ctx context.Context, w seal.Write, sending *sending, sessions map[string][]byte, event *account.Event, entry *chatindex.Entry,
 ) (bool, error) {
 	addresses, list := sealRatchets(w, sessions)
 	var chat, id, format any // NULL if there is no text to keep
@@ -187,11 +189,8 @@ func (s *sessionStore) putInStatement(
 	}
 	args := []any{s.inner.JID, addresses, list, sending.reserve, sending.send.Key, sending.send.MessageID, sending.send.BodyHash[:],
 		database.Micros(now), chat, id, format, text, now.UnixMilli()}
-	var entry *chatindex.Entry
 	if event != nil {
 		args = append(args, event.Sequence, event.ID, string(event.Payload), event.Node, event.Name)
-		entry = chatindex.EntryOf(event.Name, event.Payload)
-		s.container.parts.Chats.RememberSent(sending.send.MessageID, entry)
 	} else {
 		args = append(args, nil, nil, nil, nil, nil)
 	}
@@ -213,7 +212,7 @@ func (s *sessionStore) putInStatement(
 
 // putInGroup is the equivalent of putInStatement for SQLite. It uses a group commit.
 func (s *sessionStore) putInGroup(
-	ctx context.Context, w seal.Write, sending *sending, sessions map[string][]byte, event *account.Event,
+	ctx context.Context, w seal.Write, sending *sending, sessions map[string][]byte, event *account.Event, entry *chatindex.Entry,
 ) (bool, error) {
 	var added atomic.Int64 // atomic, because the job may still run after ctx has ended
 	err := s.guard.RunInGroup(ctx, func(ctx context.Context) error {
@@ -230,7 +229,7 @@ func (s *sessionStore) putInGroup(
 			}
 		}
 		if event != nil {
-			n, err := s.container.parts.Log.InsertSent(ctx, *event, sending.send.MessageID)
+			n, err := s.container.parts.Log.InsertSent(ctx, *event, sending.send.MessageID, entry)
 			if err != nil {
 				return err
 			}

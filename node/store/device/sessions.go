@@ -5,7 +5,6 @@ import (
 	_ "embed"
 	"maps"
 
-	"go.mau.fi/whatsmeow/store/sqlstore"
 	"go.mau.fi/whatsmeow/types"
 
 	"session-manager/node/store/database"
@@ -169,7 +168,7 @@ func (s *sessionStore) putSessions(ctx context.Context, sessions map[string][]by
 		return err
 	})
 	if err != nil {
-		s.ratchets.clearCache()
+		s.ratchets.forget(sessions)
 		return err
 	}
 	s.cacheRatchets(sessions)
@@ -182,18 +181,18 @@ func (s *sessionStore) cacheRatchets(sessions map[string][]byte) {
 	}
 }
 
-func (s *sessionStore) DeleteAllSessions(ctx context.Context, phone string) error {
-	return s.changeRatchets(ctx, func(ctx context.Context) error { return s.inner.DeleteAllSessions(ctx, phone) })
+func (s *sessionStore) DeleteAllSessions(ctx context.Context, user string) error {
+	return s.changeRatchets(ctx, []string{user}, func(ctx context.Context) error { return s.inner.DeleteAllSessions(ctx, user) })
 }
 
 func (s *sessionStore) DeleteSession(ctx context.Context, address string) error {
-	return s.changeRatchets(ctx, func(ctx context.Context) error { return s.inner.DeleteSession(ctx, address) })
+	return s.changeRatchets(ctx, []string{signalUser(address)}, func(ctx context.Context) error { return s.inner.DeleteSession(ctx, address) })
 }
 
-// changeRatchets runs fn, which deletes or moves ratchets, in a transaction.
-func (s *sessionStore) changeRatchets(ctx context.Context, fn func(ctx context.Context) error) error {
+// changeRatchets runs fn, which deletes or moves ratchets of some Signal users, in a transaction.
+func (s *sessionStore) changeRatchets(ctx context.Context, users []string, fn func(ctx context.Context) error) error {
 	return s.withLock(ctx, func(ctx context.Context) error {
-		defer s.ratchets.clearCache()
+		defer s.ratchets.forgetUsers(users...)
 		return s.guard.Transact(ctx, fn)
 	})
 }
@@ -205,10 +204,9 @@ func (s *sessionStore) MigratePNToLID(ctx context.Context, pn, lid types.JID) er
 	if s.migrated.Contains(from, to) {
 		return s.guard.Check()
 	}
-	defer s.stores.identities.keys.Clear()
-	err := s.changeRatchets(ctx, func(ctx context.Context) error {
-		// whatsmeow's store marks a migration as done before it commits, and never retries it. Use a fresh store.
-		return sqlstore.NewSQLStore(s.inner.Container, s.stores.jid).MigratePNToLID(ctx, pn, lid)
+	defer s.stores.identities.forgetUsers(from, to)
+	err := s.changeRatchets(ctx, []string{from, to}, func(ctx context.Context) error {
+		return s.uncached().MigratePNToLID(ctx, pn, lid) // inner would mark the migration as done before it commits
 	})
 	if err == nil {
 		s.migrated.Put(from, to)

@@ -22,6 +22,11 @@ type scope struct {
 	container *Container
 }
 
+// uncached returns a fresh copy of whatsmeow's store. The caches of inner know neither of our own statements nor of rollbacks.
+func (s *scope) uncached() *sqlstore.SQLStore {
+	return sqlstore.NewSQLStore(s.inner.Container, s.stores.jid)
+}
+
 // stores implements whatsmeow's stores for one device, with every write fenced. Writes on the path of a message (sending.go,
 // incoming.go) take one statement each. The rest run whatsmeow's own statements in a transaction that checks the fence
 // first. No store embeds whatsmeow's, so a method that a new version adds doesn't compile until it is written here.
@@ -74,7 +79,7 @@ func (s *stores) assignTo(device *wastore.Device) {
 func (s *stores) clearCaches() {
 	s.lids.ClearCaches()
 	s.identities.keys.Clear()
-	s.contacts.pushNames.Clear()
+	s.contacts.names.Clear()
 	s.sessions.migrated.Clear()
 	s.tokens.byUser.Clear()
 	s.tokens.salt.Clear()

@@ -77,7 +77,7 @@ func (s *tokenStore) GetNCTSalt(ctx context.Context) ([]byte, error) {
 }
 
 func (s *tokenStore) PutPrivacyTokens(ctx context.Context, tokens ...wastore.PrivacyToken) error {
-	defer s.byUser.Clear()
+	defer s.forget(ctx, tokens)
 	return database.PutSkippingRejected(tokens, func(batch []wastore.PrivacyToken) error {
 		return transactSealing(ctx, s.guard, func(ctx context.Context, w seal.Write) error {
 			stored := slices.Clone(batch)
@@ -87,6 +87,18 @@ func (s *tokenStore) PutPrivacyTokens(ctx context.Context, tokens ...wastore.Pri
 			return s.inner.PutPrivacyTokens(ctx, stored...)
 		})
 	})
+}
+
+// forget drops the cached tokens that a write may have replaced. A person's token is found under both of their addresses.
+func (s *tokenStore) forget(ctx context.Context, written []wastore.PrivacyToken) {
+	if len(written) == 1 { // several come only from a history import
+		user := written[0].User.ToNonAD()
+		if other, err := s.stores.device.Load().GetAltJID(ctx, user); err == nil && !other.IsEmpty() {
+			s.byUser.Delete(user, other)
+			return
+		}
+	}
+	s.byUser.Clear()
 }
 
 func (s *tokenStore) PutNCTSalt(ctx context.Context, salt []byte) error {

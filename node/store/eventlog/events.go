@@ -99,12 +99,12 @@ func (l *Log) Insert(ctx context.Context, e account.Event, identity string) (int
 
 // InsertSent stores and indexes the event of a sent message on SQLite, and returns the number of events written. ctx must belong to a
 // transaction.
-func (l *Log) InsertSent(ctx context.Context, e account.Event, messageID string) (int64, error) {
+func (l *Log) InsertSent(ctx context.Context, e account.Event, messageID string, entry *chatindex.Entry) (int64, error) {
 	n, err := l.insert(ctx, e, SentIdentity(messageID), true)
 	if err != nil || n == 0 {
 		return 0, err
 	}
-	return n, chatindex.EntryOf(e.Name, e.Payload).Put(ctx, l.guard, e.Sequence)
+	return n, entry.Put(ctx, l.guard, e.Sequence)
 }
 
 func (l *Log) insert(ctx context.Context, e account.Event, identity string, indexed bool) (int64, error) {

@@ -7,7 +7,6 @@ import (
 	"errors"
 
 	"github.com/jackc/pgx/v5"
-	"go.mau.fi/util/dbutil"
 
 	"session-manager/node/ownership"
 	"session-manager/node/store/database"
@@ -86,26 +85,39 @@ func (g *Guard) TransactRaw(ctx context.Context, fn func(ctx context.Context) er
 	}
 }
 
+// TransactShared is like TransactRaw, for a few small statements. On SQLite they share a commit with other accounts' writes, so fn may
+// run again, or after TransactShared has returned with an error, and its context has none of the caller's values.
+func (g *Guard) TransactShared(ctx context.Context, fn func(ctx context.Context) error) error {
+	if g.DB.HasWritableCTEs() || g.InTransaction(ctx) || g.Collector(ctx) != nil {
+		return g.TransactRaw(ctx, fn)
+	}
+
+	return g.RunInGroup(ctx, func(ctx context.Context) error {
+		if err := g.holdFence(ctx, g.Hold.Token()); err != nil {
+			return err
+		}
+		return fn(ctx)
+	})
+}
+
+// holdFence locks the fence until the transaction of ctx ends. It fails unless the fence holds token.
+func (g *Guard) holdFence(ctx context.Context, token ownership.Token) error {
+	var one int
+	err := g.DB.QueryRow(ctx, holdFenceSQL, int64(g.Hold.Cliente()), token.Generation, token.Revision).Scan(&one)
+	if errors.Is(err, sql.ErrNoRows) {
+		return g.MarkFenced()
+	}
+	return err
+}
+
 // runAttempt runs fn once in a transaction.
 func (g *Guard) runAttempt(ctx context.Context, token ownership.Token, try *attempt, fn func(ctx context.Context) error) error {
 	return g.DB.DoTxn(ctx, nil, func(ctx context.Context) error {
-		var one int
-		err := g.DB.QueryRow(ctx, holdFenceSQL, int64(g.Hold.Cliente()), token.Generation, token.Revision).Scan(&one)
-		if errors.Is(err, sql.ErrNoRows) {
-			return g.MarkFenced()
-		}
-		if err != nil {
+		if err := g.holdFence(ctx, token); err != nil {
 			return err
 		}
 		return fn(context.WithValue(ctx, txnKey{g}, try))
 	})
-}
-
-// ReadOnly runs fn in a read-only transaction, which doesn't check the fence.
-func (g *Guard) ReadOnly(ctx context.Context, fn func(ctx context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, g.DB.Timeout)
-	defer cancel()
-	return g.Fail(ctx, g.DB.DoTxn(ctx, &dbutil.TxnOptions{ReadOnly: true}, fn))
 }
 
 // attempt records the errors and writes of one attempt at a transaction.

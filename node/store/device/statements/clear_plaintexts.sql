@@ -4,7 +4,8 @@
 -- The join with fences skips an entry whose fence holds another token.
 WITH f AS MATERIALIZED (
 	SELECT l.device, l.hash
-	FROM unnest($1::bigint[], $2::bigint[], $3::bigint[], $4::text[], $5::bytea[]) AS l (cliente, generation, revision, device, hash)
+	FROM unnest(ARRAY(SELECT unnest($1::bigint[])), $2::bigint[], $3::bigint[], $4::text[], $5::bytea[])
+		AS l (cliente, generation, revision, device, hash)
 	JOIN fences ON fences.cliente = l.cliente AND fences.generation = l.generation AND fences.revision = l.revision
 	FOR SHARE OF fences
 )

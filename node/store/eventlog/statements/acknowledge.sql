@@ -4,7 +4,7 @@
 -- The join with fences skips an entry whose fence holds another token.
 WITH f AS MATERIALIZED (
 	SELECT l.cliente, l.key, l.at, l.told
-	FROM unnest($1::bigint[], $2::text[], $3::bigint[], $4::bigint[], $5::bigint[], $6::boolean[])
+	FROM unnest(ARRAY(SELECT unnest($1::bigint[])), $2::text[], $3::bigint[], $4::bigint[], $5::bigint[], $6::boolean[])
 		AS l (cliente, key, at, generation, revision, told)
 	JOIN fences ON fences.cliente = l.cliente AND fences.generation = l.generation AND fences.revision = l.revision
 	FOR SHARE OF fences

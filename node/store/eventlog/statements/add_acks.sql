@@ -6,8 +6,8 @@
 -- it estimates that there are few.
 WITH f AS MATERIALIZED (
 	SELECT l.*
-	FROM unnest($1::bigint[], $2::bigint[], $3::bigint[], $4::bigint[], $5::text[], $6::text[], $7::bigint[], $8::bigint[], $9::text[])
-		AS l (cliente, generation, revision, sequence, id, message, ack, happened_at, payload)
+	FROM unnest(ARRAY(SELECT unnest($1::bigint[])), $2::bigint[], $3::bigint[], $4::bigint[], $5::text[], $6::text[], $7::bigint[],
+		$8::bigint[], $9::text[]) AS l (cliente, generation, revision, sequence, id, message, ack, happened_at, payload)
 	JOIN fences ON fences.cliente = l.cliente AND fences.generation = l.generation AND fences.revision = l.revision
 	FOR SHARE OF fences
 )

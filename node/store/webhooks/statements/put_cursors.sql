@@ -3,7 +3,8 @@
 -- EXISTS skips webhooks that were deleted in the meantime.
 WITH f AS MATERIALIZED (
 	SELECT l.cliente, l.webhook, l.sequence
-	FROM unnest($1::bigint[], $2::bigint[], $3::bigint[], $4::text[], $5::bigint[]) AS l (cliente, generation, revision, webhook, sequence)
+	FROM unnest(ARRAY(SELECT unnest($1::bigint[])), $2::bigint[], $3::bigint[], $4::text[], $5::bigint[])
+		AS l (cliente, generation, revision, webhook, sequence)
 	JOIN fences ON fences.cliente = l.cliente AND fences.generation = l.generation AND fences.revision = l.revision
 	FOR SHARE OF fences
 )
