@@ -10,6 +10,30 @@ import (
 	"session-manager/bench/emulator/server"
 )
 
+func TestPhoneDistributesItsSenderKeyOnce(t *testing.T) {
+	t.Parallel()
+	e := start(t, Options{})
+	addPhones(t, e, ana, beto)
+	group, err := e.AddGroup("los dos", []string{ana, beto})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := pair(t, e, ana)
+
+	for i, wantKey := range []bool{true, false} {
+		id, err := e.SendMessage(beto, group, "hola")
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		// whatsmeow reports a sender key as a separate event, before the text.
+		first := await(c, func(m *events.Message) bool { return m.Info.ID == id })
+		if hasKey := first.Message.SenderKeyDistributionMessage != nil; hasKey != wantKey {
+			t.Errorf("message %d carries the sender key: %v, want %v", i+1, hasKey, wantKey)
+		}
+	}
+}
+
 func TestGroupMessageReachesAllMembers(t *testing.T) {
 	t.Parallel()
 	e := start(t, Options{})

@@ -73,9 +73,9 @@ func (g *gateway) pair(c ownership.Cliente) {
 func (g *gateway) chat(c ownership.Cliente, text string) {
 	g.t.Helper()
 	for n := range 2 {
-		_, err := g.Process.Send(waitCtx(g.t), baseline.Texts{
-			From: []string{cluster.NumberOf(c)}, To: []string{g.ana}, Each: 2, Text: fmt.Sprintf("%s: %s %d", c, text, n),
-		})
+		prefix := fmt.Sprintf("%s: %s %d", c, text, n)
+		texts := []baseline.Text{{To: g.ana, Text: prefix + " 0"}, {To: g.ana, Text: prefix + " 1"}}
+		_, err := g.Process.Send(waitCtx(g.t), baseline.Texts{From: []string{cluster.NumberOf(c)}, Texts: [][]baseline.Text{texts}})
 		g.must(err)
 		g.waitAcked(c, g.sendInbound(c, fmt.Sprint("an answer to ", text, n)))
 	}

@@ -150,12 +150,12 @@ func onStores(stores []string, accounts int, steps ...step) []trial {
 	return trials
 }
 
-// cost returns a figure for which less is better, and whose ratio should stay within the spread of the rounds.
+// cost returns a main figure for which less is better.
 func cost(name, unit string) releases.Figure {
-	return releases.Figure{Name: name, Unit: unit, WithinSpread: true}
+	return releases.Figure{Name: name, Unit: unit, Main: true}
 }
 
 // rate is like cost, for operations per second.
 func rate(name string) releases.Figure {
-	return releases.Figure{Name: name, Unit: "1/s", HigherIsBetter: true, WithinSpread: true}
+	return releases.Figure{Name: name, Unit: "1/s", HigherIsBetter: true, Main: true}
 }

@@ -1,9 +1,6 @@
 package large
 
 import (
-	"context"
-	"log/slog"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -11,11 +8,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"session-manager/bench/measure"
 	"session-manager/bench/measure/measuretest"
-	"session-manager/bench/measure/report"
 	"session-manager/bench/measure/testbed"
-	"session-manager/bench/testkit/testbin"
 )
 
 const own, other, ratio = ": session-manager", ": the other release", ", relative to the other release"

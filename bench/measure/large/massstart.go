@@ -88,7 +88,7 @@ func (f *fixture) startAll(ctx context.Context, record releases.Record, note fun
 	record(releases.Figure{Name: "nodes that exited", MustBeZero: true}, float64(len(exited)))
 	record(releases.Figure{Name: "failed lease renewals", Total: true}, failed)
 	record(releases.Figure{Name: "heartbeats to the database because a renewal was late", Total: true}, polls)
-	record(releases.Figure{Name: "time until all are READY", Unit: "ms"}, took)
+	record(releases.Figure{Name: "time until all are READY", Unit: "ms", Main: true}, took)
 	if _, err := f.Cluster.CheckReferee(ctx); err != nil {
 		return err
 	}

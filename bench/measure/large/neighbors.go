@@ -17,8 +17,7 @@ import (
 )
 
 const (
-	maxRestingCPU   = 0.15 // threshold, relative to a release that reads all accounts in every sweep
-	neighborsRounds = 3    // enough, because both builds are watched at the same time
+	neighborsRounds = 3 // enough, because both builds are watched at the same time
 )
 
 // Neighbors measures what a node pays for the accounts of other nodes.
@@ -163,10 +162,10 @@ func (s *restingNode) finish(ctx context.Context) error {
 }
 
 func (s *restingNode) record(record releases.Record) {
-	record(releases.Figure{Name: "at rest: CPU of the node and Postgres", Unit: "cores", RatioTarget: maxRestingCPU}, s.nodeCPU+s.storeCPU)
+	record(releases.Figure{Name: "at rest: CPU of the node and Postgres", Unit: "cores", Main: true}, s.nodeCPU+s.storeCPU)
 	record(releases.Figure{Name: "at rest: CPU of the node", Unit: "cores"}, s.nodeCPU)
 	record(releases.Figure{Name: "at rest: CPU of Postgres", Unit: "cores"}, s.storeCPU)
-	record(releases.Figure{Name: "at rest: memory of the node", Unit: "MB"}, s.memory)
+	record(releases.Figure{Name: "at rest: memory of the node", Unit: "MB", Main: true}, s.memory)
 	record(releases.Figure{Name: "peak memory of the node", Unit: "MB"}, s.peakMemory)
 	record(releases.Figure{Name: "startup: time until the node is ready", Unit: "ms"}, testbed.Millis(s.startTime))
 	record(releases.Figure{Name: "startup: CPU time of the node and Postgres", Unit: "ms"}, testbed.Millis(s.startCPU))

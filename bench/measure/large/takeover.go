@@ -168,10 +168,14 @@ func (c *takeoverCluster) warmUp(ctx context.Context) (err error) {
 	if c.friends, err = c.AddFriends(ctx); err != nil {
 		return err
 	}
-	return forEach(ctx, c.affected, func(account ownership.Cliente) error {
+	err = forEach(ctx, c.affected, func(account ownership.Cliente) error {
 		_, err := c.FirstClient().Send(account, c.friendOf(account), "warm-up", "warm-up")
 		return err
 	})
+	if err != nil {
+		return err
+	}
+	return c.Exec(ctx, "VACUUM ANALYZE") // otherwise Postgres would plan for empty tables until autovacuum runs
 }
 
 func (c *takeoverCluster) friendOf(account ownership.Cliente) string {
@@ -211,7 +215,7 @@ func (c *takeoverCluster) kill(ctx context.Context, name string, rate int, recor
 	}
 
 	prefix := map[string]string{quiet: "no callers: ", sends: "sends: ", dashboard: "sends and status requests: "}[name]
-	record(releases.Figure{Name: prefix + "time until all are READY", Unit: "ms", WithinSpread: name == quiet}, testbed.Millis(took))
+	record(releases.Figure{Name: prefix + "time until all are READY", Unit: "ms", Main: true}, testbed.Millis(took))
 	if name != quiet {
 		if err := c.recordSends(ctx, prefix, load, record); err != nil {
 			return err

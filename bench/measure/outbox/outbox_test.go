@@ -1,15 +1,10 @@
 package outbox
 
 import (
-	"context"
-	"log/slog"
-	"slices"
 	"testing"
 	"time"
 
-	"session-manager/bench/measure"
 	"session-manager/bench/measure/measuretest"
-	"session-manager/bench/testkit/testbin"
 )
 
 func TestDelay(t *testing.T) {

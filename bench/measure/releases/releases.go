@@ -19,10 +19,11 @@ const otherName = "the other release"
 type Figure struct {
 	Name, Unit     string
 	HigherIsBetter bool
-	// Target is the limit for this build's value, and RatioTarget for its ratio to the other release's. Zero means no limit.
-	Target, RatioTarget float64
-	// WithinSpread gives the ratio a threshold: it may be no worse than the worst ratio between two rounds of the same build.
-	WithinSpread bool
+	// Target is the limit for this build's value. Zero means no limit.
+	Target float64
+	// Main puts this build's value into the digest, and gives the ratio a threshold: it may be no worse than the worst ratio between two
+	// rounds of the same build.
+	Main bool
 	// Total reports the sum over all rounds, without a ratio. It suits rare events, which a median would hide.
 	Total bool
 	// MustBeZero is like Total, and gives this build's sum a limit of 0.
@@ -129,33 +130,46 @@ func (r *Results) AddTo(into *report.Scenario) {
 }
 
 func (r *result) addTo(into *report.Scenario, other string) {
-	add := func(limit float64, name, unit string, values []float64) {
-		switch {
-		case limit == 0:
-			into.Record(name, unit, values...)
-		case r.HigherIsBetter:
-			into.AtLeast(limit, name, unit, values...)
-		default:
-			into.AtMost(limit, name, unit, values...)
-		}
+	own := r.Name
+	if r.rounds[1] != nil {
+		own += ": " + testbed.ProductName
 	}
-	if name := r.Name + ": " + testbed.ProductName; r.MustBeZero {
-		into.AtMost(0, name, r.Unit, r.rounds[0]...)
-	} else {
-		add(r.Target, name, r.Unit, r.rounds[0])
+
+	switch {
+	case r.MustBeZero:
+		into.AtMost(0, own, r.Unit, r.rounds[0]...)
+	case r.Target != 0:
+		r.addLimited(into, r.Target, own, r.Unit, r.rounds[0])
+	case r.Main:
+		into.Highlight(own, r.Unit, r.rounds[0]...)
+	default:
+		into.Record(own, r.Unit, r.rounds[0]...)
 	}
 	if r.rounds[1] == nil {
 		return
 	}
+
 	into.Record(r.Name+": "+other, r.Unit, r.rounds[1]...)
 	if r.Total || r.MustBeZero {
 		return
 	}
-	limit, ratio := r.RatioTarget, testbed.Ratios(r.rounds[0], r.rounds[1])
-	if r.WithinSpread && len(ratio) > 1 { // a single round has no spread
-		limit = r.spread()
+
+	name := r.Name + ", relative to " + other
+	ratio := testbed.Ratios(r.rounds[0], r.rounds[1])
+	if r.Main && len(ratio) > 1 { // a single round has no spread
+		r.addLimited(into, r.spread(), name, "x", ratio)
+	} else {
+		into.Record(name, "x", ratio...)
 	}
-	add(limit, r.Name+", relative to "+other, "x", ratio)
+}
+
+// addLimited adds values with a limit in the direction in which the figure gets worse.
+func (f Figure) addLimited(into *report.Scenario, limit float64, name, unit string, values []float64) {
+	if f.HigherIsBetter {
+		into.AtLeast(limit, name, unit, values...)
+	} else {
+		into.AtMost(limit, name, unit, values...)
+	}
 }
 
 // spread returns the worst ratio between two rounds of one release.

@@ -17,16 +17,13 @@ func TestCompareReportsValuesAndThresholds(t *testing.T) {
 		want   []string
 	}{
 		"no threshold": {Figure{}, "old", []string{own + "[3 4]", other + "[10 5]", ratio + "[0.3 0.8]"}},
-		"targets": {Figure{Target: 7, RatioTarget: 0.5}, "old",
-			[]string{own + "[3 4] at most 7", other + "[10 5]", ratio + "[0.3 0.8] at most 0.5"}},
-		"higher is better": {Figure{HigherIsBetter: true, RatioTarget: 2}, "old",
-			[]string{own + "[3 4]", other + "[10 5]", ratio + "[0.3 0.8] at least 2"}},
-		"spread": {Figure{WithinSpread: true}, "old", []string{own + "[3 4]", other + "[10 5]", ratio + "[0.3 0.8] at most 2"}},
-		"spread of a rate": {Figure{WithinSpread: true, HigherIsBetter: true}, "old",
+		"target":       {Figure{Target: 7}, "old", []string{own + "[3 4] at most 7", other + "[10 5]", ratio + "[0.3 0.8]"}},
+		"spread":       {Figure{Main: true}, "old", []string{own + "[3 4]", other + "[10 5]", ratio + "[0.3 0.8] at most 2"}},
+		"spread of a rate": {Figure{Main: true, HigherIsBetter: true}, "old",
 			[]string{own + "[3 4]", other + "[10 5]", ratio + "[0.3 0.8] at least 0.5"}},
 		"total":            {Figure{Total: true}, "old", []string{own + "[7]", other + "[15]"}},
 		"must be zero":     {Figure{MustBeZero: true}, "old", []string{own + "[7] at most 0", other + "[15]"}},
-		"no other release": {Figure{Target: 7, RatioTarget: 0.5}, "", []string{own + "[3 4] at most 7"}},
+		"no other release": {Figure{Target: 7}, "", []string{"it [3 4] at most 7"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			values := map[string][]float64{"": {3, 4}, "old": {10, 5}}

@@ -3,12 +3,8 @@ package report
 import (
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 )
-
-// throughputScenarios are the scenarios whose absolute rates the digest shows, although those have no threshold.
-var throughputScenarios = []string{"status", "send", "receive"}
 
 // Digest returns the results section of a README. It presents this run alone, without thresholds: the machine, and for
 // each scenario its main figures and its plots.
@@ -60,7 +56,7 @@ func (s *Scenario) digest() string {
 	t := table{right: []bool{false, true, true}, narrow: true}
 	t.add("figure", "median", "range over the rounds")
 	for _, f := range s.Figures {
-		if !s.publishes(f) {
+		if !f.isPublished() {
 			continue
 		}
 		switch lo, hi := f.Spread(); len(f.Values) {
@@ -87,12 +83,12 @@ func (s *Scenario) digest() string {
 	return fmt.Sprintf("\n## %s\n\n%s\n%s", s.Name, s.About, &body)
 }
 
-// publishes reports whether f gets a row in the digest.
-func (s *Scenario) publishes(f Figure) bool {
+// isPublished reports whether f gets a row in the digest.
+func (f Figure) isPublished() bool {
 	if f.mustBeZero() {
 		return !f.alwaysZero()
 	}
-	return f.Threshold != nil || f.Unit == "1/s" && slices.Contains(throughputScenarios, s.Name)
+	return f.Threshold != nil || f.Main
 }
 
 func (f Figure) mustBeZero() bool {

@@ -10,7 +10,7 @@ func TestDigest(t *testing.T) {
 	r := example()
 	r.Versions[ProductVersion], r.Versions[FormerVersion] = "e350b99", "03a8744c"
 	status := r.Scenarios[0]
-	status.Record("owner: throughput", "1/s", 50000, 52000, 51000)
+	status.Highlight("owner: throughput", "1/s", 50000, 52000, 51000)
 	status.AtMost(0, "kill: lost messages", "", 0, 0)
 	status.AtMost(0, "kill: duplicated messages", "", 0, 2, 0)
 	status.AtMost(0, "kill: ratchet forks", "")

@@ -11,6 +11,7 @@ type Figure struct {
 	Unit      string     `json:"unit,omitempty"`   // "x" for a ratio, "ms", "us", "KB", "1/s" or "1/CPU-s"; empty for a count
 	Values    []float64  `json:"values"`           // in the order of the rounds; empty if nothing could be measured
 	Threshold *Threshold `json:"bar,omitempty"`    // nil if the figure is only informative
+	Main      bool       `json:"main,omitempty"`   // the digest shows it even without a threshold
 	Others    []*float64 `json:"others,omitempty"` // medians of the report's other runs; nil for a run without this figure
 }
 

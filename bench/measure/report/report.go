@@ -59,6 +59,12 @@ type Scenario struct {
 // Record adds a figure without a threshold.
 func (s *Scenario) Record(name, unit string, values ...float64) { s.add(nil, name, unit, values) }
 
+// Highlight is like Record, for a figure that the digest should show.
+func (s *Scenario) Highlight(name, unit string, values ...float64) {
+	s.Record(name, unit, values...)
+	s.Figures[len(s.Figures)-1].Main = true
+}
+
 // AtLeast adds a figure with a lower limit.
 func (s *Scenario) AtLeast(limit float64, name, unit string, values ...float64) {
 	s.add(&Threshold{AtLeast: true, Value: limit}, name, unit, values)

@@ -88,7 +88,7 @@ func (r *Receive) measureStore(ctx context.Context, env measure.Env, store strin
 	into.AtMost(maxReceiveCPU, prefix+"CPU per message including the database and webhook delivery, relative to plain whatsmeow", "x",
 		testbed.Ratios(testbed.TotalCPU(delivered), testbed.TotalCPU(both[1]))...)
 	for i, side := range []string{testbed.ProductName, testbed.RivalName} {
-		into.Record(prefix+side+", throughput", "1/s", both[i].Rate...)
+		into.Highlight(prefix+side+", throughput", "1/s", both[i].Rate...)
 		into.Record(prefix+side+", CPU per message", "ms", both[i].CPU...)
 		if store == cluster.Postgres {
 			into.Record(prefix+side+", database CPU per message", "ms", both[i].StoreCPU...)

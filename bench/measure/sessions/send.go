@@ -135,7 +135,7 @@ func (c sendCharts) record(into *report.Scenario, store string, accounts int, bo
 		testbed.Ratios(testbed.TotalCPU(both[0]), testbed.TotalCPU(both[1]))...)
 	for i, side := range []string{testbed.ProductName, testbed.RivalName} {
 		s := both[i]
-		into.Record(prefix+side+", throughput", "1/s", s.Rate...)
+		into.Highlight(prefix+side+", throughput", "1/s", s.Rate...)
 		into.Record(prefix+side+", median latency", "ms", s.Median...)
 		into.Record(prefix+side+", latency p99", "ms", s.P99...)
 		into.Record(prefix+side+", CPU per message", "ms", s.CPU...)

@@ -91,7 +91,9 @@ func TestIdle(t *testing.T) {
 }
 
 func TestSoak(t *testing.T) {
-	s := measuretest.Run(t, &built, &Soak{Store: "postgres", Nodes: 2, Clientes: 6, For: 6 * time.Second, Sends: 20, Letters: 10, Statuses: 20, Drops: 1})
+	s := measuretest.Run(t, &built, &Soak{
+		Store: "postgres", Nodes: 2, Clientes: 6, For: 6 * time.Second, Sends: 20, Letters: 10, Statuses: 20, Drops: 1,
+	})
 	s.WantPositive(1, "outgoing messages", "events delivered", "status requests", "dropped connections",
 		"median memory of all nodes in the last period, relative to the one before")
 }

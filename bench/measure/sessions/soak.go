@@ -59,7 +59,8 @@ func (s *Soak) Run(ctx context.Context, env measure.Env, into *report.Scenario) 
 	}
 
 	env.Step(0, soakPeriods+1, "creating accounts")
-	tb, err := testbed.Start(ctx, env, testbed.Config{Store: o.Store, Nodes: o.Nodes, Standalone: true, NodeArgs: []string{cluster.AllowPrivate}})
+	config := testbed.Config{Store: o.Store, Nodes: o.Nodes, Standalone: true, NodeArgs: []string{cluster.AllowPrivate}}
+	tb, err := testbed.Start(ctx, env, config)
 	if err != nil {
 		return err
 	}
@@ -107,7 +108,7 @@ func (m *mix) runPeriods(ctx context.Context, into *report.Scenario) error {
 	record := func(name, unit string, before, last float64) {
 		into.AtMost(maxSoakGrowth, name+" in the last period, relative to the one before", "x", last/before)
 		into.Record(name+" in the second period", unit, before)
-		into.Record(name+" in the last period", unit, last)
+		into.Highlight(name+" in the last period", unit, last)
 	}
 	before, last := periods[soakPeriods-2], periods[soakPeriods-1]
 	record("median memory of all nodes", "MB", quantile.Of(before.memory, 0.5), quantile.Of(last.memory, 0.5))

@@ -84,11 +84,11 @@ func (t *Turn) measureStore(ctx context.Context, env measure.Env, nth int, into 
 	chart.Add(database, testbed.TotalCPU(product), testbed.TotalCPU(rival))
 	name := database + ": CPU per turn including the database"
 	into.AtMost(maxTurnCPU, name+", relative to plain whatsmeow", "x", testbed.Ratios(testbed.TotalCPU(product), testbed.TotalCPU(rival))...)
-	into.Record(name+", "+testbed.ProductName, "ms", testbed.TotalCPU(product)...)
-	into.Record(name+", "+testbed.RivalName, "ms", testbed.TotalCPU(rival)...)
+	into.Highlight(name+", "+testbed.ProductName, "ms", testbed.TotalCPU(product)...)
+	into.Highlight(name+", "+testbed.RivalName, "ms", testbed.TotalCPU(rival)...)
 	if store == cluster.Postgres {
-		into.Record(database+": database CPU per turn, "+testbed.ProductName, "ms", product.StoreCPU...)
-		into.Record(database+": database CPU per turn, "+testbed.RivalName, "ms", rival.StoreCPU...)
+		into.Highlight(database+": database CPU per turn, "+testbed.ProductName, "ms", product.StoreCPU...)
+		into.Highlight(database+": database CPU per turn, "+testbed.RivalName, "ms", rival.StoreCPU...)
 	}
 	return tb.CheckReferee(ctx)
 }

@@ -34,7 +34,7 @@ func (s *Status) record(fx *fixture, into *report.Scenario) {
 	for _, name := range append(direct, forwarding...) {
 		if c := byName[name]; c != nil {
 			into.Record(name+": CPU per request", "us", c.perRound(cost)...)
-			into.Record(name+": request throughput", "1/s", c.perRound(perSecond)...)
+			into.Highlight(name+": request throughput", "1/s", c.perRound(perSecond)...)
 			into.Record(name+": latency median", "ms", c.perRound(p50)...)
 			into.Record(name+": latency p99", "ms", c.perRound(p99)...)
 		}

@@ -2,9 +2,9 @@
 // costs, outbox and large are built on it.
 //
 // [Start] returns a [Testbed]: a cluster of the real programs, and the rival, which is bare whatsmeow in one process ("bench floor") with
-// a store of the same kind and durability. Both talk to one emulator, whose cost isn't counted. [Testbed.NewConversations] connects accounts
-// on both sides for the standard workload (chats.go), and the methods of [Accounts] make them send, receive and take turns. Each round adds
-// a value to a side's [Samples]. The sides [Alternate], so that a temporary slowdown of the machine affects both.
+// a store of the same kind and durability. Both talk to one emulator, whose cost isn't counted. [Testbed.NewConversations] connects
+// accounts on both sides for the standard workload (chats.go), and the methods of [Accounts] make them send, receive and take turns. Each
+// round adds a value to a side's [Samples]. The sides [Alternate], so that a temporary slowdown of the machine affects both.
 //
 // The figures come from these sources:
 //
