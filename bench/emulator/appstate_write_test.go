@@ -325,6 +325,10 @@ func TestBadPatchUnlinksEveryDevice(t *testing.T) {
 			}
 			encoded, err := proto.Marshal(&bad)
 			f.must(err)
+			for _, c := range devices { // a logout races with the goroutine in which whatsmeow stores the phone's name, unless they share a lock
+				_, err := c.Store.Contacts.GetContact(t.Context(), lidJID(ana))
+				f.must(err)
+			}
 			_, _ = f.sendRaw(0, encoded) // the device may be unlinked before it gets the response
 			for _, c := range devices {
 				await[*events.LoggedOut](c, nil)

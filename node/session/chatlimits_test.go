@@ -142,4 +142,9 @@ func TestRejectionIsTemporaryWhileLimitsAreUnknown(t *testing.T) {
 	if _, err := s.Send(fx.cancelAfter(referee.KindUnheard), textTo(friend, "no answer")); !errors.Is(err, account.ErrNoResponse) {
 		t.Errorf("got %v, want %v", err, account.ErrNoResponse)
 	}
+
+	// This caller waits until the queries time out. A disconnect during both would be a data race in whatsmeow (exsync.Event.GetChan).
+	if _, err := s.Send(t.Context(), textTo(friend, "timeout")); !errors.Is(err, account.ErrNoResponse) {
+		t.Errorf("got %v, want %v", err, account.ErrNoResponse)
+	}
 }

@@ -82,7 +82,9 @@ func (p *Phone) encryptGroup(msg outgoing, targets []types.JID, bundles map[type
 		return nil, err
 	}
 
-	targets = slices.DeleteFunc(slices.Clone(targets), func(j types.JID) bool { return p.keyHolders[keyHolder{msg.to, j}] })
+	if msg.inGroup() { // the server finds the recipients of a status in this list
+		targets = slices.DeleteFunc(slices.Clone(targets), func(j types.JID) bool { return p.keyHolders[keyHolder{msg.to, j}] })
+	}
 	parts, err := p.encryptEach(msg, targets, bundles, func(types.JID) []byte { return distribution })
 	if err != nil {
 		return nil, err

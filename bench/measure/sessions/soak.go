@@ -22,7 +22,7 @@ import (
 type Soak struct {
 	Store    string        `default:"postgres" enum:"sqlite,postgres" help:"Database to test."`
 	Nodes    int           `default:"2" help:"Number of nodes."`
-	Clientes int           `default:"60" help:"Number of accounts."`
+	Clientes int           `default:"100" help:"Number of accounts. If each is dropped once a minute or more, its reconnects back off."`
 	For      time.Duration `default:"30m" help:"Duration of the test."`
 	Letters  int           `default:"20" help:"Incoming messages per second, each of which starts a conversation turn."`
 	Sends    int           `default:"20" help:"Outgoing messages per second besides the replies."`
