@@ -35,7 +35,7 @@ const friends = 20 // the phones that the accounts chat with
 // NewAccounts seeds and connects count accounts on each side, each of which sends to a single phone. It warms them up with two texts, so
 // that the extra cost of a first text isn't measured.
 func (tb *Testbed) NewAccounts(ctx context.Context, count int) (*Accounts, error) {
-	a, err := tb.connectAccounts(ctx, count)
+	a, err := tb.connectAccounts(ctx, count, tb.Rival != nil)
 	if err != nil {
 		return nil, err
 	}
@@ -48,8 +48,8 @@ func (tb *Testbed) NewAccounts(ctx context.Context, count int) (*Accounts, error
 	return a, nil
 }
 
-// connectAccounts adds the friends, and seeds and connects count accounts on each side.
-func (tb *Testbed) connectAccounts(ctx context.Context, count int) (*Accounts, error) {
+// connectAccounts adds the friends, and seeds and connects count accounts of the product, and with withRival as many of the rival.
+func (tb *Testbed) connectAccounts(ctx context.Context, count int, withRival bool) (*Accounts, error) {
 	numbers, err := tb.AddFriends(ctx)
 	if err != nil {
 		return nil, err
@@ -57,7 +57,7 @@ func (tb *Testbed) connectAccounts(ctx context.Context, count int) (*Accounts, e
 	if err := tb.SeedAccounts(ctx, 1, count); err != nil {
 		return nil, err
 	}
-	if tb.Rival != nil {
+	if withRival {
 		if err := tb.SeedRival(ctx, 1, count); err != nil {
 			return nil, err
 		}

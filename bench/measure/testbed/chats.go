@@ -37,7 +37,7 @@ type chatList struct {
 // NewConversations is like NewAccounts, but the accounts follow the standard workload. Each has already exchanged messages in all chats
 // that it knows, because a phone repeats the key exchange until it gets a reply.
 func (tb *Testbed) NewConversations(ctx context.Context, count int) (*Accounts, error) {
-	a, err := tb.connectAccounts(ctx, count)
+	a, err := tb.connectAccounts(ctx, count, tb.Rival != nil)
 	if err != nil {
 		return nil, err
 	}

@@ -17,10 +17,10 @@ import (
 // EventTimeout is how long the last events may take to arrive.
 const EventTimeout = 60 * time.Second
 
-// NewReceivers seeds and connects n accounts, each of which receives from a single phone. It warms them up with a message, because the
-// first consumes a prekey.
+// NewReceivers seeds and connects n accounts of the product, each of which receives from a single phone. It warms them up with a message,
+// because the first consumes a prekey.
 func (tb *Testbed) NewReceivers(ctx context.Context, n int) (*Accounts, error) {
-	a, err := tb.connectAccounts(ctx, n)
+	a, err := tb.connectAccounts(ctx, n, false)
 	if err != nil {
 		return nil, err
 	}
