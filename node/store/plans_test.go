@@ -27,7 +27,7 @@ var frequentStatements = map[string]struct{ statement, args string }{
 	"events":       {storetest.SQL("eventlog.eventsSQL"), "7, 490, 100"},
 	"tail":         {storetest.SQL("eventlog.tailSQL"), "499000, 7, 3, 100"},
 	"last_number":  {storetest.SQL("eventlog.lastSequenceSQL"), "7"},
-	"device":       {storetest.SQL("device.deviceSQL"), "'{7,8}', 'a', 'b', 1, 10, 10, 'c', 'd', 10"},
+	"device":       {storetest.SQL("device.deviceSQL"), "'{7}', 'a', 'b', 1, 10, 10, 'c', 'd', 10"},
 	"no_device":    {storetest.SQL("device.noDeviceSQL"), "7"},
 	"pick":         {storetest.SQL("eventlog.eventsAtSQL"), "7, '{1,2}'"},
 	"numbers":      {storetest.SQL("eventlog.sequenceRangeSQL"), "7"},
@@ -133,7 +133,7 @@ func TestNewDatabasesReadNoWholeLog(t *testing.T) {
 }
 
 // TestFrequentStatementsUseIndexes checks that no statement that runs for each event or delivery scans a whole log,
-// however long the logs are, and that those of messages aren't planned for every call.
+// however long the logs are, and that those of messages and logins aren't planned for every call.
 func TestFrequentStatementsUseIndexes(t *testing.T) {
 	t.Parallel()
 	url := storetest.NewPostgres(t)
@@ -196,7 +196,7 @@ func TestFrequentStatementsUseIndexes(t *testing.T) {
 		}
 	}
 
-	for _, name := range []string{"received", "send", "add_acks", "acknowledge", "handled", "put_cursors", "by phone", "prefetch"} {
+	for _, name := range []string{"received", "send", "add_acks", "acknowledge", "handled", "put_cursors", "by phone", "prefetch", "device"} {
 		if c := frequentStatements[name]; !reusesPlan(t, conn, c.statement, c.args) {
 			t.Errorf("%s is planned again for every call", name)
 		}

@@ -195,14 +195,20 @@ func (s *LIDStore) putPairs(ctx context.Context, mappings []wastore.LIDMapping) 
 		_, err := s.guard.DB.Exec(ctx, putPairsSQL, lids, pns, int64(s.guard.Hold.Cliente()))
 		return err
 	}
-	err := s.guard.TransactShared(ctx, put)
+
+	transact := s.guard.TransactRaw
+	if len(lids) == 1 { // long lists would use up the time limit of a shared commit
+		transact = s.guard.TransactShared
+	}
+
+	err := transact(ctx, put)
 	// Another account may store the same pair at the same moment. The row has two unique keys, and ON CONFLICT covers
 	// only one of them. On the next try the pair is already there.
 	for range maxPairRetries {
 		if !database.IsCode(err, "23505") || s.guard.InTransaction(ctx) { // unique_violation; an outer transaction can't be retried here
 			break
 		}
-		err = s.guard.TransactShared(ctx, put)
+		err = transact(ctx, put)
 	}
 	if err := s.guard.Fail(ctx, err); err != nil {
 		return err

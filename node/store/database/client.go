@@ -74,21 +74,6 @@ func (db *Client) HasWritableCTEs() bool { return db.group == nil }
 // EnableGroupCommit. If ctx ends first, the outcome is unknown.
 func (db *Client) RunJob(ctx context.Context, j *Job) error { return db.group.submit(ctx, j) }
 
-// WithStoredPlans runs read so that Postgres plans its statements once per connection, whatever their parameters. That takes three more
-// round trips, so it pays off only for a statement that takes much longer to plan than to run.
-func (db *Client) WithStoredPlans(ctx context.Context, read func(ctx context.Context) error) error {
-	if db.Kind() != "postgres" {
-		return read(ctx)
-	}
-
-	return db.DoTxn(ctx, &dbutil.TxnOptions{ReadOnly: true}, func(ctx context.Context) error {
-		if _, err := db.Exec(ctx, "SET LOCAL plan_cache_mode = force_generic_plan"); err != nil {
-			return err
-		}
-		return read(ctx)
-	})
-}
-
 // OtherNodes returns the names of the other nodes that use the database.
 func (db *Client) OtherNodes(ctx context.Context) ([]string, error) {
 	others, err := db.Pool.OtherNodes(ctx)

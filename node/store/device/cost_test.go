@@ -249,23 +249,3 @@ func TestChangedNameIsReportedOnceAndKeepsTheOther(t *testing.T) {
 		}
 	})
 }
-
-func TestStoredPlansAreUsedFromTheFirstCall(t *testing.T) {
-	t.Parallel()
-	db := storetest.Open(t, storetest.NewPostgres(t), "n1").DB
-
-	err := db.WithStoredPlans(t.Context(), func(ctx context.Context) error {
-		const query = "SELECT count(*) FROM clientes WHERE cliente = ANY ($1::bigint[])"
-		var found, planned int
-		if err := db.QueryRow(ctx, query, []int64{5}).Scan(&found); err != nil {
-			return err
-		}
-
-		err := db.QueryRow(ctx, "SELECT custom_plans FROM pg_prepared_statements WHERE statement = $1", query).Scan(&planned)
-		if planned != 0 {
-			t.Errorf("got %d plans for the parameters, want none", planned)
-		}
-		return err
-	})
-	storetest.Must(t, err)
-}

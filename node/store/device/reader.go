@@ -176,10 +176,6 @@ func (d *batchReader) serve(batch []*deviceRequest) {
 
 // queryDevices reads the devices of a batch. No account may occur twice.
 func (d *batchReader) queryDevices(ctx context.Context, batch []*deviceRequest) error {
-	return d.db.WithStoredPlans(ctx, func(ctx context.Context) error { return d.scanDevices(ctx, batch) })
-}
-
-func (d *batchReader) scanDevices(ctx context.Context, batch []*deviceRequest) error {
 	requests, clientes := make(map[ownership.Cliente]*deviceRequest, len(batch)), make([]int64, len(batch))
 	for i, r := range batch {
 		requests[r.cliente], clientes[i], r.err = r, int64(r.cliente), sql.ErrNoRows

@@ -100,11 +100,20 @@ func (g *Guard) TransactShared(ctx context.Context, fn func(ctx context.Context)
 	})
 }
 
-// holdFence locks the fence until the transaction of ctx ends. It fails unless the fence holds token.
-func (g *Guard) holdFence(ctx context.Context, token ownership.Token) error {
+// holdFence locks an account's fence until the transaction of ctx ends. It returns ownership.ErrFenced unless the fence holds token.
+func holdFence(ctx context.Context, db *database.Client, c ownership.Cliente, token ownership.Token) error {
 	var one int
-	err := g.DB.QueryRow(ctx, holdFenceSQL, int64(g.Hold.Cliente()), token.Generation, token.Revision).Scan(&one)
+	err := db.QueryRow(ctx, holdFenceSQL, int64(c), token.Generation, token.Revision).Scan(&one)
 	if errors.Is(err, sql.ErrNoRows) {
+		return ownership.ErrFenced
+	}
+	return err
+}
+
+// holdFence locks this ownership's fence, and ends the ownership if the fence no longer holds token.
+func (g *Guard) holdFence(ctx context.Context, token ownership.Token) error {
+	err := holdFence(ctx, g.DB, g.Hold.Cliente(), token)
+	if errors.Is(err, ownership.ErrFenced) {
 		return g.MarkFenced()
 	}
 	return err
@@ -173,12 +182,7 @@ func Transact(
 	ctx, cancel := context.WithTimeout(ctx, db.Timeout) // the limit of all account transactions
 	defer cancel()
 	return db.WrapError(db.DoTxn(ctx, nil, func(ctx context.Context) error {
-		var one int
-		err := db.QueryRow(ctx, holdFenceSQL, int64(c), token.Generation, token.Revision).Scan(&one)
-		if errors.Is(err, sql.ErrNoRows) {
-			return ownership.ErrFenced
-		}
-		if err != nil {
+		if err := holdFence(ctx, db, c, token); err != nil {
 			return err
 		}
 		return fn(ctx)

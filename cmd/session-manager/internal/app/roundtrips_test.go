@@ -170,6 +170,7 @@ func TestStartAndFirstSendNeedFewRoundTrips(t *testing.T) {
 		t.Fatal(err)
 	}
 	revision := int64(0)
+	beforeStart := 0 // the number of round trips before the latest session started
 	start := func() (*session.Session, func()) {
 		s, err := store.Open(ctx, store.Config{URL: address.String(), Process: ownership.Process{Node: "n", Incarnation: "i"}, Log: discard})
 		if err != nil {
@@ -181,6 +182,7 @@ func TestStartAndFirstSendNeedFewRoundTrips(t *testing.T) {
 			t.Fatal(err)
 		}
 		hold := ownership.NewHold(context.Background(), 51, token, ownership.NewLease(1, time.Now(), time.Hour, time.Second))
+		beforeStart = len(p.since(0))
 		sess := engine.Start(hold, unlimitedStore(s, hold))
 		return sess, func() {
 			sess.Stop(ownership.ErrReleased)
@@ -219,13 +221,12 @@ func TestStartAndFirstSendNeedFewRoundTrips(t *testing.T) {
 
 	second, stop := start()
 	defer stop()
-	ready := len(p.since(0))
 	waitForState(second, account.Ready)
 	beforeSend := len(p.since(0))
 	send(second, "two")
 	requests := p.since(beforeSend)
-	if beforeSend-ready > maxTripsToReady || len(requests) > maxTripsOfFirstSend {
+	if beforeSend-beforeStart > maxTripsToReady || len(requests) > maxTripsOfFirstSend {
 		t.Errorf("got %d round trips to READY and %d for the first send, want at most %d and %d:\n%s",
-			beforeSend-ready, len(requests), maxTripsToReady, maxTripsOfFirstSend, strings.Join(p.since(ready), "\n"))
+			beforeSend-beforeStart, len(requests), maxTripsToReady, maxTripsOfFirstSend, strings.Join(p.since(beforeStart), "\n"))
 	}
 }

@@ -43,5 +43,5 @@ SELECT c.cliente, d.jid, d.lid, d.registration_id, d.noise_key, d.identity_key,
 	) AS q),
 	EXISTS (SELECT 1 FROM collections l WHERE l.cliente = c.cliente),
 	(SELECT snapshot FROM states l WHERE l.cliente = c.cliente)
-FROM clientes c JOIN whatsmeow_device d ON d.jid = c.jid WHERE c.cliente = ANY ($1::bigint[])
+FROM clientes c JOIN whatsmeow_device d ON d.jid = c.jid WHERE c.cliente = ANY (ARRAY(SELECT unnest($1::bigint[])))
 ORDER BY +c.cliente
