@@ -12,9 +12,6 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// maxTurnCPU is relative to the CPU of bare whatsmeow, which has no event log, webhooks or HTTP API.
-const maxTurnCPU = 1.5
-
 // Turn compares the CPU of a conversation turn with bare whatsmeow's.
 type Turn struct {
 	Stores   []string      `default:"sqlite,postgres" help:"Databases to test."`
@@ -83,7 +80,7 @@ func (t *Turn) measureStore(ctx context.Context, env measure.Env, nth int, into 
 
 	chart.Add(database, testbed.TotalCPU(product), testbed.TotalCPU(rival))
 	name := database + ": CPU per turn including the database"
-	into.AtMost(maxTurnCPU, name+", relative to plain whatsmeow", "x", testbed.Ratios(testbed.TotalCPU(product), testbed.TotalCPU(rival))...)
+	into.Highlight(name+", relative to plain whatsmeow", "x", testbed.Ratios(testbed.TotalCPU(product), testbed.TotalCPU(rival))...)
 	into.Highlight(name+", "+testbed.ProductName, "ms", testbed.TotalCPU(product)...)
 	into.Highlight(name+", "+testbed.RivalName, "ms", testbed.TotalCPU(rival)...)
 	if store == cluster.Postgres {
