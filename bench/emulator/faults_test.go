@@ -162,6 +162,37 @@ func TestDeafFaultKeepsSocketOpenWithoutResponding(t *testing.T) {
 	}
 }
 
+func TestHoldFaultDefersDeliveriesButNotResponses(t *testing.T) {
+	t.Parallel()
+	e := start(t, Options{})
+	addPhones(t, e, ana, beto)
+	c := pair(t, e, ana)
+	receive := func(text string) string {
+		id, err := e.SendMessage(beto, ana, text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return id
+	}
+	first := receive("before")
+	await(c, func(m *events.Message) bool { return m.Info.ID == first })
+
+	setFault(t, e, fault.Fault{Kind: fault.Hold, Number: ana})
+	held := receive("held")
+	if _, err := c.SendMessage(t.Context(), userJID(beto), textMessage("meanwhile")); err != nil {
+		t.Fatal(err)
+	}
+	inboxOf(t, e, beto, 1)
+	isReceipt := func(ev referee.Event) bool { return ev.Kind == referee.KindReceipt && ev.ID == held }
+	if slices.ContainsFunc(e.Events(0), isReceipt) {
+		t.Fatal("the message was delivered under the hold fault")
+	}
+
+	e.ClearFaults()
+	await(c, func(m *events.Message) bool { return m.Info.ID == held })
+	testwait.Eventually(t, "the message's receipt", func() bool { return slices.ContainsFunc(e.Events(0), isReceipt) })
+}
+
 func TestDelayFaultDoesNotAccumulate(t *testing.T) {
 	t.Parallel()
 	e := start(t, Options{})

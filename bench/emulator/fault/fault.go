@@ -18,6 +18,7 @@ const (
 	Ban      = "ban"      // closes sockets, and logins get 402, a temporary ban
 	Outdated = "outdated" // clients older than the current version get 405
 	Deaf     = "deaf"     // sockets stay open, but get no responses or deliveries
+	Hold     = "hold"     // connected clients get responses, but their deliveries wait until the fault ends
 	LoseAck  = "lose_ack" // messages are delivered, but not acknowledged
 	Fail     = "fail"     // logins get <failure> with Code
 	Away     = "away"     // phones process and acknowledge nothing until the fault ends
@@ -143,7 +144,7 @@ func (f Fault) Replaces(old Fault) bool {
 // Validate checks the fields that the fault's kind uses. The server checks the number.
 func (f Fault) Validate() error {
 	switch f.Kind {
-	case Drop, Delay, Refuse, Outdated, Deaf, LoseAck, Away, DupAck, Lookup, Reachout, Swallow, Privacy:
+	case Drop, Delay, Refuse, Outdated, Deaf, Hold, LoseAck, Away, DupAck, Lookup, Reachout, Swallow, Privacy:
 	case Ban:
 		if f.Code >= 400 && !slices.Contains(bans, f.Code) {
 			return fmt.Errorf("code %d: want 402, 403 or 406, or a temporary ban's own, such as 101", f.Code)
@@ -182,7 +183,7 @@ func (f Fault) Validate() error {
 			return err
 		}
 	default:
-		return fmt.Errorf("fault kind %q: want drop, delay, refuse, ban, outdated, deaf, lose_ack, away, fail, nack, dup_ack, "+
+		return fmt.Errorf("fault kind %q: want drop, delay, refuse, ban, outdated, deaf, hold, lose_ack, away, fail, nack, dup_ack, "+
 			"stream_error, lookup, iq, media, reachout, quota, buttons, swallow, privacy or retired", f.Kind)
 	}
 	if f.ForMS < 0 || f.DelayMS < 0 || f.Count < 0 || f.Every < 0 || f.Backoff < 0 {

@@ -84,8 +84,8 @@ func (s *Server) removeFaultsLocked(match func(*fault.Active) bool) []*fault.Act
 	if slices.ContainsFunc(removed, func(a *fault.Active) bool { return a.Kind == fault.Away }) {
 		s.applyAwayLocked()
 	}
-	if slices.ContainsFunc(removed, func(a *fault.Active) bool { return a.Kind == fault.Deaf }) {
-		s.resumeAfterDeafLocked()
+	if slices.ContainsFunc(removed, func(a *fault.Active) bool { return a.Kind == fault.Deaf || a.Kind == fault.Hold }) {
+		s.sendWithheldLocked()
 	}
 	return removed
 }

@@ -13,8 +13,8 @@ func (s *Server) applyAwayLocked() {
 	}
 }
 
-// resumeAfterDeafLocked sends what the deaf fault withheld to the clients that it no longer affects.
-func (s *Server) resumeAfterDeafLocked() {
+// sendWithheldLocked sends what the deaf and hold faults withheld to the clients that they no longer affect.
+func (s *Server) sendWithheldLocked() {
 	for c := range s.conns {
 		if c.pairing != nil {
 			s.offerCodesLocked(c.pairing)
@@ -22,11 +22,16 @@ func (s *Server) resumeAfterDeafLocked() {
 	}
 	for _, account := range s.accounts {
 		for _, d := range account.devices {
-			if !s.deafLocked(d) {
+			if !s.withheldLocked(d) {
 				s.flushLocked(d)
 			}
 		}
 	}
+}
+
+// withheldLocked reports whether a fault keeps a device's deliveries in its queue.
+func (s *Server) withheldLocked(d *device) bool {
+	return s.deafLocked(d) || s.faults.Find(fault.Hold, d.account.Number) != nil
 }
 
 func (s *Server) deafLocked(d *device) bool {

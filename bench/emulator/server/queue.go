@@ -42,7 +42,7 @@ func (s *Server) deliverLocked(d *device, n node) {
 func (s *Server) queueLocked(d *device, q *queued) {
 	q.id, q.class, q.from, q.by = stanza.Text(&q.node, "id"), q.node.Tag, stanza.JID(&q.node, "from"), stanza.JID(&q.node, "participant")
 	d.queue = append(d.queue, q)
-	if c := d.conn; c != nil && c.welcomed && !c.offline.pending && !s.deafLocked(d) {
+	if c := d.conn; c != nil && c.welcomed && !c.offline.pending && !s.withheldLocked(d) {
 		q.sentOn = c
 		s.sendLocked(c, q.node)
 	}

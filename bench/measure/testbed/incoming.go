@@ -24,7 +24,7 @@ func (a *Accounts) Receive(ctx context.Context, side Side, n, each int, into *Sa
 
 func (a *Accounts) receive(ctx context.Context, side Side, chats [][]Chat, into *Samples) error {
 	total := len(chats) * len(chats[0])
-	if err := a.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Deaf, Number: "*"}); err != nil {
+	if err := a.Emulator.SetFault(ctx, fault.Fault{Kind: fault.Hold, Number: "*"}); err != nil {
 		return err
 	}
 	before, err := a.write(ctx, side, chats)
