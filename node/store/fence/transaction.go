@@ -100,8 +100,8 @@ func (g *Guard) TransactShared(ctx context.Context, fn func(ctx context.Context)
 	})
 }
 
-// holdFence locks an account's fence until the transaction of ctx ends. It returns ownership.ErrFenced unless the fence holds token.
-func holdFence(ctx context.Context, db *database.Client, c ownership.Cliente, token ownership.Token) error {
+// lockFence locks an account's fence until the transaction of ctx ends. It returns ownership.ErrFenced unless the fence holds token.
+func lockFence(ctx context.Context, db *database.Client, c ownership.Cliente, token ownership.Token) error {
 	var one int
 	err := db.QueryRow(ctx, holdFenceSQL, int64(c), token.Generation, token.Revision).Scan(&one)
 	if errors.Is(err, sql.ErrNoRows) {
@@ -112,7 +112,7 @@ func holdFence(ctx context.Context, db *database.Client, c ownership.Cliente, to
 
 // holdFence locks this ownership's fence, and ends the ownership if the fence no longer holds token.
 func (g *Guard) holdFence(ctx context.Context, token ownership.Token) error {
-	err := holdFence(ctx, g.DB, g.Hold.Cliente(), token)
+	err := lockFence(ctx, g.DB, g.Hold.Cliente(), token)
 	if errors.Is(err, ownership.ErrFenced) {
 		return g.MarkFenced()
 	}
@@ -182,7 +182,7 @@ func Transact(
 	ctx, cancel := context.WithTimeout(ctx, db.Timeout) // the limit of all account transactions
 	defer cancel()
 	return db.WrapError(db.DoTxn(ctx, nil, func(ctx context.Context) error {
-		if err := holdFence(ctx, db, c, token); err != nil {
+		if err := lockFence(ctx, db, c, token); err != nil {
 			return err
 		}
 		return fn(ctx)
