@@ -146,8 +146,9 @@ STORE_UNITS = $(shell grep -L '^package .*_test$$' $(STORE:=/*_test.go) | xargs 
 # the product's time limit.
 ifdef TEST_ALL
 UNRACED := ./bench/endtoend ./bench/faults/... ./bench/measure/... ./bench/readme ./deploy/... ./node/media/inspect
-# The benchmarks' slow tests use all CPUs, and requests beside them would time out.
-ALONE   := ./bench/measure/...
+# The fault scenarios fail if an overloaded machine costs a node its lease. The benchmarks' slow tests use all CPUs, and requests beside
+# them would time out.
+ALONE   := ./bench/faults/... ./bench/measure/...
 endif
 RACED = $(filter-out $(shell $(GO) list $(UNRACED)),$(shell $(GO) list ./...))
 

@@ -47,7 +47,7 @@ jobs:
 
   test-all:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 150
     container:
       image: debian:12
       options: --privileged # a Docker daemon runs in it
