@@ -31,7 +31,6 @@ type Pool struct {
 	phones    *control.Client
 	http      *http.Client // shared by all clients
 	received  atomic.Int64 // number of messages received
-	replies   sync.WaitGroup
 
 	mu       sync.Mutex          // guards accounts
 	accounts map[string]*account // by number
@@ -82,7 +81,6 @@ func (p *Pool) Close() error {
 	for _, a := range p.accounts {
 		a.client.Disconnect()
 	}
-	p.replies.Wait()
 	p.http.CloseIdleConnections()
 	p.phones.Close()
 	return p.container.Close()
@@ -105,7 +103,7 @@ func (p *Pool) newAccount(device *store.Device) *account {
 		case *events.Message:
 			p.received.Add(1)
 			if strings.HasPrefix(e.Message.GetConversation(), Question) {
-				p.replies.Go(func() { a.reply(e) })
+				a.reply(e)
 			}
 		}
 	})

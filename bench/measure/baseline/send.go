@@ -74,7 +74,8 @@ const Question = "question"
 // ReplyID returns the ID of the reply to a question.
 func ReplyID(questionID string) string { return "A" + questionID }
 
-// reply sends a question's text back to its chat.
+// reply sends a question's text back to its chat. It must run in the event handler, which holds back the account's next message:
+// whatsmeow forks a Signal session if it decrypts a contact's message while it encrypts one for that contact.
 func (a *account) reply(question *events.Message) {
 	reply := &waE2E.Message{Conversation: new("reply to " + question.Message.GetConversation())}
 	extra := whatsmeow.SendRequestExtra{ID: ReplyID(question.Info.ID)}

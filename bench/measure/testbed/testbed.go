@@ -197,18 +197,13 @@ func (tb *Testbed) StartAgain(ctx context.Context) error {
 	return err
 }
 
-// CheckReferee returns an error if the referee saw anything that invalidates a measurement.
+// CheckReferee returns an error if the referee saw anything that invalidates a measurement: a violation, or a resent message.
 func (tb *Testbed) CheckReferee(ctx context.Context) error {
-	s, err := tb.Emulator.Stats(ctx)
-	if err != nil {
-		return err
+	stats, err := tb.Cluster.CheckReferee(ctx)
+	if err == nil && stats.Duplicates > 0 {
+		return fmt.Errorf("referee: %d messages were sent again with the same ID", stats.Duplicates)
 	}
-	if s.Duplicates+s.Undecryptable+s.RatchetForks+s.Overlaps+s.Empty != 0 {
-		return fmt.Errorf("the emulator detected %d duplicated messages, %d undecryptable messages, %d ratchet forks, "+
-			"%d overlapping connections and %d messages without a recipient",
-			s.Duplicates, s.Undecryptable, s.RatchetForks, s.Overlaps, s.Empty)
-	}
-	return nil
+	return err
 }
 
 // ProductNumber returns the phone number of one of the product's accounts.
