@@ -220,7 +220,7 @@ check:
 licenses:
 	$(GO) run ./deploy/tools/licenses
 
-# Measures the product beside its alternatives, and writes a report with plots to bench/out/<date>. QUICK=1 gives rough figures in minutes.
+# Measures the product beside its alternatives, and writes a report with plots to bench/out/<date>. QUICK=1 gives rough figures sooner.
 bench: build
 	deploy/install.sh postgres nginx haproxy node-express ffmpeg
 	$(BIN)/bench measure --bin-dir $(BIN) $(if $(QUICK),--quick)

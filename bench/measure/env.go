@@ -15,7 +15,7 @@ import (
 type Env struct {
 	BinDir string // directory of session-manager, etcd, whatsapp-emulator and bench
 	Dir    string // temporary directory for the scenario's data and logs
-	Quick  bool   // reduce sizes and rounds, so that all scenarios finish in minutes
+	Quick  bool   // reduce sizes, for rough figures
 	Rounds int    // number of interleaved measurements of each contender
 	Seed   uint64 // random seed
 	Former string // another release's session-manager to compare with; may be empty

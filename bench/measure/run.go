@@ -41,6 +41,13 @@ type Progress interface {
 // Run runs the scenarios in sequence. It writes the report after each, so that an interrupted run keeps its results. If
 // a scenario fails, Run continues with the next and finally returns ErrIncomplete. A missed threshold is not an error.
 func Run(ctx context.Context, o Options) (*report.Report, error) {
+	if o.Rounds < 0 {
+		return nil, fmt.Errorf("--rounds is %d: want a positive number, or 0 for the default", o.Rounds)
+	}
+	if o.Former != "" && o.Versions[report.FormerVersion] == "" {
+		return nil, fmt.Errorf("--former: %s is not a session-manager program that runs on this machine", o.Former)
+	}
+
 	bin, err := filepath.Abs(o.BinDir)
 	if err != nil {
 		return nil, err

@@ -112,6 +112,26 @@ func TestCanceledRunKeepsItsResults(t *testing.T) {
 	}
 }
 
+func TestRunRejectsBadOptionsBeforeItStarts(t *testing.T) {
+	for flag, change := range map[string]func(*Options){
+		"--rounds": func(o *Options) { o.Rounds = -1 },
+		"--former": func(o *Options) {
+			o.Former = "run_test.go"
+			o.Versions = Versions(t.Context(), o.BinDir, o.Former)
+		},
+	} {
+		o := options(t, io.Discard, fake{"one", func(context.Context, Env, *report.Scenario) error {
+			t.Errorf("%s: the scenario ran", flag)
+			return nil
+		}})
+		change(&o)
+
+		if _, err := Run(t.Context(), o); err == nil || !strings.Contains(err.Error(), flag) {
+			t.Errorf("got %v, want an error about %s", err, flag)
+		}
+	}
+}
+
 func TestProgressBar(t *testing.T) {
 	var out bytes.Buffer
 	b := &barProgress{progress: progress{out: &out, count: 1}}

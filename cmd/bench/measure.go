@@ -24,7 +24,7 @@ import (
 type measureCommand struct {
 	Scenarios []string `default:"all" help:"Comma-separated scenarios to run, or all. See --list."`
 	List      bool     `help:"List the scenarios and exit."`
-	Quick     bool     `help:"Use smaller workloads and fewer rounds, for rough figures in a few minutes."`
+	Quick     bool     `help:"Use smaller workloads and fewer rounds, for rough figures."`
 	Rounds    int      `help:"Number of interleaved measurement rounds. Default: 5, or 2 with --quick."`
 	Seed      uint64   `help:"Random seed. Default: derived from the clock and included in the report."`
 	Out       string   `type:"path" placeholder:"DIR" help:"Output directory for the report. Default: bench/out/<timestamp>."`

@@ -32,12 +32,8 @@ type trial struct {
 // step measures one kind of work on one side.
 type step func(ctx context.Context, a *testbed.Accounts, record releases.Record) error
 
-// compare runs the trials in sequence. A quick run has one round.
+// compare runs the trials in sequence.
 func compare(ctx context.Context, env measure.Env, into *report.Scenario, trials ...trial) error {
-	if env.Quick {
-		env.Rounds = 1
-	}
-
 	for _, t := range trials {
 		if err := t.run(ctx, env, into); err != nil {
 			return err

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"errors"
 	"fmt"
 	"math"
 )
@@ -13,6 +14,10 @@ func Compare(a, b *Report) (string, error) {
 		return "", fmt.Errorf("the first report already includes the run of %s; compare an independent run",
 			b.Started.Format(runTimeLayout))
 	}
+	if a.Quick != b.Quick {
+		return "", errors.New("only one of the runs used --quick, so their workloads differ")
+	}
+
 	t := table{right: []bool{false, false, true, true, true, true, false}}
 	t.add("scenario", "figure", "target", a.Started.Format(runTimeLayout), "95% prediction interval",
 		b.Started.Format(runTimeLayout), "result")
@@ -36,6 +41,10 @@ func Compare(a, b *Report) (string, error) {
 			}
 		}
 	}
+	if all.all+singles == 0 {
+		return "", errors.New("the reports have no figure with a target in common")
+	}
+
 	text := fmt.Sprintf("%s\nThe second run reproduced %s figures, including %s ratios. A figure is reproduced if its median is\n"+
 		"within the first report's prediction interval or, if there is none, its range over the rounds.\n",
 		t.String(), all, ratios)

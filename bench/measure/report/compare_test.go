@@ -45,3 +45,18 @@ func TestCompare(t *testing.T) {
 		}
 	}
 }
+
+func TestCompareRejectsRunsThatMeasuredDifferentThings(t *testing.T) {
+	for want, change := range map[string]func(*Report){
+		"--quick":   func(r *Report) { r.Quick = !r.Quick },
+		"in common": func(r *Report) { r.Scenarios = nil },
+	} {
+		second := example()
+		second.Started = second.Started.Add(time.Hour)
+		change(second)
+
+		if _, err := Compare(example(), second); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 )
 
@@ -41,6 +42,8 @@ func (r *Report) zeroCountSummary() string {
 	switch {
 	case all == 0:
 		return ""
+	case zero == all && slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool { return s.Err != "" }):
+		return fmt.Sprintf("\nAll %d %s were zero in the scenarios that completed.\n", all, counts)
 	case zero == all:
 		return fmt.Sprintf("\nAll %d %s were zero in every round.\n", all, counts)
 	}

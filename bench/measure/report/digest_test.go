@@ -40,4 +40,9 @@ func TestDigestSummarizesZeroCounts(t *testing.T) {
 	if got := r.Digest(); !strings.Contains(got, "All 2 counts that must be zero") || strings.Contains(got, ": lost") {
 		t.Errorf("want one sentence and no rows for the zero counts:\n%s", got)
 	}
+
+	r.Scenarios[1].Err = "timeout"
+	if got := r.Digest(); !strings.Contains(got, "zero in the scenarios that completed") {
+		t.Errorf("the sentence doesn't exclude the failed scenario:\n%s", got)
+	}
 }

@@ -39,7 +39,7 @@ func (r *Report) quickWarning() string {
 	if !r.Quick {
 		return ""
 	}
-	return "**Quick run:** workloads are smaller and there are fewer rounds, so the figures are only rough estimates.\n\n"
+	return "**Quick run:** workloads are smaller than the flags ask for, so the figures are only rough estimates.\n\n"
 }
 
 // formatVersions returns a paragraph that lists the versions, or "" if there are none.
