@@ -12,7 +12,6 @@ import (
 	"go.mau.fi/whatsmeow/appstate"
 	"go.mau.fi/whatsmeow/proto/waServerSync"
 	"go.mau.fi/whatsmeow/proto/waSyncAction"
-	"go.mau.fi/whatsmeow/store/sqlstore"
 	"go.mau.fi/whatsmeow/types"
 	"go.mau.fi/whatsmeow/types/events"
 	"google.golang.org/protobuf/proto"
@@ -40,19 +39,6 @@ func newAppStateFixture(t *testing.T) *appStateFixture {
 	f.change(phone.AppStateChange{ShareKeys: true})
 	await(f.client, func(s *events.AppStateSyncComplete) bool { return s.Name == appstate.WAPatchRegularLow })
 	return f
-}
-
-// restart replaces the client with a new one for the same stored device. A test calls it before the device is unlinked, because whatsmeow
-// has a data race between deleting a device and the goroutines that have handled its initial sync.
-func (f *appStateFixture) restart() {
-	f.t.Helper()
-	testwait.Eventually(f.t, "the initial sync to be acknowledged", func() bool { return f.e.Devices()[0].Queued == 0 })
-	f.disconnect()
-	device, err := f.Store.Container.(*sqlstore.Container).GetDevice(f.t.Context(), f.Store.GetJID())
-	f.must(err)
-	f.client = newClient(f.t, f.e, device)
-	f.connect()
-	await[*events.Connected](f.client, nil)
 }
 
 func (f *appStateFixture) must(err error) {
@@ -311,7 +297,6 @@ func TestBadPatchUnlinksEveryDevice(t *testing.T) {
 		t.Run(reason, func(t *testing.T) {
 			t.Parallel()
 			f := newAppStateFixture(t)
-			f.restart()
 			devices := []*client{f.client}
 			var state appstate.HashState
 			if damage == nil {
@@ -325,10 +310,6 @@ func TestBadPatchUnlinksEveryDevice(t *testing.T) {
 			}
 			encoded, err := proto.Marshal(&bad)
 			f.must(err)
-			for _, c := range devices { // a logout races with the goroutine in which whatsmeow stores the phone's name, unless they share a lock
-				_, err := c.Store.Contacts.GetContact(t.Context(), lidJID(ana))
-				f.must(err)
-			}
 			_, _ = f.sendRaw(0, encoded) // the device may be unlinked before it gets the response
 			for _, c := range devices {
 				await[*events.LoggedOut](c, nil)
@@ -348,7 +329,6 @@ func TestBadPatchUnlinksEveryDevice(t *testing.T) {
 func TestVersionWithoutItsMACsLeadsToABadPatch(t *testing.T) {
 	t.Parallel()
 	f := newAppStateFixture(t)
-	f.restart()
 	f.write(appstate.BuildPin(lidJID(beto), true))
 	versions, name := f.Store.AppState, string(appstate.WAPatchRegularLow)
 	version, hash, err := versions.GetAppStateVersion(t.Context(), name)

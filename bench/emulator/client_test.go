@@ -93,6 +93,25 @@ func openStore(t *testing.T, file string) *sqlstore.Container {
 	return c
 }
 
+// retainingContainer keeps a device after a logout. Otherwise whatsmeow would clear the device while its other goroutines read it, which is
+// a data race.
+type retainingContainer struct{ store.DeviceContainer }
+
+var errDeviceRetained = errors.New("tests don't delete devices")
+
+func (retainingContainer) DeleteDevice(context.Context, *store.Device) error {
+	return errDeviceRetained
+}
+
+func (c retainingContainer) PutDevice(ctx context.Context, device *store.Device) error {
+	first := !device.Initialized
+	err := c.DeviceContainer.PutDevice(ctx, device)
+	if first { // the first save has replaced the container
+		device.Container = c
+	}
+	return err
+}
+
 // client is a whatsmeow client that records its events.
 type client struct {
 	*whatsmeow.Client
@@ -114,6 +133,7 @@ func newClient(t *testing.T, e *Emulator, device *store.Device) *client {
 
 func newClientWithHTTP(t *testing.T, h *http.Client, device *store.Device) *client {
 	t.Helper()
+	device.Container = retainingContainer{device.Container}
 	c := &client{Client: whatsmeow.NewClient(device, nil), t: t, changed: make(chan struct{})}
 	c.SetWebsocketHTTPClient(h)
 	c.SetPreLoginHTTPClient(h)

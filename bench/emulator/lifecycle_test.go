@@ -107,7 +107,7 @@ func TestDeviceCanLogOut(t *testing.T) {
 	e := start(t, Options{})
 	addPhones(t, e, ana)
 	c := pair(t, e, ana)
-	if err := c.Logout(t.Context()); err != nil {
+	if err := c.Logout(t.Context()); !errors.Is(err, errDeviceRetained) { // deleting the device is its last step
 		t.Fatal(err)
 	}
 	testwait.Eventually(t, "the device to be unlinked", func() bool { return len(e.Devices()) == 0 && e.Stats().Connected == 0 })
