@@ -71,8 +71,10 @@ func TestLinkingImportsOnlyTheLatestMessagesThatFit(t *testing.T) {
 
 	fx.acct.settings.History = account.HistoryRecent
 	fx.acct.historyRoom = roomForOneLongText
-	_, err := fx.emu.Scan(t.Context(), mine, fx.waitState(fx.start(fx.acct), account.QRRequired).QR)
+	s := fx.start(fx.acct)
+	_, err := fx.emu.Scan(t.Context(), mine, fx.waitState(s, account.QRRequired).QR)
 	fx.must(err)
+	fx.waitState(s, account.Ready)
 
 	fx.waitMessage(latest, account.EventMessage)
 	fx.wantChat([]string{latest})
