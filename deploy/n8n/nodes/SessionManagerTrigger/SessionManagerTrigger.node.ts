@@ -152,7 +152,7 @@ function respond(context: IWebhookFunctions, status: number): IWebhookResponseDa
 
 /** attachFiles adds the event's files to the item. A failure is reported in the item, because it must not cost the message. */
 async function attachFiles(context: IWebhookFunctions, event: Event, item: INodeExecutionData): Promise<void> {
-  const files = messagesOf(event).flatMap((message) => (message.media as IDataObject | null | undefined) ?? []);
+  const files = messagesOf(event).flatMap((message) => (message.media ? [message.media as IDataObject] : []));
   await Promise.all(
     files.map(async ({ url }, i) => {
       if (typeof url !== 'string') {
