@@ -23,9 +23,9 @@ x-etcd: &etcd
   healthcheck:
     test: [CMD, /usr/local/bin/etcdctl, --endpoints=https://127.0.0.1:2379, --cacert=/run/secrets/etcd_ca, --cert=/run/secrets/etcd_client_cert,
       --key=/run/secrets/etcd_client_key, endpoint, health]
-    interval: 2s
+    interval: 5s
     timeout: 3s
-    retries: 15
+    retries: 6
 
 services:
   lb:
@@ -42,9 +42,9 @@ services:
     # Healthy once the load balancer has a ready node.
     healthcheck:
       test: [CMD, bash, -c, "exec 3<>/dev/tcp/127.0.0.1/3001 && printf 'GET /readyz HTTP/1.0\\r\\n\\r\\n' >&3 && grep -q '200 OK' <&3"]
-      interval: 2s
+      interval: 5s
       timeout: 3s
-      retries: 15
+      retries: 6
       start_period: 10s
 
   node:
@@ -85,9 +85,9 @@ services:
     logging: *logging
     healthcheck:
       test: [CMD, /session-manager, health]
-      interval: 2s
+      interval: 5s
       timeout: 3s
-      retries: 15
+      retries: 6
       start_period: 10s
 
   etcd1:
@@ -160,9 +160,9 @@ services:
     logging: *logging
     healthcheck:
       test: [CMD-SHELL, pg_isready -U session_manager -d session_manager]
-      interval: 2s
+      interval: 5s
       timeout: 3s
-      retries: 30
+      retries: 12
 
   emulator:
     image: session-manager-emulator:local

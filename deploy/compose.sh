@@ -13,19 +13,27 @@ until_true() {
     shift 2
     until "$@"; do
         [ $(($(date +%s) - since)) -lt "$limit" ] || { echo "timed out after $limit s waiting for $what" >&2; return 1; }
-        sleep 0.2
+        sleep 1
     done
+}
+
+# ids [SERVICE] prints the IDs of the project's containers. The functions that poll use it instead of Compose, whose version 1 needs a
+# second of CPU time for each call.
+ids() {
+    docker ps -aq --filter "label=com.docker.compose.project=$PROJECT" --filter "label=com.docker.compose.service${1:+=$1}"
 }
 
 # status prints one line per node, fetched through the load balancer: NODE STATE ALIVE ADDRESS SESSIONS OWNED ...
 status() {
-    SESSION_MANAGER_API_KEY=$(cat deploy/secrets/admin_key) bin/session-manager status --url "http://$(compose port lb 3001)" 2>/dev/null | grep -E ' (true|false) '
+    balancer=$(docker port "$(ids lb)" 3001) || return 1
+    SESSION_MANAGER_API_KEY=$(cat deploy/secrets/admin_key) bin/session-manager status --url "http://$balancer" 2>/dev/null |
+        grep -E ' (true|false) '
 }
 
 # containers prints each container's state, health, name and recent failed health checks. One without a health check counts as healthy.
 containers() {
     # shellcheck disable=SC2046
-    docker inspect -f '{{.State.Status}} {{with .State.Health}}{{.Status}}{{else}}healthy{{end}} {{.Name}}{{with .State.Health}}{{range .Log}}{{if .ExitCode}} {{.ExitCode}} {{printf "%q" .Output}}{{end}}{{end}}{{end}}' $(compose ps -q)
+    docker inspect -f '{{.State.Status}} {{with .State.Health}}{{.Status}}{{else}}healthy{{end}} {{.Name}}{{with .State.Health}}{{range .Log}}{{if .ExitCode}} {{.ExitCode}} {{printf "%q" .Output}}{{end}}{{end}}{{end}}' $(ids)
 }
 
 # is_whole N succeeds if the cluster has exactly N nodes, all are ready and alive, and every container is healthy.
