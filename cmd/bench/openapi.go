@@ -17,7 +17,7 @@ type openAPICommand struct {
 	Python   string        `default:"bin/schemathesis" type:"path" help:"Python virtual environment with Schemathesis."`
 	Requests int           `default:"20" help:"Maximum number of random requests per operation, in addition to edge cases."`
 	Seed     int           `default:"1" help:"Random seed for the generated requests."`
-	Limit    time.Duration `default:"10m" help:"Timeout for the whole run."`
+	Limit    time.Duration `default:"20m" help:"Timeout for the whole run."`
 }
 
 // Run checks the API with schemathesis. That generates URLs which the nodes then call, so the check runs in a network
