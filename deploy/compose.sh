@@ -17,8 +17,8 @@ until_true() {
     done
 }
 
-# ids [SERVICE] prints the IDs of the project's containers. The functions that poll use it instead of Compose, whose version 1 needs a
-# second of CPU time for each call.
+# ids [SERVICE] prints the IDs of the project's containers. The functions that poll use it instead of Compose, whose version 1 is a Python
+# program that is expensive to start.
 ids() {
     docker ps -aq --filter "label=com.docker.compose.project=$PROJECT" --filter "label=com.docker.compose.service${1:+=$1}"
 }
