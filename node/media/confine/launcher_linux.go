@@ -65,13 +65,15 @@ func runLauncher(encoded string) error {
 }
 
 // execute applies the system call filter and the limits, and replaces the process. The Go runtime may already have more address space
-// than the limit allows, so the arguments are allocated first.
+// than the limit allows, so nothing is allocated once the limits apply.
 func execute(args []string, limits Limits) error {
 	argv, err := syscall.SlicePtrFromStrings(args)
 	if err != nil {
 		return err
 	}
 	environment := []*byte{nil}
+	errorPrefix := args[0] + ": "
+
 	if err := restrictSystemCalls(); err != nil {
 		return err
 	}
@@ -91,7 +93,13 @@ func execute(args []string, limits Limits) error {
 			return fmt.Errorf("setting a resource limit: %w", err)
 		}
 	}
+
 	_, _, errno := unix.RawSyscall(unix.SYS_EXECVE,
 		uintptr(unsafe.Pointer(argv[0])), uintptr(unsafe.Pointer(&argv[0])), uintptr(unsafe.Pointer(&environment[0])))
-	return fmt.Errorf("%s: %w", args[0], errno)
+
+	// Building an error could crash the runtime, and Run would take the crash for the program's own failure.
+	_, _ = os.Stderr.WriteString(errorPrefix)
+	_, _ = os.Stderr.WriteString(errno.Error())
+	syscall.Exit(exitNotStarted)
+	panic("unreachable")
 }
