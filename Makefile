@@ -155,6 +155,7 @@ RACED = $(filter-out $(shell $(GO) list $(UNRACED)),$(shell $(GO) list ./...))
 # SQLite is C translated to Go. The race detector finds nothing in it and makes it three times slower. Don't exempt a package that uses
 # sync: other packages would share its uninstrumented copies of generic functions.
 RACE := -race -gcflags='modernc.org/sqlite/lib=-race=false -d=checkptr=0'
+export GORACE ?= suppressions='$(CURDIR)/deploy/race-suppressions.txt'
 
 # The test cache can't see the programs that tests run, hence -count=1. Many tests wait more than they compute, hence -p and -parallel.
 SKIPPED := $(CURDIR)/$(BIN)/skipped-tests

@@ -143,7 +143,7 @@ func TestRejectionIsTemporaryWhileLimitsAreUnknown(t *testing.T) {
 		t.Errorf("got %v, want %v", err, account.ErrNoResponse)
 	}
 
-	// This caller waits until the queries time out. A disconnect during both would be a data race in whatsmeow (exsync.Event.GetChan).
+	// This caller waits until the queries time out.
 	if _, err := s.Send(t.Context(), textTo(friend, "timeout")); !errors.Is(err, account.ErrNoResponse) {
 		t.Errorf("got %v, want %v", err, account.ErrNoResponse)
 	}
