@@ -128,7 +128,10 @@ func TestBatchCountsWhatThePhonesSaw(t *testing.T) {
 	paused := f.changeBatch(tag, object{"paused": true})
 	last := people[len(people)-1]
 	f.deliver(last, "Your order has shipped") // the owner has had turns since the pause
-	if after := f.batch(tag); !after.Paused || after.Counts["queued"] != paused.Counts["queued"] || after.WaitingFor != "paused" {
+
+	// An item still fails if the lookup of its unknown number began before the pause.
+	unsent := func(b batch) int { return b.Counts["queued"] + b.Counts["failed"] }
+	if after := f.batch(tag); !after.Paused || unsent(after) < unsent(paused) || after.WaitingFor != "paused" {
 		t.Errorf("the paused batch %+v has become %+v", paused, after)
 	}
 	f.changeBatch(tag, object{"paused": false})

@@ -35,6 +35,7 @@ func (c *costCounter) QueryTiming(_ context.Context, method, query string, _ []a
 	defer c.mu.Unlock()
 
 	switch {
+	case strings.HasSuffix(query, "FROM encryption"): // the keyring reads its state every few seconds, regardless of the message
 	case method == "Query", method == "QueryRow":
 		c.reads++
 	case method == "Begin":
