@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"io"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"session-manager/cmd/session-manager/internal/app"
+	"session-manager/node/lib/syncbuffer"
 )
 
 // An invalid flag results in exit code 2 and one line that names the flag.
@@ -240,5 +242,15 @@ func TestStatusFailsWithoutNode(t *testing.T) {
 	var out, errOut bytes.Buffer
 	if code := run([]string{"status", "--url", "http://127.0.0.1:1"}, &out, &errOut); code != 1 || strings.Count(errOut.String(), "\n") != 1 {
 		t.Errorf("%d %q", code, errOut.String())
+	}
+}
+
+func TestFirstLogLineHasTheConsoleEvenWithoutFFmpeg(t *testing.T) {
+	var log syncbuffer.Buffer
+	node := startNodeWith(t, func(o *app.Options) { o.Log = slog.New(slog.NewTextHandler(&log, nil)) }, "--ffmpeg=off")
+
+	first, rest, _ := strings.Cut(log.String(), "\n")
+	if !strings.Contains(first, " page=http://"+node.Public+"/ ") || !strings.Contains(rest, "without ffmpeg") {
+		t.Errorf("want the console's URL and then the notice about ffmpeg, got:\n%s", log.String())
 	}
 }

@@ -90,6 +90,9 @@ func Run(ctx context.Context, o Options) (err error) {
 	peerAuth := &peer.Authenticator{Node: o.Name, Address: peerAddress}
 	peerAuth.SetSecrets(secrets)
 
+	// The console's URL comes before the notices about converters, because a new user looks for it in the first line.
+	o.Log.Info("listening", "page", o.consoleURL(publicAddress), "node", o.Name, "listen", ports.public.Addr().String(), "tls", o.TLS != nil,
+		"peer", ports.peer.Addr().String(), "peer_tls", o.PeerTLSStep, "version", o.Version)
 	o.Media.Converters = o.usableConverters(ctx)
 
 	//  2. Start the router, which reports that the node is not ready yet.
@@ -130,8 +133,6 @@ func Run(ctx context.Context, o Options) (err error) {
 	if apiKeys != nil {
 		servers.Go(func() { apiKeys.Watch(running, keysPollInterval, o.Log) })
 	}
-	o.Log.Info("listening", "page", o.consoleURL(publicAddress), "node", o.Name, "listen", ports.public.Addr().String(), "tls", o.TLS != nil,
-		"peer", ports.peer.Addr().String(), "peer_tls", o.PeerTLSStep, "version", o.Version)
 	if len(o.Etcd.Endpoints) == 0 && len(data.PastIncarnations()) == 0 {
 		o.Log.Info("first start with this data directory; keep it across restarts (in a container, on a volume)", "data", o.Data)
 	}
