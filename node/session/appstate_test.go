@@ -1,10 +1,14 @@
 package session
 
 import (
+	"context"
 	"database/sql"
 	"errors"
 	"log/slog"
 	"testing"
+	"time"
+
+	"go.mau.fi/whatsmeow/appstate"
 
 	"session-manager/bench/emulator"
 	"session-manager/bench/emulator/fault"
@@ -119,4 +123,37 @@ func TestAddressBookSyncWaitsForStore(t *testing.T) {
 		t.Errorf("got %d more logins and state %s, want none and READY", now-logins, s.Snapshot().State)
 	}
 	awaitFetches(t, s)
+}
+
+// whatsmeow holds its app state lock while it downloads a collection, and after linking it does so with a context that never ends.
+func TestStalledDownloadReleasesTheAppStateLock(t *testing.T) {
+	t.Parallel()
+	for name, timeout := range map[string]time.Duration{"timeout": time.Second, "end of the session": time.Hour} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{})
+			fx.engine.node.BlobTimeout.Set(timeout)
+			s := fx.pair(newFakeAccount(t))
+			fx.eventually("the initial sync", func() bool { return !fx.emu.Devices()[0].Fresh })
+			awaitFetches(t, s)
+
+			if err := fx.emu.SetFault(fault.Fault{Kind: fault.Media, Method: "GET", Effect: fault.Stall, Count: 1}); err != nil {
+				t.Fatal(err)
+			}
+			client := s.conn.Current().Client
+			fetched := make(chan error, 1)
+			go func() {
+				fetched <- client.FetchAppState(context.Background(), appstate.WAPatchCriticalBlock, true, false)
+			}()
+			fx.eventually("the download", func() bool { return len(fx.emu.Server.Faults()) == 0 })
+
+			if timeout == time.Hour {
+				stopNow(t, s)
+			}
+			fx.eventually("the end of the fetch", func() bool { return len(fetched) > 0 })
+			if err := <-fetched; err != nil && timeout != time.Hour {
+				t.Errorf("the download was not repeated: %v", err)
+			}
+		})
+	}
 }

@@ -3,7 +3,6 @@ package conn
 import (
 	"context"
 	"errors"
-	"net/http"
 
 	"go.mau.fi/whatsmeow"
 	waBinary "go.mau.fi/whatsmeow/binary"
@@ -54,7 +53,7 @@ func (c *Conn) NewClient(device *wastore.Device, hooks Hooks) (*whatsmeow.Client
 	wrapDevice(device, func(saved *wastore.Device) { hooks.DeviceSaved(client, saved.PushName) })
 	client.SetWebsocketHTTPClient(c.HTTP)
 	client.SetPreLoginHTTPClient(c.HTTP) // used until the device is paired
-	client.SetMediaHTTPClient(&http.Client{Transport: limitBody{c.HTTP.Transport}})
+	client.SetMediaHTTPClient(c.blobClient())
 	client.BackgroundEventCtx = c.ctx
 	client.GetClientPayload = hooks.LoginPayload
 	client.ManualHistorySyncDownload = true // history comes in chunks of any size: see package history

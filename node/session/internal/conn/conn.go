@@ -33,7 +33,7 @@ type Node struct {
 
 	LastDirectSend atomic.Pointer[time.Time] // when a send that is not from an outbox last began; nil if none has
 
-	QueryTimeout, AckTimeout TimeoutOverride // replace the constants of the same names in tests
+	QueryTimeout, AckTimeout, BlobTimeout TimeoutOverride // replace the constants of the same names in tests
 
 	warnings lograte.Limiter // of whatsmeow's warnings
 }

@@ -77,21 +77,6 @@ func (u uncompressed) CloseIdleConnections() {
 	}
 }
 
-// limitBody limits the size of responses from media hosts, because whatsmeow reads its own downloads into memory.
-type limitBody struct{ http.RoundTripper }
-
-// maxBlob is the size of the largest app state file that whatsmeow may download, in bytes.
-const maxBlob = 4 << 20
-
-// RoundTrip sends a request and limits the size of the response body.
-func (b limitBody) RoundTrip(r *http.Request) (*http.Response, error) {
-	resp, err := b.RoundTripper.RoundTrip(r)
-	if err == nil {
-		resp.Body = http.MaxBytesReader(nil, resp.Body, maxBlob+1024) // the file is encrypted and has a MAC
-	}
-	return resp, err
-}
-
 // proxyTransport is an account's HTTP transport to WhatsApp. It follows the proxy setting as it changes.
 type proxyTransport struct {
 	node    *Node
