@@ -32,8 +32,12 @@ var bareURLs = extension.NewLinkify(extension.WithLinkifyURLRegexp(regexp.MustCo
 var parser = goldmark.New(goldmark.WithExtensions(extension.Strikethrough, extension.Table, bareURLs)).Parser()
 
 // ToWhatsApp converts CommonMark with GitHub's tables and strikethrough. Code, URLs and HTML stay as they are, and so do line breaks.
-// A text that would become empty is returned unchanged.
+// A text that would become empty, or that is too costly to parse, is returned unchanged.
 func ToWhatsApp(markdown string) string {
+	if isTooCostly(markdown) {
+		return markdown
+	}
+
 	w := writer{source: []byte(markdown)}
 	w.blocks(parser.Parse(text.NewReader(w.source)), 2)
 	return cmp.Or(strings.TrimSpace(w.out.String()), markdown)

@@ -46,7 +46,7 @@ func TestToWhatsApp(t *testing.T) {
 }
 
 func TestReferencesDoNotMultiplyTheText(t *testing.T) {
-	in := "[a]: https://x.example/" + strings.Repeat("y", 30_000) + "\n\n" + strings.Repeat("[a] ", 8000)
+	in := "[a]: https://x.example/" + strings.Repeat("y", 30_000) + "\n\n" + strings.Repeat("[a]\n\n", 7000)
 	if got := len(ToWhatsApp(in)); got > maxOutput+len(in) {
 		t.Errorf("%d bytes became %d", len(in), got)
 	}
