@@ -16,6 +16,7 @@ import (
 // round trip without limiting the throughput.
 type Relay struct {
 	listener net.Listener
+	server   atomic.Pointer[string]
 	delay    atomic.Int64 // a time.Duration
 	stop     context.CancelFunc
 	wg       sync.WaitGroup
@@ -29,13 +30,14 @@ func StartRelay(server string) (*Relay, error) {
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	r := &Relay{listener: l, stop: stop}
+	r.SetServer(server)
 	r.wg.Go(func() {
 		for {
 			client, err := l.Accept()
 			if err != nil {
 				return
 			}
-			r.wg.Go(func() { r.serve(ctx, client, server) })
+			r.wg.Go(func() { r.serve(ctx, client, *r.server.Load()) })
 		}
 	})
 	return r, nil
@@ -43,6 +45,9 @@ func StartRelay(server string) (*Relay, error) {
 
 // Addr returns the address of the relay as host:port.
 func (r *Relay) Addr() string { return r.listener.Addr().String() }
+
+// SetServer leads new connections to another server, as a change in DNS would. Open connections stay with their server.
+func (r *Relay) SetServer(address string) { r.server.Store(&address) }
 
 // SetDelay sets the delay of data that arrives from now on. It is meant for a few milliseconds.
 func (r *Relay) SetDelay(d time.Duration) { r.delay.Store(int64(d)) }

@@ -46,6 +46,7 @@ func (c Config) beforeConnect(ctx context.Context, conn *pgx.ConnConfig) error {
 	conn.LookupFunc = a.lookup
 	conn.DialFunc = a.dial
 	conn.ValidateConnect = a.validate
+	conn.OnPgError = a.survivesError
 	return nil
 }
 
@@ -113,6 +114,12 @@ func (a *connectAttempt) prepare(ctx context.Context, conn *pgconn.PgConn, host 
 	}
 	conn.CustomData()[hostKey] = host
 	return a.hosts.accept(host, lineage)
+}
+
+// survivesError reports whether a connection stays open after an error. One that has become read-only is closed, because only a new
+// connection can find the current primary.
+func (a *connectAttempt) survivesError(conn *pgconn.PgConn, err *pgconn.PgError) bool {
+	return err.Code != "25006" && a.original.OnPgError(conn, err) // read_only_sql_transaction
 }
 
 // queryRow runs statements without preparing them, and returns the first row of the last one as text.

@@ -14,11 +14,12 @@ import (
 // would also apply to other clients, such as pg_dump, and would remain after the product is removed.
 
 // initSQL makes commits wait for the disk, whatever the default is: a ratchet step undone by a crash would be used
-// twice. It keeps remote_apply, which is stricter. Its first two columns are for applySettings.
+// twice. It keeps remote_apply, which is stricter. Its first three columns are for applySettings.
 //
 // It also disables JIT compilation, which on large tables adds at least 300 ms to a statement that takes 10 ms.
 const initSQL = `SELECT current_setting('idle_in_transaction_session_timeout'),
-	current_setting('synchronous_standby_names') <> '' AND NOT pg_is_in_recovery(),
+	current_setting('synchronous_standby_names') <> '',
+	pg_is_in_recovery(),
 	set_config('synchronous_commit', CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, false),
 	set_config('jit', 'off', false)`
 
@@ -32,6 +33,9 @@ var errSettingsDropped = errors.New("the connection's settings are not in effect
 
 // applySettings runs the setup statements and the store's own on a new connection, and verifies that the settings are in effect. It
 // reports whether the server's commits wait for a standby.
+//
+// It returns ErrStandby if the server is a standby itself. During a failover, even a URL's only host can lead to one, and a connection to
+// it would stay in the pool long after the host name has moved on.
 func applySettings(ctx context.Context, conn *pgconn.PgConn, setup []string) (synchronous bool, err error) {
 	row, err := queryRow(ctx, conn, strings.Join(append(setup, watchClientSQL, initSQL), ";"))
 	if err != nil {
@@ -39,6 +43,9 @@ func applySettings(ctx context.Context, conn *pgconn.PgConn, setup []string) (sy
 	}
 	if row[0] != fmt.Sprintf("%dms", deadPeerTimeout.Milliseconds()) {
 		return false, fmt.Errorf("%w: idle_in_transaction_session_timeout is %s", errSettingsDropped, row[0])
+	}
+	if row[2] == "t" {
+		return false, ErrStandby
 	}
 	return row[1] == "t", nil
 }
