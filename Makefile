@@ -15,8 +15,9 @@ TOOL_GC := 400
 STATIC  := GOGC=$(TOOL_GC) CGO_ENABLED=0 $(GO) build -trimpath -ldflags "$(LDFLAGS)"
 
 .PHONY: build programs install release release-test run demo fidelity signatures cloud-client check-api test test-all newest check
-.PHONY: $(BIN)/session-manager $(BIN)/whatsapp-emulator test-deps go-test fuzz check-macos
+.PHONY: $(BIN)/session-manager $(BIN)/whatsapp-emulator test-deps fuzz check-macos
 .PHONY: check-typescript check-n8n n8n-package test-n8n clients mcp-clients licenses bench secrets
+.PHONY: test-programs test-raced test-unraced test-alone json-quick json-raced json-unraced json-alone coverage
 .PHONY: image image-minimal compose-test unit clean
 
 # Builds static binaries. bin/etcd is the stock server, for test clusters on one machine.
@@ -145,7 +146,7 @@ STORE_UNITS = $(shell grep -L '^package .*_test$$' $(STORE:=/*_test.go) | xargs 
 # make test-all races everything that runs the product in the test's own process, except for the decoding of pictures, which would exceed
 # the product's time limit.
 ifdef TEST_ALL
-UNRACED := ./bench/endtoend ./bench/faults/... ./bench/measure/... ./bench/readme ./deploy/... ./node/media/inspect
+UNRACED := ./bench/endtoend ./bench/faults/... ./bench/measure/... ./bench/readme ./bench/repository ./deploy/... ./node/media/inspect
 # The fault scenarios fail if an overloaded machine costs a node its lease. The benchmarks' slow tests use all CPUs, and requests beside
 # them would time out.
 ALONE   := ./bench/faults/... ./bench/measure/...
@@ -157,38 +158,63 @@ RACED = $(filter-out $(shell $(GO) list $(UNRACED)),$(shell $(GO) list ./...))
 RACE := -race -gcflags='modernc.org/sqlite/lib=-race=false -d=checkptr=0'
 export GORACE ?= suppressions='$(CURDIR)/deploy/race-suppressions.txt'
 
-# The test cache can't see the programs that tests run, hence -count=1. Many tests wait more than they compute, hence -p and -parallel.
-SKIPPED := $(CURDIR)/$(BIN)/skipped-tests
-TEST    := TEST_PROGRAMS="$(CURDIR)/$(BIN)" TEST_SKIPPED="$(SKIPPED)" TEST_FULL=$(FULL) GOGC=$(TOOL_GC) \
-           $(GO) test -exec "env -u GOGC" -vet=off -count=1 -p 3 -timeout 45m
+# Builds the programs for the tests. Their version is fixed, and install -C leaves an identical file alone, so the cached results of the
+# tests that run them stay valid until their code changes.
+TEST_BIN := $(abspath $(BIN))/test
+test-programs:
+	@echo "Building the programs. The first build takes some minutes."
+	@GOFLAGS="$$($(GO) env GOFLAGS) -buildvcs=false" $(MAKE) -s build BIN=$(BIN)/test/build VERSION=1.0.0-test
+	@install -C "$(TEST_BIN)"/build/* "$(TEST_BIN)"
 
-# Runs the tests, and lists what they skipped for lack of a program or of root. It installs nothing. With FULL=1, a missing program is a
-# failure, and the race detector runs.
-test: build
-	@rm -f "$(SKIPPED)"
-	@$(MAKE) --no-print-directory go-test; status=$$?; deploy/skipped.sh "$(SKIPPED)"; exit $$status
+# Many tests wait more than they compute, hence -p and -parallel. GOFLAGS=-count=1 ignores cached results.
+GO_TEST := TEST_PROGRAMS="$(TEST_BIN)" $(GO) test -json -toolexec "env GOGC=$(TOOL_GC)" -trimpath -vet=off -p 3 -timeout 45m
+# REPORT runs json-… targets, and prints a line for each package, the output of failed tests, and the totals.
+REPORT  := CGO_ENABLED=0 $(GO) tool gotestsum --format pkgname --format-hide-empty-pkg --hide-summary skipped \
+           --jsonfile $(BIN)/test/results.json --raw-command -- $(MAKE) -sk -j1 --no-print-directory
 
-# The slowest packages are named first, so that the others fill the gaps.
-go-test:
-ifdef FULL
-	$(TEST) -parallel 4 $(RACE) $(filter-out $(UNRACED),./node/store) ./node/session ./router ./node/events/webhook $(RACED)
-	$(TEST) $(RACE) -run '^($(STORE_UNITS))$$' $(STORE)
-	CGO_ENABLED=0 $(TEST) -parallel 6 -trimpath ./bench/endtoend $(filter-out $(ALONE),$(UNRACED))
-	$(if $(ALONE),CGO_ENABLED=0 $(TEST) -p 1 -trimpath $(ALONE))
+# Runs the quick tier, which needs only Go. FULL=1 adds the tests that need test-deps or take seconds, and the race detector.
+ifneq ($(FULL)$(TEST_ALL),)
+test: test-programs coverage
+	@$(REPORT) json-raced json-unraced $(if $(ALONE),json-alone)
+	@echo "To add the slow tests, run 'make test-all'. $(BIN)/test/results.json has the reason for each skipped test."
 else
-	CGO_ENABLED=0 $(TEST) -parallel 6 -trimpath ./bench/endtoend ./node/session ./...
+test: test-programs
+	@$(REPORT) json-quick
+	@echo "To add Postgres, the browser, the manual and the race detector, run 'make test-deps test FULL=1' (Debian, root or sudo)."
 endif
-	deploy/coverage.sh 95 ./ring ./node/ownership
+
+# The slowest packages are named first, so that the others fill the gaps. In the quick tier, nodes ignore an installed ffmpeg.
+json-quick:
+	SESSION_MANAGER_FFMPEG=off CGO_ENABLED=0 $(GO_TEST) -parallel 6 ./node/session ./bench/endtoend ./...
+
+json-raced json-unraced: export TEST_FULL = 1
+json-raced:
+	CGO_ENABLED=1 $(GO_TEST) -parallel 4 $(RACE) $(filter-out $(UNRACED),./node/store) ./node/session ./router ./node/events/webhook $(RACED)
+	CGO_ENABLED=1 $(GO_TEST) $(RACE) -run '^($(STORE_UNITS))$$' $(STORE)
+
+json-unraced:
+	CGO_ENABLED=0 $(GO_TEST) -parallel 6 ./bench/endtoend $(filter-out $(ALONE),$(UNRACED))
+
+json-alone:
+	CGO_ENABLED=0 $(GO_TEST) -p 1 $(ALONE)
+
+coverage:
+	@TEST_FULL=1 deploy/coverage.sh 95 ./ring ./node/ownership
 
 # Installs the programs that make test FULL=1 needs. Needs Debian, and root or sudo.
 test-deps:
 	deploy/install.sh gcc postgres network nginx haproxy pgbouncer openssl chromium promtool curl jq python node ffmpeg
 
-# Installs and runs everything: make test with its slow tests, and the checks that need package downloads or Docker.
-test-all: build test-deps
+# Installs and runs everything, in steps that are targets of their own. A second run skips what has passed on the same inputs: Go's cache
+# does that for the first steps, and deploy/once.sh for the checks that need package downloads or Docker.
+DOWNLOADING := check-api fidelity signatures cloud-client clients mcp-clients check-n8n compose-test
+test-all: coverage test-raced test-unraced test-alone check-macos
+	@for step in $(DOWNLOADING); do deploy/once.sh $(BIN)/test/passed/$$step $(MAKE) $$step || exit; done
+
+# Each of these runs a part of the Go tests, including the slow ones.
+test-raced test-unraced test-alone: test-%: test-programs test-deps
 	deploy/install.sh node-express npm patroni
-	TEST_ALL=1 $(MAKE) test FULL=1
-	$(MAKE) check-macos fidelity signatures cloud-client clients mcp-clients check-n8n compose-test
+	@TEST_ALL=1 $(REPORT) json-$*
 
 # Runs each fuzz target for FUZZTIME, a minute by default. JOBS=4 runs four at once. PACKAGES="./router ./node/media" selects directories.
 fuzz:
@@ -213,7 +239,7 @@ check:
 	$(GO) tool staticcheck -checks "$(CHECKS)" ./...
 	$(GO) mod verify
 	$(GO) mod tidy -diff
-	$(GO) test -vet=off ./cmd/session-manager -run 'TestImports|TestPackagesHaveDocComments|TestCitedRulesExist|TestDocumentLinksResolve'
+	$(GO) test -vet=off ./bench/repository -run 'TestImports|TestPackagesHaveDocComments|TestCitedRulesExist|TestDocumentLinksResolve'
 	$(GO) test -vet=off ./bench/emulator -run 'TestImportsMatchDoc'
 	$(GO) run ./deploy/tools/licenses --check
 
@@ -221,10 +247,13 @@ check:
 licenses:
 	$(GO) run ./deploy/tools/licenses
 
-# Measures the product beside its alternatives, and writes a report with plots to bench/out/<date>. QUICK=1 gives rough figures sooner.
+# Measures the README's figures, and writes a report with plots to bench/out/<date>. ALL=1 runs all scenarios, and SCENARIOS=send,receive
+# the named ones. ROUNDS=5 gives steadier figures, and QUICK=1 rough ones.
+SCENARIOS ?= $(if $(ALL),all,turn,send,webhook,failover,handoff,takeover)
+ROUNDS    ?= 2
 bench: build
 	deploy/install.sh postgres nginx haproxy node-express ffmpeg
-	$(BIN)/bench measure --bin-dir $(BIN) $(if $(QUICK),--quick)
+	$(BIN)/bench measure --bin-dir $(BIN) --scenarios $(SCENARIOS) --rounds $(ROUNDS) $(if $(QUICK),--quick)
 
 # Generates the secrets for the containers. Needs only Docker.
 secrets:

@@ -15,6 +15,7 @@ import (
 func TestAlerts(t *testing.T) {
 	t.Parallel()
 	testbin.Require(t, "promtool", "promtool")
+	testbin.DependOn(t, "alerts.yml", "testdata/alerts.yml")
 	for _, args := range [][]string{{"check", "rules", "alerts.yml"}, {"test", "rules", "testdata/alerts.yml"}} {
 		if out, err := exec.Command("promtool", args...).CombinedOutput(); err != nil {
 			t.Errorf("promtool %s: %v\n%s", strings.Join(args, " "), err, out)

@@ -119,6 +119,7 @@ func runOnMachines(t *testing.T, script ...string) []byte {
 	testbin.RequireRoot(t)
 	testbin.Require(t, "curl", "curl")
 	testbin.Require(t, "/opt/patroni/bin/patroni", "patroni")
+	testbin.DependOn(t, ".")
 
 	dir := t.TempDir()
 	write(t, dir+"/page", strings.Join(script, "\n"))

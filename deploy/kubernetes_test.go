@@ -39,6 +39,7 @@ func TestNodeStartsWithKubernetesSettings(t *testing.T) {
 
 func startPod(t *testing.T, podIP string) {
 	dir := t.TempDir()
+	testbin.DependOn(t, "secrets.sh")
 	if out, err := exec.Command("./secrets.sh", built.Dir(t)+"/session-manager", dir+"/secrets").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}

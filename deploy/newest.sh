@@ -31,5 +31,5 @@ if if [ $# = 0 ]; then make test FULL=1; else TEST_FULL=1 go test -race -timeout
     exit 0
 fi
 summary "whatsmeow $tried fails (pinned: $pinned). Build errors and failed tests:"
-summary "$(grep -E '^(FAIL|--- FAIL|panic:)|^[^ ]+\.go:[0-9]+:[0-9]+: ' "$copy/newest.log" | sort -u | head -100)"
+summary "$(grep -E '^(FAIL|(---|===) FAIL|panic:)|^[^ ]+\.go:[0-9]+:[0-9]+: ' "$copy/newest.log" | sort -u | head -100)"
 exit 1

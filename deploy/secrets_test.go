@@ -15,6 +15,7 @@ import (
 // runs the service's entry point on the host.
 func TestComposeGeneratesAllSecrets(t *testing.T) {
 	testbin.Require(t, "openssl", "openssl")
+	testbin.DependOn(t, "secrets.sh")
 	t.Parallel()
 	var compose struct {
 		Secrets  map[string]struct{ File string }

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"session-manager/bench/testkit/testbin"
 )
 
 // version.sh must derive the version from the changelog, in a clone without tags as well as in a source archive.
@@ -23,6 +25,7 @@ func TestVersionComesFromChangelog(t *testing.T) {
 		}
 		return strings.TrimSpace(string(out))
 	}
+	testbin.DependOn(t, "version.sh")
 	tree := dir + "/tree"
 	run(dir, "mkdir", "-p", tree+"/deploy", tree+"/.github")
 	run(".", "cp", "version.sh", tree+"/deploy/")

@@ -23,5 +23,5 @@
 // Package importexport moves accounts from and to other gateways, importexport/topostgres moves a whole store from SQLite to
 // Postgres, and lib holds small general-purpose helpers.
 //
-// Imports run one way, cmd → router → node → ring. The full order is the list in cmd/session-manager/layers_test.go.
+// Imports run one way, cmd → router → node → ring. The full order is the list in bench/repository/layers_test.go.
 package node

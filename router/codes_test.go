@@ -2,9 +2,6 @@ package router
 
 import (
 	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -32,26 +29,4 @@ func TestCodesAreDocumented(t *testing.T) {
 	docgen.Between(t, "openapi.yaml", "            For programs. A code never changes; new ones are added.\n",
 		"        message: {type: string",
 		list.String())
-}
-
-func TestErrorCodeLiteralsAppearOnlyInPackageCodes(t *testing.T) {
-	t.Parallel()
-	for _, folder := range []string{"../router", "../node", "../cmd/session-manager"} {
-		err := filepath.WalkDir(folder, func(path string, f fs.DirEntry, err error) error {
-			if err != nil || f.IsDir() || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") ||
-				strings.Contains(path, "node/codes/") {
-				return err
-			}
-			text, err := os.ReadFile(path)
-			for _, c := range codes.All {
-				if strings.Contains(string(text), `"`+c.Name+`"`) {
-					t.Errorf("%s has %s as a literal", path, c.Name)
-				}
-			}
-			return err
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"session-manager/bench/testkit/testbin"
 )
 
 // The imports between the packages match the list in doc.go exactly.
@@ -21,6 +23,8 @@ func TestImportsMatchDoc(t *testing.T) {
 	for _, line := range regexp.MustCompile(`(?m)^//\t([a-z/]+):(.*)$`).FindAllStringSubmatch(string(doc), -1) {
 		documented[line[1]] = strings.TrimSpace(line[2])
 	}
+
+	testbin.DependOn(t, ".")
 	out, err := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "./...").Output()
 	if err != nil {
 		t.Fatal("go list: ", err)

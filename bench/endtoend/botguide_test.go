@@ -34,6 +34,7 @@ const botDir = "../../router/docs/bot"
 
 // withGuideBots runs a test with the command of each bot.
 func withGuideBots(t *testing.T, test func(t *testing.T, command []string)) {
+	testbin.DependOn(t, botDir)
 	t.Run("Python", func(t *testing.T) {
 		t.Parallel()
 		test(t, []string{testbin.Require(t, "python3", "python"), botDir + "/bot.py"})

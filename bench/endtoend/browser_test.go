@@ -3,6 +3,8 @@ package endtoend_test
 import (
 	"context"
 	"fmt"
+	"sync"
+	"testing"
 
 	cdplog "github.com/chromedp/cdproto/log"
 	"github.com/chromedp/cdproto/runtime"
@@ -14,6 +16,47 @@ import (
 	"session-manager/node/ownership"
 )
 
+// sharedChromium is a Chromium that starts on first use and runs until all tests have ended.
+type sharedChromium struct {
+	mu   sync.Mutex // guards the fields below, and is held while Chromium starts
+	ctx  context.Context
+	stop context.CancelFunc
+}
+
+var chromium sharedChromium
+
+// get returns the context of the running Chromium. After a failed start or a crash, it starts another one.
+func (c *sharedChromium) get(t *testing.T) context.Context {
+	t.Helper()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.ctx != nil && c.ctx.Err() == nil {
+		return c.ctx
+	}
+
+	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.NoSandbox, // tests may run as root
+		chromedp.ExecPath(testbin.Require(t, "chromium", "chromium")),
+		chromedp.StartTimeout(testwait.Timeout), // the default of 30 s is too short for a start on a busy machine
+		chromedp.DisableGPU,                     // emulating a GPU costs more CPU than drawing without one
+		chromedp.Flag("disable-software-rasterizer", true), chromedp.WindowSize(1180, 900), chromedp.Flag("accept-lang", "en"))
+	allocator, stop := chromedp.NewExecAllocator(context.Background(), options...)
+	ctx, _ := chromedp.NewContext(allocator) // it ends with the allocator
+	if err := chromedp.Do(ctx, chromedp.Navigate("about:blank")); err != nil {
+		stop()
+		t.Fatal(err)
+	}
+
+	c.ctx = ctx
+	c.stop = stop
+	return ctx
+}
+
+func (c *sharedChromium) close() {
+	if c.stop != nil {
+		c.stop()
+	}
+}
+
 // browser is a browser tab that shows a node's console.
 type browser struct {
 	*fixture
@@ -23,15 +66,11 @@ type browser struct {
 // browse opens a page of a node. A script error or a security violation fails the test.
 func (f *fixture) browse(n *cluster.Node, path string) browser {
 	f.t.Helper()
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.NoSandbox, // tests may run as root
-		chromedp.ExecPath(testbin.Require(f.t, "chromium", "chromium")),
-		chromedp.StartTimeout(testwait.Timeout), // the default of 30 s is too short for a start on a busy machine
-		chromedp.DisableGPU,                     // emulating a GPU costs more CPU than drawing without one
-		chromedp.Flag("disable-software-rasterizer", true), chromedp.WindowSize(1180, 900), chromedp.Flag("accept-lang", "en"))
-	ctx, cancel := chromedp.NewExecAllocator(testCtx(f.t), options...)
+	ctx, cancel := context.WithTimeout(chromium.get(f.t), 5*testwait.Timeout)
 	f.t.Cleanup(cancel)
-	ctx, cancel = chromedp.NewContext(ctx)
+	ctx, cancel = chromedp.NewContext(ctx, chromedp.WithNewBrowserContext()) // with its own window, storage and connections
 	f.t.Cleanup(cancel)
+
 	f.must(chromedp.Listen(ctx, func(event any) {
 		switch e := event.(type) {
 		case *runtime.EventExceptionThrown:
@@ -42,7 +81,7 @@ func (f *fixture) browse(n *cluster.Node, path string) browser {
 			}
 		}
 	}))
-	f.must(chromedp.Do(ctx, chromedp.Navigate(n.URL()+path))) // the browser lives as long as the context of the first step
+	f.must(chromedp.Do(ctx, chromedp.Navigate(n.URL()+path))) // the tab lives as long as the context of the first step
 	return browser{f, ctx}
 }
 

@@ -2,6 +2,7 @@ package endtoend_test
 
 import (
 	"fmt"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -48,6 +49,10 @@ func TestRequestsAtAnyNodeReachTheOwner(t *testing.T) {
 // The current owner of an account is killed and restarted three times.
 func TestKilledOwnerLosesNoMessage(t *testing.T) {
 	t.Parallel()
+	if !strings.HasPrefix(quickTest, t.Name()+"/") {
+		t.Fatal("quickTest must name this test, or the quick tier has no failover")
+	}
+
 	for _, store := range []string{cluster.Postgres, cluster.SQLite} {
 		t.Run(store, func(t *testing.T) {
 			t.Parallel()

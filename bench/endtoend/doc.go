@@ -6,5 +6,5 @@
 // cluster that other tests are using too. startCluster gives it a private cluster, which it may break. The test then
 // checks what callers and recipients saw, and that the emulator's referee found no violation.
 //
-// Tests run in parallel, and must not assume that anything happens quickly.
+// Tests run in parallel, and must not assume that anything happens quickly. All but one are in the full tier, so set TEST_FULL=1.
 package endtoend

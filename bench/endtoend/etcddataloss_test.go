@@ -52,7 +52,7 @@ func TestClusterRecoversFromEtcdDataLoss(t *testing.T) {
 }
 
 func startClusterWithEtcdDir(t *testing.T) (*fixture, string) {
-	f := startCluster(t, 4, cluster.Options{Nodes: 2, Store: cluster.Postgres})
+	f := startCluster(t, 4, cluster.Options{Nodes: 2, Etcd: 1, Store: cluster.Postgres})
 	return f, filepath.Join(f.Dir(), "etcd1")
 }
 

@@ -29,7 +29,7 @@ func TestSessionsSurviveEtcdOutage(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			f := startCluster(t, 9, cluster.Options{Nodes: 3, Store: cluster.Postgres})
+			f := startCluster(t, 9, cluster.Options{Nodes: 3, Etcd: 1, Store: cluster.Postgres})
 			logins := f.logins(f.accounts)
 			owners := make(map[ownership.Cliente]string)
 			for _, c := range f.accounts {

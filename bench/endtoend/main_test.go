@@ -8,7 +8,7 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-var built = testbin.Programs{Extra: []string{baseline.Program}, Cleanup: closeClusters}
+var built = testbin.Programs{Extra: []string{baseline.Program}, Cleanup: closeShared}
 
 func TestMain(m *testing.M) {
 	built.Main(m, append(leaks.Whatsmeow(), leaks.WhatsmeowHistory())...)

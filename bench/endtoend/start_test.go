@@ -13,6 +13,7 @@ import (
 
 	"session-manager/bench/testkit/cluster"
 	"session-manager/bench/testkit/postgres"
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/ownership"
 )
 
@@ -26,19 +27,16 @@ const (
 // With cluster.Postgres, the cluster gets a new database on a server that is already running.
 const dedicatedPostgres = "dedicated postgres"
 
-// maxPrivateClusters limits the private clusters that run at a time. With more of them, nodes on a two-core machine could be too slow to
-// renew their leases.
-const maxPrivateClusters = 4
+// quickTest is the one test of this package that starts a cluster in the quick tier.
+const quickTest = "TestKilledOwnerLosesNoMessage/" + cluster.SQLite
 
-// slots holds one token for each private cluster that may run. A token is a Postgres server, which starts on first use. Clusters take
-// turns on it, which saves them an initdb each.
-var slots = func() chan *postgres.Tests {
-	slots := make(chan *postgres.Tests, maxPrivateClusters)
-	for range maxPrivateClusters {
-		slots <- new(postgres.Tests)
+// requireTier puts all other tests into the full tier.
+func requireTier(t *testing.T) {
+	t.Helper()
+	if t.Name() != quickTest {
+		testbin.Full(t)
 	}
-	return slots
-}()
+}
 
 // startCluster starts a private cluster and pairs the given number of accounts, with the IDs 51, 52 and so on. A test needs a private
 // cluster if it stops a process, sets node flags, or looks at the whole cluster. Other tests use joinShared.
@@ -48,7 +46,8 @@ func startCluster(t *testing.T, accounts int, o cluster.Options) *fixture {
 	return startClusterWith(t, accounts, o, "")
 }
 
-// startClusterWith is like begin, but pairs with the full number of prekeys. The nodes run program, or the current build if program is "".
+// startClusterWith is like startCluster, but pairs with the full number of prekeys. The nodes run program, or the current build
+// if program is "".
 func startClusterWith(t *testing.T, accounts int, o cluster.Options, program string) *fixture {
 	t.Helper()
 	o.Program = program
@@ -62,19 +61,25 @@ func startClusterWith(t *testing.T, accounts int, o cluster.Options, program str
 	return f
 }
 
-// startPrivate waits for a free slot and starts a cluster that is closed when the test ends.
+// startPrivate waits for a free slot and starts a cluster that is closed when the test ends. The cluster uses the slot's etcd, unless o
+// sets the number of members or their network. A test that kills etcd must therefore set Options.Etcd.
 func startPrivate(t *testing.T, o cluster.Options) *cluster.Cluster {
 	t.Helper()
+	requireTier(t)
 	o.BinDir = built.Dir(t)
-	server := <-slots
-	t.Cleanup(func() { slots <- server })
+
+	slot := takeSlot(t)
 	switch o.Store {
 	case cluster.Postgres:
-		o.Store = server.URL(t)
+		o.Store = slot.postgres.URL(t)
 	case dedicatedPostgres:
 		postgres.Require(t)
 		o.Store = cluster.Postgres
 	}
+	if !o.Embedded && o.Etcd == 0 && o.Place == nil {
+		o.BorrowedEtcd = slot.emptyEtcd(t)
+	}
+
 	o.Dir = t.TempDir()
 	c, err := cluster.Start(testCtx(t), withDefaults(o))
 	if err != nil {
@@ -93,9 +98,33 @@ func startPrivate(t *testing.T, o cluster.Options) *cluster.Cluster {
 type sharedCluster struct {
 	options cluster.Options
 
-	once    sync.Once
+	mu      sync.Mutex // guards cluster, and is held while it starts
 	cluster *cluster.Cluster
-	err     error
+}
+
+// get returns the cluster, and starts it if necessary. After a failed start, the next test tries again.
+func (s *sharedCluster) get(t *testing.T) *cluster.Cluster {
+	t.Helper()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.cluster != nil {
+		return s.cluster
+	}
+
+	o := s.options
+	o.BinDir = built.Dir(t)
+	o.FewPrekeys = true
+	o.NodeArgs = []string{cluster.AllowPrivate, cluster.FilesPrivate, "--webhook-defer", "500ms"}
+	c, err := cluster.Start(testCtx(t), withDefaults(o))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := waitForRing(waitCtx(t), c); err != nil {
+		t.Fatal(errors.Join(err, c.Close()))
+	}
+
+	s.cluster = c
+	return c
 }
 
 // singleNode names the shared cluster that consists of one node with SQLite and without an etcd server.
@@ -114,23 +143,13 @@ var sharedClusters = map[string]*sharedCluster{
 // The accounts of one test have the same owner, so that a test can see whether a node leaks data from one account to another.
 func joinShared(t *testing.T, name string, accounts int) *fixture {
 	t.Helper()
+	requireTier(t)
 	if name == cluster.Postgres {
 		postgres.Require(t)
 	}
 
-	s := sharedClusters[name]
-	bin := built.Dir(t)
-	s.once.Do(func() {
-		o := s.options
-		o.BinDir, o.FewPrekeys, o.NodeArgs = bin, true, []string{cluster.AllowPrivate, cluster.FilesPrivate, "--webhook-defer", "500ms"}
-		s.cluster, s.err = cluster.Start(testCtx(t), withDefaults(o))
-		if s.err == nil {
-			s.err = waitForRing(waitCtx(t), s.cluster)
-		}
-	})
-	f := &fixture{Cluster: s.cluster, t: t}
-	f.must(s.err)
-	logOnFailure(t, s.cluster)
+	f := &fixture{Cluster: sharedClusters[name].get(t), t: t}
+	logOnFailure(t, f.Cluster)
 	f.ana = f.addPhone("Ana")
 
 	node := ""
@@ -151,8 +170,10 @@ func joinShared(t *testing.T, name string, accounts int) *fixture {
 	return f
 }
 
-// closeClusters stops the shared clusters and the Postgres servers after the last test.
-func closeClusters() error {
+// closeShared stops the browser, the shared clusters and the slots' servers after the last test.
+func closeShared() error {
+	chromium.close()
+
 	var errs []error
 	for _, s := range sharedClusters {
 		if s.cluster != nil {
@@ -160,7 +181,7 @@ func closeClusters() error {
 		}
 	}
 	for range maxPrivateClusters {
-		(<-slots).Close()
+		errs = append(errs, (<-slots).close())
 	}
 	return errors.Join(errs...)
 }
@@ -227,6 +248,8 @@ func (f *fixture) addPhone(name string) string {
 // startClusterWithKeys starts a private cluster that requires API keys, and returns an operator key.
 func startClusterWithKeys(t *testing.T, nodes int, nodeArgs ...string) (f *fixture, key string) {
 	t.Helper()
+	requireTier(t)
+
 	keys := cluster.NewKeyFile(built.Dir(t), t.TempDir())
 	operator, err := keys.AddOperator(t.Context())
 	if err != nil {

@@ -27,14 +27,14 @@ const (
 func currentProgram(t *testing.T) string { return filepath.Join(built.Dir(t), "session-manager") }
 
 // buildRelease builds session-manager at a commit of the git history and returns the path of the program. Without that commit, as in a
-// source archive, it calls testbin.Missing.
+// source archive, it fails the test.
 func buildRelease(t *testing.T, commit string) string {
 	t.Helper()
 	dir := t.TempDir()
 	archive := filepath.Join(dir, "source.tar")
 	git := exec.Command("git", "-C", "../..", "archive", "--output", archive, commit, "cmd", "node", "ring", "router", "go.mod", "go.sum")
 	if out, err := git.CombinedOutput(); err != nil {
-		testbin.Missing(t, fmt.Errorf("building commit %s needs a clone with the full git history: %w: %s", commit, err, out))
+		t.Fatalf("building commit %s needs a clone with the full git history: %v: %s", commit, err, out)
 	}
 	if out, err := exec.Command("tar", "-xf", archive, "-C", dir).CombinedOutput(); err != nil {
 		t.Fatalf("unpacking %s: %v\n%s", commit, err, out)

@@ -1,7 +1,7 @@
 // Package readme runs the examples in README.md and in router/docs/*.md against the emulator. It contains only tests.
 // To check one page:
 //
-//	go test ./bench/readme -count=1 -run 'TestPages/^sending.md$' -v
+//	TEST_FULL=1 go test ./bench/readme -run 'TestPages/^sending.md$' -v
 //
 // With -v, the test logs what each block printed, so that you can copy real responses into the page.
 //

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"session-manager/bench/testkit/testbin"
 )
 
 const repoRoot = "../.."
@@ -22,6 +24,9 @@ func read(t *testing.T, file string) string {
 
 // TestPages runs the examples of each page, as the package comment describes.
 func TestPages(t *testing.T) {
+	testbin.Require(t, "curl", "curl")
+	testbin.DependOn(t, repoRoot+"/Makefile")
+
 	files, err := fs.Glob(os.DirFS(repoRoot), "router/docs/*.md")
 	if err != nil {
 		t.Fatal(err)
@@ -86,6 +91,8 @@ func TestMakeRunPassesFlags(t *testing.T) {
 	if command == nil {
 		t.Fatal("README.md doesn't mention ARGS")
 	}
+
+	testbin.DependOn(t, repoRoot+"/Makefile")
 	dry := exec.Command("sh", "-c", "MAKEFLAGS= make --no-print-directory --dry-run "+command[1])
 	dry.Dir = repoRoot
 	if out, err := dry.CombinedOutput(); err != nil || !strings.HasSuffix(string(out), " serve --data ./data "+command[2]+"\n") {

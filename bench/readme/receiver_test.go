@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"testing"
 	"time"
 
 	"session-manager/bench/testkit"
@@ -32,11 +31,7 @@ func (f *fixture) startSink() {
 // deploy/install.sh.
 func (f *fixture) runReceiver(interpreter, dependency, program string) {
 	f.t.Helper()
-	var path string // looked up in a subtest, so that a missing interpreter doesn't skip the rest of the page
-	f.t.Run(interpreter, func(t *testing.T) { path = testbin.Require(t, interpreter, dependency) })
-	if path == "" {
-		return
-	}
+	path := testbin.Require(f.t, interpreter, dependency)
 	file := filepath.Join(f.t.TempDir(), "program.mjs")
 	f.must(os.WriteFile(file, []byte(f.ports.Replace(program)), 0o600))
 	webhook, err := f.api.AddWebhook(f.ctx(), cliente, cluster.Webhook{URL: "http://" + f.hook + "/", Events: []string{"message"}})

@@ -60,7 +60,7 @@ func (f *fixture) shell(s step) {
 	f.run(s)
 }
 
-// optionalProgram matches the programs that pages use, and that make test doesn't require.
+// optionalProgram matches the programs that pages use, and that a machine may lack.
 var optionalProgram = regexp.MustCompile(`(?m)(?:^|[\s(|])(curl|jq|ffmpeg|openssl) `)
 
 // run runs commands to completion, and checks their output.

@@ -21,6 +21,9 @@ import (
 	"session-manager/node/lib/testwait"
 )
 
+// top is the top of the repository.
+const top = "../.."
+
 // startNode runs a node with the given flags until the test ends, and returns its addresses once it is ready.
 func startNode(t *testing.T, args ...string) app.Addresses {
 	t.Helper()

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -39,20 +38,6 @@ func TestMetricsAreDocumented(t *testing.T) {
 		table += rows[name]
 	}
 	docgen.Section(t, filepath.Join(top, "deploy/docs/metrics.md"), "metrics", table)
-
-	// A metric that only another configuration registers would be missing from the table.
-	declaration := regexp.MustCompile(`Name: +"` + metricPrefix + `(\w+)"`)
-	for _, file := range repoFiles(t, ".go") {
-		text, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, m := range declaration.FindAllSubmatch(text, -1) {
-			if rows[string(m[1])] == "" && !strings.HasSuffix(file, "_test.go") {
-				t.Errorf("%s declares the metric %s, which the test's node doesn't register", file, m[1])
-			}
-		}
-	}
 }
 
 // metricRows returns a table row for each of the product's metrics, by name without the prefix. It reads the descriptors,

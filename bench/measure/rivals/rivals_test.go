@@ -45,12 +45,9 @@ func get(t *testing.T, address, account string) (status int, body string, header
 	return resp.StatusCode, string(raw), resp.Header
 }
 
-// mustStart calls testbin.Missing if the rival is not installed, and stops the rival when the test ends.
+// mustStart starts a rival, and stops it when the test ends.
 func mustStart(t *testing.T, r *Rival, err error) *Rival {
 	t.Helper()
-	if errors.Is(err, ErrMissing) {
-		testbin.Missing(t, err)
-	}
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,6 +8,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.uber.org/zap"
 )
 
 // Etcd is one member of the etcd cluster. It keeps its data and addresses across restarts.
@@ -22,8 +25,29 @@ func etcdName(i int) string { return fmt.Sprintf("etcd%d", i+1) }
 // Endpoint returns the client address as host:port.
 func (e *Etcd) Endpoint() string { return e.client }
 
+// Reset resumes the member if it is paused and deletes all keys, so that another cluster can use it.
+func (e *Etcd) Reset(ctx context.Context) error {
+	if err := e.Resume(); err != nil {
+		return err
+	}
+
+	client, err := clientv3.New(clientv3.Config{Endpoints: []string{e.client}, Logger: zap.NewNop()})
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+
+	_, err = client.Delete(ctx, "", clientv3.WithPrefix())
+	return err
+}
+
 // startEtcd starts the members concurrently, because none is ready until a majority is running.
 func (c *Cluster) startEtcd(ctx context.Context) error {
+	if c.o.BorrowedEtcd != nil {
+		c.Etcd = []*Etcd{c.o.BorrowedEtcd}
+		return nil
+	}
+
 	var initial []string
 	members := make([]*Etcd, c.o.Etcd)
 	for i := range members {

@@ -37,6 +37,8 @@ type Options struct {
 	// coordinates by itself.
 	Etcd     int
 	Embedded bool
+	// BorrowedEtcd, if set, is a member of another cluster that the nodes use in place of their own. Close leaves it running.
+	BorrowedEtcd *Etcd
 	// Emulator starts the emulator and points the nodes at it. Without it, nodes would connect to the real WhatsApp, so
 	// leave it off only if no account is used.
 	Emulator bool

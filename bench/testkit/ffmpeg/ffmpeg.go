@@ -30,7 +30,7 @@ func Generate(ctx context.Context, name, args string) ([]byte, error) {
 	return os.ReadFile(path)
 }
 
-// Require calls [testbin.Missing] unless ffmpeg and ffprobe are installed. It returns the path of ffmpeg.
+// Require calls [testbin.Require] for ffmpeg and ffprobe. It returns the path of ffmpeg.
 func Require(t testing.TB) string {
 	t.Helper()
 	testbin.Require(t, "ffprobe", "ffmpeg")

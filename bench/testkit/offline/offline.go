@@ -4,7 +4,6 @@ package offline
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -45,12 +44,14 @@ func Enter() error {
 	return raiseLoopback()
 }
 
-// Require skips a test if this user can't create a network namespace.
+// Require puts a test into the full tier, and fails it if this user can't create a network namespace.
 func Require(t testing.TB) {
 	t.Helper()
+	testbin.Full(t)
+
 	probe := exec.Command("unshare", "--net", "true") // Ubuntu grants a user namespace, but not the privileges in it
 	isolate(probe)
 	if probe.Run() != nil {
-		testbin.Missing(t, errors.New("needs root, or a kernel that allows user namespaces"))
+		t.Fatal("needs root, or a kernel that allows user namespaces")
 	}
 }

@@ -11,11 +11,13 @@ import (
 	"session-manager/bench/testkit/testbin"
 )
 
-// Require calls [testbin.Missing] if Postgres is not installed.
+// Require puts a test into the full tier, and fails it if Postgres is not installed.
 func Require(tb testing.TB) {
 	tb.Helper()
+	testbin.Full(tb)
+
 	if _, err := findBinDir(); err != nil {
-		testbin.Missing(tb, err)
+		tb.Fatal(err)
 	}
 }
 
@@ -48,7 +50,6 @@ func StartPair(tb testing.TB) (primary, standby *Server) {
 type shared struct {
 	mu     sync.Mutex // guards the fields below
 	server *Server
-	err    error
 	count  int
 
 	template string // name of the database that Prepared copies
@@ -102,12 +103,13 @@ func (s *shared) next(tb testing.TB, template string) string {
 
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
 	defer cancel()
-	if s.server == nil && s.err == nil {
-		s.server, s.err = Start(ctx, Options{})
+	if s.server == nil { // also after a failed start, so that one slow initdb fails only one test
+		var err error
+		if s.server, err = Start(ctx, Options{}); err != nil {
+			tb.Fatal(err)
+		}
 	}
-	if s.err != nil {
-		tb.Fatal(s.err)
-	}
+
 	s.count++
 	url, err := s.server.CopyDatabase(ctx, s.name(), template)
 	if err != nil {

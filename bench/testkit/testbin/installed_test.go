@@ -1,9 +1,8 @@
 package testbin
 
 import (
+	"cmp"
 	"fmt"
-	"os"
-	"path/filepath"
 	"testing"
 )
 
@@ -13,26 +12,27 @@ type recorder struct {
 	outcome string
 }
 
-func (r *recorder) Fatal(args ...any) { r.outcome = "fail: " + fmt.Sprint(args...) }
-func (r *recorder) Skip(args ...any)  { r.outcome = "skip: " + fmt.Sprint(args...) }
+func (r *recorder) Fatalf(format string, args ...any) {
+	r.outcome = cmp.Or(r.outcome, fmt.Sprintf(format, args...))
+}
+func (r *recorder) Skip(...any) { r.outcome = cmp.Or(r.outcome, "skipped") }
 
-func TestMissingProgramIsReportedOrFailsAFullRun(t *testing.T) {
-	const reason = "no-such-program is not installed: run deploy/install.sh example"
-	skipped := filepath.Join(t.TempDir(), "skipped")
-	t.Setenv(skippedEnv, skipped)
-
-	for full, want := range map[string]string{"": "skip: " + reason, "1": "fail: " + reason} {
-		t.Setenv(fullEnv, full)
+func TestProgramsMatterOnlyBeyondTheQuickTier(t *testing.T) {
+	const failed = "no-such-program is not installed: run deploy/install.sh example"
+	for _, c := range []struct{ full, all, program, want string }{
+		{program: "sh", want: "skipped"},
+		{program: "no-such-program", want: "skipped"},
+		{full: "1", program: "sh"},
+		{full: "1", program: "no-such-program", want: failed},
+		{all: "1", program: "no-such-program", want: failed},
+	} {
+		t.Setenv(fullEnv, c.full)
+		t.Setenv(allEnv, c.all)
 		r := &recorder{TB: t}
-		if path := Require(r, "sh", "example"); path == "" || r.outcome != "" {
-			t.Errorf("FULL=%s: an installed program: got path %q and outcome %q", full, path, r.outcome)
-		}
-		if Require(r, "no-such-program", "example"); r.outcome != want {
-			t.Errorf("FULL=%s: got %q, want %q", full, r.outcome, want)
-		}
-	}
 
-	if got, err := os.ReadFile(skipped); string(got) != reason+"\n" {
-		t.Errorf("recorded %q, %v; want the reason once", got, err)
+		path := Require(r, c.program, "example")
+		if r.outcome != c.want || c.want == "" && path == "" {
+			t.Errorf("%+v: got the outcome %q and the path %q", c, r.outcome, path)
+		}
 	}
 }

@@ -6,11 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"session-manager/bench/testkit/testbin"
+
 	"github.com/google/licensecheck"
 )
 
 func TestNoticesAreUpToDate(t *testing.T) {
 	t.Chdir("../../..")
+	testbin.DependOn(t, ".") // go list reads the imports
 	if err := run([]string{"--check"}); err != nil {
 		t.Fatal(err)
 	}

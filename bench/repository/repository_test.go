@@ -1,4 +1,4 @@
-package main
+package repository_test
 
 import (
 	"bytes"
@@ -66,7 +66,7 @@ func TestCitedRulesExist(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Parsing and regular expressions are slow under the race detector, so skip text that can't match.
+	// Parsing and regular expressions are slow, so skip text that can't match.
 	mentionsRule := func(text string) bool { return strings.Contains(text, "ule ") || strings.Contains(text, "ules ") }
 	cited := regexp.MustCompile(`\b[Rr]ules? (\d+[a-d]?)`)
 	defined := make(map[string]bool)

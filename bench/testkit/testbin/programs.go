@@ -1,6 +1,3 @@
-// Package testbin builds the real programs for the tests that run them.
-//
-// The cache of go test does not see the sources of these programs, so run such tests with -count=1.
 package testbin
 
 import (
@@ -18,7 +15,8 @@ import (
 const commands = "session-manager/cmd/"
 
 // DirEnv is the environment variable that names a directory of programs that are already built from the current
-// sources. make test sets it, so that packages don't each build them again.
+// sources. make test sets it, so that packages don't each build them again. It replaces a program only if its content has changed, which
+// keeps the tests' cached results valid. Without the variable, any change in the source directories invalidates them.
 const DirEnv = "TEST_PROGRAMS"
 
 // Build puts the programs of a cluster into dir, together with the extra programs from cmd.
@@ -31,13 +29,21 @@ func Build(dir string, extra ...string) error {
 	for _, name := range extra {
 		sources[name] = commands + name
 	}
-	for name, source := range sources {
-		if prebuilt := os.Getenv(DirEnv); prebuilt != "" {
-			if err := os.Symlink(filepath.Join(prebuilt, name), filepath.Join(dir, name)); err != nil {
+
+	if prebuilt := os.Getenv(DirEnv); prebuilt != "" {
+		for name := range sources {
+			program := filepath.Join(prebuilt, name)
+			if err := errors.Join(dependOn(program), os.Symlink(program, filepath.Join(dir, name))); err != nil {
 				return err
 			}
-			continue
 		}
+		return nil
+	}
+
+	if err := dependOnSources(); err != nil {
+		return err
+	}
+	for name, source := range sources {
 		// These flags match those of make build, so the build cache is shared. Omitting DWARF speeds up linking.
 		cmd := exec.Command("go", "build", "-trimpath", "-ldflags", "-w", "-o", filepath.Join(dir, name), source)
 		cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
@@ -98,16 +104,5 @@ func (p *Programs) remove() {
 	defer p.mu.Unlock()
 	if p.path != "" {
 		_ = os.RemoveAll(p.path)
-	}
-}
-
-// All reports whether the slow tests run too. They do under make test-all, which sets TEST_ALL.
-func All() bool { return os.Getenv("TEST_ALL") != "" }
-
-// Slow skips a test that only make test-all runs, because it takes long or depends on downloads.
-func Slow(t testing.TB) {
-	t.Helper()
-	if !All() {
-		t.Skip("slow test: run make test-all, or set TEST_ALL=1")
 	}
 }

@@ -1,4 +1,4 @@
-package main
+package repository_test
 
 import (
 	"os"
@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"session-manager/bench/testkit/testbin"
 )
 
 const module = "session-manager/"
@@ -193,6 +195,8 @@ type goPackage struct{ imports, deps, files []string }
 // productPackages returns the packages of the product, keyed by their path within the module.
 func productPackages(t *testing.T) map[string]goPackage {
 	t.Helper()
+	testbin.DependOn(t, top)
+
 	out, err := listPackages()
 	if err != nil {
 		t.Fatalf("go list: %v", err)
