@@ -133,8 +133,11 @@ func TestStalledDownloadReleasesTheAppStateLock(t *testing.T) {
 			t.Parallel()
 			fx := newFixtureWithOptions(t, slog.New(slog.DiscardHandler), emulator.Options{})
 			fx.engine.node.BlobTimeout.Set(timeout)
-			s := fx.pair(newFakeAccount(t))
+			acct := newFakeAccount(t)
+			s := fx.pair(acct)
 			fx.eventually("the initial sync", func() bool { return !fx.emu.Devices()[0].Fresh })
+			fx.must(fx.emu.SaveContacts(mine, []phone.AddressBookEntry{{Number: friend, Name: "Ana"}}))
+			fx.eventually("the address book", func() bool { return acct.savedName(t, friend) == "Ana" })
 			awaitFetches(t, s)
 
 			if err := fx.emu.SetFault(fault.Fault{Kind: fault.Media, Method: "GET", Effect: fault.Stall, Count: 1}); err != nil {
@@ -143,7 +146,7 @@ func TestStalledDownloadReleasesTheAppStateLock(t *testing.T) {
 			client := s.conn.Current().Client
 			fetched := make(chan error, 1)
 			go func() {
-				fetched <- client.FetchAppState(context.Background(), appstate.WAPatchCriticalBlock, true, false)
+				fetched <- client.FetchAppState(context.Background(), appstate.WAPatchCriticalUnblockLow, true, false)
 			}()
 			fx.eventually("the download", func() bool { return len(fx.emu.Server.Faults()) == 0 })
 
