@@ -5,7 +5,7 @@ set -eu
 
 tools=$(mktemp -d)
 trap 'rm -rf "$tools"' EXIT
-for name in go git make sh bash awk basename cat chmod cp cut date dirname env false grep gzip head id install ln ls mkdir mktemp mv \
+for name in go git make sh bash awk basename cat chmod chown cp cut date dirname env false grep gzip head id install ln ls mkdir mktemp mv \
     printf rm sed sleep sort tail tar touch tr true uname wc xargs; do
     ln -s "$(which "$name")" "$tools/"
 done

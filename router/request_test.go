@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 )
 
@@ -37,6 +38,7 @@ func TestRequestIDs(t *testing.T) {
 
 // The owner learns how much time a request has left, and responds within it.
 func TestDeadlineIsForwardedToTheOwner(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	second := startOwner(t, func(c *Config) { c.Limits.SendTimeout, c.Limits.ReadyWait = never, never })
 	session := second.fixture.session.(*fakeSession)

@@ -7,11 +7,13 @@ import (
 	"testing"
 
 	"session-manager/bench/emulator/phone"
+	"session-manager/bench/testkit/testbin"
 )
 
 // Once a message is acknowledged, Inbox includes it, however busy the phone is. bench/smoke and bench/faults rely on
 // this when they compare acknowledged messages with the inbox.
 func TestAcknowledgedMessageIsInInbox(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	const senders, each = 8, 25
 	e := start(t, Options{})

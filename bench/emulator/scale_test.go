@@ -13,6 +13,7 @@ import (
 
 	"session-manager/bench/emulator/control"
 	"session-manager/bench/emulator/fault"
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
 )
 
@@ -20,6 +21,7 @@ import (
 // receive a message. EMULATOR_SCALE sets the number of devices. EMULATOR_ADDR selects an emulator in another process,
 // so that its memory can be measured separately; start it with --root-seed "tests of the emulator" --few-prekeys.
 func TestManyDevices(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	n := 40
 	if s := os.Getenv("EMULATOR_SCALE"); s != "" {

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
 )
 
@@ -106,6 +107,7 @@ func brokenPipe(t *testing.T) (write *os.File) {
 
 // A node whose output pipe is full or broken still serves requests and shuts down cleanly.
 func TestNodeSurvivesUnreadOutput(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	for name, pipe := range map[string]func(*testing.T) *os.File{"full": fullPipe, "broken": brokenPipe} {
 		t.Run(name, func(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/cmd/session-manager/internal/app"
 	"session-manager/node/lib/testwait"
 	"session-manager/router/keys"
@@ -51,6 +52,7 @@ func (f onLine) Write(line []byte) (int, error) { f(string(line)); return len(li
 // A starting node waits for a port or directory that another process still holds. If that takes too long, it exits with
 // a code after which systemd restarts it, and the message names the flag.
 func TestStartupWaitsForBusyResources(t *testing.T) {
+	testbin.Full(t)
 	for _, name := range []string{"--listen", "--peer-listen", "--trusted-listen", "--gossip-listen", "--data"} {
 		t.Run(name, func(t *testing.T) {
 			flag, release := occupy(t, name)
@@ -99,6 +101,7 @@ func TestFailedStartExitsWithItsError(t *testing.T) {
 
 // A node without --etcd whose store is elsewhere recovers from the loss of its data directory without operator action.
 func TestLostDataDirectoryIsRecreated(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	store := "sqlite:" + filepath.Join(t.TempDir(), "store.db")
 	for range 2 {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"session-manager/bench/testkit/ca"
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
 )
 
@@ -65,6 +66,7 @@ func TestInvalidCertificatesAreRejected(t *testing.T) {
 // Operator commands work over TLS and on the trusted port. A renewed certificate is picked up without a restart, and an
 // invalid one is ignored.
 func TestCommandsOverTLS(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	a := ca.New(t)
 	dir := t.TempDir()

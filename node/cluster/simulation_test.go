@@ -296,6 +296,7 @@ func simulateAll(t *testing.T, seeds uint64, useLocal bool) {
 // Each mutant breaks one rule of the protocol, and the simulation must find it. Those about leases also run over a
 // local.Authority.
 func TestSimulationFindsMutants(t *testing.T) {
+	testbin.Full(t)
 	for mutant, c := range map[string]struct {
 		firstSeed uint64 // a seed known to expose the mutant, which only shortens the search
 		alsoLocal bool

@@ -8,6 +8,7 @@ import (
 
 	"go.mau.fi/whatsmeow/types"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/importexport"
 	"session-manager/node/store"
 )
@@ -58,6 +59,7 @@ func runExport(t *testing.T, s *store.Store, g *gateway, l *crashPoint) error {
 // The process dies at each call of an export in turn. While the other gateway has the account, it can't be started
 // here, and repeating the command finishes the job.
 func TestExportSurvivesCrashAtEachStep(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	for _, after := range []bool{false, true} {
 		t.Run(fmt.Sprintf("after=%v", after), func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 
 	"go.mau.fi/whatsmeow/types"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/importexport"
 	"session-manager/node/ownership"
 	"session-manager/node/store"
@@ -68,6 +69,7 @@ func runImport(t *testing.T, g *gateway, s *store.Store, l *crashPoint, run stri
 // The process dies at each call of an import in turn. The account never runs at both gateways, the other gateway may
 // continue as long as it has the account, and repeating the command finishes the job with the latest ratchets.
 func TestImportSurvivesCrashAtEachStep(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	for _, keeps := range []bool{false, true} {
 		for _, after := range []bool{false, true} {

@@ -13,6 +13,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
 )
 
@@ -87,6 +88,7 @@ func TestJoinLeaveCrash(t *testing.T) {
 }
 
 func TestRestartTakesTheNameBack(t *testing.T) {
+	testbin.Full(t)
 	a := start(t, "a", nil)
 	b := start(t, "b", nil, a.Addr())
 	waitAlive(t, a, "a", "b")
@@ -126,6 +128,7 @@ func (l *lines) Write(p []byte) (int, error) {
 // A node that is killed and restarts immediately at another address is alive there as soon as its previous process is
 // found dead. The others log the conflict once.
 func TestRestartAtNewAddressIsLoggedOnce(t *testing.T) {
+	testbin.Full(t)
 	var log lines
 	var mu sync.Mutex // guards seeds
 	var seeds []string

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
 )
 
@@ -161,6 +162,7 @@ func TestExchangeWithIncompatibleNodeSendsNothing(t *testing.T) {
 
 // Exchanges work over TLS with a handshake, and a timeout is distinguished from an unsent request.
 func TestExchangeOverTLS(t *testing.T) {
+	testbin.Full(t)
 	side := nodeTLS(t)
 	callee, caller := newAuthenticator("n2", "a"), newAuthenticator("n1", "a")
 	callee.Address = ""

@@ -10,12 +10,15 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/testkit/testbin"
+
 	"rsc.io/qr"
 )
 
 // Every code must be readable at every size and redundancy that a screen may show. Even a rare miss would make a pairing fail for no
 // reason.
 func TestQRImagesDecodeAtEverySize(t *testing.T) {
+	testbin.Full(t)
 	const rounds, budget = 5, 5 * time.Second // a round takes ten times as long under the race detector
 	for start, round := time.Now(), 0; round == 0 || round < rounds && time.Since(start) < budget; round++ {
 		for _, level := range []qr.Level{qr.L, qr.M, qr.Q} {

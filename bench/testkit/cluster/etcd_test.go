@@ -8,11 +8,13 @@ import (
 	"go.uber.org/zap"
 
 	"session-manager/bench/testkit/cluster"
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
 )
 
 // Three members tolerate the loss of one but not of two, and a restarted member rejoins with its data.
 func TestEtcdMembersStopAndRejoin(t *testing.T) {
+	testbin.Full(t)
 	bin := fakeDir(t, "etcd", "whatsapp-emulator") // Start must wait for the emulator, although the test is about etcd
 	c, err := cluster.Start(withTimeout(t, 2*testwait.Timeout), cluster.Options{Etcd: 3, Emulator: true, BinDir: bin, Dir: t.TempDir()})
 	if err != nil {

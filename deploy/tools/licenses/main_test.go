@@ -12,6 +12,7 @@ import (
 )
 
 func TestNoticesAreUpToDate(t *testing.T) {
+	testbin.Full(t)
 	t.Chdir("../../..")
 	testbin.DependOn(t, ".") // go list reads the imports
 	if err := run([]string{"--check"}); err != nil {

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
 )
@@ -195,6 +196,7 @@ func TestOwnerKeyMustMatchLeaseAndIncarnation(t *testing.T) {
 }
 
 func TestLeaseExpires(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	onEachBackend(t, func(t *testing.T, connect func() *Client) {
 		c := connect()

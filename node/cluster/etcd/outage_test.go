@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/bubble"
 	"session-manager/node/lib/syncbuffer"
 	"session-manager/node/lib/testwait"
@@ -169,6 +170,7 @@ func TestViewOfASilentServer(t *testing.T) {
 
 // An idle view stays fresh through progress notifications: from the start, after changes, and after a reconnect.
 func TestViewOfAnIdleServer(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	e := embedded(t)
 	relay := newRelay(t, e.Endpoint())
@@ -203,6 +205,7 @@ func TestViewOfAnIdleServer(t *testing.T) {
 // The connection stalls for longer than a watch may be silent, and then delivers everything in a burst. The view misses
 // nothing.
 func TestViewAfterStalls(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	e := embedded(t)
 	relay := newRelay(t, e.Endpoint())

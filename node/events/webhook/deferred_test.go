@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 )
 
@@ -110,6 +111,7 @@ func TestNewEventProbesFailingEndpoint(t *testing.T) {
 // afterwards. The order is exact if the events never reached the receiver. Otherwise the retry that detects the
 // recovery may come early, and the events of the last minute may have to wait for their attempt limit.
 func TestEndpointThatRejectsEverythingIsDown(t *testing.T) {
+	testbin.Full(t)
 	for _, status := range []int{0, 401, 403, 404, 405, 422, 500, 502, 503} {
 		t.Run(fmt.Sprint(status), func(t *testing.T) {
 			withCluster(t, func(t *testing.T, c *cluster) {

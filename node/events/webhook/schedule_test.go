@@ -15,6 +15,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 	"session-manager/node/lib/netguard"
 	"session-manager/node/ownership"
@@ -191,6 +192,7 @@ func TestLaterEventsWaitForTheThirdAttemptAfterA502(t *testing.T) {
 // A proxy responds for a receiver that is down. Shortly before the outage ends, the receiver accepts one event and
 // fails again.
 func TestLongOutageBehindAProxyLosesNothing(t *testing.T) {
+	testbin.Full(t)
 	for _, events := range []int{1, 20, 3 * maxDeferred} {
 		t.Run(fmt.Sprint(events), func(t *testing.T) {
 			withCluster(t, func(t *testing.T, c *cluster) {

@@ -5,11 +5,14 @@ import (
 	"net/http"
 	"runtime"
 	"testing"
+
+	"session-manager/bench/testkit/testbin"
 )
 
 // An upload and a download together allocate less than the size of the file. The bound is loose because the race
 // detector empties buffer pools.
 func TestMemoryIsFlat(t *testing.T) {
+	testbin.Full(t)
 	const size = 32 << 20
 	f := tempFile(t, nil)
 	if err := f.Truncate(size); err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"go.mau.fi/whatsmeow/types"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 	"session-manager/node/events/chats"
 	"session-manager/node/store/storetest"
@@ -95,6 +96,7 @@ func TestMessageByIDPrefersTheOwnAndThenTheOldest(t *testing.T) {
 }
 
 func TestPagesOfLongTextsAreCutWithoutLosingAny(t *testing.T) {
+	testbin.Full(t)
 	onIndexedLog(t, func(t *testing.T, l *indexedLog) {
 		// The texts grow after they are indexed, because the race detector makes parsing them slower than a batch's time limit allows.
 		const long = "LONG"
@@ -124,6 +126,7 @@ func TestPagesOfLongTextsAreCutWithoutLosingAny(t *testing.T) {
 }
 
 func TestThousandsOfReactionsHideNoEditOrDeletion(t *testing.T) {
+	testbin.Full(t)
 	onIndexedLog(t, func(t *testing.T, l *indexedLog) {
 		l.storeAsOldNode(1, byLID(1, "M").In(family), byLID(1, "E").In(family).Changing(account.EventEdited, "M").With("text", "new"),
 			byLID(1, "D").In(family).Changing(account.EventRevoked, "M"))

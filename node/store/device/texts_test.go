@@ -13,6 +13,7 @@ import (
 	"go.mau.fi/whatsmeow/types"
 	"google.golang.org/protobuf/proto"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/node/account"
 	"session-manager/node/store"
 	devicestore "session-manager/node/store/device"
@@ -55,6 +56,7 @@ func TestOldTextsArePruned(t *testing.T) {
 // TestTextsAreBounded checks that the texts of one account stay within their limit, whatever their size. The newest
 // stay, and so do those of other accounts.
 func TestTextsAreBounded(t *testing.T) {
+	testbin.Full(t)
 	t.Parallel()
 	storetest.OnBoth(t, func(t *testing.T, url string) {
 		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)

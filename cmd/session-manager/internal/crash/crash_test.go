@@ -18,6 +18,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"session-manager/bench/testkit/testbin"
 	"session-manager/cmd/session-manager/internal/crash"
 	"session-manager/node/lib/testwait"
 	"session-manager/node/ownership"
@@ -120,6 +121,7 @@ func (w *fileStore) Quarantine(_ context.Context, v crash.Incident) (time.Durati
 
 // The watcher outlives the process. It quarantines an account only if a goroutine of that account caused the crash.
 func TestWatcherQuarantinesOnlyTheCrashingAccount(t *testing.T) {
+	testbin.Full(t)
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

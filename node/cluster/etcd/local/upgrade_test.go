@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"session-manager/bench/testkit/testbin"
+
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/server/v3/storage/wal"
 	"go.uber.org/zap"
@@ -17,6 +19,7 @@ import (
 
 // Acknowledged changes survive all restarts, upgrades and downgrades. A killed etcd may have left them in its log only.
 func TestAcknowledgedChangesSurviveUpgradeAndDowngrade(t *testing.T) {
+	testbin.Full(t)
 	for name, env := range map[string]string{"written by the authority": "", "written by embedded etcd": "yes"} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()

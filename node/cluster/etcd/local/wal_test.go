@@ -19,6 +19,7 @@ import (
 
 // The data of a killed etcd is loaded with exactly the keys, leases and revision that this etcd has after a restart.
 func TestConversionMatchesEtcdRestart(t *testing.T) {
+	testbin.Full(t)
 	dir := filepath.Join(t.TempDir(), "[node]")
 	rounds := 3
 	if testbin.All() {
