@@ -136,8 +136,10 @@ func TestStalledDownloadReleasesTheAppStateLock(t *testing.T) {
 			acct := newFakeAccount(t)
 			s := fx.pair(acct)
 			fx.eventually("the initial sync", func() bool { return !fx.emu.Devices()[0].Fresh })
-			fx.must(fx.emu.SaveContacts(mine, []phone.AddressBookEntry{{Number: friend, Name: "Ana"}}))
-			fx.eventually("the address book", func() bool { return acct.savedName(t, friend) == "Ana" })
+			for _, name := range []string{"Ana", "Ana Paz"} { // a snapshot omits the last change
+				fx.must(fx.emu.SaveContacts(mine, []phone.AddressBookEntry{{Number: friend, Name: name}}))
+				fx.eventually("the address book", func() bool { return acct.savedName(t, friend) == name })
+			}
 			awaitFetches(t, s)
 
 			if err := fx.emu.SetFault(fault.Fault{Kind: fault.Media, Method: "GET", Effect: fault.Stall, Count: 1}); err != nil {
@@ -148,7 +150,10 @@ func TestStalledDownloadReleasesTheAppStateLock(t *testing.T) {
 			go func() {
 				fetched <- client.FetchAppState(context.Background(), appstate.WAPatchCriticalUnblockLow, true, false)
 			}()
-			fx.eventually("the download", func() bool { return len(fx.emu.Server.Faults()) == 0 })
+			fx.eventually("the download", func() bool { return len(fx.emu.Server.Faults()) == 0 || len(fetched) > 0 })
+			if len(fx.emu.Server.Faults()) > 0 {
+				t.Fatalf("the fetch has ended without a download: %v", <-fetched)
+			}
 
 			if timeout == time.Hour {
 				stopNow(t, s)
