@@ -169,7 +169,7 @@ func rejectPairing(req *call.Request, err error) call.Response {
 	case errors.Is(err, account.ErrInvalidPasskey):
 		return req.Reject(codes.InvalidRequest, err.Error())
 	case limited:
-		return rejectWhatsAppError(req, rejected)
+		return whatsAppFailure(rejected).response(req)
 	case OwnerMoved(err):
 		return RejectError(req, err)
 	}

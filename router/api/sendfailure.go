@@ -2,10 +2,8 @@ package api
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"regexp"
-	"slices"
 	"time"
 
 	"session-manager/node/account"
@@ -19,17 +17,16 @@ var retryAdvice = regexp.MustCompile(`(;|,| -) (then )?(retry|repeat|wait for Re
 // DescribeSendError describes the error of an account.SendMessage as POST /send would report it, for the outbox, which does the retrying.
 // ok is false if err means that this node no longer owns the account.
 func DescribeSendError(err error) (f account.SendFailure, ok bool) {
-	// Reading the response keeps the two from ever disagreeing. The empty action selects the error format that has all fields.
-	resp := rejectSend(&call.Request{Action: new(call.Action)}, err)
-	var body call.FullErrorBody
-	if resp.NotStarted != "" || json.Unmarshal(resp.Body, &body) != nil {
+	described := sendFailure(err)
+	if described.code == nil {
 		return f, false
 	}
+
 	f = account.SendFailure{
-		Code:       codes.All[slices.IndexFunc(codes.All, func(c *codes.Code) bool { return c.Name == body.Code })],
-		Message:    retryAdvice.ReplaceAllString(body.Message, ""),
-		Temporary:  body.Retryable || body.Code == codes.OutcomeUnknown.Name,
-		RetryAfter: time.Duration(resp.RetryAfter) * time.Second,
+		Code:       described.code,
+		Message:    retryAdvice.ReplaceAllString(call.PublicMessage(described.code, described.message), ""),
+		Temporary:  described.retryable || described.code == codes.OutcomeUnknown,
+		RetryAfter: time.Duration(described.retryAfter) * time.Second,
 	}
 	switch {
 	case f.Code != codes.SendFailed:

@@ -69,7 +69,7 @@ func JSON(status int, body any) Response {
 // NoContent is a successful response without a body.
 var NoContent = Response{Status: http.StatusNoContent}
 
-// ErrorBody is the error response body of the first release.
+// ErrorBody is the error response body of the legacy contract.
 type ErrorBody struct {
 	Error   bool   `json:"error"`
 	Code    string `json:"code"`
@@ -83,19 +83,26 @@ type FullErrorBody struct {
 	RequestID string `json:"request_id"`
 }
 
-// retryAfter is the default Retry-After of a retryable error, in seconds.
-const retryAfter = 1
+// DefaultRetryAfter is the default Retry-After of a retryable error, in seconds.
+const DefaultRetryAfter = 1
 
 // Reject returns an error response. The message defaults to the code's text.
 func (req *Request) Reject(code *codes.Code, message ...string) Response {
-	body := req.ErrorBody(code, message...)
+	var retryAfter int
+	if code.Retryable() {
+		retryAfter = DefaultRetryAfter
+	}
+	return req.RejectWith(code, req.ErrorBody(code, message...), retryAfter)
+}
+
+// RejectWith returns an error response with the given body and Retry-After, as far as the legacy contract allows them.
+func (req *Request) RejectWith(code *codes.Code, body FullErrorBody, retryAfter int) Response {
 	if req.isLegacy() && contractCodes[code] {
 		return JSON(code.Status, body.ErrorBody)
 	}
+
 	resp := JSON(code.Status, body)
-	if code.Retryable() {
-		resp.RetryAfter = retryAfter
-	}
+	resp.RetryAfter = retryAfter
 	return resp
 }
 
@@ -106,9 +113,12 @@ func (req *Request) RejectScope(missing keys.Scopes, message string) Response {
 	return resp
 }
 
+// ReceivedFileNeedsRead is the message of RejectReceivedFile.
+const ReceivedFileNeedsRead = "API key lacks the scope read, which is required for files that the account received"
+
 // RejectReceivedFile rejects a request that uses a received file with a key that lacks the read scope.
 func (req *Request) RejectReceivedFile() Response {
-	return req.RejectScope(keys.Read, "API key lacks the scope read, which is required for files that the account received")
+	return req.RejectScope(keys.Read, ReceivedFileNeedsRead)
 }
 
 // RejectFor returns an error response that tells the caller to retry after the given time.
@@ -121,7 +131,7 @@ func (req *Request) RejectFor(left time.Duration, code *codes.Code, message ...s
 // Seconds converts a duration to a Retry-After value: whole seconds, rounded up, at least 1.
 func Seconds(left time.Duration) int { return max(1, int(math.Ceil(left.Seconds()))) }
 
-// ErrorBody returns the body of an error response. For a 5xx code, it removes internal details from the message.
+// ErrorBody returns the body of an error response.
 func (req *Request) ErrorBody(code *codes.Code, message ...string) FullErrorBody {
 	text := code.Text
 	if len(message) > 0 {
@@ -129,13 +139,18 @@ func (req *Request) ErrorBody(code *codes.Code, message ...string) FullErrorBody
 	} else if english, ok := englishTexts[code]; ok && !req.isLegacy() {
 		text = english
 	}
-	if code.Status >= http.StatusInternalServerError {
-		text = account.Sanitize(text)
-	}
-	return FullErrorBody{ErrorBody{Error: true, Code: code.Name, Message: text}, code.Retryable(), req.RequestID}
+	return FullErrorBody{ErrorBody{Error: true, Code: code.Name, Message: PublicMessage(code, text)}, code.Retryable(), req.RequestID}
 }
 
-// isLegacy reports whether the contract of the first release applies to the request. It also covers unknown routes.
+// PublicMessage returns an error's message as callers may see it. For a 5xx code, it removes internal details.
+func PublicMessage(code *codes.Code, message string) string {
+	if code.Status >= http.StatusInternalServerError {
+		return account.Sanitize(message)
+	}
+	return message
+}
+
+// isLegacy reports whether the legacy contract applies to the request. It also covers unknown routes.
 func (req *Request) isLegacy() bool { return req.Action == nil || req.Action.Flags&Contract != 0 }
 
 // englishTexts replaces the default messages that the contract fixes in Spanish, on all routes that aren't legacy.
@@ -145,7 +160,7 @@ var englishTexts = map[*codes.Code]string{
 	codes.InvalidClientID: "The account ID in the path must be an integer from 1 to 9007199254740991.",
 }
 
-// contractCodes are the codes whose responses must stay byte-identical on the routes of the first release.
+// contractCodes are the codes whose responses must stay byte-identical on the legacy routes.
 var contractCodes = map[*codes.Code]bool{
 	codes.MissingHeader: true, codes.InvalidHeader: true, codes.InvalidRequest: true, codes.SessionNotReady: true, codes.SendFailed: true,
 	codes.NotFound: true, codes.SessionNotFound: true, codes.AlreadyConnected: true, codes.QRFailed: true,
