@@ -174,7 +174,7 @@ func TestTrailersAreIgnored(t *testing.T) {
 		{"forbidden trailer", r.trusted, cliente, "Authorization: Bearer " + key, "200", ""},
 		{"forwarded", first.public, cliente + "\r\nIdempotency-Key: early", "Idempotency-Key: late\r\nX-Cliente-Id: 52\r\nX-Any: thing", "200",
 			"early"},
-		{"at the peer port", second.peer, cliente, "Idempotency-Key: late\r\nX-Session-Peer: x", "200", ""},
+		{"at the peer port", exchangePort(t, second), cliente, "Idempotency-Key: late\r\nX-Session-Peer: x", "200", ""},
 	} {
 		t.Run(row.name, func(t *testing.T) {
 			c := dialAndWrite(t, row.address, fmt.Sprintf("POST /send HTTP/1.1\r\nHost: x\r\n%s\r\nTransfer-Encoding: "+

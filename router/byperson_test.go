@@ -57,14 +57,3 @@ func TestOutboxAcceptsAReplyAfterAnOptOutOnlyWithTheSetting(t *testing.T) {
 	expect(t, "a reply", fetch(t, "POST", url, sendBody(byPerson), cliente), 202)
 	expect(t, "a bot", fetch(t, "POST", url, sendBody(`"message":"a"`), cliente), rejected)
 }
-
-func TestByPersonNeedsAnUpgradedOwner(t *testing.T) {
-	t.Parallel()
-	w := newFixture()
-	w.locations[51] = account.OwnerLocation{Owner: "n2", Address: startOwner(t, nil).peer, Missing: account.Origins}
-	base := "http://" + start(t, w, func(c *Config) { c.Chat = parseChat }).public
-	for path, ok := range map[string]int{"/send": 200, "/outbox": 202} {
-		expect(t, path, fetch(t, "POST", base+path, sendBody(byPerson), cliente), 503)
-		expect(t, path, fetch(t, "POST", base+path, sendBody(`"message":"a","by_person":false`), cliente), ok)
-	}
-}

@@ -61,17 +61,6 @@ func TestInvalidChannelRequestsReachNoSession(t *testing.T) {
 	}
 }
 
-func TestPostsAndReactionsAreNotForwardedToAnOlderOwner(t *testing.T) {
-	t.Parallel()
-	w := newFixture()
-	w.locations[51] = account.OwnerLocation{Owner: "n2", Address: startOwner(t, nil).peer, Missing: account.Channels}
-	base := "http://" + start(t, w, nil).public
-	for chat, want := range map[string]int{someChannel: 503, "5491100000002": 200} {
-		expect(t, "send to "+chat, fetch(t, "POST", base+"/send", `{"to":"`+chat+`","message":"hi"}`, cliente), want)
-		expect(t, "react in "+chat, fetch(t, "POST", base+"/messages/100/reaction", `{"chat":"`+chat+`","emoji":"👍"}`, cliente), want)
-	}
-}
-
 func TestOutboxRejectsChannels(t *testing.T) {
 	t.Parallel()
 	outbox, _ := startOutbox(t, nil)

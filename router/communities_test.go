@@ -69,24 +69,6 @@ func TestCommunityFieldsChangeOnlyTheirOwnHash(t *testing.T) {
 	}
 }
 
-func TestCommunityFieldsNeedAnUpgradedOwner(t *testing.T) {
-	t.Parallel()
-	w := newFixture()
-	owner := startPair(t, func(account.Command) error { return nil })[0]
-	w.locations[51] = account.OwnerLocation{Owner: "n1", Address: owner.peer, Missing: account.Communities}
-	url := "http://" + start(t, w, func(c *Config) { c.Node = "n3" }).public + "/groups"
-	for fields, want := range map[string]int{
-		`"is_community":true`:                         http.StatusServiceUnavailable,
-		`"community":"11@g.us"`:                       http.StatusServiceUnavailable,
-		`"is_community":false,"participants":["549"]`: http.StatusServiceUnavailable,
-		`"participants":["549"]`:                      http.StatusCreated,
-	} {
-		if got := fetch(t, "POST", url, `{"subject":"x",`+fields+`}`, cliente); got.code != want {
-			t.Errorf("%s: got %d %s, want %d", fields, got.code, got.body, want)
-		}
-	}
-}
-
 func TestSubgroupsArePaged(t *testing.T) {
 	t.Parallel()
 	nodes := startPair(t, func(command account.Command) error {

@@ -126,7 +126,7 @@ func TestLeavingClosesCallersConnections(t *testing.T) {
 		if leaves {
 			r.DisableKeepAlive()
 		}
-		for address, closes := range map[string]bool{r.public: leaves, r.peer: false} {
+		for address, closes := range map[string]bool{r.public: leaves, exchangePort(t, r): false} {
 			response, err := client.Get("http://" + address + "/livez")
 			if err != nil {
 				t.Fatal(err)

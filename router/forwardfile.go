@@ -10,7 +10,6 @@ import (
 	"session-manager/node/codes"
 	"session-manager/node/media/spool"
 	"session-manager/router/call"
-	"session-manager/router/peer"
 )
 
 // A request with a file is forwarded as an HTTP exchange of its own. The forwarding node keeps the file until it has a
@@ -30,9 +29,6 @@ func (r *Router) forwardFile(req *call.Request, address string) (result call.Res
 		return result, err
 	}
 	resp, err := r.peerClient.Exchange(address, request)
-	if errors.Is(err, peer.ErrUnsupported) {
-		return call.Response{Status: http.StatusNotFound}, nil
-	}
 	if err != nil {
 		return result, err
 	}

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"session-manager/node/account"
 	"session-manager/node/ownership"
 )
 
@@ -171,19 +170,4 @@ func TestErrorStatesTheLargestAccountID(t *testing.T) {
 	if got.code != 400 || !strings.Contains(got.body, ownership.MaxCliente.String()) {
 		t.Errorf("got %d %s", got.code, got.body)
 	}
-}
-
-func TestOlderOwnerGetsNoRequestThatItWouldMisread(t *testing.T) {
-	t.Parallel()
-	n := startEffects(t)
-	owner := startEffects(t)
-	n.fixture.move(51, account.OwnerLocation{Owner: "n2", Address: owner.peer, Missing: account.Spellings})
-
-	n.want(503, "older release", "POST /send", `{"to":"5491100000001.0","message":"a"}`)
-	n.want(503, "older release", "POST /send", `{"to":"5491100000001","message":"a","link_preview":"true"}`)
-	n.want(503, "older release", "DELETE /chats/5491100000001/messages", `{"message_ids":["X"]}`)
-	owner.wantEffect("")
-
-	n.want(200, "", "POST /send", `{"to":"11 5555-0101","message":"a","default_country":"AR"}`)
-	owner.wantEffect("To=541155550101 ")
 }

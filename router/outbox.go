@@ -16,18 +16,13 @@ func (r *Router) outboxConfig() outbox.Config {
 	}}
 }
 
-func (r *Router) missingAbilities(c ownership.Cliente) account.Abilities {
-	return r.directory().Locate(c).Missing
-}
-
-// canSendOutbox reports whether an account is READY on a node that sends the items of its outbox. It queries the store only if another
-// node owns the account.
+// canSendOutbox reports whether an account is READY. It queries the store only if another node owns the account.
 func (r *Router) canSendOutbox(ctx context.Context, c ownership.Cliente) (bool, error) {
 	if s, _, ok := r.directory().Running(c); ok {
 		return s.Snapshot().State == account.Ready, nil
 	}
 	at, sessions := r.directory().Locate(c), r.cfg.Sessions()
-	if at.Owner == "" || at.Missing&account.Outbox != 0 || sessions == nil {
+	if at.Owner == "" || sessions == nil {
 		return false, nil
 	}
 	found, _, err := sessions.List(ctx, c-1, 1, func(*api.Account) bool { return true }) // Get would also count the account's queues

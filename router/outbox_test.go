@@ -356,7 +356,7 @@ func TestOutboxItemWaitsForAReadyOwnerWithAnOutbox(t *testing.T) {
 	addSampleItems(w)
 	url := "http://" + start(t, w, nil).public + "/outbox/out_51_c"
 	for at, want := range map[account.OwnerLocation]string{
-		{}: "account", {Owner: "n2"}: "pace", {Owner: "n2", Missing: account.Outbox}: "account", {Owner: "n1", Mine: true}: "account",
+		{}: "account", {Owner: "n2"}: "pace", {Owner: "n1", Mine: true}: "account",
 	} {
 		w.move(51, at)
 		expect(t, fmt.Sprint(at), fetch(t, "GET", url, "", cliente), 200, `"waiting_for":"`+want+`"`)

@@ -54,7 +54,7 @@ func TestStreamAndHTTPGiveTheSameResponse(t *testing.T) {
 			second.fixture.session.(*fakeSession).setSnapshot(account.Snapshot{State: account.Error,
 				LastError: account.ErrorInfo{Code: "CODE", Message: "what went wrong"}})
 		}
-		byStream, byHTTP := rawResponse(t, r.public, request), rawResponse(t, second.peer, request)
+		byStream, byHTTP := rawResponse(t, r.public, request), rawResponse(t, exchangePort(t, second), request)
 		for _, want := range []string{"Content-Type", "X-Session-Owner", "X-Session-Epoch", "X-Session-Error"} {
 			if header := regexp.MustCompile(want + ": [^\r]*\r\n").FindString(byStream); !strings.Contains(byHTTP, header) {
 				t.Errorf("%s: by a stream\n%q\nby HTTP\n%q", name, byStream, byHTTP)

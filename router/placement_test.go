@@ -49,7 +49,7 @@ func TestTargetAndDrainRoutes(t *testing.T) {
 		got.errorBody() != want {
 		t.Errorf("got %d %s, want 503 %s", got.code, got.body, want)
 	}
-	if got := fetch(t, "PUT", "http://"+r.peer+"/drains/n2", ""); got.code != 404 {
+	if got := fetch(t, "PUT", "http://"+exchangePort(t, r)+"/drains/n2", ""); got.code != 404 {
 		t.Errorf("peer port: got %d, want 404", got.code)
 	}
 }

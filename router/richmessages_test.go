@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"session-manager/node/account"
 )
 
 const (
@@ -78,17 +76,6 @@ func TestPreviewImageAcceptsADataURL(t *testing.T) {
 	}
 }
 
-// An older owner ignores File.Parts, and would send the parts as one file without a hash.
-func TestAlbumFilesAreNotForwardedToAnOlderOwner(t *testing.T) {
-	t.Parallel()
-	w := newFixture()
-	w.locations[51] = account.OwnerLocation{Owner: "n2", Address: startOwner(t, nil).peer, Missing: account.RichMessages}
-	body := formWithFiles("to", "5491100000002", "type", "image")
-	if got := fetch(t, "POST", "http://"+start(t, w, nil).public+"/send", body, cliente, formType); got.code != http.StatusServiceUnavailable {
-		t.Errorf("got %d %s, want 503", got.code, got.body)
-	}
-}
-
 func TestCloudUploadDoesNotAcceptAlbumFiles(t *testing.T) {
 	t.Parallel()
 	got := fetch(t, "POST", "http://"+startOwner(t, nil).public+"/v21.0/51/media", formWithFiles("messaging_product", "whatsapp"), formType)
@@ -106,36 +93,4 @@ func formWithFiles(fields ...string) (body string) {
 		body += part + pair[0] + "\r\n\r\n" + pair[1] + "\r\n"
 	}
 	return body + part + "files; filename=a.jpg\r\n\r\nABC\r\n--b--\r\n"
-}
-
-func TestRichMessagesAreNotForwardedToAnOlderOwner(t *testing.T) {
-	t.Parallel()
-	owner := startOwner(t, nil)
-	w := newFixture()
-	w.locations[51] = account.OwnerLocation{Owner: "n2", Address: owner.peer, Missing: account.RichMessages}
-	r := start(t, w, nil)
-	forwarded := 0
-	for fields, want := range map[string]int{
-		`"message":"a"`:                                            200,
-		`"message":"a","link_preview":false`:                       200,
-		`"type":"image",` + anyFile:                                200,
-		`"message":"a","link_preview":true`:                        503,
-		`"type":"image","view_once":true,` + anyFile:               503,
-		`"type":"video","convert":false,` + anyFile:                503,
-		`"type":"gif",` + anyFile:                                  503,
-		`"type":"video_note",` + anyFile:                           503,
-		`"type":"album","items":[` + anyItem + "," + anyItem + `]`: 503,
-		`"message":"a","choices":{"kind":"buttons","native":true,"options":[` + aButton + `]}`: 503,
-	} {
-		got := fetch(t, "POST", "http://"+r.public+"/send", toPerson+fields+"}", cliente)
-		if got.code != want || want == 503 && got.header.Get("Retry-After") == "" {
-			t.Errorf("%s: got %d %s, want %d", fields, got.code, got.body, want)
-		}
-		if want == 200 {
-			forwarded++
-		}
-	}
-	if sent := owner.fixture.session.(*fakeSession).messages(); len(sent) != forwarded {
-		t.Errorf("the owner got %d messages, want %d", len(sent), forwarded)
-	}
 }

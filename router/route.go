@@ -13,7 +13,6 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/router/api"
 	"session-manager/router/call"
-	"session-manager/router/internal/rest"
 	"session-manager/router/peer"
 )
 
@@ -166,8 +165,6 @@ func (r *Router) attempt(req *call.Request, at account.OwnerLocation) (resp call
 		if w, resp = here, r.startAndRun(req); resp.NotStarted != "" {
 			result = notStarted
 		}
-	case at.Missing != 0 && req.NeededAbilities()&at.Missing != 0:
-		resp = req.Reject(codes.OwnerUnavailable, rest.OlderOwner)
 	case at.Owner != "":
 		w = atOwner
 		resp, result = r.forward(req, at.Address)

@@ -101,7 +101,7 @@ func TestNonOwnerRejectsForwardedRequests(t *testing.T) {
 	w.session = newFakeSession(account.Snapshot{State: account.Ready})
 	w.locations[51] = account.OwnerLocation{Owner: "n3", Address: reservedAddress(t)}
 	second := start(t, w, nil)
-	got := fetch(t, "POST", "http://"+second.peer+"/send", body, cliente)
+	got := fetch(t, "POST", "http://"+exchangePort(t, second)+"/send", body, cliente)
 	if got.code != 421 || got.header.Get("X-Session-Owner") != "n3" {
 		t.Errorf("%d %s, owner %q", got.code, got.body, got.header.Get("X-Session-Owner"))
 	}

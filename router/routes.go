@@ -49,7 +49,6 @@ func (r *Router) newHandlers() {
 		Guard: cfg.Guard, Log: cfg.Log, Sessions: cfg.Sessions, Sends: r.sends, ChatLog: r.chats,
 		Exists: cfg.Operator.Known, IsOwned: r.isOwned, Person: cfg.Person, Chat: cfg.Chat, Forward: r.route, WakeOutbox: r.wakeOutbox,
 		Converters:     cfg.Converters,
-		Missing:        r.missingAbilities,
 		BotPauses:      func() api.BotPauseStore { return cfg.Stores().BotPauses },
 		HasKeys:        cfg.Keys.NamesAccount,
 		ActionByNumber: func(n uint8) *call.Action { return r.table.ByNumber(n) },
@@ -63,7 +62,7 @@ func (r *Router) newHandlers() {
 	r.admin = admin.New(admin.Config{
 		Node: cfg.Node, Version: cfg.Version, OpenAPI: openAPI, Operator: cfg.Operator, Placement: cfg.Placement, Webhooks: cfg.Webhooks,
 		Keys: cfg.Keys, Chat: cfg.Chat, Phone: r.phone, MaxAuditWrites: int(l.MaxOperator), StoreTimeout: l.RequestTimeout, Log: cfg.Log,
-		Missing: r.missingAbilities, KeyProblem: r.bridgeKeyProblem,
+		KeyProblem: r.bridgeKeyProblem,
 		Stores: func() admin.Stores {
 			s := cfg.Stores()
 			return admin.Stores{Keys: s.Keys, Audit: s.Audit, Overviews: s.Overviews}

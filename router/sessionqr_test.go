@@ -77,7 +77,7 @@ func TestSessionQRExplainsAMissingCode(t *testing.T) {
 	}
 }
 
-// An owner of release 0.3 lacks the route. Its 404 must not reach the caller, who would take it for QR_NOT_AVAILABLE.
+// The owner lacks the route. Its 404 must not reach the caller, who would take it for QR_NOT_AVAILABLE.
 func TestSessionQRIsRetryableWhileTheOwnerIsOlder(t *testing.T) {
 	t.Parallel()
 	current := startOwner(t, nil)

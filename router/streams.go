@@ -193,9 +193,6 @@ func (r *Router) forwardStream(req *call.Request, address string) (result call.R
 	}
 	if err != nil {
 		end()
-		if errors.Is(err, peer.ErrUnsupported) {
-			return call.Response{Status: http.StatusNotFound}, nil
-		}
 		return result, err
 	}
 	if result = call.FromResponse(resp); result.Status != http.StatusOK {

@@ -177,26 +177,27 @@ func TestConsoleSetsUpAChatwootBridge(t *testing.T) {
 	b.waitText("webhooks", "Chatwoot inbox 1")
 }
 
-// rollBackWithChatwoot bridges a conversation, runs the previous release alone, and upgrades again.
-func rollBackWithChatwoot(t *testing.T, store, previous, current string) {
+// rollBackWithChatwoot bridges a conversation, runs release 0.4 alone, and upgrades.
+func rollBackWithChatwoot(t *testing.T, store, v04, v05 string) {
 	o := oneNode(store)
+	o.Program = v05
 	o.NodeArgs = []string{"--store-key-file", createKeyFile(t)}
 	b := startForBridge(t, o).withBridge(true)
 	ben, conversation := b.open()
 	b.call("POST", "/session/stop", nil, http.StatusOK, nil)
 	queued := b.answer(deskMessage{Conversation: conversation, Content: "**Queued**"})
 
-	b.switchProgram(b.node, previous)
+	b.switchProgram(b.node, v04)
 	b.call("POST", "/session/start", nil, http.StatusOK, nil)
 	b.wantChat(ben, "*Queued*")
 	b.hear(ben, "During the rollback")
 	shown := b.call("POST", b.webhook+"/rotate-secret", nil, http.StatusOK, nil) // rewrites the configuration
 	lost, ok := b.desk.Write(deskMessage{Conversation: conversation, Content: "Lost"})
 	if ok || strings.Contains(shown, fakechatwoot.Token) || len(b.desk.Messages("+"+ben)) != 3 {
-		t.Errorf("the previous release has accepted a callback, posted a message, or revealed the token in %s", shown)
+		t.Errorf("release 0.4 has accepted a callback, posted a message, or revealed the token in %s", shown)
 	}
 
-	b.restartAs(current)
+	b.restartAs(currentProgram(t))
 	b.waitStatus(queued, "delivered", "")
 	b.wantDesk("+"+ben, "incoming: Hi", "outgoing: **Queued**", "outgoing: Lost", "incoming: During the rollback")
 	b.desk.Retry(lost)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"math/rand/v2"
 	"sync"
 	"testing"
 	"time"
@@ -58,7 +59,8 @@ func (c *conversation) send(cliente ownership.Cliente, text string) {
 	defer cancel()
 	m := c.fixture.message(cliente, text)
 	for ctx.Err() == nil {
-		client := c.fixture.Client() // only the nodes that are running now
+		nodes := c.fixture.Nodes()
+		client := nodes[rand.IntN(len(nodes))].Client() // it may be stopped
 		tryCtx, stop := context.WithTimeout(ctx, 25*time.Second)
 		_, err := client.Send(tryCtx, cliente, m)
 		stop()

@@ -288,8 +288,8 @@ func TestEncryptAndDecryptSingleNode(t *testing.T) {
 	e.wantNoViolations(0)
 }
 
-// A node of 0.3 would log in with zeros instead of keys. So it prevents encrypt while it runs, and can't start afterwards.
-func TestEncryptionLocksOutRelease03(t *testing.T) {
+// The command upgrades the database first, so it refuses while a node of 0.3 runs.
+func TestEncryptsTheDataOfRelease03(t *testing.T) {
 	testbin.Slow(t)
 	t.Parallel()
 	old := buildRelease(t, release03)
@@ -301,7 +301,7 @@ func TestEncryptionLocksOutRelease03(t *testing.T) {
 			e := newEncryptionFixture(startClusterWith(t, 1, cluster.Options{Nodes: 1, Store: store, Embedded: store == cluster.SQLite,
 				FewPrekeys: true, NodeArgs: []string{cluster.AllowPrivate}}, old))
 			n := e.Nodes()[0]
-			if out, err := e.command("encrypt").CombinedOutput(); err == nil || !strings.Contains(string(out), "older release") {
+			if out, err := e.command("encrypt").CombinedOutput(); err == nil || !strings.Contains(string(out), "stop all nodes") {
 				t.Fatalf("encrypt while the old release runs: %v, %s", err, out)
 			}
 			e.wantWorking("refused", e.accounts...)
@@ -312,11 +312,6 @@ func TestEncryptionLocksOutRelease03(t *testing.T) {
 			maps.DeleteFunc(e.secrets, func(_, origin string) bool { return origin == "whatsmeow_message_secrets.key" })
 			e.wantNoSecretsIn(e.storeContent())
 
-			logins := e.logins(e.accounts)
-			e.wantLockedOut(n)
-			if now := e.logins(e.accounts); !maps.Equal(now, logins) {
-				t.Errorf("the old release logged in: got %v, want %v", now, logins)
-			}
 			n.SetProgram(current)
 			n.SetExtraArgs("--store-key-file", e.keyFile)
 			e.must(n.Start(testCtx(t)))
@@ -324,20 +319,4 @@ func TestEncryptionLocksOutRelease03(t *testing.T) {
 			e.wantNoViolations(0)
 		})
 	}
-}
-
-// wantLockedOut starts a node of 0.3, and checks that it fails on the column that encrypt has renamed, instead of becoming ready.
-func (e *encryptionFixture) wantLockedOut(n *cluster.Node) {
-	e.t.Helper()
-	ctx, cancel := context.WithCancel(testCtx(e.t))
-	defer cancel()
-	started := make(chan error, 1)
-	go func() { started <- n.Start(ctx) }()
-	testwait.Eventually(e.t, "the old release to fail", func() bool { return len(started) > 0 || strings.Contains(n.Tail(), "counted_at") })
-	cancel()
-	if err := <-started; err == nil || !strings.Contains(n.Tail(), "counted_at") {
-		e.t.Fatalf("the old release wasn't locked out: %v\n%s", err, n.Tail())
-	}
-	e.t.Log(n.Tail())
-	n.Kill()
 }

@@ -175,23 +175,3 @@ func TestLinkTokenSurvivesFailover(t *testing.T) {
 	testwait.Eventually(t, "the pairing code to end", func() bool { return !f.waitLinkStatus(other, created.token(), "qr").CodeActive })
 	f.linkByCode(other, created.token())
 }
-
-// linkAtOldOwner checks that the page links an account whose owner runs the previous release, and that the token stays ended after that
-// owner has logged the account out again.
-func linkAtOldOwner(t *testing.T, previous, current string) {
-	t.Helper()
-	f, old, upgraded := startWithOldOwner(t, previous, current)
-	c := f.accounts[0]
-	f.mustCommand(old, "PUT", "/drains/"+upgraded.Name(), c, http.StatusOK)
-	f.mustCommand(old, "POST", "/session/logout", c, http.StatusOK)
-	token := f.createLink(upgraded, c).token()
-	f.waitLinkStatus(upgraded, token, "qr")
-	f.linkByCode(upgraded, token)
-	_, err := f.Client().WaitReady(waitCtx(t), c)
-	f.must(err)
-	if f.owner(c) != old {
-		t.Fatal("the upgraded node has taken the account")
-	}
-	f.mustCommand(old, "POST", "/session/logout", c, http.StatusOK)
-	f.waitLinkStatus(upgraded, token, "LINK_EXPIRED")
-}

@@ -229,7 +229,7 @@ func (m *migration) killAfter(delay time.Duration) (lines []string, took time.Du
 	defer db.Close()
 	testwait.Eventually(m.t, "the connections of migrate to end", func() bool {
 		return len(column(waitCtx(m.t), m.t, db,
-			"SELECT state FROM pg_stat_activity WHERE datname = current_database() AND application_name LIKE 'sm %'")) == 0
+			"SELECT state FROM pg_stat_activity WHERE datname = current_database() AND application_name LIKE 'sm1 %'")) == 0
 	})
 	if m.isUsable(m.target) && m.isUsable(m.source.Store.URL()) {
 		m.t.Fatalf("both databases are usable after %q", lines)

@@ -110,7 +110,13 @@ func (f *fixture) operate(args ...string) string {
 // runCLI runs session-manager and returns its output.
 func (f *fixture) runCLI(args ...string) string {
 	f.t.Helper()
-	out, err := exec.CommandContext(waitCtx(f.t), filepath.Join(built.Dir(f.t), "session-manager"), args...).CombinedOutput()
+	return f.runProgram(currentProgram(f.t), args...)
+}
+
+// runProgram runs a program that must succeed, and returns its output.
+func (f *fixture) runProgram(program string, args ...string) string {
+	f.t.Helper()
+	out, err := exec.CommandContext(waitCtx(f.t), program, args...).CombinedOutput()
 	if err != nil {
 		f.t.Fatalf("%v: %v\n%s", args, err, out)
 	}

@@ -43,7 +43,7 @@ func requireTier(t *testing.T) {
 func startCluster(t *testing.T, accounts int, o cluster.Options) *fixture {
 	t.Helper()
 	o.FewPrekeys = true
-	return startClusterWith(t, accounts, o, "")
+	return startClusterWith(t, accounts, o, o.Program)
 }
 
 // startClusterWith is like startCluster, but pairs with the full number of prekeys. The nodes run program, or the current build

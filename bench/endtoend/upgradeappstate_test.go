@@ -11,11 +11,11 @@ import (
 	"session-manager/node/lib/testwait"
 )
 
-// rollBackWithAppState changes app state on the phone while the previous release owns the account. The change must reach the webhook,
+// rollBackWithAppState changes app state on the phone while release 0.4 owns the account. The change must reach the webhook,
 // and after the next upgrade the phone must verify the account's next patch.
-func rollBackWithAppState(t *testing.T, store, previous, current string) {
+func rollBackWithAppState(t *testing.T, store, v04, v05 string) {
 	t.Helper()
-	f := startClusterWith(t, 1, cluster.Options{Nodes: 1, Store: store, NodeArgs: []string{cluster.AllowPrivate}}, previous)
+	f := startClusterWith(t, 1, cluster.Options{Nodes: 1, Store: store, NodeArgs: []string{cluster.AllowPrivate}}, v04)
 	c, n, sink := f.accounts[0], f.Nodes()[0], &eventSink{t: t}
 	endpoint := httptest.NewServer(sink)
 	defer endpoint.Close()
@@ -28,7 +28,7 @@ func rollBackWithAppState(t *testing.T, store, previous, current string) {
 		})
 	}
 
-	f.restartAs(current)
+	f.restartAs(v05)
 	onPhone(phone.AppStateChange{ShareKeys: true})
 	_, err := f.Client().AddWebhook(waitCtx(t), c, cluster.Webhook{URL: endpoint.URL, Events: []string{"label.update"}})
 	f.must(err)
@@ -36,11 +36,11 @@ func rollBackWithAppState(t *testing.T, store, previous, current string) {
 	onPhone(phone.AppStateChange{Label: &phone.LabelChange{ID: "1", Name: "New"}})
 	waitLabelEvent("New")
 
-	f.restartAs(previous)
+	f.restartAs(v04)
 	onPhone(phone.AppStateChange{Label: &phone.LabelChange{ID: "1", Name: "Paid"}})
 	f.waitAcked(c, f.sendInbound(c, "hola")) // follows the announcement of the patch, so the old node has consumed that too
 
-	f.restartAs(current)
+	f.restartAs(currentProgram(t))
 	f.mustDo(n, "PATCH", "/labels/1", c, object{"color": 3}, http.StatusOK, nil)
 	waitLabelEvent("Paid")
 	view, err := f.Emulator.AppState(waitCtx(t), cluster.NumberOf(c))

@@ -5,10 +5,10 @@ import (
 	"testing"
 )
 
-// rollBackWithBots stores a waiting burst, a pause, the setting and an item with Markdown. It then runs the previous release alone, and
-// upgrades again.
-func rollBackWithBots(t *testing.T, store, previous, current string) {
-	f := startForStoredData(t, store, current).withOutbox()
+// rollBackWithBots stores a waiting burst, a pause, the setting and an item with Markdown. It then runs release 0.4 alone, and
+// upgrades.
+func rollBackWithBots(t *testing.T, store, v04, v05 string) {
+	f := startForStoredData(t, store, v05).withOutbox()
 	ben := f.addPhone("Ben")
 	f.set(settings{"pause_bot_minutes": 30})
 	bot := f.addBotWebhook(1)
@@ -22,7 +22,7 @@ func rollBackWithBots(t *testing.T, store, previous, current string) {
 	f.closeHours()
 	f.enqueue(textTo(ben, "**Queued**", object{"markdown": true}))
 
-	f.restartAs(previous)
+	f.restartAs(v04)
 	bot.respondWith(nil)
 	f.call("PATCH", webhook, object{"enabled": true}, http.StatusBadRequest, nil)
 	f.call("POST", webhook+"/rotate-secret", nil, http.StatusOK, nil) // rewrites the configuration
@@ -31,29 +31,10 @@ func rollBackWithBots(t *testing.T, store, previous, current string) {
 	f.wantChat(ben, "*Queued*")
 	bot.wantTexts(f.ana, "before")
 
-	f.restartAs(current)
+	f.restartAs(currentProgram(t))
 	bot.wantTexts(f.ana, "before", "during")
 	f.waitIdle(bot)
 	f.waitBody(f.c, "/session/settings", `"pause_bot_minutes":30`)
 	f.wantError("POST", "/send", textTo(ben, "Hello", asBot()), http.StatusConflict, "BOT_PAUSED")
 	f.wantNoViolations(0)
-}
-
-// useBotAtOldOwner checks that an old owner gets no request of which it would ignore a part.
-func useBotAtOldOwner(t *testing.T, previous, current string) {
-	nodes, _, _ := startWithOldOwner(t, previous, current)
-	f := nodes.withOutbox()
-	for _, r := range []keyedRequest{
-		{"", "POST", "/send", textTo(f.ana, "**Hi**", object{"markdown": true})},
-		{"", "POST", "/send", textTo(f.ana, "Hi", asBot())},
-		{"", "POST", "/chats/" + f.ana + "/typing", object{"state": "typing", "seconds": 5}},
-		{"", "PUT", "/chats/" + f.ana + "/bot-pause", object{"minutes": 5}},
-		{"", "PATCH", "/session/settings", object{"pause_bot_minutes": 5}},
-		{"", "POST", "/webhooks", object{"url": "https://bot.example/", "burst": object{}, "paused": true}},
-	} {
-		f.call(r.method, r.path, r.body, http.StatusServiceUnavailable, nil)
-	}
-
-	f.enqueue(textTo(f.ana, "**Queued**", object{"markdown": true}))
-	f.wantChat(f.ana, "*Queued*")
 }

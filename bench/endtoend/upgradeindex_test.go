@@ -33,14 +33,14 @@ func upgradeWithChats(t *testing.T, store string, programs ...string) *fixture {
 	return f
 }
 
-// rollBackWithChats checks that chats survive upgrades and rollbacks, and that they lose what the previous release deleted.
-func rollBackWithChats(t *testing.T, store, previous, current string) {
-	f := upgradeWithChats(t, store, previous, current, previous, current, previous)
+// rollBackWithChats checks that chats survive upgrades and rollbacks, and that they lose what release 0.4 deleted.
+func rollBackWithChats(t *testing.T, store, v04, v05 string) {
+	f := upgradeWithChats(t, store, v04, v05, v04, v05, v04)
 	c := f.accounts[0]
 	node := f.Nodes()[0]
 
 	f.mustDo(node, "DELETE", "/contacts/"+f.ana+"/data", c, nil, http.StatusNoContent, nil)
-	f.restartAs(current)
+	f.restartAs(currentProgram(t))
 
 	if got := f.mustDo(node, "GET", "/chats", c, nil, http.StatusOK, nil); !strings.Contains(got, `"chats":[]`) {
 		t.Errorf("after the old release has deleted the person's data, the chats are %s", got)
@@ -48,8 +48,8 @@ func rollBackWithChats(t *testing.T, store, previous, current string) {
 }
 
 // rollBackWithSearch lets each release index a block of messages, and checks that each finds the messages in the other's block.
-func rollBackWithSearch(t *testing.T, store, previous, current string) {
-	f := startForStoredData(t, store, current).withOutbox()
+func rollBackWithSearch(t *testing.T, store, v04, v05 string) {
+	f := startForStoredData(t, store, v05).withOutbox()
 	f.set(settings{"opt_out_keywords": []string{"👎", "no, thanks"}})
 	db := openDatabase(t, f.Store.URL())
 	defer db.Close()
@@ -81,14 +81,14 @@ func rollBackWithSearch(t *testing.T, store, previous, current string) {
 	fillBlock()
 	waitVersions("1")
 
-	f.restartAs(previous)
+	f.restartAs(v04)
 	fillBlock()
 	waitVersions("1 0")
 	wantAll(texts, "presupuestos", url.QueryEscape("Łódź"), "123.456.789-09")
 	f.set(settings{"opt_in_keywords": []string{"start, alta"}})
 	f.optOutByKeyword(f.addPhone("Ben"), "No thanks")
 
-	f.restartAs(current)
+	f.restartAs(currentProgram(t))
 	for range 2 { // the first search starts the indexing
 		wantAll(texts, "lodz", "presupuesto&match=prefix", "12345678909", "123.456.789-09")
 		wantAll(places, "tortoni")

@@ -13,9 +13,8 @@ import (
 	"session-manager/node/ownership"
 )
 
-// shareKeysAcrossReleases checks that both releases enforce the chats of each other's API keys, in the database and in the key file, and
-// replay each other's requests for a link token.
-func shareKeysAcrossReleases(t *testing.T, previous, current string) {
+// upgradeWithKeys checks that API keys keep their chats, in the database and in the key file, and that a request for a link token replays.
+func upgradeWithKeys(t *testing.T, store, previous, current string) {
 	const allowed = "5491100000001"
 	file := filepath.Join(t.TempDir(), "keys")
 	makeKey := func(program, name string, flags ...string) string {
@@ -33,39 +32,36 @@ func shareKeysAcrossReleases(t *testing.T, previous, current string) {
 	}
 	operator := makeKey(previous, "ops", "--clientes", "*,operator")
 
-	options := cluster.Options{Nodes: 2, Store: cluster.Postgres, Program: previous, NodeArgs: []string{"--api-keys-file", file}}
+	options := cluster.Options{Nodes: 1, Store: store, Program: previous, NodeArgs: []string{"--api-keys-file", file}}
 	f := &fixture{Cluster: startPrivate(t, options), t: t, accounts: []ownership.Cliente{51}}
-	nodes := f.Nodes()
-	f.switchProgram(nodes[1], current)
+	n := f.Nodes()[0]
 
-	for i, n := range nodes {
-		body := object{"name": n.Name(), "clientes": "51", "chats": []string{allowed}}
-		response, text := f.roundTrip(n, operator, keyedRequest{"", "POST", "/keys", body})
-		var created struct{ Key string }
-		if response.StatusCode != http.StatusCreated || json.Unmarshal(text, &created) != nil {
-			t.Fatalf("POST /keys: %s %s", response.Status, text)
-		}
-		limited = append(limited, created.Key)
+	body := object{"name": n.Name(), "clientes": "51", "chats": []string{allowed}}
+	response, text := f.roundTrip(n, operator, keyedRequest{"", "POST", "/keys", body})
+	var created struct{ Key string }
+	if response.StatusCode != http.StatusCreated || json.Unmarshal(text, &created) != nil {
+		t.Fatalf("POST /keys: %s %s", response.Status, text)
+	}
+	limited = append(limited, created.Key)
 
-		link := keyedRequest{n.Name(), "POST", "/session/link", object{"expires_in_seconds": 600}}
-		_, first := f.roundTrip(n, operator, link)
-		response, again := f.roundTrip(nodes[1-i], operator, link)
-		if response.StatusCode != http.StatusCreated || string(again) != string(first) {
-			t.Errorf("POST /session/link: got %s %s, want a replay of %s", response.Status, again, first)
-		}
+	link := keyedRequest{n.Name(), "POST", "/session/link", object{"expires_in_seconds": 600}}
+	_, first := f.roundTrip(n, operator, link)
+
+	f.switchProgram(n, current)
+	response, again := f.roundTrip(n, operator, link)
+	if response.StatusCode != http.StatusCreated || string(again) != string(first) {
+		t.Errorf("POST /session/link: got %s %s, want a replay of %s", response.Status, again, first)
 	}
 
-	for _, n := range nodes {
-		for i, key := range limited {
-			testwait.Eventually(t, n.Name()+" to know the key's chats", func() bool {
-				_, text := f.roundTrip(n, key, keyedRequest{"", "GET", "/key", nil})
-				return strings.Contains(string(text), allowed)
-			})
+	for i, key := range limited {
+		testwait.Eventually(t, n.Name()+" to know the key's chats", func() bool {
+			_, text := f.roundTrip(n, key, keyedRequest{"", "GET", "/key", nil})
+			return strings.Contains(string(text), allowed)
+		})
 
-			response, text := f.roundTrip(n, key, keyedRequest{"", "POST", "/send", textTo("5491100000002", "hola")})
-			if response.StatusCode != http.StatusForbidden {
-				t.Errorf("key %d at %s: a message to another chat got %s %s, want 403", i, n.Name(), response.Status, text)
-			}
+		response, text := f.roundTrip(n, key, keyedRequest{"", "POST", "/send", textTo("5491100000002", "hola")})
+		if response.StatusCode != http.StatusForbidden {
+			t.Errorf("key %d at %s: a message to another chat got %s %s, want 403", i, n.Name(), response.Status, text)
 		}
 	}
 }

@@ -9,10 +9,10 @@ import (
 	"session-manager/bench/testkit/cluster"
 )
 
-// rollBackWithOrigins stores what the previous release doesn't know: origins, votes and unreadable messages in chats, an erased outbox
-// item, and queued replies and invitations. It then runs that release alone, and upgrades again.
-func rollBackWithOrigins(t *testing.T, store, previous, current string) {
-	f := startForStoredData(t, store, current).withOutbox()
+// rollBackWithOrigins stores what release 0.4 doesn't know: origins, votes and unreadable messages in chats, an erased outbox
+// item, and queued replies and invitations. It then runs that release alone, and upgrades.
+func rollBackWithOrigins(t *testing.T, store, v04, v05 string) {
+	f := startForStoredData(t, store, v05).withOutbox()
 	f.set(settings{"opt_out_keywords": []string{"stop"}, "reply_after_opt_out": true})
 	byPerson := object{"by_person": true}
 
@@ -43,7 +43,7 @@ func rollBackWithOrigins(t *testing.T, store, previous, current string) {
 	offered := f.prepare(offer)
 	f.call("DELETE", "/contacts/"+erased+"/data", nil, http.StatusNoContent, nil)
 
-	for _, program := range []string{previous, current} {
+	for _, program := range []string{v04, currentProgram(t)} {
 		f.restartAs(program)
 		f.doKeyed(f.node, keyedRequest{method: "PATCH", path: "/session/settings", body: settings{"send_pace_ms": 0}})
 

@@ -2,31 +2,12 @@ package endtoend_test
 
 import (
 	"fmt"
-	"net/http"
 	"slices"
 	"testing"
 	"time"
 
 	"session-manager/bench/emulator/phone"
 )
-
-// enqueueForOldOwner checks that an owner of the previous release sends the items and enforces the opt-outs that a new node accepts.
-func enqueueForOldOwner(t *testing.T, previous, current string) {
-	base, old, _ := startWithOldOwner(t, previous, current)
-	f := base.withOutbox()
-
-	f.deliver(f.ana, "first")
-	f.deliver(f.ana, "second")
-	f.wantChat(f.ana, "first", "second")
-
-	f.call("PUT", "/opt-outs/"+f.ana, nil, http.StatusOK, nil)
-	f.wantError("POST", "/send", textTo(f.ana, "third"), http.StatusForbidden, "RECIPIENT_OPTED_OUT")
-
-	if f.owner(f.c) != old {
-		t.Error("the account has left the old node")
-	}
-	f.wantNoViolations(0)
-}
 
 // upgradeWithOutboxItems runs a single node with each program in turn. Each program leaves sent and queued items of every message type.
 // The next one must replay their requests, and send each queued item once.

@@ -15,30 +15,8 @@ import (
 	"session-manager/bench/emulator/fault"
 	"session-manager/bench/emulator/phone"
 	"session-manager/bench/testkit/cluster"
-	"session-manager/bench/testkit/testbin"
 	"session-manager/node/lib/testwait"
 )
-
-// Sends, imports and links that are unfinished when the release changes are completed afterwards.
-func TestUpgradeRecoversUnfinishedWork(t *testing.T) {
-	testbin.Slow(t)
-	t.Parallel()
-	previous := buildRelease(t, previousRelease)
-	current := currentProgram(t)
-
-	for name, test := range map[string]func(t *testing.T, store, previous, current string){
-		"unacknowledged send":    upgradeWithUnacknowledgedSend,
-		"history and broadcasts": rollBackWithHistory,
-		"unlinked account":       rollBackWhileUnlinked,
-	} {
-		for _, store := range []string{cluster.SQLite, cluster.Postgres} {
-			t.Run(name+" on "+store, func(t *testing.T) {
-				t.Parallel()
-				test(t, store, previous, current)
-			})
-		}
-	}
-}
 
 // upgradeWithUnacknowledgedSend kills the previous release before WhatsApp has acknowledged a message. The retry must send it with the same
 // ID, so that the phone shows it once.
@@ -79,10 +57,10 @@ func upgradeWithUnacknowledgedSend(t *testing.T, store, previous, current string
 	f.wantNoViolations(0)
 }
 
-// rollBackWithHistory imports what the previous release doesn't know: the copies of a broadcast with their status and reactions, and the
-// point at which a long chat was cut. It then runs that release alone, and continues the import after a second upgrade.
-func rollBackWithHistory(t *testing.T, store, previous, current string) {
-	f := startForStoredData(t, store, current).withOutbox()
+// rollBackWithHistory imports what release 0.4 doesn't know: the copies of a broadcast with their status and reactions, and the
+// point at which a long chat was cut. It then runs that release alone, and continues the import after the upgrade.
+func rollBackWithHistory(t *testing.T, store, v04, v05 string) {
+	f := startForStoredData(t, store, v05).withOutbox()
 	f.set(settings{"history": "recent"})
 	bea := f.addPhone("Bea")
 	talker := f.addPhone("Talker")
@@ -107,12 +85,12 @@ func rollBackWithHistory(t *testing.T, store, previous, current string) {
 	f.shareChunk(2, importedChats{f.ana: {offer}, bea: {offer}})
 	wantOffer(`"ack_name":"READ"`)
 
-	f.restartAs(previous)
+	f.restartAs(v04)
 	wantOffer()
 	live := f.hear(f.ana, "I'll take two")
 
 	// Chunks are imported in order, so the last one shows that the one before it is done.
-	f.restartAs(current)
+	f.restartAs(currentProgram(t))
 	wantOffer(`"ack_name":"READ"`)
 	f.shareChunk(3, importedChats{f.ana: {offer}, talker: {importedText("BEYOND", "hola", at.Add(-time.Hour))}})
 	f.shareChunk(4, importedChats{f.ana: {importedText("OLDEST", "hola", at.Add(-time.Hour))}})
@@ -127,10 +105,10 @@ func rollBackWithHistory(t *testing.T, store, previous, current string) {
 	f.wantNoViolations(0)
 }
 
-// rollBackWhileUnlinked lets the previous release rewrite the snapshot of an unlinked account. After a second upgrade and a new link, the
+// rollBackWhileUnlinked lets release 0.4 rewrite the snapshot of an unlinked account. After the upgrade and a new link, the
 // opt-outs that were written since the unlink must still count, and earlier ones must not.
-func rollBackWhileUnlinked(t *testing.T, store, previous, current string) {
-	f := startForStoredData(t, store, current).withOutbox()
+func rollBackWhileUnlinked(t *testing.T, store, v04, v05 string) {
+	f := startForStoredData(t, store, v05).withOutbox()
 	f.set(settings{"history": "recent", "opt_out_keywords": []string{"stop"}})
 	number := cluster.NumberOf(f.c)
 	early := f.addPhone("Early")
@@ -148,7 +126,7 @@ func rollBackWhileUnlinked(t *testing.T, store, previous, current string) {
 	time.Sleep(time.Second) // WhatsApp's times are whole seconds, and the rollback must be later than the message
 	whileUnlinked := time.Now()
 
-	f.switchProgram(f.node, previous)
+	f.switchProgram(f.node, v04)
 	f.waitQR(f.c)
 	db := openDatabase(t, f.Store.URL())
 	defer db.Close()
@@ -156,7 +134,7 @@ func rollBackWhileUnlinked(t *testing.T, store, previous, current string) {
 		return len(column(waitCtx(t), t, db, "SELECT snapshot FROM states WHERE snapshot NOT LIKE '%UnlinkedAt%'")) > 0
 	})
 
-	f.switchProgram(f.node, current)
+	f.switchProgram(f.node, currentProgram(t))
 	f.pairAccounts()
 
 	f.shareChunk(2, importedChats{early: {importedText("EARLY", "stop", time.Now().Add(-time.Hour))}})
@@ -168,7 +146,7 @@ func rollBackWhileUnlinked(t *testing.T, store, previous, current string) {
 
 	// So must one in a chunk that only the next owner gets.
 	late := f.addPhone("Late")
-	f.restartAs(current)
+	f.restartAs(currentProgram(t))
 	f.shareChunk(3, importedChats{late: {importedText("LATE", "stop", whileUnlinked)}})
 	f.waitBody(f.c, "/opt-outs", late)
 	f.wantNoViolations(0)

@@ -39,7 +39,7 @@ var layers = [][]string{
 	{"node/store/searchindex"},
 	{"node/store/eventlog", "node/store/newchats", "node/store/optouts", "node/store/outbox", "node/store/stories"},
 	{"node/store/device", "node/store/usage", "node/store/bridges"},
-	{"node/store/purge", "node/store/links"},
+	{"node/store/purge", "node/store/links", "node/store/migrations"},
 	{"node/store/webhooks", "node/store/dump"},
 	{"node/store/admin", "node/store/overview", "node/store/reseal"},
 	{"node/store"},

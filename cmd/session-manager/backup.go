@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"session-manager/node/store/dump"
 	"session-manager/node/store/seal"
 )
 
@@ -16,28 +17,31 @@ type backupCmd struct {
 // Run backs up a SQLite store. For Postgres it fails and prints the pg_dump command to use, so that a nightly job can't
 // appear to succeed without producing a backup.
 func (c *backupCmd) Run(ctx context.Context, s streams) error {
-	st, err := c.openInitialized(ctx)
+	db, err := c.inspect(ctx) // a backup is the way back from an upgrade, so it must not migrate
 	if err != nil {
 		return err
 	}
-	defer st.Close()
-	masters, err := st.Keyring.NeededMasters(ctx)
+	defer db.Close()
+	mode, masters, err := seal.Inspect(ctx, db)
 	if err != nil {
 		return err
 	}
-	if st.DB.Kind() == "postgres" {
-		command, err := st.Backups.DumpCommand(ctx, c.File)
+
+	backups := dump.NewBackups(db, nil, nil)
+	if db.Kind() == "postgres" {
+		command, err := backups.DumpCommand(ctx, c.File)
 		if err != nil {
 			return err
 		}
 		return usageError{fmt.Errorf("no backup was made, because this command supports only SQLite.%s For Postgres, run %s",
 			mastersAdvice(masters), command)}
 	}
-	if err := st.Backups.Backup(ctx, c.File); err != nil {
+
+	if err := backups.Backup(ctx, c.File); err != nil {
 		return fmt.Errorf("backup failed: %w", err)
 	}
 	content := "the accounts' encryption keys"
-	if st.Keyring.State().Mode == seal.Encrypted {
+	if mode == seal.Encrypted {
 		content = "unencrypted messages"
 	}
 	_, err = fmt.Fprintf(s.out, "Saved the backup to %s. It contains %s, so keep it private.%s\n", c.File, content, mastersAdvice(masters))

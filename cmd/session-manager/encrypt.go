@@ -33,8 +33,8 @@ func (c *encryptCmd) Run(ctx context.Context, s streams) error {
 		return usageError{errors.New("--store-key-file: required. Pass the nodes' key file; 'store-key new' creates one")}
 	}
 	if !c.Yes {
-		return usageError{errors.New("after encrypt, losing the key file means linking every account again, " +
-			"and releases before 1.0.0 can't run on the database. Keep a copy of the key file apart from your backups, then pass --yes")}
+		return usageError{errors.New("after encrypt, losing the key file means linking every account again. " +
+			"Keep a copy of the key file apart from your backups, then pass --yes")}
 	}
 	return c.withConverter(ctx, s, func(converter *reseal.Converter) error {
 		n, err := converter.Encrypt(ctx)
@@ -128,7 +128,7 @@ func explainConversion(keyring *seal.Keyring, command string, err error) error {
 		return fmt.Errorf("%w. The database is partly encrypted, and nodes that have the key file keep working. Run %s again", err, command)
 	case errors.Is(err, seal.ErrNodesNotReady):
 		return fmt.Errorf("%w. Nothing was changed. Every running node needs the same --store-key-file as this command. "+
-			"Stop or upgrade any node that runs an older release. Then run %s again", err, command)
+			"Correct that, and run %s again", err, command)
 	}
 	return err
 }

@@ -98,15 +98,15 @@ To replace a master key:
   2. Run this command. It refuses unless every running node has the new key.
   3. Remove the old key's line from the file on every node.`
 
-const encryptHelp = `Accounts keep running, on Postgres and on SQLite. Every running node must have this release and
-the same --store-key-file. If the command is interrupted, run it again.
+const encryptHelp = `Accounts keep running, on Postgres and on SQLite. Every running node must have the same
+--store-key-file. If the command is interrupted, run it again.
 
 Examples:
   session-manager encrypt --data /var/lib/session-manager --store-key-file FILE --yes
   session-manager encrypt --store URL --etcd URL --store-key-file FILE --yes`
 
-const decryptHelp = `Accounts keep running. Afterwards the nodes need no key file, and earlier releases can run on the
-database again. If the command is interrupted, run it again.`
+const decryptHelp = `Accounts keep running. Afterwards the nodes need no key file. If the command is interrupted,
+run it again.`
 
 const importHelp = `Stop the other gateway first, without logging out. Without --as, the command lists the accounts it
 finds. Each imported account is deleted from the source. If the command is interrupted, run it

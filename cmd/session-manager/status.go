@@ -36,7 +36,7 @@ func (c *statusCmd) Run(ctx context.Context, s streams) error {
 		Self     struct {
 			WhatsApp string `json:"whatsapp"` // why WhatsApp is unreachable; empty if it is reachable
 		} `json:"self"`
-		Redundancy *redundancyStatus `json:"redundancy"` // nil if the node is of an older release
+		Redundancy *redundancyStatus `json:"redundancy"`
 	}
 	if err := c.get(ctx, "/cluster", &cluster); err != nil {
 		return err

@@ -16,7 +16,6 @@ type OwnerLocation struct {
 	Placement        string // the node that should try to acquire the account first
 	PlacementAddress string
 	PlacementMine    bool
-	Missing          Abilities // what the node at Address or PlacementAddress can't do, because it runs an older release
 }
 
 // UnavailableError means that this node can't start an account's session and that waiting won't help. The request had no

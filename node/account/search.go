@@ -3,8 +3,7 @@ package account
 // SearchBlockSize is how many sequence numbers of a log the search index treats as one block. Stored rows depend on it.
 const SearchBlockSize = 512
 
-// SearchVersion identifies the terms that this release indexes. A version must include all terms of the previous release, whose nodes read
-// the same rows.
+// SearchVersion identifies the terms that are indexed. Blocks with a lower version are indexed again in the background.
 const SearchVersion = 1
 
 // SearchBlock describes a block of a log that has messages, or changes to messages.

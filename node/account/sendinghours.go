@@ -42,7 +42,7 @@ func NewSendingHours(from, to, timezone string, days []string) (SendingHours, er
 		return SendingHours{}, err
 	}
 
-	// Older releases read only these spellings.
+	// The hours are stored and shown in one spelling.
 	end, _ := parse.Clock(to)
 	h.From = formatClock(w.from)
 	h.To = formatClock(end)

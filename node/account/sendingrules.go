@@ -24,7 +24,7 @@ type SendingRules struct {
 	OptOutKeywords   Keywords     `json:"opt_out_keywords,omitempty"`
 	OptInKeywords    Keywords     `json:"opt_in_keywords,omitempty"`
 	OptOutReply      string       `json:"opt_out_reply,omitempty"`
-	// ReplyAfterOptOut lets a person answer someone who has written again since opting out. An older node that drops it only blocks more.
+	// ReplyAfterOptOut lets a person answer someone who has written again since opting out.
 	ReplyAfterOptOut bool `json:"reply_after_opt_out,omitempty"`
 }
 

@@ -27,17 +27,18 @@ type Settings struct {
 	SendPace int    `json:"send_pace_ms,omitempty"` // minimum time between two messages, in milliseconds
 	History  string `json:"history,omitempty"`      // which old chats to import at pairing: HistoryNone or HistoryRecent
 
-	// The fields below are stored separately, because nodes of an older release would drop them from the JSON.
-	Online  bool   `json:"-"` // contacts see the account as online, and its phone shows no notifications
-	Watched string `json:"-"` // space-separated JIDs of the people whose presence the account subscribes to
-	Label   string `json:"-"` // the caller's name for the account; sessions don't use it
+	Online  bool   `json:"online,omitempty"`  // contacts see the account as online, and its phone shows no notifications
+	Watched string `json:"watched,omitempty"` // space-separated JIDs of the people whose presence the account subscribes to
 	// LinkPreviews adds a preview to a Cloud API text that has preview_url. Many clients set that field on every text.
-	LinkPreviews bool `json:"-"`
+	LinkPreviews bool `json:"link_previews,omitempty"`
 
 	// PauseBotMinutes is how long a bot stays paused in a private chat after a person has written there for the account.
-	PauseBotMinutes int `json:"-"`
+	PauseBotMinutes int `json:"pause_bot_minutes,omitempty"`
 
-	Rules SendingRules `json:"-"`
+	Rules SendingRules `json:"sending_rules,omitzero"`
+
+	// Label is the caller's name for the account. Sessions don't use it. It has its own column, which the lists of accounts read.
+	Label string `json:"-"`
 
 	// The store sets these fields, and callers can't.
 	HasOptOuts   bool `json:"-"` // the opt-out list may have entries

@@ -40,18 +40,17 @@ type Webhook struct {
 	// Timeout is the request timeout in seconds. Zero selects the node's limit.
 	Timeout int `json:"timeout,omitempty"`
 
-	// The fields below are stored separately from the configuration.
-	MaxAttempts  int       `json:"-"` // limit of failed attempts per event; 0 selects the default
-	UserIDInFrom bool      `json:"-"` // in FormatCloud, the user ID replaces a hidden phone number
+	MaxAttempts     int      `json:"max_attempts,omitempty"`    // limit of failed attempts per event; 0 selects the default
+	UserIDInFrom    bool     `json:"user_id_in_from,omitempty"` // in FormatCloud, the user ID replaces a hidden phone number
+	Burst           Burst    `json:"burst,omitzero"`
+	UnlessBotPaused bool     `json:"unless_bot_paused,omitempty"` // skip what people write in chats where the bot is paused
+	Chatwoot        Chatwoot `json:"chatwoot,omitzero"`           // for FormatChatwoot
+
+	// The fields below describe the deliveries, and aren't part of the configuration.
 	FailingSince time.Time `json:"-"` // zero if the endpoint accepted the last event
 	LastError    string    `json:"-"` // why delivery is failing
 	Waiting      int       `json:"-"` // undelivered events; an estimate above 10,000
 	Dead         int       `json:"-"` // dead letters, capped at 10,000
-
-	Burst           Burst `json:"-"`
-	UnlessBotPaused bool  `json:"-"` // skip what people write in chats where the bot is paused
-
-	Chatwoot Chatwoot `json:"-"` // for FormatChatwoot
 
 	// Damaged means that the stored configuration can't be read. The webhook is then disabled, and Reason has the cause.
 	Damaged bool `json:"-"`
@@ -110,11 +109,6 @@ type DeadLetter struct {
 
 // IsBurst reports whether the dead letter stands for a burst.
 func (l *DeadLetter) IsBurst() bool { return l.Members != "" }
-
-// NeedsBots reports whether a node without the ability Bots would deliver the webhook's events wrongly.
-func (w *Webhook) NeedsBots() bool {
-	return w.Burst.IsSet() || w.UnlessBotPaused || w.Format == FormatChatwoot
-}
 
 // IsGone reports whether the webhook is disabled because its endpoint returned 410 Gone, or because it is damaged.
 func (w Webhook) IsGone() bool { return !w.Enabled && w.Reason != "" }

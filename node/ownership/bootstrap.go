@@ -66,12 +66,12 @@ const MaxCounterLag = 2
 type BootstrapStep uint8
 
 const (
-	BootstrapWriteStore    BootstrapStep = iota // both are empty: write the store's row with born = false
+	BootstrapWriteStore    BootstrapStep = iota // both are empty: write the store's row with bootstrapped = false
 	BootstrapWriteEtcd                          // create etcd's record from the store's by compare-and-set
 	BootstrapReplaceEtcd                        // replace etcd's record of an older generation by compare-and-set
 	BootstrapRecordLineage                      // record the store's lineage; a new timeline starts a new generation
 	BootstrapAcceptBackup                       // bring an accepted backup's generation and counter up to etcd's
-	BootstrapMarkStore                          // both records agree: set born = true in the store
+	BootstrapMarkStore                          // both records agree: set bootstrapped = true in the store
 	BootstrapDone                               // nothing is left to do
 )
 

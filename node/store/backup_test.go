@@ -59,7 +59,7 @@ func TestAcceptedBackupHasNoOldKeys(t *testing.T) {
 			t.Fatal(err)
 		}
 		id, err := s.Backups.AcceptBackup(ctx)
-		if err != nil || id.Generation != 2 {
+		if err != nil || id.Generation != 3 { // the upgrade has started generation 2
 			t.Fatalf("got %+v, %v", id, err)
 		}
 		if err := device.Sessions.PutSession(ctx, "them:1", []byte("old")); !errors.Is(err, ownership.ErrFenced) {

@@ -45,7 +45,7 @@ func TestOutboxAndOptOutsLastAsLongAsTheSettings(t *testing.T) {
 		}
 		wantRowsUnderSettings(t, s, "after a logout", true)
 		storetest.Exec(t, s, "DELETE FROM settings WHERE cliente = 5")
-		wantRowsUnderSettings(t, s, "after the previous release has erased the account", false)
+		wantRowsUnderSettings(t, s, "after the settings were deleted", false)
 	})
 }
 

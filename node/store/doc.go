@@ -2,7 +2,7 @@
 // credentials, ratchets and events. It also enforces what etcd decides: a write of an account's state commits only if
 // the account's fence still holds the writer's token (see package ownership).
 //
-// This package only migrates the schema and connects the parts. Store has the parts that any node may use, and Account
+// This package only opens the database and connects the parts. Store has the parts that any node may use, and Account
 // those that belong to one ownership of one account. Each part is a type in one of these packages, which import only
 // those listed before them:
 //
@@ -17,6 +17,7 @@
 //   - outbox: messages that callers have asked to send later
 //   - eventlog: events, receipts, sends and files
 //   - device: the WhatsApp device, and whatsmeow's stores
+//   - migrations: the schema, and which programs may use it
 //   - usage: how much each account stores, and its limit
 //   - purge: deletion of accounts, people and expired rows
 //   - webhooks: webhooks, their cursors and dead letters

@@ -148,7 +148,7 @@ func TestForgottenPersonIsInNoTable(t *testing.T) {
 			t.Errorf("another account had %d rows, and has %d", len(before), len(after))
 		}
 		for _, kept := range []string{
-			"name of " + storetest.Leo.PN.User, "file of " + storetest.Leo.PN.User, "LEO1", `"text":"call @…"`, "watched=" +
+			"name of " + storetest.Leo.PN.User, "file of " + storetest.Leo.PN.User, "LEO1", `"text":"call @…"`, `"watched":"` +
 				storetest.Leo.PN.String(),
 		} {
 			if !slices.ContainsFunc(left, func(row string) bool { return strings.Contains(row, kept) }) {

@@ -62,14 +62,6 @@ func storedJSON(t *testing.T, s *store.Store) string {
 	return strings.Join(storetest.Column(t, s, "SELECT config FROM webhooks UNION ALL SELECT settings FROM settings"), "\n")
 }
 
-// isReadableBy03a8744c runs the part of that release's statements/birth.sql that doesn't depend on the database. Its nodes run the
-// statement before they take a lease, and its commands before they import, export or back up.
-func isReadableBy03a8744c(t *testing.T, s *store.Store) bool {
-	_, err := s.DB.Exec(storetest.Context(t),
-		"SELECT uuid, generation, born, revision, system_id, timeline, counter, counted_at, backup FROM birth WHERE id = 1")
-	return err == nil
-}
-
 func TestSealedValueOpensOnlyInItsPlace(t *testing.T) {
 	t.Parallel()
 	storetest.OnBoth(t, func(t *testing.T, url string) {
@@ -118,9 +110,6 @@ func TestOnlyAnUnusedStoreIsEncryptedByAKeyFile(t *testing.T) {
 				if stored := storedJSON(t, s); strings.Contains(stored, "hunter2") != isUsed {
 					t.Errorf("in mode %s, the store has:\n%s", s.Keyring.State().Mode, stored)
 				}
-				if got := isReadableBy03a8744c(t, s); got != isUsed {
-					t.Errorf("release 03a8744c can start: got %v, want %v", got, isUsed)
-				}
 				owned, _ := storetest.Acquire(t, s, 5, 1)
 				if set, err := owned.Settings.ReadSettings(storetest.Context(t)); err != nil || set.Proxy != "hunter2" {
 					t.Errorf("the owner got proxy %q, %v", set.Proxy, err)
@@ -144,7 +133,7 @@ func TestWrongOrMissingMasterKeysChangeNothing(t *testing.T) {
 		} {
 			cfg := store.Config{URL: url, Log: storetest.DiscardLogger, MasterKeys: masters, NeedsSecrets: true}
 			_, openErr := store.Open(ctx, cfg)
-			for _, err := range []error{openErr, store.CheckKeys(ctx, cfg)} {
+			for _, err := range []error{openErr, storetest.ErrorOf(store.Inspect(ctx, cfg))} {
 				if !errors.Is(err, want) || !strings.Contains(err.Error(), string(s.Keyring.State().Master)) {
 					t.Errorf("with %v: got %v, want %v and the needed key", masters.IDs(), err, want)
 				}
@@ -253,9 +242,6 @@ func TestModesConvertBothWaysAndStartOverWithNewKeys(t *testing.T) {
 					storetest.Must(t, err)
 				}
 			}
-			if isReadableBy03a8744c(t, s) {
-				t.Errorf("release 03a8744c can start while the store is %s", via)
-			}
 			storetest.Must(t, s.Keyring.SetMode(ctx, to))
 		}
 
@@ -265,7 +251,7 @@ func TestModesConvertBothWaysAndStartOverWithNewKeys(t *testing.T) {
 		}
 		convert(seal.Decrypting, seal.Plain)
 		needed, err := s.Keyring.NeededMasters(ctx)
-		if got := storedJSON(t, s); got != original || err != nil || len(needed) > 0 || !isReadableBy03a8744c(t, s) {
+		if got := storedJSON(t, s); got != original || err != nil || len(needed) > 0 {
 			t.Errorf("after decrypting, the store needs %v (%v) and has\n%s\nwant\n%s", needed, err, got, original)
 		}
 		convert(seal.Encrypting, seal.Encrypted) // sealer has outlived its first key

@@ -60,7 +60,7 @@ func TestCommandsFindNodesThatLackTheMasterKey(t *testing.T) {
 		keyless, err := store.Open(storetest.Context(t),
 			store.Config{URL: url, Process: storetest.Process(url, "keyless"), Log: storetest.DiscardLogger})
 		storetest.Must(t, err)
-		waitNodesProblem(t, command, nil, "has no --store-key-file, runs an older release")
+		waitNodesProblem(t, command, nil, "has no --store-key-file or is not responding")
 		storetest.Must(t, keyless.Close())
 
 		node := storetest.OpenWithMasters(t, url, "n1", storetest.ParseMasters(t, 1, "a"))

@@ -28,30 +28,6 @@ func checkLabel(t *testing.T, s *store.Store, c ownership.Cliente, want string) 
 	}
 }
 
-func TestLabelSurvivesWritesOfThePreviousRelease(t *testing.T) {
-	t.Parallel()
-	storetest.OnEmpty(t, func(t *testing.T, url string) {
-		db := storetest.LoadSchema20(t, url)
-		s, ctx := storetest.Open(t, url, "n2"), storetest.Context(t)
-		checkLabel(t, s, 5, "")
-		setLabel(t, s, 5, "Panadería")
-		for _, statement := range []string{ // as release 0.3 changes settings; account 77 has none yet
-			`INSERT INTO settings (cliente, settings) VALUES (77, '{}') ON CONFLICT (cliente) DO UPDATE SET settings = settings.settings`,
-			`INSERT INTO settings (cliente, settings) VALUES (5, '{}') ON CONFLICT (cliente) DO UPDATE SET settings = settings.settings`,
-			`UPDATE settings SET settings = '{"send_pace_ms":7}', online = false, watched = '' WHERE cliente = 5`,
-		} {
-			if _, err := db.ExecContext(ctx, statement); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if got, err := s.Settings.Settings(ctx, 5); err != nil || got != (account.Settings{SendPace: 7, Label: "Panadería"}) {
-			t.Errorf("got %+v, %v", got, err)
-		}
-		checkLabel(t, s, 5, "Panadería")
-		checkLabel(t, s, 77, "")
-	})
-}
-
 func TestLabelIsDeletedWithItsAccount(t *testing.T) {
 	t.Parallel()
 	storetest.OnBoth(t, func(t *testing.T, url string) {

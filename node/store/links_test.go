@@ -68,7 +68,7 @@ func TestLinkTokenEndsForGoodOnceTheAccountIsLinked(t *testing.T) {
 	})
 }
 
-// These statements are all that an older node does, without knowing the tokens.
+// These statements don't name the tokens, so a trigger must delete them.
 func TestLinkTokenFollowsTheAccountsRow(t *testing.T) {
 	t.Parallel()
 	storetest.OnBoth(t, func(t *testing.T, url string) {

@@ -57,7 +57,7 @@ func TestMessageCountsCoverADayAndGoWithTheAccount(t *testing.T) {
 		waitCounted(t, s, account.MessageCounts{Received: 1}, 5)
 		waitCounted(t, s, account.MessageCounts{Received: 1})
 
-		storetest.Exec(t, s, "DELETE FROM clientes WHERE cliente = 5") // as the previous release does
+		storetest.Exec(t, s, "DELETE FROM clientes WHERE cliente = 5")
 		if left := storetest.Column(t, s, "SELECT DISTINCT cliente FROM message_counts"); !slices.Equal(left, []string{"6"}) {
 			t.Errorf("got counts of the accounts %v, want only 6", left)
 		}

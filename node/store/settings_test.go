@@ -73,23 +73,23 @@ func TestSettings(t *testing.T) {
 	})
 }
 
-func TestSendingRulesSurviveWritesOfThePreviousRelease(t *testing.T) {
+func TestOwnerLoadsAllSettings(t *testing.T) {
 	t.Parallel()
 	storetest.OnBoth(t, func(t *testing.T, url string) {
 		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
 		storetest.PairedAccount(t, s, 5, 10, "5491100000001")
-		want := account.SendingRules{OutboxPaceMillis: new(0), NewChatsPerDay: 20, OptOutKeywords: "stop\nbaja", OptOutReply: `"Bye"`}
+		rules := account.SendingRules{OutboxPaceMillis: new(0), NewChatsPerDay: 20, OptOutKeywords: "stop\nbaja", OptOutReply: `"Bye"`}
+		want := account.Settings{Rules: rules, LinkPreviews: true, PauseBotMinutes: 30}
 		for _, c := range []ownership.Cliente{5, 6} { // with and without a device
-			if _, err := s.Settings.ChangeSettings(ctx, c, func(set *account.Settings) error { set.Rules = want; return nil }); err != nil {
+			if _, err := s.Settings.ChangeSettings(ctx, c, func(set *account.Settings) error { *set = want; return nil }); err != nil {
 				t.Fatal(err)
 			}
-			storetest.Exec(t, s, "UPDATE settings SET settings = '{}', online = false, watched = ''")
-			if got, err := s.Settings.Settings(ctx, c); err != nil || !reflect.DeepEqual(got.Rules, want) {
-				t.Errorf("account %d has %+v, %v", c, got.Rules, err)
+			if got, err := s.Settings.Settings(ctx, c); err != nil || !reflect.DeepEqual(got, want) {
+				t.Errorf("account %d has %+v, %v", c, got, err)
 			}
 			a, _ := storetest.Acquire(t, s, c, 11)
-			if _, err := a.Container.Device(ctx); err != nil || !reflect.DeepEqual(a.Settings.Settings().Rules, want) {
-				t.Errorf("the owner of account %d loads %+v, %v", c, a.Settings.Settings().Rules, err)
+			if _, err := a.Container.Device(ctx); err != nil || !reflect.DeepEqual(a.Settings.Settings(), want) {
+				t.Errorf("the owner of account %d loads %+v, %v", c, a.Settings.Settings(), err)
 			}
 		}
 	})

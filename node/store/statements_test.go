@@ -117,7 +117,6 @@ var exemptWrites = map[string]int{
 	"seal.Keyring.nextToRotate":     1,
 	"seal.Keyring.putReport":        1,
 	"seal.Keyring.rewrap":           1,
-	"seal.lockOut":                  2,
 	"seal.Prepare":                  1,
 	"seal.lockState":                1,
 	"seal.writeMode":                1,
@@ -243,7 +242,7 @@ var exemptWrites = map[string]int{
 	"dump.Backups.recordFile":        1,
 	"dump.Backups.addPreKey":         1,
 	"dump.Backups.skipPreKeys":       1,
-	"dump.markBackupSQL":             1,
+	"dump.Backups.markSQL":           1,
 	"outbox.FailRestored":            4,
 
 	// Imports and exports lock the fence, or raise it, instead of holding a token.

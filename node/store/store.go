@@ -2,11 +2,8 @@ package store
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"log/slog"
 
-	"session-manager/node/account"
 	"session-manager/node/ownership"
 	"session-manager/node/store/admin"
 	"session-manager/node/store/botpauses"
@@ -19,6 +16,7 @@ import (
 	"session-manager/node/store/eventlog"
 	"session-manager/node/store/fence"
 	"session-manager/node/store/links"
+	"session-manager/node/store/migrations"
 	"session-manager/node/store/optouts"
 	"session-manager/node/store/outbox"
 	"session-manager/node/store/overview"
@@ -46,6 +44,10 @@ type Config struct {
 	NeedsSecrets bool
 	// MustBeUsed makes Open fail with database.ErrNeverUsed, before it creates any table, unless a node has used the store.
 	MustBeUsed bool
+
+	// A node sets these fields, which migrations.Options describes.
+	Members func(context.Context) (map[string]int, error)
+	DataDir string
 }
 
 // Store holds the parts of the shared database that any node may use, whoever owns an account. All of them are safe for
@@ -94,32 +96,16 @@ type Store struct {
 
 // Open connects to the database and brings its schema up to date. Errors name the address, never the password.
 func Open(ctx context.Context, cfg Config) (*Store, error) {
-	pool, err := database.Open(ctx, database.Config{
-		URL: cfg.URL, PasswordFile: cfg.PasswordFile, Process: cfg.Process, MaxConns: cfg.MaxConns,
-	})
+	db, err := connect(ctx, cfg)
 	if err != nil {
 		return nil, err
 	}
-	db, err := database.NewClient(pool, cfg.Process, cfg.Log)
-	if err != nil {
-		_ = pool.Close()
-		return nil, fmt.Errorf("store %s: %w", pool.Address, err)
-	}
-	db.OnRejected = cfg.OnRejected
 
 	var identity *fence.IdentityStore
 	var keyring *seal.Keyring
-	if err = pool.CheckVersion(ctx); err == nil && cfg.MustBeUsed {
-		err = pool.CheckUsed(ctx)
-	}
-	if err == nil && (cfg.NeedsSecrets || cfg.MasterKeys != nil) {
-		err = seal.Check(ctx, db, cfg.MasterKeys)
-	}
+	err = migrations.Run(ctx, db, migrations.Options{MasterKeys: cfg.MasterKeys, Members: cfg.Members, DataDir: cfg.DataDir})
 	if err == nil {
-		err = migrate(ctx, db, cfg.MasterKeys)
-	}
-	if err == nil && (cfg.NeedsSecrets || cfg.MasterKeys != nil) {
-		err = seal.Check(ctx, db, cfg.MasterKeys) // another process may have been the first to use the store meanwhile
+		err = checkKeys(ctx, db, cfg) // another process may have been the first to use the store meanwhile
 	}
 	if err == nil {
 		keyring, err = seal.OpenKeyring(ctx, db, cfg.MasterKeys)
@@ -131,17 +117,11 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 		err = db.Polls.PingContext(ctx) // connect now, while a connection is sure to be free
 	}
 	if err != nil {
-		_ = db.Close()
-		if seal.IsKeyFileError(err) || errors.Is(err, database.ErrNeverUsed) {
-			return nil, err
-		}
-		if database.IsUnusable(err) {
-			return nil, fmt.Errorf("%w: store %s: %w", database.ErrMisconfigured, pool.Address, err)
-		}
-		return nil, fmt.Errorf("%w: store %s: %w", account.ErrStoreUnavailable, pool.Address, database.Explain(err))
+		return nil, abandon(db, err)
 	}
-	pool.ResetRole(ctx, cfg.Log)
-	pool.WarnUnsafe(ctx, cfg.Log)
+
+	migrations.ResetRole(ctx, db)
+	db.Pool.WarnUnsafe(ctx, cfg.Log)
 	if db.Kind() == "sqlite" {
 		db.EnableGroupCommit()
 	}

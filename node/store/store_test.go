@@ -48,7 +48,7 @@ func TestFirstIdentityIsKept(t *testing.T) {
 			s.Identity.RecordRevision(ctx, 9), s.Identity.RecordRevision(ctx, 7)); err != nil {
 			t.Fatal(err)
 		}
-		if b, _ := s.Identity.ReadIdentity(ctx); b != (fence.IdentityRecord{Identity: id, Revision: 9, Current: b.Current}) {
+		if b, _ := s.Identity.ReadIdentity(ctx); b != (fence.IdentityRecord{Identity: id, Revision: 9, Current: b.Current, MinVersion: 1}) {
 			t.Errorf("got %+v", b)
 		}
 		if err := s.Identity.MarkBootstrapped(ctx); err != nil {

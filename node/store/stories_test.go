@@ -45,7 +45,7 @@ func TestStoryRecipientsCountOnceFromTheirLatestStatus(t *testing.T) {
 		if got, err := a.Stories.Story(ctx, "B"); err != nil || got.Found {
 			t.Errorf("the discarded status: got %+v, %v", got, err)
 		}
-		storetest.Exec(t, s, "DELETE FROM settings WHERE cliente = 5") // as a node of the previous release erases an account
+		storetest.Exec(t, s, "DELETE FROM settings WHERE cliente = 5")
 		wantReached(t, a, before, nil)
 		wantReached(t, neighbor, before, nil, first)
 	})

@@ -72,7 +72,7 @@ func TestMessageSecretsExpire(t *testing.T) {
 		sending, ended := a.Container.BeginSend(ctx, account.Send{}, false)
 		must(device.MsgSecrets.PutMessageSecret(sending, chat, *device.ID, "sent poll", []byte("key")))
 		ended()
-		// Nodes of an earlier release and imports insert rows like this.
+		// Imports insert rows like this.
 		storetest.Exec(t, s, `INSERT INTO whatsmeow_message_secrets (our_jid, chat_jid, sender_jid, message_id, key)
 			VALUES ($1, $2, $2, 'unknown', $3)`, device.ID.String(), chat.String(), []byte("key"))
 		sweepAll(t, s, 2)

@@ -25,7 +25,7 @@ func TestDataOfSchema12Opens(t *testing.T) {
 	storetest.OnEmpty(t, func(t *testing.T, url string) {
 		storetest.LoadRelease(t, url, "700ff08")
 		s, ctx := storetest.Open(t, url, "n2"), storetest.Context(t)
-		if b, err := s.Identity.ReadIdentity(ctx); err != nil || !b.Bootstrapped || b.Identity.Generation != 1 || b.Revision != 9 {
+		if b, err := s.Identity.ReadIdentity(ctx); err != nil || b.Bootstrapped || b.Identity.Generation != 2 || b.Revision != 9 {
 			t.Errorf("identity %+v, %v", b, err)
 		}
 		checkEntries(ctx, t, s)

@@ -40,6 +40,14 @@ func selectRows(t *testing.T, db *sql.DB, query string) (columns, lines []string
 	return columns, lines
 }
 
+// converted lists the columns of schema 20 that the upgrade to 1.0 rewrites or drops.
+var converted = map[string][]string{
+	"birth":    {"generation", "born", "counted_at"},
+	"portings": {"generation", "revision"},
+	"settings": {"settings", "online", "watched"},
+	"webhooks": {"config"},
+}
+
 func TestDataOfSchema20IsKept(t *testing.T) {
 	t.Parallel()
 	storetest.OnEmpty(t, func(t *testing.T, url string) {
@@ -53,7 +61,9 @@ func TestDataOfSchema20IsKept(t *testing.T) {
 			if len(rows) == 0 {
 				t.Fatalf("the test has no row in %s", table)
 			}
-			before["SELECT "+strings.Join(columns, ", ")+" FROM "+table] = rows
+			columns = slices.DeleteFunc(columns, func(name string) bool { return slices.Contains(converted[table], name) })
+			query := "SELECT " + strings.Join(columns, ", ") + " FROM " + table
+			_, before[query] = selectRows(t, db, query)
 		}
 
 		s, ctx := storetest.Open(t, url, "n2"), storetest.Context(t)

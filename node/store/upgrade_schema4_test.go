@@ -22,7 +22,7 @@ func TestDataOfSchema4Opens(t *testing.T) {
 	storetest.OnEmpty(t, func(t *testing.T, url string) {
 		storetest.LoadRelease(t, url, "5496dd9")
 		s, ctx := storetest.Open(t, url, "n2"), storetest.Context(t)
-		if b, err := s.Identity.ReadIdentity(ctx); err != nil || !b.Bootstrapped || b.Identity.Generation != 1 || b.Revision != 9 {
+		if b, err := s.Identity.ReadIdentity(ctx); err != nil || b.Bootstrapped || b.Identity.Generation != 2 || b.Revision != 9 {
 			t.Errorf("identity %+v, %v", b, err)
 		}
 		if wanted, _, err := s.Accounts.ScanNeedingOwner(ctx, 0, 100); err != nil || !slices.Equal(wanted, []ownership.Cliente{5}) {
@@ -34,7 +34,7 @@ func TestDataOfSchema4Opens(t *testing.T) {
 		if n := storetest.Column(t, s, "SELECT count(*) FROM notes WHERE incarnation = 'of-n1' AND noted_at > 0"); n[0] != "1" {
 			t.Errorf("got %s heartbeats, want 1", n[0])
 		}
-		former, _, err := s.Fences.Raise(ctx, 5, ownership.Token{Generation: 1, Revision: 20}, []string{"", "of-n1"})
+		former, _, err := s.Fences.Raise(ctx, 5, ownership.Token{Generation: 2, Revision: 20}, []string{"", "of-n1"})
 		if err != nil || former.Token.Revision != 0 && former.Token.Revision != 10 {
 			t.Errorf("former fence %+v, %v", former, err)
 		}

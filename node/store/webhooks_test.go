@@ -1,7 +1,6 @@
 package store_test
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"math"
@@ -321,33 +320,5 @@ func TestBacklog(t *testing.T) {
 			t.Fatal(err)
 		}
 		want("dead letter delivered")
-	})
-}
-
-// TestCloudWebhooksAreDisabledForOlderNodes checks that a node that doesn't know the cloud format sees such a webhook
-// as disabled, and that current nodes read it as it was written.
-func TestCloudWebhooksAreDisabledForOlderNodes(t *testing.T) {
-	t.Parallel()
-	storetest.OnBoth(t, func(t *testing.T, url string) {
-		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
-		for _, w := range []account.Webhook{
-			{ID: "wh_cloud", Format: account.FormatCloud, Enabled: true}, {ID: "wh_event", Format: account.FormatEvent, Enabled: true},
-		} {
-			if err := s.Webhooks.PutWebhook(ctx, w, account.StartPoint{}); err != nil {
-				t.Fatal(err)
-			}
-			for _, enabled := range []bool{true, false, true} {
-				changed, err := s.Webhooks.ChangeWebhook(ctx, w.ID, func(w *account.Webhook) error { w.Enabled = enabled; return nil })
-				read, err2 := s.Webhooks.Webhook(ctx, w.ID)
-				if err := errors.Join(err, err2); err != nil || changed.Enabled != enabled || read.Enabled != enabled {
-					t.Errorf("%s, %t: changed to %t, and read as %t, %v", w.ID, enabled, changed.Enabled, read.Enabled, err)
-				}
-				var before account.Webhook // decoded as an older node would
-				config := storetest.Column(t, s, "SELECT config FROM webhooks WHERE id = '"+w.ID+"'")[0]
-				if err := json.Unmarshal([]byte(config), &before); err != nil || before.Enabled != (enabled && w.ID == "wh_event") {
-					t.Errorf("an older node reads %s, %v", config, err)
-				}
-			}
-		}
 	})
 }

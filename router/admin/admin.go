@@ -31,8 +31,6 @@ type Config struct {
 	Keys      *keys.File // API keys of the public port; nil if none are required
 	// Chat returns the JIDs that a phone number or JID may refer to, most likely first.
 	Chat func(text string) (jids []string, err error)
-	// Missing returns the abilities that an account's node lacks.
-	Missing func(c ownership.Cliente) account.Abilities
 	// KeyProblem returns why a Chatwoot bridge's API key no longer lets it send, or "".
 	KeyProblem func(ctx context.Context, bridge *account.Chatwoot) (string, error)
 	// Phone returns an account's phone number as digits, or "" if it isn't known.

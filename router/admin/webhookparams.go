@@ -9,7 +9,6 @@ import (
 	"encoding/json"
 
 	"session-manager/node/account"
-	"session-manager/node/codes"
 	"session-manager/node/lib/parse"
 	"session-manager/node/ownership"
 	"session-manager/router/internal/jsonbody"
@@ -76,9 +75,6 @@ func parseBurst(raw json.RawMessage) (*account.Burst, error) {
 	}
 	return &account.Burst{QuietSeconds: quiet, MaxSeconds: longest}, nil
 }
-
-// errOlderOwner rejects a webhook that the account's node wouldn't deliver.
-var errOlderOwner = codes.OwnerUnavailable.New(rest.OlderOwner)
 
 // apply copies the fields that are set to w.
 func (p *webhookParams) apply(w *account.Webhook) {
@@ -153,11 +149,6 @@ func (q *WebhookRequest) params() (*webhookParams, error) {
 	}
 	if p.chatwoot, err = parseChatwoot(p.RawChatwoot); err != nil {
 		return nil, err
-	}
-
-	var alone account.Webhook
-	if p.apply(&alone); alone.NeedsBots() && q.Cliente != 0 && q.missing(q.Cliente)&account.Bots != 0 {
-		return nil, errOlderOwner
 	}
 	return p, q.checkEventScopes(p.Events)
 }

@@ -59,7 +59,6 @@ type WebhookRequest struct {
 	webhooks   Webhooks
 	deliveries Deliveries
 	phone      func(context.Context, ownership.Cliente) (string, error)
-	missing    func(ownership.Cliente) account.Abilities
 	keyProblem func(context.Context, *account.Chatwoot) (string, error)
 }
 
@@ -67,7 +66,7 @@ type WebhookRequest struct {
 func (h *Handler) Webhook(serve func(*WebhookRequest, context.Context) (call.Response, error)) func(context.Context,
 	*call.Request) call.Response {
 	return func(ctx context.Context, req *call.Request) call.Response {
-		w := &WebhookRequest{Request: req, id: req.Arg("id"), phone: h.cfg.Phone, missing: h.cfg.Missing, keyProblem: h.cfg.KeyProblem}
+		w := &WebhookRequest{Request: req, id: req.Arg("id"), phone: h.cfg.Phone, keyProblem: h.cfg.KeyProblem}
 		if w.webhooks, w.deliveries = h.cfg.Webhooks(); w.webhooks == nil {
 			return h.reject(req, rest.ErrStarting)
 		}

@@ -20,7 +20,7 @@ import (
 const autoType = `"auto"`
 
 // WithAutoType calls handle with a request in which "type":"auto" is replaced by the chosen type, and names that type in a successful
-// response. The request is therefore checked, hashed and stored as if the caller had named the type, and older nodes never see auto.
+// response. The request is therefore checked, hashed and stored as if the caller had named the type.
 func (h *Handler) WithAutoType(ctx context.Context, req *call.Request, handle func(*call.Request) call.Response) call.Response {
 	if !bytes.Contains(req.Body, []byte(autoType)) { // spares other requests a second decoding
 		return handle(req)

@@ -21,9 +21,9 @@ func (h *Handler) chatRoutes() []call.Action {
 		{Name: "chats", Route: "GET /chats", Scope: keys.Read, Query: "q unread limit cursor", Flags: call.Expensive, Local: h.Chats},
 		{Name: "chats", Route: "GET /chats/{chat}/messages", Scope: keys.Read, Query: "limit cursor", Flags: call.Expensive, Local: h.Messages},
 		{Name: "chats", Route: "GET /messages/{id}", Scope: keys.Read, Query: "chat", Flags: call.Expensive, Local: h.Message},
-		{Name: "read", Route: "POST /chats/{chat}/read", Scope: keys.Send, Number: 26, Flags: call.HasBody, Needs: markReadNeeds,
+		{Name: "read", Route: "POST /chats/{chat}/read", Scope: keys.Send, Number: 26, Flags: call.HasBody,
 			Owner: h.MarkRead},
-		{Name: "typing", Route: "POST /chats/{chat}/typing", Scope: keys.Send, Number: 27, Flags: call.HasBody, Needs: typingNeeds,
+		{Name: "typing", Route: "POST /chats/{chat}/typing", Scope: keys.Send, Number: 27, Flags: call.HasBody,
 			Owner: h.ShowTyping},
 	}
 }

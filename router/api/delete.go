@@ -25,7 +25,7 @@ type Erasures interface {
 // EraseWait is how long the response to a deletion waits for the stored data to be erased. Erasing continues after that.
 const EraseWait = 10 * time.Second
 
-// These are reported in a header, because callers of earlier releases expect 204 once the account or the person is deleted.
+// These are reported in a header, because callers expect 204 once the account or the person is deleted.
 const (
 	erasurePending       = "ERASURE_PENDING: the account is deleted, but some of its data is still being erased"
 	personErasurePending = "ERASURE_PENDING: the person's data is deleted, but copies in the database file are still being erased"

@@ -1,5 +1,5 @@
 // Package api serves the routes of tenants. Each resource has a file that starts with its rows of the route table;
-// contacts, groups, media and the outbox have subpackages. The responses of the first release are fixed to the byte
+// contacts, groups, media and the outbox have subpackages. The responses of the legacy routes are fixed to the byte
 // (router/testdata/contract.txt).
 //
 // A row's Owner function runs on the node that owns the account, and gets its session. It returns call.NotStarted if it
@@ -50,8 +50,6 @@ type Handler struct {
 	// Exists reports whether an account exists, and IsOwned whether it has an owner.
 	Exists  func(ctx context.Context, c ownership.Cliente) (bool, error)
 	IsOwned func(c ownership.Cliente) bool
-	// Missing returns the abilities that the account's node lacks.
-	Missing func(c ownership.Cliente) account.Abilities
 	// HasKeys reports whether an API key names an account.
 	HasKeys func(c ownership.Cliente) bool
 	// Person returns the JID for a phone number or JID in a request, or account.ErrInvalidRecipient.

@@ -26,7 +26,7 @@ func (h *Handler) hubRoutes() []call.Action {
 	}
 }
 
-// This file serves the routes of the hub (central-hub), the application that the first release was written for, and of
+// This file serves the routes of the hub (central-hub), the application that the legacy contract was written for, and of
 // its front end.
 
 type hubBody struct {

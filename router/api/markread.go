@@ -17,14 +17,6 @@ func (h *Handler) MarkRead(ctx context.Context, req *call.Request, s account.Ses
 	return h.runIfValid(ctx, req, s, &r, &mark)
 }
 
-// markReadNeeds returns the abilities that the owner must have. An older one would reject a request without IDs as invalid.
-func markReadNeeds(req *call.Request) account.Abilities {
-	if mark, r := parseMarkRead(req); r.Problem == "" && len(mark.IDs) == 0 {
-		return account.ChatReads
-	}
-	return 0
-}
-
 func parseMarkRead(req *call.Request) (mark account.MarkRead, r Fields) {
 	mark.Chat = req.Arg("chat")
 	if len(bytes.TrimSpace(req.Body)) == 0 {

@@ -15,7 +15,7 @@ import (
 func (h *Handler) messageRoutes() []call.Action {
 	return []call.Action{
 		{Name: "reaction", Route: "POST /messages/{id}/reaction", Scope: keys.Send, Number: 23, Flags: call.Slow | call.Idempotent | call.HasBody,
-			Needs: reactionNeeds, Owner: h.React},
+			Owner: h.React},
 		{Name: "edit", Route: "PUT /messages/{id}", Scope: keys.Send, Number: 24, Flags: call.Slow | call.Idempotent | call.HasBody,
 			Owner: h.Edit},
 		{Name: "revoke", Route: "DELETE /messages/{id}", Scope: keys.Send, Number: 25, Flags: call.Slow | call.Idempotent | call.Replays,

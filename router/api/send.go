@@ -30,7 +30,7 @@ func (h *Handler) sendRoutes() []call.Action {
 		{Name: "send", Route: "POST /send", Scope: keys.Send, Number: 3,
 			Flags: call.Contract | call.HasBody | call.Slow | call.Idempotent | call.AcceptsFile | call.AcceptsAlbum | call.Replays |
 				call.TakesCountry,
-			Query: "default_country", Needs: sendNeeds, Owner: h.Send},
+			Query: "default_country", Owner: h.Send},
 		{Name: "sends", Route: "GET /sends/{id}", Scope: keys.Read, Local: h.Sent},
 	}
 }
@@ -125,8 +125,8 @@ func WithReport(req *call.Request, resp call.Response) call.Response {
 	return resp
 }
 
-// sentBody is the response to an acknowledged message. A request that uses only the first release's fields gets only
-// that release's fields.
+// sentBody is the response to an acknowledged message. A request that uses only the legacy contract's fields gets only
+// that contract's fields.
 type sentBody struct {
 	OK        bool     `json:"ok"`
 	MessageID string   `json:"message_id"`
@@ -166,7 +166,7 @@ func HashOf(m *account.Message) [sha256.Size]byte {
 // MaxText limits the length of a text in characters, as phones do.
 const MaxText = 65536
 
-// plainFields are the fields of the first release. parseContent handles the others.
+// plainFields are the fields of the legacy contract. parseContent handles the others.
 var plainFields = []string{"to", "message", "cliente_id"}
 
 const (

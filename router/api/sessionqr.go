@@ -10,8 +10,7 @@ import (
 	"session-manager/router/internal/rest"
 )
 
-// forwardSessionQR checks the format of GET /session/qr before the request can start a session. An owner of release 0.3 doesn't know the
-// route and does nothing, so the caller gets a retryable 503.
+// forwardSessionQR checks the format of GET /session/qr before the request can start a session.
 func (h *Handler) forwardSessionQR(_ context.Context, req *call.Request) call.Response {
 	if format := req.Arg("format"); format != "" && format != "png" && format != "raw" {
 		return req.Reject(codes.InvalidRequest, "format must be png or raw")

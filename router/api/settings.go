@@ -148,10 +148,6 @@ func (h *Handler) ChangeSettings(ctx context.Context, req *call.Request) call.Re
 	if err != nil {
 		return rest.RejectError(h.Log, req, err)
 	}
-	var alone account.Settings
-	if change(&alone) == nil && alone.PauseBotMinutes > 0 && h.Missing(req.Cliente)&account.Bots != 0 {
-		return req.Reject(codes.OwnerUnavailable, rest.OlderOwner)
-	}
 
 	resp := h.UpdateSettings(ctx, req, change, changedSettings)
 	// Waiting items are scheduled by the old rules. The request counts rather than the difference that it made, so that a caller can

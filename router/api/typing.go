@@ -27,11 +27,3 @@ func (h *Handler) ShowTyping(ctx context.Context, req *call.Request, s account.S
 	}
 	return h.runIfValid(ctx, req, s, &r, &show)
 }
-
-// typingNeeds returns the abilities that the owner must have. An older one would reject seconds as an unknown field.
-func typingNeeds(req *call.Request) account.Abilities {
-	if r := ReadFields(req, "state", "seconds"); r.Raw["seconds"] != nil {
-		return account.Bots
-	}
-	return 0
-}

@@ -23,9 +23,6 @@ type Action struct {
 	Query   string // accepted query parameters, separated by spaces
 	Number  uint8  // wire number of an action with an Owner; never changed or reused
 
-	// Needs returns the abilities that the owner must have for a request. It is optional, and is called only if the owner lacks some.
-	Needs func(req *Request) account.Abilities
-
 	// CheckToken authenticates a request to an action without a Scope before its body is read. Without it, such a body must be tiny.
 	CheckToken func(ctx context.Context, req *Request) (rejected Response, ok bool)
 
@@ -41,7 +38,7 @@ type Flags uint32
 
 // Action flags.
 const (
-	Contract         Flags = 1 << iota // part of the first release, whose responses must not change by a byte
+	Contract         Flags = 1 << iota // a legacy route, whose responses must not change by a byte
 	Quick                              // read-only, and a running session responds immediately
 	HasBody                            // the request has a body
 	Slow                               // the timeout is 25 s instead of 4.5 s
@@ -120,17 +117,6 @@ func (a *Action) Cliente(header string, hasHeader bool, args PathArgs) (ownershi
 	return c, nil
 }
 
-// NeededAbilities returns the abilities that the owner must have for a request.
-func (req *Request) NeededAbilities() (needed account.Abilities) {
-	if req.Action.Needs != nil {
-		needed = req.Action.Needs(req)
-	}
-	if req.Arg(Rejection) != "" && req.Action.Route != "POST /send" { // older owners apply it only to messages
-		needed |= account.Spellings
-	}
-	return needed
-}
-
 // accountInPath reports whether the path's wildcard identifies the account.
 func (a *Action) accountInPath() bool { return a.Account == ByHubName || a.Account == ByPath }
 
@@ -207,7 +193,7 @@ func (t *Table) Find(method, path []byte) (*Action, PathArgs) {
 	return nil, nil
 }
 
-// Methods returns the methods allowed for a path. It returns none for paths of the first release, whose callers expect
+// Methods returns the methods allowed for a path. It returns none for the legacy paths, whose callers expect
 // 404, not 405.
 func (t *Table) Methods(path string) (methods []string) {
 	add := func(method string, a *Action) {

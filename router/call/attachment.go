@@ -14,8 +14,7 @@ import (
 	"session-manager/node/media/cpulimit"
 )
 
-// attachedPath is the path prefix of a forwarded request that carries a file. Releases without file support respond
-// with 404.
+// attachedPath is the path prefix of a forwarded request that carries a file.
 const attachedPath = "/attached"
 
 // attachmentHeader is the first line of such a request's body. The caller's own body follows, and then the file.

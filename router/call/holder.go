@@ -2,8 +2,7 @@ package call
 
 import "session-manager/node/lib/fair"
 
-// tenantArg is the argument that tells the owner the name of the caller's key. Only nodes set it. Nodes of the previous release neither
-// send nor read it.
+// tenantArg is the argument that tells the owner the name of the caller's key. Only nodes set it.
 const tenantArg = "tenant"
 
 // ForwardTenant records the caller's key in the arguments, so that the request counts against the same shares on the owner.

@@ -8,8 +8,8 @@ import (
 	"session-manager/node/account"
 )
 
-// readableGroupsArg is the argument that lists the groups that a private reply may quote. It grants access instead of limiting it, because
-// a node of the previous release forwards the requests of all keys without it.
+// readableGroupsArg is the argument that lists the groups that a private reply may quote. It grants access instead of limiting it, so
+// a request without it can quote no group.
 const readableGroupsArg = "readable_groups"
 
 // SetReadableGroups records in a reply which groups the caller's key may read. Only the node that received the request may call it.

@@ -65,11 +65,11 @@ func (req *Request) RejectUnlessRetry(reason string) {
 }
 
 // SharedNumbering names an argument that only nodes set. It lets the owner renumber a message's choices to continue the previous question.
-// It is not part of the body, because that would change the request's hash. Nodes of the previous release ignore it.
+// It is not part of the body, because that would change the request's hash.
 const SharedNumbering = "shared_numbering"
 
 // CloudPreview names an argument that only nodes set. It asks for a link preview if the account has the setting link_previews. It is not
-// part of the body, because that would change the request's hash. Nodes of the previous release ignore it.
+// part of the body, because that would change the request's hash.
 const CloudPreview = "cloud_preview"
 
 // Unconverted names an argument that only nodes set. It has the effect of "convert":false without changing the request's hash.

@@ -27,7 +27,7 @@ func TestChatsSurviveEditsOfTheFile(t *testing.T) {
 		t.Errorf("got the chats %q, want %q", g.Chats, want)
 	}
 	if fields := strings.Fields(g.Line()); len(fields) != 5 {
-		t.Errorf("the line is %q, but release 0.3 rejects it only if it has five fields", fields)
+		t.Errorf("the line is %q, want five fields", fields)
 	}
 }
 

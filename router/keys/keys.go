@@ -8,8 +8,7 @@
 //	                                             CHATS: JIDs separated by commas
 //
 // Without SCOPES a key has the first four scopes, and also operator if CLIENTES is "*". With CHATS it is limited to those chats,
-// and can have only the scopes read and send. Release 0.3 rejects a line with five fields, so it can't mistake such a key for an
-// unlimited one.
+// and can have only the scopes read and send.
 //
 // Blank lines and lines that start with # are ignored.
 package keys

@@ -106,8 +106,6 @@ func (c *Client) doExchange(address string, req *call.Request) (resp call.Respon
 	}
 	response, err := c.exchange(c.calls, address, request)
 	switch {
-	case errors.Is(err, ErrUnsupported):
-		return call.Response{Status: http.StatusNotFound}, nil
 	case err != nil && !connected && !errors.Is(err, ErrUnsent): // the deadline passed while all connections were in use
 		return resp, &classifiedError{errNoConnection, ErrUnsent}
 	case err != nil:
@@ -127,7 +125,7 @@ func (c *Client) doExchange(address string, req *call.Request) (resp call.Respon
 // classifiedError wraps an error and also matches a sentinel that says what happened to the request.
 type classifiedError struct {
 	error
-	class error // ErrUnsent, ErrOverdue, ErrInsecure or ErrUnsupported
+	class error // ErrUnsent, ErrOverdue or ErrInsecure
 }
 
 func (f *classifiedError) Is(target error) bool { return target == f.class }

@@ -100,18 +100,10 @@ func upgrade(conn net.Conn, in *bufio.Reader, address, path string) error {
 	}
 	if response.StatusCode != http.StatusOK {
 		_, err := io.Copy(io.Discard, response.Body)
-		return errors.Join(&upgradeError{path, response.StatusCode}, err)
+		return errors.Join(fmt.Errorf("%s returned %d", path, response.StatusCode), err)
 	}
 	return conn.SetDeadline(time.Time{})
 }
-
-// upgradeError means that the other node rejected an upgrade. The connection remains HTTP.
-type upgradeError struct {
-	path   string
-	status int
-}
-
-func (e *upgradeError) Error() string { return fmt.Sprintf("%s returned %d", e.path, e.status) }
 
 // connTracker records outgoing connections by address, so that those to a departed node can be closed. A partitioned
 // host or a paused process closes nothing, and requests to it would otherwise wait for their deadlines.

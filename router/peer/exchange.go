@@ -29,8 +29,6 @@ const (
 var (
 	// ErrStalled means that the other side of an exchange sent nothing for too long.
 	ErrStalled = errors.New("the other node stalled")
-	// ErrUnsupported means that the other node doesn't serve exchanges. Nothing was sent.
-	ErrUnsupported = errors.New("the other node does not support exchanges")
 
 	errExchangeClosed = errors.New("the exchange has ended")
 )
@@ -53,10 +51,6 @@ func (d *dialer) exchange(address string, stallTimeout time.Duration) (net.Conn,
 	}
 	if err := upgrade(conn, bufio.NewReader(conn), address, exchangePath); err != nil {
 		_ = conn.Close()
-		var refused *upgradeError
-		if errors.As(err, &refused) && refused.status == http.StatusNotFound {
-			err = &classifiedError{err, ErrUnsupported}
-		}
 		return nil, &classifiedError{classify(err), ErrUnsent}
 	}
 	return &timeoutConn{conn, stallTimeout}, nil

@@ -126,17 +126,13 @@ type readerFunc func([]byte) (int, error)
 
 func (f readerFunc) Read(b []byte) (int, error) { return f(b) }
 
-// Nothing is sent to a node that serves no exchanges or that has a different secret.
+// Nothing is sent to a node that has a different secret.
 func TestExchangeWithIncompatibleNodeSendsNothing(t *testing.T) {
 	read := false
 	request, _ := http.NewRequestWithContext(t.Context(), http.MethodPost, "/", readerFunc(func([]byte) (int, error) {
 		read = true
 		return 0, io.EOF
 	}))
-	_, err := exchangeUntil(t, newTestClient(t, ClientConfig{}), startServer(t, ServerConfig{}), request, ErrUnsupported)
-	if !errors.Is(err, ErrUnsupported) || !errors.Is(err, ErrUnsent) {
-		t.Errorf("node without exchanges: got %v, want ErrUnsupported and ErrUnsent", err)
-	}
 	served := http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { _, _ = io.Copy(io.Discard, r.Body) })
 	callee := newAuthenticator("n2", "a")
 	callee.Address = ""

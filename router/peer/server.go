@@ -30,8 +30,8 @@ type ServerConfig struct {
 	// returns.
 	Serve    func(req *call.Request) call.Response
 	OnReport func(c ownership.Cliente, key string) // receives Client.Report; must not block
-	// Exchange handles HTTP requests, such as those of Client.Exchange. A request's context is canceled when the other
-	// node disconnects. If Exchange is nil, the server responds with 404.
+	// Exchange handles the HTTP requests of Client.Exchange. A request's context is canceled when the other
+	// node disconnects.
 	Exchange     http.Handler
 	OnRejected   func()        // optional; called for each unauthenticated request
 	StallTimeout time.Duration // see ClientConfig
@@ -73,7 +73,7 @@ func (s *Server) Serve(l net.Listener) error { return s.port.Serve(l) }
 // until Drain.
 func (s *Server) Shutdown(ctx context.Context) error { return s.port.Shutdown(ctx) }
 
-// ServeHTTP handles an upgrade, a report or a plain request from another node.
+// ServeHTTP handles an upgrade or a report from another node.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer func() { // the response is flushed after this returns; a hijacked connection is already closed
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(s.cfg.ReadTimeout))
@@ -104,17 +104,9 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		w.WriteHeader(http.StatusNoContent)
 	case exchangePath:
-		if s.cfg.Exchange != nil {
-			s.hijack(w, &s.exchanges, s.serveExchange)
-			return
-		}
-		fallthrough
-	default: // nodes of release 03a8744c send long requests as plain HTTP, without opening an exchange
-		if s.cfg.Exchange == nil {
-			http.NotFound(w, r)
-			return
-		}
-		s.cfg.Exchange.ServeHTTP(w, r)
+		s.hijack(w, &s.exchanges, s.serveExchange)
+	default:
+		http.NotFound(w, r)
 	}
 }
 

@@ -16,14 +16,13 @@ import (
 type Member struct {
 	Name        string `json:"name"`
 	Incarnation string `json:"incarnation"`
-	Address     string `json:"peer"`   // address of the peer port
-	Gossip      string `json:"gossip"` // gossip address
-	Public      string `json:"public"` // address of the public API
-	Lease       int64  `json:"lease"`  // taken from the key, not from its value
-	State       string `json:"state"`  // ready, full, resting, cutoff, draining, drained
-	Wire        int    `json:"wire"`   // version of the peer protocol (peer.Wire)
-
-	Abilities uint64 `json:"abilities,omitempty"` // the features that the node supports (account.Abilities)
+	Address     string `json:"peer"`    // address of the peer port
+	Gossip      string `json:"gossip"`  // gossip address
+	Public      string `json:"public"`  // address of the public API
+	Lease       int64  `json:"lease"`   // taken from the key, not from its value
+	State       string `json:"state"`   // ready, full, resting, cutoff, draining, drained
+	Wire        int    `json:"wire"`    // version of the peer protocol (peer.Wire)
+	Version     int    `json:"version"` // compatibility version (migrations.Version)
 
 	PeerTLS PeerTLS `json:"peer_tls,omitempty"` // "": unknown
 	PeerCAs string  `json:"peer_cas,omitempty"` // fingerprints of the trusted CAs, separated by spaces
@@ -35,9 +34,8 @@ type Member struct {
 // Lack is what a node needs for its accounts but can't reach.
 type Lack string
 
-// The values of Member.Lacks. LacksUnknown means that the record doesn't have the field.
+// The values of Member.Lacks.
 const (
-	LacksUnknown  Lack = ""
 	LacksNothing  Lack = "nothing"
 	LacksStore    Lack = "store"
 	LacksWhatsApp Lack = "whatsapp"
@@ -45,7 +43,7 @@ const (
 )
 
 // Any reports whether the node is known to lack something.
-func (l Lack) Any() bool { return l != LacksUnknown && l != LacksNothing }
+func (l Lack) Any() bool { return l != "" && l != LacksNothing }
 
 // OfWhatsApp reports whether the node is known to lack WhatsApp.
 func (l Lack) OfWhatsApp() bool { return l == LacksWhatsApp || l == LacksBoth }
@@ -112,23 +110,33 @@ func (c *Client) Member(ctx context.Context, name string) (Member, bool, error) 
 	return m, true, nil
 }
 
-// Processes reads the process of every member. It is for commands, which keep no View.
-func (c *Client) Processes(ctx context.Context) ([]ownership.Process, error) {
+// Processes reads the process of every member.
+func (c *Client) Processes(ctx context.Context) (processes []ownership.Process, err error) {
+	members, err := c.Members(ctx)
+	for _, m := range members {
+		processes = append(processes, ownership.Process{Node: m.Name, Incarnation: m.Incarnation})
+	}
+	return processes, err
+}
+
+// Members reads all members. It is for callers that keep no View.
+func (c *Client) Members(ctx context.Context) ([]Member, error) {
 	ctx, call, done := c.begin(ctx)
 	defer done()
 	r, err := c.kv.Get(ctx, c.memberKey(""), clientv3.WithPrefix())
 	if err != nil {
 		return nil, fmt.Errorf("list the nodes in etcd: %w", call.failed(err))
 	}
-	var processes []ownership.Process
+
+	var members []Member
 	for _, kv := range r.Kvs {
 		m, err := parseMember(strings.TrimPrefix(string(kv.Key), c.memberKey("")), kv)
 		if err != nil {
 			return nil, fmt.Errorf("etcd key %s: %w", kv.Key, err)
 		}
-		processes = append(processes, ownership.Process{Node: m.Name, Incarnation: m.Incarnation})
+		members = append(members, m)
 	}
-	return processes, nil
+	return members, nil
 }
 
 // parseMember parses a node's key. The name and lease come from the key rather than its value, because the key's lease

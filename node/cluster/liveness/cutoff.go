@@ -136,17 +136,14 @@ func (l *Leaser) compareConnectivity(now time.Time) (changed bool) {
 	return lacks != lacked || isCutOff != wasCutOff
 }
 
-// comparePeers reports whether a node that lacks something is alone in that: at least half of all nodes lack nothing,
-// and all publish what they lack. If so, it returns the nodes that can take its accounts, which may be none while all
-// are full.
+// comparePeers reports whether a node that lacks something is alone in that: at least half of all nodes lack nothing.
+// If so, it returns the nodes that can take its accounts, which may be none while all are full.
 func comparePeers(others []etcd.Member) (isAlone bool, targets []string) {
 	healthy, all := 0, 1 // all includes this node
 	for _, m := range others {
 		switch {
 		case m.State == StateDraining:
 			continue // it is shutting down
-		case m.Lacks == etcd.LacksUnknown:
-			return false, nil
 		case m.Lacks == etcd.LacksNothing:
 			healthy++
 			if m.State == StateReady {

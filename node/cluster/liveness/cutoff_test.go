@@ -54,8 +54,6 @@ func TestRule8CutOff(t *testing.T) {
 			errUnreachable, nil, "cutoff", "store"},
 		"most lack something": {
 			[]etcd.Member{node("n2", "ready", "nothing"), node("n3", "ready", "whatsapp")}, errUnreachable, nil, "ready", "store"},
-		"one doesn't publish what it lacks": {
-			[]etcd.Member{node("n2", "ready", "nothing"), node("n3", "ready", "")}, errUnreachable, nil, "ready", "store"},
 		"the others are drained": {
 			[]etcd.Member{node("n2", "drained", "nothing"), node("n3", "full", "nothing")}, errUnreachable, nil, "ready", "store"},
 	} {

@@ -10,7 +10,6 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/cluster/claims"
-	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/liveness"
 	"session-manager/node/cluster/takeover"
 	"session-manager/node/codes"
@@ -52,7 +51,7 @@ func (d *Directory) Locate(c ownership.Cliente) account.OwnerLocation {
 	if owner, ok := d.Records.Owner(c); ok && owner.Process.Node != d.Node {
 		// Ignore the key of a node that has gone or restarted: it will vanish with its lease.
 		if m, ok := d.Records.Member(owner.Process.Node); ok && m.Incarnation == owner.Process.Incarnation {
-			return account.OwnerLocation{Owner: owner.Process.Node, Address: m.Address, Epoch: d.Keeper.Token(owner.Revision), Missing: missing(m)}
+			return account.OwnerLocation{Owner: owner.Process.Node, Address: m.Address, Epoch: d.Keeper.Token(owner.Revision)}
 		}
 	}
 	if d.Keeper.Manages(c) && d.Keeper.EtcdDowntime() == 0 {
@@ -60,7 +59,7 @@ func (d *Directory) Locate(c ownership.Cliente) account.OwnerLocation {
 	}
 	if last, inGrace := d.Grace.Applies(c); inGrace {
 		// The node keeps serving as long as the store vouches for it.
-		return account.OwnerLocation{Owner: last.Name, Address: last.Address, Missing: missing(last)}
+		return account.OwnerLocation{Owner: last.Name, Address: last.Address}
 	}
 	return d.place(c)
 }
@@ -76,14 +75,9 @@ func (d *Directory) place(c ownership.Cliente) account.OwnerLocation {
 	}
 	at := account.OwnerLocation{Placement: node, PlacementMine: node == d.Node}
 	if m, ok := d.Records.Member(node); ok {
-		at.PlacementAddress, at.Missing = m.Address, missing(m)
+		at.PlacementAddress = m.Address
 	}
 	return at
-}
-
-// missing returns the abilities that this node has and another one lacks.
-func missing(m etcd.Member) account.Abilities {
-	return account.AllAbilities &^ account.Abilities(m.Abilities)
 }
 
 // placeElsewhere returns the placement of an account that this node can't take now. The other nodes arrive at the same one as soon

@@ -10,8 +10,7 @@ import (
 	"session-manager/node/account"
 )
 
-// A cursor is the place of the last item of a page, as POSITION.SEQUENCE. The cursors of release 0.3 never contain a period, and that
-// release rejects any that does. So during an upgrade, neither release mistakes the other's cursor for one of its own.
+// A cursor is the place of the last item of a page, as POSITION.SEQUENCE. The cursors of release 0.3 never contain a period.
 
 var (
 	// ErrCursor is returned for a cursor that can't be used.

@@ -15,9 +15,6 @@ func TestCursorsOfTwoReleasesAreNeverConfused(t *testing.T) {
 		if got, err := ParseCursor(text); err != nil || got != p {
 			t.Errorf("%s: got %v, %v", text, got, err)
 		}
-		if !strings.Contains(text, ".") {
-			t.Errorf("release 0.3 would accept %s", text)
-		}
 	}
 	for _, text := range []string{"5", "1798357885", "Ev3-_a", strings.Repeat("1", 6000)} {
 		if _, err := ParseCursor(text); !errors.Is(err, ErrCursor) || !strings.Contains(err.Error(), "first page") {

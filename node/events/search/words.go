@@ -141,15 +141,7 @@ func isNumber(word string) bool {
 
 // eachTerm calls add with every term that the index stores of a text, with repetitions.
 func eachTerm(text string, add func(term string)) {
-	basic := fold.Basic(text)
-	plain := fold.Plain(basic)
-	if basic != plain { // nodes of release 0.4 look these up
-		for term := range split(basic).terms() {
-			add(term)
-		}
-	}
-
-	w := split(plain)
+	w := split(fold.Text(text))
 	for term := range w.terms() {
 		add(term)
 	}

@@ -69,18 +69,6 @@ func TestAPrefixOfFourLettersMatchesLongerWords(t *testing.T) {
 	wantMatches(t, text, false, nil, prefixes)
 }
 
-func TestTheIndexKeepsTheTermsOfThePreviousRelease(t *testing.T) {
-	t.Parallel()
-	var terms []string
-	eachTerm("Łódź 123.456", func(term string) { terms = append(terms, term) })
-
-	for _, want := range []string{"łodz", "123", "456"} {
-		if !slices.Contains(terms, want) {
-			t.Errorf("%q lacks %q", terms, want)
-		}
-	}
-}
-
 func TestAPhraseDoesNotSpanTwoTexts(t *testing.T) {
 	t.Parallel()
 	texts := []string{"here is the", "invoice.pdf"}

@@ -33,7 +33,7 @@ func (s targetSet) covers(t target) bool {
 }
 
 // newVersion returns the version that notifies nodes of changes: a unique ID followed by the targets, as in "01MAS2QN 51/wh_1 52/". A
-// version without targets applies to all webhooks. Nodes of earlier releases publish only that form, and treat any version as opaque.
+// version without targets applies to all webhooks.
 func newVersion(targets []target) string {
 	words := []string{ulid.Make().String()}
 	if len(targets) <= maxNamedTargets {

@@ -31,9 +31,6 @@ func (c *copier) copyAll(ctx context.Context) error {
 	if _, err := c.dst.conn.Exec(ctx, "TRUNCATE "+quoteAll(dataTables())); err != nil {
 		return err
 	}
-	if err := c.copyLockout(ctx); err != nil {
-		return err
-	}
 	var tables []table
 	for _, name := range dataTables() {
 		t, err := c.describe(ctx, name)

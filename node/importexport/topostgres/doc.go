@@ -6,8 +6,8 @@
 // # Only one database is usable at a time
 //
 // If accounts ran from both databases, they would use the same ratchet steps twice. A database is therefore blocked while the other may be
-// in use. A blocked database has the table database.MigrationTable, which makes this release explain why it can't start, and its table
-// birth has another name, so that no release can read its identity.
+// in use. A blocked database has the table database.MigrationTable, which makes a node explain why it can't start, and its table
+// birth has another name, so that no program can read its identity.
 //
 // Each step is one transaction, and a repeated run continues from the state that it finds:
 //

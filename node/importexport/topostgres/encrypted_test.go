@@ -30,9 +30,6 @@ func TestEncryptedStoreMigratesWithoutItsKey(t *testing.T) {
 
 	f.run()
 	f.wantEqual()
-	if _, err := f.to.Exec("SELECT counted_at FROM birth"); err == nil {
-		t.Error("release 03a8744c can read the target's identity")
-	}
 	cfg.URL = f.To
 	target, err := store.Open(ctx, cfg)
 	f.must(err)

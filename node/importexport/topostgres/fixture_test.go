@@ -94,7 +94,7 @@ func (f *fixture) fillTables() {
 		}
 		f.exec(f.from, "INSERT INTO "+table+" VALUES (?"+strings.Repeat(", ?", len(values)-1)+")", values...)
 	}
-	f.exec(f.from, `UPDATE birth SET generation = 7, born = true, backup = '', file_id = '', file_in_use = false,
+	f.exec(f.from, `UPDATE birth SET generation = 7, bootstrapped = true, backup = '', file_id = '', file_in_use = false,
 		system_id = '', timeline = 0`)
 }
 

@@ -138,7 +138,7 @@ func (m *Migration) undo(ctx context.Context, src *source, dst *target) (Result,
 func (m *Migration) checkUnused(ctx context.Context, src *source, dst *target) error {
 	checkIdentity := func(ctx context.Context) error {
 		var unused bool
-		err := dst.conn.QueryRow(ctx, "SELECT NOT born AND generation = $1 FROM birth", src.identity.Generation+1).Scan(&unused)
+		err := dst.conn.QueryRow(ctx, "SELECT NOT bootstrapped AND generation = $1 FROM birth", src.identity.Generation+1).Scan(&unused)
 		if err == nil && !unused {
 			return ErrTargetUsed
 		}

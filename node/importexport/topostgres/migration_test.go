@@ -27,7 +27,7 @@ func TestEveryTableIsCopied(t *testing.T) {
 	}
 	kept := "SELECT uuid, counter, web_version FROM "
 	f.want(f.to, kept+"birth", f.query(f.from, kept+blockedBirth)...)
-	f.want(f.to, "SELECT generation, born, revision FROM birth", "8|0|0")
+	f.want(f.to, "SELECT generation, bootstrapped, revision FROM birth", "8|0|0")
 	f.want(f.to, "SELECT count(last_change) FROM clientes", "0")
 	f.want(f.to, "SELECT tgname FROM pg_trigger WHERE tgenabled = 'D'")
 
@@ -68,12 +68,12 @@ func TestRepeatAfterSuccessChangesNothing(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.run()
-	f.exec(f.to, "UPDATE birth SET born = true; UPDATE whatsmeow_sessions SET session = 'newer'")
+	f.exec(f.to, "UPDATE birth SET bootstrapped = true; UPDATE whatsmeow_sessions SET session = 'newer'")
 	if f.run().Changed {
 		t.Error("the repeat reports a change")
 	}
 	f.want(f.to, "SELECT session FROM whatsmeow_sessions", "newer")
-	f.want(f.to, "SELECT generation, born FROM birth", "8|1")
+	f.want(f.to, "SELECT generation, bootstrapped FROM birth", "8|1")
 }
 
 func TestSourceMovesToOnlyOneTarget(t *testing.T) {
@@ -103,7 +103,7 @@ func TestTargetWithOtherDataIsUntouched(t *testing.T) {
 	})
 	t.Run("another cluster", func(t *testing.T) {
 		f := newFixture(t)
-		f.exec(f.to, "INSERT INTO birth (id, uuid, generation, born, revision) VALUES (1, 'other', 1, true, 1)")
+		f.exec(f.to, "INSERT INTO birth (id, uuid, generation, bootstrapped, revision) VALUES (1, 'other', 1, true, 1)")
 		f.wantRunFails("a node has already used this database")
 		f.want(f.to, "SELECT uuid FROM birth", "other")
 	})
@@ -198,7 +198,7 @@ func TestUndoRejectsAUsedTarget(t *testing.T) {
 	defer writer.Rollback()
 	_, err = writer.Exec("DELETE FROM sends")
 	f.must(err)
-	f.exec(f.to, "UPDATE birth SET born = true")
+	f.exec(f.to, "UPDATE birth SET bootstrapped = true")
 	ctx, cancel := context.WithTimeout(t.Context(), testwait.Timeout)
 	defer cancel()
 	if _, err := f.Undo(ctx); !errors.Is(err, ErrTargetUsed) {
@@ -207,7 +207,7 @@ func TestUndoRejectsAUsedTarget(t *testing.T) {
 	f.must(writer.Rollback())
 
 	for _, use := range []string{
-		"UPDATE birth SET born = false, generation = 9",
+		"UPDATE birth SET bootstrapped = false, generation = 9",
 		"UPDATE birth SET generation = 8; UPDATE whatsmeow_sessions SET session = 'newer'",
 	} {
 		f.exec(f.to, use)

@@ -9,10 +9,10 @@ import (
 	"slices"
 
 	"session-manager/node/ownership"
-	"session-manager/node/store"
 	"session-manager/node/store/database"
 	"session-manager/node/store/dump"
 	"session-manager/node/store/fence"
+	"session-manager/node/store/migrations"
 	"session-manager/node/store/schema"
 )
 
@@ -105,7 +105,7 @@ func (s *source) names(ctx context.Context, query string, args ...any) (names []
 
 // prepare brings the schema up to date, and checks that the data can be copied and is the latest.
 func (s *source) prepare(ctx context.Context, check func(context.Context, ownership.BootstrapState) error) error {
-	if err := store.UpgradeSchema(ctx, s.db); err != nil {
+	if err := migrations.Run(ctx, s.db, migrations.Options{}); err != nil {
 		return fmt.Errorf("upgrade the SQLite database: %w", err)
 	}
 	tables, err := s.tables(ctx)
@@ -128,6 +128,8 @@ func (s *source) prepare(ctx context.Context, check func(context.Context, owners
 	if err != nil {
 		return err
 	}
+	s.identity = record.Identity // an upgrade may have raised the generation
+
 	file, err := dump.NewBackups(s.db, identity, nil).InspectFile(ctx)
 	switch {
 	case err != nil:

@@ -87,24 +87,6 @@ func (c *copier) columns(ctx context.Context, name string) (from []string, to ta
 	return from, table{name, columns}, err
 }
 
-// copyLockout gives the columns of the target's birth the names that they have in the source, because an encrypted store locks out older
-// releases by renaming one (see package seal). Both databases have run the same migrations, so the columns have the same order.
-func (c *copier) copyLockout(ctx context.Context) error {
-	from, to, err := c.columns(ctx, "birth")
-	if err != nil || len(from) != len(to.columns) { // describe reports a different number
-		return err
-	}
-	for i, name := range to.columnNames() {
-		if slices.Contains(from, name) {
-			continue
-		}
-		if _, err := c.dst.conn.Exec(ctx, "ALTER TABLE birth RENAME COLUMN "+quote(name)+" TO "+quote(from[i])); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // describe returns a table, or an error if the two databases disagree about its columns.
 func (c *copier) describe(ctx context.Context, name string) (table, error) {
 	from, t, err := c.columns(ctx, name)

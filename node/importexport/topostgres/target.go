@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"session-manager/node/ownership"
-	"session-manager/node/store"
 	"session-manager/node/store/database"
+	"session-manager/node/store/migrations"
 	"session-manager/node/store/schema"
 )
 
@@ -139,7 +139,7 @@ func (t *target) createTables(ctx context.Context) error {
 	if t.blocked {
 		return nil
 	}
-	if err := store.UpgradeSchema(ctx, t.db); err != nil {
+	if err := migrations.Run(ctx, t.db, migrations.Options{}); err != nil {
 		return fmt.Errorf("create the target's tables: %w", database.Explain(err))
 	}
 	return nil
@@ -173,7 +173,7 @@ func (t *target) replaceContents(ctx context.Context, copyID string, fill func(c
 		}
 		// The tokens of an empty etcd start over, so they need a new generation to exceed the copied fences. The first node records the
 		// database's lineage.
-		_, err := t.conn.Exec(ctx, "UPDATE birth SET generation = generation + 1, born = false, revision = 0; "+hideBirthSQL)
+		_, err := t.conn.Exec(ctx, "UPDATE birth SET generation = generation + 1, bootstrapped = false, revision = 0; "+hideBirthSQL)
 		if err == nil {
 			_, err = t.conn.Exec(ctx, "UPDATE "+database.MigrationTable+" SET copy_id = $1", copyID)
 		}

@@ -18,11 +18,11 @@ var caseFolder = cases.Fold()
 // as full-width letters and ligatures replaced by ordinary ones. Spaces, punctuation and symbols stay. The result is not for display.
 //
 // The search index stores hashes of folded words, so a change to the result must raise account.SearchVersion.
-func Text(text string) string { return Plain(Basic(text)) }
+func Text(text string) string { return Plain(basic(text)) }
 
 // Answer is like Text, for a reply that triggers an action. It keeps đ apart from d, because the Vietnamese "đúng" (correct) would
 // otherwise equal "dừng" (stop).
-func Answer(text string) string { return Plain(strings.ReplaceAll(Basic(text), "đ", "dd")) }
+func Answer(text string) string { return Plain(strings.ReplaceAll(basic(text), "đ", "dd")) }
 
 // plainForms lists the characters that Unicode doesn't decompose, each with what people type in its place.
 var plainForms = strings.NewReplacer(
@@ -33,19 +33,19 @@ var plainForms = strings.NewReplacer(
 )
 
 // Plain is the second step of Text. It replaces letters such as ł and æ and typographic punctuation, and removes skin tones.
-func Plain(basic string) string {
-	if isASCII(basic) {
-		return basic
+func Plain(text string) string {
+	if isASCII(text) {
+		return text
 	}
-	return plainForms.Replace(basic)
+	return plainForms.Replace(text)
 }
 
 func isASCII(text string) bool {
 	return !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf })
 }
 
-// Basic is the first step of Text. Its result must not change, because nodes of release 0.4 look up words in this form.
-func Basic(text string) string {
+// basic is the first step of Text.
+func basic(text string) string {
 	if isASCII(text) {
 		return strings.ToLower(text)
 	}

@@ -34,7 +34,7 @@ const (
 	nextRangeSQL = `SELECT first_sequence, last_sequence,
 		COALESCE((SELECT MAX(sequence) FROM events e WHERE e.cliente = u.cliente AND e.sequence <= u.last_sequence), 0)
 		FROM unindexed_events u WHERE cliente = $1::bigint AND first_sequence < $2::bigint ORDER BY first_sequence DESC LIMIT 1`
-	// These change a range only if it still ends at $3, because an older node may have extended it.
+	// These change a range only if it still ends at $3, because a new event may have extended it.
 	shrinkRangeSQL = "UPDATE unindexed_events SET last_sequence = $4 WHERE cliente = $1 AND first_sequence = $2 AND last_sequence = $3"
 	deleteRangeSQL = "DELETE FROM unindexed_events WHERE cliente = $1 AND first_sequence = $2 AND last_sequence = $3"
 
@@ -66,7 +66,7 @@ type queuedRange struct {
 
 // backfill runs batches until an account's index is complete, or until proceed, which gets their number so far, returns false.
 func (x *Index) backfill(ctx context.Context, c ownership.Cliente, proceed func(batches int) bool) (complete bool, err error) {
-	// A finished range isn't visited again, even if an older node keeps extending it.
+	// A finished range isn't visited again, even if new events keep extending it.
 	for before, batches := int64(math.MaxInt64), 0; ; batches++ {
 		r, err := x.nextRange(ctx, c, before)
 		if errors.Is(err, sql.ErrNoRows) {

@@ -69,7 +69,7 @@ func TestBackfillSkipsAnEventThatIsBeingDeleted(t *testing.T) {
 	l.wantChats(storetest.AnaLID + " A 1")
 }
 
-func TestBackfillKeepsARangeThatAnOldNodeExtends(t *testing.T) {
+func TestBackfillKeepsARangeThatANewEventExtends(t *testing.T) {
 	t.Parallel()
 	l := newIndexedLog(t, storetest.NewPostgres(t))
 	l.storeAsOldNode(1, storetest.MessageIn(storetest.AnaLID, "A"))

@@ -214,7 +214,7 @@ func TestForgettingAPersonRemovesThemFromChats(t *testing.T) {
 	})
 }
 
-func TestIndexGoesWhenThePreviousReleaseErasesTheAccount(t *testing.T) {
+func TestIndexGoesWithTheAccountsRows(t *testing.T) {
 	onIndexedLog(t, func(t *testing.T, l *indexedLog) {
 		l.receive(indexedConversation()...)
 		l.storeAsOldNode(100, storetest.MessageIn(storetest.AnaLID, "QUEUED"))

@@ -28,7 +28,7 @@ func (w *Writer) PutSubjects(ctx context.Context, subjects map[string]string) er
 	if len(subjects) == 0 {
 		return nil
 	}
-	if err := w.catchUp(ctx); err != nil { // a group may have only messages that an older node has stored
+	if err := w.catchUp(ctx); err != nil { // a group may have only messages that aren't indexed yet
 		return err
 	}
 	stored, err := w.subjects(ctx, slices.Collect(maps.Keys(subjects)))

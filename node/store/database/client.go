@@ -100,3 +100,15 @@ func (db *Client) Exists(ctx context.Context, query string, c ownership.Cliente)
 	}
 	return err == nil, db.WrapError(err)
 }
+
+// HasColumn reports whether a table exists and has a column. It returns errors untranslated.
+func (db *Client) HasColumn(ctx context.Context, table, column string) (bool, error) {
+	query := "SELECT count(*) FROM pragma_table_info($1) WHERE name = $2"
+	if db.Kind() == "postgres" {
+		query = "SELECT count(*) FROM pg_attribute WHERE attrelid = to_regclass($1) AND attname = $2"
+	}
+
+	var n int
+	err := db.QueryRow(ctx, query, table, column).Scan(&n)
+	return n > 0, err
+}

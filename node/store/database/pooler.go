@@ -38,7 +38,7 @@ func detectPooler(ctx context.Context, cfg Config) (pooler bool, err error) {
 	}
 	cfg.hosts.reorder(&c.ConnConfig.Config)
 
-	const probe = "1501" // differs from our own value, which release 700ff08 may have set for the role
+	const probe = "1501" // differs from our own value, which may also be the role's default
 	c.ConnConfig.RuntimeParams["idle_in_transaction_session_timeout"] = probe
 	first, err := pgx.ConnectConfig(ctx, c.ConnConfig)
 	switch {

@@ -148,8 +148,8 @@ func applicationName(p ownership.Process) string {
 }
 
 // applicationPrefix returns the prefix of the names of a process's connections. Postgres replaces non-ASCII characters in
-// the rest.
-func applicationPrefix(p ownership.Process) string { return "sm " + p.Incarnation + " " }
+// the rest. Package migrations relies on the names not starting with "sm ".
+func applicationPrefix(p ownership.Process) string { return "sm1 " + p.Incarnation + " " }
 
 func advisoryLock(ctx context.Context, db *sql.DB, fn func() error) error {
 	conn, err := db.Conn(ctx)
@@ -175,8 +175,8 @@ func (d *DB) EndTransactions(ctx context.Context, process ownership.Process) (en
 
 // connectedNodes returns the names of the nodes other than self that are connected to the database.
 func connectedNodes(ctx context.Context, db *sql.DB, self ownership.Process) (nodes []string, err error) {
-	rows, err := db.QueryContext(ctx, `SELECT DISTINCT regexp_replace(application_name, '^sm \S+ ', '') FROM pg_stat_activity
-		WHERE datname = current_database() AND application_name LIKE 'sm %' AND NOT starts_with(application_name, $1)`, applicationPrefix(self))
+	rows, err := db.QueryContext(ctx, `SELECT DISTINCT regexp_replace(application_name, '^sm1 \S+ ', '') FROM pg_stat_activity
+		WHERE datname = current_database() AND application_name LIKE 'sm1 %' AND NOT starts_with(application_name, $1)`, applicationPrefix(self))
 	if err != nil {
 		return nil, err
 	}

@@ -50,26 +50,6 @@ func applySettings(ctx context.Context, conn *pgconn.PgConn, setup []string) (sy
 	return row[1] == "t", nil
 }
 
-// ResetRole removes the timeouts that release 700ff08 set for the database role. It keeps values that an operator has
-// set. On SQLite it does nothing.
-func (d *DB) ResetRole(ctx context.Context, log *slog.Logger) {
-	if d.Kind != "postgres" {
-		return
-	}
-	for _, name := range []string{"idle_in_transaction_session_timeout", "tcp_user_timeout"} {
-		var ours bool
-		err := d.QueryRowContext(ctx, "SELECT coalesce($1 = ANY (rolconfig), false) FROM pg_roles WHERE rolname = current_user",
-			fmt.Sprintf("%s=%dms", name, deadPeerTimeout.Milliseconds())).Scan(&ours)
-		if err == nil && ours {
-			_, err = d.ExecContext(ctx, "ALTER ROLE CURRENT_USER RESET "+name)
-		}
-		if err != nil && !IsCode(err, "XX000") { // "tuple concurrently updated": by another node
-			log.Warn("resetting a role timeout from an earlier release failed; it may affect other clients, "+
-				"so run ALTER ROLE ... RESET manually", "setting", name, "err", err)
-		}
-	}
-}
-
 // WarnUnsafe logs if Postgres may lose commits when its machine crashes. On SQLite it does nothing.
 func (d *DB) WarnUnsafe(ctx context.Context, log *slog.Logger) {
 	if d.Kind != "postgres" {

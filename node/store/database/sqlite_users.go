@@ -10,8 +10,11 @@ import (
 // that a process can find out whether it is the only one.
 type usersLock struct{ *os.File }
 
+// UsersLockSuffix ends the name of that file. Package migrations relies on it not being ".users".
+const UsersLockSuffix = ".processes"
+
 func lockUsers(database string) (*usersLock, error) {
-	f, err := openBeside(database, ".users")
+	f, err := openBeside(database, UsersLockSuffix)
 	if err != nil {
 		return nil, err
 	}

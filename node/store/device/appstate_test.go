@@ -17,7 +17,7 @@ import (
 	"go.mau.fi/whatsmeow/proto/waSyncdSnapshotRecovery"
 	wastore "go.mau.fi/whatsmeow/store"
 	"go.mau.fi/whatsmeow/types"
-	"go.mau.fi/whatsmeow/util/log"
+	waLog "go.mau.fi/whatsmeow/util/log"
 	"google.golang.org/protobuf/proto"
 
 	"session-manager/node/account"
@@ -174,7 +174,7 @@ func TestCollectionIsUpdatedAndReplaced(t *testing.T) {
 	})
 }
 
-func TestUnverifiedCollectionLooksUnfetchedToThePreviousRelease(t *testing.T) {
+func TestCollectionRecordsWhetherItIsVerified(t *testing.T) {
 	t.Parallel()
 	storetest.OnBoth(t, func(t *testing.T, url string) {
 		s, ctx := storetest.Open(t, url, "n1"), storetest.Context(t)
@@ -189,10 +189,6 @@ func TestUnverifiedCollectionLooksUnfetchedToThePreviousRelease(t *testing.T) {
 			want := account.Collection{Synced: true, Unverified: unverified, Version: 1, Hash: update.Hash}
 			if got, _, err := a.Collections.Collection(ctx, "regular"); got != want || err != nil {
 				t.Errorf("got %+v and %v, want %+v", got, err, want)
-			}
-			// The previous release writes on top of any hash of this length.
-			if usable := storetest.Column(t, s, "SELECT name FROM collections WHERE length(hash) = 128"); (len(usable) == 0) != unverified {
-				t.Errorf("unverified: %t, but the previous release would write to %q", unverified, usable)
 			}
 		}
 	})

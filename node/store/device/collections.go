@@ -38,13 +38,13 @@ func (cs *Collections) Collection(ctx context.Context, name string) (c account.C
 	followed, err = fence.Read(ctx, cs.guard, func(ctx context.Context) (bool, error) {
 		var hash []byte
 		var requested int64
-		err := cs.guard.DB.QueryRow(ctx, "SELECT version, hash, recovery_requested_at FROM collections WHERE cliente = $1 AND name = $2",
-			cs.cliente(), name).Scan(&c.Version, &hash, &requested)
+		err := cs.guard.DB.QueryRow(ctx,
+			"SELECT version, hash, unverified, recovery_requested_at FROM collections WHERE cliente = $1 AND name = $2",
+			cs.cliente(), name).Scan(&c.Version, &hash, &c.Unverified, &requested)
 		if errors.Is(err, sql.ErrNoRows) {
 			return false, nil
 		}
-		c.Synced = len(hash) >= len(c.Hash)
-		c.Unverified = len(hash) > len(c.Hash) // see storedHash
+		c.Synced = len(hash) == len(c.Hash)
 		c.RecoveryRequested = database.FromMicros(requested)
 		copy(c.Hash[:], hash)
 		return true, err
@@ -121,21 +121,13 @@ func (cs *Collections) UpdateCollection(ctx context.Context, device types.JID, n
 		n := min(len(u.Values), CollectionBatchSize)
 		batch.Values, u.Values, u.Replace = u.Values[:n], u.Values[n:], false
 		if len(indexMACs)+len(u.Values) == 0 {
-			return cs.putBatch(ctx, device, name, batch, storedHash(u))
+			batch.Unverified = u.Unverified
+			return cs.putBatch(ctx, device, name, batch, u.Hash[:])
 		}
 		if err := cs.putBatch(ctx, device, name, batch, nil); err != nil {
 			return err
 		}
 	}
-}
-
-// storedHash returns the value of the hash column. An unverified hash has an extra byte. Nodes that don't know unverified copies then
-// take the collection as never fetched, instead of writing a patch on top of it.
-func storedHash(u account.CollectionUpdate) []byte {
-	if u.Unverified {
-		return append(u.Hash[:], 0)
-	}
-	return u.Hash[:]
 }
 
 // putBatch stores a part of an update in one transaction. hash is nil unless it is the last part.
@@ -163,8 +155,8 @@ func (cs *Collections) putBatch(ctx context.Context, device types.JID, name stri
 				_, err = cs.guard.DB.Exec(database.Typed(ctx), statement, append([]any{cs.cliente(), name}, args...)...)
 			}
 		}
-		exec(true, "UPDATE collections SET version = $3::bigint, hash = $4::bytea WHERE cliente = $1::bigint AND name = $2::text",
-			int64(u.Version), hash)
+		exec(true, `UPDATE collections SET version = $3::bigint, hash = $4::bytea, unverified = $5::boolean
+			WHERE cliente = $1::bigint AND name = $2::text`, int64(u.Version), hash, u.Unverified)
 		exec(u.Replace, "DELETE FROM collection_macs WHERE cliente = $1::bigint AND name = $2::text")
 		exec(u.Replace, "DELETE FROM collection_values WHERE cliente = $1::bigint AND name = $2::text")
 		exec(len(removedMACs) > 0, `DELETE FROM collection_macs WHERE cliente = $1::bigint AND name = $2::text

@@ -44,12 +44,7 @@ func addMACIndex(ctx context.Context, db *database.Client) error {
 }
 
 func addColumn(ctx context.Context, db *database.Client, table, name, definition string) error {
-	exists := "SELECT count(*) FROM pragma_table_info($1) WHERE name = $2"
-	if db.Kind() == "postgres" {
-		exists = "SELECT count(*) FROM pg_attribute WHERE attrelid = to_regclass($1) AND attname = $2"
-	}
-	var found int
-	if err := db.QueryRow(ctx, exists, table, name).Scan(&found); err != nil || found > 0 {
+	if found, err := db.HasColumn(ctx, table, name); err != nil || found {
 		return err
 	}
 	return alter(ctx, db, "ALTER TABLE "+table+" ADD COLUMN "+name+" "+definition)

@@ -143,7 +143,7 @@ func DeleteChatState(ctx context.Context, db *database.Client, c ownership.Clien
 			return err
 		}
 	}
-	// The previous release doesn't delete these rows when it erases an account.
+	// Release 0.2 left these rows behind when it erased an account.
 	for _, table := range []string{"known_numbers", "files"} {
 		if _, err := db.Exec(ctx, "DELETE FROM "+table+` WHERE cliente = $1
 			AND NOT EXISTS (SELECT 1 FROM clientes WHERE cliente = $1 AND paired)`, int64(c)); err != nil {

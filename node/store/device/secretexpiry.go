@@ -12,7 +12,7 @@ import (
 )
 
 // Message secrets expire by the column expires_at, which ExtendTables adds to whatsmeow's table. A row that is inserted without the
-// column may belong to a poll, so it gets the longer lifetime. Such rows come from before the upgrade, from nodes of an earlier release,
+// column may belong to a poll, so it gets the longer lifetime. Such rows come from before the column existed,
 // from an import, or from the phone's history.
 
 //go:embed statements/fenced/extend_secret.sql

@@ -38,7 +38,7 @@ func (c *Container) setLast(snapshot sql.NullString, readyUntil sql.NullInt64) {
 		last = new(account.Snapshot)
 		_ = json.Unmarshal([]byte(snapshot.String), last)
 
-		// Release 0.4 drops both times when it starts an unlinked account.
+		// Release 0.4 dropped both times when it started an unlinked account.
 		if last.Unlinked.Code != "" && last.UnlinkedAt.IsZero() && last.DisconnectedAt.IsZero() && readyUntil.Valid {
 			last.UnlinkedAt = database.FromMicros(readyUntil.Int64)
 		}

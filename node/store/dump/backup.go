@@ -30,7 +30,8 @@ type Backups struct {
 	keyring  *seal.Keyring
 }
 
-// NewBackups returns a Backups for db. Only AcceptBackup needs keyring.
+// NewBackups returns a Backups for db. Only AcceptBackup needs keyring. Backup and DumpCommand need no identity either, and work with
+// any schema.
 func NewBackups(db *database.Client, identity *fence.IdentityStore, keyring *seal.Keyring) *Backups {
 	return &Backups{db: db, identity: identity, keyring: keyring}
 }
@@ -120,16 +121,28 @@ func (b *Backups) addPreKey(ctx context.Context, c ownership.Cliente, jid string
 	return err
 }
 
-// markBackupSQL returns the statement that marks a copy of the store as a backup. Its tables are in schema.
-func markBackupSQL(schema string) string { return "UPDATE " + schema + ".birth SET backup = 'made';" }
+// markSQL returns the statement that marks a copy of the store as a backup. Its tables are in schema. A store from before migration 18 has
+// no place for the mark, and gets an empty statement.
+func (b *Backups) markSQL(ctx context.Context, schema string) (string, error) {
+	if found, err := b.db.HasColumn(ctx, "birth", "backup"); err != nil || !found {
+		return ";", b.db.WrapError(err)
+	}
+	return "UPDATE " + schema + ".birth SET backup = 'made';", nil
+}
 
 // Backup writes a consistent copy of a store in SQLite to a new file, and marks it as a backup. Nodes may keep running.
 func (b *Backups) Backup(ctx context.Context, file string) (err error) {
 	if _, err := os.Lstat(file); err == nil {
 		return fmt.Errorf("%s already exists; choose a new file name", file)
 	}
+	mark, err := b.markSQL(ctx, "main")
+	if err != nil {
+		return err
+	}
+
 	part := file + ".part"
 	defer func() {
+		_ = os.Remove(part + database.UsersLockSuffix)
 		if err != nil {
 			_ = os.Remove(part)
 		}
@@ -148,7 +161,7 @@ func (b *Backups) Backup(ctx context.Context, file string) (err error) {
 	if err != nil {
 		return err
 	}
-	_, err = backup.ExecContext(ctx, markBackupSQL("main"))
+	_, err = backup.ExecContext(ctx, mark)
 	if err = errors.Join(err, backup.Close()); err != nil {
 		return err
 	}
@@ -162,6 +175,11 @@ func (b *Backups) DumpCommand(ctx context.Context, file string) (string, error) 
 	if err := b.db.QueryRow(ctx, "SELECT quote_ident(current_schema())").Scan(&schema); err != nil {
 		return "", b.db.WrapError(err)
 	}
+	mark, err := b.markSQL(ctx, schema)
+	if err != nil {
+		return "", err
+	}
+
 	u, err := url.Parse(b.db.Pool.Address)
 	if err != nil {
 		return "", err
@@ -169,7 +187,7 @@ func (b *Backups) DumpCommand(ctx context.Context, file string) (string, error) 
 	u.User = url.User(u.User.Username())
 	file = shellQuote(file)
 	return fmt.Sprintf("pg_dump --no-owner --file=%s %s && echo %s >> %s",
-		file, shellQuote(u.String()), shellQuote(markBackupSQL(schema)), file), nil
+		file, shellQuote(u.String()), shellQuote(mark), file), nil
 }
 
 // shellQuote quotes a word for a POSIX shell.

@@ -16,7 +16,7 @@ import (
 
 // A device that is imported from another gateway, or exported to one, has a row in portings. Its rows in whatsmeow's
 // tables belong to its JID, and clientes.jid is NULL until they are complete. So nothing can start the account in
-// between, not even a node of the previous release.
+// between.
 
 // transfer has the steps that imports and exports share.
 type transfer struct {

@@ -45,7 +45,8 @@ type IdentityRecord struct {
 	Recorded, Current ownership.Lineage // the recorded and the actual identity of the database
 	Copy              ownership.Copy
 
-	Master seal.MasterID // the master key that a node needs; empty if the database isn't encrypted
+	Master     seal.MasterID // the master key that a node needs; empty if the database isn't encrypted
+	MinVersion int           // the lowest compatibility version that a node needs
 }
 
 // ReadIdentity reads the identity row. It returns the zero IdentityRecord if there is none.
@@ -54,7 +55,7 @@ func (s *IdentityStore) ReadIdentity(ctx context.Context) (IdentityRecord, error
 	var countedAt int64
 	err := s.db.QueryRow(ctx, s.lineage.identity).Scan(&b.Identity.UUID, &b.Identity.Generation, &b.Bootstrapped, &b.Revision,
 		&b.Recorded.System, &b.Recorded.Timeline, &b.Current.System, &b.Current.Timeline,
-		&b.Copy.Counter, &countedAt, &b.Copy.Backup, &b.Master)
+		&b.Copy.Counter, &countedAt, &b.Copy.Backup, &b.Master, &b.MinVersion)
 	b.Copy.At = database.FromMicros(countedAt)
 	if errors.Is(err, sql.ErrNoRows) {
 		return IdentityRecord{}, nil
@@ -64,14 +65,14 @@ func (s *IdentityStore) ReadIdentity(ctx context.Context) (IdentityRecord, error
 
 // PutIdentity stores an unconfirmed identity, unless the database already has an identity.
 func (s *IdentityStore) PutIdentity(ctx context.Context, id ownership.Identity) error {
-	_, err := s.db.Exec(ctx, `INSERT INTO birth (id, uuid, generation, born, revision) VALUES (1, $1, $2, false, 0)
+	_, err := s.db.Exec(ctx, `INSERT INTO birth (id, uuid, generation, bootstrapped, revision) VALUES (1, $1, $2, false, 0)
 		ON CONFLICT (id) DO NOTHING`, id.UUID, id.Generation)
 	return s.db.WrapError(err)
 }
 
 // MarkBootstrapped records that etcd has confirmed the identity.
 func (s *IdentityStore) MarkBootstrapped(ctx context.Context) error {
-	_, err := s.db.Exec(ctx, "UPDATE birth SET born = true WHERE id = 1")
+	_, err := s.db.Exec(ctx, "UPDATE birth SET bootstrapped = true WHERE id = 1")
 	return s.db.WrapError(err)
 }
 

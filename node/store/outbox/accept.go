@@ -108,12 +108,20 @@ func (s *Store) insert(
 	if q.open >= s.MaxItems {
 		return item, rejection{fmt.Errorf("%w: an account can have at most %d queued items", account.ErrOutboxFull, s.MaxItems)}
 	}
+
+	var paused bool
+	if item.Tag != "" {
+		if paused, err = s.isPaused(ctx, q.cliente, item.Tag); err != nil {
+			return item, err
+		}
+	}
+
 	sendAt := database.Micros(item.SendAt)
-	n, err := database.RowsAffected(s.db.Exec(ctx, `INSERT INTO outbox_items
-		(cliente, id, key, body_hash, state, recipient, chat, tag, phone, api_key, created_at, send_at, expires_at, deadline, message, reply)
-		VALUES ($1, $2, $3, $4, 'queued', $5, $6, $7, $8, $9, $10, $11, $12, $12, $13, $14) ON CONFLICT (cliente, key) DO NOTHING`,
+	n, err := database.RowsAffected(s.db.Exec(ctx, `INSERT INTO outbox_items (cliente, id, key, body_hash, state,
+		recipient, chat, tag, phone, api_key, created_at, send_at, expires_at, deadline, message, reply, paused)
+		VALUES ($1, $2, $3, $4, 'queued', $5, $6, $7, $8, $9, $10, $11, $12, $12, $13, $14, $15) ON CONFLICT (cliente, key) DO NOTHING`,
 		q.cliente, item.ID, r.Message.Key, r.Message.BodyHash[:], item.To, item.Chat, item.Tag, phone, r.APIKey, q.now, sendAt,
-		database.Micros(item.ExpiresAt), message, item.IsReply))
+		database.Micros(item.ExpiresAt), message, item.IsReply, paused))
 	if err != nil || n == 0 {
 		return item, cmp.Or[error](err, rejection{errKeyTaken})
 	}
@@ -125,17 +133,15 @@ func (s *Store) insert(
 	if err != nil {
 		return item, err
 	}
-	if item.Tag != "" {
-		if paused, err := s.isPaused(ctx, q.cliente, item.Tag); err != nil {
-			return item, err
-		} else if paused { // the trigger outbox_items_added has paused the item
-			item.WaitingFor = account.WaitPaused
-			sendAt = database.Micros(item.ExpiresAt)
-		}
+
+	dueAt := sendAt
+	if paused {
+		item.WaitingFor = account.WaitPaused
+		dueAt = database.Micros(item.ExpiresAt)
 	}
 	_, err = s.db.Exec(ctx,
 		"UPDATE outbox_queues SET due_at = $2, open_items = open_items + 1, file_bytes = file_bytes + $3 WHERE cliente = $1",
-		q.cliente, min(q.dueAt, max(sendAt, q.now)), added)
+		q.cliente, min(q.dueAt, max(dueAt, q.now)), added)
 	return item, err
 }
 

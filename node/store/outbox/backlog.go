@@ -24,7 +24,7 @@ func (s *Store) Backlog(ctx context.Context, c ownership.Cliente, at time.Time) 
 // either the held items or the others, and stops at limit.
 func (s *Store) CountScheduled(ctx context.Context, c ownership.Cliente, from, to time.Time, held bool, limit int) (n int, err error) {
 	err = s.db.QueryRow(ctx, `SELECT count(*) FROM (SELECT 1 FROM outbox_items WHERE cliente = $1 AND finished_at = 0 AND held = $2
-		AND send_at > $3 AND send_at <= $4 AND paused_send_at = 0 ORDER BY send_at LIMIT $5) AS scheduled`,
+		AND send_at > $3 AND send_at <= $4 AND NOT paused ORDER BY send_at LIMIT $5) AS scheduled`,
 		int64(c), held, database.Micros(from), database.Micros(to), limit).Scan(&n)
 	return n, s.db.WrapError(err)
 }

@@ -19,14 +19,13 @@ const (
 	// them. A paused item stops waiting for anything else, so that it doesn't hold up its chat.
 	changeItemsSQL = `UPDATE outbox_items SET
 		expires_at = ` + newExpiry + `, deadline = ` + newExpiry + `,
-		send_at = CASE WHEN $6::boolean THEN ` + newExpiry + ` ELSE ` + realSendAt + ` END,
-		paused_send_at = CASE WHEN $6::boolean THEN ` + realSendAt + ` ELSE 0 END,
+		paused = $6::boolean,
 		retry_at = CASE WHEN $6::boolean THEN 0 ELSE retry_at END,
 		waiting_for = CASE WHEN $6::boolean THEN '' ELSE waiting_for END,
 		held = held AND NOT $6::boolean
-		WHERE ` + inBatch + ` AND state = 'queued' AND deadline > ` + nowSQL + ` AND ($5::bigint > 0 OR (paused_send_at > 0) <> $6::boolean)`
+		WHERE ` + inBatch + ` AND state = 'queued' AND deadline > ` + nowSQL + ` AND ($5::bigint > 0 OR paused <> $6::boolean)`
 	// newExpiry spares an item that was scheduled for a later time while the change was in progress.
-	newExpiry = "CASE WHEN $5::bigint > " + realSendAt + " THEN $5::bigint ELSE expires_at END"
+	newExpiry = "CASE WHEN $5::bigint > send_at THEN $5::bigint ELSE expires_at END"
 )
 
 // Batches returns up to limit batches, starting with the one that has most recently gained an item. Unless before is "", it returns those
@@ -75,7 +74,7 @@ func (s *Store) ChangeBatch(ctx context.Context, c ownership.Cliente, tag string
 func (s *Store) checkChange(ctx context.Context, c ownership.Cliente, tag string, change account.BatchChange) error {
 	var exists, isEarly bool
 	err := s.db.QueryRow(ctx, `SELECT EXISTS (SELECT 1`+ofBatch+`) OR EXISTS (SELECT 1 FROM paused_batches WHERE cliente = $1 AND tag = $2),
-		$3::bigint <> 0 AND ($3::bigint <= `+nowSQL+` OR EXISTS (SELECT 1`+ofBatch+` AND state = 'queued' AND `+realSendAt+` >= $3::bigint))`,
+		$3::bigint <> 0 AND ($3::bigint <= `+nowSQL+` OR EXISTS (SELECT 1`+ofBatch+` AND state = 'queued' AND send_at >= $3::bigint))`,
 		int64(c), tag, database.Micros(change.ExpiresAt)).Scan(&exists, &isEarly)
 
 	switch {

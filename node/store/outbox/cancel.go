@@ -18,7 +18,7 @@ const batchSize = 500
 const inBatch = "cliente = $1::bigint AND id = ANY ($2::text[]) AND id BETWEEN $3::text AND $4::text"
 
 // setFinished has the assignments that all final states share.
-const setFinished = "finished_at = " + nowSQL + ", message = NULL, retry_at = 0, held = false, waiting_for = ''"
+const setFinished = "finished_at = " + nowSQL + ", paused = false, retry_at = 0, held = false, waiting_for = ''"
 
 // Cancel makes sure that an item is never sent, and returns it. An item that has already failed or expired keeps its state. Cancel fails
 // with ErrNoOutboxItem, or with ErrOutboxItemSent if the message may have been sent.
@@ -114,7 +114,7 @@ func (s *Store) cancelBatch(ctx context.Context, c ownership.Cliente, ids []stri
 // cancel cancels those of the items that are queued, and returns their number. ids is sorted and not empty.
 func (s *Store) cancel(ctx context.Context, q lockedQueue, ids []string) (int, error) {
 	canceled, err := queryColumn[string](database.Typed(ctx), s.db, `UPDATE outbox_items SET state = 'canceled', error_code = '',
-		error_message = '', `+setFinished+` WHERE `+inBatch+` AND state = 'queued' AND deadline > `+nowSQL+` RETURNING id`,
+		error_message = '', message = NULL, `+setFinished+` WHERE `+inBatch+` AND state = 'queued' AND deadline > `+nowSQL+` RETURNING id`,
 		q.cliente, ids, ids[0], ids[len(ids)-1])
 	if err != nil || len(canceled) == 0 {
 		return 0, err

@@ -69,7 +69,7 @@ func (q *Queue) erase(ctx context.Context, ids []string) error {
 			return err
 		}
 		_, err = db.Exec(database.Typed(ctx), `UPDATE outbox_items SET recipient = '', chat = '', tag = '', error_message = '',
-			failed_message = NULL, unreported = false WHERE `+inBatch, q.cliente, ids, ids[0], ids[len(ids)-1])
+			message = NULL, unreported = false WHERE `+inBatch, q.cliente, ids, ids[0], ids[len(ids)-1])
 		if err != nil {
 			return err
 		}
@@ -86,7 +86,7 @@ func (q *Queue) erase(ctx context.Context, ids []string) error {
 // errors untranslated.
 func FailRestored(ctx context.Context, db *database.Client) error {
 	if _, err := db.Exec(ctx, `UPDATE outbox_items SET state = 'failed', error_code = $1, error_message = $2, unreported = true,
-		failed_message = message, `+setFinished+" WHERE finished_at = 0 AND "+realSendAt+" <= "+nowSQL,
+		`+setFinished+" WHERE finished_at = 0 AND send_at <= "+nowSQL,
 		codes.OutboxRestored.Name, codes.OutboxRestored.Text); err != nil {
 		return err
 	}

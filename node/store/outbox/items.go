@@ -22,13 +22,11 @@ const (
 	shownState = "CASE WHEN i.state = 'queued' AND i.deadline <= " + nowSQL + " THEN 'expired' ELSE i.state END"
 	// shownReason is why an item waits. An item behind a postponed one in its chat waits for the same reason.
 	shownReason = `CASE WHEN i.waiting_for <> '' OR i.finished_at > 0 THEN i.waiting_for
-		WHEN i.paused_send_at > 0 THEN 'paused' ELSE COALESCE((SELECT p.waiting_for
+		WHEN i.paused THEN 'paused' ELSE COALESCE((SELECT p.waiting_for
 		FROM outbox_items p WHERE p.cliente = i.cliente AND p.chat = i.chat AND p.retry_at > 0 AND (p.reply OR NOT i.reply)
 		AND (p.send_at < i.send_at OR p.send_at = i.send_at AND p.id < i.id) LIMIT 1), '') END`
-	// realSendAt is the time for which an item was scheduled, even while it is paused.
-	realSendAt = "COALESCE(NULLIF(paused_send_at, 0), send_at)"
 	// itemColumns are what scanItem reads between the state and the reason to wait.
-	itemColumns = `i.recipient, i.chat, i.tag, i.created_at, ` + realSendAt + `, i.expires_at, i.finished_at, i.message_id, i.error_code,
+	itemColumns = `i.recipient, i.chat, i.tag, i.created_at, i.send_at, i.expires_at, i.finished_at, i.message_id, i.error_code,
 		i.error_message, i.reply`
 
 	selectShown  = "SELECT i.id, " + shownState + ", " + itemColumns + ", " + shownReason
@@ -126,8 +124,8 @@ func (s *Store) Contents(ctx context.Context, c ownership.Cliente, ids []string)
 	if len(ids) == 0 {
 		return nil, nil
 	}
-	rows, err := s.db.Query(database.Typed(ctx), "SELECT id, COALESCE(message, failed_message) FROM outbox_items WHERE "+inBatch+
-		" ORDER BY id", int64(c), ids, ids[0], ids[len(ids)-1])
+	rows, err := s.db.Query(database.Typed(ctx), "SELECT id, message FROM outbox_items WHERE "+inBatch+" ORDER BY id",
+		int64(c), ids, ids[0], ids[len(ids)-1])
 	if err != nil {
 		return nil, s.db.WrapError(err)
 	}

@@ -18,7 +18,7 @@ var outboxStatements = []struct{ name, args, indexes string }{
 	{"dueRepliesSQL", "5, 1000000, 1", "replies postponed"},
 	{"dueItemsSQL", "5, 1000000, false, false, 32", "order postponed"},
 	{"dueItemsSQL", "5, 1000000, true, true, 32", "order postponed"},
-	{"rescheduleSQL", "5, 1000000, 9000000000", "order order unreported"},
+	{"rescheduleSQL", "5, 1000000, 9000000000", "order order deadline unreported"},
 	{"Queue.Overdue#1", "5, 1000000, 32", "deadline"},
 	{"Queue.Unreported#1", "5, 32", "unreported"},
 	{"Queue.MarkReported#1", "5, 'out_1001'", "1"},

@@ -86,7 +86,7 @@ const ackedState = `CASE WHEN i.state = 'sending'
 func (q *Queue) Overdue(ctx context.Context, now time.Time, limit int) ([]account.OutboxItem, error) {
 	return fence.Read(ctx, q.guard, func(ctx context.Context) ([]account.OutboxItem, error) {
 		items, err := queryItems(ctx, q.guard.DB, "SELECT i.id, "+ackedState+", "+itemColumns+`, i.waiting_for FROM outbox_items i
-			WHERE i.cliente = $1 AND i.message IS NOT NULL AND i.deadline <= $2 ORDER BY i.deadline LIMIT $3`,
+			WHERE i.cliente = $1 AND i.finished_at = 0 AND i.message IS NOT NULL AND i.deadline <= $2 ORDER BY i.deadline LIMIT $3`,
 			q.cliente, database.Micros(now), limit)
 		if err != nil {
 			return nil, err
@@ -170,7 +170,7 @@ func (q *Queue) putResults(ctx context.Context, results []account.OutboxResult) 
 	for _, r := range results {
 		if r.State == "" {
 			if _, err := q.guard.DB.Exec(ctx, `UPDATE outbox_items SET retry_at = $3, waiting_for = $4, attempts = $5, held = $6, error_code = $7,
-				error_message = $8 WHERE cliente = $1 AND id = $2 AND state IN ('queued', 'sending') AND paused_send_at = 0`,
+				error_message = $8 WHERE cliente = $1 AND id = $2 AND state IN ('queued', 'sending') AND NOT paused`,
 				q.cliente, r.ID, database.Micros(r.RetryAt), string(r.WaitingFor), r.Attempts, r.Held, r.Error.Code, r.Error.Message); err != nil {
 				return err
 			}
@@ -181,7 +181,7 @@ func (q *Queue) putResults(ctx context.Context, results []account.OutboxResult) 
 		}
 		// An item whose send is reserved can't expire, because its message may have arrived.
 		n, err := database.RowsAffected(q.guard.DB.Exec(ctx, `UPDATE outbox_items SET state = $3, error_code = $4, error_message = $5,
-			unreported = ($3 <> 'sent'), failed_message = CASE WHEN $3 <> 'sent' THEN message END, `+setFinished+`
+			unreported = ($3 <> 'sent'), message = CASE WHEN $3 <> 'sent' THEN message END, `+setFinished+`
 			WHERE cliente = $1 AND id = $2 AND (state = 'queued' OR state = 'sending' AND $3 <> 'expired')`,
 			q.cliente, r.ID, string(r.State), r.Error.Code, r.Error.Message))
 		if err != nil {

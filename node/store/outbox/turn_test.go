@@ -153,8 +153,8 @@ func TestOutboxTurnStoresItsResults(t *testing.T) {
 				t.Errorf("a %s item with the result %q is %+v", c.before, c.result, got)
 			}
 		}
-		kept := storetest.Column(t, f.Store, "SELECT state FROM outbox_items WHERE message IS NOT NULL")
-		if !slices.Equal(kept, []string{"sending"}) {
+		kept := storetest.Column(t, f.Store, "SELECT state FROM outbox_items WHERE message IS NOT NULL ORDER BY state")
+		if !slices.Equal(kept, []string{"expired", "failed", "failed", "sending"}) {
 			t.Errorf("items in the states %v keep their message", kept)
 		}
 		f.wantItems("1 3")(f.Account.Outbox.Unreported(f.Ctx, 2))

@@ -50,8 +50,10 @@ func scanOutbox(row dbutil.Scannable, now time.Time) (found account.OutboxProble
 		return found, err
 	}
 
-	var rules account.SendingRules
-	_ = json.Unmarshal([]byte(text), &rules) // unreadable settings stop the account, which its state shows
+	var settings account.Settings
+	_ = json.Unmarshal([]byte(text), &settings) // unreadable settings stop the account, which its state shows
+	rules := settings.Rules
+
 	switch opens := rules.Hours.NextOpen(now); {
 	case pausedUntil > database.Micros(now):
 		found.WaitingFor = account.WaitRestriction
@@ -82,11 +84,11 @@ func (p *Problems) ExpiringBatches(
 }
 
 func scanBatch(row dbutil.Scannable) (found account.OutboxProblem, err error) {
-	var expires, pausedSendAt int64
-	err = row.Scan(&found.Cliente, &found.Label, &found.Tag, &found.Waiting, &expires, &found.LastID, &pausedSendAt)
+	var expires, pausedItems int64
+	err = row.Scan(&found.Cliente, &found.Label, &found.Tag, &found.Waiting, &expires, &found.LastID, &pausedItems)
 
 	found.ExpiresAt = database.FromMicros(expires)
-	if pausedSendAt > 0 {
+	if pausedItems > 0 {
 		found.WaitingFor = account.WaitPaused
 	}
 	return found, err

@@ -51,7 +51,7 @@ type Progress struct {
 	IsTableDone     bool
 }
 
-// Encrypt encrypts all secrets, and returns the number of rows that it has converted. It locks out releases that don't support encryption.
+// Encrypt encrypts all secrets, and returns the number of rows that it has converted.
 //
 // Unless all running nodes have the master key, it changes nothing and returns an error that wraps seal.ErrNodesNotReady. If values are
 // damaged, it converts all others and returns an error that wraps seal.ErrCorrupt.

@@ -18,7 +18,7 @@ var Tables = []Table{
 	{Name: "birth", Shared: "the identity and generation of the store"},
 	{Name: "notes", Shared: "the heartbeats of nodes"},
 	{Name: "probes", Shared: "test writes of nodes", Plain: []string{"payload"}},
-	{Name: "encryption", Shared: "whether the store is encrypted", Plain: []string{"marker"}},
+	{Name: "encryption", Shared: "whether the store is encrypted", Plain: []string{"value_marker"}},
 	{Name: "key_holders", Shared: "the reports of nodes that have a key file"},
 	{Name: "nodes", Shared: "the nodes that have not shut down cleanly"},
 	{Name: "message_totals", Shared: "hourly numbers of messages"},
@@ -94,7 +94,7 @@ var Tables = []Table{
 	// The outbox and the rules for sending.
 	{Name: "outbox_queues", Account: "cliente", Person: None, Number: None, Content: None},
 	{
-		Name: "outbox_items", Account: "cliente", Plain: []string{"body_hash", "message", "failed_message"},
+		Name: "outbox_items", Account: "cliente", Plain: []string{"body_hash", "message"},
 		Person:  Deleted,
 		Number:  "the items fail when they are due, so that callers learn of it",
 		Content: "a message is here until it is sent, and a failed one until its item expires with the events",

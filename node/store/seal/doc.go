@@ -35,7 +35,7 @@
 // A command encrypts a store in these steps. Decryption has the same steps, with the modes Decrypting and Plain:
 //
 //  1. Keyring.CheckNodes verifies that every running node has the master key.
-//  2. Keyring.SetMode(Encrypting) also locks out the releases that can't read sealed values.
+//  2. Keyring.SetMode(Encrypting) makes new writes sealed.
 //  3. Keyring.AwaitNodes waits until no node can write the former form any more.
 //  4. The command converts all rows with Write.Reseal.
 //  5. Keyring.SetMode(Encrypted).

@@ -46,7 +46,7 @@ func Prepare(ctx context.Context, db *database.Client, masters *MasterKeys) erro
 	err := db.QueryRow(ctx, `SELECT EXISTS (SELECT 1 FROM encryption), EXISTS (SELECT 1 FROM birth)
 		OR EXISTS (SELECT 1 FROM whatsmeow_device) OR EXISTS (SELECT 1 FROM webhooks) OR EXISTS (SELECT 1 FROM settings)`).Scan(&exists, &isUsed)
 	if err == nil && !exists {
-		_, err = db.Exec(ctx, "INSERT INTO encryption (id, marker) VALUES (1, $1) ON CONFLICT (id) DO NOTHING", randomBytes(markerSize))
+		_, err = db.Exec(ctx, "INSERT INTO encryption (id, value_marker) VALUES (1, $1) ON CONFLICT (id) DO NOTHING", randomBytes(markerSize))
 	}
 	if err != nil {
 		return err
@@ -56,26 +56,16 @@ func Prepare(ctx context.Context, db *database.Client, masters *MasterKeys) erro
 		return err
 	}
 	if state.Mode == Plain && masters != nil && !isUsed {
-		return db.DoTxn(ctx, nil, func(ctx context.Context) error { return writeMode(ctx, db, Encrypted, masters.Last()) })
+		return writeMode(ctx, db, Encrypted, masters.Last())
 	}
-	if locked, err := isLockedOut(ctx, db); err != nil || locked == (state.Mode != Plain) {
-		return err
-	}
-	// The state was copied from another database, or a command has changed the mode between the two reads.
-	return db.DoTxn(ctx, nil, func(ctx context.Context) error {
-		state, err := lockState(ctx, db)
-		if err != nil {
-			return err
-		}
-		return lockOut(ctx, db, state.Mode != Plain)
-	})
+	return nil
 }
 
 // OpenKeyring returns the keyring of a store that has been prepared. masters may be nil. It returns errors untranslated.
 func OpenKeyring(ctx context.Context, db *database.Client, masters *MasterKeys) (*Keyring, error) {
 	k := &Keyring{db: db, writes: make(map[int64]int)}
 	k.masters.Store(masters)
-	if err := db.QueryRow(ctx, "SELECT marker FROM encryption").Scan(&k.marker); err != nil {
+	if err := db.QueryRow(ctx, "SELECT value_marker FROM encryption").Scan(&k.marker); err != nil {
 		return nil, err
 	}
 	_, err := k.Refresh(ctx)
@@ -97,10 +87,7 @@ func (k *Keyring) SetMasters(ctx context.Context, masters *MasterKeys) error {
 // Check returns an error that wraps ErrNoKeyFile or ErrWrongKeyFile if the store needs a master key that masters lacks. It writes
 // nothing, and works on any schema. Other errors are untranslated.
 func Check(ctx context.Context, db *database.Client, masters *MasterKeys) error {
-	if migrated, err := hasColumn(ctx, db, "encryption", "master"); err != nil || !migrated {
-		return err
-	}
-	needed, err := neededMasters(ctx, db)
+	_, needed, err := Inspect(ctx, db)
 	if err != nil {
 		return err
 	}
@@ -110,6 +97,20 @@ func Check(ctx context.Context, db *database.Client, masters *MasterKeys) error 
 		}
 	}
 	return nil
+}
+
+// Inspect returns the mode of a store with any schema, and the master keys that it needs. It returns errors untranslated.
+func Inspect(ctx context.Context, db *database.Client) (Mode, []MasterID, error) {
+	if migrated, err := db.HasColumn(ctx, "encryption", "master"); err != nil || !migrated {
+		return Plain, nil, err
+	}
+
+	needed, err := neededMasters(ctx, db)
+	if err != nil || len(needed) == 0 {
+		return Plain, nil, err
+	}
+	state, err := readState(ctx, db)
+	return state.Mode, needed, err
 }
 
 // IsKeyFileError reports whether err is due to a missing or wrong key file.

@@ -76,8 +76,8 @@ func (k *Keyring) Refresh(ctx context.Context) (State, error) {
 	return k.state, nil
 }
 
-// SetMode changes the store's mode, or does nothing if the store already has it. Leaving Plain selects the last master key and locks out
-// older releases. Returning to Plain admits them again and deletes all account keys, so no sealed value may be left.
+// SetMode changes the store's mode, or does nothing if the store already has it. Leaving Plain selects the last master key.
+// Returning to Plain deletes all account keys, so no sealed value may be left.
 func (k *Keyring) SetMode(ctx context.Context, mode Mode) error {
 	masters := k.Masters()
 	if masters == nil {
@@ -111,10 +111,7 @@ func (k *Keyring) SetMode(ctx context.Context, mode Mode) error {
 	return k.db.WrapError(err)
 }
 
-// writeMode stores a mode within the caller's transaction.
 func writeMode(ctx context.Context, db *database.Client, mode Mode, master MasterID) error {
-	if _, err := db.Exec(ctx, "UPDATE encryption SET mode = $1, master = $2, epoch = epoch + 1", string(mode), string(master)); err != nil {
-		return err
-	}
-	return lockOut(ctx, db, mode != Plain)
+	_, err := db.Exec(ctx, "UPDATE encryption SET mode = $1, master = $2, epoch = epoch + 1", string(mode), string(master))
+	return err
 }

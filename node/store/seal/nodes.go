@@ -16,7 +16,7 @@ import (
 // CommandProcess is the process name under which commands use the store. They aren't nodes, so no one waits for their reports.
 var CommandProcess = ownership.Process{Node: "operator", Incarnation: "operator"}
 
-// ErrNodesNotReady means that a running node lacks a master key or doesn't support encryption.
+// ErrNodesNotReady means that a running node lacks a master key.
 var ErrNodesNotReady = errors.New("not all running nodes are ready")
 
 const awaitInterval = 100 * time.Millisecond
@@ -76,7 +76,7 @@ func (k *Keyring) CheckNodes(ctx context.Context, members []ownership.Process) e
 	for _, n := range nodes {
 		switch {
 		case n.masters == "":
-			problems = append(problems, n.Node+" has no --store-key-file, runs an older release, or is not responding")
+			problems = append(problems, n.Node+" has no --store-key-file or is not responding")
 		case !slices.Contains(strings.Split(n.masters, ", "), string(master)):
 			problems = append(problems, fmt.Sprintf("%s lacks master key %s (it has %s)", n.Node, master, n.masters))
 		}
@@ -134,7 +134,7 @@ func (k *Keyring) awaitTransactions(ctx context.Context) error {
 	}
 	return await(ctx, func() (done bool, err error) {
 		err = k.db.QueryRow(ctx, `SELECT count(*) = 0 FROM pg_stat_activity
-			WHERE datname = current_database() AND application_name LIKE 'sm %' AND xact_start < $1`, start).Scan(&done)
+			WHERE datname = current_database() AND application_name LIKE 'sm1 %' AND xact_start < $1`, start).Scan(&done)
 		return done, err
 	})
 }

@@ -100,27 +100,20 @@ func (c *Cache) ReadLocked(ctx context.Context) (account.Settings, error) {
 	return c.fill(set), nil
 }
 
-// Restore fills the cache from the JSON array that was read with the device: [settings, online, watched, link_previews, sending_rules,
-// has_opt_outs, pause_bot_minutes, has_bot_pauses].
+// Restore fills the cache from the JSON array that was read with the device: [settings, has_opt_outs, has_bot_pauses].
 func (c *Cache) Restore(ctx context.Context, data sql.NullString) (err error) {
 	var set account.Settings
 	if data.Valid {
-		var row [8]any
+		var row [3]any
 		if err := json.Unmarshal([]byte(data.String), &row); err != nil {
 			return err
 		}
 		text, _ := row[0].(string)
-		rules, _ := row[4].(string)
-		if set, err = decode(ctx, c.guard.Sealer, set, text, rules); err != nil {
+		if set, err = decode(ctx, c.guard.Sealer, set, text); err != nil {
 			return err
 		}
-		set.Online = row[1] == 1.0
-		set.Watched, _ = row[2].(string)
-		set.LinkPreviews = row[3] == 1.0
-		set.HasOptOuts = row[5] == 1.0
-		minutes, _ := row[6].(float64)
-		set.PauseBotMinutes = int(minutes)
-		set.HasBotPauses = row[7] == 1.0
+		set.HasOptOuts = row[1] == 1.0
+		set.HasBotPauses = row[2] == 1.0
 	}
 	c.fill(set)
 	return nil

@@ -17,8 +17,8 @@ type storedSettings struct {
 	SealedProxy []byte `json:"sealed_proxy,omitempty"`
 }
 
-// decode adds the settings that are stored as JSON, in the columns settings and sending_rules, to those of the other columns.
-func decode(ctx context.Context, sealer *seal.Sealer, columns account.Settings, text, rules string) (account.Settings, error) {
+// decode adds the settings that are stored as JSON to those of the other columns.
+func decode(ctx context.Context, sealer *seal.Sealer, columns account.Settings, text string) (account.Settings, error) {
 	stored := storedSettings{Settings: columns}
 	if err := json.Unmarshal([]byte(text), &stored); err != nil {
 		return account.Settings{}, err
@@ -30,8 +30,7 @@ func decode(ctx context.Context, sealer *seal.Sealer, columns account.Settings, 
 		}
 		stored.Proxy = string(proxy)
 	}
-	err := json.Unmarshal([]byte(rules), &stored.Rules)
-	return stored.Settings, err
+	return stored.Settings, nil
 }
 
 // encode returns the value of the column settings.
@@ -53,7 +52,7 @@ func Reseal(ctx context.Context, w seal.Write, text string) (converted string, c
 	if w.Seals() && stored.Proxy == "" || !w.Seals() && stored.SealedProxy == nil {
 		return text, false, nil
 	}
-	set, err := decode(ctx, w.Sealer(), account.Settings{}, text, "{}")
+	set, err := decode(ctx, w.Sealer(), account.Settings{}, text)
 	if err == nil {
 		converted, err = encode(w, set)
 	}

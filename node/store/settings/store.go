@@ -3,7 +3,6 @@ package settings
 import (
 	"context"
 	"database/sql"
-	"encoding/json"
 	"errors"
 
 	"session-manager/node/account"
@@ -31,17 +30,16 @@ func (s *Store) Settings(ctx context.Context, c ownership.Cliente) (account.Sett
 }
 
 func read(ctx context.Context, db *database.Client, sealer *seal.Sealer, c ownership.Cliente) (set account.Settings, err error) {
-	var text, rules string
-	err = db.QueryRow(ctx, `SELECT settings, online, watched, label, link_previews, sending_rules, has_opt_outs, pause_bot_minutes,
-		has_bot_pauses FROM settings WHERE cliente = $1`, int64(c)).
-		Scan(&text, &set.Online, &set.Watched, &set.Label, &set.LinkPreviews, &rules, &set.HasOptOuts, &set.PauseBotMinutes, &set.HasBotPauses)
+	var text string
+	err = db.QueryRow(ctx, "SELECT settings, label, has_opt_outs, has_bot_pauses FROM settings WHERE cliente = $1", int64(c)).
+		Scan(&text, &set.Label, &set.HasOptOuts, &set.HasBotPauses)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
 		return set, nil
 	case err != nil:
 		return set, err
 	}
-	return decode(ctx, sealer, set, text, rules)
+	return decode(ctx, sealer, set, text)
 }
 
 // Lock locks an account's row of settings until the caller's transaction ends. It creates the row if it is missing, so that other tables
@@ -84,13 +82,7 @@ func (s *Store) ChangeSettings(
 		if err != nil {
 			return err
 		}
-		rules, err := json.Marshal(set.Rules)
-		if err != nil {
-			return err
-		}
-		_, err = s.db.Exec(ctx, `UPDATE settings SET settings = $2, online = $3, watched = $4, label = $5, link_previews = $6, sending_rules = $7,
-			pause_bot_minutes = $8 WHERE cliente = $1`,
-			int64(c), text, set.Online, set.Watched, set.Label, set.LinkPreviews, string(rules), set.PauseBotMinutes)
+		_, err = s.db.Exec(ctx, "UPDATE settings SET settings = $2, label = $3 WHERE cliente = $1", int64(c), text, set.Label)
 		return err
 	})
 	if changeErr != nil {

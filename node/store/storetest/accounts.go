@@ -13,10 +13,12 @@ import (
 	"session-manager/node/store"
 )
 
-// Acquire raises the fence to a token of generation 1, and returns the account and its hold.
+// Acquire raises the fence to a token of the store's generation, and returns the account and its hold.
 func Acquire(t *testing.T, s *store.Store, c ownership.Cliente, revision int64) (*store.Account, *ownership.Hold) {
 	t.Helper()
-	return AcquireWithToken(t, s, c, ownership.Token{Generation: 1, Revision: revision})
+	var generation int64
+	Must(t, s.DB.QueryRow(Context(t), "SELECT COALESCE(MAX(generation), 1) FROM birth").Scan(&generation))
+	return AcquireWithToken(t, s, c, ownership.Token{Generation: generation, Revision: revision})
 }
 
 // AcquireWithToken is like Acquire, for a token of any generation.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pressly/goose/v3"
+	"session-manager/node/store/migrations"
 )
 
 // schema20Rows fills every table and column that migrations 13 to 20 added. The data of 700ff08 has rows in the older tables.
@@ -28,21 +28,17 @@ INSERT INTO questions (cliente, chat, message, asked_at) VALUES (5, '54911000000
 func LoadSchema20(t *testing.T, url string) *sql.DB {
 	t.Helper()
 	LoadRelease(t, url, "700ff08")
-	driver, kind, dialect := "pgx", "postgres", goose.DialectPostgres
+	driver, kind := "pgx", "postgres"
 	address, isSQLite := strings.CutPrefix(url, "sqlite:")
 	if isSQLite {
-		driver, kind, dialect = "sqlite", "sqlite", goose.DialectSQLite3
+		driver, kind = "sqlite", "sqlite"
 	}
 	db, err := sql.Open(driver, address)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = db.Close() })
-	files, err := fs.Sub(sourceDir(), "migrations/"+kind)
-	if err != nil {
-		t.Fatal(err)
-	}
-	provider, err := goose.NewProvider(dialect, db, files)
+	provider, err := migrations.NewProvider(db, kind)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,7 +1,7 @@
 // Package usage measures how much each account stores in the database, and enforces --account-storage.
 //
 // No total is stored. A node measures an account by reading the sizes of its rows, and keeps the result in memory. So the figures can't
-// drift, whichever node or release has added or deleted rows. In between, the node counts what it writes for the account, and measures
+// drift, whichever node has added or deleted rows. In between, the node counts what it writes for the account, and measures
 // again in the background after a tenth of the limit. An idle account is never measured.
 //
 // A measurement divides the rows into those that may be pruned and those that must be kept. An account is full if the latter alone reach

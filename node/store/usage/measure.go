@@ -32,10 +32,11 @@ const (
 	// $4 is the webhook.
 	deadLettersSQL = `SELECT sequence, octet_length(reason) FROM dead_letters
 		WHERE cliente = $1::bigint AND webhook = $4::text AND sequence > $2::bigint ORDER BY sequence LIMIT $3::bigint`
-	failedItemsSQL = `SELECT id, octet_length(failed_message) FROM outbox_items
+	failedItemsSQL = `SELECT id, CASE WHEN finished_at > 0 THEN octet_length(message) END FROM outbox_items
 		WHERE cliente = $1::bigint AND id > $2::text ORDER BY id LIMIT $3::bigint`
 	// $4 says whether to read the messages.
-	itemsSQL = `SELECT id, octet_length(message), message_id, CASE WHEN $4::boolean THEN message END FROM outbox_items
+	itemsSQL = `SELECT id, CASE WHEN finished_at = 0 THEN octet_length(message) END, message_id,
+		CASE WHEN finished_at = 0 AND $4::boolean THEN message END FROM outbox_items
 		WHERE cliente = $1::bigint AND id > $2::text ORDER BY id LIMIT $3::bigint`
 )
 
@@ -115,7 +116,7 @@ func (m *measurement) measureDeadLetters(ctx context.Context) error {
 	return err
 }
 
-// measureItems measures the unfinished outbox items. A finished item has no message, and stays for its idempotency key.
+// measureItems measures the unfinished outbox items. The row of a finished item stays for its idempotency key.
 func (m *measurement) measureItems(ctx context.Context) error {
 	var messageID string
 	var message []byte

@@ -18,23 +18,7 @@ import (
 
 const sealedColumn seal.Column = "webhooks.config"
 
-// storedWebhook is a webhook's configuration as it is stored. A webhook in the format "cloud" is stored as disabled, and
-// cloud_enabled has its real state. Release 03a8744c reads and writes this form, so it must stay.
-type storedWebhook struct {
-	account.Webhook
-	IsCloudEnabled bool `json:"cloud_enabled,omitempty"`
-}
-
-// extension is the column of that name, for a webhook that release 014e419c would deliver wrongly. Such a webhook's configuration is
-// stored as disabled and without events, so that release delivers nothing, and rejects a change that doesn't name new events.
-type extension struct {
-	Enabled         bool          `json:"enabled"`
-	Events          []string      `json:"events"`
-	Burst           account.Burst `json:"burst,omitzero"`
-	UnlessBotPaused bool          `json:"unless_bot_paused,omitempty"`
-}
-
-// sealedConfig is the column config in an encrypted store. The whole storedWebhook is sealed, because its URL and headers may hold
+// sealedConfig is the column config in an encrypted store. The whole configuration is sealed, because its URL and headers may hold
 // credentials too.
 type sealedConfig struct {
 	Sealed []byte `json:"sealed"`
@@ -44,16 +28,14 @@ func isSealed(config string) bool { return strings.HasPrefix(config, `{"sealed":
 
 // webhookRow is a row that webhookColumns has selected.
 type webhookRow struct {
-	cliente   ownership.Cliente
-	config    string
-	extension string
-	columns   account.Webhook // the fields that have their own columns
+	cliente ownership.Cliente
+	config  string
+	columns account.Webhook // the fields that have their own columns
 }
 
 func scanRow(row dbutil.Scannable) (r webhookRow, err error) {
 	var since int64
-	err = row.Scan(&r.columns.ID, &r.cliente, &r.config, &since, &r.columns.LastError, &r.columns.MaxAttempts, &r.columns.UserIDInFrom,
-		&r.extension)
+	err = row.Scan(&r.columns.ID, &r.cliente, &r.config, &since, &r.columns.LastError)
 	r.columns.FailingSince = database.FromMicros(since)
 	return r, err
 }
@@ -104,30 +86,10 @@ func (s *Store) decodeWebhook(ctx context.Context, row webhookRow) (account.Webh
 		return account.Webhook{}, fmt.Errorf("a webhook of account %d: %w", int64(row.cliente), err)
 	}
 
-	stored := storedWebhook{Webhook: row.columns}
-	if err := json.Unmarshal(config, &stored); err != nil {
+	w := row.columns
+	if err := json.Unmarshal(config, &w); err != nil {
 		return row.damaged(err), nil
 	}
-	stored.FailingSince, stored.Enabled = row.columns.FailingSince, stored.Enabled || stored.IsCloudEnabled
-
-	w := stored.Webhook
-	if w.Format == account.FormatChatwoot {
-		if err := json.Unmarshal([]byte(w.VerifyToken), &w.Chatwoot); err != nil {
-			return row.damaged(err), nil
-		}
-		w.VerifyToken = ""
-	}
-	if row.extension == "" || len(w.Events) > 0 { // a caller who gives it events through an older node makes it an ordinary webhook
-		return w, nil
-	}
-	var ext extension
-	if err := json.Unmarshal([]byte(row.extension), &ext); err != nil {
-		return row.damaged(err), nil
-	}
-	w.Enabled = ext.Enabled
-	w.Events = ext.Events
-	w.Burst = ext.Burst
-	w.UnlessBotPaused = ext.UnlessBotPaused
 	return w, nil
 }
 
@@ -141,38 +103,14 @@ func (r webhookRow) damaged(cause error) account.Webhook {
 	}
 }
 
-// encodeWebhook returns the values of the columns config and extension. write must have begun in the transaction that stores them, so
+// encodeWebhook returns the value of the column config. write must have begun in the transaction that stores it, so
 // that the account's key can't be deleted in between.
-func encodeWebhook(write seal.Write, w account.Webhook) (config, ext string, err error) {
-	stored := storedWebhook{Webhook: w}
-	if w.Format == account.FormatChatwoot { // these settings are secret, and need a field that older nodes keep but never show
-		text, err := json.Marshal(w.Chatwoot)
-		if err != nil {
-			return "", "", err
-		}
-		stored.VerifyToken = string(text)
-	}
-
-	switch {
-	case w.NeedsBots():
-		text, err := json.Marshal(extension{Enabled: w.Enabled, Events: w.Events, Burst: w.Burst, UnlessBotPaused: w.UnlessBotPaused})
-		if err != nil {
-			return "", "", err
-		}
-		ext = string(text)
-		stored.Enabled = false
-		stored.Events = []string{}
-	case w.Format == account.FormatCloud:
-		stored.Enabled = false
-		stored.IsCloudEnabled = w.Enabled
-	}
-
-	text, err := json.Marshal(stored)
+func encodeWebhook(write seal.Write, w account.Webhook) (string, error) {
+	text, err := json.Marshal(w)
 	if err != nil {
-		return "", "", err
+		return "", err
 	}
-	config, err = sealConfig(write, text)
-	return config, ext, err
+	return sealConfig(write, text)
 }
 
 func sealConfig(w seal.Write, config []byte) (string, error) {

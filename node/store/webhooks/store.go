@@ -42,7 +42,7 @@ func NewStore(db *database.Client, keyring *seal.Keyring) *Store {
 	return &Store{db: db, keyring: keyring}
 }
 
-const webhookColumns = "SELECT id, cliente, config, failing_since, last_answer, max_attempts, user_id_in_from, extension FROM webhooks "
+const webhookColumns = "SELECT id, cliente, config, failing_since, last_answer FROM webhooks "
 
 // Webhooks returns all webhooks of the given accounts and those with the given IDs, including paused and disabled ones. Account 0 has
 // the webhooks for all accounts.
@@ -98,12 +98,12 @@ func (s *Store) PutWebhook(ctx context.Context, w account.Webhook, from account.
 			return err
 		}
 		defer write.End() // a change of the mode also waits for open transactions
-		config, ext, err := encodeWebhook(write, w)
+		config, err := encodeWebhook(write, w)
 		if err != nil {
 			return err
 		}
-		_, err = s.db.Exec(ctx, `INSERT INTO webhooks (id, cliente, active, config, max_attempts, user_id_in_from, extension)
-			VALUES ($1, $2, $3, $4, $5, $6, $7)`, w.ID, w.Cliente, w.Enabled && !w.Paused, config, w.MaxAttempts, w.UserIDInFrom, ext)
+		_, err = s.db.Exec(ctx, "INSERT INTO webhooks (id, cliente, active, config) VALUES ($1, $2, $3, $4)",
+			w.ID, w.Cliente, w.Enabled && !w.Paused, config)
 		if err != nil {
 			return err
 		}
@@ -190,13 +190,12 @@ func (s *Store) ChangeWebhook(ctx context.Context, id string, change func(*accou
 		if changeErr = change(&w); changeErr != nil {
 			return changeErr
 		}
-		config, ext, err := encodeWebhook(write, w)
+		config, err := encodeWebhook(write, w)
 		if err != nil {
 			return err
 		}
-		_, err = s.db.Exec(ctx, `UPDATE webhooks SET active = $2, config = $3, failing_since = $4, last_answer = $5, max_attempts = $6,
-			user_id_in_from = $7, extension = $8 WHERE id = $1`,
-			id, w.Enabled && !w.Paused, config, database.Micros(w.FailingSince), w.LastError, w.MaxAttempts, w.UserIDInFrom, ext)
+		_, err = s.db.Exec(ctx, "UPDATE webhooks SET active = $2, config = $3, failing_since = $4, last_answer = $5 WHERE id = $1",
+			id, w.Enabled && !w.Paused, config, database.Micros(w.FailingSince), w.LastError)
 		return err
 	})
 	if changeErr != nil {

@@ -11,17 +11,8 @@ import (
 	"session-manager/node/codes"
 	"session-manager/router/api"
 	"session-manager/router/call"
-	"session-manager/router/internal/jsonbody"
 	"session-manager/router/internal/rest"
 )
-
-// createNeeds returns the abilities that the owner must have for POST /groups. An older one would reject the fields as unknown.
-func createNeeds(req *call.Request) account.Abilities {
-	if in, err := jsonbody.Object(req.Body); err == nil && (in["is_community"] != nil || in["community"] != nil) {
-		return account.Communities
-	}
-	return 0
-}
 
 // communityFields reads the fields of POST /groups that create a community, or a group in one.
 func communityFields(r *api.Fields) (isCommunity bool, community string) {

@@ -20,7 +20,7 @@ func Routes(base *api.Handler) []call.Action {
 		{Name: "group", Route: "GET /groups/{id}/requests", Scope: keys.Read, Number: 34, Flags: call.Slow, Owner: h.JoinRequests},
 
 		{Name: "create-group", Route: "POST /groups", Scope: keys.Send, Number: 35, Flags: call.Slow | call.Idempotent | call.HasBody,
-			Needs: createNeeds, Owner: h.CreateGroup},
+			Owner: h.CreateGroup},
 		{Name: "change-group", Route: "PATCH /groups/{id}", Scope: keys.Send, Number: 36, Flags: call.Slow | call.Idempotent | call.HasBody,
 			Owner: h.ChangeGroup},
 		{Name: "change-group", Route: "POST /groups/{id}/participants", Scope: keys.Send, Number: 37,

@@ -90,8 +90,7 @@ type statusBody struct {
 	BusinessName string `json:"business_name,omitempty"`
 }
 
-// status handles GET /link/status. Like every request for the QR code, it starts a pairing and keeps it alive. It uses only an action that
-// the previous release has, so the page also works for an account whose owner isn't upgraded yet.
+// status handles GET /link/status. Like every request for the QR code, it starts a pairing and keeps it alive.
 func (h *handler) status(ctx context.Context, v visit) call.Response {
 	if v.state != account.Linkable {
 		return call.JSON(http.StatusOK, statusBody{State: "blocked", BusinessName: v.token.BusinessName})

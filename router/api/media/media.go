@@ -134,7 +134,7 @@ func (h *Handler) fetch(ctx context.Context, req *call.Request, of account.FileR
 	case http.StatusGone:
 		return nil, err
 	}
-	return nil, account.ErrPhoneOffline // or the owner's release doesn't support reuploads
+	return nil, account.ErrPhoneOffline
 }
 
 // rejectFile maps the error of a file request to a response.

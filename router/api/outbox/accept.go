@@ -9,7 +9,6 @@ import (
 	"session-manager/node/codes"
 	"session-manager/router/api"
 	"session-manager/router/call"
-	"session-manager/router/internal/rest"
 )
 
 // accept handles POST /outbox.
@@ -38,9 +37,6 @@ func (h *handler) add(ctx context.Context, req *call.Request, stores Stores, r *
 	}
 	if reason := req.Arg(call.Rejection); reason != "" {
 		return h.rejectUnlessRetry(ctx, req, stores, r, req.Reject(codes.InvalidRequest, reason))
-	}
-	if r.Message.Origin == account.OriginPerson && h.api.Missing(req.Cliente)&account.Origins != 0 {
-		return h.rejectUnlessRetry(ctx, req, stores, r, req.Reject(codes.OwnerUnavailable, rest.OlderOwner))
 	}
 	if uploadedSize(&r.Message) > 0 {
 		holder := req.Holder()

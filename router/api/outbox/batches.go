@@ -8,7 +8,6 @@ import (
 
 	"session-manager/node/account"
 	"session-manager/node/batches"
-	"session-manager/node/codes"
 	"session-manager/node/ownership"
 	"session-manager/router/api"
 	"session-manager/router/call"
@@ -132,9 +131,6 @@ func (h *handler) changeBatch(ctx context.Context, req *call.Request, stores Sto
 	}
 	if err != nil {
 		return h.reject(req, err)
-	}
-	if change.Paused != nil && *change.Paused && h.api.Missing(req.Cliente)&account.Batches != 0 {
-		return req.Reject(codes.OwnerUnavailable, rest.OlderOwner)
 	}
 
 	if err := stores.Outbox.ChangeBatch(ctx, req.Cliente, req.Arg("tag"), change); err != nil {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	"session-manager/node/lib/phonenumber"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
 	"session-manager/router/internal/rest"
@@ -137,9 +136,6 @@ func (g *Guard) checkField(req *call.Request, name string, raw json.RawMessage) 
 	text, ok := jsonbody.Text(raw)
 	if !ok && isSet(raw) {
 		return rest.InvalidError(name + ` must be a string, such as "5491100000001"`)
-	}
-	if phonenumber.TrimFraction(text) != text { // an older owner would read another number
-		return rest.InvalidError(name + ` must not end in ".0"`)
 	}
 
 	_, err := g.checkChat(req, name, text)

@@ -167,7 +167,7 @@ func (f *Form) readParts(parts *multipart.Reader) error {
 		var field any = string(value)
 		if slices.Contains(structured, name) && json.Valid(value) {
 			field = json.RawMessage(value)
-		} else if slices.Contains(structured, name) && (field == "True" || field == "False") { // from Python; older owners need JSON
+		} else if slices.Contains(structured, name) && (field == "True" || field == "False") { // from Python
 			field = field == "True"
 		}
 		if before, ok := fields[name]; ok { // a repeated field is a list

@@ -38,9 +38,6 @@ func RejectError(log *slog.Logger, req *call.Request, err error) call.Response {
 	return req.Reject(codes.StoreUnavailable)
 }
 
-// OlderOwner is the error message for a request that needs an ability which the account's node lacks.
-const OlderOwner = "The account's node runs an older release that can't do this; upgrade all nodes"
-
 // OrNull returns a pointer to text, or nil if text is empty.
 func OrNull(text string) *string {
 	if text == "" {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"session-manager/cmd/session-manager/internal/redundancy"
-	"session-manager/node/account"
 	"session-manager/node/cluster/claims"
 	"session-manager/node/cluster/etcd"
 	"session-manager/node/cluster/liveness"
@@ -18,6 +17,7 @@ import (
 	"session-manager/node/ownership"
 	"session-manager/node/session"
 	"session-manager/node/store/database"
+	"session-manager/node/store/migrations"
 	"session-manager/node/store/outbox"
 	"session-manager/node/store/purge"
 	"session-manager/node/store/usage"
@@ -101,7 +101,7 @@ func (a *app) buildOwnership(public, peerAddress string) {
 		Timing: o.Timing, Schedule: tick.Second(), Etcd: a.etcd, Store: a.store.Heartbeats, Keeper: a.keeper,
 		Record: etcd.Member{
 			Name: o.Name, Incarnation: a.process.Incarnation, Address: peerAddress, Gossip: a.gossip.Addr(), Public: public, Wire: peer.Wire,
-			PeerTLS: o.PeerTLSStep, Abilities: uint64(account.AllAbilities),
+			PeerTLS: o.PeerTLSStep, Version: migrations.Version,
 		},
 		PeerCAs: o.peerCAs,
 		Bind:    a.binding.Bind, WasMine: a.data.WasMine, Members: a.view.Members, Exit: func() { o.Exit(ExitStuck) },

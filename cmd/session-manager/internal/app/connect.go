@@ -42,6 +42,7 @@ func (a *app) openStore(ctx context.Context) (err error) {
 	a.store, err = store.Open(ctx, store.Config{
 		URL: a.opts.Store, PasswordFile: a.opts.StorePasswordFile, Process: a.process, Log: a.opts.Log,
 		MaxConns: a.fds.store, OnRejected: a.rejectedValues.Inc, MasterKeys: a.opts.StoreKeys, NeedsSecrets: true,
+		Members: a.memberVersions, DataDir: a.opts.Data,
 	})
 	if errors.Is(err, database.ErrMisconfigured) {
 		return configError(fmt.Errorf("--store: %w", err))
@@ -55,6 +56,23 @@ func (a *app) openStore(ctx context.Context) (err error) {
 	return err
 }
 
+// memberVersions implements store.Config.Members. A local etcd has no other members, and stays closed, because opening rewrites its files.
+func (a *app) memberVersions(ctx context.Context) (map[string]int, error) {
+	if len(a.opts.Etcd.Endpoints) == 0 {
+		return nil, nil
+	}
+	if err := a.openEtcd(ctx); err != nil {
+		return nil, err
+	}
+
+	members, err := a.etcd.Members(ctx)
+	versions := make(map[string]int)
+	for _, m := range members {
+		versions[m.Name] = m.Version
+	}
+	return versions, err
+}
+
 // handleCrashReports quarantines the account that crashed this node's previous process, before this process can acquire
 // it.
 func (a *app) handleCrashReports(ctx context.Context) error {
@@ -64,6 +82,10 @@ func (a *app) handleCrashReports(ctx context.Context) error {
 // openEtcd creates a client of etcd, or of a local.Authority if no etcd is configured. All of its errors concern the
 // configuration or the data directory.
 func (a *app) openEtcd(ctx context.Context) (err error) {
+	if a.etcd != nil { // memberVersions has needed it
+		return nil
+	}
+
 	a.endpoints = a.opts.Etcd.Endpoints
 	if len(a.endpoints) == 0 {
 		dir := a.data.file("etcd")
@@ -105,7 +127,7 @@ func (a *app) establishSecrets(ctx context.Context) (err error) {
 // bind verifies that this etcd and this store belong together (rule 1).
 func (a *app) bind(ctx context.Context) error {
 	if a.binding == nil {
-		identity := keyedIdentity{a.store.Identity, a.store.Keyring, a.fail}
+		identity := checkedIdentity{a.store.Identity, a.store.Keyring, a.fail}
 		a.binding = &liveness.Binding{
 			Etcd: a.etcd, Store: identity, ChooseHost: a.store.DB.Pool.ChooseHost, Log: a.opts.Log, Metrics: a.leaseMetrics,
 		}

@@ -2,13 +2,11 @@ package app
 
 import (
 	"context"
-	"fmt"
 	"sync"
 	"time"
 
 	"session-manager/node/ownership"
 	"session-manager/node/store"
-	"session-manager/node/store/fence"
 	"session-manager/node/store/seal"
 )
 
@@ -24,9 +22,12 @@ const (
 func (o *Options) checkStoreKeys(ctx context.Context, process ownership.Process) error {
 	ctx, cancel := context.WithTimeout(ctx, earlyKeyCheckTimeout)
 	defer cancel()
-	err := store.CheckKeys(ctx, store.Config{
-		URL: o.Store, PasswordFile: o.StorePasswordFile, Process: process, Log: o.Log, MasterKeys: o.StoreKeys,
+	db, err := store.Inspect(ctx, store.Config{
+		URL: o.Store, PasswordFile: o.StorePasswordFile, Process: process, Log: o.Log, MasterKeys: o.StoreKeys, NeedsSecrets: true,
 	})
+	if err == nil {
+		_ = db.Close()
+	}
 	if seal.IsKeyFileError(err) {
 		return ConfigError{err}
 	}
@@ -58,27 +59,4 @@ func (a *app) followEncryption() (stop func()) {
 		cancel()
 		loops.Wait()
 	}
-}
-
-// keyedIdentity stops a node that lacks the store's master key. The key was checked at startup, but the store may have been encrypted or
-// restored since. Nodes read the identity before each lease and every 10 to 15 s, so the check needs no statement of its own.
-type keyedIdentity struct {
-	*fence.IdentityStore
-	keyring *seal.Keyring
-	stop    func(error)
-}
-
-// ReadIdentity implements liveness.IdentityStore.
-func (k keyedIdentity) ReadIdentity(ctx context.Context) (fence.IdentityRecord, error) {
-	record, err := k.IdentityStore.ReadIdentity(ctx)
-	if err != nil || record.Master == "" {
-		return record, err
-	}
-	if err = k.keyring.Masters().Require(record.Master); err == nil {
-		return record, nil
-	}
-	_, _ = k.keyring.Refresh(ctx) // if this succeeds, the node writes no unencrypted values while it drains
-	err = ConfigError{fmt.Errorf("the database's encryption has changed: %w", err)}
-	k.stop(err)
-	return fence.IdentityRecord{}, err
 }

@@ -21,7 +21,7 @@
 // change.
 //
 // A copy begins with a full fetch. Every fetch collects its pages in a draft, and stores version, MACs and values in one transaction
-// (draft.go). A failed fetch changes nothing, and no older release writes these tables. So the next owner continues from the stored copy,
+// (draft.go). A failed fetch changes nothing. So the next owner continues from the stored copy,
 // and needs no full fetch before it writes. That matters if the server's snapshot is broken and the copy came from the phone. A draft of
 // thousands of records takes several transactions. Until the last one, the copy counts as never fetched.
 //

@@ -30,8 +30,7 @@ SELECT c.cliente, d.jid, d.lid, d.registration_id, d.noise_key, d.identity_key,
 		WHERE x.cliente = c.cliente AND rests_until > (extract(epoch FROM clock_timestamp()) * 1000000)::bigint),
 	(SELECT cause FROM crashes x WHERE x.cliente = c.cliente),
 	c.desired,
-	(SELECT json_build_array(t.settings, t.online::integer, t.watched, t.link_previews::integer, t.sending_rules, t.has_opt_outs::integer,
-		t.pause_bot_minutes, t.has_bot_pauses::integer) FROM settings t WHERE t.cliente = c.cliente),
+	(SELECT json_build_array(t.settings, t.has_opt_outs::integer, t.has_bot_pauses::integer) FROM settings t WHERE t.cliente = c.cliente),
 	(SELECT json_agg(json_build_array(chat, seconds, set_at)) FROM (
 		SELECT chat, seconds, set_at FROM timers t WHERE t.cliente = c.cliente ORDER BY t.set_at DESC LIMIT $6
 	) AS t),

@@ -2,7 +2,7 @@
 --
 -- Nodes have issued tokens of generation $1, so the new generation must be greater.
 -- The WHERE clause ensures that nodes that start at the same time begin only one new generation.
-UPDATE birth SET backup = '', born = false,
+UPDATE birth SET backup = '', bootstrapped = false,
 	generation = CASE WHEN generation > $1::bigint THEN generation ELSE $1::bigint + 1 END,
 	counter = CASE WHEN counter > $2::bigint THEN counter ELSE $2::bigint END
 WHERE id = 1 AND backup = 'accepted'

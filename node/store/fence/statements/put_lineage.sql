@@ -8,5 +8,5 @@ UPDATE birth SET
 	timeline = ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint,
 	generation = generation
 		+ CASE WHEN timeline IN (0, ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint) THEN 0 ELSE 1 END,
-	born = born AND timeline IN (0, ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint)
+	bootstrapped = bootstrapped AND timeline IN (0, ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint)
 WHERE id = 1 AND system_id = $1 AND timeline = $2 AND system_id IN ('', (SELECT system_identifier::text FROM pg_control_system()))

@@ -1,6 +1,6 @@
 -- Reads the identity row, with both the recorded and the actual lineage of the database.
-SELECT uuid, generation, born, revision, system_id, timeline,
+SELECT uuid, generation, bootstrapped, revision, system_id, timeline,
 	(SELECT system_identifier::text FROM pg_control_system()),
 	('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint,
-	counter, advanced_at, backup, COALESCE((SELECT master FROM encryption), '')
+	counter, advanced_at, backup, COALESCE((SELECT master FROM encryption), ''), min_version
 FROM birth WHERE id = 1

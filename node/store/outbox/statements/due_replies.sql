@@ -3,7 +3,7 @@
 SELECT i.id, i.state, i.recipient, i.chat, i.tag, i.created_at, i.send_at, i.expires_at, i.finished_at, i.message_id, i.error_code,
 	i.error_message, i.reply, i.waiting_for, i.phone, i.api_key, i.attempts, i.message
 FROM outbox_items i
-WHERE i.cliente = $1 AND i.reply AND i.state IN ('queued', 'sending') AND i.deadline > $2 AND COALESCE((
+WHERE i.cliente = $1 AND i.reply AND i.state IN ('queued', 'sending') AND NOT i.paused AND i.deadline > $2 AND COALESCE((
 	SELECT false FROM outbox_items p WHERE p.cliente + 0 = $1 AND p.chat = i.chat AND p.retry_at > 0
 		AND p.reply AND (p.retry_at > $2 OR p.held) AND p.id <= i.id LIMIT 1
 ), true)

@@ -6,11 +6,12 @@ WITH clock AS MATERIALIZED (
 	SELECT (extract(epoch FROM clock_timestamp()) * 1000000)::bigint AS now
 )
 SELECT clock.now, q.version, q.paced_until,
-	(SELECT send_at FROM outbox_items WHERE cliente = $1 AND finished_at = 0 AND held = false AND send_at > clock.now
+	(SELECT send_at FROM outbox_items WHERE cliente = $1 AND finished_at = 0 AND NOT paused AND held = false AND send_at > clock.now
 		ORDER BY send_at LIMIT 1),
 	(SELECT retry_at FROM outbox_items WHERE cliente = $1 AND waiting_for <> '' AND retry_at > clock.now ORDER BY retry_at LIMIT 1),
-	(SELECT deadline FROM outbox_items WHERE cliente = $1 AND message IS NOT NULL ORDER BY deadline LIMIT 1),
-	(SELECT 1 FROM outbox_items WHERE cliente = $1 AND finished_at = 0 AND held = true ORDER BY send_at LIMIT 1) IS NOT NULL,
-	(SELECT 1 FROM outbox_items WHERE cliente = $1 AND reply AND state IN ('queued', 'sending') ORDER BY send_at LIMIT 1) IS NOT NULL,
+	(SELECT deadline FROM outbox_items WHERE cliente = $1 AND finished_at = 0 AND message IS NOT NULL ORDER BY deadline LIMIT 1),
+	(SELECT 1 FROM outbox_items WHERE cliente = $1 AND finished_at = 0 AND NOT paused AND held = true ORDER BY send_at LIMIT 1) IS NOT NULL,
+	(SELECT 1 FROM outbox_items WHERE cliente = $1 AND reply AND state IN ('queued', 'sending') AND NOT paused
+		ORDER BY send_at LIMIT 1) IS NOT NULL,
 	EXISTS (SELECT 1 FROM outbox_items WHERE cliente = $1 AND unreported)
 FROM outbox_queues q, clock WHERE q.cliente = $1

@@ -15,7 +15,7 @@ import {useLoad, useNow} from "../lib/hooks.js";
  * @typedef {object} Cluster The response of GET /cluster, which has more fields than the OpenAPI document promises.
  * @property {ClusterNode[]} nodes
  * @property {string[]} troubles
- * @property {import("#api").Redundancy} [redundancy] Nodes of older releases omit it.
+ * @property {import("#api").Redundancy} [redundancy]
  * @property {{name: string, ready: boolean, reason: string | null, whatsapp: string | null}} self
  */
 

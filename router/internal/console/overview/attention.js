@@ -35,7 +35,7 @@ function ofWebhook({id, cliente_id: n, url, reason, since, disabled}) {
 }
 
 /**
- * @param {import("#api").OutboxProblems | undefined} problems A node of the previous release has none.
+ * @param {import("#api").OutboxProblems | undefined} problems
  * @param {(names: {account: string, tag: string | null}) => string} titleOf
  */
 function ofOutboxes({total, items} = {total: 0, items: []}, titleOf) {

@@ -9,5 +9,5 @@ WITH f AS MATERIALIZED (
 UPDATE outbox_items SET state = 'sending', message_id = COALESCE(NULLIF(message_id, ''), $5::text),
 	deadline = CASE WHEN state = 'queued' AND deadline < (SELECT now FROM clock) + $6::bigint
 		THEN (SELECT now FROM clock) + $6::bigint ELSE deadline END
-WHERE cliente = $1 AND id = $4::text AND paused_send_at = 0
+WHERE cliente = $1 AND id = $4::text AND NOT paused
 	AND (state = 'sending' OR state = 'queued' AND deadline > (SELECT now FROM clock)) AND EXISTS (SELECT 1 FROM f)

@@ -20,7 +20,7 @@ WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 ), item AS MATERIALIZED (
 	SELECT 1 AS one FROM outbox_items
-	WHERE $7::boolean AND $22::text IS NOT NULL AND EXISTS (SELECT 1 FROM f) AND cliente = $1 AND id = $22::text AND paused_send_at = 0
+	WHERE $7::boolean AND $22::text IS NOT NULL AND EXISTS (SELECT 1 FROM f) AND cliente = $1 AND id = $22::text AND NOT paused
 		AND (state = 'sending' OR state = 'queued' AND deadline > (extract(epoch FROM clock_timestamp()) * 1000000)::bigint)
 	FOR UPDATE
 ), reserved AS (

@@ -2,4 +2,5 @@
 WITH f AS MATERIALIZED (
 	SELECT 1 AS one FROM fences WHERE cliente = $1 AND generation = $2 AND revision = $3 FOR SHARE
 )
-UPDATE outbox_items SET failed_message = NULL WHERE cliente = $1 AND id = ANY ($4::text[]) AND EXISTS (SELECT 1 FROM f)
+UPDATE outbox_items SET message = NULL
+WHERE cliente = $1 AND id = ANY ($4::text[]) AND state IN ('failed', 'expired') AND EXISTS (SELECT 1 FROM f)
