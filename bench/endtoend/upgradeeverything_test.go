@@ -291,14 +291,14 @@ func (f *upgradeFixture) storeBridge() func() {
 	customer, conversation := b.open()
 	f.set(settings{"send_pace_ms": 3_600_000})
 	queued := b.answer(deskMessage{Conversation: conversation, Content: "Queued"})
-	f.call("PUT", b.webhook+"/pause", nil, http.StatusOK, nil)
+	f.call("POST", b.webhook+"/pause", nil, http.StatusOK, nil)
 	f.hear(customer, "Anyone?")
 	f.wantChat(customer)
 	f.views = append(f.views, b.webhook)
 
 	return func() {
 		f.set(settings{"send_pace_ms": 0})
-		f.call("DELETE", b.webhook+"/pause", nil, http.StatusOK, nil)
+		f.call("POST", b.webhook+"/pause", object{"paused": false}, http.StatusOK, nil)
 		b.waitStatus(queued, "delivered", "")
 		b.wantDesk("+"+customer, "incoming: Hi", "outgoing: Queued", "incoming: Anyone?")
 

@@ -26,9 +26,10 @@ func TestUpgradeProcedureUnderTraffic(t *testing.T) {
 
 	start := time.Now()
 	f.stopAll()
+	stopping := time.Since(start)
 	f.backUp()
 	f.startAll(currentProgram(t))
-	t.Log("the pause lasted", time.Since(start).Round(time.Millisecond))
+	t.Logf("the pause lasted %.1f s, of which the old nodes took %.1f s to stop", time.Since(start).Seconds(), stopping.Seconds())
 	c.stop()
 
 	for id, account := range c.incoming {
