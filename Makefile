@@ -140,7 +140,7 @@ check-api: build
 STORE   := $(addprefix ./node/store/,database device eventlog fence)
 UNRACED := ./node/store $(STORE) ./node/store/chatindex ./node/store/outbox ./bench/... ./deploy/... ./cmd/session-manager ./ring \
            ./node/cluster ./node/ownership ./node/payload ./node/cloudapi ./node/importexport/... ./node/media/inspect \
-           ./node/session/internal/lifecycle
+           ./node/session/internal/lifecycle ./node/store/schema ./node/store/migrations
 # The in-package tests of STORE cover its concurrent parts and are quick, so they run once more with the race detector.
 STORE_UNITS = $(shell grep -L '^package .*_test$$' $(STORE:=/*_test.go) | xargs grep -oh '^func Test\w*' | cut -c6- | paste -sd'|' -)
 # make test-all races everything that runs the product in the test's own process, except for the decoding of pictures, which would exceed

@@ -27,6 +27,6 @@
 //
 // Statements are written for Postgres. Those that enforce a guarantee or are longer than a few lines have a file in
 // their package's statements directory, which documents their parameters. An owner's single-statement writes are in
-// statements/fenced. The tests of this package check the statements of all packages, and testdata/sqlite.golden shows
+// statements/fenced. The tests of package schema check the statements of all packages, and its sqlite.golden shows
 // their translation for SQLite. Package storetest has the fixtures that all tests of the store share.
 package store

@@ -21,6 +21,10 @@ func Main(m *testing.M) {
 	signallog.Configure("") // libsignal creates its logger on first use, which is a data race in parallel tests
 	limitParallelism()
 
+	// A statement that a test looks up is also part of its binary. Reading the source before m.Run keeps the other files in these
+	// directories from invalidating the cached result. The tests that check all statements are in package schema, which doesn't call Main.
+	AllStatements()
+
 	code := databases.Run(m)
 	if code == 0 {
 		if err := goleak.Find(); err != nil {

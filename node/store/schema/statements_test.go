@@ -1,4 +1,4 @@
-package store_test
+package schema_test
 
 import (
 	"flag"
@@ -267,13 +267,13 @@ var exemptWrites = map[string]int{
 }
 
 // TestSQLiteTranslationMatchesGoldenFile shows reviewers what SQLite runs, because the translation happens at run time.
-// After changing a statement, run "go test ./node/store -run Golden -update" and review the difference.
+// After changing a statement, run "go test ./node/store/schema -run Golden -update" and review the difference.
 func TestSQLiteTranslationMatchesGoldenFile(t *testing.T) {
 	t.Parallel()
 	const path = "testdata/sqlite.golden"
 	var b strings.Builder
 	b.WriteString(`-- The statements of all store packages as SQLite receives them. Some run only on Postgres; their translation is unused.
--- {?} stands for a part that is computed at run time. To update: go test ./node/store -run Golden -update
+-- {?} stands for a part that is computed at run time. To update: go test ./node/store/schema -run Golden -update
 `)
 	for _, s := range storetest.AllStatements() {
 		before, text, each := database.TranslateToSQLite(s.Text)
