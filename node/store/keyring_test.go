@@ -250,7 +250,7 @@ func TestModesConvertBothWaysAndStartOverWithNewKeys(t *testing.T) {
 			t.Errorf("skipping the decryption: got %v, want ErrModeConflict", err)
 		}
 		convert(seal.Decrypting, seal.Plain)
-		needed, err := s.Keyring.NeededMasters(ctx)
+		_, needed, err := seal.Inspect(ctx, s.DB)
 		if got := storedJSON(t, s); got != original || err != nil || len(needed) > 0 {
 			t.Errorf("after decrypting, the store needs %v (%v) and has\n%s\nwant\n%s", needed, err, got, original)
 		}

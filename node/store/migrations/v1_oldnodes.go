@@ -24,9 +24,9 @@ const procedure = "Nothing was changed. To upgrade, stop all nodes, back up the 
 	"A waiting node upgrades the database as soon as the last old one stops, so stop it first if you have no backup yet. " +
 	"To postpone the upgrade, install the previous release here again"
 
-// checkNoOldNodes returns ErrOldNodes if a process of a release before 1.0 shows a sign of life. No single sign is enough: a node that is cut
-// off from the database has only its key in etcd, and one that is cut off from etcd lacks that key. Processes of 1.0 show none of the signs,
-// so they don't wait for each other.
+// checkNoOldNodes returns ErrOldNodes if a process of a release before 1.0 shows a sign of life. No single sign is enough: a node that is
+// cut off from the database has only its key in etcd, and one that is cut off from etcd lacks that key. Processes of 1.0 show none of the
+// signs, so they don't wait for each other.
 func checkNoOldNodes(ctx context.Context, db *database.Client, o Options) error {
 	for _, sign := range []struct {
 		name string

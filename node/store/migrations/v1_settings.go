@@ -21,8 +21,8 @@ func (o object) merge(fields any) error {
 	return json.Unmarshal(text, &o)
 }
 
-// oldSettings is a row of the table settings in schema 42. The exported fields had their own columns, because older nodes would have dropped
-// them from the JSON.
+// oldSettings is a row of the table settings in schema 42. The exported fields had their own columns, because older nodes would have
+// dropped them from the JSON.
 type oldSettings struct {
 	cliente int64
 	text    []byte

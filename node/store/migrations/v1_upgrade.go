@@ -81,8 +81,8 @@ func execAll(ctx context.Context, db *database.Client, statements ...string) err
 // lockOutNodes stops the nodes of all releases before 1.0, unless that is done already. They check no version, but they read birth.born
 // before they take a lease. A node that still has a lease finds its fences raised.
 //
-// Unlike the command new-generation, lockOutNodes keeps the recorded revision and lineage, so rule 1 still detects an empty etcd and another
-// database.
+// Unlike the command new-generation, lockOutNodes keeps the recorded revision and lineage, so rule 1 still detects an empty etcd and
+// another database.
 func lockOutNodes(ctx context.Context, db *database.Client) error {
 	if found, err := db.HasColumn(ctx, "birth", "born"); err != nil || !found {
 		return err
@@ -98,7 +98,8 @@ func lockOutNodes(ctx context.Context, db *database.Client) error {
 	const raise = " SET generation = (SELECT generation FROM birth), revision = 0 WHERE EXISTS (SELECT 1 FROM birth)"
 	hasImports, err := db.HasColumn(ctx, "portings", "generation")
 	if hasImports {
-		_, err = db.Exec(ctx, "UPDATE portings"+raise+" AND (cliente, generation, revision) IN (SELECT cliente, generation, revision FROM fences)")
+		const isCurrent = "(cliente, generation, revision) IN (SELECT cliente, generation, revision FROM fences)"
+		_, err = db.Exec(ctx, "UPDATE portings"+raise+" AND "+isCurrent)
 	}
 	if err != nil {
 		return err

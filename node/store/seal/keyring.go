@@ -118,12 +118,6 @@ func IsKeyFileError(err error) bool {
 	return errors.Is(err, ErrNoKeyFile) || errors.Is(err, ErrWrongKeyFile)
 }
 
-// NeededMasters returns the master keys that the store needs. It returns none if the store isn't encrypted.
-func (k *Keyring) NeededMasters(ctx context.Context) ([]MasterID, error) {
-	ids, err := neededMasters(ctx, k.db)
-	return ids, k.db.WrapError(err)
-}
-
 func neededMasters(ctx context.Context, db *database.Client) ([]MasterID, error) {
 	rows, err := db.Query(ctx, "SELECT master FROM encryption WHERE master <> '' UNION SELECT master FROM account_keys ORDER BY 1")
 	return dbutil.ConvertRowFn[MasterID](dbutil.ScanSingleColumn[MasterID]).NewRowIter(rows, err).AsList()

@@ -24,7 +24,7 @@ func deriveSecret(device *wastore.Device, id types.MessageID) []byte {
 type derivedOnly struct{}
 
 // SetMessageSecret gives a message its secret where whatsmeow would generate a random one, and returns the context for SendMessage.
-// Only the secret of a poll is also stored, so that nodes of earlier releases and other gateways, after an export, can read its votes.
+// Only the secret of a poll is also stored, so that another gateway can read its votes after an export.
 func SetMessageSecret(ctx context.Context, client *whatsmeow.Client, m *waE2E.Message, id types.MessageID) context.Context {
 	//lint:ignore SA1019 whatsmeow decides which messages get a secret
 	if !client.DangerousInternals().ShouldIncludeReportingToken(m) {
