@@ -96,6 +96,20 @@ func TestAnEditAcceptsMentions(t *testing.T) {
 	}
 }
 
+func TestAnEditAcceptsMarkdown(t *testing.T) {
+	t.Parallel()
+	for fields, want := range map[string]string{
+		`"message":"**a**"`:                 "**a**",
+		`"message":"**a**","markdown":true`: "*a*",
+		`"caption":"**a**","markdown":true`: "*a*",
+	} {
+		m := lastSent(t, "PUT", "/messages/3EB0", `{"chat":"5491100000002",`+fields+`}`)
+		if m.Text != want {
+			t.Errorf("%s: got %q, want %q", fields, m.Text, want)
+		}
+	}
+}
+
 // A vCard file may begin with a byte order mark or a blank line, and the session learns whether the caller has named the card.
 func TestExportedCardsAreAccepted(t *testing.T) {
 	t.Parallel()

@@ -7554,6 +7554,7 @@ components:
         mentions:
           $ref: "#/components/schemas/Mentions"
           description: Replaces the mentions. By default, the message keeps those that still appear in the new text.
+        markdown: {$ref: "#/components/schemas/Markdown"}
       if: {required: [message]}
       then: {not: {required: [caption]}}
       else: {required: [caption]}

@@ -9,6 +9,7 @@ import (
 	"session-manager/node/codes"
 	"session-manager/router/call"
 	"session-manager/router/internal/jsonbody"
+	"session-manager/router/internal/markdown"
 	"session-manager/router/keys"
 )
 
@@ -64,7 +65,7 @@ func (h *Handler) React(ctx context.Context, req *call.Request, s account.Sessio
 
 // Edit handles PUT /messages/{id}.
 func (h *Handler) Edit(ctx context.Context, req *call.Request, s account.Session) call.Response {
-	r := ReadFields(req, "chat", "message", "caption", "mentions")
+	r := ReadFields(req, "chat", "message", "caption", "mentions", "markdown")
 	m := account.Message{To: r.Text("chat"), Text: r.Text("message"), Change: &account.Change{Kind: account.Edit}}
 	if !jsonbody.IsEmpty(r.Raw["mentions"]) { // without the field, the message keeps its mentions
 		m.Mentions = r.Texts("mentions", maxMentions)
@@ -77,6 +78,10 @@ func (h *Handler) Edit(ctx context.Context, req *call.Request, s account.Session
 		m.Text, m.Change.Kind = r.Text("caption"), account.EditCaption
 	case m.Text == "":
 		r.Fail("message is required; to delete the message, use DELETE")
+	}
+
+	if r.Bool("markdown") {
+		m.Text = markdown.ToWhatsApp(m.Text)
 	}
 	if utf8.RuneCountInString(m.Text) > MaxText {
 		return req.Reject(codes.TextTooLong)

@@ -1,56 +1,50 @@
 package markdown
 
 import (
-	"sort"
+	"runtime"
 	"strings"
 	"testing"
 )
 
-// costlyTexts returns texts of n parts each, whose cost can grow faster than their size.
-var costlyTexts = map[string]func(n int) string{
-	"short rows": func(n int) string {
-		return strings.Repeat("a|", n/2) + "\n" + strings.Repeat("-|", n/2) + "\n" + strings.Repeat("b\n", n)
-	},
-	"escaped pipes":     func(n int) string { return "a|b\n-|-\n" + strings.Repeat("`\\|`\n", n) },
-	"nested lists":      func(n int) string { return strings.Repeat("- ", n) + "a" },
-	"nested numbers":    func(n int) string { return strings.Repeat("1. ", n) + "a" },
-	"nested quotes":     func(n int) string { return strings.Repeat(">", n) + "a" },
-	"many nested lists": func(n int) string { return strings.Repeat(strings.Repeat("- ", 90)+"a\n", n) },
-	"blank lines":       func(n int) string { return strings.Repeat("- ", 90) + "a" + strings.Repeat("\n", n) + "b" },
-	"unclosed links":    func(n int) string { return strings.Repeat("[a](", n) },
-	"unclosed URLs":     func(n int) string { return strings.Repeat("[a](<b", n) },
-	"nested brackets":   func(n int) string { return strings.Repeat("[", n) + strings.Repeat("]", n) },
-	"mismatched marks":  func(n int) string { return strings.Repeat("*a_ ", n) },
-	"unclosed comments": func(n int) string { return strings.Repeat("a <!--\n", n) },
-	"definitions":       func(n int) string { return strings.Repeat("[a]: b\n", n) },
-	"addresses":         func(n int) string { return strings.Repeat("a_", n) },
+// longest repeats a part up to the length of the longest message.
+func longest(part string) string { return strings.Repeat(part, 65536/len(part)) }
+
+// costlyTexts have the forms that make Markdown parsers need quadratic time or memory, and those with the most marks or lines.
+var costlyTexts = map[string]string{
+	"short rows":       strings.Repeat("a|", 3000) + "\n" + strings.Repeat("-|", 3000) + "\n" + strings.Repeat("b\n", 6000),
+	"wide header":      longest("a|") + "\n-|-",
+	"references":       "[a]: https://x.example/" + strings.Repeat("y", 30_000) + "\n\n" + strings.Repeat("[a] ", 8000),
+	"nested lists":     longest("- ") + "a",
+	"nested quotes":    longest(">     ") + "a",
+	"items":            longest("- a\n1. b\n"),
+	"lines":            longest("a\n"),
+	"unclosed links":   longest("[a]("),
+	"links":            longest("[a](.)"),
+	"brackets":         longest("["),
+	"angle brackets":   longest("<"),
+	"ampersands":       longest("&"),
+	"mismatched marks": longest("*a__ "),
+	"marks":            longest("**a** "),
+	"dial codes":       longest("*1"),
+	"URLs":             longest("**www.a**,"),
+	"fences":           longest("```a\n"),
 }
 
-func TestCostlyTextIsSentUnchanged(t *testing.T) {
-	for name, generate := range costlyTexts {
-		text := "**Hello**\n\n" + generate(6000)
-		if !isTooCostly(text) || ToWhatsApp(text) != text {
-			t.Errorf("%s: a text of %d bytes is converted", name, len(text))
+func TestCostlyTextsNeedLittleMemory(t *testing.T) {
+	for name, text := range costlyTexts {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		ToWhatsApp(text)
+		runtime.ReadMemStats(&after)
+
+		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 50<<20 {
+			t.Errorf("%s: allocated %d MB", name, allocated>>20)
 		}
 	}
 }
 
-func TestLongOrdinaryTextIsConverted(t *testing.T) {
-	for _, text := range []string{
-		strings.Repeat("## Offer\n\n- **Shoes** at [the shop](https://shop.example)\n    - *red*\n\n", 900),
-		"| Item | Size | Price |\n|---|---|---|\n" + strings.Repeat("| Shoes | 42 | **50** |\n", 500),
-	} {
-		if strings.Contains(ToWhatsApp(text), "**") {
-			t.Errorf("%.40q… is not converted", text)
-		}
-	}
-}
-
-// BenchmarkCostliestTexts converts the largest text of each kind that the limits admit.
-func BenchmarkCostliestTexts(b *testing.B) {
-	for name, generate := range costlyTexts {
-		tooMany := sort.Search(10_000, func(n int) bool { return isTooCostly(generate(n)) })
-		text := generate(tooMany - 1)
+func BenchmarkCostlyTexts(b *testing.B) {
+	for name, text := range costlyTexts {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
