@@ -77,7 +77,9 @@ func TestFailover(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	want := fence.IdentityRecord{Identity: ownership.Identity{UUID: "u", Generation: 2}, Revision: 9, Recorded: b.Current, Current: b.Current}
+	want := fence.IdentityRecord{
+		Identity: ownership.Identity{UUID: "u", Generation: 2}, Revision: 9, Recorded: b.Current, Current: b.Current, MinVersion: 1,
+	}
 	if now := storetest.ReadIdentity(t, s); now != want {
 		t.Errorf("%+v, want %+v", now, want)
 	}
@@ -138,7 +140,7 @@ func TestServerThatHidesItsLineageIsUsable(t *testing.T) {
 		s.Identity.PutLineage(ctx, ownership.Lineage{})); err != nil {
 		t.Fatal(err)
 	}
-	if b := storetest.ReadIdentity(t, s); b != (fence.IdentityRecord{Identity: ownership.Identity{UUID: "u", Generation: 1}}) {
+	if b := storetest.ReadIdentity(t, s); b != (fence.IdentityRecord{Identity: ownership.Identity{UUID: "u", Generation: 1}, MinVersion: 1}) {
 		t.Errorf("got %+v", b)
 	}
 	if n := strings.Count(log.String(), "cannot identify the database"); n != 2 {
