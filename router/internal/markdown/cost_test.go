@@ -1,3 +1,5 @@
+//go:build !race
+
 package markdown
 
 import (
@@ -30,6 +32,7 @@ var costlyTexts = map[string]string{
 	"fences":           longest("```a\n"),
 }
 
+// The race detector would distort the result, because it keeps package regexp from reusing its buffers.
 func TestCostlyTextsNeedLittleMemory(t *testing.T) {
 	for name, text := range costlyTexts {
 		var before, after runtime.MemStats
