@@ -70,6 +70,28 @@ func upgradeAndTryOldProgram(t *testing.T, store, old string, minor int) {
 	f.wantNoViolations(0)
 }
 
+// The upgrade can't be undone, so neither a mistake nor a dry run starts it, and a command that does says so.
+func TestNoCommandUpgradesUnnoticed(t *testing.T) {
+	testbin.Slow(t)
+	t.Parallel()
+	o := oneNode(cluster.SQLite)
+	f := startClusterWith(t, 1, o, buildRelease(t, release05))
+	f.stopAll()
+	rows := f.allRows()
+
+	current := currentProgram(t)
+	f.wantRefusal(current, "--to", "export", "51", "--to", "sqlite:"+filepath.Join(t.TempDir(), "missing.db"))
+	f.wantRefusal(current, "dry run", "import", "--from", "baileys:"+f.copyOfBaileysAccount(), "--as", "5491100000001=52")
+	if f.allRows() != rows {
+		t.Fatal("a refused command has changed the database")
+	}
+
+	out, err := exec.CommandContext(waitCtx(t), current, "new-generation", "--yes", "--store", f.Store.URL()).CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "upgraded the database to 1.0") {
+		t.Errorf("got %v and %q, want a warning about the upgrade", err, out)
+	}
+}
+
 // writingCommands returns the commands of release 0.minor that write to the database.
 func (f *fixture) writingCommands(minor int) [][]string {
 	commands := [][]string{{"new-generation", "--yes"}}

@@ -29,16 +29,20 @@ func (c *exportCmd) Run(ctx context.Context, s streams) error {
 			return usageError{err}
 		}
 	}
-	st, err := c.openInitialized(ctx)
-	if err != nil {
-		return err
-	}
-	defer st.Close()
+
+	// Opening the store may upgrade it, so a mistake in --to must be found first.
 	to, displayName, err := openDestination(ctx, c.To, c.ToPasswordFile)
 	if err != nil {
 		return err
 	}
 	defer to.Close()
+
+	st, err := c.openInitialized(ctx)
+	if err != nil {
+		return err
+	}
+	defer st.Close()
+
 	e := &importexport.Export{Destination: to, Store: st.Exporter, Place: displayName, Run: random.String(16)}
 	return moveEach(ctx, s, clientes, func(cliente ownership.Cliente) error {
 		m, err := e.Execute(ctx, cliente)

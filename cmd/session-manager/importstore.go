@@ -13,7 +13,10 @@ import (
 // openTarget opens the store that accounts are imported into, and returns a function that closes it. On a new installation no node has
 // created the store yet. An import then creates it, and a dry run uses an empty temporary store so that it leaves nothing behind.
 func (c *importCmd) openTarget(ctx context.Context, note func(string)) (st *store.Store, closeStore func(), err error) {
-	flags, temporary := c.keyedStoreFlags, ""
+	flags := c.keyedStoreFlags
+	flags.dryRun = !c.Yes
+
+	var temporary string
 	if file, ok := flags.sqliteFile(); ok && !c.Yes {
 		if _, err := os.Stat(file); errors.Is(err, fs.ErrNotExist) {
 			if temporary, err = os.MkdirTemp("", "session-manager-import-"); err != nil {

@@ -23,6 +23,7 @@ type storeFlags struct {
 
 	masterKeys   *seal.MasterKeys // set by keyedStoreFlags
 	needsSecrets bool
+	dryRun       bool
 }
 
 // url returns the store's URL, which defaults to a SQLite file in the data directory.
@@ -63,9 +64,10 @@ func (f *storeFlags) connect(ctx context.Context) (*store.Store, error) {
 }
 
 func (f *storeFlags) config() store.Config {
+	warnings := slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn})) // such as that of an upgrade
 	return store.Config{
 		URL: f.url(), PasswordFile: f.StorePasswordFile, MasterKeys: f.masterKeys, NeedsSecrets: f.needsSecrets,
-		Process: seal.CommandProcess, Log: slog.New(slog.DiscardHandler),
+		Process: seal.CommandProcess, Log: warnings, DryRun: f.dryRun,
 	}
 }
 

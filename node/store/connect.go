@@ -66,10 +66,13 @@ func abandon(db *database.Client, err error) error {
 	_ = db.Close()
 
 	switch {
-	case seal.IsKeyFileError(err), errors.Is(err, database.ErrNeverUsed), errors.Is(err, migrations.ErrOldNodes):
+	case seal.IsKeyFileError(err), errors.Is(err, database.ErrNeverUsed), errors.Is(err, migrations.ErrOldNodes),
+		errors.Is(err, migrations.ErrDryRun):
 		return err
 	case database.IsUnusable(err), errors.Is(err, migrations.ErrProgramTooOld):
 		return fmt.Errorf("%w: store %s: %w", database.ErrMisconfigured, db.Pool.Address, err)
+	case database.IsCode(err, "55P03"): // lock_not_available
+		err = fmt.Errorf("%w: another client, such as pg_dump, is using a table that must be migrated; let it finish", err)
 	}
 	return fmt.Errorf("%w: store %s: %w", account.ErrStoreUnavailable, db.Pool.Address, database.Explain(err))
 }

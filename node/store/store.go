@@ -45,9 +45,10 @@ type Config struct {
 	// MustBeUsed makes Open fail with database.ErrNeverUsed, before it creates any table, unless a node has used the store.
 	MustBeUsed bool
 
-	// A node sets these fields, which migrations.Options describes.
+	// migrations.Options describes these fields.
 	Members func(context.Context) (map[string]int, error)
 	DataDir string
+	DryRun  bool
 }
 
 // Store holds the parts of the shared database that any node may use, whoever owns an account. All of them are safe for
@@ -103,7 +104,8 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 
 	var identity *fence.IdentityStore
 	var keyring *seal.Keyring
-	err = migrations.Run(ctx, db, migrations.Options{MasterKeys: cfg.MasterKeys, Members: cfg.Members, DataDir: cfg.DataDir})
+	options := migrations.Options{MasterKeys: cfg.MasterKeys, Members: cfg.Members, DataDir: cfg.DataDir, DryRun: cfg.DryRun}
+	err = migrations.Run(ctx, db, options)
 	if err == nil {
 		err = checkKeys(ctx, db, cfg) // another process may have been the first to use the store meanwhile
 	}
@@ -121,7 +123,9 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	}
 
 	migrations.ResetRole(ctx, db)
-	db.Pool.WarnUnsafe(ctx, cfg.Log)
+	if cfg.Process != seal.CommandProcess {
+		db.Pool.WarnUnsafe(ctx, cfg.Log)
+	}
 	if db.Kind() == "sqlite" {
 		db.EnableGroupCommit()
 	}

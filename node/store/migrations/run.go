@@ -20,10 +20,12 @@ type Options struct {
 	Members func(context.Context) (map[string]int, error)
 	// DataDir is the data directory that this process has locked.
 	DataDir string
+	// DryRun forbids the upgrade to 1.0, which can't be undone.
+	DryRun bool
 }
 
 // Run brings whatsmeow's schema and ours up to date. It only goes forward, and one process runs it at a time. If the error is ErrOldNodes,
-// ErrProgramTooOld or one about the key file, nothing was changed.
+// ErrDryRun, ErrProgramTooOld or one about the key file, nothing was changed.
 func Run(ctx context.Context, db *database.Client, o Options) error {
 	db.UpgradeTable = upgrades.Table
 	db.VersionTable = "whatsmeow_version"

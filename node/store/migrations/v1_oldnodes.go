@@ -20,9 +20,21 @@ import (
 // ErrOldNodes means that the database can't be upgraded yet.
 var ErrOldNodes = errors.New("a release before 1.0 still uses the database")
 
-const procedure = "Nothing was changed. To upgrade, stop all nodes, back up the database, install 1.0 everywhere, and start the nodes. " +
-	"A waiting node upgrades the database as soon as the last old one stops, so stop it first if you have no backup yet. " +
-	"To postpone the upgrade, install the previous release here again"
+const procedure = "Nothing was changed. If a node of 1.0 is waiting and you have no backup yet, stop it first, because it upgrades " +
+	"the database as soon as the last old node stops. To upgrade, stop all nodes, back up the database, install 1.0 everywhere, " +
+	"and start the nodes. To postpone the upgrade, install the previous release here again"
+
+// oldLockSuffix names the file beside a SQLite database that releases 0.3 to 0.5 lock.
+const oldLockSuffix = ".users"
+
+// CheckFile returns ErrOldNodes if an old process has a SQLite database open. It serves a node that can't lock its data directory, and so
+// never reaches Run.
+func CheckFile(file string) error {
+	if errors.Is(tryLock(file+oldLockSuffix), syscall.EWOULDBLOCK) {
+		return fmt.Errorf("%w (%s). %s", ErrOldNodes, file, procedure)
+	}
+	return nil
+}
 
 // checkNoOldNodes returns ErrOldNodes if a process of a release before 1.0 shows a sign of life. No single sign is enough: a node that is
 // cut off from the database has only its key in etcd, and one that is cut off from etcd lacks that key. Processes of 1.0 show none of the
@@ -85,15 +97,15 @@ func (o Options) oldMembers(ctx context.Context, _ *database.Client) (names []st
 	return names, err
 }
 
-// oldFileLocks returns the locked files beside a SQLite database. Releases 0.3 to 0.5 lock FILE.users, and earlier ones only their data
-// directory. If a node of 1.0 has locked that directory, it does the upgrade itself.
+// oldFileLocks returns the locked files beside a SQLite database. Releases before 0.3 lock only their data directory. If a node of 1.0
+// has locked that directory, it does the upgrade itself.
 func (o Options) oldFileLocks(_ context.Context, db *database.Client) (locked []string, err error) {
 	file := string(db.Pool.File)
 	if file == "" {
 		return nil, nil
 	}
 
-	paths := []string{file + ".users"}
+	paths := []string{file + oldLockSuffix}
 	if dir := filepath.Dir(file); !isSameDir(dir, o.DataDir) {
 		paths = append(paths, filepath.Join(dir, "lock"))
 	}

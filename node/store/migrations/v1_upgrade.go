@@ -3,6 +3,7 @@ package migrations
 import (
 	"context"
 	_ "embed"
+	"errors"
 	"fmt"
 
 	"github.com/pressly/goose/v3"
@@ -17,6 +18,10 @@ const v1Schema = 43
 //go:embed shared/00043_v1.sql
 var v1SQL string
 
+// ErrDryRun means that Options.DryRun has prevented the upgrade.
+var ErrDryRun = errors.New("the database is from a release before 1.0, and a dry run doesn't upgrade it. " +
+	"Back it up, and start a node of 1.0 first")
+
 // step is a part of a transaction.
 type step func(context.Context, *database.Client) error
 
@@ -29,7 +34,10 @@ func upgradeToV1(ctx context.Context, db *database.Client, provider *goose.Provi
 		if err := seal.Check(ctx, db, o.MasterKeys); err != nil {
 			return fmt.Errorf("%w. Nothing was changed. To upgrade the database to 1.0, start a node with --store-key-file", err)
 		}
-		db.Logger.Info("upgrading the database to 1.0; earlier releases can't use it afterwards", "schema", schema)
+		if o.DryRun {
+			return ErrDryRun
+		}
+		db.Logger.Info("upgrading the database to 1.0", "schema", schema)
 	}
 
 	// The first transaction locks the old programs out. From 0.5, it is also the only one, so a failure leaves the database as it was.
@@ -44,6 +52,10 @@ func upgradeToV1(ctx context.Context, db *database.Client, provider *goose.Provi
 
 	if err := transact(ctx, db, lockOutNodes, lockOutCommands, convertSettings, o.convertWebhooks, alterTables); err != nil {
 		return fmt.Errorf("upgrade to 1.0: %w", err)
+	}
+
+	if schema > 0 {
+		db.Logger.Warn("upgraded the database to 1.0; to go back to an earlier release, restore a backup with that release's program")
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -8,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+
+	"session-manager/node/store/migrations"
 )
 
 // maxPastIncarnations is how many incarnations a data directory remembers. One is not enough, because a process may die
@@ -36,7 +39,7 @@ func openDataDir(path string) (*dataDir, error) {
 	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
 		_ = lock.Close()
 		if errors.Is(err, syscall.EWOULDBLOCK) {
-			return nil, fmt.Errorf("data directory %s is %w", path, errDataInUse)
+			return nil, cmp.Or(migrations.CheckFile(filepath.Join(path, "store.db")), fmt.Errorf("data directory %s is %w", path, errDataInUse))
 		}
 		return nil, fmt.Errorf("lock data directory %s: %w", path, err)
 	}

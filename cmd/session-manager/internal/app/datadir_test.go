@@ -1,8 +1,13 @@
 package app
 
 import (
+	"errors"
 	"fmt"
+	"os"
+	"syscall"
 	"testing"
+
+	"session-manager/node/store/migrations"
 )
 
 func TestRule14DataDirectoryIsLockedUntilClosed(t *testing.T) {
@@ -22,6 +27,31 @@ func TestRule14DataDirectoryIsLockedUntilClosed(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer second.Close()
+}
+
+// The usual advice, to stop the other process, would start the upgrade before there is a backup.
+func TestDataDirectoryOfAnOldNodeGivesTheUpgradeProcedure(t *testing.T) {
+	old, err := openDataDir(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer old.Close()
+
+	users, err := os.Create(old.file("store.db.users"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer users.Close()
+	if _, err := openDataDir(old.path); !errors.Is(err, errDataInUse) {
+		t.Errorf("with a leftover file: got %v, want errDataInUse", err)
+	}
+
+	if err := syscall.Flock(int(users.Fd()), syscall.LOCK_SH); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := openDataDir(old.path); !errors.Is(err, migrations.ErrOldNodes) || !isTemporary(err) {
+		t.Errorf("got %v, want ErrOldNodes as a temporary error", err)
+	}
 }
 
 func TestRule14RestartRemembersPastIncarnations(t *testing.T) {

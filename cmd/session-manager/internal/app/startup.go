@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"session-manager/node/cluster/etcd/local"
+	"session-manager/node/store/migrations"
 	"session-manager/ring/gossip"
 )
 
@@ -24,7 +25,7 @@ var errNoAddress = errors.New("this machine has no private address")
 // network isn't up yet.
 func isTemporary(err error) bool {
 	for _, known := range []error{syscall.EADDRINUSE, syscall.EADDRNOTAVAIL,
-		errDataInUse, errNoAddress, gossip.ErrListen, local.ErrDirInUse} {
+		errDataInUse, errNoAddress, gossip.ErrListen, local.ErrDirInUse, migrations.ErrOldNodes} {
 		if errors.Is(err, known) {
 			return true
 		}
