@@ -95,7 +95,7 @@ func (f *fixture) fillTables() {
 		f.exec(f.from, "INSERT INTO "+table+" VALUES (?"+strings.Repeat(", ?", len(values)-1)+")", values...)
 	}
 	f.exec(f.from, `UPDATE birth SET generation = 7, bootstrapped = true, backup = '', file_id = '', file_in_use = false,
-		system_id = '', timeline = 0`)
+		system_id = '', timeline = 0, min_version = 1`)
 }
 
 // sampleValue returns a value that satisfies the constraints of a column, and differs from those of most other columns.
