@@ -229,8 +229,11 @@ func (f *upgradeFixture) wantOnce(path string, endpoint *flakyEndpoint, ids ...s
 }
 
 func (f *upgradeFixture) storeDeadLetter() func() {
+	dan := f.addPhone("Dan")
+	f.hear(dan, "hello") // the messages of earlier steps arrive first, and so don't reach the webhook
+
 	path, endpoint := f.addWebhook(http.StatusInternalServerError, object{"events": []string{"message"}, "max_attempts": 1})
-	id := f.hear(f.addPhone("Dan"), "given up")
+	id := f.hear(dan, "given up")
 	f.waitBody(f.c, path, `"dead":1`)
 	endpoint.repair()
 	f.views = append(f.views, path+"/deliveries")
