@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
@@ -64,10 +63,9 @@ func (f *storeFlags) connect(ctx context.Context) (*store.Store, error) {
 }
 
 func (f *storeFlags) config() store.Config {
-	warnings := slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn})) // such as that of an upgrade
 	return store.Config{
 		URL: f.url(), PasswordFile: f.StorePasswordFile, MasterKeys: f.masterKeys, NeedsSecrets: f.needsSecrets,
-		Process: seal.CommandProcess, Log: warnings, DryRun: f.dryRun,
+		Process: seal.CommandProcess, Log: database.CommandLogger, DryRun: f.dryRun,
 	}
 }
 

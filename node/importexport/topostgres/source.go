@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 
 	"session-manager/node/ownership"
@@ -35,7 +34,7 @@ func connect(ctx context.Context, cfg database.Config) (*database.Client, error)
 	if err != nil {
 		return nil, err
 	}
-	db, err := database.NewClient(pool, operator, slog.New(slog.DiscardHandler))
+	db, err := database.NewClient(pool, operator, database.CommandLogger)
 	if err != nil {
 		return nil, errors.Join(err, pool.Close())
 	}

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"log/slog"
+	"os"
 	"time"
 
 	"go.mau.fi/util/dbutil"
@@ -34,6 +35,9 @@ type Client struct {
 
 // failureLogInterval is the minimum time between two log lines about failed statements.
 const failureLogInterval = 10 * time.Second
+
+// CommandLogger is the logger of commands. It prints only warnings, such as the one that follows an upgrade.
+var CommandLogger = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))
 
 // NewClient returns a client that uses pool. If it succeeds, closing the client closes pool.
 func NewClient(pool *DB, process ownership.Process, log *slog.Logger) (*Client, error) {
