@@ -6,21 +6,29 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/nyaruka/phonenumbers"
+	"golang.org/x/text/language"
 
 	"session-manager/node/lib/numberform"
 )
 
-// Country parses a two-letter country code in any case, and returns it in capitals.
+// Country returns the two capital letters of a country, given its code of two or three letters in any case, or its calling code.
 func Country(text string) (country string, ok bool) {
-	country = strings.ToUpper(strings.TrimSpace(text))
+	text = strings.TrimSpace(text)
+	if code, err := strconv.Atoi(strings.TrimSuffix(text, ".0")); err == nil {
+		country = phonenumbers.GetRegionCodeForCountryCode(code)
+	} else if region, err := language.ParseRegion(text); err == nil {
+		country = region.Canonicalize().String()
+	}
 	return country, phonenumbers.GetSupportedRegions()[country]
 }
 
 // HasPlus reports whether a text starts with + or 00, so that it certainly has a country code.
 func HasPlus(text string) bool {
-	text = strings.TrimPrefix(strings.Map(LatinDigit, StripInvisible(text)), "(")
+	text = strings.TrimPrefix(strings.Map(LatinDigit, trimApostrophe(StripInvisible(text))), "(")
 	return strings.HasPrefix(text, "+") || strings.HasPrefix(text, "00")
 }
 
@@ -38,18 +46,61 @@ func ParseIn(text, country string) (number string, err error) {
 
 	hasOwnCode := strings.HasPrefix(international, strconv.Itoa(phonenumbers.GetCountryCodeForRegion(country)))
 	switch {
+	case !hasOwnCode && IsPossible(national) && isPunctuatedNationally(text, national, international):
+		return Parse(national)
 	case IsValid(international) && IsValid(national) && numberform.Other(national) != international:
-		err = fmt.Errorf("%w: write +%s or +%s", ErrAmbiguous, national, international)
-		if hasOwnCode {
-			return international, err
-		}
-		return national, err
+		return chooseReading(national, international, hasOwnCode)
 	case IsValid(international):
 		return international, nil
 	case IsValid(national), IsPossible(national) && !(hasOwnCode && IsPossible(international)):
 		return Parse(national)
 	}
 	return international, err
+}
+
+// chooseReading decides between two valid readings of the same digits. A foreign one never wins. If both are in the same country, a mobile
+// number beats a landline.
+func chooseReading(national, international string, isSameCountry bool) (string, error) {
+	err := fmt.Errorf("%w: write +%s or +%s", ErrAmbiguous, national, international)
+	switch {
+	case !isSameCountry && mayBeMobile(international):
+		return national, err
+	case !isSameCountry:
+		return national, nil
+	case mayBeMobile(national) == mayBeMobile(international):
+		return international, err
+	case mayBeMobile(national):
+		return national, nil
+	}
+	return international, nil
+}
+
+// isPunctuatedNationally reports whether a text groups its digits as the country of its national reading does.
+func isPunctuatedNationally(text, national, international string) bool {
+	own, err := phonenumbers.Parse("+"+national, "")
+	foreign, foreignErr := phonenumbers.Parse("+"+international, "")
+	if err != nil || foreignErr != nil {
+		return false
+	}
+
+	written := gaps(TrimFraction(text))
+	usual := gaps(phonenumbers.Format(own, phonenumbers.NATIONAL))
+	afterForeignCode := uint64(1) << len(phonenumbers.GetNationalSignificantNumber(foreign))
+	if written&usual == 0 || written == afterForeignCode && !strings.Contains(text, "(") {
+		return false
+	}
+	return written&usual == usual || written&usual == written // people add gaps or omit some, but don't move them
+}
+
+// gaps returns a set in which bit n means that a separator splits the last n digits of a text from the others.
+func gaps(text string) (set uint64) {
+	for i, group := range strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsDigit(r) }) {
+		if i > 0 {
+			set |= 1
+		}
+		set <<= utf8.RuneCountInString(group)
+	}
+	return set
 }
 
 // mexicanPrefix matches the prefixes of domestic calls in Mexico until 2019. Address books still have them.
@@ -73,6 +124,13 @@ func digitsOf(parsed *phonenumbers.PhoneNumber) string {
 
 // IsValid reports whether its country's numbering plan has a number.
 func IsValid(number string) bool { return inEitherForm(number, phonenumbers.IsValidNumber) }
+
+func mayBeMobile(number string) bool {
+	return inEitherForm(number, func(parsed *phonenumbers.PhoneNumber) bool {
+		kind := phonenumbers.GetNumberType(parsed)
+		return kind == phonenumbers.MOBILE || kind == phonenumbers.FIXED_LINE_OR_MOBILE
+	})
+}
 
 // IsPossible reports whether a number has a country code, and one of the lengths that numbers have there.
 func IsPossible(number string) bool {

@@ -57,7 +57,7 @@ func normalize(number string) string {
 			return -1
 		}
 		return LatinDigit(r)
-	}, StripInvisible(TrimFraction(number)))
+	}, trimApostrophe(StripInvisible(TrimFraction(number))))
 	number, international := strings.CutPrefix(strings.TrimPrefix(number, "("), "+")
 	if !international {
 		number = strings.TrimPrefix(number, "00")
@@ -67,6 +67,9 @@ func normalize(number string) string {
 	}
 	return strings.NewReplacer("(", "", ")", "").Replace(number)
 }
+
+// trimApostrophe removes the mark with which spreadsheets, and our own CSV files, keep a number as text.
+func trimApostrophe(text string) string { return strings.TrimPrefix(text, "'") }
 
 // italy is the one large country whose numbers keep their 0 in calls from abroad.
 const italy = "39"
